@@ -11,3 +11,9 @@ mkdir /tmp/bin
 cp "$TOOL" /tmp/bin/
 PATH=/tmp/bin:$PATH
 insmod "$MODULE" || exit
+
+# pause SECONDS: like sleep, but start no program, because that takes long under emulation
+mkfifo /tmp/never
+pause() {
+	read -rt "$1" _ <>/tmp/never || :
+}

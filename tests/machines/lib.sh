@@ -8,20 +8,21 @@
 #	machine_start 1 COMMAND...
 #	machine_kill 1			like a power cut
 #
-# Each machine's capture has the frames of all machines. Machine N has the MAC address 52:54:00:00:00:N and runs its command as tests/vm/run does.
-# DIRECTORY/share is writable for all machines. DIRECTORY/N has the results of machine N, and
-# its captures as capture.1, capture.2 and so on, one for each boot.
+# Machine N has the MAC address 52:54:00:00:00:N and runs its command as tests/vm/run does.
+# DIRECTORY/share is writable for all machines. DIRECTORY/N has the disk and the results of machine
+# N. DIRECTORY/capture has the frames of all machines.
 
 # shellcheck disable=SC2154	# scripts/lib.sh sets $top
 
-declare -A machine=() boots=()
+declare -A machine=()
 
 machines_begin() {
 	machines=$1
 	rm -rf "$machines"
 	mkdir -p "$machines/share"
-	# Machines that use the same port are connected.
-	port=$((20000 + $$ % 20000))
+	gcc -O2 -Wall -Wextra -Werror -o "$machines/switch" "$top/tests/machines/switch.c" || return
+	read -r port < <(exec "$machines/switch" "$machines/capture")
+	switch=$!
 }
 
 # machine_start N COMMAND...: boot a machine in the background
@@ -31,11 +32,9 @@ machine_start() {
 	shift
 	mkdir -p "$out"
 	[ -e "$out/disk" ] || truncate -s 256M "$out/disk"
-	boots[$n]=$((${boots[$n]:-0} + 1))
 	args=(
-		-netdev "socket,id=net,mcast=239.192.7.1:$port,localaddr=127.0.0.1"
+		-netdev "socket,id=net,udp=127.0.0.1:$port,localaddr=127.0.0.1:0"
 		-device "virtio-net-pci,netdev=net,mac=52:54:00:00:00:$(printf %02x "$n")"
-		-object "filter-dump,id=dump,netdev=net,file=$out/capture.${boots[$n]}"
 		-drive "file=$out/disk,format=raw,if=virtio"
 	)
 	QEMU_ARGS="${args[*]}" "$top/tests/vm/run" -m "${MEMORY:-640}" -t "${LIMIT:-7200}" \
@@ -65,4 +64,5 @@ machines_end() {
 	for n in "${!machine[@]}"; do
 		machine_kill "$n"
 	done
+	[ -z "${switch:-}" ] || kill "$switch"
 }
