@@ -10,6 +10,12 @@ build=$top/build
 cache=${PAXOS_CACHE:-$HOME/.cache/paxos}
 jobs=${JOBS:-$(nproc)}
 
+# The tests compile hundreds of copies of the core that differ in one file. ccache compiles the
+# other files once, if it is installed.
+[[ $PATH == /usr/lib/ccache:* ]] || PATH=/usr/lib/ccache:$PATH
+export CCACHE_DIR=$cache/ccache CCACHE_BASEDIR=$top CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
+
 # The kernels that tests use: series that tests/vm/kernel knows. The first one runs most
 # tests, and the others those that depend on the kernel.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
@@ -40,8 +46,8 @@ together() {
 	while [ "$(jobs -rp | wc -l)" -ge "$jobs" ]; do
 		wait -n
 	done
-	mkdir -p "$build/together"
-	"$@" >"$build/together/$results" 2>&1 &
+	mkdir -p "$build/together.$$"
+	"$@" >"$build/together.$$/$results" 2>&1 &
 	results=$((results + 1))
 }
 
@@ -50,9 +56,9 @@ together_end() {
 
 	wait
 	for ((i = 0; i < results; i++)); do
-		cat "$build/together/$i"
+		cat "$build/together.$$/$i"
 	done
-	rm -r "$build/together"
+	rm -r "$build/together.$$"
 }
 
 # Print the plan at the end, because the number of results is not known before. If it is

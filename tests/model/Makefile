@@ -13,18 +13,35 @@ WARNINGS := -Wall -Wextra -Werror
 
 # The files that explore and the model for spin share.
 own := $(filter-out explore.c world.c,$(wildcard *.c))
-code := $(wildcard $(CORE)/*.c) $(LIB)/proposer.c $(LIB)/rule.c $(top)/userspace/port/port.c
+objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c)) \
+	$(O)/lib/proposer.o $(O)/lib/rule.o $(O)/port.o $(own:%.c=$(O)/%.o)
 hdr := Makefile $(wildcard $(CORE)/*.h *.h $(top)/uapi/linux/*.h $(LIB)/*.h)
-flags := -std=gnu11 -g $(OPTIMIZE) $(WARNINGS) -I$(CORE) -I$(top)/uapi -I$(LIB) -I.
+flags := -std=gnu11 -g $(OPTIMIZE) $(WARNINGS) \
+	$(addprefix -I,$(abspath $(CORE) $(top)/uapi $(LIB) .))
 libs := -lsodium -lb2
 
-$(O)/explore: explore.c $(own) $(code) $(hdr)
-	$(CC) $(flags) -o $@ explore.c $(own) $(code) $(libs)
+# Compile in the directory of the core, so that ccache sees the same paths for each copy of it.
+compile = mkdir -p $(@D) && cd $(CORE) && $(CC) $(flags) -c -o $(abspath $@ $<)
+
+$(O)/explore: $(O)/explore.o $(objects)
+	$(CC) -o $@ $^ $(libs)
 
 # The search by spin, with promises for one instance (one) or for all (all).
-$(O)/spin-%: $(O)/%/pan.c world.c world.h $(own) $(code) $(hdr)
+$(O)/spin-%: $(O)/%/pan.c world.c $(objects)
 	$(CC) $(filter-out -W%,$(flags)) -w -DSAFETY -DNOREDUCE -DMEMLIM=4096 -DSINGLE=$(if $(filter one,$*),1,0) \
-		-o $@ $< world.c $(own) $(code) $(libs)
+		-o $@ $^ $(libs)
+
+$(O)/core/%.o: $(CORE)/%.c $(hdr)
+	$(compile)
+
+$(O)/lib/%.o: $(LIB)/%.c $(hdr)
+	$(compile)
+
+$(O)/port.o: $(top)/userspace/port/port.c $(hdr)
+	$(compile)
+
+$(O)/%.o: %.c $(hdr)
+	$(compile)
 
 $(O)/%/pan.c: paxos.pml
 	mkdir -p $(@D)
