@@ -21,7 +21,7 @@ machines_begin() {
 	rm -rf "$machines"
 	mkdir -p "$machines/share"
 	gcc -O2 -Wall -Wextra -Werror -o "$machines/switch" "$top/tests/machines/switch.c" || return
-	read -r port < <(exec "$machines/switch" "$machines/capture")
+	read -r port < <(exec "$machines/switch" "$machines/capture") || return
 	switch=$!
 }
 

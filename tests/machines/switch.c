@@ -59,7 +59,8 @@ int main(int argc, char **argv)
 	capture = fopen(argv[1], "w");
 	if (!capture || !fwrite(header, sizeof(header), 1, capture))
 		err(1, "%s", argv[1]);
-	setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
+	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room)))
+		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &room, sizeof(room));
 	if (bind(fd, (void *)&addr, size) || getsockname(fd, (void *)&addr, &size))
 		err(1, "cannot open a socket");
 	printf("%d\n", ntohs(addr.sin_port));

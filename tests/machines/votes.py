@@ -1,54 +1,52 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """
-Check captures of a group's datagrams: once a node votes with a new incarnation, no vote of an
-earlier one may follow. Prints the number of votes and incarnations of each node, and exits
-with 1 if a vote came too late.
+Check the capture of a group's datagrams. A membership counts one incarnation of each node. So under
+one membership, all promises, votes and proposals of a node must come from one incarnation. None may
+come from an incarnation that was replaced before. Exits with 1 if one does, or if the capture does
+not have this number of incarnations.
 
-    votes.py CAPTURE...
+    votes.py CAPTURE INCARNATIONS
 """
 import struct
 import sys
 
 PORT = 3577
-ACCEPTED = 6
+VOTER_TYPES = {3, 4, 5, 6}    # PREPARE, PROMISE, ACCEPT, ACCEPTED
 HEADER = struct.Struct('>BBHI16s16sQIBBHQ')
 
 
 def datagrams(path):
-    """Yield the time and the UDP payload of each frame."""
+    """Yield the UDP payload of each frame."""
     with open(path, 'rb') as file:
         data = file.read()
     at = 24
     while at + 16 <= len(data):
-        seconds, us, length, _ = struct.unpack_from('=IIII', data, at)
+        _, _, length, _ = struct.unpack_from('=IIII', data, at)
         frame = data[at + 16:at + 16 + length]
         at += 16 + length
         # Ethernet, IPv4 without options, UDP
         if len(frame) > 42 and frame[12:15] == b'\x08\x00\x45' and frame[23] == 17 and \
                 struct.unpack_from('>H', frame, 36)[0] == PORT:
-            yield seconds * 1000000 + us, frame[42:]
+            yield frame[42:]
 
 
-votes = []
-for name in sys.argv[1:]:
-    for time, payload in datagrams(name):
-        if len(payload) < HEADER.size:
-            continue
-        fields = HEADER.unpack_from(payload)
-        if fields[8] == ACCEPTED:
-            votes.append((time, fields[1], fields[4]))
-votes.sort()
 seen = {}
-late = 0
-for time, node, incarnation in votes:
+named = {}
+faults = set()
+for payload in datagrams(sys.argv[1]):
+    if len(payload) < HEADER.size:
+        continue
+    _, node, _, _, incarnation, _, membership, _, kind, *_ = HEADER.unpack_from(payload)
+    if kind not in VOTER_TYPES:
+        continue
     known = seen.setdefault(node, [])
-    if incarnation in known[:-1]:
-        print(f'node {node}: a vote of incarnation {incarnation.hex()} after its replacement')
-        late += 1
-    elif incarnation not in known:
+    if incarnation not in known:
         known.append(incarnation)
-for node, known in sorted(seen.items()):
-    count = sum(vote[1] == node for vote in votes)
-    print(f'node {node}: {count} datagrams with votes, of {len(known)} incarnations')
-sys.exit(late > 0 or not votes)
+    if incarnation != known[-1]:
+        faults.add(f'node {node}: incarnation {incarnation.hex()} votes after its replacement')
+    if named.setdefault((node, membership), incarnation) != incarnation:
+        faults.add(f'node {node}: two incarnations vote under membership {membership}')
+total = sum(map(len, seen.values()))
+print(*sorted(faults), f'{total} incarnations have voted', sep='\n')
+sys.exit(bool(faults) or total != int(sys.argv[2]))
