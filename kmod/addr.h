@@ -41,6 +41,8 @@ struct paxos_addr {
  * @cache: route to the member, one for each CPU
  * @remote: the node at @addr, shared by all groups with the same socket and key; NULL once the
  *	group is dead, or if the member gets no LIVENESS messages
+ * @twin: first bytes of the incarnation in the last HELLO with this node id from another address
+ * @twin_at: time of that HELLO in ms, 0 = none
  * @foreign: the last datagram from @addr had a tag by a key that the group does not have
  * @rcu: frees the link
  */
@@ -49,6 +51,8 @@ struct paxos_peer_link {
 	struct paxos_addr before;
 	struct dst_cache cache;
 	struct paxos_remote *remote;
+	u64 twin;
+	u64 twin_at;
 	bool foreign;
 	struct rcu_head rcu;
 };

@@ -29,7 +29,7 @@ static int put_lead(struct sk_buff *skb, const struct paxos_group *group,
 	return 0;
 }
 
-/* This node follows no leader. Adds the leader that the member @relay follows, and @relay. */
+/* For a node without a leader: report its relay, if any, and the leader that the relay follows. */
 static int put_followed(struct sk_buff *skb, u64 ballot, u8 relay)
 {
 	if (!relay)

@@ -242,6 +242,23 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 	return error;
 }
 
+/* Does another incarnation of a member send from another address? */
+static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct paxos_peer *peer)
+{
+	const struct paxos_peer_link *link;
+	u64 at = 0, incarnation = 0;
+
+	rcu_read_lock();
+	link = rcu_dereference(group->peer[node - 1]);
+	if (link) {
+		at = READ_ONCE(link->twin_at);
+		incarnation = READ_ONCE(link->twin);
+	}
+	rcu_read_unlock();
+	return at && paxos_timer_elapsed(at) < PAXOS_SILENT_MS &&
+	       memcmp(&incarnation, peer->incarnation, sizeof(incarnation));
+}
+
 /**
  * paxos_nlmsg_fill_member - add the attributes of a member
  * @skb: the message
@@ -254,13 +271,16 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
  */
 int paxos_nlmsg_fill_member(struct sk_buff *skb, struct paxos_group *group, u8 node, bool admin)
 {
+	bool stranger, counts, twins;
 	struct paxos_addr addr;
 	struct paxos_peer peer;
-	bool stranger;
 
 	spin_lock_bh(&group->lock);
 	peer = *paxos_core_peer(&group->core, node);
 	stranger = paxos_core_is_stranger(&group->core, &peer);
+	counts = !stranger &&
+		 paxos_membership_names(&group->core.membership, node, peer.incarnation);
+	twins = paxos_core_has_twins(&group->core, &peer);
 	spin_unlock_bh(&group->lock);
 	if (!peer.present || !paxos_group_peer_addr(group, node, &addr))
 		return -ENOENT;
@@ -271,6 +291,7 @@ int paxos_nlmsg_fill_member(struct sk_buff *skb, struct paxos_group *group, u8 n
 		return -EMSGSIZE;
 	if (!peer.heard)
 		return 0;
+	twins |= has_twin_elsewhere(group, node, &peer);
 	if (nla_put_u32(skb, PAXOS_A_MEMBER_STATE, peer.state) ||
 	    (admin && nla_put(skb, PAXOS_A_MEMBER_INCARNATION, PAXOS_ID_BYTES,
 			      peer.incarnation)) ||
@@ -278,6 +299,9 @@ int paxos_nlmsg_fill_member(struct sk_buff *skb, struct paxos_group *group, u8 n
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_TRIM, peer.trim) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_HEARD, paxos_timer_elapsed(peer.heard_at)) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_FOLLOWS, peer.follows) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_LAG, peer.lag) ||
+	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
+	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
 	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))
 		return -EMSGSIZE;
 	if (!peer.answered_at)

@@ -15,6 +15,7 @@
 #include "scratch.h"
 #include "socket.h"
 #include "stats.h"
+#include "timer.h"
 #include "trace.h"
 
 /**
@@ -83,6 +84,29 @@ static enum paxos_reason linearize(struct arrival *a)
 	return a->data ? PAXOS_REASON_OK : PAXOS_REASON_SHORT;
 }
 
+static enum paxos_reason check_tag(const struct arrival *a)
+{
+	return paxos_keyring_check(&a->group->core.keys, &paxos_scratch()->subkeys, a->data,
+				   a->bytes);
+}
+
+/*
+ * A datagram names a member but comes from another address, so a second host may use the node id.
+ * Record that for the operator only, because the datagram may be a replay.
+ */
+static void note_twin(const struct arrival *a, struct paxos_peer_link *link)
+{
+	u64 incarnation;
+
+	if (a->data[offsetof(struct paxos_wire_header, type)] != PAXOS_WIRE_HELLO ||
+	    check_tag(a) != PAXOS_REASON_OK)
+		return;
+	memcpy(&incarnation, a->data + offsetof(struct paxos_wire_header, incarnation),
+	       sizeof(incarnation));
+	WRITE_ONCE(link->twin, incarnation);
+	WRITE_ONCE(link->twin_at, paxos_timer_now());
+}
+
 /*
  * Finds the group and the sender. Accepts a datagram only if it comes from the address of a
  * configured member and its authentication tag was made with a key of the group. P34, P35
@@ -110,10 +134,11 @@ static enum paxos_reason authenticate(struct arrival *a, const struct paxos_sock
 		return PAXOS_REASON_NO_MEMBER;
 	/* A member that moves sends from its old address until all members know the new one. */
 	moves = !paxos_addr_is_source(&link->addr, a->skb);
-	if (moves && !paxos_addr_is_source(&link->before, a->skb))
+	if (moves && !paxos_addr_is_source(&link->before, a->skb)) {
+		note_twin(a, link);
 		return PAXOS_REASON_ADDRESS;
-	reason = paxos_keyring_check(&group->core.keys, &paxos_scratch()->subkeys, a->data,
-				     a->bytes);
+	}
+	reason = check_tag(a);
 	foreign = reason == PAXOS_REASON_AUTH;
 	/* "group show" lists the members that use another key. */
 	if (READ_ONCE(link->foreign) != foreign)

@@ -495,6 +495,7 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 
 	paxos_claim_ballot(core, from, msg->hello.highest, ob);
 	paxos_learner_prefix_seen(core, from, msg->hello.prefix);
+	core->highest_named = max(core->highest_named, msg->hello.prefix + msg->hello.above);
 	compare_hash(core, from, msg, ob);
 	if (core->state == PAXOS_STATE_ADOPTED) {
 		/* The member votes, so it knows that all voters have adopted the identity. */

@@ -21,9 +21,6 @@
 /* A removed node that sends no HELLO is dropped after this time, although it may not know. */
 #define LEAVE_MS	60000
 
-/* A voter that lost its state again within this time waits longer for its vote. */
-#define REPLACED_MS	600000
-
 static void read_seat(struct paxos_value *value, u32 i, struct paxos_wire_seat *seat)
 {
 	paxos_value_read(value, (u32)(sizeof(struct paxos_wire_change) + i * sizeof(*seat)),
@@ -315,9 +312,11 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 		if (old < 0 || new < 0 || !memcmp(before->voter[old].incarnation,
 						  m->voter[new].incarnation, PAXOS_ID_BYTES))
 			continue;
-		if (!peer->replaced_at || core->now - peer->replaced_at >= REPLACED_MS)
-			peer->replacements = 0;
-		peer->replacements = min_t(u8, peer->replacements + 1, PAXOS_REPLACEMENTS_MAX);
+		/* A node that learns the log again cannot tell how long ago this happened. */
+		if (core->state != PAXOS_STATE_VOTING)
+			continue;
+		peer->replacements = min_t(u8, paxos_peer_replacements(peer, core->now) + 1,
+					   PAXOS_REPLACEMENTS_MAX);
 		peer->replaced_at = max(core->now, 1ULL);
 	}
 }

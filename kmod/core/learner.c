@@ -244,5 +244,6 @@ void paxos_learner_prefix_seen(struct paxos_core *core, u8 from, u64 prefix)
 	struct paxos_peer *peer = paxos_core_peer(core, from);
 
 	peer->prefix = max(peer->prefix, prefix);
+	core->highest_named = max(core->highest_named, prefix);
 	paxos_catchup_set_target(core, from, prefix);
 }

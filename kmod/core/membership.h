@@ -7,7 +7,8 @@
 
 /**
  * struct paxos_membership - the voters in force
- * @version: instance that decided the membership, 0 = the first membership
+ * @version: instance that decided the membership; the first membership has 0, or after a recovery
+ *	the last instance that was kept from the old group
  * @options: options that are equal on all voters
  * @voter: the voters by rising node id
  */
@@ -36,12 +37,13 @@ static inline u64 paxos_node_bit(u32 node)
 	return 1ULL << (node - 1);
 }
 
-/* Are all options equal that must be equal on all voters? */
+/* Do @a and @b agree on the options that all voters must share? */
 #define paxos_options_equal(a, b)	(!paxos_options_difference(a, b))
 
 /*
- * Get the version of the first membership. It differs from those of all changes before a recovery,
- * so these have no effect on a node that learns them later.
+ * Get the version of the first membership. It is 0, or after a recovery the last instance that was
+ * kept from the old group. A membership change only applies to the version that it is based on.
+ * The old group's changes are based on lower versions, so a node that learns them ignores them.
  */
 static inline u64 paxos_descent_version(const struct paxos_descent *descent)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The pool: chunks of three sizes. The owner of the group adds them, and the core takes them. */
+/* The pool: chunks of three sizes. The pool's owner adds them, and the core takes them. */
 
 #include "pool.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The pool: the memory of a group, in chunks of three sizes. The core takes chunks from it and
- * never allocates. The owner of the group adds chunks before they are needed, in a context that
- * may sleep, and limits their number. P36
+ * never allocates. The pool's owner (kmod/memory.c in the module) adds chunks before they are
+ * needed, in a context that may sleep, and limits their total size. P36
  */
 #ifndef _PAXOS_CORE_POOL_H
 #define _PAXOS_CORE_POOL_H
@@ -31,7 +31,7 @@ struct paxos_chunk {
  * @returned: values whose last reference was released without the group's lock
  * @given: bytes that the owner has added and not taken back
  * @used: bytes of chunks that are in use
- * @limit: highest value of @given
+ * @limit: the log size in bytes; the owner adds no chunk that would raise @given above it
  * @window: instances that may be open, 0 = not known yet
  *
  * The group's lock protects all fields except @returned.

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * All that the core needs from the kernel, and the same for a C library, so that the module, the
- * tests and the simulator run the same code. Keep it short. Code that needs more belongs in the
- * callers of the core.
+ * The kernel interfaces that the core uses, and userspace versions of them, so that the module,
+ * the tests and the simulator run the same code. Keep this file short. Code that needs more belongs
+ * in the callers of the core.
  */
 #ifndef _PAXOS_CORE_PORT_H
 #define _PAXOS_CORE_PORT_H

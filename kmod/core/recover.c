@@ -40,10 +40,8 @@ static u8 find_longer(const struct paxos_core *core)
 /* Get the highest instance that this node or any member is known to have used. */
 static u64 highest_named(const struct paxos_core *core)
 {
-	u64 highest = max(core->log.top, core->catchup.target), members;
+	const u64 highest = max(core->log.top, max(core->catchup.target, core->highest_named));
 
-	for (members = core->members; members; members &= members - 1)
-		highest = max(highest, core->peer[__ffs64(members)].prefix);
 	/* A damaged member may name any number. All later jumps must fit above it. */
 	return min(highest, BIT_ULL(60));
 }
@@ -93,6 +91,7 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
 	core->first = core->membership;
 	paxos_membership_identity(&core->first, core->config.group, descent, core->identity);
 	core->catchup.target = core->log.prefix;
+	core->highest_named = 0;
 	core->successor = 0;
 	paxos_bootstrap_reset_peers(core);
 	core->hello_at = core->now;

@@ -36,7 +36,10 @@
 #define PAXOS_LEARN_DATAGRAMS	8
 
 /* A voter that keeps losing its state waits this many times longer for its vote, as an exponent. */
-#define PAXOS_REPLACEMENTS_MAX	4
+#define PAXOS_REPLACEMENTS_MAX	5
+
+/* It waits longer only if it loses its state within this time after it got its vote. */
+#define PAXOS_REPLACED_MS	600000
 
 #define PAXOS_TWINS		4	/* returns of an incarnation that show two hosts */
 #define PAXOS_LEARN_REQUESTS	4	/* LEARNs that a node has in flight at once */
@@ -129,6 +132,12 @@ static inline bool paxos_peer_is_proved(const struct paxos_peer *peer,
 {
 	return peer->heard && peer->boot == header->boot &&
 	       !memcmp(peer->incarnation, header->incarnation, PAXOS_ID_BYTES);
+}
+
+/* Count the replacements of a member that followed each other closely, up to this time. */
+static inline u8 paxos_peer_replacements(const struct paxos_peer *peer, u64 at)
+{
+	return at < peer->replaced_at + PAXOS_REPLACED_MS ? peer->replacements : 0;
 }
 
 /* Is this the first datagram with its sequence number? Always true without a key. */
@@ -709,6 +718,7 @@ struct paxos_barriers {
  * @successor: member that recovered another group from this one, 0 = none
  * @successor_next: highest number that such a group began with
  * @recovers_at: time when paxos_recover() asked the members, 0 = its next call asks them
+ * @highest_named: highest instance in which a member ever said that it has a value
  * @first: the first membership, which gave the group its identity
  * @membership: the voters in force for all instances above the decided prefix; valid once there is
  *	an identity
@@ -766,6 +776,7 @@ struct paxos_core {
 	u8 successor;
 	u64 successor_next;
 	u64 recovers_at;
+	u64 highest_named;
 	struct paxos_membership first;
 	struct paxos_membership membership;
 	struct paxos_membership next;
@@ -846,6 +857,13 @@ static inline bool paxos_core_has_identity(const struct paxos_core *core)
 static inline bool paxos_core_hears(const struct paxos_core *core, const struct paxos_peer *peer)
 {
 	return peer->heard && core->now - peer->heard_at < PAXOS_SILENT_MS;
+}
+
+/* Do two hosts still take turns at the address of a member? */
+static inline bool paxos_core_has_twins(const struct paxos_core *core,
+					const struct paxos_peer *peer)
+{
+	return peer->twins == PAXOS_TWINS && core->now - peer->changed_at < PAXOS_SILENT_MS;
 }
 
 /* Does a member belong to another group with the same id? */

@@ -184,7 +184,7 @@ static const char *why_no_voter(const struct paxos_core *core, u8 node, int *err
 	*error = -EEXIST;
 	if (paxos_membership_names(&core->membership, node, incarnation_of(core, node)))
 		return "the node is a voter already";
-	if (core->peer[node - 1].twins == PAXOS_TWINS)
+	if (paxos_core_has_twins(core, &core->peer[node - 1]))
 		return "two hosts use this node id: stop one of them";
 	*error = -ENOTCONN;
 	if (!has_contact(core, node))
@@ -260,8 +260,9 @@ void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev)
 static u64 return_ms(const struct paxos_core *core, const struct paxos_peer *peer)
 {
 	const u64 least = max_t(u64, PAXOS_SILENT_MS, RETURN_TIMEOUTS * core->config.timeout_max);
+	const u8 replacements = paxos_peer_replacements(peer, peer->changed_at);
 
-	return min_t(u64, least << peer->replacements, max_t(u64, least, RETURN_MAX_MS));
+	return min_t(u64, least << replacements, max_t(u64, least, RETURN_MAX_MS));
 }
 
 /* Has this voter lost its state, and does it wait for its vote? */

@@ -7,19 +7,23 @@
 #define OWNER	CLUSTER_OWNER
 #define WAIT	(PAXOS_SILENT_MS + PAXOS_HELLO_MS)
 
-/* Make a group whose last @learners nodes are learners, and let node 1 lead it. */
-static struct cluster *new_group(struct kunit *test, unsigned int n, u8 learners)
+/* Start a group whose last @learners nodes are learners, and let node 1 lead it. */
+static struct cluster *start_group(struct cluster *c, u8 learners)
 {
-	struct cluster *c = cluster_new(test, n);
 	u8 id;
 
-	for (id = 1; id <= n; id++)
+	for (id = 1; id <= c->n; id++)
 		cluster_add_members(c, id, learners);
 	cluster_pass(c, 10);
-	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
+	KUNIT_ASSERT_EQ(c->test, cluster_init(c, 1), 0);
 	cluster_pass(c, 2 * PAXOS_HELLO_MS);
 	cluster_lead(c, 1);
 	return c;
+}
+
+static struct cluster *new_group(struct kunit *test, unsigned int n, u8 learners)
+{
+	return start_group(cluster_new(test, n), learners);
 }
 
 static u64 voters(struct cluster *c, u8 id)
@@ -316,6 +320,112 @@ static void voter_without_state_gets_its_vote_back(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
+/* Restart node 3, and expect that node 1 gives it its vote back after this time. */
+static void expect_return_after(struct cluster *c, u32 ms)
+{
+	reboot(c, 3, 1);
+	pass_with_leader(c, 1, ms - 500);
+	KUNIT_EXPECT_EQ(c->test, cluster_core(c, 3)->state, PAXOS_STATE_NON_VOTING);
+	pass_with_leader(c, 1, 2500);
+	expect_voters(c, 7);
+}
+
+static void return_takes_ten_timeouts_and_at_most_a_minute(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+
+	cluster_core(c, 1)->config.timeout_max = 4000;
+	expect_return_after(c, 40000);
+	expect_return_after(c, 60000);
+}
+
+static void restart_after_a_long_time_waits_no_longer(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+
+	expect_return_after(c, PAXOS_SILENT_MS);
+	c->now += PAXOS_REPLACED_MS;
+	expect_return_after(c, PAXOS_SILENT_MS);
+}
+
+static void replacements_in_a_relearned_log_are_not_recent(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+
+	expect_return_after(c, PAXOS_SILENT_MS);
+	c->now += PAXOS_REPLACED_MS;
+	reboot(c, 1, 2);
+	pass_with_leader(c, 2, WAIT);
+	expect_return_after(c, PAXOS_SILENT_MS);
+}
+
+/* P8: a quorum of the old membership must decide the change that names the new incarnation. */
+static void voter_is_not_replaced_without_a_quorum(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+
+	reboot(c, 3, 1);
+	expect_progress(c, 1);
+	c->losing = 1ULL << PAXOS_WIRE_ACCEPTED;
+	pass_with_leader(c, 1, WAIT);
+	KUNIT_EXPECT_GT(test, cluster_core(c, 1)->grant.change, cluster_core(c, 1)->log.prefix);
+	KUNIT_EXPECT_FALSE(test, paxos_change_is_pending(cluster_core(c, 1)));
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->state, PAXOS_STATE_NON_VOTING);
+}
+
+/* P10: node 4 gets no ACCEPT, heartbeat or HELLO, so only the change tells it the ballot. */
+static void new_voter_hands_out_ballots_above_that_of_the_change(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 4, 1);
+	u64 ballot;
+
+	c->losing = 1ULL << PAXOS_WIRE_HELLO | 1ULL << PAXOS_WIRE_HEARTBEAT;
+	cluster_core(c, 1)->highest_seen = paxos_ballot_make(900, 1, true);
+	ballot = cluster_core(c, 1)->highest_seen;
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), 0);
+	cluster_pass(c, 100);
+	KUNIT_ASSERT_EQ(test, cluster_core(c, 4)->state, PAXOS_STATE_VOTING);
+	KUNIT_EXPECT_GT(test, cluster_hand_out(c->node[3], OWNER, 0), ballot);
+}
+
+/* The others have all its decisions and know that it has resigned, before any timeout. */
+static void leader_that_removes_itself_hands_over(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+	u8 id;
+
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 1, 0), 0);
+	cluster_pass(c, cluster_core(c, 2)->config.timeout_min / 2);
+	expect_voters(c, 6);
+	for (id = 1; id <= 3; id++)
+		KUNIT_EXPECT_EQ(test, cluster_core(c, id)->leader.ballot, 0);
+	expect_progress(c, 2);
+}
+
+static void set_quorum_sizes_stay_and_must_intersect(struct kunit *test)
+{
+	struct cluster *c = cluster_new(test, 5);
+	const struct paxos_quorum *q = &cluster_core(c, 2)->membership.options.quorum;
+	u8 id;
+
+	for (id = 1; id <= 5; id++)
+		cluster_core(c, id)->config.quorum_1 = 3;
+	start_group(c, 2);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_LEARNER), -EINVAL);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), 0);
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_EQ(test, q->voters, 4);
+	KUNIT_EXPECT_EQ(test, q->phase_1, 3);
+	KUNIT_EXPECT_EQ(test, q->phase_2, 2);
+	cluster_lead(c, 1);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 5, PAXOS_ROLE_VOTER), -EINVAL);
+}
+
+static void last_voter_is_not_removed(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, cluster_change(new_group(test, 2, 1), 1, 1, 0), -EINVAL);
+}
+
 /*
  * Node 3 gets its vote back. An ACCEPT for an instance below the change comes late. There, the
  * membership names the incarnation that node 3 had before. P8
@@ -379,6 +489,7 @@ static void leader_takes_fewer_values_for_a_late_voter(struct kunit *test)
 	c->losing = 0;
 	/* The voter has caught up, but has to wait for a minute. */
 	core->peer[2].replacements = 5;
+	core->peer[2].replaced_at = core->now;
 	pass_with_leader(c, 1, 12 * PAXOS_HELLO_MS);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, core->log.prefix);
 	KUNIT_EXPECT_TRUE(test, core->grant.ballot);
@@ -473,6 +584,18 @@ static void two_hosts_with_one_id_are_reported(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_VOTER), -EEXIST);
 	pass_with_leader(c, 1, 2 * WAIT);
 	expect_voters(c, 7);
+}
+
+static void operator_replaces_a_voter_after_its_twin_has_stopped(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+
+	reboot(c, 3, 1);
+	cluster_core(c, 3)->config.manual = true;
+	cluster_core(c, 1)->peer[2].twins = PAXOS_TWINS;
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_VOTER), -EEXIST);
+	pass_with_leader(c, 1, WAIT);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_VOTER), 0);
 }
 
 /* P23a: no trim point lies between a change and the instance where it takes effect. */
@@ -1423,6 +1546,15 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(change_that_cannot_work_is_refused),
 	KUNIT_CASE(change_that_would_stop_the_group_is_refused),
 	KUNIT_CASE(voter_without_state_gets_its_vote_back),
+	KUNIT_CASE(return_takes_ten_timeouts_and_at_most_a_minute),
+	KUNIT_CASE(restart_after_a_long_time_waits_no_longer),
+	KUNIT_CASE(replacements_in_a_relearned_log_are_not_recent),
+	KUNIT_CASE(voter_is_not_replaced_without_a_quorum),
+	KUNIT_CASE(new_voter_hands_out_ballots_above_that_of_the_change),
+	KUNIT_CASE(leader_that_removes_itself_hands_over),
+	KUNIT_CASE(set_quorum_sizes_stay_and_must_intersect),
+	KUNIT_CASE(last_voter_is_not_removed),
+	KUNIT_CASE(operator_replaces_a_voter_after_its_twin_has_stopped),
 	KUNIT_CASE(new_incarnation_does_not_vote_below_the_change),
 	KUNIT_CASE(leader_takes_fewer_values_for_a_late_voter),
 	KUNIT_CASE(one_voter_at_a_time_gets_its_vote_back),

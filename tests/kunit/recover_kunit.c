@@ -126,6 +126,33 @@ static void longer_log_of_a_member_wins(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, recover(c, 4, NULL), 0);
 }
 
+/* The others decide values that node 3 does not get, and then they restart. */
+static void highest_instance_of_a_restarted_member_is_reported(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_RECOVER };
+	struct cluster *c = cluster_new_group(test, 3);
+	u64 highest;
+	u8 id;
+
+	c->node[2]->down = true;
+	decide(c, 1, 5);
+	highest = cluster_core(c, 1)->log.prefix;
+	c->losing = 1ULL << PAXOS_WIRE_VALUES;
+	c->node[2]->down = false;
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	for (id = 1; id <= 2; id++)
+		cluster_restart(c, id);
+	for (id = 1; id <= 2; id++)
+		cluster_add_members(c, id, 0);
+	cluster_pass(c, 2 * PAXOS_SILENT_MS);
+	cluster_do(c, 3, &ev);
+	cluster_pass(c, PAXOS_SILENT_MS);
+	cluster_do(c, 3, &ev);
+	KUNIT_ASSERT_EQ(test, ev.error, 0);
+	KUNIT_EXPECT_EQ(test, ev.recovered.prefix, 0);
+	KUNIT_EXPECT_EQ(test, ev.recovered.highest, highest);
+}
+
 /* An old voter that reaches the new group says why it stands still. */
 static void old_voter_learns_of_the_new_group(struct kunit *test)
 {
@@ -381,7 +408,7 @@ static void number_of_the_first_new_instance_has_a_limit(struct kunit *test)
 	struct paxos_core *core = cluster_core(c, 3);
 	const u64 prefix = core->log.prefix;
 
-	core->peer[0].prefix = U64_MAX - 1000;
+	core->highest_named = U64_MAX - 1000;
 	KUNIT_EXPECT_EQ(test, recover(c, 3, NULL), 0);
 	KUNIT_EXPECT_GT(test, paxos_descent_number(&core->descent, prefix + 1), NUMBER);
 	KUNIT_EXPECT_LE(test, paxos_descent_number(&core->descent, prefix + 1), BIT_ULL(61));
@@ -537,6 +564,7 @@ static struct kunit_case recover_cases[] = {
 	KUNIT_CASE(log_of_one_node_goes_on),
 	KUNIT_CASE(group_that_can_go_on_is_not_recovered),
 	KUNIT_CASE(longer_log_of_a_member_wins),
+	KUNIT_CASE(highest_instance_of_a_restarted_member_is_reported),
 	KUNIT_CASE(old_voter_learns_of_the_new_group),
 	KUNIT_CASE(group_goes_on_after_too_many_restarts),
 	KUNIT_CASE(new_nodes_join_the_new_group),

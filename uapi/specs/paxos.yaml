@@ -487,6 +487,22 @@ attribute-sets:
         doc: >-
           The member belongs to another group with the same id, perhaps to one that
           was recovered from the same log.
+      -
+        name: lag
+        type: u64
+        doc: >-
+          Number of instances that this node had decided and the member had not,
+          when its last HELLO arrived.
+      -
+        name: counts
+        type: flag
+        doc: >-
+          The votes of the member count, because the membership names its present
+          incarnation.
+      -
+        name: twins
+        type: flag
+        doc: Two hosts have sent HELLOs with this node id in the last 3.5 seconds.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -1048,6 +1064,9 @@ operations:
             - follows
             - answered
             - stranger
+            - lag
+            - counts
+            - twins
       dump:
         request:
           attributes:

@@ -35,6 +35,9 @@ void member_decode(const struct nlmsghdr *nlh, struct paxosnl_member *member)
 	member->has_answered = tb[PAXOS_A_MEMBER_ANSWERED];
 	member->answered = nl_u64(tb[PAXOS_A_MEMBER_ANSWERED]);
 	member->stranger = tb[PAXOS_A_MEMBER_STRANGER];
+	member->counts = tb[PAXOS_A_MEMBER_COUNTS];
+	member->twins = tb[PAXOS_A_MEMBER_TWINS];
+	member->lag = nl_u64(tb[PAXOS_A_MEMBER_LAG]);
 }
 
 static struct nlmsghdr *member_request(struct paxosnl *nl, uint8_t command,

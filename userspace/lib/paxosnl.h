@@ -562,7 +562,7 @@ const char *paxosnl_sessions_error(const struct paxosnl_sessions *t);
  * paxosnl_sessions_next - get the instance that the table needs next
  * @t: the table
  *
- * Return: the instance to pass to paxosnl_sessions_feed(), 1 at first.
+ * Return: the instance from which to read the log for paxosnl_sessions_feed(), 1 at first.
  */
 uint64_t paxosnl_sessions_next(const struct paxosnl_sessions *t);
 
@@ -1078,6 +1078,9 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
  * @has_answered: the member has answered a HELLO of this node, and @answered is valid
  * @answered: ms since that answer, which shows that the link works both ways
  * @stranger: the member belongs to another group with the same id
+ * @counts: its votes count, because the membership names its present incarnation
+ * @twins: two hosts use this node id
+ * @lag: instances that this node had decided and the member had not, at its last HELLO
  */
 struct paxosnl_member {
 	uint32_t group_id;
@@ -1097,6 +1100,9 @@ struct paxosnl_member {
 	bool has_answered;
 	uint64_t answered;
 	bool stranger;
+	bool counts;
+	bool twins;
+	uint64_t lag;
 };
 
 typedef int (*paxosnl_member_cb)(const struct paxosnl_member *member,

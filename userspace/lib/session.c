@@ -42,7 +42,7 @@ struct session {
  * @size: number of slots, a power of two
  * @count: number of sessions; none is ever removed
  * @keep: number of instances that a session remembers, a power of two
- * @next: instance of the next entry
+ * @next: instance of the last entry that was read plus 1, 1 = none was read
  * @text: text of the last error
  */
 struct paxosnl_sessions {

@@ -111,6 +111,7 @@ int batch_run(struct ctl *ctl, const char *path)
 			    strerror(errno));
 	ctl->batch = path;
 	ctl->line = 0;
+	ctl->added = json_object();
 	ctl->stdin_taken = is_stdin;
 	errno = 0;
 	while (!rc && batch_line(ctl, file, &line, &size) >= 0) {
@@ -137,6 +138,8 @@ int batch_run(struct ctl *ctl, const char *path)
 	}
 	if (!rc && (ferror(file) || errno == ENOMEM))
 		rc = fail("cannot read \"%s\": %s", path, strerror(errno));
+	json_decref(ctl->added);
+	ctl->added = NULL;
 	free(line);
 	if (!is_stdin)
 		fclose(file);

@@ -121,7 +121,7 @@ static const char *synonym_of(const char *typed)
 	return typed;
 }
 
-/* A new user may leave the object out: "paxosctl create" means "paxosctl group add". */
+/* A new user may forget the object, so for "paxosctl create" suggest "paxosctl group add help". */
 static int fail_object(const char *word)
 {
 	static const char * const group_commands[] = { "show", "add", "set", "init", "del" };

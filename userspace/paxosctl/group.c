@@ -407,6 +407,8 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 		return fail_kernel(ctl->nl, "cannot add group \"%s\" at %s",
 				   group.name,
 				   address_format(&group.local, local));
+	if (ctl->batch && json_object_set_new(ctl->added, group.name, json_true()))
+		return fail("out of memory");
 	return EXIT_DONE;
 }
 
@@ -611,7 +613,7 @@ static int group_print_voter(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* Shows the voters once more, because they cannot be changed from now on. */
+/* Shows the voters once more, because only the log changes them from now on. */
 static int group_init_done(struct ctl *ctl, const struct paxosnl_group *group)
 {
 	struct print *p = &ctl->print;
@@ -719,6 +721,7 @@ static int group_init(struct ctl *ctl, int argc, char **argv)
 		rc = group_init_check(ctl, name, alone);
 	if (rc)
 		return rc;
+	json_object_del(ctl->added, name);
 	rc = paxosnl_open(&events);
 	if (rc)
 		return fail_open(rc);

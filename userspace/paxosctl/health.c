@@ -4,7 +4,10 @@
  */
 #include "paxosctl.h"
 
-/* Time in ms without a message from the leader, or without answers from its quorum, for a fault. */
+/*
+ * A leader or its quorum counts as lost after this time without a message, in ms, or after the
+ * election timeout if that is longer.
+ */
 #define LOST_MS	1000
 
 /**
@@ -41,6 +44,8 @@ static int health_member(const struct paxosnl_member *member, void *data)
 {
 	struct health *h = data;
 
+	if (member->twins)
+		health_fault(h, "two hosts use the id of node", member->node);
 	if (member->stranger && !member_is_silent(member)) {
 		health_fault(h, "belongs to another group with this id: node", member->node);
 		return 0;
@@ -49,14 +54,15 @@ static int health_member(const struct paxosnl_member *member, void *data)
 		return 0;
 	if (member_is_silent(member))
 		health_fault(h, "no message from voter node", member->node);
-	else if (member->state != PAXOS_STATE_VOTING)
+	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
 		health_fault(h, "no vote yet, or its state was lost: voter node",
 			     member->node);
 	return 0;
 }
 
-static void health_leader(struct health *h, const char *group)
+static void health_leader(struct health *h, const char *group, uint32_t timeout)
 {
+	const uint32_t lost = timeout > LOST_MS ? timeout : LOST_MS;
 	struct paxosnl_leader leader;
 
 	if (paxosnl_leader_get(h->ctl->nl, group, &leader))
@@ -64,7 +70,7 @@ static void health_leader(struct health *h, const char *group)
 	if (!leader.node)
 		health_fault(h, leader.followed ? "this node does not reach the leader, node" :
 			     "no leader", leader.followed);
-	else if (leader.leads ? leader.quorum >= LOST_MS : leader.heard >= LOST_MS)
+	else if (leader.leads ? leader.quorum >= lost : leader.heard >= lost)
 		health_fault(h, leader.leads ? "this leader has no answer from a quorum" :
 			     "no message from the leader, node", leader.leads ? 0 : leader.node);
 }
@@ -104,7 +110,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 		health_fault(&h, "a change of the voters is under way", 0);
 	if (group_filling(&group))
 		health_fault(&h, "the log is filling: trim it on this host", 0);
-	health_leader(&h, name);
+	health_leader(&h, name, group.timeout_max);
 	if (paxosnl_member_dump(ctl->nl, name, health_member, &h))
 		health_fault(&h, "cannot read the list of members", 0);
 	print_array_end(&ctl->print);

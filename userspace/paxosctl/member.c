@@ -40,7 +40,11 @@ void member_print(struct ctl *ctl, const struct paxosnl_member *member)
 		print_string(p, "state", member->has_heard ? ", state" : "state",
 			     paxosnl_state_name(member->state));
 	if (member->has_heard) {
+		print_bool(p, "counts", ", counts", member->counts);
+		if (!member->counts)
+			print_text(p, ", does not count");
 		print_number(p, "prefix", ", decided up to instance", member->prefix);
+		print_number(p, "lag", ", lag", member->lag);
 		print_number(p, "trim", ", trimmed up to", member->trim);
 		if (member->follows)
 			print_ballot(p, "follows", ", follows ballot", member->follows);
@@ -48,9 +52,11 @@ void member_print(struct ctl *ctl, const struct paxosnl_member *member)
 		print_text(p, "no message yet");
 	}
 	print_bool(p, "stranger", ", IN ANOTHER GROUP WITH THIS ID", member->stranger);
-	if (member->has_incarnation && (p->json || ctl->statistics))
-		print_hex(p, "incarnation", "incarnation", member->incarnation,
-			  sizeof(member->incarnation));
+	print_bool(p, "twins", ", TWO HOSTS USE THIS ID", member->twins);
+	/* Four bytes are enough to see that a member has restarted. */
+	if (member->has_incarnation)
+		print_hex(p, "incarnation", ", incarnation", member->incarnation,
+			  p->json || ctl->statistics ? sizeof(member->incarnation) : 4);
 }
 
 static int member_show_one(const struct paxosnl_member *member, void *data)
@@ -153,12 +159,33 @@ static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *memb
 	return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node, member->group);
 }
 
-static bool group_is_restarted(struct ctl *ctl, const char *name)
+/*
+ * Does this command only configure this host? It does in the batch that adds the group, because the
+ * file may be older than the last change of the voters.
+ */
+static bool member_is_local(struct ctl *ctl, const char *name)
 {
 	struct paxosnl_group group;
 
-	return !paxosnl_group_get(ctl->nl, name, &group) &&
-	       group.state == PAXOS_STATE_NON_VOTING;
+	if (paxosnl_group_get(ctl->nl, name, &group) || !group.has_identity)
+		return false;
+	if (json_object_get(ctl->added, name))
+		return true;
+	if (group.state != PAXOS_STATE_NON_VOTING)
+		return false;
+	note(ctl, "this node has no vote yet, so the member is added only here; to change the voters, use another node");
+	return true;
+}
+
+/* Does the command give this node itself another role? */
+static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
+{
+	struct paxosnl_group group;
+
+	return !paxosnl_group_get(ctl->nl, member->group, &group) && group.has_identity &&
+	       group.node == member->node && group.role != member->role &&
+	       member_same_address(&group.local, &member->address) &&
+	       !json_object_get(ctl->added, member->group);
 }
 
 /*
@@ -179,10 +206,10 @@ static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t 
 	if (rc)
 		return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node,
 				   member->group);
-	rc = voters_change(ctl, member->group, member->node, PAXOS_ROLE_LEARNER, timeout);
+	rc = voters_introduce(ctl, member->group, member->node, timeout);
 	if (rc == EXIT_REFUSED && added)
 		paxosnl_member_del(ctl->nl, member->group, member->node);
-	if (rc)
+	if (rc || voters_include(ctl, member->group, member->node))
 		return rc;
 	timeout = now_ms() < end ? (uint32_t)(end - now_ms()) : 0;
 	return voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
@@ -205,10 +232,12 @@ static int member_add(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	member.role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
+	if (member_is_self(ctl, &member))
+		return voters_change(ctl, member.group, member.node, member.role, timeout);
 	rc = paxosnl_member_new(ctl->nl, &member);
 	if (!rc || (rc == -EEXIST && member_is_there(ctl, &member)))
 		return EXIT_DONE;
-	if ((rc == -EBUSY || rc == -EEXIST) && group_is_restarted(ctl, member.group))
+	if ((rc == -EBUSY || rc == -EEXIST) && member_is_local(ctl, member.group))
 		return member_add_after_restart(ctl, &member);
 	/* The kernel adds voters only before init. Later a change in the log does it. */
 	if (!learner && (rc == -EBUSY || (rc == -EEXIST && member_changes_role(ctl, &member))))
@@ -259,20 +288,6 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 	return EXIT_DONE;
 }
 
-/* Is the node a voter of a running group? Then only a change in the log can remove it. */
-static bool member_votes(struct ctl *ctl, const char *name, uint32_t node)
-{
-	struct paxosnl_member member;
-	struct paxosnl_group group;
-
-	if (paxosnl_group_get(ctl->nl, name, &group) || !group.has_identity)
-		return false;
-	if (group.node == node)
-		return group.role == PAXOS_ROLE_VOTER;
-	return !paxosnl_member_get(ctl->nl, name, node, &member) &&
-	       member.role == PAXOS_ROLE_VOTER;
-}
-
 static int member_del(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t node = 0, timeout = CHANGE_TIMEOUT;
@@ -282,7 +297,7 @@ static int member_del(struct ctl *ctl, int argc, char **argv)
 	rc = member_named(ctl, argc, argv, &group, &node, &timeout);
 	if (rc)
 		return rc;
-	if (member_votes(ctl, group, node))
+	if (voters_include(ctl, group, node))
 		return voters_change(ctl, group, node, 0, timeout);
 	if (paxosnl_member_del(ctl->nl, group, node))
 		return fail_kernel(ctl->nl, "cannot delete member %u of \"%s\"",

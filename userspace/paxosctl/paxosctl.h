@@ -108,6 +108,7 @@ const char *address_format(const struct paxosnl_address *address,
  * @timestamp: option -t: print the time of events
  * @batch: path of the file with commands, or NULL
  * @line: number of the current line in that file
+ * @added: its keys are the groups that this file has added and not initialized; NULL = no file
  * @stdin_taken: commands come from standard input
  * @all: option -a: show the groups of all network namespaces
  * @netns: name of the network namespace of @nl if -n or -a is given, empty otherwise
@@ -119,6 +120,7 @@ struct ctl {
 	bool timestamp;
 	const char *batch;
 	unsigned long line;
+	json_t *added;
 	bool stdin_taken;
 	bool all;
 	char netns[NAME_MAX + 16];
@@ -267,6 +269,8 @@ int group_health(struct ctl *ctl, int argc, char **argv);
 
 /* voters.c */
 
+bool voters_include(struct ctl *ctl, const char *name, uint32_t node);
+int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
 int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t role,
 		  uint32_t timeout);
 

@@ -16,6 +16,7 @@
  * @group: name of the group
  * @node: the node
  * @role: enum paxos_role, 0 = it leaves the group
+ * @introduces: the change only makes the node known, so it must not take the vote of a voter
  * @end: time to give up, see now_ms()
  * @base: instance that decided the membership in force before
  * @last: last instance of that membership
@@ -29,6 +30,7 @@ struct change {
 	const char *group;
 	uint32_t node;
 	uint32_t role;
+	bool introduces;
 	uint64_t end;
 	uint64_t base;
 	uint64_t last;
@@ -42,6 +44,27 @@ enum change_state {
 	CHANGE_DONE,
 	CHANGE_VOID,	/* another change came first */
 };
+
+/**
+ * voters_include - check whether a node is a voter of a running group
+ * @ctl: the context
+ * @name: name of the group
+ * @node: id of the node, which may be this one
+ *
+ * Return: true if it is. Then only a change in the log can remove it.
+ */
+bool voters_include(struct ctl *ctl, const char *name, uint32_t node)
+{
+	struct paxosnl_member member;
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, name, &group) || !group.has_identity)
+		return false;
+	if (group.node == node)
+		return group.role == PAXOS_ROLE_VOTER;
+	return !paxosnl_member_get(ctl->nl, name, node, &member) &&
+	       member.role == PAXOS_ROLE_VOTER;
+}
 
 static int change_decided(const struct paxosnl_event *event, void *data)
 {
@@ -132,6 +155,8 @@ static int change_run(struct change *c)
 
 	/* If another change came first, try again. */
 	while (state == CHANGE_VOID) {
+		if (c->introduces && voters_include(c->ctl, c->group, c->node))
+			return EXIT_DONE;
 		if (paxosnl_group_get(c->ctl->nl, c->group, &group))
 			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
 		c->base = group.membership;
@@ -163,6 +188,36 @@ static int change_run(struct change *c)
 	return EXIT_DONE;
 }
 
+static int change_open_and_run(struct change *c)
+{
+	int rc = paxosnl_open(&c->events);
+
+	if (rc)
+		return fail_open(rc);
+	rc = change_run(c);
+	paxosnl_close(c->events);
+	return rc;
+}
+
+/**
+ * voters_introduce - make a node known to all members as a learner, unless it is a voter
+ * @ctl: the context
+ * @group: name of the group
+ * @node: id of the node
+ * @timeout: longest time in ms
+ *
+ * Return: an exit code.
+ */
+int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout)
+{
+	struct change c = {
+		.ctl = ctl, .group = group, .node = node, .role = PAXOS_ROLE_LEARNER,
+		.introduces = true, .end = now_ms() + timeout,
+	};
+
+	return change_open_and_run(&c);
+}
+
 /**
  * voters_change - change the role of a node in a running group, and wait for it
  * @ctl: the context
@@ -179,12 +234,6 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 	struct change c = {
 		.ctl = ctl, .group = group, .node = node, .role = role, .end = now_ms() + timeout,
 	};
-	int rc;
 
-	rc = paxosnl_open(&c.events);
-	if (rc)
-		return fail_open(rc);
-	rc = change_run(&c);
-	paxosnl_close(c.events);
-	return rc;
+	return change_open_and_run(&c);
 }
