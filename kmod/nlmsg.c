@@ -242,7 +242,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 	return error;
 }
 
-/* Does another incarnation of a member send from another address? */
+/* Is a member up, while another incarnation of it sends from another address? */
 static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct paxos_peer *peer)
 {
 	const struct paxos_peer_link *link;
@@ -256,6 +256,7 @@ static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct 
 	}
 	rcu_read_unlock();
 	return at && paxos_timer_elapsed(at) < PAXOS_SILENT_MS &&
+	       paxos_timer_elapsed(peer->heard_at) < PAXOS_SILENT_MS &&
 	       memcmp(&incarnation, peer->incarnation, sizeof(incarnation));
 }
 

@@ -48,12 +48,11 @@ static bool has_contact(const struct paxos_core *core, u8 node)
 	for (voters = core->membership.options.voters; voters; voters &= voters - 1) {
 		const u8 id = (u8)(__ffs64(voters) + 1);
 
-		if (id == core->config.node ? is_heard(core, node) :
-		    id == node || (is_heard(core, id) && core->peer[id - 1].hears & bit))
+		if (id == node || (id == core->config.node ? is_heard(core, node) :
+				   is_heard(core, id) && core->peer[id - 1].hears & bit))
 			heard |= voters & -voters;
 	}
-	return node == core->config.node ||
-	       paxos_quorum_has(heard, max(quorum->phase_1, quorum->phase_2));
+	return paxos_quorum_has(heard, max(quorum->phase_1, quorum->phase_2));
 }
 
 /* Is a node far behind? As a voter it could hold up the group until it has the log. */

@@ -247,6 +247,7 @@ static void change_that_cannot_work_is_refused(struct kunit *test)
 	cluster_pass(c, WAIT);
 	cluster_lead(c, 1);
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), -ENOTCONN);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 4, 4, PAXOS_ROLE_VOTER), -ENOTCONN);
 	c->cut[3] = 0;
 	cluster_pass(c, WAIT);
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), -EBUSY);

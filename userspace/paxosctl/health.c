@@ -44,8 +44,9 @@ static int health_member(const struct paxosnl_member *member, void *data)
 {
 	struct health *h = data;
 
+	/* This is only a warning, because a replayed HELLO looks the same. */
 	if (member->twins)
-		health_fault(h, "two hosts use the id of node", member->node);
+		note(h->ctl, "two hosts use the id of node %u: stop one of them", member->node);
 	if (member->stranger && !member_is_silent(member)) {
 		health_fault(h, "belongs to another group with this id: node", member->node);
 		return 0;

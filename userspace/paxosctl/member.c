@@ -177,14 +177,13 @@ static bool member_is_local(struct ctl *ctl, const char *name)
 	return true;
 }
 
-/* Does the command give this node itself another role? */
+/* Does the command name this node itself, in a running group? */
 static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
 {
 	struct paxosnl_group group;
 
 	return !paxosnl_group_get(ctl->nl, member->group, &group) && group.has_identity &&
-	       group.node == member->node && group.role != member->role &&
-	       member_same_address(&group.local, &member->address) &&
+	       group.node == member->node && member_same_address(&group.local, &member->address) &&
 	       !json_object_get(ctl->added, member->group);
 }
 
@@ -233,7 +232,8 @@ static int member_add(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	member.role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
 	if (member_is_self(ctl, &member))
-		return voters_change(ctl, member.group, member.node, member.role, timeout);
+		return voters_include(ctl, member.group, member.node) != learner ? EXIT_DONE :
+		       voters_change(ctl, member.group, member.node, member.role, timeout);
 	rc = paxosnl_member_new(ctl->nl, &member);
 	if (!rc || (rc == -EEXIST && member_is_there(ctl, &member)))
 		return EXIT_DONE;
