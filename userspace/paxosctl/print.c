@@ -162,7 +162,8 @@ void print_text(struct print *p, const char *text)
 {
 	if (p->json)
 		return;
-	print_label(p, NULL);
+	if (*text != ',')
+		print_label(p, NULL);
 	fputs(text, p->file);
 }
 
