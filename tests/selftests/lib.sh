@@ -548,14 +548,12 @@ same_logs() {
 	wait_for "${PATIENCE:-60}" save_logs "$@"
 	shift
 	for i in "$@"; do
-		jq -e '[.[].instance] == [range(1; length + 1)]' \
-			"$work/log.$i" >"$work/jq" ||
-			fail "the log of node $i has holes"
 		cmp "$work/log.$1" "$work/log.$i" ||
 			fail "the logs of nodes $1 and $i differ"
 	done
-	jq -e "length >= $least" "$work/log.$1" >"$work/jq" ||
-		fail "the log is shorter than $least entries"
+	jq -e "length >= $least and [.[].instance] == [range(1; length + 1)]" \
+		"$work/log.$1" >"$work/jq" ||
+		fail "the log has holes, or is shorter than $least entries"
 }
 
 # check_values LOG FILE...: the log has every line of the files, and except for no-ops
