@@ -441,7 +441,7 @@ static void grant_below_the_ballot_of_another_leader_is_refused(struct kunit *te
 }
 
 /* A learner gets no ACCEPT, so the leader must send it DECIDED in time. P18a */
-static void learner_gets_the_last_decided_instance(struct kunit *test)
+static void expect_decided_at_the_learner(struct kunit *test, bool further_accept)
 {
 	struct cluster *c = cluster_new(test, 4);
 	struct paxos_value *value[4];
@@ -461,10 +461,21 @@ static void learner_gets_the_last_decided_instance(struct kunit *test)
 	/* The later values are not decided, and no heartbeat can announce the second. */
 	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPTED) | BIT_ULL(PAXOS_WIRE_HEARTBEAT);
 	submit(c, 1, &value[2], 1);
-	submit(c, 1, &value[3], 1);
+	if (further_accept)
+		submit(c, 1, &value[3], 1);
 	cluster_pass(c, 2 * PAXOS_TELL_MS);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 2);
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 4, 2, value[1]));
+}
+
+static void learner_gets_the_last_decided_instance(struct kunit *test)
+{
+	expect_decided_at_the_learner(test, false);
+}
+
+static void further_accept_does_not_delay_a_learner(struct kunit *test)
+{
+	expect_decided_at_the_learner(test, true);
 }
 
 static void single_voter_can_lead(struct kunit *test)
@@ -824,6 +835,7 @@ static struct kunit_case leader_cases[] = {
 	KUNIT_CASE(first_heartbeat_answers_may_take_as_long_as_promises),
 	KUNIT_CASE(grant_below_the_ballot_of_another_leader_is_refused),
 	KUNIT_CASE(learner_gets_the_last_decided_instance),
+	KUNIT_CASE(further_accept_does_not_delay_a_learner),
 	KUNIT_CASE(single_voter_can_lead),
 	KUNIT_CASE(silent_leader_is_dropped_after_the_timeout),
 	KUNIT_CASE(promise_without_a_vote_does_not_prevent_a_grant),
