@@ -33,13 +33,11 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
 /**
  * struct step_result - results of a step that are used after the lock is released
  * @header: header of the messages; valid if the outbox has messages
- * @durable: last durable record; valid if the outbox has messages
  * @refill: the pool needs chunks or has spare ones
  * @peers: the log has changed the members
  */
 struct step_result {
 	struct paxos_header header;
-	u64 durable;
 	bool refill;
 	bool peers;
 };
@@ -93,7 +91,6 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		paxos_core_header(core, &result->header);
 		result->header.sequence = group->sequence + 1;
 		group->sequence += ob->n_out;
-		result->durable = core->durable;
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
@@ -128,7 +125,7 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
 	if (ob->lost)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	if (ob->n_out)
-		paxos_send_outbox(group, scratch, &result.header, result.durable);
+		paxos_send_outbox(group, scratch, &result.header);
 	if (ob->n_notes)
 		paxos_notify(group, ob);
 	if (ob->barriers) {

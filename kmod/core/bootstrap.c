@@ -76,6 +76,36 @@ static void set_identity(struct paxos_core *core, const struct paxos_membership 
 	set_state(core, state, ob);
 }
 
+/**
+ * paxos_bootstrap_restore - give a node the identity that its journal has
+ * @core: the group, without an identity
+ * @msg: the INIT from the journal
+ * @ob: the outbox
+ *
+ * Return: false if the INIT is not valid.
+ */
+bool paxos_bootstrap_restore(struct paxos_core *core, const struct paxos_msg *msg,
+			     struct paxos_outbox *ob)
+{
+	const struct paxos_descent *descent = &msg->init.descent;
+	struct paxos_membership m = {
+		.version = paxos_descent_version(descent),
+		.options = msg->init.options,
+	};
+	u8 identity[PAXOS_ID_BYTES], state = PAXOS_STATE_NON_VOTING;
+
+	memcpy(m.voter, msg->init.voter, sizeof(m.voter));
+	if (paxos_quorum_check(&m.options.quorum))
+		return false;
+	paxos_membership_identity(&m, core->config.group, descent, identity);
+	if (paxos_membership_names(&m, core->config.node, core->config.incarnation))
+		state = msg->init.live ? PAXOS_STATE_VOTING : PAXOS_STATE_ADOPTED;
+	else if (core->config.role == PAXOS_ROLE_LEARNER)
+		state = PAXOS_STATE_LEARNING;
+	set_identity(core, &m, descent, identity, state, ob);
+	return true;
+}
+
 /* Has a voter adopted this node's identity, by its latest HELLO? */
 static bool has_adopted(struct paxos_core *core, const struct paxos_voter *voter)
 {
@@ -237,15 +267,12 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 
 static void send_init(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
-	const struct paxos_membership *m = &core->first;
 	struct paxos_out *out;
 
 	out = paxos_outbox_message(ob, PAXOS_WIRE_INIT, to & ~paxos_core_self(core));
 	if (!out)
 		return;
-	out->msg.init.options = m->options;
-	memcpy(out->msg.init.voter, m->voter, sizeof(m->voter));
-	out->msg.init.descent = core->descent;
+	paxos_core_write_init(core, &out->msg);
 	out->msg.init.live = core->state != PAXOS_STATE_ADOPTED;
 }
 

@@ -349,6 +349,9 @@ static void end_ballots(struct paxos_core *core, struct paxos_outbox *ob)
 		note->reason = PAXOS_REFUSAL_MEMBERSHIP;
 	}
 	core->delayed_answer.ballot = 0;
+	/* A promise that still waits for its record is void, so do not answer it. */
+	if (core->promise.record)
+		core->promise.record = U64_MAX;
 }
 
 /**

@@ -43,7 +43,6 @@ struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
 	out->msg.type = type;
 	out->msg.entry = &ob->entry[ob->n_entries];
 	out->to = to;
-	out->after = 0;
 	out->size = 0;
 	return out;
 }

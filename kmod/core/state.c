@@ -44,6 +44,31 @@ void paxos_core_init(struct paxos_core *core, const struct paxos_config *config,
 }
 
 /**
+ * paxos_core_start - name the state that this node starts with
+ * @core: the group, which has sent nothing yet
+ * @incarnation: random number
+ * @boot: how often the node started with this incarnation
+ */
+void paxos_core_start(struct paxos_core *core, const u8 incarnation[PAXOS_ID_BYTES], u32 boot)
+{
+	memcpy(core->config.incarnation, incarnation, PAXOS_ID_BYTES);
+	core->config.boot = boot;
+	core->nonce = first_nonce(&core->config);
+}
+
+/**
+ * paxos_core_write_init - make the INIT that proves the identity of the group
+ * @core: the group, which has an identity
+ * @msg: an INIT, whose body is filled in except for &paxos_msg.init.live
+ */
+void paxos_core_write_init(const struct paxos_core *core, struct paxos_msg *msg)
+{
+	msg->init.options = core->first.options;
+	memcpy(msg->init.voter, core->first.voter, sizeof(core->first.voter));
+	msg->init.descent = core->descent;
+}
+
+/**
  * paxos_core_clear_intake - forget which values members submitted to this node
  * @core: the group
  *

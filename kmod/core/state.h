@@ -173,7 +173,7 @@ enum paxos_phase {
  * @again: voters that were asked again for a lost page, and have not sent it yet
  * @retry_at: time of the next retransmission
  * @retry_ms: time between two retransmissions
- * @record: record of this node's own promise, see paxos_core_record()
+ * @waits: the first PREPARE waits until this node's own promise is durable
  * @reported: highest ballot of a vote for @from in the promises
  * @reporter: voter that reported that vote, or that sent the last fetched value; this node asks it
  *	first for the next value
@@ -198,10 +198,10 @@ struct paxos_proposal {
 	u64 again;
 	u64 retry_at;
 	u32 retry_ms;
-	u64 record;
 	u64 reported;
 	u8 reporter;
 	u8 phase;
+	bool waits;
 	bool single;
 	bool granted;
 };
@@ -226,6 +226,16 @@ static inline void paxos_proposal_end_phase_2(struct paxos_proposal *p)
 	if (paxos_proposal_is_busy(p))
 		p->phase = PAXOS_PHASE_PREPARED;
 }
+
+/**
+ * struct paxos_seen - the journal of a member, as far as this node knows it
+ * @incarnation: incarnation of the member
+ * @record: highest durable record that the member has named, 0 = none
+ */
+struct paxos_seen {
+	u8 incarnation[PAXOS_ID_BYTES];
+	u64 record;
+};
 
 /**
  * struct paxos_config - the operator's settings
@@ -268,7 +278,7 @@ struct paxos_config {
  * @ballot: the promised ballot, 0 = none
  * @nonce: nonce of the PREPARE
  * @from: first instance that the PREPARE asked for; the promise itself holds for all
- * @record: its record, see paxos_core_record()
+ * @record: its record while the answer waits for it, see paxos_core_record()
  * @page: first instance of the highest page that another node asked for, 0 = none
  * @page_at: time of that PREPARE
  */
@@ -736,6 +746,7 @@ struct paxos_barriers {
  * @peer: the members by node id - 1
  * @members: configured members except this node, bit node - 1 for each
  * @peers_changed: a change of the membership has added, moved or removed members
+ * @seen: the journals of the members by node id - 1. P33b
  * @log: the instances
  * @promise: this acceptor's promise for all instances
  * @delayed_answer: votes whose ACCEPTED waits
@@ -743,7 +754,9 @@ struct paxos_barriers {
  * @risen: limits how fast members can raise the counter of @highest_seen; see claim.c
  * @highest_promised: highest ballot that this acceptor promised or voted at, in any instance
  * @record: number of the last record
+ * @awaited: number of the last record that an answer waits for, 0 = none ever did
  * @durable: number of the last durable record
+ * @saved: the journal has the chosen values up to this instance; unused without a journal
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up
@@ -791,6 +804,7 @@ struct paxos_core {
 	struct paxos_peer peer[PAXOS_NODE_MAX];
 	u64 members;
 	bool peers_changed;
+	struct paxos_seen seen[PAXOS_NODE_MAX];
 	struct paxos_log log;
 	struct paxos_promise promise;
 	struct paxos_delayed_answer delayed_answer;
@@ -798,7 +812,9 @@ struct paxos_core {
 	u64 risen;
 	u64 highest_promised;
 	u64 record;
+	u64 awaited;
 	u64 durable;
+	u64 saved;
 	struct paxos_proposal *proposals;
 	struct paxos_catchup catchup;
 	struct paxos_transfer transfer;
@@ -823,15 +839,23 @@ struct paxos_core {
 };
 
 /*
- * Number the record of a change that must survive a crash. A message that relies on the change
- * names the record, and leaves once the record is durable. P7
+ * Number the record of a change that must survive a crash. Returns the record that must be durable
+ * before an answer relies on the change, 0 = there is no journal. P7
  */
 static inline u64 paxos_core_record(struct paxos_core *core)
 {
 	core->record++;
-	if (core->volatile_store)
-		core->durable = core->record;
-	return core->record;
+	if (!core->volatile_store)
+		return core->record;
+	core->durable = core->record;
+	return 0;
+}
+
+/* The same if an answer waits for the record, so that it must be written at once. */
+static inline u64 paxos_core_await(struct paxos_core *core)
+{
+	core->awaited = paxos_core_record(core);
+	return core->awaited;
 }
 
 /*
@@ -934,6 +958,8 @@ void paxos_core_init(struct paxos_core *core, const struct paxos_config *config,
 		     bool volatile_store, u64 now);
 void paxos_core_clear(struct paxos_core *core);
 void paxos_core_clear_intake(struct paxos_core *core);
+void paxos_core_start(struct paxos_core *core, const u8 incarnation[PAXOS_ID_BYTES], u32 boot);
+void paxos_core_write_init(const struct paxos_core *core, struct paxos_msg *msg);
 void paxos_core_header(const struct paxos_core *core, struct paxos_header *header);
 void paxos_core_options(const struct paxos_core *core, struct paxos_options *options);
 struct paxos_proposal *paxos_core_proposal(const struct paxos_core *core, u64 ballot);

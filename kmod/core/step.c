@@ -420,6 +420,14 @@ static void submit_values(struct paxos_core *core, struct paxos_event *ev)
 	paxos_submission_take(core, ev);
 }
 
+/* Records have become durable, so send what waited for them. P7 */
+static void records_durable(struct paxos_core *core, struct paxos_event *ev,
+			    struct paxos_outbox *ob)
+{
+	core->durable = max(core->durable, ev->durable.record);
+	ev->more = !paxos_acceptor_durable(core, ev->durable.prefix, ob);
+}
+
 static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	switch (ev->type) {
@@ -452,8 +460,7 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 	case PAXOS_EVENT_TRIM:
 		return trim_log(core, ev, ob);
 	case PAXOS_EVENT_DURABLE:
-		core->durable = max(core->durable, ev->durable);
-		return;
+		return records_durable(core, ev, ob);
 	case PAXOS_EVENT_GRANT:
 		return paxos_proposal_grant(core, ev, ob);
 	case PAXOS_EVENT_RENEW:
@@ -472,11 +479,6 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		return paxos_bootstrap_ask_members(core, ob);
 	case PAXOS_EVENT_KEY:
 		return ev->key.key ? paxos_rekey_begin(core, ev) : paxos_rekey_prepare(core, ev);
-	case PAXOS_EVENT_SELF:
-		if (PAXOS_VIOLATED(ev->self->after > core->durable))
-			return;
-		ev->reason = dispatch_message(core, core->config.node, &ev->self->msg, ob);
-		return;
 	default:
 		paxos_acceptor_tick(core, ob);
 		paxos_transfer_tick(core, ob);
@@ -489,11 +491,9 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 }
 
 /*
- * Deliver this node's messages to itself, in the same way as those of other nodes. P7: a message
- * that depends on a record which is not durable yet keeps this node's bit in @to. The caller
- * delivers it later, by PAXOS_EVENT_SELF. Answers are appended to the outbox, and this loop
- * delivers them too. It ends, because each answer belongs to a later phase of Paxos than its
- * question.
+ * Deliver this node's messages to itself, in the same way as those of other nodes. Answers are
+ * appended to the outbox, and this loop delivers them too. It ends, because each answer belongs to
+ * a later phase of Paxos than its question.
  */
 static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *ob)
 {
@@ -502,7 +502,7 @@ static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *
 	for (; i < ob->n_out; i++) {
 		struct paxos_out *out = &ob->out[i];
 
-		if (!(out->to & self) || out->after > core->durable)
+		if (!(out->to & self))
 			continue;
 		out->to &= ~self;
 		dispatch_message(core, core->config.node, &out->msg, ob);
@@ -523,7 +523,14 @@ static void warn_when_filling(struct paxos_core *core, struct paxos_outbox *ob)
 	}
 }
 
-static void advance_prefix(struct paxos_core *core, struct paxos_outbox *ob)
+/**
+ * paxos_step_advance - move the decided prefix over chosen instances
+ * @core: the group
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; O(instances that it moves over).
+ */
+void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	u64 n = paxos_log_advance(&core->log, core->descent.origin, 0), more;
 
@@ -589,7 +596,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	if (paxos_barrier_asks(core))
 		paxos_barrier_ask(core, ob);
 	delivered = deliver_to_self(core, 0, ob);
-	advance_prefix(core, ob);
+	paxos_step_advance(core, ob);
 	/* Skip this after a dropped message, because it rarely makes room for submissions. */
 	if (ev->reason == PAXOS_REASON_OK) {
 		paxos_client_push(core, ob);
@@ -598,7 +605,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	}
 	if (ob->n_out > delivered) {
 		deliver_to_self(core, delivered, ob);
-		advance_prefix(core, ob);
+		paxos_step_advance(core, ob);
 	}
 	if (paxos_leader_has_finished(core))
 		paxos_leader_finished(core, ob);

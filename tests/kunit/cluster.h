@@ -205,6 +205,7 @@ int cluster_accept(struct cluster_node *node, u64 owner, u64 ballot, u64 instanc
 int cluster_adopt(struct cluster_node *node, u64 owner, u64 ballot, u64 instance,
 		  const struct paxos_vid *id);
 void cluster_tick(struct cluster_node *node, u64 now);
+void cluster_durable(struct cluster_node *node, u64 record, u64 saved);
 /* Messages of another voter to one node. */
 enum paxos_reason cluster_promise(struct cluster_node *node, u8 from, u64 ballot, u64 instance,
 				  bool single);

@@ -13,7 +13,7 @@ uint64_t node_ms(const struct sim *sim, const struct sim_node *node)
 }
 
 /* Do the work of the module's worker: give the pool memory before the core needs it. */
-static void refill(struct sim *sim, struct sim_node *node)
+void node_give(struct sim *sim, struct sim_node *node)
 {
 	enum paxos_chunk_class class;
 
@@ -55,7 +55,7 @@ static void wake_worker(struct sim *sim, struct sim_node *node)
 	rng = rng_stream(sim->order->seed, STREAM_WORKER,
 			 (uint64_t)node->id << 32 | ++node->refills);
 	if (!fault_strikes(sim, KNOB_late, node->id, 0, node->refills, &rng)) {
-		refill(sim, node);
+		node_give(sim, node);
 		return;
 	}
 	node->refill_at = sim->now + rng_between(&rng, 1000, 1000000);
@@ -69,7 +69,7 @@ void node_refill(struct sim *sim, struct sim_node *node, uint32_t starts)
 	if (!node->up || starts != node->starts || node->refill_at != sim->now)
 		return;
 	node->refill_at = 0;
-	refill(sim, node);
+	node_give(sim, node);
 }
 
 static void queue_tick(struct sim *sim, struct sim_node *node)
@@ -86,19 +86,12 @@ static void queue_tick(struct sim *sim, struct sim_node *node)
 	});
 }
 
-/*
- * P7: a message that relies on a record waits until the record is durable. Messages that the node
- * sends only to itself were delivered within the step.
- */
+/* Messages that the node sends only to itself were delivered within the step. */
 static void send_out(struct sim *sim, struct sim_node *node, const struct paxos_out *out)
 {
 	check_make(sim, node, &out->msg);
-	if (out->to && out->after > node->durable) {
-		disk_hold(node, out);
-		return;
-	}
 	check_leave(sim, node, &out->msg, !out->to);
-	network_send(sim, node, out, node->core.membership.version);
+	network_send(sim, node, out);
 }
 
 static void deliver_note(struct sim *sim, struct sim_node *node, const struct paxos_note *note)
@@ -139,12 +132,11 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 	check_begin(sim, node, event);
 	bits = paxos_step(&node->core, event, ob);
 	remote_step(sim, node, bits);
-	disk_write(sim, node);
 	check_event(sim, node, event);
 	check_delayed(sim, node);
 	for (i = 0; i < ob->n_out; i++)
 		send_out(sim, node, &ob->out[i]);
-	check_state(sim, node, ob);
+	check_state(sim, node);
 	for (i = 0; i < ob->n_notes; i++) {
 		trace_note(sim, node, &ob->note[i]);
 		check_note(sim, node, &ob->note[i]);
@@ -162,6 +154,8 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 	paxos_outbox_release(ob);
 	if ((bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&node->pool))
 		wake_worker(sim, node);
+	if (event->type != PAXOS_EVENT_DURABLE)
+		disk_write(sim, node);
 	queue_tick(sim, node);
 }
 
@@ -185,7 +179,8 @@ static void draw_incarnation(struct sim *sim, struct sim_node *node, uint8_t out
 	memcpy(out, half, sizeof(half));
 }
 
-void node_start(struct sim *sim, struct sim_node *node)
+/* Start a node. If it has a journal and @keeps is set, it keeps its state. */
+void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 {
 	static const uint8_t secret[PAXOS_KEY_LEN] = "the key of the simulated group";
 	struct paxos_config config = {
@@ -212,12 +207,18 @@ void node_start(struct sim *sim, struct sim_node *node)
 	if (sim->plan.key)
 		paxos_key_make(&config.key, secret);
 	paxos_pool_init(&node->pool, log_size);
-	refill(sim, node);
+	node_give(sim, node);
 	node->dir = calloc(dir_size, sizeof(*node->dir));
 	if (!node->dir)
 		abort();
 	paxos_core_init(&node->core, &config, &node->pool, node->dir, dir_size,
 			!sim->plan.disk, node_ms(sim, node));
+	keeps = keeps && node->disk;
+	if (keeps)
+		disk_restore(sim, node);
+	else
+		disk_make(sim, node, config.incarnation);
+	check_restart(sim, node, keeps);
 	node->up = true;
 	node->tick_at = 0;
 	node->refill_at = 0;
@@ -258,7 +259,7 @@ void node_stop(struct sim *sim, struct sim_node *node)
 	for (client = sim->client; client < sim->client + sim->n_clients; client++)
 		if (client->node == node->id)
 			client_kill(sim, client);
-	disk_stop(node);
+	disk_stop(sim, node);
 	while (node->core.proposals) {
 		struct paxos_proposal *p = node->core.proposals;
 

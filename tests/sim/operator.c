@@ -98,7 +98,7 @@ static void readd_nodes(struct sim *sim)
 			continue;
 		sim_note(sim, "node %u is deleted and added anew", node->id);
 		node_stop(sim, node);
-		node_start(sim, node);
+		node_start(sim, node, false);
 	}
 }
 

@@ -79,7 +79,7 @@ static void build_nodes(struct sim *sim)
 		if (story_is_late(sim, sim->node[i].id))
 			continue;
 		if (sim->node[i].voter || !plan->join)
-			node_start(sim, &sim->node[i]);
+			node_start(sim, &sim->node[i], false);
 		else
 			queue_push(sim, (struct sim_event){
 				.at = 1000 * plan->join, .type = SIM_JOIN, .to = (uint8_t)(i + 1),
@@ -164,7 +164,7 @@ static void handle(struct sim *sim, struct sim_event *ev)
 		break;
 	case SIM_JOIN:
 		sim_note(sim, "node %u is added as a learner", node->id);
-		node_start(sim, node);
+		node_start(sim, node, false);
 		break;
 	case SIM_CLIENT_TIMER:
 		client_timer(sim, &sim->client[ev->to]);
@@ -333,8 +333,10 @@ static void run(struct sim *sim)
 	if (!sim->failed)
 		check_end(sim);
 	sim->trace = SIM_TRACE_NONE;
-	for (i = 0; i < sim->n_nodes; i++)
+	for (i = 0; i < sim->n_nodes; i++) {
 		node_stop(sim, &sim->node[i]);
+		disk_free(&sim->node[i]);
+	}
 	candidates_free(sim);
 	rangers_free(sim);
 	readers_free(sim);
