@@ -591,3 +591,8 @@ check_reports() {
 	[ "$(wc -l <"$2:$3")" -eq "$(wc -l <"$2")" ] ||
 		fail "node $3 did not report an instance for each line"
 }
+
+# Can this kernel put numbers and names into an error text? Linux 6.1 only sends constant texts.
+formats_errors() {
+	[[ $(uname -r) != 6.1.* ]]
+}
