@@ -94,6 +94,10 @@ static uint64_t draw(uint64_t below)
 
 static void fill(uint8_t *to, size_t length)
 {
+	for (; length >= sizeof(state); length -= sizeof(state), to += sizeof(state)) {
+		draw(1);
+		memcpy(to, &state, sizeof(state));
+	}
 	while (length--)
 		*to++ = (uint8_t)draw(256);
 }
@@ -401,6 +405,19 @@ static void watch(struct port *p)
 	}
 }
 
+/*
+ * A real attacker has its own CPU, but this one takes its time from the members. So skip the
+ * queueing discipline, and record only a few frames in each round.
+ */
+static void port_make_cheap(const struct port *p)
+{
+	const int on = 1, bytes = 4096;
+
+	if (setsockopt(p->fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes)) ||
+	    setsockopt(p->fd, SOL_PACKET, PACKET_QDISC_BYPASS, &on, sizeof(on)))
+		die("setsockopt");
+}
+
 static void port_open(struct port *p, const char *name)
 {
 	struct sockaddr_ll at = {
@@ -482,6 +499,8 @@ int main(int argc, char **argv)
 	state = strtoull(argv[4], NULL, 10) * 2 + 1;
 	for (i = 0; i < n; i++)
 		port_open(&ports[i], argv[5 + i]);
+	for (i = 0; i < n && kind == ATTACK; i++)
+		port_make_cheap(&ports[i]);
 	/* Send half a batch after each pause. */
 	if (rate)
 		pause = (unsigned int)(BATCH * 500000 / rate);
