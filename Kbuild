@@ -22,7 +22,9 @@ paxos-core := \
 	kmod/core/follow.o \
 	kmod/core/fragment.o \
 	kmod/core/heartbeat.o \
+	kmod/core/hold.o \
 	kmod/core/intake.o \
+	kmod/core/journal.o \
 	kmod/core/leader.o \
 	kmod/core/learner.o \
 	kmod/core/liveness.o \
@@ -37,6 +39,8 @@ paxos-core := \
 	kmod/core/recover.o \
 	kmod/core/rekey.o \
 	kmod/core/replay.o \
+	kmod/core/restore.o \
+	kmod/core/ring.o \
 	kmod/core/stall.o \
 	kmod/core/state.o \
 	kmod/core/step.o \
@@ -54,6 +58,7 @@ paxos-kernel := \
 	kmod/coalesce.o \
 	kmod/complete.o \
 	kmod/config.o \
+	kmod/disk.o \
 	kmod/group.o \
 	kmod/main.o \
 	kmod/memory.o \
@@ -79,6 +84,7 @@ paxos-kernel := \
 	kmod/slab.o \
 	kmod/socket.o \
 	kmod/stats.o \
+	kmod/store.o \
 	kmod/submit.o \
 	kmod/tick.o \
 	kmod/timer.o \

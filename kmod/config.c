@@ -11,6 +11,7 @@
 #include <linux/slab.h>
 
 #include "config.h"
+#include "core/ring.h"
 #include "group.h"
 #include "memory.h"
 #include "net.h"
@@ -21,6 +22,7 @@
 #include "run.h"
 #include "socket.h"
 #include "stats.h"
+#include "store.h"
 #include "timer.h"
 
 /* Refuses @value. The reason is @text, which says what is expected, followed by the value. */
@@ -180,7 +182,7 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 	/* P8: a node that lost its memory is another voter, so it needs another incarnation. */
 	get_random_bytes(config.incarnation, sizeof(config.incarnation));
 	paxos_pool_init(&group->pool, p->log_size);
-	paxos_core_init(&group->core, &config, &group->pool, dir, dir_size, true,
+	paxos_core_init(&group->core, &config, &group->pool, dir, dir_size, !p->journal,
 			paxos_timer_now());
 	memzero_explicit(&config.key, sizeof(config.key));
 	return 0;
@@ -325,12 +327,17 @@ int paxos_group_add(struct paxos_net *home, const struct paxos_group_params *par
 		paxos_group_put(group);
 		return -ENODEV;
 	}
+	if (p.journal)
+		err = paxos_store_open(group, p.journal_fd, p.journal_file, extack);
 	mutex_lock(&home->mutex);
-	err = publish_group(group, extack);
-	if (!err)
+	err = err ? : publish_group(group, extack);
+	if (!err && p.journal)
+		paxos_store_start(group);
+	else if (!err)
 		paxos_group_step(group, &tick);
 	mutex_unlock(&home->mutex);
 	if (err) {
+		paxos_store_close(group);
 		paxos_group_put(group);
 		module_put(THIS_MODULE);
 	}
@@ -345,6 +352,12 @@ static int set_log_size(struct paxos_group *group, u64 log_size, struct netlink_
 	err = check_log_size(log_size, config->window, config->window_bytes, extack);
 	if (err)
 		return err;
+	if (group->journal_size && group->journal_size < paxos_ring_least(log_size)) {
+		paxos_extack_format(extack, "the journal is too short for this log-size",
+				    "the journal has room for a log-size of at most %llu",
+				    paxos_ring_log_size(group->journal_size));
+		return -ERANGE;
+	}
 	return paxos_memory_resize(group, log_size, extack);
 }
 
@@ -352,6 +365,28 @@ static int set_log_size(struct paxos_group *group, u64 log_size, struct netlink_
  * Members that do not have the new key yet can still use the old one, unless the change is forced.
  * See core/rekey.c.
  */
+static int step_key(struct paxos_group *group, struct paxos_event *event,
+		    const struct paxos_key *key)
+{
+	const struct paxos_keyring *ring = &group->core.keys;
+	int err;
+
+	/* "group sync" repeats the key, also while the members are still changing to it. */
+	if (!event->key.force && key->mark == ring->key[ring->newest].mark)
+		return 0;
+	err = paxos_group_step(group, event);
+	if (err)
+		return err;
+	/*
+	 * A group has room for two keys. The first step has disabled the one that the group does
+	 * not send with, and the next step overwrites it. Datagrams are checked without the lock,
+	 * so wait until no receiver reads the disabled key.
+	 */
+	synchronize_net();
+	event->key.key = key;
+	return paxos_group_step(group, event);
+}
+
 static int set_key(struct paxos_group *group, const struct paxos_group_change *change,
 		   struct netlink_ext_ack *extack)
 {
@@ -365,19 +400,9 @@ static int set_key(struct paxos_group *group, const struct paxos_group_change *c
 		if (!file)
 			return -ENOMEM;
 	}
-	err = paxos_group_step(group, &event);
-	if (!err) {
-		/*
-		 * A group has room for two keys. The first step has disabled the one that the group
-		 * does not send with, and the next step overwrites it. Datagrams are checked
-		 * without the lock, so wait until no receiver reads the disabled key.
-		 */
-		synchronize_net();
-		make_key(&key, change->key);
-		event.key.key = &key;
-		err = paxos_group_step(group, &event);
-		memzero_explicit(&key, sizeof(key));
-	}
+	make_key(&key, change->key);
+	err = step_key(group, &event, &key);
+	memzero_explicit(&key, sizeof(key));
 	if (err) {
 		kfree(file);
 		if (event.node)
@@ -469,6 +494,8 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	 */
 	if (group->core.grant.ballot || group->core.epoch_ballot)
 		paxos_remote_end_epoch(home);
+	if (group->write_at)
+		paxos_run_queue_write(group);
 	spin_unlock_bh(&group->lock);
 	paxos_timer_end(group);
 	paxos_peer_detach(group);

@@ -54,6 +54,9 @@ struct paxos_timing {
  * @manual_return: if the node loses its state, it does not get its vote back by itself
  * @key: PAXOS_KEY_LEN bytes, NULL = "auth none"
  * @key_file: path that the key was read from, NULL = unknown
+ * @journal: the group has a journal
+ * @journal_fd: its file descriptor in the calling process
+ * @journal_file: its path, NULL = unknown
  */
 struct paxos_group_params {
 	u32 id;
@@ -70,6 +73,9 @@ struct paxos_group_params {
 	bool manual_return;
 	const u8 *key;
 	const char *key_file;
+	bool journal;
+	u32 journal_fd;
+	const char *journal_file;
 };
 
 /**

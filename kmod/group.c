@@ -116,20 +116,29 @@ static void pool_free(struct paxos_pool *pool)
 	}
 }
 
+/**
+ * paxos_group_clear_core - give the whole log of a core back to its pool
+ * @core: the core, which no other task uses
+ *
+ * Context: process. A full log has many allocations, so other tasks run meanwhile.
+ */
+void paxos_group_clear_core(struct paxos_core *core)
+{
+	paxos_log_forget(&core->log);
+	while (paxos_log_reap(&core->log, CLEAR_PAGES))
+		cond_resched();
+	paxos_core_clear(core);
+}
+
 static void group_free(struct paxos_group *group)
 {
-	struct paxos_log *log = &group->core.log;
-
-	/* A full log has many allocations, so let other tasks run while it is freed. */
-	paxos_log_forget(log);
-	while (paxos_log_reap(log, CLEAR_PAGES))
-		cond_resched();
-	paxos_core_clear(&group->core);
+	paxos_group_clear_core(&group->core);
 	kvfree(group->core.log.dir);
 	pool_free(&group->pool);
 	paxos_stats_free(group->stats);
 	mem_cgroup_put(group->memcg);
 	kfree(group->key_file);
+	kfree(group->journal_file);
 	kfree_sensitive(group);
 }
 

@@ -15,6 +15,7 @@
 
 struct mem_cgroup;
 struct netlink_ext_ack;
+struct paxos_journal;
 struct paxos_net;
 struct paxos_socket;
 struct paxos_stats;
@@ -33,6 +34,11 @@ struct paxos_stats;
  * @pool: memory for the log
  * @dead: the group takes no more steps, and nothing arms its timer
  * @armed: time of the next tick in ms, 0 = none
+ * @offline: why the group has no state from its journal, a constant text; NULL = it has, or is
+ *	volatile. An offline group has no members and takes no steps.
+ * @write_at: time in ms when @write runs, U64_MAX = it is not queued; 0 = it is due or running, or
+ *	no journal is open
+ * @journal_size: length of the journal in bytes, 0 = none was read
  * @sequence: sequence number of the last datagram
  * @socket: socket that is bound to @local; valid in an RCU read side or under the namespace's
  *	mutex, until a grace period after the group is dead
@@ -44,6 +50,9 @@ struct paxos_stats;
  * @due: entry in &paxos_timer.due, while @armed is set
  * @refill: work that gives @pool memory
  * @peers_changed: work that gives @peer the members and addresses that the log names
+ * @write: work that reads and writes @journal, see store.c
+ * @journal: the open journal, NULL = none; valid for @write, and while @write_at is not 0
+ * @journal_file: path of the journal, NULL = unknown
  * @memcg: memory cgroup that is charged for @pool
  * @key_file: path that the newest key was read from, NULL = unknown; under @lock
  * @owners: sockets that hold ballots, wait for barriers or submit values; see owner.c
@@ -64,6 +73,9 @@ struct paxos_group {
 	struct paxos_pool pool;
 	bool dead;
 	u64 armed;
+	const char *offline;
+	u64 write_at;
+	u64 journal_size;
 	u64 sequence;
 	struct paxos_socket *socket;
 	struct paxos_socket *other_socket;
@@ -72,6 +84,9 @@ struct paxos_group {
 	struct timerqueue_node due;
 	struct work_struct refill;
 	struct delayed_work peers_changed;
+	struct delayed_work write;
+	struct paxos_journal *journal;
+	char *journal_file;
 	struct mem_cgroup *memcg;
 	char *key_file;
 	struct list_head owners;
@@ -85,6 +100,13 @@ struct paxos_group {
 static inline void paxos_group_get(struct paxos_group *group)
 {
 	refcount_inc(&group->refs);
+}
+
+/* Read &paxos_group.offline without the lock. A group that is online stays so. */
+static inline const char *paxos_group_why_offline(const struct paxos_group *group)
+{
+	/* Pairs with store_go_online(). */
+	return smp_load_acquire(&group->offline);
 }
 
 /*
@@ -105,6 +127,7 @@ struct paxos_group *paxos_group_lookup(struct paxos_net *home, u32 id);
 struct paxos_group *paxos_group_find_id(struct paxos_net *home, u32 id);
 struct paxos_group *paxos_group_find_name(struct paxos_net *home, const char *name);
 struct paxos_group *paxos_group_next(struct paxos_net *home, u32 *id);
+void paxos_group_clear_core(struct paxos_core *core);
 void paxos_group_put(struct paxos_group *group);
 
 bool paxos_group_identity(struct paxos_group *group, u8 *identity);

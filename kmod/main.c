@@ -14,6 +14,7 @@
 #include "scratch.h"
 #include "slab.h"
 #include "stats.h"
+#include "store.h"
 #include "tick.h"
 
 static int __net_init open_net(struct net *net)
@@ -82,9 +83,12 @@ static int __init paxos_init(void)
 	err = paxos_run_init();
 	if (err)
 		goto slab;
-	err = register_pernet_subsys(&net_ops);
+	err = paxos_store_init();
 	if (err)
 		goto run;
+	err = register_pernet_subsys(&net_ops);
+	if (err)
+		goto store;
 	/* Last, because requests may arrive before this returns. */
 	err = paxos_netlink_init();
 	if (err)
@@ -93,6 +97,8 @@ static int __init paxos_init(void)
 
 net:
 	unregister_pernet_subsys(&net_ops);
+store:
+	paxos_store_uninit();
 run:
 	paxos_run_uninit();
 slab:
@@ -108,6 +114,7 @@ static void __exit paxos_exit(void)
 {
 	paxos_netlink_uninit();
 	unregister_pernet_subsys(&net_ops);
+	paxos_store_uninit();
 	paxos_run_uninit();
 	paxos_slab_uninit();
 	rcu_barrier();

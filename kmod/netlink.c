@@ -109,17 +109,38 @@ struct paxos_group *paxos_nl_find_group(struct paxos_net *home, struct nlattr **
 	return group;
 }
 
+/* An offline group can only be shown and deleted, because its worker uses the pool unlocked. */
+static const char *why_not_now(const struct paxos_group *group, u8 cmd)
+{
+	switch (cmd) {
+	case PAXOS_CMD_GROUP_GET:
+	case PAXOS_CMD_GROUP_DEL:
+	case PAXOS_CMD_MEMBER_GET:
+	case PAXOS_CMD_LEADER_GET:
+	case PAXOS_CMD_COUNTER_GET:
+		return NULL;
+	default:
+		return paxos_group_why_offline(group);
+	}
+}
+
 /* Finds the group for the handler. Only group-new has none, because it adds one. */
 static int begin_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 			 struct genl_info *info)
 {
 	struct paxos_group *group;
+	const char *why;
 
 	if (info->genlhdr->cmd == PAXOS_CMD_GROUP_NEW)
 		return 0;
 	group = paxos_nl_find_group(paxos_nl_home(skb), info->attrs, info->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
+	why = why_not_now(group, info->genlhdr->cmd);
+	if (why) {
+		paxos_group_put(group);
+		return paxos_nl_refuse(info->extack, -ENOMEDIUM, NULL, why);
+	}
 	info->user_ptr[0] = group;
 	return 0;
 }

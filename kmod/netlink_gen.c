@@ -18,14 +18,14 @@ static const struct nla_policy paxos_group_get_nl_policy[PAXOS_A_GROUP_NAME + 1]
 };
 
 /* PAXOS_CMD_GROUP_NEW - do */
-static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_MANUAL_RETURN + 1] = {
+static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_JOURNAL_FILE + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_NODE] = NLA_POLICY_RANGE(NLA_U32, 1, PAXOS_NODE_MAX),
 	[PAXOS_A_GROUP_IPV4] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_IPV6] = NLA_POLICY_EXACT_LEN(16),
 	[PAXOS_A_GROUP_PORT] = { .type = NLA_U16, },
-	[PAXOS_A_GROUP_STORE] = NLA_POLICY_RANGE(NLA_U32, 1, 1),
+	[PAXOS_A_GROUP_STORE] = NLA_POLICY_RANGE(NLA_U32, 1, 2),
 	[PAXOS_A_GROUP_AUTH] = NLA_POLICY_RANGE(NLA_U32, 1, 2),
 	[PAXOS_A_GROUP_KEY] = NLA_POLICY_EXACT_LEN(PAXOS_KEY_LEN),
 	[PAXOS_A_GROUP_KEY_FILE] = { .type = NLA_NUL_STRING, .len = PAXOS_PATH_MAX, },
@@ -39,6 +39,8 @@ static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_MANUAL_RE
 	[PAXOS_A_GROUP_TIMEOUT_MIN] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_TIMEOUT_MAX] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_MANUAL_RETURN] = { .type = NLA_FLAG, },
+	[PAXOS_A_GROUP_JOURNAL_FD] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_JOURNAL_FILE] = { .type = NLA_NUL_STRING, .len = PAXOS_PATH_MAX, },
 };
 
 /* PAXOS_CMD_GROUP_SET - do */
@@ -252,7 +254,7 @@ const struct genl_ops paxos_nl_ops[27] = {
 		.cmd		= PAXOS_CMD_GROUP_NEW,
 		.doit		= paxos_nl_group_new_doit,
 		.policy		= paxos_group_new_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_MANUAL_RETURN,
+		.maxattr	= PAXOS_A_GROUP_JOURNAL_FILE,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{

@@ -123,6 +123,29 @@ static int get_auth(struct genl_info *info, struct paxos_group_params *params)
 	return 0;
 }
 
+static int get_journal(const struct sk_buff *skb, struct genl_info *info,
+		       struct paxos_group_params *params)
+{
+	struct nlattr *file = info->attrs[PAXOS_A_GROUP_JOURNAL_FILE];
+	struct nlattr *fd = info->attrs[PAXOS_A_GROUP_JOURNAL_FD];
+
+	params->journal = nla_get_u32(info->attrs[PAXOS_A_GROUP_STORE]) == PAXOS_STORE_JOURNAL;
+	if (!params->journal && (fd || file))
+		return paxos_nl_refuse(info->extack, -EINVAL, fd ? : file,
+				       "a journal is set, but store is volatile");
+	if (!params->journal)
+		return 0;
+	if (!fd)
+		return paxos_nl_missing(info->extack, PAXOS_A_GROUP_JOURNAL_FD,
+					"journal-fd is missing, but store is journal");
+	if (!netlink_capable(skb, CAP_SYS_ADMIN))
+		return paxos_nl_refuse(info->extack, -EPERM, fd,
+				       "a journal needs CAP_SYS_ADMIN in the initial user namespace");
+	params->journal_fd = nla_get_u32(fd);
+	params->journal_file = file ? nla_data(file) : NULL;
+	return 0;
+}
+
 static int get_params(struct genl_info *info, struct paxos_group_params *params)
 {
 	struct netlink_ext_ack *extack = info->extack;
@@ -139,7 +162,7 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 					"the node is missing: set it to the id of this node");
 	if (!attrs[PAXOS_A_GROUP_STORE])
 		return paxos_nl_missing(extack, PAXOS_A_GROUP_STORE,
-					"the store is missing: set it to volatile");
+					"the store is missing: set it to journal or volatile");
 	params->name = nla_data(attrs[PAXOS_A_GROUP_NAME]);
 	params->id = nla_get_u32(attrs[PAXOS_A_GROUP_ID]);
 	params->node = nla_get_u32(attrs[PAXOS_A_GROUP_NODE]);
@@ -173,7 +196,8 @@ int paxos_nl_group_new_doit(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group *group;
 	int error;
 
-	error = get_params(info, &params) ? : paxos_group_add(home, &params, info->extack);
+	error = get_params(info, &params) ? : get_journal(skb, info, &params) ? :
+		paxos_group_add(home, &params, info->extack);
 	if (error)
 		return error;
 	paxos_net_changed(home);

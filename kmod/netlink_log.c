@@ -181,11 +181,18 @@ static int dump_entries_begin(struct netlink_callback *cb, struct paxos_net *hom
 	struct paxos_nl_cursor *c = paxos_nl_cursor(cb);
 	struct paxos_group *group;
 	struct entry last;
+	const char *why;
 	u64 from = 1;
 
 	group = paxos_nl_find_group(home, attrs, cb->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
+	why = paxos_group_why_offline(group);
+	if (why) {
+		paxos_extack_text(cb->extack, why);
+		paxos_group_put(group);
+		return -ENOMEDIUM;
+	}
 	c->group = group->id;
 	c->incarnation = incarnation_of(group);
 	/* Stop at the present prefix. It may rise faster than the dump proceeds. */

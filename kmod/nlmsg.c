@@ -125,7 +125,8 @@ static int put_config(struct sk_buff *skb, const struct paxos_core *core)
 
 	paxos_core_options(core, &options);
 	if (nla_put_u32(skb, PAXOS_A_GROUP_NODE, config->node) ||
-	    nla_put_u32(skb, PAXOS_A_GROUP_STORE, PAXOS_STORE_VOLATILE) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_STORE,
+			core->volatile_store ? PAXOS_STORE_VOLATILE : PAXOS_STORE_JOURNAL) ||
 	    nla_put_u32(skb, PAXOS_A_GROUP_ROLE, config->role) ||
 	    nla_put_u32(skb, PAXOS_A_GROUP_WINDOW, options.window) ||
 	    nla_put_u32(skb, PAXOS_A_GROUP_WINDOW_BYTES, options.window_bytes) ||
@@ -140,13 +141,44 @@ static int put_config(struct sk_buff *skb, const struct paxos_core *core)
 	return 0;
 }
 
+/* Members only need to know that this node does not vote. Its operator also gets the reason. */
+static u32 shown_state(const struct paxos_group *group)
+{
+	const struct paxos_core *core = &group->core;
+
+	if (paxos_core_hangs(&group->core))
+		return PAXOS_STATE_NON_VOTING;
+	if (core->hold == PAXOS_HOLD_FAILED)
+		return PAXOS_STATE_FAILED;
+	if (group->offline)
+		return PAXOS_STATE_READING;
+	if (core->hold == PAXOS_HOLD_STARTING && core->state == PAXOS_STATE_NON_VOTING)
+		return PAXOS_STATE_STARTING;
+	return core->state;
+}
+
+static int put_journal(struct sk_buff *skb, const struct paxos_group *group)
+{
+	const struct paxos_core *core = &group->core;
+
+	if (group->journal_size &&
+	    (paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_JOURNAL_SIZE, group->journal_size) ||
+	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_SAVED, core->saved) ||
+	     nla_put_u32(skb, PAXOS_A_GROUP_WRITE_TIME, core->write_ms) ||
+	     nla_put_u32(skb, PAXOS_A_GROUP_BOOT, core->config.boot)))
+		return -EMSGSIZE;
+	return 0;
+}
+
 static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
 	const struct paxos_log *log = &core->log;
-	const char *why = paxos_bootstrap_why_not(core);
+	const char *why = group->offline ? : paxos_bootstrap_why_not(core);
 
-	if (nla_put_u32(skb, PAXOS_A_GROUP_STATE, core->state) ||
+	if (paxos_core_hangs(core))
+		why = "a write to the journal has not ended for seconds: check the disk";
+	if (nla_put_u32(skb, PAXOS_A_GROUP_STATE, shown_state(group)) ||
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_MEMBERSHIP,
 				     core->membership.version) ||
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_PREFIX, log->prefix) ||
@@ -206,6 +238,8 @@ static int put_secrets(struct sk_buff *skb, const struct paxos_group *group)
 	if (nla_put(skb, PAXOS_A_GROUP_INCARNATION, PAXOS_ID_BYTES, core->config.incarnation) ||
 	    (paxos_core_has_identity(core) &&
 	     nla_put(skb, PAXOS_A_GROUP_IDENTITY, PAXOS_ID_BYTES, core->identity)) ||
+	    (group->journal_file &&
+	     nla_put_string(skb, PAXOS_A_GROUP_JOURNAL_FILE, group->journal_file)) ||
 	    (group->key_file && nla_put_string(skb, PAXOS_A_GROUP_KEY_FILE, group->key_file)))
 		return -EMSGSIZE;
 	return 0;
@@ -233,6 +267,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_config(skb, &group->core) ? :
 			put_key(skb, group) ? :
 			put_state(skb, group) ? :
+			put_journal(skb, group) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->pool.limit) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, group->pool.used) ? :
 			(admin ? put_secrets(skb, group) : 0);
@@ -279,7 +314,7 @@ int paxos_nlmsg_fill_member(struct sk_buff *skb, struct paxos_group *group, u8 n
 	spin_lock_bh(&group->lock);
 	peer = *paxos_core_peer(&group->core, node);
 	stranger = paxos_core_is_stranger(&group->core, &peer);
-	counts = !stranger &&
+	counts = !stranger && !peer.silenced &&
 		 paxos_membership_names(&group->core.membership, node, peer.incarnation);
 	twins = paxos_core_has_twins(&group->core, &peer);
 	spin_unlock_bh(&group->lock);
@@ -301,6 +336,8 @@ int paxos_nlmsg_fill_member(struct sk_buff *skb, struct paxos_group *group, u8 n
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_HEARD, paxos_timer_elapsed(peer.heard_at)) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_FOLLOWS, peer.follows) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_LAG, peer.lag) ||
+	    (peer.journal &&
+	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer.saved)) ||
 	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
 	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
 	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))

@@ -152,7 +152,14 @@ static int put_alarm(struct sk_buff *skb, const struct paxos_group *group,
 	return 0;
 }
 
-static void notify_alarm(struct paxos_group *group, const struct paxos_note *note)
+/**
+ * paxos_notify_alarm - report a condition that an operator must know
+ * @group: the group
+ * @note: the alarm
+ *
+ * Context: any, not under the group's lock.
+ */
+void paxos_notify_alarm(struct paxos_group *group, const struct paxos_note *note)
 {
 	struct net *net = group->home->net;
 	struct sk_buff *skb;
@@ -304,7 +311,10 @@ static int notify_one(struct paxos_group *group, const struct paxos_note *note)
 		notify_decided(group, note);
 		return 0;
 	case PAXOS_NOTE_ALARM:
-		notify_alarm(group, note);
+		if (note->reason == PAXOS_ALARM_JOURNAL_OLD)
+			pr_err("group %s: node %u has seen writes that the journal lacks, so this node does not vote\n",
+			       group->name, note->node);
+		paxos_notify_alarm(group, note);
 		return 0;
 	case PAXOS_NOTE_LEADER:
 		notify_leader(group, note);

@@ -10,6 +10,7 @@ struct paxos_group;
 
 void paxos_notify_group(struct paxos_group *group);
 void paxos_notify_group_del(struct net *net, const struct paxos_group *group);
+void paxos_notify_alarm(struct paxos_group *group, const struct paxos_note *note);
 void paxos_notify_member(struct paxos_group *group, u8 node);
 void paxos_notify_member_del(struct paxos_group *group, u8 node);
 void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob);

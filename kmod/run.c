@@ -4,6 +4,8 @@
 #include <linux/workqueue.h>
 
 #include "complete.h"
+#include "core/journal.h"
+#include "disk.h"
 #include "group.h"
 #include "memory.h"
 #include "notify.h"
@@ -33,13 +35,11 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
 /**
  * struct step_result - results of a step that are used after the lock is released
  * @header: header of the messages; valid if the outbox has messages
- * @durable: last durable record; valid if the outbox has messages
  * @refill: the pool needs chunks or has spare ones
  * @peers: the log has changed the members
  */
 struct step_result {
 	struct paxos_header header;
-	u64 durable;
 	bool refill;
 	bool peers;
 };
@@ -57,6 +57,22 @@ static u64 next_tick(const struct paxos_group *group, const struct paxos_event *
 	/* Pairs with paxos_remote_end_epoch(). */
 	smp_mb();
 	return paxos_remote_epoch(group->home) == event->epoch_id ? at : event->now;
+}
+
+/**
+ * paxos_run_queue_write - queue the worker of a journal for its next write, or to close it
+ * @group: the group; its &paxos_group.write_at is not 0
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_run_queue_write(struct paxos_group *group)
+{
+	const u64 at = group->dead ? 0 : paxos_journal_deadline(group->journal, &group->core);
+
+	if (at >= group->write_at)
+		return;
+	group->write_at = at;
+	paxos_disk_queue(&group->write, paxos_timer_now(), at);
 }
 
 static void step_locked(struct paxos_group *group, struct paxos_event *event,
@@ -93,10 +109,11 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		paxos_core_header(core, &result->header);
 		result->header.sequence = group->sequence + 1;
 		group->sequence += ob->n_out;
-		result->durable = core->durable;
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
+	if (group->write_at)
+		paxos_run_queue_write(group);
 	paxos_timer_arm(group, event->now, next_tick(group, event));
 }
 
@@ -128,7 +145,7 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
 	if (ob->lost)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	if (ob->n_out)
-		paxos_send_outbox(group, scratch, &result.header, result.durable);
+		paxos_send_outbox(group, scratch, &result.header);
 	if (ob->n_notes)
 		paxos_notify(group, ob);
 	if (ob->barriers) {

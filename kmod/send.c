@@ -33,14 +33,13 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
  * @group: the group
  * @scratch: scratch memory of this CPU, with the outbox
  * @header: header of the group at the time of the step, with the first sequence number to use
- * @durable: last record that was durable at the time of the step
  *
  * Counts and drops datagrams that cannot be sent, because the network may drop them, too.
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  */
 void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch,
-		       struct paxos_header *header, u64 durable)
+		       struct paxos_header *header)
 {
 	const struct paxos_outbox *ob = &scratch->outbox;
 	unsigned int i;
@@ -49,9 +48,6 @@ void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch,
 		const struct paxos_out *out = &ob->out[i];
 		size_t length;
 
-		/* P7. Never true with volatile storage, where records are durable at once. */
-		if (WARN_ON_ONCE(out->after > durable))
-			continue;
 		/* The step itself has processed messages to this node. */
 		if (!out->to)
 			continue;

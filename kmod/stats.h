@@ -22,6 +22,7 @@
 	X(SEND_NO_MEMORY, "send-no-memory", "datagrams not sent for lack of memory") \
 	X(SEND_LARGE, "send-large", "messages not sent, because they exceed a datagram") \
 	X(LOST, "lost", "messages and events dropped for lack of space")	\
+	X(JOURNAL_WRITES, "journal-writes", "writes to the journal, each with one flush") \
 	X(REFILLS, "refills", "changes of the pool's memory")		\
 	X(REFILL_FAILED, "refill-failed", "failed allocations for the pool")
 

@@ -148,6 +148,26 @@ TRACE_EVENT(paxos_decided,
 		  __entry->group, __entry->first, __entry->upto)
 );
 
+/* A write to the journal has ended. */
+TRACE_EVENT(paxos_journal,
+	TP_PROTO(u32 group, u64 block, u32 blocks, int error),
+	TP_ARGS(group, block, blocks, error),
+	TP_STRUCT__entry(
+		__field(u64, block)
+		__field(u32, group)
+		__field(u32, blocks)
+		__field(int, error)
+	),
+	TP_fast_assign(
+		__entry->block = block;
+		__entry->group = group;
+		__entry->blocks = blocks;
+		__entry->error = error;
+	),
+	TP_printk("group=%u block=%llu blocks=%u error=%d", __entry->group, __entry->block,
+		  __entry->blocks, __entry->error)
+);
+
 TRACE_EVENT(paxos_state,
 	TP_PROTO(u32 group, u8 state),
 	TP_ARGS(group, state),

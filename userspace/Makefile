@@ -50,7 +50,8 @@ ctl_sources := $(notdir $(wildcard $(here)paxosctl/*.c))
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 
 lib_objects := $(lib_sources:%.c=$(build)/obj/lib/%.o)
-ctl_objects := $(ctl_sources:%.c=$(build)/obj/paxosctl/%.o)
+ctl_objects := $(ctl_sources:%.c=$(build)/obj/paxosctl/%.o) \
+	       $(build)/obj/core/digest.o $(build)/obj/core/ring.o
 # The test programs link all objects of the tool except main.o.
 ctl_parts := $(filter-out %/main.o,$(ctl_objects))
 
@@ -67,7 +68,12 @@ $(build)/obj/lib/%.o: $(here)lib/%.c $(lastword $(MAKEFILE_LIST))
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(jansson_cflags) -c -o $@ $<
+	$(call say,CC)$(CC) $(flags) $(jansson_cflags) -I$(top)/kmod/core -c -o $@ $<
+
+# The tool reads journals with the code of the module.
+$(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(flags) -c -o $@ $<
 
 $(shared): $(lib_objects) $(here)lib/libpaxosnl.map
 	$(call say,CC)$(CC) $(flags) -shared -Wl,-soname,$(@F) $(if $(SANITIZE),,-Wl,-z,defs) \
@@ -118,7 +124,8 @@ check:
 install: all
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(LIBDIR)/pkgconfig \
 		$(DESTDIR)$(INCLUDEDIR)/linux $(DESTDIR)$(MANDIR)/man8 \
-		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)/etc/paxos
+		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)/etc/paxos \
+		$(DESTDIR)/var/lib/paxos
 	$(INSTALL) -m 755 $(build)/paxosctl $(DESTDIR)$(SBINDIR)/
 	$(INSTALL) -m 755 $(shared) $(DESTDIR)$(LIBDIR)/
 	ln -sf $(notdir $(shared)) $(DESTDIR)$(LIBDIR)/libpaxosnl.so

@@ -9,6 +9,9 @@
 /* Most pages of a promise that answer one PREPARE of another node. */
 #define MAX_PAGES	6
 
+/* Most instances that one step looks at after a write to the journal. */
+#define DURABLE_SCAN	1024
+
 /* Most instances that one page covers, and most votes that it reports. */
 #define PAGE_SCAN	256
 #define PAGE_ENTRIES	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME - \
@@ -92,20 +95,30 @@ static enum paxos_reason may_vote(const struct paxos_core *core)
 }
 
 /*
+ * Number the record of a change in a slot. Once this node has the chosen value on its disk, other
+ * promises and votes in the instance decide nothing, so they need no record.
+ */
+static void record_slot(struct paxos_core *core, struct paxos_slot *slot)
+{
+	if (core->volatile_store || slot->instance > core->saved)
+		slot->record = paxos_core_await(core);
+}
+
+/*
  * Report the vote for an instance in a promise. P5: a chosen value replaces the vote. Returns
  * false if there is no room. The promise must not be sent then, because a vote that it leaves
  * out would count as "no vote". P7: the record of the promise is made after that of the vote,
  * so it covers both.
  */
-static bool report_vote(struct paxos_outbox *ob, struct paxos_out *out,
-			const struct paxos_slot *slot)
+static bool report_vote(const struct paxos_core *core, struct paxos_outbox *ob,
+			struct paxos_out *out, const struct paxos_slot *slot)
 {
 	const struct paxos_value *value = slot->chosen ? slot->chosen : slot->vval;
 	struct paxos_entry *entry;
 
 	if (!value)
 		return true;
-	if (PAXOS_VIOLATED(out->after < slot->record))
+	if (PAXOS_VIOLATED(!slot->chosen && slot->record > core->durable))
 		return false;
 	entry = paxos_outbox_entry(ob, &out->msg);
 	if (!entry)
@@ -157,7 +170,7 @@ static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
 			return PAXOS_REASON_STALE;
 		slot->promised = ballot;
 		slot->nonce = msg->prepare.nonce;
-		slot->record = paxos_core_record(core);
+		record_slot(core, slot);
 		core->highest_promised = max(core->highest_promised, ballot);
 	} else if (ballot != paxos_acceptor_promised(core, slot) || ballot != slot->promised ||
 		   msg->prepare.nonce != slot->nonce) {
@@ -169,11 +182,13 @@ static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
 		 */
 		return PAXOS_REASON_STALE;
 	}
+	/* P7: paxos_acceptor_durable() answers later. */
+	if (slot->record > core->durable)
+		return PAXOS_REASON_OK;
 	out = new_promise(core, from, msg, msg->prepare.from, ob);
 	if (!out)
 		return PAXOS_REASON_OUTBOX_FULL;
-	out->after = slot->record;
-	if (report_vote(ob, out, slot))
+	if (report_vote(core, ob, out, slot))
 		return PAXOS_REASON_OK;
 	ob->n_out--;
 	return PAXOS_REASON_OUTBOX_FULL;
@@ -226,11 +241,10 @@ static enum paxos_reason prepare_page(struct paxos_core *core, u8 from,
 	if (!out)
 		return PAXOS_REASON_OUTBOX_FULL;
 	out->msg.promise.page = page;
-	out->after = core->promise.record;
 	for (s = page; s <= min(upto, core->log.top); s++) {
 		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
 
-		if (!slot || report_vote(ob, out, slot))
+		if (!slot || report_vote(core, ob, out, slot))
 			continue;
 		/* A vote that is left out would count as "no vote". */
 		ob->n_out--;
@@ -296,7 +310,7 @@ static enum paxos_reason prepare_all(struct paxos_core *core, u8 from,
 		p->ballot = msg->prepare.ballot;
 		p->nonce = msg->prepare.nonce;
 		p->from = msg->prepare.from;
-		p->record = paxos_core_record(core);
+		p->record = paxos_core_await(core);
 		p->page = 0;
 		p->page_at = 0;
 		core->highest_promised = p->ballot;
@@ -305,7 +319,8 @@ static enum paxos_reason prepare_all(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_BALLOT;
 	}
 	note_progress(core, from, msg->prepare.page);
-	return prepare_pages(core, from, msg, ob);
+	/* P7: paxos_acceptor_durable() answers later. */
+	return p->record > core->durable ? PAXOS_REASON_OK : prepare_pages(core, from, msg, ob);
 }
 
 /**
@@ -383,7 +398,7 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 	if (PAXOS_VIOLATED(ballot < core->promise.ballot || ballot < slot->promised))
 		return PAXOS_REASON_STALE;
 	paxos_log_set_vote(&core->log, slot, ballot, value);
-	slot->record = paxos_core_record(core);
+	record_slot(core, slot);
 	core->highest_promised = max(core->highest_promised, ballot);
 	core->transfer.voted_at = core->now;
 	/* Nothing needs a reassembly for this ballot or a lower one any more. */
@@ -392,13 +407,19 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 	return PAXOS_REASON_OK;
 }
 
-/* Report a vote in the last ACCEPTED if it is for the next instance and fits, or in a new one. */
-static void answer_vote(u8 to, u64 ballot, const struct paxos_slot *slot, struct paxos_out **last,
+/*
+ * Report a vote in the last ACCEPTED if it is for the next instance and fits, or in a new one. P7:
+ * if its record is not durable, do nothing, because paxos_acceptor_durable() answers later.
+ */
+static void answer_vote(const struct paxos_core *core, u8 to, u64 ballot,
+			const struct paxos_slot *slot, struct paxos_out **last,
 			struct paxos_outbox *ob)
 {
 	const struct paxos_vid *id = &slot->vval->id;
 	struct paxos_out *out = *last;
 
+	if (slot->record > core->durable)
+		return;
 	if (out && out->msg.entry[out->msg.n_entries - 1].instance + 1 != slot->instance)
 		out = NULL;
 	if (!out || !paxos_outbox_vote(ob, out, slot->instance, id)) {
@@ -411,12 +432,12 @@ static void answer_vote(u8 to, u64 ballot, const struct paxos_slot *slot, struct
 			return;
 		}
 	}
-	out->after = max(out->after, slot->record);
 	*last = out;
 }
 
 /**
- * paxos_acceptor_answer - send ACCEPTED for one vote
+ * paxos_acceptor_answer - send ACCEPTED for one vote, or wait for its record
+ * @core: the group
  * @to: the proposer's node
  * @ballot: ballot of the vote
  * @slot: the instance
@@ -424,18 +445,18 @@ static void answer_vote(u8 to, u64 ballot, const struct paxos_slot *slot, struct
  *
  * Context: any, under the group's lock.
  */
-void paxos_acceptor_answer(u8 to, u64 ballot, struct paxos_slot *slot,
+void paxos_acceptor_answer(struct paxos_core *core, u8 to, u64 ballot, struct paxos_slot *slot,
 			   struct paxos_outbox *ob)
 {
 	struct paxos_out *last = NULL;
 
 	if (PAXOS_VIOLATED(slot->vbal != ballot))
 		return;
-	answer_vote(to, ballot, slot, &last, ob);
+	answer_vote(core, to, ballot, slot, &last, ob);
 }
 
 /**
- * paxos_acceptor_answer_range - send ACCEPTED for consecutive votes
+ * paxos_acceptor_answer_range - send ACCEPTED for consecutive votes, or wait for their records
  * @core: the group
  * @to: the proposer's node
  * @ballot: ballot of all these votes
@@ -456,7 +477,7 @@ void paxos_acceptor_answer_range(struct paxos_core *core, u8 to, u64 ballot, u64
 
 		if (PAXOS_VIOLATED(!slot || slot->vbal != ballot))
 			return;
-		answer_vote(to, ballot, slot, &last, ob);
+		answer_vote(core, to, ballot, slot, &last, ob);
 	}
 }
 
@@ -478,7 +499,7 @@ static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob
 		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
 
 		if (slot && slot->vbal == d->ballot)
-			answer_vote(to, d->ballot, slot, &last, ob);
+			answer_vote(core, to, d->ballot, slot, &last, ob);
 	}
 	d->ballot = 0;
 }
@@ -578,7 +599,8 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 
 		reason = accept_one(core, from, entry, msg, &slot, ob);
 		if (reason == PAXOS_REASON_OK) {
-			delay_answer(core, ballot, entry->instance, ob);
+			if (slot->record <= core->durable)
+				delay_answer(core, ballot, entry->instance, ob);
 			continue;
 		}
 		/* Fragments are on the way, so this is no refusal. */
@@ -595,6 +617,79 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 	if (!msg->accept.more)
 		send_delayed_answer(core, ob);
 	return first;
+}
+
+/* Handle a PREPARE again that waited for its record. Its sender is the owner of the ballot. */
+static void prepare_durable(struct paxos_core *core, u64 ballot, u64 nonce, u64 from, bool single,
+			    struct paxos_outbox *ob)
+{
+	const struct paxos_msg msg = {
+		.type = PAXOS_WIRE_PREPARE,
+		.prepare = {
+			.ballot = ballot, .nonce = nonce, .from = from, .page = from,
+			.single = single,
+		},
+	};
+
+	paxos_acceptor_prepare(core, (u8)paxos_ballot_node(ballot), &msg, ob);
+}
+
+/* Answer the vote and the promise in a slot. A vote needs no answer if a value is chosen. */
+static void slot_durable(struct paxos_core *core, struct paxos_slot *slot, struct paxos_out **last,
+			 struct paxos_outbox *ob)
+{
+	slot->record = 0;
+	if (may_vote(core) != PAXOS_REASON_OK)
+		return;
+	if (*last && (*last)->msg.accepted.ballot != slot->vbal)
+		*last = NULL;
+	if (slot->vval && !slot->chosen)
+		answer_vote(core, (u8)paxos_ballot_node(slot->vbal), slot->vbal, slot, last, ob);
+	if (slot->promised > slot->vbal) {
+		prepare_durable(core, slot->promised, slot->nonce, slot->instance, true, ob);
+		*last = NULL;
+	}
+}
+
+/**
+ * paxos_acceptor_durable - send the answers whose records are durable now
+ * @core: the group
+ * @d: progress of the journal
+ * @ob: the outbox
+ *
+ * P7: no waiting answer is stored. The answers are made anew from the promises and votes.
+ *
+ * Context: any, under the group's lock; O(1).
+ * Return: false if answers are left, so the caller has to call this again with the same @d.
+ */
+bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
+			    struct paxos_outbox *ob)
+{
+	const u64 done = max(core->saved, core->log.trim);
+	struct paxos_promise *p = &core->promise;
+	struct paxos_out *last = NULL;
+	int n = DURABLE_SCAN;
+
+	for (d->next = max(d->next, done + 1); d->next <= core->log.top; d->next++) {
+		struct paxos_slot *slot = paxos_log_find(&core->log, d->next);
+
+		/* Leave room for the messages that this node's own votes cause. */
+		if (!n-- || ob->n_out > PAXOS_OUTBOX_MESSAGES / 4 ||
+		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
+			return false;
+		/* From here on record_slot() marks this slot no more. */
+		if (d->next <= d->prefix)
+			core->saved = d->next;
+		if (slot && slot->record && (slot->record <= core->durable || d->next <= d->prefix))
+			slot_durable(core, slot, &last, ob);
+	}
+	core->saved = max(core->saved, d->prefix);
+	/* The promise reports the votes, so it comes after them. */
+	if (p->record && p->record <= core->durable) {
+		p->record = 0;
+		prepare_durable(core, p->ballot, p->nonce, p->from, false, ob);
+	}
+	return true;
 }
 
 /**

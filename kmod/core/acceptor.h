@@ -16,11 +16,12 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 				      struct paxos_value *value, struct paxos_outbox *ob);
 enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob);
-void paxos_acceptor_answer(u8 to, u64 ballot, struct paxos_slot *slot,
+void paxos_acceptor_answer(struct paxos_core *core, u8 to, u64 ballot, struct paxos_slot *slot,
 			   struct paxos_outbox *ob);
 void paxos_acceptor_answer_range(struct paxos_core *core, u8 to, u64 ballot, u64 first,
 				 u64 end, struct paxos_outbox *ob);
-
+bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
+			    struct paxos_outbox *ob);
 void paxos_acceptor_tick(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_acceptor_deadline(const struct paxos_core *core);
 

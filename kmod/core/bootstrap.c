@@ -4,6 +4,7 @@
 #include "bootstrap.h"
 #include "change.h"
 #include "claim.h"
+#include "hold.h"
 #include "learner.h"
 #include "quiesce.h"
 #include "rekey.h"
@@ -18,9 +19,12 @@ static bool is_zero(const u8 id[PAXOS_ID_BYTES])
 
 static void set_state(struct paxos_core *core, u8 state, struct paxos_outbox *ob)
 {
+	if (state == PAXOS_STATE_VOTING)
+		state = paxos_core_voter_state(core);
 	if (core->state == state)
 		return;
 	core->state = state;
+	paxos_core_await(core);
 	core->hello_at = core->now;
 	paxos_outbox_note(ob, PAXOS_NOTE_STATE);
 }
@@ -70,10 +74,33 @@ static void set_identity(struct paxos_core *core, const struct paxos_membership 
 	paxos_pool_set_window(core->log.pool, m->options.window);
 	core->log.window_bytes = m->options.window_bytes;
 	core->init_at = core->now;
-	paxos_core_record(core);
 	paxos_change_forget_hellos(core);
 	paxos_bootstrap_reset_peers(core);
 	set_state(core, state, ob);
+}
+
+/**
+ * paxos_bootstrap_restore - give a node the identity that its journal has
+ * @core: the group, without an identity
+ * @m: the first membership
+ * @descent: the recoveries of the group
+ * @live: all first voters have adopted the identity
+ * @ob: the outbox
+ */
+void paxos_bootstrap_restore(struct paxos_core *core, const struct paxos_membership *m,
+			     const struct paxos_descent *descent, bool live,
+			     struct paxos_outbox *ob)
+{
+	u8 identity[PAXOS_ID_BYTES], state = PAXOS_STATE_NON_VOTING;
+
+	paxos_membership_identity(m, core->config.group, descent, identity);
+	if (paxos_membership_names(m, core->config.node, core->config.incarnation)) {
+		core->config.role = PAXOS_ROLE_VOTER;
+		state = live ? PAXOS_STATE_VOTING : PAXOS_STATE_ADOPTED;
+	} else if (core->config.role == PAXOS_ROLE_LEARNER) {
+		state = PAXOS_STATE_LEARNING;
+	}
+	set_identity(core, m, descent, identity, state, ob);
 }
 
 /* Has a voter adopted this node's identity, by its latest HELLO? */
@@ -175,7 +202,7 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
 		const struct paxos_peer *peer = &core->peer[voter->node - 1];
 
 		if (voter->node == core->config.node ? core->state == PAXOS_STATE_VOTING :
-		    paxos_core_hears(core, peer) &&
+		    paxos_core_hears(core, peer) && !peer->silenced &&
 		    !memcmp(peer->identity, core->identity, PAXOS_ID_BYTES) &&
 		    !memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES))
 			up |= paxos_node_bit(voter->node);
@@ -215,8 +242,12 @@ const char *paxos_bootstrap_why_never(const struct paxos_core *core)
  */
 const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 {
-	if (core->successor && !paxos_bootstrap_has_quorum(core))
+	if (paxos_core_is_silenced(core))
+		return paxos_hold_why(core);
+	if (core->successor && (core->hold || !paxos_bootstrap_has_quorum(core)))
 		return PAXOS_WHY_SUCCESSOR;
+	if (core->hold && paxos_hold_strangers(core))
+		return "members have another identity: this journal may be from an earlier group";
 	if (paxos_bootstrap_is_dead(core))
 		return PAXOS_WHY_DEAD;
 	if (core->removed)
@@ -231,22 +262,26 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 	case PAXOS_STATE_LEARNING:
 		return "this node is a learner, so its values need a leader";
 	default:
+		if (core->hold)
+			return paxos_hold_why(core);
 		return "this node lost its state, so it only learns until it gets its vote back";
 	}
 }
 
 static void send_init(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
-	const struct paxos_membership *m = &core->first;
 	struct paxos_out *out;
 
+	/* No member may join a recovered group that a crash of this node would undo. */
+	if (core->hold && core->awaited > core->durable)
+		return;
 	out = paxos_outbox_message(ob, PAXOS_WIRE_INIT, to & ~paxos_core_self(core));
 	if (!out)
 		return;
-	out->msg.init.options = m->options;
-	memcpy(out->msg.init.voter, m->voter, sizeof(m->voter));
-	out->msg.init.descent = core->descent;
+	out->msg.init.options = core->first.options;
 	out->msg.init.live = core->state != PAXOS_STATE_ADOPTED;
+	memcpy(out->msg.init.voter, core->first.voter, sizeof(core->first.voter));
+	out->msg.init.descent = core->descent;
 }
 
 /**
@@ -267,16 +302,18 @@ void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *o
  * A nonce in a HELLO asks for a HELLO that echoes it. Answer it, and send a nonce too if the HELLO
  * may be a replay. One datagram does both, so that each HELLO causes at most one.
  */
-static void answer_hello(struct paxos_core *core, u8 to, u64 nonce, bool ask,
-			 struct paxos_outbox *ob)
+static void answer_hello(struct paxos_core *core, const struct paxos_header *header, u64 nonce,
+			 bool ask, struct paxos_outbox *ob)
 {
 	struct paxos_out *out;
 
 	if (!nonce && !ask)
 		return;
-	out = paxos_core_send_hello(core, paxos_node_bit(to), ask, ob);
-	if (out)
-		out->msg.hello.echo = nonce;
+	out = paxos_core_send_hello(core, paxos_node_bit(header->sender), ask, ob);
+	if (!out)
+		return;
+	out->msg.hello.echo = nonce;
+	out->msg.hello.seen = paxos_hold_seen(core, header);
 }
 
 static void refuse_voter(struct paxos_event *ev, int error, u8 node, const char *why)
@@ -427,7 +464,7 @@ enum paxos_reason paxos_bootstrap_receive_init(struct paxos_core *core, u8 from,
 
 	/* A replayed INIT must not bring back an old identity. */
 	if (!paxos_peer_is_proved(peer, header)) {
-		answer_hello(core, from, 0, true, ob);
+		answer_hello(core, header, 0, true, ob);
 		return PAXOS_REASON_INCARNATION;
 	}
 	memcpy(m.voter, msg->init.voter, sizeof(m.voter));
@@ -545,6 +582,32 @@ static void incarnation_changed(struct paxos_core *core, u8 from,
 	peer->changed_at = core->now;
 }
 
+/* Record the progress of a member. @same: it has this node's identity */
+static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
+			 const struct paxos_header *header, bool same)
+{
+	struct paxos_peer *peer = paxos_core_peer(core, header->sender);
+	struct paxos_options own;
+
+	paxos_core_options(core, &own);
+	peer->heard = true;
+	peer->heard_at = core->now;
+	peer->differs = paxos_options_difference(&own, &msg->hello.options);
+	peer->state = msg->hello.state;
+	peer->boot = header->boot;
+	peer->prefix = same || !paxos_core_has_identity(core) ? msg->hello.prefix : 0;
+	peer->lag = core->log.prefix - min(core->log.prefix, peer->prefix);
+	peer->above = msg->hello.above;
+	peer->trim = same || !paxos_core_has_identity(core) ? msg->hello.trim : 0;
+	peer->follows = same ? msg->hello.follows : 0;
+	peer->version = same || !paxos_core_has_identity(core) ? header->membership : 0;
+	peer->hears = msg->hello.hears;
+	peer->manual = msg->hello.manual;
+	peer->journal = msg->hello.journal;
+	peer->silenced = msg->hello.silenced;
+	peer->saved = same ? msg->hello.saved : 0;
+}
+
 /**
  * paxos_bootstrap_receive_hello - receive HELLO
  * @core: the group
@@ -574,7 +637,6 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		    peer->follows != (same ? msg->hello.follows : 0) ||
 		    memcmp(peer->incarnation, header->incarnation, PAXOS_ID_BYTES);
 	enum paxos_reason reason = PAXOS_REASON_OK;
-	struct paxos_options own;
 	struct paxos_note *note;
 
 	if (known && !paxos_peer_is_new(peer, header))
@@ -591,7 +653,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	 * Answer before an INIT is sent, because members accept INIT only from members that
 	 * they know.
 	 */
-	answer_hello(core, from, msg->hello.nonce, !answers && !known, ob);
+	answer_hello(core, header, msg->hello.nonce, !answers && !known, ob);
 	if (!answers && !known)
 		return PAXOS_REASON_INCARNATION;
 	if (!known) {
@@ -603,20 +665,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		 */
 		core->catchup.gone_nonce = core->nonce + 1;
 	}
-	paxos_core_options(core, &own);
-	peer->heard = true;
-	peer->heard_at = core->now;
-	peer->differs = paxos_options_difference(&own, &msg->hello.options);
-	peer->state = msg->hello.state;
-	peer->boot = header->boot;
-	peer->prefix = same || !paxos_core_has_identity(core) ? msg->hello.prefix : 0;
-	peer->lag = core->log.prefix - min(core->log.prefix, peer->prefix);
-	peer->above = msg->hello.above;
-	peer->trim = same || !paxos_core_has_identity(core) ? msg->hello.trim : 0;
-	peer->follows = same ? msg->hello.follows : 0;
-	peer->version = same || !paxos_core_has_identity(core) ? header->membership : 0;
-	peer->hears = msg->hello.hears;
-	peer->manual = msg->hello.manual;
+	record_hello(core, msg, header, same);
 	if (answers) {
 		peer->answered_at = core->now;
 		/*
@@ -634,6 +683,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (memcmp(peer->incarnation, header->incarnation, PAXOS_ID_BYTES))
 		incarnation_changed(core, from, header->incarnation, ob);
 	memcpy(peer->identity, header->identity, PAXOS_ID_BYTES);
+	paxos_hold_hello(core, header, msg, answers, ob);
 	if (paxos_core_has_identity(core)) {
 		if (core->successor == from && is_zero(header->identity))
 			core->successor = 0;
@@ -678,9 +728,14 @@ static bool needs_answers(struct paxos_core *core)
  */
 void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 {
+	if (!core->waits_at && core->awaited > core->durable)
+		core->waits_at = core->now;
+	paxos_hold_check(core, ob);
 	if (core->now >= core->hello_at) {
 		paxos_change_tick(core);
-		core->hello_at = core->now + PAXOS_HELLO_MS;
+		/* A lost question must not keep a restarted voter from voting for long. */
+		core->hello_at = core->now + (core->hold == PAXOS_HOLD_STARTING ? PAXOS_INIT_MS :
+										  PAXOS_HELLO_MS);
 		paxos_core_send_hello(core, paxos_core_members(core), needs_answers(core), ob);
 	}
 	if (core->state == PAXOS_STATE_ADOPTED && core->now >= core->init_at) {

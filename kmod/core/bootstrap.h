@@ -16,6 +16,9 @@
 	"run group recover on a node that has the log, then delete the group on the "	\
 	"others and add it again"
 
+void paxos_bootstrap_restore(struct paxos_core *core, const struct paxos_membership *m,
+			     const struct paxos_descent *descent, bool live,
+			     struct paxos_outbox *ob);
 void paxos_bootstrap_init(struct paxos_core *core, struct paxos_event *ev,
 			  struct paxos_outbox *ob);
 enum paxos_reason paxos_bootstrap_receive_init(struct paxos_core *core, u8 from,

@@ -77,7 +77,8 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 	/* Ignore answers to earlier questions, because the new member did not receive these. */
 	peer->proved = core->nonce;
 	peer->present = true;
-	peer->role = PAXOS_ROLE_LEARNER;
+	peer->role = core->membership.options.voters & paxos_node_bit(node) ? PAXOS_ROLE_VOTER :
+									      PAXOS_ROLE_LEARNER;
 	core->members |= paxos_node_bit(node);
 }
 
@@ -321,8 +322,18 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 	}
 }
 
-/* End everything that relies on the old membership. P12 */
-static void end_ballots(struct paxos_core *core, struct paxos_outbox *ob)
+/**
+ * paxos_change_end_ballots - end this node's lead and all ballots of its programs
+ * @core: the group
+ * @why: enum paxos_grant_end, for the owner of the grant
+ * @refusal: enum paxos_refusal, for the owners of other ballots
+ * @ob: the outbox
+ *
+ * P12: they rely on the old membership. P31: they rely on this node's vote.
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struct paxos_outbox *ob)
 {
 	struct paxos_proposal *p;
 
@@ -331,7 +342,7 @@ static void end_ballots(struct paxos_core *core, struct paxos_outbox *ob)
 		do
 			paxos_announce_decided(core, ob);
 		while (core->grant.announce.due_at);
-		paxos_leader_end(core, PAXOS_GRANT_MEMBERSHIP, 0, ob);
+		paxos_leader_end(core, why, 0, ob);
 	}
 	for (p = core->proposals; p; p = p->next) {
 		struct paxos_note *note;
@@ -346,9 +357,12 @@ static void end_ballots(struct paxos_core *core, struct paxos_outbox *ob)
 		note->ballot = p->ballot;
 		note->node = core->config.node;
 		note->instance = core->log.prefix + 1;
-		note->reason = PAXOS_REFUSAL_MEMBERSHIP;
+		note->reason = refusal;
 	}
 	core->delayed_answer.ballot = 0;
+	/* A promise that still waits for its record is void, so do not answer it. */
+	if (core->promise.record)
+		core->promise.record = U64_MAX;
 }
 
 /**
@@ -363,18 +377,18 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 	const struct paxos_membership before = core->membership;
 	const struct paxos_membership *m = &core->membership;
 
-	end_ballots(core, ob);
+	paxos_change_end_ballots(core, PAXOS_GRANT_MEMBERSHIP, PAXOS_REFUSAL_MEMBERSHIP, ob);
 	core->membership = core->next;
 	core->next.version = 0;
 	core->log.limit = PAXOS_LOG_NO_LIMIT;
-	paxos_core_record(core);
+	paxos_core_await(core);
 	assign_roles(core, &before);
 	paxos_change_forget_hellos(core);
 	if (core->leaving & paxos_core_self(core))
 		core->removed = true;
 	core->config.role = PAXOS_ROLE_VOTER;
 	if (paxos_membership_names(m, core->config.node, core->config.incarnation)) {
-		core->state = PAXOS_STATE_VOTING;
+		core->state = paxos_core_voter_state(core);
 	} else if (m->options.voters & paxos_core_self(core)) {
 		core->state = PAXOS_STATE_NON_VOTING;
 	} else {

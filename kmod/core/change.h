@@ -16,6 +16,7 @@ static inline bool paxos_change_is_pending(const struct paxos_core *core)
 }
 
 u64 paxos_change_next(struct paxos_core *core, struct paxos_outbox *ob);
+void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struct paxos_outbox *ob);
 void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob);
 struct paxos_value *paxos_change_kept(const struct paxos_core *core,
 				      const struct paxos_entry *entry);

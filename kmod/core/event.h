@@ -31,7 +31,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_BARRIER,	/* a program begins a linearizable read */
 	PAXOS_EVENT_DROP_BARRIER,	/* the program no longer waits for the read */
 	PAXOS_EVENT_KEY,	/* change the key, see rekey.c */
-	PAXOS_EVENT_SELF,	/* a message to this node itself, whose record is now durable */
+	PAXOS_EVENT_HOLD,	/* the node must not rely on its journal any more */
 };
 
 /**
@@ -51,7 +51,8 @@ enum paxos_event_type {
  *	is NULL, with the value @id, whose bytes this node or a voter has
  * @drop: DROP: owner and ballot; DROP_BARRIER: owner and cookie; DROP_OWNER: owner
  * @trim: TRIM: trim up to instance @to; with @force even if no quorum has the instances
- * @durable: DURABLE: number of the last durable record
+ * @durable: DURABLE: progress of the journal
+ * @hold: HOLD: enum paxos_hold
  * @grant: GRANT: lead by @ballot from instance @first on; RENEW: owner and ballot
  * @timing: TIMING: milliseconds, each above 0
  * @submit: SUBMIT: @count submissions, linked by @younger, with owner and value; the core takes
@@ -61,11 +62,10 @@ enum paxos_event_type {
  * @barrier: BARRIER: memory with owner and cookie, which the core keeps until an outbox returns
  *	it
  * @key: KEY: the key, or NULL to make room for one; @force: do not wait for members
- * @self: SELF: the message, which an outbox returned with this node's bit in @to because its
- *	record was not durable
  * @recovered: result of RECOVER, as numbers of instances: the decided prefix, and the highest
  *	instance that any member named
- * @reason: result of MESSAGE and SELF: why the message was dropped
+ * @reason: result of MESSAGE: why the message was dropped
+ * @more: result of DURABLE: there was no room for all answers, so the caller repeats the event
  * @error: result of the others: 0 or a negative errno
  * @why: with @error: a constant text for the operator
  * @node: with @error: the affected member, 0 = none
@@ -118,7 +118,8 @@ struct paxos_event {
 			u64 to;
 			bool force;
 		} trim;
-		u64 durable;
+		struct paxos_durable durable;
+		u8 hold;
 		struct {
 			u64 owner;
 			u64 ballot;
@@ -143,13 +144,13 @@ struct paxos_event {
 			const struct paxos_key *key;
 			bool force;
 		} key;
-		const struct paxos_out *self;
 		struct {
 			u64 prefix;
 			u64 highest;
 		} recovered;
 	};
 	enum paxos_reason reason;
+	bool more;
 	int error;
 	const char *why;
 	u8 node;

@@ -74,7 +74,7 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 	} else if (r.flags & PAXOS_REASSEMBLY_ACCEPT) {
 		reason = paxos_acceptor_vote(core, r.from, slot, r.ballot, value, ob);
 		if (reason == PAXOS_REASON_OK)
-			paxos_acceptor_answer(r.from, r.ballot, slot, ob);
+			paxos_acceptor_answer(core, r.from, r.ballot, slot, ob);
 		else
 			paxos_acceptor_refuse(core, r.from, r.ballot, slot->instance,
 					      reason, ob);

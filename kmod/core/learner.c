@@ -9,10 +9,13 @@
 #include "learner.h"
 #include "submission.h"
 
-static void note_chosen(struct paxos_core *core, const struct paxos_slot *slot,
-			struct paxos_outbox *ob)
+static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct paxos_outbox *ob)
 {
-	paxos_core_record(core);
+	const u64 record = paxos_core_record(core);
+
+	/* The journal has the value already if this node has voted for it. */
+	if (!slot->vval || !paxos_vid_equal(&slot->vval->id, &slot->chosen->id))
+		slot->record = record;
 	if (core->proposals)
 		paxos_core_tell_chosen(core, slot, ob);
 }

@@ -245,6 +245,20 @@ void paxos_log_set_chosen(struct paxos_log *log, struct paxos_slot *slot,
 }
 
 /**
+ * paxos_log_restore - give a slot the vote that the journal has for it
+ * @log: the log
+ * @slot: the instance
+ * @ballot: ballot of the vote, 0 = none
+ * @value: the value, NULL = none; the slot takes a reference
+ */
+void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballot,
+		       struct paxos_value *value)
+{
+	swap_values(log, slot, &slot->vval, value);
+	slot->vbal = ballot;
+}
+
+/**
  * paxos_log_advance - move the decided prefix over chosen instances
  * @log: the log
  * @identity: identity of the group

@@ -53,7 +53,8 @@ struct paxos_reassembly {
  * @vval: value of the last vote
  * @chosen: the chosen value, NULL = not known; separate from the vote
  * @hash: running hash at this instance, valid up to the decided prefix
- * @record: record of the promise and the vote, see paxos_core_record()
+ * @record: record of the last promise, vote or chosen value while an answer may wait for it, 0 =
+ *	none does; see paxos_core_record()
  * @tally: votes that this node counts
  * @reassembly: a value that is being received
  */
@@ -196,6 +197,8 @@ void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
 			      const struct paxos_reassembly *reassembly);
 void paxos_log_set_chosen(struct paxos_log *log, struct paxos_slot *slot,
 			  struct paxos_value *value);
+void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballot,
+		       struct paxos_value *value);
 u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], u64 change);
 void paxos_log_trim(struct paxos_log *log, u64 to);
 void paxos_log_skip(struct paxos_log *log, u64 to, u64 hash);

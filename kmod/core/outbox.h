@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The outbox: everything that a step wants done after its caller has released the lock. Each
- * message names the record that must be durable before it leaves, so that no caller sends it too
- * early. P7
+ * The outbox: everything that a step wants done after its caller has released the lock.
  */
 #ifndef _PAXOS_CORE_OUTBOX_H
 #define _PAXOS_CORE_OUTBOX_H
@@ -18,14 +16,12 @@ struct paxos_submission;
 /**
  * struct paxos_out - a message to send
  * @to: nodes that it goes to, bit node - 1 for each
- * @after: record that must be durable first, 0 = none
  * @size: length of the datagram in bytes, which paxos_outbox_append() and paxos_outbox_vote() keep
  *	up to date; 0 = it is computed when the message is encoded
  * @msg: the message
  */
 struct paxos_out {
 	u64 to;
-	u64 after;
 	size_t size;
 	struct paxos_msg msg;
 };

@@ -142,7 +142,8 @@ u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class
  */
 u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
-	u32 keep = 2 * pool->reserve[class];
+	/* A log from a journal may leave the pool above its limit. */
+	u32 keep = pool->given > pool->limit ? 0 : 2 * pool->reserve[class];
 
 	return pool->n_free[class] > keep ? pool->n_free[class] - keep : 0;
 }

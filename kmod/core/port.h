@@ -83,7 +83,9 @@ typedef uint64_t u64;
 #define U16_MAX			UINT16_MAX
 #define BIT_ULL(n)		(1ULL << (n))
 #define DIV_ROUND_UP(n, d)	(((n) + (d) - 1) / (d))
+#ifndef ARRAY_SIZE
 #define ARRAY_SIZE(a)		(sizeof(a) / sizeof((a)[0]))
+#endif
 #define READ_ONCE(x)		(*(const volatile __typeof__(x) *)&(x))
 /* An acquire that reads a released value also sees all earlier writes, as in the kernel. */
 #define smp_load_acquire(p)	__atomic_load_n(p, __ATOMIC_ACQUIRE)
@@ -214,6 +216,7 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len);
 #define __may_alias		__attribute__((__may_alias__))
 
 #include <linux/paxos.h>
+#include <linux/paxos_journal.h>
 #include <linux/paxos_wire.h>
 
 #endif /* _PAXOS_CORE_PORT_H */

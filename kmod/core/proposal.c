@@ -88,7 +88,6 @@ void paxos_proposal_hand_out(struct paxos_core *core, struct paxos_event *ev)
 	ev->instance = core->log.prefix + 1;
 }
 
-/* P10: a PREPARE, also a repeated one, leaves only after this node's own promise is durable. */
 static void send_prepare(const struct paxos_proposal *p, u64 page, u64 to,
 			 struct paxos_outbox *ob)
 {
@@ -101,7 +100,20 @@ static void send_prepare(const struct paxos_proposal *p, u64 page, u64 to,
 	out->msg.prepare.from = p->from;
 	out->msg.prepare.page = page;
 	out->msg.prepare.single = p->single;
-	out->after = p->record;
+}
+
+static enum paxos_reason prepare_own(struct paxos_core *core, const struct paxos_proposal *p,
+				     struct paxos_outbox *ob)
+{
+	const struct paxos_msg msg = {
+		.type = PAXOS_WIRE_PREPARE,
+		.prepare = {
+			.ballot = p->ballot, .nonce = p->nonce, .from = p->from, .page = p->from,
+			.single = p->single,
+		},
+	};
+
+	return paxos_acceptor_prepare(core, core->config.node, &msg, ob);
 }
 
 /**
@@ -110,14 +122,13 @@ static void send_prepare(const struct paxos_proposal *p, u64 page, u64 to,
  * @ev: PAXOS_EVENT_PREPARE
  * @ob: the outbox
  *
- * P10: this node's acceptor promises first. The owner receives that promise like those of other
- * voters.
+ * P10: this node's acceptor promises first, and PREPARE leaves only when that promise is durable.
+ * The owner receives that promise like those of other voters.
  */
 void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob)
 {
 	struct paxos_proposal *p = find_owned(core, ev, ev->prepare.ballot, ev->prepare.owner);
-	struct paxos_msg msg = { .type = PAXOS_WIRE_PREPARE };
 	enum paxos_reason reason;
 	struct paxos_slot *slot;
 	int i;
@@ -146,13 +157,8 @@ void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 		paxos_core_tell_chosen(core, slot, ob);
 		return;
 	}
-	msg.prepare.ballot = p->ballot;
-	msg.prepare.nonce = p->nonce;
-	msg.prepare.from = p->from;
-	msg.prepare.page = p->from;
-	msg.prepare.single = p->single;
 	p->phase = PAXOS_PHASE_PREPARING;
-	reason = paxos_acceptor_prepare(core, core->config.node, &msg, ob);
+	reason = prepare_own(core, p, ob);
 	if (reason == PAXOS_REASON_BALLOT) {
 		/* The owner gets a REFUSED, as from any other voter. */
 		p->phase = PAXOS_PHASE_OVER;
@@ -162,8 +168,9 @@ void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 		p->phase = PAXOS_PHASE_HANDED;
 		return refuse_reason(ev, reason);
 	}
-	p->record = core->record;
-	send_prepare(p, p->from, paxos_core_others(core), ob);
+	p->waits = core->awaited > core->durable;
+	if (!p->waits)
+		send_prepare(p, p->from, paxos_core_others(core), ob);
 	proposal_retry_soon(core, p);
 }
 
@@ -249,6 +256,10 @@ enum paxos_reason paxos_proposal_promise(struct paxos_core *core, u8 from,
 	}
 	if (voids_promise(p, msg))
 		return PAXOS_REASON_BALLOT;
+	if (p->waits && from == core->config.node) {
+		p->waits = false;
+		send_prepare(p, p->from, paxos_core_others(core), ob);
+	}
 
 	note = paxos_outbox_note(ob, PAXOS_NOTE_PROMISE);
 	/*
@@ -376,7 +387,7 @@ static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_
 	slot->tally.ballot = p->ballot;
 	slot->tally.id = value->id;
 	slot->tally.voters = 0;
-	paxos_acceptor_answer(core->config.node, p->ballot, slot, ob);
+	paxos_acceptor_answer(core, core->config.node, p->ballot, slot, ob);
 	proposal_send_accept(core, p->ballot, slot->instance, value, false,
 			     paxos_core_others(core), ob);
 	if (value->length > PAXOS_INLINE_MAX)
@@ -701,9 +712,11 @@ static void prepare_again(struct paxos_core *core, struct paxos_proposal *p,
 	u64 first = 0;
 	int i;
 
-	/* The first PREPARE still waits until this node's own promise is durable. */
-	if (p->record > core->durable)
+	/* The step that answered may have had no room for this node's own promise. */
+	if (p->waits) {
+		prepare_own(core, p, ob);
 		return;
+	}
 	for (i = 0; i < core->membership.options.quorum.voters; i++) {
 		u64 bit = paxos_node_bit(core->membership.voter[i].node);
 
@@ -738,7 +751,7 @@ static void proposal_accept_again(struct paxos_core *core, struct paxos_proposal
 static bool lacks_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {
 	return (p->phase == PAXOS_PHASE_PREPARING || p->phase == PAXOS_PHASE_PREPARED) &&
-	       !p->granted && !(p->whole & paxos_core_self(core)) && p->record <= core->durable;
+	       !p->granted && !(p->whole & paxos_core_self(core)) && !p->waits;
 }
 
 static u64 own_page(const struct paxos_core *core, const struct paxos_proposal *p)

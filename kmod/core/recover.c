@@ -9,6 +9,7 @@
  */
 #include "bootstrap.h"
 #include "change.h"
+#include "hold.h"
 #include "quorum.h"
 #include "recover.h"
 
@@ -84,6 +85,8 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
 	next->voter[0].node = core->config.node;
 	memcpy(next->voter[0].incarnation, core->config.incarnation, PAXOS_ID_BYTES);
 	core->leaving = 0;
+	/* The hold ends when the journal has the new group. */
+	core->hold = core->volatile_store ? PAXOS_HOLD_NONE : PAXOS_HOLD_STARTING;
 	paxos_change_switch(core, ob);
 	paxos_value_put(core->base);
 	core->base = NULL;
@@ -118,6 +121,11 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 	/* The others go on without this node, and do not answer it. */
 	if (core->removed)
 		return paxos_refuse(ev, -EPERM, PAXOS_WHY_REMOVED);
+	if (core->hold == PAXOS_HOLD_FAILED || core->hold == PAXOS_HOLD_CLONED)
+		return paxos_refuse(ev, -EPERM, paxos_hold_why(core));
+	/* After a crash the new group must not decide the instances of the old one again. */
+	if (!core->volatile_store && core->saved < core->log.prefix)
+		return paxos_refuse(ev, -EAGAIN, "the journal lacks the last instances: try again");
 	if (!has_asked(core, ob))
 		return paxos_refuse(ev, -EAGAIN, "the members may still answer: try again");
 	if (paxos_bootstrap_has_quorum(core))

@@ -247,8 +247,12 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 	out->msg.hello.highest = core->highest_seen;
 	out->msg.hello.follows = core->leader.ballot;
 	out->msg.hello.hears = heard_members(core);
-	out->msg.hello.state = core->state;
+	out->msg.hello.state = paxos_core_hangs(core) ? PAXOS_STATE_NON_VOTING : core->state;
 	out->msg.hello.manual = core->config.manual;
+	out->msg.hello.journal = !core->volatile_store;
+	out->msg.hello.silenced = paxos_core_is_silenced(core) || paxos_core_hangs(core);
+	out->msg.hello.saved = core->saved;
+	out->msg.hello.batch = core->batch;
 	out->msg.hello.key = core->keys.key[core->keys.newest].id;
 	out->msg.hello.above = (u32)(max(core->log.top, core->log.prefix) - core->log.prefix);
 	if (ask)

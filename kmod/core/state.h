@@ -54,6 +54,7 @@
  * @boot: how often the member started with its incarnation
  * @differs: error text that names the first option that differs from this node's, NULL = none
  * @prefix: its decided prefix
+ * @saved: if @journal is set: its journal has the chosen values up to this instance
  * @trim: its trim point
  * @follows: ballot of the leader that it follows, 0 = none
  * @named: last ballot that the member named and that was above all that this node had seen, 0 =
@@ -81,6 +82,8 @@
  * @replay: sequence numbers of its datagrams; unused with "auth none", where one forged
  *	number would make this node drop all true ones
  * @manual: it does not want its lost vote back by itself
+ * @journal: it has a journal
+ * @silenced: its journal is old, has failed or hangs, so it does not vote
  * @twins: how often an earlier incarnation came back in a short time, because two hosts use its
  *	node id
  * @place: its address
@@ -96,6 +99,7 @@ struct paxos_peer {
 	u32 boot;
 	const char *differs;
 	u64 prefix;
+	u64 saved;
 	u64 trim;
 	u64 follows;
 	u64 named;
@@ -119,6 +123,8 @@ struct paxos_peer {
 	u16 sends;
 	struct paxos_replay replay;
 	bool manual;
+	bool journal;
+	bool silenced;
 	u8 twins;
 	struct paxos_place place;
 	u8 incarnation[PAXOS_ID_BYTES];
@@ -173,7 +179,7 @@ enum paxos_phase {
  * @again: voters that were asked again for a lost page, and have not sent it yet
  * @retry_at: time of the next retransmission
  * @retry_ms: time between two retransmissions
- * @record: record of this node's own promise, see paxos_core_record()
+ * @waits: the first PREPARE waits until this node's own promise is durable
  * @reported: highest ballot of a vote for @from in the promises
  * @reporter: voter that reported that vote, or that sent the last fetched value; this node asks it
  *	first for the next value
@@ -198,10 +204,10 @@ struct paxos_proposal {
 	u64 again;
 	u64 retry_at;
 	u32 retry_ms;
-	u64 record;
 	u64 reported;
 	u8 reporter;
 	u8 phase;
+	bool waits;
 	bool single;
 	bool granted;
 };
@@ -226,6 +232,41 @@ static inline void paxos_proposal_end_phase_2(struct paxos_proposal *p)
 	if (paxos_proposal_is_busy(p))
 		p->phase = PAXOS_PHASE_PREPARED;
 }
+
+/**
+ * struct paxos_seen - the journal of a member, as far as this node knows it
+ * @incarnation: incarnation of the member
+ * @batch: highest batch that the member has named, 0 = none
+ */
+struct paxos_seen {
+	u8 incarnation[PAXOS_ID_BYTES];
+	u64 batch;
+};
+
+/* Why a node with a journal must not vote. A later reason replaces an earlier one. */
+enum paxos_hold {
+	PAXOS_HOLD_NONE,
+	PAXOS_HOLD_STARTING,	/* no quorum has answered since the node read its journal */
+	PAXOS_HOLD_CLONED,	/* the machine was cloned or restored while it ran */
+	PAXOS_HOLD_OLD,		/* a member has seen a batch that the journal lacks */
+	PAXOS_HOLD_FAILED,	/* a write has failed */
+};
+
+/**
+ * struct paxos_durable - the progress of a journal after a write
+ * @record: it has all records up to this one
+ * @prefix: it has the chosen values up to this instance
+ * @batch: number of its last batch that counts, see &paxos_core.batch
+ * @ms: time that the write took
+ * @next: instance where paxos_acceptor_durable() goes on, 0 at first
+ */
+struct paxos_durable {
+	u64 record;
+	u64 prefix;
+	u64 batch;
+	u32 ms;
+	u64 next;
+};
 
 /**
  * struct paxos_config - the operator's settings
@@ -268,7 +309,7 @@ struct paxos_config {
  * @ballot: the promised ballot, 0 = none
  * @nonce: nonce of the PREPARE
  * @from: first instance that the PREPARE asked for; the promise itself holds for all
- * @record: its record, see paxos_core_record()
+ * @record: its record while the answer waits for it, see paxos_core_record()
  * @page: first instance of the highest page that another node asked for, 0 = none
  * @page_at: time of that PREPARE
  */
@@ -736,6 +777,8 @@ struct paxos_barriers {
  * @peer: the members by node id - 1
  * @members: configured members except this node, bit node - 1 for each
  * @peers_changed: a change of the membership has added, moved or removed members
+ * @seen: the journals of the members by node id - 1. P33b
+ * @sightings: number of changes of @seen
  * @log: the instances
  * @promise: this acceptor's promise for all instances
  * @delayed_answer: votes whose ACCEPTED waits
@@ -743,7 +786,17 @@ struct paxos_barriers {
  * @risen: limits how fast members can raise the counter of @highest_seen; see claim.c
  * @highest_promised: highest ballot that this acceptor promised or voted at, in any instance
  * @record: number of the last record
+ * @awaited: number of the last record that an answer waits for, 0 = none ever did
  * @durable: number of the last durable record
+ * @saved: the journal has the chosen values up to this instance; unused without a journal
+ * @batch: last batch with records in the journal, which HELLOs name; 0 = none. P33b
+ * @write_ms: time that the last write to the journal took
+ * @hold: enum paxos_hold
+ * @waits_at: since this time answers wait and no write has ended, 0 = none wait
+ * @restored: @batch when this node started
+ * @answered: members that have answered a HELLO since then, bit node - 1 for each
+ * @hold_until: a quorum has answered after a start, and the others have until this time; 0 = none
+ *	has
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up
@@ -791,6 +844,8 @@ struct paxos_core {
 	struct paxos_peer peer[PAXOS_NODE_MAX];
 	u64 members;
 	bool peers_changed;
+	struct paxos_seen seen[PAXOS_NODE_MAX];
+	u64 sightings;
 	struct paxos_log log;
 	struct paxos_promise promise;
 	struct paxos_delayed_answer delayed_answer;
@@ -798,7 +853,16 @@ struct paxos_core {
 	u64 risen;
 	u64 highest_promised;
 	u64 record;
+	u64 awaited;
 	u64 durable;
+	u64 saved;
+	u64 batch;
+	u32 write_ms;
+	u8 hold;
+	u64 waits_at;
+	u64 restored;
+	u64 answered;
+	u64 hold_until;
 	struct paxos_proposal *proposals;
 	struct paxos_catchup catchup;
 	struct paxos_transfer transfer;
@@ -823,15 +887,23 @@ struct paxos_core {
 };
 
 /*
- * Number the record of a change that must survive a crash. A message that relies on the change
- * names the record, and leaves once the record is durable. P7
+ * Number the record of a change that must survive a crash. Returns the record that must be durable
+ * before an answer relies on the change, 0 = there is no journal. P7
  */
 static inline u64 paxos_core_record(struct paxos_core *core)
 {
 	core->record++;
-	if (core->volatile_store)
-		core->durable = core->record;
-	return core->record;
+	if (!core->volatile_store)
+		return core->record;
+	core->durable = core->record;
+	return 0;
+}
+
+/* The same if an answer waits for the record, so that it must be written at once. */
+static inline u64 paxos_core_await(struct paxos_core *core)
+{
+	core->awaited = paxos_core_record(core);
+	return core->awaited;
 }
 
 /*
@@ -851,6 +923,25 @@ static inline struct paxos_peer *paxos_core_peer(struct paxos_core *core, u8 nod
 static inline bool paxos_core_has_identity(const struct paxos_core *core)
 {
 	return core->state != PAXOS_STATE_CONFIGURED;
+}
+
+/* Get the state of this node if the membership names its incarnation. */
+static inline u8 paxos_core_voter_state(const struct paxos_core *core)
+{
+	return core->hold ? PAXOS_STATE_NON_VOTING : PAXOS_STATE_VOTING;
+}
+
+/* Is this node on a hold that does not end by itself? */
+static inline bool paxos_core_is_silenced(const struct paxos_core *core)
+{
+	return core->hold > PAXOS_HOLD_STARTING;
+}
+
+/* Does the disk of this voter hang? Then members and operators must not count on its vote. */
+static inline bool paxos_core_hangs(const struct paxos_core *core)
+{
+	return core->waits_at && core->now - core->waits_at >= PAXOS_SILENT_MS &&
+	       core->state == PAXOS_STATE_VOTING;
 }
 
 /* Has a member sent a HELLO lately? Then it is probably up. */

@@ -14,6 +14,7 @@
 #include "client.h"
 #include "fetch.h"
 #include "heartbeat.h"
+#include "hold.h"
 #include "intake.h"
 #include "leader.h"
 #include "learner.h"
@@ -374,7 +375,10 @@ static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u
 {
 	const struct paxos_peer *peer = paxos_core_peer(core, voter->node);
 
-	return peer->prefix >= to &&
+	if (voter->node == core->config.node)
+		return core->state == PAXOS_STATE_VOTING &&
+		       (core->volatile_store || core->saved >= to);
+	return (peer->journal ? peer->saved : peer->prefix) >= to && !peer->silenced &&
 	       !memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES);
 }
 
@@ -391,13 +395,9 @@ static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct pax
 		return paxos_refuse(ev, -ERANGE,
 				    "the last decided instance is lower");
 	}
-	for (i = 0; i < core->membership.options.quorum.voters; i++) {
-		u8 node = core->membership.voter[i].node;
-
-		if (node == core->config.node ? core->state == PAXOS_STATE_VOTING :
-		    has_upto(core, &core->membership.voter[i], to))
-			have |= paxos_node_bit(node);
-	}
+	for (i = 0; i < core->membership.options.quorum.voters; i++)
+		if (has_upto(core, &core->membership.voter[i], to))
+			have |= paxos_node_bit(core->membership.voter[i].node);
 	if (!ev->trim.force &&
 	    !paxos_quorum_has(have, core->membership.options.quorum.phase_2))
 		return paxos_refuse(ev, -EBUSY,
@@ -418,6 +418,28 @@ static void submit_values(struct paxos_core *core, struct paxos_event *ev)
 	if (why)
 		return paxos_refuse(ev, -ENOTRECOVERABLE, why);
 	paxos_submission_take(core, ev);
+}
+
+/* Records have become durable, so send what waited for them. P7 */
+static void records_durable(struct paxos_core *core, struct paxos_event *ev,
+			    struct paxos_outbox *ob)
+{
+	const bool news = ev->durable.batch > core->batch;
+	u64 to = 0;
+	u16 i;
+
+	core->durable = max(core->durable, ev->durable.record);
+	core->batch = max(core->batch, ev->durable.batch);
+	core->write_ms = ev->durable.ms;
+	core->waits_at = 0;
+	ev->more = !paxos_acceptor_durable(core, &ev->durable, ob);
+	if (!news)
+		return;
+	/* P33b: a member that gets an answer sees its batch at once, and the others soon. */
+	for (i = 0; i < ob->n_out; i++)
+		to |= ob->out[i].to;
+	paxos_core_send_hello(core, to & core->members, false, ob);
+	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
 }
 
 static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
@@ -452,8 +474,9 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 	case PAXOS_EVENT_TRIM:
 		return trim_log(core, ev, ob);
 	case PAXOS_EVENT_DURABLE:
-		core->durable = max(core->durable, ev->durable);
-		return;
+		return records_durable(core, ev, ob);
+	case PAXOS_EVENT_HOLD:
+		return paxos_hold_begin(core, ev->hold, 0, ob);
 	case PAXOS_EVENT_GRANT:
 		return paxos_proposal_grant(core, ev, ob);
 	case PAXOS_EVENT_RENEW:
@@ -472,11 +495,6 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		return paxos_bootstrap_ask_members(core, ob);
 	case PAXOS_EVENT_KEY:
 		return ev->key.key ? paxos_rekey_begin(core, ev) : paxos_rekey_prepare(core, ev);
-	case PAXOS_EVENT_SELF:
-		if (PAXOS_VIOLATED(ev->self->after > core->durable))
-			return;
-		ev->reason = dispatch_message(core, core->config.node, &ev->self->msg, ob);
-		return;
 	default:
 		paxos_acceptor_tick(core, ob);
 		paxos_transfer_tick(core, ob);
@@ -489,11 +507,9 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 }
 
 /*
- * Deliver this node's messages to itself, in the same way as those of other nodes. P7: a message
- * that depends on a record which is not durable yet keeps this node's bit in @to. The caller
- * delivers it later, by PAXOS_EVENT_SELF. Answers are appended to the outbox, and this loop
- * delivers them too. It ends, because each answer belongs to a later phase of Paxos than its
- * question.
+ * Deliver this node's messages to itself, in the same way as those of other nodes. Answers are
+ * appended to the outbox, and this loop delivers them too. It ends, because each answer belongs to
+ * a later phase of Paxos than its question.
  */
 static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *ob)
 {
@@ -502,7 +518,7 @@ static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *
 	for (; i < ob->n_out; i++) {
 		struct paxos_out *out = &ob->out[i];
 
-		if (!(out->to & self) || out->after > core->durable)
+		if (!(out->to & self))
 			continue;
 		out->to &= ~self;
 		dispatch_message(core, core->config.node, &out->msg, ob);
@@ -523,7 +539,14 @@ static void warn_when_filling(struct paxos_core *core, struct paxos_outbox *ob)
 	}
 }
 
-static void advance_prefix(struct paxos_core *core, struct paxos_outbox *ob)
+/**
+ * paxos_step_advance - move the decided prefix over chosen instances
+ * @core: the group
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; O(instances that it moves over).
+ */
+void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	u64 n = paxos_log_advance(&core->log, core->descent.origin, 0), more;
 
@@ -589,7 +612,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	if (paxos_barrier_asks(core))
 		paxos_barrier_ask(core, ob);
 	delivered = deliver_to_self(core, 0, ob);
-	advance_prefix(core, ob);
+	paxos_step_advance(core, ob);
 	/* Skip this after a dropped message, because it rarely makes room for submissions. */
 	if (ev->reason == PAXOS_REASON_OK) {
 		paxos_client_push(core, ob);
@@ -598,7 +621,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	}
 	if (ob->n_out > delivered) {
 		deliver_to_self(core, delivered, ob);
-		advance_prefix(core, ob);
+		paxos_step_advance(core, ob);
 	}
 	if (paxos_leader_has_finished(core))
 		paxos_leader_finished(core, ob);

@@ -18,6 +18,7 @@
 #define PAXOS_STEP_LIVENESS	32	/* send LIVENESS messages to all members */
 #define PAXOS_STEP_PEERS	64	/* the log has changed the members or their addresses */
 
+void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_core_deadline(const struct paxos_core *core);
 u32 paxos_step(struct paxos_core *core, struct paxos_event *event, struct paxos_outbox *ob);
 

@@ -79,8 +79,9 @@ static bool keeps_quorum(const struct paxos_core *core, const struct paxos_optio
 		const u8 id = m->voter[i].node;
 
 		if (id == core->config.node ? core->state == PAXOS_STATE_VOTING :
-		    is_heard(core, id) && !memcmp(core->peer[id - 1].incarnation,
-						  m->voter[i].incarnation, PAXOS_ID_BYTES))
+		    is_heard(core, id) && !core->peer[id - 1].silenced &&
+		    !memcmp(core->peer[id - 1].incarnation, m->voter[i].incarnation,
+			    PAXOS_ID_BYTES))
 			up |= paxos_node_bit(id);
 	}
 	return paxos_quorum_has(up & options->voters, need);
@@ -181,6 +182,9 @@ static void options_with(const struct paxos_core *core, u8 node, u8 role,
 static const char *why_no_voter(const struct paxos_core *core, u8 node, int *error)
 {
 	*error = -EEXIST;
+	if (node == core->config.node ? paxos_core_is_silenced(core) :
+					core->peer[node - 1].silenced)
+		return "the node's journal is old or has failed: see \"group show\" there";
 	if (paxos_membership_names(&core->membership, node, incarnation_of(core, node)))
 		return "the node is a voter already";
 	if (paxos_core_has_twins(core, &core->peer[node - 1]))
@@ -271,7 +275,7 @@ static bool is_returning(const struct paxos_core *core, const struct paxos_voter
 
 	return voter->node != core->config.node && is_heard(core, voter->node) &&
 	       memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES) &&
-	       peer->state == PAXOS_STATE_NON_VOTING &&
+	       peer->state == PAXOS_STATE_NON_VOTING && !peer->silenced &&
 	       !memcmp(peer->identity, core->identity, PAXOS_ID_BYTES);
 }
 

@@ -6,7 +6,7 @@
 
 static_assert(sizeof(struct paxos_wire_header) == 64, "the header has no holes");
 static_assert(sizeof(struct paxos_wire_options) == 24, "no holes");
-static_assert(sizeof(struct paxos_wire_hello) == 96, "no holes");
+static_assert(sizeof(struct paxos_wire_hello) == 120, "no holes");
 static_assert(sizeof(struct paxos_wire_init) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_voter) == 24, "no holes");
 static_assert(sizeof(struct paxos_wire_seat) == 40, "no holes");
@@ -164,8 +164,13 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 	m->hello.nonce = be64_to_cpu(w.nonce);
 	m->hello.echo = be64_to_cpu(w.echo);
 	m->hello.hears = be64_to_cpu(w.hears);
+	m->hello.saved = be64_to_cpu(w.saved);
+	m->hello.batch = be64_to_cpu(w.batch);
+	m->hello.seen = be64_to_cpu(w.seen);
 	m->hello.state = w.state;
 	m->hello.manual = w.flags & PAXOS_WIRE_HELLO_MANUAL;
+	m->hello.journal = w.flags & PAXOS_WIRE_HELLO_JOURNAL;
+	m->hello.silenced = w.flags & PAXOS_WIRE_HELLO_SILENCED;
 	m->hello.key = be16_to_cpu(w.key);
 	m->hello.above = be32_to_cpu(w.above);
 	reader_check(r, w.state <= PAXOS_STATE_NON_VOTING);
@@ -173,7 +178,8 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 	reader_check(r, m->hello.prefix != U64_MAX);
 	reader_check(r, !m->hello.highest || paxos_ballot_is_valid(m->hello.highest));
 	reader_check(r, !m->hello.follows || paxos_ballot_is_valid(m->hello.follows));
-	reader_check(r, !(w.flags & ~PAXOS_WIRE_HELLO_MANUAL));
+	reader_check(r, !(w.flags & ~(PAXOS_WIRE_HELLO_MANUAL | PAXOS_WIRE_HELLO_JOURNAL |
+				      PAXOS_WIRE_HELLO_SILENCED)));
 }
 
 /* Instances and numbers rise, and a number is never below its instance. */
@@ -765,8 +771,13 @@ static u8 *encode_hello(u8 *at, const struct paxos_msg *m)
 		.nonce = cpu_to_be64(m->hello.nonce),
 		.echo = cpu_to_be64(m->hello.echo),
 		.hears = cpu_to_be64(m->hello.hears),
+		.saved = cpu_to_be64(m->hello.saved),
+		.batch = cpu_to_be64(m->hello.batch),
+		.seen = cpu_to_be64(m->hello.seen),
 		.state = m->hello.state,
-		.flags = m->hello.manual ? PAXOS_WIRE_HELLO_MANUAL : 0,
+		.flags = (u8)((m->hello.manual ? PAXOS_WIRE_HELLO_MANUAL : 0) |
+			      (m->hello.journal ? PAXOS_WIRE_HELLO_JOURNAL : 0) |
+			      (m->hello.silenced ? PAXOS_WIRE_HELLO_SILENCED : 0)),
 		.key = cpu_to_be16(m->hello.key),
 		.above = cpu_to_be32(m->hello.above),
 	};
@@ -1288,8 +1299,7 @@ enum paxos_reason paxos_wire_decode(const u8 *buf, size_t len, struct paxos_head
 	header->membership = be64_to_cpu(p->w.membership);
 	memcpy(header->incarnation, p->w.incarnation, PAXOS_ID_BYTES);
 	memcpy(header->identity, p->w.identity, PAXOS_ID_BYTES);
-	paxos_msg_clear(msg);
-	msg->type = p->w.type;
+	paxos_msg_clear(msg, p->w.type);
 	msg->entry = entry;
 	decode_body(&r, msg);
 	if (r.left)

@@ -185,8 +185,13 @@ struct paxos_msg {
 			u64 nonce;
 			u64 echo;
 			u64 hears;
+			u64 saved;
+			u64 batch;
+			u64 seen;
 			u8 state;
 			bool manual;
+			bool journal;
+			bool silenced;
 			u16 key;
 			u32 above;
 		} hello;
@@ -281,9 +286,13 @@ struct paxos_msg {
  * Clear a message, except for the voters and the descent in an INIT. They take as much memory as
  * all other fields, and the sender of an INIT writes them all.
  */
-static inline void paxos_msg_clear(struct paxos_msg *msg)
+static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)
 {
-	memset(msg, 0, offsetof(struct paxos_msg, hello) + sizeof(msg->hello));
+	/* HELLO is rare, and much longer than a HEARTBEAT, which is the longest of the others. */
+	if (type == PAXOS_WIRE_HELLO)
+		memset(&msg->hello, 0, sizeof(msg->hello));
+	memset(msg, 0, offsetof(struct paxos_msg, heartbeat) + sizeof(msg->heartbeat));
+	msg->type = type;
 }
 
 /* Does a message of this type count only with the same version of the membership? P24 */

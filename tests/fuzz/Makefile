@@ -12,7 +12,7 @@ CTL := $(top)/userspace/paxosctl
 CC := clang
 COVERAGE :=
 
-fuzzers := decode cluster proposer netlink args
+fuzzers := decode cluster journal proposer netlink args
 
 libs := libsodium libb2
 CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_VERSION='"fuzzed"'
@@ -28,9 +28,11 @@ headers := $(wildcard *.h $(CORE)/*.h $(LIB)/*.h $(CTL)/*.h $(top)/uapi/linux/*.
 
 decode := decode.c $(core) $(port)
 cluster := cluster.c host.c hostile.c lead.c program.c watch.c $(core) $(port)
+journal := journal.c program.c $(core) $(port)
 proposer := proposer.c program.c $(LIB)/proposer.c $(LIB)/rule.c
 netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c)
-args := args.c kernel.c $(wildcard $(LIB)/*.c) $(filter-out %/stop.c,$(wildcard $(CTL)/*.c))
+args := args.c kernel.c $(wildcard $(LIB)/*.c) $(filter-out %/stop.c,$(wildcard $(CTL)/*.c)) \
+	$(CORE)/digest.c $(CORE)/ring.c
 
 all: $(fuzzers:%=$(O)/%)
 

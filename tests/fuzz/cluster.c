@@ -290,8 +290,10 @@ static void durable(struct cluster *c, struct host *host, uint8_t back)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_DURABLE };
 
-	ev.durable = host->core.record - min_t(u64, host->core.record, back % 8);
-	host_step(c, host, &ev);
+	ev.durable.record = host->core.record - min_t(u64, host->core.record, back % 8);
+	do
+		host_step(c, host, &ev);
+	while (ev.more);
 }
 
 /* Enlarge the directory of the log, as a higher log-size does. */

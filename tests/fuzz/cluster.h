@@ -54,14 +54,12 @@ struct seen {
 /**
  * struct mail - a datagram on its way
  * @to: receivers, bit node - 1 for each
- * @after: record that must be durable at the sender before the datagram leaves
  * @from: the sender
  * @length: length of @bytes
  * @bytes: the datagram, in a buffer of exactly this length
  */
 struct mail {
 	uint64_t to;
-	uint64_t after;
 	uint8_t from;
 	uint16_t length;
 	uint8_t *bytes;
@@ -123,8 +121,6 @@ struct round {
  * @before: parts of @core after the last step
  * @pool: memory of the group
  * @dir: directory of the log
- * @held: datagrams that wait until their record is durable
- * @n_held: number of @held
  * @seen: slots after the last step, by instance modulo CLUSTER_SLOTS
  */
 struct host {
@@ -144,8 +140,6 @@ struct host {
 	} before;
 	struct paxos_pool pool;
 	struct paxos_slot **dir;
-	struct mail held[CLUSTER_MAIL];
-	uint32_t n_held;
 	struct seen seen[CLUSTER_SLOTS];
 };
 

@@ -108,8 +108,6 @@ void host_stop(struct cluster *c, struct host *host)
 		free(p);
 	}
 	lead_stop(host);
-	while (host->n_held)
-		free(host->held[--host->n_held].bytes);
 	paxos_core_clear(&host->core);
 	fuzz_check(!host->pool.used);
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++) {
@@ -147,7 +145,7 @@ static void send(struct cluster *c, struct host *host, const struct paxos_out *o
 	enum paxos_reason reason;
 	uint8_t bytes[PAXOS_WIRE_MAX];
 	struct paxos_msg msg;
-	struct mail mail = { .to = out->to, .after = out->after, .from = host->id };
+	struct mail mail = { .to = out->to, .from = host->id };
 
 	paxos_core_header(&host->core, &header);
 	mail.length = (uint16_t)paxos_wire_encode(bytes, sizeof(bytes), &header, &out->msg);
@@ -161,29 +159,7 @@ static void send(struct cluster *c, struct host *host, const struct paxos_out *o
 		dprintf(2, "node %u: %s refused: %s\n", host->id,
 			paxos_wire_type_name(out->msg.type), paxos_reason_name(reason));
 	fuzz_check(reason == PAXOS_REASON_OK);
-	/* P7: the datagram waits until its record is durable. */
-	if (mail.after <= host->core.durable) {
-		mail_add(c, mail);
-	} else {
-		fuzz_check(c->journal);
-		if (host->n_held == CLUSTER_MAIL)
-			free(mail.bytes);
-		else
-			host->held[host->n_held++] = mail;
-	}
-}
-
-static void release(struct cluster *c, struct host *host)
-{
-	uint32_t i, kept = 0;
-
-	for (i = 0; i < host->n_held; i++) {
-		if (host->held[i].after <= host->core.durable)
-			mail_add(c, host->held[i]);
-		else
-			host->held[kept++] = host->held[i];
-	}
-	host->n_held = kept;
+	mail_add(c, mail);
 }
 
 static struct round *find_round(struct cluster *c, uint64_t ballot)
@@ -243,7 +219,6 @@ void host_step(struct cluster *c, struct host *host, struct paxos_event *event)
 	for (i = 0; i < ob.n_notes; i++)
 		if (ob.note[i].type == PAXOS_NOTE_PROMISE)
 			take_promise(c, host, &ob.note[i]);
-	release(c, host);
 	paxos_outbox_release(&ob);
 	if ((bits & PAXOS_STEP_REFILL) && !host->starved)
 		host_refill(host);

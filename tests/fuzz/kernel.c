@@ -585,9 +585,9 @@ int open(const char *path, int flags, ...)
 {
 	int fd;
 
-	(void)flags;
 	errno = ENOENT;
-	if (!is_file(path))
+	/* A journal could fill the memory. The fuzzer "journal" tests their content. */
+	if (!is_file(path) || flags & O_DIRECT)
 		return -1;
 	fd = memfd_create("f", MFD_CLOEXEC);
 	if (fd < 0)

@@ -775,68 +775,117 @@ static void promise_without_room_in_the_outbox_is_not_cut(struct kunit *test)
 static void promise_waits_for_its_record(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
-	struct paxos_core *core = &bed->node->core;
+	struct cluster_node *node = bed->node;
 	u64 record;
 
-	core->volatile_store = false;
-	prepare(bed, ballot(4, 2), 1);
-	record = bed->node->ob->out[0].after;
-	KUNIT_EXPECT_GT(test, record, core->durable);
-	KUNIT_EXPECT_LE(test, record, core->record);
+	node->core.volatile_store = false;
+	prepare(bed, ballot(4, 2), 10);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	record = node->core.record;
 	/* A repeated answer waits for the same record. */
-	prepare(bed, ballot(4, 2), 1);
-	KUNIT_EXPECT_EQ(test, bed->node->ob->out[0].after, record);
+	prepare(bed, ballot(4, 2), 10);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	KUNIT_EXPECT_EQ(test, node->core.record, record);
 	prepare_single(bed, ballot(5, 2), 9);
-	KUNIT_EXPECT_GT(test, bed->node->ob->out[0].after, record);
-	record = bed->node->ob->out[0].after;
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
 	prepare_single(bed, ballot(5, 2), 9);
-	KUNIT_EXPECT_EQ(test, bed->node->ob->out[0].after, record);
-	/* A refusal depends on no record. */
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	/* A refusal waits for no record. */
 	prepare_single(bed, ballot(1, 2), 9);
-	KUNIT_EXPECT_EQ(test, bed->node->ob->out[0].after, 0);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_REFUSED), 1);
+	cluster_durable(node, record - 1, 0);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	cluster_durable(node, record, 0);
+	expect_promise(test, bed, ballot(4, 2));
+	cluster_durable(node, node->core.record, 0);
+	expect_promise(test, bed, ballot(5, 2));
+	cluster_durable(node, node->core.record, 0);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	/* Now the promise is repeated at once. */
+	prepare_single(bed, ballot(5, 2), 9);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 1);
 }
 
 /* P7 */
 static void vote_waits_for_its_record(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
-	struct paxos_core *core = &bed->node->core;
+	struct cluster_node *node = bed->node;
 	struct paxos_value *v = value(bed, 1);
-	u64 first, second;
+	const struct paxos_out *out = &node->ob->out[0];
+	u64 first;
 
-	core->volatile_store = false;
+	node->core.volatile_store = false;
 	accept(bed, ballot(4, 2), 1, v);
-	first = bed->node->ob->out[0].after;
-	KUNIT_EXPECT_GT(test, first, core->durable);
+	first = node->core.record;
 	accept(bed, ballot(4, 2), 2, v);
-	second = bed->node->ob->out[0].after;
-	KUNIT_EXPECT_GT(test, second, first);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
 	accept(bed, ballot(4, 2), 1, v);
-	KUNIT_EXPECT_EQ(test, bed->node->ob->out[0].after, first);
-	/* One answer for both votes waits for the later record. */
-	cluster_entry(&bed->entry[0], 1, v, bed->bytes[0]);
-	cluster_entry(&bed->entry[1], 2, v, bed->bytes[1]);
-	accept_n(bed, ballot(4, 2), 2);
-	KUNIT_EXPECT_EQ(test, bed->node->ob->out[0].after, second);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	cluster_durable(node, first, 0);
+	KUNIT_ASSERT_EQ(test, node->ob->n_out, 1);
+	KUNIT_EXPECT_EQ(test, out->msg.n_entries, 1);
+	KUNIT_EXPECT_EQ(test, out->msg.entry[0].instance, 1);
+	accept(bed, ballot(4, 2), 3, v);
+	cluster_durable(node, node->core.record, 0);
+	KUNIT_ASSERT_EQ(test, node->ob->n_out, 1);
+	KUNIT_EXPECT_EQ(test, out->to, paxos_node_bit(2));
+	KUNIT_EXPECT_EQ(test, out->msg.accepted.ballot, ballot(4, 2));
+	KUNIT_EXPECT_EQ(test, out->msg.n_entries, 2);
+	KUNIT_EXPECT_EQ(test, out->msg.entry[0].instance, 2);
+	accept(bed, ballot(4, 2), 1, v);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPTED), 1);
 }
 
-/* The reported votes must be as durable as the promise. P7 */
-static void promise_waits_for_the_votes_that_it_reports(struct kunit *test)
+/* One step has no room for the answers to all votes of a large window. P7 */
+static void many_votes_are_answered_in_several_steps(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
-	struct paxos_core *core = &bed->node->core;
-	u64 vote;
+	struct cluster_node *node = bed->node;
+	struct paxos_event ev = { .type = PAXOS_EVENT_DURABLE };
+	struct paxos_value *v = value(bed, 1);
+	u64 s, answered = 0;
+	int steps = 0;
+	u16 i;
 
-	core->volatile_store = false;
-	prepare_single(bed, ballot(5, 3), 2);
-	accept(bed, ballot(4, 2), 1, value(bed, 1));
-	vote = bed->node->ob->out[0].after;
-	prepare(bed, ballot(6, 3), 1);
-	KUNIT_EXPECT_GE(test, bed->node->ob->out[0].after, vote);
-	core->durable = core->record;
-	accept(bed, ballot(7, 2), 1, value(bed, 2));
-	prepare_single(bed, ballot(8, 2), 1);
-	KUNIT_EXPECT_GT(test, bed->node->ob->out[0].after, core->durable);
+	node->core.volatile_store = false;
+	node->core.log.window = 300;
+	for (s = 1; s <= 300; s++)
+		accept(bed, ballot(4, 2), s, v);
+	ev.durable.record = node->core.record;
+	do {
+		ev.more = false;
+		cluster_step(node, &ev);
+		for (i = 0; i < node->ob->n_out; i++)
+			answered += node->ob->out[i].msg.n_entries;
+		KUNIT_ASSERT_EQ(test, node->ob->lost, 0);
+		KUNIT_ASSERT_LT(test, ++steps, 10);
+	} while (ev.more);
+	KUNIT_EXPECT_GT(test, steps, 1);
+	KUNIT_EXPECT_EQ(test, answered, 300);
+}
+
+/*
+ * If this node has the chosen value on its disk, other promises and votes in the instance need no
+ * record. P7
+ */
+static void saved_instance_needs_no_record(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct cluster_node *node = bed->node;
+	struct paxos_value *v = value(bed, 1);
+
+	accept(bed, ballot(4, 2), 1, v);
+	learn_chosen(test, bed, 1, v);
+	node->core.volatile_store = false;
+	accept(bed, ballot(5, 2), 1, v);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	cluster_durable(node, node->core.record - 1, 1);
+	KUNIT_EXPECT_EQ(test, node->core.saved, 1);
+	accept(bed, ballot(6, 2), 1, v);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPTED), 1);
+	prepare_single(bed, ballot(7, 2), 1);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PROMISE), 1);
 }
 
 struct non_voter {
@@ -1102,7 +1151,8 @@ static struct kunit_case acceptor_cases[] = {
 	KUNIT_CASE(promise_without_room_in_the_outbox_is_not_cut),
 	KUNIT_CASE(promise_waits_for_its_record),
 	KUNIT_CASE(vote_waits_for_its_record),
-	KUNIT_CASE(promise_waits_for_the_votes_that_it_reports),
+	KUNIT_CASE(many_votes_are_answered_in_several_steps),
+	KUNIT_CASE(saved_instance_needs_no_record),
 	KUNIT_CASE_PARAM(only_a_voter_promises_and_votes, non_voters_gen_params),
 	KUNIT_CASE(ballot_of_another_node_is_dropped),
 	KUNIT_CASE(accept_at_a_fast_ballot_is_dropped),

@@ -186,6 +186,8 @@ void cluster_give(struct kunit *test, struct paxos_pool *pool, enum paxos_chunk_
 void cluster_exit(struct kunit *test);
 struct cluster_node *cluster_node(struct kunit *test, u8 id);
 struct cluster_node *cluster_voter(struct kunit *test, u8 id, u8 voters);
+void cluster_refill(struct cluster_node *node);
+void cluster_forget(struct cluster_node *node, u64 now);
 void cluster_join(struct cluster_node *node, u8 voters);
 void cluster_header(const struct cluster_node *node, u8 from, struct paxos_header *header);
 u32 cluster_step(struct cluster_node *node, struct paxos_event *ev);
@@ -205,6 +207,7 @@ int cluster_accept(struct cluster_node *node, u64 owner, u64 ballot, u64 instanc
 int cluster_adopt(struct cluster_node *node, u64 owner, u64 ballot, u64 instance,
 		  const struct paxos_vid *id);
 void cluster_tick(struct cluster_node *node, u64 now);
+void cluster_durable(struct cluster_node *node, u64 record, u64 saved);
 /* Messages of another voter to one node. */
 enum paxos_reason cluster_promise(struct cluster_node *node, u8 from, u64 ballot, u64 instance,
 				  bool single);

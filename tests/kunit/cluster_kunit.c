@@ -31,7 +31,7 @@ void cluster_give(struct kunit *test, struct paxos_pool *pool, enum paxos_chunk_
 }
 
 /* Add enough chunks for any step. More would slow down kernels that check memory accesses. */
-static void refill(struct cluster_node *node)
+void cluster_refill(struct cluster_node *node)
 {
 	static const u32 enough[PAXOS_CHUNK_CLASSES] = {
 		[PAXOS_CHUNK_SMALL] = 32,
@@ -146,7 +146,7 @@ struct cluster_node *cluster_node(struct kunit *test, u8 id)
 	node->dir = kunit_kcalloc(test, node->dir_size, sizeof(*node->dir), GFP_KERNEL);
 	KUNIT_ASSERT_NOT_NULL(test, node->dir);
 	paxos_pool_init(&node->pool, CLUSTER_LOG);
-	refill(node);
+	cluster_refill(node);
 	node_begin(node, id, 1, 0);
 	node->next = test->priv;
 	test->priv = node;
@@ -245,7 +245,7 @@ u32 cluster_step(struct cluster_node *node, struct paxos_event *ev)
 	u16 i;
 
 	paxos_outbox_release(node->ob);
-	refill(node);
+	cluster_refill(node);
 	bits = paxos_step(&node->core, ev, node->ob);
 	/* The test owns the memory of the barriers. */
 	node->ob->barriers = NULL;
@@ -302,7 +302,7 @@ struct paxos_value *cluster_value(struct cluster_node *node, u8 seed, u32 length
 	u32 i;
 
 	KUNIT_ASSERT_LT(node->test, node->n_values, CLUSTER_KEPT);
-	refill(node);
+	cluster_refill(node);
 	value = paxos_value_alloc(&node->pool, length, PAXOS_KIND_VALUE, NULL);
 	KUNIT_ASSERT_NOT_NULL(node->test, value);
 	node->value[node->n_values++] = value;
@@ -447,6 +447,17 @@ int cluster_adopt(struct cluster_node *node, u64 owner, u64 ballot, u64 instance
 void cluster_tick(struct cluster_node *node, u64 now)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_TICK, .now = now };
+
+	cluster_step(node, &ev);
+}
+
+/* The node's journal now has these records, and the chosen values up to an instance. */
+void cluster_durable(struct cluster_node *node, u64 record, u64 saved)
+{
+	struct paxos_event ev = {
+		.type = PAXOS_EVENT_DURABLE,
+		.durable = { .record = record, .prefix = saved },
+	};
 
 	cluster_step(node, &ev);
 }
@@ -607,8 +618,6 @@ static void send_outbox(struct cluster *c, struct cluster_node *node)
 
 		if (!out->to)
 			continue;
-		/* P7 */
-		KUNIT_EXPECT_LE(c->test, out->after, node->core.durable);
 		header.sequence = ++node->sequence;
 		sent->length = (u16)paxos_outbox_encode(out, sent->bytes, sizeof(sent->bytes),
 							&header);
@@ -991,17 +1000,21 @@ struct cluster *cluster_new_group(struct kunit *test, unsigned int n)
 }
 
 /* Restart a node without its state. It gets a new incarnation. */
-void cluster_restart(struct cluster *c, u8 id)
+void cluster_forget(struct cluster_node *node, u64 now)
 {
-	struct cluster_node *node = c->node[id - 1];
 	u8 run_id = node->core.config.incarnation[0];
 	u8 role = node->core.config.role;
 
 	release_node(node);
 	memset(node->dir, 0, node->dir_size * sizeof(*node->dir));
 	memset(&node->proposer, 0, sizeof(node->proposer));
-	node_begin(node, id, (u8)(run_id + 1), c->now);
+	node_begin(node, node->core.config.node, (u8)(run_id + 1), now);
 	node->core.config.role = role;
+}
+
+void cluster_restart(struct cluster *c, u8 id)
+{
+	cluster_forget(c->node[id - 1], c->now);
 }
 
 void cluster_give_up(struct cluster *c, u8 id)

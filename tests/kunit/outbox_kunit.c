@@ -24,7 +24,6 @@ static void message_in_a_full_outbox_is_lost(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, out->msg.type, PAXOS_WIRE_LEARN);
 		KUNIT_EXPECT_EQ(test, out->msg.n_entries, 0);
 		KUNIT_EXPECT_EQ(test, out->msg.learn.from, 0);
-		KUNIT_EXPECT_EQ(test, out->after, 0);
 	}
 	KUNIT_EXPECT_EQ(test, ob->lost, 0);
 	KUNIT_EXPECT_NULL(test, paxos_outbox_message(ob, PAXOS_WIRE_LEARN, 1));

@@ -213,6 +213,11 @@ static void own_promise_comes_before_prepare(struct kunit *test)
 	node->core.volatile_store = false;
 	KUNIT_EXPECT_EQ(test, cluster_prepare(node, OWNER, ballot, 3, false), 0);
 	KUNIT_EXPECT_EQ(test, node->core.promise.ballot, ballot);
+	/* PREPARE waits until that promise is durable. This node does not count it yet. P7 */
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
+	KUNIT_EXPECT_EQ(test, node->core.proposals->whole, 0);
+	cluster_durable(node, node->core.promise.record, 0);
+	KUNIT_EXPECT_EQ(test, node->core.proposals->whole, paxos_node_bit(1));
 	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);
 	out = cluster_out(node, PAXOS_WIRE_PREPARE, 0);
 	KUNIT_EXPECT_EQ(test, out->to, paxos_node_bit(2) | paxos_node_bit(3));
@@ -220,11 +225,6 @@ static void own_promise_comes_before_prepare(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, out->msg.prepare.nonce, CLUSTER_NONCE);
 	KUNIT_EXPECT_EQ(test, out->msg.prepare.from, 3);
 	KUNIT_EXPECT_EQ(test, out->msg.prepare.page, 3);
-	/* PREPARE waits until that promise is durable. */
-	KUNIT_EXPECT_GT(test, out->after, node->core.durable);
-	KUNIT_EXPECT_GE(test, out->after, node->core.promise.record);
-	/* Until then the promise does not count for this node either. P7 */
-	KUNIT_EXPECT_EQ(test, node->core.proposals->whole, 0);
 }
 
 /* The node's own acceptor has promised a higher ballot, so PREPARE would be useless. P10 */
@@ -1056,14 +1056,14 @@ static void prepare_is_not_repeated_before_its_promise_is_durable(struct kunit *
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 	u64 ballot = cluster_hand_out(node, OWNER, 0);
-	unsigned int i;
 
 	node->core.volatile_store = false;
 	cluster_prepare(node, OWNER, ballot, 1, false);
 	cluster_tick(node, 100);
-	for (i = 0; i < cluster_outs(node, PAXOS_WIRE_PREPARE); i++)
-		KUNIT_EXPECT_GT(test, cluster_out(node, PAXOS_WIRE_PREPARE, i)->after,
-				node->core.durable);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
+	cluster_durable(node, node->core.record, 0);
+	cluster_tick(node, 200);
+	KUNIT_EXPECT_GE(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);
 }
 
 static struct kunit_case proposal_cases[] = {

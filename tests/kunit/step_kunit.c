@@ -521,15 +521,12 @@ static void earlier_time_is_ignored(struct kunit *test)
 static void number_of_the_durable_record_never_falls(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
-	struct paxos_event ev = { .type = PAXOS_EVENT_DURABLE };
 
 	node->core.volatile_store = false;
 	node->core.record = 9;
-	ev.durable = 7;
-	cluster_step(node, &ev);
+	cluster_durable(node, 7, 0);
 	KUNIT_EXPECT_EQ(test, node->core.durable, 7);
-	ev.durable = 3;
-	cluster_step(node, &ev);
+	cluster_durable(node, 3, 0);
 	KUNIT_EXPECT_EQ(test, node->core.durable, 7);
 }
 

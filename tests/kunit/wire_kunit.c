@@ -100,6 +100,10 @@ static void hello(struct bed *bed)
 	bed->msg.hello.manual = true;
 	bed->msg.hello.key = 23;
 	bed->msg.hello.above = 24;
+	bed->msg.hello.saved = 25;
+	bed->msg.hello.batch = 26;
+	bed->msg.hello.seen = 27;
+	bed->msg.hello.journal = true;
 }
 
 static void hello_max(struct bed *bed)
@@ -114,6 +118,7 @@ static void hello_max(struct bed *bed)
 	bed->msg.hello.highest = BALLOT_MAX;
 	bed->msg.hello.follows = BALLOT_MAX;
 	bed->msg.hello.hears = U64_MAX;
+	bed->msg.hello.silenced = true;
 	bed->msg.hello.state = PAXOS_STATE_NON_VOTING;
 }
 
@@ -864,7 +869,7 @@ static const struct wrong_field wrong_fields[] = {
 	  PAXOS_REASON_FIELD },
 	{ "HELLO that names an invalid ballot", PAXOS_WIRE_HELLO, B(hello, highest), U64_MAX,
 	  PAXOS_REASON_FIELD },
-	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 2, PAXOS_REASON_FIELD },
+	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 8, PAXOS_REASON_FIELD },
 	{ "HELLO with nonzero padding in its options", PAXOS_WIRE_HELLO,
 	  BYTE(offsetof(struct paxos_wire_options, pad)), 1, PAXOS_REASON_PADDING },
 

@@ -88,7 +88,7 @@ static void put_proposals(const struct paxos_core *core)
 		put((u64)p->from << 32 | p->instance << 16 | p->phase << 8 | p->single);
 		put(p->whole << 8 | p->reporter);
 		put(p->reported);
-		put_record(p->record);
+		put(p->waits);
 		for (i = 0; i < setup.nodes; i++)
 			put(p->page[i]);
 		put_id(&p->id);
@@ -209,17 +209,11 @@ static void put_letters(void)
 
 static void put_disk(void)
 {
-	u32 i;
-
+	put_record(mem.core.awaited);
 	put(mem.core.record > mem.submitted);
 	put(mem.submitted > mem.core.durable);
 	put((u64)mem.back << 32 | mem.back_submitted);
 	put((u64)mem.crashes << 8 | mem.starts);
-	for (i = 0; i < mem.waitings; i++) {
-		put(mem.waiting[i] + 1);
-		put_record(mem.after[i]);
-	}
-	put(0);
 }
 
 /*

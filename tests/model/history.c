@@ -113,6 +113,14 @@ static void check_promise(const struct history *h, const struct message *m)
 	}
 }
 
+/* A promise may be the first message about a vote, if a crash came before its ACCEPTED. */
+static bool reports(const struct message *promise, const struct paxos_entry *vote, u64 ballot)
+{
+	const struct paxos_entry *e = entry_at(promise, vote->instance);
+
+	return e && e->ballot == ballot && paxos_vid_equal(&e->id, &vote->id);
+}
+
 /*
  * P2, P3: a node must not vote below its earlier promises and votes, nor for two values at one
  * ballot.
@@ -128,7 +136,7 @@ static void check_vote(const struct history *h, const struct message *m,
 		const struct paxos_entry *e;
 
 		if (x->msg.type == PAXOS_WIRE_PROMISE && covers(x, vote->instance) &&
-		    x->msg.promise.ballot > ballot)
+		    x->msg.promise.ballot > ballot && !reports(x, vote, ballot))
 			report_contradiction("votes keep promises (P2)", m->from, "votes at",
 					     ballot, "promised", x->msg.promise.ballot);
 		if (x->msg.type != PAXOS_WIRE_ACCEPTED)

@@ -72,12 +72,10 @@ void memory_boot(u8 node, u8 starts)
 	proposer_init(&mem.proposer, 1);
 }
 
-/* Send a message, now or when its record is durable. */
-static void send_or_wait(const struct paxos_out *out, u8 to)
+static void send_out(const struct paxos_out *out, u8 to)
 {
 	struct paxos_msg msg = out->msg;
 	struct paxos_header header;
-	u32 id, i;
 
 	/* receive_message() treats each HELLO as an answer. */
 	if (msg.type == PAXOS_WIRE_HELLO) {
@@ -85,25 +83,12 @@ static void send_or_wait(const struct paxos_out *out, u8 to)
 		msg.hello.echo = 0;
 	}
 	paxos_core_header(&mem.core, &header);
-	id = message_intern(&header, &msg, to);
-	if (out->after <= mem.core.durable) {
-		send_message(id);
-		return;
-	}
-	/* A copy that leaves at the same time or later has no further effect. */
-	for (i = 0; i < mem.waitings; i++)
-		if (mem.waiting[i] == id && mem.after[i] <= out->after)
-			return;
-	if (mem.waitings == WAITING)
-		die("more than %u messages wait for their record", WAITING);
-	mem.waiting[mem.waitings] = id;
-	mem.after[mem.waitings++] = out->after;
+	send_message(message_intern(&header, &msg, to));
 }
 
 /*
  * A message without receivers was sent by the core to its own node, and handled in the same step.
- * Record it too, so that the node's own promises and votes are known. If a message to the own node
- * must wait for its record, it is not delivered later. The core sends it again instead.
+ * Record it too, so that the node's own promises and votes are known.
  */
 static void take_message(const struct paxos_out *out)
 {
@@ -121,10 +106,10 @@ static void take_message(const struct paxos_out *out)
 	    mem.initialized)
 		return;
 	if (!out->to)
-		send_or_wait(out, self);
+		send_out(out, self);
 	for (to = 1; to <= setup.nodes; to++)
 		if (out->to & paxos_node_bit(to))
-			send_or_wait(out, to);
+			send_out(out, to);
 }
 
 /* The proposer knows no changes of the membership, so it must take its own one for a value. */
@@ -414,19 +399,9 @@ static void receive_message(u32 id)
 
 static void become_durable(void)
 {
-	struct paxos_event ev = { .type = PAXOS_EVENT_DURABLE, .durable = mem.submitted };
-	u32 i, kept = 0;
+	struct paxos_event ev = { .type = PAXOS_EVENT_DURABLE, .durable.record = mem.submitted };
 
 	memory_step(&ev);
-	for (i = 0; i < mem.waitings; i++) {
-		if (mem.after[i] <= mem.core.durable) {
-			send_message(mem.waiting[i]);
-			continue;
-		}
-		mem.waiting[kept] = mem.waiting[i];
-		mem.after[kept++] = mem.after[i];
-	}
-	mem.waitings = kept;
 	mem.back = mem.back_submitted;
 	mem.back_submitted = 0;
 }
@@ -522,6 +497,7 @@ void memory_scrub(void)
 
 		if (!slot)
 			continue;
+		slot->record = 0;
 		memset(&slot->tally, 0, sizeof(slot->tally));
 		paxos_log_set_reassembly(&core->log, slot, NULL);
 	}
@@ -530,7 +506,7 @@ void memory_scrub(void)
 	core->highest_seen = core->highest_promised;
 	core->durable = core->record;
 	mem.submitted = core->record;
-	mem.waitings = 0;
+	core->promise.record = 0;
 	mem.letters = 0;
 	mem.back = 0;
 	mem.back_submitted = 0;

@@ -23,7 +23,6 @@
 #define SMALLS		16	/* small chunks in a node's pool */
 #define LETTERS		12	/* notes that may wait for a proposer */
 #define VOTES		4	/* votes in a note, at most */
-#define WAITING		24	/* messages that may wait for their record */
 
 #define NOW		1000000	/* time of all clocks in ms, which never advances */
 
@@ -108,9 +107,6 @@ struct letter {
  * @proposer: the node's proposer
  * @letter: notes that the proposer has not received yet
  * @letters: number of @letter
- * @waiting: messages that wait until their record is durable
- * @after: the record of each of these messages
- * @waitings: number of @waiting
  * @started: the proposer has its value
  * @initialized: the group is initialized
  * @rounds: number of ballots that the proposer may still get
@@ -131,9 +127,6 @@ struct memory {
 	struct proposer proposer;
 	struct letter letter[LETTERS];
 	u32 letters;
-	u32 waiting[WAITING];
-	u64 after[WAITING];
-	u32 waitings;
 	bool started;
 	bool initialized;
 	u8 rounds;

@@ -22,6 +22,7 @@ group=g
 id=7
 family=4
 auth="auth none"
+journals=	# node I has the journal "${journals}I"; empty = groups are volatile
 nodes=()
 declare -A candidate=()
 results=0
@@ -230,13 +231,13 @@ ctl() {
 # join NODE "VOTER..." "LEARNER..." [OPTION...]: add the group at that node, with all
 # other nodes as members
 join() {
-	local node=$1 voters=$2 learners=$3 i role=
+	local node=$1 voters=$2 learners=$3 store=${journals:+journal $journals$1} i role=
 
 	shift 3
 	[[ " $learners " != *" $node "* ]] || role=learner
 	{
 		echo "group add $group id $id node $node local" \
-			"$(address "$node") volatile $auth $role $*"
+			"$(address "$node") ${store:-volatile} $auth $role $*"
 		for i in $voters; do
 			[ "$i" = "$node" ] ||
 				echo "member add $group node $i addr $(address "$i")"

@@ -10,7 +10,7 @@
 /**
  * struct sim_damage - a flipped bit
  * @node: node whose memory was damaged
- * @starts: &sim_node.starts at that time
+ * @starts: &sim_node.born at that time
  * @client: client of the damaged value
  * @sequence: sequence of the damaged value
  * @offset: offset of the damaged byte
@@ -120,7 +120,7 @@ void damage_strike(struct sim *sim, struct sim_node *node, struct rng *rng)
 	d = &sim->damage[sim->n_damages++];
 	*d = (struct sim_damage){
 		.node = node->id,
-		.starts = node->starts,
+		.starts = node->born,
 		.client = value->id.client,
 		.sequence = value->id.sequence,
 		.offset = (uint32_t)rng_below(rng, value->length),
@@ -142,7 +142,7 @@ void damage_undo(const struct sim *sim, const struct sim_node *node, const struc
 	for (i = 0; i < sim->n_damages; i++) {
 		const struct sim_damage *d = &sim->damage[i];
 
-		if (d->node == node->id && d->starts == node->starts && d->client == id->client &&
+		if (d->node == node->id && d->starts == node->born && d->client == id->client &&
 		    d->sequence == id->sequence && (have[d->offset] ^ want[d->offset]) & d->bit)
 			have[d->offset] ^= d->bit;
 	}

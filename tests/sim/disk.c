@@ -1,154 +1,379 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The disk of a node with a journal. The records of a step become durable some time later, one
- * write after another, and messages that rely on them leave the node only then. A crash loses
- * unfinished writes and the messages that wait for them. The journal cannot be replayed yet, so
- * a node that crashed starts without memory.
+ * The disk of a node, with its journal. One write is in flight at a time. It may stall or fail, and
+ * a crash may leave any of its sectors on the disk. While the node is down, the disk may be damaged
+ * or replaced by an older copy.
  */
 #include <stdlib.h>
+#include <sys/mman.h>
 
+#include "restore.h"
 #include "sim.h"
 
-/* A message that waits until its record is durable. */
-struct sim_held {
-	struct sim_held *next;
-	uint64_t membership;
-	struct paxos_out out;
-	struct paxos_entry entry[];
+#define BLOCK	PAXOS_JOURNAL_BLOCK
+#define SECTOR	512
+#define RECENT	64	/* batches that a fault may strike */
+#define ARENA	BIT_ULL(29)	/* bytes of the largest disk */
+
+/* The blocks of a write. */
+struct extent {
+	uint64_t at;
+	uint32_t n;
 };
 
-static uint64_t duration(struct sim *sim, struct sim_node *node)
-{
-	struct rng rng = rng_stream(sim->order->seed, STREAM_DISK,
-				    (uint64_t)node->id << 32 | ++node->writes);
-	uint64_t mean = sim->plan.disk;
+/**
+ * struct sim_disk - a disk and the journal on it
+ * @disk: its functions; must be first
+ * @journal: the journal of the running node
+ * @sim: the run
+ * @node: the node
+ * @write: the write in flight; it has no blocks if there is none
+ * @done_at: end of that write
+ * @writes: number of writes
+ * @timer: time of the next write, 0 = none is queued
+ * @recent: the last batches, by their number modulo RECENT
+ * @unflushed: the last write did not end, so it may only be in the cache of the disk
+ * @bad_block: a read of this block fails, 0 = none does
+ * @harmed: a fault has struck while the node was down
+ * @lost_tail: that fault may have taken the last batch away
+ * @boot: boot of the node when it crashed
+ * @batch: last batch with records that was durable
+ * @low: blocks from this one up to @high were never written
+ * @high: see @low
+ * @bytes: content of the disk
+ * @buf: the bytes of the write in flight
+ */
+struct sim_disk {
+	struct paxos_disk disk;
+	struct paxos_journal journal;
+	struct sim *sim;
+	struct sim_node *node;
+	struct extent write;
+	uint64_t done_at;
+	uint32_t writes;
+	uint64_t timer;
+	struct extent recent[RECENT];
+	bool unflushed;
+	uint64_t bad_block;
+	bool harmed;
+	bool lost_tail;
+	uint32_t boot;
+	uint64_t batch;
+	uint64_t low;
+	uint64_t high;
+	uint8_t *bytes;
+	uint8_t buf[PAXOS_BATCH_BYTES];
+};
 
-	if (fault_strikes(sim, KNOB_stall, node->id, 0, node->writes, &rng))
+/* All runs use the same memory, because page faults would take most of their time. */
+static struct sim_disk disks[SIM_NODES];
+
+/* Get blocks to change them. */
+static uint8_t *touch(struct sim_disk *d, struct extent e)
+{
+	if (e.at < d->high)
+		d->low = max(d->low, e.at + e.n);
+	return d->bytes + e.at * BLOCK;
+}
+
+static int read_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
+{
+	static uint64_t zeros[PAXOS_BATCH_BYTES / 8];
+	struct sim_disk *d = (struct sim_disk *)disk;
+
+	*bytes = block >= d->low && block + n <= d->high ? (uint8_t *)zeros :
+							   d->bytes + block * BLOCK;
+	return d->bad_block && d->bad_block - block < n ? -EIO : 0;
+}
+
+static int write_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n)
+{
+	struct sim_disk *d = (struct sim_disk *)disk;
+	const struct extent e = { block, n };
+
+	if (d->unflushed)
+		sim_fail(d->sim, "disk: node %u writes after a write that did not end, without a flush",
+			 d->node->id);
+	memcpy(touch(d, e), d->buf, (size_t)n * BLOCK);
+	if (block >= PAXOS_JOURNAL_SUPERS)
+		d->recent[(d->journal.ring.head.number - 1) % RECENT] = e;
+	return 0;
+}
+
+static int flush(struct paxos_disk *disk)
+{
+	((struct sim_disk *)disk)->unflushed = false;
+	return 0;
+}
+
+static int refill(struct paxos_disk *disk)
+{
+	struct sim_disk *d = (struct sim_disk *)disk;
+
+	node_give(d->sim, d->node);
+	return 0;
+}
+
+/* Get random numbers for one purpose during the present write. */
+static struct rng disk_rng(const struct sim_disk *d, enum sim_knob purpose)
+{
+	return rng_stream(d->sim->order->seed, STREAM_DISK,
+			  sim_fault_id(purpose, d->node->id, (uint8_t)d->node->starts, d->writes));
+}
+
+static bool disk_strikes(struct sim_disk *d, enum sim_knob knob, struct rng *rng)
+{
+	*rng = disk_rng(d, knob);
+	return fault_strikes(d->sim, knob, d->node->id, 0, d->writes, rng);
+}
+
+static uint64_t duration(struct sim_disk *d)
+{
+	const uint64_t mean = d->sim->plan.disk;
+	struct rng rng;
+
+	if (disk_strikes(d, KNOB_stall, &rng))
 		return rng_between(&rng, 100000, 10000000);
 	return 1 + rng_below(&rng, mean) + rng_below(&rng, mean);
 }
 
-/*
- * Write the records of the last step, unless a write is in progress. Then the first step after the
- * end of that write starts another one.
- */
-void disk_write(struct sim *sim, struct sim_node *node)
+static void wake(struct sim *sim, struct sim_node *node, uint64_t at)
 {
-	if (!sim->plan.disk) {
-		node->durable = node->core.record;
-		return;
-	}
-	if (node->writing || node->core.record == node->durable)
-		return;
-	node->writing = node->core.record;
 	queue_push(sim, (struct sim_event){
-		.at = sim->now + duration(sim, node),
-		.type = SIM_DISK,
-		.to = node->id,
-		.starts = node->starts,
+		.at = at, .type = SIM_DISK, .to = node->id, .starts = node->starts,
 	});
 }
 
-/* Keep a message until its record is durable. */
-void disk_hold(struct sim_node *node, const struct paxos_out *out)
+/* Begin the next write, unless one is in flight or none is due. */
+void disk_write(struct sim *sim, struct sim_node *node)
 {
-	struct sim_held *held, **link = &node->held;
-	uint16_t i;
+	struct sim_disk *d = node->disk;
+	uint64_t deadline, now;
 
-	held = calloc(1, sizeof(*held) + out->msg.n_entries * sizeof(held->entry[0]));
-	if (!held)
-		abort();
-	held->out = *out;
-	/* The message was made for this membership, even if it leaves under a later one. P24 */
-	held->membership = node->core.membership.version;
-	held->out.msg.entry = held->entry;
-	for (i = 0; i < out->msg.n_entries; i++) {
-		held->entry[i] = out->msg.entry[i];
-		paxos_value_get(held->entry[i].value);
+	if (!d || d->write.n)
+		return;
+	deadline = d->journal.length ? 0 : paxos_journal_deadline(&d->journal, &node->core);
+	now = node_ms(sim, node);
+	if (deadline > now) {
+		if (deadline == UINT64_MAX || d->timer > sim->now)
+			return;
+		d->timer = sim->now + (deadline - now) * 1000;
+		return wake(sim, node, d->timer);
 	}
-	while (*link)
-		link = &(*link)->next;
-	*link = held;
+	/* Other steps may run between two parts of a long batch. */
+	if (!paxos_journal_fill(&d->journal, &node->core))
+		return wake(sim, node, sim->now + 100);
+	if (paxos_journal_seal(&d->journal, now, &d->write.at, &d->write.n))
+		sim_fail(sim, "disk: node %u finds no room in its journal", node->id);
+	d->writes++;
+	d->done_at = sim->now + duration(d);
+	wake(sim, node, d->done_at);
 }
 
-static void held_free(struct sim_held *held)
+/* The write in flight does not end. Mostly only some of its sectors reach the disk. */
+static void tear(struct sim_disk *d)
 {
-	uint16_t i;
+	struct rng rng = disk_rng(d, KNOB_crash);
+	const uint32_t share = rng_chance(&rng, 200) ? 1000 : (uint32_t)rng_below(&rng, 1000);
+	size_t at;
 
-	for (i = 0; i < held->out.msg.n_entries; i++)
-		paxos_value_put(held->entry[i].value);
-	free(held);
+	for (at = 0; at < (size_t)d->write.n * BLOCK; at += SECTOR)
+		if (rng_chance(&rng, share))
+			memcpy(touch(d, d->write) + at, d->buf + at, SECTOR);
+	d->unflushed |= d->write.n;
+	d->write.n = 0;
 }
 
-/*
- * Send a message whose record is durable. If this node is also a receiver, deliver the message to
- * it.
- */
-static void send_held(struct sim *sim, struct sim_node *node, struct sim_held *held)
+static void end_write(struct sim *sim, struct sim_node *node)
 {
-	const uint64_t self = paxos_node_bit(node->id);
-	struct paxos_event ev = { .type = PAXOS_EVENT_SELF };
-	struct paxos_out out = held->out;
+	struct sim_disk *d = node->disk;
+	struct paxos_event ev;
+	struct rng rng;
+	const bool fails = disk_strikes(d, KNOB_error, &rng);
 
-	check_leave(sim, node, &out.msg, out.to & self);
-	out.to &= ~self;
-	network_send(sim, node, &out, held->membership);
-	if (held->out.to & self) {
-		ev.self = &held->out;
+	if (fails) {
+		sim_note(sim, "a write of node %u fails (error:%u:%u)", node->id, node->id,
+			 d->writes);
+		tear(d);
+	} else {
+		write_blocks(&d->disk, d->write.at, d->write.n);
+		if (d->write.at >= PAXOS_JOURNAL_SUPERS)
+			check_saved(sim, node, d->buf);
+		d->batch = d->journal.durable.batch;
+		sim_note(sim, "node %u has batch %llu on its disk", node->id,
+			 (unsigned long long)d->journal.ring.head.number - 1);
+	}
+	d->write.n = 0;
+	paxos_journal_done(&d->journal, fails ? -EIO : 0, node_ms(sim, node), &ev);
+	do
 		node_step(sim, node, &ev);
-	}
-	held_free(held);
-}
-
-static void release(struct sim *sim, struct sim_node *node)
-{
-	struct sim_held **link = &node->held;
-
-	while (*link) {
-		struct sim_held *held = *link;
-
-		if (held->out.after > node->durable) {
-			link = &held->next;
-			continue;
-		}
-		*link = held->next;
-		send_held(sim, node, held);
-	}
+	while (ev.more);
 }
 
 void disk_written(struct sim *sim, const struct sim_event *event)
 {
 	struct sim_node *node = sim_node(sim, event->to);
-	struct paxos_event ev = { .type = PAXOS_EVENT_DURABLE };
 
 	if (!node->up || node->starts != event->starts)
 		return;
 	/* A paused host handles the end of a write when it continues. */
-	if (node->wake_at > sim->now) {
-		queue_push(sim, (struct sim_event){
-			.at = node->wake_at, .type = SIM_DISK,
-			.to = node->id, .starts = node->starts,
-		});
-		return;
-	}
-	node->durable = node->writing;
-	node->writing = 0;
-	sim_note(sim, "node %u has record %llu on its disk", node->id,
-		 (unsigned long long)node->durable);
-	ev.durable = node->durable;
-	node_step(sim, node, &ev);
-	release(sim, node);
+	if (node->wake_at > sim->now)
+		return wake(sim, node, node->wake_at);
+	/* The event may also be a timer that was queued before the write began. */
+	if (node->disk->write.n && node->disk->done_at <= sim->now)
+		end_write(sim, node);
+	disk_write(sim, node);
 }
 
-/* The node crashes, so the waiting messages are lost. */
+/* Make an empty journal. It begins near the end of the ring, so that short runs wrap around. */
+static void format(struct sim *sim, struct sim_node *node)
+{
+	struct sim_disk *d = &disks[node->id - 1];
+	struct paxos_ring ring;
+	struct rng rng;
+	int i;
+
+	if (!d->bytes)
+		d->bytes = mmap(NULL, ARENA, PROT_READ | PROT_WRITE,
+				MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (d->bytes == MAP_FAILED)
+		abort();
+	memset(d->bytes, 0, d->low * BLOCK);
+	memset(d->bytes + d->high * BLOCK, 0, (d->disk.blocks - d->high) * BLOCK);
+	memset(d, 0, offsetof(struct sim_disk, bytes));
+	d->disk = (struct paxos_disk){
+		DIV_ROUND_UP(paxos_ring_least(sim->plan.log_size), 1 << 20) * (1 << 20) / BLOCK,
+		read_blocks, write_blocks, flush,
+	};
+	d->sim = sim;
+	d->node = node;
+	node->disk = d;
+	rng = disk_rng(d, KNOB_disk);
+	paxos_ring_make(&ring, node->core.config.incarnation, d->disk.blocks);
+	ring.tail.place = ring.blocks - PAXOS_JOURNAL_BATCH - rng_below(&rng, 50);
+	d->high = paxos_ring_block(&ring, ring.tail.place);
+	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
+		write_blocks(&d->disk, paxos_ring_write_super(&ring, d->buf), 1);
+}
+
+/* Have all other voters durably seen a batch that the node's journal lacks? P33b needs that. */
+static bool is_witnessed(const struct sim *sim, const struct sim_node *node)
+{
+	const struct paxos_options *o = &node->core.membership.options;
+	uint32_t i;
+
+	for (i = 0; i < sim->n_nodes; i++) {
+		const struct sim_node *other = &sim->node[i];
+		const struct paxos_seen *seen = &other->core.seen[node->id - 1];
+
+		if (other != node &&
+		    (!other->up || other->old || seen->batch <= node->core.batch ||
+		     memcmp(seen->incarnation, node->core.config.incarnation, PAXOS_ID_BYTES) ||
+		     durable_seen(sim, other, node) <= node->core.batch))
+			return false;
+	}
+	return o->quorum.voters > 1;
+}
+
+/*
+ * Start a node with its journal, or with a new one unless @keeps is set. Returns false if the
+ * operator has to replace the journal.
+ */
+bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
+{
+	static struct paxos_restore r = { .refill = refill };
+	struct paxos_ring ring;
+	const uint8_t *batch;
+	struct sim_disk *d;
+	struct rng rng;
+
+	if (!keeps)
+		format(sim, node);
+	d = node->disk;
+	d->journal = (struct paxos_journal){ .buf = d->buf };
+	r.reader.disk = &d->disk;
+	if (paxos_restore(&node->core, &d->journal, &r)) {
+		/* The journal may have a change of the membership that was damaged in memory. */
+		if (!d->harmed && !sim->n_damages)
+			sim_fail(sim, "disk: node %u cannot start: %s", node->id, r.reader.why);
+		sim_note(sim, "node %u cannot start: %s", node->id, r.reader.why);
+		sim->plan.doom |= !d->harmed;
+		return false;
+	}
+	/* Copy the log early in half of the starts, because few runs fill half of the ring. */
+	rng = disk_rng(d, KNOB_log_size);
+	if (rng_chance(&rng, 500))
+		d->journal.copy_above = rng_between(&rng, 20, 200) + 2 * node->pool.used / BLOCK;
+	if (!keeps)
+		return true;
+	if (node->core.batch < d->batch && !node->old) {
+		if (!d->lost_tail)
+			sim_fail(sim, "disk: node %u takes damage for a torn tail", node->id);
+		if (!is_witnessed(sim, node))
+			return false;
+		node->old = true;
+	}
+	/* The last batch may be on the disk although the node crashed before the write ended. */
+	paxos_ring_open(&ring, &r.reader);
+	while (paxos_ring_read(&ring, &r.reader, &batch) > 0)
+		check_saved(sim, node, batch);
+	sim_note(sim, "node %u starts with its journal: batch %llu, prefix %llu", node->id,
+		 (unsigned long long)node->core.batch, (unsigned long long)node->core.log.prefix);
+	d->harmed = false;
+	d->lost_tail = false;
+	return node->core.config.boot > d->boot;
+}
+
+/* The node crashes. */
 void disk_stop(struct sim_node *node)
 {
-	while (node->held) {
-		struct sim_held *held = node->held;
+	struct sim_disk *d = node->disk;
 
-		node->held = held->next;
-		held_free(held);
+	if (!d)
+		return;
+	tear(d);
+	d->timer = 0;
+	d->boot = node->core.config.boot;
+}
+
+/* Maybe damage the journal of a node that is down, or put an older copy back. */
+void disk_harm(struct sim *sim, struct sim_node *node)
+{
+	struct sim_disk *d = node->disk;
+	const struct paxos_ring *ring = &d->journal.ring;
+	uint64_t back, number = ring->head.number - 1;
+	struct extent e, to;
+	struct rng rng;
+
+	if (!disk_strikes(d, KNOB_harm, &rng))
+		return;
+	back = rng_below(&rng, min_t(uint64_t, number, RECENT));
+	e = d->recent[(number - back) % RECENT];
+	if (!e.n)
+		return;
+	d->harmed = true;
+	/* The write in flight has a number too, so the last durable batch may be the one before. */
+	d->lost_tail = back <= 1;
+	switch (rng_below(&rng, 4)) {
+	case 0:
+		d->bad_block = e.at;
+		break;
+	case 1:
+		touch(d, e)[rng_below(&rng, 256)] ^= (uint8_t)(1 << rng_below(&rng, 8));
+		break;
+	case 2:
+		/* The write went to another place. */
+		to = (struct extent){ PAXOS_JOURNAL_SUPERS + rng_below(&rng, 400), e.n };
+		memcpy(d->buf, touch(d, e), (size_t)e.n * BLOCK);
+		memset(touch(d, e), 0, (size_t)e.n * BLOCK);
+		memcpy(touch(d, to), d->buf, (size_t)e.n * BLOCK);
+		d->lost_tail = true;
+		break;
+	default:
+		for (back++; back--; number--)
+			if (d->recent[number % RECENT].n)
+				memset(touch(d, d->recent[number % RECENT]), 0, BLOCK);
+		d->lost_tail = true;
 	}
-	node->durable = 0;
-	node->writing = 0;
+	sim_note(sim, "the disk of node %u is harmed (harm:%u:%u)", node->id, node->id, d->writes);
 }

@@ -57,19 +57,25 @@ static bool may_crash(const struct sim *sim, uint64_t nodes, bool all)
 	return (after == before || after >= voters_needed(sim)) && voters_survive(sim, nodes);
 }
 
-static void crash(struct sim *sim, uint64_t nodes, const char *fault)
+/* @keeps: nodes with a journal keep their state */
+static void crash(struct sim *sim, uint64_t nodes, bool keeps, const char *fault)
 {
 	uint32_t i;
 
 	for (i = 0; i < sim->n_nodes; i++) {
 		struct sim_node *node = &sim->node[i];
+		bool spare;
 
 		if (!(nodes >> i & 1) || !node->up)
 			continue;
-		sim_note(sim, "node %u loses its memory (%s:%u)", node->id, fault, sim->ticks);
+		sim_note(sim, "node %u loses its memory%s (%s:%u)", node->id,
+			 keeps && node->disk ? ", but not its disk" : "", fault, sim->ticks);
+		spare = keeps && node->disk && may_crash(sim, 1ULL << i, false);
 		node_stop(sim, node);
+		if (spare)
+			disk_harm(sim, node);
 		node->wake_at = 0;
-		node_start(sim, node);
+		node_start(sim, node, keeps);
 	}
 }
 
@@ -79,21 +85,30 @@ bool fault_chance(struct sim *sim, enum sim_knob knob, struct rng *rng)
 	return fault_strikes(sim, knob, 0, 0, sim->ticks, rng);
 }
 
+/* In most cases a crash does not destroy the disks. */
+static bool keeps_disk(const struct sim *sim, struct rng *rng)
+{
+	return sim->plan.disk && rng_chance(rng, 700);
+}
+
 static void crashes(struct sim *sim)
 {
 	struct rng rng;
 	uint64_t nodes;
+	bool keeps;
 
 	if (fault_chance(sim, KNOB_crash, &rng)) {
 		nodes = 1ULL << rng_below(&rng, sim->n_nodes);
-		if (may_crash(sim, nodes, false))
-			crash(sim, nodes, "crash");
+		keeps = keeps_disk(sim, &rng);
+		if (keeps || may_crash(sim, nodes, false))
+			crash(sim, nodes, keeps, "crash");
 	}
 	/* A random set of nodes, or all. */
 	if (fault_chance(sim, KNOB_fall, &rng)) {
 		nodes = rng_chance(&rng, 300) ? ~0ULL : rng_next(&rng);
-		if (may_crash(sim, nodes, true))
-			crash(sim, nodes, "fall");
+		keeps = keeps_disk(sim, &rng);
+		if (keeps || may_crash(sim, nodes, true))
+			crash(sim, nodes, keeps, "fall");
 	}
 }
 
@@ -126,6 +141,7 @@ static void strike(struct sim *sim, enum sim_knob knob, uint8_t victim, uint8_t 
 {
 	const uint32_t most = knob == KNOB_kill ? sim->n_clients : sim->n_nodes;
 	struct rng rng = rng_stream(sim->order->seed, STREAM_FAULT + knob, sim->ticks);
+	bool keeps;
 
 	if (!victim || victim > most || to > sim->n_nodes)
 		return;
@@ -137,8 +153,9 @@ static void strike(struct sim *sim, enum sim_knob knob, uint8_t victim, uint8_t 
 		pause_until(sim, sim_node(sim, victim), sim->now + 500000, "pause");
 		break;
 	case KNOB_crash:
-		if (may_crash(sim, 1ULL << (victim - 1), false))
-			crash(sim, 1ULL << (victim - 1), "crash");
+		keeps = keeps_disk(sim, &rng);
+		if (keeps || may_crash(sim, 1ULL << (victim - 1), false))
+			crash(sim, 1ULL << (victim - 1), keeps, "crash");
 		break;
 	case KNOB_kill:
 		client_kill(sim, &sim->client[victim - 1]);

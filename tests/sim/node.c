@@ -13,7 +13,7 @@ uint64_t node_ms(const struct sim *sim, const struct sim_node *node)
 }
 
 /* Do the work of the module's worker: give the pool memory before the core needs it. */
-static void refill(struct sim *sim, struct sim_node *node)
+void node_give(struct sim *sim, struct sim_node *node)
 {
 	enum paxos_chunk_class class;
 
@@ -38,7 +38,7 @@ static void refill(struct sim *sim, struct sim_node *node)
 			paxos_pool_give(&node->pool, class, chunk);
 		}
 	}
-	if (node->pool.given > sim->plan.log_size)
+	if (node->up && node->pool.given > max(sim->plan.log_size, node->pool.used))
 		sim_fail(sim, "memory: node %u uses more memory than its log-size", node->id);
 }
 
@@ -55,7 +55,7 @@ static void wake_worker(struct sim *sim, struct sim_node *node)
 	rng = rng_stream(sim->order->seed, STREAM_WORKER,
 			 (uint64_t)node->id << 32 | ++node->refills);
 	if (!fault_strikes(sim, KNOB_late, node->id, 0, node->refills, &rng)) {
-		refill(sim, node);
+		node_give(sim, node);
 		return;
 	}
 	node->refill_at = sim->now + rng_between(&rng, 1000, 1000000);
@@ -69,7 +69,7 @@ void node_refill(struct sim *sim, struct sim_node *node, uint32_t starts)
 	if (!node->up || starts != node->starts || node->refill_at != sim->now)
 		return;
 	node->refill_at = 0;
-	refill(sim, node);
+	node_give(sim, node);
 }
 
 static void queue_tick(struct sim *sim, struct sim_node *node)
@@ -86,19 +86,12 @@ static void queue_tick(struct sim *sim, struct sim_node *node)
 	});
 }
 
-/*
- * P7: a message that relies on a record waits until the record is durable. Messages that the node
- * sends only to itself were delivered within the step.
- */
+/* Messages that the node sends only to itself were delivered within the step. */
 static void send_out(struct sim *sim, struct sim_node *node, const struct paxos_out *out)
 {
 	check_make(sim, node, &out->msg);
-	if (out->to && out->after > node->durable) {
-		disk_hold(node, out);
-		return;
-	}
 	check_leave(sim, node, &out->msg, !out->to);
-	network_send(sim, node, out, node->core.membership.version);
+	network_send(sim, node, out);
 }
 
 static void deliver_note(struct sim *sim, struct sim_node *node, const struct paxos_note *note)
@@ -109,7 +102,8 @@ static void deliver_note(struct sim *sim, struct sim_node *node, const struct pa
 }
 
 /* Alarms that correct nodes give. Only a story makes a member name a damaged ballot. */
-static bool is_expected(const struct sim *sim, const struct paxos_note *note)
+static bool is_expected(const struct sim *sim, const struct sim_node *node,
+			const struct paxos_note *note)
 {
 	switch (note->reason) {
 	case PAXOS_ALARM_LOG_FILLING:
@@ -119,6 +113,10 @@ static bool is_expected(const struct sim *sim, const struct paxos_note *note)
 		return true;
 	case PAXOS_ALARM_BALLOT_LEAP:
 		return sim->order->story;
+	case PAXOS_ALARM_JOURNAL_FAILED:
+		return node->core.hold == PAXOS_HOLD_FAILED;
+	case PAXOS_ALARM_JOURNAL_OLD:
+		return node->old;
 	default:
 		return false;
 	}
@@ -139,16 +137,15 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 	check_begin(sim, node, event);
 	bits = paxos_step(&node->core, event, ob);
 	remote_step(sim, node, bits);
-	disk_write(sim, node);
 	check_event(sim, node, event);
 	check_delayed(sim, node);
 	for (i = 0; i < ob->n_out; i++)
 		send_out(sim, node, &ob->out[i]);
-	check_state(sim, node, ob);
+	check_state(sim, node);
 	for (i = 0; i < ob->n_notes; i++) {
 		trace_note(sim, node, &ob->note[i]);
 		check_note(sim, node, &ob->note[i]);
-		if (ob->note[i].type == PAXOS_NOTE_ALARM && !is_expected(sim, &ob->note[i]))
+		if (ob->note[i].type == PAXOS_NOTE_ALARM && !is_expected(sim, node, &ob->note[i]))
 			sim_fail(sim, "alarm: node %u gives alarm %u for instance %llu and node %u",
 				 node->id, ob->note[i].reason,
 				 (unsigned long long)ob->note[i].instance, ob->note[i].node);
@@ -162,6 +159,8 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 	paxos_outbox_release(ob);
 	if ((bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&node->pool))
 		wake_worker(sim, node);
+	if (event->type != PAXOS_EVENT_DURABLE)
+		disk_write(sim, node);
 	queue_tick(sim, node);
 }
 
@@ -185,7 +184,25 @@ static void draw_incarnation(struct sim *sim, struct sim_node *node, uint8_t out
 	memcpy(out, half, sizeof(half));
 }
 
-void node_start(struct sim *sim, struct sim_node *node)
+static void free_memory(struct sim *sim, struct sim_node *node)
+{
+	enum paxos_chunk_class class;
+
+	paxos_core_clear(&node->core);
+	if (node->pool.used)
+		sim_fail(sim, "memory: node %u: %llu bytes of the pool leak", node->id,
+			 (unsigned long long)node->pool.used);
+	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++) {
+		void *chunk;
+
+		while ((chunk = paxos_pool_reclaim(&node->pool, class)))
+			free(chunk);
+	}
+	free(node->dir);
+}
+
+/* Start a node. If it has a journal and @keeps is set, it keeps its state. */
+void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 {
 	static const uint8_t secret[PAXOS_KEY_LEN] = "the key of the simulated group";
 	struct paxos_config config = {
@@ -212,12 +229,22 @@ void node_start(struct sim *sim, struct sim_node *node)
 	if (sim->plan.key)
 		paxos_key_make(&config.key, secret);
 	paxos_pool_init(&node->pool, log_size);
-	refill(sim, node);
+	node_give(sim, node);
 	node->dir = calloc(dir_size, sizeof(*node->dir));
 	if (!node->dir)
 		abort();
 	paxos_core_init(&node->core, &config, &node->pool, node->dir, dir_size,
 			!sim->plan.disk, node_ms(sim, node));
+	keeps = keeps && node->disk;
+	if (!keeps) {
+		node->born = node->starts;
+		node->old = false;
+	}
+	if (sim->plan.disk && !disk_start(sim, node, keeps)) {
+		free_memory(sim, node);
+		return node_start(sim, node, false);
+	}
+	check_restart(sim, node, keeps);
 	node->up = true;
 	node->tick_at = 0;
 	node->refill_at = 0;
@@ -228,6 +255,10 @@ void node_start(struct sim *sim, struct sim_node *node)
 			continue;
 		ev.member.node = id;
 		ev.member.role = sim_node(sim, id)->voter ? PAXOS_ROLE_VOTER : PAXOS_ROLE_LEARNER;
+		/* As in a boot file, the log says which members vote. */
+		if (paxos_core_has_identity(&node->core))
+			ev.member.role = node->core.membership.options.voters & paxos_node_bit(id) ?
+					 PAXOS_ROLE_VOTER : PAXOS_ROLE_LEARNER;
 		node_step(sim, node, &ev);
 	}
 	queue_tick(sim, node);
@@ -250,7 +281,6 @@ bool node_is_full(const struct sim_node *node)
 /* The node loses its memory. Datagrams on their way to it are dropped when they arrive. */
 void node_stop(struct sim *sim, struct sim_node *node)
 {
-	enum paxos_chunk_class class;
 	struct sim_client *client;
 
 	if (!node->up)
@@ -275,16 +305,6 @@ void node_stop(struct sim *sim, struct sim_node *node)
 	paxos_outbox_init(&sim->outbox);
 	paxos_submission_drop_all(&node->core, &sim->outbox);
 	submitter_forget(&sim->outbox);
-	paxos_core_clear(&node->core);
-	if (node->pool.used)
-		sim_fail(sim, "memory: node %u: %llu bytes of the pool leak", node->id,
-			 (unsigned long long)node->pool.used);
-	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++) {
-		void *chunk;
-
-		while ((chunk = paxos_pool_reclaim(&node->pool, class)))
-			free(chunk);
-	}
-	free(node->dir);
+	free_memory(sim, node);
 	node->up = false;
 }

@@ -71,7 +71,9 @@ static bool must_be_added_again(struct sim *sim, const struct sim_node *node,
 		return false;
 	if (reports_death(sim, node))
 		return true;
-	if (node->core.state == PAXOS_STATE_VOTING)
+	if (node->core.hold == PAXOS_HOLD_OLD)
+		return true;
+	if (voters_has_vote(node))
 		return false;
 	if (voting)
 		return memcmp(node->core.identity, voting->core.identity, PAXOS_ID_BYTES);
@@ -89,7 +91,7 @@ static void readd_nodes(struct sim *sim)
 	uint32_t i;
 
 	for (i = 0; i < sim->n_nodes; i++)
-		if (sim->node[i].core.state == PAXOS_STATE_VOTING)
+		if (voters_has_vote(&sim->node[i]))
 			voting = &sim->node[i];
 	for (i = 0; i < sim->n_nodes; i++) {
 		struct sim_node *node = &sim->node[i];
@@ -98,7 +100,23 @@ static void readd_nodes(struct sim *sim)
 			continue;
 		sim_note(sim, "node %u is deleted and added anew", node->id);
 		node_stop(sim, node);
-		node_start(sim, node);
+		node_start(sim, node, false);
+	}
+}
+
+/* Restart nodes whose disks have failed, on average after 200 ms. */
+static void restart_failed(struct sim *sim)
+{
+	uint32_t i;
+
+	for (i = 0; i < sim->n_nodes; i++) {
+		struct sim_node *node = &sim->node[i];
+
+		if (!is_up(sim, node) || node->core.hold != PAXOS_HOLD_FAILED ||
+		    (!sim->calm && !rng_chance(&node->rng, 100)))
+			continue;
+		node_stop(sim, node);
+		node_start(sim, node, true);
 	}
 }
 
@@ -149,6 +167,7 @@ static void trim_full(struct sim *sim)
 void operator_tick(struct sim *sim)
 {
 	init(sim);
+	restart_failed(sim);
 	readd_nodes(sim);
 	trim_any(sim);
 	voters_change(sim);

@@ -79,7 +79,7 @@ static void build_nodes(struct sim *sim)
 		if (story_is_late(sim, sim->node[i].id))
 			continue;
 		if (sim->node[i].voter || !plan->join)
-			node_start(sim, &sim->node[i]);
+			node_start(sim, &sim->node[i], false);
 		else
 			queue_push(sim, (struct sim_event){
 				.at = 1000 * plan->join, .type = SIM_JOIN, .to = (uint8_t)(i + 1),
@@ -164,7 +164,7 @@ static void handle(struct sim *sim, struct sim_event *ev)
 		break;
 	case SIM_JOIN:
 		sim_note(sim, "node %u is added as a learner", node->id);
-		node_start(sim, node);
+		node_start(sim, node, false);
 		break;
 	case SIM_CLIENT_TIMER:
 		client_timer(sim, &sim->client[ev->to]);
@@ -222,8 +222,12 @@ bool sim_is_stuck(const struct sim *sim)
 
 	if (sim->lost)
 		return true;
-	for (i = 0; i < sim->n_nodes; i++)
+	for (i = 0; i < sim->n_nodes; i++) {
+		/* P33b: a restarted voter needs links of its own to a quorum. */
+		if (sim->node[i].core.hold && sim->plan.remains)
+			return true;
 		voting += voters_count(sim, &sim->node[i]);
+	}
 	return voting && voting < voters_needed(sim) && sim->plan.doom;
 }
 

@@ -7,6 +7,17 @@
 
 #include "sim.h"
 
+/* Does the node vote, or will it once it has started with its journal? */
+bool voters_has_vote(const struct sim_node *node)
+{
+	const struct paxos_core *core = &node->core;
+
+	if (core->hold && core->state == PAXOS_STATE_NON_VOTING && !node->old)
+		return paxos_membership_names(&core->membership, node->id,
+					      core->config.incarnation);
+	return core->state == PAXOS_STATE_VOTING;
+}
+
 /* Returns the newest membership that a voting node uses, or NULL if no node votes. */
 static const struct paxos_membership *newest(const struct sim *sim)
 {
@@ -16,7 +27,7 @@ static const struct paxos_membership *newest(const struct sim *sim)
 	for (i = 0; i < sim->n_nodes; i++) {
 		const struct paxos_core *core = &sim->node[i].core;
 
-		if (core->state == PAXOS_STATE_VOTING &&
+		if (voters_has_vote(&sim->node[i]) &&
 		    (!m || core->membership.version > m->version))
 			m = &core->membership;
 	}
@@ -56,7 +67,7 @@ bool voters_count(const struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_membership *m = newest(sim);
 
-	return node->core.state == PAXOS_STATE_VOTING &&
+	return voters_has_vote(node) &&
 	       paxos_membership_names(m, node->id, node->core.config.incarnation);
 }
 
@@ -80,7 +91,7 @@ static bool survives(const struct sim *sim, const struct sim_node *at, struct pa
 		paxos_value_read(value, (uint32_t)(sizeof(w) + i * sizeof(seat)), (uint8_t *)&seat,
 				 sizeof(seat));
 		node = &sim->node[seat.node - 1];
-		n += node->up && !(crash & paxos_node_bit(seat.node)) &&
+		n += node->up && !node->old && !(crash & paxos_node_bit(seat.node)) &&
 		     !memcmp(node->core.config.incarnation, seat.incarnation, PAXOS_ID_BYTES);
 	}
 	return n >= max(w.options.quorum_1, w.options.quorum_2);

@@ -19,10 +19,12 @@
 
 /**
  * enum paxos_store - Storage for promises and votes.
- * @PAXOS_STORE_VOLATILE: Memory. A node that restarts no longer votes.
+ * @PAXOS_STORE_VOLATILE: Memory. A node that restarts loses them.
+ * @PAXOS_STORE_JOURNAL: A file or a block device. They survive a power cut.
  */
 enum paxos_store {
 	PAXOS_STORE_VOLATILE = 1,
+	PAXOS_STORE_JOURNAL,
 };
 
 /**
@@ -55,8 +57,13 @@ enum paxos_role {
  *   voter has it.
  * @PAXOS_STATE_VOTING: The node is a voter and votes.
  * @PAXOS_STATE_LEARNING: The node is configured as a learner.
- * @PAXOS_STATE_NON_VOTING: The node is configured as a voter, but lost its
+ * @PAXOS_STATE_NON_VOTING: The node is configured as a voter, but lacks its
  *   state, so it only learns.
+ * @PAXOS_STATE_READING: The node reads its journal. The group takes no other
+ *   request than get and del.
+ * @PAXOS_STATE_STARTING: The node has read its journal, and votes once a
+ *   quorum has answered.
+ * @PAXOS_STATE_FAILED: The node cannot use its journal, so it does not vote.
  */
 enum paxos_state {
 	PAXOS_STATE_CONFIGURED,
@@ -64,6 +71,9 @@ enum paxos_state {
 	PAXOS_STATE_VOTING,
 	PAXOS_STATE_LEARNING,
 	PAXOS_STATE_NON_VOTING,
+	PAXOS_STATE_READING,
+	PAXOS_STATE_STARTING,
+	PAXOS_STATE_FAILED,
 };
 
 /**
@@ -118,6 +128,10 @@ enum paxos_refusal {
  * @PAXOS_ALARM_TWINS: Two hosts use the same node id.
  * @PAXOS_ALARM_RIVALS: The group was recovered at two nodes, so there are two
  *   groups.
+ * @PAXOS_ALARM_JOURNAL_FAILED: The node cannot use its journal any more, so it
+ *   does not vote.
+ * @PAXOS_ALARM_JOURNAL_OLD: A member has seen writes that the journal lacks,
+ *   so the node does not vote.
  */
 enum paxos_alarm {
 	PAXOS_ALARM_EQUIVOCATION = 1,
@@ -130,6 +144,8 @@ enum paxos_alarm {
 	PAXOS_ALARM_DEAD,
 	PAXOS_ALARM_TWINS,
 	PAXOS_ALARM_RIVALS,
+	PAXOS_ALARM_JOURNAL_FAILED,
+	PAXOS_ALARM_JOURNAL_OLD,
 };
 
 /**
@@ -143,6 +159,8 @@ enum paxos_alarm {
  *   the other voters has log space.
  * @PAXOS_GRANT_MEMBERSHIP: A new membership is in force, and the node needs a
  *   new ballot for it.
+ * @PAXOS_GRANT_NON_VOTING: The node stopped voting, because its journal has
+ *   failed or is old.
  */
 enum paxos_grant_end {
 	PAXOS_GRANT_RESIGNED = 1,
@@ -151,6 +169,7 @@ enum paxos_grant_end {
 	PAXOS_GRANT_ALONE,
 	PAXOS_GRANT_STALLED,
 	PAXOS_GRANT_MEMBERSHIP,
+	PAXOS_GRANT_NON_VOTING,
 };
 
 enum {
@@ -194,6 +213,12 @@ enum {
 	PAXOS_A_GROUP_NEXT_MEMBERSHIP,
 	PAXOS_A_GROUP_MANUAL_RETURN,
 	PAXOS_A_GROUP_MOVING,
+	PAXOS_A_GROUP_JOURNAL_FD,
+	PAXOS_A_GROUP_JOURNAL_FILE,
+	PAXOS_A_GROUP_JOURNAL_SIZE,
+	PAXOS_A_GROUP_SAVED,
+	PAXOS_A_GROUP_WRITE_TIME,
+	PAXOS_A_GROUP_BOOT,
 
 	__PAXOS_A_GROUP_MAX
 };
@@ -218,6 +243,7 @@ enum {
 	PAXOS_A_MEMBER_LAG,
 	PAXOS_A_MEMBER_COUNTS,
 	PAXOS_A_MEMBER_TWINS,
+	PAXOS_A_MEMBER_SAVED,
 
 	__PAXOS_A_MEMBER_MAX
 };

@@ -12,7 +12,7 @@
 
 #include <linux/types.h>
 
-#define PAXOS_WIRE_VERSION	5
+#define PAXOS_WIRE_VERSION	6
 #define PAXOS_WIRE_MAX		1232	/* 1,280 less IPv6 and UDP headers */
 #define PAXOS_WIRE_FRAGMENT_SIZE	1024	/* bytes of a value in one FRAGMENT */
 
@@ -54,7 +54,7 @@ enum paxos_wire_type {
  * @type: enum paxos_wire_type
  * @pad: zero
  * @length: length of the message in bytes, with header and tag
- * @sequence: number of the datagram; it is 1 after each boot and rises by one
+ * @sequence: number of the datagram; within one boot it rises by one
  */
 struct paxos_wire_header {
 	__u8	version;
@@ -97,6 +97,8 @@ struct paxos_wire_options {
 };
 
 #define PAXOS_WIRE_HELLO_MANUAL	1	/* do not give the sender its lost vote back by yourself */
+#define PAXOS_WIRE_HELLO_JOURNAL 2	/* the sender has a journal */
+#define PAXOS_WIRE_HELLO_SILENCED 4	/* its journal is old or has failed, so it does not vote */
 
 /**
  * struct paxos_wire_hello - the progress of a member
@@ -109,6 +111,9 @@ struct paxos_wire_options {
  * @nonce: number of a question; the receiver answers at once and repeats it; 0 = no question
  * @echo: number of the question that this HELLO answers, 0 = none
  * @hears: members whose HELLOs the sender receives, bit node - 1 for each
+ * @saved: the sender's journal has the chosen values up to here
+ * @batch: last batch with records in the sender's journal, 0 = none
+ * @seen: with @echo: highest @batch that the sender of the question has named, 0 = none
  * @state: enum paxos_state
  * @flags: PAXOS_WIRE_HELLO_*
  * @key: id of the newest key that the sender accepts, 0 for "auth none"
@@ -124,6 +129,9 @@ struct paxos_wire_hello {
 	__be64	nonce;
 	__be64	echo;
 	__be64	hears;
+	__be64	saved;
+	__be64	batch;
+	__be64	seen;
 	__u8	state;
 	__u8	flags;
 	__be16	key;

@@ -32,7 +32,7 @@ definitions:
     type: const
     name: path-max
     value: 4095
-    doc: Length of the longest key file path in bytes, without the terminating zero.
+    doc: Length of the longest path in bytes, without the terminating zero.
   -
     type: const
     name: value-max
@@ -56,7 +56,10 @@ definitions:
     entries:
       -
         name: volatile
-        doc: Memory. A node that restarts no longer votes.
+        doc: Memory. A node that restarts loses them.
+      -
+        name: journal
+        doc: A file or a block device. They survive a power cut.
   -
     type: enum
     name: auth
@@ -102,7 +105,16 @@ definitions:
         doc: The node is configured as a learner.
       -
         name: non-voting
-        doc: The node is configured as a voter, but lost its state, so it only learns.
+        doc: The node is configured as a voter, but lacks its state, so it only learns.
+      -
+        name: reading
+        doc: The node reads its journal. The group takes no other request than get and del.
+      -
+        name: starting
+        doc: The node has read its journal, and votes once a quorum has answered.
+      -
+        name: failed
+        doc: The node cannot use its journal, so it does not vote.
   -
     type: enum
     name: kind
@@ -182,6 +194,12 @@ definitions:
       -
         name: rivals
         doc: The group was recovered at two nodes, so there are two groups.
+      -
+        name: journal-failed
+        doc: The node cannot use its journal any more, so it does not vote.
+      -
+        name: journal-old
+        doc: A member has seen writes that the journal lacks, so the node does not vote.
   -
     type: enum
     name: grant-end
@@ -211,6 +229,9 @@ definitions:
       -
         name: membership
         doc: A new membership is in force, and the node needs a new ballot for it.
+      -
+        name: non-voting
+        doc: The node stopped voting, because its journal has failed or is old.
 
 attribute-sets:
   -
@@ -408,6 +429,34 @@ attribute-sets:
         doc: >-
           This node gets another address, and the members do not know it yet, see
           group-set.
+      -
+        name: journal-fd
+        type: u32
+        doc: >-
+          File descriptor of the journal if store is journal, open with O_RDWR, O_DIRECT
+          and O_DSYNC. Needs CAP_SYS_ADMIN. Never in replies.
+      -
+        name: journal-file
+        type: string
+        checks:
+          max-len: path-max
+        doc: Path of the journal. The kernel only reports it.
+      -
+        name: journal-size
+        type: u64
+        doc: Length of the journal in bytes.
+      -
+        name: saved
+        type: u64
+        doc: The journal has the chosen values up to this instance.
+      -
+        name: write-time
+        type: u32
+        doc: Time in ms that the last write to the journal took.
+      -
+        name: boot
+        type: u32
+        doc: Number of starts with this journal.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -503,6 +552,10 @@ attribute-sets:
         name: twins
         type: flag
         doc: Two hosts have sent HELLOs with this node id in the last 3.5 seconds.
+      -
+        name: saved
+        type: u64
+        doc: The member has a journal, with the chosen values up to this instance.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -928,6 +981,11 @@ operations:
             - timeout-max
             - manual-return
             - moving
+            - journal-file
+            - journal-size
+            - saved
+            - write-time
+            - boot
       dump:
         reply: *group-reply
     -
@@ -958,6 +1016,8 @@ operations:
             - timeout-min
             - timeout-max
             - manual-return
+            - journal-fd
+            - journal-file
     -
       name: group-set
       doc: >-
@@ -1064,6 +1124,7 @@ operations:
             - follows
             - answered
             - stranger
+            - saved
             - lag
             - counts
             - twins

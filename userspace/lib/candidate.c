@@ -112,6 +112,7 @@ static void candidate_group(struct paxosnl_candidate *c,
 	event.group.promised = group->promised;
 	event.group.prepares = group->is_preparing;
 	event.group.since = (uint64_t)group->preparing * 1000;
+	event.group.write_time = (uint64_t)group->write_time * 1000;
 	event.group.votes = group->state == PAXOS_STATE_VOTING;
 	candidate_step(c, &event);
 }

@@ -57,6 +57,9 @@
  */
 #define BACK_OFF_MAX	(2000 * MS)
 
+/* A longer write to the journal was probably a single stall, so it counts as this long. */
+#define WRITE_MAX	(1000 * MS)
+
 /* Shortest time limit for phase 1, for groups with very short election timeouts. */
 #define PREPARE_MIN	(20 * MS)
 
@@ -205,10 +208,20 @@ static bool election_is_behind(const struct election *e, uint64_t now,
 	return false;
 }
 
-/* Time limit for phase 1. */
+/*
+ * Time that a voter may need to make an answer durable. A write may be in flight before the one
+ * that the answer needs. The candidate assumes that all disks are like that of its node.
+ */
+static uint64_t election_disk_time(const struct election *e)
+{
+	return 2 * min_u64(e->group.write_time, WRITE_MAX);
+}
+
+/* Time limit for phase 1. First this node's promise becomes durable, then those of the others. */
 static uint64_t election_prepare_max(const struct election *e)
 {
-	return max_u64(2 * e->group.timeout_max, PREPARE_MIN) << e->losses;
+	return (max_u64(2 * e->group.timeout_max, PREPARE_MIN) << e->losses) +
+	       2 * election_disk_time(e);
 }
 
 /*
@@ -219,7 +232,7 @@ static uint64_t election_finish_max(const struct election *e)
 {
 	uint64_t least = max_u64(FINISH_TIMEOUTS * e->group.timeout_max, FINISH_MIN);
 
-	return min_u64(least << e->losses, max_u64(least, FINISH_MAX));
+	return min_u64(least << e->losses, max_u64(least, FINISH_MAX)) + election_disk_time(e);
 }
 
 static void election_follow(struct election *e, uint64_t now)
@@ -287,7 +300,7 @@ static void election_restart(struct election *e, uint64_t now,
  */
 static bool election_other_progresses(const struct election *e)
 {
-	return e->group.prepares && e->group.since < e->group.timeout_max;
+	return e->group.prepares && e->group.since < e->group.timeout_max + election_disk_time(e);
 }
 
 /*

@@ -55,6 +55,7 @@ enum election_event_type {
  * @promised: ballot that this node's acceptor promised for all instances, 0 = none
  * @prepares: another node prepares @promised, and fetches the promise page by page
  * @since: time since that node asked for a further page
+ * @write_time: time that the last write to this node's journal took
  * @votes: this node is a voter that may lead
  */
 struct election_group {
@@ -67,6 +68,7 @@ struct election_group {
 	uint64_t promised;
 	bool prepares;
 	uint64_t since;
+	uint64_t write_time;
 	bool votes;
 };
 

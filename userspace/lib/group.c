@@ -54,6 +54,11 @@ void group_decode(const struct nlmsghdr *nlh, struct paxosnl_group *group)
 	group->preparing = nl_u32(tb[PAXOS_A_GROUP_PREPARING]);
 	group->highest = nl_u64(tb[PAXOS_A_GROUP_HIGHEST]);
 	group->log_used = nl_u64(tb[PAXOS_A_GROUP_LOG_USED]);
+	group->journal_file = nl_string(tb[PAXOS_A_GROUP_JOURNAL_FILE]);
+	group->journal_size = nl_u64(tb[PAXOS_A_GROUP_JOURNAL_SIZE]);
+	group->saved = nl_u64(tb[PAXOS_A_GROUP_SAVED]);
+	group->write_time = nl_u32(tb[PAXOS_A_GROUP_WRITE_TIME]);
+	group->boot = nl_u32(tb[PAXOS_A_GROUP_BOOT]);
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 }
 
@@ -134,6 +139,10 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)
 	nl_put_address(nlh, PAXOS_A_GROUP_IPV4, PAXOS_A_GROUP_IPV6,
 		       PAXOS_A_GROUP_PORT, &group->local);
 	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_STORE, group->store);
+	if (group->store == PAXOS_STORE_JOURNAL)
+		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_JOURNAL_FD, (uint32_t)group->journal_fd);
+	if (group->journal_file)
+		mnl_attr_put_strz(nlh, PAXOS_A_GROUP_JOURNAL_FILE, group->journal_file);
 	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_AUTH, group->auth);
 	group_put_key(nlh, group);
 	if (group->role)

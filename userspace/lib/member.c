@@ -35,6 +35,8 @@ void member_decode(const struct nlmsghdr *nlh, struct paxosnl_member *member)
 	member->has_answered = tb[PAXOS_A_MEMBER_ANSWERED];
 	member->answered = nl_u64(tb[PAXOS_A_MEMBER_ANSWERED]);
 	member->stranger = tb[PAXOS_A_MEMBER_STRANGER];
+	member->saved = tb[PAXOS_A_MEMBER_SAVED] ? nl_u64(tb[PAXOS_A_MEMBER_SAVED]) :
+						   member->prefix;
 	member->counts = tb[PAXOS_A_MEMBER_COUNTS];
 	member->twins = tb[PAXOS_A_MEMBER_TWINS];
 	member->lag = nl_u64(tb[PAXOS_A_MEMBER_LAG]);

@@ -10,6 +10,7 @@ const char *paxosnl_store_name(uint32_t store)
 {
 	static const char * const names[] = {
 		[PAXOS_STORE_VOLATILE]		= "volatile",
+		[PAXOS_STORE_JOURNAL]		= "journal",
 	};
 
 	return NAME(names, store);
@@ -42,7 +43,10 @@ const char *paxosnl_state_name(uint32_t state)
 		[PAXOS_STATE_ADOPTED]		= "adopted",
 		[PAXOS_STATE_VOTING]		= "voting",
 		[PAXOS_STATE_LEARNING]		= "learning",
-		[PAXOS_STATE_NON_VOTING]		= "non-voting",
+		[PAXOS_STATE_NON_VOTING]	= "non-voting",
+		[PAXOS_STATE_READING]		= "reading",
+		[PAXOS_STATE_STARTING]		= "starting",
+		[PAXOS_STATE_FAILED]		= "failed",
 	};
 
 	return NAME(names, state);
@@ -87,6 +91,8 @@ const char *paxosnl_alarm_name(uint32_t alarm)
 		[PAXOS_ALARM_DEAD]		= "dead",
 		[PAXOS_ALARM_TWINS]		= "twins",
 		[PAXOS_ALARM_RIVALS]		= "rivals",
+		[PAXOS_ALARM_JOURNAL_FAILED]	= "journal-failed",
+		[PAXOS_ALARM_JOURNAL_OLD]	= "journal-old",
 	};
 
 	return NAME(names, alarm);
@@ -116,6 +122,7 @@ const char *paxosnl_grant_end_name(uint32_t why)
 		[PAXOS_GRANT_ALONE]		= "alone",
 		[PAXOS_GRANT_STALLED]		= "stalled",
 		[PAXOS_GRANT_MEMBERSHIP]	= "membership",
+		[PAXOS_GRANT_NON_VOTING]	= "non-voting",
 	};
 
 	return NAME(names, why);

@@ -878,6 +878,9 @@ struct paxosnl_address {
  * @node: id of this node
  * @local: address of this node
  * @store: enum paxos_store
+ * @journal_fd: if @store is PAXOS_STORE_JOURNAL, the journal, open with O_RDWR, O_DIRECT and
+ *	O_DSYNC; the caller may close it after paxosnl_group_new()
+ * @journal_file: path of the journal, or NULL
  * @auth: enum paxos_auth
  * @key: if @auth is PAXOS_AUTH_KEY, the 32 bytes of the key; the kernel never returns it
  * @key_file: path of the file that @key was read from, or NULL
@@ -914,6 +917,10 @@ struct paxosnl_address {
  * @preparing: if @is_preparing, ms since that node last asked for a page
  * @highest: highest ballot that this node has seen
  * @log_used: bytes of the log that are in use
+ * @journal_size: length of the journal in bytes, 0 = this node has read none
+ * @saved: the journal has the chosen values up to this instance
+ * @write_time: time that the last write to the journal took in ms
+ * @boot: number of starts with this journal
  * @why: reason why this node may not propose, NULL = it may
  *
  * paxosnl_group_new() reads the fields up to @timeout_max, and 0 means the kernel's
@@ -926,6 +933,8 @@ struct paxosnl_group {
 	uint32_t node;
 	struct paxosnl_address local;
 	uint32_t store;
+	int journal_fd;
+	const char *journal_file;
 	uint32_t auth;
 	const uint8_t *key;
 	const char *key_file;
@@ -958,6 +967,10 @@ struct paxosnl_group {
 	uint32_t preparing;
 	uint64_t highest;
 	uint64_t log_used;
+	uint64_t journal_size;
+	uint64_t saved;
+	uint32_t write_time;
+	uint32_t boot;
 	const char *why;
 };
 
@@ -1077,6 +1090,7 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
  * @follows: ballot of the leader that the member follows or is, 0 = none
  * @has_answered: the member has answered a HELLO of this node, and @answered is valid
  * @answered: ms since that answer, which shows that the link works both ways
+ * @saved: its journal has the chosen values up to this instance; @prefix if it has no journal
  * @stranger: the member belongs to another group with the same id
  * @counts: its votes count, because the membership names its present incarnation
  * @twins: two hosts use this node id
@@ -1099,6 +1113,7 @@ struct paxosnl_member {
 	uint64_t follows;
 	bool has_answered;
 	uint64_t answered;
+	uint64_t saved;
 	bool stranger;
 	bool counts;
 	bool twins;

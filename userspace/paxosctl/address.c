@@ -72,3 +72,18 @@ const char *address_format(const struct paxosnl_address *address,
 		 address->port);
 	return text;
 }
+
+/**
+ * address_equal - compare two addresses with their ports
+ * @a: an address; the port 0 is the default port
+ * @b: another one
+ *
+ * Return: true if they are equal.
+ */
+bool address_equal(const struct paxosnl_address *a, const struct paxosnl_address *b)
+{
+	return a->family == b->family &&
+	       (a->port ? : PAXOS_DEFAULT_PORT) == (b->port ? : PAXOS_DEFAULT_PORT) &&
+	       (a->family == AF_INET ? a->v4.s_addr == b->v4.s_addr :
+				       !memcmp(&a->v6, &b->v6, sizeof(a->v6)));
+}

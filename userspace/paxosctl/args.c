@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "paxosctl.h"
 
@@ -138,6 +139,34 @@ static int arg_number(const struct arg *arg, const char *text, uint64_t *number)
 		    arg->name, text, arg->min, arg->max);
 }
 
+static int arg_bytes(const struct arg *arg, const char *text)
+{
+	static const char units[] = "KMG";
+	const size_t digits = strspn(text, "0123456789");
+	const char *unit = text[digits] ? strchr(units, text[digits]) : NULL;
+	const int shift = unit ? 10 * (int)(unit - units + 1) : 0;
+	const uint64_t number = strtoull(text, NULL, 10);
+
+	if (!digits || text[digits + !!unit] || number > arg->max >> shift ||
+	    number << shift < arg->min)
+		return fail("invalid %s \"%s\": expected at least %" PRIu64 " bytes, as in 268435456 or 256M",
+			    arg->name, text, arg->min);
+	*(uint64_t *)arg->to = number << shift;
+	return EXIT_DONE;
+}
+
+/* Keeps symbolic links, because /dev/disk/by-id/NAME is the stable name of a disk. */
+static int arg_path(const struct arg *arg, const char *text)
+{
+	char here[PATH_MAX] = "";
+
+	if (*text != '/' && !getcwd(here, sizeof(here)))
+		return fail("cannot find the working directory: %s", strerror(errno));
+	if (snprintf(arg->to, PATH_MAX, "%s%s%s", here, here[1] ? "/" : "", text) >= PATH_MAX)
+		return fail("invalid %s: the path is too long", arg->name);
+	return EXIT_DONE;
+}
+
 /* Takes the two numbers of a range. */
 static int arg_range(const struct arg *arg, int argc, char **argv)
 {
@@ -187,6 +216,10 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 		return arg_word(arg, text);
 	case ARG_KEY:
 		return key_read(text, arg->to);
+	case ARG_BYTES:
+		return arg_bytes(arg, text);
+	case ARG_PATH:
+		return arg_path(arg, text);
 	case ARG_RANGE:
 		return arg_range(arg, argc, argv);
 	case ARG_FLAG:
@@ -275,6 +308,22 @@ int args_parse(int argc, char **argv, struct arg *args, size_t count)
 		argv += words;
 	}
 	return args_missing(args, count);
+}
+
+/**
+ * args_path - take the arguments of a command whose first argument is a path
+ * @argc: number of words
+ * @argv: the words, the path first
+ * @args: see args_parse()
+ * @count: number of keywords
+ *
+ * Return: EXIT_DONE or EXIT_USAGE.
+ */
+int args_path(int argc, char **argv, struct arg *args, size_t count)
+{
+	if (!argc)
+		return fail("the path is missing, try \"%s\"", ctl_help());
+	return args_parse(argc - 1, argv + 1, args, count);
 }
 
 /**

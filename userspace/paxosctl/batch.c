@@ -64,8 +64,7 @@ int batch_split(char *line, char ***argv, int *argc)
 }
 
 /* Reads a line. A backslash at its end joins the next line to it. */
-static ssize_t batch_line(struct ctl *ctl, FILE *file, char **line,
-			  size_t *size)
+static ssize_t batch_line(FILE *file, char **line, size_t *size, unsigned long *number)
 {
 	size_t more_size = 0, used = 0;
 	char *more = NULL;
@@ -75,7 +74,7 @@ static ssize_t batch_line(struct ctl *ctl, FILE *file, char **line,
 		length = getline(&more, &more_size, file);
 		if (length < 0)
 			break;
-		ctl->line++;
+		(*number)++;
 		if (used + (size_t)length + 1 > *size) {
 			char *grown = realloc(*line, used + (size_t)length + 1);
 
@@ -98,10 +97,21 @@ static ssize_t batch_line(struct ctl *ctl, FILE *file, char **line,
 	return length < 0 && !used ? -1 : (ssize_t)used;
 }
 
-int batch_run(struct ctl *ctl, const char *path)
+/**
+ * batch_each - call a function for each command in a file, until one fails
+ * @path: the file, "-" = standard input
+ * @run: gets the words of a command, and returns an exit code
+ * @data: first argument of @run
+ * @effect: tells the user the effect of a failure
+ *
+ * Return: an exit code.
+ */
+int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
+	       const char *effect)
 {
 	bool is_stdin = !strcmp(path, "-");
 	FILE *file = is_stdin ? stdin : fopen(path, "re");
+	unsigned long number = 0;
 	char *line = NULL;
 	size_t size = 0;
 	int rc = EXIT_DONE;
@@ -109,19 +119,15 @@ int batch_run(struct ctl *ctl, const char *path)
 	if (!file)
 		return fail("cannot open \"%s\": %s", path,
 			    strerror(errno));
-	ctl->batch = path;
-	ctl->line = 0;
-	ctl->added = json_object();
-	ctl->stdin_taken = is_stdin;
 	errno = 0;
-	while (!rc && batch_line(ctl, file, &line, &size) >= 0) {
+	while (!rc && batch_line(file, &line, &size, &number) >= 0) {
 		char **argv = NULL;
 		int argc;
 
 		switch (batch_split(line, &argv, &argc)) {
 		case 0:
 			if (argc)
-				rc = ctl_run(ctl, argc, argv);
+				rc = run(data, argc, argv);
 			break;
 		case -EINVAL:
 			rc = fail("a quote is not closed");
@@ -132,16 +138,30 @@ int batch_run(struct ctl *ctl, const char *path)
 		}
 		free(argv);
 		if (rc)
-			fail("%s:%lu: command failed, the rest of the file was not run", path,
-			     ctl->line);
+			fail("%s:%lu: command failed, %s", path, number, effect);
 		errno = 0;
 	}
 	if (!rc && (ferror(file) || errno == ENOMEM))
 		rc = fail("cannot read \"%s\": %s", path, strerror(errno));
-	json_decref(ctl->added);
-	ctl->added = NULL;
 	free(line);
 	if (!is_stdin)
 		fclose(file);
+	return rc;
+}
+
+static int batch_command(void *ctl, int argc, char **argv)
+{
+	return ctl_run(ctl, argc, argv);
+}
+
+int batch_run(struct ctl *ctl, const char *path)
+{
+	int rc;
+
+	ctl->added = json_object();
+	ctl->stdin_taken = !strcmp(path, "-");
+	rc = batch_each(path, batch_command, ctl, "the rest of the file was not run");
+	json_decref(ctl->added);
+	ctl->added = NULL;
 	return rc;
 }

@@ -33,6 +33,7 @@ static const struct object {
 	{ "leader", do_leader, "run a candidate for the lead, show the leader, make it resign" },
 	{ "propose", do_propose, "put values into the log of a group" },
 	{ "log", do_log, "read, follow and trim the log, find out what became of a value" },
+	{ "journal", do_journal, "make, show and check the file where a node keeps its state" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
 	{ "monitor", do_monitor, "print events as they happen" },
 	{ "genkey", do_genkey, "print a new key for a group" },

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "paxosctl.h"
 
@@ -30,12 +31,13 @@ bool group_filling(const struct paxosnl_group *group)
 }
 
 /*
- * While this node is in state "voting", @why is set only if the group can never decide anything
- * again. Then deleting the group loses no vote.
+ * Would this node lose votes with its group? While it is in state "voting", @why is set only if the
+ * group can never decide anything again.
  */
-static bool group_is_voting(const struct paxosnl_group *group)
+static bool group_would_lose_votes(const struct paxosnl_group *group)
 {
-	return !group->why && group->state == PAXOS_STATE_VOTING;
+	return !group->why && group->state == PAXOS_STATE_VOTING &&
+	       group->store == PAXOS_STORE_VOLATILE;
 }
 
 /*
@@ -60,6 +62,23 @@ static void group_print_missing(struct print *p, const struct paxosnl_group *gro
 	print_nodes(p, "silent", up < quorum ?
 		    "no quorum, nothing can be decided now: no message from voter node" :
 		    "no message from voter node", silent);
+}
+
+static void group_print_journal(struct print *p, const struct paxosnl_group *group)
+{
+	if (group->store != PAXOS_STORE_JOURNAL)
+		return;
+	print_break(p);
+	print_text(p, "journal");
+	if (group->journal_file)
+		print_string(p, "journal-file", NULL, group->journal_file);
+	if (!group->journal_size)
+		return;
+	print_number(p, "journal-size", "size", group->journal_size);
+	print_number(p, "saved", ", saved up to instance", group->saved);
+	print_number(p, "boot", ", boot", group->boot);
+	print_number(p, "write-time", ", last write took", group->write_time);
+	print_text(p, "ms");
 }
 
 /**
@@ -107,6 +126,7 @@ void group_print(struct ctl *ctl, const struct paxosnl_group *group,
 	print_text(p, "bytes");
 	print_bool(p, "log-filling", "(three quarters full: trim the log)",
 		   group_filling(group));
+	group_print_journal(p, group);
 	if (more) {
 		print_break(p);
 		if (group->has_incarnation)
@@ -199,7 +219,7 @@ static int group_show_one(const struct paxosnl_group *group, void *data)
 	struct group_missing missing = group_find_silent(list, group->id)->missing;
 	struct ctl *ctl = list->ctl;
 
-	if (group->state == PAXOS_STATE_NON_VOTING)
+	if (group->state >= PAXOS_STATE_NON_VOTING && group->role == PAXOS_ROLE_VOTER)
 		missing.lost |= 1ull << (group->node - 1);
 	print_begin(&ctl->print);
 	if (ctl->all)
@@ -222,18 +242,16 @@ static int group_batch_member(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* Quote the path, because it may hold spaces. Use the quote that the path does not hold. */
-static void group_batch_auth(FILE *file, const struct paxosnl_group *group)
+/* Quote the path, because it may hold spaces. A double quote in it stands in single quotes. */
+static void group_batch_path(FILE *file, const char *keyword, const char *path)
 {
-	char quote = '"';
-
-	if (group->auth == PAXOS_AUTH_NONE) {
-		fputs("auth none", file);
-		return;
-	}
-	if (strchr(group->key_file, quote))
-		quote = '\'';
-	fprintf(file, "key %c%s%c", quote, group->key_file, quote);
+	fprintf(file, " %s \"", keyword);
+	for (; *path; path++)
+		if (*path == '"')
+			fputs("\"'\"'\"", file);
+		else
+			putc(*path, file);
+	putc('"', file);
 }
 
 /*
@@ -251,13 +269,24 @@ static int group_batch(struct ctl *ctl, const char *name)
 	if (group.auth == PAXOS_AUTH_KEY && !group.key_file)
 		return fail("the path of the key file is not known, try \"paxosctl group set %s key FILE\"",
 			    name);
-	if (group_is_voting(&group))
+	if (group.store == PAXOS_STORE_JOURNAL && !group.journal_size)
+		return fail("group \"%s\" has no members, because it has not read its journal",
+			    name);
+	if (group.store == PAXOS_STORE_JOURNAL && !group.journal_file)
+		return fail("the path of the journal of \"%s\" is not known", name);
+	if (group_would_lose_votes(&group))
 		fputs("# A voter that is deleted loses its votes. It votes again some seconds after it is added.\n",
 		      ctl->print.file);
-	fprintf(ctl->print.file, "group add %s id %u node %u local %s %s ", group.name, group.id,
-		group.node, address_format(&group.local, address),
-		paxosnl_store_name(group.store));
-	group_batch_auth(ctl->print.file, &group);
+	fprintf(ctl->print.file, "group add %s id %u node %u local %s", group.name, group.id,
+		group.node, address_format(&group.local, address));
+	if (group.store == PAXOS_STORE_JOURNAL)
+		group_batch_path(ctl->print.file, "journal", group.journal_file);
+	else
+		fputs(" volatile", ctl->print.file);
+	if (group.auth == PAXOS_AUTH_KEY)
+		group_batch_path(ctl->print.file, "key", group.key_file);
+	else
+		fputs(" auth none", ctl->print.file);
 	if (group.role == PAXOS_ROLE_LEARNER)
 		fputs(" learner", ctl->print.file);
 	if (group.manual_return)
@@ -275,6 +304,26 @@ static int group_batch(struct ctl *ctl, const char *name)
 	if (paxosnl_member_dump(ctl->nl, name, group_batch_member, ctl))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	return EXIT_DONE;
+}
+
+static int group_note_name(const struct paxosnl_group *group, void *names)
+{
+	return json_array_append_new(names, json_string_nocheck(group->name)) ? -ENOMEM : 0;
+}
+
+static int group_batch_all(struct ctl *ctl)
+{
+	json_t *names = json_array();
+	int rc = EXIT_DONE;
+	size_t i;
+
+	if (paxosnl_group_dump(ctl->nl, group_note_name, names))
+		rc = fail_kernel(ctl->nl, "group show");
+	warn_interrupted(ctl->nl);
+	for (i = 0; i < json_array_size(names) && !rc; i++)
+		rc = group_batch(ctl, json_string_value(json_array_get(names, i)));
+	json_decref(names);
+	return rc;
 }
 
 /* Prints one group, or all groups of the network namespace if @name is NULL. */
@@ -314,7 +363,8 @@ static int group_show(struct ctl *ctl, int argc, char **argv)
 	};
 	int rc;
 
-	rc = argc ? args_group(&argc, &argv, &name) : EXIT_DONE;
+	rc = argc > 1 || (argc && strcmp(*argv, "batch")) ? args_group(&argc, &argv, &name) :
+							    EXIT_DONE;
 	if (!rc)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
 	if (!rc && batch && ctl->print.json)
@@ -324,7 +374,7 @@ static int group_show(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	if (batch)
-		return group_batch(ctl, name);
+		return name ? group_batch(ctl, name) : group_batch_all(ctl);
 
 	print_list_begin(&ctl->print);
 	rc = ctl->all ? netns_each(ctl, group_show_netns) : group_show_list(ctl, name);
@@ -359,57 +409,122 @@ static int group_try(struct ctl *ctl,
 	return rc;
 }
 
-static int group_add(struct ctl *ctl, int argc, char **argv)
+/**
+ * group_parse - read the arguments of "group add"
+ * @argc: number of words
+ * @argv: the words
+ * @spec: zeroed memory, filled in
+ *
+ * Return: an exit code.
+ */
+int group_parse(int argc, char **argv, struct group_spec *spec)
 {
 	static const char * const auths[] = { "none", NULL };
-	struct paxosnl_group group = { .store = PAXOS_STORE_VOLATILE };
+	struct paxosnl_group *group = &spec->group;
 	bool is_volatile = false, learner = false;
 	uint32_t timeout[2] = { 0, 0 };
-	char local[ADDRESS_MAX];
-	struct key key;
 	struct arg args[] = {
-		{ "id", ARG_U32, &group.id, true, 1, UINT32_MAX },
-		{ "node", ARG_U32, &group.node, true, 1, PAXOS_NODE_MAX },
-		{ "local", ARG_ADDRESS, &group.local, true },
-		{ "volatile", ARG_FLAG, &is_volatile, true },
-		{ "key", ARG_KEY, &key, true, .or = "auth" },
-		{ "auth", ARG_WORD, &group.auth, .words = auths },
+		{ "id", ARG_U32, &group->id, true, 1, UINT32_MAX },
+		{ "node", ARG_U32, &group->node, true, 1, PAXOS_NODE_MAX },
+		{ "local", ARG_ADDRESS, &group->local, true },
+		{ "journal", ARG_PATH, spec->journal, true, .or = "volatile" },
+		{ "key", ARG_KEY, &spec->key, true, .or = "auth" },
+		{ "auth", ARG_WORD, &group->auth, .words = auths },
+		{ "volatile", ARG_FLAG, &is_volatile },
 		{ "learner", ARG_FLAG, &learner },
-		{ "window", ARG_U32, &group.window, false, 1, UINT32_MAX },
-		{ "window-bytes", ARG_U32, &group.window_bytes, false, 1,
+		{ "window", ARG_U32, &group->window, false, 1, UINT32_MAX },
+		{ "window-bytes", ARG_U32, &group->window_bytes, false, 1,
 		  UINT32_MAX },
-		{ "log-size", ARG_U64, &group.log_size, false, 1, UINT64_MAX },
-		{ "quorum 1", ARG_U32, &group.quorum_1, false, 1,
+		{ "log-size", ARG_BYTES, &group->log_size, false, 1, UINT64_MAX },
+		{ "quorum 1", ARG_U32, &group->quorum_1, false, 1,
 		  PAXOS_VOTERS_MAX },
-		{ "quorum 2", ARG_U32, &group.quorum_2, false, 1,
+		{ "quorum 2", ARG_U32, &group->quorum_2, false, 1,
 		  PAXOS_VOTERS_MAX },
-		{ "heartbeat", ARG_U32, &group.heartbeat, false, 1,
+		{ "heartbeat", ARG_U32, &group->heartbeat, false, 1,
 		  TIMING_MAX },
 		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
-		{ "manual-return", ARG_FLAG, &group.manual_return },
+		{ "manual-return", ARG_FLAG, &group->manual_return },
 	};
 	int rc;
 
-	rc = args_group(&argc, &argv, &group.name);
+	rc = args_group(&argc, &argv, &group->name);
 	if (!rc)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (!rc && args[4].seen && args[5].seen)
-		rc = fail("\"key\" and \"auth none\" exclude each other");
-	if (!rc)
-		rc = ctl_open(ctl);
 	if (rc)
 		return rc;
-	group_take_key(&group, &args[4]);
-	group.role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
-	group.timeout_min = timeout[0];
-	group.timeout_max = timeout[1];
-	if (group_try(ctl, paxosnl_group_new, &group))
-		return fail_kernel(ctl->nl, "cannot add group \"%s\" at %s",
-				   group.name,
-				   address_format(&group.local, local));
-	if (ctl->batch && json_object_set_new(ctl->added, group.name, json_true()))
-		return fail("out of memory");
+	if (args[4].seen && args[5].seen)
+		return fail("\"key\" and \"auth none\" exclude each other");
+	if (*spec->journal && is_volatile)
+		return fail("\"journal\" and \"volatile\" exclude each other");
+	snprintf(spec->name, sizeof(spec->name), "%s", group->name);
+	group->name = spec->name;
+	group->store = is_volatile ? PAXOS_STORE_VOLATILE : PAXOS_STORE_JOURNAL;
+	group->journal_file = is_volatile ? NULL : spec->journal;
+	group_take_key(group, &args[4]);
+	group->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
+	group->timeout_min = timeout[0];
+	group->timeout_max = timeout[1];
 	return EXIT_DONE;
+}
+
+/**
+ * group_create - add a group, without waiting for its journal
+ * @ctl: the context
+ * @group: the group, from group_parse()
+ *
+ * Return: an exit code.
+ */
+int group_create(struct ctl *ctl, struct paxosnl_group *group)
+{
+	int rc = group->journal_file ? journal_for_group(group) : EXIT_DONE;
+	char local[ADDRESS_MAX];
+
+	if (rc)
+		return rc;
+	if (group_try(ctl, paxosnl_group_new, group))
+		rc = fail_kernel(ctl->nl, "cannot add group \"%s\" at %s", group->name,
+				 address_format(&group->local, local));
+	if (group->journal_file)
+		close(group->journal_fd);
+	return rc;
+}
+
+/**
+ * group_wait - wait while a group is in a state that its disk ends
+ * @ctl: the context
+ * @name: name of the group
+ * @state: PAXOS_STATE_READING, or PAXOS_STATE_STARTING for the only voter
+ * @group: set to the group
+ *
+ * Return: an exit code, EXIT_REFUSED if the journal has failed.
+ */
+int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group)
+{
+	const struct timespec pause = { 0, 10000000 };
+	int error;
+
+	while (!(error = paxosnl_group_get(ctl->nl, name, group)) && group->state == state)
+		nanosleep(&pause, NULL);
+	if (error)
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (group->state != PAXOS_STATE_FAILED)
+		return EXIT_DONE;
+	fail("group \"%s\" is in state \"failed\" until \"paxosctl group stop %s\": %s", name, name,
+	     group->why ? : "see the kernel's log");
+	return EXIT_REFUSED;
+}
+
+static int group_add(struct ctl *ctl, int argc, char **argv)
+{
+	struct group_spec spec = { .name = "" };
+	int rc;
+
+	rc = group_parse(argc, argv, &spec) ? : ctl_open(ctl) ? : group_create(ctl, &spec.group);
+	if (!rc && *spec.journal)
+		rc = group_wait(ctl, spec.name, PAXOS_STATE_READING, &spec.group);
+	if (!rc && ctl->added && json_object_set_new(ctl->added, spec.name, json_true()))
+		rc = fail("out of memory");
+	return rc;
 }
 
 /*
@@ -448,6 +563,20 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 	return rc;
 }
 
+/**
+ * group_change - change the settings or the address of a group
+ * @ctl: the context
+ * @group: the changes, see paxosnl_group_set()
+ *
+ * Return: an exit code.
+ */
+int group_change(struct ctl *ctl, const struct paxosnl_group *group)
+{
+	if (group_try(ctl, paxosnl_group_set, group))
+		return fail_kernel(ctl->nl, "cannot set group \"%s\"", group->name);
+	return group->local.family ? group_move(ctl, group->name, group->force) : EXIT_DONE;
+}
+
 static int group_set(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group = { .id = 0 };
@@ -456,7 +585,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "key", ARG_KEY, &key },
 		{ "force", ARG_FLAG, &group.force },
-		{ "log-size", ARG_U64, &group.log_size, false, 1, UINT64_MAX },
+		{ "log-size", ARG_BYTES, &group.log_size, false, 1, UINT64_MAX },
 		{ "heartbeat", ARG_U32, &group.heartbeat, false, 1,
 		  TIMING_MAX },
 		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
@@ -479,14 +608,43 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	group.timeout_min = timeout[0];
 	group.timeout_max = timeout[1];
-	if (group_try(ctl, paxosnl_group_set, &group))
-		return fail_kernel(ctl->nl, "cannot set group \"%s\"",
-				   group.name);
-	return args[5].seen ? group_move(ctl, group.name, group.force) : EXIT_DONE;
+	return group_change(ctl, &group);
+}
+
+/* Delete a group, and wait until its journal is closed. @journal is its path, or NULL. */
+static int group_remove(struct ctl *ctl, const char *name, const char *journal)
+{
+	char path[PATH_MAX];
+
+	/* The next request overwrites the texts of the last reply. */
+	snprintf(path, sizeof(path), "%s", journal ? : "");
+	if (paxosnl_group_del(ctl->nl, name))
+		return fail_kernel(ctl->nl, "cannot delete group \"%s\"", name);
+	return *path ? journal_wait_closed(path) : EXIT_DONE;
+}
+
+/* Delete a group only if that loses nothing. The systemd unit runs this when it stops. */
+static int group_stop(struct ctl *ctl, int argc, char **argv)
+{
+	struct paxosnl_group group;
+	const char *name;
+	int rc;
+
+	rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
+	if (rc)
+		return rc;
+	rc = paxosnl_group_get(ctl->nl, name, &group);
+	if (rc && rc != -ENOENT)
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (!rc && group.store == PAXOS_STORE_JOURNAL)
+		return group_remove(ctl, name, group.journal_file);
+	note(ctl, "group \"%s\" %s", name,
+	     rc ? "does not run" : "is volatile, so it goes on; \"group del\" deletes it");
+	return EXIT_DONE;
 }
 
 /*
- * A deleted voter loses its promises and votes. The group ends if too many voters lose them at the
+ * A volatile voter loses its promises and votes. The group ends if too many voters lose them at the
  * same time, so ask for the word "force" at each of them.
  */
 static int group_del(struct ctl *ctl, int argc, char **argv)
@@ -502,14 +660,14 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
-	if (!force && !paxosnl_group_get(ctl->nl, name, &group) && group_is_voting(&group)) {
+	if (paxosnl_group_get(ctl->nl, name, &group))
+		return group_remove(ctl, name, NULL);
+	if (!force && group_would_lose_votes(&group)) {
 		fail("cannot delete group \"%s\": this node is one of its %u voters and would lose its votes; run \"paxosctl member del %s node %u\" first, or add \"force\"",
 		     name, group.voters, name, group.node);
 		return EXIT_REFUSED;
 	}
-	if (paxosnl_group_del(ctl->nl, name))
-		return fail_kernel(ctl->nl, "cannot delete group \"%s\"", name);
-	return EXIT_DONE;
+	return group_remove(ctl, name, group.journal_file);
 }
 
 /*
@@ -739,6 +897,7 @@ static int group_recover(struct ctl *ctl, int argc, char **argv)
 	const struct timespec pause = { 0, 200000000 };
 	uint64_t prefix = 0, highest = 0;
 	int tries = RECOVER_TRIES, rc;
+	struct paxosnl_group group;
 	struct print *p = &ctl->print;
 	const char *name;
 
@@ -749,6 +908,9 @@ static int group_recover(struct ctl *ctl, int argc, char **argv)
 		nanosleep(&pause, NULL);
 	if (rc)
 		return fail_kernel(ctl->nl, "cannot recover group \"%s\"", name);
+	rc = group_wait(ctl, name, PAXOS_STATE_STARTING, &group);
+	if (rc)
+		return rc;
 	print_list_begin(p);
 	print_begin(p);
 	print_string(p, "name", "group", name);
@@ -762,13 +924,15 @@ static int group_recover(struct ctl *ctl, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-	{ "show", group_show, "show [ NAME [ batch ] ]" },
+	{ "show", group_show, "show [ NAME ] [ batch ]" },
 	{ "add", group_add,
-	  "add NAME id N node N local ADDR[:PORT] volatile { key FILE | auth none }\n"
+	  "add NAME id N node N local ADDR[:PORT]\n"
+	  "                      { journal PATH | volatile } { key FILE | auth none }\n"
 	  "                      [ learner ] [ window N ] [ window-bytes N ] [ log-size N ]\n"
 	  "                      [ quorum 1 N ] [ quorum 2 N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
 	  "       id is the same on all nodes, and node is different on each.\n"
+	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
 	  "       volatile: a node keeps its votes in memory. It loses them when it reboots, and votes\n"
 	  "       again some seconds later; with manual-return only after \"paxosctl member replace\".\n"
 	  "       key: make FILE with \"paxosctl genkey\", and copy it to all nodes." },
@@ -785,6 +949,13 @@ static const struct command commands[] = {
 	  "recover NAME\n"
 	  "       Only if a majority of the voters has lost its state for good: make a new group out of\n"
 	  "       the log of this node." },
+	{ "sync", group_sync,
+	  "sync FILE [ keep ]\n"
+	  "       Add or change the groups in FILE, which is like the output of \"group show batch\".\n"
+	  "       keep: only add missing groups and members on this host." },
+	{ "stop", group_stop,
+	  "stop NAME\n"
+	  "       Delete a group that has a journal, and wait until the journal is closed." },
 	{ "del", group_del, "del NAME [ force ]" },
 };
 

@@ -7,8 +7,6 @@
 
 #include "paxosctl.h"
 
-#define CHANGE_TIMEOUT	30000u	/* milliseconds for a change of the voters */
-
 /**
  * member_is_silent - check whether a member seems to be down
  * @member: the member
@@ -123,14 +121,6 @@ static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *me
 	return member_runs(ctl, member, &now) && now.role != member->role;
 }
 
-static bool member_same_address(const struct paxosnl_address *a, const struct paxosnl_address *b)
-{
-	return a->family == b->family &&
-	       (a->port ? : PAXOS_DEFAULT_PORT) == (b->port ? : PAXOS_DEFAULT_PORT) &&
-	       (a->family == AF_INET ? a->v4.s_addr == b->v4.s_addr :
-				       !memcmp(&a->v6, &b->v6, sizeof(a->v6)));
-}
-
 /*
  * Has the log made the node a member, with this role and address? Then a file that adds all members
  * again after a reboot was only slower.
@@ -140,7 +130,7 @@ static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member
 	struct paxosnl_member now;
 
 	return member_runs(ctl, member, &now) && now.role == member->role &&
-	       member_same_address(&now.address, &member->address);
+	       address_equal(&now.address, &member->address);
 }
 
 /*
@@ -171,7 +161,7 @@ static bool member_is_local(struct ctl *ctl, const char *name)
 		return false;
 	if (json_object_get(ctl->added, name))
 		return true;
-	if (group.state != PAXOS_STATE_NON_VOTING)
+	if (group.state < PAXOS_STATE_NON_VOTING)
 		return false;
 	note(ctl, "this node has no vote yet, so the member is added only here; to change the voters, use another node");
 	return true;
@@ -183,7 +173,7 @@ static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
 	struct paxosnl_group group;
 
 	return !paxosnl_group_get(ctl->nl, member->group, &group) && group.has_identity &&
-	       group.node == member->node && member_same_address(&group.local, &member->address) &&
+	       group.node == member->node && address_equal(&group.local, &member->address) &&
 	       !json_object_get(ctl->added, member->group);
 }
 
@@ -214,37 +204,71 @@ static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t 
 	return voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
 }
 
-static int member_add(struct ctl *ctl, int argc, char **argv)
+/**
+ * member_put - add a member, or give it another role
+ * @ctl: the context
+ * @member: the member; its role may be overwritten
+ * @timeout: time for a change of the voters in ms
+ *
+ * Return: an exit code.
+ */
+int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
 {
-	struct paxosnl_member member = { .node = 0 };
-	uint32_t timeout = CHANGE_TIMEOUT;
+	const bool learner = member->role == PAXOS_ROLE_LEARNER;
+	int rc;
+
+	if (member_is_self(ctl, member))
+		return voters_include(ctl, member->group, member->node) != learner ? EXIT_DONE :
+		       voters_change(ctl, member->group, member->node, member->role, timeout);
+	rc = paxosnl_member_new(ctl->nl, member);
+	if (!rc || (rc == -EEXIST && member_is_there(ctl, member)))
+		return EXIT_DONE;
+	if ((rc == -EBUSY || rc == -EEXIST) && member_is_local(ctl, member->group))
+		return member_add_after_restart(ctl, member);
+	/* The kernel adds voters only before init. Later a change in the log does it. */
+	if (!learner && (rc == -EBUSY || (rc == -EEXIST && member_changes_role(ctl, member))))
+		return member_grow(ctl, member, timeout);
+	if (learner && rc == -EEXIST && member_changes_role(ctl, member))
+		return voters_change(ctl, member->group, member->node, PAXOS_ROLE_LEARNER, timeout);
+	return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node, member->group);
+}
+
+/**
+ * member_parse - read the arguments of "member add"
+ * @argc: number of words
+ * @argv: the words
+ * @member: filled in
+ * @timeout: set to the time for a change of the voters in ms
+ *
+ * Return: an exit code.
+ */
+int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout)
+{
 	bool learner = false;
 	struct arg args[] = {
-		{ "node", ARG_U32, &member.node, true, 1, PAXOS_NODE_MAX },
-		{ "addr", ARG_ADDRESS, &member.address, true },
+		{ "node", ARG_U32, &member->node, true, 1, PAXOS_NODE_MAX },
+		{ "addr", ARG_ADDRESS, &member->address, true },
 		{ "learner", ARG_FLAG, &learner },
-		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_U32, timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &member.group, args, ARRAY_SIZE(args));
-	if (rc)
-		return rc;
-	member.role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
-	if (member_is_self(ctl, &member))
-		return voters_include(ctl, member.group, member.node) != learner ? EXIT_DONE :
-		       voters_change(ctl, member.group, member.node, member.role, timeout);
-	rc = paxosnl_member_new(ctl->nl, &member);
-	if (!rc || (rc == -EEXIST && member_is_there(ctl, &member)))
-		return EXIT_DONE;
-	if ((rc == -EBUSY || rc == -EEXIST) && member_is_local(ctl, member.group))
-		return member_add_after_restart(ctl, &member);
-	/* The kernel adds voters only before init. Later a change in the log does it. */
-	if (!learner && (rc == -EBUSY || (rc == -EEXIST && member_changes_role(ctl, &member))))
-		return member_grow(ctl, &member, timeout);
-	if (learner && rc == -EEXIST && member_changes_role(ctl, &member))
-		return voters_change(ctl, member.group, member.node, PAXOS_ROLE_LEARNER, timeout);
-	return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member.node, member.group);
+	memset(member, 0, sizeof(*member));
+	*timeout = CHANGE_TIMEOUT;
+	rc = args_group(&argc, &argv, &member->group);
+	if (!rc)
+		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+	member->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
+	return rc;
+}
+
+static int member_add(struct ctl *ctl, int argc, char **argv)
+{
+	struct paxosnl_member member;
+	uint32_t timeout;
+
+	return member_parse(argc, argv, &member, &timeout) ? : ctl_open(ctl) ? :
+	       member_put(ctl, &member, timeout);
 }
 
 /* Reads "GROUP node N [ timeout MS ]". */
@@ -288,6 +312,25 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 	return EXIT_DONE;
 }
 
+/**
+ * member_remove - remove a voter through the log, or another member on this host
+ * @ctl: the context
+ * @group: name of the group
+ * @node: the member
+ * @timeout: time for a change of the voters in ms
+ *
+ * Return: an exit code.
+ */
+int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout)
+{
+	if (voters_include(ctl, group, node))
+		return voters_change(ctl, group, node, 0, timeout);
+	if (paxosnl_member_del(ctl->nl, group, node))
+		return fail_kernel(ctl->nl, "cannot delete member %u of \"%s\"",
+				   node, group);
+	return EXIT_DONE;
+}
+
 static int member_del(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t node = 0, timeout = CHANGE_TIMEOUT;
@@ -295,14 +338,7 @@ static int member_del(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = member_named(ctl, argc, argv, &group, &node, &timeout);
-	if (rc)
-		return rc;
-	if (voters_include(ctl, group, node))
-		return voters_change(ctl, group, node, 0, timeout);
-	if (paxosnl_member_del(ctl->nl, group, node))
-		return fail_kernel(ctl->nl, "cannot delete member %u of \"%s\"",
-				   node, group);
-	return EXIT_DONE;
+	return rc ? rc : member_remove(ctl, group, node, timeout);
 }
 
 static const struct command commands[] = {

@@ -96,6 +96,7 @@ char *base64(const void *bytes, size_t length);
 #define ADDRESS_MAX	64	/* bytes for brackets, address, colon, port and the final 0 */
 
 bool address_parse(const char *text, struct paxosnl_address *address);
+bool address_equal(const struct paxosnl_address *a, const struct paxosnl_address *b);
 const char *address_format(const struct paxosnl_address *address,
 			   char text[ADDRESS_MAX]);
 
@@ -106,9 +107,7 @@ const char *address_format(const struct paxosnl_address *address,
  * @print: output of results
  * @statistics: option -s: print more
  * @timestamp: option -t: print the time of events
- * @batch: path of the file with commands, or NULL
- * @line: number of the current line in that file
- * @added: its keys are the groups that this file has added and not initialized; NULL = no file
+ * @added: its keys are the groups that a batch has added and not initialized; NULL = no batch
  * @stdin_taken: commands come from standard input
  * @all: option -a: show the groups of all network namespaces
  * @netns: name of the network namespace of @nl if -n or -a is given, empty otherwise
@@ -118,8 +117,6 @@ struct ctl {
 	struct print print;
 	bool statistics;
 	bool timestamp;
-	const char *batch;
-	unsigned long line;
 	json_t *added;
 	bool stdin_taken;
 	bool all;
@@ -173,11 +170,13 @@ enum arg_type {
 	ARG_FLAG,	/* bool *: the keyword has no value */
 	ARG_U32,	/* uint32_t * */
 	ARG_U64,	/* uint64_t * */
+	ARG_BYTES,	/* uint64_t *: a number that may end with K, M or G */
 	ARG_HEX64,	/* uint64_t *: hexadecimal digits, not 0 */
 	ARG_RANGE,	/* uint32_t [2]: two numbers, the lower one first */
 	ARG_ADDRESS,	/* struct paxosnl_address * */
 	ARG_WORD,	/* uint32_t *: 1 for the first of @words, 2 for the second ... */
 	ARG_KEY,	/* struct key *: path of a file that holds a key */
+	ARG_PATH,	/* char [PATH_MAX]: set to the absolute path */
 };
 
 /**
@@ -209,6 +208,7 @@ bool number_parse(const char *text, uint64_t min, uint64_t max,
 bool name_valid(const char *name);
 int args_group(int *argc, char ***argv, const char **name);
 int args_parse(int argc, char **argv, struct arg *args, size_t count);
+int args_path(int argc, char **argv, struct arg *args, size_t count);
 int args_none(int argc, char **argv);
 
 /* key.c */
@@ -233,6 +233,8 @@ int netns_each(struct ctl *ctl, int (*run)(struct ctl *ctl));
 
 /* batch.c */
 
+int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
+	       const char *effect);
 int batch_run(struct ctl *ctl, const char *path);
 int batch_split(char *line, char ***argv, int *argc);
 
@@ -258,10 +260,38 @@ struct group_missing {
 	uint64_t lost;
 };
 
+/**
+ * struct group_spec - the arguments of "group add"
+ * @group: the group, which points to the other fields
+ * @name: its name
+ * @key: its key
+ * @journal: absolute path of its journal
+ */
+struct group_spec {
+	struct paxosnl_group group;
+	char name[PAXOS_NAME_MAX + 1];
+	struct key key;
+	char journal[PATH_MAX];
+};
+
+int group_parse(int argc, char **argv, struct group_spec *spec);
+int group_create(struct ctl *ctl, struct paxosnl_group *group);
+int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
+int group_change(struct ctl *ctl, const struct paxosnl_group *group);
 int do_group(struct ctl *ctl, int argc, char **argv);
 bool group_filling(const struct paxosnl_group *group);
 void group_print(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct group_missing *missing);
+
+/* sync.c */
+
+int group_sync(struct ctl *ctl, int argc, char **argv);
+
+/* journal.c */
+
+int do_journal(struct ctl *ctl, int argc, char **argv);
+int journal_for_group(struct paxosnl_group *group);
+int journal_wait_closed(const char *path);
 
 /* health.c */
 
@@ -276,6 +306,11 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 
 /* member.c */
 
+#define CHANGE_TIMEOUT	30000u	/* milliseconds for a change of the voters */
+
+int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout);
+int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
+int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
 int do_member(struct ctl *ctl, int argc, char **argv);
 bool member_is_silent(const struct paxosnl_member *member);
 void member_print(struct ctl *ctl, const struct paxosnl_member *member);

@@ -108,7 +108,7 @@ static int change_count(const struct paxosnl_member *member, void *data)
 {
 	struct change *c = data;
 
-	c->know += member->role == PAXOS_ROLE_VOTER && member->prefix >= c->last;
+	c->know += member->role == PAXOS_ROLE_VOTER && member->saved >= c->last;
 	return 0;
 }
 
@@ -122,7 +122,8 @@ static bool change_is_known(struct change *c, const struct paxosnl_group *group)
 								  group->quorum_2;
 
 	c->last = c->instance + group->window - 1;
-	c->know = group->role == PAXOS_ROLE_VOTER;
+	c->know = group->role == PAXOS_ROLE_VOTER &&
+		  (group->store != PAXOS_STORE_JOURNAL || group->saved >= c->last);
 	return !paxosnl_member_dump(c->ctl->nl, c->group, change_count, c) && c->know >= need;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The table of checkers, and the calls to them. */
 
+#include <stdlib.h>
+
 #include "check.h"
 
 /*
@@ -82,29 +84,41 @@ void check_make(struct sim *sim, struct sim_node *node, const struct paxos_msg *
 	history_make(sim, node, msg);
 }
 
-/* A delayed ACCEPTED is sent later, but its votes count now. Check them as if it were sent. */
+/* Check a vote as if its ACCEPTED were sent, although that is delayed. */
+static void check_early(struct sim *sim, struct sim_node *node, uint64_t instance)
+{
+	const struct paxos_slot *slot = paxos_log_find(&node->core.log, instance);
+	struct instance *in = history_at(sim, history_group(sim, node), instance);
+	struct paxos_entry vote = { .instance = instance };
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_ACCEPTED,
+		.n_entries = 1,
+		.entry = &vote,
+	};
+
+	if (!slot || !slot->vval || !in || history_vote(&in->voter[node->id - 1], slot->vbal))
+		return;
+	msg.accepted.ballot = slot->vbal;
+	vote.id = slot->vval->id;
+	check_make(sim, node, &msg);
+}
+
+/* An ACCEPTED may be sent later, or wait until the votes are on the disk. But they count now. */
 void check_delayed(struct sim *sim, struct sim_node *node)
 {
 	const struct paxos_delayed_answer *delayed = &node->core.delayed_answer;
-	struct group *group = history_group(sim, node);
+	const struct paxos_core *core = &node->core;
 	uint64_t s;
 
-	for (s = delayed->first; group && delayed->ballot && s < delayed->end; s++) {
-		const struct paxos_slot *slot = paxos_log_find(&node->core.log, s);
-		struct instance *in = history_at(sim, group, s);
-		struct paxos_entry vote = { .instance = s };
-		struct paxos_msg msg = {
-			.type = PAXOS_WIRE_ACCEPTED,
-			.n_entries = 1,
-			.entry = &vote,
-			.accepted.ballot = delayed->ballot,
-		};
+	if (!history_group(sim, node))
+		return;
+	for (s = delayed->first; delayed->ballot && s < delayed->end; s++)
+		check_early(sim, node, s);
+	for (s = max(core->saved, core->log.trim) + 1; node->disk && s <= core->log.top; s++) {
+		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
 
-		if (!slot || slot->vbal != delayed->ballot || !in ||
-		    history_vote(&in->voter[node->id - 1], delayed->ballot))
-			continue;
-		vote.id = slot->vval->id;
-		check_make(sim, node, &msg);
+		if (slot && slot->record > core->durable)
+			check_early(sim, node, s);
 	}
 }
 
@@ -122,12 +136,25 @@ void check_leave(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 				checkers[i]->leave(sim, node, msg);
 }
 
-void check_state(struct sim *sim, struct sim_node *node, const struct paxos_outbox *ob)
+/* Called when a batch of the journal is on the disk. */
+void check_saved(struct sim *sim, struct sim_node *node, const uint8_t *batch)
+{
+	durable_saved(sim, node, batch);
+}
+
+/* Called when a node starts. @keeps: it has read its journal */
+void check_restart(struct sim *sim, struct sim_node *node, bool keeps)
+{
+	if (keeps)
+		return history_restart(sim, node);
+	free(sim->history->saved[node->id - 1]);
+	sim->history->saved[node->id - 1] = NULL;
+}
+
+void check_state(struct sim *sim, struct sim_node *node)
 {
 	size_t i;
 
-	if (ob->lost)
-		history_witness(sim, node)->lost = true;
 	if (history_group(sim, node))
 		for_each_checker(sim, i)
 			if (checkers[i]->state)

@@ -1,69 +1,142 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P7: a promise or vote leaves its node, or is counted there, only when its record is durable.
- * The same holds for votes that a promise reports, and for a PREPARE, which needs the node's own
- * promise (P10).
+ * P7, P33: the disk of a node has each promise and vote before the node sends it, or counts it
+ * itself. The same holds for the node's own promise before a PREPARE (P10). The checker reads each
+ * batch when it is on the disk, independently of the core.
  */
+#include <stdlib.h>
+
+#include <linux/paxos_journal.h>
+
 #include "check.h"
 
-static void check_record(struct sim *sim, struct sim_node *node, const char *what,
-			 uint64_t record)
+/* An instance on the disk. @ballot is UINT64_MAX if the value is chosen without a vote. */
+struct saved_slot {
+	uint64_t promised;
+	uint64_t ballot;
+	struct paxos_vid id;
+};
+
+/* The disk of a node. */
+struct saved {
+	uint64_t prefix;
+	uint64_t promise;
+	uint64_t highest;
+	uint64_t seen[SIM_NODES];
+	struct saved_slot slot[SIM_INSTANCES + 1];
+};
+
+static void save_slot(struct saved *saved, const struct paxos_journal_slot *w)
 {
-	if (record > node->durable)
-		sim_fail(sim, "durable: node %u sends a %s before record %llu, durable is %llu",
-			 node->id, what, (unsigned long long)record,
-			 (unsigned long long)node->durable);
+	const uint64_t instance = be64toh(w->instance);
+
+	if (instance <= SIM_INSTANCES)
+		saved->slot[instance] = (struct saved_slot){
+			.promised = be64toh(w->promised),
+			.ballot = w->kind && !w->ballot ? UINT64_MAX : be64toh(w->ballot),
+			.id = { be64toh(w->value.client), be64toh(w->value.sequence),
+				be64toh(w->value.digest) },
+		};
 }
 
-static void check_votes(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg,
-			uint64_t ballot)
+/* Called when a batch is on the disk. */
+void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *batch)
 {
-	struct group *group = history_group(sim, node);
-	uint16_t i;
+	struct saved **saved = &sim->history->saved[node->id - 1];
+	struct paxos_journal_batch w;
+	struct paxos_journal_slot slot;
+	struct paxos_journal_member member;
+	struct paxos_journal_node state;
+	size_t at = sizeof(w), i;
 
-	for (i = 0; i < msg->n_entries; i++) {
-		const struct paxos_entry *e = &msg->entry[i];
-		struct instance *in = history_at(sim, group, e->instance);
-		const struct vote *v;
-
-		if (!in || e->chosen)
-			continue;
-		v = history_vote(&in->voter[node->id - 1], ballot ? ballot : e->ballot);
-		if (v)
-			check_record(sim, node, "vote", v->record);
+	if (!*saved)
+		*saved = calloc(1, sizeof(**saved));
+	if (!*saved)
+		abort();
+	memcpy(&w, batch, sizeof(w));
+	while (at < be32toh(w.node)) {
+		memcpy(&slot, batch + at, sizeof(slot));
+		save_slot(*saved, &slot);
+		at += sizeof(slot) + (be32toh(slot.length) + 7) / 8 * 8;
+	}
+	if (at != be32toh(w.node))
+		sim_fail(sim, "durable: node %u writes a batch with a wrong length", node->id);
+	memcpy(&state, batch + at, sizeof(state));
+	(*saved)->prefix = be64toh(state.prefix);
+	(*saved)->promise = be64toh(state.ballot);
+	(*saved)->highest = be64toh(state.highest);
+	for (i = 0; i < state.members; i++) {
+		memcpy(&member, batch + at + sizeof(state) + i * sizeof(member), sizeof(member));
+		(*saved)->seen[member.member.node - 1] = be64toh(member.batch);
 	}
 }
 
-static void check_promise(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
+/* Get the highest batch of a member that the disk of a node names. */
+uint64_t durable_seen(const struct sim *sim, const struct sim_node *node,
+		      const struct sim_node *member)
 {
-	struct group *group = history_group(sim, node);
-	const struct promise *p = &group->promise[node->id - 1];
+	const struct saved *saved = sim->history->saved[node->id - 1];
 
-	if (msg->promise.single) {
-		struct instance *in = history_at(sim, group, msg->promise.from);
-		const struct voter *v = in ? &in->voter[node->id - 1] : NULL;
+	return saved ? saved->seen[member->id - 1] : 0;
+}
 
-		if (v && v->single == msg->promise.ballot)
-			check_record(sim, node, "promise", v->record);
-	} else if (p->ballot == msg->promise.ballot) {
-		check_record(sim, node, "promise", p->record);
-	}
-	check_votes(sim, node, msg, 0);
+static void check_vote(struct sim *sim, const struct sim_node *node, const struct saved *saved,
+		       const struct paxos_entry *e, uint64_t ballot)
+{
+	const struct saved_slot *slot = &saved->slot[e->instance];
+
+	if (e->instance <= saved->prefix || slot->ballot > ballot ||
+	    (slot->ballot == ballot && paxos_vid_equal(&slot->id, &e->id)))
+		return;
+	sim_fail(sim, "durable: node %u sends a vote that is not on its disk, instance %llu",
+		 node->id, (unsigned long long)e->instance);
+}
+
+/* @from: the instance, or the first one if @single is not set */
+static void check_promise(struct sim *sim, const struct sim_node *node, const struct saved *saved,
+			  uint64_t ballot, uint64_t from, bool single)
+{
+	if (single ? from <= saved->prefix || saved->slot[from].promised >= ballot :
+		     saved->promise >= ballot)
+		return;
+	sim_fail(sim, "durable: node %u sends %s, but its promise is not on its disk", node->id,
+		 trace_ballot_text(ballot));
 }
 
 static void leave(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {
-	const struct attempt *a;
+	static const struct saved none;
+	const struct saved *saved = sim->history->saved[node->id - 1];
+	uint16_t i;
 
+	if (!node->disk)
+		return;
+	if (!saved)
+		saved = &none;
+	if ((node->old || node->core.hold) &&
+	    (msg->type == PAXOS_WIRE_PROMISE || msg->type == PAXOS_WIRE_ACCEPTED))
+		sim_fail(sim, "durable: node %u answers, but its journal may be old or has failed",
+			 node->id);
 	switch (msg->type) {
 	case PAXOS_WIRE_PROMISE:
-		return check_promise(sim, node, msg);
+		check_promise(sim, node, saved, msg->promise.ballot, msg->promise.from,
+			      msg->promise.single);
+		return;
 	case PAXOS_WIRE_ACCEPTED:
-		return check_votes(sim, node, msg, msg->accepted.ballot);
+		for (i = 0; i < msg->n_entries; i++)
+			check_vote(sim, node, saved, &msg->entry[i], msg->accepted.ballot);
+		return;
+	case PAXOS_WIRE_HELLO:
+		if (msg->hello.saved > saved->prefix)
+			sim_fail(sim, "durable: node %u reports a prefix that is not on its disk",
+				 node->id);
+		return;
 	case PAXOS_WIRE_PREPARE:
-		a = history_attempt(history_group(sim, node), msg->prepare.ballot);
-		if (a)
-			check_record(sim, node, "PREPARE", a->record);
+		check_promise(sim, node, saved, msg->prepare.ballot, msg->prepare.from,
+			      msg->prepare.single);
+		if (saved->highest < msg->prepare.ballot)
+			sim_fail(sim, "durable: node %u may hand out %s again after a crash",
+				 node->id, trace_ballot_text(msg->prepare.ballot));
 		return;
 	default:
 		return;

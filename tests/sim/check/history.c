@@ -67,6 +67,8 @@ void history_free(struct sim *sim)
 		free(group);
 		group = next;
 	}
+	for (i = 0; i < SIM_NODES; i++)
+		free(sim->history->saved[i]);
 	free(sim->history->reading);
 	free(sim->history);
 	sim->history = NULL;
@@ -178,13 +180,6 @@ void history_begin(struct sim *sim, struct sim_node *node)
 	w->record = node->core.record;
 }
 
-static bool is_none(const uint8_t identity[PAXOS_ID_BYTES])
-{
-	static const uint8_t none[PAXOS_ID_BYTES];
-
-	return !memcmp(identity, none, PAXOS_ID_BYTES);
-}
-
 static struct group *find_group(struct sim *sim, const uint8_t identity[PAXOS_ID_BYTES])
 {
 	struct group *group;
@@ -193,6 +188,51 @@ static struct group *find_group(struct sim *sim, const uint8_t identity[PAXOS_ID
 		if (!memcmp(group->identity, identity, PAXOS_ID_BYTES))
 			return group;
 	return NULL;
+}
+
+/* Forget votes that the node lost before it sent their ACCEPTED. */
+static void forget_lost_votes(struct voter *v, const struct paxos_slot *slot)
+{
+	while (v->n && !v->vote[v->n - 1].out &&
+	       (!slot || slot->vbal != v->vote[v->n - 1].ballot))
+		v->n--;
+	v->promised = max(v->single, v->n ? v->vote[v->n - 1].ballot : 0);
+}
+
+/* The node has read its journal. The promises and votes that it has sent still hold. P33 */
+void history_restart(struct sim *sim, struct sim_node *node)
+{
+	struct witness *w = history_witness(sim, node);
+	struct group *group;
+	uint64_t s;
+
+	memset(w, 0, sizeof(*w));
+	w->number = node->starts;
+	w->group = find_group(sim, node->core.identity);
+	w->prefix = node->core.log.prefix;
+	w->trim = node->core.log.trim;
+	w->told = node->core.log.prefix;
+	w->highest = node->core.highest_seen;
+	if (w->group)
+		w->group->bound[node->id - 1] = node->core.highest_promised;
+	/* The node may have crashed before its journal had the identity. */
+	for (group = sim->history->groups; group; group = group->next) {
+		for (s = 1; s <= group->top; s++) {
+			struct voter *v = &group->instance[s].voter[node->id - 1];
+
+			forget_lost_votes(v, paxos_log_find(&node->core.log, s));
+			/* Here the node names only the chosen value, at any ballot. */
+			if (s <= w->prefix)
+				v->promised = 0;
+		}
+	}
+}
+
+static bool is_none(const uint8_t identity[PAXOS_ID_BYTES])
+{
+	static const uint8_t none[PAXOS_ID_BYTES];
+
+	return !memcmp(identity, none, PAXOS_ID_BYTES);
 }
 
 /*
@@ -536,12 +576,6 @@ void history_event(struct sim *sim, struct sim_node *node, const struct paxos_ev
 	}
 }
 
-/* Returns the record on which a new promise or vote relies: the first of this step. P7 */
-static uint64_t new_record(const struct witness *w)
-{
-	return w->lost ? 0 : w->record + 1;
-}
-
 static void raise_bound(struct group *group, const struct sim_node *node, uint64_t ballot)
 {
 	group->bound[node->id - 1] = max(group->bound[node->id - 1], ballot);
@@ -552,8 +586,9 @@ static void make_promise(struct sim *sim, struct sim_node *node, const struct pa
 	struct witness *w = history_witness(sim, node);
 	struct promise *p = &w->group->promise[node->id - 1];
 	struct attempt *a = history_attempt(w->group, msg->promise.ballot);
-	uint64_t record = new_record(w);
 
+	if (a && a->node == node->id)
+		a->promised = true;
 	raise_bound(w->group, node, msg->promise.ballot);
 	if (msg->promise.single) {
 		struct instance *in = history_at(sim, w->group, msg->promise.from);
@@ -561,23 +596,13 @@ static void make_promise(struct sim *sim, struct sim_node *node, const struct pa
 
 		if (!v)
 			return;
-		if (v->single != msg->promise.ballot)
-			v->record = record;
-		record = v->record;
 		v->single = msg->promise.ballot;
 		v->nonce = msg->promise.nonce;
 		v->promised = max(v->promised, v->single);
 	} else {
-		if (p->ballot != msg->promise.ballot)
-			p->record = record;
-		record = p->record;
 		p->ballot = msg->promise.ballot;
 		p->nonce = msg->promise.nonce;
 		p->from = msg->promise.from;
-	}
-	if (a && a->node == node->id && !a->promised) {
-		a->promised = true;
-		a->record = record;
 	}
 }
 
@@ -597,7 +622,6 @@ static void make_accepted(struct sim *sim, struct sim_node *node, const struct p
 		v->vote[v->n++] = (struct vote){
 			.ballot = msg->accepted.ballot,
 			.id = msg->entry[i].id,
-			.record = new_record(w),
 		};
 		v->promised = max(v->promised, msg->accepted.ballot);
 	}

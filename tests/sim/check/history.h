@@ -16,14 +16,12 @@
  * struct vote - a vote of a voter, as in its first ACCEPTED
  * @ballot: the ballot
  * @id: id of the value
- * @record: record that must be durable before the vote counts
  * @out: the ACCEPTED has left the node, or the node has handled it itself; from then on the vote
  *	counts
  */
 struct vote {
 	uint64_t ballot;
 	struct paxos_vid id;
-	uint64_t record;
 	bool out;
 };
 
@@ -35,7 +33,6 @@ struct vote {
  * @promised: highest ballot of a promise for this instance alone, or of a vote
  * @single: ballot of the last promise for this instance alone
  * @nonce: nonce of that promise
- * @record: record of that promise
  */
 struct voter {
 	struct vote *vote;
@@ -44,7 +41,6 @@ struct voter {
 	uint64_t promised;
 	uint64_t single;
 	uint64_t nonce;
-	uint64_t record;
 };
 
 /**
@@ -106,7 +102,6 @@ struct heard {
  * @from: first instance of that PREPARE
  * @single: that PREPARE asks for @from alone
  * @promised: the node's own acceptor has promised the ballot
- * @record: record of that promise
  * @outbid: the node has received a higher ballot in an answer
  * @dropped: the owner has dropped the ballot
  * @membership: the membership that it was prepared for
@@ -127,7 +122,6 @@ struct attempt {
 	uint64_t from;
 	bool single;
 	bool promised;
-	uint64_t record;
 	bool outbid;
 	bool dropped;
 	const struct paxos_membership *membership;
@@ -137,12 +131,12 @@ struct attempt {
 	uint64_t beat_answered[SIM_NODES];
 };
 
-/* A voter's promise for all instances. */
+/* A voter's promise for all instances. @made is the last ballot that waited for the disk. */
 struct promise {
+	uint64_t made;
 	uint64_t ballot;
 	uint64_t nonce;
 	uint64_t from;
-	uint64_t record;
 };
 
 /**
@@ -188,8 +182,6 @@ struct group {
  * @number: &sim_node.starts of the node
  * @group: the group of the node, NULL = none yet
  * @record: number of its last record before the step
- * @lost: the outbox had no room for one of its answers, so a repeated answer may look like a
- *	first one
  * @prefix: its decided prefix before the step
  * @trim: its trim point before the step
  * @told: last instance that its DECIDED notes have reported
@@ -202,7 +194,6 @@ struct witness {
 	uint32_t number;
 	struct group *group;
 	uint64_t record;
-	bool lost;
 	uint64_t prefix;
 	uint64_t trim;
 	uint64_t told;
@@ -246,14 +237,18 @@ struct reading {
  * @reading: reads through barriers
  * @n_readings: number of reads
  * @readings_size: allocated length of @reading
+ * @saved: the disks of the nodes by node id - 1, see durable.c
  * @relayed: for each client id: the node of this client has used a relay
  */
+struct saved;
+
 struct history {
 	struct group *groups;
 	struct witness witness[SIM_NODES];
 	struct reading *reading;
 	size_t n_readings;
 	size_t readings_size;
+	struct saved *saved[SIM_NODES];
 	bool relayed[4 * SIM_OTHERS];
 };
 
@@ -270,6 +265,8 @@ static inline struct group *history_group(struct sim *sim, const struct sim_node
 void history_start(struct sim *sim);
 void history_free(struct sim *sim);
 void history_begin(struct sim *sim, struct sim_node *node);
+void history_restart(struct sim *sim, struct sim_node *node);
+void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *batch);
 void history_adopt(struct sim *sim, struct sim_node *node);
 void history_receive(struct sim *sim, struct sim_node *node, const struct paxos_header *header,
 		     const struct paxos_msg *msg);

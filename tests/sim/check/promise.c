@@ -64,13 +64,15 @@ static void check_single(struct sim *sim, struct sim_node *node, const struct pa
 /*
  * The first promise of a ballot must be above all promises and votes from its first instance on.
  */
-static void check_first(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
+static void check_first(struct sim *sim, struct sim_node *node, uint64_t ballot, uint64_t from)
 {
 	struct group *group = history_group(sim, node);
 	uint64_t s;
 
-	for (s = msg->promise.from; s <= group->top; s++)
-		if (group->instance[s].voter[node->id - 1].promised >= msg->promise.ballot)
+	if (group->promise[node->id - 1].made == ballot)
+		return;
+	for (s = from; s <= group->top; s++)
+		if (group->instance[s].voter[node->id - 1].promised >= ballot)
 			sim_fail(sim, "promise: node %u promises below its promise, instance %llu",
 				 node->id, (unsigned long long)s);
 }
@@ -84,7 +86,7 @@ static void check_page(struct sim *sim, struct sim_node *node, const struct paxo
 	if (msg->promise.ballot < p->ballot)
 		sim_fail(sim, "promise: node %u promises below its promise", node->id);
 	if (msg->promise.ballot > p->ballot)
-		check_first(sim, node, msg);
+		check_first(sim, node, msg->promise.ballot, msg->promise.from);
 	else if (msg->promise.nonce != p->nonce || msg->promise.from != p->from)
 		sim_fail(sim, "promise: node %u promises one ballot to two attempts", node->id);
 	for (s = msg->promise.page; s <= min(msg->promise.upto, group->top); s++) {
@@ -127,7 +129,19 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 		check_page(sim, node, msg);
 }
 
+/* Check a promise that waits for the disk now, because the node may vote before it sends it. */
+static void state(struct sim *sim, struct sim_node *node)
+{
+	const struct paxos_promise *p = &node->core.promise;
+
+	if (!node->disk || p->record <= node->core.durable)
+		return;
+	check_first(sim, node, p->ballot, p->from);
+	history_group(sim, node)->promise[node->id - 1].made = p->ballot;
+}
+
 const struct checker checker_promise = {
 	.name = "promise",
 	.make = make,
+	.state = state,
 };

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Since Linux 6.8 vfs_iter_write() waits for a frozen file system. Before, its caller must. */
+#ifndef _PAXOS_COMPAT_LINUX_PAXOS_FS_H
+#define _PAXOS_COMPAT_LINUX_PAXOS_FS_H
+
+#include <linux/fs.h>
+#include <linux/uio.h>
+
+#ifndef ITER_SOURCE
+#define ITER_SOURCE	WRITE
+#define ITER_DEST	READ
+#endif
+
+static inline ssize_t paxos_iter_write(struct file *file, struct iov_iter *iter, loff_t *pos)
+{
+#ifdef PAXOS_HAS_WRITE_STARTED
+	return vfs_iter_write(file, iter, pos, 0);
+#else
+	ssize_t done;
+
+	file_start_write(file);
+	done = vfs_iter_write(file, iter, pos, 0);
+	file_end_write(file);
+	return done;
+#endif
+}
+
+#endif

@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The journal. A step only marks the slots that it changes. One write is in flight at a time. It
+ * has all slots that were marked since the last one, so their answers share a flush.
+ * P7, P30 to P33a
+ */
+
+#include "journal.h"
+
+static_assert(sizeof(struct paxos_journal_node) +
+	      PAXOS_NODE_MAX * sizeof(struct paxos_journal_member) +
+	      PAXOS_VOTERS_MAX * sizeof(struct paxos_wire_voter) +
+	      PAXOS_WIRE_JUMPS * sizeof(struct paxos_wire_jump) +
+	      sizeof(struct paxos_journal_slot) + sizeof(struct paxos_wire_change) +
+	      PAXOS_NODE_MAX * sizeof(struct paxos_wire_seat) <= PAXOS_BATCH_NODE_MAX,
+	      "the node always has room");
+
+/* Most slots that paxos_journal_fill() looks at in one call, and bytes after which it returns. */
+#define SLICE_SLOTS	1024
+#define SLICE_BYTES	32768
+
+/* Bytes of a batch for slots, and for new slots beside a copy. See paxos_ring_least(). */
+#define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
+#define ROOM_NEW	(ROOM / 4)
+
+static bool has_news(const struct paxos_journal *j, const struct paxos_core *core)
+{
+	return j->fresh || core->record > core->durable || core->log.prefix > core->saved ||
+	       core->sightings != j->sightings;
+}
+
+/**
+ * paxos_journal_deadline - get the time of the next write
+ * @j: the journal; no write is in flight
+ * @core: the group
+ *
+ * Context: any, under the group's lock.
+ * Return: time in ms, 0 = at once, U64_MAX = never.
+ */
+u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core)
+{
+	if (j->failed)
+		return U64_MAX;
+	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers)
+		return 0;
+	return has_news(j, core) ? j->at + PAXOS_JOURNAL_IDLE_MS : U64_MAX;
+}
+
+static void put_bytes(struct paxos_journal *j, const void *bytes, u32 length)
+{
+	memcpy(j->buf + j->length, bytes, length);
+	j->length += length;
+}
+
+/* Write a slot if it ends within @room bytes. A chosen value replaces a vote for another one. P5 */
+static bool put_slot(struct paxos_journal *j, const struct paxos_slot *slot, u32 room)
+{
+	struct paxos_value *value = slot->chosen ? slot->chosen : slot->vval;
+	const bool voted = slot->vval && paxos_vid_equal(&slot->vval->id, &value->id);
+	const u32 length = value ? value->length : 0, size = paxos_ring_slot_size(length);
+	struct paxos_journal_slot w = {
+		.instance = cpu_to_be64(slot->instance),
+		.promised = cpu_to_be64(voted ? slot->promised : max(slot->promised, slot->vbal)),
+		.nonce = cpu_to_be64(slot->nonce),
+		.ballot = cpu_to_be64(voted ? slot->vbal : 0),
+		.length = cpu_to_be32(length),
+	};
+	u8 *to = j->buf + j->length;
+
+	if (j->length + size > room)
+		return false;
+	if (value) {
+		w.value.client = cpu_to_be64(value->id.client);
+		w.value.sequence = cpu_to_be64(value->id.sequence);
+		w.value.digest = cpu_to_be64(value->id.digest);
+		w.kind = value->kind;
+		memset(to + size - 8, 0, 8);
+		paxos_value_read(value, 0, to + sizeof(w), length);
+	}
+	memcpy(to, &w, sizeof(w));
+	j->length += size;
+	return true;
+}
+
+static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
+{
+	const struct paxos_ring *ring = &j->ring;
+
+	j->length = sizeof(struct paxos_journal_batch);
+	if (!j->pass.next) {
+		j->pass.record = core->record;
+		j->pass.prefix = core->log.prefix;
+		j->pass.next = core->saved + 1;
+		j->pass.last = core->log.top;
+	}
+	if (!j->copy.from.number && ring->head.place - ring->tail.place > j->copy_above) {
+		j->copy.from = ring->head;
+		j->copy.next = 1;
+		/* Higher slots may be above the window of the prefix that this batch saves. */
+		j->copy.last = j->top;
+	}
+}
+
+static void put_members(struct paxos_journal *j, const struct paxos_core *core,
+			struct paxos_journal_node *node)
+{
+	u8 i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		struct paxos_journal_member w __uninitialized;
+
+		if (!core->seen[i].batch)
+			continue;
+		memset(&w, 0, sizeof(w));
+		w.member.node = (u8)(i + 1);
+		memcpy(w.member.incarnation, core->seen[i].incarnation, PAXOS_ID_BYTES);
+		w.batch = cpu_to_be64(core->seen[i].batch);
+		put_bytes(j, &w, sizeof(w));
+		node->members++;
+	}
+	j->sightings = core->sightings;
+}
+
+/* P23a: the first membership and the one at the trim point. The log has the later ones. */
+static void put_memberships(struct paxos_journal *j, const struct paxos_core *core,
+			    struct paxos_journal_node *node)
+{
+	u8 i;
+
+	if (core->state != PAXOS_STATE_ADOPTED)
+		node->flags |= PAXOS_JOURNAL_LIVE;
+	if (core->removed)
+		node->flags |= PAXOS_JOURNAL_REMOVED;
+	node->voters = core->first.options.quorum.voters;
+	node->jumps = core->descent.jumps;
+	paxos_wire_write_options(&node->options, &core->first.options);
+	memcpy(node->origin, core->descent.origin, PAXOS_ID_BYTES);
+	for (i = 0; i < node->voters; i++) {
+		struct paxos_wire_voter w = { .node = core->first.voter[i].node };
+
+		memcpy(w.incarnation, core->first.voter[i].incarnation, PAXOS_ID_BYTES);
+		put_bytes(j, &w, sizeof(w));
+	}
+	for (i = 0; i < node->jumps; i++) {
+		const struct paxos_wire_jump w = {
+			.last = cpu_to_be64(core->descent.jump[i].last),
+			.next = cpu_to_be64(core->descent.jump[i].next),
+		};
+
+		put_bytes(j, &w, sizeof(w));
+	}
+	if (core->base) {
+		const struct paxos_slot base = { .instance = core->base_at, .chosen = core->base };
+
+		put_slot(j, &base, PAXOS_BATCH_BYTES);
+	}
+}
+
+/* Work out how far the journal is once this batch is durable. */
+static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
+{
+	struct paxos_journal_pass *pass = &j->pass;
+	struct paxos_durable *d = &j->durable;
+
+	j->top = max(j->top, pass->next - 1);
+	d->prefix = max(min(pass->next - 1, pass->prefix), core->log.trim);
+	j->fresh = pass->record > core->durable || d->prefix > core->saved;
+	/*
+	 * P33b: batches without records do not count, because two nodes would record each other's
+	 * batches for ever. Batches of a node on hold do not count, because an old journal would
+	 * reach the number that the members have seen.
+	 */
+	d->batch = j->fresh && !core->hold ? j->ring.head.number : core->batch;
+	if (pass->next <= pass->last)
+		return;
+	d->record = pass->record;
+	pass->next = 0;
+}
+
+/* P33a: each batch ends with a base record. */
+static void put_node(struct paxos_journal *j, const struct paxos_core *core)
+{
+	const struct paxos_log *log = &core->log;
+	const struct paxos_slot *slot = paxos_log_find(log, j->durable.prefix);
+	struct paxos_journal_node w = {
+		.boot = cpu_to_be32(core->config.boot),
+		.flags = core->hold == PAXOS_HOLD_OLD ? PAXOS_JOURNAL_OLD : 0,
+		.batch = cpu_to_be64(j->durable.batch),
+		.prefix = cpu_to_be64(j->durable.prefix),
+		.hash = cpu_to_be64(slot ? slot->hash : log->trim_hash),
+		.trim = cpu_to_be64(log->trim),
+		.trim_hash = cpu_to_be64(log->trim_hash),
+		.ballot = cpu_to_be64(core->promise.ballot),
+		.nonce = cpu_to_be64(core->promise.nonce),
+		.from = cpu_to_be64(core->promise.from),
+		.promised = cpu_to_be64(core->highest_promised),
+		.highest = cpu_to_be64(core->highest_seen),
+		.copy_place = cpu_to_be64(j->copy.from.place),
+		.copy_number = cpu_to_be64(j->copy.from.number),
+		.copy_next = cpu_to_be64(j->copy.next),
+		.copy_last = cpu_to_be64(j->copy.last),
+	};
+
+	memcpy(w.incarnation, core->config.incarnation, PAXOS_ID_BYTES);
+	j->node = j->length;
+	j->length += sizeof(w);
+	put_members(j, core, &w);
+	if (paxos_core_has_identity(core))
+		put_memberships(j, core, &w);
+	memcpy(j->buf + j->node, &w, sizeof(w));
+}
+
+/**
+ * paxos_journal_fill - make a part of the next write
+ * @j: the journal; no write is in flight
+ * @core: the group
+ *
+ * The caller repeats this until the write is complete, and may release the lock in between.
+ *
+ * Context: any, under the group's lock; O(1).
+ * Return: true once the write is complete.
+ */
+bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
+{
+	struct paxos_journal_pass *pass = &j->pass;
+	struct paxos_journal_copy *copy = &j->copy;
+	const struct paxos_log *log = &core->log;
+	const u32 slice = j->length + SLICE_BYTES;
+	const struct paxos_slot *slot;
+	int n = SLICE_SLOTS;
+
+	if (j->supers)
+		return true;
+	if (!j->length)
+		begin_batch(j, core);
+	for (pass->next = max(pass->next, log->trim + 1); pass->next <= pass->last; pass->next++) {
+		if (!n-- || j->length > slice)
+			return false;
+		slot = paxos_log_find(log, pass->next);
+		if (slot && slot->record > core->durable &&
+		    !put_slot(j, slot, copy->from.number ? ROOM_NEW : ROOM))
+			break;
+	}
+	for (copy->next = max(copy->next, log->trim + 1); copy->next <= copy->last; copy->next++) {
+		if (!n-- || j->length > slice)
+			return false;
+		slot = paxos_log_find(log, copy->next);
+		if (slot && !put_slot(j, slot, ROOM))
+			break;
+	}
+	end_slots(j, core);
+	put_node(j, core);
+	return true;
+}
+
+/**
+ * paxos_journal_seal - finish the next write
+ * @j: the journal; paxos_journal_fill() has returned true
+ * @now: time in ms
+ * @block: set to the first block of the disk that gets &paxos_journal.buf
+ * @n: set to the number of blocks
+ *
+ * Context: any, without the group's lock; O(bytes of the write).
+ * Return: 0, or -ENOSPC if the ring has no room. One of paxos_ring_least() always has room.
+ */
+int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
+{
+	j->at = now;
+	if (j->supers) {
+		*block = paxos_ring_write_super(&j->ring, j->buf);
+		*n = 1;
+	} else {
+		*block = paxos_ring_block(&j->ring, j->ring.head.place);
+		*n = paxos_ring_append(&j->ring, j->buf, j->node, j->length);
+	}
+	return *n ? 0 : -ENOSPC;
+}
+
+/**
+ * paxos_journal_done - the write has ended
+ * @j: the journal
+ * @error: 0 if the write is durable, or a negative errno
+ * @now: time in ms
+ * @ev: filled in: the caller gives this event to paxos_step(), and repeats that while
+ *	&paxos_event.more is set
+ *
+ * P31: a failed write is never repeated, because the disk may have dropped earlier ones with it.
+ *
+ * Context: any, without the group's lock.
+ */
+void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev)
+{
+	memset(ev, 0, sizeof(*ev));
+	j->length = 0;
+	if (error) {
+		j->failed = true;
+		ev->type = PAXOS_EVENT_HOLD;
+		ev->hold = PAXOS_HOLD_FAILED;
+		return;
+	}
+	ev->type = PAXOS_EVENT_DURABLE;
+	ev->durable = j->durable;
+	ev->durable.ms = (u32)min_t(u64, now - j->at, U32_MAX);
+	j->at = now;
+	if (j->supers) {
+		j->supers--;
+	} else if (j->copy.from.number && j->copy.next > j->copy.last) {
+		j->ring.tail = j->copy.from;
+		j->copy.from.number = 0;
+		j->supers = PAXOS_JOURNAL_SUPERS;
+	}
+}
+
+/**
+ * paxos_journal_settle - record the end of a write in a group that takes no more steps
+ * @j: the journal; its last write is durable
+ * @core: the group
+ *
+ * Context: any, under the group's lock.
+ * Return: true if another write has to follow. A copy of the log goes on after the next start.
+ */
+bool paxos_journal_settle(const struct paxos_journal *j, struct paxos_core *core)
+{
+	core->durable = j->durable.record;
+	core->saved = j->durable.prefix;
+	core->batch = j->durable.batch;
+	return has_news(j, core);
+}

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The journal: makes the writes that keep a node's state on a disk. At paxos_journal_deadline() the
+ * caller runs paxos_journal_fill() and paxos_journal_seal(), writes, and runs paxos_journal_done().
+ */
+#ifndef _PAXOS_CORE_JOURNAL_H
+#define _PAXOS_CORE_JOURNAL_H
+
+#include "event.h"
+#include "ring.h"
+
+/* The next batch follows after this time if no answer waits for it. P32 */
+#define PAXOS_JOURNAL_IDLE_MS	100
+
+/**
+ * struct paxos_journal_pass - writes all slots that have changed, in one batch or several
+ * @record: the pass makes the records up to this one durable
+ * @prefix: decided prefix when the pass began
+ * @next: next instance to look at, 0 = no pass is under way
+ * @last: last instance to look at
+ */
+struct paxos_journal_pass {
+	u64 record;
+	u64 prefix;
+	u64 next;
+	u64 last;
+};
+
+/**
+ * struct paxos_journal_copy - writes the whole log again, so that older batches are free. P33a
+ * @from: first batch with copies; its number is 0 if no copy is under way
+ * @next: next instance to copy
+ * @last: last instance to copy
+ */
+struct paxos_journal_copy {
+	struct paxos_ring_mark from;
+	u64 next;
+	u64 last;
+};
+
+/**
+ * struct paxos_journal - a journal, and its next write
+ * @ring: the batches
+ * @copy_above: the log is copied when more blocks of the ring than this are in use
+ * @buf: memory of PAXOS_BATCH_BYTES for the write; belongs to the caller
+ * @length: length of the batch in @buf in bytes, 0 = none was begun
+ * @node: offset of the node in that batch
+ * @durable: progress of the journal once that batch is durable
+ * @pass: slots that have changed
+ * @copy: slots that block the ring
+ * @top: no slot in the ring has a higher instance
+ * @sightings: &paxos_core.sightings in the last batch
+ * @supers: superblocks to write before the next batch
+ * @fresh: the last batch has records, so another one has to follow. P32
+ * @failed: a write has failed, so none follows. P31
+ * @at: time when the last write began or ended
+ */
+struct paxos_journal {
+	struct paxos_ring ring;
+	u64 copy_above;
+	u8 *buf;
+	u32 length;
+	u32 node;
+	struct paxos_durable durable;
+	struct paxos_journal_pass pass;
+	struct paxos_journal_copy copy;
+	u64 top;
+	u64 sightings;
+	u8 supers;
+	bool fresh;
+	bool failed;
+	u64 at;
+};
+
+u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core);
+bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core);
+int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n);
+void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev);
+bool paxos_journal_settle(const struct paxos_journal *j, struct paxos_core *core);
+
+#endif

@@ -1,0 +1,399 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Restoring reads a journal twice. The first time finds its end and its trim point. The second time
+ * each slot above that point replaces the earlier ones of its instance. Then the log is decided
+ * again up to the prefix in the journal, in the same way as before the crash. P33
+ */
+
+#include "ballot.h"
+#include "bootstrap.h"
+#include "change.h"
+#include "restore.h"
+#include "step.h"
+
+/* Instances that are decided again before other tasks may run. */
+#define CHUNK		1024
+
+#define WHY_INVALID	"the journal contradicts itself: replace it by a new one"
+#define WHY_LONG	"the log in the journal is longer than log-size: raise log-size"
+
+static int restore_refuse(struct paxos_restore *r, const char *why)
+{
+	r->reader.why = why;
+	return -EBADMSG;
+}
+
+static int refill_pool(struct paxos_restore *r, struct paxos_core *core)
+{
+	int err;
+
+	paxos_pool_drain(core->log.pool);
+	err = r->refill(r->reader.disk);
+	if (err)
+		r->reader.why = "there is no memory for the log in the journal";
+	return err;
+}
+
+/* Make the value of a slot in a batch. */
+static int read_value(struct paxos_restore *r, struct paxos_core *core,
+		      const struct paxos_journal_slot *w, const u8 *bytes,
+		      struct paxos_value **value)
+{
+	const u32 length = be32_to_cpu(w->length);
+	const struct paxos_vid id = {
+		.client = be64_to_cpu(w->value.client),
+		.sequence = be64_to_cpu(w->value.sequence),
+		.digest = be64_to_cpu(w->value.digest),
+	};
+	bool full = false;
+	int err;
+
+	/* The slots of a leader share their no-ops, so its log would not fit with one for each. */
+	if (w->kind == PAXOS_KIND_NO_OP && r->no_op && paxos_vid_equal(&r->no_op->id, &id)) {
+		*value = paxos_value_get(r->no_op);
+		return 0;
+	}
+	paxos_pool_drain(core->log.pool);
+	while (!(*value = paxos_value_alloc(core->log.pool, length, w->kind, &full))) {
+		err = full ? restore_refuse(r, WHY_LONG) : refill_pool(r, core);
+		if (err)
+			return err;
+	}
+	(*value)->id = id;
+	paxos_value_write(*value, 0, bytes, length);
+	if (w->kind == PAXOS_KIND_NO_OP) {
+		paxos_value_put(r->no_op);
+		r->no_op = paxos_value_get(*value);
+	}
+	return 0;
+}
+
+static bool is_ballot(__be64 ballot)
+{
+	return !ballot || paxos_ballot_is_valid(be64_to_cpu(ballot));
+}
+
+/* Until the last batch is read, a chosen value is kept like a vote with the ballot 0. */
+static int restore_slot(struct paxos_restore *r, struct paxos_core *core,
+			const struct paxos_journal_slot *w, const u8 *bytes)
+{
+	const u64 instance = be64_to_cpu(w->instance);
+	struct paxos_log *log = &core->log;
+	struct paxos_value *value = NULL;
+	enum paxos_reason reason;
+	struct paxos_slot *slot;
+	int err;
+
+	if (instance <= log->trim)
+		return 0;
+	if (instance > paxos_log_window_end(log) || !is_ballot(w->ballot) ||
+	    !is_ballot(w->promised))
+		return restore_refuse(r, WHY_INVALID);
+	if (paxos_log_page(instance) - log->tail >= log->dir_size)
+		return restore_refuse(r, WHY_LONG);
+	while (!(slot = paxos_log_slot(log, instance, &reason))) {
+		err = reason == PAXOS_REASON_FULL ? restore_refuse(r, WHY_LONG) :
+						    refill_pool(r, core);
+		if (err)
+			return err;
+	}
+	err = w->kind ? read_value(r, core, w, bytes, &value) : 0;
+	if (err)
+		return err;
+	paxos_log_restore(log, slot, be64_to_cpu(w->ballot), value);
+	paxos_value_put(value);
+	slot->promised = be64_to_cpu(w->promised);
+	slot->nonce = be64_to_cpu(w->nonce);
+	return 0;
+}
+
+static int restore_slots(struct paxos_restore *r, struct paxos_core *core,
+			 const struct paxos_ring *checked)
+{
+	struct paxos_ring ring = *checked;
+	struct paxos_journal_batch head;
+	struct paxos_journal_slot w;
+	const u8 *batch;
+	int err;
+	u32 at;
+
+	for (ring.head = ring.tail; ring.head.number < checked->head.number;) {
+		err = paxos_ring_read(&ring, &r->reader, &batch);
+		if (err <= 0)
+			return err ? err : restore_refuse(r, "the journal changed while it was read");
+		memcpy(&head, batch, sizeof(head));
+		for (at = sizeof(head); at < be32_to_cpu(head.node);
+		     at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
+			memcpy(&w, batch + at, sizeof(w));
+			err = restore_slot(r, core, &w, batch + at + sizeof(w));
+			if (err)
+				return err;
+		}
+	}
+	return 0;
+}
+
+static void restore_members(const struct paxos_restore *r, struct paxos_core *core)
+{
+	struct paxos_journal_member w;
+	struct paxos_seen *seen;
+	u8 i;
+
+	for (i = 0; i < r->node.members; i++) {
+		memcpy(&w, r->bytes + sizeof(r->node) + i * sizeof(w), sizeof(w));
+		if (!w.member.node || w.member.node > PAXOS_NODE_MAX)
+			continue;
+		seen = &core->seen[w.member.node - 1];
+		memcpy(seen->incarnation, w.member.incarnation, PAXOS_ID_BYTES);
+		seen->batch = be64_to_cpu(w.batch);
+	}
+}
+
+/* Read the first membership and the descent. Returns false if they are not valid. */
+static bool read_first(struct paxos_restore *r)
+{
+	const u8 *at = r->bytes + sizeof(r->node) +
+		       r->node.members * sizeof(struct paxos_journal_member);
+	const struct paxos_options *o = &r->first.options;
+	struct paxos_wire_voter voter;
+	struct paxos_wire_jump jump;
+	u64 voters;
+	u8 i;
+
+	memset(&r->first, 0, sizeof(r->first));
+	memset(&r->descent, 0, sizeof(r->descent));
+	paxos_wire_read_options(&r->node.options, &r->first.options);
+	if (o->quorum.voters != r->node.voters || paxos_quorum_check(&o->quorum) || !o->window ||
+	    o->window > PAXOS_WINDOW_MAX || o->alpha != o->window)
+		return false;
+	for (i = 0, voters = o->voters; voters; i++, voters &= voters - 1, at += sizeof(voter)) {
+		memcpy(&voter, at, sizeof(voter));
+		if (voter.node != __ffs64(voters) + 1)
+			return false;
+		r->first.voter[i].node = voter.node;
+		memcpy(r->first.voter[i].incarnation, voter.incarnation, PAXOS_ID_BYTES);
+	}
+	memcpy(r->descent.origin, r->node.origin, PAXOS_ID_BYTES);
+	r->descent.jumps = r->node.jumps;
+	for (i = 0; i < r->node.jumps; i++, at += sizeof(jump)) {
+		memcpy(&jump, at, sizeof(jump));
+		r->descent.jump[i].last = be64_to_cpu(jump.last);
+		r->descent.jump[i].next = be64_to_cpu(jump.next);
+	}
+	r->first.version = paxos_descent_version(&r->descent);
+	return true;
+}
+
+/* Go on at the trim point, with the membership that is in force there. P23a */
+static int restore_trim(struct paxos_restore *r, struct paxos_core *core, u32 length)
+{
+	const u32 at = paxos_ring_node_size(&r->node);
+	const u64 trim = be64_to_cpu(r->node.trim);
+	struct paxos_journal_slot w;
+	struct paxos_value *change;
+	int err;
+
+	if (trim) {
+		paxos_log_skip(&core->log, trim, be64_to_cpu(r->node.trim_hash));
+		paxos_log_reap(&core->log, 1);
+	}
+	if (at == length)
+		return 0;
+	memcpy(&w, r->bytes + at, sizeof(w));
+	err = read_value(r, core, &w, r->bytes + at + sizeof(w), &change);
+	if (err)
+		return err;
+	if (be64_to_cpu(w.instance) > trim ||
+	    !paxos_value_is_intact(change, core->descent.origin)) {
+		paxos_value_put(change);
+		return restore_refuse(r, WHY_INVALID);
+	}
+	paxos_change_skip(core, change, be64_to_cpu(w.instance), &r->ob);
+	return 0;
+}
+
+static void make_chosen(struct paxos_log *log, struct paxos_slot *slot)
+{
+	paxos_log_set_chosen(log, slot, slot->vval);
+	if (!slot->vbal)
+		paxos_log_restore(log, slot, 0, NULL);
+}
+
+/*
+ * Decide the instances up to the prefix in the journal again, one after the other. A change of the
+ * membership must take effect before the instances where it is in force are decided.
+ */
+static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
+{
+	struct paxos_log *log = &core->log;
+	struct paxos_slot *slot;
+	int err;
+	u64 s;
+
+	for (s = log->trim + 1; s <= core->saved; s++) {
+		slot = paxos_log_find(log, s);
+		if (!slot || !slot->vval)
+			return restore_refuse(r, WHY_INVALID);
+		make_chosen(log, slot);
+		if (s % CHUNK && s < core->saved && s != log->limit &&
+		    slot->chosen->kind != PAXOS_KIND_MEMBERSHIP)
+			continue;
+		paxos_step_advance(core, &r->ob);
+		paxos_outbox_release(&r->ob);
+		paxos_outbox_init(&r->ob);
+		err = log->prefix < s ? restore_refuse(r, WHY_INVALID) : refill_pool(r, core);
+		if (err)
+			return err;
+	}
+	if (log->hash != be64_to_cpu(r->node.hash) || log->top > paxos_log_window_end(log))
+		return restore_refuse(r, WHY_INVALID);
+	return 0;
+}
+
+/* Above the prefix, only a value without a vote is known to be chosen. */
+static void restore_open(struct paxos_log *log)
+{
+	struct paxos_slot *slot;
+	u64 s;
+
+	for (s = log->prefix + 1; s <= log->top; s++) {
+		slot = paxos_log_find(log, s);
+		if (slot && slot->vval && !slot->vbal)
+			make_chosen(log, slot);
+	}
+}
+
+static int restore_log(struct paxos_restore *r, struct paxos_core *core,
+		       const struct paxos_ring *ring, u32 length)
+{
+	const u64 trim = be64_to_cpu(r->node.trim), prefix = be64_to_cpu(r->node.prefix);
+	struct paxos_log *log = &core->log;
+	const u64 limit = log->pool->limit;
+	int err;
+
+	if (!read_first(r) || trim > prefix || prefix - trim > U32_MAX / 2 || prefix > U64_MAX / 2)
+		return restore_refuse(r, WHY_INVALID);
+	core->saved = prefix;
+	paxos_bootstrap_restore(core, &r->first, &r->descent, r->node.flags & PAXOS_JOURNAL_LIVE,
+				&r->ob);
+	/*
+	 * A log that was full must fit again. But the pool now has other free chunks, and old votes
+	 * need memory until later slots replace them.
+	 */
+	log->pool->limit = 2 * limit;
+	log->window += (u32)(prefix - trim);
+	r->no_op = NULL;
+	err = restore_trim(r, core, length) ? : restore_slots(r, core, ring);
+	paxos_value_put(r->no_op);
+	log->window = r->first.options.window;
+	paxos_pool_set_limit(log->pool, limit);
+	if (!err)
+		err = restore_prefix(r, core);
+	if (err)
+		return err;
+	restore_open(log);
+	paxos_pool_drain(log->pool);
+	return log->pool->used > limit + limit / 8 ? restore_refuse(r, WHY_LONG) : 0;
+}
+
+static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j,
+			u32 length)
+{
+	const struct paxos_journal_node *w = &r->node;
+	int err;
+
+	if (!is_ballot(w->ballot) || !is_ballot(w->promised) || !is_ballot(w->highest) ||
+	    be64_to_cpu(w->ballot) > be64_to_cpu(w->promised))
+		return restore_refuse(r, WHY_INVALID);
+	memcpy(core->config.incarnation, w->incarnation, PAXOS_ID_BYTES);
+	core->config.boot = be32_to_cpu(w->boot) + 1;
+	core->hold = w->flags & PAXOS_JOURNAL_OLD ? PAXOS_HOLD_OLD : PAXOS_HOLD_STARTING;
+	core->batch = be64_to_cpu(w->batch);
+	core->restored = core->batch;
+	core->promise.ballot = be64_to_cpu(w->ballot);
+	core->promise.nonce = be64_to_cpu(w->nonce);
+	core->promise.from = be64_to_cpu(w->from);
+	core->highest_promised = be64_to_cpu(w->promised);
+	core->highest_seen = be64_to_cpu(w->highest);
+	restore_members(r, core);
+	err = w->voters ? restore_log(r, core, &j->ring, length) : 0;
+	core->removed = w->flags & PAXOS_JOURNAL_REMOVED;
+	/* Go on with a copy, because the reserve has room for only one. */
+	if (be64_to_cpu(w->copy_number) > j->ring.tail.number) {
+		j->copy.from.place = be64_to_cpu(w->copy_place);
+		j->copy.from.number = be64_to_cpu(w->copy_number);
+		j->copy.next = be64_to_cpu(w->copy_next);
+		j->copy.last = min(be64_to_cpu(w->copy_last), core->log.top);
+	}
+	return err;
+}
+
+static int open_journal(struct paxos_restore *r, const struct paxos_core *core,
+			struct paxos_ring *ring)
+{
+	const int err = paxos_ring_open(ring, &r->reader);
+
+	if (err)
+		return err;
+	if (ring->node && (ring->node != core->config.node || ring->group != core->config.group))
+		return restore_refuse(r, "the journal belongs to another group or node");
+	if (paxos_ring_bytes(ring) < paxos_ring_least(core->log.pool->limit))
+		return restore_refuse(r, "the journal is too short: it needs 4 x log-size + 4 MiB");
+	ring->node = core->config.node;
+	ring->group = core->config.group;
+	return 0;
+}
+
+/*
+ * P33: the last batch may only be in the cache of the disk, so flush first. Then write both
+ * superblocks, because one may be old or damaged, and a batch with the new boot.
+ */
+static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
+{
+	struct paxos_disk *disk = r->reader.disk;
+	const u64 number = j->ring.head.number;
+	int err = disk->flush(disk);
+	struct paxos_event ev;
+	u64 block;
+	u32 n;
+
+	j->supers = PAXOS_JOURNAL_SUPERS;
+	while (!err && j->ring.head.number == number) {
+		while (!paxos_journal_fill(j, core))
+			;
+		err = paxos_journal_seal(j, core->now, &block, &n) ? : disk->write(disk, block, n);
+		paxos_journal_done(j, err, core->now, &ev);
+	}
+	j->fresh = true;
+	if (err)
+		r->reader.why = "the disk cannot write the journal";
+	return err;
+}
+
+/**
+ * paxos_restore - start a node with its journal
+ * @core: a new group with a random incarnation, which it keeps if the journal is empty
+ * @j: the journal, zeroed except for its buffer
+ * @r: has the disk; tells why this failed
+ *
+ * After a failure the caller clears @core, and must not use it. P32
+ *
+ * Context: process; sleeps if @r does. No other task may use @core or its pool.
+ * Return: 0, -EBADMSG, or an errno from @r.
+ */
+int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos_restore *r)
+{
+	int err;
+
+	paxos_outbox_init(&r->ob);
+	err = open_journal(r, core, &j->ring) ? : paxos_ring_check(&j->ring, &r->reader, r->bytes);
+	if (err > 0)
+		err = restore_node(r, core, j, (u32)err);
+	paxos_outbox_release(&r->ob);
+	if (err)
+		return err;
+	core->durable = core->record;
+	j->top = core->log.top;
+	j->copy_above = j->ring.blocks / 2;
+	return write_boot(r, core, j);
+}

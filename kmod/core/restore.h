@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Restoring: gives a node the state that its journal has. */
+#ifndef _PAXOS_CORE_RESTORE_H
+#define _PAXOS_CORE_RESTORE_H
+
+#include "journal.h"
+
+/**
+ * struct paxos_restore - memory and functions to read a journal into a group
+ * @reader: has the disk, and the reason after a failure
+ * @refill: give the group's pool the chunks that it wants, and let other tasks run; returns a
+ *	negative errno or 0
+ * @ob: takes messages and notes, which are dropped
+ * @no_op: the last no-op that was read, or NULL
+ * @first: the first membership
+ * @descent: the recoveries of the group
+ * @node: the node in the last batch
+ * @bytes: the same with all that follows it
+ *
+ * The caller sets &paxos_ring_reader.disk and @refill.
+ */
+struct paxos_restore {
+	struct paxos_ring_reader reader;
+	int (*refill)(struct paxos_disk *disk);
+	struct paxos_outbox ob;
+	struct paxos_value *no_op;
+	struct paxos_membership first;
+	struct paxos_descent descent;
+	union {
+		struct paxos_journal_node node;
+		u8 bytes[PAXOS_BATCH_NODE_MAX];
+	};
+};
+
+int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos_restore *r);
+
+#endif

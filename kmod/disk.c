@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The disk of a journal. Reads and writes bypass the page cache, and each write is durable. */
+
+#include <linux/cred.h>
+#include <linux/file.h>
+#include <linux/highmem.h>
+#include <linux/magic.h>
+#include <linux/netlink.h>
+#include <linux/paxos_fs.h>
+#include <linux/uio.h>
+#include <linux/vmalloc.h>
+#include <linux/workqueue.h>
+
+#include "disk.h"
+
+static struct workqueue_struct *workqueue;
+
+/* Uses the credentials of the program that opened the file, because a worker may do anything. */
+static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 block, u32 n)
+{
+	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
+	const struct cred *old = override_creds(f->file->f_cred);
+	const size_t bytes = n * PAXOS_JOURNAL_BLOCK;
+	loff_t pos = block * PAXOS_JOURNAL_BLOCK;
+	struct iov_iter iter;
+	ssize_t done;
+
+	iov_iter_bvec(&iter, direction, f->pages, DIV_ROUND_UP(bytes, PAGE_SIZE), bytes);
+	flush_kernel_vmap_range(f->buf, bytes);
+	if (direction == ITER_SOURCE)
+		done = paxos_iter_write(f->file, &iter, &pos);
+	else
+		done = vfs_iter_read(f->file, &iter, &pos, 0);
+	invalidate_kernel_vmap_range(f->buf, bytes);
+	revert_creds(old);
+	/* A disk in memory never makes this task sleep. */
+	cond_resched();
+	if (done < 0)
+		return done;
+	return done == bytes ? 0 : -EIO;
+}
+
+static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
+{
+	const struct paxos_file *f = container_of(disk, struct paxos_file, disk);
+
+	*bytes = f->buf;
+	return READ_ONCE(*f->cancel) ? -ENODEV : disk_transfer(disk, ITER_DEST, block, n);
+}
+
+static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
+{
+	const struct inode *inode = file_inode(container_of(disk, struct paxos_file, disk)->file);
+
+	/* The write would succeed, but the next start would not find the journal. */
+	if (S_ISREG(inode->i_mode) &&
+	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
+		return -ESTALE;
+	return disk_transfer(disk, ITER_SOURCE, block, n);
+}
+
+static int disk_flush(struct paxos_disk *disk)
+{
+	struct file *file = container_of(disk, struct paxos_file, disk)->file;
+	const struct cred *old = override_creds(file->f_cred);
+	const int err = vfs_fsync(file, 0);
+
+	revert_creds(old);
+	return err;
+}
+
+/* Other file systems do not promise that a write is durable, or let a program delay it for ever. */
+static bool is_on_disk(const struct super_block *sb)
+{
+	return sb->s_type->fs_flags & FS_REQUIRES_DEV && sb->s_magic != FUSE_SUPER_MAGIC &&
+	       sb->s_user_ns == &init_user_ns;
+}
+
+static int check_file(const struct file *file, struct netlink_ext_ack *extack)
+{
+	const struct inode *inode = file_inode(file);
+
+	if (!S_ISBLK(inode->i_mode) && !S_ISREG(inode->i_mode)) {
+		paxos_extack_text(extack, "the journal must be a regular file or a block device");
+		return -EINVAL;
+	}
+	if (S_ISREG(inode->i_mode) && !is_on_disk(inode->i_sb)) {
+		paxos_extack_format(extack, "the journal must be on a local disk",
+				    "the journal must be on a local disk, not on %s",
+				    inode->i_sb->s_type->name);
+		return -EINVAL;
+	}
+	if ((file->f_flags & (O_ACCMODE | O_DIRECT | O_DSYNC | O_APPEND | O_NONBLOCK)) !=
+	    (O_RDWR | O_DIRECT | O_DSYNC)) {
+		paxos_extack_text(extack, "open the journal with O_RDWR, O_DIRECT and O_DSYNC only");
+		return -EINVAL;
+	}
+	return 0;
+}
+
+/**
+ * paxos_disk_open - take a journal from the calling process
+ * @f: zeroed memory, filled in
+ * @fd: file descriptor of the journal
+ * @extack: set to the reason on failure
+ *
+ * Context: process; does not wait for the disk.
+ * Return: 0 or a negative errno. The caller runs paxos_disk_close() in both cases.
+ */
+int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack)
+{
+	int i, err;
+
+	f->file = fget(fd);
+	if (!f->file) {
+		paxos_extack_text(extack, "journal-fd is no open file");
+		return -EBADF;
+	}
+	err = check_file(f->file, extack);
+	if (err)
+		return err;
+	f->buf = __vmalloc(PAXOS_BATCH_BYTES, GFP_KERNEL_ACCOUNT | __GFP_NOWARN);
+	if (!f->buf)
+		return -ENOMEM;
+	for (i = 0; i < ARRAY_SIZE(f->pages); i++) {
+		f->pages[i].bv_page = vmalloc_to_page(f->buf + i * PAGE_SIZE);
+		f->pages[i].bv_len = PAGE_SIZE;
+	}
+	f->disk.blocks = i_size_read(f->file->f_mapping->host) / PAXOS_JOURNAL_BLOCK;
+	f->disk.read = disk_read;
+	f->disk.write = disk_write;
+	f->disk.flush = disk_flush;
+	return 0;
+}
+
+/**
+ * paxos_disk_close - undo paxos_disk_open()
+ * @f: the journal
+ *
+ * Context: process.
+ */
+void paxos_disk_close(struct paxos_file *f)
+{
+	vfree(f->buf);
+	if (f->file)
+		fput(f->file);
+}
+
+/**
+ * paxos_disk_queue - run work that may wait for a disk
+ * @work: the work; an earlier time for it is replaced
+ * @now: time in ms
+ * @at: time of the work in ms
+ *
+ * Context: any.
+ */
+void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
+{
+	mod_delayed_work(workqueue, work, at > now ? msecs_to_jiffies(at - now) : 0);
+}
+
+/**
+ * paxos_disk_init - create the workqueue of the journals
+ *
+ * Pools have another one, so that a disk that hangs does not take their workers. Hibernation
+ * freezes this one, because the image would lack the votes that are written after it was made.
+ *
+ * Return: 0 or -ENOMEM.
+ */
+int paxos_disk_init(void)
+{
+	workqueue = alloc_workqueue("paxos-journal", WQ_UNBOUND | WQ_HIGHPRI | WQ_FREEZABLE,
+				    WQ_MAX_ACTIVE);
+	return workqueue ? 0 : -ENOMEM;
+}
+
+/**
+ * paxos_disk_uninit - undo paxos_disk_init()
+ */
+void paxos_disk_uninit(void)
+{
+	destroy_workqueue(workqueue);
+}

@@ -1,0 +1,831 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Tests of the journal: writes, starts after a crash, damage, and holds. P7, P22, P30 to P33b */
+
+#include "cluster.h"
+#include "core/hold.h"
+#include "core/restore.h"
+
+#define BLOCK		PAXOS_JOURNAL_BLOCK
+#define LOG_SIZE	(1024 * 1024)
+#define BLOCKS		2048	/* the shortest journal for LOG_SIZE */
+
+/*
+ * Node 1 of three voters, with a disk in memory. A block that was never written is NULL. @last is
+ * the first block of the last batch, and a read of @bad fails.
+ */
+struct bed {
+	struct paxos_disk disk;
+	struct kunit *test;
+	struct cluster_node *node;
+	struct paxos_core *core;
+	struct paxos_journal j;
+	struct paxos_restore r;
+	struct paxos_msg msg;
+	u8 *block[BLOCKS];
+	u64 last;
+	u64 bad;
+	u32 flushes;
+	int flush_error;
+	u32 votes;
+};
+
+static int bed_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
+{
+	struct bed *b = (struct bed *)disk;
+	u32 i;
+
+	KUNIT_ASSERT_LE(b->test, block + n, b->disk.blocks);
+	for (i = 0; i < n; i++)
+		if (b->block[block + i])
+			memcpy(b->j.buf + i * BLOCK, b->block[block + i], BLOCK);
+		else
+			memset(b->j.buf + i * BLOCK, 0, BLOCK);
+	*bytes = b->j.buf;
+	return b->bad && b->bad - block < n ? -EIO : 0;
+}
+
+static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
+{
+	struct bed *b = (struct bed *)disk;
+	u32 i;
+
+	KUNIT_ASSERT_LE(b->test, block + n, BLOCKS);
+	for (i = 0; i < n; i++) {
+		if (!b->block[block + i])
+			b->block[block + i] = kunit_kmalloc(b->test, BLOCK, GFP_KERNEL);
+		KUNIT_ASSERT_NOT_NULL(b->test, b->block[block + i]);
+		memcpy(b->block[block + i], b->j.buf + i * BLOCK, BLOCK);
+	}
+	if (block >= PAXOS_JOURNAL_SUPERS)
+		b->last = block;
+	return 0;
+}
+
+static int bed_flush(struct paxos_disk *disk)
+{
+	struct bed *b = (struct bed *)disk;
+
+	b->flushes++;
+	return b->flush_error;
+}
+
+static int bed_refill(struct paxos_disk *disk)
+{
+	cluster_refill(((struct bed *)disk)->node);
+	return 0;
+}
+
+static int restore(struct bed *b)
+{
+	b->core->volatile_store = false;
+	b->j = (struct paxos_journal){ .buf = b->j.buf };
+	return paxos_restore(b->core, &b->j, &b->r);
+}
+
+/* Make one write, which ends with this error, and count the votes that are sent after it. */
+static void write_once(struct bed *b, int error)
+{
+	struct paxos_event ev;
+	unsigned int i;
+	u64 block;
+	u32 n;
+
+	while (!paxos_journal_fill(&b->j, b->core))
+		;
+	KUNIT_ASSERT_EQ(b->test, paxos_journal_seal(&b->j, b->core->now, &block, &n), 0);
+	paxos_journal_done(&b->j, error ? : bed_write(&b->disk, block, n), b->core->now, &ev);
+	do {
+		cluster_step(b->node, &ev);
+		for (i = 0; i < cluster_outs(b->node, PAXOS_WIRE_ACCEPTED); i++)
+			b->votes += cluster_out(b->node, PAXOS_WIRE_ACCEPTED, i)->msg.n_entries;
+	} while (ev.more);
+}
+
+static void write_all(struct bed *b)
+{
+	int n = 0;
+
+	while (paxos_journal_deadline(&b->j, b->core) != U64_MAX) {
+		KUNIT_ASSERT_LT(b->test, n++, 100);
+		write_once(b, 0);
+	}
+}
+
+static struct bed *new_bed(struct kunit *test)
+{
+	static const u8 id[16] = "the journal";
+	struct bed *b = kunit_kzalloc(test, sizeof(*b), GFP_KERNEL);
+	int i;
+
+	KUNIT_ASSERT_NOT_NULL(test, b);
+	b->j.buf = kunit_kmalloc(test, PAXOS_BATCH_BYTES, GFP_KERNEL);
+	KUNIT_ASSERT_NOT_NULL(test, b->j.buf);
+	b->disk = (struct paxos_disk){ BLOCKS, bed_read, bed_write, bed_flush };
+	b->test = test;
+	b->node = cluster_node(test, 1);
+	b->core = &b->node->core;
+	b->r.reader.disk = &b->disk;
+	b->r.refill = bed_refill;
+	paxos_pool_set_limit(&b->node->pool, LOG_SIZE);
+	paxos_ring_make(&b->j.ring, id, BLOCKS);
+	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
+		bed_write(&b->disk, paxos_ring_write_super(&b->j.ring, b->j.buf), 1);
+	KUNIT_ASSERT_EQ(test, restore(b), 0);
+	cluster_join(b->node, 3);
+	write_all(b);
+	return b;
+}
+
+/* The node loses its memory, and reads its journal. */
+static int crash(struct bed *b)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_MEMBER, .member.role = PAXOS_ROLE_VOTER };
+	int err;
+
+	cluster_forget(b->node, b->core->now);
+	err = restore(b);
+	for (ev.member.node = 2; ev.member.node <= 3 && !err; ev.member.node++)
+		cluster_step(b->node, &ev);
+	return err;
+}
+
+static struct paxos_msg *new_msg(struct bed *b, u8 type)
+{
+	memset(&b->msg, 0, sizeof(b->msg));
+	b->msg.type = type;
+	return &b->msg;
+}
+
+/* A member answers and asks. It is at its own @batch, and has @seen a batch of this node. */
+static void hello(struct bed *b, u8 from, u64 batch, u64 seen)
+{
+	struct paxos_msg *msg = new_msg(b, PAXOS_WIRE_HELLO);
+
+	msg->hello.state = PAXOS_STATE_VOTING;
+	msg->hello.journal = true;
+	msg->hello.nonce = 1;
+	msg->hello.hears = paxos_node_bit(1);
+	msg->hello.batch = batch;
+	msg->hello.seen = seen;
+	KUNIT_ASSERT_EQ(b->test, cluster_receive(b->node, from, msg), PAXOS_REASON_OK);
+}
+
+static void restart(struct bed *b)
+{
+	const u64 batch = b->core->batch;
+
+	KUNIT_ASSERT_EQ_MSG(b->test, crash(b), 0, "%s", b->r.reader.why);
+	hello(b, 2, 0, batch);
+	hello(b, 3, 0, batch);
+	KUNIT_ASSERT_EQ(b->test, b->core->state, PAXOS_STATE_VOTING);
+}
+
+/* Get the nth ballot of node 2. */
+static u64 ballot(int n)
+{
+	return paxos_ballot_above(n > 1 ? ballot(n - 1) : 0, 2);
+}
+
+static enum paxos_reason prepare(struct bed *b, int n, u64 instance, bool single)
+{
+	struct paxos_msg *msg = new_msg(b, PAXOS_WIRE_PREPARE);
+
+	msg->prepare.ballot = ballot(n);
+	msg->prepare.nonce = CLUSTER_NONCE;
+	msg->prepare.from = instance;
+	msg->prepare.page = instance;
+	msg->prepare.single = single;
+	return cluster_receive(b->node, 2, msg);
+}
+
+/* Vote for a new value at the nth ballot, or learn that it is chosen if @n is 0. */
+static void put(struct bed *b, u64 instance, int n, u8 client, u32 length)
+{
+	enum paxos_reason reason;
+	struct paxos_value *value;
+	struct paxos_slot *slot;
+
+	cluster_refill(b->node);
+	slot = paxos_log_slot(&b->core->log, instance, &reason);
+	KUNIT_ASSERT_NOT_NULL(b->test, slot);
+	value = paxos_value_alloc(&b->node->pool, length, PAXOS_KIND_VALUE, NULL);
+	KUNIT_ASSERT_NOT_NULL(b->test, value);
+	paxos_value_write(value, 0, memset(b->j.buf, client, length), length);
+	value->id.client = client;
+	value->id.sequence = instance;
+	value->id.digest = paxos_value_digest(value, b->core->descent.origin);
+	reason = n ? paxos_acceptor_vote(b->core, 2, slot, ballot(n), value, b->node->ob) :
+		     paxos_learner_chosen(b->core, slot, value, b->node->ob);
+	paxos_value_put(value);
+	KUNIT_ASSERT_EQ(b->test, reason, PAXOS_REASON_OK);
+	cluster_tick(b->node, b->core->now);
+}
+
+static void expect_value(struct bed *b, u64 instance, bool chosen, u8 client)
+{
+	const struct paxos_slot *slot = paxos_log_find(&b->core->log, instance);
+	struct paxos_value *value = !slot ? NULL : chosen ? slot->chosen : slot->vval;
+
+	KUNIT_ASSERT_NOT_NULL(b->test, value);
+	KUNIT_EXPECT_EQ(b->test, !!slot->chosen, chosen);
+	KUNIT_EXPECT_EQ(b->test, value->id.client, client);
+	KUNIT_EXPECT_TRUE(b->test, paxos_value_is_intact(value, b->core->descent.origin));
+}
+
+static int trim(struct bed *b, u64 to, bool force)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_TRIM, .trim = { to, force } };
+
+	cluster_step(b->node, &ev);
+	return ev.error;
+}
+
+static void promises_votes_and_values_survive_a_crash(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 hash;
+
+	prepare(b, 2, 1, false);
+	put(b, 1, 2, 11, 0);
+	put(b, 1, 0, 11, 0);
+	put(b, 2, 2, 12, PAXOS_VALUE_MAX);
+	prepare(b, 4, 3, true);
+	put(b, 4, 0, 14, 5);
+	hash = b->core->log.hash;
+	write_once(b, 0);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, b->core->config.boot, 2);
+	KUNIT_EXPECT_EQ(test, b->core->log.hash, hash);
+	KUNIT_EXPECT_EQ(test, b->core->highest_seen, ballot(4));
+	expect_value(b, 1, true, 11);
+	expect_value(b, 2, false, 12);
+	expect_value(b, 4, true, 14);
+	KUNIT_EXPECT_EQ(test, prepare(b, 1, 5, true), PAXOS_REASON_BALLOT);
+	KUNIT_EXPECT_EQ(test, prepare(b, 3, 3, true), PAXOS_REASON_BALLOT);
+	KUNIT_EXPECT_EQ(test, prepare(b, 4, 3, true), PAXOS_REASON_OK);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, b->core->config.boot, 3);
+}
+
+static void promise_after_a_saved_vote_survives(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	write_all(b);
+	prepare(b, 3, 1, true);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, prepare(b, 2, 1, true), PAXOS_REASON_BALLOT);
+}
+
+static void one_write_answers_a_whole_window(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= CLUSTER_WINDOW; s++)
+		put(b, s, 1 + (int)(s % 2), 1, 64);
+	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), 0);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, CLUSTER_WINDOW);
+	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), PAXOS_JOURNAL_IDLE_MS);
+}
+
+static void votes_wait_for_the_last_batch_of_a_pass(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= 10; s++)
+		put(b, s, 1, 1, PAXOS_VALUE_MAX);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, 0);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, 10);
+	restart(b);
+	expect_value(b, 10, false, 1);
+}
+
+static void vote_for_another_value_does_not_become_chosen(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	write_all(b);
+	put(b, 1, 0, 12, 8);
+	write_all(b);
+	restart(b);
+	expect_value(b, 1, true, 12);
+}
+
+static void ballot_of_a_trimmed_vote_survives(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 3, 11, 8);
+	put(b, 1, 0, 11, 8);
+	trim(b, 1, true);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, b->core->log.trim, 1);
+	KUNIT_EXPECT_EQ(test, prepare(b, 2, 2, false), PAXOS_REASON_BALLOT);
+}
+
+static void torn_tail_is_cut(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	int lost;
+
+	for (lost = 0; lost < 3; lost++) {
+		put(b, 1, 1, 11, 2 * BLOCK);
+		write_once(b, 0);
+		b->block[b->last + lost] = NULL;
+		b->core->batch = 0;
+		restart(b);
+		KUNIT_EXPECT_NULL(test, paxos_log_find(&b->core->log, 1));
+	}
+}
+
+static void damaged_batch_of_an_idle_node_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u8 *batch;
+	int at;
+
+	put(b, 1, 1, 11, 8);
+	write_once(b, 0);
+	batch = b->block[b->last];
+	write_all(b);
+	for (at = 0; at < 350; at += 3) {
+		batch[at] ^= 4;
+		KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+		batch[at] ^= 4;
+	}
+	KUNIT_EXPECT_EQ(test, crash(b), 0);
+}
+
+static void last_batch_in_another_place_is_damage(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	write_once(b, 0);
+	b->block[BLOCKS - 1] = b->block[b->last];
+	b->block[b->last] = NULL;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void batch_of_another_history_is_damage(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u8 *other;
+	u64 at;
+
+	put(b, 1, 1, 11, 8);
+	write_once(b, 0);
+	at = b->last;
+	other = b->block[at];
+	b->block[at] = NULL;
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	write_all(b);
+	b->block[at] = other;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void journal_that_ends_before_its_superblock_is_damaged(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	restart(b);
+	b->block[b->last] = NULL;
+	b->block[b->last - 1] = NULL;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void one_damaged_superblock_is_repaired(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const size_t at = offsetof(struct paxos_journal_super, place) + 7;
+
+	b->block[0][at] ^= 1;
+	restart(b);
+	b->block[1][at] ^= 1;
+	restart(b);
+	b->block[0][at] ^= 1;
+	b->block[1][at] ^= 1;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void start_fails_with_its_disk(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	b->bad = BLOCKS - 1;
+	KUNIT_EXPECT_EQ(test, crash(b), -EIO);
+	b->bad = 0;
+	b->flush_error = -EIO;
+	KUNIT_EXPECT_EQ(test, crash(b), -EIO);
+	KUNIT_EXPECT_EQ(test, b->flushes, 2);
+}
+
+static void journal_that_does_not_fit_the_group_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	b->disk.blocks--;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+	b->disk.blocks++;
+	b->node->pool.limit++;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+	b->node->pool.limit--;
+	b->core->config.group++;
+	KUNIT_EXPECT_EQ(test, restore(b), -EBADMSG);
+	b->core->config.node = 2;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void old_promises_survive_turns_of_the_ring(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	prepare(b, 2, 1, false);
+	put(b, 1, 0, 11, 8);
+	put(b, 2, 2, 12, 8);
+	prepare(b, 4, 3, true);
+	while (b->j.ring.head.place < 2 * BLOCKS)
+		write_once(b, 0);
+	restart(b);
+	expect_value(b, 1, true, 11);
+	expect_value(b, 2, false, 12);
+	KUNIT_EXPECT_EQ(test, prepare(b, 1, 4, true), PAXOS_REASON_BALLOT);
+	KUNIT_EXPECT_EQ(test, prepare(b, 3, 3, true), PAXOS_REASON_BALLOT);
+}
+
+static void copy_of_a_full_log_goes_on_after_each_crash(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= 28; s++)
+		put(b, s, 0, (u8)s, PAXOS_VALUE_MAX);
+	while (!b->j.copy.from.number)
+		write_once(b, 0);
+	for (s = 0; s < 6; s++)
+		restart(b);
+	KUNIT_EXPECT_GT(test, b->j.ring.tail.place, 0);
+	for (s = 1; s <= 28; s++)
+		expect_value(b, s, true, (u8)s);
+}
+
+static void copy_that_begins_at_a_start_has_all_slots(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	while (b->j.ring.head.place <= b->j.copy_above)
+		write_once(b, 0);
+	restart(b);
+	write_all(b);
+	restart(b);
+	expect_value(b, 1, false, 11);
+}
+
+/* A batch takes seven of these values, so the last one is alone in its batch. */
+static void copy_has_its_last_vote(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= 15; s++)
+		put(b, s, 1, 11, PAXOS_VALUE_MAX);
+	while (!b->j.copy.from.number)
+		write_once(b, 0);
+	restart(b);
+	while (!b->j.ring.tail.place || b->j.supers)
+		write_once(b, 0);
+	restart(b);
+	expect_value(b, 15, false, 11);
+}
+
+static void vote_behind_a_pass_is_in_the_next_one(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= 10; s++)
+		put(b, s, 1, 11, PAXOS_VALUE_MAX);
+	write_once(b, 0);
+	put(b, 1, 2, 12, 8);
+	write_all(b);
+	restart(b);
+	expect_value(b, 1, false, 12);
+}
+
+static void half_of_a_pass_saves_half_of_the_prefix(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= 14; s++)
+		put(b, s, 0, 11, PAXOS_VALUE_MAX);
+	write_once(b, 0);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, b->core->log.prefix, 7);
+}
+
+static void damage_at_the_end_of_a_turn_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	while (b->j.ring.head.place < b->j.ring.blocks)
+		write_once(b, 0);
+	b->block[b->last] = NULL;
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void batch_of_a_voter_outlasts_another_incarnation(struct kunit *test)
+{
+	const struct paxos_header other = { .sender = 2, .incarnation = "another" };
+	struct bed *b = new_bed(test);
+
+	hello(b, 2, 77, 0);
+	paxos_hold_hello(b->core, &other, &b->msg, false, b->node->ob);
+	hello(b, 2, 5, 0);
+	KUNIT_EXPECT_EQ(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.seen, 77);
+}
+
+static void batch_that_is_needed_is_never_overwritten(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 block;
+	u32 n;
+
+	b->j.copy_above = U64_MAX;
+	while (b->j.ring.head.place < b->j.ring.blocks)
+		write_once(b, 0);
+	KUNIT_ASSERT_TRUE(test, paxos_journal_fill(&b->j, b->core));
+	KUNIT_EXPECT_EQ(test, paxos_journal_seal(&b->j, 0, &block, &n), -ENOSPC);
+}
+
+static void failed_write_silences_the_acceptor(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	write_once(b, -EIO);
+	KUNIT_EXPECT_EQ(test, b->votes, 0);
+	KUNIT_EXPECT_EQ(test, b->node->alarm, PAXOS_ALARM_JOURNAL_FAILED);
+	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), U64_MAX);
+	hello(b, 2, 0, 0);
+	KUNIT_EXPECT_TRUE(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.silenced);
+	KUNIT_EXPECT_EQ(test, prepare(b, 2, 1, false), PAXOS_REASON_NON_VOTING);
+	restart(b);
+}
+
+static void hold_ends_the_lead(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };
+	struct cluster *c = cluster_new_group(test, 3);
+
+	cluster_lead(c, 1);
+	cluster_do(c, 1, &ev);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, 0);
+	cluster_pass(c, 10);
+	cluster_lead(c, 2);
+	/* Node 1 is up, but nodes 1 and 2 would be no quorum. */
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 2, 3, 0), -EBUSY);
+}
+
+static void restarted_node_votes_after_a_quorum_has_answered(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	cluster_tick(b->node, 1000);
+	cluster_tick(b->node, 2000);
+	KUNIT_EXPECT_EQ(test, prepare(b, 1, 1, false), PAXOS_REASON_NON_VOTING);
+	hello(b, 2, 0, 0);
+	cluster_tick(b->node, 2099);
+	KUNIT_EXPECT_EQ(test, prepare(b, 1, 1, false), PAXOS_REASON_NON_VOTING);
+	cluster_tick(b->node, 2100);
+	KUNIT_EXPECT_EQ(test, prepare(b, 1, 1, false), PAXOS_REASON_OK);
+}
+
+static void old_journal_never_votes(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 seen, s;
+
+	put(b, 1, 1, 11, 8);
+	write_once(b, 0);
+	KUNIT_ASSERT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 1);
+	seen = cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.batch;
+	b->block[b->last] = NULL;
+	/* Batches with values that the node learns meanwhile do not make up for the lost one. */
+	for (s = 1; s <= 3; s++) {
+		KUNIT_ASSERT_EQ(test, crash(b), 0);
+		put(b, s, 0, 11, 8);
+		write_all(b);
+	}
+	hello(b, 3, 0, 0);
+	hello(b, 2, 0, seen);
+	KUNIT_EXPECT_EQ(test, b->node->alarm, PAXOS_ALARM_JOURNAL_OLD);
+	KUNIT_EXPECT_EQ(test, prepare(b, 2, 4, false), PAXOS_REASON_NON_VOTING);
+	write_all(b);
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	hello(b, 2, 0, 0);
+	hello(b, 3, 0, 0);
+	KUNIT_EXPECT_EQ(test, prepare(b, 2, 4, false), PAXOS_REASON_NON_VOTING);
+}
+
+static void vote_in_flight_is_not_sent_after_a_late_witness(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	hello(b, 3, 0, 1000);
+	write_all(b);
+	KUNIT_EXPECT_EQ(test, b->votes, 0);
+}
+
+static void new_batches_do_not_hide_an_old_journal_from_a_late_witness(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const u64 seen = b->core->batch + 1;
+
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	hello(b, 2, 0, 0);
+	cluster_tick(b->node, 1000);
+	put(b, 1, 1, 11, 8);
+	write_all(b);
+	hello(b, 2, 0, b->core->batch);
+	KUNIT_EXPECT_EQ(test, b->core->hold, PAXOS_HOLD_NONE);
+	hello(b, 3, 0, seen);
+	KUNIT_EXPECT_EQ(test, b->core->hold, PAXOS_HOLD_OLD);
+}
+
+static void silenced_voter_is_no_witness(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	new_msg(b, PAXOS_WIRE_HELLO)->hello.state = PAXOS_STATE_NON_VOTING;
+	b->msg.hello.silenced = true;
+	KUNIT_ASSERT_EQ(test, cluster_receive(b->node, 2, &b->msg), PAXOS_REASON_OK);
+	cluster_tick(b->node, 1000);
+	KUNIT_EXPECT_EQ(test, b->core->hold, PAXOS_HOLD_STARTING);
+}
+
+static void hanging_disk_is_reported_until_its_write_ends(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	cluster_tick(b->node, 1);
+	put(b, 1, 1, 11, 8);
+	cluster_tick(b->node, 1 + PAXOS_SILENT_MS);
+	KUNIT_EXPECT_TRUE(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.silenced);
+	write_once(b, 0);
+	KUNIT_EXPECT_FALSE(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.silenced);
+	KUNIT_EXPECT_EQ(test, b->votes, 1);
+}
+
+static void removal_survives(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	b->core->removed = true;
+	write_once(b, 0);
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	KUNIT_EXPECT_TRUE(test, b->core->removed);
+}
+
+static void no_ops_are_shared_again(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_log *log = &b->core->log;
+	struct paxos_value *value;
+	enum paxos_reason reason;
+	u64 s;
+
+	cluster_refill(b->node);
+	value = paxos_value_alloc(&b->node->pool, 0, PAXOS_KIND_NO_OP, NULL);
+	value->id.digest = paxos_value_digest(value, b->core->descent.origin);
+	for (s = 1; s <= 2; s++)
+		paxos_learner_chosen(b->core, paxos_log_slot(log, s, &reason), value, b->node->ob);
+	paxos_value_put(value);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_PTR_EQ(test, paxos_log_find(log, 1)->chosen, paxos_log_find(log, 2)->chosen);
+}
+
+static void highest_batch_of_a_member_survives(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const u64 batch = b->core->batch;
+
+	hello(b, 2, 77, 0);
+	hello(b, 2, 5, 0);
+	write_all(b);
+	/* The member has restarted, and lacks an answer of this node. */
+	b->msg.hello.batch = 78;
+	b->msg.hello.hears = 0;
+	cluster_receive(b->node, 2, &b->msg);
+	write_all(b);
+	KUNIT_EXPECT_EQ(test, b->core->batch, batch);
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	hello(b, 2, 5, 0);
+	KUNIT_EXPECT_EQ(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.seen, 77);
+}
+
+static void trim_waits_until_a_quorum_has_saved(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 0, 11, 8);
+	write_all(b);
+	put(b, 2, 0, 11, 8);
+	hello(b, 2, 0, 0);
+	b->msg.hello.prefix = 2;
+	b->msg.hello.hash = b->core->log.hash;
+	cluster_receive(b->node, 2, &b->msg);
+	KUNIT_EXPECT_EQ(test, trim(b, 1, false), -EBUSY);
+	b->msg.hello.saved = 2;
+	cluster_receive(b->node, 2, &b->msg);
+	KUNIT_EXPECT_EQ(test, trim(b, 2, false), -EBUSY);
+	KUNIT_EXPECT_EQ(test, trim(b, 1, false), 0);
+}
+
+static void group_from_an_old_journal_is_recovered_and_survives(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_RECOVER, .now = 1 };
+	struct bed *b = new_bed(test);
+	u8 identity[PAXOS_ID_BYTES];
+
+	hello(b, 2, 0, 1000);
+	cluster_step(b->node, &ev);
+	put(b, 1, 0, 11, 8);
+	ev.now += PAXOS_SILENT_MS;
+	cluster_step(b->node, &ev);
+	KUNIT_EXPECT_EQ(test, ev.error, -EAGAIN);
+	write_all(b);
+	cluster_step(b->node, &ev);
+	KUNIT_ASSERT_EQ(test, ev.error, 0);
+	memcpy(identity, b->core->identity, sizeof(identity));
+	cluster_tick(b->node, ev.now);
+	KUNIT_EXPECT_EQ(test, b->core->hold, PAXOS_HOLD_STARTING);
+	write_all(b);
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	cluster_tick(b->node, ev.now);
+	KUNIT_EXPECT_MEMEQ(test, b->core->identity, identity, sizeof(identity));
+	KUNIT_EXPECT_EQ(test, b->core->state, PAXOS_STATE_VOTING);
+	expect_value(b, 1, true, 11);
+}
+
+static struct kunit_case journal_cases[] = {
+	KUNIT_CASE(promises_votes_and_values_survive_a_crash),
+	KUNIT_CASE(promise_after_a_saved_vote_survives),
+	KUNIT_CASE(one_write_answers_a_whole_window),
+	KUNIT_CASE(votes_wait_for_the_last_batch_of_a_pass),
+	KUNIT_CASE(vote_for_another_value_does_not_become_chosen),
+	KUNIT_CASE(ballot_of_a_trimmed_vote_survives),
+	KUNIT_CASE(torn_tail_is_cut),
+	KUNIT_CASE(damaged_batch_of_an_idle_node_is_refused),
+	KUNIT_CASE(last_batch_in_another_place_is_damage),
+	KUNIT_CASE(batch_of_another_history_is_damage),
+	KUNIT_CASE(journal_that_ends_before_its_superblock_is_damaged),
+	KUNIT_CASE(one_damaged_superblock_is_repaired),
+	KUNIT_CASE(start_fails_with_its_disk),
+	KUNIT_CASE(journal_that_does_not_fit_the_group_is_refused),
+	KUNIT_CASE(old_promises_survive_turns_of_the_ring),
+	KUNIT_CASE(copy_of_a_full_log_goes_on_after_each_crash),
+	KUNIT_CASE(copy_that_begins_at_a_start_has_all_slots),
+	KUNIT_CASE(copy_has_its_last_vote),
+	KUNIT_CASE(vote_behind_a_pass_is_in_the_next_one),
+	KUNIT_CASE(half_of_a_pass_saves_half_of_the_prefix),
+	KUNIT_CASE(damage_at_the_end_of_a_turn_is_refused),
+	KUNIT_CASE(batch_of_a_voter_outlasts_another_incarnation),
+	KUNIT_CASE(batch_that_is_needed_is_never_overwritten),
+	KUNIT_CASE(failed_write_silences_the_acceptor),
+	KUNIT_CASE(hold_ends_the_lead),
+	KUNIT_CASE(restarted_node_votes_after_a_quorum_has_answered),
+	KUNIT_CASE(old_journal_never_votes),
+	KUNIT_CASE(vote_in_flight_is_not_sent_after_a_late_witness),
+	KUNIT_CASE(new_batches_do_not_hide_an_old_journal_from_a_late_witness),
+	KUNIT_CASE(silenced_voter_is_no_witness),
+	KUNIT_CASE(hanging_disk_is_reported_until_its_write_ends),
+	KUNIT_CASE(removal_survives),
+	KUNIT_CASE(no_ops_are_shared_again),
+	KUNIT_CASE(highest_batch_of_a_member_survives),
+	KUNIT_CASE(trim_waits_until_a_quorum_has_saved),
+	KUNIT_CASE(group_from_an_old_journal_is_recovered_and_survives),
+	{}
+};
+
+static struct kunit_suite journal_suite = {
+	.name = "paxos_journal",
+	.exit = cluster_exit,
+	.test_cases = journal_cases,
+};
+
+kunit_test_suite(journal_suite);

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * answers PORT: capture the promises and votes of the node behind a port of the bridge. Prints
+ * "answer BALLOT" for each, or "BELOW BALLOT" if the node has promised a higher ballot before.
+ * After each start of the node, sends it old PREPAREs again, so that a lost promise shows.
+ */
+#include <arpa/inet.h>
+#include <err.h>
+#include <net/ethernet.h>
+#include <net/if.h>
+#include <netinet/ip.h>
+#include <netinet/udp.h>
+#include <netpacket/packet.h>
+#include <stdio.h>
+
+#include <linux/paxos.h>
+#include <linux/paxos_wire.h>
+#include <linux/virtio_net.h>
+
+#define KEPT	4	/* PREPAREs of different ballots */
+
+#pragma pack(push, 1)
+
+/* With the virtio header, a frame whose checksum is not computed yet can be sent again. */
+struct frame {
+	struct virtio_net_hdr virtio;
+	struct ether_header eth;
+	struct iphdr ip;
+	struct udphdr udp;
+	struct paxos_wire_header header;
+	union {
+		__be64 ballot;
+		struct paxos_wire_promise promise;
+		struct paxos_wire_hello hello;
+	};
+};
+
+#pragma pack(pop)
+
+static struct frame prepares[KEPT];
+static size_t prepare_length;
+static unsigned int n_prepares;
+
+static void keep_prepare(const struct frame *f, size_t length)
+{
+	if (f->ballot != prepares[(n_prepares - 1) % KEPT].ballot)
+		prepares[n_prepares++ % KEPT] = *f;
+	prepare_length = length;
+}
+
+/* The oldest comes first, and the newest is left out, because it would renew the promise. */
+static void send_prepares(int fd)
+{
+	unsigned int i;
+
+	for (i = n_prepares > KEPT ? n_prepares - KEPT : 0; i + 1 < n_prepares; i++)
+		if (send(fd, &prepares[i % KEPT], prepare_length, 0) < 0)
+			err(1, "cannot send a PREPARE");
+}
+
+static void check_frame(int fd, const struct frame *f)
+{
+	const unsigned long long ballot = be64toh(f->ballot);
+	static unsigned long long promised;
+	static __be32 boot;
+
+	switch (f->header.type) {
+	case PAXOS_WIRE_HELLO:
+		if (f->hello.state != PAXOS_STATE_VOTING || f->header.boot == boot)
+			break;
+		boot = f->header.boot;
+		send_prepares(fd);
+		break;
+	case PAXOS_WIRE_REFUSED:
+		printf("refusal %llu\n", ballot);
+		break;
+	case PAXOS_WIRE_PROMISE:
+	case PAXOS_WIRE_ACCEPTED:
+		printf("%s %llu\n", ballot < promised ? "BELOW" : "answer", ballot);
+		if (f->header.type == PAXOS_WIRE_PROMISE &&
+		    !(f->promise.flags & PAXOS_WIRE_SINGLE) && ballot > promised)
+			promised = ballot;
+	}
+}
+
+int main(int argc, char **argv)
+{
+	struct sockaddr_ll at = { .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL) };
+	const int fd = socket(AF_PACKET, SOCK_RAW, 0), on = 1, room = 1 << 24;
+	struct frame f;
+
+	at.sll_ifindex = argc == 2 ? (int)if_nametoindex(argv[1]) : 0;
+	if (!at.sll_ifindex)
+		errx(2, "usage: answers PORT");
+	if (setsockopt(fd, SOL_PACKET, PACKET_VNET_HDR, &on, sizeof(on)) ||
+	    setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room)) ||
+	    bind(fd, (struct sockaddr *)&at, sizeof(at)))
+		err(1, "%s", argv[1]);
+	setlinebuf(stdout);
+	puts("listening");
+	for (;;) {
+		socklen_t size = sizeof(at);
+		ssize_t length = recvfrom(fd, &f, sizeof(f), 0, (struct sockaddr *)&at, &size);
+
+		if (length < 0)
+			err(1, "%s", argv[1]);
+		if (f.eth.ether_type != htons(ETHERTYPE_IP) || f.ip.protocol != IPPROTO_UDP ||
+		    ntohs(f.udp.len) != sizeof(f.udp) + ntohs(f.header.length))
+			continue;
+		if (at.sll_pkttype != PACKET_OUTGOING)
+			check_frame(fd, &f);
+		else if (f.header.type == PAXOS_WIRE_PREPARE)
+			keep_prepare(&f, (size_t)length);
+	}
+}

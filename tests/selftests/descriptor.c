@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * descriptor PATH FLAGS: add a group with this journal, and print the kernel's refusal. FLAGS has
+ * "w" for O_RDWR, "d" for O_DIRECT and "s" for O_DSYNC.
+ */
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include <paxosnl.h>
+
+int main(int argc, char **argv)
+{
+	struct paxosnl_group group = {
+		.name = "descriptor", .id = 99, .node = 1, .role = PAXOS_ROLE_VOTER,
+		.store = PAXOS_STORE_JOURNAL, .auth = PAXOS_AUTH_NONE,
+		.window = 64, .window_bytes = 1 << 17, .log_size = 1 << 20,
+		.local = { .family = AF_INET, .v4 = { htonl(0x0a000001) } },
+	};
+	struct paxosnl *nl;
+
+	if (argc != 3 || paxosnl_open(&nl))
+		return 2;
+	group.journal_fd = open(argv[1], (strchr(argv[2], 'w') ? O_RDWR : O_RDONLY) |
+					 (strchr(argv[2], 'd') ? O_DIRECT : 0) |
+					 (strchr(argv[2], 's') ? O_DSYNC : 0));
+	if (!paxosnl_group_new(nl, &group))
+		return 0;
+	puts(paxosnl_error(nl));
+	return 1;
+}

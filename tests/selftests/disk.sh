@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Disks for journals, for tests that source lib.sh first. Disk I is the ramdisk /dev/ramI under the
+# device mapper, so that a test can make it slow or faulty.
+
+# shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
+
+# The guests have no udev, so dmsetup makes the device nodes.
+export DM_DISABLE_UDEV=1
+sectors=262144
+
+# Options of a group whose log fits the shortest journal.
+small=(window 64 window-bytes 131072 log-size 1048576)
+
+# disk I [TARGET WORD...]: make disk I, or give it another target of the device mapper at once
+disk() {
+	local table="${*:2}"
+
+	table="0 $sectors ${table:-linear /dev/ram$1 0}"
+	[ -e /dev/ram1 ] || modprobe brd rd_nr=6 rd_size=$((sectors / 2))
+	[ -e /dev/mapper/control ] || modprobe dm_mod
+	if [ -e "/dev/mapper/disk$1" ]; then
+		dmsetup load "disk$1" --table "$table" && dmsetup resume --nolockfs "disk$1"
+	else
+		dmsetup create "disk$1" --table "$table"
+	fi
+}
+
+# new_journal I: make the shortest journal for node I
+new_journal() {
+	paxosctl journal create "$journals$1" size 8M force
+}
+
+# durable_cluster: a new group of three voters, each with a journal on its disk
+durable_cluster() {
+	local i
+
+	delete_groups
+	for i in 1 2 3; do
+		disk $i
+		new_journal $i
+	done
+	cluster "1 2 3" "" "${small[@]}"
+	for i in 1 2 3; do
+		ctl $i group show "$group" batch >"$work/conf.$i"
+	done
+}
+
+# stop NODE...
+stop() {
+	local i
+
+	for i; do
+		ctl "$i" group stop "$group" || return
+	done
+}
+
+# start NODE...
+start() {
+	local i
+
+	for i; do
+		ctl "$i" group sync "$work/conf.$i" keep || return
+	done
+}
+
+# capture NODE: write its promises and votes to $work/answers.NODE from now on
+capture() {
+	: >"$work/answers.$1"
+	ip netns exec br answers "p$1" >>"$work/answers.$1" &
+	wait_for 20 grep -q listening "$work/answers.$1"
+}
+
+# refuses STATUS TEXT COMMAND...: the command ends with this status, and its error has this text
+refuses() {
+	local rc=0 said
+
+	said=$("${@:3}" 2>&1) || rc=$?
+	[[ $rc = "$1" && $said = *"$2"* ]] || fail "status $rc instead of $1 and '$2': $said"
+}
+
+journals=/dev/mapper/disk
