@@ -24,7 +24,7 @@ help:
 module:
 	@$(call ktap,scripts/module $(KDIR))
 
-#: make demo      show five nodes in a virtual machine that replace a failed leader
+#: make demo      show five nodes in a virtual machine that survive failures and a power cut
 .PHONY: demo
 demo:
 	@scripts/demo
@@ -55,6 +55,11 @@ selftest:
 .PHONY: machines
 machines:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/attrition)
+
+#: make powercut  cut the power of some of five machines with journals COUNT=3 times, under load
+.PHONY: powercut
+powercut:
+	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut)
 
 #: make readme    follow the README's five-minute start on a bare Debian, with its kernel
 .PHONY: readme
@@ -94,8 +99,9 @@ fuzz:
 	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) scripts/fuzz $(T))
 
 #: make soak      run a test for hours: T=sim (COUNT=1000000 seeds from SEED=1 on), T=fuzz,
-#:                T=flood, T=attrition (COUNT=100 resets), T=kernels (every cluster test on every
-#:                kernel), or T=debian (make demo and make check on a bare Debian 12 and 13)
+#:                T=flood, T=attrition (COUNT=100 resets), T=powercut (COUNT=100 cuts), T=bitrot
+#:                (COUNT=1000 bits), T=kernels (every cluster test on every kernel), or
+#:                T=debian (make demo and make check on a bare Debian 12 and 13)
 .PHONY: soak
 soak:
 	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) scripts/soak $(T))
