@@ -66,7 +66,7 @@ etcd_begin() {
 		cluster+=,m$i=http://10.0.0.$i:2380
 	done
 	for ((i = 1; i <= n; i++)); do
-		at $i etcd --name "m$i" --data-dir "/tmp/etcd.$i" --logger zap \
+		at $i etcd --name "m$i" --data-dir "${2:-/tmp/etcd.}$i/data" --logger zap \
 			--log-level error --log-outputs stderr \
 			--listen-client-urls http://127.0.0.1:2379 \
 			--advertise-client-urls "http://10.0.0.$i:2379" \
@@ -124,15 +124,17 @@ etcd_end() {
 
 # paxos-*: the module, with a voter at every node.
 
-# groups NODES COUNT [OPTION...]: create and initialize the groups g1, g2 and so on, with $auth
+# groups NODES COUNT [OPTION...]: create and initialize the groups g1, g2 and so on, with $auth and
+# $store
 auth='auth none'
+store=volatile
 groups() {
 	local n=$1 count=$2 i k g
 
 	shift 2
 	for ((i = 1; i <= n; i++)); do
 		for ((g = 1; g <= count; g++)); do
-			echo "group add g$g id $g node $i local 10.0.0.$i volatile $auth $*"
+			echo "group add g$g id $g node $i local 10.0.0.$i ${store/NODE/$i} $auth $*"
 			for ((k = 1; k <= n; k++)); do
 				[ $i -eq $k ] || echo "member add g$g node $k addr 10.0.0.$k"
 			done
@@ -192,6 +194,90 @@ paxos-key_row() {
 
 paxos-key_end() {
 	rm /tmp/key
+}
+
+# Each node has ext4 on a ramdisk at /tmp/disk.NODE. dm-delay holds each write for $disk_ms ms.
+
+disk_ms=4
+export DM_DISABLE_UDEV=1
+
+disks_begin() {
+	local i ram
+
+	modprobe brd rd_size=524288 && modprobe -a dm_delay crc32c_generic ext4 || return
+	for ((i = 1; i <= $1; i++)); do
+		ram="/dev/ram$i 0"
+		mkfs.ext4 -q -b 4096 -N 64 "/dev/ram$i" &&
+			dmsetup create "disk$i" --table "0 1048576 delay $ram 0 $ram $disk_ms $ram 0" &&
+			mount -m -o noinit_itable "/dev/mapper/disk$i" "/tmp/disk.$i" || return
+	done
+}
+
+disks_end() {
+	umount /tmp/disk.* && rmdir /tmp/disk.* && dmsetup remove_all && rmmod brd
+}
+
+etcd-disk_begin() {
+	disks_begin "$1" && etcd_begin "$1" /tmp/disk.
+}
+
+etcd-disk_row() {
+	local row
+
+	row=$(etcd_row "$@") && jq -c ".system = \"etcd-disk\" | .disk_ms = $disk_ms" <<<"$row"
+}
+
+etcd-disk_end() {
+	end_all
+	disks_end
+}
+
+# journalled NODES MIB: make the group g1 with new journals, and with a log of this size
+journalled() {
+	local store='journal /tmp/disk.NODE/journal' i
+
+	for ((i = 1; i <= $1; i++)); do
+		paxosctl journal create "/tmp/disk.$i/journal" size $((4 * $2 + 4))M force || return
+	done
+	groups "$1" 1 log-size $(($2 << 20)) window-bytes 1048576
+}
+
+paxos-journal_begin() {
+	disks_begin "$1"
+}
+
+# Count the writes of the node that has most, since its start.
+paxos-journal_row() {
+	local rc=0
+
+	journalled "$1" 16 &&
+		ip netns exec n1 timeout 600 load paxos-volatile "$1" "$2" "$3" \
+			$((100 + 24 * $3)) g1 >/tmp/run &&
+		jq -c --argjson counters "$(counters)" --argjson disk_ms $disk_ms \
+			--argjson group "$(paxosctl -j -n n1 group show g1)" '. + {
+			system: "paxos-journal", $disk_ms, values_per_flush: ($group[0].prefix * 10 /
+				($counters | map(.["journal-writes"]) | max) | round / 10) }' /tmp/run || rc=1
+	groups_end "$1" 1
+	return $rc
+}
+
+paxos-journal_end() {
+	disks_end
+}
+
+# Time from "group sync" until a node has read a journal with a nearly full log of the default size.
+replay_run() {
+	local began us rc=0
+
+	disks_begin 3 && journalled 3 16 && pace_load 256 30000 >&2 &&
+		paxosctl -n n1 group show batch >/tmp/conf && paxosctl -n n1 group stop g1 &&
+		began=${EPOCHREALTIME/./} && paxosctl -n n1 group sync /tmp/conf &&
+		us=$((${EPOCHREALTIME/./} - began)) &&
+		paxosctl -j -n n1 group show g1 | jq -c --argjson us $us '.[0] | { system: "replay",
+			entries: .prefix, entries_per_second: (.prefix * 1e6 / $us | round) }' || rc=1
+	groups_end 3 1
+	disks_end
+	return $rc
 }
 
 # Many idle groups of three nodes, without a leader.
