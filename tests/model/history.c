@@ -118,7 +118,7 @@ static bool reports(const struct message *promise, const struct paxos_entry *vot
 {
 	const struct paxos_entry *e = entry_at(promise, vote->instance);
 
-	return e && e->ballot == ballot && paxos_vid_equal(&e->id, &vote->id);
+	return setup.durable && e && e->ballot == ballot && paxos_vid_equal(&e->id, &vote->id);
 }
 
 /*
