@@ -11,6 +11,7 @@ paxos-core := \
 	kmod/core/announce.o \
 	kmod/core/ballot.o \
 	kmod/core/barrier.o \
+	kmod/core/base.o \
 	kmod/core/bootstrap.o \
 	kmod/core/bundle.o \
 	kmod/core/catchup.o \
@@ -71,6 +72,7 @@ paxos-kernel := \
 	kmod/netlink_leader.o \
 	kmod/netlink_log.o \
 	kmod/netlink_member.o \
+	kmod/netlink_snapshot.o \
 	kmod/netlink_submit.o \
 	kmod/nlmsg.o \
 	kmod/notify.o \

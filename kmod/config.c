@@ -199,6 +199,7 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	strscpy(group->name, p->name, sizeof(group->name));
 	group->local = p->local;
 	group->home = home;
+	group->trimming = p->trimming;
 	refcount_set(&group->refs, 1);
 	spin_lock_init(&group->lock);
 	INIT_WORK(&group->refill, paxos_run_refill);
@@ -291,6 +292,8 @@ static void set_defaults(struct paxos_group_params *p)
 		p->log_size = max3(PAXOS_LOG_SIZE_DEFAULT,
 				   least_log_size(p->window, p->window_bytes) * 3 / 2,
 				   log_size_of(p->window, p->window_bytes, CHANGES));
+	if (!p->trimming.policy)
+		p->trimming.policy = PAXOS_TRIM_MANUAL;
 	fill_timing(&p->timing, PAXOS_HEARTBEAT_DEFAULT, PAXOS_TIMEOUT_MIN_DEFAULT,
 		    PAXOS_TIMEOUT_MAX_DEFAULT);
 }
@@ -451,6 +454,11 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 	}
 	if (err)
 		return err;
+	if (change->trimming.policy) {
+		spin_lock_bh(&group->lock);
+		group->trimming = change->trimming;
+		spin_unlock_bh(&group->lock);
+	}
 	event.timing.heartbeat = t.heartbeat;
 	event.timing.timeout_min = t.timeout_min;
 	event.timing.timeout_max = t.timeout_max;
@@ -458,7 +466,7 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 }
 
 /**
- * paxos_group_set - change the log size, the timing or the key of a group
+ * paxos_group_set - change the log size, the trim policy, the timing or the key of a group
  * @group: the group
  * @change: the changes
  * @extack: set to the reason on failure

@@ -7,9 +7,9 @@
 #include <linux/time64.h>
 
 #include "addr.h"
+#include "group.h"
 
 struct netlink_ext_ack;
-struct paxos_group;
 struct paxos_net;
 
 /* Defaults of group-new. */
@@ -51,6 +51,7 @@ struct paxos_timing {
  * @quorum_1: size of a phase 1 quorum, 0 = a majority
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
  * @timing: heartbeats and election timeouts
+ * @trimming: when the log is to be trimmed; policy 0 = manually
  * @manual_return: if the node loses its state, it does not get its vote back by itself
  * @key: PAXOS_KEY_LEN bytes, NULL = "auth none"
  * @key_file: path that the key was read from, NULL = unknown
@@ -70,6 +71,7 @@ struct paxos_group_params {
 	u8 quorum_1;
 	u8 quorum_2;
 	struct paxos_timing timing;
+	struct paxos_trimming trimming;
 	bool manual_return;
 	const u8 *key;
 	const char *key_file;
@@ -82,6 +84,7 @@ struct paxos_group_params {
  * struct paxos_group_change - changes to a group
  * @log_size: bytes of memory for the log, 0 = no change
  * @timing: heartbeats and election timeouts
+ * @trimming: when the log is to be trimmed; policy 0 = no change
  * @key: PAXOS_KEY_LEN bytes of a new key, NULL = no change
  * @key_file: path that the key was read from, NULL = unknown
  * @force: refuse datagrams with the old key at once, even if some members lack the new one
@@ -89,6 +92,7 @@ struct paxos_group_params {
 struct paxos_group_change {
 	u64 log_size;
 	struct paxos_timing timing;
+	struct paxos_trimming trimming;
 	const u8 *key;
 	const char *key_file;
 	bool force;

@@ -21,6 +21,16 @@ struct paxos_socket;
 struct paxos_stats;
 
 /**
+ * struct paxos_trimming - when the log is to be trimmed; a program does it
+ * @policy: enum paxos_trim_policy
+ * @keep: for PAXOS_TRIM_KEEP, the number of instances that stay
+ */
+struct paxos_trimming {
+	u32 policy;
+	u64 keep;
+};
+
+/**
  * struct paxos_group - a group at this node
  * @id: the group's id on the wire
  * @name: the group's name on this host, padded with zeros, because it is a hash key
@@ -39,6 +49,7 @@ struct paxos_stats;
  * @write_at: time in ms when @write runs, U64_MAX = it is not queued; 0 = it is due or running, or
  *	no journal is open
  * @journal_size: length of the journal in bytes, 0 = none was read
+ * @trimming: when the log is to be trimmed
  * @sequence: sequence number of the last datagram
  * @socket: socket that is bound to @local; valid in an RCU read side or under the namespace's
  *	mutex, until a grace period after the group is dead
@@ -76,6 +87,7 @@ struct paxos_group {
 	const char *offline;
 	u64 write_at;
 	u64 journal_size;
+	struct paxos_trimming trimming;
 	u64 sequence;
 	struct paxos_socket *socket;
 	struct paxos_socket *other_socket;

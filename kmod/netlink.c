@@ -32,6 +32,7 @@ BEGINS_WITH_GROUP(BARRIER);
 BEGINS_WITH_GROUP(SUBMIT);
 BEGINS_WITH_GROUP(CHANNEL);
 BEGINS_WITH_GROUP(COUNTER);
+BEGINS_WITH_GROUP(SNAPSHOT);
 
 /**
  * paxos_nl_refuse - set the reason and the attribute for a refused request

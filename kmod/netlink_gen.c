@@ -18,7 +18,7 @@ static const struct nla_policy paxos_group_get_nl_policy[PAXOS_A_GROUP_NAME + 1]
 };
 
 /* PAXOS_CMD_GROUP_NEW - do */
-static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_JOURNAL_FILE + 1] = {
+static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_KEEP + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_NODE] = NLA_POLICY_RANGE(NLA_U32, 1, PAXOS_NODE_MAX),
@@ -41,10 +41,12 @@ static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_JOURNAL_F
 	[PAXOS_A_GROUP_MANUAL_RETURN] = { .type = NLA_FLAG, },
 	[PAXOS_A_GROUP_JOURNAL_FD] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_JOURNAL_FILE] = { .type = NLA_NUL_STRING, .len = PAXOS_PATH_MAX, },
+	[PAXOS_A_GROUP_TRIM_POLICY] = NLA_POLICY_RANGE(NLA_U32, 1, 3),
+	[PAXOS_A_GROUP_KEEP] = { .type = NLA_U64, },
 };
 
 /* PAXOS_CMD_GROUP_SET - do */
-static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_KEY_FILE + 1] = {
+static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_KEEP + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_IPV4] = { .type = NLA_U32, },
@@ -57,6 +59,8 @@ static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_KEY_FILE 
 	[PAXOS_A_GROUP_KEY] = NLA_POLICY_EXACT_LEN(PAXOS_KEY_LEN),
 	[PAXOS_A_GROUP_KEY_FILE] = { .type = NLA_NUL_STRING, .len = PAXOS_PATH_MAX, },
 	[PAXOS_A_GROUP_FORCE] = { .type = NLA_FLAG, },
+	[PAXOS_A_GROUP_TRIM_POLICY] = NLA_POLICY_RANGE(NLA_U32, 1, 3),
+	[PAXOS_A_GROUP_KEEP] = { .type = NLA_U64, },
 };
 
 /* PAXOS_CMD_GROUP_DEL - do */
@@ -147,7 +151,7 @@ static const struct nla_policy paxos_ballot_accept_nl_policy[PAXOS_A_BALLOT_VALU
 	[PAXOS_A_BALLOT_CLIENT] = { .type = NLA_U64, },
 	[PAXOS_A_BALLOT_SEQUENCE] = { .type = NLA_U64, },
 	[PAXOS_A_BALLOT_DIGEST] = { .type = NLA_U64, },
-	[PAXOS_A_BALLOT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 4),
+	[PAXOS_A_BALLOT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 5),
 	[PAXOS_A_BALLOT_VALUE] = { .type = NLA_BINARY, },
 };
 
@@ -218,7 +222,7 @@ static const struct nla_policy paxos_submit_nl_policy[PAXOS_A_SUBMIT_KIND + 1] =
 	[PAXOS_A_SUBMIT_CLIENT] = { .type = NLA_U64, },
 	[PAXOS_A_SUBMIT_SEQUENCE] = { .type = NLA_U64, },
 	[PAXOS_A_SUBMIT_VALUE] = { .type = NLA_BINARY, },
-	[PAXOS_A_SUBMIT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 4),
+	[PAXOS_A_SUBMIT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 5),
 };
 
 /* PAXOS_CMD_CHANNEL - do */
@@ -241,8 +245,39 @@ static const struct nla_policy paxos_group_recover_nl_policy[PAXOS_A_GROUP_NAME 
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 };
 
+/* PAXOS_CMD_BASE_GET - do */
+static const struct nla_policy paxos_base_get_nl_policy[PAXOS_A_SNAPSHOT_INSTANCE + 1] = {
+	[PAXOS_A_SNAPSHOT_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_SNAPSHOT_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_SNAPSHOT_INSTANCE] = { .type = NLA_U64, },
+};
+
+/* PAXOS_CMD_BASE_CHECK - do */
+static const struct nla_policy paxos_base_check_nl_policy[PAXOS_A_SNAPSHOT_BASE + 1] = {
+	[PAXOS_A_SNAPSHOT_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_SNAPSHOT_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_SNAPSHOT_INSTANCE] = { .type = NLA_U64, },
+	[PAXOS_A_SNAPSHOT_BASE] = { .type = NLA_BINARY, },
+};
+
+/* PAXOS_CMD_BASE_SET - do */
+static const struct nla_policy paxos_base_set_nl_policy[PAXOS_A_SNAPSHOT_BASE + 1] = {
+	[PAXOS_A_SNAPSHOT_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_SNAPSHOT_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_SNAPSHOT_INSTANCE] = { .type = NLA_U64, },
+	[PAXOS_A_SNAPSHOT_BASE] = { .type = NLA_BINARY, },
+};
+
+/* PAXOS_CMD_TRANSFER_KEY_GET - do */
+static const struct nla_policy paxos_transfer_key_get_nl_policy[PAXOS_A_SNAPSHOT_KEY_ID + 1] = {
+	[PAXOS_A_SNAPSHOT_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_SNAPSHOT_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_SNAPSHOT_NONCES] = NLA_POLICY_EXACT_LEN(PAXOS_NONCES_LEN),
+	[PAXOS_A_SNAPSHOT_KEY_ID] = { .type = NLA_U32, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[27] = {
+const struct genl_ops paxos_nl_ops[31] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -254,14 +289,14 @@ const struct genl_ops paxos_nl_ops[27] = {
 		.cmd		= PAXOS_CMD_GROUP_NEW,
 		.doit		= paxos_nl_group_new_doit,
 		.policy		= paxos_group_new_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_JOURNAL_FILE,
+		.maxattr	= PAXOS_A_GROUP_KEEP,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
 		.cmd		= PAXOS_CMD_GROUP_SET,
 		.doit		= paxos_nl_group_set_doit,
 		.policy		= paxos_group_set_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_KEY_FILE,
+		.maxattr	= PAXOS_A_GROUP_KEEP,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
@@ -433,6 +468,34 @@ const struct genl_ops paxos_nl_ops[27] = {
 		.doit		= paxos_nl_group_recover_doit,
 		.policy		= paxos_group_recover_nl_policy,
 		.maxattr	= PAXOS_A_GROUP_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_BASE_GET,
+		.doit		= paxos_nl_base_get_doit,
+		.policy		= paxos_base_get_nl_policy,
+		.maxattr	= PAXOS_A_SNAPSHOT_INSTANCE,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_BASE_CHECK,
+		.doit		= paxos_nl_base_check_doit,
+		.policy		= paxos_base_check_nl_policy,
+		.maxattr	= PAXOS_A_SNAPSHOT_BASE,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_BASE_SET,
+		.doit		= paxos_nl_base_set_doit,
+		.policy		= paxos_base_set_nl_policy,
+		.maxattr	= PAXOS_A_SNAPSHOT_BASE,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_TRANSFER_KEY_GET,
+		.doit		= paxos_nl_transfer_key_get_doit,
+		.policy		= paxos_transfer_key_get_nl_policy,
+		.maxattr	= PAXOS_A_SNAPSHOT_KEY_ID,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 };

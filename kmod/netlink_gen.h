@@ -13,7 +13,7 @@
 #include <linux/paxos.h>
 
 /* Ops table for paxos */
-extern const struct genl_ops paxos_nl_ops[27];
+extern const struct genl_ops paxos_nl_ops[31];
 
 int paxos_nl_group_get_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
@@ -52,6 +52,10 @@ int paxos_nl_submit_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_channel_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_member_role_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_recover_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_base_get_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_base_check_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_base_set_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_transfer_key_get_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	PAXOS_NLGRP_DECIDED,

@@ -88,6 +88,23 @@ static int get_timing(struct genl_info *info, struct paxos_timing *timing)
 			   "invalid timeout-max: expected 1 to 3600000 ms", &timing->timeout_max);
 }
 
+static int get_trimming(struct genl_info *info, struct paxos_trimming *trimming)
+{
+	struct nlattr *policy = info->attrs[PAXOS_A_GROUP_TRIM_POLICY];
+	struct nlattr *keep = info->attrs[PAXOS_A_GROUP_KEEP];
+
+	if (policy)
+		trimming->policy = nla_get_u32(policy);
+	if (trimming->policy == PAXOS_TRIM_KEEP)
+		return paxos_nl_get_u64(info, PAXOS_A_GROUP_KEEP,
+					"keep is missing, but trim-policy is keep",
+					&trimming->keep);
+	if (keep)
+		return paxos_nl_refuse(info->extack, -EINVAL, keep,
+				       "keep is set, but trim-policy is not keep");
+	return 0;
+}
+
 /* Reads the key and the path that it was read from. */
 static int get_key(struct genl_info *info, const u8 **key, const char **file)
 {
@@ -182,6 +199,7 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 		get_limited(info, PAXOS_A_GROUP_QUORUM_2, PAXOS_VOTERS_MAX,
 			    "invalid quorum-2: expected 1 to 15 voters", &quorum_2) ? :
 		get_timing(info, &params->timing) ? :
+		get_trimming(info, &params->trimming) ? :
 		get_log_size(info, &params->log_size);
 	params->manual_return = nla_get_flag(attrs[PAXOS_A_GROUP_MANUAL_RETURN]);
 	params->quorum_1 = quorum_1;
@@ -229,7 +247,8 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group_change change = { };
 	struct nlattr **attrs = info->attrs;
 	const bool changes = attrs[PAXOS_A_GROUP_LOG_SIZE] || attrs[PAXOS_A_GROUP_HEARTBEAT] ||
-			     attrs[PAXOS_A_GROUP_TIMEOUT_MIN] ||
+			     attrs[PAXOS_A_GROUP_TIMEOUT_MIN] || attrs[PAXOS_A_GROUP_TRIM_POLICY] ||
+			     attrs[PAXOS_A_GROUP_KEEP] ||
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MAX] || attrs[PAXOS_A_GROUP_KEY];
 	int error;
 
@@ -237,11 +256,12 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 		return set_local(info, group, changes);
 	if (!changes)
 		return paxos_nl_missing(info->extack, PAXOS_A_GROUP_LOG_SIZE,
-					"no change: set log-size, a time, the key or the local address");
+					"no change: set log-size, trim-policy, a time, the key or the local address");
 	change.force = nla_get_flag(attrs[PAXOS_A_GROUP_FORCE]);
 	error = get_key(info, &change.key, &change.key_file) ? :
 		get_log_size(info, &change.log_size) ? :
 		get_timing(info, &change.timing) ? :
+		get_trimming(info, &change.trimming) ? :
 		paxos_group_set(group, &change, info->extack);
 	if (!error)
 		paxos_notify_group(group);

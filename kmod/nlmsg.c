@@ -9,6 +9,7 @@
 #include <linux/paxos.h>
 
 #include "core/bootstrap.h"
+#include "core/catchup.h"
 #include "core/rekey.h"
 #include "group.h"
 #include "nlmsg.h"
@@ -170,6 +171,22 @@ static int put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
+static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)
+{
+	const struct paxos_trimming *trimming = &group->trimming;
+	const struct paxos_core *core = &group->core;
+
+	if (nla_put_u32(skb, PAXOS_A_GROUP_TRIM_POLICY, trimming->policy) ||
+	    (trimming->policy == PAXOS_TRIM_KEEP &&
+	     paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_KEEP, trimming->keep)) ||
+	    (paxos_catchup_needs_snapshot(core) &&
+	     nla_put_flag(skb, PAXOS_A_GROUP_NEEDS_SNAPSHOT)) ||
+	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_CLOSED, core->log.closed) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_HORIZON, core->log.horizon))
+		return -EMSGSIZE;
+	return 0;
+}
+
 static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
@@ -268,6 +285,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_key(skb, group) ? :
 			put_state(skb, group) ? :
 			put_journal(skb, group) ? :
+			put_trimming(skb, group) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->pool.limit) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, group->pool.used) ? :
 			(admin ? put_secrets(skb, group) : 0);

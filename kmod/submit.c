@@ -122,7 +122,7 @@ static int find_in_memory(struct source *source, union place *place, u32 *length
 static int find_values(const struct paxos_submit *submit, struct source *source, union place *place,
 		       u32 *length, u32 n, struct netlink_ext_ack *extack)
 {
-	if (submit->kind != PAXOS_KIND_VALUE) {
+	if (submit->kind == PAXOS_KIND_CLOSE) {
 		memset(length, 0, n * sizeof(*length));
 		return 0;
 	}

@@ -80,7 +80,7 @@ static void set_identity(struct paxos_core *core, const struct paxos_membership 
 }
 
 /**
- * paxos_bootstrap_restore - give a node the identity that its journal has
+ * paxos_bootstrap_restore - give a node the identity that its journal or a snapshot has
  * @core: the group, without an identity
  * @m: the first membership
  * @descent: the recoveries of the group
@@ -508,19 +508,10 @@ static void compare_hash(struct paxos_core *core, u8 from, const struct paxos_ms
 {
 	const struct paxos_log *log = &core->log;
 	u64 prefix = msg->hello.prefix;
-	const struct paxos_slot *slot;
-	u64 hash;
 
 	if (!prefix || prefix < log->trim || prefix > log->prefix)
 		return;
-	slot = paxos_log_find(log, prefix);
-	if (prefix == log->trim)
-		hash = log->trim_hash;
-	else if (slot)
-		hash = slot->hash;
-	else
-		return;
-	if (hash != msg->hello.hash)
+	if (paxos_log_hash(log, prefix) != msg->hello.hash)
 		paxos_core_alarm(core, PAXOS_ALARM_DIVERGENCE, from, prefix, ob);
 }
 
@@ -659,11 +650,6 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (!known) {
 		memset(&peer->replay, 0, sizeof(peer->replay));
 		paxos_peer_is_new(peer, header);
-		/*
-		 * After its restart, the member may have other instances. So ask all members again
-		 * whether they have trimmed those that this node needs. P20
-		 */
-		core->catchup.gone_nonce = core->nonce + 1;
 	}
 	record_hello(core, msg, header, same);
 	if (answers) {

@@ -47,20 +47,20 @@ static u64 end_of_gap(const struct paxos_core *core, u64 from, u64 upto)
 }
 
 /* Is a member up, and does it have a higher decided prefix? */
-static bool is_ahead(struct paxos_core *core, u8 node)
+static bool is_ahead(const struct paxos_core *core, u8 node)
 {
 	const struct paxos_peer *peer;
 
 	if (!node)
 		return false;
-	peer = paxos_core_peer(core, node);
+	peer = &core->peer[node - 1];
 	return peer->present && paxos_core_hears(core, peer) && peer->prefix > core->log.prefix;
 }
 
 /* Is a member ahead, and has it not trimmed the next instance that this node needs? */
-static bool has_next(struct paxos_core *core, u8 node)
+static bool has_next(const struct paxos_core *core, u8 node)
 {
-	return is_ahead(core, node) && paxos_core_peer(core, node)->trim <= core->log.prefix;
+	return is_ahead(core, node) && core->peer[node - 1].trim <= core->log.prefix;
 }
 
 /*
@@ -259,24 +259,6 @@ static int find_request(const struct paxos_core *core, u8 from, const struct pax
 }
 
 /**
- * paxos_catchup_is_trimmed - has a member trimmed an instance that this node asked for?
- * @core: the group
- * @from: the member that sent @msg
- * @msg: the message
- *
- * VALUES have the membership at the trim point only if they answer a LEARN for a trimmed instance.
- * P23a
- *
- * Return: true if it has.
- */
-bool paxos_catchup_is_trimmed(const struct paxos_core *core, u8 from, const struct paxos_msg *msg)
-{
-	const int i = find_request(core, from, msg);
-
-	return i >= 0 && core->catchup.request[i].asked <= msg->values.trim;
-}
-
-/**
  * paxos_catchup_answered - update the requests after VALUES came
  * @core: the group
  * @from: the member that sent @msg
@@ -318,78 +300,67 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 }
 
 /**
- * paxos_catchup_elsewhere - find a member that has not trimmed the next instance
+ * paxos_catchup_needs_snapshot - have all members that answer trimmed the next instance?
  * @core: the group
  *
- * Return: true if there is one; this node asks it from now on.
+ * This is only advice for programs, so a member that names a false trim point does no harm. P39
+ *
+ * Context: any, under the group's lock; O(members).
+ * Return: true if this node cannot catch up without a snapshot.
  */
-bool paxos_catchup_elsewhere(struct paxos_core *core)
+bool paxos_catchup_needs_snapshot(const struct paxos_core *core)
 {
-	struct paxos_catchup *c = &core->catchup;
+	bool trimmed = false;
 	u64 members;
 
-	/* A member that answers HELLOs is up. Only its VALUES were lost, so it is not silent. */
-	for (members = core->members & c->silent; members; members &= members - 1) {
-		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
+	for (members = core->members; members; members &= members - 1) {
+		const u8 node = (u8)(__ffs64(members) + 1);
 
-		if (peer->answered_at && core->now - peer->answered_at < PAXOS_SILENT_MS)
-			c->silent &= ~(members & -members);
+		if (!has_next(core, node))
+			trimmed |= is_ahead(core, node);
+		else if (!(core->catchup.silent & paxos_node_bit(node)))
+			return false;
 	}
-	c->source = next_source(core);
-	if (!has_next(core, c->source) || (c->silent & paxos_node_bit(c->source)))
-		return false;
-	catchup_begin(core, c->source);
-	return true;
+	return trimmed && paxos_core_has_identity(core);
 }
 
 /**
- * paxos_catchup_is_gone - have all members trimmed the next instance?
+ * paxos_catchup_trimmed - ask another member, because this one has trimmed the next instance
  * @core: the group
- * @ob: the outbox
- *
- * Ask each member, because its last HELLO may have been delayed in the network. A member that
- * is down does not answer, so stop waiting after PAXOS_SILENT_MS. If it still sends HELLOs, wait
- * ten times as long, because the questions or answers may have been lost. Do not wait for ever,
- * because the member may be faulty. P20, P39
+ * @from: the member that sent @msg
+ * @msg: VALUES, whose trim point is above this node's decided prefix
+ * @ob: the outbox: gets one alarm if no member has the instance. P20
  *
  * Context: any, under the group's lock; O(members).
- * Return: true if no member can have the instance.
+ * Return: PAXOS_REASON_TRIMMED, or UNWANTED if this node did not ask.
  */
-bool paxos_catchup_is_gone(struct paxos_core *core, struct paxos_outbox *ob)
+enum paxos_reason paxos_catchup_trimmed(struct paxos_core *core, u8 from,
+					const struct paxos_msg *msg, struct paxos_outbox *ob)
 {
 	struct paxos_catchup *c = &core->catchup;
-	u64 members, ask = 0;
-	u32 wait = PAXOS_SILENT_MS;
 
-	/*
-	 * For a long time no member has said that the instance is trimmed, so this node may have
-	 * been cut off. Members that were down may be up again, so ask all of them anew.
-	 */
-	if (core->now - c->gone_said_at >= PAXOS_SILENT_MS)
-		c->gone_at = 0;
-	c->gone_said_at = core->now;
-	if (c->gone_prefix != core->log.prefix || !c->gone_at) {
-		c->gone_prefix = core->log.prefix;
-		c->gone_at = max_t(u64, core->now, 1);
-		c->gone_nonce = core->nonce + 1;
+	if (find_request(core, from, msg) < 0)
+		return PAXOS_REASON_UNWANTED;
+	c->source = next_source(core);
+	if (has_next(core, c->source))
+		catchup_begin(core, c->source);
+	if (c->gone != core->log.prefix + 1 && paxos_catchup_needs_snapshot(core)) {
+		c->gone = core->log.prefix + 1;
+		paxos_core_alarm(core, PAXOS_ALARM_TRIMMED_AWAY, from, c->gone, ob);
 	}
-	for (members = core->members; members; members &= members - 1) {
-		const u8 node = (u8)(__ffs64(members) + 1);
-		const struct paxos_peer *peer = paxos_core_peer(core, node);
+	return PAXOS_REASON_TRIMMED;
+}
 
-		/* Unless its latest HELLO proved to be new, the member may have restarted. */
-		if (peer->proved >= c->gone_nonce && peer->heard_at >= peer->greeted_at &&
-		    !has_next(core, node))
-			continue;
-		ask |= paxos_node_bit(node);
-		if (paxos_core_hears(core, peer))
-			wait = 10 * PAXOS_SILENT_MS;
-	}
-	if (core->now - c->gone_at >= wait)
-		return true;
-	if (ask)
-		paxos_core_send_hello(core, ask, true, ob);
-	return !ask;
+/**
+ * paxos_catchup_restart - ask for the instances after a snapshot, without the earlier back-off
+ * @core: the group
+ *
+ * Context: any, under the group's lock; O(members).
+ */
+void paxos_catchup_restart(struct paxos_core *core)
+{
+	core->catchup.silent = 0;
+	catchup_begin(core, next_source(core));
 }
 
 static u32 n_free(const struct paxos_core *core)

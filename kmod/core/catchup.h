@@ -13,11 +13,12 @@ static inline bool paxos_catchup_is_behind(const struct paxos_core *core)
 
 void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target);
 bool paxos_catchup_takes(const struct paxos_core *core, u64 instance);
-bool paxos_catchup_is_trimmed(const struct paxos_core *core, u8 from, const struct paxos_msg *msg);
 void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			    bool progress);
-bool paxos_catchup_elsewhere(struct paxos_core *core);
-bool paxos_catchup_is_gone(struct paxos_core *core, struct paxos_outbox *ob);
+bool paxos_catchup_needs_snapshot(const struct paxos_core *core);
+enum paxos_reason paxos_catchup_trimmed(struct paxos_core *core, u8 from,
+					const struct paxos_msg *msg, struct paxos_outbox *ob);
+void paxos_catchup_restart(struct paxos_core *core);
 void paxos_catchup_no_memory(struct paxos_core *core);
 void paxos_catchup_tick(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_catchup_deadline(const struct paxos_core *core);

@@ -37,7 +37,7 @@ static bool read_change(const struct paxos_core *core, struct paxos_value *value
 	u64 nodes = 0;
 	u32 i;
 
-	if (value->length < sizeof(*w))
+	if (value->length < sizeof(*w) || value->length > PAXOS_INLINE_MAX)
 		return false;
 	paxos_value_read(value, 0, (u8 *)w, sizeof(*w));
 	paxos_wire_read_options(&w->options, o);
@@ -180,25 +180,25 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
  * If voters and addresses stay the same, the change only adds learners. The membership stays the
  * same, so this takes effect at once.
  */
-static void change_decided(struct paxos_core *core, const struct paxos_slot *slot,
+static void change_decided(struct paxos_core *core, u64 instance, struct paxos_value *value,
 			   struct paxos_outbox *ob)
 {
 	const struct paxos_options *now = &core->membership.options;
 	struct paxos_membership *next = &core->next;
 	struct paxos_wire_change w;
 
-	if (next->version || slot->instance > PAXOS_LOG_NO_LIMIT - now->alpha ||
-	    !read_change(core, slot->chosen, &w, next) ||
+	if (next->version || instance > PAXOS_LOG_NO_LIMIT - now->alpha ||
+	    !read_change(core, value, &w, next) ||
 	    be64_to_cpu(w.base) != core->membership.version || w.jumps != core->descent.jumps)
 		return;
 	if (paxos_ballot_is_valid(be64_to_cpu(w.highest)))
 		paxos_claim_take(core, be64_to_cpu(w.highest));
-	seat_members(core, slot->chosen, &w, slot->instance);
+	seat_members(core, value, &w, instance);
 	if (!w.moved && paxos_options_equal(&next->options, now) &&
 	    !memcmp(next->voter, core->membership.voter, sizeof(next->voter)))
 		return;
-	next->version = slot->instance;
-	core->log.limit = slot->instance + now->alpha - 1;
+	next->version = instance;
+	core->log.limit = instance + now->alpha - 1;
 	paxos_outbox_note(ob, PAXOS_NOTE_STATE);
 }
 
@@ -221,12 +221,22 @@ u64 paxos_change_next(struct paxos_core *core, struct paxos_outbox *ob)
 		return 0;
 	if (!paxos_fragment_check_change(core, instance, slot->chosen, ob))
 		return 0;
-	change_decided(core, slot, ob);
+	change_decided(core, instance, slot->chosen, ob);
 	return paxos_log_advance(&core->log, core->descent.origin, instance);
 }
 
+static struct paxos_value *find_kept(const struct paxos_core *core, u64 instance)
+{
+	int i;
+
+	for (i = 0; i < PAXOS_BASE_CHANGES; i++)
+		if (core->kept[i].instance == instance)
+			return core->kept[i].value;
+	return NULL;
+}
+
 /**
- * paxos_change_kept - get the change that is in force at the trim point
+ * paxos_change_kept - get a change that is in force or pending at the trim point
  * @core: the group
  * @entry: names instance and value
  *
@@ -238,10 +248,9 @@ u64 paxos_change_next(struct paxos_core *core, struct paxos_outbox *ob)
 struct paxos_value *paxos_change_kept(const struct paxos_core *core,
 				      const struct paxos_entry *entry)
 {
-	if (!core->base || entry->instance != core->base_at ||
-	    !paxos_vid_equal(&core->base->id, &entry->id))
-		return NULL;
-	return core->base;
+	struct paxos_value *value = find_kept(core, entry->instance);
+
+	return value && paxos_vid_equal(&value->id, &entry->id) ? value : NULL;
 }
 
 /**
@@ -402,91 +411,112 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 	paxos_quiesce_member_changed(core);
 }
 
-/*
- * Get the instance of the change before the one at @version. Returns U64_MAX if that is not known,
- * because a bit has flipped in this node's memory.
+/**
+ * paxos_change_at - find the changes that matter at an instance
+ * @core: the group
+ * @instance: the instance, from the trim point to the decided prefix
+ * @change: PAXOS_BASE_CHANGES entries, filled in without new references
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; O(changes above @instance).
+ * Return: false if a bit of a change has flipped in memory. This node then repairs it.
  */
-static u64 version_before(struct paxos_core *core, u64 version, struct paxos_outbox *ob)
+bool paxos_change_at(struct paxos_core *core, u64 instance, struct paxos_change *change,
+		     struct paxos_outbox *ob)
 {
-	const struct paxos_slot *slot = paxos_log_find(&core->log, version);
+	u64 version = core->next.version ? core->next.version : core->membership.version;
 	struct paxos_wire_change w;
 
-	if (PAXOS_VIOLATED(!slot) || !paxos_fragment_check_change(core, version, slot->chosen, ob))
-		return U64_MAX;
-	paxos_value_read(slot->chosen, 0, (u8 *)&w, sizeof(w));
-	return be64_to_cpu(w.base);
+	memset(change, 0, PAXOS_BASE_CHANGES * sizeof(*change));
+	while (version != core->first.version && !change[PAXOS_BASE_IN_FORCE].value) {
+		const struct paxos_slot *slot = paxos_log_find(&core->log, version);
+		struct paxos_value *value = slot ? slot->chosen : find_kept(core, version);
+
+		if (PAXOS_VIOLATED(!value) ||
+		    !paxos_fragment_check_change(core, version, value, ob))
+			return false;
+		if (version <= instance)
+			change[paxos_change_stage(core, version, instance)] =
+				(struct paxos_change){ version, value };
+		paxos_value_read(value, 0, (u8 *)&w, sizeof(w));
+		version = be64_to_cpu(w.base);
+	}
+	return true;
+}
+
+static void keep_changes(struct paxos_core *core, const struct paxos_change *change)
+{
+	int i;
+
+	for (i = 0; i < PAXOS_BASE_CHANGES; i++)
+		paxos_value_get(change[i].value);
+	paxos_change_release(core->kept);
+	memcpy(core->kept, change, sizeof(core->kept));
 }
 
 /**
- * paxos_change_trim - keep what later learners need of the membership before a trim
+ * paxos_change_trim - trim the log, and keep the changes that matter at the new trim point
  * @core: the group
  * @to: last instance to trim, at most the decided prefix
  * @ob: the outbox
  *
- * A node that continues at the trim point has to know the membership that is in force there. So the
- * trim point never lies between a change and the instance where it takes effect, and this node
- * keeps the last change below the trim point. P23a
+ * The journal and later snapshots need these changes. P23a
  *
  * Context: any, under the group's lock; O(changes above @to).
- * Return: last instance that may be trimmed.
+ * Return: false if nothing was trimmed, because a change is damaged.
  */
-u64 paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
+bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
-	u64 version = core->next.version ? core->next.version : core->membership.version;
+	struct paxos_change change[PAXOS_BASE_CHANGES];
 
-	while (version > core->log.trim && version != core->first.version) {
-		if (version <= to && to - version >= core->membership.options.alpha - 1) {
-			paxos_value_put(core->base);
-			core->base = paxos_value_get(paxos_log_find(&core->log, version)->chosen);
-			core->base_at = version;
-			break;
-		}
-		if (version <= to)
-			to = version - 1;
-		version = version_before(core, version, ob);
-		if (version == U64_MAX)
-			return core->log.trim;
+	if (to <= core->log.trim)
+		return true;
+	/* A damaged change that is kept already must not stop trims, because the log would fill. */
+	if (core->next.version ||
+	    core->membership.version > core->kept[PAXOS_BASE_IN_FORCE].instance) {
+		if (!paxos_change_at(core, to, change, ob))
+			return false;
+		keep_changes(core, change);
 	}
-	return to;
+	paxos_log_trim(&core->log, to);
+	paxos_core_record(core);
+	return true;
 }
 
 /**
- * paxos_change_learn - get the membership at a member's trim point
+ * paxos_change_fits - can these changes from a base or a journal be those of a later instance?
  * @core: the group
- * @msg: VALUES, whose trim point is above this node's decided prefix
- * @change: set to the change in force there, whose reference belongs to the caller; NULL = the
- *	first membership is in force
- * @ob: the outbox
+ * @instance: the instance, above the decided prefix
+ * @change: PAXOS_BASE_CHANGES entries
  *
  * Context: any, under the group's lock.
- * Return: PAXOS_REASON_OK, or why this node must not continue at the trim point.
+ * Return: false if they contradict each other, or the changes that this node has decided.
  */
-enum paxos_reason paxos_change_learn(struct paxos_core *core, const struct paxos_msg *msg,
-				     struct paxos_value **change, struct paxos_outbox *ob)
+bool paxos_change_fits(const struct paxos_core *core, u64 instance,
+		       const struct paxos_change *change)
 {
-	const struct paxos_entry *entry = &msg->entry[0];
-	enum paxos_reason reason = PAXOS_REASON_OK;
+	u64 version[PAXOS_BASE_CHANGES], last = core->first.version;
 	struct paxos_wire_change w;
 	struct paxos_membership m;
+	int i;
 
-	*change = NULL;
-	if (!msg->n_entries || entry->instance > msg->values.trim)
-		return PAXOS_REASON_OK;
-	if (entry->kind != PAXOS_KIND_MEMBERSHIP || !entry->carried)
-		return PAXOS_REASON_FIELD;
-	*change = paxos_fragment_copy_inline(core, entry, false, &reason);
-	/* P39: the voters that it names must have decided the instances up to the trim point. */
-	if (*change && entry->instance > core->membership.version &&
-	    (!read_change(core, *change, &w, &m) ||
-	     !paxos_claim_decided(core, &m, msg->values.trim))) {
-		paxos_value_put(*change);
-		*change = NULL;
-		return PAXOS_REASON_UNWANTED;
+	for (i = 0; i < PAXOS_BASE_CHANGES; version[i++] = last) {
+		const u64 at = change[i].instance;
+
+		if (!change[i].value)
+			continue;
+		if (at <= last || at > instance || paxos_change_stage(core, at, instance) != i ||
+		    !read_change(core, change[i].value, &w, &m) ||
+		    (i == PAXOS_BASE_PENDING && be64_to_cpu(w.base) != last))
+			return false;
+		if (at <= core->log.prefix && at != core->membership.version &&
+		    at != core->next.version)
+			return false;
+		last = at;
 	}
-	/* This node is about to skip its whole log. If that is full, free it for the change. */
-	if (reason == PAXOS_REASON_FULL)
-		paxos_log_trim(&core->log, paxos_change_trim(core, core->log.prefix, ob));
-	return reason;
+	return version[PAXOS_BASE_IN_FORCE] >= core->membership.version &&
+	       (version[PAXOS_BASE_IN_FORCE] >= core->next.version ||
+		version[PAXOS_BASE_PENDING] == core->next.version);
 }
 
 /*
@@ -506,34 +536,32 @@ static void keep_former_voters(struct paxos_core *core)
 }
 
 /**
- * paxos_change_skip - use the membership at the trim point where this node continues
+ * paxos_change_skip - use the memberships at the trim point where this node continues
  * @core: the group, which has just skipped the instances up to there
- * @change: as from paxos_change_learn(); this takes over the reference
- * @instance: instance of the change
+ * @change: changes that paxos_change_fits() has accepted; the group takes references
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
  */
-void paxos_change_skip(struct paxos_core *core, struct paxos_value *change, u64 instance,
+void paxos_change_skip(struct paxos_core *core, const struct paxos_change *change,
 		       struct paxos_outbox *ob)
 {
+	const struct paxos_change *in_force = &change[PAXOS_BASE_IN_FORCE];
+	const struct paxos_change *pending = &change[PAXOS_BASE_PENDING];
 	const u64 before = core->membership.version;
 	struct paxos_wire_change w;
 
-	paxos_value_put(core->base);
-	core->base = change;
-	core->base_at = instance;
-	core->next.version = 0;
-	core->log.limit = PAXOS_LOG_NO_LIMIT;
+	keep_changes(core, change);
 	/* The change may build on one that this node has skipped, so do not compare that. */
-	if (!change || instance <= core->membership.version ||
-	    !read_change(core, change, &w, &core->next))
-		return;
-	core->next.version = instance;
-	seat_members(core, change, &w, instance);
-	paxos_change_switch(core, ob);
-	if (be64_to_cpu(w.base) != before)
-		keep_former_voters(core);
+	if (in_force->instance > before && read_change(core, in_force->value, &w, &core->next)) {
+		core->next.version = in_force->instance;
+		seat_members(core, in_force->value, &w, in_force->instance);
+		paxos_change_switch(core, ob);
+		if (be64_to_cpu(w.base) != before)
+			keep_former_voters(core);
+	}
+	if (pending->value)
+		change_decided(core, pending->instance, pending->value, ob);
 }
 
 /*

@@ -15,6 +15,13 @@ static inline bool paxos_change_is_pending(const struct paxos_core *core)
 	return core->next.version;
 }
 
+/* What is the change of instance @version at a later @instance? Returns PAXOS_BASE_*. P23 */
+static inline int paxos_change_stage(const struct paxos_core *core, u64 version, u64 instance)
+{
+	return instance - version >= core->membership.options.alpha - 1 ? PAXOS_BASE_IN_FORCE :
+									  PAXOS_BASE_PENDING;
+}
+
 u64 paxos_change_next(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struct paxos_outbox *ob);
 void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob);
@@ -22,10 +29,12 @@ struct paxos_value *paxos_change_kept(const struct paxos_core *core,
 				      const struct paxos_entry *entry);
 bool paxos_change_repair(struct paxos_core *core, struct paxos_value *value,
 			 const struct paxos_entry *entry);
-u64 paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob);
-enum paxos_reason paxos_change_learn(struct paxos_core *core, const struct paxos_msg *msg,
-				     struct paxos_value **change, struct paxos_outbox *ob);
-void paxos_change_skip(struct paxos_core *core, struct paxos_value *change, u64 instance,
+bool paxos_change_at(struct paxos_core *core, u64 instance, struct paxos_change *change,
+		     struct paxos_outbox *ob);
+bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob);
+bool paxos_change_fits(const struct paxos_core *core, u64 instance,
+		       const struct paxos_change *change);
+void paxos_change_skip(struct paxos_core *core, const struct paxos_change *change,
 		       struct paxos_outbox *ob);
 void paxos_change_forget_hellos(struct paxos_core *core);
 void paxos_change_add_peer(struct paxos_core *core, u8 node);

@@ -84,50 +84,6 @@ bool paxos_claim_ballot(struct paxos_core *core, u8 from, u64 ballot, struct pax
 	return false;
 }
 
-/* According to its latest HELLO, could this voter have voted for a value in this instance? */
-static bool may_have_voted(struct paxos_core *core, const struct paxos_voter *voter, u64 instance)
-{
-	const struct paxos_peer *peer = paxos_core_peer(core, voter->node);
-	const struct paxos_log *log = &core->log;
-
-	if (voter->node == core->config.node)
-		return core->state != PAXOS_STATE_VOTING || instance <= log->prefix + log->window;
-	/* A member that is silent may have voted since. */
-	if (!paxos_core_hears(core, peer))
-		return true;
-	/* If the voter has lost its state, its HELLO does not show what it voted for before. */
-	return memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES) ||
-	       peer->prefix > U64_MAX - log->window || instance <= peer->prefix + log->window;
-}
-
-/**
- * paxos_claim_decided - can an instance be decided?
- * @core: the group
- * @m: the membership that is in force there
- * @instance: the instance
- *
- * It can if two members have it. Otherwise a quorum must have voted for it, and a voter votes at
- * most a window above its decided prefix. If this node knows only outdated prefixes of the voters,
- * the answer may be false until their next HELLOs arrive.
- *
- * Context: any, under the group's lock; O(members).
- * Return: false if too many voters are too far behind.
- */
-bool paxos_claim_decided(struct paxos_core *core, const struct paxos_membership *m, u64 instance)
-{
-	u64 members, voters = 0;
-	int i, have = 0;
-
-	for (members = core->members; members; members &= members - 1)
-		have += core->peer[__ffs64(members)].prefix >= instance;
-	if (have > 1)
-		return true;
-	for (i = 0; i < m->options.quorum.voters; i++)
-		if (may_have_voted(core, &m->voter[i], instance))
-			voters |= paxos_node_bit(m->voter[i].node);
-	return paxos_quorum_has(voters, m->options.quorum.phase_2);
-}
-
 /**
  * paxos_claim_highest - get the highest decided prefix that a member has reported
  * @core: the group

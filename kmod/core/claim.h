@@ -16,7 +16,6 @@
 
 bool paxos_claim_ballot(struct paxos_core *core, u8 from, u64 ballot, struct paxos_outbox *ob);
 bool paxos_claim_take(struct paxos_core *core, u64 ballot);
-bool paxos_claim_decided(struct paxos_core *core, const struct paxos_membership *m, u64 instance);
 u64 paxos_claim_highest(const struct paxos_core *core);
 
 #endif

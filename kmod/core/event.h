@@ -32,6 +32,9 @@ enum paxos_event_type {
 	PAXOS_EVENT_DROP_BARRIER,	/* the program no longer waits for the read */
 	PAXOS_EVENT_KEY,	/* change the key, see rekey.c */
 	PAXOS_EVENT_HOLD,	/* the node must not rely on its journal any more */
+	PAXOS_EVENT_GET_BASE,	/* a program makes a snapshot */
+	PAXOS_EVENT_CHECK_BASE,	/* it asks whether a snapshot is from this log */
+	PAXOS_EVENT_SET_BASE,	/* it lets the log continue after a snapshot */
 };
 
 /**
@@ -51,6 +54,8 @@ enum paxos_event_type {
  *	is NULL, with the value @id, whose bytes this node or a voter has
  * @drop: DROP: owner and ballot; DROP_BARRIER: owner and cookie; DROP_OWNER: owner
  * @trim: TRIM: trim up to instance @to; with @force even if no quorum has the instances
+ * @base: GET_BASE, CHECK_BASE, SET_BASE: the base, which GET_BASE fills in, and the number that
+ *	programs see for its instance
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
  * @grant: GRANT: lead by @ballot from instance @first on; RENEW: owner and ballot
@@ -118,6 +123,10 @@ struct paxos_event {
 			u64 to;
 			bool force;
 		} trim;
+		struct {
+			struct paxos_base *bytes;
+			u64 number;
+		} base;
 		struct paxos_durable durable;
 		u8 hold;
 		struct {

@@ -5,14 +5,15 @@
  * P7, P30 to P33a
  */
 
+#include "base.h"
 #include "journal.h"
 
 static_assert(sizeof(struct paxos_journal_node) +
 	      PAXOS_NODE_MAX * sizeof(struct paxos_journal_member) +
 	      PAXOS_VOTERS_MAX * sizeof(struct paxos_wire_voter) +
 	      PAXOS_WIRE_JUMPS * sizeof(struct paxos_wire_jump) +
-	      sizeof(struct paxos_journal_slot) + sizeof(struct paxos_wire_change) +
-	      PAXOS_NODE_MAX * sizeof(struct paxos_wire_seat) <= PAXOS_BATCH_NODE_MAX,
+	      PAXOS_BASE_CHANGES * (sizeof(struct paxos_journal_slot) + PAXOS_INLINE_MAX) <=
+	      PAXOS_BATCH_NODE_MAX,
 	      "the node always has room");
 
 /* Most slots that paxos_journal_fill() looks at in one call, and bytes after which it returns. */
@@ -121,7 +122,7 @@ static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 	j->sightings = core->sightings;
 }
 
-/* P23a: the first membership and the one at the trim point. The log has the later ones. */
+/* P23a: the first membership and those at the trim point. The log has the later ones. */
 static void put_memberships(struct paxos_journal *j, const struct paxos_core *core,
 			    struct paxos_journal_node *node)
 {
@@ -135,24 +136,15 @@ static void put_memberships(struct paxos_journal *j, const struct paxos_core *co
 	node->jumps = core->descent.jumps;
 	paxos_wire_write_options(&node->options, &core->first.options);
 	memcpy(node->origin, core->descent.origin, PAXOS_ID_BYTES);
-	for (i = 0; i < node->voters; i++) {
-		struct paxos_wire_voter w = { .node = core->first.voter[i].node };
-
-		memcpy(w.incarnation, core->first.voter[i].incarnation, PAXOS_ID_BYTES);
-		put_bytes(j, &w, sizeof(w));
-	}
-	for (i = 0; i < node->jumps; i++) {
-		const struct paxos_wire_jump w = {
-			.last = cpu_to_be64(core->descent.jump[i].last),
-			.next = cpu_to_be64(core->descent.jump[i].next),
+	j->length += paxos_base_write_first(core, j->buf + j->length);
+	for (i = 0; i < PAXOS_BASE_CHANGES; i++) {
+		const struct paxos_slot slot = {
+			.instance = core->kept[i].instance,
+			.chosen = core->kept[i].value,
 		};
 
-		put_bytes(j, &w, sizeof(w));
-	}
-	if (core->base) {
-		const struct paxos_slot base = { .instance = core->base_at, .chosen = core->base };
-
-		put_slot(j, &base, PAXOS_BATCH_BYTES);
+		if (slot.chosen)
+			put_slot(j, &slot, PAXOS_BATCH_BYTES);
 	}
 }
 
@@ -181,15 +173,15 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_log *log = &core->log;
-	const struct paxos_slot *slot = paxos_log_find(log, j->durable.prefix);
 	struct paxos_journal_node w = {
 		.boot = cpu_to_be32(core->config.boot),
 		.flags = core->hold == PAXOS_HOLD_OLD ? PAXOS_JOURNAL_OLD : 0,
 		.batch = cpu_to_be64(j->durable.batch),
 		.prefix = cpu_to_be64(j->durable.prefix),
-		.hash = cpu_to_be64(slot ? slot->hash : log->trim_hash),
+		.hash = cpu_to_be64(paxos_log_hash(log, j->durable.prefix)),
 		.trim = cpu_to_be64(log->trim),
 		.trim_hash = cpu_to_be64(log->trim_hash),
+		.horizon = cpu_to_be64(log->horizon),
 		.ballot = cpu_to_be64(core->promise.ballot),
 		.nonce = cpu_to_be64(core->promise.nonce),
 		.from = cpu_to_be64(core->promise.from),

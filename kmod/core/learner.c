@@ -3,11 +3,8 @@
 
 #include "ballot.h"
 #include "catchup.h"
-#include "change.h"
-#include "claim.h"
 #include "fragment.h"
 #include "learner.h"
-#include "submission.h"
 
 static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct paxos_outbox *ob)
 {
@@ -152,24 +149,6 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 	return coming ? PAXOS_REASON_DUPLICATE : PAXOS_REASON_OK;
 }
 
-/*
- * Can the instances up to a member's trim point be decided? This node never learns the instances
- * that it skips, so one member's number is not enough. If a change that this node does not know
- * is in force at the trim point, the voters that this node knows have decided the instances up to
- * the change, or at least those that they may open.
- */
-static bool may_be_decided(struct paxos_core *core, const struct paxos_msg *msg)
-{
-	const struct paxos_log *log = &core->log;
-	u64 instance = msg->values.trim;
-
-	if (msg->n_entries && msg->entry[0].instance <= instance &&
-	    msg->entry[0].instance > core->membership.version)
-		instance = min(msg->entry[0].instance,
-			       min(log->limit, log->prefix + log->window));
-	return paxos_claim_decided(core, &core->membership, instance);
-}
-
 /**
  * paxos_learner_values - receive VALUES: learn chosen values
  * @core: the group
@@ -184,44 +163,18 @@ __flatten
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)
 {
-	struct paxos_log *log = &core->log;
 	enum paxos_reason first = PAXOS_REASON_OK;
-	struct paxos_value *change;
 	bool progress = false;
 	u16 i;
 
 	paxos_core_peer(core, from)->trim = msg->values.trim;
 	paxos_learner_prefix_seen(core, from, msg->values.prefix);
-	if (msg->values.trim > log->prefix) {
-		if (!paxos_catchup_is_trimmed(core, from, msg) ||
-		    !may_be_decided(core, msg))
-			return PAXOS_REASON_UNWANTED;
-		if (paxos_catchup_elsewhere(core) || !paxos_catchup_is_gone(core, ob))
-			return PAXOS_REASON_TRIMMED;
-		first = paxos_change_learn(core, msg, &change, ob);
-		if (first != PAXOS_REASON_OK)
-			return first;
-		/*
-		 * P20: go on at the trim point, and report that the instances up to it are
-		 * missing.
-		 */
-		paxos_core_alarm(core, PAXOS_ALARM_TRIMMED_AWAY, from, log->prefix + 1, ob);
-		paxos_log_skip(log, msg->values.trim, msg->values.hash);
-		/*
-		 * A skipped instance may have one of these values, and this node would never
-		 * know.
-		 */
-		paxos_submission_drop_all(core, ob);
-		paxos_core_record(core);
-		paxos_change_skip(core, change, change ? msg->entry[0].instance : 0, ob);
-	}
+	if (msg->values.trim > core->log.prefix)
+		return paxos_catchup_trimmed(core, from, msg, ob);
 	for (i = 0; i < msg->n_entries; i++) {
 		const struct paxos_entry *entry = &msg->entry[i];
 		enum paxos_reason reason;
 
-		/* This is the change in force at the trim point, see paxos_change_learn(). */
-		if (entry->instance <= msg->values.trim)
-			continue;
 		if (!entry->carried && !paxos_catchup_takes(core, entry->instance))
 			continue;
 		reason = paxos_learner_claim(core, from, entry, ob);

@@ -258,6 +258,15 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 	slot->vbal = ballot;
 }
 
+/* With these two numbers, most clients know that their session is open without reading the log. */
+static void note_ended_sessions(struct paxos_log *log, const struct paxos_slot *slot)
+{
+	if (slot->chosen->kind == PAXOS_KIND_CLOSE)
+		log->closed = slot->instance;
+	else if (slot->chosen->kind == PAXOS_KIND_EXPIRE)
+		log->horizon = max(log->horizon, slot->chosen->id.sequence);
+}
+
 /**
  * paxos_log_advance - move the decided prefix over chosen instances
  * @log: the log
@@ -277,8 +286,11 @@ u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], 
 
 	paxos_digest_key(key, identity);
 	while ((slot = paxos_log_find(log, log->prefix + 1)) && slot->chosen) {
-		if (slot->chosen->kind == PAXOS_KIND_MEMBERSHIP && slot->instance != change)
-			break;
+		if (slot->chosen->kind != PAXOS_KIND_VALUE) {
+			if (slot->chosen->kind == PAXOS_KIND_MEMBERSHIP && slot->instance != change)
+				break;
+			note_ended_sessions(log, slot);
+		}
 		log->hash = paxos_chain_next(log->hash, key, slot->instance, &slot->chosen->id);
 		slot->hash = log->hash;
 		log->open_bytes -= has_no_other(slot, slot->chosen) ? slot->chosen->length :
@@ -333,13 +345,12 @@ void paxos_log_trim(struct paxos_log *log, u64 to)
 }
 
 /**
- * paxos_log_skip - continue at the trim point of another member
+ * paxos_log_skip - continue after a snapshot, or after the trim point in a journal
  * @log: the log
- * @to: the trim point, above the decided prefix
+ * @to: the new trim point, above the decided prefix
  * @hash: running hash at the trim point
  *
- * P20: this node cannot get the instances up to @to any more, so it does not deliver them. Votes
- * above @to stay.
+ * P20: this node does not deliver the instances up to @to. Votes above @to stay.
  *
  * Context: any, under the group's lock; O(window).
  */
@@ -353,6 +364,7 @@ void paxos_log_skip(struct paxos_log *log, u64 to, u64 hash)
 	log->trim_hash = hash;
 	log->prefix = to;
 	log->hash = hash;
+	log->closed = to;
 	log->open_bytes = 0;
 	for (instance = to + 1; instance <= log->top; instance++) {
 		struct paxos_slot *slot = paxos_log_find(log, instance);

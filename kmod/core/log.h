@@ -90,6 +90,8 @@ struct paxos_slot {
  * @prefix: decided prefix: the values of all instances up to here are chosen and known
  * @hash: running hash at @prefix
  * @top: highest instance that has a slot
+ * @closed: no instance above this one, up to @prefix, closes a session. P28
+ * @horizon: no entry up to @prefix that ends idle sessions has a higher sequence. P28
  */
 struct paxos_log {
 	struct paxos_pool *pool;
@@ -106,6 +108,8 @@ struct paxos_log {
 	u64 prefix;
 	u64 hash;
 	u64 top;
+	u64 closed;
+	u64 horizon;
 };
 
 /* The highest instance of all. All ones means "no end". */
@@ -160,6 +164,14 @@ static inline struct paxos_slot *paxos_log_find(const struct paxos_log *log, u64
 	if (PAXOS_VIOLATED(slot->instance != instance))
 		return NULL;
 	return slot;
+}
+
+/* Get the running hash at an instance from the trim point to the decided prefix. */
+static inline u64 paxos_log_hash(const struct paxos_log *log, u64 instance)
+{
+	const struct paxos_slot *slot = paxos_log_find(log, instance);
+
+	return slot ? slot->hash : log->trim_hash;
 }
 
 /* Does the slot have no value? */

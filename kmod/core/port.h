@@ -196,6 +196,8 @@ static inline u64 paxos_siphash_4u64(const u64 key[2], u64 a, u64 b, u64 c, u64 
 
 void paxos_blake2s(u8 out[32], const void *data, size_t len);
 
+#define memzero_explicit	explicit_bzero
+
 #endif /* __KERNEL__ */
 
 /*
@@ -217,6 +219,7 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len);
 
 #include <linux/paxos.h>
 #include <linux/paxos_journal.h>
+#include <linux/paxos_snapshot.h>
 #include <linux/paxos_wire.h>
 
 #endif /* _PAXOS_CORE_PORT_H */

@@ -88,9 +88,7 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
 	/* The hold ends when the journal has the new group. */
 	core->hold = core->volatile_store ? PAXOS_HOLD_NONE : PAXOS_HOLD_STARTING;
 	paxos_change_switch(core, ob);
-	paxos_value_put(core->base);
-	core->base = NULL;
-	core->base_at = 0;
+	paxos_change_release(core->kept);
 	core->first = core->membership;
 	paxos_membership_identity(&core->first, core->config.group, descent, core->identity);
 	core->catchup.target = core->log.prefix;

@@ -182,3 +182,37 @@ void paxos_rekey_go_on(struct paxos_core *core)
 	    !first_without(core, newest_id(ring)))
 		paxos_keyring_accept(ring, 1 << ring->newest);
 }
+
+/**
+ * paxos_rekey_derive - derive the key for one transfer of a snapshot
+ * @core: the group
+ * @id: id of the group's key to derive it from
+ * @nonces: random bytes of both programs
+ * @key: filled in; it does not reveal the group's key, so it cannot make tags for datagrams
+ *
+ * Context: any, under the group's lock.
+ * Return: false if this node accepts no key with this id.
+ */
+bool paxos_rekey_derive(const struct paxos_core *core, u32 id, const u8 nonces[PAXOS_NONCES_LEN],
+			u8 key[PAXOS_KEY_LEN])
+{
+	const struct paxos_keyring *ring = &core->keys;
+	const u8 place = ring->key[ring->sends].id == id ? ring->sends : next_place(ring);
+	struct {
+		char purpose[16];
+		__be64 secret[4];
+		u8 identity[PAXOS_ID_BYTES];
+		u8 nonces[PAXOS_NONCES_LEN];
+	} in = { .purpose = "paxos transfer" };
+	int i;
+
+	if (!(ring->accepts & 1 << place) || ring->key[place].id != id)
+		return false;
+	for (i = 0; i < 4; i++)
+		in.secret[i] = cpu_to_be64(ring->key[place].half[i / 2][i % 2]);
+	memcpy(in.identity, core->identity, PAXOS_ID_BYTES);
+	memcpy(in.nonces, nonces, PAXOS_NONCES_LEN);
+	paxos_blake2s(key, &in, sizeof(in));
+	memzero_explicit(&in, sizeof(in));
+	return true;
+}

@@ -6,6 +6,7 @@
  */
 
 #include "ballot.h"
+#include "base.h"
 #include "bootstrap.h"
 #include "change.h"
 #include "restore.h"
@@ -154,62 +155,52 @@ static bool read_first(struct paxos_restore *r)
 {
 	const u8 *at = r->bytes + sizeof(r->node) +
 		       r->node.members * sizeof(struct paxos_journal_member);
-	const struct paxos_options *o = &r->first.options;
-	struct paxos_wire_voter voter;
-	struct paxos_wire_jump jump;
-	u64 voters;
-	u8 i;
 
-	memset(&r->first, 0, sizeof(r->first));
-	memset(&r->descent, 0, sizeof(r->descent));
 	paxos_wire_read_options(&r->node.options, &r->first.options);
-	if (o->quorum.voters != r->node.voters || paxos_quorum_check(&o->quorum) || !o->window ||
-	    o->window > PAXOS_WINDOW_MAX || o->alpha != o->window)
-		return false;
-	for (i = 0, voters = o->voters; voters; i++, voters &= voters - 1, at += sizeof(voter)) {
-		memcpy(&voter, at, sizeof(voter));
-		if (voter.node != __ffs64(voters) + 1)
-			return false;
-		r->first.voter[i].node = voter.node;
-		memcpy(r->first.voter[i].incarnation, voter.incarnation, PAXOS_ID_BYTES);
-	}
 	memcpy(r->descent.origin, r->node.origin, PAXOS_ID_BYTES);
-	r->descent.jumps = r->node.jumps;
-	for (i = 0; i < r->node.jumps; i++, at += sizeof(jump)) {
-		memcpy(&jump, at, sizeof(jump));
-		r->descent.jump[i].last = be64_to_cpu(jump.last);
-		r->descent.jump[i].next = be64_to_cpu(jump.next);
-	}
-	r->first.version = paxos_descent_version(&r->descent);
-	return true;
+	return paxos_base_read_first(at, r->node.voters, r->node.jumps, &r->first, &r->descent);
 }
 
-/* Go on at the trim point, with the membership that is in force there. P23a */
-static int restore_trim(struct paxos_restore *r, struct paxos_core *core, u32 length)
+/* Read the changes that matter at the trim point. The caller releases them, also after an error. */
+static int restore_changes(struct paxos_restore *r, struct paxos_core *core, u32 length,
+			   struct paxos_change *change)
 {
-	const u32 at = paxos_ring_node_size(&r->node);
 	const u64 trim = be64_to_cpu(r->node.trim);
+	u32 at = paxos_ring_node_size(&r->node);
 	struct paxos_journal_slot w;
-	struct paxos_value *change;
+	struct paxos_change *c;
 	int err;
 
-	if (trim) {
+	for (; at < length; at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
+		memcpy(&w, r->bytes + at, sizeof(w));
+		c = &change[paxos_change_stage(core, be64_to_cpu(w.instance), trim)];
+		if (c->value)
+			return restore_refuse(r, WHY_INVALID);
+		c->instance = be64_to_cpu(w.instance);
+		err = read_value(r, core, &w, r->bytes + at + sizeof(w), &c->value);
+		if (err)
+			return err;
+		if (!paxos_value_is_intact(c->value, core->descent.origin))
+			return restore_refuse(r, WHY_INVALID);
+	}
+	return paxos_change_fits(core, trim, change) ? 0 : restore_refuse(r, WHY_INVALID);
+}
+
+/* Go on at the trim point, with the memberships that matter there. P23a */
+static int restore_trim(struct paxos_restore *r, struct paxos_core *core, u32 length)
+{
+	struct paxos_change change[PAXOS_BASE_CHANGES] = { { .value = NULL } };
+	const int err = restore_changes(r, core, length, change);
+	const u64 trim = be64_to_cpu(r->node.trim);
+
+	if (!err && trim) {
 		paxos_log_skip(&core->log, trim, be64_to_cpu(r->node.trim_hash));
 		paxos_log_reap(&core->log, 1);
+		core->log.horizon = be64_to_cpu(r->node.horizon);
+		paxos_change_skip(core, change, &r->ob);
 	}
-	if (at == length)
-		return 0;
-	memcpy(&w, r->bytes + at, sizeof(w));
-	err = read_value(r, core, &w, r->bytes + at + sizeof(w), &change);
-	if (err)
-		return err;
-	if (be64_to_cpu(w.instance) > trim ||
-	    !paxos_value_is_intact(change, core->descent.origin)) {
-		paxos_value_put(change);
-		return restore_refuse(r, WHY_INVALID);
-	}
-	paxos_change_skip(core, change, be64_to_cpu(w.instance), &r->ob);
-	return 0;
+	paxos_change_release(change);
+	return err;
 }
 
 static void make_chosen(struct paxos_log *log, struct paxos_slot *slot)
@@ -269,6 +260,7 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	const u64 trim = be64_to_cpu(r->node.trim), prefix = be64_to_cpu(r->node.prefix);
 	struct paxos_log *log = &core->log;
 	const u64 limit = log->pool->limit;
+	u64 pending;
 	int err;
 
 	if (!read_first(r) || trim > prefix || prefix - trim > U32_MAX / 2 || prefix > U64_MAX / 2)
@@ -283,7 +275,12 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	log->pool->limit = 2 * limit;
 	log->window += (u32)(prefix - trim);
 	r->no_op = NULL;
-	err = restore_trim(r, core, length) ? : restore_slots(r, core, ring);
+	err = restore_trim(r, core, length);
+	/* The journal may have instances after a change that is pending at the trim point. */
+	pending = log->limit;
+	log->limit = PAXOS_LOG_NO_LIMIT;
+	err = err ? : restore_slots(r, core, ring);
+	log->limit = pending;
 	paxos_value_put(r->no_op);
 	log->window = r->first.options.window;
 	paxos_pool_set_limit(log->pool, limit);

@@ -7,7 +7,7 @@
 static_assert(sizeof(struct paxos_journal_super) == 88, "no holes");
 static_assert(sizeof(struct paxos_journal_batch) == 32, "no holes");
 static_assert(sizeof(struct paxos_journal_slot) == 64, "no holes");
-static_assert(sizeof(struct paxos_journal_node) == 176, "no holes");
+static_assert(sizeof(struct paxos_journal_node) == 184, "no holes");
 static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 
 /* Bytes for the superblocks, the unused end of the ring, and batches that are not full. */
@@ -264,7 +264,7 @@ static bool has_slots(const u8 *batch, u32 at, u32 end)
 
 	while (at + sizeof(w) <= end) {
 		memcpy(&w, batch + at, sizeof(w));
-		if (be32_to_cpu(w.length) > PAXOS_VALUE_MAX || w.kind > PAXOS_KIND_MEMBERSHIP ||
+		if (be32_to_cpu(w.length) > PAXOS_VALUE_MAX || w.kind > PAXOS_KIND_EXPIRE ||
 		    (!w.kind && w.ballot))
 			return false;
 		at += paxos_ring_slot_size(be32_to_cpu(w.length));

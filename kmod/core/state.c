@@ -72,8 +72,7 @@ void paxos_core_clear(struct paxos_core *core)
 	PAXOS_VIOLATED(core->proposals || core->submissions.count);
 	PAXOS_VIOLATED(core->barriers.first);
 	paxos_core_clear_intake(core);
-	paxos_value_put(core->base);
-	core->base = NULL;
+	paxos_change_release(core->kept);
 	paxos_log_clear(&core->log);
 }
 

@@ -401,11 +401,7 @@ struct paxos_learn_request {
  * struct paxos_catchup - how this node gets decided instances that it lacks
  * @target: highest instance that a member said is decided
  * @next: lowest instance that no request has covered
- * @gone_at: time when members first said that the instance above @gone_prefix is trimmed
- * @gone_said_at: time when a member last said so
- * @gone_prefix: this node's decided prefix at @gone_at
- * @gone_nonce: number of the first HELLO question after @gone_at; a member that has answered it or
- *	a later one has said where its log begins
+ * @gone: instance that the last alarm reported as trimmed at all members, 0 = none
  * @sequence: number of the last LEARN
  * @recover: LEARNs numbered below this were sent before @cwnd last shrank, so losing them does not
  *	shrink it again
@@ -425,10 +421,7 @@ struct paxos_learn_request {
 struct paxos_catchup {
 	u64 target;
 	u64 next;
-	u64 gone_at;
-	u64 gone_said_at;
-	u64 gone_prefix;
-	u64 gone_nonce;
+	u64 gone;
 	u64 sequence;
 	u64 recover;
 	u32 retry_ms;
@@ -747,6 +740,26 @@ struct paxos_barriers {
 	u32 retry_ms;
 };
 
+/**
+ * struct paxos_change - a decided change of the membership
+ * @instance: instance that decided it
+ * @value: its value, NULL = there is no such change
+ */
+struct paxos_change {
+	u64 instance;
+	struct paxos_value *value;
+};
+
+static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CHANGES])
+{
+	int i;
+
+	for (i = 0; i < PAXOS_BASE_CHANGES; i++) {
+		paxos_value_put(change[i].value);
+		change[i] = (struct paxos_change){ .value = NULL };
+	}
+}
+
 #define PAXOS_MOVES	U64_MAX
 
 /**
@@ -765,8 +778,7 @@ struct paxos_barriers {
  *	an identity
  * @next: voters that are decided and not in force yet; its version is 0 if there are none
  * @leaving: voters that are no members once @next is in force, bit node - 1 for each
- * @base: value of the change that is in force at the trim point, NULL = @first is in force there
- * @base_at: instance of @base
+ * @kept: the changes that matter at the trim point, see PAXOS_BASE_CHANGES. P23a
  * @repair_at: earliest time to ask for the bytes of a damaged change again
  * @changes: number of changes of the membership that this node has made
  * @removed: a change has removed this voter from the group
@@ -834,8 +846,7 @@ struct paxos_core {
 	struct paxos_membership membership;
 	struct paxos_membership next;
 	u64 leaving;
-	struct paxos_value *base;
-	u64 base_at;
+	struct paxos_change kept[PAXOS_BASE_CHANGES];
 	u64 repair_at;
 	u64 changes;
 	bool removed;

@@ -7,6 +7,7 @@
 #include "acceptor.h"
 #include "ballot.h"
 #include "barrier.h"
+#include "base.h"
 #include "bootstrap.h"
 #include "catchup.h"
 #include "change.h"
@@ -402,11 +403,10 @@ static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct pax
 	    !paxos_quorum_has(have, core->membership.options.quorum.phase_2))
 		return paxos_refuse(ev, -EBUSY,
 				    "a quorum must have these instances first: wait, or use force");
-	to = paxos_change_trim(core, to, ob);
-	paxos_log_trim(&core->log, to);
+	if (!paxos_change_trim(core, to, ob))
+		return paxos_refuse(ev, -EAGAIN, "a membership is damaged in memory: try again");
 	/* There is room again, so try the values that found none. */
 	core->submissions.full = false;
-	paxos_core_record(core);
 	core->hello_at = core->now;
 }
 
@@ -473,6 +473,12 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		return paxos_barrier_drop(core, ev, false, ob);
 	case PAXOS_EVENT_TRIM:
 		return trim_log(core, ev, ob);
+	case PAXOS_EVENT_GET_BASE:
+		return paxos_base_get(core, ev, ob);
+	case PAXOS_EVENT_CHECK_BASE:
+		return paxos_base_check(core, ev);
+	case PAXOS_EVENT_SET_BASE:
+		return paxos_base_install(core, ev, ob);
 	case PAXOS_EVENT_DURABLE:
 		return records_durable(core, ev, ob);
 	case PAXOS_EVENT_HOLD:

@@ -6,7 +6,6 @@
  * catch up with a busy log. LEARNs above that rate wait here in order of arrival. The rate is not
  * limited while this node does not vote, nor for a member that is less than a window behind. P34
  */
-#include "fragment.h"
 #include "transfer.h"
 
 /* A node is busy for this time after it has voted. */
@@ -169,7 +168,6 @@ static struct paxos_out *new_values(struct paxos_core *core, u8 to, u64 asked,
 		return NULL;
 	out->msg.values.prefix = core->log.prefix;
 	out->msg.values.trim = core->log.trim;
-	out->msg.values.hash = core->log.trim_hash;
 	out->msg.values.asked = (u32)asked;
 	return out;
 }
@@ -217,22 +215,12 @@ static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
 
 	if (msg->learn.from <= core->log.trim) {
 		/*
-		 * Without the change, the member would continue with another membership. While this
-		 * node repairs it, the member has to ask another one. P23a
-		 */
-		if (core->base &&
-		    !paxos_fragment_check_change(core, core->base_at, core->base, ob))
-			return PAXOS_REASON_TRIMMED;
-		/*
 		 * The answer has no values. Its trim point shows that they are trimmed, and not
 		 * that none is chosen. P6, P22
 		 */
 		out = new_values(core, to, msg->learn.from, ob);
-		if (!out)
-			return PAXOS_REASON_TRIMMED;
-		out->msg.values.last = true;
-		if (core->base && !paxos_outbox_put(ob, out, core->base_at, 0, core->base, true))
-			ob->n_out--;
+		if (out)
+			out->msg.values.last = true;
 		return PAXOS_REASON_TRIMMED;
 	}
 	if (upto - s >= PAXOS_LEARN_MAX)

@@ -287,7 +287,10 @@ static bool may_return(const struct paxos_core *core, const struct paxos_voter *
 	       core->now - peer->changed_at >= return_ms(core, peer) && !is_late(core, voter->node);
 }
 
-/* Get the highest lag of the returning voters that are late, in instances, 0 = none is late. */
+/*
+ * Get the highest lag of the returning voters that are late, in instances, 0 = none is late. Leave
+ * out voters that wait for a snapshot, because their lag grows at any pace.
+ */
 static u64 lag_of_late(const struct paxos_core *core)
 {
 	const struct paxos_membership *m = &core->membership;
@@ -295,7 +298,8 @@ static u64 lag_of_late(const struct paxos_core *core)
 	int i;
 
 	for (i = 0; i < m->options.quorum.voters; i++)
-		if (is_returning(core, &m->voter[i]) && is_late(core, m->voter[i].node))
+		if (is_returning(core, &m->voter[i]) && is_late(core, m->voter[i].node) &&
+		    core->peer[m->voter[i].node - 1].prefix >= core->log.trim)
 			lag = max(lag, core->peer[m->voter[i].node - 1].lag);
 	return lag;
 }

@@ -16,7 +16,7 @@ static_assert(sizeof(struct paxos_wire_promise) == 56, "no holes");
 static_assert(sizeof(struct paxos_wire_accept) == 40, "no holes");
 static_assert(sizeof(struct paxos_wire_accepted) == 24, "no holes");
 static_assert(sizeof(struct paxos_wire_refused) == 48, "no holes");
-static_assert(sizeof(struct paxos_wire_values) == 32, "no holes");
+static_assert(sizeof(struct paxos_wire_values) == 24, "no holes");
 static_assert(sizeof(struct paxos_wire_entry) == 48, "no holes");
 static_assert(sizeof(struct paxos_wire_entry) == PAXOS_ENTRY_NEXT_SIZE + 4 * sizeof(__be64),
 	      "the short form leaves out the last four fields");
@@ -285,17 +285,14 @@ static const struct entry_rule values_rule = {
 	.must = PAXOS_WIRE_ENTRY_CHOSEN,
 };
 
-/*
- * Only a program's value and a change of the membership have bytes. A change is never sent in
- * fragments.
- */
+/* A no-op and a close have no bytes. A change of the membership is never sent in fragments. */
 static void check_kind(struct reader *r, const struct paxos_entry *e)
 {
-	reader_check(r, e->kind >= PAXOS_KIND_VALUE && e->kind <= PAXOS_KIND_MEMBERSHIP);
+	reader_check(r, e->kind >= PAXOS_KIND_VALUE && e->kind <= PAXOS_KIND_EXPIRE);
 	if (e->kind == PAXOS_KIND_MEMBERSHIP)
 		reader_check(r, e->length && e->length <= PAXOS_INLINE_MAX);
-	else
-		reader_check(r, e->kind == PAXOS_KIND_VALUE || !e->length);
+	else if (e->kind != PAXOS_KIND_VALUE)
+		reader_check(r, e->kind == PAXOS_KIND_EXPIRE || !e->length);
 }
 
 static void decode_entry(struct reader *r, struct paxos_entry *e,
@@ -558,7 +555,6 @@ static void decode_values(struct reader *r, struct paxos_msg *m)
 	reader_get(r, &w, sizeof(w));
 	m->values.prefix = be64_to_cpu(w.prefix);
 	m->values.trim = be64_to_cpu(w.trim);
-	m->values.hash = be64_to_cpu(w.hash);
 	m->values.asked = be32_to_cpu(w.asked);
 	m->values.last = w.flags & PAXOS_WIRE_VALUES_LAST;
 	reader_check(r, m->values.trim <= m->values.prefix && m->values.prefix != U64_MAX);
@@ -960,7 +956,6 @@ static u8 *encode_values(u8 *at, const struct paxos_msg *m)
 	struct paxos_wire_values w = {
 		.prefix = cpu_to_be64(m->values.prefix),
 		.trim = cpu_to_be64(m->values.trim),
-		.hash = cpu_to_be64(m->values.hash),
 		.asked = cpu_to_be32(m->values.asked),
 		.entries = cpu_to_be16(m->n_entries),
 		.flags = m->values.last ? PAXOS_WIRE_VALUES_LAST : 0,

@@ -244,7 +244,6 @@ struct paxos_msg {
 		struct {
 			u64 prefix;
 			u64 trim;
-			u64 hash;
 			u32 asked;
 			bool last;
 		} values;

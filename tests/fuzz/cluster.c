@@ -277,6 +277,25 @@ static void trim(struct cluster *c, struct host *host, uint64_t to, bool force)
 	fuzz_check(ev.error || to <= prefix);
 }
 
+/* Install the base of another node. A damaged one must not corrupt the memory of the node. */
+static void install(struct cluster *c, struct host *host, const struct program_op *op)
+{
+	struct host *source = &c->host[op->c % c->n];
+	static struct paxos_base base;
+	struct paxos_event ev = {
+		.type = PAXOS_EVENT_GET_BASE,
+		.base = { &base, hostile_instance(source, op->a) },
+	};
+	const size_t from = offsetof(struct paxos_base, horizon);
+
+	host_step(c, source, &ev);
+	if (ev.error)
+		return;
+	((uint8_t *)&base)[from + (op->d << 8 | op->e) % (sizeof(base) - from)] ^= op->f;
+	ev.type = PAXOS_EVENT_SET_BASE;
+	host_step(c, host, &ev);
+}
+
 static void member(struct cluster *c, struct host *host, uint8_t node, uint8_t type, uint8_t role)
 {
 	struct paxos_event ev = { .type = type };
@@ -509,7 +528,10 @@ static void run_local(struct cluster *c, struct host *host, const struct program
 		drop(c, host, PAXOS_EVENT_DROP_OWNER, 1 + op->a % 3, 0);
 		break;
 	case TRIM:
-		trim(c, host, hostile_instance(host, op->a), op->b & 1);
+		if (op->b & 2)
+			install(c, host, op);
+		else
+			trim(c, host, hostile_instance(host, op->a), op->b & 1);
 		break;
 	case MEMBER:
 		member(c, host, op->a, PAXOS_EVENT_MEMBER, op->b);

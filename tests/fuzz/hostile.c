@@ -367,7 +367,6 @@ static void fill_body(struct cluster *c, struct host *host, struct paxos_msg *m,
 	case PAXOS_WIRE_VALUES:
 		m->values.prefix = hostile_instance(host, op->e);
 		m->values.trim = op->f & 64 ? hostile_instance(host, op->b) : 0;
-		m->values.hash = op->b;
 		/* The message may look like an answer to a LEARN of the receiver. */
 		m->values.asked =
 			(u32)host->core.catchup.request[op->c % PAXOS_LEARN_REQUESTS].asked;

@@ -580,16 +580,10 @@ static void instances_trimmed_at_one_member_are_requested_from_another(struct ku
 /* Instance numbers must not wrap around. */
 static void requests_end_at_the_last_instance(struct kunit *test)
 {
-	const struct answer a = {
-		.asked = 1, .last = true, .prefix = U64_MAX - 1, .trim = U64_MAX - 9,
-	};
 	struct cluster_node *node = new_node_with_memory(test);
-	struct paxos_value *v = cluster_value(node, 1, 50);
 
-	receive_hello(node, 2, U64_MAX - 1, U64_MAX - 9);
+	paxos_log_skip(&node->core.log, U64_MAX - 9, 0);
 	receive_hello(node, 3, U64_MAX - 1, U64_MAX - 9);
-	receive_answer(test, node, v, a);
-	KUNIT_ASSERT_EQ(test, node->core.log.prefix, U64_MAX - 9);
 	expect_learn(test, node, 0, 3, U64_MAX - 8, U64_MAX - 1);
 }
 

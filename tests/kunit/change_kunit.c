@@ -599,8 +599,8 @@ static void operator_replaces_a_voter_after_its_twin_has_stopped(struct kunit *t
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_VOTER), 0);
 }
 
-/* P23a: no trim point lies between a change and the instance where it takes effect. */
-static void trim_keeps_a_change_until_it_is_in_force(struct kunit *test)
+/* P23a */
+static void trim_keeps_a_pending_change_and_one_in_force(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
 	struct paxos_core *core = cluster_core(c, 1);
@@ -610,18 +610,18 @@ static void trim_keeps_a_change_until_it_is_in_force(struct kunit *test)
 	cluster_pass(c, 2 * PAXOS_HELLO_MS);
 	version = core->membership.version;
 	cluster_trim(c, 1, version + CLUSTER_WINDOW - 2, 0);
-	KUNIT_EXPECT_EQ(test, core->log.trim, version - 1);
-	KUNIT_EXPECT_NULL(test, core->base);
+	KUNIT_EXPECT_EQ(test, core->kept[PAXOS_BASE_PENDING].instance, version);
+	KUNIT_EXPECT_NULL(test, core->kept[PAXOS_BASE_IN_FORCE].value);
 	cluster_trim(c, 1, version + CLUSTER_WINDOW - 1, 0);
 	KUNIT_EXPECT_EQ(test, core->log.trim, version + CLUSTER_WINDOW - 1);
-	KUNIT_ASSERT_NOT_NULL(test, core->base);
-	KUNIT_EXPECT_EQ(test, core->base_at, version);
+	KUNIT_ASSERT_NOT_NULL(test, core->kept[PAXOS_BASE_IN_FORCE].value);
+	KUNIT_EXPECT_EQ(test, core->kept[PAXOS_BASE_IN_FORCE].instance, version);
+	KUNIT_EXPECT_NULL(test, core->kept[PAXOS_BASE_PENDING].value);
 }
 
 /*
  * Node 1 becomes the only voter, and node 2 misses that. Node 1 goes on alone and trims its log.
- * It is the only member that names this trim point, and node 2 did not vote for the instances
- * below. P23a
+ * P23a
  */
 static void former_voter_learns_that_the_other_one_went_on(struct kunit *test)
 {
@@ -646,7 +646,8 @@ static void former_voter_learns_that_the_other_one_went_on(struct kunit *test)
 	}
 	cluster_trim(c, 1, cluster_core(c, 1)->log.prefix, 0);
 	c->node[1]->down = false;
-	cluster_pass(c, 12 * PAXOS_SILENT_MS);
+	cluster_pass(c, WAIT);
+	cluster_snapshot(c, 1, 2);
 	KUNIT_EXPECT_EQ(test, voters(c, 2), 1);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.prefix, cluster_core(c, 1)->log.prefix);
 }
@@ -656,35 +657,34 @@ static void damage_base(struct kunit *test, struct paxos_core *core)
 {
 	u8 byte;
 
-	KUNIT_ASSERT_NOT_NULL(test, core->base);
-	paxos_value_read(core->base, 20, &byte, 1);
+	KUNIT_ASSERT_NOT_NULL(test, core->kept[PAXOS_BASE_IN_FORCE].value);
+	paxos_value_read(core->kept[PAXOS_BASE_IN_FORCE].value, 20, &byte, 1);
 	byte ^= 4;
-	paxos_value_write(core->base, 20, &byte, 1);
+	paxos_value_write(core->kept[PAXOS_BASE_IN_FORCE].value, 20, &byte, 1);
 }
 
-/* P34: late nodes ask again and again, but this node asks for the bytes only now and then. */
+/* P34: programs ask again and again, but this node asks for the bytes only now and then. */
 static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
 	struct cluster_node *node = c->node[0];
-	struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN, .learn = { 1, 1 } };
 
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_LEARNER), 0);
 	cluster_pass(c, 2 * PAXOS_HELLO_MS);
 	cluster_trim(c, 1, node->core.log.prefix, 0);
 	damage_base(test, &node->core);
-	KUNIT_EXPECT_EQ(test, cluster_receive(node, 3, &msg), PAXOS_REASON_TRIMMED);
+	cluster_base(c, 1, node->core.log.trim, -EAGAIN);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_FETCH), 1);
-	KUNIT_EXPECT_EQ(test, cluster_receive(node, 3, &msg), PAXOS_REASON_TRIMMED);
+	cluster_base(c, 1, node->core.log.trim, -EAGAIN);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_FETCH), 0);
 	cluster_tick(node, node->core.now + PAXOS_RETRY_MS);
-	KUNIT_EXPECT_EQ(test, cluster_receive(node, 3, &msg), PAXOS_REASON_TRIMMED);
+	cluster_base(c, 1, node->core.log.trim, -EAGAIN);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_FETCH), 1);
 }
 
 /*
  * P23a: node 4 misses a change, and all members trim the log up to it. @flip: a bit of the change
- * has flipped in the memory of these nodes, bit node - 1 for each. Then node 4 cannot ask node 3.
+ * has flipped in the memory of these nodes, bit node - 1 for each.
  */
 static void join_late(struct kunit *test, u64 flip)
 {
@@ -700,16 +700,14 @@ static void join_late(struct kunit *test, u64 flip)
 		struct paxos_core *core = cluster_core(c, id);
 
 		cluster_trim(c, id, core->log.prefix, 0);
-		KUNIT_ASSERT_NOT_NULL(test, core->base);
+		KUNIT_ASSERT_NOT_NULL(test, core->kept[PAXOS_BASE_IN_FORCE].value);
 		if (flip & paxos_node_bit(id))
 			damage_base(test, core);
 	}
 	c->node[3]->down = false;
-	if (flip) {
-		c->cut[2] = paxos_node_bit(4);
-		c->cut[3] = paxos_node_bit(3);
-	}
-	cluster_pass(c, 12 * PAXOS_SILENT_MS);
+	cluster_base(c, 1, cluster_core(c, 1)->log.trim, flip & 1 ? -EAGAIN : 0);
+	cluster_pass(c, WAIT);
+	cluster_snapshot(c, 1, 4);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->log.prefix, cluster_core(c, 1)->log.prefix);
 	expect_voters(c, 11);
 	expect_progress(c, 4);
@@ -730,7 +728,7 @@ static void late_node_learns_it_from_a_member_with_intact_memory(struct kunit *t
 
 /*
  * The change is damaged at all members that have trimmed it. Node 4 is late, but it still has the
- * change, so the others repair theirs and then tell it that it may continue at their trim point.
+ * change, so the others repair theirs and can then make a snapshot for it.
  */
 static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 {
@@ -749,11 +747,14 @@ static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 		damage_base(test, cluster_core(c, id));
 	}
 	c->node[3]->down = false;
-	cluster_pass(c, 12 * PAXOS_SILENT_MS);
+	cluster_pass(c, WAIT);
+	for (id = 1; id <= 3; id++)
+		cluster_base(c, id, cluster_core(c, id)->log.trim, -EAGAIN);
+	cluster_settle(c);
+	cluster_snapshot(c, 1, 4);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->log.prefix, cluster_core(c, 1)->log.prefix);
 	for (id = 1; id <= 3; id++)
-		KUNIT_EXPECT_TRUE(test, paxos_value_is_intact(cluster_core(c, id)->base,
-							      cluster_core(c, id)->descent.origin));
+		cluster_base(c, id, cluster_core(c, id)->log.trim, 0);
 	expect_progress(c, 4);
 }
 
@@ -765,6 +766,7 @@ static void late_node_with_a_full_log_learns_it(struct kunit *test)
 	void *taken[PAXOS_CHUNK_CLASSES] = { NULL }, *chunk;
 	enum paxos_chunk_class class;
 	struct paxos_value *value;
+	u64 trim;
 	u8 id;
 
 	/* This is about as long as the change. */
@@ -785,7 +787,10 @@ static void late_node_with_a_full_log_learns_it(struct kunit *test)
 		}
 	}
 	c->node[3]->down = false;
-	cluster_pass(c, 12 * PAXOS_SILENT_MS);
+	trim = cluster_core(c, 1)->log.trim;
+	KUNIT_EXPECT_EQ(test, cluster_install(c, 4, cluster_base(c, 1, trim, 0), trim), -EAGAIN);
+	cluster_pass(c, WAIT);
+	cluster_snapshot(c, 1, 4);
 	KUNIT_EXPECT_EQ(test, voters(c, 4), 11);
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++) {
 		while (taken[class]) {
@@ -812,6 +817,8 @@ static void late_node_keeps_a_former_voter(struct kunit *test)
 	for (id = 1; id <= 4; id++)
 		cluster_trim(c, id, cluster_core(c, id)->log.prefix, 0);
 	c->node[4]->down = false;
+	cluster_pass(c, WAIT);
+	cluster_snapshot(c, 1, 5);
 	cluster_pass(c, 12 * PAXOS_SILENT_MS);
 	expect_voters(c, 19);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[2].present);
@@ -936,6 +943,8 @@ static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
 	cluster_restart(c, 4);
 	for (id = 1; id <= 3; id++)
 		add_member(c, 4, id, id == 3 ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER, 0);
+	cluster_pass(c, WAIT);
+	cluster_snapshot(c, 1, 4);
 	cluster_pass(c, 12 * PAXOS_SILENT_MS);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->log.prefix, cluster_core(c, 1)->log.prefix);
 	KUNIT_EXPECT_EQ(test, voters(c, 4), 11);
@@ -1114,11 +1123,11 @@ static void trim_repairs_a_damaged_change(struct kunit *test)
 	paxos_value_read(slot->chosen, 20, &byte, 1);
 	byte ^= 4;
 	paxos_value_write(slot->chosen, 20, &byte, 1);
-	cluster_trim(c, 1, version, 0);
+	cluster_trim(c, 1, version, -EAGAIN);
 	KUNIT_EXPECT_EQ(test, core->log.trim, 0);
 	cluster_pass(c, 100);
 	cluster_trim(c, 1, version, 0);
-	KUNIT_EXPECT_EQ(test, core->log.trim, version - 1);
+	KUNIT_EXPECT_EQ(test, core->log.trim, version);
 }
 
 /* An operator who names the address of a removed voter wants to keep it as a learner. */
@@ -1397,90 +1406,6 @@ static void late_voter_gets_no_vote_by_a_move(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 3, 3, PAXOS_ROLE_VOTER), -ENOTCONN);
 }
 
-/*
- * Node 4 missed a change, and the others have trimmed their logs. Node 1 is faulty: it names the
- * right change, but a trim point that the others cannot have reached. P39
- */
-static void far_trim_point_of_one_member_is_ignored(struct kunit *test)
-{
-	struct cluster *c = new_group(test, 4, 0);
-	struct paxos_core *core = cluster_core(c, 4);
-	const u64 far = 1ULL << 40;
-	u8 *bytes = kunit_kmalloc(test, PAXOS_INLINE_MAX, GFP_KERNEL);
-	struct paxos_entry entry;
-	struct paxos_msg *msg = kunit_kzalloc(test, sizeof(*msg), GFP_KERNEL);
-	struct paxos_header header;
-	struct paxos_event ev = {
-		.type = PAXOS_EVENT_MESSAGE,
-		.message = { &header, msg },
-	};
-	int i, j, told = 0;
-	u8 id;
-
-	KUNIT_ASSERT_NOT_NULL(test, bytes);
-	KUNIT_ASSERT_NOT_NULL(test, msg);
-	msg->type = PAXOS_WIRE_VALUES;
-	msg->n_entries = 1;
-	msg->entry = &entry;
-	msg->values.prefix = far;
-	msg->values.trim = far;
-	msg->values.hash = 1;
-	msg->values.last = true;
-	c->node[3]->down = true;
-	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_LEARNER), 0);
-	cluster_pass(c, 2 * PAXOS_HELLO_MS);
-	for (id = 1; id <= 3; id++)
-		cluster_trim(c, id, cluster_core(c, id)->log.prefix, 0);
-	cluster_entry(&entry, cluster_core(c, 1)->base_at, cluster_core(c, 1)->base, bytes);
-	entry.chosen = true;
-	c->losing = 1ULL << PAXOS_WIRE_VALUES;
-	c->node[3]->down = false;
-	for (i = 0; i < 2000; i++) {
-		cluster_pass(c, 10);
-		for (j = 0; j < PAXOS_LEARN_REQUESTS; j++) {
-			const struct paxos_learn_request *req = &core->catchup.request[j];
-
-			if (!req->from || !req->pending || req->source != 1)
-				continue;
-			msg->values.asked = (u32)req->asked;
-			cluster_header(c->node[3], 1, &header);
-			header.type = PAXOS_WIRE_VALUES;
-			cluster_do(c, 4, &ev);
-			told++;
-			break;
-		}
-	}
-	KUNIT_EXPECT_GT(test, told, 3);
-	KUNIT_EXPECT_LT(test, core->log.prefix, far);
-}
-
-/*
- * Node 4 is late, the others have trimmed their logs, and node 5 is down. Node 3 restarts again and
- * again, which must not keep node 4 waiting. P39
- */
-static void restarting_member_does_not_stop_a_late_node(struct kunit *test)
-{
-	struct cluster *c = new_group(test, 5, 0);
-	u8 id;
-	int i;
-
-	c->node[3]->down = true;
-	expect_progress(c, 1);
-	cluster_pass(c, 2 * PAXOS_HELLO_MS);
-	for (id = 1; id <= 5; id++)
-		if (id != 4)
-			cluster_trim(c, id, cluster_core(c, id)->log.prefix, 0);
-	c->node[4]->down = true;
-	cluster_pass(c, 2 * PAXOS_SILENT_MS);
-	c->node[3]->down = false;
-	for (i = 0; i < 20; i++) {
-		cluster_restart(c, 3);
-		cluster_add_members(c, 3, 0);
-		cluster_pass(c, 3000);
-	}
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->log.prefix, cluster_core(c, 1)->log.prefix);
-}
-
 /* A removed node still hears of the next change. It stays removed, and makes no second group. */
 static void removed_node_stays_removed(struct kunit *test)
 {
@@ -1563,7 +1488,7 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(late_hello_does_not_show_that_a_voter_is_lost),
 	KUNIT_CASE(voter_with_manual_return_waits_for_the_operator),
 	KUNIT_CASE(two_hosts_with_one_id_are_reported),
-	KUNIT_CASE(trim_keeps_a_change_until_it_is_in_force),
+	KUNIT_CASE(trim_keeps_a_pending_change_and_one_in_force),
 	KUNIT_CASE(late_node_learns_the_membership_at_the_trim_point),
 	KUNIT_CASE(late_node_learns_it_from_a_member_with_intact_memory),
 	KUNIT_CASE(former_voter_learns_that_the_other_one_went_on),
@@ -1591,8 +1516,6 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(move_does_not_wait_for_a_host_outside_the_group),
 	KUNIT_CASE(other_changes_name_the_old_address),
 	KUNIT_CASE(late_voter_gets_no_vote_by_a_move),
-	KUNIT_CASE(far_trim_point_of_one_member_is_ignored),
-	KUNIT_CASE(restarting_member_does_not_stop_a_late_node),
 	KUNIT_CASE(removed_node_stays_removed),
 	KUNIT_CASE(values_wait_although_the_group_was_recovered),
 	{}

@@ -212,29 +212,6 @@ static void heartbeat_answer_with_too_high_a_ballot_does_not_end_a_grant(struct 
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->highest_seen, ballot);
 }
 
-static bool is_decided(struct cluster_node *node, u64 instance)
-{
-	return paxos_claim_decided(&node->core, &node->core.membership, instance);
-}
-
-/* The last HELLO of node 3 is old, so it may have voted since. */
-static void silent_voter_counts_as_one_that_may_have_voted(struct kunit *test)
-{
-	struct cluster_node *node = cluster_voter(test, 1, 3);
-	const u64 far = 10 * CLUSTER_WINDOW;
-
-	receive_hello(node, 3, 0, 0);
-	receive_hello(node, 2, 0, far);
-	KUNIT_EXPECT_FALSE(test, is_decided(node, far));
-	cluster_tick(node, PAXOS_SILENT_MS);
-	receive_hello(node, 2, 0, far);
-	KUNIT_EXPECT_TRUE(test, is_decided(node, far));
-	receive_hello(node, 3, 0, far - CLUSTER_WINDOW - 1);
-	KUNIT_EXPECT_FALSE(test, is_decided(node, far));
-	receive_hello(node, 3, 0, far - CLUSTER_WINDOW);
-	KUNIT_EXPECT_TRUE(test, is_decided(node, far));
-}
-
 static enum paxos_reason receive_values(struct cluster_node *node, u8 from, u64 trim, u64 asked)
 {
 	struct paxos_msg msg = {
@@ -253,40 +230,10 @@ static void high_trim_point_of_one_member_is_ignored(struct kunit *test)
 	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
 	/* The node has not asked for it. */
 	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, 0), PAXOS_REASON_UNWANTED);
-	/*
-	 * The node has asked, but nodes 1 and 3 are too far behind for a quorum to have
-	 * decided so much.
-	 */
 	receive_hello(node, 2, 0, U64_MAX - 1);
 	KUNIT_EXPECT_EQ(test, node->core.catchup.request[PAXOS_LEARN_REQUESTS - 1].asked, 1);
-	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, 1), PAXOS_REASON_UNWANTED);
+	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, 1), PAXOS_REASON_TRIMMED);
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
-	KUNIT_EXPECT_EQ(test, node->alarms, 0);
-}
-
-/*
- * The same with a value above the trim point. It is not the change in force there, so it must not
- * lower the number that the voters have to confirm. P39
- */
-static void high_trim_point_with_a_value_above_it_is_ignored(struct kunit *test)
-{
-	struct cluster_node *node = cluster_voter(test, 1, 3);
-	const u64 far = 1ULL << 40;
-	struct paxos_entry entry;
-	struct paxos_msg msg = {
-		.type = PAXOS_WIRE_VALUES, .n_entries = 1, .entry = &entry,
-		.values = { .prefix = far + 1, .trim = far, .asked = 1, .last = true },
-	};
-
-	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
-	receive_hello(node, 3, 0, 0);
-	receive_hello(node, 2, 0, far + 1);
-	KUNIT_ASSERT_EQ(test, node->core.catchup.request[PAXOS_LEARN_REQUESTS - 1].asked, 1);
-	cluster_entry(&entry, far + 1, cluster_value(node, 1, 5000), NULL);
-	entry.chosen = true;
-	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &msg), PAXOS_REASON_UNWANTED);
-	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
-	KUNIT_EXPECT_EQ(test, node->alarms, 0);
 }
 
 /* The datagram may have been recorded, or may answer a question from before a restart. */
@@ -304,15 +251,11 @@ static void trim_point_that_answers_no_learn_is_ignored(struct kunit *test)
 		req++;
 	KUNIT_ASSERT_EQ(test, req->asked, 1);
 	source = req->source;
-	/* P23a: only the answer to a LEARN of trimmed instances has the membership there. */
-	req->asked = far + 1;
-	KUNIT_EXPECT_EQ(test, receive_values(node, source, far, far + 1), PAXOS_REASON_UNWANTED);
-	req->asked = 1;
 	KUNIT_EXPECT_EQ(test, receive_values(node, source, far, 0), PAXOS_REASON_UNWANTED);
 	KUNIT_EXPECT_EQ(test, receive_values(node, 5 - source, far, 1), PAXOS_REASON_UNWANTED);
-	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
-	KUNIT_EXPECT_EQ(test, receive_values(node, source, far, 1), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, node->core.log.prefix, far);
+	KUNIT_EXPECT_EQ(test, node->alarms, 0);
+	KUNIT_EXPECT_EQ(test, receive_values(node, source, far, 1), PAXOS_REASON_TRIMMED);
+	KUNIT_EXPECT_EQ(test, node->alarms, 1);
 }
 
 /* The node must not vote at such a ballot, but it learns decided values. */
@@ -495,9 +438,7 @@ static struct kunit_case claim_cases[] = {
 	KUNIT_CASE(ballot_that_half_of_the_voters_name_is_refused),
 	KUNIT_CASE(hand_out_far_above_the_ballots_in_use_fails),
 	KUNIT_CASE(heartbeat_answer_with_too_high_a_ballot_does_not_end_a_grant),
-	KUNIT_CASE(silent_voter_counts_as_one_that_may_have_voted),
 	KUNIT_CASE(high_trim_point_of_one_member_is_ignored),
-	KUNIT_CASE(high_trim_point_with_a_value_above_it_is_ignored),
 	KUNIT_CASE(trim_point_that_answers_no_learn_is_ignored),
 	KUNIT_CASE(instances_decided_at_too_high_a_ballot_are_learnt),
 	KUNIT_CASE(high_instance_of_one_member_does_not_delay_submissions),

@@ -237,6 +237,9 @@ void cluster_propose(struct cluster *c, u8 id, u64 instance, struct paxos_value 
 void cluster_give_up(struct cluster *c, u8 id);
 void cluster_decide(struct cluster *c, u8 id, u64 instance, struct paxos_value *value);
 void cluster_trim(struct cluster *c, u8 id, u64 to, int error);
+struct paxos_base *cluster_base(struct cluster *c, u8 id, u64 number, int error);
+int cluster_install(struct cluster *c, u8 id, struct paxos_base *base, u64 number);
+void cluster_snapshot(struct cluster *c, u8 from, u8 to);
 bool cluster_has_chosen(struct cluster *c, u8 id, u64 instance, const struct paxos_value *value);
 bool cluster_all_have(struct cluster *c, u64 instance, const struct paxos_value *value);
 void cluster_no_alarm(struct cluster *c);

@@ -1452,6 +1452,38 @@ static void late_node_catches_up(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
+/* Get the base for an instance, and expect this error. */
+struct paxos_base *cluster_base(struct cluster *c, u8 id, u64 number, int error)
+{
+	struct paxos_base *base = kunit_kmalloc(c->test, sizeof(*base), GFP_KERNEL);
+	struct paxos_event ev = { .type = PAXOS_EVENT_GET_BASE, .base = { base, number } };
+
+	KUNIT_ASSERT_NOT_NULL(c->test, base);
+	cluster_do(c, id, &ev);
+	KUNIT_ASSERT_EQ(c->test, ev.error, error);
+	return base;
+}
+
+int cluster_install(struct cluster *c, u8 id, struct paxos_base *base, u64 number)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_SET_BASE, .base = { base, number } };
+
+	cluster_do(c, id, &ev);
+	return ev.error;
+}
+
+/* Node @to needs a snapshot. Install one of the trim point of node @from, and let it catch up. */
+void cluster_snapshot(struct cluster *c, u8 from, u8 to)
+{
+	const struct paxos_core *core = cluster_core(c, from);
+	const u64 number = paxos_descent_number(&core->descent, core->log.trim);
+	struct paxos_base *base = cluster_base(c, from, number, 0);
+
+	KUNIT_EXPECT_TRUE(c->test, paxos_catchup_needs_snapshot(cluster_core(c, to)));
+	KUNIT_EXPECT_EQ(c->test, cluster_install(c, to, base, number), 0);
+	cluster_pass(c, 100);
+}
+
 /* Node 3 is down while 40 instances are decided. */
 static struct cluster *new_group_with_a_late_node(struct kunit *test, unsigned int n)
 {
@@ -1465,8 +1497,8 @@ static struct cluster *new_group_with_a_late_node(struct kunit *test, unsigned i
 	return c;
 }
 
-/* All other members have trimmed the log, so the node skips to their trim point. P20, P22 */
-static void late_node_begins_at_the_trim_point(struct kunit *test)
+/* All other members have trimmed the log, so the node waits for a snapshot. P20, P22 */
+static void late_node_waits_for_a_snapshot(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_late_node(test, 3);
 
@@ -1474,6 +1506,10 @@ static void late_node_begins_at_the_trim_point(struct kunit *test)
 	cluster_trim(c, 2, 35, 0);
 	c->node[2]->down = false;
 	cluster_pass(c, 5000);
+	cluster_pass(c, 12 * PAXOS_SILENT_MS);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 0);
+	KUNIT_EXPECT_EQ(test, c->node[2]->alarms, 1);
+	cluster_snapshot(c, 1, 3);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 40);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.trim, 35);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.hash, cluster_core(c, 1)->log.hash);
@@ -1492,7 +1528,7 @@ static void late_node_waits_for_a_member_that_has_the_instances(struct kunit *te
 	c->node[2]->down = false;
 	cluster_pass(c, 5 * PAXOS_SILENT_MS);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.trim, 0);
-	cluster_no_alarm(c);
+	KUNIT_EXPECT_TRUE(test, paxos_catchup_needs_snapshot(cluster_core(c, 3)));
 	c->cut[2] = 0;
 	cluster_pass(c, 5000);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 40);
@@ -1583,7 +1619,8 @@ static void silent_member_does_not_stop_catching_up(struct kunit *test)
 	cluster_trim(c, 5, 35, 0);
 	c->cut[2] = paxos_node_bit(2);
 	c->node[2]->down = false;
-	cluster_pass(c, 12 * PAXOS_SILENT_MS);
+	cluster_pass(c, PAXOS_SILENT_MS);
+	cluster_snapshot(c, 1, 3);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 40);
 }
 
@@ -1603,10 +1640,7 @@ static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/*
- * Only node 2 still has the instances. Node 3 fails while it waits for node 2, and the time of this
- * outage must not count as waiting time. P20
- */
+/* Only node 2 still has the instances, and it comes back after the alarm of node 3. P20 */
 static void trimmed_instances_are_learnt_after_an_outage(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_late_node(test, 3);
@@ -1624,7 +1658,6 @@ static void trimmed_instances_are_learnt_after_an_outage(struct kunit *test)
 	cluster_pass(c, 8000);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 40);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.trim, 0);
-	cluster_no_alarm(c);
 }
 
 static struct kunit_case cluster_cases[] = {
@@ -1638,7 +1671,7 @@ static struct kunit_case cluster_cases[] = {
 	KUNIT_CASE(value_is_decided_after_loss_of_any_message_type),
 	KUNIT_CASE(vote_of_a_failed_proposer_is_adopted),
 	KUNIT_CASE(late_node_catches_up),
-	KUNIT_CASE(late_node_begins_at_the_trim_point),
+	KUNIT_CASE(late_node_waits_for_a_snapshot),
 	KUNIT_CASE(late_node_waits_for_a_member_that_has_the_instances),
 	KUNIT_CASE(silent_member_does_not_stop_catching_up),
 	KUNIT_CASE(trimmed_instances_are_learnt_from_another_member),

@@ -332,6 +332,21 @@ static void ballot_of_a_trimmed_vote_survives(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare(b, 2, 2, false), PAXOS_REASON_BALLOT);
 }
 
+/* Without the horizon, a client would take its expired session for an open one. P28 */
+static void horizon_of_a_trimmed_log_survives(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 0, 11, 5);
+	put(b, 2, 0, 12, 5);
+	b->core->log.horizon = 1;
+	KUNIT_ASSERT_EQ(test, trim(b, 2, true), 0);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, b->core->log.trim, 2);
+	KUNIT_EXPECT_EQ(test, b->core->log.horizon, 1);
+}
+
 static void torn_tail_is_cut(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -789,6 +804,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(votes_wait_for_the_last_batch_of_a_pass),
 	KUNIT_CASE(vote_for_another_value_does_not_become_chosen),
 	KUNIT_CASE(ballot_of_a_trimmed_vote_survives),
+	KUNIT_CASE(horizon_of_a_trimmed_log_survives),
 	KUNIT_CASE(torn_tail_is_cut),
 	KUNIT_CASE(damaged_batch_of_an_idle_node_is_refused),
 	KUNIT_CASE(last_batch_in_another_place_is_damage),

@@ -80,7 +80,7 @@ static enum paxos_reason receive_values(struct kunit *test, struct cluster_node 
 		.type = PAXOS_WIRE_VALUES,
 		.n_entries = n,
 		.entry = entry,
-		.values = { .prefix = prefix, .trim = trim, .hash = 0x77 },
+		.values = { .prefix = prefix, .trim = trim },
 	};
 	u16 i;
 
@@ -731,16 +731,13 @@ static void answer_for_trimmed_instances_has_the_trim_point(struct kunit *test)
 	struct paxos_value *v = cluster_value(node, 1, 50);
 	struct paxos_event ev = { .type = PAXOS_EVENT_TRIM, .trim = { 4, true } };
 	struct paxos_out *out;
-	u64 hash;
 
 	receive_values(test, node, 2, 1, 6, v, 0, 0);
-	hash = slot_of(node, 4)->hash;
 	cluster_step(node, &ev);
 	KUNIT_EXPECT_EQ(test, receive_learn(node, 3, 4, 6), PAXOS_REASON_TRIMMED);
 	out = cluster_out(node, PAXOS_WIRE_VALUES, 0);
 	KUNIT_ASSERT_NOT_NULL(test, out);
 	KUNIT_EXPECT_EQ(test, out->msg.values.trim, 4);
-	KUNIT_EXPECT_EQ(test, out->msg.values.hash, hash);
 	KUNIT_EXPECT_EQ(test, out->msg.values.prefix, 6);
 	KUNIT_EXPECT_EQ(test, out->msg.n_entries, 0);
 	KUNIT_EXPECT_TRUE(test, out->msg.values.last);
@@ -749,7 +746,7 @@ static void answer_for_trimmed_instances_has_the_trim_point(struct kunit *test)
 }
 
 /* No other member has the trimmed instances. P20 */
-static void trimmed_instances_are_skipped_with_an_alarm(struct kunit *test)
+static void trimmed_instances_raise_an_alarm(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 	struct paxos_value *v = cluster_value(node, 1, 50);
@@ -759,78 +756,13 @@ static void trimmed_instances_are_skipped_with_an_alarm(struct kunit *test)
 	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
 	receive_values(test, node, 2, 1, 2, v, 0, 0);
 	receive_hello(node, 2, 50, 40);
-	node->core.submissions.full = true;
 	receive_values(test, node, 2, 1, 0, v, 50, 40);
-	KUNIT_EXPECT_FALSE(test, node->core.submissions.full);
-	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 40);
-	KUNIT_EXPECT_EQ(test, node->core.log.trim, 40);
-	KUNIT_EXPECT_EQ(test, node->core.log.hash, 0x77);
 	note = cluster_note(node, PAXOS_NOTE_ALARM, 0);
 	KUNIT_ASSERT_NOT_NULL(test, note);
 	KUNIT_EXPECT_EQ(test, note->reason, PAXOS_ALARM_TRIMMED_AWAY);
 	KUNIT_EXPECT_EQ(test, note->instance, 3);
 	receive_values(test, node, 2, 41, 10, v, 50, 40);
-	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 50);
-}
-
-/*
- * Member 2 said that it has trimmed the instances. It has restarted since and may have learned them
- * again, but its new HELLO has proved nothing yet. P20
- */
-static void restarted_member_is_asked_before_instances_are_skipped(struct kunit *test)
-{
-	struct cluster_node *node = cluster_voter(test, 1, 3);
-	struct paxos_value *v = cluster_value(node, 1, 50);
-
-	cluster_tick(node, 10);
-	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
-	receive_values(test, node, 2, 1, 2, v, 0, 0);
-	receive_hello(node, 2, 50, 40);
-	node->core.members = paxos_node_bit(2);
-	receive_values(test, node, 2, 1, 0, v, 50, 40);
-	receive_hello(node, 2, 50, 40);
-	paxos_core_peer(&node->core, 2)->greeted_at = node->core.now + 1;
-	receive_values(test, node, 2, 1, 0, v, 50, 40);
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 2);
-	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_HELLO), 1);
-	KUNIT_EXPECT_EQ(test, cluster_out(node, PAXOS_WIRE_HELLO, 0)->to, paxos_node_bit(2));
-}
-
-/*
- * The same, but its new HELLO answers a question that this node had asked before. P20
- */
-static void earlier_answer_of_a_restarted_member_skips_nothing(struct kunit *test)
-{
-	struct cluster_node *node = cluster_voter(test, 1, 3);
-	struct paxos_value *v = cluster_value(node, 1, 50);
-	struct paxos_msg msg = {
-		.type = PAXOS_WIRE_HELLO,
-		.hello = { .prefix = 50, .trim = 40, .state = PAXOS_STATE_VOTING },
-	};
-	struct paxos_header header;
-	struct paxos_event ev = {
-		.type = PAXOS_EVENT_MESSAGE,
-		.message = { &header, &msg },
-	};
-
-	cluster_tick(node, 10);
-	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
-	receive_values(test, node, 2, 1, 2, v, 0, 0);
-	receive_hello(node, 2, 50, 40);
-	node->core.members = paxos_node_bit(2);
-	node->core.nonce += 2;
-	msg.hello.echo = node->core.nonce;
-	receive_values(test, node, 2, 1, 0, v, 50, 40);
-	KUNIT_ASSERT_GT(test, node->core.nonce, msg.hello.echo);
-	paxos_core_options(&node->core, &msg.hello.options);
-	cluster_header(node, 2, &header);
-	header.type = PAXOS_WIRE_HELLO;
-	header.incarnation[0] ^= 1;
-	cluster_step(node, &ev);
-	KUNIT_ASSERT_EQ(test, ev.reason, PAXOS_REASON_OK);
-	receive_values(test, node, 2, 1, 0, v, 50, 40);
-	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 2);
-	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_HELLO), 1);
 }
 
 /* The node already has all instances up to that trim point. */
@@ -878,9 +810,7 @@ static struct kunit_case learner_cases[] = {
 	KUNIT_CASE(number_of_instances_in_an_answer_is_limited),
 	KUNIT_CASE(answer_only_names_long_values),
 	KUNIT_CASE(answer_for_trimmed_instances_has_the_trim_point),
-	KUNIT_CASE(trimmed_instances_are_skipped_with_an_alarm),
-	KUNIT_CASE(restarted_member_is_asked_before_instances_are_skipped),
-	KUNIT_CASE(earlier_answer_of_a_restarted_member_skips_nothing),
+	KUNIT_CASE(trimmed_instances_raise_an_alarm),
 	KUNIT_CASE(trim_point_within_the_prefix_skips_nothing),
 	{}
 };

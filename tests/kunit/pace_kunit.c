@@ -14,11 +14,13 @@
  * @open: number of values that each node's programs keep undecided
  * @sequence: number of the last value
  * @submitted: number of values that each node's programs have submitted
+ * @no_snapshots: late nodes get no snapshots
  */
 struct load {
 	u32 open[CLUSTER_NODES];
 	u64 sequence;
 	u64 submitted[CLUSTER_NODES];
+	bool no_snapshots;
 };
 
 static struct load load;
@@ -73,6 +75,17 @@ static void submit_all(struct cluster *c)
 	}
 }
 
+/* Give a node that is about to miss trimmed instances a snapshot, each one further behind. */
+static void help(struct cluster *c, u8 id)
+{
+	const struct paxos_log *log = &cluster_core(c, 1)->log;
+	const u64 at = log->prefix - KEPT / 4 - c->now / 20;
+
+	if (!load.no_snapshots && log->prefix > KEPT / 2 && cluster_core(c, id)->log.prefix < at &&
+	    (c->node[id - 1]->starved || paxos_catchup_needs_snapshot(cluster_core(c, id))))
+		cluster_install(c, id, cluster_base(c, 1, at, 0), at);
+}
+
 /* Run the load for some time, but not longer than node 1 leads. */
 static void run(struct cluster *c, u32 ms)
 {
@@ -88,6 +101,8 @@ static void run(struct cluster *c, u32 ms)
 			return;
 		cluster_do(c, 1, &renew);
 		cluster_run(c, 100, submit_all);
+		for (id = 2; id <= c->n; id++)
+			help(c, id);
 		for (id = 1; id <= c->n; id++)
 			if (cluster_core(c, id)->log.prefix > KEPT)
 				cluster_trim(c, id, cluster_core(c, id)->log.prefix - KEPT, 0);
@@ -194,11 +209,24 @@ static void late_voters_catch_up_under_load(struct kunit *test)
 				cluster_core(c, 1)->log.prefix);
 }
 
+static void voter_that_waits_for_a_snapshot_does_not_slow_the_leader(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 4);
+
+	load.no_snapshots = true;
+	run(c, 2000);
+	restart_without_memory(c, 3);
+	run(c, 4500);
+	KUNIT_EXPECT_TRUE(test, paxos_catchup_needs_snapshot(cluster_core(c, 3)));
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.pace.limit, 0);
+}
+
 static struct kunit_case pace_cases[] = {
 	KUNIT_CASE(full_window_is_as_fast),
 	KUNIT_CASE(members_get_their_turn_while_a_voter_is_late),
 	KUNIT_CASE(voter_returns_while_another_is_late),
 	KUNIT_CASE(late_voters_catch_up_under_load),
+	KUNIT_CASE(voter_that_waits_for_a_snapshot_does_not_slow_the_leader),
 	{}
 };
 

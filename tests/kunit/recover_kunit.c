@@ -341,11 +341,12 @@ static void log_of_a_recovered_group_is_trimmed(struct kunit *test)
 	decide(c, 3, 2);
 	cluster_trim(c, 3, core->log.prefix, 0);
 	KUNIT_EXPECT_EQ(test, core->log.trim, core->log.prefix);
-	KUNIT_EXPECT_NULL(test, core->base);
+	KUNIT_EXPECT_NULL(test, core->kept[PAXOS_BASE_IN_FORCE].value);
 	cluster_restart(c, 2);
 	c->node[1]->down = false;
 	cluster_add_members(c, 2, 0);
 	cluster_pass(c, 9 * PAXOS_HELLO_MS);
+	cluster_snapshot(c, 3, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.prefix, core->log.prefix);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->membership.options.voters, 4);
 }

@@ -349,7 +349,6 @@ static void values(struct bed *bed)
 
 	bed->msg.values.prefix = 9;
 	bed->msg.values.trim = 5;
-	bed->msg.values.hash = 0x1122334455667788;
 	bed->msg.values.asked = 0x55667788;
 	bed->msg.values.last = true;
 	entry = add_entry(bed, 6, 0);
@@ -956,7 +955,7 @@ static const struct wrong_field wrong_fields[] = {
 	{ "PROMISE of a value of kind 0", PAXOS_WIRE_PROMISE, E(promise, 0, 0, kind), 0,
 	  PAXOS_REASON_FIELD },
 	{ "PROMISE of a value of an unknown kind", PAXOS_WIRE_PROMISE, E(promise, 0, 0, kind),
-	  PAXOS_KIND_MEMBERSHIP + 1, PAXOS_REASON_FIELD },
+	  PAXOS_KIND_EXPIRE + 1, PAXOS_REASON_FIELD },
 	{ "PROMISE of a no-op with bytes", PAXOS_WIRE_PROMISE, E(promise, 1, 0, length), 1,
 	  PAXOS_REASON_FIELD },
 	{ "PROMISE of a close with bytes", PAXOS_WIRE_PROMISE, E(promise, 2, 0, length), 1,
@@ -1073,7 +1072,7 @@ static const struct wrong_field wrong_fields[] = {
 	{ "FRAGMENT of a close", PAXOS_WIRE_FRAGMENT, B(fragment, kind), PAXOS_KIND_CLOSE,
 	  PAXOS_REASON_FIELD },
 	{ "FRAGMENT of an unknown kind", PAXOS_WIRE_FRAGMENT, B(fragment, kind),
-	  PAXOS_KIND_MEMBERSHIP + 1, PAXOS_REASON_FIELD },
+	  PAXOS_KIND_EXPIRE + 1, PAXOS_REASON_FIELD },
 	{ "FRAGMENT of kind 0", PAXOS_WIRE_FRAGMENT, B(fragment, kind), 0, PAXOS_REASON_FIELD },
 	{ "FRAGMENT with nonzero padding", PAXOS_WIRE_FRAGMENT, B(fragment, pad), 1,
 	  PAXOS_REASON_PADDING },

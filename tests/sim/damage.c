@@ -185,9 +185,19 @@ static bool is_stuck(const struct sim *sim, const struct sim_node *node)
 	return id;
 }
 
+static bool keeps_damaged_change(const struct paxos_core *core)
+{
+	const struct paxos_change *c;
+
+	for (c = core->kept; c < core->kept + PAXOS_BASE_CHANGES; c++)
+		if (c->value && !paxos_value_is_intact(c->value, core->descent.origin))
+			return true;
+	return false;
+}
+
 /*
- * Is the next instance of the node trimmed, and the change at the trim point damaged at each
- * member within reach? Then the node cannot continue there.
+ * Is the next instance of the node trimmed, and a change at the trim point damaged at each
+ * member within reach? Then no member can make a snapshot for the node.
  */
 static bool lacks_change(const struct sim *sim, const struct sim_node *node)
 {
@@ -200,7 +210,7 @@ static bool lacks_change(const struct sim *sim, const struct sim_node *node)
 		if (core->log.trim <= node->core.log.prefix ||
 		    !is_within_reach(sim, node->id, &sim->node[i]))
 			continue;
-		if (!core->base || paxos_value_is_intact(core->base, core->descent.origin))
+		if (!keeps_damaged_change(core))
 			return false;
 		damaged = true;
 	}

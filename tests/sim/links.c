@@ -155,7 +155,7 @@ bool links_cut(const struct sim *sim, uint8_t from, uint8_t to)
 
 /*
  * Does a node have working links in both directions to quorums of both phases, itself included? A
- * voter that is about to skip trimmed instances may refuse to promise until it has done so.
+ * voter that needs a snapshot may refuse to promise until it has one.
  */
 bool links_quorum(const struct sim *sim, uint8_t node)
 {

@@ -226,6 +226,7 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 	remote_start(sim, node);
 	draw_incarnation(sim, node, config.incarnation);
 	node->sequence = 0;
+	node->helper = rng_stream(sim->order->seed, STREAM_INIT, node->starts << 8 | node->id);
 	if (sim->plan.key)
 		paxos_key_make(&config.key, secret);
 	paxos_pool_init(&node->pool, log_size);

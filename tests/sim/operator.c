@@ -166,6 +166,11 @@ static void trim_full(struct sim *sim)
 
 void operator_tick(struct sim *sim)
 {
+	uint32_t i;
+
+	for (i = 0; i < sim->n_nodes; i++)
+		if (is_up(sim, &sim->node[i]))
+			helper_tick(sim, &sim->node[i]);
 	init(sim);
 	restart_failed(sim);
 	readd_nodes(sim);

@@ -170,15 +170,14 @@ void readers_start(struct sim *sim)
 }
 
 /*
- * Does the node still have time to skip instances that another node has trimmed? It first makes
- * sure that no member has them. A member that sends HELLOs but answers no question holds that up
- * for 35 s.
+ * Does the node still have time to get a snapshot? It first tries the members that may have the
+ * instances, with a growing pause.
  */
 bool readers_may_skip(const struct sim *sim, const struct sim_node *node)
 {
 	uint32_t i;
 
-	if (sim->now - sim->disturbed_at > 36000000)
+	if (sim->now - sim->disturbed_at > 10000000)
 		return false;
 	for (i = 0; i < sim->n_nodes; i++)
 		if (sim->node[i].core.log.trim > node->core.log.prefix)

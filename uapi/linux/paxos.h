@@ -12,6 +12,7 @@
 #define PAXOS_DEFAULT_PORT	3577
 #define PAXOS_NAME_MAX		31
 #define PAXOS_KEY_LEN		32
+#define PAXOS_NONCES_LEN	32
 #define PAXOS_PATH_MAX		4095
 #define PAXOS_VALUE_MAX		32768
 #define PAXOS_NODE_MAX		64
@@ -84,12 +85,28 @@ enum paxos_state {
  * @PAXOS_KIND_CLOSE: End of the client's session.
  * @PAXOS_KIND_MEMBERSHIP: A change of the membership, in the format of struct
  *   paxos_wire_change.
+ * @PAXOS_KIND_EXPIRE: End of idle sessions. The bytes name each by its client
+ *   and its last sequence. The sequence of the entry is an instance before
+ *   which they were last used.
  */
 enum paxos_kind {
 	PAXOS_KIND_VALUE = 1,
 	PAXOS_KIND_NO_OP,
 	PAXOS_KIND_CLOSE,
 	PAXOS_KIND_MEMBERSHIP,
+	PAXOS_KIND_EXPIRE,
+};
+
+/**
+ * enum paxos_trim_policy - When the log of a node is to be trimmed.
+ * @PAXOS_TRIM_MANUAL: Only when an operator requests it.
+ * @PAXOS_TRIM_KEEP: All but a number of the last instances.
+ * @PAXOS_TRIM_AFTER_SNAPSHOT: Up to the last snapshot of the application.
+ */
+enum paxos_trim_policy {
+	PAXOS_TRIM_MANUAL = 1,
+	PAXOS_TRIM_KEEP,
+	PAXOS_TRIM_AFTER_SNAPSHOT,
 };
 
 /**
@@ -219,6 +236,11 @@ enum {
 	PAXOS_A_GROUP_SAVED,
 	PAXOS_A_GROUP_WRITE_TIME,
 	PAXOS_A_GROUP_BOOT,
+	PAXOS_A_GROUP_TRIM_POLICY,
+	PAXOS_A_GROUP_KEEP,
+	PAXOS_A_GROUP_NEEDS_SNAPSHOT,
+	PAXOS_A_GROUP_CLOSED,
+	PAXOS_A_GROUP_HORIZON,
 
 	__PAXOS_A_GROUP_MAX
 };
@@ -389,6 +411,19 @@ enum {
 #define PAXOS_A_COUNT_MAX (__PAXOS_A_COUNT_MAX - 1)
 
 enum {
+	PAXOS_A_SNAPSHOT_GROUP_ID = 1,
+	PAXOS_A_SNAPSHOT_GROUP_NAME,
+	PAXOS_A_SNAPSHOT_INSTANCE,
+	PAXOS_A_SNAPSHOT_BASE,
+	PAXOS_A_SNAPSHOT_NONCES,
+	PAXOS_A_SNAPSHOT_KEY_ID,
+	PAXOS_A_SNAPSHOT_KEY,
+
+	__PAXOS_A_SNAPSHOT_MAX
+};
+#define PAXOS_A_SNAPSHOT_MAX (__PAXOS_A_SNAPSHOT_MAX - 1)
+
+enum {
 	PAXOS_CMD_GROUP_GET = 1,
 	PAXOS_CMD_GROUP_NEW,
 	PAXOS_CMD_GROUP_SET,
@@ -429,6 +464,10 @@ enum {
 	PAXOS_CMD_CHANNEL,
 	PAXOS_CMD_MEMBER_ROLE,
 	PAXOS_CMD_GROUP_RECOVER,
+	PAXOS_CMD_BASE_GET,
+	PAXOS_CMD_BASE_CHECK,
+	PAXOS_CMD_BASE_SET,
+	PAXOS_CMD_TRANSFER_KEY_GET,
 
 	__PAXOS_CMD_MAX
 };

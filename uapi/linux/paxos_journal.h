@@ -112,6 +112,7 @@ struct paxos_journal_slot {
  * @hash: running hash at @prefix
  * @trim: trim point
  * @trim_hash: running hash at @trim
+ * @horizon: no entry of the kind PAXOS_KIND_EXPIRE up to @trim has a higher sequence
  * @ballot: ballot that is promised for all instances, 0 = none
  * @nonce: nonce of the PREPARE for that promise
  * @from: first instance that the PREPARE asked for
@@ -122,7 +123,8 @@ struct paxos_journal_slot {
  * @copy_next: next instance to copy
  * @copy_last: last instance to copy
  *
- * If a change of the membership is in force at @trim, the batch ends with its slot.
+ * The batch ends with a slot for the change of the membership that is in force at @trim, and one
+ * for the change that is pending there. Each may be missing.
  */
 struct paxos_journal_node {
 	__u8	incarnation[16];
@@ -138,6 +140,7 @@ struct paxos_journal_node {
 	__be64	hash;
 	__be64	trim;
 	__be64	trim_hash;
+	__be64	horizon;
 	__be64	ballot;
 	__be64	nonce;
 	__be64	from;

@@ -399,19 +399,16 @@ struct paxos_wire_learn {
  * struct paxos_wire_values - decided values; entries follow
  * @prefix: decided prefix of the sender
  * @trim: trim point of the sender
- * @hash: running hash at the trim point
  * @asked: low half of the first instance in the LEARN, 0 = this answers no LEARN
  * @entries: number of &struct paxos_wire_entry that follow
  * @flags: PAXOS_WIRE_VALUES_LAST
  * @pad: zero
  *
- * If the LEARN asks for trimmed instances, the only entry is the change of the membership that is
- * in force at the trim point. There is none if the first membership is.
+ * If the LEARN asks for trimmed instances, no entry follows.
  */
 struct paxos_wire_values {
 	__be64	prefix;
 	__be64	trim;
-	__be64	hash;
 	__be32	asked;
 	__be16	entries;
 	__u8	flags;

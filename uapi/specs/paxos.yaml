@@ -30,6 +30,11 @@ definitions:
     doc: Length of a key in bytes.
   -
     type: const
+    name: nonces-len
+    value: 32
+    doc: Length of the two nonces of a transfer together, in bytes.
+  -
+    type: const
     name: path-max
     value: 4095
     doc: Length of the longest path in bytes, without the terminating zero.
@@ -134,6 +139,27 @@ definitions:
         name: membership
         doc: >-
           A change of the membership, in the format of struct paxos_wire_change.
+      -
+        name: expire
+        doc: >-
+          End of idle sessions. The bytes name each by its client and its last sequence.
+          The sequence of the entry is an instance before which they were last used.
+  -
+    type: enum
+    name: trim-policy
+    name-prefix: paxos-trim-
+    doc: When the log of a node is to be trimmed.
+    value-start: 1
+    entries:
+      -
+        name: manual
+        doc: Only when an operator requests it.
+      -
+        name: keep
+        doc: All but a number of the last instances.
+      -
+        name: after-snapshot
+        doc: Up to the last snapshot of the application.
   -
     type: enum
     name: refusal
@@ -457,6 +483,27 @@ attribute-sets:
         name: boot
         type: u32
         doc: Number of starts with this journal.
+      -
+        name: trim-policy
+        type: u32
+        enum: trim-policy
+        doc: The kernel only reports it. A program follows it by group-trim.
+      -
+        name: keep
+        type: u64
+        doc: Number of instances that stay if trim-policy is keep.
+      -
+        name: needs-snapshot
+        type: flag
+        doc: All members that answer have trimmed the instance after the prefix.
+      -
+        name: closed
+        type: u64
+        doc: No entry above this instance, up to the prefix, has the kind close.
+      -
+        name: horizon
+        type: u64
+        doc: No entry of the kind expire, up to the prefix, has a higher sequence.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -864,7 +911,7 @@ attribute-sets:
         name: kind
         type: u32
         enum: kind
-        doc: Kind of the values, value (the default) or close, which has no bytes.
+        doc: Kind of the values, value (the default), expire, or close, which has no bytes.
   -
     name: run
     name-prefix: paxos-a-run-
@@ -879,7 +926,7 @@ attribute-sets:
         type: u64
         doc: >-
           Instance of the first value; 0 if the result is unknown, because this
-          node skipped a trimmed part of the log or the group was deleted here.
+          node continued after a snapshot or the group was deleted here.
       -
         name: count
         type: u32
@@ -932,6 +979,43 @@ attribute-sets:
       -
         name: value
         type: u64
+  -
+    name: snapshot
+    name-prefix: paxos-a-snapshot-
+    doc: The kernel's part of a snapshot, and of its transfer.
+    attributes:
+      -
+        name: group-id
+        type: u32
+      -
+        name: group-name
+        type: string
+        checks:
+          max-len: name-max
+      -
+        name: instance
+        type: u64
+        doc: Last instance that the snapshot covers.
+      -
+        name: base
+        type: binary
+        doc: A struct paxos_base of linux/paxos_snapshot.h.
+      -
+        name: nonces
+        type: binary
+        checks:
+          exact-len: nonces-len
+        doc: Random bytes, the first half from the receiver and the second from the source.
+      -
+        name: key-id
+        type: u32
+        doc: Names a key of the group; by default the one that this node sends with.
+      -
+        name: key
+        type: binary
+        checks:
+          exact-len: key-len
+        doc: Key for one transfer.
 
 operations:
   list:
@@ -986,6 +1070,11 @@ operations:
             - saved
             - write-time
             - boot
+            - trim-policy
+            - keep
+            - needs-snapshot
+            - closed
+            - horizon
       dump:
         reply: *group-reply
     -
@@ -1018,12 +1107,14 @@ operations:
             - manual-return
             - journal-fd
             - journal-file
+            - trim-policy
+            - keep
     -
       name: group-set
       doc: >-
-        Change the log size, the timing, the key or the local address of a running
-        group. A new address must then reach the members by member-role, with this
-        node and its present role. With force it is used at once.
+        Change the log size, the trim policy, the timing, the key or the local address
+        of a running group. A new address must then reach the members by member-role,
+        with this node and its present role. With force it is used at once.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1041,6 +1132,8 @@ operations:
             - key
             - key-file
             - force
+            - trim-policy
+            - keep
     -
       name: group-del
       doc: Delete a group and its state.
@@ -1571,6 +1664,73 @@ operations:
             - name
             - prefix
             - instance
+    -
+      name: base-get
+      doc: >-
+        Get the base for a snapshot at an instance from the trim point to the decided
+        prefix.
+      attribute-set: snapshot
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - instance
+        reply:
+          attributes:
+            - group-id
+            - group-name
+            - base
+    -
+      name: base-check
+      doc: >-
+        Fail with ESTALE unless a base is from the log of this group. Changes nothing.
+      attribute-set: snapshot
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - instance
+            - base
+    -
+      name: base-set
+      doc: >-
+        Continue the log after a base. Store its snapshot first, because the node never
+        delivers the instances up to there. Fails with EEXIST if the node has decided
+        them. A node without an identity takes the one of the base, even if it then
+        refuses the later memberships in the base.
+      attribute-set: snapshot
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - instance
+            - base
+    -
+      name: transfer-key-get
+      doc: >-
+        Derive the key for one transfer of a snapshot from a key of the group, its
+        identity and two nonces.
+      attribute-set: snapshot
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - nonces
+            - key-id
+        reply:
+          attributes:
+            - group-id
+            - group-name
+            - key-id
+            - key
 
 mcast-groups:
   list:

@@ -399,25 +399,6 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 	}
 }
 
-/* Record the decided prefix and trim point that a member has sent to this node. */
-static void record_member(struct sim *sim, struct witness *w, const struct sim_node *node,
-			  const struct paxos_header *h, const struct paxos_msg *msg)
-{
-	uint8_t from = h->sender;
-
-	if (!from || from > sim->n_nodes || from == node->id)
-		return;
-	if (msg->type == PAXOS_WIRE_HELLO) {
-		w->greeted[from - 1].at = sim->now;
-		w->greeted[from - 1].prefix = msg->hello.prefix;
-		w->greeted[from - 1].trim = msg->hello.trim;
-		memcpy(w->greeted[from - 1].identity, h->identity, PAXOS_ID_BYTES);
-	} else if (msg->type == PAXOS_WIRE_VALUES) {
-		/* Datagrams may arrive out of order, so keep the highest trim point. */
-		w->greeted[from - 1].trim = max(w->greeted[from - 1].trim, msg->values.trim);
-	}
-}
-
 /*
  * The reports of a member count for one incarnation, which its last HELLO names. Returns false for
  * a late message of another one.
@@ -490,7 +471,6 @@ void history_receive(struct sim *sim, struct sim_node *node, const struct paxos_
 
 	if (!is_new(node, header, msg))
 		return;
-	record_member(sim, w, node, header, msg);
 	if (!header->sender || header->sender > sim->n_nodes || header->sender == node->id)
 		return;
 	reports = is_reporter(w, header, msg->type);

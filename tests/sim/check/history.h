@@ -188,7 +188,6 @@ struct group {
  * @highest: highest ballot that it has received or handed out
  * @reported: highest decided prefix that each member has reported to it, by node id - 1
  * @reporter: incarnation of the member that reported it
- * @greeted: last HELLO of each member, by node id - 1; @at is the time
  */
 struct witness {
 	uint32_t number;
@@ -200,12 +199,6 @@ struct witness {
 	uint64_t highest;
 	uint64_t reported[SIM_NODES];
 	uint8_t reporter[SIM_NODES][PAXOS_ID_BYTES];
-	struct {
-		uint64_t at;
-		uint64_t prefix;
-		uint64_t trim;
-		uint8_t identity[PAXOS_ID_BYTES];
-	} greeted[SIM_NODES];
 };
 
 /**

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The helper of a node: gets a snapshot from a member and installs its base. A transfer takes time,
+ * so the node may have moved on, restarted or joined another group when the base arrives.
+ */
+#include "catchup.h"
+#include "sim.h"
+
+/* Take a base at any instance of a member's log. */
+static void helper_fetch(struct sim *sim, struct sim_node *node, struct sim_node *source)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_GET_BASE, .base.bytes = &node->base };
+	const struct paxos_log *log = &source->core.log;
+
+	if (!source->up || source->wake_at > sim->now || !log->prefix ||
+	    links_cut(sim, node->id, source->id) || links_cut(sim, source->id, node->id))
+		return;
+	ev.base.number = rng_between(&node->helper, log->trim, log->prefix);
+	node_step(sim, source, &ev);
+}
+
+static void helper_install(struct sim *sim, struct sim_node *node)
+{
+	struct paxos_event ev = {
+		.type = PAXOS_EVENT_SET_BASE,
+		.base = { &node->base, be64_to_cpu(node->base.instance) },
+	};
+	int expected = ev.base.number > node->core.log.prefix ? 0 : -EEXIST;
+
+	if (memcmp(node->base.identity, node->core.identity, PAXOS_ID_BYTES))
+		expected = -ESTALE;
+	node_step(sim, node, &ev);
+	sim_note(sim, "node %u installs a snapshot of instance %llu: %s", node->id,
+		 (unsigned long long)ev.base.number, ev.why ? ev.why : "done");
+	if (ev.error == -EAGAIN)
+		return;
+	if (ev.error != expected)
+		sim_fail(sim, "order: node %u answers a snapshot with %d instead of %d", node->id,
+			 ev.error, expected);
+	node->base.instance = 0;
+}
+
+/* While logs are trimmed at random, helpers also install snapshots that their nodes do not need. */
+void helper_tick(struct sim *sim, struct sim_node *node)
+{
+	if (!paxos_core_has_identity(&node->core))
+		return;
+	if (node->base.instance) {
+		if (sim->calm || rng_chance(&node->helper, 300))
+			helper_install(sim, node);
+	} else if (paxos_catchup_needs_snapshot(&node->core) ||
+		   rng_chance(&node->helper, (uint32_t)sim->plan.trim)) {
+		helper_fetch(sim, node, &sim->node[rng_below(&node->helper, sim->n_nodes)]);
+	}
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
+/*
+ * The base: the kernel's part of a snapshot. A node needs it to continue the log after an instance
+ * without the entries up to there. Programs store it and pass it on unchanged.
+ *
+ * Numbers are big-endian and naturally aligned. Padding and unused bytes are zero. See
+ * Documentation/snapshots.rst.
+ */
+#ifndef _UAPI_LINUX_PAXOS_SNAPSHOT_H
+#define _UAPI_LINUX_PAXOS_SNAPSHOT_H
+
+#include <linux/types.h>
+#include <linux/paxos.h>
+#include <linux/paxos_wire.h>
+
+/* The changes of the membership that matter at an instance. */
+#define PAXOS_BASE_IN_FORCE	0	/* it is in force at the next instance */
+#define PAXOS_BASE_PENDING	1	/* it is decided, and takes effect later */
+#define PAXOS_BASE_CHANGES	2
+
+/**
+ * struct paxos_base_change - a change of the membership
+ * @instance: instance that decided it, 0 = there is no such change
+ * @value: id of its value
+ * @length: length of its value
+ * @pad: zero
+ * @bytes: its value, which begins with a &struct paxos_wire_change
+ */
+struct paxos_base_change {
+	__be64	instance;
+	struct paxos_wire_vid value;
+	__be32	length;
+	__u8	pad[4];
+	__u8	bytes[PAXOS_WIRE_FRAGMENT_SIZE];
+};
+
+/**
+ * struct paxos_base - the state of a group after an instance
+ * @instance: the instance, as in datagrams; programs see another number after a recovery
+ * @hash: running hash at @instance
+ * @horizon: no entry of the kind PAXOS_KIND_EXPIRE up to @instance has a higher sequence
+ * @identity: identity of the group
+ * @origin: identity of the group before any recovery
+ * @options: options of the first membership
+ * @voters: number of voters of the first membership
+ * @jumps: number of recoveries
+ * @pad: zero
+ * @group: id of the group
+ * @first: @voters &struct paxos_wire_voter, and directly behind them @jumps &struct paxos_wire_jump
+ * @change: the later memberships, at PAXOS_BASE_IN_FORCE and PAXOS_BASE_PENDING
+ */
+struct paxos_base {
+	__be64	instance;
+	__be64	hash;
+	__be64	horizon;
+	__u8	identity[16];
+	__u8	origin[16];
+	struct paxos_wire_options options;
+	__u8	voters;
+	__u8	jumps;
+	__u8	pad[2];
+	__be32	group;
+	__u8	first[PAXOS_VOTERS_MAX * sizeof(struct paxos_wire_voter) +
+		      PAXOS_WIRE_JUMPS * sizeof(struct paxos_wire_jump)];
+	struct paxos_base_change change[PAXOS_BASE_CHANGES];
+};
+
+#endif /* _UAPI_LINUX_PAXOS_SNAPSHOT_H */
