@@ -100,7 +100,8 @@ fuzz:
 
 #: make soak      run a test for hours: T=sim (COUNT=1000000 seeds from SEED=1 on), T=fuzz,
 #:                T=flood, T=attrition (COUNT=100 resets), T=powercut (COUNT=100 cuts), T=bitrot
-#:                (COUNT=1000 bits), T=kernels (every cluster test on every kernel), or
+#:                (COUNT=1000 bits), T=away (a store of COUNT=100 MiB), T=endless
+#:                (COUNT=10000000 values), T=kernels (every cluster test on every kernel), or
 #:                T=debian (make demo and make check on a bare Debian 12 and 13)
 .PHONY: soak
 soak:

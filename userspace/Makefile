@@ -40,8 +40,8 @@ sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi -DPAXOS_VERSION='"$(VERSION)"'
-mnl_cflags := $(shell $(PKG_CONFIG) --cflags libmnl)
-mnl_libs := $(shell $(PKG_CONFIG) --libs libmnl)
+lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
+lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium)
 jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
 jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 
@@ -64,11 +64,11 @@ all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/libpaxosnl.pc \
 
 $(build)/obj/lib/%.o: $(here)lib/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(mnl_cflags) -fPIC -c -o $@ $<
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) -fPIC -c -o $@ $<
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(jansson_cflags) -I$(top)/kmod/core -c -o $@ $<
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(top)/kmod/core -c -o $@ $<
 
 # The tool reads journals with the code of the module.
 $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
@@ -78,7 +78,7 @@ $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 $(shared): $(lib_objects) $(here)lib/libpaxosnl.map
 	$(call say,CC)$(CC) $(flags) -shared -Wl,-soname,$(@F) $(if $(SANITIZE),,-Wl,-z,defs) \
 		-Wl,--version-script,$(here)lib/libpaxosnl.map \
-		$(LDFLAGS) -o $@ $(lib_objects) $(mnl_libs)
+		$(LDFLAGS) -o $@ $(lib_objects) $(lib_libs)
 
 $(build)/libpaxosnl.so: $(shared)
 	@ln -sf $(notdir $(shared)) $@
@@ -98,18 +98,23 @@ $(build)/libpaxosnl.pc: $(here)lib/libpaxosnl.pc.in force
 # Link the tool with the static library, so that it runs when it is copied to another host.
 $(build)/paxosctl: $(ctl_objects) $(static)
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(mnl_libs)
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 
 $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(mnl_cflags) $(jansson_cflags) -I$(here)paxosctl \
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
 		-c -o $@ $<
 
 # Keep the objects of the tests.
 .SECONDARY:
 
+# This test replaces the kernel.
+replaced := paxosnl_open paxosnl_close paxosnl_subscribe paxosnl_event_read paxosnl_group_get \
+	    paxosnl_entry_dump base_get base_put base_derive_key fsync recv
+$(build)/snapshot_test: override LDFLAGS += $(replaced:%=-Wl,--wrap=%)
+
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(static)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(mnl_libs)
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 
 .PHONY: tests
 tests: all $(tests:%=$(build)/%)
@@ -140,7 +145,7 @@ install: all
 	chmod 644 $(DESTDIR)$(MANDIR)/man8/paxosctl.8
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
-	for unit in paxos@ paxos-leader@; do \
+	for unit in paxos@ paxos-leader@ paxos-snapshot@; do \
 		sed 's|@SBINDIR@|$(SBINDIR)|' $(here)systemd/$$unit.service.in \
 			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
 		chmod 644 $(DESTDIR)$(UNITDIR)/$$unit.service || exit; \

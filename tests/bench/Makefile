@@ -30,15 +30,15 @@ $(O)/bin/floor-run: $(floor:%=$(O)/obj/%)
 
 $(O)/bin/load: $(load:%=$(O)/obj/%) $(LIB)
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl
+	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
 
 $(O)/bin/idle: $(idle:%=$(O)/obj/%) $(LIB)
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl
+	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
 
 $(O)/bin/catchup: $(catchup:%=$(O)/obj/%) $(LIB)
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl
+	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
 
 $(O)/bin/twin: $(twin:%=$(O)/obj/%)
 	@mkdir -p $(@D)

@@ -38,7 +38,7 @@ all: $(fuzzers:%=$(O)/%)
 
 # kernel.c replaces these system calls of the library and the tool.
 asked := connect sendto recvfrom recvmsg poll clock_gettime nanosleep getrandom setsockopt \
-	open close ioctl fopen setns mnl_socket_open2 mnl_socket_bind mnl_socket_setsockopt \
+	open close mkdir ioctl fopen setns mnl_socket_open2 mnl_socket_bind mnl_socket_setsockopt \
 	mnl_socket_get_fd mnl_socket_close
 $(O)/netlink $(O)/args: CPPFLAGS += $(foreach f,$(asked),-D$(f)=fuzz_$(f)) -Dmain=paxosctl_main
 

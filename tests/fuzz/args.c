@@ -26,7 +26,7 @@ static const char * const vocabulary[] = {
 	"10.0.0.1:3577", "[fd00::1]:7", "fd00::1", "18446744073709551615", "4294967296", "\n",
 	"#", "\"", "'", "\\\n", "--netns=f", "-jps", "hello", "0", "65",
 	"once", "outcome", "client", "sequence", "close", "7f",
-	"key", "genkey",
+	"key", "genkey", "snapshot", "save", "install", "read", "keep", "after-snapshot",
 };
 
 #define SPELLED		255	/* the bytes up to the next zero are a word */

@@ -710,6 +710,15 @@ int ioctl(int fd, unsigned long request, ...)
 	return enter_channel(enter);
 }
 
+/* No snapshot is written, and no helper starts. */
+int mkdir(const char *path, mode_t mode)
+{
+	(void)path;
+	(void)mode;
+	errno = EROFS;
+	return -1;
+}
+
 FILE *fopen(const char *path, const char *mode)
 {
 	(void)mode;

@@ -59,6 +59,11 @@ void group_decode(const struct nlmsghdr *nlh, struct paxosnl_group *group)
 	group->saved = nl_u64(tb[PAXOS_A_GROUP_SAVED]);
 	group->write_time = nl_u32(tb[PAXOS_A_GROUP_WRITE_TIME]);
 	group->boot = nl_u32(tb[PAXOS_A_GROUP_BOOT]);
+	group->trim_policy = nl_u32(tb[PAXOS_A_GROUP_TRIM_POLICY]);
+	group->keep = nl_u64(tb[PAXOS_A_GROUP_KEEP]);
+	group->needs_snapshot = tb[PAXOS_A_GROUP_NEEDS_SNAPSHOT];
+	group->closed = nl_u64(tb[PAXOS_A_GROUP_CLOSED]);
+	group->horizon = nl_u64(tb[PAXOS_A_GROUP_HORIZON]);
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 }
 
@@ -129,6 +134,14 @@ static void group_put_timing(struct nlmsghdr *nlh,
 				 group->timeout_max);
 }
 
+static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group *group)
+{
+	if (group->trim_policy)
+		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_TRIM_POLICY, group->trim_policy);
+	if (group->trim_policy == PAXOS_TRIM_KEEP)
+		mnl_attr_put_u64(nlh, PAXOS_A_GROUP_KEEP, group->keep);
+}
+
 int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)
 {
 	struct nlmsghdr *nlh;
@@ -159,6 +172,7 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)
 	if (group->quorum_2)
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_QUORUM_2, group->quorum_2);
 	group_put_timing(nlh, group);
+	group_put_trimming(nlh, group);
 	if (group->manual_return)
 		mnl_attr_put(nlh, PAXOS_A_GROUP_MANUAL_RETURN, 0, NULL);
 	return nl_talk(nl, nlh, NULL, NULL);
@@ -175,6 +189,7 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group)
 	if (group->log_size)
 		mnl_attr_put_u64(nlh, PAXOS_A_GROUP_LOG_SIZE, group->log_size);
 	group_put_timing(nlh, group);
+	group_put_trimming(nlh, group);
 	group_put_key(nlh, group);
 	if (group->force)
 		mnl_attr_put(nlh, PAXOS_A_GROUP_FORCE, 0, NULL);

@@ -59,9 +59,21 @@ const char *paxosnl_kind_name(uint32_t kind)
 		[PAXOS_KIND_NO_OP]		= "no-op",
 		[PAXOS_KIND_CLOSE]		= "close",
 		[PAXOS_KIND_MEMBERSHIP]		= "membership",
+		[PAXOS_KIND_EXPIRE]		= "expire",
 	};
 
 	return NAME(names, kind);
+}
+
+const char *paxosnl_trim_policy_name(uint32_t policy)
+{
+	static const char * const names[] = {
+		[PAXOS_TRIM_MANUAL]		= "manual",
+		[PAXOS_TRIM_KEEP]		= "keep",
+		[PAXOS_TRIM_AFTER_SNAPSHOT]	= "after-snapshot",
+	};
+
+	return NAME(names, policy);
 }
 
 const char *paxosnl_refusal_name(uint32_t refusal)

@@ -9,6 +9,7 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,12 +35,21 @@
 #define NL_RECEIVE_BUFFER	(2 * 1024 * 1024)
 
 /* Keep an error and its text, and return the error. */
-int nl_error(struct paxosnl *nl, int error, const char *text)
+int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 {
-	snprintf(nl->error, sizeof(nl->error), "%s",
-		 text ? text : strerror(-error));
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(nl->error, sizeof(nl->error), format, args);
+	va_end(args);
 	nl->refused = false;
 	return error;
+}
+
+/* The same with a constant text, NULL = that of the errno. */
+int nl_error(struct paxosnl *nl, int error, const char *text)
+{
+	return nl_errorf(nl, error, "%s", text ? text : strerror(-error));
 }
 
 void nl_parse_nested(const struct nlattr *nest, const struct nlattr **tb,

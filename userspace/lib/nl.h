@@ -118,6 +118,8 @@ const struct nlmsghdr *nl_swap(struct paxosnl *nl);
 struct nl_event *nl_event_take(struct paxosnl *nl);
 int nl_check_family(struct paxosnl *nl);
 int nl_error(struct paxosnl *nl, int error, const char *text);
+int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
 
 uint64_t nl_now(void);
 

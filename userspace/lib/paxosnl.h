@@ -8,7 +8,7 @@
  *	append many values		paxosnl_channel_enter(), paxosnl_submitter_open()
  *	read the log			paxosnl_entry_dump(), paxosnl_barrier() before it for
  *					a linearizable read
- *	apply each value exactly once	paxosnl_sessions_feed()
+ *	apply each value exactly once	paxosnl_reader_run(), which also makes snapshots
  *	wait for entries and alarms	paxosnl_subscribe(), paxosnl_event_read()
  *	set up a group			paxosnl_group_new(), paxosnl_member_new(),
  *					paxosnl_group_init()
@@ -19,7 +19,7 @@
  *
  * - Functions that return int return 0, or a negative errno. The text that explains the
  *   error is in the "_error" function of the same object.
- * - The kernel refuses every request of a process without CAP_NET_ADMIN, with -EPERM.
+ * - Without CAP_NET_ADMIN, a process can only get groups, members, leaders and counters.
  * - One thread at a time may use an object, unless a function says otherwise. The library
  *   has no threads, no signal handlers and no state outside its objects.
  * - Descriptors are closed on exec. After fork() only one of the two processes may use an
@@ -39,6 +39,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <sys/uio.h>
 
 #include <linux/paxos.h>
@@ -248,7 +249,7 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie);
  * Proposing one value at a time
  *
  * A proposer has a socket of its own and the state of one session: a random client id, and
- * the sequence of the last value. Its values are numbered 1, 2, 3 and so on, as
+ * the sequence of the last value. It numbers its values as
  * paxosnl_sessions_feed() expects it. When the outcome of a value is unknown, the proposer
  * begins another session with another client id. In the old session, later values would be
  * skipped if the unknown value is never chosen.
@@ -286,12 +287,31 @@ struct paxosnl_vote {
 };
 
 /**
+ * struct paxosnl_session - state of a client in the log
+ * @client: client id
+ * @applied: last sequence that is applied. If none is: 0, or after paxosnl_session_begin() the
+ *	sequence before the first one.
+ * @instance: instance where @applied was applied, 0 = none
+ * @closed: instance that ended the session, 0 = it is open
+ * @read: the other fields describe the log up to this instance
+ * @used: time of the last paxosnl_session_begin(), for that function only
+ */
+struct paxosnl_session {
+	uint64_t client;
+	uint64_t applied;
+	uint64_t instance;
+	uint64_t closed;
+	uint64_t read;
+	uint64_t used;
+};
+
+/**
  * enum paxosnl_result - the outcome of a proposal
  * @PAXOSNL_CHOSEN: the value is chosen
  * @PAXOSNL_OTHER: another value is chosen at the requested instance, and this one is not in
  *	the log
- * @PAXOSNL_NOT_PROPOSED: the value is not chosen and never will be: no voter was asked to
- *	accept it, or only at instances where another value is chosen
+ * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be: no voter was asked to
+ *	accept it, or only at instances where another value is chosen, or its session had ended
  * @PAXOSNL_UNKNOWN: voters were asked to accept the value, and it may be chosen now or
  *	later
  */
@@ -313,6 +333,7 @@ enum paxosnl_result {
  * @why: for PAXOSNL_NOT_PROPOSED and PAXOSNL_UNKNOWN, a text with the reason; valid until
  *	the next call on the proposer
  * @led: the proposer gave up because the group has a leader, see paxosnl_proposer_yield()
+ * @session: after paxosnl_propose() and paxosnl_propose_basic(), the session of the value
  */
 struct paxosnl_outcome {
 	enum paxosnl_result result;
@@ -322,6 +343,7 @@ struct paxosnl_outcome {
 	struct paxosnl_vote chosen;
 	const char *why;
 	bool led;
+	struct paxosnl_session session;
 };
 
 struct paxosnl_proposer;
@@ -425,7 +447,8 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
  * @outcome: set if the function returns 0
  *
  * The value may then be in the log twice, and paxosnl_sessions_feed() skips the second
- * entry. A value that is chosen is still not applied if its session was closed before.
+ * entry. A value that is chosen is still not applied if its session has ended before, so ask
+ * paxosnl_session_read() afterwards.
  *
  * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and ends the lead of a
  * leader.
@@ -475,12 +498,21 @@ void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
  * The log may hold a value twice, because clients and leaders send a value again when they
  * do not know whether it was chosen. A value is therefore named by its client and the
  * client's sequence. All values of one client id form a session. The values of a session
- * are applied in the order of their sequences, without gaps, and all others are skipped. An
- * entry of kind PAXOS_KIND_CLOSE ends a session.
+ * are applied in the order of their sequences, without gaps, and all others are skipped.
+ *
+ * A session begins with its first value. That value needs a sequence from
+ * paxosnl_session_begin(). An entry of kind PAXOS_KIND_CLOSE ends a session. One of kind
+ * PAXOS_KIND_EXPIRE ends idle sessions, and lets all nodes forget them.
  *
  * A table of sessions applies this rule (P28). It depends on nothing but the log, so all
  * nodes apply the same values. The table does no I/O.
  */
+
+/*
+ * The first sequence of a session is 1 more than a multiple of this number. A client submits a
+ * later value with such a sequence only when all its earlier values are applied.
+ */
+#define PAXOSNL_SESSION_STEP	10000
 
 /**
  * enum paxosnl_verdict - whether to apply an entry of the log
@@ -489,10 +521,10 @@ void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
  * @PAXOSNL_SKIP_GAP: skip it: a value of the client with a lower sequence was not applied
  *	yet
  * @PAXOSNL_SKIP_CLOSED: skip it: its session was closed before
- * @PAXOSNL_SKIP_UNKNOWN: skip it: no value of the client was applied, and this is not its
- *	first
+ * @PAXOSNL_SKIP_UNKNOWN: skip it: the client has no session, and this value cannot begin one
  * @PAXOSNL_SKIP_CLOSE: nothing to apply: the entry closes a session
- * @PAXOSNL_SKIP_NO_OP: nothing to apply: the entry is a no-op
+ * @PAXOSNL_SKIP_NO_OP: nothing to apply: the entry is a no-op, changes the voters, or ends idle
+ *	sessions
  */
 enum paxosnl_verdict {
 	PAXOSNL_DELIVER = 1,
@@ -518,19 +550,8 @@ struct paxosnl_delivery {
 	uint64_t applied;
 };
 
-/**
- * struct paxosnl_session - state of a client in the log
- * @client: client id
- * @applied: last sequence that is applied, 0 = none
- * @instance: instance where it was applied, 0 = none
- * @closed: instance that closed the session, 0 = it is open
- */
-struct paxosnl_session {
-	uint64_t client;
-	uint64_t applied;
-	uint64_t instance;
-	uint64_t closed;
-};
+typedef int (*paxosnl_delivery_cb)(const struct paxosnl_entry *entry,
+				   const struct paxosnl_delivery *delivery, void *data);
 
 struct paxosnl_sessions;
 
@@ -572,8 +593,9 @@ uint64_t paxosnl_sessions_next(const struct paxosnl_sessions *t);
  * @entry: the entry, from paxosnl_entry_dump()
  * @delivery: set to whether to apply the entry
  *
- * Pass every entry of the log, in order, from instance 1. Without the first entries the
- * table cannot tell a repeated value from a new one. A call that fails changes nothing.
+ * Pass every entry of the log, in order, from instance 1 or from paxosnl_sessions_load() on.
+ * Otherwise the table cannot tell a repeated value from a new one. A call that fails changes
+ * nothing.
  *
  * Return: 0; -EINVAL if this is not the next entry; -EPROTONOSUPPORT if the library does
  * not know the entry's kind; or -ENOMEM.
@@ -588,11 +610,189 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
  * @client: client id
  * @session: set to the state of the client's session after the last entry that was fed
  *
- * Return: 0, or -ENOENT if no value of the client was applied and no entry closed its
- * session.
+ * Return: 0, or -ENOENT if the session has not begun, or has expired.
  */
 int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,
 			 struct paxosnl_session *session);
+
+/**
+ * paxosnl_sessions_load - continue a table after the snapshot of this node
+ * @nl: the handle
+ * @group: name of the group
+ * @t: the table, whose next instance is trimmed
+ *
+ * Return: 0; -ENODATA if no snapshot covers the trimmed instances; -EBADMSG if it is damaged; or
+ * another negative errno. The text is in paxosnl_error().
+ */
+int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t);
+
+/**
+ * paxosnl_session_begin - get a session for new values
+ * @nl: the handle
+ * @group: name of the group
+ * @timeout: longest wait in ms while this node needs a snapshot
+ * @s: zeroed, or the present session if all its values are applied; replaced if that may end soon
+ *
+ * Call it before the first value, and again whenever no value is in flight. The next value gets the
+ * client @s->client and the sequence @s->applied + 1. For each value that is applied, set
+ * @s->applied to its sequence, and @s->instance and @s->read to its instance.
+ *
+ * Return: 0 or a negative errno.
+ */
+int paxosnl_session_begin(struct paxosnl *nl, const char *group, unsigned int timeout,
+			  struct paxosnl_session *s);
+
+/**
+ * paxosnl_session_is_open - check that no entry at this node has ended a session
+ * @nl: the handle
+ * @group: name of the group
+ * @s: the session
+ *
+ * Call it after completions were read, and before their values count as applied. It normally takes
+ * one request.
+ *
+ * Return: false if the session has ended, or if that is not known. Then ask paxosnl_session_read().
+ */
+bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
+			     const struct paxosnl_session *s);
+
+/**
+ * paxosnl_session_read - find out from the snapshot and the log which values are applied
+ * @nl: the handle
+ * @group: name of the group
+ * @s: the session, or zeroed apart from its client; updated up to the decided prefix or to its end
+ * @sequence: sequence of the first value in question
+ * @cb: called for each entry of the client that is not trimmed, or NULL; a return value other than
+ *	0 ends the reading
+ * @data: passed to @cb
+ *
+ * The values up to @s->applied are applied. If @s->closed is set, the others never will be.
+ *
+ * Return: 0; -ESTALE if the session has expired and its entries are trimmed, so that the outcome is
+ * no longer known; or an error of paxosnl_sessions_load().
+ */
+int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_session *s,
+			 uint64_t sequence, paxosnl_delivery_cb cb, void *data);
+
+/*
+ * Readers and snapshots
+ *
+ * A reader keeps the state of an application equal on all nodes. It applies each value once, saves
+ * the state before the log is full, and loads it in place of trimmed entries. See examples/kv.c.
+ *
+ * The snapshot of node N of a group is in the directory /var/lib/paxos/GROUP.nodeN. The environment
+ * variable PAXOS_STATE_DIR replaces /var/lib/paxos. "paxosctl snapshot run" trims the log and
+ * gets snapshots from other nodes.
+ */
+
+/* Writes or reads the whole state of an application. Returns 0 on success. Must not close @file. */
+typedef int (*paxosnl_state_cb)(FILE *file, void *data);
+
+/**
+ * struct paxosnl_application - the functions of an application; each returns 0 on success
+ * @apply: apply one value; this must have the same effect on all nodes
+ * @save: write the state; NULL = this process makes no snapshots. Only one kind of application of
+ *	a group may make them.
+ * @load: replace the state by one that @save wrote at any node; may be called at any time. NULL =
+ *	there is no state, and the reader begins after the snapshot if the log is trimmed.
+ *
+ * They must not call functions on the reader, except paxosnl_reader_instance().
+ */
+struct paxosnl_application {
+	paxosnl_entry_cb apply;
+	paxosnl_state_cb save;
+	paxosnl_state_cb load;
+};
+
+struct paxosnl_reader;
+
+/**
+ * paxosnl_reader_open - open a reader for an application whose state is empty
+ * @rp: set to the reader, or to NULL on error
+ * @group: name of the group
+ * @app: the application
+ * @data: passed to the functions of @app
+ *
+ * Return: 0; -ENOENT if the module is not loaded; -EINVAL if @app cannot apply, or saves and cannot
+ * load; or another negative errno.
+ */
+int paxosnl_reader_open(struct paxosnl_reader **rp, const char *group,
+			const struct paxosnl_application *app, void *data);
+
+/**
+ * paxosnl_reader_close - close a reader
+ * @r: the reader, or NULL
+ */
+void paxosnl_reader_close(struct paxosnl_reader *r);
+
+/**
+ * paxosnl_reader_error - get the text of the last error
+ * @r: the reader
+ *
+ * Return: the text.
+ */
+const char *paxosnl_reader_error(const struct paxosnl_reader *r);
+
+/**
+ * paxosnl_reader_fd - get the descriptor of a reader, to wait with poll()
+ * @r: the reader
+ *
+ * Call paxosnl_reader_run() with a timeout of 0 at first, when the descriptor is readable, and a
+ * second after it has returned -ENODATA.
+ *
+ * Return: the descriptor, which belongs to the reader.
+ */
+int paxosnl_reader_fd(const struct paxosnl_reader *r);
+
+/**
+ * paxosnl_reader_instance - get the instance of the application's state
+ * @r: the reader
+ *
+ * Return: the last instance that was applied or skipped, 0 = none.
+ */
+uint64_t paxosnl_reader_instance(const struct paxosnl_reader *r);
+
+/**
+ * paxosnl_reader_run - bring the application up to the decided prefix
+ * @r: the reader
+ * @timeout: longest wait for a new entry in ms
+ *
+ * Saves a snapshot after the first entries, and whenever the entries since the last one fill a
+ * quarter of the log. After paxosnl_barrier() and this call, a read of the state is linearizable.
+ *
+ * Return: 0, also if no entry came; -ENODATA while the node waits for its group or for a snapshot,
+ * so call it again; -EINTR if a signal came; -ENOENT if there is no such group; or an error of the
+ * disk, such as -ENOSPC, after which the reader can go on.
+ * Close the reader and empty the state after these: -ECANCELED if a function of the
+ * application failed; -EBADMSG if the snapshot was damaged; -ESTALE if another group has the name
+ * now; -ERANGE if entries were trimmed before an application without @load got them.
+ */
+int paxosnl_reader_run(struct paxosnl_reader *r, unsigned int timeout);
+
+/**
+ * paxosnl_reader_save - save a snapshot now
+ * @r: the reader
+ *
+ * Return: as paxosnl_snapshot_save().
+ */
+int paxosnl_reader_save(struct paxosnl_reader *r);
+
+/**
+ * paxosnl_snapshot_save - save a snapshot without a reader
+ * @nl: the handle
+ * @group: name of the group
+ * @instance: last instance that the state has applied
+ * @save: writes the state, NULL = the group has no application
+ * @data: passed to @save
+ *
+ * A child process or a thread can call this with a copy of the state, while the reader goes on.
+ * The snapshot is durable when the function returns.
+ *
+ * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL and the node
+ * has an application; -ECANCELED if @save failed; or another negative errno.
+ */
+int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
+			  paxosnl_state_cb save, void *data);
 
 /*
  * Channels: submitting many values
@@ -677,18 +877,18 @@ struct paxosnl_submitter;
  * @sp: set to the submitter, or to NULL on error
  * @window: how many values may be submitted and not applied yet
  *
- * The caller draws a random client id for the session.
+ * The caller gets a session by paxosnl_session_begin(), and then calls paxosnl_submitter_resume().
  *
  * Return: 0, -EINVAL if @window is 0, or -ENOMEM.
  */
 int paxosnl_submitter_open(struct paxosnl_submitter **sp, unsigned int window);
 
 /**
- * paxosnl_submitter_resume - continue a session that has values in the log
- * @s: a new submitter
+ * paxosnl_submitter_resume - continue after a sequence
+ * @s: the submitter
  * @applied: last sequence of the session that is applied
  *
- * The next value gets the sequence after @applied. Begin a new session instead unless it is
+ * The values up to @applied count as applied from now on. Begin a new session instead unless it is
  * certain that @applied is applied, and that values submitted before with higher sequences
  * are the same that the caller submits now.
  */
@@ -758,7 +958,7 @@ void paxosnl_submitter_again(struct paxosnl_submitter *s);
  * further value is applied.
  *
  * If completions of values are lost, the submitter submits these values again, which does
- * no harm. It does not notice a lost close: look for one in the log.
+ * no harm. It does not notice that the session has ended: ask paxosnl_session_is_open().
  *
  * Return: 0; -EINVAL if @instance is not above that of the entry before; -EPROTONOSUPPORT
  * for another kind; -EBADMSG for a sequence that the submitter never gave out, which means
@@ -848,6 +1048,23 @@ int paxosnl_submit(struct paxosnl *nl, const char *group, uint64_t client,
 int paxosnl_submit_close(struct paxosnl *nl, const char *group, uint64_t client,
 			 uint64_t sequence, uint32_t *request);
 
+/**
+ * paxosnl_submit_expire - submit an entry that ends idle sessions
+ * @nl: the handle
+ * @group: name of the group
+ * @client: a random client id for the entry, not 0
+ * @horizon: a decided instance that is a multiple of PAXOSNL_SESSION_STEP; only sessions that were
+ *	last used before it end
+ * @names: for each session its client and its last sequence, as big-endian numbers of 64 bits
+ * @length: length of @names in bytes
+ *
+ * "paxosctl snapshot run" does this at the leader.
+ *
+ * Return: as paxosnl_submit().
+ */
+int paxosnl_submit_expire(struct paxosnl *nl, const char *group, uint64_t client,
+			  uint64_t horizon, const void *names, size_t length);
+
 /*
  * Groups
  *
@@ -894,6 +1111,8 @@ struct paxosnl_address {
  * @log_size: size limit of the log in bytes
  * @quorum_1: number of voters that must promise a ballot
  * @quorum_2: number of voters that must accept a value
+ * @trim_policy: enum paxos_trim_policy
+ * @keep: if @trim_policy is PAXOS_TRIM_KEEP, the number of instances that stay in the log
  * @heartbeat: time between two heartbeats of a leader in ms
  * @timeout_min: shortest election timeout in ms
  * @timeout_max: longest election timeout in ms
@@ -921,11 +1140,14 @@ struct paxosnl_address {
  * @saved: the journal has the chosen values up to this instance
  * @write_time: time that the last write to the journal took in ms
  * @boot: number of starts with this journal
+ * @needs_snapshot: all members that answer have trimmed the instance after @prefix
+ * @closed: no entry above this instance, up to @prefix, closes a session
+ * @horizon: no session has expired that was used at this instance or later
  * @why: reason why this node may not propose, NULL = it may
  *
  * paxosnl_group_new() reads the fields up to @timeout_max, and 0 means the kernel's
  * default. paxosnl_group_set() reads @name, @local, @log_size, @heartbeat, @timeout_min,
- * @timeout_max, @key, @key_file and @force, and 0 means no change.
+ * @timeout_max, @trim_policy, @keep, @key, @key_file and @force, and 0 means no change.
  */
 struct paxosnl_group {
 	uint32_t id;
@@ -946,6 +1168,8 @@ struct paxosnl_group {
 	uint64_t log_size;
 	uint32_t quorum_1;
 	uint32_t quorum_2;
+	uint32_t trim_policy;
+	uint64_t keep;
 	uint32_t heartbeat;
 	uint32_t timeout_min;
 	uint32_t timeout_max;
@@ -971,6 +1195,9 @@ struct paxosnl_group {
 	uint64_t saved;
 	uint32_t write_time;
 	uint32_t boot;
+	bool needs_snapshot;
+	uint64_t closed;
+	uint64_t horizon;
 	const char *why;
 };
 
@@ -1062,6 +1289,9 @@ int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix
  * @name: name of the group
  * @to: last instance to delete
  * @force: delete although too few members are known to have decided these instances
+ *
+ * Save a snapshot first. Without one, no program can start to apply each value once, and no late
+ * node can join.
  *
  * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if too few members have it and
  * @force is false; or another negative errno.
@@ -1806,6 +2036,7 @@ const char *paxosnl_auth_name(uint32_t auth);
 const char *paxosnl_role_name(uint32_t role);
 const char *paxosnl_state_name(uint32_t state);
 const char *paxosnl_kind_name(uint32_t kind);
+const char *paxosnl_trim_policy_name(uint32_t policy);
 const char *paxosnl_refusal_name(uint32_t refusal);
 const char *paxosnl_alarm_name(uint32_t alarm);
 const char *paxosnl_grant_end_name(uint32_t why);

@@ -23,8 +23,7 @@ struct paxosnl_proposer {
 	struct paxosnl *nl;
 	struct proposer machine;
 	struct proposer_outbox out;
-	uint64_t client;	/* client id of the session, 0 = none yet */
-	uint64_t sequence;	/* sequence of its last value */
+	struct paxosnl_session session;
 	const void *value;	/* the bytes that are being proposed */
 	size_t length;
 	int error;		/* errno of the last action that failed */
@@ -208,20 +207,43 @@ static int propose_check_length(struct paxosnl_proposer *p, size_t length)
 	return -EMSGSIZE;
 }
 
-/* Begin a session. It is identified by a random client id. */
-static int propose_begin_session(struct paxosnl_proposer *p)
+/* Get a session for the next value. At least half of the time stays for the value itself. */
+static int propose_begin_session(struct paxosnl_proposer *p, unsigned int timeout)
 {
-	p->sequence = 0;
-	do {
-		if (getrandom(&p->client, sizeof(p->client), 0) < 0) {
-			int error = errno;
+	const int rc = paxosnl_session_begin(p->nl, p->group, timeout / 2, &p->session);
 
-			snprintf(p->text, sizeof(p->text), "cannot get random numbers: %s",
-				 strerror(error));
-			return -error;
-		}
-	} while (!p->client);
-	return 0;
+	if (rc) {
+		p->refused = paxosnl_refused(p->nl);
+		snprintf(p->text, sizeof(p->text), "%s", paxosnl_error(p->nl));
+	}
+	return rc;
+}
+
+/*
+ * The value is chosen. Find out whether nodes apply it, and where. @twice: the log may have an
+ * earlier copy.
+ */
+static void propose_confirm(struct paxosnl_proposer *p, bool twice, struct paxosnl_outcome *o)
+{
+	struct paxosnl_session *s = &p->session;
+	int rc = 0;
+
+	if (twice || !paxosnl_session_is_open(p->nl, p->group, s)) {
+		rc = paxosnl_session_read(p->nl, p->group, s, o->sequence, NULL, NULL);
+	} else {
+		s->applied = o->sequence;
+		s->instance = o->instance;
+		s->read = o->instance;
+	}
+	if (s->applied >= o->sequence) {
+		o->instance = s->instance;
+	} else if (s->closed) {
+		o->result = PAXOSNL_NOT_PROPOSED;
+		o->why = "its session had ended, so all nodes skip it";
+	} else {
+		o->result = PAXOSNL_UNKNOWN;
+		o->why = rc ? paxosnl_error(p->nl) : "its instance has not reached this node";
+	}
 }
 
 static void propose_reset(struct paxosnl_proposer *p)
@@ -366,18 +388,19 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 	int rc;
 
 	propose_reset(p);
-	rc = propose_check_length(p, length);
-	if (!rc && (instance || !p->client))
-		rc = propose_begin_session(p);
+	if (instance)
+		p->session.client = 0;
+	rc = propose_check_length(p, length) ? : propose_begin_session(p, timeout);
 	if (rc)
 		return rc;
 	p->value = value ? value : "";
 	p->length = length;
-	proposer_start(&p->machine, now, p->client, p->sequence + 1, instance,
+	proposer_start(&p->machine, now, p->session.client, p->session.applied + 1, instance,
 		       now + (uint64_t)timeout * 1000, &p->out);
 	rc = propose_finish(p, timeout, outcome);
 	if (!rc && outcome->result == PAXOSNL_CHOSEN)
-		p->sequence++;
+		propose_confirm(p, false, outcome);
+	outcome->session = p->session;
 	/*
 	 * If the outcome is unknown, or if the caller submits the value to the leader now, the
 	 * value may still be chosen with this sequence. The next value must not have the same
@@ -385,7 +408,7 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 	 */
 	if (instance ||
 	    (!rc && (outcome->result == PAXOSNL_UNKNOWN || outcome->led)))
-		p->client = 0;
+		p->session.client = 0;
 	return rc;
 }
 
@@ -393,7 +416,6 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
  * struct propose_led - a value that is submitted to the leader
  * @client: client of the value
  * @sequence: its sequence
- * @from: lowest instance where the value can be
  * @sent: the value may be in the log already, or may still be chosen
  * @twice: the value may be in the log twice; it is applied at the first instance
  * @instance: instance of the value, 0 = unknown
@@ -401,42 +423,19 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 struct propose_led {
 	uint64_t client;
 	uint64_t sequence;
-	uint64_t from;
 	bool sent;
 	bool twice;
 	uint64_t instance;
 };
 
-static int propose_find_cb(const struct paxosnl_entry *entry, void *data)
+/* Is it worth waiting after this refusal? A full log is, if a policy trims it. */
+static bool propose_may_wait(struct paxosnl_proposer *p, int error)
 {
-	struct propose_led *led = data;
+	struct paxosnl_group group;
 
-	if (entry->kind != PAXOS_KIND_VALUE || entry->client != led->client ||
-	    entry->sequence != led->sequence)
-		return 0;
-	led->instance = entry->instance;
-	return 1;
-}
-
-/*
- * Record the instance from a completion. Instance 0 means that the kernel does not know the
- * result. Then the caller submits the value again, so the log may have it twice. Only the first
- * copy is applied, so look for that one in the log.
- */
-static int propose_note_instance(struct paxosnl_proposer *p, struct propose_led *led,
-				 uint64_t instance)
-{
-	int rc;
-
-	if (!instance) {
-		led->twice = true;
-		return 0;
-	}
-	led->instance = instance;
-	if (!led->twice)
-		return 0;
-	rc = paxosnl_entry_dump(p->nl, p->group, led->from, instance, propose_find_cb, led);
-	return rc < 0 ? rc : 0;
+	if (error == -ENOSPC && !paxosnl_group_get(p->nl, p->group, &group))
+		return group.trim_policy != PAXOS_TRIM_MANUAL;
+	return error == -EINTR || proposer_is_transient(error);
 }
 
 /* Submit the value until it is decided, the time is up, or the kernel refuses it for good. */
@@ -467,7 +466,7 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 		};
 
 		rc = paxosnl_channel_enter(ch, &enter);
-		if (rc && rc != -EINTR && !proposer_is_transient(rc)) {
+		if (rc && !propose_may_wait(p, rc)) {
 			snprintf(p->text, sizeof(p->text), "%s", paxosnl_channel_error(ch));
 			return rc;
 		}
@@ -480,9 +479,9 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 			nanosleep(&pause, NULL);
 		if (rc || !enter.n_runs)
 			continue;
-		rc = propose_note_instance(p, led, run.instance);
-		if (rc)
-			return rc;
+		/* Without an instance the result is not known, so submit the value again. */
+		led->instance = run.instance;
+		led->twice |= !run.instance;
 		taken = run.instance;
 	}
 	return 0;
@@ -531,7 +530,6 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
 	uint64_t deadline = nl_now() + (uint64_t)timeout * 1000;
 	const bool yields = p->yields;
 	struct propose_led led = { 0 };
-	struct paxosnl_group group;
 	int rc;
 
 	propose_reset(p);
@@ -541,33 +539,29 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
 		p->yields = yields;
 		if (rc || !outcome->led)
 			return rc;
-		led.client = outcome->client;
-		led.sequence = outcome->sequence;
+		p->session = outcome->session;
 		led.sent = outcome->result == PAXOSNL_UNKNOWN;
 		led.twice = led.sent;
-		if (led.sent)
-			led.from = outcome->instance;
 	} else {
-		rc = propose_check_length(p, length);
-		if (!rc && !p->client)
-			rc = propose_begin_session(p);
+		rc = propose_check_length(p, length) ? : propose_begin_session(p, timeout);
 		if (rc)
 			return rc;
-		led.client = p->client;
-		led.sequence = p->sequence + 1;
 	}
-	if (!led.from)
-		led.from = paxosnl_group_get(p->nl, p->group, &group) ? 1 : group.prefix + 1;
+	led.client = p->session.client;
+	led.sequence = p->session.applied + 1;
 	p->value = value ? value : "";
 	p->length = length;
 	rc = propose_through_leader(p, &led, timeout, deadline, outcome);
 	p->value = NULL;
+	if (!rc && outcome->result == PAXOSNL_CHOSEN)
+		propose_confirm(p, led.twice, outcome);
+	outcome->session = p->session;
 	/*
 	 * Begin another session unless the value is known to be chosen. If it is not in the
 	 * log, no later value of its session is applied.
 	 */
-	p->client = !rc && outcome->result == PAXOSNL_CHOSEN ? led.client : 0;
-	p->sequence = led.sequence;
+	if (rc || outcome->result != PAXOSNL_CHOSEN)
+		p->session.client = 0;
 	return rc;
 }
 

@@ -3,7 +3,13 @@
  * Sessions: apply each value exactly once, although the log may hold it twice (P28).
  * Whether an entry is applied depends only on the entries before it, so all nodes that read
  * the log skip the same entries.
+ *
+ * The table forgets sessions that have expired. A late copy of their first value must not begin
+ * them again. A sequence that is applied is never above its instance, and only sessions that were
+ * last used below the horizon expire. So the table refuses first values up to the horizon. See
+ * Liskov, Shrira and Wroclawski, "Efficient at-most-once messages based on synchronized clocks".
  */
+#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
@@ -11,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "paxosnl.h"
+#include "session.h"
 
 #define SLOTS_FIRST	64u
 
@@ -40,9 +46,10 @@ struct session {
  * struct paxosnl_sessions - the sessions of a log
  * @slots: hash table with open addressing
  * @size: number of slots, a power of two
- * @count: number of sessions; none is ever removed
+ * @count: number of sessions
  * @keep: number of instances that a session remembers, a power of two
  * @next: instance of the last entry that was read plus 1, 1 = none was read
+ * @horizon: no session can begin with a sequence up to this one
  * @text: text of the last error
  */
 struct paxosnl_sessions {
@@ -51,6 +58,7 @@ struct paxosnl_sessions {
 	size_t count;
 	size_t keep;
 	uint64_t next;
+	uint64_t horizon;
 	char text[256];
 };
 
@@ -201,11 +209,79 @@ static int session_close(struct paxosnl_sessions *t,
 	return 0;
 }
 
-/* Apply P28 to a value. */
-static void session_judge(const struct session *s, uint64_t sequence,
-			  struct paxosnl_delivery *delivery)
+static struct session *session_lookup(const struct paxosnl_sessions *t, uint64_t client)
 {
-	uint64_t applied = s ? s->applied : 0;
+	struct session *s = t->size ? session_find(t->slots, t->size, client) : NULL;
+
+	return s && session_is_used(s) ? s : NULL;
+}
+
+static void session_export(const struct paxosnl_sessions *t, const struct session *s,
+			   struct paxosnl_session *session)
+{
+	*session = (struct paxosnl_session){
+		.client = s->client,
+		.applied = s->applied,
+		.instance = session_instance(s, s->applied),
+		.closed = s->closed,
+		.read = t->next - 1,
+	};
+}
+
+/* A search ends at a free slot. So insert the sessions behind the new free slot again. */
+static void session_remove(struct paxosnl_sessions *t, struct session *s)
+{
+	size_t i = (size_t)(s - t->slots);
+	struct session moved;
+
+	if (s->size > 1)
+		free(s->ring);
+	memset(s, 0, sizeof(*s));
+	t->count--;
+	for (;;) {
+		i = (i + 1) & (t->size - 1);
+		moved = t->slots[i];
+		if (!session_is_used(&moved))
+			return;
+		memset(&t->slots[i], 0, sizeof(moved));
+		*session_find(t->slots, t->size, moved.client) = moved;
+	}
+}
+
+/* Raise the horizon, and forget the sessions that the entry names, unless they have moved on. */
+static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
+{
+	struct paxosnl_session session;
+	struct session_name name;
+	struct session *s;
+	size_t at;
+
+	/* A horizon in the future would keep all new sessions from beginning. */
+	if (entry->sequence > t->horizon && entry->sequence < entry->instance)
+		t->horizon = session_floor(entry->sequence);
+	for (at = 0; at + sizeof(name) <= entry->length; at += sizeof(name)) {
+		memcpy(&name, (const char *)entry->value + at, sizeof(name));
+		s = session_lookup(t, be64toh(name.client));
+		if (!s || s->applied != be64toh(name.applied))
+			continue;
+		session_export(t, s, &session);
+		if (session_is_idle(&session, t->horizon))
+			session_remove(t, s);
+	}
+}
+
+/* Does this value of a client without a session begin one? */
+static bool session_begins(const struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
+{
+	return entry->sequence % PAXOSNL_SESSION_STEP == 1 && entry->sequence > t->horizon &&
+	       entry->sequence <= entry->instance;
+}
+
+/* Apply P28 to a value. */
+static void session_judge(const struct paxosnl_sessions *t, const struct session *s,
+			  const struct paxosnl_entry *entry, struct paxosnl_delivery *delivery)
+{
+	const uint64_t applied = s ? s->applied : 0, sequence = entry->sequence;
 
 	delivery->applied = applied;
 	if (sequence && sequence <= applied) {
@@ -214,7 +290,7 @@ static void session_judge(const struct session *s, uint64_t sequence,
 	} else if (s && s->closed) {
 		delivery->verdict = PAXOSNL_SKIP_CLOSED;
 		delivery->instance = s->closed;
-	} else if (sequence && sequence == applied + 1) {
+	} else if (s ? sequence == applied + 1 : session_begins(t, entry)) {
 		delivery->verdict = PAXOSNL_DELIVER;
 	} else if (s) {
 		delivery->verdict = PAXOSNL_SKIP_GAP;
@@ -260,16 +336,62 @@ int paxosnl_sessions_open(struct paxosnl_sessions **tp, unsigned int keep)
 	return 0;
 }
 
-void paxosnl_sessions_close(struct paxosnl_sessions *t)
+/* Empty a table, and let it continue after an instance. */
+void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t horizon)
 {
 	size_t i;
 
-	if (!t)
-		return;
 	for (i = 0; i < t->size; i++)
 		if (t->slots[i].size > 1)
 			free(t->slots[i].ring);
 	free(t->slots);
+	*t = (struct paxosnl_sessions){ .keep = t->keep, .next = instance + 1, .horizon = horizon };
+}
+
+uint64_t sessions_horizon(const struct paxosnl_sessions *t)
+{
+	return t->horizon;
+}
+
+/* Add a session to a table that was not fed since sessions_reset(). Returns 0 or -ENOMEM. */
+int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *session)
+{
+	struct session *s;
+	const int rc = session_get(t, session->client, &s);
+
+	if (rc)
+		return rc;
+	t->count++;
+	s->applied = session->applied;
+	s->closed = session->closed;
+	s->size = 1;
+	s->one = session->instance;
+	return 0;
+}
+
+/*
+ * Get the next session, with a cursor that begins at 0. Returns false after the last one. The odd
+ * factor mixes the slots, because in their own order sessions would crowd in a smaller table.
+ */
+bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
+		   struct paxosnl_session *session)
+{
+	while (*cursor < t->size) {
+		const struct session *s = &t->slots[(*cursor)++ * 2654435761u & (t->size - 1)];
+
+		if (session_is_used(s)) {
+			session_export(t, s, session);
+			return true;
+		}
+	}
+	return false;
+}
+
+void paxosnl_sessions_close(struct paxosnl_sessions *t)
+{
+	if (!t)
+		return;
+	sessions_reset(t, 0, 0);
 	free(t);
 }
 
@@ -287,19 +409,15 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 			  const struct paxosnl_entry *entry,
 			  struct paxosnl_delivery *delivery)
 {
-	const struct session *s = NULL;
+	const struct session *s = session_lookup(t, entry->client);
 	int rc = session_check_order(t, entry);
 
 	if (rc)
 		return rc;
 	memset(delivery, 0, sizeof(*delivery));
-	if (t->size)
-		s = session_find(t->slots, t->size, entry->client);
-	if (s && !session_is_used(s))
-		s = NULL;
 	switch (entry->kind) {
 	case PAXOS_KIND_VALUE:
-		session_judge(s, entry->sequence, delivery);
+		session_judge(t, s, entry, delivery);
 		if (delivery->verdict != PAXOSNL_DELIVER)
 			break;
 		rc = session_apply(t, entry);
@@ -314,6 +432,10 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 			delivery->instance = s->closed;
 		else
 			rc = session_close(t, entry);
+		break;
+	case PAXOS_KIND_EXPIRE:
+		session_expire(t, entry);
+		delivery->verdict = PAXOSNL_SKIP_NO_OP;
 		break;
 	case PAXOS_KIND_NO_OP:
 	case PAXOS_KIND_MEMBERSHIP:
@@ -333,17 +455,12 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,
 			 struct paxosnl_session *session)
 {
-	const struct session *s = NULL;
+	const struct session *s = session_lookup(t, client);
 
-	if (t->size)
-		s = session_find(t->slots, t->size, client);
-	if (!s || !session_is_used(s))
+	if (!s)
 		return session_error(t, -ENOENT,
 				     "no session of client %016" PRIx64 " up to instance %" PRIu64,
 				     client, t->next - 1);
-	session->client = client;
-	session->applied = s->applied;
-	session->instance = session_instance(s, s->applied);
-	session->closed = s->closed;
+	session_export(t, s, session);
 	return 0;
 }

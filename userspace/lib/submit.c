@@ -75,6 +75,17 @@ int paxosnl_submit_close(struct paxosnl *nl, const char *group, uint64_t client,
 	return submit_send(nl, nlh, request);
 }
 
+int paxosnl_submit_expire(struct paxosnl *nl, const char *group, uint64_t client,
+			  uint64_t horizon, const void *names, size_t length)
+{
+	struct nlmsghdr *nlh = submit_request(nl, group, client, horizon);
+
+	mnl_attr_put_u32(nlh, PAXOS_A_SUBMIT_KIND, PAXOS_KIND_EXPIRE);
+	if (length > PAXOS_VALUE_MAX || !submit_put(nlh, PAXOS_A_SUBMIT_VALUE, names, length))
+		return nl_error(nl, -EMSGSIZE, "the list of sessions is too long");
+	return submit_send(nl, nlh, NULL);
+}
+
 static bool submit_decode_run(struct paxosnl *nl, const struct nlattr *nest,
 			      size_t index)
 {

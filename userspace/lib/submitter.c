@@ -116,7 +116,8 @@ int paxosnl_submitter_open(struct paxosnl_submitter **sp, unsigned int window)
 void paxosnl_submitter_resume(struct paxosnl_submitter *s, uint64_t applied)
 {
 	s->applied = applied;
-	s->added = applied;
+	if (s->added < applied)
+		s->added = applied;
 	s->cursor = applied + 1;
 }
 
@@ -145,6 +146,9 @@ uint64_t paxosnl_submitter_next(struct paxosnl_submitter *s)
 		struct submitter_slot *slot = submitter_slot(s, s->cursor);
 
 		if (slot->state == SUBMITTER_SKIPPED)
+			return 0;
+		/* Such a value could begin the session, and nodes would skip those before it. */
+		if (s->cursor % PAXOSNL_SESSION_STEP == 1 && s->cursor != s->applied + 1)
 			return 0;
 		if (slot->state == SUBMITTER_DUE) {
 			slot->state = SUBMITTER_SENT;

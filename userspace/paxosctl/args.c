@@ -187,6 +187,21 @@ static int arg_range(const struct arg *arg, int argc, char **argv)
 	return EXIT_DONE;
 }
 
+static int arg_trim(const struct arg *arg, int argc, char **argv)
+{
+	struct paxosnl_group *group = arg->to;
+	uint32_t policy;
+
+	for (policy = PAXOS_TRIM_MANUAL; policy <= PAXOS_TRIM_AFTER_SNAPSHOT; policy++)
+		if (!strcmp(*argv, paxosnl_trim_policy_name(policy)))
+			group->trim_policy = policy;
+	if (!group->trim_policy || (group->trim_policy == PAXOS_TRIM_KEEP && argc < 2))
+		return fail("invalid trim \"%s\": expected \"manual\", \"keep N\" or \"after-snapshot\"",
+			    *argv);
+	return group->trim_policy == PAXOS_TRIM_KEEP ? arg_number(arg, argv[1], &group->keep) :
+						       EXIT_DONE;
+}
+
 static int arg_take(const struct arg *arg, int argc, char **argv)
 {
 	const char *text = *argv;
@@ -222,6 +237,8 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 		return arg_path(arg, text);
 	case ARG_RANGE:
 		return arg_range(arg, argc, argv);
+	case ARG_TRIM:
+		return arg_trim(arg, argc, argv);
 	case ARG_FLAG:
 		break;
 	}
@@ -303,7 +320,8 @@ int args_parse(int argc, char **argv, struct arg *args, size_t count)
 		rc = arg_take(arg, argc, argv);
 		if (rc)
 			return rc;
-		words = arg->type == ARG_RANGE ? 2 : 1;
+		words = arg->type == ARG_RANGE ||
+			(arg->type == ARG_TRIM && !strcmp(*argv, "keep")) ? 2 : 1;
 		argc -= words;
 		argv += words;
 	}

@@ -9,8 +9,14 @@
 /* Returns milliseconds of a clock that never jumps, because no program can set it. */
 uint64_t now_ms(void)
 {
+	return now_us() / 1000;
+}
+
+/* The same clock in microseconds. */
+uint64_t now_us(void)
+{
 	struct timespec now;
 
 	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+	return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }

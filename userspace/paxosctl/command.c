@@ -34,6 +34,7 @@ static const struct object {
 	{ "propose", do_propose, "put values into the log of a group" },
 	{ "log", do_log, "read, follow and trim the log, find out what became of a value" },
 	{ "journal", do_journal, "make, show and check the file where a node keeps its state" },
+	{ "snapshot", do_snapshot, "save and install the state that replaces trimmed entries" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
 	{ "monitor", do_monitor, "print events as they happen" },
 	{ "genkey", do_genkey, "print a new key for a group" },

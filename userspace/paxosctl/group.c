@@ -64,6 +64,20 @@ static void group_print_missing(struct print *p, const struct paxosnl_group *gro
 		    "no message from voter node", silent);
 }
 
+static void group_print_trimming(struct print *p, const struct paxosnl_group *group)
+{
+	if (p->json || group->trim_policy > PAXOS_TRIM_MANUAL) {
+		print_break(p);
+		print_string(p, "trim-policy", "trim",
+			     paxosnl_trim_policy_name(group->trim_policy));
+	}
+	if (group->trim_policy == PAXOS_TRIM_KEEP)
+		print_number(p, "keep", NULL, group->keep);
+	if (group->needs_snapshot)
+		print_break(p);
+	print_bool(p, "needs-snapshot", NEEDS_SNAPSHOT, group->needs_snapshot);
+}
+
 static void group_print_journal(struct print *p, const struct paxosnl_group *group)
 {
 	if (group->store != PAXOS_STORE_JOURNAL)
@@ -126,6 +140,7 @@ void group_print(struct ctl *ctl, const struct paxosnl_group *group,
 	print_text(p, "bytes");
 	print_bool(p, "log-filling", "(three quarters full: trim the log)",
 		   group_filling(group));
+	group_print_trimming(p, group);
 	group_print_journal(p, group);
 	if (more) {
 		print_break(p);
@@ -296,6 +311,10 @@ static int group_batch(struct ctl *ctl, const char *name)
 		group.window, group.window_bytes, group.log_size);
 	fprintf(ctl->print.file, " heartbeat %u timeout %u %u",
 		group.heartbeat, group.timeout_min, group.timeout_max);
+	if (group.trim_policy > PAXOS_TRIM_MANUAL)
+		fprintf(ctl->print.file, " trim %s", paxosnl_trim_policy_name(group.trim_policy));
+	if (group.trim_policy == PAXOS_TRIM_KEEP)
+		fprintf(ctl->print.file, " %" PRIu64, group.keep);
 	majority = group.voters / 2 + 1;
 	if (group.quorum_1 != majority || group.quorum_2 != majority)
 		fprintf(ctl->print.file, " quorum 1 %u quorum 2 %u",
@@ -423,6 +442,7 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 	struct paxosnl_group *group = &spec->group;
 	bool is_volatile = false, learner = false;
 	uint32_t timeout[2] = { 0, 0 };
+	uint64_t window_bytes = 0;
 	struct arg args[] = {
 		{ "id", ARG_U32, &group->id, true, 1, UINT32_MAX },
 		{ "node", ARG_U32, &group->node, true, 1, PAXOS_NODE_MAX },
@@ -433,8 +453,7 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 		{ "volatile", ARG_FLAG, &is_volatile },
 		{ "learner", ARG_FLAG, &learner },
 		{ "window", ARG_U32, &group->window, false, 1, UINT32_MAX },
-		{ "window-bytes", ARG_U32, &group->window_bytes, false, 1,
-		  UINT32_MAX },
+		{ "window-bytes", ARG_BYTES, &window_bytes, false, 1, UINT32_MAX },
 		{ "log-size", ARG_BYTES, &group->log_size, false, 1, UINT64_MAX },
 		{ "quorum 1", ARG_U32, &group->quorum_1, false, 1,
 		  PAXOS_VOTERS_MAX },
@@ -444,6 +463,7 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 		  TIMING_MAX },
 		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
 		{ "manual-return", ARG_FLAG, &group->manual_return },
+		{ "trim", ARG_TRIM, group, false, 0, UINT64_MAX },
 	};
 	int rc;
 
@@ -458,6 +478,7 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 		return fail("\"journal\" and \"volatile\" exclude each other");
 	snprintf(spec->name, sizeof(spec->name), "%s", group->name);
 	group->name = spec->name;
+	group->window_bytes = (uint32_t)window_bytes;
 	group->store = is_volatile ? PAXOS_STORE_VOLATILE : PAXOS_STORE_JOURNAL;
 	group->journal_file = is_volatile ? NULL : spec->journal;
 	group_take_key(group, &args[4]);
@@ -590,6 +611,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		  TIMING_MAX },
 		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
 		{ "local", ARG_ADDRESS, &group.local },
+		{ "trim", ARG_TRIM, &group, false, 0, UINT64_MAX },
 	};
 	int rc;
 
@@ -598,8 +620,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
 	group_take_key(&group, &args[0]);
 	if (!rc && !group.log_size && !group.heartbeat && !timeout[0] && !group.key &&
-	    !args[5].seen)
-		rc = fail("nothing to change: expected log-size, heartbeat, timeout, key or local");
+	    !args[5].seen && !group.trim_policy)
+		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key or local");
 	if (!rc && group.force && !group.key && !args[5].seen)
 		rc = fail("\"force\" works only with \"key\" or \"local\"");
 	if (!rc)
@@ -608,7 +630,10 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	group.timeout_min = timeout[0];
 	group.timeout_max = timeout[1];
-	return group_change(ctl, &group);
+	rc = group_change(ctl, &group);
+	if (!rc && group.trim_policy && helper_is_missing(ctl, group.name))
+		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs", group.name);
+	return rc;
 }
 
 /* Delete a group, and wait until its journal is closed. @journal is its path, or NULL. */
@@ -931,6 +956,7 @@ static const struct command commands[] = {
 	  "                      [ learner ] [ window N ] [ window-bytes N ] [ log-size N ]\n"
 	  "                      [ quorum 1 N ] [ quorum 2 N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
+	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
 	  "       id is the same on all nodes, and node is different on each.\n"
 	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
 	  "       volatile: a node keeps its votes in memory. It loses them when it reboots, and votes\n"
@@ -938,6 +964,7 @@ static const struct command commands[] = {
 	  "       key: make FILE with \"paxosctl genkey\", and copy it to all nodes." },
 	{ "set", group_set,
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
+	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
 	  "                      [ key FILE [ force ] ]\n"
 	  "       group set NAME local ADDR[:PORT] [ force ]\n"
 	  "       local: keep the old address until the command ends." },

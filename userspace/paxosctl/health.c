@@ -14,10 +14,14 @@
  * struct health - what is wrong with a group
  * @ctl: the context
  * @faults: number of faults that were printed
+ * @trim: trim point of this node
+ * @window: the window; a voter that lacks more instances cannot vote
  */
 struct health {
 	struct ctl *ctl;
 	unsigned int faults;
+	uint64_t trim;
+	uint32_t window;
 };
 
 static void health_fault(struct health *h, const char *text, uint32_t node)
@@ -58,6 +62,8 @@ static int health_member(const struct paxosnl_member *member, void *data)
 	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
 		health_fault(h, "no vote yet, or its state was lost: voter node",
 			     member->node);
+	else if (member->prefix < h->trim && member->lag > h->window)
+		health_fault(h, "far behind, and may need a snapshot: voter node", member->node);
 	return 0;
 }
 
@@ -97,6 +103,8 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	if (paxosnl_group_get(ctl->nl, name, &group))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	h.trim = group.trim;
+	h.window = group.window;
 	print_list_begin(&ctl->print);
 	print_begin(&ctl->print);
 	print_string(&ctl->print, "group", NULL, name);
@@ -110,7 +118,17 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	if (group.next_membership)
 		health_fault(&h, "a change of the voters is under way", 0);
 	if (group_filling(&group))
-		health_fault(&h, "the log is filling: trim it on this host", 0);
+		health_fault(&h, group.trim_policy == PAXOS_TRIM_MANUAL ?
+			     "the log is filling: trim it on this host" :
+			     "the log is filling: the snapshot is too old, or the policy keeps too much",
+			     0);
+	if (group.needs_snapshot)
+		health_fault(&h, NEEDS_SNAPSHOT, 0);
+	else if (snapshot_is_missing(ctl, name))
+		health_fault(&h, "no snapshot has the state of the trimmed entries: save one on any node",
+			     0);
+	if (helper_is_missing(ctl, name))
+		health_fault(&h, "nothing trims the log: start \"paxosctl snapshot run\"", 0);
 	health_leader(&h, name, group.timeout_max);
 	if (paxosnl_member_dump(ctl->nl, name, health_member, &h))
 		health_fault(&h, "cannot read the list of members", 0);

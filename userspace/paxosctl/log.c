@@ -6,10 +6,12 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <linux/paxos_wire.h>
 
 #include "paxosctl.h"
+#include "session.h"
 
 /* Read the log in parts, so that a signal takes effect between two of them. */
 #define FOLLOW_CHUNK	1024u
@@ -43,6 +45,9 @@ static void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
 		print_value(p, "value", NULL, entry->value, entry->length);
 	} else if (entry->kind == PAXOS_KIND_MEMBERSHIP) {
 		log_print_change(p, entry);
+	} else if (entry->kind == PAXOS_KIND_EXPIRE) {
+		print_number(p, "sessions", "sessions",
+			     entry->length / sizeof(struct session_name));
 	}
 	print_end(p);
 }
@@ -139,7 +144,8 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
  * struct follow - a run of "log follow"
  * @ctl: the context
  * @group: name of the group
- * @next: the next instance to print
+ * @next: the next instance to read
+ * @from: the first instance to print, 0 = the first that this node can
  * @explicit: trimmed instances must not be skipped
  * @left: with @limited, number of values still to print
  * @limited: end after @left values
@@ -153,6 +159,7 @@ struct follow {
 	struct ctl *ctl;
 	const char *group;
 	uint64_t next;
+	uint64_t from;
 	bool explicit;
 	uint64_t left;
 	bool limited;
@@ -186,7 +193,8 @@ static bool follow_wanted(struct follow *follow,
 		return entry->kind == PAXOS_KIND_VALUE;
 	follow->confused = paxosnl_sessions_feed(follow->sessions, entry,
 						 &delivery);
-	return !follow->confused && delivery.verdict == PAXOSNL_DELIVER;
+	return !follow->confused && delivery.verdict == PAXOSNL_DELIVER &&
+	       entry->instance >= follow->from;
 }
 
 static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
@@ -209,6 +217,7 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	}
 	follow->next = entry->instance + 1;
 	follow->explicit = true;
+	follow->from = follow->from ? : entry->instance;
 	if (!follow_wanted(follow, entry))
 		return follow->confused;
 	follow_print(follow->ctl, entry);
@@ -228,6 +237,35 @@ static int follow_event_cb(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
+/* The next instance is trimmed. "once" goes on after the snapshot if that hides no wanted value. */
+static int follow_trimmed(struct follow *follow)
+{
+	const uint64_t wanted = follow->from ? MAX(follow->next, follow->from) : 0;
+	struct ctl *ctl = follow->ctl;
+
+	ctl_flush(ctl, EXIT_DONE);
+	if (!follow->sessions || (wanted && wanted <= follow->trimmed)) {
+		fail("instance %" PRIu64
+		     " is trimmed on this node: its log begins at instance %" PRIu64,
+		     wanted ? : follow->next, follow->trimmed + 1);
+		return EXIT_REFUSED;
+	}
+	if (paxosnl_sessions_load(ctl->nl, follow->group, follow->sessions)) {
+		fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
+		return EXIT_REFUSED;
+	}
+	follow->trimmed = 0;
+	follow->next = paxosnl_sessions_next(follow->sessions);
+	if (wanted && wanted < follow->next) {
+		fail("\"once\" cannot begin before instance %" PRIu64 ", which follows the snapshot",
+		     follow->next);
+		return EXIT_REFUSED;
+	}
+	if (!wanted)
+		note(ctl, "beginning at instance %" PRIu64 ", after the snapshot", follow->next);
+	return EXIT_DONE;
+}
+
 /* Prints all decided instances. Returns an exit code, or -1 to continue. */
 static int follow_read(struct follow *follow)
 {
@@ -244,12 +282,9 @@ static int follow_read(struct follow *follow)
 			return fail_kernel(ctl->nl, "log of \"%s\"",
 					   follow->group);
 		if (follow->trimmed) {
-			ctl_flush(ctl, EXIT_DONE);
-			fail("instance %" PRIu64
-			     " is trimmed on this node: its log begins at instance %" PRIu64 "%s",
-			     follow->next, follow->trimmed + 1,
-			     follow->sessions ? ", and \"once\" needs instance 1" : "");
-			return EXIT_REFUSED;
+			rc = follow_trimmed(follow);
+			if (rc)
+				return rc;
 		}
 		if (follow->confused) {
 			ctl_flush(ctl, EXIT_DONE);
@@ -314,7 +349,7 @@ static int log_follow(struct ctl *ctl, int argc, char **argv)
 	struct paxosnl *events;
 	bool once = false;
 	struct arg args[] = {
-		{ "from", ARG_U64, &follow.next, false, 1, UINT64_MAX - 65536 },
+		{ "from", ARG_U64, &follow.from, false, 1, UINT64_MAX - 65536 },
 		{ "count", ARG_U64, &follow.left, false, 1, UINT64_MAX },
 		{ "once", ARG_FLAG, &once },
 	};
@@ -323,18 +358,19 @@ static int log_follow(struct ctl *ctl, int argc, char **argv)
 	rc = args_group(&argc, &argv, &follow.group);
 	if (!rc)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (!rc && once && follow.next > 1)
-		rc = fail("\"once\" reads the log from instance 1, because it must know earlier copies of a value: leave out \"from\"");
 	if (!rc)
 		rc = ctl_open(ctl);
 	if (rc)
 		return rc;
+	/* "once" must also read earlier entries, because they may have copies of later values. */
+	if (follow.from && !once)
+		follow.next = follow.from;
 	follow.explicit = args[0].seen || once;
 	if (args[0].seen && !paxosnl_group_get(ctl->nl, follow.group, &group) &&
-	    group.prefix < follow.next)
+	    group.prefix < follow.from)
 		note(ctl, "waiting for instance %" PRIu64
 		     ": \"%s\" is decided up to instance %" PRIu64,
-		     follow.next, follow.group, group.prefix);
+		     follow.from, follow.group, group.prefix);
 	follow.limited = args[1].seen;
 	if (once && paxosnl_sessions_open(&follow.sessions, 1))
 		return fail("out of memory");
@@ -362,6 +398,9 @@ static int log_trim(struct ctl *ctl, int argc, char **argv)
 
 	rc = ctl_begin(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
 	if (rc)
+		return rc;
+	rc = snapshot_cover(ctl, group, to);
+	if (rc && !force)
 		return rc;
 	if (paxosnl_group_trim(ctl->nl, group, to, force))
 		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl log outcome: find out whether a value is applied, after "propose" ended with exit
- * status 3. The answer comes from the log, read from instance 1 through a table of sessions.
+ * status 3. The answer comes from this node's snapshot and its log.
  *
  * Exit status 2 has one meaning here: the value is not applied and never will be. A caller may
  * then propose it again as a new value. If anything prevents an answer, the status is 3.
@@ -25,33 +25,21 @@
  * struct outcome - a run of "log outcome"
  * @ctl: the context
  * @group: name of the group
- * @client: client of the value
- * @sequence: sequence of the value
- * @sessions: table of sessions, fed with each entry of the log
- * @applied: instance where the value is applied, 0 = none
- * @closed: instance that closes its session, 0 = none
- * @skipped: first instance that holds the value without applying it, 0 = none
- * @verdict: why the value is not applied at @skipped
+ * @fate: the value
  * @close: instance where this run's close entry is chosen, 0 = none
  * @why: why there is no such entry, if one was requested
  */
 struct outcome {
 	struct ctl *ctl;
 	const char *group;
-	uint64_t client;
-	uint64_t sequence;
-	struct paxosnl_sessions *sessions;
-	uint64_t applied;
-	uint64_t closed;
-	uint64_t skipped;
-	enum paxosnl_verdict verdict;
+	struct fate fate;
 	uint64_t close;
 	char why[1400];
 };
 
 static bool outcome_known(const struct outcome *o)
 {
-	return o->applied || o->closed;
+	return o->fate.applied || o->fate.session.closed;
 }
 
 /* EXIT_REFUSED is an answer here, so an error must not return it. */
@@ -60,48 +48,53 @@ static int outcome_fail(int rc)
 	return rc == EXIT_REFUSED ? EXIT_UNKNOWN : rc;
 }
 
-static int outcome_entry_cb(const struct paxosnl_entry *entry, void *data)
+static int fate_entry_cb(const struct paxosnl_entry *entry,
+			 const struct paxosnl_delivery *delivery, void *data)
 {
-	struct outcome *o = data;
-	struct paxosnl_delivery delivery;
-	int rc;
+	struct fate *fate = data;
 
-	rc = paxosnl_sessions_feed(o->sessions, entry, &delivery);
-	if (rc) {
-		fail("log of \"%s\": %s", o->group,
-		     paxosnl_sessions_error(o->sessions));
-		return EXIT_UNKNOWN;
-	}
-	if (entry->client != o->client)
+	if (entry->kind != PAXOS_KIND_VALUE || entry->sequence != fate->sequence)
 		return 0;
-	if (delivery.verdict == PAXOSNL_SKIP_CLOSE) {
-		o->closed = delivery.instance;
-	} else if (entry->sequence == o->sequence) {
-		if (delivery.verdict == PAXOSNL_DELIVER) {
-			o->applied = entry->instance;
-		} else if (!o->skipped) {
-			o->skipped = entry->instance;
-			o->verdict = delivery.verdict;
-		}
+	if (delivery->verdict != PAXOSNL_DELIVER && !fate->skipped) {
+		fate->skipped = entry->instance;
+		fate->verdict = delivery->verdict;
 	}
-	/* Later entries cannot change the answer, so end the dump. */
-	return outcome_known(o) ? -ECANCELED : 0;
+	/* Later entries cannot change the answer. */
+	return delivery->verdict == PAXOSNL_DELIVER;
 }
 
-/* Reads the decided entries that were not read yet. */
-static int outcome_read(struct outcome *o)
+/**
+ * fate_read - look for a value in the entries that were not read yet
+ * @ctl: the context
+ * @group: name of the group
+ * @fate: the value, updated
+ *
+ * Return: EXIT_DONE, or EXIT_UNKNOWN if a part of the log is missing that may have the value.
+ */
+int fate_read(struct ctl *ctl, const char *group, struct fate *fate)
 {
-	int rc;
+	struct paxosnl_session *s = &fate->session;
+	const int rc = paxosnl_session_read(ctl->nl, group, s, fate->sequence, fate_entry_cb, fate);
 
-	rc = paxosnl_entry_dump(o->ctl->nl, o->group,
-				paxosnl_sessions_next(o->sessions), 0,
-				outcome_entry_cb, o);
-	if (rc == -ECANCELED && outcome_known(o))
+	fate->applied = s->applied >= fate->sequence;
+	fate->instance = s->applied == fate->sequence ? s->instance : 0;
+	if (!rc || fate->applied)
 		return EXIT_DONE;
-	if (rc < 0)
-		return outcome_fail(fail_kernel(o->ctl->nl, "log of \"%s\"",
-						o->group));
-	return rc;
+	fail_kernel(ctl->nl, "log of \"%s\"", group);
+	return EXIT_UNKNOWN;
+}
+
+/**
+ * print_applied - print where a value is applied
+ * @p: the output
+ * @instance: the instance, 0 = only a snapshot shows that the value is applied
+ */
+void print_applied(struct print *p, uint64_t instance)
+{
+	if (instance)
+		print_number(p, "instance", "instance", instance);
+	else
+		print_text(p, "applied at a trimmed instance");
 }
 
 static int outcome_event_cb(const struct paxosnl_event *event, void *data)
@@ -124,7 +117,7 @@ static int outcome_wait(struct outcome *o, uint64_t deadline)
 	/* Subscribe before reading the log, so that no instance is missed in between. */
 	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED);
 	while (!rc) {
-		rc = outcome_read(o);
+		rc = fate_read(o->ctl, o->group, &o->fate);
 		now = now_ms();
 		if (rc || outcome_known(o) || now >= deadline) {
 			paxosnl_close(events);
@@ -148,8 +141,8 @@ static int outcome_enter(struct outcome *o, struct paxosnl_channel *ch,
 {
 	struct paxos_channel_run run;
 	struct paxos_channel_enter enter = {
-		.client = o->client,
-		.sequence = o->sequence,
+		.client = o->fate.session.client,
+		.sequence = o->fate.sequence,
 		.n_values = !*ours,
 		.kind = PAXOS_KIND_CLOSE,
 		.runs = (uintptr_t)&run,
@@ -235,7 +228,7 @@ static int outcome_close(struct outcome *o, uint32_t timeout)
 	rc = paxosnl_proposer_open(&proposer, o->group);
 	if (rc)
 		return fail_open(rc);
-	rc = paxosnl_propose_close(proposer, o->client, o->sequence, timeout,
+	rc = paxosnl_propose_close(proposer, o->fate.session.client, o->fate.sequence, timeout,
 				   &closed);
 	if (rc) {
 		fail("cannot close the session in \"%s\": %s", o->group,
@@ -257,26 +250,26 @@ static void outcome_print(struct outcome *o, const char *outcome)
 {
 	struct print *p = &o->ctl->print;
 
-	if (!p->json && !o->applied)
+	if (!p->json && !o->fate.applied)
 		return;
 	print_begin(p);
 	if (p->json) {
 		print_string(p, "outcome", NULL, outcome);
-		print_hex64(p, "client", NULL, o->client);
-		print_number(p, "sequence", NULL, o->sequence);
+		print_hex64(p, "client", NULL, o->fate.session.client);
+		print_number(p, "sequence", NULL, o->fate.sequence);
 	}
-	if (o->applied)
-		print_number(p, "instance", "instance", o->applied);
+	if (o->fate.applied)
+		print_applied(p, o->fate.instance);
 	if (p->json) {
-		if (o->closed)
-			print_number(p, "closed", NULL, o->closed);
-		if (o->skipped) {
-			print_number(p, "skipped", NULL, o->skipped);
+		if (o->fate.session.closed)
+			print_number(p, "closed", NULL, o->fate.session.closed);
+		if (o->fate.skipped) {
+			print_number(p, "skipped", NULL, o->fate.skipped);
 			print_string(p, "verdict", NULL,
-				     paxosnl_verdict_name(o->verdict));
+				     paxosnl_verdict_name(o->fate.verdict));
 		}
 		print_number(p, "read", NULL,
-			     paxosnl_sessions_next(o->sessions) - 1);
+			     o->fate.session.read);
 		if (!outcome_known(o) && o->why[0])
 			print_string(p, "why", NULL, o->why);
 	}
@@ -287,20 +280,20 @@ static int outcome_result(struct outcome *o)
 {
 	char what[80] = "is not in the log", name[64];
 
-	if (o->applied) {
+	if (o->fate.applied) {
 		outcome_print(o, "applied");
 		return EXIT_DONE;
 	}
 	snprintf(name, sizeof(name), "client %016" PRIx64 " sequence %" PRIu64,
-		 o->client, o->sequence);
-	if (o->skipped)
+		 o->fate.session.client, o->fate.sequence);
+	if (o->fate.skipped)
 		snprintf(what, sizeof(what),
 			 "is in the log at instance %" PRIu64 " and is skipped there (%s)",
-			 o->skipped, paxosnl_verdict_name(o->verdict));
-	if (o->closed) {
+			 o->fate.skipped, paxosnl_verdict_name(o->fate.verdict));
+	if (o->fate.session.closed) {
 		outcome_print(o, "closed");
 		fail("%s %s and never will be applied, because instance %" PRIu64 " closed its session; you can propose the value again",
-		     name, what, o->closed);
+		     name, what, o->fate.session.closed);
 		return EXIT_REFUSED;
 	}
 	if (o->close)
@@ -311,7 +304,7 @@ static int outcome_result(struct outcome *o)
 		snprintf(o->why, sizeof(o->why), "add \"close\" to end the session in the log, which gives a definite answer");
 	outcome_print(o, "unknown");
 	fail("%s %s up to instance %" PRIu64 ", and may still be chosen: %s",
-	     name, what, paxosnl_sessions_next(o->sessions) - 1, o->why);
+	     name, what, o->fate.session.read, o->why);
 	return EXIT_UNKNOWN;
 }
 
@@ -322,7 +315,7 @@ static int outcome_run(struct outcome *o, bool close, uint32_t timeout)
 
 	if (close) {
 		/* If the answer is known already, leave the session open. */
-		rc = outcome_read(o);
+		rc = fate_read(o->ctl, o->group, &o->fate);
 		if (!rc && !outcome_known(o))
 			rc = leader_of(o->ctl, o->group) ?
 			     outcome_submit_close(o, timeout) :
@@ -376,8 +369,8 @@ int log_outcome(struct ctl *ctl, int argc, char **argv)
 	uint32_t timeout = 0;
 	bool close = false;
 	struct arg args[] = {
-		{ "client", ARG_HEX64, &o.client, true },
-		{ "sequence", ARG_U64, &o.sequence, true, 1, UINT64_MAX },
+		{ "client", ARG_HEX64, &o.fate.session.client, true },
+		{ "sequence", ARG_U64, &o.fate.sequence, true, 1, UINT64_MAX },
 		{ "close", ARG_FLAG, &close },
 		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
 	};
@@ -388,11 +381,8 @@ int log_outcome(struct ctl *ctl, int argc, char **argv)
 		return outcome_fail(rc);
 	if (close && !args[3].seen)
 		timeout = CLOSE_TIMEOUT;
-	if (paxosnl_sessions_open(&o.sessions, 1))
-		return fail("out of memory");
 	print_list_begin(&ctl->print);
 	rc = outcome_run(&o, close, timeout);
 	print_list_end(&ctl->print);
-	paxosnl_sessions_close(o.sessions);
 	return ctl_flush(ctl, rc);
 }

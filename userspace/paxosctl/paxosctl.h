@@ -27,6 +27,8 @@
  */
 #define SILENT_MS	3500
 
+#define NEEDS_SNAPSHOT	"this node needs a snapshot: see the output of \"paxosctl snapshot run\""
+
 #define ARRAY_SIZE(array)	(sizeof(array) / sizeof((array)[0]))
 
 /* print.c */
@@ -177,6 +179,7 @@ enum arg_type {
 	ARG_WORD,	/* uint32_t *: 1 for the first of @words, 2 for the second ... */
 	ARG_KEY,	/* struct key *: path of a file that holds a key */
 	ARG_PATH,	/* char [PATH_MAX]: set to the absolute path */
+	ARG_TRIM,	/* struct paxosnl_group *: a trim policy, and the number after "keep" */
 };
 
 /**
@@ -241,6 +244,7 @@ int batch_split(char *line, char ***argv, int *argc);
 /* clock.c */
 
 uint64_t now_ms(void);
+uint64_t now_us(void);
 
 /* stop.c */
 
@@ -338,12 +342,8 @@ int do_propose(struct ctl *ctl, int argc, char **argv);
  * @length: length of @value in bytes
  * @lines: further values are lines of standard input
  * @line: number of the input line that @value comes from, 0 for none
- * @client: client of the first value, 0 for a new client
- * @sequence: sequence of the first value if @client is not 0; the client's earlier values are
- *	applied
+ * @session: the session before the first value; its client is 0 for a new one
  * @sent: the first value was proposed before, so it may be in the log or get there later
- * @seen: if @sent, look for the first value after this instance, because it is not applied up to
- *	there
  * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
  */
 struct submit_order {
@@ -353,10 +353,8 @@ struct submit_order {
 	size_t length;
 	bool lines;
 	uint64_t line;
-	uint64_t client;
-	uint64_t sequence;
+	struct paxosnl_session session;
 	bool sent;
-	uint64_t seen;
 	uint64_t deadline;
 };
 
@@ -364,24 +362,16 @@ int fail_unwritten(const struct ctl *ctl, const char *why, const char *group, ui
 		   uint64_t first, uint64_t last);
 int submit_values(struct ctl *ctl, const struct submit_order *order);
 
-/* session.c */
+/* snapshot.c */
 
-/**
- * struct session - what the log says about a client's session and one of its values
- * @instance: instance where the value is applied, 0 = it is not applied
- * @closed: instance that closes the session, 0 = the session is open
- * @applied: highest sequence of the client that is applied, 0 = none
- * @read: last instance of the log that was read
- */
-struct session {
-	uint64_t instance;
-	uint64_t closed;
-	uint64_t applied;
-	uint64_t read;
-};
+int do_snapshot(struct ctl *ctl, int argc, char **argv);
+bool snapshot_is_missing(struct ctl *ctl, const char *name);
+int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
-int session_read(struct ctl *ctl, const char *group, uint64_t client,
-		 uint64_t sequence, struct session *session);
+/* helper.c */
+
+int helper_run(struct ctl *ctl, int argc, char **argv);
+bool helper_is_missing(struct ctl *ctl, const char *name);
 
 /* log.c */
 
@@ -389,6 +379,26 @@ int do_log(struct ctl *ctl, int argc, char **argv);
 
 /* outcome.c */
 
+/**
+ * struct fate - what the log says about one value
+ * @session: its session; the caller sets the client
+ * @sequence: its sequence, set by the caller
+ * @applied: all nodes apply the value
+ * @instance: instance where they do, 0 = they do not, or only a snapshot shows that they do
+ * @skipped: first instance that holds the value without applying it, 0 = none
+ * @verdict: why the value is not applied at @skipped
+ */
+struct fate {
+	struct paxosnl_session session;
+	uint64_t sequence;
+	bool applied;
+	uint64_t instance;
+	uint64_t skipped;
+	enum paxosnl_verdict verdict;
+};
+
+int fate_read(struct ctl *ctl, const char *group, struct fate *fate);
+void print_applied(struct print *p, uint64_t instance);
 int fail_unknown(const struct ctl *ctl, const char *where, const char *why, const char *group,
 		 uint64_t client, uint64_t first, uint64_t last);
 int log_outcome(struct ctl *ctl, int argc, char **argv);

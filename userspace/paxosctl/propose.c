@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "paxosctl.h"
+#include "session.h"
 
 #define PROPOSE_TIMEOUT	10000u	/* milliseconds */
 
@@ -35,6 +36,7 @@
  * @timeout: milliseconds for each value
  * @client: client of a value that was proposed before, 0 = the value is new
  * @sequence: sequence of that value
+ * @fate: what the log says about that value
  * @lines: values are lines of standard input
  * @line: number of the current line, 0 without @lines
  * @value: bytes of the current value
@@ -51,6 +53,7 @@ struct propose {
 	uint32_t timeout;
 	uint64_t client;
 	uint64_t sequence;
+	struct fate fate;
 	bool lines;
 	uint64_t line;
 	char *value;
@@ -94,8 +97,8 @@ static void propose_print_begin(struct propose *propose, const char *outcome,
 		if (propose->line)
 			print_number(p, "line", NULL, propose->line);
 	}
-	if (o->instance)
-		print_number(p, "instance", "instance", o->instance);
+	if (o->instance || o->result == PAXOSNL_CHOSEN)
+		print_applied(p, o->instance);
 	if (p->json) {
 		print_hex64(p, "client", NULL, o->client);
 		print_number(p, "sequence", NULL, o->sequence);
@@ -259,10 +262,7 @@ static int propose_lead_on(struct propose *propose)
 {
 	struct submit_order *order = propose_order(propose);
 
-	if (propose->last.result == PAXOSNL_CHOSEN) {
-		order->client = propose->last.client;
-		order->sequence = propose->last.sequence + 1;
-	}
+	order->session = propose->last.session;
 	return PROPOSE_LED;
 }
 
@@ -275,10 +275,8 @@ static int propose_hand_over(struct propose *propose,
 {
 	struct submit_order *order = propose_order(propose);
 
-	order->client = o->client;
-	order->sequence = o->sequence;
+	order->session = o->session;
 	order->sent = o->result == PAXOSNL_UNKNOWN;
-	order->seen = o->instance - 1;
 	order->deadline = deadline;
 	return PROPOSE_LED;
 }
@@ -330,27 +328,26 @@ static int propose_in_doubt(struct propose *propose, const char *why)
 }
 
 /* Reports what the log shows: the value is applied, or its session is closed. */
-static int propose_settled(struct propose *propose,
-			   const struct session *session)
+static int propose_settled(struct propose *propose)
 {
 	struct paxosnl_outcome o = {
-		.result = PAXOSNL_CHOSEN,
-		.instance = session->instance,
+		.result = propose->fate.applied ? PAXOSNL_CHOSEN : PAXOSNL_NOT_PROPOSED,
+		.instance = propose->fate.instance,
 		.client = propose->client,
 		.sequence = propose->sequence,
 	};
 	struct print *p = &propose->ctl->print;
 	char name[64];
 
-	if (session->instance)
+	if (propose->fate.applied)
 		return propose_result(propose, &o);
 	if (p->json) {
 		propose_print_begin(propose, "closed", &o);
-		print_number(p, "closed", NULL, session->closed);
+		print_number(p, "closed", NULL, propose->fate.session.closed);
 		print_end(p);
 	}
 	fail("%s is not applied and never will be, because instance %" PRIu64 " closed its session; propose the value without client and sequence",
-	     propose_name(&o, name), session->closed);
+	     propose_name(&o, name), propose->fate.session.closed);
 	return EXIT_REFUSED;
 }
 
@@ -358,18 +355,16 @@ static int propose_settled(struct propose *propose,
 static int propose_await(struct propose *propose, uint64_t instance)
 {
 	const struct timespec pause = { 0, CHOSEN_RETRY * 1000000l };
-	struct session session;
 	unsigned int waited;
 	char why[80];
 	int rc;
 
 	for (waited = 0; waited < CHOSEN_TIMEOUT; waited += CHOSEN_RETRY) {
-		rc = session_read(propose->ctl, propose->group, propose->client,
-				  propose->sequence, &session);
+		rc = fate_read(propose->ctl, propose->group, &propose->fate);
 		if (rc)
 			return rc;
-		if (session.instance || session.closed)
-			return propose_settled(propose, &session);
+		if (propose->fate.applied || propose->fate.session.closed)
+			return propose_settled(propose);
 		nanosleep(&pause, NULL);
 	}
 	snprintf(why, sizeof(why), "instance %" PRIu64 " has not reached this node",
@@ -378,7 +373,7 @@ static int propose_await(struct propose *propose, uint64_t instance)
 }
 
 /* Proposes a value again by Basic Paxos, with its old client and sequence. */
-static int propose_doubtful(struct propose *propose, uint64_t seen)
+static int propose_doubtful(struct propose *propose)
 {
 	uint64_t deadline = now_ms() + propose->timeout;
 	struct paxosnl_outcome outcome;
@@ -392,7 +387,7 @@ static int propose_doubtful(struct propose *propose, uint64_t seen)
 	if (outcome.led) {
 		propose_hand_over(propose, &outcome, deadline);
 		propose->order.sent = true;
-		propose->order.seen = seen;
+		propose->order.session = propose->fate.session;
 		return PROPOSE_LED;
 	}
 	if (outcome.result == PAXOSNL_CHOSEN)
@@ -513,7 +508,7 @@ static int propose_depose(struct propose *propose, const char *word,
 }
 
 /* Proposes by Basic Paxos. If a leader appears, the values that are left go through it. */
-static int propose_basic(struct propose *propose, uint64_t seen)
+static int propose_basic(struct propose *propose)
 {
 	int rc = paxosnl_proposer_open(&propose->proposer, propose->group);
 
@@ -523,7 +518,7 @@ static int propose_basic(struct propose *propose, uint64_t seen)
 	stop_on_signals();
 	paxosnl_proposer_stop_when(propose->proposer, stop_asked);
 	if (propose->client)
-		rc = propose_doubtful(propose, seen);
+		rc = propose_doubtful(propose);
 	else
 		rc = propose->lines ? propose_lines(propose) :
 				      propose_one(propose);
@@ -549,31 +544,32 @@ static int propose_submit(struct propose *propose)
  */
 static int propose_again(struct propose *propose, bool by_leader)
 {
-	struct session session;
+	struct paxosnl_session *session = &propose->fate.session;
 	char why[160];
 	int rc;
 
-	rc = session_read(propose->ctl, propose->group, propose->client,
-			  propose->sequence, &session);
+	session->client = propose->client;
+	propose->fate.sequence = propose->sequence;
+	rc = fate_read(propose->ctl, propose->group, &propose->fate);
 	if (rc)
 		return rc;
-	if (session.instance || session.closed)
+	if (propose->fate.applied || propose->fate.session.closed)
 		return ctl_flush(propose->ctl,
-				 propose_settled(propose, &session));
-	if (session.applied + 1 != propose->sequence) {
+				 propose_settled(propose));
+	if (!session->applied && propose->sequence <= session->read + 1)
+		session->applied = session_floor(propose->sequence - 1);
+	if (session->applied + 1 != propose->sequence) {
 		snprintf(why, sizeof(why),
 			 "its client's last applied sequence is %" PRIu64
 			 " (up to instance %" PRIu64 "), so this value would be skipped",
-			 session.applied, session.read);
+			 session->applied, session->read);
 		return propose_in_doubt(propose, why);
 	}
 	if (!by_leader)
-		return propose_basic(propose, session.read);
+		return propose_basic(propose);
 	propose_order(propose);
-	propose->order.client = propose->client;
-	propose->order.sequence = propose->sequence;
+	propose->order.session = *session;
 	propose->order.sent = true;
-	propose->order.seen = session.read;
 	return submit_values(propose->ctl, &propose->order);
 }
 
@@ -656,7 +652,7 @@ static int propose_run(struct propose *propose, int argc, char **argv)
 	else if (propose->client)
 		rc = propose_again(propose, leader && !basic);
 	else if (basic || propose->instance || !leader)
-		rc = propose_basic(propose, 0);
+		rc = propose_basic(propose);
 	else
 		rc = propose_submit(propose);
 	print_list_end(&propose->ctl->print);

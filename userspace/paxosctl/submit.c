@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submit values through the leader. They form one session. Many are in flight at once, and each
- * is printed when it is applied, in the order of the input.
+ * Submit values through the leader. Many are in flight at once, and each is printed when it is
+ * applied, in the order of the input. They form one session, unless the input pauses.
  */
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "paxosctl.h"
@@ -46,10 +46,9 @@ struct value {
  * @timeout: milliseconds for each value, counted from the time when it was read
  * @lines: values are lines of standard input
  * @channel: the kernel's channel that takes values and returns completions
- * @session: decides which values to submit, and which to submit again
- * @client: client of all values
+ * @submitter: decides which values to submit, and which to submit again
+ * @session: the session, up to the last value that was printed
  * @values: values that are not applied, by sequence modulo SUBMIT_WINDOW
- * @seen: values that are not known to be applied can be in the log only after this instance
  * @taken: highest sequence that the kernel accepted, or may have accepted
  * @written: highest sequence whose instance was written to standard output
  * @batch: number of values in the next call; it is halved when the kernel refuses a call
@@ -59,8 +58,7 @@ struct value {
  * @ended: there is no more input
  * @heard: completions came since submit_due() ran, so more values may be due
  * @full: the kernel accepts no more values at the moment
- * @look: a value that was submitted more than once is decided, so look into the log for the
- *	first instance that has it
+ * @look: completions do not show whether their values are applied, so look into the log
  * @over: no further completions will come
  * @why: why the kernel refused the last call
  * @rc: exit code of the first error, EXIT_DONE = none; after an error no value is submitted, and
@@ -72,10 +70,9 @@ struct submit {
 	uint32_t timeout;
 	bool lines;
 	struct paxosnl_channel *channel;
-	struct paxosnl_submitter *session;
-	uint64_t client;
+	struct paxosnl_submitter *submitter;
+	struct paxosnl_session session;
 	struct value values[SUBMIT_WINDOW];
-	uint64_t seen;
 	uint64_t taken;
 	uint64_t written;
 	size_t batch;
@@ -98,13 +95,40 @@ static struct value *submit_value(struct submit *s, uint64_t sequence)
 
 static uint64_t submit_open(const struct submit *s)
 {
-	return paxosnl_submitter_added(s->session) -
-	       paxosnl_submitter_applied(s->session);
+	return paxosnl_submitter_added(s->submitter) -
+	       paxosnl_submitter_applied(s->submitter);
 }
 
 static bool submit_in_doubt(const struct submit *s)
 {
-	return s->taken > paxosnl_submitter_applied(s->session);
+	return s->taken > paxosnl_submitter_applied(s->submitter) && !s->session.closed;
+}
+
+/* Continue with the next value of the session. No value is in flight. */
+static int submit_resume(struct submit *s)
+{
+	struct paxosnl_submitter *submitter;
+
+	if (paxosnl_submitter_open(&submitter, SUBMIT_WINDOW))
+		return fail("out of memory");
+	paxosnl_submitter_close(s->submitter);
+	s->submitter = submitter;
+	paxosnl_submitter_resume(submitter, s->session.applied);
+	s->taken = s->session.applied;
+	s->written = s->session.applied;
+	return EXIT_DONE;
+}
+
+/* The session may expire while the input pauses, so begin another one in time. */
+static int submit_renew(struct submit *s)
+{
+	const uint64_t client = s->session.client;
+
+	if (submit_open(s))
+		return EXIT_DONE;
+	if (paxosnl_session_begin(s->ctl->nl, s->group, s->timeout / 2, &s->session))
+		return fail_kernel(s->ctl->nl, "cannot submit to \"%s\"", s->group);
+	return s->session.client == client ? EXIT_DONE : submit_resume(s);
 }
 
 /* Adds a value. The caller has checked that the window has room. */
@@ -118,7 +142,7 @@ static int submit_add(struct submit *s, const char *bytes, size_t length)
 	if (!copy)
 		return fail("out of memory");
 	memcpy(copy, bytes, length);
-	if (paxosnl_submitter_add(s->session, &sequence)) {
+	if (paxosnl_submitter_add(s->submitter, &sequence)) {
 		free(copy);
 		return fail("line %" PRIu64 ": the session was closed", s->line);
 	}
@@ -136,7 +160,7 @@ static int submit_line(struct submit *s, const char *line, size_t length)
 	if (length > PAXOS_VALUE_MAX)
 		return fail("line %" PRIu64 ": the value is too long, the limit is %d bytes",
 			    s->line, PAXOS_VALUE_MAX);
-	return submit_add(s, line, length);
+	return submit_renew(s) ? : submit_add(s, line, length);
 }
 
 /* Ends the input after an error. The outcome of earlier lines is still reported. */
@@ -195,7 +219,7 @@ static uint32_t submit_gather(struct submit *s,
 	uint32_t count = 0;
 
 	while (count < s->batch) {
-		uint64_t sequence = paxosnl_submitter_next(s->session);
+		uint64_t sequence = paxosnl_submitter_next(s->submitter);
 		struct value *value = submit_value(s, sequence);
 
 		if (!sequence)
@@ -203,7 +227,7 @@ static uint32_t submit_gather(struct submit *s,
 		if (!count)
 			*first = sequence;
 		if (sequence != *first + count) {
-			paxosnl_submitter_returned(s->session, sequence);
+			paxosnl_submitter_returned(s->submitter, sequence);
 			break;
 		}
 		values[count++] = (struct paxos_channel_value) {
@@ -214,36 +238,40 @@ static uint32_t submit_gather(struct submit *s,
 	return count;
 }
 
-static void submit_print(struct submit *s, const char *outcome,
-			 uint64_t sequence, uint64_t instance)
+static void submit_print(struct submit *s, bool applied, uint64_t sequence, uint64_t instance)
 {
 	struct print *p = &s->ctl->print;
 
 	print_begin(p);
 	if (p->json) {
-		print_string(p, "outcome", NULL, outcome);
+		print_string(p, "outcome", NULL, applied ? "chosen" : "unknown");
 		if (s->lines)
 			print_number(p, "line", NULL,
 				     submit_value(s, sequence)->line);
 	}
-	if (instance)
-		print_number(p, "instance", "instance", instance);
+	if (applied)
+		print_applied(p, instance);
 	if (p->json) {
-		print_hex64(p, "client", NULL, s->client);
+		print_hex64(p, "client", NULL, s->session.client);
 		print_number(p, "sequence", NULL, sequence);
 	}
 	print_end(p);
 }
 
+/* The values up to @sequence are applied. A snapshot shows only the instance of the last one. */
 static void submit_applied(struct submit *s, uint64_t sequence, uint64_t instance)
 {
+	struct paxosnl_session *session = &s->session;
 	struct value *value;
 
-	s->seen = instance;
-	submit_print(s, "chosen", sequence, instance);
-	value = submit_value(s, sequence);
-	free(value->bytes);
-	value->bytes = NULL;
+	while (session->applied < MIN(sequence, paxosnl_submitter_added(s->submitter))) {
+		value = submit_value(s, ++session->applied);
+		submit_print(s, true, session->applied, session->applied < sequence ? 0 : instance);
+		free(value->bytes);
+		value->bytes = NULL;
+	}
+	session->instance = instance;
+	session->read = MAX(session->read, instance);
 }
 
 static void submit_run_done(struct submit *s,
@@ -251,12 +279,15 @@ static void submit_run_done(struct submit *s,
 {
 	uint32_t i;
 
-	for (i = 0; i < run->count && !s->look; i++) {
+	for (i = 0; i < run->count && !s->look && run->client == s->session.client; i++) {
 		uint64_t instance = run->instance ? run->instance + i : 0;
 		struct paxosnl_delivery delivery;
 		int rc;
 
-		rc = paxosnl_submitter_told(s->session, run->sequence + i,
+		/* submit_look() has seen this instance. */
+		if (instance && instance <= s->session.read)
+			continue;
+		rc = paxosnl_submitter_told(s->submitter, run->sequence + i,
 					    instance, &delivery);
 		if (!rc && delivery.verdict == PAXOSNL_DELIVER)
 			submit_applied(s, run->sequence + i, instance);
@@ -268,7 +299,7 @@ static void submit_run_done(struct submit *s,
 static void submit_returned(struct submit *s, uint64_t first, uint32_t count)
 {
 	while (count--)
-		paxosnl_submitter_returned(s->session, first + count);
+		paxosnl_submitter_returned(s->submitter, first + count);
 }
 
 /* Prints why the kernel refuses all further values. */
@@ -282,6 +313,12 @@ static int submit_fail(struct submit *s)
 static void submit_refused(struct submit *s, uint64_t first, uint32_t count,
 			   int error)
 {
+	struct paxosnl_group group;
+
+	/* The helper will make room. */
+	if (error == -ENOSPC && !paxosnl_group_get(s->ctl->nl, s->group, &group) &&
+	    group.trim_policy != PAXOS_TRIM_MANUAL)
+		error = -EAGAIN;
 	/* The value is still in flight. */
 	if (error == -EEXIST && count == 1)
 		return;
@@ -317,7 +354,7 @@ static bool submit_enter(struct submit *s, uint64_t first,
 {
 	struct paxos_channel_run runs[SUBMIT_RUNS];
 	struct paxos_channel_enter enter = {
-		.client = s->client,
+		.client = s->session.client,
 		.sequence = first,
 		.values = (uintptr_t)values,
 		.n_values = count,
@@ -346,6 +383,8 @@ static bool submit_enter(struct submit *s, uint64_t first,
 	if (count && enter.taken == count)
 		s->batch = s->batch < SUBMIT_BATCH / 2 ? s->batch * 2 :
 			   SUBMIT_BATCH;
+	if (enter.n_runs && !paxosnl_session_is_open(s->ctl->nl, s->group, &s->session))
+		s->look = true;
 	for (i = 0; i < enter.n_runs; i++)
 		submit_run_done(s, &runs[i]);
 	if (enter.n_runs) {
@@ -372,7 +411,7 @@ static void submit_due(struct submit *s)
 /* Returns true if the oldest value that is not applied has passed its deadline. */
 static bool submit_late(struct submit *s)
 {
-	uint64_t sequence = paxosnl_submitter_applied(s->session) + 1;
+	uint64_t sequence = paxosnl_submitter_applied(s->submitter) + 1;
 
 	return submit_open(s) && submit_value(s, sequence)->deadline <= now_ms();
 }
@@ -380,7 +419,7 @@ static bool submit_late(struct submit *s)
 /* Returns "line 7: " for the first line that is not applied, and an empty text without lines. */
 static const char *submit_where(struct submit *s, char where[32])
 {
-	uint64_t sequence = paxosnl_submitter_applied(s->session) + 1;
+	uint64_t sequence = paxosnl_submitter_applied(s->submitter) + 1;
 	uint64_t line = s->line + 1;
 
 	where[0] = '\0';
@@ -394,13 +433,13 @@ static const char *submit_where(struct submit *s, char where[32])
 /* Reports the values that the kernel accepted and that are not known to be decided. */
 static int submit_unknown(struct submit *s, const char *why)
 {
-	uint64_t first = paxosnl_submitter_applied(s->session) + 1, i;
+	uint64_t first = paxosnl_submitter_applied(s->submitter) + 1, i;
 	char where[32];
 
 	if (s->ctl->print.json)
 		for (i = first; i <= s->taken; i++)
-			submit_print(s, "unknown", i, 0);
-	return fail_unknown(s->ctl, submit_where(s, where), why, s->group, s->client, first,
+			submit_print(s, false, i, 0);
+	return fail_unknown(s->ctl, submit_where(s, where), why, s->group, s->session.client, first,
 			    s->taken);
 }
 
@@ -443,7 +482,7 @@ static int submit_wait_time(struct submit *s)
 
 	if (!submit_open(s))
 		return 1000;
-	at = submit_value(s, paxosnl_submitter_applied(s->session) + 1)->deadline;
+	at = submit_value(s, paxosnl_submitter_applied(s->submitter) + 1)->deadline;
 	if (at <= now)
 		return 0;
 	at -= now;
@@ -472,30 +511,37 @@ static int submit_wait(struct submit *s)
 	return EXIT_DONE;
 }
 
-static int submit_entry_cb(const struct paxosnl_entry *entry, void *data)
+static int submit_entry_cb(const struct paxosnl_entry *entry,
+			   const struct paxosnl_delivery *delivery, void *data)
 {
-	struct paxosnl_delivery delivery;
-	struct submit *s = data;
-
-	if (entry->client == s->client &&
-	    !paxosnl_submitter_completed(s->session, entry->kind,
-					 entry->sequence, entry->instance,
-					 &delivery) &&
-	    delivery.verdict == PAXOSNL_DELIVER)
-		submit_applied(s, entry->sequence, entry->instance);
+	if (delivery->verdict == PAXOSNL_DELIVER)
+		submit_applied(data, entry->sequence, entry->instance);
 	return 0;
 }
 
-/* Finds applied values in the log. Values that are not there are submitted again. */
+/* Finds applied values in the log. The others are submitted again, unless the session has ended. */
 static int submit_look(struct submit *s)
 {
+	struct paxosnl_session now = s->session;
+	const int rc = paxosnl_session_read(s->ctl->nl, s->group, &now, now.applied + 1,
+					    submit_entry_cb, s);
+	char where[32];
+
 	s->look = false;
-	paxosnl_submitter_again(s->session);
 	s->heard = true;
-	if (paxosnl_entry_dump(s->ctl->nl, s->group, s->seen + 1, 0,
-			       submit_entry_cb, s))
-		return fail_kernel(s->ctl->nl, "log of \"%s\"", s->group);
-	return EXIT_DONE;
+	submit_applied(s, now.applied, now.instance);
+	s->session.read = now.read;
+	s->session.closed = now.closed;
+	paxosnl_submitter_resume(s->submitter, s->session.applied);
+	paxosnl_submitter_again(s->submitter);
+	if (!submit_open(s) || (!rc && !now.closed))
+		return EXIT_DONE;
+	if (rc)
+		snprintf(s->why, sizeof(s->why), "%s", paxosnl_error(s->ctl->nl));
+	else
+		fail("%sthe value is not applied and never will be, because instance %" PRIu64 " ended its session; you can propose it again",
+		     submit_where(s, where), now.closed);
+	return EXIT_REFUSED;
 }
 
 static int submit_events(struct submit *s)
@@ -508,9 +554,10 @@ static int submit_events(struct submit *s)
 		continue;
 	rc = s->look ? submit_look(s) : EXIT_DONE;
 	why = ctl_unwritten(s->ctl);
-	applied = paxosnl_submitter_applied(s->session);
+	applied = paxosnl_submitter_applied(s->submitter);
 	if (why && applied > s->written)
-		return fail_unwritten(s->ctl, why, s->group, s->client, s->written + 1, applied);
+		return fail_unwritten(s->ctl, why, s->group, s->session.client, s->written + 1,
+				      applied);
 	s->written = applied;
 	return why ? fail("cannot write the result: %s", why) : rc;
 }
@@ -543,21 +590,6 @@ static int submit_loop(struct submit *s)
 	return ctl_flush(s->ctl, submit_give_up(s, s->rc));
 }
 
-/* Continues the client of the first value, or begins a new client with a random number. */
-static int submit_client(struct submit *s, const struct submit_order *order)
-{
-	if (order->client) {
-		s->client = order->client;
-		paxosnl_submitter_resume(s->session, order->sequence - 1);
-		return EXIT_DONE;
-	}
-	do {
-		if (getrandom(&s->client, sizeof(s->client), 0) < 0)
-			return fail("cannot get random bytes: %s", strerror(errno));
-	} while (!s->client);
-	return EXIT_DONE;
-}
-
 /* Adds the value that the caller gave, if any. */
 static int submit_first(struct submit *s, const struct submit_order *order)
 {
@@ -566,10 +598,11 @@ static int submit_first(struct submit *s, const struct submit_order *order)
 
 	if (!order->value)
 		return EXIT_DONE;
-	rc = submit_add(s, order->value, order->length);
+	rc = (order->sent ? EXIT_DONE : submit_renew(s)) ? :
+	     submit_add(s, order->value, order->length);
 	if (rc)
 		return rc;
-	value = submit_value(s, paxosnl_submitter_added(s->session));
+	value = submit_value(s, paxosnl_submitter_added(s->submitter));
 	if (order->deadline)
 		value->deadline = order->deadline;
 	if (order->sent) {
@@ -577,35 +610,20 @@ static int submit_first(struct submit *s, const struct submit_order *order)
 		 * The value may be in the log already. Count it as submitted once, so that its next
 		 * completion makes submit_run_done() look into the log.
 		 */
-		paxosnl_submitter_next(s->session);
-		paxosnl_submitter_told(s->session, order->sequence, 0, NULL);
-		s->taken = order->sequence;
-		if (s->seen > order->seen)
-			s->seen = order->seen;
+		s->taken = paxosnl_submitter_next(s->submitter);
+		paxosnl_submitter_told(s->submitter, s->taken, 0, NULL);
 	}
 	return EXIT_DONE;
 }
 
 static int submit_begin(struct submit *s, const struct submit_order *order)
 {
-	struct paxosnl_group group;
-	int rc;
-
-	if (paxosnl_submitter_open(&s->session, SUBMIT_WINDOW))
-		return fail("out of memory");
-	rc = submit_client(s, order);
-	if (rc)
-		return rc;
-	if (paxosnl_channel_open(s->ctl->nl, s->group, &s->channel) ||
-	    paxosnl_group_get(s->ctl->nl, s->group, &group))
-		return fail_kernel(s->ctl->nl, "cannot submit to \"%s\"",
-				   s->group);
-	/* The log has no value of a new client. For an old client, submit_first() lowers this. */
-	s->seen = group.prefix;
+	if (paxosnl_channel_open(s->ctl->nl, s->group, &s->channel))
+		return fail_kernel(s->ctl->nl, "cannot submit to \"%s\"", s->group);
+	s->session = order->session;
 	s->batch = SUBMIT_BATCH;
-	s->written = paxosnl_submitter_applied(s->session);
 	stop_on_signals();
-	return submit_first(s, order);
+	return submit_resume(s) ? : submit_first(s, order);
 }
 
 static void submit_end(struct submit *s)
@@ -614,7 +632,7 @@ static void submit_end(struct submit *s)
 
 	for (i = 0; i < SUBMIT_WINDOW; i++)
 		free(s->values[i].bytes);
-	paxosnl_submitter_close(s->session);
+	paxosnl_submitter_close(s->submitter);
 	paxosnl_channel_close(s->channel);
 	free(s->input);
 	free(s);

@@ -107,7 +107,8 @@ static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
 		return EXIT_REFUSED;
 	}
 	change.local.family = 0;
-	if (change.log_size || change.heartbeat || change.timeout_min || change.key)
+	if (change.log_size || change.heartbeat || change.timeout_min || change.key ||
+	    change.trim_policy)
 		rc = group_change(ctl, &change);
 	if (!rc && (have->moving || !address_equal(&want->local, &have->local)))
 		rc = group_change(ctl, &move);

@@ -3,13 +3,13 @@
  * Sessions: logs with a known result, and random logs that are compared with a second
  * algorithm, which reads the whole log at once.
  */
+#include <endian.h>
 #include <errno.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <paxosnl.h>
-
+#include "session.h"
 #include "tap.h"
 
 #define VALUE	PAXOS_KIND_VALUE
@@ -210,7 +210,7 @@ static void entries_after_a_gap_are_refused(void)
 	check(strstr(paxosnl_sessions_error(t), "2 to 4 are missing"));
 	check(feed(t, 1, 7, 1, VALUE, &d) == -EINVAL);
 	check(strstr(paxosnl_sessions_error(t), "instance 1 was read before"));
-	check(feed(t, 2, 7, 2, PAXOS_KIND_MEMBERSHIP + 1, &d) == -EPROTONOSUPPORT);
+	check(feed(t, 2, 7, 2, PAXOS_KIND_EXPIRE + 1, &d) == -EPROTONOSUPPORT);
 	check(feed(t, 2, 7, 2, 0, &d) == -EPROTONOSUPPORT);
 	/* The refused entries changed nothing. */
 	check(paxosnl_sessions_next(t) == 2);
@@ -250,6 +250,97 @@ static void table_holds_many_sessions(void)
 		}
 		paxosnl_sessions_close(t);
 	}
+}
+
+#define STEP	PAXOSNL_SESSION_STEP
+
+static enum paxosnl_verdict append(struct paxosnl_sessions *t, uint32_t kind, uint64_t client,
+				   uint64_t sequence)
+{
+	struct paxosnl_delivery d;
+
+	check(!feed(t, paxosnl_sessions_next(t), client, sequence, kind, &d));
+	return d.verdict;
+}
+
+static void fill(struct paxosnl_sessions *t, uint64_t upto)
+{
+	while (paxosnl_sessions_next(t) <= upto)
+		append(t, NO_OP, 0, 0);
+}
+
+/* Name a session behind an unknown one. Returns true if the table has forgotten it. */
+static bool expire(struct paxosnl_sessions *t, uint64_t horizon, uint64_t client, uint64_t applied)
+{
+	const struct session_name names[] = { { 1, 1 }, { htobe64(client), htobe64(applied) } };
+	const struct paxosnl_entry entry = {
+		.instance = paxosnl_sessions_next(t), .previous = paxosnl_sessions_next(t) - 1,
+		.kind = PAXOS_KIND_EXPIRE, .sequence = horizon,
+		.value = names, .length = sizeof(names),
+	};
+	struct paxosnl_delivery d;
+	struct paxosnl_session s;
+
+	check(!paxosnl_sessions_feed(t, &entry, &d) && d.verdict == PAXOSNL_SKIP_NO_OP);
+	return paxosnl_sessions_get(t, client, &s);
+}
+
+static void forgotten_session_never_begins_again(void)
+{
+	struct paxosnl_sessions *t;
+
+	check(!paxosnl_sessions_open(&t, 4));
+	check(append(t, VALUE, 7, 1) == PAXOSNL_DELIVER);
+	check(append(t, VALUE, 7, 2) == PAXOSNL_DELIVER);
+	append(t, CLOSE, 8, 1);
+	/* No horizon would cover a sequence above its instance. */
+	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_SKIP_UNKNOWN);
+	fill(t, STEP + 5);
+	check(expire(t, STEP + 5, 7, 2) && expire(t, 1, 8, 0));
+	check(append(t, VALUE, 7, 1) == PAXOSNL_SKIP_UNKNOWN);
+	check(append(t, VALUE, 7, 3) == PAXOSNL_SKIP_UNKNOWN);
+	check(append(t, VALUE, 8, 1) == PAXOSNL_SKIP_UNKNOWN);
+	check(append(t, VALUE, 9, STEP + 2) == PAXOSNL_SKIP_UNKNOWN);
+	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_DELIVER);
+	check(append(t, VALUE, 9, STEP + 2) == PAXOSNL_DELIVER);
+	paxosnl_sessions_close(t);
+}
+
+static void session_that_has_moved_on_is_spared(void)
+{
+	struct paxosnl_sessions *t;
+
+	check(!paxosnl_sessions_open(&t, 1));
+	append(t, VALUE, 7, 1);
+	append(t, VALUE, 7, 2);
+	check(!expire(t, STEP, 7, 2));
+	fill(t, STEP - 1);
+	append(t, VALUE, 8, 1);
+	append(t, CLOSE, 9, STEP + 1);
+	check(!expire(t, STEP, 7, 1) && !expire(t, STEP, 8, 1) && !expire(t, STEP, 9, 0));
+	check(append(t, VALUE, 7, 3) == PAXOSNL_DELIVER);
+	paxosnl_sessions_close(t);
+}
+
+static void other_sessions_stay_when_some_expire(void)
+{
+	struct paxosnl_sessions *t;
+	struct paxosnl_session s;
+	size_t cursor = 0;
+	uint64_t i;
+
+	check(!paxosnl_sessions_open(&t, 1));
+	for (i = 1; i <= 3000; i++)
+		append(t, VALUE, i, 1);
+	fill(t, STEP);
+	for (i = 1; i <= 3000; i += 2)
+		check(expire(t, STEP, i, 1));
+	for (i = 1; i <= 3000; i++)
+		check(append(t, VALUE, i, 2) == (i & 1 ? PAXOSNL_SKIP_UNKNOWN : PAXOSNL_DELIVER));
+	for (i = 0; sessions_each(t, &cursor, &s);)
+		i += s.client;
+	check(i == 1500 * 1501);
+	paxosnl_sessions_close(t);
 }
 
 /* Random logs */
@@ -407,6 +498,9 @@ int main(void)
 	run(get_returns_applied_and_closed);
 	run(entries_after_a_gap_are_refused);
 	run(table_holds_many_sessions);
+	run(forgotten_session_never_begins_again);
+	run(session_that_has_moved_on_is_spared);
+	run(other_sessions_stay_when_some_expire);
 	run(random_logs_deliver_each_value_once);
 	return finish();
 }

@@ -468,6 +468,21 @@ static void without_faults_no_value_is_submitted_twice(void)
 	}
 }
 
+static void value_that_could_begin_a_session_waits_for_all_before_it(void)
+{
+	struct paxosnl_delivery told;
+	struct paxosnl_submitter *s;
+	uint64_t first, second;
+
+	check(!paxosnl_submitter_open(&s, 4));
+	paxosnl_submitter_resume(s, PAXOSNL_SESSION_STEP - 1);
+	check(!paxosnl_submitter_add(s, &first) && !paxosnl_submitter_add(s, &second));
+	check(paxosnl_submitter_next(s) == first && !paxosnl_submitter_next(s));
+	check(!paxosnl_submitter_told(s, first, first, &told));
+	check(paxosnl_submitter_next(s) == second);
+	paxosnl_submitter_close(s);
+}
+
 int main(void)
 {
 	run(add_beyond_the_window_is_refused);
@@ -484,5 +499,6 @@ int main(void)
 	run(impossible_completions_are_refused);
 	run(random_faults_apply_each_value_once);
 	run(without_faults_no_value_is_submitted_twice);
+	run(value_that_could_begin_a_session_waits_for_all_before_it);
 	return finish();
 }

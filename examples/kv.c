@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A replicated key-value store. Run "kv GROUP" on each node. Each value of the log is a command:
+ *
+ *	paxosctl propose GROUP "put KEY VALUE"
+ *	paxosctl propose GROUP "del KEY"
+ *	paxosctl propose GROUP "get KEY"	each node prints the instance and the value
+ *	paxosctl propose GROUP digest		each node prints the instance and a hash
+ *	paxosctl propose GROUP save		each node saves a snapshot
+ *
+ * Build: cc -D_GNU_SOURCE kv.c -o kv $(pkg-config --cflags --libs libpaxosnl)
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <paxosnl.h>
+
+/* A sorted tree of strings "KEY VALUE". The fixed order in snapshots helps transfers. */
+static void *store;
+static bool must_save;
+
+static int compare_keys(const void *a, const void *b)
+{
+	const size_t m = strcspn(a, " "), n = strcspn(b, " ");
+
+	return m == n ? memcmp(a, b, n) : m < n ? -1 : 1;
+}
+
+static char *get(const char *key)
+{
+	char **pair = tfind(key, &store, compare_keys);
+
+	return pair ? *pair : NULL;
+}
+
+static void del(const char *key)
+{
+	char *pair = get(key);
+
+	tdelete(key, &store, compare_keys);
+	free(pair);
+}
+
+static int put(const char *pair)
+{
+	char *copy = strdup(pair);
+
+	del(pair);
+	return copy && tsearch(copy, &store, compare_keys) ? 0 : -1;
+}
+
+/* FNV-1a over all pairs, each with its final zero. */
+static void hash_pair(const void *node, VISIT visit, void *data)
+{
+	const unsigned char *at = *(void * const *)node;
+	uint64_t *hash = data;
+
+	if (visit != postorder && visit != leaf)
+		return;
+	do {
+		*hash = (*hash ^ *at) * 0x100000001b3;
+	} while (*at++);
+}
+
+/* An invalid command has no effect. It must not be an error, because all nodes would stop. */
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	static char command[PAXOS_VALUE_MAX + 1];
+	uint64_t hash = 0xcbf29ce484222325;
+
+	(void)data;
+	memcpy(command, entry->value, entry->length);
+	command[entry->length] = '\0';
+	if (!strncmp(command, "put ", 4))
+		return put(command + 4);
+	if (!strncmp(command, "del ", 4))
+		del(command + 4);
+	if (!strncmp(command, "get ", 4))
+		printf("instance %" PRIu64 " %s\n", entry->instance, get(command + 4) ? : "(none)");
+	if (!strcmp(command, "digest")) {
+		twalk_r(store, hash_pair, &hash);
+		printf("instance %" PRIu64 " digest %016" PRIx64 "\n", entry->instance, hash);
+	}
+	must_save |= !strcmp(command, "save");
+	return 0;
+}
+
+static void save_pair(const void *node, VISIT visit, void *file)
+{
+	const char *pair = *(void * const *)node;
+
+	if (visit == postorder || visit == leaf)
+		fwrite(pair, strlen(pair) + 1, 1, file);
+}
+
+static int save(FILE *file, void *data)
+{
+	(void)data;
+	twalk_r(store, save_pair, file);
+	return ferror(file);
+}
+
+static int load(FILE *file, void *data)
+{
+	char *pair = NULL;
+	size_t size = 0;
+	int rc = 0;
+
+	(void)data;
+	tdestroy(store, free);
+	store = NULL;
+	while (!rc && getdelim(&pair, &size, '\0', file) > 0)
+		rc = put(pair);
+	free(pair);
+	return rc || !feof(file);
+}
+
+int main(int argc, char **argv)
+{
+	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
+	struct paxosnl_reader *reader;
+	int rc, before = 0;
+
+	if (argc != 2 || paxosnl_reader_open(&reader, argv[1], &app, NULL)) {
+		fputs("usage: kv GROUP, as root and with the module loaded\n", stderr);
+		return 1;
+	}
+	do {
+		rc = paxosnl_reader_run(reader, 10000);
+		if ((rc && rc != before) || (!rc && must_save && paxosnl_reader_save(reader)))
+			fprintf(stderr, "kv: %s\n", paxosnl_reader_error(reader));
+		must_save = false;
+		before = rc;
+		fflush(stdout);
+	} while (!rc || rc == -ENODATA || rc == -EINTR || rc == -ENOSPC);
+	paxosnl_reader_close(reader);
+	return 1;
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A session at its client. The kernel reports where a value is decided. Nodes apply it there only
+ * if its session is open, so the client must find that out, too. P28
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/random.h>
+#include <time.h>
+
+#include "nl.h"
+#include "snapshot.h"
+
+/* No helper ends a session that was used this recently, in microseconds. */
+#define SESSION_FRESH	1000000
+
+/**
+ * struct trace - a run of paxosnl_session_read()
+ * @t: a table that is right for this one client
+ * @s: the session
+ * @sequence: sequence of the value in question
+ * @cb: called for the entries of the client, or NULL
+ * @data: passed to @cb
+ */
+struct trace {
+	struct paxosnl_sessions *t;
+	struct paxosnl_session *s;
+	uint64_t sequence;
+	paxosnl_delivery_cb cb;
+	void *data;
+};
+
+/* Get the highest horizon that can neither end this session nor keep it from beginning. */
+static uint64_t session_outlasts(const struct paxosnl_session *s)
+{
+	return s->instance ? : s->applied;
+}
+
+/* The prefix of a node that needs a snapshot may be below the horizon, so wait for the snapshot. */
+static int session_look(struct paxosnl *nl, const char *name, unsigned int timeout,
+			struct paxosnl_group *group)
+{
+	const struct timespec pause = { 0, 20000000 };
+	const uint64_t end = nl_now() + (uint64_t)timeout * 1000;
+	int rc;
+
+	do
+		rc = paxosnl_group_get(nl, name, group);
+	while (!rc && group->needs_snapshot && nl_now() < end && !nanosleep(&pause, NULL));
+	return rc;
+}
+
+int paxosnl_session_begin(struct paxosnl *nl, const char *group, unsigned int timeout,
+			  struct paxosnl_session *s)
+{
+	const bool usable = s->client && !s->closed, fresh = nl_now() - s->used < SESSION_FRESH;
+	struct paxosnl_group g;
+	int rc;
+
+	s->used = nl_now();
+	if (usable && fresh && s->instance)
+		return 0;
+	rc = session_look(nl, group, timeout, &g);
+	if (rc)
+		return rc;
+	if (!usable || g.closed > s->read || g.prefix < s->read ||
+	    session_floor(g.prefix) > session_outlasts(s))
+		*s = (struct paxosnl_session){ .applied = session_floor(g.prefix) };
+	s->used = nl_now();
+	s->read = g.prefix;
+	while (!s->client)
+		if (getrandom(&s->client, sizeof(s->client), 0) < 0)
+			return nl_errorf(nl, -errno, "cannot get random bytes: %m");
+	return 0;
+}
+
+bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
+			     const struct paxosnl_session *s)
+{
+	struct paxosnl_session later = *s;
+	struct paxosnl_group g;
+
+	if (s->closed || paxosnl_group_get(nl, group, &g))
+		return false;
+	if (g.closed <= s->read && g.horizon <= session_outlasts(s))
+		return true;
+	return !paxosnl_session_read(nl, group, &later, s->applied + 1, NULL, NULL) &&
+	       !later.closed;
+}
+
+/* Copy the session from the table. Returns false if it has expired, or can no longer begin. */
+static bool trace_update(struct trace *trace)
+{
+	struct paxosnl_session *s = trace->s, now = { .applied = 0 };
+
+	paxosnl_sessions_get(trace->t, s->client, &now);
+	if (now.applied) {
+		s->applied = now.applied;
+		s->instance = now.instance;
+	} else if (s->instance || trace->sequence <= sessions_horizon(trace->t)) {
+		return false;
+	}
+	s->closed = now.closed;
+	return true;
+}
+
+static int trace_entry_cb(const struct paxosnl_entry *entry,
+			  const struct paxosnl_delivery *delivery, void *data)
+{
+	struct trace *trace = data;
+	struct paxosnl_session *s = trace->s;
+	const bool own = entry->client == s->client;
+
+	s->read = entry->instance;
+	if ((own || entry->kind == PAXOS_KIND_EXPIRE) && !trace_update(trace))
+		s->closed = entry->instance;
+	return (own && trace->cb && trace->cb(entry, delivery, trace->data)) || s->closed;
+}
+
+int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_session *s,
+			 uint64_t sequence, paxosnl_delivery_cb cb, void *data)
+{
+	struct trace trace = { NULL, s, sequence, cb, data };
+	int rc = 0;
+
+	if (paxosnl_sessions_open(&trace.t, 1))
+		return nl_error(nl, -ENOMEM, NULL);
+	sessions_reset(trace.t, s->read, 0);
+	if (s->instance && sessions_put(trace.t, s))
+		rc = nl_error(nl, -ENOMEM, NULL);
+	while (!rc && !s->closed) {
+		rc = reader_feed(nl, group, trace.t, 0, trace_entry_cb, &trace);
+		if (rc != -ERANGE)
+			break;
+		rc = paxosnl_sessions_load(nl, group, trace.t);
+		if (!rc && !trace_update(&trace))
+			rc = nl_errorf(nl, -ESTALE, "the session of client %016" PRIx64
+				       " has expired, and its entries are trimmed", s->client);
+		if (!rc)
+			s->read = paxosnl_sessions_next(trace.t) - 1;
+	}
+	paxosnl_sessions_close(trace.t);
+	return rc < 0 ? rc : 0;
+}

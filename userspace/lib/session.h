@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The inside of a table of sessions, for snapshots and for the end of idle sessions. */
+#ifndef PAXOSNL_SESSION_H
+#define PAXOSNL_SESSION_H
+
+#include "paxosnl.h"
+
+/* A session in an entry of the kind PAXOS_KIND_EXPIRE. Both numbers are big-endian. */
+struct session_name {
+	uint64_t client;
+	uint64_t applied;
+};
+
+/* Get the highest horizon that is possible after an instance. */
+static inline uint64_t session_floor(uint64_t instance)
+{
+	return instance - instance % PAXOSNL_SESSION_STEP;
+}
+
+/* Has a session been idle since before this horizon? */
+static inline bool session_is_idle(const struct paxosnl_session *s, uint64_t horizon)
+{
+	return s->instance < horizon && s->closed < horizon;
+}
+
+void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t horizon);
+uint64_t sessions_horizon(const struct paxosnl_sessions *t);
+int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *session);
+bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
+		   struct paxosnl_session *session);
+
+#endif /* PAXOSNL_SESSION_H */

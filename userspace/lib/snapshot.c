@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The file of a snapshot. Programs write and read it as a stream, so its length is not limited by
+ * memory. No byte reaches a program before the checksum of its block was compared.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "snapshot.h"
+
+/* A session in the body. All numbers are big-endian. */
+struct snapshot_session {
+	uint64_t client;
+	uint64_t applied;
+	uint64_t instance;
+	uint64_t closed;
+};
+
+/**
+ * struct stream - a position in the body
+ * @s: the snapshot
+ * @at: offset of the next byte
+ * @end: for reading: offset where the stream ends
+ * @loaded: for reading: number of the block in @block plus 1, 0 = none
+ * @block: the bytes of the present block
+ */
+struct stream {
+	struct snapshot *s;
+	uint64_t at;
+	uint64_t end;
+	uint64_t loaded;
+	uint8_t block[SNAPSHOT_BLOCK];
+};
+
+static void snapshot_sum(uint8_t sum[SNAPSHOT_SUM], const void *bytes, size_t length)
+{
+	/* This only selects the fastest code for the CPU, so a failure does no harm. */
+	(void)!sodium_init();
+	crypto_generichash(sum, SNAPSHOT_SUM, bytes, length, NULL, 0);
+}
+
+int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at)
+{
+	size_t done;
+	ssize_t n;
+
+	for (done = 0; done < length; done += (size_t)n) {
+		n = TEMP_FAILURE_RETRY(pwrite(fd, (const char *)bytes + done, length - done,
+					      (off_t)(at + done)));
+		if (n < 0)
+			return -errno;
+	}
+	return 0;
+}
+
+static int snapshot_read_at(int fd, void *bytes, size_t length, uint64_t at)
+{
+	const ssize_t n = TEMP_FAILURE_RETRY(pread(fd, bytes, length, (off_t)at));
+
+	if (n < 0)
+		return -errno;
+	return (size_t)n == length ? 0 : -EBADMSG;
+}
+
+static int index_append(struct snapshot *s, const void *bytes, size_t length)
+{
+	uint8_t *index = realloc(s->index, s->index_length + length);
+
+	if (!index)
+		return -ENOMEM;
+	memcpy(index + s->index_length, bytes, length);
+	s->index = index;
+	s->index_length += length;
+	return 0;
+}
+
+static int stream_end_block(struct stream *w, size_t length)
+{
+	uint8_t sum[SNAPSHOT_SUM];
+
+	snapshot_sum(sum, w->block, length);
+	return snapshot_write_at(w->s->fd, w->block, length, w->at - length) ? :
+	       index_append(w->s, sum, sizeof(sum));
+}
+
+static ssize_t stream_write(void *cookie, const char *bytes, size_t length)
+{
+	struct stream *w = cookie;
+	size_t done, n;
+
+	for (done = 0; done < length && !w->s->error; done += n) {
+		n = MIN(length - done, SNAPSHOT_BLOCK - w->at % SNAPSHOT_BLOCK);
+		memcpy(w->block + w->at % SNAPSHOT_BLOCK, bytes + done, n);
+		w->at += n;
+		if (!(w->at % SNAPSHOT_BLOCK))
+			w->s->error = stream_end_block(w, SNAPSHOT_BLOCK);
+	}
+	if (!w->s->error)
+		return (ssize_t)length;
+	errno = -w->s->error;
+	return 0;
+}
+
+static ssize_t stream_read(void *cookie, char *bytes, size_t length)
+{
+	struct stream *r = cookie;
+	const uint64_t block = r->at / SNAPSHOT_BLOCK, offset = r->at % SNAPSHOT_BLOCK;
+	const size_t n = MIN(length, MIN(r->end - r->at, SNAPSHOT_BLOCK - offset));
+
+	if (n && r->loaded != block + 1 && !r->s->error) {
+		r->s->error = snapshot_read_block(r->s, r->s->fd, block, r->block);
+		r->loaded = block + 1;
+	}
+	if (r->s->error) {
+		errno = -r->s->error;
+		return -1;
+	}
+	memcpy(bytes, r->block + offset, n);
+	r->at += n;
+	return (ssize_t)n;
+}
+
+/* Let a callback use the stream. An error of the file counts even if the callback ignores it. */
+static int stream_call(struct stream *stream, const char *mode, paxosnl_state_cb cb, void *data)
+{
+	FILE *file = fopencookie(stream, mode,
+				 (cookie_io_functions_t){ stream_read, stream_write });
+	int rc;
+
+	if (!file)
+		return -ENOMEM;
+	rc = cb(file, data);
+	fclose(file);
+	return stream->s->error ? : rc ? -ECANCELED : 0;
+}
+
+static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *trailer,
+			       const struct paxosnl_sessions *t)
+{
+	struct paxosnl_session session;
+	struct snapshot *s = w->s;
+	size_t cursor = 0;
+	int rc;
+
+	trailer->state = htobe64(w->at);
+	for (; sessions_each(t, &cursor, &session); s->sessions++) {
+		const struct snapshot_session out = {
+			htobe64(session.client), htobe64(session.applied),
+			htobe64(session.instance), htobe64(session.closed),
+		};
+
+		stream_write(w, (const char *)&out, sizeof(out));
+	}
+	trailer->sessions = htobe64(s->sessions);
+	rc = s->error;
+	if (!rc && w->at % SNAPSHOT_BLOCK)
+		rc = stream_end_block(w, w->at % SNAPSHOT_BLOCK);
+	rc = rc ? : index_append(s, trailer, sizeof(*trailer));
+	if (rc)
+		return rc;
+	snapshot_sum(s->index + s->index_length - SNAPSHOT_SUM, s->index,
+		     s->index_length - SNAPSHOT_SUM);
+	return snapshot_write_at(s->fd, s->index, s->index_length, w->at);
+}
+
+/*
+ * Write a snapshot for the last instance that @t was fed into an empty file. @save writes the
+ * state, NULL = there is none. Returns -ECANCELED if it fails.
+ */
+int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
+		   paxosnl_state_cb save, void *data)
+{
+	struct snapshot_trailer trailer = {
+		.base = *base,
+		.instance = htobe64(paxosnl_sessions_next(t) - 1),
+		.horizon = htobe64(sessions_horizon(t)),
+		.flags = htobe64(save ? SNAPSHOT_HAS_STATE : 0),
+	};
+	struct stream *w = calloc(1, sizeof(*w));
+	struct snapshot s = { .fd = fd };
+	int rc;
+
+	if (!w)
+		return -ENOMEM;
+	memcpy(trailer.magic, SNAPSHOT_MAGIC, sizeof(trailer.magic));
+	w->s = &s;
+	rc = (save ? stream_call(w, "w", save, data) : 0) ? : snapshot_write_rest(w, &trailer, t);
+	free(s.index);
+	free(w);
+	return rc;
+}
+
+/* Returns the length of the index that ends with this trailer, 0 = the trailer is not valid. */
+static uint64_t snapshot_read_trailer(struct snapshot *s, const struct snapshot_trailer *trailer)
+{
+	s->instance = be64toh(trailer->instance);
+	s->state = be64toh(trailer->state);
+	s->sessions = be64toh(trailer->sessions);
+	s->horizon = be64toh(trailer->horizon);
+	s->has_state = trailer->flags;
+	if (memcmp(trailer->magic, SNAPSHOT_MAGIC, sizeof(trailer->magic)) ||
+	    be64toh(trailer->flags) > SNAPSHOT_HAS_STATE || (s->state | s->sessions) >> 56)
+		return 0;
+	s->body = s->state + s->sessions * sizeof(struct snapshot_session);
+	s->blocks = howmany(s->body, SNAPSHOT_BLOCK);
+	return s->blocks * SNAPSHOT_SUM + sizeof(*trailer);
+}
+
+/* Check the index of @s, and fill in the fields after it. */
+int snapshot_parse(struct snapshot *s)
+{
+	const struct snapshot_trailer *trailer;
+	uint8_t sum[SNAPSHOT_SUM];
+
+	if (s->index_length < sizeof(*trailer) ||
+	    (s->index_length - sizeof(*trailer)) % SNAPSHOT_SUM)
+		return -EBADMSG;
+	trailer = (const void *)(s->index + s->index_length - sizeof(*trailer));
+	snapshot_sum(sum, s->index, s->index_length - sizeof(sum));
+	if (memcmp(sum, trailer->checksum, sizeof(sum)) ||
+	    snapshot_read_trailer(s, trailer) != s->index_length)
+		return -EBADMSG;
+	s->base = &trailer->base;
+	return 0;
+}
+
+/* Read the index of a file. @s owns @fd, and the caller closes @s also after an error. */
+int snapshot_open(struct snapshot *s, int fd)
+{
+	struct snapshot_trailer trailer;
+	struct stat file;
+	uint64_t size;
+	int rc;
+
+	*s = (struct snapshot){ .fd = fd };
+	if (fstat(fd, &file))
+		return -errno;
+	size = (uint64_t)file.st_size;
+	if (size < sizeof(trailer))
+		return -EBADMSG;
+	rc = snapshot_read_at(fd, &trailer, sizeof(trailer), size - sizeof(trailer));
+	if (rc)
+		return rc;
+	s->index_length = snapshot_read_trailer(s, &trailer);
+	if (!s->index_length || s->body + s->index_length != size)
+		return -EBADMSG;
+	s->index = malloc(s->index_length);
+	if (!s->index)
+		return -ENOMEM;
+	return snapshot_read_at(fd, s->index, s->index_length, s->body) ? : snapshot_parse(s);
+}
+
+void snapshot_close(struct snapshot *s)
+{
+	if (s->fd >= 0)
+		close(s->fd);
+	free(s->index);
+	*s = (struct snapshot){ .fd = -1 };
+}
+
+size_t snapshot_block_length(const struct snapshot *s, uint64_t block)
+{
+	return MIN(SNAPSHOT_BLOCK, s->body - block * SNAPSHOT_BLOCK);
+}
+
+bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes)
+{
+	uint8_t sum[SNAPSHOT_SUM];
+
+	snapshot_sum(sum, bytes, snapshot_block_length(s, block));
+	return !memcmp(sum, s->index + block * sizeof(sum), sizeof(sum));
+}
+
+/* Read a block of @s from any file. Returns -EBADMSG if that file has other bytes there. */
+int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes)
+{
+	const int rc = snapshot_read_at(fd, bytes, snapshot_block_length(s, block),
+					block * SNAPSHOT_BLOCK);
+
+	return rc || snapshot_block_is_intact(s, block, bytes) ? rc : -EBADMSG;
+}
+
+static int snapshot_read(struct snapshot *s, uint64_t at, uint64_t end, paxosnl_state_cb cb,
+			 void *data)
+{
+	struct stream *r = calloc(1, sizeof(*r));
+	int rc;
+
+	if (!r)
+		return -ENOMEM;
+	r->s = s;
+	r->at = at;
+	r->end = end;
+	rc = stream_call(r, "r", cb, data);
+	free(r);
+	return rc;
+}
+
+/* Let @load read the application's state. Returns -ECANCELED if it fails. */
+int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data)
+{
+	return snapshot_read(s, 0, s->state, load, data);
+}
+
+static int snapshot_sessions_cb(FILE *file, void *t)
+{
+	struct snapshot_session in;
+	int rc = 0;
+
+	while (!rc && fread(&in, sizeof(in), 1, file))
+		rc = sessions_put(t, &(struct paxosnl_session){
+			.client = be64toh(in.client), .applied = be64toh(in.applied),
+			.instance = be64toh(in.instance), .closed = be64toh(in.closed),
+		});
+	return rc;
+}
+
+/* Replace the contents of a table. After an error it is empty, and needs instance 1 next. */
+int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
+{
+	int rc;
+
+	sessions_reset(t, s->instance, s->horizon);
+	rc = snapshot_read(s, s->state, s->body, snapshot_sessions_cb, t);
+	if (rc)
+		sessions_reset(t, 0, 0);
+	return rc == -ECANCELED ? -ENOMEM : rc;
+}
+
+/* Check all blocks, and copy the snapshot into the empty file @to unless that is -1. */
+int snapshot_copy(struct snapshot *s, int to)
+{
+	void *bytes = malloc(SNAPSHOT_BLOCK);
+	int rc = bytes ? 0 : -ENOMEM;
+	uint64_t i;
+
+	for (i = 0; i < s->blocks && !rc; i++) {
+		s->error = snapshot_read_block(s, s->fd, i, bytes);
+		rc = s->error;
+		if (!rc && to >= 0)
+			rc = snapshot_write_at(to, bytes, snapshot_block_length(s, i),
+					       i * SNAPSHOT_BLOCK);
+	}
+	free(bytes);
+	return rc || to < 0 ? rc : snapshot_write_at(to, s->index, s->index_length, s->body);
+}

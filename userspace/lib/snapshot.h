@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Snapshots inside the library and the tool. Functions return 0 or a negative errno. Those with a
+ * handle or a store also leave a text in the handle. See Documentation/snapshots.rst.
+ */
+#ifndef PAXOSNL_SNAPSHOT_H
+#define PAXOSNL_SNAPSHOT_H
+
+#include <limits.h>
+
+#include <linux/paxos_snapshot.h>
+
+#include "session.h"
+
+#define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
+#define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes of the body with one checksum */
+#define SNAPSHOT_SUM		32		/* bytes of a checksum, a BLAKE2b */
+#define SNAPSHOT_HAS_STATE	1
+
+/**
+ * struct snapshot_trailer - the end of a snapshot; numbers are big-endian
+ * @base: the kernel's part
+ * @instance: last instance that the snapshot covers
+ * @state: length of the application's state in bytes
+ * @sessions: number of sessions
+ * @horizon: no session can begin with a sequence up to this one
+ * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
+ * @magic: SNAPSHOT_MAGIC
+ * @checksum: covers the index up to here
+ *
+ * A snapshot consists of a body and an index. The body has the state and then the sessions. The
+ * index has the checksum of each block of the body, and then the trailer.
+ */
+struct snapshot_trailer {
+	struct paxos_base base;
+	uint64_t instance;
+	uint64_t state;
+	uint64_t sessions;
+	uint64_t horizon;
+	uint64_t flags;
+	char magic[8];
+	uint8_t checksum[SNAPSHOT_SUM];
+};
+
+/**
+ * struct snapshot - an open snapshot, whose index is checked
+ * @fd: its file, -1 = none
+ * @index: the index, allocated
+ * @index_length: its length in bytes
+ * @base: the kernel's part, in @index
+ * @instance: as in the trailer
+ * @state: as in the trailer
+ * @sessions: as in the trailer
+ * @horizon: as in the trailer
+ * @has_state: an application has made it
+ * @body: length of the body in bytes
+ * @blocks: number of blocks of the body
+ * @error: why a block could not be read: -EBADMSG for damage, or the errno of the disk
+ */
+struct snapshot {
+	int fd;
+	uint8_t *index;
+	size_t index_length;
+	const struct paxos_base *base;
+	uint64_t instance;
+	uint64_t state;
+	uint64_t sessions;
+	uint64_t horizon;
+	bool has_state;
+	uint64_t body;
+	uint64_t blocks;
+	int error;
+};
+
+/* snapshot.c: one file */
+
+int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
+		   paxosnl_state_cb save, void *data);
+int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
+int snapshot_parse(struct snapshot *s);
+int snapshot_open(struct snapshot *s, int fd);
+void snapshot_close(struct snapshot *s);
+size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
+bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
+int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes);
+int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data);
+int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t);
+int snapshot_copy(struct snapshot *s, int to);
+
+/* base.c: requests to the kernel */
+
+/**
+ * struct transfer_key - the key of one transfer
+ * @has_id: @id is valid; otherwise the kernel sets it
+ * @id: names the key of the group that this one is derived from
+ * @nonces: random bytes of the receiver and of the source
+ * @bytes: the key
+ */
+struct transfer_key {
+	bool has_id;
+	uint32_t id;
+	uint8_t nonces[2][PAXOS_NONCES_LEN / 2];
+	uint8_t bytes[PAXOS_KEY_LEN];
+};
+
+int base_get(struct paxosnl *nl, const char *group, uint64_t instance, struct paxos_base *base);
+int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struct snapshot *s);
+int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key);
+
+/* store.c: the directory of a node */
+
+/**
+ * struct store - the snapshots of a node
+ * @nl: a handle
+ * @name: name of the group
+ * @group: the group at store_init(), without its texts
+ * @dir: path of the directory
+ */
+struct store {
+	struct paxosnl *nl;
+	const char *name;
+	struct paxosnl_group group;
+	char dir[PATH_MAX - 32];
+};
+
+/* Does an application make the snapshots of this node? @s is its snapshot, which may be closed. */
+static inline bool store_has_application(const struct store *st, const struct snapshot *s)
+{
+	return s->has_state || st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT;
+}
+
+/* Get the last instance that the node's snapshot @s replaces, 0 = none. */
+static inline uint64_t store_covered(const struct store *st, const struct snapshot *s)
+{
+	return s->has_state || !store_has_application(st, s) ? s->instance : 0;
+}
+
+int store_init(struct store *st, struct paxosnl *nl, const char *name);
+const char *store_path(const struct store *st, const char *file, char path[PATH_MAX]);
+int store_lock(struct store *st, const char *file, int how);
+int store_flush(struct store *st);
+int store_find(struct store *st, struct snapshot *s);
+int store_unreadable(struct store *st, const struct snapshot *s, int error);
+int store_commit(struct store *st, const char *file, const struct snapshot *s);
+int store_import(struct store *st, struct snapshot *s);
+int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state_cb save,
+	       void *data);
+int store_install(struct store *st, const struct snapshot *s);
+
+/* reader.c: the log after a snapshot */
+
+int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,
+		paxosnl_delivery_cb cb, void *data);
+int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp);
+
+#endif /* PAXOSNL_SNAPSHOT_H */

@@ -1,0 +1,522 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl snapshot run: the helper of a node. It gets a snapshot from a member when the node needs
+ * one, trims the log by its policy, and ends idle sessions. A child process serves the members.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <sodium.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/param.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "transfer.h"
+
+/* All times are in ms. */
+#define LOOK_BUSY	5	/* between two looks at a log that grows and has a policy */
+#define LOOK_IDLE	100	/* between two looks otherwise */
+#define ROUND		1000	/* between two rounds of all work */
+#define PAUSE_MAX	5000	/* longest pause in a transfer */
+#define IDLE_MIN	2000	/* clients rely on a session for a second without asking */
+#define IDLE_DEFAULT	600000
+
+#define STUCK_ROUNDS	10	/* a crowded log waits so long for a snapshot of the application */
+#define SHARE_DEFAULT	5	/* percent */
+
+/**
+ * struct helper - a run of "snapshot run"
+ * @ctl: the context
+ * @st: the node
+ * @idle: a session expires after this time without a value, at the earliest
+ * @share: percent of the time that a transfer may take while the group decides values
+ * @failed: sources that have failed since the last success, bit node - 1 for each
+ * @errors: result of the last transfer from each node; the same error is printed once
+ * @fetching: instance of the last snapshot that was asked for, 0 = the node has caught up
+ * @hurries: the members have trimmed past a transfer, so transfers do not pause
+ * @lacked: the node needed a snapshot in the last round
+ * @stuck: rounds in which the log was crowded and the application saved no snapshot
+ * @highest: highest decided prefix that was seen, here or at a member
+ * @rose_at: time when @highest last rose
+ * @limit: the policy allowed a trim up to this instance in the last round
+ * @mark: decided prefix at @mark_at
+ * @mark_at: time when sessions were last examined
+ * @said: the last work that failed; its error is not printed again at once
+ * @said_at: time when it was printed
+ */
+struct helper {
+	struct ctl *ctl;
+	struct store st;
+	uint32_t idle;
+	uint32_t share;
+	uint64_t failed;
+	int errors[PAXOS_NODE_MAX];
+	uint64_t fetching;
+	bool hurries;
+	bool lacked;
+	uint64_t stuck;
+	uint64_t highest;
+	uint64_t rose_at;
+	uint64_t limit;
+	uint64_t mark;
+	uint64_t mark_at;
+	const char *said;
+	uint64_t said_at;
+};
+
+/**
+ * struct members - the members that are up
+ * @h: the helper
+ * @leader: id of the leader, 0 = none
+ * @lowest: their lowest decided prefix, UINT64_MAX = none is up
+ * @trim: lowest trim point of those that are ahead of this node, UINT64_MAX = none is
+ * @source: the member to ask for a snapshot; its node is 0 if all have failed
+ */
+struct members {
+	struct helper *h;
+	uint32_t leader;
+	uint64_t lowest;
+	uint64_t trim;
+	struct paxosnl_member source;
+};
+
+/* Print the last error of the handle. The helper goes on, and tries again later. */
+static void helper_complain(struct helper *h, const char *what)
+{
+	if (h->said == what && now_ms() - h->said_at < 60000)
+		return;
+	h->said = what;
+	h->said_at = now_ms();
+	fail_kernel(h->st.nl, "cannot %s of \"%s\"", what, h->st.name);
+}
+
+static struct print *helper_event(struct helper *h, const char *event, uint64_t instance)
+{
+	struct print *p = &h->ctl->print;
+
+	event_begin(h->ctl, event);
+	print_string(p, "group", NULL, h->st.name);
+	print_number(p, "instance", "instance", instance);
+	return p;
+}
+
+/* A full disk, or a reader that has ended, must not stop the helper. */
+static void helper_event_end(struct helper *h)
+{
+	print_end(&h->ctl->print);
+	ctl_unwritten(h->ctl);
+}
+
+static void helper_note_prefix(struct helper *h, uint64_t prefix)
+{
+	if (prefix > h->highest && h->highest)
+		h->rose_at = now_ms();
+	h->highest = MAX(h->highest, prefix);
+}
+
+static int helper_member_cb(const struct paxosnl_member *member, void *data)
+{
+	struct members *m = data;
+
+	if (member_is_silent(member) || member->stranger)
+		return 0;
+	helper_note_prefix(m->h, member->prefix);
+	m->lowest = MIN(m->lowest, member->prefix);
+	if (member->prefix > m->h->st.group.prefix)
+		m->trim = MIN(m->trim, member->trim);
+	/* The leader has other work. */
+	if (!(m->h->failed >> (member->node - 1) & 1) &&
+	    (!m->source.node || m->source.node == m->leader))
+		m->source = *member;
+	return 0;
+}
+
+static struct members helper_members(struct helper *h)
+{
+	struct members m = { h, leader_of(h->ctl, h->st.name), UINT64_MAX, UINT64_MAX };
+
+	paxosnl_member_dump(h->st.nl, h->st.name, helper_member_cb, &m);
+	return m;
+}
+
+static bool helper_is_crowded(const struct helper *h)
+{
+	return h->st.group.log_used > h->st.group.log_size / 8 * 5;
+}
+
+/* Does the policy wait for an application? That may have failed, or may not run on this node. */
+static bool helper_is_stuck(struct helper *h)
+{
+	struct snapshot s;
+	bool stuck;
+
+	if (h->st.group.trim_policy == PAXOS_TRIM_MANUAL || !helper_is_crowded(h))
+		return false;
+	store_find(&h->st, &s);
+	stuck = store_has_application(&h->st, &s) && store_covered(&h->st, &s) <= h->st.group.trim;
+	snapshot_close(&s);
+	return stuck;
+}
+
+/* A snapshot is useless without the entries after it. Then a whole node matters more than speed. */
+static void helper_check_overtaken(struct helper *h, const struct members *m)
+{
+	if (h->hurries || !h->fetching || !h->st.group.needs_snapshot || m->trim == UINT64_MAX ||
+	    m->trim <= h->fetching)
+		return;
+	h->hurries = true;
+	print_text(helper_event(h, "overtaken", h->fetching),
+		   "(the members trim faster than this node gets a snapshot: raise their log-size)");
+	helper_event_end(h);
+}
+
+/*
+ * The time of some blocks shows how much they used of the scarcest resource, be it a link, a disk
+ * or a CPU. Leave most of that resource to the group while it decides values.
+ */
+static bool helper_pause(uint64_t took, void *data)
+{
+	struct helper *h = data;
+	const struct members m = helper_members(h);
+
+	helper_check_overtaken(h, &m);
+	if (!h->hurries && now_ms() - h->rose_at < ROUND && !stop_asked())
+		usleep((useconds_t)MIN(took * (100 - h->share) / h->share, 1000 * PAUSE_MAX));
+	return stop_asked() || (!h->lacked && !helper_is_stuck(h));
+}
+
+static void helper_install(struct helper *h, const struct snapshot *s)
+{
+	const int rc = store_install(&h->st, s);
+
+	if (rc && rc != -EEXIST)
+		helper_complain(h, "install the snapshot");
+	if (rc)
+		return;
+	helper_event(h, "installed", s->instance);
+	helper_event_end(h);
+}
+
+static const char *helper_why(int error)
+{
+	switch (-error) {
+	case ENODATA:
+		return "it has no snapshot that fits, see \"paxosctl snapshot show\" there";
+	case ECONNREFUSED:
+		return "\"paxosctl snapshot run\" does not run there";
+	case ENOSPC:
+		return "the disk of this node is full";
+	case ETIMEDOUT:
+		return "no answer; a firewall must also allow TCP for the port of the group";
+	default:
+		return strerror(-error);
+	}
+}
+
+/* Get a snapshot of instance @least or a later one. Returns false if the transfer has failed. */
+static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, uint64_t least)
+{
+	struct transfer t = { .pause = helper_pause, .data = h };
+	struct snapshot s = { .fd = -1 };
+	struct print *p;
+	int rc;
+
+	t.fd = tcp_connect(&h->st.group.local, &source->address);
+	rc = t.fd < 0 ? t.fd : transfer_ask(&t, &h->st, least, &s);
+	if (!rc) {
+		h->fetching = s.instance;
+		p = helper_event(h, "fetches", s.instance);
+		print_number(p, "node", "from node", source->node);
+		print_number(p, "bytes", "bytes", s.body);
+		helper_event_end(h);
+		rc = transfer_receive(&t, &h->st, &s);
+	}
+	if (t.fd >= 0)
+		close(t.fd);
+	if (rc && rc != -EINTR && rc != h->errors[source->node - 1])
+		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
+		     helper_why(rc));
+	h->errors[source->node - 1] = rc;
+	if (!rc && store_commit(&h->st, "partial", &s)) {
+		helper_complain(h, "keep the snapshot");
+		rc = -EIO;
+	} else if (!rc) {
+		print_number(helper_event(h, "fetched", s.instance), "bytes", "bytes", t.received);
+		helper_event_end(h);
+		if (h->st.group.needs_snapshot)
+			helper_install(h, &s);
+	}
+	snapshot_close(&s);
+	return !rc || rc == -EINTR;
+}
+
+/* Ask one member after the other, until the node has a snapshot that reaches a log. */
+static void helper_fetch_any(struct helper *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	uint64_t least = g->trim + !h->lacked;
+	struct members m;
+
+	for (h->failed = 0; !stop_asked(); h->failed |= 1ull << (m.source.node - 1)) {
+		m = helper_members(h);
+		if (g->needs_snapshot)
+			least = MAX(g->prefix + 1, m.trim == UINT64_MAX ? 0 : m.trim);
+		if (!m.source.node || helper_fetch(h, &m.source, least))
+			return;
+	}
+}
+
+/*
+ * A volatile node keeps its snapshot through a reboot, so install that first. Wait one round before
+ * a transfer, because a member that still has the instances may not have answered yet.
+ */
+static void helper_catch_up(struct helper *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	struct snapshot s;
+	const int rc = store_find(&h->st, &s);
+	const bool lacks = g->needs_snapshot || store_covered(&h->st, &s) < g->trim;
+	char path[PATH_MAX];
+
+	h->stuck = helper_is_stuck(h) ? h->stuck + 1 : 0;
+	if (rc && rc != -ENODATA)
+		helper_complain(h, "read the snapshot");
+	else if (store_covered(&h->st, &s) > g->prefix)
+		helper_install(h, &s);
+	else if (lacks ? h->lacked : h->stuck && !(h->stuck % STUCK_ROUNDS))
+		helper_fetch_any(h);
+	else if (!lacks && !h->stuck && !access(store_path(&h->st, "partial", path), F_OK) &&
+		 helper_members(h).lowest <= g->prefix)
+		unlink(path);
+	h->lacked = lacks;
+	if (!lacks && g->prefix > h->fetching) {
+		h->fetching = 0;
+		h->hurries = false;
+	}
+	snapshot_close(&s);
+}
+
+static int helper_entry_cb(const struct paxosnl_entry *entry, void *data)
+{
+	*(struct paxosnl_entry *)data = *entry;
+	return 0;
+}
+
+/* Get the numbers of the first entry from an instance on. A recovery leaves a gap in them. */
+static struct paxosnl_entry helper_entry(struct helper *h, uint64_t from)
+{
+	struct paxosnl_entry entry = { .instance = 0 };
+
+	paxosnl_entry_dump(h->st.nl, h->st.name, from, from, helper_entry_cb, &entry);
+	return entry;
+}
+
+/* Get the end of the oldest quarter of the log. */
+static uint64_t helper_oldest(struct helper *h)
+{
+	const uint64_t first = helper_entry(h, h->st.group.trim + 1).instance;
+
+	return first && first <= h->st.group.prefix ? first + (h->st.group.prefix - first) / 4 : 0;
+}
+
+/* Get the last instance before those that the policy keeps. A gap does not count. */
+static uint64_t helper_unkept(struct helper *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	uint64_t limit = g->prefix - MIN(g->prefix, g->keep);
+	struct paxosnl_entry next;
+
+	while (limit > g->trim && (next = helper_entry(h, limit)).instance > limit)
+		limit = next.previous - MIN(next.previous, next.instance - 1 - limit);
+	return limit;
+}
+
+/*
+ * Trim as far as the policy allows, but never above the snapshot. While the log has room, entries
+ * stay for one more round, and for all members that are up. So slow readers miss nothing, and a
+ * member finds the entries after its snapshot. The kernel checks that a quorum has them. P22
+ */
+static void helper_trim(struct helper *h, bool round)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	const bool crowded = helper_is_crowded(h);
+	uint64_t limit, to = 0;
+	struct snapshot s;
+	int rc = 0;
+
+	if (g->trim_policy == PAXOS_TRIM_MANUAL || !(round || crowded))
+		return;
+	store_find(&h->st, &s);
+	limit = helper_unkept(h);
+	if (store_has_application(&h->st, &s))
+		limit = MIN(limit, store_covered(&h->st, &s));
+	if (limit > g->trim)
+		to = crowded ? helper_oldest(h) : helper_members(h).lowest;
+	to = MIN(to, crowded ? limit : MIN(limit, h->limit));
+	if (round)
+		h->limit = limit;
+	if (to > g->trim) {
+		if (to > s.instance)
+			rc = paxosnl_snapshot_save(h->st.nl, h->st.name, to, NULL, NULL);
+		else
+			rc = store_flush(&h->st);
+		rc = rc ? : paxosnl_group_trim(h->st.nl, h->st.name, to, false);
+		if (rc && rc != -EBUSY)
+			helper_complain(h, "trim the log");
+	}
+	snapshot_close(&s);
+}
+
+static int helper_ignore(const struct paxosnl_event *event, void *data)
+{
+	(void)event;
+	(void)data;
+	return 0;
+}
+
+/* A busy node has no room for a further value at most times, so try for a while. */
+static int helper_submit(struct helper *h, uint64_t horizon, const void *names, size_t length)
+{
+	const uint64_t end = now_ms() + ROUND;
+	uint64_t client;
+	int rc;
+
+	randombytes_buf(&client, sizeof(client));
+	for (;;) {
+		rc = paxosnl_submit_expire(h->st.nl, h->st.name, client | 1, horizon, names,
+					   length);
+		if ((rc != -EAGAIN && rc != -ENOSPC) || now_ms() >= end)
+			return rc;
+		if (!store_init(&h->st, h->st.nl, h->st.name))
+			helper_trim(h, false);
+		poll(NULL, 0, 1);
+	}
+}
+
+/* Submit entries that name all sessions which were last used below the horizon. P28 */
+static int helper_end_sessions(struct helper *h, uint64_t horizon)
+{
+	static struct session_name names[PAXOS_VALUE_MAX / sizeof(struct session_name)];
+	struct paxosnl_sessions *table;
+	struct paxosnl_session s;
+	size_t cursor = 0, n = 0;
+	int rc = reader_sessions(&h->st, 0, &table);
+	bool more = true;
+
+	while (!rc && more) {
+		more = sessions_each(table, &cursor, &s);
+		if (more && session_is_idle(&s, horizon))
+			names[n++] = (struct session_name){ htobe64(s.client), htobe64(s.applied) };
+		if (n == ARRAY_SIZE(names) || (n && !more)) {
+			rc = helper_submit(h, horizon, names, n * sizeof(*names));
+			n = 0;
+		}
+	}
+	paxosnl_sessions_close(table);
+	return rc;
+}
+
+/* All helpers keep the time, because the leader may change. A lost entry is made again later. */
+static void helper_expire(struct helper *h)
+{
+	const uint64_t horizon = session_floor(h->mark);
+
+	if (h->mark_at && now_ms() - h->mark_at < h->idle)
+		return;
+	h->mark = h->st.group.prefix;
+	h->mark_at = now_ms();
+	/* Drop the completions of earlier entries. */
+	paxosnl_event_read(h->st.nl, 0, helper_ignore, NULL);
+	if (horizon && horizon <= h->mark && leader_of(h->ctl, h->st.name) == h->st.group.node &&
+	    helper_end_sessions(h, horizon))
+		helper_complain(h, "end the idle sessions");
+}
+
+static int helper_loop(struct helper *h, pid_t listener)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	uint64_t round_at = 0;
+	bool round, busy;
+
+	while (!stop_asked()) {
+		if (store_init(&h->st, h->st.nl, h->st.name))
+			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
+		round = g->has_identity && now_ms() >= round_at;
+		helper_note_prefix(h, g->prefix);
+		helper_trim(h, round);
+		if (round) {
+			if (waitpid(listener, NULL, WNOHANG) && !stop_asked())
+				return fail("the process that serves the members has ended");
+			helper_expire(h);
+			helper_catch_up(h);
+			round_at = now_ms() + ROUND;
+		}
+		busy = g->trim_policy != PAXOS_TRIM_MANUAL && now_ms() - h->rose_at < ROUND;
+		poll(NULL, 0, busy ? LOOK_BUSY : LOOK_IDLE);
+	}
+	return EXIT_DONE;
+}
+
+/**
+ * helper_run - run "paxosctl snapshot run"
+ * @ctl: the context
+ * @argc: number of words after "run"
+ * @argv: these words
+ *
+ * Return: an exit code, after a signal or when the group is deleted.
+ */
+int helper_run(struct ctl *ctl, int argc, char **argv)
+{
+	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .share = SHARE_DEFAULT };
+	struct arg args[] = {
+		{ "idle", ARG_U32, &h.idle, false, IDLE_MIN, UINT32_MAX },
+		{ "share", ARG_U32, &h.share, false, 1, 100 },
+	};
+	int rc, lock, listener;
+	const char *name;
+
+	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
+	if (rc)
+		return rc;
+	lock = store_init(&h.st, ctl->nl, name) ? : store_lock(&h.st, "helper", LOCK_EX | LOCK_NB);
+	if (lock == -EWOULDBLOCK)
+		return fail("group \"%s\" has a helper in %s already", name, h.st.dir);
+	if (lock < 0)
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	ctl->print.oneline = true;
+	signal(SIGPIPE, SIG_IGN);
+	listener = sodium_init() < 0 ? -EIO : tcp_listen(name);
+	stop_on_signals();
+	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
+			    helper_loop(&h, listener);
+	close(lock);
+	return rc;
+}
+
+/**
+ * helper_is_missing - check whether a group has a trim policy and no helper that follows it
+ * @ctl: the context
+ * @name: name of the group
+ *
+ * Return: true if that is certain.
+ */
+bool helper_is_missing(struct ctl *ctl, const char *name)
+{
+	char path[PATH_MAX];
+	struct store st;
+	bool missing;
+	int fd;
+
+	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
+		return false;
+	fd = open(store_path(&st, "helper", path), O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return errno == ENOENT;
+	missing = !flock(fd, LOCK_SH | LOCK_NB);
+	close(fd);
+	return missing;
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The TCP sockets of a helper. It listens at the address and port of its group. Groups can share
+ * these, so the helper that gets the port serves all of them, and the others try again later.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <linux/tcp.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "transfer.h"
+
+#define TCP_SILENT_S	10	/* seconds until a receiver gives a silent source up */
+#define TCP_PAUSE_S	600	/* the same for a receiver, which may check its old blocks */
+#define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
+#define TCP_SERVERS	64	/* most connections at once; each has a process */
+
+union tcp_address {
+	struct sockaddr any;
+	struct sockaddr_in v4;
+	struct sockaddr_in6 v6;
+};
+
+/**
+ * struct tcp_peer - the other end of a connection
+ * @address: its address
+ * @group_id: id of the group that it asks for, 0 = any
+ * @group: set to the name of that group if it has a member at @address
+ */
+struct tcp_peer {
+	union tcp_address address;
+	uint32_t group_id;
+	char group[PAXOS_NAME_MAX + 1];
+};
+
+static void tcp_set(int fd, int level, int option, int value)
+{
+	setsockopt(fd, level, option, &value, sizeof(value));
+}
+
+static union tcp_address tcp_address(const struct paxosnl_address *a, uint16_t port)
+{
+	if (a->family == AF_INET)
+		return (union tcp_address){ .v4 = { AF_INET, htobe16(port), a->v4 } };
+	return (union tcp_address){ .v6 = { AF_INET6, htobe16(port), 0, a->v6 } };
+}
+
+static int tcp_fail(int fd)
+{
+	const int error = errno == EINPROGRESS ? ETIMEDOUT : errno;
+
+	close(fd);
+	return -error;
+}
+
+/* Make a socket. Its connections end about half a minute after the other host has failed. */
+static int tcp_bind(const struct paxosnl_address *address, uint16_t port)
+{
+	const int fd = socket(address->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const union tcp_address local = tcp_address(address, port);
+
+	if (fd < 0)
+		return -errno;
+	tcp_set(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+	tcp_set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+	tcp_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, TCP_SILENT_S);
+	tcp_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, TCP_SILENT_S);
+	tcp_set(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, 3000 * TCP_SILENT_S);
+	tcp_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+	return bind(fd, &local.any, sizeof(local)) ? tcp_fail(fd) : fd;
+}
+
+/* Connect from this node's address, because a source only answers members. Returns a socket. */
+int tcp_connect(const struct paxosnl_address *from, const struct paxosnl_address *to)
+{
+	const union tcp_address remote = tcp_address(to, to->port);
+	const struct timeval silent = { TCP_SILENT_S, 0 };
+	const int fd = tcp_bind(from, 0);
+
+	if (fd < 0)
+		return fd;
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
+	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &silent, sizeof(silent));
+	return connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
+}
+
+static int tcp_member_cb(const struct paxosnl_member *member, void *data)
+{
+	struct tcp_peer *peer = data;
+	struct paxosnl_address from = { peer->address.any.sa_family, member->address.port };
+
+	if (from.family == AF_INET)
+		from.v4 = peer->address.v4.sin_addr;
+	else
+		from.v6 = peer->address.v6.sin6_addr;
+	if (!address_equal(&from, &member->address) ||
+	    (peer->group_id && peer->group_id != member->group_id))
+		return 0;
+	snprintf(peer->group, sizeof(peer->group), "%s", member->group);
+	return 1;
+}
+
+static bool tcp_is_member(struct paxosnl *nl, struct tcp_peer *peer)
+{
+	return paxosnl_member_dump(nl, NULL, tcp_member_cb, peer) > 0;
+}
+
+/* Serve one connection, in a process of its own. Returns an exit code. */
+static int tcp_serve(int fd, struct tcp_peer *peer)
+{
+	const struct timeval silent = { TCP_PAUSE_S, 0 };
+	struct transfer t = { .fd = fd };
+	struct transfer_hello hello;
+	struct paxosnl *nl;
+	struct store st;
+	int rc;
+
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
+	alarm(TCP_GREET_S);
+	if (transfer_read(&t, &hello, sizeof(hello)) || paxosnl_open(&nl))
+		return EXIT_USAGE;
+	peer->group_id = be32toh(hello.group);
+	if (!tcp_is_member(nl, peer) || store_init(&st, nl, peer->group))
+		return EXIT_REFUSED;
+	rc = transfer_serve(&t, &st, &hello);
+	return rc ? fail("cannot send the snapshot of \"%s\": %s", peer->group,
+			 rc == -EBADMSG ? paxosnl_error(nl) : strerror(-rc)) : EXIT_DONE;
+}
+
+/* Like fork(), but the child ends with its parent. */
+static pid_t tcp_fork(void)
+{
+	const pid_t parent = getpid(), child = fork();
+
+	if (!child && (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != parent))
+		_exit(EXIT_USAGE);
+	return child;
+}
+
+/* Returns true if a new process serves a connection. */
+static bool tcp_accept(struct paxosnl *nl, int listener)
+{
+	struct tcp_peer peer = { .group_id = 0 };
+	socklen_t length = sizeof(peer.address);
+	const int fd = accept(listener, &peer.address.any, &length);
+	pid_t child = -1;
+
+	if (fd < 0)
+		return false;
+	if (tcp_is_member(nl, &peer))
+		child = tcp_fork();
+	if (!child) {
+		close(listener);
+		_exit(tcp_serve(fd, &peer));
+	}
+	close(fd);
+	return child > 0;
+}
+
+/* Open the socket. @before is the result of the last attempt, so that an error is printed once. */
+static int tcp_open_listener(const struct paxosnl_address *local, int before)
+{
+	int fd = tcp_bind(local, local->port);
+	char text[ADDRESS_MAX];
+
+	if (fd >= 0 && listen(fd, TCP_SERVERS))
+		fd = tcp_fail(fd);
+	if (fd < 0 && fd != before)
+		fail("cannot listen at %s: %s%s", address_format(local, text), strerror(-fd),
+		     fd == -EADDRINUSE ? "; that is harmless if the helper of another group does" :
+					 "");
+	return fd;
+}
+
+static int tcp_run_listener(const char *name)
+{
+	struct pollfd listener = { .fd = -EBADF, .events = POLLIN };
+	struct paxosnl_address local = { .family = 0 };
+	struct paxosnl_group group;
+	struct paxosnl *nl;
+	int servers = 0;
+
+	if (paxosnl_open(&nl))
+		return EXIT_USAGE;
+	while (!paxosnl_group_get(nl, name, &group)) {
+		if (listener.fd < 0 || !address_equal(&local, &group.local)) {
+			if (listener.fd >= 0)
+				close(listener.fd);
+			local = group.local;
+			listener.fd = tcp_open_listener(&local, listener.fd);
+		}
+		while (waitpid(-1, NULL, WNOHANG) > 0)
+			servers--;
+		if (poll(&listener, servers < TCP_SERVERS, 1000) > 0)
+			servers += tcp_accept(nl, listener.fd);
+	}
+	return EXIT_REFUSED;
+}
+
+/* Start a process that serves snapshots. Returns its id or a negative errno. */
+int tcp_listen(const char *group)
+{
+	const pid_t child = tcp_fork();
+
+	if (!child)
+		_exit(tcp_run_listener(group));
+	return child < 0 ? -errno : child;
+}

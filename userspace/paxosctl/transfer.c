@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The messages of a transfer. The source sends the index of its snapshot. The receiver then asks
+ * for the blocks that it lacks. So a transfer goes on where an earlier one ended, even from another
+ * source. Messages have tags, and the checksums in the index protect the blocks.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/tcp.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "transfer.h"
+
+#define TRANSFER_TAG	16		/* bytes */
+#define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
+#define REQUEST_MAX	64u		/* most blocks of one request */
+
+/* The receiver asks for a snapshot of at least an instance, with an application's state or not. */
+struct transfer_want {
+	uint64_t least;
+	uint64_t state;
+};
+
+/* The receiver asks for blocks. A count of 0 ends the transfer. */
+struct transfer_request {
+	uint64_t first;
+	uint64_t count;
+};
+
+static int transfer_error(void)
+{
+	return errno == EAGAIN ? -ETIMEDOUT : -errno;
+}
+
+int transfer_read(struct transfer *t, void *bytes, size_t length)
+{
+	size_t done;
+	ssize_t n;
+
+	for (done = 0; done < length; done += (size_t)n) {
+		n = recv(t->fd, (char *)bytes + done, length - done, MSG_WAITALL);
+		if (n <= 0)
+			return n ? transfer_error() : -ECONNRESET;
+	}
+	return 0;
+}
+
+static int transfer_write(struct transfer *t, const void *bytes, size_t length, int flags)
+{
+	size_t done;
+	ssize_t n;
+
+	for (done = 0; done < length; done += (size_t)n) {
+		n = send(t->fd, (const char *)bytes + done, length - done, MSG_NOSIGNAL | flags);
+		if (n < 0)
+			return transfer_error();
+	}
+	return 0;
+}
+
+/* The tag covers the number and the direction of a message, so no message can replace another. */
+static void transfer_tag(struct transfer *t, bool from_source, const void *bytes, size_t length,
+			 uint8_t tag[TRANSFER_TAG])
+{
+	const uint64_t number = htobe64(2 * t->messages++ + from_source);
+	crypto_generichash_state state;
+
+	crypto_generichash_init(&state, t->key.bytes, sizeof(t->key.bytes), TRANSFER_TAG);
+	crypto_generichash_update(&state, (const void *)&number, sizeof(number));
+	crypto_generichash_update(&state, bytes, length);
+	crypto_generichash_final(&state, tag, TRANSFER_TAG);
+}
+
+static int transfer_put(struct transfer *t, const void *bytes, size_t length)
+{
+	uint8_t tag[TRANSFER_TAG];
+
+	transfer_tag(t, t->source, bytes, length, tag);
+	return transfer_write(t, bytes, length, MSG_MORE) ? :
+	       transfer_write(t, tag, sizeof(tag), 0);
+}
+
+/* Read the tag of a message that was read. */
+static int transfer_check(struct transfer *t, const void *bytes, size_t length)
+{
+	uint8_t tag[TRANSFER_TAG], expected[TRANSFER_TAG];
+	const int rc = transfer_read(t, tag, sizeof(tag));
+
+	transfer_tag(t, !t->source, bytes, length, expected);
+	return rc ? : crypto_verify_16(tag, expected) ? -EKEYREJECTED : 0;
+}
+
+static int transfer_get(struct transfer *t, void *bytes, size_t length)
+{
+	return transfer_read(t, bytes, length) ? : transfer_check(t, bytes, length);
+}
+
+/*
+ * Make a snapshot of the sessions at the decided prefix. The one on the disk is at the trim point,
+ * so the entries after it would be trimmed before the receiver gets them.
+ */
+static int transfer_make(struct store *st, struct snapshot *s)
+{
+	const int fd = memfd_create("snapshot", MFD_CLOEXEC);
+	struct paxosnl_sessions *table;
+	struct paxos_base base;
+	int rc;
+
+	if (fd < 0)
+		return -errno;
+	s->fd = fd;
+	rc = reader_sessions(st, 0, &table) ? :
+	     base_get(st->nl, st->name, paxosnl_sessions_next(table) - 1, &base) ? :
+	     snapshot_write(fd, &base, table, NULL, NULL) ? : snapshot_open(s, fd);
+	paxosnl_sessions_close(table);
+	return rc;
+}
+
+/* Open the snapshot for a receiver. It is closed if this node has none that fits. */
+static void transfer_choose(struct store *st, const struct transfer_want *want, struct snapshot *s)
+{
+	int rc = store_find(st, s);
+
+	if ((!rc || rc == -ENODATA) && !store_has_application(st, s)) {
+		snapshot_close(s);
+		rc = want->state ? -ENODATA : transfer_make(st, s);
+	}
+	if (rc || s->instance < be64toh(want->least) || (want->state && !s->has_state))
+		snapshot_close(s);
+}
+
+static int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
+{
+	static uint8_t bytes[SNAPSHOT_BLOCK];
+	struct transfer_request request;
+	uint64_t i, count;
+	int rc;
+
+	while (!(rc = transfer_get(t, &request, sizeof(request))) && request.count) {
+		for (i = be64toh(request.first), count = be64toh(request.count); count--; i++) {
+			if (i >= s->blocks)
+				return -EPROTO;
+			rc = snapshot_read_block(s, s->fd, i, bytes);
+			if (rc)
+				return store_unreadable(st, s, rc);
+			rc = transfer_write(t, bytes, snapshot_block_length(s, i), 0);
+			if (rc)
+				return rc;
+		}
+	}
+	return rc;
+}
+
+/*
+ * Answer a receiver whose hello was read, apart from its tag. That tag has a key for the receiver's
+ * nonce alone, so a host without the group's key gets no byte. A replayed hello gets only a nonce.
+ */
+int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello)
+{
+	struct transfer_want want;
+	struct snapshot s;
+	uint64_t length;
+	int rc;
+
+	if (memcmp(hello->magic, SNAPSHOT_MAGIC, sizeof(hello->magic)))
+		return -EPROTO;
+	t->source = true;
+	t->key = (struct transfer_key){ .has_id = true, .id = be32toh(hello->key_id) };
+	memcpy(t->key.nonces[0], hello->nonce, sizeof(hello->nonce));
+	rc = base_derive_key(st->nl, st->name, &t->key) ? :
+	     transfer_check(t, hello, sizeof(*hello));
+	if (rc)
+		return rc;
+	randombytes_buf(t->key.nonces[1], sizeof(hello->nonce));
+	rc = base_derive_key(st->nl, st->name, &t->key) ? :
+	     transfer_put(t, t->key.nonces[1], sizeof(hello->nonce)) ? :
+	     transfer_get(t, &want, sizeof(want));
+	if (rc)
+		return rc;
+	/* The receiver has the key, so end the time limit that tcp.c has set. */
+	alarm(0);
+	transfer_choose(st, &want, &s);
+	length = htobe64(s.index_length);
+	rc = transfer_put(t, &length, sizeof(length));
+	if (!rc && length)
+		rc = transfer_put(t, s.index, s.index_length) ? : transfer_send_blocks(t, st, &s);
+	snapshot_close(&s);
+	return rc;
+}
+
+static int transfer_greet(struct transfer *t, struct store *st)
+{
+	struct transfer_hello hello = { .group = htobe32(st->group.id) };
+	int rc;
+
+	memcpy(hello.magic, SNAPSHOT_MAGIC, sizeof(hello.magic));
+	randombytes_buf(hello.nonce, sizeof(hello.nonce));
+	memcpy(t->key.nonces[0], hello.nonce, sizeof(hello.nonce));
+	rc = base_derive_key(st->nl, st->name, &t->key);
+	hello.key_id = htobe32(t->key.id);
+	return rc ? : transfer_put(t, &hello, sizeof(hello)) ? :
+	       transfer_read(t, t->key.nonces[1], sizeof(hello.nonce)) ? :
+	       base_derive_key(st->nl, st->name, &t->key) ? :
+	       transfer_check(t, t->key.nonces[1], sizeof(hello.nonce));
+}
+
+/*
+ * Get the index of a snapshot of instance @least or a later one. Returns -ENODATA if the source has
+ * none. The caller closes @s, also after an error.
+ */
+int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s)
+{
+	struct transfer_want want = { .least = htobe64(least) };
+	uint64_t length;
+	int rc;
+
+	store_find(st, s);
+	want.state = htobe64(store_has_application(st, s));
+	snapshot_close(s);
+	rc = transfer_greet(t, st) ? : transfer_put(t, &want, sizeof(want)) ? :
+	     transfer_get(t, &length, sizeof(length));
+	if (rc)
+		return rc;
+	if (!length || be64toh(length) > INDEX_MAX)
+		return length ? -EFBIG : -ENODATA;
+	s->index_length = be64toh(length);
+	s->index = malloc(s->index_length);
+	if (!s->index)
+		return -ENOMEM;
+	return transfer_get(t, s->index, s->index_length) ? : snapshot_parse(s);
+}
+
+/* Get the shortest round trip of the connection in microseconds, 0 = unknown. */
+static uint64_t transfer_round_trip(const struct transfer *t)
+{
+	struct tcp_info info = { .tcpi_min_rtt = 0 };
+	socklen_t length = sizeof(info);
+
+	getsockopt(t->fd, IPPROTO_TCP, TCP_INFO, &info, &length);
+	return info.tcpi_min_rtt;
+}
+
+/* Get these blocks from the source. */
+static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first, uint64_t count,
+			  void *bytes)
+{
+	const struct transfer_request request = { htobe64(first), htobe64(count) };
+	int rc = transfer_put(t, &request, sizeof(request));
+	uint64_t i;
+
+	for (i = first; i < first + count && !rc; i++) {
+		const size_t length = snapshot_block_length(s, i);
+
+		rc = transfer_read(t, bytes, length);
+		if (!rc && !snapshot_block_is_intact(s, i, bytes))
+			rc = -EBADMSG;
+		rc = rc ? : snapshot_write_at(s->fd, bytes, length, i * SNAPSHOT_BLOCK);
+		t->received += length;
+	}
+	return rc;
+}
+
+/* Has an earlier transfer left this block, or can it be copied from the node's old snapshot? */
+static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, uint64_t i,
+			       void *bytes)
+{
+	const size_t sum = i * SNAPSHOT_SUM;
+
+	if (!snapshot_read_block(s, s->fd, i, bytes))
+		return true;
+	return i < old->blocks && !memcmp(old->index + sum, s->index + sum, SNAPSHOT_SUM) &&
+	       !snapshot_read_block(s, old->fd, i, bytes) &&
+	       !snapshot_write_at(s->fd, bytes, snapshot_block_length(s, i), i * SNAPSHOT_BLOCK);
+}
+
+/* Each request waits for a round trip, so ask for one more block for each millisecond of that. */
+static int transfer_fill(struct transfer *t, struct snapshot *s, const struct snapshot *old)
+{
+	static uint8_t bytes[SNAPSHOT_BLOCK];
+	uint64_t i, count, begun, trip;
+	int rc = 0;
+
+	for (i = 0; i < s->blocks && !rc; i += count ? : 1) {
+		trip = transfer_round_trip(t);
+		count = 0;
+		while (count < MIN(1 + trip / 1000, REQUEST_MAX) && i + count < s->blocks &&
+		       !transfer_has_block(s, old, i + count, bytes))
+			count++;
+		if (!count)
+			continue;
+		begun = now_us() + trip;
+		rc = transfer_fetch(t, s, i, count, bytes);
+		if (!rc && t->pause(MAX(now_us(), begun) - begun, t->data))
+			rc = -EINTR;
+	}
+	return rc;
+}
+
+/* Complete the file "partial" as the snapshot @s from transfer_ask(). */
+int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
+{
+	char path[PATH_MAX];
+	struct snapshot old;
+	int rc;
+
+	s->fd = open(store_path(st, "partial", path), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC,
+		     0644);
+	if (s->fd < 0)
+		return -errno;
+	store_find(st, &old);
+	rc = transfer_fill(t, s, &old);
+	snapshot_close(&old);
+	if (rc)
+		return rc;
+	/* The snapshot is complete even if the source misses this. */
+	transfer_fetch(t, s, 0, 0, NULL);
+	if (ftruncate(s->fd, (off_t)s->body))
+		return -errno;
+	return snapshot_write_at(s->fd, s->index, s->index_length, s->body);
+}

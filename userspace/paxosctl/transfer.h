@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The transfer of a snapshot between the helpers of two nodes, over TCP. Functions return 0 or a
+ * negative errno. Documentation/snapshots.rst defines the messages. All numbers are big-endian.
+ */
+#ifndef PAXOSCTL_TRANSFER_H
+#define PAXOSCTL_TRANSFER_H
+
+#include <sys/socket.h>
+
+#include "paxosctl.h"
+#include "snapshot.h"
+
+/* The first message of the receiver. */
+struct transfer_hello {
+	char magic[8];
+	uint32_t group;
+	uint32_t key_id;
+	uint8_t nonce[PAXOS_NONCES_LEN / 2];
+};
+
+/**
+ * struct transfer - one end of a connection
+ * @fd: the socket
+ * @source: this end has the snapshot
+ * @key: key for the tags of messages
+ * @messages: number of messages so far, in both directions
+ * @received: bytes of blocks that came over this connection
+ * @pause: called with the time that some blocks took, in microseconds; returns true to give up
+ * @data: for @pause
+ */
+struct transfer {
+	int fd;
+	bool source;
+	struct transfer_key key;
+	uint64_t messages;
+	uint64_t received;
+	bool (*pause)(uint64_t took, void *data);
+	void *data;
+};
+
+/* transfer.c */
+
+int transfer_read(struct transfer *t, void *bytes, size_t length);
+int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
+int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+
+/* tcp.c */
+
+int tcp_connect(const struct paxosnl_address *from, const struct paxosnl_address *to);
+int tcp_listen(const char *group);
+
+#endif /* PAXOSCTL_TRANSFER_H */

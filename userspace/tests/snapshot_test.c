@@ -1,0 +1,577 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Snapshots, readers, sessions at their clients, and transfers. The linker replaces the requests to
+ * the kernel by functions on a log in memory. Files and sockets are real.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "nl.h"
+#include "tap.h"
+#include "transfer.h"
+
+#define STEP	PAXOSNL_SESSION_STEP
+#define LENGTH	(3 * SNAPSHOT_BLOCK + 1000)	/* bytes of a long state */
+
+#pragma GCC diagnostic ignored "-Wmissing-prototypes"
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+static char root[32] = "/tmp/snapshot_test.XXXXXX";
+static struct paxosnl handle, *nl = &handle;
+static struct paxosnl_entry entries[3 * STEP];
+static struct paxosnl_group group;
+static uint8_t secret;
+static unsigned int syncs;
+static int sync_error;
+
+/* The state of the application: the number of values, and bytes that only fill it up. */
+static struct {
+	uint64_t count;
+	uint8_t bytes[LENGTH];
+} state;
+
+int __wrap_paxosnl_open(struct paxosnl **nlp)
+{
+	*nlp = nl;
+	return 0;
+}
+
+void __wrap_paxosnl_close(struct paxosnl *h)
+{
+}
+
+int __wrap_paxosnl_subscribe(struct paxosnl *h, const char *mcgrp)
+{
+	return 0;
+}
+
+int __wrap_paxosnl_event_read(struct paxosnl *h, int timeout, paxosnl_event_cb cb, void *data)
+{
+	return 0;
+}
+
+int __wrap_paxosnl_group_get(struct paxosnl *h, const char *name, struct paxosnl_group *to)
+{
+	*to = group;
+	to->log_used = group.prefix - group.trim;
+	return 0;
+}
+
+int __wrap_paxosnl_entry_dump(struct paxosnl *h, const char *name, uint64_t from, uint64_t upto,
+			      paxosnl_entry_cb cb, void *data)
+{
+	int rc = 0;
+
+	if (from <= group.trim)
+		return cb(&(struct paxosnl_entry){ .trimmed = group.trim }, data);
+	for (; !rc && from <= group.prefix && (!upto || from <= upto); from++)
+		rc = cb(&entries[from], data);
+	return rc;
+}
+
+int __wrap_base_get(struct paxosnl *h, const char *name, uint64_t instance, struct paxos_base *base)
+{
+	*base = (struct paxos_base){ .instance = instance, .identity = { group.identity[0] } };
+	return instance < group.trim ? -ERANGE : 0;
+}
+
+int __wrap_base_put(struct paxosnl *h, uint8_t command, const char *name, const struct snapshot *s)
+{
+	if (s->base->instance != s->instance)
+		return -EBADMSG;
+	return s->base->identity[0] == group.identity[0] ? 0 : -ESTALE;
+}
+
+int __wrap_base_derive_key(struct paxosnl *h, const char *name, struct transfer_key *key)
+{
+	memcpy(key->bytes, key->nonces, sizeof(key->bytes));
+	key->bytes[0] ^= secret;
+	return 0;
+}
+
+int __wrap_fsync(int fd)
+{
+	syncs++;
+	errno = sync_error;
+	return sync_error ? -1 : 0;
+}
+
+static void begin(void)
+{
+	check(!system("rm -rf \"$PAXOS_STATE_DIR\"/*"));
+	group = (struct paxosnl_group){ .node = 1, .has_identity = true, .log_size = 100 };
+	memset(&state, 7, sizeof(state));
+	state.count = 0;
+}
+
+static struct paxosnl_entry *append(uint32_t kind, uint64_t client, uint64_t sequence)
+{
+	const uint64_t at = ++group.prefix;
+
+	entries[at] = (struct paxosnl_entry){
+		.instance = at, .previous = at - 1, .kind = kind, .client = client,
+		.sequence = sequence,
+	};
+	if (kind == PAXOS_KIND_CLOSE)
+		group.closed = at;
+	return &entries[at];
+}
+
+static void value(uint64_t client, uint64_t sequence)
+{
+	append(PAXOS_KIND_VALUE, client, sequence);
+}
+
+static void fill(uint64_t upto)
+{
+	while (group.prefix < upto)
+		append(PAXOS_KIND_NO_OP, 0, 0);
+}
+
+/* Raise the horizon to STEP, and end a session. */
+static void expire(uint64_t client, uint64_t applied)
+{
+	static struct session_name name;
+	struct paxosnl_entry *entry;
+
+	fill(STEP);
+	name = (struct session_name){ htobe64(client), htobe64(applied) };
+	entry = append(PAXOS_KIND_EXPIRE, 99, STEP);
+	entry->value = &name;
+	entry->length = sizeof(name);
+	group.horizon = STEP;
+}
+
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	state.count++;
+	return 0;
+}
+
+static int save(FILE *file, void *fails)
+{
+	return !fwrite(&state, sizeof(state), 1, file) || fails;
+}
+
+/* It ignores errors, as a careless application does. */
+static int load(FILE *file, void *data)
+{
+	return fread(&state, sizeof(state), 1, file) && getc(file) != EOF;
+}
+
+static const struct paxosnl_application application = { apply, save, load };
+static const struct paxosnl_application stateless = { apply };
+
+/* Run a new process of an application once. */
+static int restart(const struct paxosnl_application *app)
+{
+	struct paxosnl_reader *r;
+	int rc;
+
+	state.count = 0;
+	check(!paxosnl_reader_open(&r, "g", app, NULL));
+	rc = paxosnl_reader_run(r, 0);
+	paxosnl_reader_close(r);
+	return rc;
+}
+
+static void trim(paxosnl_state_cb cb)
+{
+	check(!paxosnl_snapshot_save(nl, "g", group.prefix, cb, NULL));
+	group.trim = group.prefix;
+}
+
+static uint64_t saved(void)
+{
+	struct snapshot s;
+	uint64_t instance;
+	struct store st;
+
+	check(!store_init(&st, nl, "g"));
+	store_find(&st, &s);
+	instance = s.instance;
+	snapshot_close(&s);
+	return instance;
+}
+
+static int open_file(const char *name)
+{
+	char path[PATH_MAX];
+	struct store st;
+
+	check(!store_init(&st, nl, "g"));
+	return open(store_path(&st, name, path), O_RDWR);
+}
+
+static void flip(const char *name, off_t at)
+{
+	const int fd = open_file(name);
+	uint8_t byte;
+
+	check(pread(fd, &byte, 1, at) == 1);
+	byte ^= 1;
+	check(pwrite(fd, &byte, 1, at) == 1 && !close(fd));
+}
+
+static void copies_after_a_snapshot_are_skipped(void)
+{
+	begin();
+	value(7, 1);
+	value(8, 1);
+	append(PAXOS_KIND_CLOSE, 9, 1);
+	check(!restart(&application) && saved() == 3);
+	group.trim = 3;
+	value(7, 1);
+	value(8, 1);
+	value(9, 1);
+	check(!restart(&application) && state.count == 2);
+	value(7, 2);
+	check(!restart(&application) && state.count == 3);
+	check(!restart(&stateless) && state.count == 1);
+}
+
+static void forgotten_session_delivers_nothing_after_a_snapshot(void)
+{
+	begin();
+	value(7, 1);
+	expire(7, 1);
+	trim(NULL);
+	value(7, 1);
+	value(7, 2);
+	check(!restart(&stateless) && !state.count);
+}
+
+static void reader_saves_at_a_quarter_and_loads_after_a_gap(void)
+{
+	struct paxosnl_reader *r, *other;
+
+	begin();
+	check(!paxosnl_reader_open(&r, "g", &application, NULL));
+	check(!paxosnl_reader_open(&other, "g", &stateless, NULL));
+	fill(1);
+	check(!paxosnl_reader_run(r, 0) && !paxosnl_reader_run(other, 0) && saved() == 1);
+	fill(25);
+	check(!paxosnl_reader_run(r, 0) && saved() == 1);
+	fill(26);
+	syncs = 0;
+	check(!paxosnl_reader_run(r, 0) && saved() == 26 && syncs == 2);
+	fill(30);
+	group.trim = 30;
+	check(paxosnl_reader_run(r, 0) == -ENODATA && paxosnl_reader_instance(r) == 26);
+	group.trim = 0;
+	state.count = 55;
+	trim(save);
+	state.count = 0;
+	check(!paxosnl_reader_run(r, 0) && state.count == 55 && paxosnl_reader_instance(r) == 30);
+	check(paxosnl_reader_run(other, 0) == -ERANGE);
+	group.identity[0]++;
+	group.incarnation[0]++;
+	check(paxosnl_reader_run(r, 0) == -ESTALE);
+	paxosnl_reader_close(r);
+	paxosnl_reader_close(other);
+}
+
+static void snapshot_is_never_replaced_by_less(void)
+{
+	begin();
+	fill(9);
+	check(!paxosnl_snapshot_save(nl, "g", 5, save, NULL));
+	check(paxosnl_snapshot_save(nl, "g", 4, save, NULL) == -EEXIST);
+	check(paxosnl_snapshot_save(nl, "g", 6, NULL, NULL) == -EBUSY);
+	check(paxosnl_snapshot_save(nl, "g", 6, save, "fails") == -ECANCELED);
+	check(paxosnl_snapshot_save(nl, "g", 10, save, NULL) == -ERANGE);
+	group.trim = 5;
+	check(paxosnl_snapshot_save(nl, "g", 4, save, NULL) == -EEXIST);
+	check(saved() == 5 && open_file("new") < 0);
+}
+
+static void application_loads_no_snapshot_without_its_state(void)
+{
+	begin();
+	fill(9);
+	trim(NULL);
+	check(restart(&application) == -ENODATA);
+}
+
+static void application_that_never_saves_needs_a_state_too(void)
+{
+	static const struct paxosnl_application loader = { apply, NULL, load };
+
+	begin();
+	value(7, 1);
+	trim(NULL);
+	check(restart(&loader) == -ENODATA);
+	state.count = 1;
+	trim(save);
+	check(!restart(&loader) && state.count == 1);
+}
+
+static void snapshot_of_another_group_is_kept_and_not_used(void)
+{
+	begin();
+	value(7, 1);
+	value(7, 2);
+	check(!restart(&application));
+	group.identity[0]++;
+	group.prefix = 1;
+	check(!restart(&application) && state.count == 1 && saved() == 1);
+	check(!close(open_file("foreign.0000000000000000")));
+}
+
+static void reader_saves_again_after_a_full_disk_and_after_damage(void)
+{
+	struct paxosnl_reader *r;
+
+	begin();
+	check(!paxosnl_reader_open(&r, "g", &application, NULL));
+	fill(1);
+	sync_error = ENOSPC;
+	check(paxosnl_reader_run(r, 0) == -ENOSPC);
+	sync_error = 0;
+	sleep(1);
+	check(!paxosnl_reader_run(r, 0) && saved() == 1);
+	flip("snapshot", sizeof(state) + 1);
+	check(!saved());
+	sleep(1);
+	check(!paxosnl_reader_run(r, 0) && saved() == 1);
+	paxosnl_reader_close(r);
+}
+
+static void log_relies_only_on_a_durable_snapshot(void)
+{
+	struct ctl ctl = { .nl = nl };
+	struct snapshot s;
+	struct store st;
+
+	begin();
+	fill(1);
+	check(!restart(&application) && !snapshot_cover(&ctl, "g", 1));
+	check(!store_init(&st, nl, "g") && !store_find(&st, &s));
+	sync_error = EIO;
+	check(snapshot_cover(&ctl, "g", 1) && store_install(&st, &s) == -EIO);
+	sync_error = 0;
+	snapshot_close(&s);
+}
+
+static void sessions_do_not_replace_the_values_of_an_application(void)
+{
+	struct ctl ctl = { .nl = nl };
+
+	begin();
+	fill(1);
+	check(!snapshot_cover(&ctl, "g", 1));
+	group.trim_policy = PAXOS_TRIM_AFTER_SNAPSHOT;
+	check(snapshot_cover(&ctl, "g", 1) == EXIT_REFUSED);
+}
+
+static void flipped_bit_in_any_part_is_found(void)
+{
+	const off_t end = sizeof(state) + 32 + 4 * SNAPSHOT_SUM + sizeof(struct snapshot_trailer);
+	off_t at;
+	int rc;
+
+	for (at = end - 1; at >= 0; at -= end - at < 90 ? 8 : at > LENGTH ? 31 : SNAPSHOT_BLOCK) {
+		snprintf(tap_note, sizeof(tap_note), "byte %ld: ", (long)at);
+		begin();
+		value(7, 1);
+		trim(save);
+		flip("snapshot", at);
+		rc = restart(&application);
+		check((rc == -EBADMSG || rc == -ENODATA) && !saved());
+	}
+}
+
+/* Begin a session, and get its first value applied. */
+static void first_value(struct paxosnl_session *s)
+{
+	*s = (struct paxosnl_session){ .client = 0 };
+	check(!paxosnl_session_begin(nl, "g", 0, s));
+	value(s->client, s->applied + 1);
+	check(!paxosnl_session_read(nl, "g", s, s->applied + 1, NULL, NULL));
+	check(s->instance == group.prefix && paxosnl_session_is_open(nl, "g", s));
+}
+
+static void client_learns_that_its_session_has_ended(void)
+{
+	struct paxosnl_session closed, expired, spared, unborn = { .client = 0 };
+
+	begin();
+	first_value(&closed);
+	append(PAXOS_KIND_CLOSE, closed.client, 2);
+	check(!paxosnl_session_is_open(nl, "g", &closed));
+	first_value(&expired);
+	first_value(&spared);
+	check(!paxosnl_session_begin(nl, "g", 0, &unborn));
+	expire(expired.client, 1);
+	value(expired.client, 2);
+	check(paxosnl_session_is_open(nl, "g", &spared));
+	check(!paxosnl_session_is_open(nl, "g", &unborn));
+	check(!paxosnl_session_is_open(nl, "g", &expired));
+	check(!paxosnl_session_read(nl, "g", &expired, 2, NULL, NULL));
+	check(expired.applied == 1 && expired.closed == STEP + 1);
+	first_value(&unborn);
+	check(unborn.applied == STEP + 1);
+	/* After a pause, a session that may expire is replaced, and another one is kept. */
+	spared.used -= 2000000;
+	unborn.used -= 2000000;
+	check(!paxosnl_session_begin(nl, "g", 0, &spared) && !spared.instance);
+	check(!paxosnl_session_begin(nl, "g", 0, &unborn) && unborn.instance);
+}
+
+/* The value is applied. A later close must not make it look as if it never was. */
+static void outcome_in_a_forgotten_session_is_not_known(void)
+{
+	struct paxosnl_session s = { .client = 7 };
+
+	begin();
+	value(7, 1);
+	value(8, 1);
+	expire(7, 1);
+	append(PAXOS_KIND_CLOSE, 7, 1);
+	trim(NULL);
+	check(paxosnl_session_read(nl, "g", &s, 1, NULL, NULL) == -ESTALE && !s.closed);
+	s = (struct paxosnl_session){ .client = 8 };
+	check(!paxosnl_session_read(nl, "g", &s, 1, NULL, NULL) && s.instance == 2);
+}
+
+/**
+ * struct line - the faults of a connection
+ * @other_key: the source has another key
+ * @flip: the byte from the source with this number is changed, counted from 1; 0 = none
+ * @blocks: the receiver gives up after this number of blocks, 0 = never
+ * @least: lowest instance that the receiver takes
+ * @received: set to the bytes of the blocks that were sent
+ */
+struct line {
+	bool other_key;
+	size_t flip;
+	unsigned int blocks;
+	uint64_t least;
+	uint64_t received;
+};
+
+static size_t flip_in;
+
+ssize_t __wrap_recv(int fd, uint8_t *bytes, size_t length, int flags)
+{
+	const ssize_t n = recvfrom(fd, bytes, length, flags, NULL, NULL);
+
+	if (n > 0 && flip_in - 1 < (size_t)n)
+		bytes[flip_in - 1] ^= 1;
+	flip_in -= (size_t)n;
+	return n;
+}
+
+static bool give_up(uint64_t took, void *data)
+{
+	return !--((struct line *)data)->blocks;
+}
+
+/* Node 2 gets the snapshot of node 1, which has no trim policy. */
+static int transfer(struct line *line)
+{
+	struct transfer t = { .pause = give_up, .data = line };
+	struct transfer_hello hello;
+	struct snapshot s;
+	struct store st;
+	int fd[2], rc;
+
+	check(!socketpair(AF_UNIX, SOCK_STREAM, 0, fd));
+	group.node = fork() ? 2 : 1;
+	t.fd = fd[group.node - 1];
+	close(fd[2 - group.node]);
+	store_init(&st, nl, "g");
+	flip_in = group.node == 2 ? line->flip : 0;
+	if (group.node == 1) {
+		secret ^= line->other_key;
+		st.group.trim_policy = PAXOS_TRIM_MANUAL;
+		_exit(transfer_read(&t, &hello, sizeof(hello)) || transfer_serve(&t, &st, &hello));
+	}
+	close(store_lock(&st, "helper", LOCK_EX));
+	rc = transfer_ask(&t, &st, line->least, &s) ? : transfer_receive(&t, &st, &s) ? :
+	     store_commit(&st, "partial", &s);
+	line->received = t.received;
+	snapshot_close(&s);
+	close(t.fd);
+	wait(NULL);
+	return rc;
+}
+
+static void transfer_sends_only_missing_and_damaged_blocks(void)
+{
+	struct line line = { .blocks = 3 };
+
+	begin();
+	value(7, 1);
+	state.count = 1;
+	trim(save);
+	check(transfer(&line) == -EINTR && !saved());
+	flip("partial", SNAPSHOT_BLOCK);
+	/* An earlier transfer was of a longer snapshot. */
+	check(!ftruncate(open_file("partial"), 2 * LENGTH));
+	check(!transfer(&line) && line.received / SNAPSHOT_BLOCK == 1);
+	check(!restart(&application) && state.count == 1);
+	/* The next snapshot differs in its first and its last block. */
+	group.node = 1;
+	value(7, 2);
+	state.count = 2;
+	trim(save);
+	check(!transfer(&line) && line.received / SNAPSHOT_BLOCK == 1);
+	check(!restart(&application) && state.count == 2);
+}
+
+static void transfer_needs_the_key_and_finds_each_change(void)
+{
+	static const size_t tagged[] = { 1, 20, 40, 50, 60, 1000 };
+	size_t i;
+
+	begin();
+	value(7, 1);
+	trim(save);
+	check(transfer(&(struct line){ .other_key = true }) == -ECONNRESET);
+	for (i = 0; i < ARRAY_SIZE(tagged); i++)
+		check(transfer(&(struct line){ .flip = tagged[i] }) == -EKEYREJECTED);
+	check(transfer(&(struct line){ .flip = SNAPSHOT_BLOCK }) == -EBADMSG);
+	check(transfer(&(struct line){ .least = 2 }) == -ENODATA && !saved());
+}
+
+static void source_without_an_application_sends_its_latest_sessions(void)
+{
+	begin();
+	value(7, 1);
+	trim(NULL);
+	value(7, 2);
+	group.trim_policy = PAXOS_TRIM_AFTER_SNAPSHOT;
+	check(transfer(&(struct line){ .least = 1 }) == -ENODATA);
+	group.trim_policy = PAXOS_TRIM_KEEP;
+	check(!transfer(&(struct line){ .least = 1 }) && saved() == 2);
+}
+
+int main(void)
+{
+	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
+		return 2;
+	run(copies_after_a_snapshot_are_skipped);
+	run(forgotten_session_delivers_nothing_after_a_snapshot);
+	run(reader_saves_at_a_quarter_and_loads_after_a_gap);
+	run(snapshot_is_never_replaced_by_less);
+	run(application_loads_no_snapshot_without_its_state);
+	run(application_that_never_saves_needs_a_state_too);
+	run(snapshot_of_another_group_is_kept_and_not_used);
+	run(reader_saves_again_after_a_full_disk_and_after_damage);
+	run(log_relies_only_on_a_durable_snapshot);
+	run(sessions_do_not_replace_the_values_of_an_application);
+	run(flipped_bit_in_any_part_is_found);
+	run(client_learns_that_its_session_has_ended);
+	run(outcome_in_a_forgotten_session_is_not_known);
+	run(transfer_sends_only_missing_and_damaged_blocks);
+	run(transfer_needs_the_key_and_finds_each_change);
+	run(source_without_an_application_sends_its_latest_sessions);
+	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
+}
