@@ -32,7 +32,8 @@ ENTRY_GET = 16
 (BALLOT_GET, PREPARE, ACCEPT, BALLOT_DEL) = range(18, 22)
 COUNTER_GET = 25
 CHANNEL = 38
-COMMANDS = 38
+(BASE_GET, BASE_CHECK, BASE_SET, TRANSFER_KEY_GET) = range(41, 45)
+COMMANDS = 44
 
 # uapi/linux/paxos_channel.h
 ENTER = 3 << 30 | 80 << 16 | 0xbe << 8 | 1
@@ -393,6 +394,8 @@ def requests():
     sweep(nl, faults, 'entry-get dump', ENTRY_GET, ME, dump=True)
     sweep(nl, faults, 'counter-get', COUNTER_GET, ME)
     sweep(nl, faults, 'counter-get dump', COUNTER_GET, b'', dump=True)
+    sweep(nl, faults, 'base-get', BASE_GET, ME + u64(3, 1))
+    sweep(nl, faults, 'transfer-key-get', TRANSFER_KEY_GET, ME + attr(5, bytes(32)))
     sweep(nl, faults, 'group-trim', GROUP_TRIM, ME + u64(26, 1))
     p.prepared()
     sweep(nl, faults, 'group-del', GROUP_DEL, ME, lambda nl: (add(nl), nl.call(GROUP_INIT, ME)))

@@ -18,6 +18,7 @@ set -uo pipefail
 
 test=${0##*/}
 work=$(mktemp -d "/tmp/$test.XXXXXX")
+export PAXOS_STATE_DIR=$work/snapshots
 group=g
 id=7
 family=4
@@ -88,6 +89,7 @@ print_result() {
 	{
 		tail -n 40 "$work/said"
 		show_nodes
+		tail -n 12 "$work"/{helper,application}.* 2>/dev/null
 	} | cut -c 1-600 | sed 's/^/#   /'
 	echo "not ok $results - $2"
 }

@@ -135,7 +135,7 @@ def leads(first):
     refused(errno.EMSGSIZE, '32768', 'submit', client=9, sequence=1, value=[b'a', bytes(32769)])
     refused(errno.EINVAL, 'a close has no bytes', 'submit', client=9, sequence=1, kind='close',
             value=[b'a'])
-    refused(errno.EINVAL, 'or close', 'submit', client=9, sequence=1, kind='no-op')
+    refused(errno.EINVAL, 'close or expire', 'submit', client=9, sequence=1, kind='no-op')
     refused(errno.EMSGSIZE, 'at once', 'submit', client=9, sequence=1, value=[b''] * 1025)
     opened = nl.do('channel', dict(GROUP))
     expect(f'channel {opened}', opened['group-id'] == 7 and opened['group-name'] == 'log' and
@@ -200,6 +200,22 @@ def reads(first):
     nl.do('barrier', GROUP | {'cookie': 4})
     other.sock.close()
     nl.do('barrier', GROUP | {'cookie': 5})
+
+
+def bases(last):
+    base = nl.do('base-get', GROUP | {'instance': last})['base']
+    nl.do('base-check', GROUP | {'instance': last, 'base': base})
+    refused(errno.ERANGE, 'trimmed', 'base-get', instance=last - 1)
+    refused(errno.ENODATA, 'decided', 'base-get', instance=last + 1)
+    refused(errno.EEXIST, 'already', 'base-set', instance=last, base=base)
+    refused(errno.EBADMSG, 'contradicts', 'base-set', instance=last + 1, base=base)
+    refused(errno.EINVAL, 'invalid base', 'base-set', instance=last, base=base[1:])
+    refused(errno.EINVAL, 'base is missing', 'base-set', instance=last)
+    refused(errno.EINVAL, 'nonces are missing', 'transfer-key-get')
+    one, two = (nl.do('transfer-key-get', GROUP | {'nonces': bytes([i] * 32)}) for i in (1, 2))
+    expect('other nonces give another key', one['key'] != two['key'])
+    refused(errno.ENOKEY, 'no key', 'transfer-key-get', nonces=bytes(32),
+            **{'key-id': one['key-id'] ^ 1})
 
 
 def proposals():
@@ -289,6 +305,7 @@ def proposals():
     except NlError as e:
         expect(f'trim above the prefix: {e}', e.nl_msg.extack and e.nl_msg.extack.get('msg'))
 
+    bases(7)
     reads(8)
 
 

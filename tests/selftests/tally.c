@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * tally GROUP: an application for the test "endless". Its values are the numbers from 1 on, in any
+ * order. The value "report" prints their count, and whether each came once. The state has a fixed
+ * size, so all growth of memory is the library's.
+ *
+ * tally GROUP FIRST LAST: propose these numbers, each as a client of its own.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include <paxosnl.h>
+
+/* The sum over the values, less the sum over the numbers up to their count. */
+static struct {
+	uint64_t count;
+	uint64_t balance;
+} state;
+
+static uint64_t mix(uint64_t z)
+{
+	z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
+	z = (z ^ z >> 27) * 0x94d049bb133111eb;
+	return z ^ z >> 31;
+}
+
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	const char *text = entry->value;
+	uint64_t number = 0;
+	uint32_t i;
+
+	(void)data;
+	if (*text == 'r') {
+		printf("instance %" PRIu64 " count %" PRIu64 " %s\n", entry->instance, state.count,
+		       state.balance ? "wrong" : "once");
+		return fflush(stdout);
+	}
+	for (i = 0; i < entry->length; i++)
+		number = 10 * number + text[i] - '0';
+	state.balance += mix(number) - mix(++state.count);
+	return 0;
+}
+
+static int save(FILE *file, void *data)
+{
+	return !fwrite(data, sizeof(state), 1, file);
+}
+
+static int load(FILE *file, void *data)
+{
+	return !fread(data, sizeof(state), 1, file);
+}
+
+static int propose(const char *group, long first, long last)
+{
+	struct paxosnl_outcome outcome = { .why = "" };
+	struct paxosnl_proposer *p;
+	char text[24];
+
+	for (; first <= last && !paxosnl_proposer_open(&p, group); first++) {
+		if (paxosnl_propose(p, text, sprintf(text, "%ld", first), 120000, &outcome) ||
+		    outcome.result != PAXOSNL_CHOSEN) {
+			fprintf(stderr, "%s: %s %s\n", text, paxosnl_proposer_error(p),
+				outcome.why);
+			break;
+		}
+		paxosnl_proposer_close(p);
+	}
+	return first <= last;
+}
+
+int main(int argc, char **argv)
+{
+	const struct paxosnl_application app = { apply, save, load };
+	struct paxosnl_reader *reader;
+	int rc;
+
+	if (argc == 4)
+		return propose(argv[1], atol(argv[2]), atol(argv[3]));
+	if (argc != 2 || paxosnl_reader_open(&reader, argv[1], &app, &state))
+		return 1;
+	do
+		rc = paxosnl_reader_run(reader, 1000);
+	while (!rc || rc == -ENODATA);
+	fprintf(stderr, "%s\n", paxosnl_reader_error(reader));
+	return 1;
+}
