@@ -4,6 +4,7 @@
 #define _PAXOS_COMPAT_LINUX_PAXOS_FS_H
 
 #include <linux/fs.h>
+#include <linux/mount.h>
 #include <linux/uio.h>
 
 #ifndef ITER_SOURCE
@@ -18,9 +19,14 @@ static inline ssize_t paxos_iter_write(struct file *file, struct iov_iter *iter,
 #else
 	ssize_t done;
 
-	file_start_write(file);
+	if (!S_ISREG(file_inode(file)->i_mode))
+		return vfs_iter_write(file, iter, pos, 0);
+	/* sparse refuses the inline code of file_end_write() in the arm64 headers of Linux 6.1. */
+	done = mnt_want_write_file(file);
+	if (done)
+		return done;
 	done = vfs_iter_write(file, iter, pos, 0);
-	file_end_write(file);
+	mnt_drop_write_file(file);
 	return done;
 #endif
 }
