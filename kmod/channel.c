@@ -120,10 +120,11 @@ static int check_enter(const struct paxos_channel_enter *e, struct netlink_ext_a
 	if (e->sequence > U64_MAX - e->n_values)
 		return channel_refuse(extack, -ERANGE,
 				      "the sequence is too high: the last one must be below 2^64 - 1");
-	if (e->kind == PAXOS_KIND_VALUE)
+	if (paxos_submit_is_value(e->kind))
 		return 0;
 	if (e->kind != PAXOS_KIND_CLOSE)
-		return channel_refuse(extack, -EINVAL, "invalid kind: expected value or close");
+		return channel_refuse(extack, -EINVAL,
+				      "invalid kind: expected value, topic, lock or close");
 	if (e->n_values > 1)
 		return channel_refuse(extack, -EINVAL, "a close must be alone: set n_values to 1");
 	return e->values ? channel_refuse(extack, -EINVAL, "a close has no bytes") : 0;

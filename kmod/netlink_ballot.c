@@ -208,9 +208,9 @@ static int ballot_value(struct paxos_group *group, struct genl_info *info,
 	if (kind == PAXOS_KIND_MEMBERSHIP)
 		return paxos_nl_refuse(info->extack, -EINVAL, attrs[PAXOS_A_BALLOT_KIND],
 				       "the voters change by a request to change a role");
-	if (kind == PAXOS_KIND_EXPIRE)
+	if (kind != PAXOS_KIND_VALUE)
 		return paxos_nl_refuse(info->extack, -EINVAL, attrs[PAXOS_A_BALLOT_KIND],
-				       "only the request submit takes the kind expire");
+				       "only the request submit takes the kinds expire, topic and lock");
 	if (attrs[PAXOS_A_BALLOT_VALUE])
 		return new_value(group, info, event);
 	return paxos_nl_missing(info->extack, PAXOS_A_BALLOT_VALUE,

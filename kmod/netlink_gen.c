@@ -151,7 +151,7 @@ static const struct nla_policy paxos_ballot_accept_nl_policy[PAXOS_A_BALLOT_VALU
 	[PAXOS_A_BALLOT_CLIENT] = { .type = NLA_U64, },
 	[PAXOS_A_BALLOT_SEQUENCE] = { .type = NLA_U64, },
 	[PAXOS_A_BALLOT_DIGEST] = { .type = NLA_U64, },
-	[PAXOS_A_BALLOT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 5),
+	[PAXOS_A_BALLOT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 7),
 	[PAXOS_A_BALLOT_VALUE] = { .type = NLA_BINARY, },
 };
 
@@ -222,7 +222,7 @@ static const struct nla_policy paxos_submit_nl_policy[PAXOS_A_SUBMIT_KIND + 1] =
 	[PAXOS_A_SUBMIT_CLIENT] = { .type = NLA_U64, },
 	[PAXOS_A_SUBMIT_SEQUENCE] = { .type = NLA_U64, },
 	[PAXOS_A_SUBMIT_VALUE] = { .type = NLA_BINARY, },
-	[PAXOS_A_SUBMIT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 5),
+	[PAXOS_A_SUBMIT_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 7),
 };
 
 /* PAXOS_CMD_CHANNEL - do */

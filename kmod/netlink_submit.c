@@ -48,9 +48,9 @@ static int get_values(struct genl_info *info, struct paxos_submit *submit)
 		submit->count = 1;
 		return 0;
 	}
-	if (submit->kind != PAXOS_KIND_VALUE && submit->kind != PAXOS_KIND_EXPIRE)
+	if (!paxos_submit_is_value(submit->kind) && submit->kind != PAXOS_KIND_EXPIRE)
 		return paxos_nl_refuse(info->extack, -EINVAL, attrs[PAXOS_A_SUBMIT_KIND],
-				       "invalid kind: expected value, close or expire");
+				       "invalid kind: expected value, topic, lock, close or expire");
 	if (!attrs[PAXOS_A_SUBMIT_VALUE])
 		return paxos_nl_missing(info->extack, PAXOS_A_SUBMIT_VALUE, "the value is missing");
 	return count_values(info, submit);

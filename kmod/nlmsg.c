@@ -182,6 +182,7 @@ static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)
 	    (paxos_catchup_needs_snapshot(core) &&
 	     nla_put_flag(skb, PAXOS_A_GROUP_NEEDS_SNAPSHOT)) ||
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_CLOSED, core->log.closed) ||
+	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_LOCKED, core->log.locked) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_HORIZON, core->log.horizon))
 		return -EMSGSIZE;
 	return 0;

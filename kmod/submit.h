@@ -3,6 +3,7 @@
 #ifndef _PAXOS_SUBMIT_H
 #define _PAXOS_SUBMIT_H
 
+#include <linux/paxos.h>
 #include <linux/types.h>
 
 struct netlink_ext_ack;
@@ -34,6 +35,12 @@ struct paxos_submit {
 	const struct nlattr *attrs;
 	int length;
 };
+
+/* Has this kind bytes that the kernel does not read? */
+static inline bool paxos_submit_is_value(u32 kind)
+{
+	return kind == PAXOS_KIND_VALUE || kind == PAXOS_KIND_TOPIC || kind == PAXOS_KIND_LOCK;
+}
 
 int paxos_submit(struct paxos_group *group, const struct paxos_submit *submit,
 		 struct netlink_ext_ack *extack);

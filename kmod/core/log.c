@@ -258,11 +258,13 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 	slot->vbal = ballot;
 }
 
-/* With these two numbers, most clients know that their session is open without reading the log. */
-static void note_ended_sessions(struct paxos_log *log, const struct paxos_slot *slot)
+/* With these numbers, most programs know without reading the log that no session or lock ended. */
+static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 {
 	if (slot->chosen->kind == PAXOS_KIND_CLOSE)
 		log->closed = slot->instance;
+	else if (slot->chosen->kind == PAXOS_KIND_LOCK)
+		log->locked = slot->instance;
 	else if (slot->chosen->kind == PAXOS_KIND_EXPIRE)
 		log->horizon = max(log->horizon, slot->chosen->id.sequence);
 }
@@ -289,7 +291,7 @@ u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], 
 		if (slot->chosen->kind != PAXOS_KIND_VALUE) {
 			if (slot->chosen->kind == PAXOS_KIND_MEMBERSHIP && slot->instance != change)
 				break;
-			note_ended_sessions(log, slot);
+			log_note_kind(log, slot);
 		}
 		log->hash = paxos_chain_next(log->hash, key, slot->instance, &slot->chosen->id);
 		slot->hash = log->hash;
@@ -365,6 +367,7 @@ void paxos_log_skip(struct paxos_log *log, u64 to, u64 hash)
 	log->prefix = to;
 	log->hash = hash;
 	log->closed = to;
+	log->locked = to;
 	log->open_bytes = 0;
 	for (instance = to + 1; instance <= log->top; instance++) {
 		struct paxos_slot *slot = paxos_log_find(log, instance);

@@ -91,6 +91,7 @@ struct paxos_slot {
  * @hash: running hash at @prefix
  * @top: highest instance that has a slot
  * @closed: no instance above this one, up to @prefix, closes a session. P28
+ * @locked: no instance above this one, up to @prefix, is a request for a lock. P27
  * @horizon: no entry up to @prefix that ends idle sessions has a higher sequence. P28
  */
 struct paxos_log {
@@ -109,6 +110,7 @@ struct paxos_log {
 	u64 hash;
 	u64 top;
 	u64 closed;
+	u64 locked;
 	u64 horizon;
 };
 

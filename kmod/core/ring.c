@@ -264,7 +264,7 @@ static bool has_slots(const u8 *batch, u32 at, u32 end)
 
 	while (at + sizeof(w) <= end) {
 		memcpy(&w, batch + at, sizeof(w));
-		if (be32_to_cpu(w.length) > PAXOS_VALUE_MAX || w.kind > PAXOS_KIND_EXPIRE ||
+		if (be32_to_cpu(w.length) > PAXOS_VALUE_MAX || w.kind > PAXOS_KIND_LOCK ||
 		    (!w.kind && w.ballot))
 			return false;
 		at += paxos_ring_slot_size(be32_to_cpu(w.length));

@@ -288,11 +288,11 @@ static const struct entry_rule values_rule = {
 /* A no-op and a close have no bytes. A change of the membership is never sent in fragments. */
 static void check_kind(struct reader *r, const struct paxos_entry *e)
 {
-	reader_check(r, e->kind >= PAXOS_KIND_VALUE && e->kind <= PAXOS_KIND_EXPIRE);
+	reader_check(r, e->kind >= PAXOS_KIND_VALUE && e->kind <= PAXOS_KIND_LOCK);
 	if (e->kind == PAXOS_KIND_MEMBERSHIP)
 		reader_check(r, e->length && e->length <= PAXOS_INLINE_MAX);
-	else if (e->kind != PAXOS_KIND_VALUE)
-		reader_check(r, e->kind == PAXOS_KIND_EXPIRE || !e->length);
+	else if (e->kind == PAXOS_KIND_NO_OP || e->kind == PAXOS_KIND_CLOSE)
+		reader_check(r, !e->length);
 }
 
 static void decode_entry(struct reader *r, struct paxos_entry *e,

@@ -220,6 +220,19 @@ static void ends_of_sessions_are_known_after_an_installation(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.horizon, 3);
 }
 
+/* P27 */
+static void last_lock_request_is_known_after_an_installation(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3);
+
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.locked, 0);
+	decide(c, PAXOS_KIND_LOCK, 4);
+	decide(c, PAXOS_KIND_TOPIC, 5);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.locked, 4);
+	KUNIT_EXPECT_EQ(test, cluster_install(c, 3, cluster_base(c, 1, 5, 0), 5), 0);
+	KUNIT_EXPECT_GE(test, cluster_core(c, 3)->log.locked, 4);
+}
+
 static void transfer_key_depends_on_key_identity_and_both_nonces(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -257,6 +270,7 @@ static struct kunit_case base_cases[] = {
 	KUNIT_CASE(recovery_from_a_base_refuses_later_bases_of_the_old_group),
 	KUNIT_CASE(installation_ends_submissions_with_an_unknown_result),
 	KUNIT_CASE(ends_of_sessions_are_known_after_an_installation),
+	KUNIT_CASE(last_lock_request_is_known_after_an_installation),
 	KUNIT_CASE(transfer_key_depends_on_key_identity_and_both_nonces),
 	{}
 };

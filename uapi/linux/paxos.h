@@ -88,6 +88,10 @@ enum paxos_state {
  * @PAXOS_KIND_EXPIRE: End of idle sessions. The bytes name each by its client
  *   and its last sequence. The sequence of the entry is an instance before
  *   which they were last used.
+ * @PAXOS_KIND_TOPIC: A value with a topic. The first byte is the length of the
+ *   topic's name. The name and the value follow.
+ * @PAXOS_KIND_LOCK: A request for a lock or an election. Only programs read
+ *   its bytes.
  */
 enum paxos_kind {
 	PAXOS_KIND_VALUE = 1,
@@ -95,6 +99,8 @@ enum paxos_kind {
 	PAXOS_KIND_CLOSE,
 	PAXOS_KIND_MEMBERSHIP,
 	PAXOS_KIND_EXPIRE,
+	PAXOS_KIND_TOPIC,
+	PAXOS_KIND_LOCK,
 };
 
 /**
@@ -241,6 +247,7 @@ enum {
 	PAXOS_A_GROUP_NEEDS_SNAPSHOT,
 	PAXOS_A_GROUP_CLOSED,
 	PAXOS_A_GROUP_HORIZON,
+	PAXOS_A_GROUP_LOCKED,
 
 	__PAXOS_A_GROUP_MAX
 };

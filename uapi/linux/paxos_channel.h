@@ -55,7 +55,8 @@ struct paxos_channel_run {
  *	call failed or did not take all values
  * @timeout: longest time to wait in ns, 0 = do not wait, 2^63 or more = no limit
  * @n_values: number of values to submit; if 0, the other fields about values are ignored
- * @kind: PAXOS_KIND_VALUE; or PAXOS_KIND_CLOSE, with @n_values 1
+ * @kind: PAXOS_KIND_VALUE, PAXOS_KIND_TOPIC or PAXOS_KIND_LOCK; or PAXOS_KIND_CLOSE, with
+ *	@n_values 1
  * @max_runs: size of @runs
  * @min_done: wait until this many values are done, including those done before the call
  * @text_length: size of @text in bytes

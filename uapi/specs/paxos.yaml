@@ -144,6 +144,14 @@ definitions:
         doc: >-
           End of idle sessions. The bytes name each by its client and its last sequence.
           The sequence of the entry is an instance before which they were last used.
+      -
+        name: topic
+        doc: >-
+          A value with a topic. The first byte is the length of the topic's name.
+          The name and the value follow.
+      -
+        name: lock
+        doc: A request for a lock or an election. Only programs read its bytes.
   -
     type: enum
     name: trim-policy
@@ -504,6 +512,10 @@ attribute-sets:
         name: horizon
         type: u64
         doc: No entry of the kind expire, up to the prefix, has a higher sequence.
+      -
+        name: locked
+        type: u64
+        doc: No entry above this instance, up to the prefix, has the kind lock.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -911,7 +923,9 @@ attribute-sets:
         name: kind
         type: u32
         enum: kind
-        doc: Kind of the values, value (the default), expire, or close, which has no bytes.
+        doc: >-
+          Kind of the values, value (the default), topic, lock, expire, or close,
+          which has no bytes.
   -
     name: run
     name-prefix: paxos-a-run-
@@ -1075,6 +1089,7 @@ operations:
             - needs-snapshot
             - closed
             - horizon
+            - locked
       dump:
         reply: *group-reply
     -

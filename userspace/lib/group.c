@@ -63,6 +63,7 @@ void group_decode(const struct nlmsghdr *nlh, struct paxosnl_group *group)
 	group->keep = nl_u64(tb[PAXOS_A_GROUP_KEEP]);
 	group->needs_snapshot = tb[PAXOS_A_GROUP_NEEDS_SNAPSHOT];
 	group->closed = nl_u64(tb[PAXOS_A_GROUP_CLOSED]);
+	group->locked = nl_u64(tb[PAXOS_A_GROUP_LOCKED]);
 	group->horizon = nl_u64(tb[PAXOS_A_GROUP_HORIZON]);
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 }

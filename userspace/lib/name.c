@@ -60,6 +60,8 @@ const char *paxosnl_kind_name(uint32_t kind)
 		[PAXOS_KIND_CLOSE]		= "close",
 		[PAXOS_KIND_MEMBERSHIP]		= "membership",
 		[PAXOS_KIND_EXPIRE]		= "expire",
+		[PAXOS_KIND_TOPIC]		= "topic",
+		[PAXOS_KIND_LOCK]		= "lock",
 	};
 
 	return NAME(names, kind);

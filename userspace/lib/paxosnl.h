@@ -1142,6 +1142,7 @@ struct paxosnl_address {
  * @boot: number of starts with this journal
  * @needs_snapshot: all members that answer have trimmed the instance after @prefix
  * @closed: no entry above this instance, up to @prefix, closes a session
+ * @locked: no entry above this instance, up to @prefix, is a request for a lock
  * @horizon: no session has expired that was used at this instance or later
  * @why: reason why this node may not propose, NULL = it may
  *
@@ -1197,6 +1198,7 @@ struct paxosnl_group {
 	uint32_t boot;
 	bool needs_snapshot;
 	uint64_t closed;
+	uint64_t locked;
 	uint64_t horizon;
 	const char *why;
 };

@@ -210,7 +210,7 @@ static void entries_after_a_gap_are_refused(void)
 	check(strstr(paxosnl_sessions_error(t), "2 to 4 are missing"));
 	check(feed(t, 1, 7, 1, VALUE, &d) == -EINVAL);
 	check(strstr(paxosnl_sessions_error(t), "instance 1 was read before"));
-	check(feed(t, 2, 7, 2, PAXOS_KIND_EXPIRE + 1, &d) == -EPROTONOSUPPORT);
+	check(feed(t, 2, 7, 2, PAXOS_KIND_LOCK + 1, &d) == -EPROTONOSUPPORT);
 	check(feed(t, 2, 7, 2, 0, &d) == -EPROTONOSUPPORT);
 	/* The refused entries changed nothing. */
 	check(paxosnl_sessions_next(t) == 2);
