@@ -45,8 +45,8 @@ struct step_result {
 };
 
 /*
- * Returns the time of the next tick. If the liveness epoch ended while this leader quiesced, that
- * is now, because the timer may have checked the group too early to wake it.
+ * Returns the time of the next tick. Tick at once if the liveness epoch ended while this leader
+ * quiesced, because the timer may have checked the group too early to wake it.
  */
 static u64 next_tick(const struct paxos_group *group, const struct paxos_event *event)
 {

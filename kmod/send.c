@@ -48,7 +48,7 @@ void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch,
 		const struct paxos_out *out = &ob->out[i];
 		size_t length;
 
-		/* The step itself has processed messages to this node. */
+		/* Skip messages to this node, because the step has handled them. */
 		if (!out->to)
 			continue;
 		length = paxos_outbox_encode(out, scratch->out, sizeof(scratch->out), header);

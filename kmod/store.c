@@ -121,16 +121,20 @@ static int store_read(struct journal_store *store)
 /* The namespace is valid until a grace period after the group is dead. */
 static void store_report_read(struct paxos_group *group, int err)
 {
-	const struct paxos_note failed = {
-		.reason = PAXOS_ALARM_JOURNAL_FAILED,
+	const bool old = !err && READ_ONCE(group->core.hold) == PAXOS_HOLD_OLD;
+	const struct paxos_note alarm = {
+		.reason = old ? PAXOS_ALARM_JOURNAL_OLD : PAXOS_ALARM_JOURNAL_FAILED,
 		.node = group->core.config.node,
 	};
 
+	if (old)
+		pr_err("group %s: the journal is an old copy, so this node does not vote\n",
+		       group->name);
 	rcu_read_lock();
 	if (!READ_ONCE(group->dead)) {
 		paxos_notify_group(group);
-		if (err)
-			paxos_notify_alarm(group, &failed);
+		if (err || old)
+			paxos_notify_alarm(group, &alarm);
 	}
 	rcu_read_unlock();
 }

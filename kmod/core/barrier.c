@@ -17,8 +17,8 @@
 #include "submission.h"
 
 /*
- * The question also goes to a relay once the interval between retransmissions is this many times
- * the first one.
+ * Also ask a relay once the interval between retransmissions has grown by this factor, because the
+ * leader may be out of reach.
  */
 #define RELAY_RETRIES	4
 
@@ -107,8 +107,8 @@ void paxos_barrier_drop(struct paxos_core *core, struct paxos_event *ev, bool ow
  * because a promise above the grant's ballot ends the grant, see paxos_leader_yield().
  *
  * The smaller of the two quorums is enough. A decision at a higher ballot needs a quorum of
- * promises and a quorum of votes. Any set as large as the smaller quorum shares a voter with the
- * larger one.
+ * promises and a quorum of votes. The two sizes add up to more than the number of voters, so a set
+ * of the smaller size meets every quorum of the larger size.
  */
 static bool is_confirmed(const struct paxos_core *core, u64 beat)
 {

@@ -24,6 +24,12 @@ static_assert(sizeof(struct paxos_journal_node) +
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
 #define ROOM_NEW	(ROOM / 4)
 
+/* The disk of a restored machine may have later batches, which its memory would overwrite. */
+static bool may_write(const struct paxos_journal *j, const struct paxos_core *core)
+{
+	return !j->failed && core->hold != PAXOS_HOLD_CLONED;
+}
+
 static bool has_news(const struct paxos_journal *j, const struct paxos_core *core)
 {
 	return j->fresh || core->record > core->durable || core->log.prefix > core->saved ||
@@ -40,7 +46,7 @@ static bool has_news(const struct paxos_journal *j, const struct paxos_core *cor
  */
 u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core)
 {
-	if (j->failed)
+	if (!may_write(j, core))
 		return U64_MAX;
 	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers)
 		return 0;
@@ -96,9 +102,8 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	}
 	if (!j->copy.from.number && ring->head.place - ring->tail.place > j->copy_above) {
 		j->copy.from = ring->head;
-		j->copy.next = 1;
 		/* Higher slots may be above the window of the prefix that this batch saves. */
-		j->copy.last = j->top;
+		j->copy.next = j->top;
 	}
 }
 
@@ -190,7 +195,6 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 		.copy_place = cpu_to_be64(j->copy.from.place),
 		.copy_number = cpu_to_be64(j->copy.from.number),
 		.copy_next = cpu_to_be64(j->copy.next),
-		.copy_last = cpu_to_be64(j->copy.last),
 	};
 
 	memcpy(w.incarnation, core->config.incarnation, PAXOS_ID_BYTES);
@@ -233,13 +237,16 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 		    !put_slot(j, slot, copy->from.number ? ROOM_NEW : ROOM))
 			break;
 	}
-	for (copy->next = max(copy->next, log->trim + 1); copy->next <= copy->last; copy->next++) {
+	/* Go down, so that no copied slot is trimmed meanwhile. Then a copy is at most one log. */
+	for (; copy->next > log->trim; copy->next--) {
 		if (!n-- || j->length > slice)
 			return false;
 		slot = paxos_log_find(log, copy->next);
 		if (slot && !put_slot(j, slot, ROOM))
 			break;
 	}
+	if (copy->next <= log->trim)
+		copy->next = 0;
 	end_slots(j, core);
 	put_node(j, core);
 	return true;
@@ -296,7 +303,7 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 	j->at = now;
 	if (j->supers) {
 		j->supers--;
-	} else if (j->copy.from.number && j->copy.next > j->copy.last) {
+	} else if (j->copy.from.number && !j->copy.next) {
 		j->ring.tail = j->copy.from;
 		j->copy.from.number = 0;
 		j->supers = PAXOS_JOURNAL_SUPERS;
@@ -316,5 +323,5 @@ bool paxos_journal_settle(const struct paxos_journal *j, struct paxos_core *core
 	core->durable = j->durable.record;
 	core->saved = j->durable.prefix;
 	core->batch = j->durable.batch;
-	return has_news(j, core);
+	return may_write(j, core) && has_news(j, core);
 }

@@ -29,13 +29,11 @@ struct paxos_journal_pass {
 /**
  * struct paxos_journal_copy - writes the whole log again, so that older batches are free. P33a
  * @from: first batch with copies; its number is 0 if no copy is under way
- * @next: next instance to copy
- * @last: last instance to copy
+ * @next: highest instance that is not copied yet, 0 = none
  */
 struct paxos_journal_copy {
 	struct paxos_ring_mark from;
 	u64 next;
-	u64 last;
 };
 
 /**

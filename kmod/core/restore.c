@@ -319,8 +319,7 @@ static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct
 	if (be64_to_cpu(w->copy_number) > j->ring.tail.number) {
 		j->copy.from.place = be64_to_cpu(w->copy_place);
 		j->copy.from.number = be64_to_cpu(w->copy_number);
-		j->copy.next = be64_to_cpu(w->copy_next);
-		j->copy.last = min(be64_to_cpu(w->copy_last), core->log.top);
+		j->copy.next = min(be64_to_cpu(w->copy_next), core->log.top);
 	}
 	return err;
 }

@@ -7,7 +7,7 @@
 static_assert(sizeof(struct paxos_journal_super) == 88, "no holes");
 static_assert(sizeof(struct paxos_journal_batch) == 32, "no holes");
 static_assert(sizeof(struct paxos_journal_slot) == 64, "no holes");
-static_assert(sizeof(struct paxos_journal_node) == 184, "no holes");
+static_assert(sizeof(struct paxos_journal_node) == 176, "no holes");
 static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 
 /* Bytes for the superblocks, the unused end of the ring, and batches that are not full. */

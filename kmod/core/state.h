@@ -247,8 +247,8 @@ struct paxos_seen {
 enum paxos_hold {
 	PAXOS_HOLD_NONE,
 	PAXOS_HOLD_STARTING,	/* no quorum has answered since the node read its journal */
-	PAXOS_HOLD_CLONED,	/* the machine was cloned or restored while it ran */
 	PAXOS_HOLD_OLD,		/* a member has seen a batch that the journal lacks */
+	PAXOS_HOLD_CLONED,	/* the machine was cloned or restored while it ran */
 	PAXOS_HOLD_FAILED,	/* a write has failed */
 };
 

@@ -279,6 +279,17 @@ static void promise_after_a_saved_vote_survives(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare(b, 2, 1, true), PAXOS_REASON_BALLOT);
 }
 
+static void repeated_prepare_is_answered_after_a_crash(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	prepare(b, 2, 5, false);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, prepare(b, 2, 5, false), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_PROMISE), 1);
+}
+
 static void one_write_answers_a_whole_window(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -317,6 +328,19 @@ static void vote_for_another_value_does_not_become_chosen(struct kunit *test)
 	write_all(b);
 	restart(b);
 	expect_value(b, 1, true, 12);
+}
+
+static void ballot_of_a_vote_for_another_value_stays_promised(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const struct paxos_slot *slot;
+
+	put(b, 2, 3, 11, 8);
+	put(b, 2, 0, 12, 8);
+	write_all(b);
+	restart(b);
+	slot = paxos_log_find(&b->core->log, 2);
+	KUNIT_EXPECT_EQ(test, paxos_acceptor_promised(b->core, slot), ballot(3));
 }
 
 static void ballot_of_a_trimmed_vote_survives(struct kunit *test)
@@ -417,6 +441,28 @@ static void journal_that_ends_before_its_superblock_is_damaged(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
 }
 
+static void journal_that_ends_before_its_newer_superblock_is_damaged(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	bed_write(&b->disk, paxos_ring_write_super(&b->j.ring, b->j.buf), 1);
+	b->block[b->last] = NULL;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void new_journal_ignores_the_batches_of_an_earlier_one(struct kunit *test)
+{
+	static const u8 id[16] = "another journal";
+	struct bed *b = new_bed(test);
+	int i;
+
+	paxos_ring_make(&b->j.ring, id, BLOCKS);
+	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
+		bed_write(&b->disk, paxos_ring_write_super(&b->j.ring, b->j.buf), 1);
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	KUNIT_EXPECT_FALSE(test, paxos_core_has_identity(b->core));
+}
+
 static void one_damaged_superblock_is_repaired(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -429,6 +475,18 @@ static void one_damaged_superblock_is_repaired(struct kunit *test)
 	b->block[0][at] ^= 1;
 	b->block[1][at] ^= 1;
 	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
+static void damaged_superblock_after_a_turn_loses_no_vote(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	while (b->j.ring.head.place <= b->j.ring.blocks)
+		write_once(b, 0);
+	b->block[b->j.ring.generation % PAXOS_JOURNAL_SUPERS] = NULL;
+	restart(b);
+	expect_value(b, 1, false, 11);
 }
 
 static void start_fails_with_its_disk(struct kunit *test)
@@ -519,7 +577,48 @@ static void copy_has_its_last_vote(struct kunit *test)
 	while (!b->j.ring.tail.place || b->j.supers)
 		write_once(b, 0);
 	restart(b);
-	expect_value(b, 15, false, 11);
+	for (s = 1; s <= 15; s++)
+		expect_value(b, s, false, 11);
+}
+
+/* P33a: the node catches up below its highest slot, and trims its log to make room for that. */
+static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s, begin;
+	int i;
+
+	for (s = 1; s <= 24; s++)
+		put(b, s, 0, 11, PAXOS_VALUE_MAX);
+	put(b, 24 + CLUSTER_WINDOW, 1, 12, 8);
+	while (!b->j.copy.from.number)
+		write_once(b, 0);
+	begin = b->j.copy.from.place;
+	while (b->j.copy.from.number) {
+		KUNIT_ASSERT_EQ(test, trim(b, min(b->core->log.trim + 6, s - 1), true), 0);
+		cluster_tick(b->node, b->core->now);
+		for (i = 0; i < 6 && s < 24 + CLUSTER_WINDOW; i++)
+			put(b, s++, 0, 11, PAXOS_VALUE_MAX);
+		write_once(b, 0);
+	}
+	KUNIT_EXPECT_LT(test, b->j.ring.head.place - begin, 2 * LOG_SIZE / BLOCK);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_EQ(test, b->core->log.prefix, s - 1);
+	expect_value(b, 24 + CLUSTER_WINDOW, false, 12);
+}
+
+/* P33b: the disk may be newer than the memory. */
+static void restored_machine_writes_nothing(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 0, 11, 8);
+	cluster_step(b->node, &ev);
+	hello(b, 2, 0, b->core->batch + 1000);
+	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), U64_MAX);
+	KUNIT_EXPECT_FALSE(test, paxos_journal_settle(&b->j, b->core));
 }
 
 static void vote_behind_a_pass_is_in_the_next_one(struct kunit *test)
@@ -625,6 +724,19 @@ static void restarted_node_votes_after_a_quorum_has_answered(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare(b, 1, 1, false), PAXOS_REASON_NON_VOTING);
 	cluster_tick(b->node, 2100);
 	KUNIT_EXPECT_EQ(test, prepare(b, 1, 1, false), PAXOS_REASON_OK);
+}
+
+static void restarted_node_waits_for_the_larger_quorum(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	b->core->membership.options.quorum.phase_1 = 3;
+	hello(b, 2, 0, 0);
+	cluster_tick(b->node, 1000);
+	KUNIT_EXPECT_EQ(test, b->core->hold, PAXOS_HOLD_STARTING);
+	hello(b, 3, 0, 0);
+	KUNIT_EXPECT_EQ(test, b->core->hold, PAXOS_HOLD_NONE);
 }
 
 static void old_journal_never_votes(struct kunit *test)
@@ -800,9 +912,11 @@ static void group_from_an_old_journal_is_recovered_and_survives(struct kunit *te
 static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(promises_votes_and_values_survive_a_crash),
 	KUNIT_CASE(promise_after_a_saved_vote_survives),
+	KUNIT_CASE(repeated_prepare_is_answered_after_a_crash),
 	KUNIT_CASE(one_write_answers_a_whole_window),
 	KUNIT_CASE(votes_wait_for_the_last_batch_of_a_pass),
 	KUNIT_CASE(vote_for_another_value_does_not_become_chosen),
+	KUNIT_CASE(ballot_of_a_vote_for_another_value_stays_promised),
 	KUNIT_CASE(ballot_of_a_trimmed_vote_survives),
 	KUNIT_CASE(horizon_of_a_trimmed_log_survives),
 	KUNIT_CASE(torn_tail_is_cut),
@@ -810,13 +924,18 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(last_batch_in_another_place_is_damage),
 	KUNIT_CASE(batch_of_another_history_is_damage),
 	KUNIT_CASE(journal_that_ends_before_its_superblock_is_damaged),
+	KUNIT_CASE(journal_that_ends_before_its_newer_superblock_is_damaged),
+	KUNIT_CASE(new_journal_ignores_the_batches_of_an_earlier_one),
 	KUNIT_CASE(one_damaged_superblock_is_repaired),
+	KUNIT_CASE(damaged_superblock_after_a_turn_loses_no_vote),
 	KUNIT_CASE(start_fails_with_its_disk),
 	KUNIT_CASE(journal_that_does_not_fit_the_group_is_refused),
 	KUNIT_CASE(old_promises_survive_turns_of_the_ring),
 	KUNIT_CASE(copy_of_a_full_log_goes_on_after_each_crash),
 	KUNIT_CASE(copy_that_begins_at_a_start_has_all_slots),
 	KUNIT_CASE(copy_has_its_last_vote),
+	KUNIT_CASE(copy_stays_short_while_the_log_moves_on),
+	KUNIT_CASE(restored_machine_writes_nothing),
 	KUNIT_CASE(vote_behind_a_pass_is_in_the_next_one),
 	KUNIT_CASE(half_of_a_pass_saves_half_of_the_prefix),
 	KUNIT_CASE(damage_at_the_end_of_a_turn_is_refused),
@@ -825,6 +944,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(failed_write_silences_the_acceptor),
 	KUNIT_CASE(hold_ends_the_lead),
 	KUNIT_CASE(restarted_node_votes_after_a_quorum_has_answered),
+	KUNIT_CASE(restarted_node_waits_for_the_larger_quorum),
 	KUNIT_CASE(old_journal_never_votes),
 	KUNIT_CASE(vote_in_flight_is_not_sent_after_a_late_witness),
 	KUNIT_CASE(new_batches_do_not_hide_an_old_journal_from_a_late_witness),

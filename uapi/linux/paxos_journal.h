@@ -120,8 +120,7 @@ struct paxos_journal_slot {
  * @highest: highest ballot that the node has seen or handed out
  * @copy_place: place of the batch where a copy of the log began
  * @copy_number: number of that batch, 0 = no copy is under way
- * @copy_next: next instance to copy
- * @copy_last: last instance to copy
+ * @copy_next: highest instance that is not copied yet, 0 = none
  *
  * The batch ends with a slot for the change of the membership that is in force at @trim, and one
  * for the change that is pending there. Each may be missing.
@@ -149,7 +148,6 @@ struct paxos_journal_node {
 	__be64	copy_place;
 	__be64	copy_number;
 	__be64	copy_next;
-	__be64	copy_last;
 };
 
 /**
