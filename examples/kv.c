@@ -121,21 +121,29 @@ static int load(FILE *file, void *data)
 int main(int argc, char **argv)
 {
 	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
-	struct paxosnl_reader *reader;
-	int rc, before = 0;
+	enum paxosnl_status status;
+	struct paxosnl_log *log;
+	bool stalled = false;
 
-	if (argc != 2 || paxosnl_reader_open(&reader, argv[1], &app, NULL)) {
-		fputs("usage: kv GROUP, as root and with the module loaded\n", stderr);
+	if (argc != 2 || paxosnl_log_open(&log, argv[1]) || paxosnl_log_follow(log, &app, NULL)) {
+		fprintf(stderr, "kv: %s\n", argc != 2 ? "usage: kv GROUP" : paxosnl_log_error(log));
 		return 1;
 	}
 	do {
-		rc = paxosnl_reader_run(reader, 10000);
-		if ((rc && rc != before) || (!rc && must_save && paxosnl_reader_save(reader)))
-			fprintf(stderr, "kv: %s\n", paxosnl_reader_error(reader));
+		status = paxosnl_log_run(log, 1000);
+		if (status == PAXOSNL_FAILED && errno == ENOSPC) {
+			fprintf(stderr, "kv: %s\n", paxosnl_log_error(log));
+			status = PAXOSNL_OK;
+		}
+		if (!status && must_save && paxosnl_log_save(log))
+			fprintf(stderr, "kv: %s\n", paxosnl_log_error(log));
 		must_save = false;
-		before = rc;
+		if (!status && !stalled && paxosnl_log_stalled(log))
+			fprintf(stderr, "kv: %s\n", paxosnl_log_stalled(log));
+		stalled = paxosnl_log_stalled(log);
 		fflush(stdout);
-	} while (!rc || rc == -ENODATA || rc == -EINTR || rc == -ENOSPC);
-	paxosnl_reader_close(reader);
+	} while (!status);
+	fprintf(stderr, "kv: %s\n", paxosnl_log_error(log));
+	paxosnl_log_close(log);
 	return 1;
 }

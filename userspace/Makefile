@@ -108,10 +108,14 @@ $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 # Keep the objects of the tests.
 .SECONDARY:
 
-# This test replaces the kernel.
-replaced := paxosnl_open paxosnl_close paxosnl_subscribe paxosnl_event_read paxosnl_group_get \
-	    paxosnl_entry_dump base_get base_put base_derive_key fsync recv
-$(build)/snapshot_test: override LDFLAGS += $(replaced:%=-Wl,--wrap=%)
+# These tests replace the kernel, and the second one also the clocks.
+replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
+wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
+comma := ,
+$(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv)
+$(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(addprefix paxosnl_, \
+	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
+	channel_open channel_close channel_fd channel_error channel_enter))
 
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(static)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
@@ -128,7 +132,7 @@ check:
 .PHONY: install
 install: all
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(LIBDIR)/pkgconfig \
-		$(DESTDIR)$(INCLUDEDIR)/linux $(DESTDIR)$(MANDIR)/man8 \
+		$(DESTDIR)$(INCLUDEDIR)/linux $(DESTDIR)$(MANDIR)/man3 $(DESTDIR)$(MANDIR)/man8 \
 		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)/etc/paxos \
 		$(DESTDIR)/var/lib/paxos
 	$(INSTALL) -m 755 $(build)/paxosctl $(DESTDIR)$(SBINDIR)/
@@ -143,6 +147,7 @@ install: all
 	sed 's/paxos 0.1/paxos $(VERSION)/' $(here)man/paxosctl.8 \
 		>$(DESTDIR)$(MANDIR)/man8/paxosctl.8
 	chmod 644 $(DESTDIR)$(MANDIR)/man8/paxosctl.8
+	$(INSTALL) -m 644 $(here)man/libpaxosnl.3 $(DESTDIR)$(MANDIR)/man3/
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
 	for unit in paxos@ paxos-leader@ paxos-snapshot@; do \

@@ -31,7 +31,8 @@ cluster := cluster.c host.c hostile.c lead.c program.c watch.c $(core) $(port)
 journal := journal.c program.c $(core) $(port)
 proposer := proposer.c program.c $(LIB)/proposer.c $(LIB)/rule.c
 netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c)
-args := args.c kernel.c $(wildcard $(LIB)/*.c) $(filter-out %/stop.c,$(wildcard $(CTL)/*.c)) \
+args := args.c kernel.c $(wildcard $(LIB)/*.c) \
+	$(filter-out %/stop.c %/guard.c,$(wildcard $(CTL)/*.c)) \
 	$(CORE)/digest.c $(CORE)/ring.c
 
 all: $(fuzzers:%=$(O)/%)

@@ -39,6 +39,10 @@ void stop_on_signals(void)
 {
 }
 
+void stop_after_writes(void)
+{
+}
+
 bool stop_asked(void)
 {
 	return kernel_is_used_up();
@@ -49,6 +53,28 @@ bool stop_unread(const struct ctl *ctl)
 {
 	(void)ctl;
 	return false;
+}
+
+/* guard.c would run words of the input as a command. */
+int guard_check(void)
+{
+	return EXIT_DONE;
+}
+
+int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl)
+{
+	(void)g, (void)argv, (void)until, (void)ttl;
+	return fail("cannot start the command");
+}
+
+void guard_tell(struct guard *g, uint64_t until, bool terminate)
+{
+	(void)g, (void)until, (void)terminate;
+}
+
+int guard_finish(struct guard *g)
+{
+	return g->fd;
 }
 
 /* Read the next word. Returns false at the end of the list. */

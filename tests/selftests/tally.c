@@ -6,7 +6,6 @@
  *
  * tally GROUP FIRST LAST: propose these numbers, each as a client of its own.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -73,17 +72,15 @@ static int propose(const char *group, long first, long last)
 
 int main(int argc, char **argv)
 {
-	const struct paxosnl_application app = { apply, save, load };
-	struct paxosnl_reader *reader;
-	int rc;
+	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
+	struct paxosnl_log *log;
 
 	if (argc == 4)
 		return propose(argv[1], atol(argv[2]), atol(argv[3]));
-	if (argc != 2 || paxosnl_reader_open(&reader, argv[1], &app, &state))
+	if (argc != 2 || paxosnl_log_open(&log, argv[1]) || paxosnl_log_follow(log, &app, &state))
 		return 1;
-	do
-		rc = paxosnl_reader_run(reader, 1000);
-	while (!rc || rc == -ENODATA);
-	fprintf(stderr, "%s\n", paxosnl_reader_error(reader));
+	while (!paxosnl_log_run(log, 1000))
+		continue;
+	fprintf(stderr, "%s\n", paxosnl_log_error(log));
 	return 1;
 }

@@ -9,10 +9,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 #include <time.h>
 
 #include "election.h"
+#include "expirer.h"
 #include "nl.h"
 
 /* Most actions that wait. Reading the state runs many steps, and each may add actions. */
@@ -22,6 +24,7 @@ struct paxosnl_candidate {
 	struct paxosnl *nl;
 	struct paxosnl *events;
 	struct election machine;
+	struct expirer expirer;
 	struct election_report *reports;
 	struct election_action actions[CANDIDATE_ACTIONS];
 	unsigned int begin;
@@ -388,6 +391,7 @@ int paxosnl_candidate_open(struct paxosnl_candidate **cp, const char *group,
 		return -ENOMEM;
 	memcpy(c->group, group, length);
 	rc = paxosnl_open(&c->nl);
+	expirer_init(&c->expirer, c->nl, c->group);
 	if (!rc)
 		rc = paxosnl_open(&c->events);
 	if (rc) {
@@ -410,6 +414,7 @@ void paxosnl_candidate_close(struct paxosnl_candidate *c)
 {
 	if (!c)
 		return;
+	expirer_clear(&c->expirer);
 	paxosnl_close(c->nl);
 	paxosnl_close(c->events);
 	free(c->reports);
@@ -426,6 +431,12 @@ bool paxosnl_candidate_refused(const struct paxosnl_candidate *c)
 	return c->refused;
 }
 
+void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb cb, void *data)
+{
+	c->expirer.cb = cb;
+	c->expirer.data = data;
+}
+
 /* Wait until an event comes, the state machine needs its timer, or the time is up. */
 static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 {
@@ -433,7 +444,7 @@ static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 		{ .fd = paxosnl_fd(c->nl), .events = POLLIN },
 		{ .fd = paxosnl_fd(c->events), .events = POLLIN },
 	};
-	uint64_t wake = election_wake(&c->machine);
+	uint64_t wake = MIN(election_wake(&c->machine), c->expirer.wake);
 	uint64_t now = nl_now();
 	struct timespec wait = { 0 };
 
@@ -472,6 +483,8 @@ int paxosnl_candidate_run(struct paxosnl_candidate *c, unsigned int timeout,
 			candidate_step(c, &timer);
 			candidate_execute_all(c);
 		}
+		if (!c->rc && nl_now() >= c->expirer.wake)
+			expirer_step(&c->expirer);
 	} while (!c->rc && !rc && nl_now() < until);
 	return c->rc ? c->rc : rc;
 }

@@ -51,15 +51,21 @@ static int session_look(struct paxosnl *nl, const char *name, unsigned int timeo
 	return rc;
 }
 
+/* Can the next value use this session without a look at the group? */
+bool session_is_fresh(const struct paxosnl_session *s)
+{
+	return s->client && !s->closed && s->instance && nl_now() - s->used < SESSION_FRESH;
+}
+
 int paxosnl_session_begin(struct paxosnl *nl, const char *group, unsigned int timeout,
 			  struct paxosnl_session *s)
 {
-	const bool usable = s->client && !s->closed, fresh = nl_now() - s->used < SESSION_FRESH;
+	const bool usable = s->client && !s->closed, fresh = session_is_fresh(s);
 	struct paxosnl_group g;
 	int rc;
 
 	s->used = nl_now();
-	if (usable && fresh && s->instance)
+	if (fresh)
 		return 0;
 	rc = session_look(nl, group, timeout, &g);
 	if (rc)

@@ -122,6 +122,7 @@ int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 uint64_t nl_now(void);
+uint64_t nl_uptime(void);
 
 /* Index the attributes of a message by type, and ignore types above max. */
 void nl_parse(const struct nlmsghdr *nlh, const struct nlattr **tb,

@@ -2,35 +2,23 @@
 /*
  * libpaxosnl - use and configure paxos.ko over generic netlink.
  *
- * Which calls for which purpose:
+ * Applications need only part 1 of this header. libpaxosnl(3) has a complete program.
  *
- *	append one value to the log	paxosnl_propose()
- *	append many values		paxosnl_channel_enter(), paxosnl_submitter_open()
- *	read the log			paxosnl_entry_dump(), paxosnl_barrier() before it for
- *					a linearizable read
- *	apply each value exactly once	paxosnl_reader_run(), which also makes snapshots
- *	wait for entries and alarms	paxosnl_subscribe(), paxosnl_event_read()
- *	set up a group			paxosnl_group_new(), paxosnl_member_new(),
- *					paxosnl_group_init()
- *	let this node lead a group	paxosnl_candidate_run()
- *	write another proposer		paxosnl_ballot_get()
+ *	open a group			paxosnl_log_open()
+ *	append one value, and wait	paxosnl_log_append()
+ *	append many values		paxosnl_log_submit(), paxosnl_log_flush()
+ *	settle an unknown outcome	paxosnl_log_resolve()
+ *	apply each value once		paxosnl_log_follow(), paxosnl_log_run()
+ *	read the latest state		paxosnl_log_sync()
+ *	take a lock			paxosnl_lock_open(), paxosnl_lock_wait()
+ *	elect one process		paxosnl_election_open(), paxosnl_log_claims()
+ *	use an event loop		paxosnl_log_fd()
  *
- * Rules for all of them:
+ * Part 2 has the single requests of the kernel, and the parts from which part 1 is made.
  *
- * - Functions that return int return 0, or a negative errno. The text that explains the
- *   error is in the "_error" function of the same object.
- * - Without CAP_NET_ADMIN, a process can only get groups, members, leaders and counters.
- * - One thread at a time may use an object, unless a function says otherwise. The library
- *   has no threads, no signal handlers and no state outside its objects.
- * - Descriptors are closed on exec. After fork() only one of the two processes may use an
- *   object, because both have the same socket.
- * - A request waits for the kernel's reply and not for the network. The reply is normally
- *   there at once. After 500 ms without it the request fails with -ETIMEDOUT, and it may
- *   have taken effect. A dump waits up to 30 s for each part.
- * - Strings and bytes in the results are in the handle's buffer. They are valid until the
- *   callback returns, or, outside a callback, until the next call on the handle.
- * - The callback of a "_get" or "_dump" function must not call functions on the same
- *   handle. They fail with -EBUSY.
+ * One thread at a time may use an object, unless a function says otherwise. The library has no
+ * threads, no signal handlers and no state outside its objects. Descriptors are closed on exec.
+ * After fork() only one of the two processes may use or close an object.
  */
 #ifndef PAXOSNL_H
 #define PAXOSNL_H
@@ -48,6 +36,507 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/*
+ * Part 1: the log, locks and elections for applications
+ *
+ * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN. The voters of
+ * the group must run "paxosctl leader run".
+ *
+ * The handle works only inside paxosnl_log_run() and inside the functions that block. There it
+ * sends values, renews locks and calls callbacks. A callback must not call these functions, nor
+ * paxosnl_log_save() or paxosnl_log_claims(): they fail with EDEADLK. It must not close the handle.
+ */
+
+/**
+ * enum paxosnl_status - the result of a call; paxosctl has the same exit statuses
+ * @PAXOSNL_OK: done
+ * @PAXOSNL_FAILED: a fault of this program or host, such as a wrong argument or a full disk. No
+ *	value was appended.
+ * @PAXOSNL_REFUSED: the kernel or the group has refused. No value was appended, so the program may
+ *	try again.
+ * @PAXOSNL_NOT_KNOWN: the group has not answered. A value may be applied, now or later. Do not
+ *	append it again before paxosnl_log_resolve() has returned PAXOSNL_REFUSED.
+ *
+ * After any result but PAXOSNL_OK, errno has the cause and paxosnl_log_error() has a text.
+ */
+enum paxosnl_status {
+	PAXOSNL_OK,
+	PAXOSNL_FAILED,
+	PAXOSNL_REFUSED,
+	PAXOSNL_NOT_KNOWN,
+};
+
+#define PAXOSNL_IN_FLIGHT	1024	/* most values of a handle without a result */
+#define PAXOSNL_NAME_MAX	255	/* most bytes in the name of a topic, lock or election */
+#define PAXOSNL_TTL_MIN		100	/* shortest time to live of a lock in ms */
+#define PAXOSNL_ALL_TOPICS	"*"
+
+struct paxosnl_log;
+
+/**
+ * paxosnl_log_open - open a group in the network namespace of the calling thread
+ * @logp: set to the handle, also after an error; pass it to paxosnl_log_error() and close it then
+ * @group: name of the group
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED if there is no such group; or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *group);
+
+/**
+ * paxosnl_log_close - close a handle and its locks
+ * @log: the handle, or NULL
+ *
+ * Blocks until the locks are released, for the handle's timeout at most. Values without a result
+ * get none, and may or may not be applied. So call paxosnl_log_flush() first.
+ */
+void paxosnl_log_close(struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_error - get the text of the last error
+ * @log: the handle
+ *
+ * Return: the text, valid until the next call on the handle or its locks.
+ */
+const char *paxosnl_log_error(const struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_set_timeout - set how long later calls wait for the group
+ * @log: the handle
+ * @timeout: time for each value or barrier in ms; 10,000 at first
+ *
+ * A value gets no result before the values that were submitted earlier have theirs.
+ */
+void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
+
+/**
+ * paxosnl_log_run - wait for work, and do it
+ * @log: the handle
+ * @timeout: longest wait in ms, 0 = do not wait
+ *
+ * Returns after some work, after a signal, and after a second at the latest. So call it in a loop.
+ * Its errors are those of paxosnl_log_follow().
+ *
+ * Return: PAXOSNL_OK, also if nothing happened. After an error of the disk, such as ENOSPC, the
+ * application goes on and saves later. ENOENT means that the group is gone, perhaps for a restart.
+ * Close the handle and empty the application's state after these: ECANCELED if one of its functions
+ * failed; EBADMSG if the snapshot was damaged; ESTALE if another group has the name now; ERANGE if
+ * values were trimmed before an application without a state got them.
+ */
+enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeout);
+
+/**
+ * paxosnl_log_fd - get a descriptor for poll() or epoll
+ * @log: the handle
+ *
+ * Call paxosnl_log_run() with a timeout of 0 whenever the descriptor is readable. It also becomes
+ * readable for the timers of the handle.
+ *
+ * Return: the descriptor, which belongs to the handle and never changes; or -1 with errno set.
+ */
+int paxosnl_log_fd(struct paxosnl_log *log);
+
+/*
+ * Appending values
+ *
+ * All nodes apply the values of a handle once, and in the order of the calls, even if the leader
+ * changes. If a value does not get PAXOSNL_OK, neither does any value that is in flight behind it.
+ * Each of these can only be applied if those before it are.
+ */
+
+/**
+ * struct paxosnl_receipt - the result of a value or of a barrier
+ * @status: the result
+ * @error: the cause as a positive errno, for example ETIMEDOUT or ENOSPC; 0 for PAXOSNL_OK
+ * @instance: place of the value in the log; 0 = none, or the instance is trimmed already
+ * @client: together with @sequence, names the value in its entry and for paxosnl_log_resolve(); 0
+ *	if the value was refused or has failed
+ * @sequence: the client's number of the value
+ * @why: text for @error; valid until the callback returns, or until the next call on the handle
+ */
+struct paxosnl_receipt {
+	enum paxosnl_status status;
+	int error;
+	uint64_t instance;
+	uint64_t client;
+	uint64_t sequence;
+	const char *why;
+};
+
+typedef void (*paxosnl_done_cb)(const struct paxosnl_receipt *receipt, void *data);
+
+/**
+ * paxosnl_log_append - append a value, and block until it has a result
+ * @log: the handle
+ * @topic: its topic, NULL = none
+ * @value: its bytes
+ * @length: number of bytes, at most PAXOS_VALUE_MAX; with a topic, strlen(@topic) + 1 less
+ * @receipt: set to the result, or NULL
+ *
+ * The application of this handle may get the value only after this call. paxosnl_log_sync() waits
+ * for that.
+ *
+ * Return: the status of the receipt.
+ */
+enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topic,
+				       const void *value, size_t length,
+				       struct paxosnl_receipt *receipt);
+
+/**
+ * paxosnl_log_submit - append a value without waiting
+ * @log: the handle
+ * @topic: as in paxosnl_log_append()
+ * @value: its bytes, which are copied
+ * @length: as in paxosnl_log_append()
+ * @done: called once with the result, unless this function fails; NULL = paxosnl_log_flush()
+ *	reports it
+ * @data: passed to @done
+ *
+ * The value is sent when the handle runs next, together with the others.
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EAGAIN if PAXOSNL_IN_FLIGHT values have no result yet,
+ * so call paxosnl_log_run() and try again; or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topic,
+				       const void *value, size_t length, paxosnl_done_cb done,
+				       void *data);
+
+/**
+ * paxosnl_log_flush - block until all values and all releases of locks have a result
+ * @log: the handle
+ *
+ * Return: the first error since the last flush, among the releases and the values without a
+ * callback. Other values may have been applied.
+ */
+enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_resolve - block until it is certain whether a value is applied
+ * @log: any handle of the group, also one of another process or node
+ * @receipt: names the value by its client and sequence; set to the result
+ *
+ * If the value is not applied yet, an entry in the log makes sure that it never will be, nor any
+ * later value of its client. Ask within ten minutes, because nodes forget idle clients.
+ *
+ * Return: PAXOSNL_OK if the value is applied; PAXOSNL_REFUSED if it never will be, so it can be
+ * appended again; PAXOSNL_NOT_KNOWN if the group has not answered, or with ESTALE if it has
+ * forgotten the client; or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_receipt *receipt);
+
+/*
+ * Following the log
+ *
+ * An application gets each value once, in the same order on all nodes. If it builds a state from
+ * them, the handle saves that state before the log is full, and loads it in place of trimmed
+ * values. Set "trim after-snapshot" for such a group.
+ */
+
+/**
+ * struct paxosnl_entry - one decided instance
+ * @group_id: id of the group
+ * @group: name of the group
+ * @instance: the instance, 0 = there is no entry, only @trimmed
+ * @client: client that made the value
+ * @sequence: the client's number of the value, from 1
+ * @digest: keyed hash of kind, length and bytes
+ * @kind: enum paxos_kind
+ * @length: bytes of the value
+ * @value: the bytes, without a final zero
+ * @hash: running hash of the log at this instance, equal on all nodes
+ * @previous: the instance before this one; it is not @instance - 1 if the group was recovered in
+ *	between, because the numbers jump there
+ * @trimmed: in a dump, the trim point if the dump skipped trimmed instances before this
+ *	entry, 0 = it skipped none
+ * @topic: for an application, the topic of the value; NULL = none
+ */
+struct paxosnl_entry {
+	uint32_t group_id;
+	const char *group;
+	uint64_t instance;
+	uint64_t client;
+	uint64_t sequence;
+	uint64_t digest;
+	uint32_t kind;
+	uint32_t length;
+	const void *value;
+	uint64_t hash;
+	uint64_t previous;
+	uint64_t trimmed;
+	const char *topic;
+};
+
+typedef int (*paxosnl_entry_cb)(const struct paxosnl_entry *entry, void *data);
+
+/* Writes or reads the whole state of an application. Returns 0 on success. Must not close @file. */
+typedef int (*paxosnl_state_cb)(FILE *file, void *data);
+
+/**
+ * struct paxosnl_application - the functions of an application; each returns 0 on success
+ * @apply: apply one value; this must have the same effect on all nodes. The entry is valid until
+ *	the function returns.
+ * @save: write the state; NULL = this process makes no snapshots. Only one kind of application of
+ *	a group may make them.
+ * @load: replace the state by one that @save wrote at any node; may be called at any time. NULL =
+ *	there is no state.
+ * @topic: @apply gets the values with this topic; NULL = those without one; PAXOSNL_ALL_TOPICS =
+ *	all values
+ * @from: without @load, the first instance that @apply wants; 0 = the oldest one that this node
+ *	can deliver, which depends on its trims and snapshots
+ */
+struct paxosnl_application {
+	paxosnl_entry_cb apply;
+	paxosnl_state_cb save;
+	paxosnl_state_cb load;
+	const char *topic;
+	uint64_t from;
+};
+
+/**
+ * paxosnl_log_follow - give the handle an application whose state is empty
+ * @log: the handle; it can have one application
+ * @app: the application, which is copied
+ * @data: passed to the functions of @app
+ *
+ * The handle calls them whenever it runs. It saves a snapshot after the first entries, and whenever
+ * the entries since the last one fill a quarter of the log.
+ *
+ * Return: PAXOSNL_OK, or an error; then nothing has changed.
+ */
+enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
+				       const struct paxosnl_application *app, void *data);
+
+/**
+ * paxosnl_log_instance - get the instance of the application's state
+ * @log: the handle
+ *
+ * Return: the last instance that was applied or skipped, 0 = none.
+ */
+uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_stalled - tell why the application gets no values
+ * @log: the handle
+ *
+ * Waiting for a snapshot, or for the node to join its group, is no error of paxosnl_log_run().
+ *
+ * Return: a text for the operator, or NULL if this node delivers all that it has.
+ */
+const char *paxosnl_log_stalled(const struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_sync - block until the application has the latest state
+ * @log: the handle
+ *
+ * Afterwards the application has every value that any program at any node had seen, or had got
+ * PAXOSNL_OK for, before the call. So a read of its state is linearizable.
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_NOT_KNOWN if no leader has answered in time; or an error of
+ * paxosnl_log_run().
+ */
+enum paxosnl_status paxosnl_log_sync(struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_barrier - do the same as paxosnl_log_sync() without waiting
+ * @log: the handle
+ * @done: called once with the result, unless this function fails
+ * @data: passed to @done
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb done, void *data);
+
+/**
+ * paxosnl_log_save - save a snapshot of the application now, for example for a backup
+ * @log: the handle
+ *
+ * Return: PAXOSNL_OK if the snapshot is durable, or an error.
+ */
+enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log);
+
+/*
+ * Locks and elections
+ *
+ * A lock has a queue of claims, and the first one holds it. The handle renews each claim after a
+ * quarter of its time to live, but only while it runs. A claim that is not renewed expires. An
+ * election is a lock whose claims have a value. Locks and elections with equal names are unrelated.
+ *
+ * A process can be paused right after it has checked its lock. So pass the token to the resource
+ * with each request, and let the resource refuse tokens below the highest one that it has seen.
+ */
+
+struct paxosnl_lock;
+
+/**
+ * enum paxosnl_lock_state - the state of a claim at its owner; the last two are final
+ * @PAXOSNL_LOCK_WAITING: it does not hold the lock yet
+ * @PAXOSNL_LOCK_HELD: it holds the lock
+ * @PAXOSNL_LOCK_LOST: it held the lock, and was not renewed in time
+ * @PAXOSNL_LOCK_DENIED: it will not get the lock; paxosnl_lock_wait() says why
+ */
+enum paxosnl_lock_state {
+	PAXOSNL_LOCK_WAITING,
+	PAXOSNL_LOCK_HELD,
+	PAXOSNL_LOCK_LOST,
+	PAXOSNL_LOCK_DENIED,
+};
+
+/**
+ * paxosnl_lock_open - join the queue of a lock, without waiting
+ * @log: the handle
+ * @name: name of the lock
+ * @ttl: time to live in ms; it should be many times as long as a change of the leader
+ * @lockp: set to the claim, or to NULL on error
+ *
+ * Each call makes a claim of its own, so a program that opens a lock twice waits for itself.
+ *
+ * Return: PAXOSNL_OK, or an error; then nothing has changed.
+ */
+enum paxosnl_status paxosnl_lock_open(struct paxosnl_log *log, const char *name, unsigned int ttl,
+				      struct paxosnl_lock **lockp);
+
+/**
+ * paxosnl_lock_try - ask for a lock only if it is free, without waiting
+ * @log: the handle
+ * @name: name of the lock
+ * @ttl: as in paxosnl_lock_open()
+ * @lockp: set to the claim, or to NULL on error
+ *
+ * paxosnl_lock_wait() has the answer within twice the handle's timeout.
+ *
+ * Return: as paxosnl_lock_open().
+ */
+enum paxosnl_status paxosnl_lock_try(struct paxosnl_log *log, const char *name, unsigned int ttl,
+				     struct paxosnl_lock **lockp);
+
+/**
+ * paxosnl_election_open - stand in an election, without waiting
+ * @log: the handle
+ * @name: name of the election
+ * @value: text for other programs, such as an address, of at most PAXOSNL_NAME_MAX bytes; or NULL
+ * @ttl: as in paxosnl_lock_open()
+ * @lockp: set to the claim, or to NULL on error; it holds the lock while this process is elected
+ *
+ * Return: as paxosnl_lock_open().
+ */
+enum paxosnl_status paxosnl_election_open(struct paxosnl_log *log, const char *name,
+					  const char *value, unsigned int ttl,
+					  struct paxosnl_lock **lockp);
+
+/**
+ * paxosnl_lock_wait - block until a claim holds its lock
+ * @lock: the claim
+ * @timeout: longest wait in ms; -1 = no limit; 0 = only report the state, also in a callback
+ *
+ * A signal ends the wait. A claim that still waits keeps its place in the queue.
+ *
+ * Return: PAXOSNL_OK if it holds the lock. While it still waits: PAXOSNL_REFUSED with EAGAIN if
+ * another claim holds the lock, or PAXOSNL_NOT_KNOWN if the group has not answered. In a final
+ * state: PAXOSNL_REFUSED with EBUSY if a try found the lock taken, with ESTALE if the lock is lost;
+ * the error of a try; or PAXOSNL_FAILED with ECANCELED if a callback has closed the claim.
+ */
+enum paxosnl_status paxosnl_lock_wait(struct paxosnl_lock *lock, int timeout);
+
+/**
+ * paxosnl_lock_state - get the state of a claim now
+ * @lock: the claim
+ *
+ * Return: the state. It becomes PAXOSNL_LOCK_LOST on time, even if the handle does not run.
+ */
+enum paxosnl_lock_state paxosnl_lock_state(struct paxosnl_lock *lock);
+
+/**
+ * paxosnl_lock_token - get the fencing token of a claim
+ * @lock: the claim
+ *
+ * Return: the instance where it got the lock, 0 = it has not. Each later holder has a higher token.
+ */
+uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock);
+
+/**
+ * paxosnl_lock_left - tell how long a claim holds its lock without a further renewal
+ * @lock: the claim
+ *
+ * Begin only work that ends within this time.
+ *
+ * Return: the time in ms, 0 = it does not hold the lock.
+ */
+unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock);
+
+/**
+ * paxosnl_lock_close - release a lock or leave its queue, and free the claim
+ * @lock: the claim in any state, or NULL
+ *
+ * Does not wait. paxosnl_log_flush() waits until the release is decided.
+ */
+void paxosnl_lock_close(struct paxosnl_lock *lock);
+
+/**
+ * struct paxosnl_claim - a place in the queue of a lock or an election
+ * @election: it stands in an election
+ * @name: name of the lock or the election
+ * @value: in an election, the text of the candidate
+ * @node: node of its owner
+ * @pid: process id of its owner
+ * @ttl: time to live in ms
+ * @token: instance where it got the lock, 0 = it waits
+ * @renewed: instance of its last renewal
+ */
+struct paxosnl_claim {
+	bool election;
+	char name[PAXOSNL_NAME_MAX + 1];
+	char value[PAXOSNL_NAME_MAX + 1];
+	uint32_t node;
+	uint32_t pid;
+	uint32_t ttl;
+	uint64_t token;
+	uint64_t renewed;
+};
+
+typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
+
+/**
+ * paxosnl_log_claims - list the claims of all locks and elections, as this node knows them
+ * @log: the handle
+ * @cb: called for each claim; sorted by name, and for each name in the order of the queue
+ * @data: passed to @cb
+ *
+ * Call paxosnl_log_sync() first to get the latest claims. To watch them, call this function after
+ * each paxosnl_log_run(), which from now on returns when they may have changed.
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_FAILED with ENODATA while the node waits for its group or for a
+ * snapshot; or another error.
+ */
+enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data);
+
+/*
+ * Part 2: requests and building blocks
+ *
+ * Which calls for which purpose:
+ *
+ *	propose without a leader	paxosnl_propose()
+ *	submit without a copy		paxosnl_channel_enter(), paxosnl_submitter_open()
+ *	read the log			paxosnl_entry_dump(), paxosnl_barrier() before it for
+ *					a linearizable read
+ *	wait for entries and alarms	paxosnl_subscribe(), paxosnl_event_read()
+ *	set up a group			paxosnl_group_new(), paxosnl_member_new(),
+ *					paxosnl_group_init()
+ *	let this node lead a group	paxosnl_candidate_run()
+ *	write another proposer		paxosnl_ballot_get()
+ *
+ * Rules for all of them:
+ *
+ * - Functions that return int return 0, or a negative errno. The text that explains the
+ *   error is in the "_error" function of the same object.
+ * - Without CAP_NET_ADMIN, a process can only get groups, members, leaders and counters.
+ * - A request waits for the kernel's reply and not for the network. The reply is normally
+ *   there at once. After 500 ms without it the request fails with -ETIMEDOUT, and it may
+ *   have taken effect. A dump waits up to 30 s for each part.
+ * - Strings and bytes in the results are in the handle's buffer. They are valid until the
+ *   callback returns, or, outside a callback, until the next call on the handle.
+ * - The callback of a "_get" or "_dump" function must not call functions on the same
+ *   handle. They fail with -EBUSY.
+ */
 
 /*
  * Handles
@@ -118,40 +607,6 @@ bool paxosnl_interrupted(const struct paxosnl *nl);
  * A node has the entries from its trim point to its decided prefix. Another node may have
  * more.
  */
-
-/**
- * struct paxosnl_entry - one decided instance
- * @group_id: id of the group
- * @group: name of the group
- * @instance: the instance, 0 = there is no entry, only @trimmed
- * @client: client that made the value
- * @sequence: the client's number of the value, from 1
- * @digest: keyed hash of kind, length and bytes
- * @kind: enum paxos_kind
- * @length: bytes of the value
- * @value: the bytes
- * @hash: running hash of the log at this instance, equal on all nodes
- * @previous: the instance before this one; it is not @instance - 1 if the group was recovered in
- *	between, because the numbers jump there
- * @trimmed: in a dump, the trim point if the dump skipped trimmed instances before this
- *	entry, 0 = it skipped none
- */
-struct paxosnl_entry {
-	uint32_t group_id;
-	const char *group;
-	uint64_t instance;
-	uint64_t client;
-	uint64_t sequence;
-	uint64_t digest;
-	uint32_t kind;
-	uint32_t length;
-	const void *value;
-	uint64_t hash;
-	uint64_t previous;
-	uint64_t trimmed;
-};
-
-typedef int (*paxosnl_entry_cb)(const struct paxosnl_entry *entry, void *data);
 
 /**
  * paxosnl_entry_get - get one decided instance
@@ -516,7 +971,7 @@ void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
 
 /**
  * enum paxosnl_verdict - whether to apply an entry of the log
- * @PAXOSNL_DELIVER: apply it
+ * @PAXOSNL_DELIVER: apply it; its kind is value, topic or lock
  * @PAXOSNL_SKIP_REPEAT: skip it: the same value was applied before
  * @PAXOSNL_SKIP_GAP: skip it: a value of the client with a lower sequence was not applied
  *	yet
@@ -675,118 +1130,23 @@ int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_s
 			 uint64_t sequence, paxosnl_delivery_cb cb, void *data);
 
 /*
- * Readers and snapshots
- *
- * A reader keeps the state of an application equal on all nodes. It applies each value once, saves
- * the state before the log is full, and loads it in place of trimmed entries. See examples/kv.c.
+ * Snapshots
  *
  * The snapshot of node N of a group is in the directory /var/lib/paxos/GROUP.nodeN. The environment
  * variable PAXOS_STATE_DIR replaces /var/lib/paxos. "paxosctl snapshot run" trims the log and
  * gets snapshots from other nodes.
  */
 
-/* Writes or reads the whole state of an application. Returns 0 on success. Must not close @file. */
-typedef int (*paxosnl_state_cb)(FILE *file, void *data);
-
 /**
- * struct paxosnl_application - the functions of an application; each returns 0 on success
- * @apply: apply one value; this must have the same effect on all nodes
- * @save: write the state; NULL = this process makes no snapshots. Only one kind of application of
- *	a group may make them.
- * @load: replace the state by one that @save wrote at any node; may be called at any time. NULL =
- *	there is no state, and the reader begins after the snapshot if the log is trimmed.
- *
- * They must not call functions on the reader, except paxosnl_reader_instance().
- */
-struct paxosnl_application {
-	paxosnl_entry_cb apply;
-	paxosnl_state_cb save;
-	paxosnl_state_cb load;
-};
-
-struct paxosnl_reader;
-
-/**
- * paxosnl_reader_open - open a reader for an application whose state is empty
- * @rp: set to the reader, or to NULL on error
- * @group: name of the group
- * @app: the application
- * @data: passed to the functions of @app
- *
- * Return: 0; -ENOENT if the module is not loaded; -EINVAL if @app cannot apply, or saves and cannot
- * load; or another negative errno.
- */
-int paxosnl_reader_open(struct paxosnl_reader **rp, const char *group,
-			const struct paxosnl_application *app, void *data);
-
-/**
- * paxosnl_reader_close - close a reader
- * @r: the reader, or NULL
- */
-void paxosnl_reader_close(struct paxosnl_reader *r);
-
-/**
- * paxosnl_reader_error - get the text of the last error
- * @r: the reader
- *
- * Return: the text.
- */
-const char *paxosnl_reader_error(const struct paxosnl_reader *r);
-
-/**
- * paxosnl_reader_fd - get the descriptor of a reader, to wait with poll()
- * @r: the reader
- *
- * Call paxosnl_reader_run() with a timeout of 0 at first, when the descriptor is readable, and a
- * second after it has returned -ENODATA.
- *
- * Return: the descriptor, which belongs to the reader.
- */
-int paxosnl_reader_fd(const struct paxosnl_reader *r);
-
-/**
- * paxosnl_reader_instance - get the instance of the application's state
- * @r: the reader
- *
- * Return: the last instance that was applied or skipped, 0 = none.
- */
-uint64_t paxosnl_reader_instance(const struct paxosnl_reader *r);
-
-/**
- * paxosnl_reader_run - bring the application up to the decided prefix
- * @r: the reader
- * @timeout: longest wait for a new entry in ms
- *
- * Saves a snapshot after the first entries, and whenever the entries since the last one fill a
- * quarter of the log. After paxosnl_barrier() and this call, a read of the state is linearizable.
- *
- * Return: 0, also if no entry came; -ENODATA while the node waits for its group or for a snapshot,
- * so call it again; -EINTR if a signal came; -ENOENT if there is no such group; or an error of the
- * disk, such as -ENOSPC, after which the reader can go on.
- * Close the reader and empty the state after these: -ECANCELED if a function of the
- * application failed; -EBADMSG if the snapshot was damaged; -ESTALE if another group has the name
- * now; -ERANGE if entries were trimmed before an application without @load got them.
- */
-int paxosnl_reader_run(struct paxosnl_reader *r, unsigned int timeout);
-
-/**
- * paxosnl_reader_save - save a snapshot now
- * @r: the reader
- *
- * Return: as paxosnl_snapshot_save().
- */
-int paxosnl_reader_save(struct paxosnl_reader *r);
-
-/**
- * paxosnl_snapshot_save - save a snapshot without a reader
+ * paxosnl_snapshot_save - save a snapshot without paxosnl_log_follow()
  * @nl: the handle
  * @group: name of the group
  * @instance: last instance that the state has applied
  * @save: writes the state, NULL = the group has no application
  * @data: passed to @save
  *
- * A child process or a thread can call this with a copy of the state, while the reader goes on.
- * The snapshot is durable when the function returns.
+ * A child process or a thread can call this with a copy of the state, while the application goes
+ * on. The snapshot is durable when the function returns.
  *
  * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL and the node
  * has an application; -ECANCELED if @save failed; or another negative errno.
@@ -1645,6 +2005,20 @@ const char *paxosnl_candidate_error(const struct paxosnl_candidate *c);
  * Return: true if the kernel refused it.
  */
 bool paxosnl_candidate_refused(const struct paxosnl_candidate *c);
+
+/* Gets a claim that is about to expire; or NULL, and a text that says why none can expire. */
+typedef void (*paxosnl_expiry_cb)(const struct paxosnl_claim *claim, const char *why, void *data);
+
+/**
+ * paxosnl_candidate_on_expiry - report the locks that this candidate lets expire
+ * @c: the candidate
+ * @cb: called before the candidate submits an expiry, or NULL
+ * @data: passed to @cb
+ *
+ * Each candidate lets claims expire, whether it leads or not. It must be able to read the snapshot
+ * of its node for that.
+ */
+void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb cb, void *data);
 
 /**
  * paxosnl_candidate_run - run a candidate for some time

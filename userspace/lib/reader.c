@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Readers: deliver each value once, from the snapshot of the node on. They also make the snapshots
- * of an application. P20, P28
+ * of an application. Views do the same for the locks. P20, P28
  */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "nl.h"
-#include "snapshot.h"
+#include "reader.h"
 
 /* A snapshot is due when the entries after the last one fill this part of the log. */
 #define SNAPSHOT_DUE	0.25
 
-/* The helper sends no event when it has replaced a missing snapshot, so look after so many ms. */
-#define READER_LOOK	1000
+/* A step reads at most this many entries, so that its caller can renew locks in between. */
+#define READER_CHUNK	1024
 
 /**
  * struct feed - a run of reader_feed()
@@ -32,38 +33,6 @@ struct feed {
 	uint64_t upto;
 	paxosnl_delivery_cb cb;
 	void *data;
-};
-
-/**
- * struct paxosnl_reader - the state of an application in the log
- * @st: the node, with the handle for requests
- * @events: the handle for events
- * @sessions: the table; its last instance is that of the application's state
- * @app: the application
- * @data: passed to the functions of @app
- * @begun: the reader has looked for a snapshot to begin with
- * @broken: error that left the application's state unknown, 0 = none
- * @saved: instance of the last snapshot with the application's state, 0 = none
- * @checked_at: time in microseconds when the reader last looked for that file, or failed to save
- * @failed: the last attempt to save has failed
- * @identity: identity of the group at the last read
- * @incarnation: incarnation of the node at the last read
- * @group: name of the group
- */
-struct paxosnl_reader {
-	struct store st;
-	struct paxosnl *events;
-	struct paxosnl_sessions *sessions;
-	struct paxosnl_application app;
-	void *data;
-	bool begun;
-	int broken;
-	uint64_t saved;
-	uint64_t checked_at;
-	bool failed;
-	uint8_t identity[16];
-	uint8_t incarnation[16];
-	char group[];
 };
 
 static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
@@ -95,6 +64,20 @@ int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *
 	return paxosnl_entry_dump(nl, group, paxosnl_sessions_next(t), upto, feed_entry_cb, &f);
 }
 
+/* The same for a part of the entries up to @upto, which is not 0. */
+static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t,
+			     uint64_t upto, paxosnl_delivery_cb cb, void *data)
+{
+	const uint64_t from = paxosnl_sessions_next(t);
+	struct feed f = { nl, t, upto, cb, data };
+	const int rc = paxosnl_entry_dump(nl, group, from, MIN(upto, from + READER_CHUNK - 1),
+					  feed_entry_cb, &f);
+
+	if (rc || paxosnl_sessions_next(t) > from)
+		return rc;
+	return nl_error(nl, -ENODATA, "the node has lost a part of its log");
+}
+
 /* Open a snapshot that reaches the trim point, and covers the instance that @t needs next. */
 static int reader_find(struct store *st, const struct paxosnl_sessions *t, struct snapshot *s)
 {
@@ -110,12 +93,27 @@ static int reader_find(struct store *st, const struct paxosnl_sessions *t, struc
 			 st->group.trim + 1, st->dir);
 }
 
+/* Try to continue a table near the trim point. Returns false if only the snapshot can. */
+static bool reader_load_kept(struct store *st, struct paxosnl_sessions *t)
+{
+	struct snapshot s;
+	const bool loaded = !store_find_sessions(st, &s) &&
+			    s.instance >= paxosnl_sessions_next(t) &&
+			    !snapshot_read_sessions(&s, t);
+
+	snapshot_close(&s);
+	return loaded;
+}
+
 int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t)
 {
 	struct snapshot s;
 	struct store st;
-	int rc = store_init(&st, nl, group) ? : reader_find(&st, t, &s);
+	int rc = store_init(&st, nl, group);
 
+	if (rc || reader_load_kept(&st, t))
+		return rc;
+	rc = reader_find(&st, t, &s);
 	if (rc)
 		return rc;
 	rc = snapshot_read_sessions(&s, t);
@@ -143,6 +141,28 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
 	return rc;
 }
 
+/*
+ * Call this before the snapshot gets ahead of the trim point, and before a trim below the snapshot.
+ * Without the sessions of that point, no reader could deliver the values in between. The policy
+ * "after-snapshot" does not keep these values.
+ */
+void reader_keep_sessions(struct store *st, uint64_t trim)
+{
+	struct paxosnl_sessions *t;
+	struct snapshot s;
+	bool kept;
+
+	if (!trim || st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
+		return;
+	kept = !store_find_sessions(st, &s) && s.instance >= trim;
+	snapshot_close(&s);
+	if (kept)
+		return;
+	if (!reader_sessions(st, trim, &t))
+		store_save_sessions(st, t);
+	paxosnl_sessions_close(t);
+}
+
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data)
 {
@@ -157,94 +177,114 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 	if (!rc && paxosnl_sessions_next(t) - 1 > instance)
 		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
 			       paxosnl_sessions_next(t) - 1);
+	/* The helper trims up to its snapshots at once. */
+	if (!rc && (save || instance + st.group.keep > st.group.prefix || !st.group.keep))
+		reader_keep_sessions(&st, st.group.trim);
 	rc = rc ? : store_save(&st, t, save, data);
 	paxosnl_sessions_close(t);
 	return rc;
 }
 
-int paxosnl_reader_open(struct paxosnl_reader **rp, const char *group,
-			const struct paxosnl_application *app, void *data)
+/*
+ * Is the entry a value with this topic, NULL = without one? If so, set @value to the entry as a
+ * program gets it. @name is room for its topic.
+ */
+bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
+		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1])
 {
-	const size_t length = strlen(group) + 1;
-	struct paxosnl_reader *r;
-	int rc;
+	const bool all = topic && !strcmp(topic, PAXOSNL_ALL_TOPICS);
+	const uint8_t *bytes = entry->value;
 
-	*rp = NULL;
-	if (!app->apply || (app->save && !app->load))
-		return -EINVAL;
-	r = calloc(1, sizeof(*r) + length);
+	*value = *entry;
+	if (entry->kind == PAXOS_KIND_VALUE)
+		return !topic || all;
+	if (entry->kind != PAXOS_KIND_TOPIC || !topic || !entry->length || *bytes >= entry->length)
+		return false;
+	memcpy(name, bytes + 1, *bytes);
+	name[*bytes] = '\0';
+	value->topic = name;
+	value->value = bytes + 1 + *bytes;
+	value->length -= 1u + *bytes;
+	return all || !strcmp(name, topic);
+}
+
+int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
+		const struct paxosnl_application *app, void *data)
+{
+	struct reader *r = malloc(sizeof(*r));
+
 	if (!r)
 		return -ENOMEM;
-	memcpy(r->group, group, length);
-	r->app = *app;
-	r->data = data;
-	rc = paxosnl_sessions_open(&r->sessions, 1) ? :
-	     paxosnl_open(&r->st.nl) ? : paxosnl_open(&r->events) ? :
-	     paxosnl_subscribe(r->events, PAXOS_MCGRP_DECIDED) ? :
-	     paxosnl_subscribe(r->events, PAXOS_MCGRP_EVENTS);
-	if (rc)
-		paxosnl_reader_close(r);
-	else
-		*rp = r;
-	return rc;
-}
-
-void paxosnl_reader_close(struct paxosnl_reader *r)
-{
-	if (!r)
-		return;
-	paxosnl_sessions_close(r->sessions);
-	paxosnl_close(r->events);
-	paxosnl_close(r->st.nl);
-	free(r);
-}
-
-const char *paxosnl_reader_error(const struct paxosnl_reader *r)
-{
-	return paxosnl_error(r->st.nl);
-}
-
-int paxosnl_reader_fd(const struct paxosnl_reader *r)
-{
-	return paxosnl_fd(r->events);
-}
-
-uint64_t paxosnl_reader_instance(const struct paxosnl_reader *r)
-{
-	return paxosnl_sessions_next(r->sessions) - 1;
-}
-
-/* Get the group. A recovery at this node changes the identity, but keeps the log. */
-static int reader_look(struct paxosnl_reader *r)
-{
-	const struct paxosnl_group *g = &r->st.group;
-	const int rc = r->broken ? : store_init(&r->st, r->st.nl, r->group);
-
-	if (rc)
-		return rc;
-	if (!g->has_identity)
-		return nl_error(r->st.nl, -ENODATA, "the node has not joined its group yet");
-	if (paxosnl_reader_instance(r) && memcmp(r->identity, g->identity, sizeof(r->identity)) &&
-	    memcmp(r->incarnation, g->incarnation, sizeof(r->incarnation)))
-		return nl_error(r->st.nl, -ESTALE, "another group has this name now");
-	memcpy(r->identity, g->identity, sizeof(r->identity));
-	memcpy(r->incarnation, g->incarnation, sizeof(r->incarnation));
+	*r = (struct reader){ .st.nl = nl, .st.name = group, .app = *app, .data = data };
+	if (app->topic) {
+		snprintf(r->topic, sizeof(r->topic), "%s", app->topic);
+		r->app.topic = r->topic;
+	}
+	if (paxosnl_sessions_open(&r->sessions, 1)) {
+		free(r);
+		return -ENOMEM;
+	}
+	*rp = r;
 	return 0;
 }
 
+void reader_close(struct reader *r)
+{
+	if (r)
+		paxosnl_sessions_close(r->sessions);
+	free(r);
+}
+
+/*
+ * Check that the group still has the log from which @t was fed. A recovery at this node changes the
+ * identity, but keeps the log.
+ */
+static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxosnl_group *g,
+			const struct paxosnl_sessions *t)
+{
+	if (!g->has_identity)
+		return nl_error(nl, -ENODATA, "the node has not joined its group yet");
+	if (paxosnl_sessions_next(t) > 1 && memcmp(o->identity, g->identity, sizeof(o->identity)) &&
+	    memcmp(o->incarnation, g->incarnation, sizeof(o->incarnation)))
+		return nl_error(nl, -ESTALE, "another group has this name now");
+	memcpy(o->identity, g->identity, sizeof(o->identity));
+	memcpy(o->incarnation, g->incarnation, sizeof(o->incarnation));
+	return 0;
+}
+
+static int reader_look(struct reader *r)
+{
+	return r->broken ? : store_init(&r->st, r->st.nl, r->st.name) ? :
+	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions);
+}
+
+/* Has an application without a state missed a value if the reader continues after @instance? */
+static bool reader_misses(const struct reader *r, uint64_t instance)
+{
+	return !r->app.load && r->app.from && r->app.from <= instance;
+}
+
 /* Continue after the snapshot of the node. */
-static int reader_load(struct paxosnl_reader *r)
+static int reader_load(struct reader *r)
 {
 	struct snapshot s;
-	int rc = reader_find(&r->st, r->sessions, &s);
+	int rc;
 
-	if (!rc && r->app.load && !s.has_state)
+	if (!r->app.load) {
+		rc = paxosnl_sessions_load(r->st.nl, r->st.name, r->sessions);
+		if (!rc && reader_misses(r, reader_instance(r)))
+			r->broken = nl_errorf(r->st.nl, -ERANGE,
+					      "the log can only be followed from instance %" PRIu64,
+					      reader_instance(r) + 1);
+		return r->broken ? : rc;
+	}
+	rc = reader_find(&r->st, r->sessions, &s);
+	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA, "the snapshot in %s has only sessions",
 			       r->st.dir);
 	if (!rc) {
-		rc = snapshot_read_sessions(&s, r->sessions);
-		if (!rc && r->app.load)
-			rc = snapshot_read_state(&s, r->app.load, r->data);
+		rc = snapshot_read_sessions(&s, r->sessions) ? :
+		     snapshot_read_state(&s, r->app.load, r->data);
 		r->broken = rc ? store_unreadable(&r->st, &s, rc) : 0;
 		r->saved = s.instance;
 	}
@@ -255,60 +295,68 @@ static int reader_load(struct paxosnl_reader *r)
 static int reader_apply_cb(const struct paxosnl_entry *entry,
 			   const struct paxosnl_delivery *delivery, void *data)
 {
-	struct paxosnl_reader *r = data;
+	char topic[PAXOSNL_NAME_MAX + 1];
+	struct paxosnl_entry value;
+	struct reader *r = data;
 
-	if (delivery->verdict == PAXOSNL_DELIVER && r->app.apply(entry, r->data))
+	r->app.from = r->app.from ? : entry->instance;
+	if (delivery->verdict == PAXOSNL_DELIVER && entry->instance >= r->app.from &&
+	    entry_has_topic(entry, r->app.topic, &value, topic) && r->app.apply(&value, r->data))
 		r->broken = nl_errorf(r->st.nl, -ECANCELED,
 				      "the application has failed at instance %" PRIu64,
 				      entry->instance);
 	return r->broken;
 }
 
-int paxosnl_reader_save(struct paxosnl_reader *r)
+int reader_save(struct reader *r)
 {
 	int rc = reader_look(r);
 
-	if (!rc && !r->app.save)
-		rc = nl_error(r->st.nl, -EINVAL, "the application has no function to save");
-	if (rc || r->saved == paxosnl_reader_instance(r))
+	if (rc || r->saved == reader_instance(r))
 		return rc;
+	reader_keep_sessions(&r->st, r->st.group.trim);
 	rc = store_save(&r->st, r->sessions, r->app.save, r->data);
-	r->failed = rc && rc != -EEXIST && rc != -ERANGE && rc != -EAGAIN;
-	if (r->failed)
+	r->unsaved = rc == -EEXIST || rc == -ERANGE || rc == -EAGAIN ? 0 : rc;
+	if (r->unsaved)
 		r->checked_at = nl_now();
 	if (!rc)
-		r->saved = paxosnl_reader_instance(r);
+		r->saved = reader_instance(r);
 	return rc;
 }
 
 /* Save again after a failure, and if the file is lost. The members may have none that fits. */
-static void reader_check_file(struct paxosnl_reader *r)
+static void reader_check_file(struct reader *r)
 {
 	char path[PATH_MAX];
 
 	if (nl_now() - r->checked_at < 1000 * READER_LOOK)
 		return;
 	r->checked_at = nl_now();
-	r->failed = false;
+	r->unsaved = 0;
 	if (access(store_path(&r->st, "snapshot", path), F_OK))
 		r->saved = 0;
 }
 
 /* The first snapshot is due at once. It keeps the helper from making some without the state. */
-static bool reader_is_due(const struct paxosnl_reader *r)
+static bool reader_is_due(const struct reader *r)
 {
-	const uint64_t instance = paxosnl_reader_instance(r);
+	const uint64_t instance = reader_instance(r);
 	const struct paxosnl_group *g = &r->st.group;
 
-	if (!r->app.save || r->failed || instance == r->saved || instance > g->prefix)
+	if (!r->app.save || r->unsaved || instance == r->saved || instance > g->prefix)
 		return false;
 	return !r->saved ||
 	       (double)g->log_used * (double)(instance - r->saved) >=
 	       SNAPSHOT_DUE * (double)g->log_size * (double)(g->prefix - g->trim);
 }
 
-static int reader_catch_up(struct paxosnl_reader *r)
+/*
+ * Bring the application closer to the decided prefix. Returns 1 if there are more entries, 0 if
+ * not, -ENODATA while the node waits for its group or for a snapshot, or another negative errno.
+ */
+int reader_step(struct reader *r)
 {
+	const struct paxosnl_group *g = &r->st.group;
 	int rc = reader_look(r);
 
 	if (!rc && !r->begun && r->app.load) {
@@ -316,43 +364,75 @@ static int reader_catch_up(struct paxosnl_reader *r)
 		rc = rc == -ENODATA ? 0 : rc;
 		r->begun = !rc;
 	}
-	while (!rc && paxosnl_reader_instance(r) < r->st.group.prefix) {
-		rc = reader_feed(r->st.nl, r->group, r->sessions, r->st.group.prefix,
-				 reader_apply_cb, r);
-		if (rc != -ERANGE || (!r->app.load && paxosnl_reader_instance(r)))
-			break;
-		rc = reader_look(r) ? : reader_load(r);
-	}
-	if (!rc)
-		reader_check_file(r);
-	if (rc || !reader_is_due(r))
-		return rc;
+	if (reader_instance(r) >= r->target || r->target > g->prefix)
+		r->target = g->prefix;
+	if (!rc && reader_instance(r) < r->target)
+		rc = reader_feed_chunk(r->st.nl, r->st.name, r->sessions, r->target,
+				       reader_apply_cb, r);
+	if (rc == -ERANGE && !reader_misses(r, reader_instance(r) + 1))
+		return reader_look(r) ? : reader_load(r) ? : 1;
+	if (rc || reader_instance(r) < r->target)
+		return rc ? : 1;
+	reader_check_file(r);
 	/* It is no failure if the helper has got a later snapshot, or if the kernel needs time. */
-	rc = paxosnl_reader_save(r);
-	return r->failed ? rc : 0;
+	if (reader_is_due(r) && reader_save(r) && r->unsaved)
+		return r->unsaved;
+	return reader_instance(r) < g->prefix;
 }
 
-static int reader_event_cb(const struct paxosnl_event *event, void *data)
+static void view_keep_timer(struct claim *old, void *claims)
 {
-	(void)event;
-	(void)data;
-	return 0;
+	struct claim *c = claims_find(claims, old);
+
+	if (c && c->shown.renewed == old->shown.renewed)
+		c->due = old->due;
 }
 
-int paxosnl_reader_run(struct paxosnl_reader *r, unsigned int timeout)
+/* A busy log may be trimmed between any two steps. Claims must keep their timers to expire. */
+static int view_load(struct view *v, struct paxosnl *nl, const char *group)
 {
-	const uint64_t before = paxosnl_reader_instance(r), end = nl_now() / 1000 + timeout;
-	uint64_t wait = 0, now;
+	struct paxosnl_sessions *t;
 	int rc;
 
-	for (;;) {
-		/* Read events first, so that each later entry makes the descriptor readable. */
-		if (paxosnl_event_read(r->events, (int)wait, reader_event_cb, NULL) == -EINTR)
-			return r->broken ? : nl_error(r->st.nl, -EINTR, NULL);
-		rc = reader_catch_up(r);
-		now = nl_now() / 1000;
-		if ((rc && rc != -ENODATA) || paxosnl_reader_instance(r) != before || now >= end)
-			return rc;
-		wait = end - now < READER_LOOK ? end - now : READER_LOOK;
+	if (paxosnl_sessions_open(&t, 1))
+		return nl_error(nl, -ENOMEM, NULL);
+	sessions_reset(t, paxosnl_sessions_next(v->sessions) - 1, 0);
+	rc = paxosnl_sessions_load(nl, group, t);
+	if (!rc)
+		claims_each(sessions_claims(v->sessions), view_keep_timer, sessions_claims(t));
+	paxosnl_sessions_close(rc ? t : v->sessions);
+	if (!rc)
+		v->sessions = t;
+	return rc;
+}
+
+/*
+ * Bring the claims closer to the decided prefix. @v is zeroed at first. Returns 1 if there are more
+ * requests for locks, 0 if not, or a negative errno.
+ */
+int view_step(struct view *v, struct paxosnl *nl, const char *group)
+{
+	const struct paxosnl_group *g = &v->group;
+	int rc;
+
+	if (!v->sessions && paxosnl_sessions_open(&v->sessions, 1))
+		return nl_error(nl, -ENOMEM, NULL);
+	rc = paxosnl_group_get(nl, group, &v->group) ? :
+	     origin_check(&v->origin, nl, g, v->sessions);
+	if (rc == -ESTALE) {
+		sessions_reset(v->sessions, 0, 0);
+		v->upto = 0;
+		v->logs++;
+		return 1;
 	}
+	if (!rc && g->locked >= paxosnl_sessions_next(v->sessions)) {
+		rc = reader_feed_chunk(nl, group, v->sessions, g->locked, NULL, NULL);
+		if (rc == -ERANGE)
+			rc = view_load(v, nl, group);
+	}
+	v->upto = paxosnl_sessions_next(v->sessions) - 1;
+	if (rc || g->locked > v->upto)
+		return rc ? : 1;
+	v->upto = MAX(v->upto, g->prefix);
+	return 0;
 }

@@ -50,6 +50,7 @@ struct session {
  * @keep: number of instances that a session remembers, a power of two
  * @next: instance of the last entry that was read plus 1, 1 = none was read
  * @horizon: no session can begin with a sequence up to this one
+ * @claims: the locks, because only the table knows which requests for them are applied
  * @text: text of the last error
  */
 struct paxosnl_sessions {
@@ -59,6 +60,7 @@ struct paxosnl_sessions {
 	size_t keep;
 	uint64_t next;
 	uint64_t horizon;
+	struct claims claims;
 	char text[256];
 };
 
@@ -188,6 +190,8 @@ static int session_apply(struct paxosnl_sessions *t,
 
 	if (!rc)
 		rc = session_remember_more(t, s);
+	if (!rc && entry->kind == PAXOS_KIND_LOCK && claims_apply(&t->claims, entry))
+		rc = session_error(t, -ENOMEM, "out of memory");
 	if (rc)
 		return rc;
 	t->count += !session_is_used(s);
@@ -345,7 +349,13 @@ void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t hori
 		if (t->slots[i].size > 1)
 			free(t->slots[i].ring);
 	free(t->slots);
+	claims_clear(&t->claims);
 	*t = (struct paxosnl_sessions){ .keep = t->keep, .next = instance + 1, .horizon = horizon };
+}
+
+struct claims *sessions_claims(const struct paxosnl_sessions *t)
+{
+	return (struct claims *)&t->claims;
 }
 
 uint64_t sessions_horizon(const struct paxosnl_sessions *t)
@@ -417,6 +427,8 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 	memset(delivery, 0, sizeof(*delivery));
 	switch (entry->kind) {
 	case PAXOS_KIND_VALUE:
+	case PAXOS_KIND_TOPIC:
+	case PAXOS_KIND_LOCK:
 		session_judge(t, s, entry, delivery);
 		if (delivery->verdict != PAXOSNL_DELIVER)
 			break;

@@ -140,6 +140,16 @@ static int stream_call(struct stream *stream, const char *mode, paxosnl_state_cb
 	return stream->s->error ? : rc ? -ECANCELED : 0;
 }
 
+static void snapshot_write_claim(struct claim *claim, void *data)
+{
+	struct claim_record record;
+	struct stream *w = data;
+
+	claim_export(claim, &record);
+	stream_write(w, (const char *)&record, sizeof(record));
+	w->s->claims++;
+}
+
 static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *trailer,
 			       const struct paxosnl_sessions *t)
 {
@@ -157,7 +167,9 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 
 		stream_write(w, (const char *)&out, sizeof(out));
 	}
+	claims_each(sessions_claims(t), snapshot_write_claim, w);
 	trailer->sessions = htobe64(s->sessions);
+	trailer->claims = htobe64(s->claims);
 	rc = s->error;
 	if (!rc && w->at % SNAPSHOT_BLOCK)
 		rc = stream_end_block(w, w->at % SNAPSHOT_BLOCK);
@@ -202,12 +214,15 @@ static uint64_t snapshot_read_trailer(struct snapshot *s, const struct snapshot_
 	s->instance = be64toh(trailer->instance);
 	s->state = be64toh(trailer->state);
 	s->sessions = be64toh(trailer->sessions);
+	s->claims = be64toh(trailer->claims);
 	s->horizon = be64toh(trailer->horizon);
 	s->has_state = trailer->flags;
 	if (memcmp(trailer->magic, SNAPSHOT_MAGIC, sizeof(trailer->magic)) ||
-	    be64toh(trailer->flags) > SNAPSHOT_HAS_STATE || (s->state | s->sessions) >> 56)
+	    be64toh(trailer->flags) > SNAPSHOT_HAS_STATE || (s->state | s->sessions) >> 56 ||
+	    s->claims >> 48)
 		return 0;
-	s->body = s->state + s->sessions * sizeof(struct snapshot_session);
+	s->body = s->state + s->sessions * sizeof(struct snapshot_session) +
+		  s->claims * sizeof(struct claim_record);
 	s->blocks = howmany(s->body, SNAPSHOT_BLOCK);
 	return s->blocks * SNAPSHOT_SUM + sizeof(*trailer);
 }
@@ -321,13 +336,25 @@ static int snapshot_sessions_cb(FILE *file, void *t)
 	return rc;
 }
 
+static int snapshot_claims_cb(FILE *file, void *claims)
+{
+	struct claim_record in;
+	int rc = 0;
+
+	while (!rc && fread(&in, sizeof(in), 1, file))
+		rc = claims_import(claims, &in);
+	return rc;
+}
+
 /* Replace the contents of a table. After an error it is empty, and needs instance 1 next. */
 int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 {
+	const uint64_t claims = s->state + s->sessions * sizeof(struct snapshot_session);
 	int rc;
 
 	sessions_reset(t, s->instance, s->horizon);
-	rc = snapshot_read(s, s->state, s->body, snapshot_sessions_cb, t);
+	rc = snapshot_read(s, s->state, claims, snapshot_sessions_cb, t) ? :
+	     snapshot_read(s, claims, s->body, snapshot_claims_cb, sessions_claims(t));
 	if (rc)
 		sessions_reset(t, 0, 0);
 	return rc == -ECANCELED ? -ENOMEM : rc;

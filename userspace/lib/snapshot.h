@@ -23,19 +23,21 @@
  * @instance: last instance that the snapshot covers
  * @state: length of the application's state in bytes
  * @sessions: number of sessions
+ * @claims: number of claims for locks
  * @horizon: no session can begin with a sequence up to this one
  * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
  * @magic: SNAPSHOT_MAGIC
  * @checksum: covers the index up to here
  *
- * A snapshot consists of a body and an index. The body has the state and then the sessions. The
- * index has the checksum of each block of the body, and then the trailer.
+ * A snapshot consists of a body and an index. The body has the state, the sessions and the claims.
+ * The index has the checksum of each block of the body, and then the trailer.
  */
 struct snapshot_trailer {
 	struct paxos_base base;
 	uint64_t instance;
 	uint64_t state;
 	uint64_t sessions;
+	uint64_t claims;
 	uint64_t horizon;
 	uint64_t flags;
 	char magic[8];
@@ -51,6 +53,7 @@ struct snapshot_trailer {
  * @instance: as in the trailer
  * @state: as in the trailer
  * @sessions: as in the trailer
+ * @claims: as in the trailer
  * @horizon: as in the trailer
  * @has_state: an application has made it
  * @body: length of the body in bytes
@@ -65,6 +68,7 @@ struct snapshot {
 	uint64_t instance;
 	uint64_t state;
 	uint64_t sessions;
+	uint64_t claims;
 	uint64_t horizon;
 	bool has_state;
 	uint64_t body;
@@ -140,6 +144,8 @@ const char *store_path(const struct store *st, const char *file, char path[PATH_
 int store_lock(struct store *st, const char *file, int how);
 int store_flush(struct store *st);
 int store_find(struct store *st, struct snapshot *s);
+int store_find_sessions(struct store *st, struct snapshot *s);
+void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
 int store_commit(struct store *st, const char *file, const struct snapshot *s);
 int store_import(struct store *st, struct snapshot *s);
@@ -152,5 +158,6 @@ int store_install(struct store *st, const struct snapshot *s);
 int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,
 		paxosnl_delivery_cb cb, void *data);
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp);
+void reader_keep_sessions(struct store *st, uint64_t trim);
 
 #endif /* PAXOSNL_SNAPSHOT_H */

@@ -134,6 +134,20 @@ int store_find(struct store *st, struct snapshot *s)
 	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
 }
 
+/* Open the file "sessions", see reader_keep_sessions(). Fails unless it reaches the log. */
+int store_find_sessions(struct store *st, struct snapshot *s)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+
+	*s = (struct snapshot){ .fd = -1 };
+	if (fd >= 0 && !snapshot_open(s, fd) && s->instance >= st->group.trim &&
+	    !base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s))
+		return 0;
+	snapshot_close(s);
+	return -ENODATA;
+}
+
 /* Rename a snapshot that this node cannot use. It may be the last copy of another group's data. */
 static void store_set_aside(struct store *st)
 {
@@ -188,6 +202,7 @@ static int store_rename(struct store *st, const char *file, int fd)
 int store_commit(struct store *st, const char *file, const struct snapshot *s)
 {
 	const int lock = store_lock(st, "lock", LOCK_EX);
+	char path[PATH_MAX];
 	int rc;
 
 	if (lock < 0)
@@ -196,8 +211,11 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 	     store_admit(st, s->instance, s->has_state);
 	if (!rc) {
 		rc = store_rename(st, file, s->fd);
-		if (rc)
+		/* After a failed flush the page cache has blocks that the disk lacks. */
+		if (rc) {
+			unlink(store_path(st, file, path));
 			store_error(st, rc, "write", file);
+		}
 	}
 	close(lock);
 	return rc;
@@ -264,6 +282,27 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state
 		return rc;
 	fd = store_begin(st, instance, save, &lock);
 	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_write(fd, &base, t, save, data));
+}
+
+/* Replace the file "sessions". The log does not rely on it, so errors do not matter. */
+void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
+{
+	const int lock = store_lock(st, "lock", LOCK_EX);
+	char path[PATH_MAX], to[PATH_MAX];
+	struct paxos_base base;
+	int fd;
+
+	if (lock < 0)
+		return;
+	unlink(store_path(st, "new", path));
+	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+	if (fd < 0 || base_get(st->nl, st->name, paxosnl_sessions_next(t) - 1, &base) ||
+	    snapshot_write(fd, &base, t, NULL, NULL) || fsync(fd) ||
+	    rename(path, store_path(st, "sessions", to)))
+		unlink(path);
+	if (fd >= 0)
+		close(fd);
+	close(lock);
 }
 
 /* Let the log continue after the node's snapshot. Returns -EEXIST if it has reached that. */

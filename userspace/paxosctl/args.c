@@ -233,6 +233,12 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 		return key_read(text, arg->to);
 	case ARG_BYTES:
 		return arg_bytes(arg, text);
+	case ARG_TEXT:
+		if (strlen(text) < arg->min || strlen(text) > arg->max)
+			return fail("invalid %s \"%s\": expected %" PRIu64 " to %" PRIu64 " bytes",
+				    arg->name, text, arg->min, arg->max);
+		*(const char **)arg->to = text;
+		break;
 	case ARG_PATH:
 		return arg_path(arg, text);
 	case ARG_RANGE:

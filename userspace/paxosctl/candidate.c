@@ -99,6 +99,20 @@ static void candidate_idle(struct candidate *c, const char *name)
 	candidate_flush(c);
 }
 
+static void candidate_expiry_cb(const struct paxosnl_claim *claim, const char *why, void *data)
+{
+	struct candidate *c = data;
+
+	if (!claim) {
+		fail("this node cannot let locks expire: %s", why);
+		return;
+	}
+	event_begin(c->ctl, "expires");
+	claim_print(&c->ctl->print, claim);
+	print_end(&c->ctl->print);
+	candidate_flush(c);
+}
+
 static int candidate_failed(const struct paxosnl_candidate *c,
 			    const char *group, int error)
 {
@@ -115,6 +129,7 @@ static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
 	int rc;
 
 	ctl->print.oneline = true;
+	paxosnl_candidate_on_expiry(c, candidate_expiry_cb, &candidate);
 	stop_on_signals();
 	signal(SIGPIPE, SIG_IGN);
 	while (!stop_asked()) {

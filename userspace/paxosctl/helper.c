@@ -174,6 +174,20 @@ static void helper_check_overtaken(struct helper *h, const struct members *m)
 	helper_event_end(h);
 }
 
+/* The application may save a snapshot during a transfer. */
+static bool helper_still_lacks(struct helper *h)
+{
+	struct snapshot s;
+	bool lacks;
+
+	if (store_init(&h->st, h->st.nl, h->st.name))
+		return false;
+	store_find(&h->st, &s);
+	lacks = h->st.group.needs_snapshot || store_covered(&h->st, &s) < h->st.group.trim;
+	snapshot_close(&s);
+	return lacks;
+}
+
 /*
  * The time of some blocks shows how much they used of the scarcest resource, be it a link, a disk
  * or a CPU. Leave most of that resource to the group while it decides values.
@@ -186,7 +200,7 @@ static bool helper_pause(uint64_t took, void *data)
 	helper_check_overtaken(h, &m);
 	if (!h->hurries && now_ms() - h->rose_at < ROUND && !stop_asked())
 		usleep((useconds_t)MIN(took * (100 - h->share) / h->share, 1000 * PAUSE_MAX));
-	return stop_asked() || (!h->lacked && !helper_is_stuck(h));
+	return stop_asked() || (!helper_still_lacks(h) && !helper_is_stuck(h));
 }
 
 static void helper_install(struct helper *h, const struct snapshot *s)
@@ -360,6 +374,8 @@ static void helper_trim(struct helper *h, bool round)
 	if (round)
 		h->limit = limit;
 	if (to > g->trim) {
+		if (to < s.instance)
+			reader_keep_sessions(&h->st, to);
 		if (to > s.instance)
 			rc = paxosnl_snapshot_save(h->st.nl, h->st.name, to, NULL, NULL);
 		else

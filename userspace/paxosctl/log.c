@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl log: show, follow and trim the log of a group. For "log outcome" see outcome.c.
+ * paxosctl log: show and trim the log of a group. See also append.c, follow.c and outcome.c.
  */
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include <linux/paxos_wire.h>
 
 #include "paxosctl.h"
-#include "session.h"
-
-/* Read the log in parts, so that a signal takes effect between two of them. */
-#define FOLLOW_CHUNK	1024u
+#include "reader.h"
 
 #define BARRIER_TIMEOUT	10000u	/* milliseconds */
 
@@ -28,9 +25,34 @@ static void log_print_change(struct print *p, const struct paxosnl_entry *entry)
 	print_nodes(p, "voters", "voters", be64toh(change.options.voters));
 }
 
-static void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
+static void log_print_request(struct print *p, const struct paxosnl_entry *entry)
 {
+	static const char * const verbs[] = {
+		"invalid", "acquire", "try", "renew", "release", "expire",
+	};
+	struct claim claim;
+	const enum claim_verb verb = claim_decode(&claim, entry->value, entry->length);
+
+	print_string(p, "request", NULL, verbs[verb]);
+	if (verb)
+		claim_print(p, &claim.shown);
+}
+
+static void log_print_value(struct print *p, const struct paxosnl_entry *value)
+{
+	char *topic = value->topic ? escape(value->topic, strlen(value->topic)) : NULL;
+
+	print_string(p, "topic", NULL, p->json ? value->topic : topic);
+	print_number(p, "length", NULL, value->length);
+	print_value(p, "value", NULL, value->value, value->length);
+	free(topic);
+}
+
+void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
+{
+	char topic[PAXOSNL_NAME_MAX + 1];
 	struct print *p = &ctl->print;
+	struct paxosnl_entry value;
 
 	print_begin(p);
 	print_number(p, "instance", NULL, entry->instance);
@@ -40,9 +62,10 @@ static void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
 	if (p->json || ctl->statistics)
 		print_hex64(p, "digest", "digest", entry->digest);
 	print_string(p, "kind", NULL, paxosnl_kind_name(entry->kind));
-	if (entry->kind == PAXOS_KIND_VALUE) {
-		print_number(p, "length", NULL, entry->length);
-		print_value(p, "value", NULL, entry->value, entry->length);
+	if (entry_has_topic(entry, PAXOSNL_ALL_TOPICS, &value, topic)) {
+		log_print_value(p, &value);
+	} else if (entry->kind == PAXOS_KIND_LOCK) {
+		log_print_request(p, entry);
 	} else if (entry->kind == PAXOS_KIND_MEMBERSHIP) {
 		log_print_change(p, entry);
 	} else if (entry->kind == PAXOS_KIND_EXPIRE) {
@@ -140,251 +163,6 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/**
- * struct follow - a run of "log follow"
- * @ctl: the context
- * @group: name of the group
- * @next: the next instance to read
- * @from: the first instance to print, 0 = the first that this node can
- * @explicit: trimmed instances must not be skipped
- * @left: with @limited, number of values still to print
- * @limited: end after @left values
- * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
- * @more: the kernel announced new instances
- * @deleted: the group was deleted
- * @sessions: table of sessions for "once", NULL without it
- * @confused: @sessions refused an entry
- */
-struct follow {
-	struct ctl *ctl;
-	const char *group;
-	uint64_t next;
-	uint64_t from;
-	bool explicit;
-	uint64_t left;
-	bool limited;
-	uint64_t trimmed;
-	bool more;
-	bool deleted;
-	struct paxosnl_sessions *sessions;
-	bool confused;
-};
-
-/* Without -j, print only the bytes of the value. */
-static void follow_print(struct ctl *ctl, const struct paxosnl_entry *entry)
-{
-	struct print *p = &ctl->print;
-
-	if (p->json) {
-		log_print(ctl, entry);
-		return;
-	}
-	fwrite(entry->value, 1, entry->length, p->file);
-	putc('\n', p->file);
-}
-
-/* Returns true if the entry is a value that the user wants to see. */
-static bool follow_wanted(struct follow *follow,
-			  const struct paxosnl_entry *entry)
-{
-	struct paxosnl_delivery delivery;
-
-	if (!follow->sessions)
-		return entry->kind == PAXOS_KIND_VALUE;
-	follow->confused = paxosnl_sessions_feed(follow->sessions, entry,
-						 &delivery);
-	return !follow->confused && delivery.verdict == PAXOSNL_DELIVER &&
-	       entry->instance >= follow->from;
-}
-
-static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
-{
-	struct follow *follow = data;
-
-	if (entry->trimmed >= follow->next) {
-		if (follow->explicit) {
-			follow->trimmed = entry->trimmed;
-			return 1;
-		}
-		follow->next = entry->trimmed + 1;
-	}
-	if (!entry->instance)
-		return 0;
-	/* Instances are missing only if they were trimmed. */
-	if (entry->previous + 1 != follow->next) {
-		follow->trimmed = entry->instance - 1;
-		return 1;
-	}
-	follow->next = entry->instance + 1;
-	follow->explicit = true;
-	follow->from = follow->from ? : entry->instance;
-	if (!follow_wanted(follow, entry))
-		return follow->confused;
-	follow_print(follow->ctl, entry);
-	return follow->limited && !--follow->left;
-}
-
-static int follow_event_cb(const struct paxosnl_event *event, void *data)
-{
-	struct follow *follow = data;
-
-	if (event->type == PAXOS_CMD_DECIDED_NTF &&
-	    !strcmp(event->decided.group, follow->group))
-		follow->more = true;
-	else if (event->type == PAXOS_CMD_GROUP_DEL_NTF &&
-		 !strcmp(event->group.name, follow->group))
-		follow->deleted = true;
-	return 0;
-}
-
-/* The next instance is trimmed. "once" goes on after the snapshot if that hides no wanted value. */
-static int follow_trimmed(struct follow *follow)
-{
-	const uint64_t wanted = follow->from ? MAX(follow->next, follow->from) : 0;
-	struct ctl *ctl = follow->ctl;
-
-	ctl_flush(ctl, EXIT_DONE);
-	if (!follow->sessions || (wanted && wanted <= follow->trimmed)) {
-		fail("instance %" PRIu64
-		     " is trimmed on this node: its log begins at instance %" PRIu64,
-		     wanted ? : follow->next, follow->trimmed + 1);
-		return EXIT_REFUSED;
-	}
-	if (paxosnl_sessions_load(ctl->nl, follow->group, follow->sessions)) {
-		fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
-		return EXIT_REFUSED;
-	}
-	follow->trimmed = 0;
-	follow->next = paxosnl_sessions_next(follow->sessions);
-	if (wanted && wanted < follow->next) {
-		fail("\"once\" cannot begin before instance %" PRIu64 ", which follows the snapshot",
-		     follow->next);
-		return EXIT_REFUSED;
-	}
-	if (!wanted)
-		note(ctl, "beginning at instance %" PRIu64 ", after the snapshot", follow->next);
-	return EXIT_DONE;
-}
-
-/* Prints all decided instances. Returns an exit code, or -1 to continue. */
-static int follow_read(struct follow *follow)
-{
-	struct ctl *ctl = follow->ctl;
-	uint64_t before;
-	int rc;
-
-	do {
-		before = follow->next;
-		rc = paxosnl_entry_dump(ctl->nl, follow->group, before,
-					before + FOLLOW_CHUNK - 1,
-					follow_entry_cb, follow);
-		if (rc < 0)
-			return fail_kernel(ctl->nl, "log of \"%s\"",
-					   follow->group);
-		if (follow->trimmed) {
-			rc = follow_trimmed(follow);
-			if (rc)
-				return rc;
-		}
-		if (follow->confused) {
-			ctl_flush(ctl, EXIT_DONE);
-			return fail("log of \"%s\": %s", follow->group,
-				    paxosnl_sessions_error(follow->sessions));
-		}
-		if (ctl_flush(ctl, EXIT_DONE))
-			return EXIT_USAGE;
-		if (rc)
-			return EXIT_DONE;
-	} while (follow->next != before && !stop_asked());
-	return -1;
-}
-
-static int follow_wait(struct follow *follow, struct paxosnl *events)
-{
-	int rc;
-
-	while (!follow->more && !stop_asked()) {
-		if (stop_unread(follow->ctl))
-			return EXIT_DONE;
-		rc = paxosnl_event_read(events, 1000, follow_event_cb, follow);
-		/* Events were lost. They announced instances that can be read now. */
-		if (rc == -ENOBUFS)
-			follow->more = true;
-		else if (rc && rc != -EINTR)
-			return fail_kernel(events, "log of \"%s\"",
-					   follow->group);
-		if (follow->deleted) {
-			fail("log of \"%s\": the group was deleted",
-			     follow->group);
-			return EXIT_REFUSED;
-		}
-	}
-	follow->more = false;
-	return -1;
-}
-
-static int follow_run(struct follow *follow, struct paxosnl *events)
-{
-	int rc;
-
-	/* Subscribe before reading the log, so that no instance is missed in between. */
-	if (paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ||
-	    paxosnl_subscribe(events, PAXOS_MCGRP_EVENTS))
-		return fail_kernel(events, "log of \"%s\"", follow->group);
-	stop_on_signals();
-	while (!stop_asked()) {
-		rc = follow_read(follow);
-		if (rc < 0 && !stop_asked())
-			rc = follow_wait(follow, events);
-		if (rc >= 0)
-			return rc;
-	}
-	return EXIT_DONE;
-}
-
-static int log_follow(struct ctl *ctl, int argc, char **argv)
-{
-	struct follow follow = { .ctl = ctl, .next = 1 };
-	struct paxosnl_group group;
-	struct paxosnl *events;
-	bool once = false;
-	struct arg args[] = {
-		{ "from", ARG_U64, &follow.from, false, 1, UINT64_MAX - 65536 },
-		{ "count", ARG_U64, &follow.left, false, 1, UINT64_MAX },
-		{ "once", ARG_FLAG, &once },
-	};
-	int rc;
-
-	rc = args_group(&argc, &argv, &follow.group);
-	if (!rc)
-		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (!rc)
-		rc = ctl_open(ctl);
-	if (rc)
-		return rc;
-	/* "once" must also read earlier entries, because they may have copies of later values. */
-	if (follow.from && !once)
-		follow.next = follow.from;
-	follow.explicit = args[0].seen || once;
-	if (args[0].seen && !paxosnl_group_get(ctl->nl, follow.group, &group) &&
-	    group.prefix < follow.from)
-		note(ctl, "waiting for instance %" PRIu64
-		     ": \"%s\" is decided up to instance %" PRIu64,
-		     follow.from, follow.group, group.prefix);
-	follow.limited = args[1].seen;
-	if (once && paxosnl_sessions_open(&follow.sessions, 1))
-		return fail("out of memory");
-	rc = paxosnl_open(&events);
-	if (rc) {
-		paxosnl_sessions_close(follow.sessions);
-		return fail_open(rc);
-	}
-	rc = follow_run(&follow, events);
-	paxosnl_close(events);
-	paxosnl_sessions_close(follow.sessions);
-	return rc;
-}
-
 static int log_trim(struct ctl *ctl, int argc, char **argv)
 {
 	const char *group;
@@ -441,7 +219,12 @@ static int log_barrier(struct ctl *ctl, int argc, char **argv)
 
 static const struct command commands[] = {
 	{ "show", log_show, "show GROUP [ from N ] [ to N ]" },
-	{ "follow", log_follow, "follow GROUP [ from N ] [ count N ] [ once ]" },
+	{ "follow", log_follow,
+	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ once ]\n"
+	  "                           [ state FILE ] [ numbered ]" },
+	{ "append", log_append,
+	  "append GROUP [ topic NAME ] [ state FILE ] [ timeout MS ] -\n"
+	  "       Append each line of standard input once." },
 	{ "outcome", log_outcome,
 	  "outcome GROUP client HEX sequence N [ close ] [ timeout MS ]" },
 	{ "barrier", log_barrier, "barrier GROUP [ timeout MS ]" },

@@ -6,17 +6,14 @@
  * Exit status 2 has one meaning here: the value is not applied and never will be. A caller may
  * then propose it again as a new value. If anything prevents an answer, the status is 3.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "paxosctl.h"
 
 #define CLOSE_TIMEOUT	10000u	/* milliseconds */
-
-/* Milliseconds until the next attempt if the kernel does not accept a close. */
-#define CLOSE_RETRY	20u
 
 /* Milliseconds in which a chosen entry should reach this node. */
 #define ARRIVE_TIMEOUT	1000u
@@ -26,63 +23,14 @@
  * @ctl: the context
  * @group: name of the group
  * @fate: the value
- * @close: instance where this run's close entry is chosen, 0 = none
- * @why: why there is no such entry, if one was requested
+ * @why: why the outcome is not known
  */
 struct outcome {
 	struct ctl *ctl;
 	const char *group;
 	struct fate fate;
-	uint64_t close;
-	char why[1400];
+	char why[100];
 };
-
-static bool outcome_known(const struct outcome *o)
-{
-	return o->fate.applied || o->fate.session.closed;
-}
-
-/* EXIT_REFUSED is an answer here, so an error must not return it. */
-static int outcome_fail(int rc)
-{
-	return rc == EXIT_REFUSED ? EXIT_UNKNOWN : rc;
-}
-
-static int fate_entry_cb(const struct paxosnl_entry *entry,
-			 const struct paxosnl_delivery *delivery, void *data)
-{
-	struct fate *fate = data;
-
-	if (entry->kind != PAXOS_KIND_VALUE || entry->sequence != fate->sequence)
-		return 0;
-	if (delivery->verdict != PAXOSNL_DELIVER && !fate->skipped) {
-		fate->skipped = entry->instance;
-		fate->verdict = delivery->verdict;
-	}
-	/* Later entries cannot change the answer. */
-	return delivery->verdict == PAXOSNL_DELIVER;
-}
-
-/**
- * fate_read - look for a value in the entries that were not read yet
- * @ctl: the context
- * @group: name of the group
- * @fate: the value, updated
- *
- * Return: EXIT_DONE, or EXIT_UNKNOWN if a part of the log is missing that may have the value.
- */
-int fate_read(struct ctl *ctl, const char *group, struct fate *fate)
-{
-	struct paxosnl_session *s = &fate->session;
-	const int rc = paxosnl_session_read(ctl->nl, group, s, fate->sequence, fate_entry_cb, fate);
-
-	fate->applied = s->applied >= fate->sequence;
-	fate->instance = s->applied == fate->sequence ? s->instance : 0;
-	if (!rc || fate->applied)
-		return EXIT_DONE;
-	fail_kernel(ctl->nl, "log of \"%s\"", group);
-	return EXIT_UNKNOWN;
-}
 
 /**
  * print_applied - print where a value is applied
@@ -97,153 +45,53 @@ void print_applied(struct print *p, uint64_t instance)
 		print_text(p, "applied at a trimmed instance");
 }
 
-static int outcome_event_cb(const struct paxosnl_event *event, void *data)
-{
-	(void)event;
-	(void)data;
-	return 0;
-}
-
-/* Reads the log until the answer is known or @deadline has passed. */
-static int outcome_wait(struct outcome *o, uint64_t deadline)
-{
-	struct paxosnl *events;
-	uint64_t now;
-	int rc;
-
-	rc = paxosnl_open(&events);
-	if (rc)
-		return fail_open(rc);
-	/* Subscribe before reading the log, so that no instance is missed in between. */
-	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED);
-	while (!rc) {
-		rc = fate_read(o->ctl, o->group, &o->fate);
-		now = now_ms();
-		if (rc || outcome_known(o) || now >= deadline) {
-			paxosnl_close(events);
-			return rc;
-		}
-		rc = paxosnl_event_read(events, deadline - now > 1000 ? 1000 :
-					(int)(deadline - now),
-					outcome_event_cb, o);
-		/* Lost events announced entries that can be read now. */
-		if (rc == -ENOBUFS || rc == -EINTR)
-			rc = 0;
-	}
-	rc = outcome_fail(fail_kernel(events, "log of \"%s\"", o->group));
-	paxosnl_close(events);
-	return rc;
-}
-
-/* Submits the close entry, unless it is in flight (@ours), and waits for @wait milliseconds. */
-static int outcome_enter(struct outcome *o, struct paxosnl_channel *ch,
-			 bool *ours, uint64_t wait)
-{
-	struct paxos_channel_run run;
-	struct paxos_channel_enter enter = {
-		.client = o->fate.session.client,
-		.sequence = o->fate.sequence,
-		.n_values = !*ours,
-		.kind = PAXOS_KIND_CLOSE,
-		.runs = (uintptr_t)&run,
-		.max_runs = 1,
-		.min_done = 1,
-		.timeout = wait * 1000000,
-	};
-	int rc = paxosnl_channel_enter(ch, &enter);
-
-	if (rc)
-		return rc;
-	if (enter.n_runs)
-		o->close = run.instance;
-	/* Without an instance it is unknown whether the entry was decided, so submit it again. */
-	*ours = !enter.n_runs || run.instance;
-	return 0;
-}
-
-/* Waits until the close entry is decided. The kernel proposes it for as long as @ch is open. */
-static int outcome_await_close(struct outcome *o, struct paxosnl_channel *ch,
-			       uint64_t deadline)
-{
-	uint64_t now = now_ms();
-	bool ours = false;
-	int rc;
-
-	while (!o->close && now < deadline) {
-		uint64_t wait = deadline - now;
-
-		if (wait > CLOSE_RETRY)
-			wait = CLOSE_RETRY;
-		rc = outcome_enter(o, ch, &ours, wait);
-		switch (rc) {
-		case 0:
-		case -EINTR:
-			break;
-		case -EAGAIN:
-		case -ENOMEM:
-			poll(NULL, 0, (int)wait);
-			break;
-		case -EEXIST:
-			/* Another program is closing the session. The log will show the result. */
-			return 0;
-		default:
-			return rc;
-		}
-		now = now_ms();
-	}
-	return 0;
-}
-
-/* Closes the session through the leader, so that no further value of the client is applied. */
-static int outcome_submit_close(struct outcome *o, uint32_t timeout)
-{
-	struct paxosnl_channel *ch;
-	int rc = paxosnl_channel_open(o->ctl->nl, o->group, &ch);
-
-	if (rc)
-		return outcome_fail(fail_kernel(o->ctl->nl,
-						"cannot close the session in \"%s\"",
-						o->group));
-	rc = outcome_await_close(o, ch, now_ms() + timeout);
-	if (rc) {
-		fail("cannot close the session in \"%s\": %s", o->group,
-		     paxosnl_channel_error(ch));
-		rc = EXIT_UNKNOWN;
-	} else if (!o->close) {
-		snprintf(o->why, sizeof(o->why),
-			 "its session could not be closed within %u ms",
-			 timeout);
-	}
-	paxosnl_channel_close(ch);
-	return rc;
-}
-
-/* Closes the session by Basic Paxos, when there is no leader. */
-static int outcome_close(struct outcome *o, uint32_t timeout)
+/* Closes the session by Basic Paxos. Returns true if the entry is chosen. */
+static bool outcome_close_basic(const char *group, const struct fate *fate, uint32_t timeout)
 {
 	struct paxosnl_outcome closed = { .instance = 0 };
 	struct paxosnl_proposer *proposer;
-	int rc;
 
-	rc = paxosnl_proposer_open(&proposer, o->group);
-	if (rc)
-		return fail_open(rc);
-	rc = paxosnl_propose_close(proposer, o->fate.session.client, o->fate.sequence, timeout,
-				   &closed);
-	if (rc) {
-		fail("cannot close the session in \"%s\": %s", o->group,
-		     paxosnl_proposer_error(proposer));
-		rc = paxosnl_proposer_refused(proposer) ? EXIT_UNKNOWN :
-							  EXIT_USAGE;
-	} else if (closed.result == PAXOSNL_CHOSEN) {
-		o->close = closed.instance;
-	} else {
-		snprintf(o->why, sizeof(o->why),
-			 "its session could not be closed: %s",
-			 closed.why ? closed.why : "");
-	}
+	if (paxosnl_proposer_open(&proposer, group))
+		return false;
+	paxosnl_proposer_yield(proposer, true);
+	if (paxosnl_propose_close(proposer, fate->session.client, fate->sequence, timeout, &closed))
+		closed.why = paxosnl_proposer_error(proposer);
+	if (closed.why && !closed.led)
+		fail("cannot close the session in \"%s\": %s", group, closed.why);
 	paxosnl_proposer_close(proposer);
-	return rc;
+	return closed.result == PAXOSNL_CHOSEN;
+}
+
+/**
+ * outcome_find - read the log until it shows the fate of a value
+ * @ctl: the context
+ * @group: name of the group
+ * @fate: the value, updated
+ * @close: close its session unless the answer is known
+ * @timeout: longest wait in ms
+ *
+ * Return: EXIT_DONE, also if the time is up; or EXIT_UNKNOWN after an error.
+ */
+int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool close,
+		 uint32_t timeout)
+{
+	uint64_t deadline = now_ms() + timeout;
+	int rc = fate_step(ctl->nl, group, fate, false);
+
+	if (!rc && close && !fate_is_known(fate) && !leader_of(ctl, group) &&
+	    outcome_close_basic(group, fate, timeout)) {
+		close = false;
+		deadline = MAX(deadline, now_ms() + ARRIVE_TIMEOUT);
+	}
+	while (!rc && !fate_is_known(fate) && now_ms() < deadline && !stop_asked()) {
+		rc = fate_step(ctl->nl, group, fate, close);
+		if (!rc && !fate_is_known(fate))
+			poll(NULL, 0, FATE_PAUSE);
+	}
+	if (!rc)
+		return EXIT_DONE;
+	fail_kernel(ctl->nl, "log of \"%s\"", group);
+	return EXIT_UNKNOWN;
 }
 
 static void outcome_print(struct outcome *o, const char *outcome)
@@ -270,7 +118,7 @@ static void outcome_print(struct outcome *o, const char *outcome)
 		}
 		print_number(p, "read", NULL,
 			     o->fate.session.read);
-		if (!outcome_known(o) && o->why[0])
+		if (!fate_is_known(&o->fate))
 			print_string(p, "why", NULL, o->why);
 	}
 	print_end(p);
@@ -296,42 +144,10 @@ static int outcome_result(struct outcome *o)
 		     name, what, o->fate.session.closed);
 		return EXIT_REFUSED;
 	}
-	if (o->close)
-		snprintf(o->why, sizeof(o->why),
-			 "instance %" PRIu64 " closes its session and has not reached this node, run the command again",
-			 o->close);
-	else if (!o->why[0])
-		snprintf(o->why, sizeof(o->why), "add \"close\" to end the session in the log, which gives a definite answer");
 	outcome_print(o, "unknown");
 	fail("%s %s up to instance %" PRIu64 ", and may still be chosen: %s",
 	     name, what, o->fate.session.read, o->why);
 	return EXIT_UNKNOWN;
-}
-
-static int outcome_run(struct outcome *o, bool close, uint32_t timeout)
-{
-	uint64_t deadline = now_ms() + timeout, arrive;
-	int rc;
-
-	if (close) {
-		/* If the answer is known already, leave the session open. */
-		rc = fate_read(o->ctl, o->group, &o->fate);
-		if (!rc && !outcome_known(o))
-			rc = leader_of(o->ctl, o->group) ?
-			     outcome_submit_close(o, timeout) :
-			     outcome_close(o, timeout);
-		if (rc)
-			return rc;
-		arrive = now_ms() + ARRIVE_TIMEOUT;
-		if (o->close && arrive > deadline)
-			deadline = arrive;
-	}
-	if (!outcome_known(o)) {
-		rc = outcome_wait(o, deadline);
-		if (rc)
-			return rc;
-	}
-	return outcome_result(o);
 }
 
 /**
@@ -377,12 +193,18 @@ int log_outcome(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = ctl_begin(ctl, argc, argv, &o.group, args, ARRAY_SIZE(args));
+	/* EXIT_REFUSED is an answer here, so an error must not return it. */
 	if (rc)
-		return outcome_fail(rc);
+		return rc == EXIT_REFUSED ? EXIT_UNKNOWN : rc;
 	if (close && !args[3].seen)
 		timeout = CLOSE_TIMEOUT;
+	if (close)
+		snprintf(o.why, sizeof(o.why), "its session could not be closed within %u ms",
+			 timeout);
+	else
+		snprintf(o.why, sizeof(o.why), "add \"close\" to end the session in the log, which gives a definite answer");
 	print_list_begin(&ctl->print);
-	rc = outcome_run(&o, close, timeout);
+	rc = outcome_find(ctl, o.group, &o.fate, close, timeout) ? : outcome_result(&o);
 	print_list_end(&ctl->print);
 	return ctl_flush(ctl, rc);
 }

@@ -16,6 +16,8 @@
 
 #include <paxosnl.h>
 
+#include "fate.h"
+
 #define EXIT_DONE	0
 #define EXIT_USAGE	1	/* the command line is wrong, or this host lacks something */
 #define EXIT_REFUSED	2	/* the kernel or the group refused */
@@ -178,6 +180,7 @@ enum arg_type {
 	ARG_ADDRESS,	/* struct paxosnl_address * */
 	ARG_WORD,	/* uint32_t *: 1 for the first of @words, 2 for the second ... */
 	ARG_KEY,	/* struct key *: path of a file that holds a key */
+	ARG_TEXT,	/* const char **: @min and @max limit its length */
 	ARG_PATH,	/* char [PATH_MAX]: set to the absolute path */
 	ARG_TRIM,	/* struct paxosnl_group *: a trim policy, and the number after "keep" */
 };
@@ -249,6 +252,7 @@ uint64_t now_us(void);
 /* stop.c */
 
 void stop_on_signals(void);
+void stop_after_writes(void);
 bool stop_asked(void);
 bool stop_unread(const struct ctl *ctl);
 
@@ -332,6 +336,76 @@ int leader_run(struct ctl *ctl, int argc, char **argv);
 
 int do_propose(struct ctl *ctl, int argc, char **argv);
 
+/* position.c */
+
+struct position_field {
+	const char *name;
+	uint64_t *number;
+};
+
+/**
+ * struct position - a state file
+ * @path: its path
+ * @fd: its descriptor, -1 = it is not open
+ * @fields: its numbers
+ * @count: number of @fields
+ */
+struct position {
+	char path[PATH_MAX];
+	int fd;
+	const struct position_field *fields;
+	size_t count;
+};
+
+int position_open(struct position *p);
+int position_write(const struct position *p, bool durable);
+void position_close(struct position *p);
+
+/* append.c */
+
+/* Not an exit code: the input does not begin with the lines of the earlier run. */
+#define BULK_DIFFERS	(-1)
+
+struct bulk;
+
+bool bulk_continues(const struct bulk *b);
+bool bulk_is_applied(const struct bulk *b, uint64_t line);
+bool bulk_is_verified(const struct bulk *b);
+int bulk_line(struct bulk *b, const char *bytes, size_t length);
+void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt);
+int bulk_save(struct bulk *b, const struct paxosnl_session *session);
+int log_append(struct ctl *ctl, int argc, char **argv);
+
+/* guard.c */
+
+/* Not an exit code: the command was ended, because its lock was not renewed. */
+#define GUARD_LOST	(-1)
+
+/**
+ * struct guard - the process that watches a command
+ * @pid: its id
+ * @fd: becomes readable when the command has ended
+ * @until: as it was last told by guard_tell()
+ * @terminate: as it was last told by guard_tell()
+ */
+struct guard {
+	pid_t pid;
+	int fd;
+	uint64_t until;
+	bool terminate;
+};
+
+int guard_check(void);
+int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl);
+void guard_tell(struct guard *g, uint64_t until, bool terminate);
+int guard_finish(struct guard *g);
+
+/* lock.c */
+
+void claim_print(struct print *p, const struct paxosnl_claim *claim);
+int do_lock(struct ctl *ctl, int argc, char **argv);
+int do_election(struct ctl *ctl, int argc, char **argv);
+
 /* submit.c */
 
 /**
@@ -345,6 +419,8 @@ int do_propose(struct ctl *ctl, int argc, char **argv);
  * @session: the session before the first value; its client is 0 for a new one
  * @sent: the first value was proposed before, so it may be in the log or get there later
  * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
+ * @topic: topic of the values, NULL = none
+ * @bulk: gets the results instead of the output, or NULL
  */
 struct submit_order {
 	const char *group;
@@ -356,6 +432,8 @@ struct submit_order {
 	struct paxosnl_session session;
 	bool sent;
 	uint64_t deadline;
+	const char *topic;
+	struct bulk *bulk;
 };
 
 int fail_unwritten(const struct ctl *ctl, const char *why, const char *group, uint64_t client,
@@ -373,31 +451,19 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 int helper_run(struct ctl *ctl, int argc, char **argv);
 bool helper_is_missing(struct ctl *ctl, const char *name);
 
+/* follow.c */
+
+int log_follow(struct ctl *ctl, int argc, char **argv);
+
 /* log.c */
 
+void log_print(struct ctl *ctl, const struct paxosnl_entry *entry);
 int do_log(struct ctl *ctl, int argc, char **argv);
 
 /* outcome.c */
 
-/**
- * struct fate - what the log says about one value
- * @session: its session; the caller sets the client
- * @sequence: its sequence, set by the caller
- * @applied: all nodes apply the value
- * @instance: instance where they do, 0 = they do not, or only a snapshot shows that they do
- * @skipped: first instance that holds the value without applying it, 0 = none
- * @verdict: why the value is not applied at @skipped
- */
-struct fate {
-	struct paxosnl_session session;
-	uint64_t sequence;
-	bool applied;
-	uint64_t instance;
-	uint64_t skipped;
-	enum paxosnl_verdict verdict;
-};
-
-int fate_read(struct ctl *ctl, const char *group, struct fate *fate);
+int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool close,
+		 uint32_t timeout);
 void print_applied(struct print *p, uint64_t instance);
 int fail_unknown(const struct ctl *ctl, const char *where, const char *why, const char *group,
 		 uint64_t client, uint64_t first, uint64_t last);

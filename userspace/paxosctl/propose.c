@@ -105,7 +105,7 @@ static void propose_print_begin(struct propose *propose, const char *outcome,
 	}
 }
 
-/* Gets the bytes of the chosen value. They may reach this node later than its name. */
+/* Gets the bytes of the chosen value. The node may know the decision before it has them. */
 static bool propose_fetch(struct propose *propose,
 			  const struct paxosnl_vote *chosen,
 			  struct paxosnl_entry *entry)
@@ -354,19 +354,12 @@ static int propose_settled(struct propose *propose)
 /* The value is chosen at @instance. Wait for the log, which shows whether it is applied. */
 static int propose_await(struct propose *propose, uint64_t instance)
 {
-	const struct timespec pause = { 0, CHOSEN_RETRY * 1000000l };
-	unsigned int waited;
+	const int rc = outcome_find(propose->ctl, propose->group, &propose->fate, false,
+				    CHOSEN_TIMEOUT);
 	char why[80];
-	int rc;
 
-	for (waited = 0; waited < CHOSEN_TIMEOUT; waited += CHOSEN_RETRY) {
-		rc = fate_read(propose->ctl, propose->group, &propose->fate);
-		if (rc)
-			return rc;
-		if (propose->fate.applied || propose->fate.session.closed)
-			return propose_settled(propose);
-		nanosleep(&pause, NULL);
-	}
+	if (rc || fate_is_known(&propose->fate))
+		return rc ? : propose_settled(propose);
 	snprintf(why, sizeof(why), "instance %" PRIu64 " has not reached this node",
 		 instance);
 	return propose_in_doubt(propose, why);
@@ -550,10 +543,10 @@ static int propose_again(struct propose *propose, bool by_leader)
 
 	session->client = propose->client;
 	propose->fate.sequence = propose->sequence;
-	rc = fate_read(propose->ctl, propose->group, &propose->fate);
+	rc = outcome_find(propose->ctl, propose->group, &propose->fate, false, 0);
 	if (rc)
 		return rc;
-	if (propose->fate.applied || propose->fate.session.closed)
+	if (fate_is_known(&propose->fate))
 		return ctl_flush(propose->ctl,
 				 propose_settled(propose));
 	if (!session->applied && propose->sequence <= session->read + 1)

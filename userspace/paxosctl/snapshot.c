@@ -271,7 +271,7 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
  * @name: name of the group
  * @to: last instance to trim
  *
- * Return: an exit code. Requests that the kernel will refuse or ignore need no snapshot.
+ * Return: an exit code. Instances that are trimmed already need no snapshot.
  */
 int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 {
@@ -280,10 +280,20 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	bool covered;
 	int rc;
 
-	if (store_init(&st, ctl->nl, name) || to > st.group.prefix || to <= st.group.trim)
+	if (store_init(&st, ctl->nl, name))
+		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
+	/* The kernel would refuse it too, unless the instance is decided in between. */
+	if (to > st.group.prefix) {
+		fail("cannot trim the log of \"%s\": the last decided instance is lower: instance %"
+		     PRIu64, name, st.group.prefix);
+		return EXIT_REFUSED;
+	}
+	if (to <= st.group.trim)
 		return EXIT_DONE;
 	store_find(&st, &s);
 	covered = store_covered(&st, &s) >= to;
+	if (to < s.instance)
+		reader_keep_sessions(&st, to);
 	snapshot_close(&s);
 	if (covered)
 		return store_flush(&st) ? snapshot_fail(&st, -EIO, "save") : EXIT_DONE;

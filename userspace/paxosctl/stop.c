@@ -39,6 +39,15 @@ void stop_on_signals(void)
 	sigaction(SIGTERM, &action, NULL);
 }
 
+/* Lets a write to a full pipe go on after these signals, because stdio would drop its buffer. */
+void stop_after_writes(void)
+{
+	const struct sigaction action = { .sa_handler = stop_handler, .sa_flags = SA_RESTART };
+
+	sigaction(SIGINT, &action, NULL);
+	sigaction(SIGTERM, &action, NULL);
+}
+
 bool stop_asked(void)
 {
 	return stopped;

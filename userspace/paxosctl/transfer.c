@@ -279,6 +279,14 @@ static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, u
 	       !snapshot_write_at(s->fd, bytes, snapshot_block_length(s, i), i * SNAPSHOT_BLOCK);
 }
 
+/* The pause must count the time of the disk. After a failure no block of the file is certain. */
+static int transfer_flush(struct snapshot *s)
+{
+	const int rc = fdatasync(s->fd) ? -errno : 0;
+
+	return rc && ftruncate(s->fd, 0) ? -errno : rc;
+}
+
 /* Each request waits for a round trip, so ask for one more block for each millisecond of that. */
 static int transfer_fill(struct transfer *t, struct snapshot *s, const struct snapshot *old)
 {
@@ -295,7 +303,7 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 		if (!count)
 			continue;
 		begun = now_us() + trip;
-		rc = transfer_fetch(t, s, i, count, bytes);
+		rc = transfer_fetch(t, s, i, count, bytes) ? : transfer_flush(s);
 		if (!rc && t->pause(MAX(now_us(), begun) - begun, t->data))
 			rc = -EINTR;
 	}

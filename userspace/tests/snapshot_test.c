@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "nl.h"
+#include "reader.h"
 #include "tap.h"
 #include "transfer.h"
 
@@ -35,26 +36,6 @@ static struct {
 	uint64_t count;
 	uint8_t bytes[LENGTH];
 } state;
-
-int __wrap_paxosnl_open(struct paxosnl **nlp)
-{
-	*nlp = nl;
-	return 0;
-}
-
-void __wrap_paxosnl_close(struct paxosnl *h)
-{
-}
-
-int __wrap_paxosnl_subscribe(struct paxosnl *h, const char *mcgrp)
-{
-	return 0;
-}
-
-int __wrap_paxosnl_event_read(struct paxosnl *h, int timeout, paxosnl_event_cb cb, void *data)
-{
-	return 0;
-}
 
 int __wrap_paxosnl_group_get(struct paxosnl *h, const char *name, struct paxosnl_group *to)
 {
@@ -168,16 +149,26 @@ static int load(FILE *file, void *data)
 static const struct paxosnl_application application = { apply, save, load };
 static const struct paxosnl_application stateless = { apply };
 
+static int catch_up(struct reader *r)
+{
+	int rc;
+
+	do
+		rc = reader_step(r);
+	while (rc > 0);
+	return rc;
+}
+
 /* Run a new process of an application once. */
 static int restart(const struct paxosnl_application *app)
 {
-	struct paxosnl_reader *r;
+	struct reader *r;
 	int rc;
 
 	state.count = 0;
-	check(!paxosnl_reader_open(&r, "g", app, NULL));
-	rc = paxosnl_reader_run(r, 0);
-	paxosnl_reader_close(r);
+	check(!reader_open(&r, nl, "g", app, NULL));
+	rc = catch_up(r);
+	reader_close(r);
 	return rc;
 }
 
@@ -249,32 +240,32 @@ static void forgotten_session_delivers_nothing_after_a_snapshot(void)
 
 static void reader_saves_at_a_quarter_and_loads_after_a_gap(void)
 {
-	struct paxosnl_reader *r, *other;
+	struct reader *r, *other;
 
 	begin();
-	check(!paxosnl_reader_open(&r, "g", &application, NULL));
-	check(!paxosnl_reader_open(&other, "g", &stateless, NULL));
+	check(!reader_open(&r, nl, "g", &application, NULL));
+	check(!reader_open(&other, nl, "g", &stateless, NULL));
 	fill(1);
-	check(!paxosnl_reader_run(r, 0) && !paxosnl_reader_run(other, 0) && saved() == 1);
+	check(!catch_up(r) && !catch_up(other) && saved() == 1);
 	fill(25);
-	check(!paxosnl_reader_run(r, 0) && saved() == 1);
+	check(!catch_up(r) && saved() == 1);
 	fill(26);
 	syncs = 0;
-	check(!paxosnl_reader_run(r, 0) && saved() == 26 && syncs == 2);
+	check(!catch_up(r) && saved() == 26 && syncs == 2);
 	fill(30);
 	group.trim = 30;
-	check(paxosnl_reader_run(r, 0) == -ENODATA && paxosnl_reader_instance(r) == 26);
+	check(catch_up(r) == -ENODATA && reader_instance(r) == 26);
 	group.trim = 0;
 	state.count = 55;
 	trim(save);
 	state.count = 0;
-	check(!paxosnl_reader_run(r, 0) && state.count == 55 && paxosnl_reader_instance(r) == 30);
-	check(paxosnl_reader_run(other, 0) == -ERANGE);
+	check(!catch_up(r) && state.count == 55 && reader_instance(r) == 30);
+	check(catch_up(other) == -ERANGE);
 	group.identity[0]++;
 	group.incarnation[0]++;
-	check(paxosnl_reader_run(r, 0) == -ESTALE);
-	paxosnl_reader_close(r);
-	paxosnl_reader_close(other);
+	check(catch_up(r) == -ESTALE);
+	reader_close(r);
+	reader_close(other);
 }
 
 static void snapshot_is_never_replaced_by_less(void)
@@ -324,23 +315,34 @@ static void snapshot_of_another_group_is_kept_and_not_used(void)
 	check(!close(open_file("foreign.0000000000000000")));
 }
 
+static void kept_sessions_of_another_group_are_not_used(void)
+{
+	begin();
+	value(7, 1);
+	trim(NULL);
+	value(7, 2);
+	check(!paxosnl_snapshot_save(nl, "g", 2, save, NULL) && !close(open_file("sessions")));
+	group.identity[0]++;
+	check(restart(&stateless) == -ENODATA);
+}
+
 static void reader_saves_again_after_a_full_disk_and_after_damage(void)
 {
-	struct paxosnl_reader *r;
+	struct reader *r;
 
 	begin();
-	check(!paxosnl_reader_open(&r, "g", &application, NULL));
+	check(!reader_open(&r, nl, "g", &application, NULL));
 	fill(1);
 	sync_error = ENOSPC;
-	check(paxosnl_reader_run(r, 0) == -ENOSPC);
+	check(catch_up(r) == -ENOSPC);
 	sync_error = 0;
 	sleep(1);
-	check(!paxosnl_reader_run(r, 0) && saved() == 1);
+	check(!catch_up(r) && saved() == 1);
 	flip("snapshot", sizeof(state) + 1);
 	check(!saved());
 	sleep(1);
-	check(!paxosnl_reader_run(r, 0) && saved() == 1);
-	paxosnl_reader_close(r);
+	check(!catch_up(r) && saved() == 1);
+	reader_close(r);
 }
 
 static void log_relies_only_on_a_durable_snapshot(void)
@@ -357,6 +359,13 @@ static void log_relies_only_on_a_durable_snapshot(void)
 	check(snapshot_cover(&ctl, "g", 1) && store_install(&st, &s) == -EIO);
 	sync_error = 0;
 	snapshot_close(&s);
+}
+
+static void undecided_instance_is_never_covered(void)
+{
+	begin();
+	fill(1);
+	check(snapshot_cover(&(struct ctl){ .nl = nl }, "g", 2) == EXIT_REFUSED);
 }
 
 static void sessions_do_not_replace_the_values_of_an_application(void)
@@ -424,6 +433,19 @@ static void client_learns_that_its_session_has_ended(void)
 	check(!paxosnl_session_begin(nl, "g", 0, &unborn) && unborn.instance);
 }
 
+static void session_that_was_closed_in_a_pause_is_replaced(void)
+{
+	struct paxosnl_session s;
+	uint64_t client;
+
+	begin();
+	first_value(&s);
+	client = s.client;
+	append(PAXOS_KIND_CLOSE, client, 2);
+	s.used -= 2000000;
+	check(!paxosnl_session_begin(nl, "g", 0, &s) && s.client != client);
+}
+
 /* The value is applied. A later close must not make it look as if it never was. */
 static void outcome_in_a_forgotten_session_is_not_known(void)
 {
@@ -447,6 +469,7 @@ static void outcome_in_a_forgotten_session_is_not_known(void)
  * @blocks: the receiver gives up after this number of blocks, 0 = never
  * @least: lowest instance that the receiver takes
  * @received: set to the bytes of the blocks that were sent
+ * @nonce: set to the first bytes of the nonce of the source
  */
 struct line {
 	bool other_key;
@@ -454,6 +477,7 @@ struct line {
 	unsigned int blocks;
 	uint64_t least;
 	uint64_t received;
+	uint64_t nonce;
 };
 
 static size_t flip_in;
@@ -497,6 +521,7 @@ static int transfer(struct line *line)
 	rc = transfer_ask(&t, &st, line->least, &s) ? : transfer_receive(&t, &st, &s) ? :
 	     store_commit(&st, "partial", &s);
 	line->received = t.received;
+	memcpy(&line->nonce, t.key.nonces[1], sizeof(line->nonce));
 	snapshot_close(&s);
 	close(t.fd);
 	wait(NULL);
@@ -526,6 +551,19 @@ static void transfer_sends_only_missing_and_damaged_blocks(void)
 	check(!restart(&application) && state.count == 2);
 }
 
+static void blocks_are_not_trusted_after_a_failed_flush(void)
+{
+	struct line line = { .blocks = 0 };
+
+	begin();
+	value(7, 1);
+	trim(save);
+	sync_error = EIO;
+	check(transfer(&line) == -EIO && open_file("partial") < 0);
+	sync_error = 0;
+	check(!transfer(&line) && line.received > LENGTH);
+}
+
 static void transfer_needs_the_key_and_finds_each_change(void)
 {
 	static const size_t tagged[] = { 1, 20, 40, 50, 60, 1000 };
@@ -539,6 +577,17 @@ static void transfer_needs_the_key_and_finds_each_change(void)
 		check(transfer(&(struct line){ .flip = tagged[i] }) == -EKEYREJECTED);
 	check(transfer(&(struct line){ .flip = SNAPSHOT_BLOCK }) == -EBADMSG);
 	check(transfer(&(struct line){ .least = 2 }) == -ENODATA && !saved());
+}
+
+/* With a constant nonce, a host without the key could replay a receiver and get the snapshot. */
+static void each_transfer_gets_another_nonce_from_the_source(void)
+{
+	struct line first = { .blocks = 0 }, second = first;
+
+	begin();
+	value(7, 1);
+	trim(save);
+	check(!transfer(&first) && !transfer(&second) && first.nonce != second.nonce);
 }
 
 static void source_without_an_application_sends_its_latest_sessions(void)
@@ -564,14 +613,19 @@ int main(void)
 	run(application_loads_no_snapshot_without_its_state);
 	run(application_that_never_saves_needs_a_state_too);
 	run(snapshot_of_another_group_is_kept_and_not_used);
+	run(kept_sessions_of_another_group_are_not_used);
 	run(reader_saves_again_after_a_full_disk_and_after_damage);
 	run(log_relies_only_on_a_durable_snapshot);
+	run(undecided_instance_is_never_covered);
 	run(sessions_do_not_replace_the_values_of_an_application);
 	run(flipped_bit_in_any_part_is_found);
 	run(client_learns_that_its_session_has_ended);
+	run(session_that_was_closed_in_a_pause_is_replaced);
 	run(outcome_in_a_forgotten_session_is_not_known);
 	run(transfer_sends_only_missing_and_damaged_blocks);
+	run(blocks_are_not_trusted_after_a_failed_flush);
 	run(transfer_needs_the_key_and_finds_each_change);
+	run(each_transfer_gets_another_nonce_from_the_source);
 	run(source_without_an_application_sends_its_latest_sessions);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

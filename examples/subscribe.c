@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * subscribe GROUP TOPIC: print each value of a topic once, until standard input ends. This shows a
+ * handle in an event loop.
+ *
+ * Build: cc subscribe.c -o subscribe $(pkg-config --cflags --libs libpaxosnl)
+ */
+#include <poll.h>
+#include <unistd.h>
+
+#include <paxosnl.h>
+
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	(void)data;
+	return printf("%.*s\n", (int)entry->length, (const char *)entry->value) < 0;
+}
+
+int main(int argc, char **argv)
+{
+	struct pollfd fds[2] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .events = POLLIN } };
+	struct paxosnl_application app = { .apply = apply };
+	enum paxosnl_status status;
+	struct paxosnl_log *log;
+	char input[64];
+
+	if (argc != 3) {
+		fputs("usage: subscribe GROUP TOPIC\n", stderr);
+		return 1;
+	}
+	app.topic = argv[2];
+	status = paxosnl_log_open(&log, argv[1]);
+	if (!status)
+		status = paxosnl_log_follow(log, &app, NULL);
+	if (!status) {
+		fds[1].fd = paxosnl_log_fd(log);
+		status = fds[1].fd < 0 ? PAXOSNL_FAILED : PAXOSNL_OK;
+	}
+	while (!status && poll(fds, 2, -1) > 0) {
+		if (fds[0].revents && read(STDIN_FILENO, input, sizeof(input)) <= 0)
+			break;
+		if (fds[1].revents)
+			status = paxosnl_log_run(log, 0);
+		fflush(stdout);
+	}
+	if (status)
+		fprintf(stderr, "subscribe: %s\n", paxosnl_log_error(log));
+	paxosnl_log_close(log);
+	return status;
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The state of all locks and elections at one point of the log. See Documentation/locks.rst. */
+#ifndef PAXOSNL_CLAIM_H
+#define PAXOSNL_CLAIM_H
+
+#include "paxosnl.h"
+
+enum claim_verb {
+	CLAIM_ACQUIRE = 1,	/* join the queue */
+	CLAIM_TRY,		/* join the queue only if it is empty */
+	CLAIM_RENEW,
+	CLAIM_RELEASE,
+	CLAIM_EXPIRE,
+};
+
+/**
+ * struct claim_head - the start of an entry of the kind PAXOS_KIND_LOCK; numbers are big-endian
+ * @owner: random number that names the claim
+ * @mark: for CLAIM_EXPIRE, the instance of the claim's last renewal; otherwise the owner's clock
+ *	before it submitted the entry, in ms
+ * @ttl: time to live in ms
+ * @node: node of the owner
+ * @pid: process of the owner
+ * @verb: enum claim_verb
+ * @election: 1 for an election, 0 for a lock
+ * @name: length of the name, which follows
+ * @value: length of the value, which follows the name
+ */
+struct claim_head {
+	uint64_t owner;
+	uint64_t mark;
+	uint32_t ttl;
+	uint32_t node;
+	uint32_t pid;
+	uint8_t verb;
+	uint8_t election;
+	uint8_t name;
+	uint8_t value;
+};
+
+#define CLAIM_ENTRY_MAX	(sizeof(struct claim_head) + 2 * PAXOSNL_NAME_MAX)
+
+/**
+ * struct claim_record - a claim in a snapshot; numbers are big-endian
+ * @token: as in struct paxosnl_claim
+ * @renewed: as in struct paxosnl_claim
+ * @entry: the claim as a CLAIM_ACQUIRE with its latest mark, padded with zeros
+ */
+struct claim_record {
+	uint64_t token;
+	uint64_t renewed;
+	uint8_t entry[CLAIM_ENTRY_MAX + 2];
+};
+
+/**
+ * struct claim - a place in the queue of a lock
+ * @shown: the fields for programs
+ * @owner: as in struct claim_head
+ * @stamp: the owner's clock before its latest renewal in ms
+ * @due: time in microseconds when this process lets the claim expire, 0 = not set since the last
+ *	renewal; this field alone differs between nodes
+ * @next: the next claim in the queue
+ */
+struct claim {
+	struct paxosnl_claim shown;
+	uint64_t owner;
+	uint64_t stamp;
+	uint64_t due;
+	struct claim *next;
+};
+
+/**
+ * struct claims - all claims
+ * @holders: tree of tsearch() with the first claim of each queue
+ */
+struct claims {
+	void *holders;
+};
+
+typedef void (*claim_cb)(struct claim *claim, void *data);
+
+size_t claim_encode(const struct claim *c, enum claim_verb verb, uint64_t mark, uint8_t *bytes);
+enum claim_verb claim_decode(struct claim *c, const void *bytes, size_t length);
+void claim_export(const struct claim *c, struct claim_record *record);
+
+struct claim *claims_find(const struct claims *all, const struct claim *like);
+struct claim *claims_holder(const struct claims *all, const struct claim *like);
+void claims_each(const struct claims *all, claim_cb cb, void *data);
+int claims_apply(struct claims *all, const struct paxosnl_entry *entry);
+int claims_import(struct claims *all, const struct claim_record *record);
+void claims_clear(struct claims *all);
+
+#endif /* PAXOSNL_CLAIM_H */

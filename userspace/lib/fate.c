@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Fates: the snapshot and the log of this node show whether a value is applied. That it never will
+ * be is only certain after an entry has closed its session. P28
+ */
+#include <errno.h>
+
+#include "fate.h"
+#include "nl.h"
+
+/* The kernel repeats a close by itself, but it may give up. In microseconds. */
+#define CLOSE_AGAIN	1000000
+
+static int fate_entry_cb(const struct paxosnl_entry *entry,
+			 const struct paxosnl_delivery *delivery, void *data)
+{
+	struct fate *fate = data;
+
+	if (delivery->verdict >= PAXOSNL_SKIP_CLOSE || entry->sequence != fate->sequence)
+		return 0;
+	if (delivery->verdict != PAXOSNL_DELIVER && !fate->skipped) {
+		fate->skipped = entry->instance;
+		fate->verdict = delivery->verdict;
+	}
+	/* Later entries cannot change the answer. */
+	return delivery->verdict == PAXOSNL_DELIVER;
+}
+
+/*
+ * Look for the value in the entries that were not read yet. With @close, let the leader close the
+ * session unless the answer is known. Does not wait. Returns 0 or a negative errno.
+ */
+int fate_step(struct paxosnl *nl, const char *group, struct fate *fate, bool close)
+{
+	struct paxosnl_session *s = &fate->session;
+	int rc = paxosnl_session_read(nl, group, s, fate->sequence, fate_entry_cb, fate);
+
+	fate->applied = s->applied >= fate->sequence;
+	fate->instance = s->applied == fate->sequence ? s->instance : 0;
+	if (fate_is_known(fate))
+		return 0;
+	if (rc || !close || nl_now() < fate->close_at)
+		return rc;
+	rc = paxosnl_submit_close(nl, group, s->client, fate->sequence, NULL);
+	if (!rc)
+		fate->close_at = nl_now() + CLOSE_AGAIN;
+	return rc == -EEXIST || rc == -EAGAIN || rc == -ENOMEM ? 0 : rc;
+}

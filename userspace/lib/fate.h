@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Fates: find out whether a value with an unknown outcome is applied. */
+#ifndef PAXOSNL_FATE_H
+#define PAXOSNL_FATE_H
+
+#include "paxosnl.h"
+
+/* Time between two calls of fate_step() in ms. */
+#define FATE_PAUSE	20
+
+/**
+ * struct fate - what the log says about one value
+ * @session: its session; the caller sets the client
+ * @sequence: its sequence, set by the caller
+ * @applied: all nodes apply the value
+ * @instance: instance where they do, 0 = they do not, or only a snapshot shows that they do
+ * @skipped: first instance that holds the value without applying it, 0 = none
+ * @verdict: why the value is not applied at @skipped
+ * @close_at: time in microseconds to submit the next entry that closes the session
+ */
+struct fate {
+	struct paxosnl_session session;
+	uint64_t sequence;
+	bool applied;
+	uint64_t instance;
+	uint64_t skipped;
+	enum paxosnl_verdict verdict;
+	uint64_t close_at;
+};
+
+/* Can no later entry change the answer? */
+static inline bool fate_is_known(const struct fate *fate)
+{
+	return fate->applied || fate->session.closed;
+}
+
+int fate_step(struct paxosnl *nl, const char *group, struct fate *fate, bool close);
+
+#endif /* PAXOSNL_FATE_H */

@@ -1,0 +1,939 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The handle for applications: values, barriers, locks and their expiry. The linker replaces the
+ * kernel and the clocks by a group of three nodes in memory. Snapshots are real files.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "expirer.h"
+#include "log.h"
+#include "nl.h"
+#include "tap.h"
+
+#pragma GCC diagnostic ignored "-Wmissing-prototypes"
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+#define NODES	3
+#define ENTRIES	20000
+#define TTL	1000
+
+/**
+ * struct node - a node and its programs
+ * @prefix: its decided prefix
+ * @cut: it sends and receives nothing
+ * @deaf: it sends, but receives nothing
+ * @stood: its clocks have stood still for so many ms
+ * @rate: its clocks run so many percent too fast
+ * @log: the handle of its program
+ * @expirer: its candidate
+ */
+static struct node {
+	uint64_t prefix;
+	bool cut;
+	bool deaf;
+	int64_t stood;
+	int rate;
+	struct paxosnl_log *log;
+	struct expirer expirer;
+} nodes[NODES], *here;
+
+/* A socket. @nl comes first. */
+struct socket {
+	struct paxosnl nl;
+	struct node *node;
+	uint64_t announced;
+	uint64_t cookie;
+};
+
+/* @values are taken and not decided. The values up to @reported are completed. */
+struct paxosnl_channel {
+	struct node *node;
+	struct paxosnl_entry values[2 * PAXOSNL_IN_FLIGHT];
+	size_t count;
+	uint64_t reported;
+	uint64_t client;
+};
+
+static char root[32] = "/tmp/log_test.XXXXXX";
+static struct paxosnl_entry entries[ENTRIES];
+static uint64_t decided, trim, locked, closed, dumped;
+static int64_t ms;
+static int refusal;
+static uint8_t identity;
+static bool repeats, swaps, overruns;
+
+uint64_t __wrap_nl_uptime(void)
+{
+	return (uint64_t)(100000 + (ms - here->stood) * (100 + here->rate) / 100);
+}
+
+uint64_t __wrap_nl_now(void)
+{
+	return 1000 * __wrap_nl_uptime();
+}
+
+int __wrap_poll(struct pollfd *fds, nfds_t n, int timeout)
+{
+	ms++;
+	return 0;
+}
+
+static struct node *node_of(struct paxosnl *nl)
+{
+	struct node *node = ((struct socket *)nl)->node;
+
+	if (!node->cut && !node->deaf)
+		node->prefix = decided;
+	return node;
+}
+
+static void decide(struct paxosnl_entry entry)
+{
+	check(++decided < ENTRIES);
+	entries[decided] = entry;
+	entries[decided].instance = decided;
+	entries[decided].previous = decided - 1;
+	entries[decided].value = memcpy(malloc(entry.length + 1), entry.value ? : "", entry.length);
+	locked = entry.kind == PAXOS_KIND_LOCK ? decided : locked;
+	closed = entry.kind == PAXOS_KIND_CLOSE ? decided : closed;
+}
+
+int __wrap_paxosnl_open(struct paxosnl **nlp)
+{
+	struct socket *s = calloc(1, sizeof(*s));
+
+	s->node = here;
+	*nlp = &s->nl;
+	return 0;
+}
+
+void __wrap_paxosnl_close(struct paxosnl *nl)
+{
+	free(nl);
+}
+
+int __wrap_paxosnl_fd(struct paxosnl *nl)
+{
+	return -1;
+}
+
+int __wrap_paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
+{
+	nl->subscribed = true;
+	return 0;
+}
+
+int __wrap_paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb, void *data)
+{
+	struct paxosnl_event reached = { PAXOS_CMD_BARRIER_NTF };
+	struct socket *s = (struct socket *)nl;
+	const struct node *node = node_of(nl);
+
+	if (nl->subscribed && s->announced != node->prefix)
+		cb(&(struct paxosnl_event){ PAXOS_CMD_DECIDED_NTF, .decided.group = "g" }, data);
+	s->announced = node->prefix;
+	if (s->cookie && overruns) {
+		overruns = false;
+		s->cookie = 0;
+		return -ENOBUFS;
+	}
+	if (s->cookie && !node->cut && !node->deaf) {
+		reached.barrier = (struct paxosnl_barrier){ "g", s->cookie, decided };
+		cb(&reached, data);
+		s->cookie = 0;
+	}
+	return 0;
+}
+
+int __wrap_paxosnl_barrier_begin(struct paxosnl *nl, const char *group, uint64_t cookie)
+{
+	((struct socket *)nl)->cookie = cookie;
+	return 0;
+}
+
+int __wrap_paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie)
+{
+	((struct socket *)nl)->cookie = 0;
+	return 0;
+}
+
+int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
+{
+	const uint64_t prefix = node_of(nl)->prefix;
+
+	*g = (struct paxosnl_group){
+		.node = 1, .has_identity = true, .identity = { identity },
+		.incarnation = { identity }, .prefix = prefix, .trim = trim,
+		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
+		.log_size = 1 << 30, .trim_policy = PAXOS_TRIM_MANUAL,
+	};
+	return 0;
+}
+
+int __wrap_paxosnl_leader_get(struct paxosnl *nl, const char *name, struct paxosnl_leader *leader)
+{
+	*leader = (struct paxosnl_leader){ .node = !node_of(nl)->cut };
+	return 0;
+}
+
+int __wrap_paxosnl_entry_dump(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+			      paxosnl_entry_cb cb, void *data)
+{
+	int rc = 0;
+
+	if (from <= trim)
+		return cb(&(struct paxosnl_entry){ .trimmed = trim }, data);
+	for (; !rc && from <= node_of(nl)->prefix && (!upto || from <= upto); from++, dumped++)
+		rc = cb(&entries[from], data);
+	return rc;
+}
+
+int __wrap_paxosnl_submit_close(struct paxosnl *nl, const char *name, uint64_t client,
+				uint64_t sequence, uint32_t *request)
+{
+	if (!node_of(nl)->cut)
+		decide((struct paxosnl_entry){ .kind = PAXOS_KIND_CLOSE, .client = client });
+	return 0;
+}
+
+int __wrap_base_get(struct paxosnl *nl, const char *name, uint64_t instance,
+		    struct paxos_base *base)
+{
+	*base = (struct paxos_base){ .instance = instance };
+	return 0;
+}
+
+int __wrap_base_put(struct paxosnl *nl, uint8_t command, const char *name, const struct snapshot *s)
+{
+	return 0;
+}
+
+int __wrap_fsync(int fd)
+{
+	return 0;
+}
+
+int __wrap_paxosnl_channel_open(struct paxosnl *nl, const char *name, struct paxosnl_channel **chp)
+{
+	*chp = calloc(1, sizeof(**chp));
+	(*chp)->node = node_of(nl);
+	(*chp)->reported = decided;
+	return 0;
+}
+
+void __wrap_paxosnl_channel_close(struct paxosnl_channel *ch)
+{
+	free(ch);
+}
+
+int __wrap_paxosnl_channel_fd(struct paxosnl_channel *ch)
+{
+	return -1;
+}
+
+const char *__wrap_paxosnl_channel_error(struct paxosnl_channel *ch)
+{
+	return "the kernel has refused";
+}
+
+/* A new leader may decide values twice, or in another order. */
+static void channel_send(struct paxosnl_channel *ch)
+{
+	size_t i;
+
+	for (i = 0; i < ch->count; i++) {
+		decide(ch->values[swaps && ch->count > 1 && i < 2 ? 1 - i : i]);
+		if (repeats)
+			decide(ch->values[0]);
+	}
+	swaps &= ch->count < 2;
+	ch->count = 0;
+}
+
+int __wrap_paxosnl_channel_enter(struct paxosnl_channel *ch, struct paxos_channel_enter *e)
+{
+	const struct paxos_channel_value *values = (void *)(uintptr_t)e->values;
+	struct paxos_channel_run *runs = (void *)(uintptr_t)e->runs;
+
+	if (e->n_values && refusal)
+		return refusal;
+	for (; e->taken < e->n_values; e->taken++)
+		ch->values[ch->count++] = (struct paxosnl_entry){
+			.client = e->client, .sequence = e->sequence + e->taken, .kind = e->kind,
+			.value = (void *)(uintptr_t)values[e->taken].addr,
+			.length = values[e->taken].length,
+		};
+	if (!ch->node->cut)
+		channel_send(ch);
+	if (!ch->node->cut && !ch->node->deaf)
+		ch->node->prefix = decided;
+	while (ch->reported < ch->node->prefix && e->n_runs < e->max_runs) {
+		const struct paxosnl_entry *done = &entries[++ch->reported];
+
+		if (done->client == e->client && done->kind != PAXOS_KIND_CLOSE)
+			runs[e->n_runs++] = (struct paxos_channel_run){
+				done->client, done->sequence, done->instance, 1, done->kind,
+			};
+	}
+	return 0;
+}
+
+/* Let the following calls run at a node, and get its handle. */
+static struct paxosnl_log *at(int node)
+{
+	here = &nodes[node];
+	return here->log;
+}
+
+static void end(void)
+{
+	int i;
+
+	for (i = 0; i < NODES && nodes[i].log; i++) {
+		paxosnl_log_close(at(i));
+		expirer_clear(&here->expirer);
+		free(here->expirer.writer.nl);
+	}
+	while (decided)
+		free((void *)entries[decided--].value);
+	memset(nodes, 0, sizeof(nodes));
+}
+
+static void begin(void)
+{
+	struct paxosnl *nl;
+	int i;
+
+	end();
+	check(!system("rm -rf \"$PAXOS_STATE_DIR\"/*"));
+	trim = 0;
+	locked = 0;
+	closed = 0;
+	dumped = 0;
+	ms = 0;
+	refusal = 0;
+	repeats = false;
+	for (i = 0; i < NODES; i++) {
+		at(i);
+		check(!paxosnl_log_open(&here->log, "g") && !paxosnl_open(&nl));
+		paxosnl_log_set_timeout(here->log, 3 * TTL);
+		expirer_init(&here->expirer, nl, "g");
+	}
+}
+
+/* Let time pass. Bit N of @programs and @candidates lets those of node N run. */
+static void pass(int64_t time, unsigned int programs, unsigned int candidates)
+{
+	const int64_t until = ms + time;
+	int i;
+
+	for (; ms < until; ms++) {
+		for (i = 0; i < NODES; i++) {
+			at(i);
+			if (programs >> i & 1)
+				check(!paxosnl_log_run(here->log, 0));
+			if (candidates >> i & 1 && nl_now() >= here->expirer.wake)
+				expirer_step(&here->expirer);
+		}
+	}
+}
+
+static void trim_all(void)
+{
+	check(!paxosnl_snapshot_save(at(2)->nl, "g", decided, NULL, NULL));
+	trim = decided;
+}
+
+/* Values */
+
+static char applied[8192];
+static struct paxosnl_receipt receipts[8];
+static size_t n_receipts;
+
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	const size_t used = strlen(applied);
+
+	snprintf(applied + used, sizeof(applied) - used, "%s%s%.*s", entry->topic ? : "",
+		 entry->topic ? ":" : "", (int)entry->length, (const char *)entry->value);
+	return entry->length && *(const char *)entry->value == '!';
+}
+
+static struct paxosnl_log *follow(int node, const char *topic, uint64_t from)
+{
+	const struct paxosnl_application app = { .apply = apply, .topic = topic, .from = from };
+
+	*applied = '\0';
+	check(!paxosnl_log_follow(at(node), &app, NULL));
+	return here->log;
+}
+
+static void keep_receipt(const struct paxosnl_receipt *receipt, void *data)
+{
+	receipts[n_receipts++] = *receipt;
+}
+
+/* Submit each character as a value. Capital letters get a topic. */
+static void submit(struct paxosnl_log *log, const char *values)
+{
+	for (n_receipts = 0; *values; values++)
+		check(!paxosnl_log_submit(log, *values < 'a' ? "t" : NULL, values, 1, keep_receipt,
+					  NULL));
+}
+
+static void values_are_applied_once_and_in_order(void)
+{
+	size_t i;
+
+	begin();
+	repeats = true;
+	swaps = true;
+	submit(at(0), "abCDe");
+	check(!paxosnl_log_flush(at(0)) && n_receipts == 5);
+	check(!paxosnl_log_sync(follow(1, PAXOSNL_ALL_TOPICS, 0)) && !strcmp(applied, "abt:Ct:De"));
+	for (i = 0; i < 5; i++)
+		check(!receipts[i].status &&
+		      entries[receipts[i].instance].sequence == receipts[i].sequence);
+	check(!paxosnl_log_sync(follow(2, "t", 0)) && !strcmp(applied, "t:Ct:D"));
+	check(!paxosnl_log_sync(follow(0, NULL, 0)) && !strcmp(applied, "abe"));
+}
+
+static void timeout_is_not_known_until_it_is_resolved(void)
+{
+	struct paxosnl_receipt lost, late;
+
+	begin();
+	nodes[0].cut = true;
+	check(paxosnl_log_append(at(0), NULL, "a", 1, &lost) == PAXOSNL_NOT_KNOWN);
+	check(errno == ETIMEDOUT && strstr(lost.why, "no leader"));
+	check(paxosnl_log_resolve(at(0), &lost) == PAXOSNL_NOT_KNOWN);
+	nodes[0].cut = false;
+	nodes[0].deaf = true;
+	check(paxosnl_log_append(at(0), NULL, "b", 1, &late) == PAXOSNL_NOT_KNOWN);
+	check(late.client != lost.client);
+	check(!paxosnl_log_resolve(at(1), &late) && late.instance == 1 && decided == 1);
+	check(paxosnl_log_resolve(at(1), &lost) == PAXOSNL_REFUSED);
+	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_VALUE, .client = lost.client,
+				       .sequence = lost.sequence, .value = "a", .length = 1 });
+	check(!paxosnl_log_sync(follow(1, NULL, 0)) && !strcmp(applied, "b"));
+}
+
+static void trimmed_value_before_a_later_one_resolves_as_applied(void)
+{
+	struct paxosnl_receipt receipt;
+
+	begin();
+	check(!paxosnl_log_append(at(0), NULL, "a", 1, &receipt));
+	check(!paxosnl_log_append(at(0), NULL, "b", 1, NULL));
+	trim_all();
+	check(!paxosnl_log_resolve(at(1), &receipt) && !receipt.instance);
+}
+
+static void topic_longer_than_its_entry_is_skipped(void)
+{
+	begin();
+	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_TOPIC, .client = 5, .sequence = 1,
+				       .value = "\2t", .length = 2 });
+	check(!paxosnl_log_sync(follow(1, PAXOSNL_ALL_TOPICS, 0)) && !*applied);
+}
+
+static void value_that_the_kernel_never_took_is_refused(void)
+{
+	begin();
+	nodes[0].cut = true;
+	submit(at(0), "a");
+	pass(1, 1, 0);
+	refusal = -ENOSPC;
+	submit(at(0), "b");
+	pass(TTL, 1, 0);
+	check(!n_receipts && !paxosnl_log_flush(at(0)) && n_receipts == 2);
+	check(receipts[0].status == PAXOSNL_NOT_KNOWN && receipts[0].client);
+	check(receipts[1].status == PAXOSNL_REFUSED && receipts[1].error == ENOSPC);
+	check(!paxosnl_log_submit(at(0), NULL, "c", 1, NULL, NULL));
+	check(paxosnl_log_flush(at(0)) == PAXOSNL_REFUSED && !paxosnl_log_flush(at(0)));
+	refusal = -EAGAIN;
+	submit(at(1), "d");
+	pass(TTL, 2, 0);
+	refusal = 0;
+	check(!paxosnl_log_flush(at(1)) && n_receipts == 1 && !receipts[0].status);
+}
+
+static void value_of_a_closed_session_is_refused(void)
+{
+	struct paxosnl_receipt receipt;
+
+	begin();
+	check(!paxosnl_log_append(at(0), NULL, "a", 1, &receipt));
+	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_CLOSE, .client = receipt.client });
+	check(paxosnl_log_append(at(0), NULL, "b", 1, NULL) == PAXOSNL_REFUSED);
+	check(!paxosnl_log_append(at(0), NULL, "c", 1, NULL));
+	check(!paxosnl_log_sync(follow(1, NULL, 0)) && !strcmp(applied, "ac"));
+}
+
+static void block_in_callback(const struct paxosnl_receipt *receipt, void *log)
+{
+	check(paxosnl_log_sync(log) == PAXOSNL_FAILED && errno == EDEADLK);
+	check(!paxosnl_log_submit(log, NULL, "b", 1, NULL, NULL));
+}
+
+static void wrong_use_fails_without_an_effect(void)
+{
+	static const char bytes[PAXOS_VALUE_MAX];
+	struct paxosnl_lock *lock;
+	int i;
+
+	begin();
+	check(paxosnl_log_append(at(0), "t", bytes, sizeof(bytes) - 1, NULL) == PAXOSNL_FAILED);
+	check(paxosnl_log_append(at(0), "", "a", 1, NULL) == PAXOSNL_FAILED);
+	check(paxosnl_log_append(at(0), "*", "a", 1, NULL) == PAXOSNL_FAILED);
+	check(paxosnl_lock_open(at(0), "", TTL, &lock) == PAXOSNL_FAILED && !lock);
+	check(paxosnl_lock_open(at(0), "a", 99, &lock) == PAXOSNL_FAILED && !decided);
+	check(!paxosnl_log_append(at(0), "t", bytes, sizeof(bytes) - 2, NULL));
+	check(!paxosnl_log_submit(at(0), NULL, "a", 1, block_in_callback, at(0)));
+	check(!paxosnl_log_flush(at(0)) && decided == 3);
+	for (i = 0; i < PAXOSNL_IN_FLIGHT; i++)
+		check(!paxosnl_log_submit(at(0), NULL, NULL, 0, NULL, NULL));
+	check(paxosnl_log_submit(at(0), NULL, "a", 1, NULL, NULL) == PAXOSNL_REFUSED);
+	check(!paxosnl_log_append(at(0), NULL, "a", 1, NULL) && decided == 4 + PAXOSNL_IN_FLIGHT);
+}
+
+static void sync_waits_for_the_leader_and_for_the_application(void)
+{
+	int i;
+
+	begin();
+	nodes[1].deaf = true;
+	for (i = 0; i < 3000; i++)
+		check(!paxosnl_log_append(at(0), NULL, "a", 1, NULL));
+	check(paxosnl_log_sync(follow(1, NULL, 0)) == PAXOSNL_NOT_KNOWN);
+	nodes[1].deaf = false;
+	check(!paxosnl_log_sync(at(1)) && strlen(applied) == 3000);
+	check(!paxosnl_log_append(at(0), NULL, "!", 1, NULL));
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ECANCELED);
+	check(paxosnl_log_run(at(1), 0) == PAXOSNL_FAILED);
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && strstr(at(1)->last.why, "3001"));
+}
+
+static void barrier_whose_event_is_lost_is_repeated(void)
+{
+	begin();
+	overruns = true;
+	check(!paxosnl_log_sync(at(0)) && !overruns);
+}
+
+static void application_never_misses_a_trimmed_value_silently(void)
+{
+	begin();
+	submit(at(0), "ab");
+	check(!paxosnl_log_flush(at(0)));
+	trim_all();
+	submit(at(0), "cd");
+	check(!paxosnl_log_flush(at(0)));
+	check(paxosnl_log_sync(follow(0, NULL, 2)) == PAXOSNL_FAILED && errno == ERANGE);
+	check(!paxosnl_log_sync(follow(1, NULL, 4)) && !strcmp(applied, "d"));
+	check(!paxosnl_log_sync(follow(2, NULL, 0)) && !strcmp(applied, "cd"));
+	check(!paxosnl_log_append(at(1), NULL, "e", 1, NULL));
+	check(!paxosnl_snapshot_save(at(1)->nl, "g", decided, NULL, NULL));
+	trim = decided;
+	check(paxosnl_log_sync(at(2)) == PAXOSNL_FAILED && errno == ERANGE);
+}
+
+static void later_snapshot_hides_no_value_of_the_log(void)
+{
+	begin();
+	submit(at(0), "ab");
+	check(!paxosnl_log_flush(at(0)));
+	trim_all();
+	decide(entries[2]);
+	submit(at(0), "cd");
+	check(!paxosnl_log_flush(at(0)));
+	check(!paxosnl_snapshot_save(at(0)->nl, "g", decided, NULL, NULL));
+	check(!paxosnl_log_sync(follow(1, NULL, 3)) && !strcmp(applied, "cd"));
+}
+
+/* Locks */
+
+static struct paxosnl_lock *join(int node, const char *name)
+{
+	struct paxosnl_lock *lock;
+
+	check(!paxosnl_lock_open(at(node), name, TTL, &lock));
+	pass(2, 1u << node, 0);
+	return lock;
+}
+
+static bool holds(int node, struct paxosnl_lock *lock)
+{
+	at(node);
+	return paxosnl_lock_state(lock) == PAXOSNL_LOCK_HELD;
+}
+
+static void list_claim(const struct paxosnl_claim *claim, void *data)
+{
+	sprintf(applied + strlen(applied), "%s%s=%d ", claim->name, claim->value,
+		(int)claim->token);
+}
+
+static bool claims_are(int node, const char *text)
+{
+	*applied = '\0';
+	return !paxosnl_log_claims(at(node), list_claim, NULL) && !strcmp(applied, text);
+}
+
+static void queue_is_fair_and_tokens_are_instances(void)
+{
+	struct paxosnl_lock *a, *b, *c, *d, *e;
+
+	begin();
+	a = join(0, "x");
+	b = join(1, "x");
+	c = join(2, "x");
+	d = join(0, "x");
+	check(!paxosnl_election_open(at(1), "x", "v", TTL, &e) && !paxosnl_lock_wait(e, 10));
+	check(holds(0, a) && paxosnl_lock_token(a) == 1 && claims_are(2, "x=1 x=0 x=0 x=0 xv=5 "));
+	check(paxosnl_lock_wait((at(1), b), 10) == PAXOSNL_REFUSED && errno == EAGAIN);
+	paxosnl_lock_close((at(2), c));
+	paxosnl_lock_close((at(0), a));
+	pass(2, 7, 0);
+	check(holds(1, b) && paxosnl_lock_token(b) == 7 && !holds(0, d));
+	pass(10 * TTL, 7, 7);
+	check(holds(1, b) && claims_are(2, "x=7 x=0 xv=5 "));
+}
+
+static void try_leaves_no_claim(void)
+{
+	struct paxosnl_lock *a, *b;
+
+	begin();
+	check(!paxosnl_lock_try(at(0), "x", TTL, &a) && !paxosnl_lock_wait(a, -1));
+	check(!paxosnl_lock_try(at(1), "x", TTL, &b));
+	check(paxosnl_lock_wait(b, -1) == PAXOSNL_REFUSED && errno == EBUSY);
+	check(claims_are(2, "x=1 "));
+	nodes[2].cut = true;
+	check(!paxosnl_lock_try(at(2), "y", TTL, &b));
+	check(paxosnl_lock_wait(b, -1) == PAXOSNL_NOT_KNOWN);
+	check(paxosnl_lock_state(b) == PAXOSNL_LOCK_DENIED);
+}
+
+static void try_after_a_long_log_gets_a_free_lock(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	while (decided < 3000)
+		decide((struct paxosnl_entry){ .kind = PAXOS_KIND_NO_OP });
+	check(!paxosnl_lock_try(at(0), "x", TTL, &lock) && !paxosnl_lock_wait(lock, -1));
+}
+
+static void closed_handle_releases_its_locks(void)
+{
+	begin();
+	join(0, "x");
+	paxosnl_log_close(at(0));
+	check(!paxosnl_log_open(&here->log, "g") && claims_are(2, ""));
+}
+
+static void idle_holder_wakes_for_its_renewal(void)
+{
+	begin();
+	check(holds(0, join(0, "x")));
+	check(locks_wake(at(0)) <= nl_now() + 1000 * TTL / 4);
+}
+
+static void try_ends_if_each_grant_comes_too_late(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	nodes[0].deaf = true;
+	check(!paxosnl_lock_try(at(0), "x", TTL, &lock));
+	while (ms < 6 * TTL) {
+		nodes[0].deaf = true;
+		pass(TTL * 6 / 10, 1, 0);
+		nodes[0].deaf = false;
+		pass(1, 1, 0);
+	}
+	check(paxosnl_lock_state((at(0), lock)) == PAXOSNL_LOCK_DENIED);
+}
+
+static void close_in_callback(const struct paxosnl_receipt *receipt, void *lock)
+{
+	paxosnl_lock_close(lock);
+}
+
+static void callback_may_close_a_lock_that_is_awaited(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	join(0, "x");
+	lock = join(1, "x");
+	check(!paxosnl_log_submit(at(1), NULL, "a", 1, close_in_callback, lock));
+	check(paxosnl_lock_wait(lock, TTL) == PAXOSNL_FAILED && errno == ECANCELED);
+	check(!paxosnl_log_flush(at(1)) && claims_are(2, "x=1 "));
+}
+
+static void copy_of_a_request_does_not_revive_a_claim(void)
+{
+	begin();
+	paxosnl_lock_close(join(0, "x"));
+	check(!paxosnl_log_flush(at(0)));
+	decide(entries[1]);
+	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_LOCK, .client = 5, .sequence = 1 });
+	check(claims_are(1, ""));
+}
+
+static void holder_counts_from_before_its_request(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	nodes[0].cut = true;
+	lock = join(0, "x");
+	pass(98, 1, 0);
+	nodes[0].cut = false;
+	pass(100, 1, 0);
+	check(holds(0, lock) && paxosnl_lock_left(lock) == TTL - 200);
+	/* The renewal is decided, but the holder cannot know that. */
+	nodes[0].deaf = true;
+	pass(TTL - 201, 1, 0);
+	check(holds(0, lock) && decided == 2);
+	pass(1, 0, 0);
+	check(!holds(0, lock) && paxosnl_lock_wait(lock, 0) == PAXOSNL_REFUSED && errno == ESTALE);
+	nodes[0].deaf = false;
+	pass(TTL / 2, 1, 0);
+	check(!holds(0, lock) && !paxosnl_lock_left(lock) && decided == 2);
+}
+
+static void late_grant_waits_for_a_renewal(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	nodes[0].deaf = true;
+	lock = join(0, "x");
+	pass(TTL * 9 / 10, 1, 0);
+	nodes[0].deaf = false;
+	check(!paxosnl_lock_wait(lock, 10) && paxosnl_lock_left(lock) > TTL / 2);
+}
+
+static void expiry_adds_the_drift_to_the_last_renewal(void)
+{
+	begin();
+	join(0, "x");
+	while (decided < 8 && ms < 10 * TTL)
+		pass(1, 1, 2);
+	pass(TTL * 11 / 10 - 10, 0, 2);
+	check(claims_are(2, "x=1 "));
+	pass(200, 0, 2);
+	check(claims_are(2, ""));
+}
+
+static void expiry_that_missed_a_renewal_has_no_effect(void)
+{
+	struct paxosnl_lock *lock;
+	uint64_t before;
+
+	begin();
+	lock = join(0, "x");
+	pass(100, 1, 2);
+	nodes[1].deaf = true;
+	pass(2 * TTL, 1, 2);
+	for (before = 1; entries[before].client == entries[1].client; before++)
+		check(before < decided);
+	check(holds(0, lock) && claims_are(2, "x=1 "));
+}
+
+static void refused_expiry_is_repeated(void)
+{
+	begin();
+	join(0, "x");
+	refusal = -ENOSPC;
+	pass(2 * TTL, 0, 2);
+	check(claims_are(2, "x=1 "));
+	refusal = 0;
+	pass(2 * TTL, 0, 2);
+	check(claims_are(2, ""));
+}
+
+static void holder_whose_clock_stood_still_learns_of_its_expiry(void)
+{
+	struct paxosnl_lock *a, *b;
+	char only[16];
+
+	begin();
+	a = join(0, "x");
+	b = join(1, "x");
+	pass(3 * TTL, 2, 2);
+	nodes[0].stood = 3 * TTL;
+	check(holds(0, a) && holds(1, b) && paxosnl_lock_token(b) > paxosnl_lock_token(a));
+	pass(1, 1, 0);
+	check(!holds(0, a));
+	pass(TTL, 3, 2);
+	snprintf(only, sizeof(only), "x=%d ", (int)paxosnl_lock_token(b));
+	check(claims_are(2, only));
+}
+
+/* A request from an earlier session of the owner is decided after the expiry. */
+static void holder_whose_claim_has_another_token_loses_the_lock(void)
+{
+	struct paxosnl_entry late;
+	struct paxosnl_lock *lock;
+
+	begin();
+	lock = join(0, "x");
+	pass(2 * TTL, 0, 2);
+	nodes[0].stood = 2 * TTL;
+	late = entries[1];
+	late.client++;
+	decide(late);
+	check(holds(0, lock) && claims_are(2, "x=3 "));
+	pass(1, 1, 0);
+	check(!holds(0, lock));
+}
+
+static void waiter_that_has_expired_joins_again(void)
+{
+	struct paxosnl_lock *a, *b;
+
+	begin();
+	a = join(0, "x");
+	b = join(1, "x");
+	pass(2 * TTL, 1, 1);
+	check(claims_are(2, "x=1 "));
+	pass(10, 3, 1);
+	check(claims_are(2, "x=1 x=0 "));
+	paxosnl_lock_close((at(0), a));
+	check(!paxosnl_lock_wait((at(1), b), 10));
+}
+
+static void claims_and_their_timers_outlast_snapshots(void)
+{
+	struct paxosnl_lock *b;
+	int i;
+
+	begin();
+	join(0, "x");
+	b = join(1, "x");
+	trim_all();
+	check(claims_are(2, "x=1 x=0 "));
+	for (i = 0; i < 8; i++) {
+		pass(TTL / 4, 2, 0);
+		trim_all();
+		pass(1, 0, 4);
+	}
+	check(holds(1, b));
+}
+
+static void renewed_claim_from_a_snapshot_expires_on_all_nodes(void)
+{
+	begin();
+	join(0, "x");
+	pass(TTL, 1, 0);
+	check(claims_are(1, "x=1 "));
+	trim_all();
+	pass(2 * TTL, 0, 4);
+	check(claims_are(1, "") && claims_are(2, ""));
+}
+
+static void lock_ends_with_the_log_of_its_group(void)
+{
+	struct paxosnl_lock *a, *b;
+
+	begin();
+	a = join(0, "x");
+	b = join(1, "x");
+	while (decided)
+		free((void *)entries[decided--].value);
+	locked = 0;
+	identity++;
+	pass(5, 3, 0);
+	check(!holds(0, a));
+	check(!paxosnl_lock_wait((at(1), b), 5 * TTL));
+}
+
+static void candidate_reads_no_log_without_locks(void)
+{
+	begin();
+	submit(at(0), "abc");
+	pass(TTL, 1, 7);
+	check(decided == 3 && !dumped);
+}
+
+/* P27, with clocks that drift by 9 % against each other, cuts, and programs that pause. */
+static void holders_never_overlap(void)
+{
+	struct paxosnl_lock *lock[NODES];
+	unsigned int running = 7, turns = 0;
+	uint64_t token = 0;
+	int i, holders;
+
+	begin();
+	srandom(1);
+	nodes[0].rate = -4;
+	nodes[1].rate = 4;
+	for (i = 0; i < NODES; i++)
+		lock[i] = join(i, "x");
+	while (ms < 300 * TTL) {
+		i = (int)(random() % NODES);
+		running ^= random() % 1500 ? 0 : 1u << i;
+		nodes[i].cut ^= !(random() % (nodes[i].cut ? 400 : 1500));
+		nodes[i].deaf ^= !(random() % (nodes[i].deaf ? 400 : 1500));
+		pass(1, running, 7);
+		for (holders = 0, i = 0; i < NODES; i++) {
+			if (holds(i, lock[i])) {
+				check(!holders++ && paxosnl_lock_token(lock[i]) >= token);
+				turns += paxosnl_lock_token(lock[i]) > token;
+				token = paxosnl_lock_token(lock[i]);
+			} else if (paxosnl_lock_token(lock[i]) && running >> i & 1) {
+				paxosnl_lock_close(lock[i]);
+				check(!paxosnl_lock_open(at(i), "x", TTL, &lock[i]));
+			}
+		}
+	}
+	check(turns > 30);
+}
+
+int main(void)
+{
+	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
+		return 2;
+	run(values_are_applied_once_and_in_order);
+	run(timeout_is_not_known_until_it_is_resolved);
+	run(trimmed_value_before_a_later_one_resolves_as_applied);
+	run(topic_longer_than_its_entry_is_skipped);
+	run(value_that_the_kernel_never_took_is_refused);
+	run(value_of_a_closed_session_is_refused);
+	run(wrong_use_fails_without_an_effect);
+	run(sync_waits_for_the_leader_and_for_the_application);
+	run(barrier_whose_event_is_lost_is_repeated);
+	run(application_never_misses_a_trimmed_value_silently);
+	run(later_snapshot_hides_no_value_of_the_log);
+	run(queue_is_fair_and_tokens_are_instances);
+	run(try_leaves_no_claim);
+	run(try_after_a_long_log_gets_a_free_lock);
+	run(closed_handle_releases_its_locks);
+	run(idle_holder_wakes_for_its_renewal);
+	run(try_ends_if_each_grant_comes_too_late);
+	run(callback_may_close_a_lock_that_is_awaited);
+	run(copy_of_a_request_does_not_revive_a_claim);
+	run(holder_counts_from_before_its_request);
+	run(late_grant_waits_for_a_renewal);
+	run(expiry_adds_the_drift_to_the_last_renewal);
+	run(expiry_that_missed_a_renewal_has_no_effect);
+	run(refused_expiry_is_repeated);
+	run(holder_whose_clock_stood_still_learns_of_its_expiry);
+	run(holder_whose_claim_has_another_token_loses_the_lock);
+	run(waiter_that_has_expired_joins_again);
+	run(claims_and_their_timers_outlast_snapshots);
+	run(renewed_claim_from_a_snapshot_expires_on_all_nodes);
+	run(lock_ends_with_the_log_of_its_group);
+	run(candidate_reads_no_log_without_locks);
+	run(holders_never_overlap);
+	end();
+	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
+}
