@@ -56,7 +56,8 @@ selftest:
 machines:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/attrition)
 
-#: make powercut  cut the power of some of five machines with journals COUNT=3 times, under load
+#: make powercut  cut the power of some of five machines with journals COUNT=3 times, under load;
+#:                then stop machines that hold a lock
 .PHONY: powercut
 powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut)
@@ -101,7 +102,8 @@ fuzz:
 #: make soak      run a test for hours: T=sim (COUNT=1000000 seeds from SEED=1 on), T=fuzz,
 #:                T=flood, T=attrition (COUNT=100 resets), T=powercut (COUNT=100 cuts), T=bitrot
 #:                (COUNT=1000 bits), T=away (a store of COUNT=100 MiB), T=endless
-#:                (COUNT=10000000 values), T=kernels (every cluster test on every kernel), or
+#:                (COUNT=10000000 values), T=locks (COUNT=100 faults), T=histories (COUNT=10
+#:                runs), T=kernels (every cluster test on every kernel), or
 #:                T=debian (make demo and make check on a bare Debian 12 and 13)
 .PHONY: soak
 soak:

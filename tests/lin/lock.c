@@ -7,6 +7,7 @@
  *	release TOKEN = ok | ok stale	stale: the client does not hold the lock with this token
  *	expire TOKEN = ok | ok stale	any client may do this
  *	holder = ok TOKEN | ok none
+ *	cancel = ok			a release by a client that does not know its token
  *
  * If the result of an acquire is unknown, its token is unknown too, but it is higher than all
  * earlier ones. The first successful operation with such a token shows which one it is. A stale
@@ -17,7 +18,7 @@
 
 #include "lin.h"
 
-enum { ACQUIRE, RELEASE, EXPIRE, HOLDER };
+enum { ACQUIRE, RELEASE, EXPIRE, HOLDER, CANCEL };
 
 /* Indices of &lin_state.word. */
 enum {
@@ -31,6 +32,7 @@ static const struct lin_verb verbs[] = {
 	[RELEASE] = { "release", "n", "w?" },
 	[EXPIRE] = { "expire", "n", "w?" },
 	[HOLDER] = { "holder", "", "n" },
+	[CANCEL] = { "cancel", "", "" },
 	{ NULL, NULL, NULL },
 };
 
@@ -99,6 +101,10 @@ static bool step(void *model, const struct lin_op *op, struct lin_state *state)
 		return acquire(op, state);
 	case HOLDER:
 		return holder(op, state);
+	case CANCEL:
+		if (state->word[CLIENT] == op->client + 1ULL)
+			set(state, 0, state->word[TOKEN], false);
+		return true;
 	default:
 		return end(op, state);
 	}

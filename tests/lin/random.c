@@ -77,6 +77,8 @@ static void do_lock(struct object *o, struct random_op *d, const char *verb, uin
 			o->token += 1 + random_below(random, 2);
 			add_result(d, o->token);
 		}
+	} else if (!strcmp(verb, "cancel")) {
+		o->holder = o->holder == d->op.client + 1 ? 0 : o->holder;
 	} else if (!strcmp(verb, "holder")) {
 		add_result(d, o->holder ? o->token : LIN_NONE);
 	} else {

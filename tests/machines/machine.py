@@ -1,0 +1,169 @@
+# SPDX-License-Identifier: GPL-2.0
+"""
+Virtual machines with journals for powercut.py and pause.py. The variable MACHINES has their number.
+
+An emulated boot takes long. So each machine starts from the memory of one that has just booted and
+has never opened its disk.
+
+    PROGRAM DIRECTORY QEMU KERNEL SWITCH-PORT DISKS SEED COUNT
+"""
+import json
+import os
+import re
+import socket
+import subprocess
+import sys
+import time
+
+DIRECTORY, QEMU, KERNEL, PORT, DISKS, SEED, COUNT = sys.argv[1:]
+NODES = range(1, 1 + int(os.environ['MACHINES']))
+PATIENCE = 120      # seconds for each step
+GROUP = 'journal /dev/vda auth none window 64 window-bytes 131072 log-size 3145728 ' \
+    'heartbeat 100 timeout 500 1000'
+
+
+def wait_until(what, test):
+    end = time.time() + PATIENCE
+    while not test():
+        if time.time() > end:
+            sys.exit(f'still waiting for {what} after {PATIENCE} s')
+        time.sleep(0.2)
+
+
+class Port:
+    """A connection to QEMU, for lines of text."""
+
+    def __init__(self, name):
+        self.socket, self.other = socket.socketpair()
+        self.socket.settimeout(PATIENCE)
+        self.file = self.socket.makefile()
+        self.args = ['-chardev', f'socket,id={name},fd={self.other.fileno()}']
+
+    def send(self, line):
+        self.socket.sendall(line.encode() + b'\n')
+
+    def receive(self):
+        """Returns a line, or nothing once QEMU has ended."""
+        try:
+            line = self.file.readline()
+        except ConnectionError:
+            return ''
+        return line if line.endswith('\n') else ''
+
+
+class Machine:
+    def __init__(self, node):
+        self.node = node
+        self.processes = []
+        self.faults = ''
+        with open(f'disk.{node}', 'wb') as disk:
+            disk.truncate(16 << 20)
+
+    def start_disk(self):
+        """The cache of nbdkit passes writes on at a flush, and loses the others when it is killed."""
+        disk, path = f'disk.{self.node}', f'nbd.{self.node}'
+        if DISKS == 'plain':
+            return disk
+        if os.path.exists(path):
+            os.unlink(path)
+        self.processes.append(subprocess.Popen(
+            ['nbdkit', '--exit-with-parent', '--log=null', '-U', path, '--filter=cache', 'file',
+             disk, 'cache=writeback', 'cache-min-block-size=4096']))
+        wait_until('nbdkit', lambda: os.path.exists(path))
+        return f'nbd:unix:{path}'
+
+    def power_on(self, *more):
+        self.shell, self.client, self.monitor = ports = [Port(n) for n in ('shell', 'client', 'qmp')]
+        args = f'''-nodefaults -no-user-config -display none -no-reboot -machine q35 -accel tcg
+            -cpu qemu64 -m 192 -initrd initramfs -serial file:dmesg.{self.node}
+            -netdev socket,id=net,udp=127.0.0.1:{PORT},localaddr=127.0.0.1:0
+            -device virtio-net-pci,netdev=net
+            -drive file={self.faults}{self.start_disk()},format=raw,if=virtio
+            -device vmgenid,guid=auto -device virtio-serial-pci -device virtserialport,chardev=shell
+            -device virtserialport,chardev=client -mon chardev=qmp,mode=control'''.split()
+        self.processes.insert(0, subprocess.Popen(
+            [QEMU, *(a for p in ports for a in p.args), *args, *more, '-kernel', KERNEL, '-append',
+             'console=ttyS0 loglevel=5 mitigations=off cryptomgr.notests no_timer_check'],
+            pass_fds=[p.other.fileno() for p in ports]))
+        for port in ports:
+            port.other.close()
+
+    def resume(self):
+        self.power_on('-incoming', 'exec:cat memory')
+
+    def power_off(self):
+        for process in self.processes:
+            process.kill()
+
+    def check_kernel(self):
+        while self.processes:
+            self.processes.pop().wait()
+        with open(f'dmesg.{self.node}', errors='replace') as file:
+            log = file.read()
+        if re.search('cut here|WARNING: |BUG[ :]|Kernel panic', log):
+            sys.exit(log)
+
+    def begin(self, command):
+        self.shell.send(f'{command}; echo "@ $?"')
+
+    def end(self):
+        text = ''
+        while (line := self.shell.receive()) and not line.startswith('@ '):
+            text += line
+        if line != '@ 0\n':
+            sys.exit(f'node {self.node}: {text}')
+        return text
+
+    def run(self, command):
+        self.begin(command)
+        return self.end()
+
+    def show(self, words):
+        return json.loads(self.run(f'paxosctl -j {words}'))
+
+    def ask_qemu(self, command, **arguments):
+        self.monitor.send(json.dumps({'execute': command, 'arguments': arguments}))
+        while 'return' not in (answer := json.loads(self.monitor.receive())):
+            pass
+        return answer['return']
+
+    def wait_running(self):
+        self.ask_qemu('qmp_capabilities')
+        wait_until('a machine', lambda: self.ask_qemu('query-status')['running'])
+
+    def save_memory(self):
+        if os.path.exists('memory'):
+            os.unlink('memory')
+        self.ask_qemu('migrate', uri='exec:cat >memory.new && mv memory.new memory')
+        wait_until('the memory of a machine', lambda: os.path.exists('memory'))
+        self.power_off()
+        self.check_kernel()
+
+    def begin_group(self, first='true'):
+        """Do the work of the systemd units."""
+        n = self.node
+        conf = f'group add g id 7 node {n} local 10.0.0.{n} {GROUP}\n' + \
+            ''.join(f'member add g node {i} addr 10.0.0.{i}\n' for i in NODES if i != n)
+        self.wait_running()
+        self.begin(f'''ip link set eth0 address 52:54:00:00:00:0{n} && ip link set eth0 up &&
+            ip address add 10.0.0.{n}/24 dev eth0 && {first} &&
+            echo '{conf}' | paxosctl group sync - keep && (paxosctl leader run g >/run.log 2>&1 &)''')
+
+
+def start(victims, first='true'):
+    for machine in victims:
+        machine.resume()
+    for machine in victims:
+        machine.begin_group(first)
+    for machine in victims:
+        machine.end()
+
+
+def boot(machines):
+    """Start all machines with new journals, and initialize the group."""
+    machines[0].power_on()
+    machines[0].wait_running()
+    machines[0].run('true')
+    machines[0].save_memory()
+    start(machines, 'paxosctl journal create /dev/vda size 16M')
+    machines[0].run(f'paxosctl group init g timeout {PATIENCE}000')

@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Clusters with candidates, for tests of locks and broadcasts that source lib.sh first.
+
+# shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
+
+# led_cluster [OPTION...]: a new group of three voters, each with a candidate
+led_cluster() {
+	local i
+
+	delete_groups
+	rm -rf "$PAXOS_STATE_DIR" "$work"/run.?
+	for i in 1 2 3; do
+		link $i up
+	done
+	cluster "1 2 3" "" heartbeat 50 timeout 150 300 "$@"
+	start_candidates 1 2 3
+	wait_for 20 one_leader 1 2 3
+}
+
+# ends STATUS PID: the process ends with this status
+ends() {
+	local rc=0
+
+	wait "$2" || rc=$?
+	[ $rc = "$1" ] || fail "status $rc instead of $1"
+}
+
+# child PID: its first child
+child() {
+	local first
+
+	read -r first _ <"/proc/$1/task/$1/children" || :
+	echo "$first"
+}
+
+# claims NODE OBJECT COUNT: "lock show" or "election show" lists so many claims
+claims() {
+	[ "$(ctl "$1" "$2" show "$group" | wc -l)" = "$3" ]
+}
+
+# has_lines FILE COUNT [PATTERN]: the file has at least so many lines that match
+has_lines() {
+	[ "$(grep -c "${3:-}" "$1")" -ge "$2" ]
+}
