@@ -272,6 +272,8 @@ static int reader_load(struct reader *r)
 
 	if (!r->app.load) {
 		rc = paxosnl_sessions_load(r->st.nl, r->st.name, r->sessions);
+		if (!rc && !r->app.from)
+			r->app.from = reader_instance(r) + 1;
 		if (!rc && reader_misses(r, reader_instance(r)))
 			r->broken = nl_errorf(r->st.nl, -ERANGE,
 					      "the log can only be followed from instance %" PRIu64,

@@ -542,6 +542,17 @@ static void application_never_misses_a_trimmed_value_silently(void)
 	check(paxosnl_log_sync(at(2)) == PAXOSNL_FAILED && errno == ERANGE);
 }
 
+static void application_that_began_after_a_trim_misses_no_value(void)
+{
+	begin();
+	check(!paxosnl_log_append(at(0), NULL, "a", 1, NULL));
+	trim_all();
+	check(!paxosnl_log_sync(follow(1, NULL, 0)));
+	check(!paxosnl_log_append(at(0), NULL, "b", 1, NULL));
+	trim_all();
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ERANGE);
+}
+
 static void later_snapshot_hides_no_value_of_the_log(void)
 {
 	begin();
@@ -912,6 +923,7 @@ int main(void)
 	run(sync_waits_for_the_leader_and_for_the_application);
 	run(barrier_whose_event_is_lost_is_repeated);
 	run(application_never_misses_a_trimmed_value_silently);
+	run(application_that_began_after_a_trim_misses_no_value);
 	run(later_snapshot_hides_no_value_of_the_log);
 	run(queue_is_fair_and_tokens_are_instances);
 	run(try_leaves_no_claim);
