@@ -34,7 +34,7 @@ static const struct object {
 	{ "propose", do_propose, "put values into the log of a group" },
 	{ "log", do_log, "append to, read, follow and trim the log, find outcomes" },
 	{ "lock", do_lock, "run a command while it holds a lock, show the locks" },
-	{ "election", do_election, "run a command on one node at a time, show and watch which one" },
+	{ "election", do_election, "run a command on one node at a time, and watch which one" },
 	{ "journal", do_journal, "make, show and check the file where a node keeps its state" },
 	{ "snapshot", do_snapshot, "save and install the state that replaces trimmed entries" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },

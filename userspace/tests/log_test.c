@@ -102,6 +102,16 @@ static void decide(struct paxosnl_entry entry)
 	closed = entry.kind == PAXOS_KIND_CLOSE ? decided : closed;
 }
 
+static void decide_bytes(uint32_t kind, uint64_t client, uint64_t sequence, const char *text)
+{
+	const struct paxosnl_entry entry = {
+		.kind = kind, .client = client, .sequence = sequence, .value = text,
+		.length = (uint32_t)strlen(text),
+	};
+
+	decide(entry);
+}
+
 int __wrap_paxosnl_open(struct paxosnl **nlp)
 {
 	struct socket *s = calloc(1, sizeof(*s));
@@ -417,8 +427,7 @@ static void timeout_is_not_known_until_it_is_resolved(void)
 	check(late.client != lost.client);
 	check(!paxosnl_log_resolve(at(1), &late) && late.instance == 1 && decided == 1);
 	check(paxosnl_log_resolve(at(1), &lost) == PAXOSNL_REFUSED);
-	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_VALUE, .client = lost.client,
-				       .sequence = lost.sequence, .value = "a", .length = 1 });
+	decide_bytes(PAXOS_KIND_VALUE, lost.client, lost.sequence, "a");
 	check(!paxosnl_log_sync(follow(1, NULL, 0)) && !strcmp(applied, "b"));
 }
 
@@ -436,8 +445,7 @@ static void trimmed_value_before_a_later_one_resolves_as_applied(void)
 static void topic_longer_than_its_entry_is_skipped(void)
 {
 	begin();
-	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_TOPIC, .client = 5, .sequence = 1,
-				       .value = "\2t", .length = 2 });
+	decide_bytes(PAXOS_KIND_TOPIC, 5, 1, "\2t");
 	check(!paxosnl_log_sync(follow(1, PAXOSNL_ALL_TOPICS, 0)) && !*applied);
 }
 
