@@ -11,7 +11,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "log.h"
+#include "handle.h"
 #include "nl.h"
 
 #define LOCK_RETRY	100	/* ms until a request that has failed is repeated */

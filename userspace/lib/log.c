@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "fate.h"
-#include "log.h"
+#include "handle.h"
 #include "nl.h"
 
 #define LOG_TIMEOUT	10000	/* ms */

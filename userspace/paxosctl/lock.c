@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "log.h"
+#include "handle.h"
 #include "paxosctl.h"
 
 /* All times are in ms. */

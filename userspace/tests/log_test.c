@@ -10,7 +10,7 @@
 #include <sys/param.h>
 
 #include "expirer.h"
-#include "log.h"
+#include "handle.h"
 #include "nl.h"
 #include "tap.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* The inside of struct paxosnl_log. Times are in microseconds. */
-#ifndef PAXOSNL_LOG_H
-#define PAXOSNL_LOG_H
+#ifndef PAXOSNL_HANDLE_H
+#define PAXOSNL_HANDLE_H
 
 #include "reader.h"
 #include "writer.h"
@@ -88,4 +88,4 @@ uint64_t locks_wake(const struct paxosnl_log *log);
 void locks_close(struct paxosnl_log *log);
 void locks_free(struct paxosnl_log *log);
 
-#endif /* PAXOSNL_LOG_H */
+#endif /* PAXOSNL_HANDLE_H */
