@@ -77,8 +77,6 @@ static void do_lock(struct object *o, struct random_op *d, const char *verb, uin
 			o->token += 1 + random_below(random, 2);
 			add_result(d, o->token);
 		}
-	} else if (!strcmp(verb, "cancel")) {
-		o->holder = o->holder == d->op.client + 1 ? 0 : o->holder;
 	} else if (!strcmp(verb, "holder")) {
 		add_result(d, o->holder ? o->token : LIN_NONE);
 	} else {
@@ -155,7 +153,8 @@ static void draw(const struct lin_model *model, const struct random_shape *shape
 
 	if (!free_at)
 		abort();
-	while (model->verb[n_verbs].name)
+	/* Leave out "cancel" of the lock, which is its last verb. Known histories test it. */
+	while (model->verb[n_verbs].name && strcmp(model->verb[n_verbs].name, "cancel"))
 		n_verbs++;
 	for (i = 0; i < shape->n_ops; i++) {
 		uint64_t client = random_below(random, shape->n_clients);
