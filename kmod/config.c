@@ -181,6 +181,7 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 	make_key(&config.key, p->key);
 	/* P8: a node that lost its memory is another voter, so it needs another incarnation. */
 	get_random_bytes(config.incarnation, sizeof(config.incarnation));
+	group->log_size = p->log_size;
 	paxos_pool_init(&group->pool, p->log_size);
 	paxos_core_init(&group->core, &config, &group->pool, dir, dir_size, !p->journal,
 			paxos_timer_now());
@@ -361,7 +362,13 @@ static int set_log_size(struct paxos_group *group, u64 log_size, struct netlink_
 				    paxos_ring_log_size(group->journal_size));
 		return -ERANGE;
 	}
-	return paxos_memory_resize(group, log_size, extack);
+	err = paxos_memory_resize(group, log_size, extack);
+	if (err)
+		return err;
+	spin_lock_bh(&group->lock);
+	group->log_size = log_size;
+	spin_unlock_bh(&group->lock);
+	return 0;
 }
 
 /*
@@ -435,7 +442,7 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 	const struct paxos_config *c = &group->core.config;
 	struct paxos_timing t = change->timing;
 	struct paxos_event event = { .type = PAXOS_EVENT_TIMING };
-	const u64 log_size = group->pool.limit;
+	const u64 log_size = group->log_size;
 	int err;
 
 	if (group->dead) {

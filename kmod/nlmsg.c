@@ -287,7 +287,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_state(skb, group) ? :
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :
-			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->pool.limit) ? :
+			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->log_size) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, group->pool.used) ? :
 			(admin ? put_secrets(skb, group) : 0);
 	}
