@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Groups: add, delete, change, initialise, trim and get. */
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "nl.h"
@@ -243,4 +245,16 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
 	if (force)
 		mnl_attr_put(nlh, PAXOS_A_GROUP_FORCE, 0, NULL);
 	return nl_talk(nl, nlh, NULL, NULL);
+}
+
+/* If @error says that the log is full, add to the text @why which instances a trim can free. */
+void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size)
+{
+	const size_t length = strlen(why);
+	struct paxosnl_group group;
+
+	if (error == -ENOSPC && !paxosnl_group_get(nl, name, &group) && group.prefix > group.trim)
+		snprintf(why + length, size - length,
+			 "; it has the instances %" PRIu64 " to %" PRIu64, group.trim + 1,
+			 group.prefix);
 }

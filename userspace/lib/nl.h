@@ -121,6 +121,8 @@ int nl_error(struct paxosnl *nl, int error, const char *text);
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
+void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
+
 uint64_t nl_now(void);
 uint64_t nl_uptime(void);
 

@@ -42,6 +42,7 @@ propose_failed(struct paxosnl_proposer *p, enum proposer_action_type type,
 	p->error = error;
 	p->refused = paxosnl_refused(p->nl);
 	snprintf(p->text, sizeof(p->text), "%s", paxosnl_error(p->nl));
+	group_explain(p->nl, p->group, error, p->text, sizeof(p->text));
 	return p->refused ? proposer_failure(&p->machine, type, error) :
 			    PROPOSER_DOUBTFUL;
 }
@@ -468,6 +469,7 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 		rc = paxosnl_channel_enter(ch, &enter);
 		if (rc && !propose_may_wait(p, rc)) {
 			snprintf(p->text, sizeof(p->text), "%s", paxosnl_channel_error(ch));
+			group_explain(p->nl, p->group, rc, p->text, sizeof(p->text));
 			return rc;
 		}
 		if (enter.taken) {

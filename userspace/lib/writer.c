@@ -297,10 +297,12 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 	w->paused = error == -EAGAIN || error == -ENOMEM ||
 		    (error == -ENOSPC && !paxosnl_group_get(w->nl, w->group, &group) &&
 		     group.trim_policy != PAXOS_TRIM_MANUAL);
-	if (w->paused)
+	if (w->paused) {
 		w->error = 0;
-	else
-		w->over = first <= w->taken;
+		return;
+	}
+	w->over = first <= w->taken;
+	group_explain(w->nl, w->group, error, w->why, sizeof(w->why));
 }
 
 /* Make one call, which submits values or none. Returns true if there may be more completions. */
