@@ -38,6 +38,16 @@ struct tcp_peer {
 	char group[PAXOS_NAME_MAX + 1];
 };
 
+/**
+ * struct tcp_servers - the processes that serve connections
+ * @count: their number
+ * @pid: their ids, the oldest first
+ */
+struct tcp_servers {
+	int count;
+	pid_t pid[TCP_SERVERS];
+};
+
 static void tcp_set(int fd, int level, int option, int value)
 {
 	setsockopt(fd, level, option, &value, sizeof(value));
@@ -142,8 +152,7 @@ static pid_t tcp_fork(void)
 	return child;
 }
 
-/* Returns true if a new process serves a connection. */
-static bool tcp_accept(struct paxosnl *nl, int listener)
+static void tcp_accept(struct paxosnl *nl, int listener, struct tcp_servers *servers)
 {
 	struct tcp_peer peer = { .group_id = 0 };
 	socklen_t length = sizeof(peer.address);
@@ -151,7 +160,7 @@ static bool tcp_accept(struct paxosnl *nl, int listener)
 	pid_t child = -1;
 
 	if (fd < 0)
-		return false;
+		return;
 	if (tcp_is_member(nl, &peer))
 		child = tcp_fork();
 	if (!child) {
@@ -159,7 +168,26 @@ static bool tcp_accept(struct paxosnl *nl, int listener)
 		_exit(tcp_serve(fd, &peer));
 	}
 	close(fd);
-	return child > 0;
+	if (child > 0)
+		servers->pid[servers->count++] = child;
+}
+
+/*
+ * Returns true if there is room for another connection. Any user on the host of a member can open
+ * silent connections. So if there is no room, the time to prove the key ends early for the older
+ * half. A server whose receiver has proved it ignores the signal.
+ */
+static bool tcp_make_room(struct tcp_servers *servers)
+{
+	int i, left = 0;
+
+	for (i = 0; i < servers->count; i++)
+		if (!waitpid(servers->pid[i], NULL, WNOHANG))
+			servers->pid[left++] = servers->pid[i];
+	servers->count = left;
+	for (i = 0; left == TCP_SERVERS && i < left / 2; i++)
+		kill(servers->pid[i], SIGALRM);
+	return left < TCP_SERVERS;
 }
 
 /* Open the socket. @before is the result of the last attempt, so that an error is printed once. */
@@ -181,9 +209,9 @@ static int tcp_run_listener(const char *name)
 {
 	struct pollfd listener = { .fd = -EBADF, .events = POLLIN };
 	struct paxosnl_address local = { .family = 0 };
+	struct tcp_servers servers = { .count = 0 };
 	struct paxosnl_group group;
 	struct paxosnl *nl;
-	int servers = 0;
 
 	if (paxosnl_open(&nl))
 		return EXIT_USAGE;
@@ -194,10 +222,10 @@ static int tcp_run_listener(const char *name)
 			local = group.local;
 			listener.fd = tcp_open_listener(&local, listener.fd);
 		}
-		while (waitpid(-1, NULL, WNOHANG) > 0)
-			servers--;
-		if (poll(&listener, servers < TCP_SERVERS, 1000) > 0)
-			servers += tcp_accept(nl, listener.fd);
+		if (!tcp_make_room(&servers))
+			poll(NULL, 0, 20);
+		else if (poll(&listener, 1, 1000) > 0)
+			tcp_accept(nl, listener.fd, &servers);
 	}
 	return EXIT_REFUSED;
 }

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/tcp.h>
+#include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -184,7 +185,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	if (rc)
 		return rc;
 	/* The receiver has the key, so end the time limit that tcp.c has set. */
-	alarm(0);
+	signal(SIGALRM, SIG_IGN);
 	transfer_choose(st, &want, &s);
 	length = htobe64(s.index_length);
 	rc = transfer_put(t, &length, sizeof(length));
