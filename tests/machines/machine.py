@@ -83,7 +83,8 @@ class Machine:
             -device virtserialport,chardev=client -mon chardev=qmp,mode=control'''.split()
         self.processes.insert(0, subprocess.Popen(
             [QEMU, *(a for p in ports for a in p.args), *args, *more, '-kernel', KERNEL, '-append',
-             'console=ttyS0 loglevel=5 mitigations=off cryptomgr.notests no_timer_check'],
+             'console=ttyS0 loglevel=5 mitigations=off init_on_alloc=0 cryptomgr.notests '
+             'no_timer_check'],
             pass_fds=[p.other.fileno() for p in ports]))
         for port in ports:
             port.other.close()
