@@ -42,8 +42,8 @@ struct paxos_trimming {
  *	events are sent after it is released
  * @core: the protocol's state
  * @pool: memory for the log
- * @log_size: the limit of @pool that the operator has set; the pool has a higher one while the
- *	journal is read
+ * @log_size: limit of @pool in bytes, as the operator has set it; the pool has a higher limit
+ *	while the journal is read
  * @dead: the group takes no more steps, and nothing arms its timer
  * @armed: time of the next tick in ms, 0 = none
  * @offline: why the group has no state from its journal, a constant text; NULL = it has, or is

@@ -171,6 +171,12 @@ static int put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
+/* The worker that reads the journal changes the pool without the lock. */
+static u64 log_used(const struct paxos_group *group)
+{
+	return group->offline ? 0 : group->pool.used;
+}
+
 static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_trimming *trimming = &group->trimming;
@@ -288,7 +294,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->log_size) ? :
-			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, group->pool.used) ? :
+			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, log_used(group)) ? :
 			(admin ? put_secrets(skb, group) : 0);
 	}
 	spin_unlock_bh(&group->lock);
