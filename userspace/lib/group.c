@@ -255,6 +255,6 @@ void group_explain(struct paxosnl *nl, const char *name, int error, char *why, s
 
 	if (error == -ENOSPC && !paxosnl_group_get(nl, name, &group) && group.prefix > group.trim)
 		snprintf(why + length, size - length,
-			 "; it has the instances %" PRIu64 " to %" PRIu64, group.trim + 1,
+			 "; the log has instances %" PRIu64 " to %" PRIu64, group.trim + 1,
 			 group.prefix);
 }

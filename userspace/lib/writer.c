@@ -394,18 +394,21 @@ static void writer_look(struct writer *w)
 	w->over = true;
 }
 
-/* Name the likely cause of a timeout. */
-static const char *writer_hint(struct writer *w)
+/* Say that the time is up, and name the likely cause. */
+static void writer_explain_timeout(struct writer *w)
 {
 	struct paxosnl_leader leader;
 	struct paxosnl_group group;
+	const char *hint = "";
+	const bool full = !paxosnl_group_get(w->nl, w->group, &group) &&
+			  group.log_used > group.log_size - group.log_size / 8;
 
-	if (!paxosnl_group_get(w->nl, w->group, &group) &&
-	    group.log_used > group.log_size - group.log_size / 8)
-		return ", and the log is nearly full, so trim it on every node";
-	if (!paxosnl_leader_get(w->nl, w->group, &leader) && !leader.node && !leader.followed)
-		return ", and this node knows no leader";
-	return "";
+	if (full)
+		hint = ", and the log is nearly full, so trim it on every node";
+	else if (!paxosnl_leader_get(w->nl, w->group, &leader) && !leader.node && !leader.followed)
+		hint = ", and this node knows no leader";
+	snprintf(w->why, sizeof(w->why), "not decided within %u ms%s", w->timeout, hint);
+	group_explain(w->nl, w->group, full ? -ENOSPC : 0, w->why, sizeof(w->why));
 }
 
 /* Submit the values that are due, and report those that have a result. */
@@ -431,8 +434,7 @@ void writer_step(struct writer *w)
 		writer_give_up(w, w->error, w->why);
 	} else if (w->count && nl_now() >= writer_at(w, 0)->deadline) {
 		if (!w->error && (writer_in_doubt(w) || !w->paused || !w->numbered))
-			snprintf(w->why, sizeof(w->why), "not decided within %u ms%s", w->timeout,
-				 writer_hint(w));
+			writer_explain_timeout(w);
 		writer_give_up(w, w->error ? : -ETIMEDOUT, w->why);
 	}
 }
