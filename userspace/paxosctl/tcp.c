@@ -18,6 +18,7 @@
 #define TCP_SILENT_S	10	/* seconds until a receiver gives a silent source up */
 #define TCP_PAUSE_S	600	/* the same for a receiver, which may check its old blocks */
 #define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
+#define TCP_HELLO_MS	100	/* the same for its hello while all connections are in use */
 #define TCP_SERVERS	64	/* most connections at once; each has a process */
 
 union tcp_address {
@@ -41,11 +42,14 @@ struct tcp_peer {
 /**
  * struct tcp_servers - the processes that serve connections
  * @count: their number
- * @pid: their ids, the oldest first
+ * @each: id of each, and its start by now_ms()
  */
 struct tcp_servers {
 	int count;
-	pid_t pid[TCP_SERVERS];
+	struct {
+		pid_t pid;
+		uint64_t began;
+	} each[TCP_SERVERS];
 };
 
 static void tcp_set(int fd, int level, int option, int value)
@@ -168,25 +172,27 @@ static void tcp_accept(struct paxosnl *nl, int listener, struct tcp_servers *ser
 		_exit(tcp_serve(fd, &peer));
 	}
 	close(fd);
-	if (child > 0)
-		servers->pid[servers->count++] = child;
+	if (child < 0)
+		return;
+	servers->each[servers->count].pid = child;
+	servers->each[servers->count++].began = now_ms();
 }
 
 /*
  * Returns true if there is room for another connection. Any user on the host of a member can open
- * silent connections. So if there is no room, the time to prove the key ends early for the older
- * half. A server whose receiver has proved it ignores the signal.
+ * silent connections. So if there is no room, end the servers that still wait for a valid hello.
  */
 static bool tcp_make_room(struct tcp_servers *servers)
 {
 	int i, left = 0;
 
 	for (i = 0; i < servers->count; i++)
-		if (!waitpid(servers->pid[i], NULL, WNOHANG))
-			servers->pid[left++] = servers->pid[i];
+		if (!waitpid(servers->each[i].pid, NULL, WNOHANG))
+			servers->each[left++] = servers->each[i];
 	servers->count = left;
-	for (i = 0; left == TCP_SERVERS && i < left / 2; i++)
-		kill(servers->pid[i], SIGALRM);
+	for (i = 0; left == TCP_SERVERS && i < left; i++)
+		if (now_ms() - servers->each[i].began > TCP_HELLO_MS)
+			kill(servers->each[i].pid, TRANSFER_EVICT);
 	return left < TCP_SERVERS;
 }
 
@@ -212,7 +218,13 @@ static int tcp_run_listener(const char *name)
 	struct tcp_servers servers = { .count = 0 };
 	struct paxosnl_group group;
 	struct paxosnl *nl;
+	sigset_t none;
 
+	/* These signals must end a server, whatever the parent of the helper did with them. */
+	signal(SIGALRM, SIG_DFL);
+	signal(TRANSFER_EVICT, SIG_DFL);
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
 	if (paxosnl_open(&nl))
 		return EXIT_USAGE;
 	while (!paxosnl_group_get(nl, name, &group)) {

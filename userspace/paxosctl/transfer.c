@@ -178,6 +178,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	     transfer_check(t, hello, sizeof(*hello));
 	if (rc)
 		return rc;
+	signal(TRANSFER_EVICT, SIG_IGN);
 	randombytes_buf(t->key.nonces[1], sizeof(hello->nonce));
 	rc = base_derive_key(st->nl, st->name, &t->key) ? :
 	     transfer_put(t, t->key.nonces[1], sizeof(hello->nonce)) ? :
@@ -185,7 +186,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	if (rc)
 		return rc;
 	/* The receiver has the key, so end the time limit that tcp.c has set. */
-	signal(SIGALRM, SIG_IGN);
+	alarm(0);
 	transfer_choose(st, &want, &s);
 	length = htobe64(s.index_length);
 	rc = transfer_put(t, &length, sizeof(length));

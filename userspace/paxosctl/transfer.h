@@ -42,6 +42,9 @@ struct transfer {
 /* transfer.c */
 
 int transfer_read(struct transfer *t, void *bytes, size_t length);
+/* This signal ends transfer_serve(), unless the hello was valid. */
+#define TRANSFER_EVICT	SIGUSR1
+
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
