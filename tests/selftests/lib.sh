@@ -24,6 +24,7 @@ id=7
 family=4
 auth="auth none"
 journals=	# node I has the journal "${journals}I"; empty = groups are volatile
+log_from=	# first instance that log and same_logs read; empty = the whole log
 nodes=()
 declare -A candidate=()
 results=0
@@ -512,7 +513,7 @@ propose() {
 
 # log NODE: the node's log, one line for each entry
 log() {
-	ctl "$1" -j log show "$group"
+	ctl "$1" -j log show "$group" ${log_from:+from "$log_from"}
 }
 
 # prefix_equal COUNT NODE...: all nodes have the same decided prefix, at least COUNT; it
@@ -554,8 +555,8 @@ same_logs() {
 		cmp "$work/log.$1" "$work/log.$i" ||
 			fail "the logs of nodes $1 and $i differ"
 	done
-	jq -e "length >= $least and [.[].instance] == [range(1; length + 1)]" \
-		"$work/log.$1" >"$work/jq" ||
+	jq -e --argjson from "${log_from:-1}" "\$from + length > $least and
+		[.[].instance] == [range(\$from; \$from + length)]" "$work/log.$1" >"$work/jq" ||
 		fail "the log has holes, or is shorter than $least entries"
 }
 

@@ -9,6 +9,8 @@ Prints each expectation that is not met, and exits with 1 if there was one.
                                        socket for all its requests; then entries,
                                        leading, trims and barriers
     ynl.py DIRECTORY SPEC races        dumps while other processes change everything
+    ynl.py DIRECTORY SPEC serve        run the tool itself for each line of the input, which names
+                                       a directory, and print its status; see serve()
 
 DIRECTORY has tools/net/ynl.
 """
@@ -458,5 +460,28 @@ def races():
             nl.do('group-del', {'id': group['id']})
 
 
-{'proposals': proposals, 'refusals': refusals, 'races': races}[sys.argv[3]]()
+def serve():
+    """
+    The file "arguments" has the words for the tool, and the file "reply" gets its output. Python
+    and the spec are loaded once, because that takes seconds in an emulated machine.
+    """
+    import cli
+
+    with open(sys.argv[2]) as file:
+        spec = yaml.safe_load(file)
+    yaml.safe_load = lambda file: spec
+    for line in sys.stdin:
+        os.chdir(line.strip())
+        if not os.fork():
+            with open('arguments') as file:
+                sys.argv = ['cli', '--spec', sys.argv[2], '--no-schema',
+                            *file.read().split('\0')[:-1]]
+            sys.stdout = sys.stderr = open('reply', 'w')
+            cli.main()
+            sys.stdout.flush()
+            os._exit(0)
+        print(os.waitstatus_to_exitcode(os.wait()[1]), flush=True)
+
+
+{'proposals': proposals, 'refusals': refusals, 'races': races, 'serve': serve}[sys.argv[3]]()
 sys.exit(1 if wrong else 0)
