@@ -34,6 +34,7 @@ struct extent {
  * @recent: the last batches, by their number modulo RECENT
  * @unflushed: the last write did not end, so it may only be in the cache of the disk
  * @bad_block: a read of this block fails, 0 = none does
+ * @bad_flush: the next flush fails
  * @harmed: a fault has struck while the node was down
  * @lost_tail: that fault may have taken the last batch away
  * @boot: boot of the node when it crashed
@@ -55,6 +56,7 @@ struct sim_disk {
 	struct extent recent[RECENT];
 	bool unflushed;
 	uint64_t bad_block;
+	bool bad_flush;
 	bool harmed;
 	bool lost_tail;
 	uint32_t boot;
@@ -102,7 +104,15 @@ static int write_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n)
 
 static int flush(struct paxos_disk *disk)
 {
-	((struct sim_disk *)disk)->unflushed = false;
+	struct sim_disk *d = (struct sim_disk *)disk;
+
+	/* Fail only once, as Linux does. So a node that tries again starts, which is a bug. P31 */
+	if (d->bad_flush) {
+		d->bad_flush = false;
+		d->unflushed = true;
+		return -EIO;
+	}
+	d->unflushed = false;
 	return 0;
 }
 
@@ -286,11 +296,13 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	const uint8_t *batch;
 	struct sim_disk *d;
 	struct rng rng;
+	bool bad_flush;
 
 	if (!keeps)
 		format(sim, node);
 	d = node->disk;
 	d->journal = (struct paxos_journal){ .buf = d->buf };
+	bad_flush = d->bad_flush;
 	r.reader.disk = &d->disk;
 	if (paxos_restore(&node->core, &d->journal, &r)) {
 		/* The journal may have a change of the membership that was damaged in memory. */
@@ -300,6 +312,8 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 		sim->plan.doom |= !d->harmed;
 		return false;
 	}
+	if (bad_flush)
+		sim_fail(sim, "disk: node %u starts after a flush that failed", node->id);
 	/* Copy the log early in half of the starts, because few runs fill half of the ring. */
 	rng = disk_rng(d, KNOB_log_size);
 	if (rng_chance(&rng, 500))
@@ -356,7 +370,8 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 	d->lost_tail = back <= 1;
 	switch (rng_below(&rng, 4)) {
 	case 0:
-		d->bad_block = e.at;
+		d->bad_flush = rng_chance(&rng, 500);
+		d->bad_block = d->bad_flush ? 0 : e.at;
 		break;
 	case 1:
 		touch(d, e)[rng_below(&rng, 256)] ^= (uint8_t)(1 << rng_below(&rng, 8));
