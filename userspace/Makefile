@@ -113,7 +113,8 @@ replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
 wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
 comma := ,
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv)
-$(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(addprefix paxosnl_, \
+$(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll group_explain \
+	$(addprefix paxosnl_, \
 	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
 	channel_open channel_close channel_fd channel_error channel_enter))
 

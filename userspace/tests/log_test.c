@@ -184,6 +184,11 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 	return 0;
 }
 
+/* The linker cannot replace the call of paxosnl_group_get() inside of its own file. */
+void __wrap_group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size)
+{
+}
+
 int __wrap_paxosnl_leader_get(struct paxosnl *nl, const char *name, struct paxosnl_leader *leader)
 {
 	*leader = (struct paxosnl_leader){ .node = !node_of(nl)->cut };
