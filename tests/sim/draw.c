@@ -131,6 +131,9 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 {
 	uint64_t n, least;
 
+	/* Up to a tenth of the writes fail. That is rare, because such a journal ends early. */
+	if (order->seed % 10 == 9 && !(order->given & 1ULL << KNOB_error))
+		plan->error *= 10;
 	/* Half of the nodes replace the others. Each change uses a window of instances. */
 	if (plan->renew && !(order->given & 1ULL << KNOB_learners))
 		plan->learners = plan->nodes / 2;

@@ -75,7 +75,7 @@ struct story;
 	X(scarce, 0, 1000, FAULT, 900, 999, "part of a pool's refill that is missing, per mille") \
 	X(late, 0, 1000, FAULT, 1, 500, "refills of pools that come late, per mille")	\
 	X(stall, 0, 1000, FAULT, 1, 30, "disk writes that take up to 10 s, per mille")	\
-	X(error, 0, 1000, FAULT, 1, 100, "disk writes that fail, per mille")		\
+	X(error, 0, 1000, FAULT, 1, 10, "disk writes that fail, per mille")		\
 	X(harm, 0, 1000, FAULT, 1, 500, "disks damaged or rolled back, per mille of crashes") \
 	X(deaf, 0, 1000, FAULT, 1, 100, "notes to a proposer that are lost, per mille")	\
 	X(cut, 0, 1000, FAULT, 1, 60, "links are cut, per mille of ticks (20 ms)")	\

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -34,7 +35,7 @@ struct verdict {
  * @checker: name of the checker that fails
  * @verdict: result of the last run
  * @runs: number of runs so far
- * @deadline: end of the time for all runs, in seconds of the monotonic clock
+ * @deadline: end of the time for all runs, by seconds()
  */
 struct shrink {
 	struct sim_order order;
@@ -46,12 +47,13 @@ struct shrink {
 	time_t deadline;
 };
 
+/* Get the CPU time of all runs so far. With limits in real time, a busy host would shrink less. */
 static time_t seconds(void)
 {
-	struct timespec now;
+	struct rusage used;
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec;
+	getrusage(RUSAGE_CHILDREN, &used);
+	return used.ru_utime.tv_sec + used.ru_stime.tv_sec;
 }
 
 static bool is_late(const struct shrink *s)
@@ -75,7 +77,7 @@ static void make_run(struct verdict *verdict, const struct sim_order *order)
 	/* Hide the message of plan_draw() if the options contradict each other. */
 	if (quiet >= 0)
 		dup2(quiet, STDERR_FILENO);
-	alarm(RUN_TIME_LIMIT);
+	setrlimit(RLIMIT_CPU, &(struct rlimit){ RUN_TIME_LIMIT, RUN_TIME_LIMIT });
 	if (!plan_draw(&plan, order))
 		_exit(2);
 	sim = sim_run(order, SIM_TRACE_NONE, &verdict->record);
