@@ -103,8 +103,9 @@ static void group_print_fast(struct print *p, const struct paxosnl_group *group)
 	if (!group->fast)
 		return;
 	print_number(p, "quorum-fast", ", fast quorum", group->quorum_fast);
-	print_string(p, "ballot-kind", ", the current ballot is",
-		     group->fast_ballot ? "fast" : "classic");
+	if (group->has_identity)
+		print_string(p, "ballot-kind", ", the current ballot is",
+			     group->fast_ballot ? "fast" : "classic");
 }
 
 /**
@@ -794,6 +795,16 @@ static int group_init_silent(const struct paxosnl_group *group, uint64_t silent)
 	return EXIT_REFUSED;
 }
 
+/* If the fast quorum is too small, name the smallest safe one. P14 */
+static void group_advise_fast_quorum(const struct paxosnl_group *group)
+{
+	const uint32_t least = (2 * group->voters - group->quorum_1) / 2 + 1;
+
+	if (group->quorum_1 <= group->voters && group->quorum_fast < least)
+		fail("%u voters with \"quorum 1 %u\" need \"quorum fast %u\" or more: delete the group on every voter, and add it again",
+		     group->voters, group->quorum_1, least);
+}
+
 static int group_init_refused(struct ctl *ctl, const char *name, int error)
 {
 	int rc = paxosnl_refused(ctl->nl) ? EXIT_REFUSED : EXIT_USAGE;
@@ -809,6 +820,8 @@ static int group_init_refused(struct ctl *ctl, const char *name, int error)
 			return group_init_silent(&group, silent);
 	}
 	fail("cannot init group \"%s\": %s", name, why);
+	if (error == -EINVAL && !paxosnl_group_get(ctl->nl, name, &group) && group.voters)
+		group_advise_fast_quorum(&group);
 	return rc;
 }
 

@@ -175,6 +175,11 @@ static int change_run(struct change *c)
 			return EXIT_DONE;
 		if (paxosnl_group_get(c->ctl->nl, c->group, &group))
 			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
+		if (!c->node && !group.has_identity) {
+			fail("group \"%s\" has not started: before \"group init\", only \"group add\" sets the option fast",
+			     c->group);
+			return EXIT_REFUSED;
+		}
 		c->base = group.membership;
 		error = c->node ? paxosnl_member_role(c->events, c->group, c->node, c->role) :
 				  paxosnl_group_fast(c->events, c->group, c->fast);
