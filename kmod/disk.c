@@ -15,7 +15,7 @@
 
 static struct workqueue_struct *workqueue;
 
-/* Uses the credentials of the program that opened the file, because a worker may do anything. */
+/* Uses the credentials of the program that opened the file, because a worker has all privileges. */
 static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 block, u32 n)
 {
 	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
@@ -52,7 +52,7 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 {
 	const struct inode *inode = file_inode(container_of(disk, struct paxos_file, disk)->file);
 
-	/* The write would succeed, but the next start would not find the journal. */
+	/* A write to a deleted or truncated file succeeds, but the next start finds no journal. */
 	if (S_ISREG(inode->i_mode) &&
 	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
 		return -ESTALE;
@@ -69,7 +69,7 @@ static int disk_flush(struct paxos_disk *disk)
 	return err;
 }
 
-/* Other file systems do not promise that a write is durable, or let a program delay it for ever. */
+/* On other file systems a write may not be durable, or a program can delay it for ever. */
 static bool is_on_disk(const struct super_block *sb)
 {
 	return sb->s_type->fs_flags & FS_REQUIRES_DEV && sb->s_magic != FUSE_SUPER_MAGIC &&
@@ -113,7 +113,7 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
 
 	f->file = fget(fd);
 	if (!f->file) {
-		paxos_extack_text(extack, "journal-fd is no open file");
+		paxos_extack_text(extack, "journal-fd is not an open file");
 		return -EBADF;
 	}
 	err = check_file(f->file, extack);
@@ -148,7 +148,7 @@ void paxos_disk_close(struct paxos_file *f)
 
 /**
  * paxos_disk_queue - run work that may wait for a disk
- * @work: the work; an earlier time for it is replaced
+ * @work: the work; if it is queued already, @at replaces its time
  * @now: time in ms
  * @at: time of the work in ms
  *
@@ -162,8 +162,8 @@ void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
 /**
  * paxos_disk_init - create the workqueue of the journals
  *
- * Pools have another one, so that a disk that hangs does not take their workers. Hibernation
- * freezes this one, because the image would lack the votes that are written after it was made.
+ * The memory pools use another workqueue, so that a hung disk does not block their workers.
+ * Hibernation freezes this workqueue, because the image would lack votes that are written later.
  *
  * Return: 0 or -ENOMEM.
  */

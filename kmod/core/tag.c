@@ -9,8 +9,8 @@
  * all other bytes are hashed with the sender's key. The result is the tag.
  *
  * The body of a long message is first hashed to 8 bytes with SipHash-1-3, which takes little more
- * than half as long as SipHash-2-4. That is safe, because its key is used for nothing else, and
- * because SipHash-2-4 hides the result.
+ * than half as long as SipHash-2-4. That is safe, because the SipHash-1-3 key is used for nothing
+ * else, and because SipHash-2-4 hides the result.
  */
 
 #include "digest.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Readers and views: the state of an application, and that of the locks. Neither ever waits. */
+/* A reader applies the log to an application, and a view applies it to the locks. Neither waits. */
 #ifndef PAXOSNL_READER_H
 #define PAXOSNL_READER_H
 
 #include "snapshot.h"
 
-/* The helper sends no event when it has replaced a missing snapshot, so look after so many ms. */
+/* Polling interval in ms, because the helper sends no event when it replaces a missing snapshot. */
 #define READER_LOOK	1000
 
 /**
@@ -19,17 +19,17 @@ struct origin {
 };
 
 /**
- * struct reader - the state of an application in the log
+ * struct reader - how far an application has read the log
  * @st: the node
- * @sessions: the table; its last instance is that of the application's state
+ * @sessions: the sessions, at the same instance as the application's state
  * @app: the application
  * @data: passed to the functions of @app
  * @topic: copy of the application's topic
- * @target: the reader goes up to this instance before it thinks of a snapshot
+ * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has looked for a snapshot to begin with
  * @broken: error that left the application's state unknown, 0 = none
  * @saved: instance of the last snapshot with the application's state, 0 = none
- * @checked_at: time in microseconds when the reader last looked for that file, or failed to save
+ * @checked_at: time in microseconds of the last check for the snapshot file, or of a failed save
  * @unsaved: error of the last attempt to save, 0 = none
  * @origin: the log
  */
@@ -52,8 +52,8 @@ struct reader {
  * struct view - the locks of a group, as far as this node has the log
  * @sessions: the table; it stays behind while no entry is a request for a lock
  * @group: the group at the last step, without its texts
- * @upto: the claims of @sessions are those after this instance
- * @logs: number of times that another log has replaced the group's
+ * @upto: the claims in @sessions are up to date as of this instance
+ * @logs: how often the view started again because another group had taken the name
  * @origin: the log
  */
 struct view {

@@ -119,8 +119,8 @@ enum rule_verdict rule_apply(const struct rule_reply *replies,
 		return RULE_VALUE;
 	}
 	/*
-	 * Two values at a classic ballot break P11. A group without fast rounds has no fast
-	 * ballots, so two values at one are an error too.
+	 * Two values at a classic ballot break P11. A group without fast rounds uses only
+	 * classic ballots, so there two values at any ballot are an error.
 	 */
 	if (rule_classic(k) || !fast)
 		return RULE_ALARM;

@@ -145,8 +145,8 @@ static int outcome_result(struct outcome *o)
 		return EXIT_REFUSED;
 	}
 	outcome_print(o, "unknown");
-	fail("%s %s up to instance %" PRIu64 ", and may still be chosen: %s",
-	     name, what, o->fate.session.read, o->why);
+	fail("%s %s%s up to instance %" PRIu64 ", and may still be chosen: %s", name, what,
+	     o->fate.skipped ? ", is not applied" : "", o->fate.session.read, o->why);
 	return EXIT_UNKNOWN;
 }
 
