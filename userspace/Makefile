@@ -149,6 +149,9 @@ install: all
 		>$(DESTDIR)$(MANDIR)/man8/paxosctl.8
 	chmod 644 $(DESTDIR)$(MANDIR)/man8/paxosctl.8
 	$(INSTALL) -m 644 $(here)man/libpaxosnl.3 $(DESTDIR)$(MANDIR)/man3/
+	for name in $$(grep -o 'paxosnl_[a-z_]* "\?()' $(here)man/libpaxosnl.3 | cut -d ' ' -f 1); do \
+		ln -sf libpaxosnl.3 $(DESTDIR)$(MANDIR)/man3/$$name.3 || exit; \
+	done
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
 	for unit in paxos@ paxos-leader@ paxos-snapshot@; do \

@@ -76,7 +76,8 @@ struct paxosnl_log;
 
 /**
  * paxosnl_log_open - open a group in the network namespace of the calling thread
- * @logp: set to the handle, also after an error; pass it to paxosnl_log_error() and close it then
+ * @logp: set to the handle, also after an error; pass it to paxosnl_log_error() and close it then.
+ *	It is NULL if there is no memory, and both functions accept that.
  * @group: name of the group
  *
  * Return: PAXOSNL_OK; PAXOSNL_REFUSED if there is no such group; or PAXOSNL_FAILED.
@@ -282,7 +283,7 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  * @topic: @apply gets the values with this topic; NULL = those without one; PAXOSNL_ALL_TOPICS =
  *	all values
  * @from: without @load, the first instance that @apply wants; 0 = the oldest one that this node
- *	can deliver, which depends on its trims and snapshots
+ *	can deliver, which depends on its trims and snapshots. 1 = all values, or the error ERANGE.
  */
 struct paxosnl_application {
 	paxosnl_entry_cb apply;
@@ -298,8 +299,9 @@ struct paxosnl_application {
  * @app: the application, which is copied
  * @data: passed to the functions of @app
  *
- * The handle calls them whenever it runs. It saves a snapshot after the first entries, and whenever
- * the entries since the last one fill a quarter of the log.
+ * The handle calls them whenever it runs. If @app has a function to save, the handle saves a
+ * snapshot after the first entries, and whenever the entries since the last one fill a quarter of
+ * the log.
  *
  * Return: PAXOSNL_OK, or an error; then nothing has changed.
  */
