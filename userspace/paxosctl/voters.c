@@ -176,7 +176,7 @@ static int change_run(struct change *c)
 		if (paxosnl_group_get(c->ctl->nl, c->group, &group))
 			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
 		if (!c->node && !group.has_identity) {
-			fail("group \"%s\" has not started: before \"group init\", only \"group add\" sets the option fast",
+			fail("group \"%s\" has not started at this node: before \"group init\", only \"group add\" sets the option fast",
 			     c->group);
 			return EXIT_REFUSED;
 		}
