@@ -26,7 +26,7 @@ static const struct rhashtable_params names_params = {
  * @home: the namespace's state
  * @id: the group's id
  *
- * Context: RCU read side; the group stays valid until its end.
+ * Context: RCU read side; the group stays valid until rcu_read_unlock().
  * Return: the group or NULL.
  */
 struct paxos_group *paxos_group_lookup(struct paxos_net *home, u32 id)
@@ -158,12 +158,13 @@ void paxos_group_put(struct paxos_group *group)
 }
 
 /**
- * paxos_group_identity - read the key of a group's digests, which was its first identity
+ * paxos_group_identity - read the first identity of a group, the key for value digests
  * @group: the group
  * @identity: buffer of PAXOS_ID_BYTES
  *
  * Context: any, without the group's lock.
- * Return: false if the group has no identity yet. An identity never changes.
+ * Return: false if the group has no identity yet. The first identity never changes, not even
+ * in a recovery.
  */
 bool paxos_group_identity(struct paxos_group *group, u8 *identity)
 {

@@ -19,7 +19,7 @@ u64 paxos_ballot_make(u64 counter, u32 node, bool classic)
 }
 
 /**
- * paxos_ballot_above - make the lowest classic ballot of a node above another ballot
+ * paxos_ballot_above - make a node's classic ballot with the counter of @floor plus one
  * @floor: the ballot to exceed, 0 = none
  * @node: node that will use the ballot
  *

@@ -9,7 +9,7 @@
 #define PAXOS_FAST_BATCH	16U
 
 /**
- * struct paxos_guess - a value, and the instance that a member tries for it
+ * struct paxos_guess - a value, and the instance at which a member proposes it in a fast round
  * @instance: the instance
  * @value: the value, which is short
  */

@@ -67,7 +67,7 @@ bool name_valid(const char *name)
 	       strspn(name, allowed) == length;
 }
 
-/* An option that stands behind the object is not parsed, so say where it belongs. */
+/* Options are only parsed before the object word, such as "group", so tell the user that. */
 static int fail_unexpected(const char *word)
 {
 	if (word[0] == '-' && word[1])

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The TCP sockets of a helper. It listens at the address and port of its group. Groups can share
- * these, so the helper that gets the port serves all of them, and the others try again later.
+ * The TCP sockets of a snapshot helper. Each helper listens at the address and port of its group.
+ * Several groups can share an address and port. Then the helper that gets the port serves all these
+ * groups, and the other helpers try again later.
  */
 #include <endian.h>
 #include <errno.h>
@@ -15,10 +16,10 @@
 
 #include "transfer.h"
 
-#define TCP_SILENT_S	10	/* seconds until a receiver gives a silent source up */
-#define TCP_PAUSE_S	600	/* the same for a receiver, which may check its old blocks */
+#define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
+#define TCP_PAUSE_S	600	/* seconds that a source waits; the receiver may check old blocks */
 #define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
-#define TCP_HELLO_MS	100	/* the same for its hello while all connections are in use */
+#define TCP_HELLO_MS	100	/* ms for a valid hello while all connections are in use */
 #define TCP_SERVERS	64	/* most connections at once; each has a process */
 
 union tcp_address {

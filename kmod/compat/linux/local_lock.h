@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Before Linux 6.11 no kernel has local_lock_nested_bh(), and none needs it, because
- * local_bh_disable() is a lock of the CPU with PREEMPT_RT.
+ * Kernels before Linux 6.11 lack local_lock_nested_bh(). They do not need it, because on PREEMPT_RT
+ * their local_bh_disable() already takes a per-CPU lock.
  */
 #ifndef _PAXOS_COMPAT_LINUX_LOCAL_LOCK_H
 #define _PAXOS_COMPAT_LINUX_LOCAL_LOCK_H
