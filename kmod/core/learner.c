@@ -41,7 +41,8 @@ enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slo
 		return PAXOS_REASON_DISAGREEMENT;
 	}
 	paxos_log_set_chosen(&core->log, slot, value);
-	paxos_log_set_reassembly(&core->log, slot, NULL);
+	if (slot->reassembly.value)
+		paxos_log_set_reassembly(&core->log, slot, NULL);
 	note_chosen(core, slot, ob);
 	return PAXOS_REASON_OK;
 }

@@ -110,21 +110,6 @@ struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 	return slot;
 }
 
-/* Count the bytes of the values in a slot. A value that is there twice counts once. */
-static u64 slot_bytes(const struct paxos_slot *slot)
-{
-	u64 bytes = 0;
-
-	if (slot->vval)
-		bytes += slot->vval->length;
-	if (slot->chosen && slot->chosen != slot->vval)
-		bytes += slot->chosen->length;
-	if (slot->reassembly.value && slot->reassembly.value != slot->vval &&
-	    slot->reassembly.value != slot->chosen)
-		bytes += slot->reassembly.value->length;
-	return bytes;
-}
-
 /* Does the slot have no other value than this one? */
 static bool has_no_other(const struct paxos_slot *slot, const struct paxos_value *value)
 {
@@ -142,33 +127,11 @@ static void swap_values(struct paxos_log *log, struct paxos_slot *slot,
 	if (old == value)
 		return;
 	if (open)
-		log->open_bytes -= slot_bytes(slot);
+		log->open_bytes -= paxos_log_slot_bytes(slot);
 	*field = paxos_value_get(value);
 	if (open)
-		log->open_bytes += slot_bytes(slot);
+		log->open_bytes += paxos_log_slot_bytes(slot);
 	paxos_value_put(old);
-}
-
-/**
- * paxos_log_has_room - is there room for the bytes of a value?
- * @log: the log
- * @slot: the instance
- * @length: length of the value in bytes
- *
- * One value always fits, however small the window is. A value for the lowest open instance always
- * fits too, because the instances above it cannot be delivered without it.
- *
- * Return: false if the window has too many bytes.
- */
-bool paxos_log_has_room(const struct paxos_log *log, const struct paxos_slot *slot,
-			u32 length)
-{
-	u64 others = log->open_bytes;
-
-	if (slot->instance <= log->prefix + 1 || others + length <= log->window_bytes)
-		return true;
-	others -= slot_bytes(slot);
-	return !others || others + length <= log->window_bytes;
 }
 
 /**
@@ -205,8 +168,6 @@ void paxos_log_set_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ball
 void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
 			      const struct paxos_reassembly *reassembly)
 {
-	if (!reassembly && !slot->reassembly.value)
-		return;
 	swap_values(log, slot, &slot->reassembly.value, reassembly ? reassembly->value : NULL);
 	if (reassembly) {
 		struct paxos_value *value = slot->reassembly.value;
@@ -296,7 +257,7 @@ u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], 
 		log->hash = paxos_chain_next(log->hash, key, slot->instance, &slot->chosen->id);
 		slot->hash = log->hash;
 		log->open_bytes -= has_no_other(slot, slot->chosen) ? slot->chosen->length :
-								      slot_bytes(slot);
+								      paxos_log_slot_bytes(slot);
 		log->prefix++;
 		n++;
 	}
@@ -373,7 +334,7 @@ void paxos_log_skip(struct paxos_log *log, u64 to, u64 hash)
 		struct paxos_slot *slot = paxos_log_find(log, instance);
 
 		if (slot)
-			log->open_bytes += slot_bytes(slot);
+			log->open_bytes += paxos_log_slot_bytes(slot);
 	}
 	log->top = max(log->top, to);
 	release_beside(log);

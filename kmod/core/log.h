@@ -182,6 +182,43 @@ static inline bool paxos_log_is_bare(const struct paxos_slot *slot)
 	return !slot->vval && !slot->chosen && !slot->reassembly.value;
 }
 
+/* Count the bytes of the values in a slot. A value that is there twice counts once. */
+static inline u64 paxos_log_slot_bytes(const struct paxos_slot *slot)
+{
+	u64 bytes = 0;
+
+	if (slot->vval)
+		bytes += slot->vval->length;
+	if (slot->chosen && slot->chosen != slot->vval)
+		bytes += slot->chosen->length;
+	if (slot->reassembly.value && slot->reassembly.value != slot->vval &&
+	    slot->reassembly.value != slot->chosen)
+		bytes += slot->reassembly.value->length;
+	return bytes;
+}
+
+/**
+ * paxos_log_has_room - is there room for the bytes of a value?
+ * @log: the log
+ * @slot: the instance
+ * @length: length of the value in bytes
+ *
+ * One value always fits, however small the window is. A value for the lowest open instance always
+ * fits too, because the instances above it cannot be delivered without it.
+ *
+ * Return: false if the window has too many bytes.
+ */
+static inline bool paxos_log_has_room(const struct paxos_log *log, const struct paxos_slot *slot,
+				      u32 length)
+{
+	u64 others = log->open_bytes;
+
+	if (others + length <= log->window_bytes || slot->instance <= log->prefix + 1)
+		return true;
+	others -= paxos_log_slot_bytes(slot);
+	return !others || others + length <= log->window_bytes;
+}
+
 /**
  * paxos_log_fill - record the chosen value in a slot without values
  * @log: the log
@@ -203,8 +240,6 @@ void paxos_log_init(struct paxos_log *log, struct paxos_pool *pool,
 		    struct paxos_slot **dir, u32 dir_size);
 struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 				  enum paxos_reason *reason);
-bool paxos_log_has_room(const struct paxos_log *log, const struct paxos_slot *slot,
-			u32 length);
 void paxos_log_set_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ballot,
 			struct paxos_value *value);
 void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
