@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Addresses of nodes, and links, which hold the routes to them. */
+/* Addresses of nodes, and links. A link holds the address of a node and the routes to it. */
 #ifndef _PAXOS_ADDR_H
 #define _PAXOS_ADDR_H
 
@@ -37,13 +37,13 @@ struct paxos_addr {
 /**
  * struct paxos_peer_link - address of a member and the routes to it
  * @addr: address of the member; never changes: a new address gets a new link
- * @before: address that the member may still send from, because it moves; family 0 = none
+ * @before: address that the member may still send from while it moves to @addr; family 0 = none
  * @cache: route to the member, one for each CPU
  * @remote: the node at @addr, shared by all groups with the same socket and key; NULL once the
  *	group is dead, or if the member gets no LIVENESS messages
  * @twin: first bytes of the incarnation in the last HELLO with this node id from another address
  * @twin_at: time of that HELLO in ms, 0 = none
- * @foreign: the last datagram from @addr had a tag by a key that the group does not have
+ * @foreign: the last datagram from @addr had a tag that matches no key of the group
  * @rcu: frees the link
  */
 struct paxos_peer_link {

@@ -49,9 +49,9 @@ static struct paxos_group *get_group(struct paxos_channel *ch)
 }
 
 /*
- * Returns how many of @n values to submit next. If the window is full, that is one value, so
- * that the group refuses it with the right error. The caller holds the channel's lock, so the
- * group stays valid.
+ * Returns how many of @n values to submit next. Returns 1 if the window is full, so that the group
+ * refuses that value with the right error. The caller holds the channel's lock, so the group stays
+ * valid.
  */
 static u32 submit_room(const struct paxos_group *group, u32 n)
 {
@@ -358,7 +358,10 @@ static int channel_release(struct inode *inode, struct file *file)
 	struct paxos_completion *c, *next;
 
 	leave_group(ch);
-	/* A step that has released the group's lock may still report results: @closed stops it. */
+	/*
+	 * A step that has released the group's lock may still report results. With @closed set,
+	 * the results are dropped.
+	 */
 	spin_lock_bh(&ch->lock);
 	ch->closed = true;
 	spin_unlock_bh(&ch->lock);

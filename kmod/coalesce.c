@@ -92,7 +92,7 @@ bool paxos_coalesce_is_active(void)
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  * Return: true if the heartbeat was added; false if the caller must send it, because this CPU
- * does not collect or the length differs.
+ * does not collect heartbeats or @length is not PAXOS_BUNDLE_UNIT.
  */
 bool paxos_coalesce_add(struct paxos_group *group, u8 node, struct paxos_peer_link *link,
 			const u8 *bytes, u32 length)

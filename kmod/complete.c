@@ -84,8 +84,7 @@ static struct paxos_submission *complete_channel(struct paxos_channel *ch,
 
 /*
  * Reports completions to channels. Wakes the readers of a channel once for consecutive
- * completions. Returns the other submissions: those of netlink sockets, and those whose owner has
- * ended.
+ * completions. Returns the other submissions: those of netlink sockets, and those without an owner.
  */
 static struct paxos_submission *complete_channels(struct paxos_group *group,
 						  struct paxos_submission *first)
@@ -114,7 +113,7 @@ static struct paxos_submission *complete_channels(struct paxos_group *group,
 
 /* Reports that are built at the same time, each for one socket and client. */
 #define REPORTS		4
-/* Most runs that a new report reserves space for, and the bytes for each. It may hold more runs. */
+/* A new report reserves RUN_SIZE bytes each for up to RUNS_MAX runs. More runs may fit. */
 #define RUNS_MAX	32
 #define RUN_SIZE	64
 
@@ -177,7 +176,7 @@ static int report_send(struct paxos_group *group, struct report *report)
 	return genlmsg_unicast(group->home->net, skb, (u32)report->owner);
 }
 
-/* Puts the current run into the message. If that is full, sends it and begins another. */
+/* Puts the current run into the message. If the message is full, sends it and begins another. */
 static int report_end_run(struct paxos_group *group, struct report *report)
 {
 	int err;

@@ -16,7 +16,7 @@ struct paxos_submission;
 #define PAXOS_CHANNEL_OWNER		BIT_ULL(63)
 
 /**
- * struct paxos_completion - a run of finished values that the process has not read
+ * struct paxos_completion - unread results of values with consecutive sequences (a run)
  * @next: the next run
  * @run: the run, as the process reads it
  */

@@ -48,7 +48,7 @@ static int check_name(const char *name, struct netlink_ext_ack *extack)
 
 /*
  * Get the size of a log with room for the slots of @windows windows, a small chunk for each slot,
- * and the bytes of one window. It also needs room for one more value, because the lowest open
+ * and the bytes of one window. The log also needs room for one more value, because the lowest open
  * instance takes a value even if the window has no bytes left.
  */
 static u64 log_size_of(u32 window, u32 window_bytes, u32 windows)
@@ -107,7 +107,7 @@ static int check_timing(const struct paxos_timing *t, struct netlink_ext_ack *ex
 				    t->timeout_min, t->timeout_max);
 		return -EINVAL;
 	}
-	/* Otherwise a single lost heartbeat could end a lead. */
+	/* Otherwise a single lost heartbeat could make a follower drop its leader. */
 	if (t->heartbeat > t->timeout_min / 2) {
 		paxos_extack_format(extack, "heartbeat is above half of timeout-min",
 				    "heartbeat %u ms is above half of timeout-min %u ms",
@@ -181,7 +181,7 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 		return -ENOMEM;
 	paxos_addr_to_place(&p->local, &config.place);
 	make_key(&config.key, p->key);
-	/* P8: a node that lost its memory is another voter, so it needs another incarnation. */
+	/* P8: a node that lost its memory counts as a new voter, so it needs a new incarnation. */
 	get_random_bytes(config.incarnation, sizeof(config.incarnation));
 	group->log_size = p->log_size;
 	paxos_pool_init(&group->pool, p->log_size);
@@ -249,13 +249,13 @@ static int publish_group(struct paxos_group *group, struct netlink_ext_ack *exta
 	err = paxos_group_insert(group, extack);
 	if (!err)
 		return 0;
-	/* The group had its name before its id was refused, so a request may have found it. */
+	/* The name was inserted before the id was refused, so a request may have the group. */
 	spin_lock_bh(&group->lock);
 	group->dead = true;
 	spin_unlock_bh(&group->lock);
 	/* Such a request may have armed the timer. */
 	paxos_timer_end(group);
-	/* Another group may use the socket, and only the last one releases it. */
+	/* Another group may use the socket, and only the last user releases it. */
 	if (paxos_socket_put(socket)) {
 		synchronize_net();
 		paxos_socket_release(socket);
@@ -281,7 +281,7 @@ static void fill_timing(struct paxos_timing *t, u32 heartbeat, u32 timeout_min, 
 
 /*
  * Each change of the voters uses a whole window of instances. A voter that lost its memory needs
- * such a change, too. By default the log has room for this number of changes.
+ * such a change, too. By default the log has room for CHANGES such windows.
  */
 #define CHANGES	8
 
@@ -307,8 +307,8 @@ static void set_defaults(struct paxos_group_params *p)
  * @params: the group's parameters; 0 selects the default where there is one
  * @extack: set to the reason on failure
  *
- * Each group holds a reference to the module, so that the module cannot be unloaded while it is
- * in use.
+ * Each group holds a reference to the module, so that the module cannot be unloaded while a group
+ * exists.
  *
  * Context: process.
  * Return: 0 or a negative errno.
@@ -506,8 +506,8 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	spin_lock_bh(&group->lock);
 	group->dead = true;
 	/*
-	 * The LIVENESS messages of this node confirm that it leads the group or follows its
-	 * leader. That is no longer true, so they need a new epoch.
+	 * The LIVENESS messages of this node confirm that it leads the group or follows the group's
+	 * leader. That is no longer true, so the messages need a new epoch.
 	 */
 	if (group->core.grant.ballot || group->core.epoch_ballot)
 		paxos_remote_end_epoch(home);

@@ -46,7 +46,7 @@ struct paxos_timing {
  * @local: address at which this node sends and receives
  * @role: enum paxos_role
  * @window: instances that may be in progress above the decided prefix, 0 = the default
- * @window_bytes: most bytes of the values in these instances together, 0 = the default
+ * @window_bytes: limit for the total bytes of the values in the window, 0 = the default
  * @log_size: bytes of memory for the log, 0 = the default
  * @quorum_1: size of a phase 1 quorum, 0 = a majority
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
@@ -58,8 +58,8 @@ struct paxos_timing {
  * @key: PAXOS_KEY_LEN bytes, NULL = "auth none"
  * @key_file: path that the key was read from, NULL = unknown
  * @journal: the group has a journal
- * @journal_fd: its file descriptor in the calling process
- * @journal_file: its path, NULL = unknown
+ * @journal_fd: file descriptor of the journal in the calling process
+ * @journal_file: path of the journal, NULL = unknown
  */
 struct paxos_group_params {
 	u32 id;

@@ -69,7 +69,10 @@ static int disk_flush(struct paxos_disk *disk)
 	return err;
 }
 
-/* On other file systems a write may not be durable, or a program can delay it for ever. */
+/*
+ * Unless the file system is on a local disk, a write may not be durable, or a program can delay it
+ * for ever.
+ */
 static bool is_on_disk(const struct super_block *sb)
 {
 	return sb->s_type->fs_flags & FS_REQUIRES_DEV && sb->s_magic != FUSE_SUPER_MAGIC &&
@@ -162,8 +165,9 @@ void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
 /**
  * paxos_disk_init - create the workqueue of the journals
  *
- * The memory pools use another workqueue, so that a hung disk does not block their workers.
- * Hibernation freezes this workqueue, because the image would lack votes that are written later.
+ * The memory pools use another workqueue, so that a hung disk does not block their refills.
+ * Hibernation freezes the journals' workqueue, because otherwise the hibernation image would lack
+ * votes that are written after it is taken.
  *
  * Return: 0 or -ENOMEM.
  */

@@ -46,8 +46,8 @@ struct paxos_trimming {
  *	while the journal is read
  * @dead: the group takes no more steps, and nothing arms its timer
  * @armed: time of the next tick in ms, 0 = none
- * @offline: why the group has no state from its journal, a constant text; NULL = it has, or is
- *	volatile. An offline group has no members and takes no steps.
+ * @offline: why the group has no state from its journal, a constant text; NULL = the group has its
+ *	state, or is volatile. An offline group has no members and takes no steps.
  * @write_at: time in ms when @write runs, U64_MAX = it is not queued; 0 = it is due or running, or
  *	no journal is open
  * @journal_size: length of the journal in bytes, 0 = none was read
@@ -55,8 +55,8 @@ struct paxos_trimming {
  * @sequence: sequence number of the last datagram
  * @socket: socket that is bound to @local; valid in an RCU read side or under the namespace's
  *	mutex, until a grace period after the group is dead
- * @other_socket: socket of the other address while this node moves, which also receives; NULL = it
- *	does not move; valid like @socket
+ * @other_socket: second socket, which receives at the other address while this node moves; NULL =
+ *	the node does not move; valid like @socket
  * @last: the group was the last user of @socket and must release it
  * @peer: links to the members, by node id - 1; read under RCU, written under the namespace's
  *	mutex
@@ -125,8 +125,9 @@ static inline const char *paxos_group_why_offline(const struct paxos_group *grou
 }
 
 /*
- * Programs see other numbers for the instances of a group that was recovered. The descent only
- * changes before an instance above it is used, so reading it needs no lock.
+ * After a recovery, programs see other numbers for the instances. The descent lists the jumps in
+ * these numbers. Reading it needs no lock, because a jump is added before any instance after that
+ * jump is used.
  */
 static inline u64 paxos_group_number(const struct paxos_group *group, u64 instance)
 {

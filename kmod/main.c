@@ -46,7 +46,7 @@ free_stats:
 	return err;
 }
 
-/* Runs before the rest of the namespace is removed, so no datagram finds it half removed. */
+/* Runs before the rest of the teardown, so no datagram finds the namespace half removed. */
 static void __net_exit leave_net(struct net *net)
 {
 	paxos_group_end(paxos_net(net));

@@ -218,7 +218,7 @@ struct paxos_slot **paxos_memory_alloc_dir(u32 size)
 	return kvcalloc(size, sizeof(struct paxos_slot *), GFP_KERNEL_ACCOUNT | __GFP_NOWARN);
 }
 
-/* Takes free chunks from the pool while it has more than @log_size bytes. */
+/* Takes free chunks from the pool as long as the pool has more than @log_size bytes. */
 static struct paxos_chunk *take_excess(struct paxos_pool *pool, u64 log_size)
 {
 	struct paxos_chunk *chunks = NULL;

@@ -38,7 +38,7 @@ struct paxos_remotes {
  * @due: groups by the time of their next tick
  * @armed: expiry of @timer, KTIME_MAX = not armed, 0 = the handler runs or is due, and will arm it
  * @liveness_at: time of the next LIVENESS message, KTIME_MAX = none
- * @wake_passes: passes over all groups that are left to wake quiesced leaders, 0 = none
+ * @wake_passes: remaining passes over all groups, which wake quiesced leaders; 0 = none
  * @wake_next: group id at which the current pass goes on
  * @timer: expires when the first tick, LIVENESS message or pass is due
  */

@@ -20,7 +20,7 @@
 #include "owner.h"
 #include "run.h"
 
-/* The group has the same attribute numbers in every set, so one function can find it. */
+/* Every attribute set has the same numbers for group id and name, so one function reads them. */
 #define BEGINS_WITH_GROUP(set)							\
 	static_assert((int)PAXOS_A_##set##_GROUP_ID == PAXOS_A_GROUP_ID &&	\
 		      (int)PAXOS_A_##set##_GROUP_NAME == PAXOS_A_GROUP_NAME)
@@ -110,7 +110,10 @@ struct paxos_group *paxos_nl_find_group(struct paxos_net *home, struct nlattr **
 	return group;
 }
 
-/* An offline group can only be shown and deleted, because its worker uses the pool unlocked. */
+/*
+ * An offline group can only be shown and deleted, because the worker that reads the journal uses
+ * the pool without the lock.
+ */
 static const char *why_not_now(const struct paxos_group *group, u8 cmd)
 {
 	switch (cmd) {
@@ -125,7 +128,7 @@ static const char *why_not_now(const struct paxos_group *group, u8 cmd)
 	}
 }
 
-/* Finds the group for the handler. Only group-new has none, because it adds one. */
+/* Finds the group for the handler. Skips group-new, whose group does not exist yet. */
 static int begin_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 			 struct genl_info *info)
 {
@@ -360,7 +363,7 @@ void *paxos_nl_dump_message(struct sk_buff *skb, struct netlink_callback *cb, u8
 }
 
 /**
- * paxos_nl_check_dump - refuse a dump of all groups that names one group
+ * paxos_nl_check_dump - refuse a request that dumps all groups but names one
  * @cb: the dump
  *
  * Return: 0 or -EINVAL.
@@ -403,8 +406,8 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb,
 			break;
 		}
 		/*
-		 * The group at the cursor was deleted, so begin with the first member of this
-		 * one.
+		 * No group has the id at the cursor, so begin with the first member of the next
+		 * group.
 		 */
 		if (c->group != wanted)
 			c->node = 0;

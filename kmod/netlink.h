@@ -23,7 +23,7 @@ struct paxos_nl_cursor {
 	u64 instance;	/* entries: next instance */
 	u64 upto;	/* entries: last instance */
 	u64 incarnation;	/* entries: incarnation of the group */
-	u32 group;	/* next group; entries: their group */
+	u32 group;	/* id of the next group; entries: id of the dumped group */
 	u8 node;	/* members: id of the next member, less 1 */
 	bool begun;
 	bool done;

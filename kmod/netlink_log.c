@@ -51,9 +51,9 @@ static int put_value(struct sk_buff *skb, struct paxos_value *value)
 }
 
 /*
- * Programs see each instance as a number. After a recovery, numbers go on at a higher multiple of
- * 2^32, and instances go on without a gap. Add the last number before such a jump, because a
- * program would otherwise miss the entries between.
+ * Programs see each instance as a number. After a recovery, the numbers jump to a higher multiple
+ * of 2^32, while the instances continue without a gap. Add the last number before such a jump,
+ * because a program would otherwise take the gap for missing entries.
  */
 static int put_previous(struct sk_buff *skb, const struct paxos_group *group, u64 instance)
 {
@@ -96,7 +96,10 @@ static int reply_entry(struct paxos_group *group, u64 number, struct genl_info *
 	void *head;
 	int error;
 
-	/* Both need the same descent, and a node may just adopt a recovered group. */
+	/*
+	 * Both conversions need the same descent, which changes if this node adopts a recovered
+	 * group.
+	 */
 	spin_lock_bh(&group->lock);
 	instance = paxos_group_instance(group, number, false);
 	skipped = paxos_group_number(group, instance) != number;
@@ -162,9 +165,9 @@ int paxos_nl_entry_get_start(struct netlink_callback *cb)
 }
 
 /*
- * Gets the last instance of the numbers from @from to @upto. A program begins each range with the
- * number after the last entry that it has read. If a recovery skipped that number, the range begins
- * after the jump and keeps its length.
+ * Gets the last instance in the range of numbers from @from to @upto. A program begins each range
+ * with the number after the last entry that it has read. If a recovery skipped that number, the
+ * range begins after the jump and keeps its length.
  */
 static u64 find_last(const struct paxos_group *group, u64 from, u64 upto)
 {
@@ -211,8 +214,8 @@ static int dump_entries_begin(struct netlink_callback *cb, struct paxos_net *hom
 
 /*
  * Adds one message with the next entry. If the log was trimmed past the cursor, the message also
- * has the trim point. It has nothing else if all remaining entries of the range are trimmed. The
- * log may be trimmed during the dump.
+ * has the trim point. If all remaining entries of the range are trimmed, the message has no entry.
+ * The log may be trimmed during the dump.
  */
 static int dump_entry(struct sk_buff *skb, struct netlink_callback *cb, struct paxos_group *group)
 {

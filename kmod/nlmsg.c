@@ -144,7 +144,10 @@ static int put_config(struct sk_buff *skb, const struct paxos_core *core)
 	return 0;
 }
 
-/* Members only need to know that this node does not vote. Its operator also gets the reason. */
+/*
+ * Members only need to know that this node does not vote. This node's operator also gets the
+ * reason.
+ */
 static u32 shown_state(const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
@@ -257,8 +260,8 @@ static int put_key(struct sk_buff *skb, const struct paxos_group *group)
 }
 
 /*
- * Only for administrators. The identity is the key of value digests, and incarnations protect
- * groups without a key against forged datagrams.
+ * Only for administrators. The identity is the key of value digests, and in a group without a key,
+ * the incarnations are the protection against forged datagrams.
  */
 static int put_secrets(struct sk_buff *skb, const struct paxos_group *group)
 {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Events for userspace. Some go to all listeners, others only to the socket that owns the
- * ballot or the barrier. Netlink drops an event if the socket has no room. A program that
- * follows the log then reads on from its last instance, and a proposer asks again after a timeout.
+ * ballot or the barrier. Netlink drops an event if the socket has no room. After such a loss, a
+ * program that follows the log continues from the last instance that it has read, and a proposer
+ * asks again after a timeout.
  */
 
 #include <linux/slab.h>
@@ -369,7 +370,7 @@ void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
 }
 
 /**
- * paxos_notify_barriers - report barriers that are done, and free all
+ * paxos_notify_barriers - report the barriers that are done, and free the whole list
  * @group: the group
  * @b: list of barriers, or NULL
  *

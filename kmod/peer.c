@@ -350,7 +350,7 @@ static void release_socket(struct paxos_socket *socket)
 }
 
 /*
- * Use the new address if the members know it, or if the operator did not want to wait for them. The
+ * Send from the new address if the members know it, or if the operator forced the move. The
  * node receives at both addresses until the move is over.
  */
 static void finish_move(struct paxos_group *group)
@@ -428,11 +428,11 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
  * paxos_peer_move - move this node to another local address
  * @group: the group
  * @addr: the new address
- * @force: use it at once, although the members do not know it
+ * @force: use @addr at once, although the members do not know it
  * @extack: set to the reason on failure
  *
- * The node receives at both addresses. It sends from the old one until all members that are up have
- * learned the new one from the log, see paxos_submit_change().
+ * The node receives at both addresses. It sends from the old address until all members that are up
+ * have learned the new address from the log, see paxos_submit_change().
  *
  * Context: process; the caller has a reference to @group.
  * Return: 0 or a negative errno.
@@ -453,7 +453,7 @@ int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, bo
 
 /*
  * Makes the link to a member match what the log says. Returns false if there is no memory.
- * Addresses are not checked like those of an operator, because other nodes have accepted them.
+ * Skips check_addr(), because other nodes have already accepted the addresses in the log.
  */
 static bool update_link(struct paxos_group *group, u8 node)
 {
@@ -489,8 +489,8 @@ static bool update_link(struct paxos_group *group, u8 node)
  * paxos_peer_update - give a group the members and addresses that its log names
  * @work: &paxos_group.peers_changed
  *
- * Does not wait for the namespace's mutex, because a request that deletes the group holds it while
- * it waits for this work.
+ * Does not wait for the namespace's mutex, because a request that deletes the group holds the mutex
+ * while waiting for this work.
  *
  * Context: process.
  */
@@ -522,7 +522,7 @@ void paxos_peer_update(struct work_struct *work)
  * @group: the group
  *
  * Must run a grace period before the group's socket closes, because &struct paxos_remote refers to
- * it.
+ * the socket.
  *
  * Context: process, under the namespace's mutex.
  */

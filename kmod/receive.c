@@ -58,7 +58,7 @@ static enum paxos_reason check_length(struct arrival *a)
 		return PAXOS_REASON_LARGE;
 	/*
 	 * UDP drops datagrams with a wrong checksum, but accepts those without one. Nodes always
-	 * send one, so a datagram without one is damaged or forged.
+	 * send a checksum, so a datagram that has none is damaged or forged.
 	 */
 	if (!udp->check)
 		return PAXOS_REASON_CHECKSUM;
@@ -67,15 +67,15 @@ static enum paxos_reason check_length(struct arrival *a)
 
 /*
  * Sets @data, and copies the payload if it is not linear. A local sender can still write to pages
- * that it passed to its socket. So later code reads only @data, to decode the same bytes that it
- * authenticated.
+ * that it passed to its socket. So later code reads only @data, and the bytes that are decoded are
+ * those that were authenticated.
  */
 static enum paxos_reason linearize(struct arrival *a)
 {
 	/*
-	 * A traffic control rule can redirect a datagram of this node back to it while this CPU
-	 * still processes a bundle. Drop the datagram, because the bundle may be in the buffer
-	 * that it needs.
+	 * A traffic control rule can redirect an outgoing datagram back to this node while this CPU
+	 * still processes a bundle. Drop the datagram, because copying it could overwrite the
+	 * bundle in the scratch buffer.
 	 */
 	if (paxos_coalesce_is_active())
 		return PAXOS_REASON_NO_MEMORY;
@@ -157,8 +157,9 @@ static enum paxos_reason decode_and_step(struct arrival *a)
 	u8 type;
 
 	/*
-	 * A traffic control rule can redirect a datagram of this node back to it while a step on
-	 * this CPU still uses the scratch memory. Drop it, as if the network had lost it.
+	 * A traffic control rule can redirect an outgoing datagram back to this node while a step
+	 * on this CPU still uses the scratch memory. Drop the datagram, as if the network had lost
+	 * it.
 	 */
 	if (scratch->busy)
 		return PAXOS_REASON_NO_MEMORY;
@@ -210,7 +211,7 @@ static void count_drop(const struct arrival *a, enum paxos_reason reason)
 }
 
 /*
- * Process each message on its own, because they belong to different groups. Bundle the replies,
+ * Process the messages one by one, because they belong to different groups. Bundle the replies,
  * too.
  */
 static void process_bundle(const struct arrival *bundle, const struct paxos_socket *socket,

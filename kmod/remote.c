@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Remote nodes. Groups that have members at the same node share the LIVENESS messages to it,
- * which replace the heartbeats of quiesced leaders. All groups of a namespace share one liveness
- * epoch.
+ * Remote nodes. Groups that have members at the same node share the LIVENESS messages to that node.
+ * These messages replace the heartbeats of quiesced leaders. All groups of a namespace share one
+ * liveness epoch.
  */
 
 #include <linux/ip.h>
@@ -119,7 +119,7 @@ static void remote_free_rcu(struct rcu_head *rcu)
  *
  * Context: process, under the namespace's mutex.
  * Return: the remote node with one more user; NULL if another key with the same id is in use for
- * @addr, so the group gets no LIVENESS messages from there; or ERR_PTR(-ENOMEM).
+ * @addr, so the group gets no LIVENESS messages from that member; or ERR_PTR(-ENOMEM).
  */
 struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socket *socket,
 				      const struct paxos_addr *addr,
@@ -192,8 +192,9 @@ u64 paxos_remote_epoch(struct paxos_net *home)
  * paxos_remote_end_epoch - begin the next liveness epoch
  * @home: the namespace's state
  *
- * Needed when a heartbeat or an answer that this node sent in the present epoch no longer holds.
- * Wakes the quiesced leaders of this node, so that they send heartbeats in the new epoch.
+ * Needed when a heartbeat, or an answer to one, that this node sent in the present epoch is no
+ * longer true. Wakes the quiesced leaders of this node, so that they send heartbeats in the new
+ * epoch.
  *
  * Context: bottom halves off; before any message is sent that contradicts the present epoch.
  */
@@ -353,8 +354,8 @@ static struct paxos_remote *remote_find(struct paxos_socket *socket, const struc
  * @skb: the datagram, beginning with its UDP header, with the IP header set
  * @bytes: the message, PAXOS_LIVENESS_SIZE bytes
  *
- * Accepts only messages from the address of a member of a group of @socket, with a tag by that
- * group's key. The answer is never longer than the message. P34, P35
+ * Accepts the message only if it comes from a member of a group that uses @socket, and its tag was
+ * made with that group's key. The answer is never longer than the message. P34, P35
  *
  * Context: bottom halves off, RCU read side.
  * Return: PAXOS_REASON_OK, or the reason why the message is dropped.

@@ -46,7 +46,8 @@ struct step_result {
 
 /*
  * Returns the time of the next tick. Tick at once if the liveness epoch ended while this leader
- * quiesced, because the timer may have checked the group too early to wake it.
+ * quiesced, because the timer's pass that wakes quiesced leaders may already have skipped this
+ * group.
  */
 static u64 next_tick(const struct paxos_group *group, const struct paxos_event *event)
 {
@@ -120,9 +121,9 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 /**
  * paxos_run_update_peers - let a worker update the links to the members
  * @group: the group
- * @ms: time until then in ms
+ * @ms: delay of the work in ms
  *
- * Context: any; a group that is dead cancels the work.
+ * Context: any; deleting the group cancels the work.
  */
 void paxos_run_update_peers(struct paxos_group *group, unsigned int ms)
 {
@@ -231,8 +232,9 @@ void paxos_run_refill(struct work_struct *work)
  * paxos_run_init - create the workqueue that refills pools
  *
  * Its workers have a high priority. Softirq uses up a pool within a few milliseconds, and drops
- * values when it is empty. A normal worker may wait for so long until a busy program has used its
- * time slice. They do not try hard to get memory, because they would slow down other programs.
+ * values when the pool is empty. A worker of normal priority may have to wait that long for the
+ * time slice of a busy program to end. The workers do not try hard to get memory, because that
+ * would slow down other programs.
  *
  * Return: 0 or -ENOMEM.
  */

@@ -36,7 +36,7 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
  *
  * A task may take the lock again while it holds it, because a timer's tick steps
  * many groups, and because a datagram that is redirected to this host arrives while
- * it is being sent. The lock comes before a group's lock.
+ * it is being sent. Take this lock before a group's lock.
  *
  * Context: bottom halves off.
  */
@@ -45,7 +45,7 @@ void paxos_scratch_lock(void)
 {
 	struct scratch_lock *here = this_cpu_ptr(&locks);
 
-	/* Only this task itself can have made it the owner. */
+	/* Only this task can have set @owner to this task. */
 	if (READ_ONCE(here->owner) != current) {
 		local_lock_nested_bh(&locks.lock);
 		WRITE_ONCE(here->owner, current);

@@ -18,7 +18,7 @@ struct paxos_socket;
 /**
  * struct paxos_bundle - a datagram that collects messages of several groups
  * @socket: socket that sends it
- * @link: link of the first message; the links of all have the same address
+ * @link: link of the first message; the links of all messages have the same address
  * @n: number of messages
  * @length: length of @bytes in bytes
  * @group: group of each message
@@ -42,7 +42,8 @@ struct paxos_bundle {
  * @next: counter that selects the bundle to send when all are in use
  * @bundle: the bundles
  *
- * Their groups and links stay valid, because the RCU read side lasts until all are sent.
+ * The groups and links in the bundles stay valid, because the RCU read side lasts until all bundles
+ * are sent.
  */
 struct paxos_coalesce {
 	bool active;

@@ -119,8 +119,8 @@ void paxos_slab_free_bulk(void **memory, u32 n)
  * paxos_slab_free_submissions - free submissions and drop their values
  * @first: list of submissions, linked by next, or NULL
  *
- * Context: any, not under the group's lock; the caller keeps the group, which owns the memory of
- * the values.
+ * Context: any, not under the group's lock; the caller keeps the group valid, because the values
+ * are in the group's pool.
  */
 void paxos_slab_free_submissions(struct paxos_submission *first)
 {

@@ -2,7 +2,7 @@
 /*
  * The store: the worker of a group's journal. It reads the journal, then keeps one write in flight,
  * and closes the journal after a failure or when the group is deleted. Only the worker waits for
- * the disk. It holds the group and the module, but no namespace.
+ * the disk. It holds references to the group and the module, but none to the namespace.
  */
 
 #include <linux/fs.h>
@@ -39,7 +39,7 @@ struct journal_store {
 /**
  * struct paxos_reading - memory to read a journal
  * @restore: reads it
- * @core: takes the state, so that requests never see a part of it
+ * @core: receives the restored state, so that requests never see a partial state
  */
 struct paxos_reading {
 	struct paxos_restore restore;
@@ -61,15 +61,16 @@ static int store_refill(struct paxos_disk *disk)
 				   __GFP_RETRY_MAYFAIL);
 }
 
-/* Let datagrams and requests reach the state from the journal. */
+/* Let datagrams and requests use the state that was read from the journal. */
 static void store_go_online(struct paxos_group *group)
 {
 	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };
 
 	spin_lock_bh(&group->lock);
 	/*
-	 * An old copy of the journal repeats a boot. Members must not take its datagrams for
-	 * replays, because only their answers tell the node that it is old.
+	 * A node that starts from an old copy of its journal repeats a boot number. Members must
+	 * not take the node's datagrams for replays, because only their answers tell the node that
+	 * its journal is old. So begin the sequence numbers at the wall-clock time.
 	 */
 	group->sequence = ktime_get_real_ns();
 	/* Pairs with paxos_group_why_offline(). */
@@ -139,7 +140,7 @@ static void store_report_read(struct paxos_group *group, int err)
 	rcu_read_unlock();
 }
 
-/* Make the next write, wait for it, and send the answers that waited for it. */
+/* Write the next batch, wait until it is durable, and send the answers that depend on it. */
 static int store_write(struct journal_store *store)
 {
 	struct paxos_disk *disk = &store->file.disk;
@@ -227,7 +228,7 @@ static void store_work(struct work_struct *work)
 		return;
 	if (!err)
 		store_write_last(store);
-	/* A step may have queued this work again just before it took the journal. */
+	/* A step may have queued this work again just before the worker took the journal. */
 	cancel_delayed_work(&group->write);
 	paxos_store_close(group);
 	paxos_group_put(group);
@@ -328,7 +329,10 @@ void paxos_store_start(struct paxos_group *group)
 	paxos_disk_queue(&group->write, 0, 0);
 }
 
-/* P33b: a clone has the memory and the disk of an earlier time. This call may come too late. */
+/*
+ * P33b: a clone has the memory and the disk of an earlier time. This notification may come too
+ * late.
+ */
 static int machine_cloned(struct notifier_block *nb, unsigned long action, void *data)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };

@@ -21,7 +21,7 @@
 /* Values that are allocated and read at once. */
 #define BATCH	16
 
-/* Frees submissions that the core did not take. They are linked by younger, not by next. */
+/* Frees submissions that the core did not take. They are linked by @younger, not by @next. */
 static void free_made(struct paxos_submission *first)
 {
 	struct paxos_submission *s;

@@ -36,7 +36,7 @@ struct paxos_submit {
 	int length;
 };
 
-/* Has this kind bytes that the kernel does not read? */
+/* Does a value of this kind carry bytes that the kernel does not interpret? */
 static inline bool paxos_submit_is_value(u32 kind)
 {
 	return kind == PAXOS_KIND_VALUE || kind == PAXOS_KIND_TOPIC || kind == PAXOS_KIND_LOCK;

@@ -16,7 +16,7 @@
 #include "tick.h"
 #include "timer.h"
 
-/* Groups that tick in one run of the timer, so that other softirqs are not delayed. */
+/* Most groups that tick in one run of the timer, so that other softirqs are not delayed. */
 #define AT_ONCE		128
 
 /* Groups that one run checks for a quiesced leader. */
@@ -143,7 +143,7 @@ void paxos_tick_open(struct paxos_net *home)
 
 /**
  * paxos_tick_close - stop the timer of a namespace
- * @home: the namespace's state, without groups, which could arm the timer again
+ * @home: the namespace's state, without groups, because a group could arm the timer again
  *
  * Context: process.
  */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Arming the timer that all groups of a namespace share. The functions that it runs are in
- * tick.c.
+ * Arming the timer that all groups of a namespace share. The timer's handler is in tick.c.
  */
 
 #include <linux/hrtimer.h>
@@ -136,8 +135,8 @@ void paxos_timer_set_liveness(struct paxos_timer *timer, u64 due)
  * paxos_timer_wake_leaders - tick all quiesced leaders of the namespace
  * @timer: the timer
  *
- * Requests two passes over all groups, because a pass may be running that has already checked some
- * of them. It is not restarted, so frequent calls cannot starve groups with high ids.
+ * Requests two passes over all groups, because a running pass may already have checked some groups.
+ * That pass is not restarted, so frequent calls cannot starve groups with high ids.
  *
  * Context: bottom halves off.
  */

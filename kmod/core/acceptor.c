@@ -6,7 +6,7 @@
 #include "fragment.h"
 #include "transfer.h"
 
-/* Most pages of a promise that answer one PREPARE of another node. */
+/* A page is one PROMISE, for a range of instances. One PREPARE gets at most this many. */
 #define MAX_PAGES	6
 
 /* Most instances that one step looks at after a write to the journal. */
@@ -95,7 +95,7 @@ static enum paxos_reason may_vote(const struct paxos_core *core)
 }
 
 /*
- * Number the record of a change in a slot. Once this node has the chosen value on its disk, other
+ * Give a changed slot a new record number. Once this node has the chosen value on its disk, further
  * promises and votes in the instance decide nothing, so they need no record.
  */
 static void record_slot(struct paxos_core *core, struct paxos_slot *slot)
@@ -105,10 +105,10 @@ static void record_slot(struct paxos_core *core, struct paxos_slot *slot)
 }
 
 /*
- * Report the vote for an instance in a promise. P5: a chosen value replaces the vote. Returns
- * false if there is no room. The promise must not be sent then, because a vote that it leaves
- * out would count as "no vote". P7: the record of the promise is made after that of the vote,
- * so it covers both.
+ * Report the vote for an instance in a promise. P5: a chosen value replaces the vote. Returns false
+ * if there is no room. In that case the caller must not send the promise, because a missing vote
+ * would count as "no vote". P7: the promise has a later record than the vote, so the vote is
+ * durable once the promise is.
  */
 static bool report_vote(const struct paxos_core *core, struct paxos_outbox *ob,
 			struct paxos_out *out, const struct paxos_slot *slot)
@@ -225,7 +225,7 @@ static enum paxos_reason page_end(const struct paxos_core *core, u64 ballot, u64
 	return PAXOS_REASON_OK;
 }
 
-/* A page that has no room is not sent, and the proposer asks again. */
+/* If the outbox has no room for the whole page, send none of it. The proposer asks again. */
 static enum paxos_reason prepare_page(struct paxos_core *core, u8 from,
 				      const struct paxos_msg *msg, u64 page,
 				      struct paxos_out **outp, struct paxos_outbox *ob)
@@ -256,8 +256,8 @@ static enum paxos_reason prepare_page(struct paxos_core *core, u8 from,
 
 /*
  * Send several pages to another node at once, because each further PREPARE costs a round trip. If
- * this node is the proposer, send one page in each step. The node receives it in the same step and
- * copies the votes into a note, so the page needs twice the room.
+ * this node is the proposer, send one page in each step. This node receives its own page in the
+ * same step and copies the votes into a note, so the page needs twice the room.
  */
 static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -285,7 +285,7 @@ static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 	return before ? PAXOS_REASON_OK : reason;
 }
 
-/* Record how far phase 1 of another node is, because candidates wait while it goes on. */
+/* Record the progress of another node's phase 1, because candidates wait while it advances. */
 static void note_progress(struct paxos_core *core, u8 from, u64 page)
 {
 	struct paxos_promise *p = &core->promise;
@@ -357,8 +357,8 @@ enum paxos_reason paxos_acceptor_prepare(struct paxos_core *core, u8 from,
 }
 
 /*
- * P2, P3: a promise names the classic ballot of a hand-out, and allows a vote at its fast ballot.
- * A vote at the classic ballot does not.
+ * P2, P3: a promise names the classic ballot of a hand-out, and still allows a vote at the fast
+ * ballot of that hand-out. After a vote at the classic ballot, the fast ballot is too low.
  */
 static bool is_too_low(const struct paxos_core *core, const struct paxos_slot *slot, u64 ballot)
 {
@@ -390,7 +390,10 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 
 	if (may_vote(core) != PAXOS_REASON_OK)
 		return PAXOS_REASON_NON_VOTING;
-	/* P8: an earlier membership is in force there. It may not name this incarnation. */
+	/*
+	 * P8: an earlier membership holds for this instance, and might not name this node's
+	 * incarnation.
+	 */
 	if (m->version != core->first.version && slot->instance < m->version + m->options.alpha)
 		return PAXOS_REASON_NON_VOTING;
 	/* P3: a vote stands, whatever this node has promised since. */
@@ -420,8 +423,9 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 }
 
 /*
- * Report a vote in the last ACCEPTED if it is for the next instance and fits, or in a new one. P7:
- * if its record is not durable, do nothing, because paxos_acceptor_durable() answers later.
+ * Append a vote to the last ACCEPTED if the instances are consecutive and the vote fits. Otherwise
+ * begin a new ACCEPTED. P7: if the vote's record is not durable, do nothing, because
+ * paxos_acceptor_durable() answers later.
  */
 static void answer_vote(const struct paxos_core *core, u64 to, u64 ballot,
 			const struct paxos_slot *slot, struct paxos_out **last,
@@ -518,7 +522,7 @@ void paxos_acceptor_answer_range(struct paxos_core *core, u8 to, u64 ballot, u64
 }
 
 /*
- * Leave out instances where this node has voted at a higher ballot since, because the slot only
+ * Leave out instances where this node has meanwhile voted at a higher ballot, because the slot only
  * has the latest vote.
  */
 __flatten
@@ -598,7 +602,7 @@ static enum paxos_reason accept_one(struct paxos_core *core, u8 from,
 	if (reason != PAXOS_REASON_OK)
 		return reason;
 	reason = paxos_fragment_begin(core, slot, entry, ballot, PAXOS_REASSEMBLY_ACCEPT, from);
-	/* The missing fragments are lost, because they come after the first ACCEPT only. */
+	/* A repeated ACCEPT comes without fragments, so ask for the missing ones. */
 	if (reason == PAXOS_REASON_DUPLICATE ||
 	    (reason == PAXOS_REASON_OK && msg->accept.again))
 		paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
@@ -655,7 +659,7 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 	return first;
 }
 
-/* Handle a PREPARE again that waited for its record. Its sender is the owner of the ballot. */
+/* Rerun a PREPARE whose promise is durable now. The owner of the ballot counts as the sender. */
 static void prepare_durable(struct paxos_core *core, u64 ballot, u64 nonce, u64 from, bool single,
 			    struct paxos_outbox *ob)
 {
@@ -691,7 +695,8 @@ static void slot_durable(struct paxos_core *core, struct paxos_slot *slot, struc
  * @d: progress of the journal
  * @ob: the outbox
  *
- * P7: no waiting answer is stored. The answers are made anew from the promises and votes.
+ * P7: this node does not store answers while they wait. It rebuilds them from its promises and
+ * votes.
  *
  * Context: any, under the group's lock; O(1).
  * Return: false if answers are left, so the caller has to call this again with the same @d.
@@ -711,7 +716,7 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 		if (!n-- || ob->n_out > PAXOS_OUTBOX_MESSAGES / 4 ||
 		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
 			return false;
-		/* From here on record_slot() marks this slot no more. */
+		/* Once core->saved covers the slot, record_slot() no longer marks it. */
 		if (d->next <= d->prefix)
 			core->saved = d->next;
 		if (slot && slot->record && (slot->record <= core->durable || d->next <= d->prefix))

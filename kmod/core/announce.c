@@ -10,8 +10,8 @@
  *
  * The next call continues after this range.
  *
- * P18a: only instances where this leader counted a quorum of votes at its own ballot. Values
- * that it learned in another way do not count.
+ * P18a: announce only instances where this leader counted a quorum of votes at its own ballot.
+ * Values that it learned in another way do not count.
  *
  * Context: any, under the group's lock; O(range).
  * Return: true if there is a range.
@@ -94,7 +94,7 @@ void paxos_announce_with_accept(struct paxos_core *core, struct paxos_decided *d
 
 	memset(d, 0, sizeof(*d));
 	if (!paxos_announce_next(core, d)) {
-		/* Learners still wait for the range before. */
+		/* Learners may still be waiting for the previous range. */
 		if (g->announce.pending.ballot && !g->announce.due_at)
 			g->announce.due_at = g->announce.learners_at + PAXOS_TELL_MS;
 		return;

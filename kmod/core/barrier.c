@@ -2,9 +2,9 @@
 /*
  * Barriers make linearizable reads possible at any node. The node asks the leader for a point: an
  * instance such that all values that were acknowledged before the question are at or below it.
- * After the question, the leader sends a heartbeat. It answers the question when enough voters have
- * answered the heartbeat and none of them has promised a higher ballot. The read runs when the node
- * has all instances up to the point. P26
+ * After the question, the leader sends a heartbeat. The leader answers the question when enough
+ * voters have answered the heartbeat and none of them has promised a higher ballot. The read runs
+ * when the node has all instances up to the point. P26
  *
  * A node that does not receive the leader's heartbeats, or gets no answer, also asks a relay: a
  * member that follows the leader. The relay then asks a question of its own, and forwards the
@@ -25,8 +25,8 @@
 enum { WAITING, ASKED, POINTED };
 
 /*
- * Numbers never repeat, not even after a restart, so that an answer to an old question does not
- * match a new one.
+ * Number a new question. A number is very unlikely to repeat, even after a restart, so the answer
+ * to an old question does not match a new question.
  */
 static u64 fresh_number(struct paxos_core *core)
 {
@@ -126,8 +126,8 @@ static bool is_confirmed(const struct paxos_core *core, u64 beat)
 }
 
 /*
- * Send a heartbeat to answer new questions. Only one such heartbeat is in flight. Questions that
- * come before it is answered share the next one.
+ * Send a heartbeat, so that this leader can answer new questions. Only one such heartbeat is in
+ * flight. Questions that arrive meanwhile share the next heartbeat.
  */
 static void begin_exchange(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -176,9 +176,9 @@ static void barrier_answer(struct paxos_core *core, u8 node, u64 ballot, u64 poi
 }
 
 /*
- * The leader changed, so ask for all points again. This node may never reach a point of the last
- * leader, because the new leader may not decide all instances that the last one opened. Members
- * whose questions this node relays ask again themselves.
+ * The leader changed, so ask for all points again. This node may never reach a point of the old
+ * leader, because the new leader might not decide all instances that the old one opened. Forget
+ * relayed questions, because the members repeat them.
  */
 static void start_over(struct paxos_core *core, u64 ballot)
 {
@@ -195,8 +195,8 @@ static void start_over(struct paxos_core *core, u64 ballot)
 }
 
 /*
- * Forward a member's question to the leader. P26: this needs a new question, because the answer to
- * an earlier one does not cover values that were acknowledged since.
+ * Forward a member's question to the leader. P26: this node has to ask a new question, because the
+ * answer to an earlier one does not cover values that were acknowledged in between.
  */
 static enum paxos_reason relay_question(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg)
@@ -296,8 +296,8 @@ static u64 find_ballot(const struct paxos_core *core)
 }
 
 /*
- * Also ask a relay after some retransmissions. The leader may not receive this node's datagrams,
- * although this node receives its heartbeats.
+ * Also ask a relay after some retransmissions. This node's datagrams might not reach the leader,
+ * even though the leader's heartbeats arrive here.
  */
 static bool needs_relay(const struct paxos_core *core)
 {
@@ -323,8 +323,8 @@ static void send_question(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Does anything wait for the next question? Barriers are in order of arrival, so if one of them
- * waits for it, the last one does.
+ * Does anything wait for the next question? Barriers are in order of arrival, so it is enough to
+ * check the last one.
  */
 static bool some_wait(const struct paxos_barriers *all)
 {
@@ -336,8 +336,8 @@ static bool some_wait(const struct paxos_barriers *all)
  * @core: the group
  * @ob: the outbox
  *
- * Only one question is in flight. Its answer does not cover barriers that begin meanwhile, so
- * these share the next question.
+ * Only one question is in flight. Its answer does not cover barriers that begin meanwhile, so those
+ * barriers share the next question.
  *
  * Context: any, under the group's lock; O(barriers) when there is a question.
  */

@@ -142,7 +142,10 @@ void paxos_base_get(struct paxos_core *core, struct paxos_event *ev, struct paxo
 			base_put_change(&base->change[i], &change[i]);
 }
 
-/* Does the group of this node have the log of the base? A recovery keeps the log up to its jump. */
+/*
+ * Is the base from the log of this node's group? A base from before a recovery counts if its
+ * instance is not above the jump of that recovery.
+ */
 static bool base_is_ours(const struct paxos_core *core, const struct paxos_base *base,
 			 const struct paxos_descent *descent)
 {
@@ -196,7 +199,9 @@ void paxos_base_check(const struct paxos_core *core, struct paxos_event *ev)
 	base_read(core, ev, &first, &descent);
 }
 
-/* Check the base. A node without an identity takes the one of the base, as from an INIT. */
+/*
+ * Check the base. A node without an identity adopts the base's identity, as it would from an INIT.
+ */
 static void base_adopt(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	struct paxos_membership first;
@@ -236,7 +241,10 @@ static void base_continue(struct paxos_core *core, const struct paxos_base *base
 {
 	paxos_log_skip(&core->log, be64_to_cpu(base->instance), be64_to_cpu(base->hash));
 	core->log.horizon = max(core->log.horizon, be64_to_cpu(base->horizon));
-	/* A skipped instance may have one of these values, and this node would never know. */
+	/*
+	 * A skipped instance may hold a value that this node submitted, and this node would never
+	 * know.
+	 */
 	paxos_submission_drop_all(core, ob);
 	paxos_core_record(core);
 	paxos_change_skip(core, change, ob);
@@ -270,7 +278,10 @@ void paxos_base_install(struct paxos_core *core, struct paxos_event *ev, struct 
 		return paxos_refuse(ev, -EEXIST, "the node has decided the instance already");
 	for (i = 0; i < PAXOS_BASE_CHANGES && reason == PAXOS_REASON_OK; i++)
 		reason = base_read_change(core, &base->change[i], &change[i]);
-	/* The snapshot replaces the whole log. If that is full, free it for the memberships. */
+	/*
+	 * The snapshot replaces the whole log. If the log is full, trim it to make room for the
+	 * base's changes of the membership.
+	 */
 	if (reason == PAXOS_REASON_FULL) {
 		paxos_submission_drop_all(core, ob);
 		paxos_change_trim(core, core->log.prefix, ob);

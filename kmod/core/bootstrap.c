@@ -103,7 +103,7 @@ void paxos_bootstrap_restore(struct paxos_core *core, const struct paxos_members
 	set_identity(core, m, descent, identity, state, ob);
 }
 
-/* Has a voter adopted this node's identity, by its latest HELLO? */
+/* Does a voter's latest HELLO show that it has adopted this node's identity? */
 static bool has_adopted(struct paxos_core *core, const struct paxos_voter *voter)
 {
 	const struct paxos_peer *peer = paxos_core_peer(core, voter->node);
@@ -148,7 +148,7 @@ static u64 voters_with_state(const struct paxos_core *core)
 
 /*
  * Does a member use a later membership? Then this node cannot tell from its own membership whether
- * the group is dead.
+ * too many voters have lost their state.
  */
 static bool is_outdated(const struct paxos_core *core)
 {
@@ -164,8 +164,9 @@ static bool is_outdated(const struct paxos_core *core)
  * paxos_bootstrap_is_dead - did too many voters lose their state?
  * @core: the group
  *
- * P8: these voters only vote again after a change of the membership, which this group cannot decide
- * any more. An existing leader may go on without a quorum of promises.
+ * P8: a voter that lost its state votes again only after a change of the membership. A group is
+ * dead if it has too few voters left to decide that change. An existing leader may go on without a
+ * quorum of promises.
  *
  * Context: any, under the group's lock; O(voters).
  * Return: true if this is certain.
@@ -185,7 +186,7 @@ bool paxos_bootstrap_is_dead(const struct paxos_core *core)
 }
 
 /**
- * paxos_bootstrap_has_quorum - is a quorum of the voters up, with its votes?
+ * paxos_bootstrap_has_quorum - is a quorum of the voters up and able to vote?
  * @core: the group
  *
  * Context: any, under the group's lock; O(voters).
@@ -217,7 +218,7 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
  * paxos_bootstrap_why_never - get the reason why no value of this node can be decided any more
  * @core: the group
  *
- * Unlike paxos_bootstrap_why_not(), this ignores all that can change again. A leader whose
+ * Unlike paxos_bootstrap_why_not(), this ignores conditions that may be temporary. A leader whose
  * heartbeats do not reach this node may go on without a quorum of promises, and silent voters may
  * come back.
  *
@@ -299,8 +300,9 @@ void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *o
 }
 
 /*
- * A nonce in a HELLO asks for a HELLO that echoes it. Answer it, and send a nonce too if the HELLO
- * may be a replay. One datagram does both, so that each HELLO causes at most one.
+ * A nonce in a HELLO asks for a HELLO that echoes it. Send that echo, and add a nonce of this node
+ * if the received HELLO may be a replay. One datagram does both, so that each HELLO causes at most
+ * one answer.
  */
 static void answer_hello(struct paxos_core *core, const struct paxos_header *header, u64 nonce,
 			 bool ask, struct paxos_outbox *ob)
@@ -408,8 +410,8 @@ static void vote_if_all_adopted(struct paxos_core *core, struct paxos_outbox *ob
 }
 
 /*
- * If the member's group was recovered from this one, record it as the successor. If both were
- * recovered from one group, raise the alarm.
+ * If the member's group was recovered from this node's group, record the member as the successor.
+ * If both groups were recovered separately from the same group, raise the alarm.
  */
 static void notice_successor(struct paxos_core *core, u8 from, const struct paxos_descent *other,
 			     struct paxos_outbox *ob)
@@ -443,8 +445,9 @@ static void notice_successor(struct paxos_core *core, u8 from, const struct paxo
  * @header: its header
  * @ob: the outbox
  *
- * P8: this node becomes a voter only if the membership names its incarnation. Otherwise it only
- * learns, once all voters have adopted the identity. A voter with other options adopts nothing.
+ * P8: this node becomes a voter only if the membership names its incarnation. Otherwise it waits
+ * until all voters have adopted the identity, and then joins without a vote. A voter with other
+ * options adopts nothing.
  *
  * Return: PAXOS_REASON_OK, or why not.
  */
@@ -538,8 +541,9 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 
 /*
  * A member without an identity sent HELLO. Answer with INIT. Until all voters have the identity,
- * only they get it. Do not spread the identity of a dead group, because it would prevent a new
- * init. After a recovery, the member belongs to the new group.
+ * send it only to voters. Do not spread the identity of a dead group, because it would prevent a
+ * new init. If this group was recovered on another node and has no quorum, leave the member to the
+ * new group.
  */
 static void hello_none(struct paxos_core *core, u8 from, const struct paxos_header *header,
 		       struct paxos_outbox *ob)
@@ -554,8 +558,8 @@ static void hello_none(struct paxos_core *core, u8 from, const struct paxos_head
 
 /*
  * The member has proved another incarnation. If two incarnations keep taking turns, two hosts use
- * the same node id. Delayed datagrams can make an old incarnation come back, too. But they all
- * arrive soon after the restart, while two hosts go on for ever.
+ * the same node id. Delayed datagrams can make an old incarnation come back, too. But such
+ * datagrams all arrive soon after the restart, whereas two hosts take turns for ever.
  */
 static void incarnation_changed(struct paxos_core *core, u8 from,
 				const u8 incarnation[PAXOS_ID_BYTES], struct paxos_outbox *ob)
@@ -607,9 +611,9 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
  * @header: its header
  * @ob: the outbox
  *
- * The first HELLO of a member counts only if it answers a new question of this node. A HELLO that
- * was recorded earlier cannot do that. The same holds for the first HELLO after the member's
- * incarnation or boot changed. With a key, each sequence number counts only once.
+ * The first HELLO of a member counts only if it answers a new question of this node. A replayed
+ * HELLO cannot do that. The same holds for the first HELLO after the member's incarnation or boot
+ * changed. With a key, each sequence number counts only once.
  *
  * Return: PAXOS_REASON_OK; IDENTITY if the member has another identity; INCARNATION if the
  * member still has to prove that its HELLO is new.
@@ -633,8 +637,8 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (known && !paxos_peer_is_new(peer, header))
 		return PAXOS_REASON_REPLAY;
 	/*
-	 * A member that came back with only the new key cannot read a question that is tagged
-	 * with the old one. So record which keys it has before it proves anything.
+	 * A member that came back with only the new key cannot read a question that is tagged with
+	 * the old one. So record the member's keys even if its HELLO has not proved to be new.
 	 */
 	peer->greeted_at = max(core->now, 1ULL);
 	peer->newest = msg->hello.key;
@@ -661,8 +665,8 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		peer->proved = known ? msg->hello.echo : core->nonce;
 	}
 	/*
-	 * The member does not follow this leader, so it missed the heartbeats. Send them again,
-	 * because LIVENESS messages do not name the leader.
+	 * If this node leads and the member does not follow it, the member missed the heartbeats.
+	 * Send them again, because LIVENESS messages do not name the leader.
 	 */
 	if (same && msg->hello.follows != core->grant.ballot)
 		paxos_quiesce_wake(core);

@@ -2,7 +2,7 @@
 /*
  * Catching up: asks members for decided instances that this node lacks. A few requests are in
  * flight at a time, each for another range. So the next answer is on its way while this node
- * handles one. P20, P34, P36
+ * handles the current one. P20, P34, P36
  */
 
 #include "ballot.h"
@@ -39,7 +39,7 @@ static u64 end_of_gap(const struct paxos_core *core, u64 from, u64 upto)
 {
 	u64 s = from;
 
-	/* There are no slots above @top, so a gap that reaches it goes on to @upto. */
+	/* There are no slots above log.top, so a gap that reaches log.top goes on to @upto. */
 	while (s < upto && s < core->log.top && !has_value(core, s + 1) &&
 	       !is_coming(core, s + 1))
 		s++;
@@ -64,8 +64,8 @@ static bool has_next(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Get the next member that has the next instance and is not silent. If there is none, take one
- * that is ahead, because its answer tells where its log begins.
+ * Get the next member that is not silent and has the instance after this node's decided prefix. If
+ * there is none, take one that is ahead, because its answer tells where its log begins.
  */
 static u8 next_source(struct paxos_core *core)
 {
@@ -233,8 +233,8 @@ static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_r
 }
 
 /*
- * Get the time until the next answer counts as lost: twice the time that this one took, within
- * limits. If a member limits its rate, asking it more often would only make it slower.
+ * Get the time until the next answer counts as lost: twice the time that the answer to @req took,
+ * within limits. If a member limits its rate, asking it more often would only make it slower.
  */
 static u32 answer_time(const struct paxos_core *core, const struct paxos_learn_request *req)
 {
@@ -325,7 +325,7 @@ bool paxos_catchup_needs_snapshot(const struct paxos_core *core)
 }
 
 /**
- * paxos_catchup_trimmed - ask another member, because this one has trimmed the next instance
+ * paxos_catchup_trimmed - ask another member, because @from has trimmed the next instance
  * @core: the group
  * @from: the member that sent @msg
  * @msg: VALUES, whose trim point is above this node's decided prefix
@@ -457,7 +457,7 @@ static void continue_request(struct paxos_core *core, struct paxos_learn_request
 	missing = first_missing(core, req);
 	if (!missing || (req->named && missing - req->from >= PAXOS_FETCH_MAX))
 		return;
-	/* Ask later if the member did not have the instance by its latest HELLO. */
+	/* Ask later if the member has not yet reported the instance as decided. */
 	if (missing <= paxos_core_peer(core, req->source)->prefix)
 		send_learn(core, req, missing, ob);
 }
@@ -554,9 +554,9 @@ static void notice_silence(struct paxos_core *core)
 }
 
 /*
- * If there was no memory for some values, request them again once the pool has more free chunks
- * than it had then. The chunks that were free then are too few, or have the wrong size. If they
- * counted, this node would request the same values as fast as the network allows.
+ * If there was no memory for some values, request them again once the pool has gained free chunks.
+ * The chunks that were already free are too few, or have the wrong size. If those chunks counted,
+ * this node would request the same values as fast as the network allows.
  */
 static void notice_refill(struct paxos_core *core)
 {
@@ -580,7 +580,7 @@ static void notice_refill(struct paxos_core *core)
  * @ob: the outbox
  *
  * The next request follows at once after a complete answer. After a timeout the interval doubles.
- * If the member has answered nothing since the timeout before, ask another one.
+ * If the member has answered nothing since the previous timeout, ask another member.
  *
  * Context: any, under the group's lock, at the end of each step.
  */

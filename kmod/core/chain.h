@@ -29,9 +29,9 @@ static inline u64 paxos_chain_word(u64 hash, u64 word)
  * digest protects the bytes of a value.
  *
  * Each step can be inverted, so two logs that differ only in one client, sequence or digest never
- * have the same hash. If one bit of such a number changes, each bit of the hash changes in half of
- * all cases. The same values in another order give another hash, because each step mixes one value
- * into the hash of all values before it.
+ * have the same hash. If one bit of one of these fields changes, each bit of the hash changes in
+ * half of all cases. The same values in another order give another hash, because each step mixes
+ * one value into the hash of all values before it.
  *
  * Return: the hash.
  */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Changes of the membership. A change is an entry of the log. A change decided at instance s is in
- * force from s + alpha on, where alpha is the window. A node opens an instance only if it has all
- * instances up to a window below. So it always knows which membership holds there. P23
+ * Changes of the membership. A change is an entry of the log. A change decided at instance s takes
+ * effect at instance s + alpha, where alpha is the window. A node opens instance i only if it has
+ * all instances up to i - alpha. So the node always knows which membership holds for i. P23
  *
- * No node opens an instance from s + alpha on before it has all instances below. So a single
- * membership holds for all open instances at a time. When the node has them, it switches to the new
- * membership. All ballots that were prepared before are void then. P12
+ * No node opens s + alpha or a later instance until it has all instances below s + alpha. At that
+ * point the node switches to the new membership. So a single membership holds for all open
+ * instances at a time. The switch voids all ballots that were prepared before it. P12
  */
 #include "announce.h"
 #include "ballot.h"
@@ -18,7 +18,7 @@
 #include "quiesce.h"
 #include "rekey.h"
 
-/* A removed node that sends no HELLO is dropped after this time, although it may not know. */
+/* Drop a removed node after this long without a HELLO, even if it is unaware of its removal. */
 #define LEAVE_MS	60000
 
 static void read_seat(struct paxos_value *value, u32 i, struct paxos_wire_seat *seat)
@@ -27,7 +27,7 @@ static void read_seat(struct paxos_value *value, u32 i, struct paxos_wire_seat *
 			 (u8 *)seat, sizeof(*seat));
 }
 
-/* Decode a change. Returns false if it is not valid. Then it has no effect at any node. */
+/* Decode a change. Returns false for an invalid change, which has no effect at any node. */
 static bool read_change(const struct paxos_core *core, struct paxos_value *value,
 			struct paxos_wire_change *w, struct paxos_membership *m)
 {
@@ -74,7 +74,7 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 	struct paxos_peer *peer = paxos_core_peer(core, node);
 
 	memset(peer, 0, sizeof(*peer));
-	/* Ignore answers to earlier questions, because the new member did not receive these. */
+	/* Ignore answers to earlier questions, because the new member never got them. */
 	peer->proved = core->nonce;
 	peer->present = true;
 	peer->role = core->membership.options.voters & paxos_node_bit(node) ? PAXOS_ROLE_VOTER :
@@ -99,8 +99,8 @@ void paxos_change_drop_peer(struct paxos_core *core, u8 node)
 }
 
 /*
- * Does a member that this node hears use the membership of this instance, or a later one? Then this
- * node is late, and older changes say nothing about the member.
+ * Does a member that this node hears use the membership of this instance, or a later one? If so,
+ * this node lags behind, and older changes say nothing about the member.
  */
 static bool is_beyond(const struct paxos_core *core, const struct paxos_peer *peer, u64 instance)
 {
@@ -125,8 +125,8 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 }
 
 /*
- * Make all nodes of a change members, at the addresses that it names. A voter that it does not seat
- * leaves the group once the change is in force.
+ * Add each node that a change names as a member, with the address from the change. A voter that the
+ * change does not name leaves the group once the change is in force.
  */
 static void seat_members(struct paxos_core *core, struct paxos_value *value,
 			 const struct paxos_wire_change *w, u64 instance)
@@ -175,10 +175,9 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
 }
 
 /*
- * A change is decided. It is the next one only if no other change was decided since it was made,
- * and if the group was not recovered since.
- * If voters and addresses stay the same, the change only adds learners. The membership stays the
- * same, so this takes effect at once.
+ * A change is decided. Ignore it if another change was decided, or the group was recovered, after
+ * this change was made. If voters and addresses stay the same, the change only adds learners. The
+ * membership stays the same, so such a change takes effect at once.
  */
 static void change_decided(struct paxos_core *core, u64 instance, struct paxos_value *value,
 			   struct paxos_outbox *ob)
@@ -243,7 +242,7 @@ static struct paxos_value *find_kept(const struct paxos_core *core, u64 instance
  * The log has no slot for it any more, but other members may need its bytes.
  *
  * Context: any, under the group's lock.
- * Return: the value, which belongs to the group; NULL if the entry names another one.
+ * Return: the value, which belongs to the group; NULL if the entry names no such change.
  */
 struct paxos_value *paxos_change_kept(const struct paxos_core *core,
 				      const struct paxos_entry *entry)
@@ -276,8 +275,8 @@ bool paxos_change_repair(struct paxos_core *core, struct paxos_value *value,
  * paxos_change_forget_hellos - forget HELLOs whose incarnation is not that of the membership
  * @core: the group, whose membership has just changed
  *
- * They may be from before a restart that the membership knows of, so they do not show that a voter
- * lost its state.
+ * Such a HELLO may be from before the restart that gave the voter its present incarnation, so it
+ * does not show that a voter lost its state.
  *
  * Context: any, under the group's lock.
  */
@@ -298,8 +297,8 @@ void paxos_change_forget_hellos(struct paxos_core *core)
 }
 
 /*
- * Give the members their roles, and count how often voters lose their state. Those that leave the
- * group stay members until they know it.
+ * Give the members their roles, and count how often voters lose their state. Voters that leave the
+ * group stay members until they know of their removal.
  */
 static void assign_roles(struct paxos_core *core, const struct paxos_membership *before)
 {
@@ -313,7 +312,10 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 
 		if (!peer->present)
 			continue;
-		/* On a late node, the operator may have added a former voter as a learner. */
+		/*
+		 * If this node lags behind, its operator may already have added a former voter as a
+		 * learner.
+		 */
 		if (core->leaving & paxos_node_bit(node) && peer->role == PAXOS_ROLE_VOTER) {
 			peer->leaves = core->log.prefix;
 			peer->leaves_at = core->now;
@@ -338,7 +340,8 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
  * @refusal: enum paxos_refusal, for the owners of other ballots
  * @ob: the outbox
  *
- * P12: they rely on the old membership. P31: they rely on this node's vote.
+ * These ballots must end when the membership changes (P12), and when this node loses its vote
+ * (P31).
  *
  * Context: any, under the group's lock.
  */
@@ -419,7 +422,7 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(changes above @instance).
- * Return: false if a bit of a change has flipped in memory. This node then repairs it.
+ * Return: false if a bit of a change has flipped in memory. This node then fetches the change.
  */
 bool paxos_change_at(struct paxos_core *core, u64 instance, struct paxos_change *change,
 		     struct paxos_outbox *ob)
@@ -484,7 +487,7 @@ bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 }
 
 /**
- * paxos_change_fits - can these changes from a base or a journal be those of a later instance?
+ * paxos_change_fits - are these changes from a base or a journal plausible at @instance?
  * @core: the group
  * @instance: the instance, above the decided prefix
  * @change: PAXOS_BASE_CHANGES entries
@@ -520,8 +523,8 @@ bool paxos_change_fits(const struct paxos_core *core, u64 instance,
 }
 
 /*
- * This node has skipped changes, and one of them may have made a former voter a learner. So drop
- * only those that are silent.
+ * This node has skipped changes, and one of them may have made a former voter a learner. So drop a
+ * former voter only once it is silent.
  */
 static void keep_former_voters(struct paxos_core *core)
 {
@@ -537,7 +540,7 @@ static void keep_former_voters(struct paxos_core *core)
 
 /**
  * paxos_change_skip - use the memberships at the trim point where this node continues
- * @core: the group, which has just skipped the instances up to there
+ * @core: the group, which has just skipped the instances up to that trim point
  * @change: changes that paxos_change_fits() has accepted; the group takes references
  * @ob: the outbox
  *
@@ -552,7 +555,7 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 	struct paxos_wire_change w;
 
 	keep_changes(core, change);
-	/* The change may build on one that this node has skipped, so do not compare that. */
+	/* The change may build on a skipped change, so accept it whatever its w.base is. */
 	if (in_force->instance > before && read_change(core, in_force->value, &w, &core->next)) {
 		core->next.version = in_force->instance;
 		seat_members(core, in_force->value, &w, in_force->instance);
@@ -565,12 +568,13 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 }
 
 /*
- * A removed voter has to learn that it was removed, and that a quorum of the new voters knows it,
- * because its operator waits for that. Other nodes may also need values from it.
+ * A removed voter has to learn that it was removed, and that a quorum of the new voters knows of
+ * the removal, because its operator waits for both. Other nodes may also need values from the
+ * removed voter.
  */
 static bool has_left(const struct paxos_core *core, const struct paxos_peer *peer)
 {
-	/* If this node is late, the member may have joined again. */
+	/* If this node lags behind, the member may have joined again. */
 	if (!peer->leaves || core->now - peer->leaves_at < PAXOS_SILENT_MS ||
 	    is_beyond(core, peer, core->membership.version + 1))
 		return false;
@@ -578,7 +582,7 @@ static bool has_left(const struct paxos_core *core, const struct paxos_peer *pee
 	       core->now - max(peer->leaves_at, peer->heard_at) >= LEAVE_MS;
 }
 
-/* Does every member of the group that is up use the membership of this instance, or a later one? */
+/* Do all members that are up use the membership of this instance, or a later one? */
 static bool is_known(const struct paxos_core *core, u64 instance)
 {
 	u64 members;

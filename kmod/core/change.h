@@ -15,7 +15,10 @@ static inline bool paxos_change_is_pending(const struct paxos_core *core)
 	return core->next.version;
 }
 
-/* What is the change of instance @version at a later @instance? Returns PAXOS_BASE_*. P23 */
+/*
+ * Is the change decided at instance @version in force or still pending, once the log has reached
+ * @instance? Returns PAXOS_BASE_*. P23
+ */
 static inline int paxos_change_stage(const struct paxos_core *core, u64 version, u64 instance)
 {
 	return instance - version >= core->membership.options.alpha - 1 ? PAXOS_BASE_IN_FORCE :

@@ -29,13 +29,13 @@ static u64 named_by(struct paxos_core *core, u64 ballot)
  * @core: the group
  * @ballot: the ballot, 0 = none
  *
- * Counters may rise by PAXOS_BALLOT_LEAP at once, and by PAXOS_BALLOT_RISE a millisecond over
- * time. So a member that names ever higher ballots needs 34 years to use up the counter, and
- * one datagram uses up little of it.
+ * Counters may rise by PAXOS_BALLOT_LEAP at once, and by PAXOS_BALLOT_RISE a millisecond over time.
+ * So a member that names ever higher ballots needs 34 years to use up the counter, and one datagram
+ * uses up only a small part of its range.
  *
  * Context: any, under the group's lock; O(voters).
- * Return: false if the ballot is too high, and no majority of the voters has named one with this
- * counter or a higher one.
+ * Return: false if the ballot is too high, and no majority of the voters has named a ballot with
+ * at least the same counter.
  */
 bool paxos_claim_take(struct paxos_core *core, u64 ballot)
 {
@@ -68,8 +68,8 @@ bool paxos_claim_take(struct paxos_core *core, u64 ballot)
  * @ballot: the ballot, 0 = none
  * @ob: the outbox
  *
- * An alarm reports a ballot that is too high. The caller must not promise it, vote at it or follow
- * its leader, but may apply a DECIDED.
+ * An alarm reports a ballot that is too high. The caller must not promise such a ballot, vote at it
+ * or follow its leader, but may apply a DECIDED.
  *
  * Context: any, under the group's lock.
  * Return: false if the ballot is too high, see paxos_claim_take().

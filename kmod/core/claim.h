@@ -8,7 +8,10 @@
 
 #include "state.h"
 
-/* A counter that is further ahead than this is false. An election raises it only by one. */
+/*
+ * A ballot counter that is further ahead than this counts as false, unless a majority of the voters
+ * names it. An election raises the counter only by one.
+ */
 #define PAXOS_BALLOT_LEAP	BIT_ULL(32)
 
 /* Over time, members can raise the counter by this much in each millisecond. */

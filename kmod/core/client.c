@@ -13,8 +13,8 @@
 #define STEP_SUBMISSIONS	48
 
 /*
- * Range of the random first number. It is so large that two boots of a node hardly ever use the
- * same numbers.
+ * A node numbers its submissions, beginning at a random number. This range is so large that two
+ * boots of a node hardly ever use the same numbers.
  */
 #define FIRST_NUMBERS		BIT_ULL(40)
 
@@ -32,8 +32,8 @@ static u64 random_number(const struct paxos_core *core, u64 number)
 }
 
 /*
- * Forget the numbers of all unacknowledged submissions, and send them again with new numbers from
- * @number on.
+ * Forget the numbers of all unacknowledged submissions, and send them again with new numbers that
+ * begin at @number.
  */
 static void count_from(struct paxos_core *core, u64 number)
 {
@@ -49,9 +49,9 @@ static void count_from(struct paxos_core *core, u64 number)
 }
 
 /*
- * Send all submissions to another leader or relay, because it has none of them yet. If only the
- * relay changes, keep the numbers, so that the leader takes no value twice when this node can send
- * to it directly again.
+ * Send all submissions to another leader or relay, which has none of them yet. If only the relay
+ * changes, keep the numbers, so that the leader takes no value twice when this node returns to the
+ * direct route.
  */
 static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 {
@@ -75,8 +75,9 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->rewound_to = 0;
 	/*
 	 * Continue the numbering, because this node may return to an earlier leader, which drops
-	 * numbers that it has already taken. Begin with a random number if there is no last number,
-	 * or if it is absurdly high, because only a false answer of a member causes that. P39
+	 * numbers that it has already taken. Begin with a random number if there is no last number.
+	 * Do the same if the last number is absurdly high, which only a false answer of a member
+	 * can cause. P39
 	 */
 	if (ballot != before)
 		count_from(core, all->number && all->number < U64_MAX / 4 ? all->number :
@@ -136,9 +137,9 @@ static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
 	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST)
 		paxos_stall_refuse(core);
 	/*
-	 * Try again when instances are decided, or after a time. If the pool only waits for its
-	 * worker, try again at the next tick. Perhaps no instance is open, and then no decision
-	 * would come.
+	 * Try again when instances are decided, or after a timeout. If the pool only waits for its
+	 * worker to refill it, try again at the next tick, because there may be no open instance
+	 * whose decision would trigger the retry.
 	 */
 	all->full = reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST &&
 		    reason != PAXOS_REASON_POOL_EMPTY;
@@ -312,8 +313,8 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 }
 
 /*
- * Try another relay. After the last one try the leader again, which may receive this node's
- * datagrams now.
+ * Try another relay. After the last one try the leader again, because this node's datagrams may
+ * reach it by now.
  */
 static void leave_relay(struct paxos_core *core)
 {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The coordinator: the leader's part in fast rounds. It opens a span, extends it as the decided
- * prefix rises, and announces its values. If an instance gets no fast quorum, it proposes a value
- * there in a classic round. If that happens often, it closes the span. See Lamport, "Fast Paxos",
- * 2006, section 3.2. P14, P15
+ * The coordinator: the leader's part in fast rounds. The leader opens a span, extends the span as
+ * the decided prefix rises, and announces the values decided in it. If an instance gets no fast
+ * quorum, the leader proposes a value for it in a classic round. If that happens often, the leader
+ * closes the span. See Lamport, "Fast Paxos", 2006, section 3.2. P14, P15
  */
 #include "ballot.h"
 #include "change.h"
@@ -14,26 +14,30 @@
 #include "stall.h"
 
 /*
- * A fast decision saves two message delays and lowers the penalty by one. A collision costs two
- * values about three delays each. At PENALTY_MAX the span is closed. That is after four collisions
- * or two timeouts in a row, or soon if more than a quarter of the instances collide.
+ * The leader keeps a penalty, and closes the span when the penalty reaches PENALTY_MAX. A fast
+ * decision saves two message delays and lowers the penalty by one. In a collision two values
+ * compete for one instance, and each loses about three delays. The span closes after four
+ * collisions or two timeouts in a row, or soon if more than a quarter of the instances collide.
  */
 #define PENALTY_COLLISION	3
 #define PENALTY_TIMEOUT		6
 #define PENALTY_MAX		12
 
-/* The time for the votes doubles this many times at most. */
+/* The timeout for fast votes doubles at most this many times. */
 #define TIMEOUTS_MAX		5
 
 /* After this many timeouts in a row, the leader checks that it reaches enough voters. */
 #define TIMEOUTS_ALONE		3
 
-/* While values are in flight all the time, the members are asked this often to let them drain. */
+/*
+ * A span opens only when no value is in flight. Under steady load, ask the members at this interval
+ * to hold back new values until those in flight are decided.
+ */
 #define DRAIN_MS		1000
 
 /*
- * Are so many voters up, with room in their logs, that a fast quorum is possible?
- * Only answers to heartbeats after a time count.
+ * Are enough voters for a fast quorum up, with room in their logs? Count only voters that answered
+ * a heartbeat after the time @after.
  */
 static bool has_fast_quorum(const struct paxos_core *core, u64 after)
 {
@@ -43,7 +47,8 @@ static bool has_fast_quorum(const struct paxos_core *core, u64 after)
 
 /*
  * Only classic rounds can refuse values or slow them down. The leader must close a span before the
- * logs are full, because the no-ops for that need memory, and barriers wait for them.
+ * logs are full, because the no-ops that fill a closed span need memory, and barriers wait for
+ * these no-ops.
  */
 static bool needs_classic(const struct paxos_core *core)
 {
@@ -63,13 +68,16 @@ static u64 lowest_in_span(const struct paxos_core *core)
 	return max(core->fast.span.from, core->log.prefix + 1);
 }
 
-/* Get the instance above all that are in use in the span. */
+/* Get one above the highest instance of the span that is in use. */
 static u64 above_used(const struct paxos_core *core)
 {
 	return min(core->grant.next, core->fast.span.upto + 1);
 }
 
-/* A single submitter collides with none, but may never leave a moment without values. */
+/*
+ * A single submitter causes no collisions, so fast rounds suit it. But it may always have values in
+ * flight, which keeps a span from opening.
+ */
 static void ask_to_drain(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
@@ -90,9 +98,9 @@ static void ask_to_drain(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * P14: the instances from the next one on are free, because no promise reported a vote there, and
- * this leader has proposed nothing there. All earlier instances must be decided, so that one span
- * at a time is enough. P23: no change of the membership is under way then.
+ * P14: g->next and all higher instances are free, because no promise reported a vote in them, and
+ * this leader has proposed nothing in them. All earlier instances must be decided, so that one span
+ * at a time is enough. P23: no change of the membership may be pending.
  */
 static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -133,7 +141,7 @@ static void extend_span(struct paxos_core *core)
 	core->grant.fast.any_at = 0;
 }
 
-/* Repeat ANY after heartbeats, for members that lost it or have restarted. P3 */
+/* Repeat ANY after heartbeats, for members that missed the ANY or have restarted. P3 */
 static void send_any(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
@@ -195,8 +203,8 @@ static bool is_undecided(const struct paxos_core *core, u64 instance)
 
 /*
  * P13: get the index of the value that a fast quorum may have voted for, or -1 if there is none.
- * The voters whose votes are unknown may have voted for it, too. With the votes of a quorum of
- * phase 1, at most one value passes this test. P14
+ * The voters whose votes are unknown may have voted for it, too. Once the votes of a phase 1 quorum
+ * are known, at most one value passes this test. P14
  */
 static int possible_value(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {
@@ -217,7 +225,7 @@ static int possible_value(const struct paxos_core *core, const struct paxos_fast
  * @id: id of the value
  *
  * Context: any, under the group's lock.
- * Return: true if it has asked for them.
+ * Return: true if this leader has asked for the bytes.
  */
 bool paxos_coordinator_wants(const struct paxos_core *core, u64 instance,
 			     const struct paxos_vid *id)
@@ -254,8 +262,8 @@ static struct paxos_value *new_no_op(struct paxos_core *core)
 /*
  * Get the value to propose in a classic round, with a reference. Returns NULL if it is too early.
  *
- * P15: the fast votes of a quorum of phase 1 stand as its promises, because a voter votes once at
- * the fast ballot, and no ballot lies between the two.
+ * P15: the fast votes of a phase 1 quorum count as promises for the classic ballot, because a voter
+ * votes only once at the fast ballot, and no ballot lies between the fast and the classic one.
  */
 static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_slot *slot,
 					  struct paxos_fast_tally *tally, struct paxos_outbox *ob)
@@ -319,8 +327,8 @@ static bool recover_instances(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Ask for the missing votes in overdue instances, by competing there with a no-op. A voter that has
- * voted repeats its vote. Returns false if the outbox had no room.
+ * Ask for the missing votes in overdue instances, by proposing a no-op at the fast ballot. A voter
+ * that has voted repeats its vote. Returns false if the outbox had no room.
  */
 static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -346,7 +354,7 @@ static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 	return c->remind >= c->overdue;
 }
 
-/* The timer has expired, so stop waiting for a fast quorum below the mark. */
+/* The timer has expired, so stop waiting for a fast quorum in instances below c->marked. */
 static void time_out(struct paxos_core *core)
 {
 	struct paxos_coordination *c = &core->grant.fast;
@@ -368,7 +376,7 @@ static void time_out(struct paxos_core *core)
 		c->penalty += has_fast_quorum(core, 0) ? PENALTY_TIMEOUT : PENALTY_MAX;
 }
 
-/* One timer serves all instances, so each waits between one and two periods. */
+/* One timer serves all instances, so an instance waits between one and two periods. */
 static void run_timer(struct paxos_core *core)
 {
 	struct paxos_coordination *c = &core->grant.fast;
@@ -387,8 +395,8 @@ static void run_timer(struct paxos_core *core)
 }
 
 /*
- * P38: a recovery needs a quorum of phase 1. If that is the larger quorum, the heartbeats can keep
- * a leader that decides nothing in the span.
+ * P38: recovering an instance needs a phase 1 quorum. If that is the larger quorum, a leader may
+ * get enough answers to its heartbeats to stay leader, and yet decide nothing in the span.
  */
 static bool cannot_recover(const struct paxos_core *core)
 {

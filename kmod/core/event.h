@@ -33,8 +33,8 @@ enum paxos_event_type {
 	PAXOS_EVENT_KEY,	/* change the key, see rekey.c */
 	PAXOS_EVENT_HOLD,	/* the node must not rely on its journal any more */
 	PAXOS_EVENT_GET_BASE,	/* a program makes a snapshot */
-	PAXOS_EVENT_CHECK_BASE,	/* it asks whether a snapshot is from this log */
-	PAXOS_EVENT_SET_BASE,	/* it lets the log continue after a snapshot */
+	PAXOS_EVENT_CHECK_BASE,	/* a program asks whether a snapshot is from this log */
+	PAXOS_EVENT_SET_BASE,	/* a program lets the log continue after a snapshot */
 };
 
 /**
@@ -58,13 +58,13 @@ enum paxos_event_type {
  *	programs see for its instance
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
- * @grant: GRANT: lead by @ballot from instance @first on; RENEW: owner and ballot
+ * @grant: GRANT: lead by @ballot, beginning at instance @first; RENEW: owner and ballot
  * @timing: TIMING: milliseconds, each above 0
  * @submit: SUBMIT: @count submissions, linked by @younger, with owner and value; the core takes
  *	all of them, or none and sets @error
  * @change: CHANGE: the node, and its new role, 0 = it leaves the group; or node 0, and the new
- *	option @fast; @submission is memory with an owner, which the core keeps until an outbox
- *	returns it, unless it sets @error
+ *	option @fast; @submission is memory with an owner; unless the core sets @error, it keeps
+ *	that memory until an outbox returns it
  * @barrier: BARRIER: memory with owner and cookie, which the core keeps until an outbox returns
  *	it
  * @key: KEY: the key, or NULL to make room for one; @force: do not wait for members

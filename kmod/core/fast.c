@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fast rounds at every member. The leader opens a span of instances with ANY. There any member
- * sends its values straight to the voters. A voter votes for the first value that it receives for
- * an instance, and answers the leader and that member. Both count the votes by value. See Lamport,
- * "Fast Paxos", 2006. P3, P18
+ * Fast rounds at every member. The leader opens a span of instances with ANY. For these instances,
+ * any member sends its values straight to the voters. A voter votes for the first value that it
+ * receives for an instance, and answers the leader and that member. The leader and the member both
+ * count the votes by value. See Lamport, "Fast Paxos", 2006. P3, P18
  */
 #include "acceptor.h"
 #include "ballot.h"
@@ -175,7 +175,7 @@ static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
  * @ob: the outbox
  *
  * P3: a member other than the leader needs a span. There are no refusals, because only the leader
- * could act on them, and the answers to its heartbeats tell it the same.
+ * could act on them, and the leader gets the same facts from the answers to its heartbeats.
  *
  * Context: any, under the group's lock; O(entries).
  * Return: PAXOS_REASON_OK if this node has a vote in one of the instances, or else why it has none.
@@ -256,7 +256,7 @@ struct paxos_fast_tally *paxos_fast_tally(const struct paxos_core *core, u64 ins
 	       tally : NULL;
 }
 
-/* Begin a tally. It replaces that of a decided instance. Returns NULL if there is no memory. */
+/* Begin a tally, or return NULL if there is no memory. It replaces a decided instance's tally. */
 static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 instance)
 {
 	struct paxos_fast_tally **place = &core->fast.tally[instance % PAXOS_SPAN_MAX];

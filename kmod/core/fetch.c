@@ -90,8 +90,8 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 
 /*
  * The value is complete and its digest is wrong. Ask all other members at once, but only once. If
- * their bytes are damaged too, each answer would otherwise cause a request to every member. After
- * that, this node asks again when the message that needs the value is repeated.
+ * their bytes are damaged too, each answer would otherwise cause a request to every member. This
+ * node asks again later, when the message that needs the value is repeated.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)

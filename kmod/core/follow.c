@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Following: which leader this node follows, and when it gives that leader up. P38 */
+/* Following: which leader this node follows, and when it stops following that leader. P38 */
 
 #include "ballot.h"
 #include "follow.h"
 #include "quiesce.h"
 
 /*
- * Tell userspace and the members which leader this node follows. A member that misses the
- * leader learns from HELLO whether a quorum misses it too.
+ * Tell userspace and the members which leader this node follows. From these HELLOs, a member
+ * without a leader learns whether a quorum has none either.
  */
 static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox *ob)
 {
@@ -87,7 +87,7 @@ void paxos_follow_restart_timeout(struct paxos_core *core)
 }
 
 /**
- * paxos_follow_tick - give up a leader that was silent for the election timeout
+ * paxos_follow_tick - stop following a leader that was silent for the election timeout
  * @core: the group, which this node does not lead
  * @heard: what LIVENESS messages say about each node, by node id - 1; NULL = nothing
  * @ob: the outbox

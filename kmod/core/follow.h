@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Following: which leader this node follows, and when it gives that leader up. P38 */
+/* Following: which leader this node follows, and when it stops following that leader. P38 */
 #ifndef _PAXOS_CORE_FOLLOW_H
 #define _PAXOS_CORE_FOLLOW_H
 

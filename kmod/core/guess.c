@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Sends the submissions of this node straight to the voters, while the leader runs fast rounds.
- * This node guesses a free instance for each value. It tries no other instance until that one is
- * decided, so the log gets the value once. Fast and classic values of a node are never in flight
- * together, because they could overtake each other. P28
+ * This node guesses a free instance for each value. The node tries no other instance for the value
+ * until the guessed one is decided, so the log gets the value only once. Fast and classic values of
+ * a node are never in flight together, because they could overtake each other. P28
  */
 #include "ballot.h"
 #include "coordinator.h"
@@ -39,7 +39,7 @@ static bool may_guess(const struct paxos_core *core, const struct paxos_value *v
 	       instance - core->log.prefix <= PAXOS_SPAN_MAX;
 }
 
-/* Has another value won the instance of the oldest one? */
+/* Has another value won the instance that this node guessed for its oldest submission? */
 static bool has_lost(const struct paxos_core *core)
 {
 	const struct paxos_submissions *all = &core->submissions;
@@ -47,7 +47,7 @@ static bool has_lost(const struct paxos_core *core)
 	return paxos_guess_is_sent(all, all->oldest) && all->oldest->number <= core->log.prefix;
 }
 
-/* Let all values wait to be sent again, once each has lost its instance. Returns false before. */
+/* Queue all sent values again if each has lost its instance. Otherwise return false. */
 static bool take_back(struct paxos_core *core)
 {
 	struct paxos_submissions *all = &core->submissions;
@@ -90,7 +90,10 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 	for (s = all->next_to_send; s && n < room; s = s->younger) {
 		const bool again = paxos_guess_is_sent(all, s);
 
-		/* No new value follows a lost one, because programs would skip it. */
+		/*
+		 * Send no new value after a lost one, because programs would skip the lost value if
+		 * the new one overtook it.
+		 */
 		if (!again && (has_lost(core) || !may_guess(core, s->value)))
 			break;
 		if (!paxos_value_is_intact(s->value, core->descent.origin)) {

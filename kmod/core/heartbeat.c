@@ -103,7 +103,7 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_LEAP;
 	/* The answer tells an outbid leader the higher ballot. */
 	answer_heartbeat(core, from, msg, ob);
-	/* A quorum has promised the ballot of the last leader, so a lower one is over. */
+	/* A quorum has promised the ballot of the last leader, so ignore lower ballots. */
 	if (paxos_ballot_outbids(l->last_ballot, ballot) ||
 	    (ballot == l->last_ballot && msg->heartbeat.number <= l->number && !lost))
 		return PAXOS_REASON_STALE;

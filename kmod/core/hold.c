@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Holds. A journal cannot show that it is an old copy. So each node names its last batch in its
- * HELLOs, and the members remember the highest one. After a start, the node asks them. P33b
+ * HELLOs, and the members remember the highest batch that it has named. After a start, the node
+ * asks the members for that batch. P33b
  */
 
 #include "change.h"
@@ -55,7 +56,10 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 	struct paxos_seen *seen = &core->seen[header->sender - 1];
 	const u64 before = paxos_hold_seen(core, header);
 
-	/* Keep the batch of a voter while another incarnation runs, because it may return. */
+	/*
+	 * Keep the batch of the incarnation that the membership names, because that incarnation may
+	 * return after another one has run.
+	 */
 	if (batch <= before ||
 	    (!before && paxos_membership_names(&core->membership, header->sender,
 					       seen->incarnation)))
@@ -79,8 +83,9 @@ static bool is_recovered_since(const struct paxos_core *core, const struct paxos
  * @answers: it answers a question of this boot
  * @ob: the outbox
  *
- * A node records batches only of members that have its answer. So a first answer names a batch from
- * before the start, and even a late one shows that a journal is old.
+ * A node records a member's batches only after that member has received the node's answer. So the
+ * first answer that a restarted node gets from each member names a batch from before the restart.
+ * Even if that answer comes late, it can show that the journal is old.
  *
  * Context: any, under the group's lock; O(members).
  */
@@ -148,8 +153,9 @@ static u64 find_witnesses(const struct paxos_core *core)
  * @core: the group
  * @ob: the outbox
  *
- * The other voters get an election timeout more, because only one may have seen the last batch.
- * After a recovery on another node the hold stays, because the old group must not come back.
+ * Wait up to one more election timeout for the other voters, because perhaps only one voter has
+ * seen the last batch. After a recovery on another node the hold stays, because the old group must
+ * not come back.
  *
  * Context: any, under the group's lock; O(members).
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Intake: takes the values of each member in the order of their numbers. It keeps the number
- * that it expects next, and the fragments of one long value. So memory does not grow with what
- * members send. P36
+ * Intake: takes the values of each member in the order of their numbers. For each member, this node
+ * keeps the number that it expects next, and the fragments of one long value. So memory does not
+ * grow with what members send. P36
  *
  * A node that follows the leader also takes values of members that cannot reach the leader, and
  * relays them.
@@ -43,7 +43,7 @@ static void intake_fetch(struct paxos_core *core, u8 from, struct paxos_outbox *
 
 /*
  * Propose the values if this node leads, or relay them. If there is no room for all, tell the
- * member where to go on.
+ * member which number to send next.
  */
 static enum paxos_reason intake_assign(struct paxos_core *core, u8 from, struct paxos_value **value,
 				       u32 n, struct paxos_outbox *ob)

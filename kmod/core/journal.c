@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The journal. A step only marks the slots that it changes. One write is in flight at a time. It
- * has all slots that were marked since the last one, so their answers share a flush.
+ * The journal. A step only marks the slots that it changes. One write is in flight at a time. A
+ * write has all slots that were marked since the previous write, so their answers share a flush.
  * P7, P30 to P33a
  */
 
@@ -20,11 +20,14 @@ static_assert(sizeof(struct paxos_journal_node) +
 #define SLICE_SLOTS	1024
 #define SLICE_BYTES	32768
 
-/* Bytes of a batch for slots, and for new slots beside a copy. See paxos_ring_least(). */
+/*
+ * Bytes of a batch for all slots, and for changed slots while the log is being copied. See
+ * paxos_ring_least().
+ */
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
 #define ROOM_NEW	(ROOM / 4)
 
-/* The disk of a restored machine may have later batches, which its memory would overwrite. */
+/* A restored machine must not write, because it could overwrite later batches on its disk. */
 static bool may_write(const struct paxos_journal *j, const struct paxos_core *core)
 {
 	return !j->failed && core->hold != PAXOS_HOLD_CLONED;
@@ -237,7 +240,10 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 		    !put_slot(j, slot, copy->from.number ? ROOM_NEW : ROOM))
 			break;
 	}
-	/* Go down, so that no copied slot is trimmed meanwhile. Then a copy is at most one log. */
+	/*
+	 * Copy the highest instance first. A trim that reaches a copied slot ends the copy, so a
+	 * copy is at most as long as the log.
+	 */
 	for (; copy->next > log->trim; copy->next--) {
 		if (!n-- || j->length > slice)
 			return false;
@@ -260,7 +266,8 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
  * @n: set to the number of blocks
  *
  * Context: any, without the group's lock; O(bytes of the write).
- * Return: 0, or -ENOSPC if the ring has no room. One of paxos_ring_least() always has room.
+ * Return: 0, or -ENOSPC if the ring has no room. A ring that is at least as long as
+ * paxos_ring_least() always has room.
  */
 int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
 {

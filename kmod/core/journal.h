@@ -9,7 +9,7 @@
 #include "event.h"
 #include "ring.h"
 
-/* The next batch follows after this time if no answer waits for it. P32 */
+/* If no answer waits for the next batch, write that batch only after this time. P32 */
 #define PAXOS_JOURNAL_IDLE_MS	100
 
 /**
@@ -42,7 +42,7 @@ struct paxos_journal_copy {
  * @copy_above: the log is copied when more blocks of the ring than this are in use
  * @buf: memory of PAXOS_BATCH_BYTES for the write; belongs to the caller
  * @length: length of the batch in @buf in bytes, 0 = none was begun
- * @node: offset of the node in that batch
+ * @node: offset of &struct paxos_journal_node in that batch
  * @durable: progress of the journal once that batch is durable
  * @pass: slots that have changed
  * @copy: slots that block the ring

@@ -22,8 +22,9 @@
 #define FIRST_ANSWER_MS	1000
 
 /*
- * Time from closing a span to opening the next one. It doubles while spans are closed soon, or with
- * fewer than GAINS_MIN fast decisions. Those save about as much time as closing a span costs.
+ * Time from closing a span to opening the next one. It doubles if a span is closed soon after it
+ * opened, or has fewer than GAINS_MIN fast decisions. GAINS_MIN fast decisions save about as much
+ * time as closing a span costs.
  */
 #define PAUSE_MIN_MS	100
 #define PAUSE_MAX_MS	6400
@@ -49,12 +50,12 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
 }
 
 /*
- * Add a value to the ACCEPT @before if that goes to the same nodes and has room, or else to a new
- * one. Then mark @before, so that the voters answer it together with the new one.
+ * Add a value to the ACCEPT @before if @before goes to the same nodes and has room. Otherwise begin
+ * a new ACCEPT. If @before only lacked room, mark it, so that the voters answer both together.
  *
  * @again: the ACCEPT was sent before. The value's memory may have been damaged since its digest was
- * checked. So ask the voters to check it again. The tag does not show such damage, because this
- * node computes it when it sends the datagram.
+ * checked. So ask the voters to check the digest again. The tag does not show such damage, because
+ * this node computes the tag when it sends the datagram.
  */
 static struct paxos_out *leader_send_accept(struct paxos_core *core, const struct paxos_slot *slot,
 					    struct paxos_out *before, bool again, u64 to,
@@ -111,7 +112,7 @@ static void send_new(struct paxos_core *core, u64 first, u64 end, struct paxos_o
 	}
 }
 
-/* Count the votes for this leader's own vote from now on. */
+/* Begin to count the votes for the value that this leader has just voted for. */
 static void begin_tally(struct paxos_slot *slot, u64 ballot, const struct paxos_value *value)
 {
 	slot->tally.ballot = ballot;
@@ -196,8 +197,8 @@ static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *o
 }
 
 /*
- * A change of the membership waits until a value of this leader's own ballot is decided. P23. It
- * does not wait for room, because it may give a voter its vote back.
+ * A change of the membership waits until a value of this leader's own ballot is decided. P23. The
+ * change does not wait for room, because it may give a voter its vote back.
  */
 static bool has_to_wait(const struct paxos_core *core, u8 from, const struct paxos_value *value)
 {
@@ -246,7 +247,7 @@ void paxos_leader_close_span(struct paxos_core *core)
  * @n: number of instances; the outbox has room for two messages and two entries for each
  * @ob: the outbox
  *
- * P11: this node's acceptor votes first. P16: a higher promise has ended the grant before.
+ * P11: this node's acceptor votes first. P16: a higher promise would already have ended the grant.
  *
  * Context: any, under the group's lock; O(@n).
  */
@@ -279,12 +280,12 @@ void paxos_leader_recover(struct paxos_core *core, struct paxos_slot **slot,
  * @value: the values; the caller keeps its references
  * @n: number of values
  * @kept: values have been in memory since their digests were checked, so check them again
- * @taken: set to the number of values that got an instance, from the first on
+ * @taken: set to the number of values at the start of @value that got an instance
  * @ob: the outbox
  *
  * P11: this node's acceptor votes first, and an instance gets one value. P16: no value is
- * proposed after a higher ballot was seen. No value is proposed before the owner has finished
- * the instances below the grant either, because one of them may already have the same value.
+ * proposed after a higher ballot was seen. Values also wait until the owner has finished the
+ * instances below the grant, because one of those instances may already have the same value.
  *
  * Context: any, under the group's lock; O(values taken).
  * Return: PAXOS_REASON_OK if all values got an instance, or if the others only have to wait for the
@@ -317,7 +318,7 @@ enum paxos_reason paxos_leader_assign(struct paxos_core *core, u8 from,
 	if (first < g->next)
 		send_from(core, first, ob);
 	if (reason == PAXOS_REASON_BALLOT) {
-		/* This drops the values that members have sent in part, also those in @value. */
+		/* This drops members' partly received values, which may be in @value. */
 		paxos_leader_end(core, PAXOS_GRANT_OUTBID, core->highest_promised, ob);
 		return reason;
 	}
@@ -533,7 +534,8 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
  * @core: the group
  * @instance: the instance; this node has voted, and the ACCEPT is in the outbox
  *
- * The leader retransmits it from now on, so the owner may have any number of them in flight.
+ * From now on the leader retransmits the ACCEPT, so the owner may have any number of such ACCEPTs
+ * in flight.
  *
  * Context: any, under the group's lock.
  */
@@ -578,9 +580,9 @@ void paxos_leader_finished(struct paxos_core *core, struct paxos_outbox *ob)
  * @core: the group
  * @instance: the instance
  *
- * Restart the retransmission timer if this instance is the next one after the decided prefix. If it
- * is above a gap, the voters may not have received the value in the gap, so the timer goes on.
- * Members learn of the decision with the next ACCEPT, or a little later.
+ * Restart the retransmission timer if this instance is the next one after the decided prefix. If
+ * the instance is above a gap, the voters may not have received the value in the gap, so the timer
+ * keeps running. Members learn of the decision with the next ACCEPT, or a little later.
  */
 void paxos_leader_counted(struct paxos_core *core, u64 instance)
 {
@@ -624,8 +626,8 @@ static void propose_no_ops(struct paxos_core *core, u64 upto, struct paxos_outbo
  * @core: the group, for which a change is pending
  * @ob: the outbox
  *
- * P23: the change takes effect only there, and clients may have too few values for that. If the
- * step has no room for all no-ops, the next one sends more.
+ * P23: the change takes effect only at that instance, and clients may submit too few values to
+ * reach it. If the step has no room for all no-ops, the next one sends more.
  *
  * Context: any, under the group's lock; bounded by the outbox.
  */

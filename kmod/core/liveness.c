@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Node liveness: while leaders are quiesced, one LIVENESS message for each pair of hosts replaces
- * the heartbeats of all groups that they share. It says that all heartbeats and answers which its
- * sender sent in the present epoch are still true. The sender begins a new epoch when one of them
- * is no longer true. So a LIVENESS message extends timeouts. It is no vote, no promise and no
- * answer to a read. P26, P38
+ * the heartbeats of all groups that they share. The message confirms all heartbeats and answers
+ * that its sender sent in the present epoch. The sender begins a new epoch when one of them is no
+ * longer true. So a LIVENESS message extends timeouts. It is not a vote, a promise or an answer to
+ * a read. P26, P38
  */
 #include "liveness.h"
 
@@ -94,8 +94,8 @@ u64 paxos_liveness_due(struct paxos_liveness *liveness, u64 now)
  * Neither the number nor the epoch may be lower than in the last message to the same node.
  *
  * An answer says all that a regular message would. So the next regular message is due only one and
- * a half periods later. The other node should send its next message before that time, and the
- * answer to it postpones the regular message again.
+ * a half periods later. The other node should send its next message before that time, and this
+ * node's answer postpones the regular message again.
  */
 void paxos_liveness_write(struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			  u64 number, u64 now, bool answer, u8 *buf)
@@ -166,7 +166,7 @@ enum paxos_reason paxos_liveness_read(const u8 *buf, struct paxos_liveness_msg *
 	return PAXOS_REASON_OK;
 }
 
-/* Does the message answer a newer message of this node than all answers before it? */
+/* Does the message answer a later message of this node than any earlier answer did? */
 static bool liveness_answers(const struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			     const struct paxos_liveness_msg *msg)
 {
@@ -181,7 +181,7 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
  * @msg: the message
  * @now: the time
  *
- * A message with another run id than before counts only if it answers a message of this node. A
+ * A message whose run id has changed counts only if it answers a message of this node. A
  * recorded or damaged message cannot do that. Even if a message does not count, this node's next
  * message repeats its run id and number. If the peer has really restarted, it answers that message,
  * and the answer counts.
@@ -230,8 +230,8 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
  * @msg: the message
  * @now: the time
  *
- * Answer only one of the messages that come within a millisecond. After a link was blocked, all its
- * messages come at once, and an answer to each would delay newer datagrams. The next answer
+ * Answer only one of the messages that come within a millisecond. After a link was blocked, all
+ * delayed messages come at once, and an answer to each would delay newer datagrams. The next answer
  * acknowledges all of them.
  *
  * Return: true if it does.

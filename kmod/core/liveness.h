@@ -63,7 +63,7 @@ struct paxos_liveness_msg {
  *	message repeats it and @last_number
  * @last_number: number of the last message, even if that message did not count
  * @sent: number of the last message to the other node
- * @echoed: highest of these numbers that the other node repeated
+ * @echoed: highest message number of this node that the other node repeated
  * @told_at: time of the last answer to the other node
  * @period: time between two messages in ms
  * @until: time when messages with @period end, 0 = none are sent

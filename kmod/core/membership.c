@@ -142,7 +142,7 @@ u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
 	/* Pairs with make_group() and set_identity(). */
 	for (i = smp_load_acquire(&descent->jumps) - 1; i >= 0; i--)
 		if (instance > descent->jump[i].last)
-			/* For U64_MAX ("and all above") the sum wraps around. max() keeps it. */
+			/* max() keeps U64_MAX ("and all above"), for which the sum wraps. */
 			return max(instance, descent->jump[i].next +
 					     (instance - descent->jump[i].last - 1));
 	return instance;

@@ -159,8 +159,8 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 	size_t size;
 
 	/*
-	 * One vote has the same size with and without a run, so a second one may still begin a
-	 * run.
+	 * In a run, the votes are for successive values of one client. A single vote has the same
+	 * size with and without a run, so a second vote may still begin a run.
 	 */
 	if (n) {
 		const struct paxos_vid *last = &msg->entry[n - 1].id;

@@ -96,7 +96,7 @@ void paxos_pool_set_window(struct paxos_pool *pool, u32 window)
  * @class: class of the chunk
  *
  * Long values come in bursts that need more memory than an idle group should keep free. A group
- * that has seen a burst keeps enough for the next one free, until its log is full.
+ * that has seen a burst keeps enough chunks free for the next burst, until its log is full.
  *
  * Context: any, under the group's lock.
  */

@@ -211,8 +211,8 @@ static void use_report(struct paxos_core *core, struct paxos_proposal *p, u8 fro
 /*
  * The last page of an answer came before the page that this node needs next, so that page is lost.
  * Ask for it at once, but only once. If the link loses all long datagrams, this node would
- * otherwise request the same pages again in each round trip. After that the retransmission timer
- * asks.
+ * otherwise request the same pages again in each round trip. Further requests wait for the
+ * retransmission timer.
  */
 static void ask_for_lost_page(struct paxos_proposal *p, u8 from, u64 page,
 			      const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -232,7 +232,7 @@ static void ask_for_lost_page(struct paxos_proposal *p, u8 from, u64 page,
  * @msg: the message
  * @ob: the outbox
  *
- * P6: pages count in their order. P12: only whole promises count for the quorum.
+ * P6: pages count only in order. P12: only whole promises count for the quorum.
  *
  * Context: any, under the group's lock; O(entries).
  * Return: PAXOS_REASON_OK, or why the page does not count.
@@ -316,8 +316,8 @@ enum paxos_reason paxos_proposal_refused(struct paxos_core *core, u8 from,
 	if (!paxos_claim_ballot(core, from, msg->refused.highest, ob))
 		return PAXOS_REASON_LEAP;
 	/*
-	 * The voter knows no higher ballot. It received the ACCEPT before this PREPARE, and after
-	 * its vote it does not promise the same ballot any more.
+	 * The voter knows no higher ballot. It received this ballot's ACCEPT before the PREPARE,
+	 * and a voter does not promise a ballot at which it has already voted.
 	 */
 	if (msg->refused.reason == PAXOS_REFUSAL_BALLOT && msg->refused.highest == p->ballot &&
 	    p->phase != PAXOS_PHASE_PREPARING)
@@ -421,8 +421,8 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 
 /*
  * Ask for the value of a vote. First ask only the voter that reported the highest vote, or that
- * sent the last value. If it does not answer, ask all voters. This includes those that have sent
- * only some pages of their promises, because the vote may be in such a page.
+ * sent the last value. If that voter does not answer, ask all voters. This includes voters that
+ * have sent only some pages of their promises, because the vote may be in such a page.
  */
 static void fetch_value(struct paxos_core *core, const struct paxos_proposal *p, bool again,
 			struct paxos_outbox *ob)
@@ -470,7 +470,7 @@ static enum paxos_reason finish_instance(struct paxos_core *core, struct paxos_p
 
 /*
  * A proposal fetches one value at a time. The lowest open instance comes first, because the window
- * may have no room for others until that instance is decided.
+ * may have no room for other values until that instance is decided.
  */
 static bool fetches_lower(const struct paxos_core *core, const struct paxos_proposal *p,
 			  u64 instance)
@@ -592,7 +592,7 @@ void paxos_proposal_have(struct paxos_core *core, u8 from, struct paxos_slot *sl
 			continue;
 		paxos_acceptor_refuse(core, core->config.node, p->ballot, p->instance, reason,
 				      ob);
-		/* The owner asks again, and this node still has the value then. */
+		/* When the owner asks again, this node still has the value. */
 		paxos_proposal_end_phase_2(p);
 	}
 }
@@ -745,8 +745,8 @@ static void proposal_accept_again(struct paxos_core *core, struct paxos_proposal
 
 /*
  * Are pages of this node's own promise missing? One step may have no room for all of them. A grant
- * needs them even if other voters make the quorum, because it must begin above this node's own
- * votes.
+ * needs these pages even if other voters make the quorum, because the grant must begin above this
+ * node's own votes.
  */
 static bool lacks_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {

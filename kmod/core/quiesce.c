@@ -11,12 +11,12 @@
 /* After this many heartbeats without news, the leader asks for LIVENESS messages. */
 #define WANT_AFTER	2
 
-/* After this many heartbeats without news, they may stop. */
+/* After this many heartbeats without news, the leader may stop sending them. */
 #define QUIESCE_AFTER	3
 
 /*
  * After this many heartbeats without news, every member that is up should have received one. Then
- * the answers of a quorum are enough to stop them.
+ * the answers of a quorum are enough to stop the heartbeats.
  */
 #define HEARD_AFTER	8
 
@@ -43,7 +43,7 @@ static u64 rare_beat(const struct paxos_core *core)
 	return paxos_next_multiple(core->now + period - turn, period) - period + turn;
 }
 
-/* There is news, so count heartbeats from the one with this number on. */
+/* There is news, so restart the count of heartbeats at heartbeat @number. */
 static void count_anew(struct paxos_core *core, u64 number)
 {
 	struct paxos_grant *g = &core->grant;
@@ -76,8 +76,8 @@ void paxos_quiesce_wake(struct paxos_core *core)
  * paxos_quiesce_member_changed - react to a member that was added, removed or moved
  * @core: the group
  *
- * The member's old address may still get LIVENESS messages because of other groups. They must not
- * confirm heartbeats of this group any more, so this ends the epoch.
+ * The member's old address may still get LIVENESS messages because of other groups. These messages
+ * must no longer confirm heartbeats of this group, so end the epoch.
  *
  * Context: any, under the group's lock.
  */
@@ -296,8 +296,8 @@ bool paxos_quiesce_wants_liveness(struct paxos_core *core)
  * paxos_quiesce_until - get the time when a request for LIVENESS messages ends
  * @core: the group
  *
- * A quiesced leader checks its quorum twice within its longer timeout, and repeats the request
- * then.
+ * A quiesced leader checks its quorum twice within the longest election timeout. Each check repeats
+ * the request.
  *
  * Return: time in ms.
  */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Recovery: too many voters have lost their state for good, so the group can decide nothing. An
- * operator makes a new group out of the log of one node, which is the only voter. The node keeps
- * all values that it knew to be decided, and its votes. The next leader proposes these again.
+ * operator makes a new group out of the log of one node. That node becomes the only voter. It keeps
+ * its votes and all values that it knew to be decided. The next leader proposes the values of those
+ * votes again.
  *
  * The lost voters may have decided further instances. So the new group has another identity, and
  * programs see higher numbers for its instances.
@@ -48,8 +49,8 @@ static u64 highest_named(const struct paxos_core *core)
 }
 
 /*
- * Did this node ask all members, and had they time to answer? Otherwise a member could count as
- * down although its link has just come back, or as up although it was just lost.
+ * Did this node ask all members, and did they have time to answer? Otherwise a member could count
+ * as down although its link has just come back, or as up although it was just lost.
  */
 static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -57,7 +58,7 @@ static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
 
 	if (core->recovers_at && since < PAXOS_SILENT_MS)
 		return false;
-	/* The answers of a question count for one request, and not for long. */
+	/* The members' answers count for only one request, and expire soon. */
 	if (core->recovers_at && since < 3 * PAXOS_SILENT_MS) {
 		core->recovers_at = 0;
 		return true;

@@ -2,8 +2,8 @@
 /*
  * Changes the key of a group that is in use. A node accepts the new key as soon as it has it, and
  * names it in HELLO. It sends with the new key when every member that is up has named it. It
- * accepts the old key until all of these send with the new one. So no member refuses a datagram
- * because of the change, and a host that is down does not delay it.
+ * accepts the old key until all these members send with the new key. So no member refuses a
+ * datagram because of the change, and a host that is down does not delay it.
  */
 
 #include "rekey.h"
@@ -30,7 +30,7 @@ bool paxos_rekey_lacks(const struct paxos_core *core, u8 node)
 
 /*
  * Get the members that a change of the key has to wait for: those that are up. A host that is down
- * must not keep the old key in use. Its operator has to set the new key there.
+ * must not keep the old key in use. The operator has to set the new key on that host.
  */
 static u64 awaited_members(const struct paxos_core *core)
 {
@@ -114,8 +114,9 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 	if (ring->newest != ring->sends) {
 		ring->newest = ring->sends;
 		/*
-		 * Tell the members at once. If the last member got that key before it knows,
-		 * it would send with it, and this node would drop all its datagrams.
+		 * Tell the members at once that this node drops its newest key. Otherwise the last
+		 * member to get that key would send with it, and this node would drop all datagrams
+		 * of that member.
 		 */
 		core->hello_at = core->now;
 	}

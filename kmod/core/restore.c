@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Restoring reads a journal twice. The first time finds its end and its trim point. The second time
- * each slot above that point replaces the earlier ones of its instance. Then the log is decided
- * again up to the prefix in the journal, in the same way as before the crash. P33
+ * Restoring reads a journal twice. The first reading finds the journal's end and the trim point. In
+ * the second reading, each slot above the trim point replaces the earlier slots of the same
+ * instance. Then the log is decided again up to the prefix in the journal, in the same way as
+ * before the crash. P33
  */
 
 #include "ballot.h"
@@ -49,7 +50,7 @@ static int read_value(struct paxos_restore *r, struct paxos_core *core,
 	bool full = false;
 	int err;
 
-	/* The slots of a leader share their no-ops, so its log would not fit with one for each. */
+	/* A leader's slots share one no-op. With a copy for each slot, the log might not fit. */
 	if (w->kind == PAXOS_KIND_NO_OP && r->no_op && paxos_vid_equal(&r->no_op->id, &id)) {
 		*value = paxos_value_get(r->no_op);
 		return 0;
@@ -315,7 +316,7 @@ static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct
 	restore_members(r, core);
 	err = w->voters ? restore_log(r, core, &j->ring, length) : 0;
 	core->removed = w->flags & PAXOS_JOURNAL_REMOVED;
-	/* Go on with a copy, because the reserve has room for only one. */
+	/* Resume an unfinished copy of the log, because the reserve has room for only one copy. */
 	if (be64_to_cpu(w->copy_number) > j->ring.tail.number) {
 		j->copy.from.place = be64_to_cpu(w->copy_place);
 		j->copy.from.number = be64_to_cpu(w->copy_number);
@@ -342,7 +343,7 @@ static int open_journal(struct paxos_restore *r, const struct paxos_core *core,
 
 /*
  * P33: the last batch may only be in the cache of the disk, so flush first. Then write both
- * superblocks, because one may be old or damaged, and a batch with the new boot.
+ * superblocks, because one may be old or damaged. Also write a batch with the new boot.
  */
 static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
 {

@@ -15,7 +15,7 @@
  * @first: the first membership
  * @descent: the recoveries of the group
  * @node: the node in the last batch
- * @bytes: the same with all that follows it
+ * @bytes: @node and all bytes that follow it in the batch
  *
  * The caller sets &paxos_ring_reader.disk and @refill.
  */

@@ -71,7 +71,7 @@ static u64 batch_checksum(const struct paxos_ring *ring, const u8 *batch, u32 le
  * @ring: the ring; all its batches are durable
  * @block: a block, filled in
  *
- * Return: block of the disk to write it to, which has the older superblock.
+ * Return: where to write @block: the block of the disk that has the older superblock.
  */
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 {
@@ -94,13 +94,13 @@ u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 	return ++ring->generation % PAXOS_JOURNAL_SUPERS;
 }
 
-/* Count the blocks from a place to the end of its turn. */
+/* Count the blocks from @place to the point where the ring wraps around. */
 static u64 blocks_left(const struct paxos_ring *ring, u64 place)
 {
 	return ring->blocks - place % ring->blocks;
 }
 
-/* Go on behind a batch. */
+/* Move the head past a batch. */
 static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_batch *w)
 {
 	struct paxos_ring_mark *head = &ring->head;
@@ -113,7 +113,7 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 }
 
 /**
- * paxos_ring_append - finish a batch for the head of the ring, and move the head behind it
+ * paxos_ring_append - finish a batch for the head of the ring, and move the head past it
  * @ring: the ring
  * @batch: the batch; its header is filled in, and the rest of its last block is cleared
  * @node: offset of its &struct paxos_journal_node
@@ -287,7 +287,7 @@ static bool is_well_formed(const u8 *batch, const struct paxos_journal_batch *w)
 }
 
 /**
- * paxos_ring_read - read the batch at the head, and move the head behind it
+ * paxos_ring_read - read the batch at the head, and move the head past it
  * @ring: the ring
  * @reader: has the disk
  * @batch: set to the batch, which is valid until the next read; its lengths are checked
@@ -327,9 +327,10 @@ static int check_end(const struct paxos_ring *ring, struct paxos_ring_reader *re
 
 /**
  * paxos_ring_check - read the whole journal, and find its end
- * @ring: the ring after paxos_ring_open(); its head ends behind the last valid batch
+ * @ring: the ring after paxos_ring_open(); its head is moved past the last valid batch
  * @reader: has the disk
- * @node: PAXOS_BATCH_NODE_MAX bytes, set to the end of that batch from its node on
+ * @node: PAXOS_BATCH_NODE_MAX bytes, set to that batch's &struct paxos_journal_node and all that
+ *	follows it
  *
  * Context: process; sleeps if the disk does; O(length of the ring).
  * Return: number of bytes in @node, 0 if there is no batch, -EBADMSG, or the errno of the disk.

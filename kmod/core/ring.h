@@ -49,7 +49,7 @@ struct paxos_ring_mark {
  * @blocks: length of the ring
  * @tail: first batch that is needed
  * @head: next batch to read or to write
- * @reached: by the superblock, the journal has all batches below this number
+ * @reached: according to the superblock, the journal has all batches below this number
  * @before: checksum of the batch before @head
  */
 struct paxos_ring {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Stalls: voters may receive a leader's heartbeats although it decides nothing, because its log
- * is full or a link loses only long datagrams. The leader steps down if a quorum of the other
- * voters has room. Otherwise a new leader would have the same problem.
+ * Stalls: voters may receive a leader's heartbeats although the leader decides nothing. That
+ * happens if its log is full, or if a link loses only long datagrams. The leader steps down if a
+ * quorum of the other voters has room. Without such a quorum, a new leader would have the same
+ * problem.
  */
 #include "quiesce.h"
 #include "stall.h"

@@ -35,18 +35,18 @@
 #define PAXOS_LEARN_MAX		104
 #define PAXOS_LEARN_DATAGRAMS	8
 
-/* A voter that keeps losing its state waits this many times longer for its vote, as an exponent. */
+/* If a voter keeps losing its state, its wait for its vote doubles at most this many times. */
 #define PAXOS_REPLACEMENTS_MAX	5
 
-/* It waits longer only if it loses its state within this time after it got its vote. */
+/* The wait doubles only if the voter loses its state within this time after it got its vote. */
 #define PAXOS_REPLACED_MS	600000
 
 #define PAXOS_TWINS		4	/* returns of an incarnation that show two hosts */
 #define PAXOS_LEARN_REQUESTS	4	/* LEARNs that a node has in flight at once */
-#define PAXOS_FETCH_MAX		4	/* long values that it fetches at once for each of them */
+#define PAXOS_FETCH_MAX		4	/* long values fetched at once for each LEARN */
 
 /**
- * struct paxos_peer - a configured member, by its latest HELLO
+ * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
  * @heard: a HELLO of the member has proved to be new
  * @role: enum paxos_role
@@ -70,14 +70,14 @@
  * @changed_at: time when this node first heard of its present incarnation
  * @replaced_at: time when its present incarnation got its vote, 0 = at the first membership
  * @replacements: how often it lost its state and got its vote back in a short time
- * @lag: instances that this node had decided and the member had not, by its last HELLO
+ * @lag: instances that this node had decided and the member had not, as of its last HELLO
  * @above: instances above @prefix up to the highest one in which the member has a value
  * @logged: @place is from the log, and not from this node's operator
  * @leaves: it is no longer a member and is removed once it has this instance, U64_MAX = once it is
  *	silent, 0 = it stays
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
- * @newest: id of the newest key that the member accepts, by that HELLO
+ * @newest: id of the newest key that the member accepts, as of its last HELLO
  * @sends: id of the key that its last HELLO was tagged with
  * @replay: sequence numbers of its datagrams; unused with "auth none", where one forged
  *	number would make this node drop all true ones
@@ -88,7 +88,7 @@
  *	node id
  * @place: its address
  * @incarnation: names the member's state, which is lost with its memory
- * @before: its incarnation before that one
+ * @before: its incarnation before @incarnation
  * @identity: the group's identity as the member knows it, 0 = none
  */
 struct paxos_peer {
@@ -243,7 +243,7 @@ struct paxos_seen {
 	u64 batch;
 };
 
-/* Why a node with a journal must not vote. A later reason replaces an earlier one. */
+/* Why a node with a journal must not vote. A higher value replaces a lower one. */
 enum paxos_hold {
 	PAXOS_HOLD_NONE,
 	PAXOS_HOLD_STARTING,	/* no quorum has answered since the node read its journal */
@@ -313,7 +313,7 @@ struct paxos_config {
  * @ballot: the promised ballot, 0 = none
  * @nonce: nonce of the PREPARE
  * @from: first instance that the PREPARE asked for; the promise itself holds for all
- * @record: its record while the answer waits for it, see paxos_core_record()
+ * @record: the promise's record while the answer waits for that record, see paxos_core_record()
  * @page: first instance of the highest page that another node asked for, 0 = none
  * @page_at: time of that PREPARE
  */
@@ -359,7 +359,7 @@ struct paxos_queued_learn {
  * struct paxos_transfer - the rate limit for members that catch up
  * @voted_at: time of this node's last vote, 0 = never
  * @paid: time until which the rate limit is used up, in half milliseconds
- * @grown: decided prefix whose growth was used up for answers above the rate limit
+ * @grown: the log's growth up to this instance was spent on answers above the rate limit
  * @head: index of the oldest LEARN in @waiting
  * @n: number of LEARNs in @waiting
  * @waiting: ring of LEARNs
@@ -474,8 +474,8 @@ struct paxos_announcements {
  * @answered: number of the last heartbeat that each voter answered, by index of the voter
  * @answered_at: time of each voter's last answer, 0 = never
  * @quorum_at: time when a quorum last showed that it follows this leader
- * @first_answer_ms: extra time, beside the timeout, for the first quorum to answer; 0 once a quorum
- *	has answered
+ * @first_answer_ms: extra time, added to the timeout, for the first quorum to answer; 0 once a
+ *	quorum has answered
  */
 struct paxos_heartbeats {
 	u64 number;
@@ -533,8 +533,8 @@ struct paxos_reads {
  * struct paxos_stall - whether this leader decides anything
  * @full: voters whose logs are nearly full, bit node - 1 for each
  * @refused_at: time when this node last had no room for a member's value, 0 = never
- * @prefix: the decided prefix when it last rose, or when there was nothing to decide
- * @since: time of that
+ * @prefix: the decided prefix at @since
+ * @since: time when the decided prefix last rose, or when there was last nothing to decide
  * @alarmed: the alarm for this stall was given
  */
 struct paxos_stall {
@@ -547,9 +547,9 @@ struct paxos_stall {
 
 /**
  * struct paxos_pace - whether this leader takes fewer values, so that a voter can come back
- * @at: time when it was last decided
- * @lag: lowest number of instances that such a voter has lacked, 0 = none is late
- * @open: highest number of undecided instances since then
+ * @at: time when @limit was last reconsidered
+ * @lag: lowest number of instances that a returning voter has lacked, 0 = none is late
+ * @open: highest number of undecided instances since @at
  * @limit: number of instances that may be undecided, 0 = the window
  * @failed: how often such a voter came no closer at the lowest limit
  */
@@ -576,7 +576,7 @@ struct paxos_pace {
  * @penalty: rises with collisions and timeouts, and falls with fast decisions
  * @gains: number of values that a fast quorum has decided in the span
  * @changed_at: time when the span was opened, or when it was filled after it was closed
- * @pause_ms: time from then until the next span may be opened
+ * @pause_ms: time from @changed_at until the next span may be opened
  * @drain_at: time when the leader asks the members to let their values drain, 0 = not set
  */
 struct paxos_coordination {
@@ -615,7 +615,7 @@ struct paxos_coordination {
  * @retry: retransmission of ACCEPTs
  * @reads: BARRIER questions
  * @stall: progress
- * @pace: whether it takes fewer values
+ * @pace: whether this leader takes fewer values
  * @fast: fast rounds
  */
 struct paxos_grant {
@@ -646,7 +646,7 @@ struct paxos_grant {
  * @number: number of the last heartbeat by @last_ballot
  * @epoch_id: epoch id of the leader's node in that heartbeat, 0 = none
  * @heard_at: time of that heartbeat, or of a LIVENESS message that confirms it
- * @deadline: time when this node gives the leader up
+ * @deadline: time when this node stops following the leader
  * @timeout: this node's election timeout for this leader in ms
  */
 struct paxos_leader {
@@ -706,7 +706,7 @@ struct paxos_submission {
  * @unreached: ballot of a leader that this node follows and that acknowledged nothing in time,
  *	0 = none
  * @ballot: ballot of the leader that the values are sent to
- * @number: number of the next value that is sent to it for the first time
+ * @number: number of the next value that is sent to that leader for the first time
  * @acked: the leader's last acknowledgement: the number that it expects
  * @rewound_to: @acked at the time when @next_to_send was last set back, 0 = never
  * @after: send nothing before the decided prefix reaches this instance
@@ -807,13 +807,13 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
 
 /*
  * A span reaches at most this many instances above the decided prefix. The leader fills them with
- * no-ops when it closes the span, so they are few. More values at once go in classic rounds.
+ * no-ops when it closes the span, so the limit is low. More values at once go in classic rounds.
  */
 #define PAXOS_SPAN_MAX		64U
 
 /*
- * Most values whose votes are counted in one fast instance. A further one has this many votes
- * against it, so it lacks a majority, and a fast quorum is a majority. P14
+ * Most values whose votes are counted in one fast instance. Any further value has at least this
+ * many votes against it, so it lacks a majority. Every fast quorum is a majority. P14
  */
 #define PAXOS_FAST_VALUES	((PAXOS_VOTERS_MAX + 1) / 2)
 
@@ -857,7 +857,7 @@ enum paxos_fast_counter {
  * @retried: instance that this node tried for its oldest value after it had lost one, 0 = none
  * @drains: submit no further value until those in flight are decided, so that a span can open
  * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
- * @submitter: member that gets this node's vote beside the leader, by instance modulo
+ * @submitter: member other than the leader that gets this node's vote, by instance modulo
  *	PAXOS_SPAN_MAX; 0 = none
  * @counter: by enum paxos_fast_counter
  */
@@ -894,9 +894,9 @@ struct paxos_fast {
  * @changes: number of changes of the membership that this node has made
  * @removed: a change has removed this voter from the group
  * @next_place: address that this node moves to; valid if @moves_at is not 0
- * @moves_at: the members learn another address of this node from the change of this instance, and
- *	it uses the old one until they know it; 0 = it does not move, PAXOS_MOVES = the change is
- *	not decided yet
+ * @moves_at: instance of the change that tells the members this node's new address; the node uses
+ *	the old address until they know the new one; 0 = it does not move, PAXOS_MOVES = the change
+ *	is not decided yet
  * @peer: the members by node id - 1
  * @members: configured members except this node, bit node - 1 for each
  * @peers_changed: a change of the membership has added, moved or removed members
@@ -915,11 +915,11 @@ struct paxos_fast {
  * @batch: last batch with records in the journal, which HELLOs name; 0 = none. P33b
  * @write_ms: time that the last write to the journal took
  * @hold: enum paxos_hold
- * @waits_at: since this time answers wait and no write has ended, 0 = none wait
+ * @waits_at: time since which answers have waited and no write has ended, 0 = none wait
  * @restored: @batch when this node started
- * @answered: members that have answered a HELLO since then, bit node - 1 for each
- * @hold_until: a quorum has answered after a start, and the others have until this time; 0 = none
- *	has
+ * @answered: members that have answered a HELLO since this node started, bit node - 1 for each
+ * @hold_until: after a start, time until which this node waits for the remaining voters to answer;
+ *	0 = no quorum has answered yet
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up
@@ -1023,7 +1023,7 @@ static inline u64 paxos_core_record(struct paxos_core *core)
 	return 0;
 }
 
-/* The same if an answer waits for the record, so that it must be written at once. */
+/* Like paxos_core_record(), but an answer waits, so the record must be written at once. */
 static inline u64 paxos_core_await(struct paxos_core *core)
 {
 	core->awaited = paxos_core_record(core);

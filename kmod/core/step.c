@@ -197,7 +197,7 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 	/* A vote raises the promise too, so it needs a plausible ballot. */
 	if (!plausible)
 		return PAXOS_REASON_LEAP;
-	/* The leader may have used the room that the instances decided by this message leave. */
+	/* This message's decisions free room in the window, which the leader may have used. */
 	if (msg->entry[msg->n_entries - 1].instance > paxos_log_window_end(&core->log))
 		prefix_rose(core, paxos_log_advance(&core->log, core->descent.origin, 0), ob);
 	return paxos_acceptor_accept(core, from, msg, ob);
@@ -325,16 +325,17 @@ static void add_member(struct paxos_core *core, struct paxos_event *ev)
 }
 
 /*
- * This node gets another address. The members learn it from the log, so until then the node uses
- * the old one. If the operator wants it, the node uses the new one at once, because the old one may
- * be gone. The log has to name the address all the same, because later nodes learn it there.
+ * This node gets another address. The node uses the old address until the members have learned the
+ * new one from the log. With "force", the node uses the new address at once, because the old one
+ * may be gone. The log still has to name the new address, because nodes that join later learn it
+ * from the log.
  */
 static void move_self(struct paxos_core *core, struct paxos_event *ev)
 {
 	const bool alone = !core->members || !paxos_core_has_identity(core);
 	const bool now = alone || ev->member.force;
 
-	/* The same request again goes on with the move. */
+	/* A repeated request continues the move. */
 	if (core->moves_at && !now &&
 	    !memcmp(&core->next_place, &ev->member.place, sizeof(core->next_place)))
 		return;
@@ -454,7 +455,7 @@ static void records_durable(struct paxos_core *core, struct paxos_event *ev,
 	ev->more = !paxos_acceptor_durable(core, &ev->durable, ob);
 	if (!news)
 		return;
-	/* P33b: a member that gets an answer sees its batch at once, and the others soon. */
+	/* P33b: members that get an answer learn of the batch at once, the others soon. */
 	for (i = 0; i < ob->n_out; i++)
 		to |= ob->out[i].to;
 	paxos_core_send_hello(core, to & core->members, false, ob);
@@ -533,8 +534,8 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 
 /*
  * Deliver this node's messages to itself, in the same way as those of other nodes. Answers are
- * appended to the outbox, and this loop delivers them too. It ends, because each answer belongs to
- * a later phase of Paxos than its question.
+ * appended to the outbox, and this loop delivers them too. The loop ends, because each answer
+ * belongs to a later phase of Paxos than its question.
  */
 static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *ob)
 {
@@ -658,7 +659,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	paxos_step_advance(core, ob);
 	/*
 	 * Skip this after a dropped message, because it rarely makes room for submissions. But the
-	 * VALUES that announces fast decisions often begins with one that this node knows.
+	 * VALUES that announces fast decisions often begins with a decision that this node knows,
+	 * and then counts as dropped.
 	 */
 	if (ev->reason == PAXOS_REASON_OK || (core->membership.options.fast && ob->decided)) {
 		paxos_client_push(core, ob);

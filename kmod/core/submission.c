@@ -7,8 +7,8 @@
  * Client and sequence identify the second copy, and the program that applies the log skips it. P28
  *
  * A node that cannot reach the leader sends its values to a relay: a member that follows the
- * leader. The relay adds them to its own submissions. It may lose them when it restarts or
- * loses the leader, so the node keeps sending the oldest ones until they are decided.
+ * leader. The relay adds them to its own submissions. The relay may lose them when it restarts or
+ * loses the leader, so the submitting node keeps sending the oldest ones until they are decided.
  */
 #include "ballot.h"
 #include "submission.h"
@@ -108,7 +108,7 @@ static void take_out(struct paxos_core *core, struct paxos_submission **link,
  * paxos_submission_drop_relayed - drop all values that this node relays
  * @core: the group
  *
- * The members send them again, from the oldest on. Drop all, because otherwise a younger value of
+ * The members send them again, oldest first. Drop all, because otherwise a younger value of
  * a client could overtake an older one.
  *
  * Context: any, under the group's lock; O(submissions).
@@ -279,7 +279,7 @@ struct paxos_value *paxos_submission_value(struct paxos_core *core, const struct
 
 /*
  * Can this member pass messages on to the leader? The leader itself cannot be the relay, because
- * it may not receive this node's datagrams.
+ * this node's datagrams might not reach the leader.
  */
 static bool may_relay(const struct paxos_core *core, u8 node)
 {
@@ -302,8 +302,8 @@ static bool is_avoided(const struct paxos_submissions *all, u8 node)
 }
 
 /*
- * Is @node a better relay than @than? Prefer the higher ballot. But first prefer a member that is
- * not in @avoid, so that one with a false ballot cannot keep this node from the leader. P39
+ * Is @node a better relay than @than? First prefer a member that is not in @avoid, so that a member
+ * with a false ballot cannot cut this node off from the leader. Then prefer the higher ballot. P39
  */
 static bool is_better(const struct paxos_core *core, u8 node, u8 than)
 {
@@ -349,7 +349,7 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 		return PAXOS_REASON_WINDOW;
 	/*
 	 * If a program of this node has submitted the same value, that submission cannot replace
-	 * the member's, because it is dropped when the program ends.
+	 * the member's. The program's submission is dropped when the program ends.
 	 */
 	if (*submission_find(core, &value->id))
 		return PAXOS_REASON_DUPLICATE;
@@ -367,7 +367,7 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
  * @core: the group, whose leader this node follows
  * @value: the values; the caller keeps its references
  * @n: number of values
- * @taken: set to the number of values that were added, from the first on
+ * @taken: set to the number of values at the start of @value that were added
  *
  * Context: any, under the group's lock; O(values).
  * Return: PAXOS_REASON_OK, or why the other values have to wait.
@@ -392,7 +392,7 @@ enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_v
  * @ob: the outbox: returns it
  *
  * No leader accepts the damaged bytes. The owner has the right ones, and can submit the value
- * again. It may still be decided, because an earlier leader may have taken it.
+ * again. The value may still be decided, because an earlier leader may have taken it.
  *
  * Context: any, under the group's lock.
  */

@@ -24,7 +24,7 @@ static bool is_busy(const struct paxos_core *core)
 	return t->voted_at && core->now - t->voted_at < BUSY_MS;
 }
 
-/* Has the log grown by half of the longest answer since the last answers that this allowed? */
+/* Has the log grown enough for an extra answer, that is by half of the longest answer? */
 static bool has_grown(const struct paxos_core *core)
 {
 	return core->log.prefix >= core->transfer.grown + PAXOS_LEARN_MAX / 2;
@@ -89,7 +89,7 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 	if (is_near(core, msg))
 		return;
 	if (has_grown(core))
-		/* Growth of long ago allows only two answers at once. */
+		/* Saved-up growth allows only two answers in a burst. */
 		t->grown = max(t->grown, prefix - min(prefix, PAXOS_LEARN_MAX)) +
 			   DIV_ROUND_UP(instances, 2);
 	else
@@ -215,8 +215,8 @@ static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
 
 	if (msg->learn.from <= core->log.trim) {
 		/*
-		 * The answer has no values. Its trim point shows that they are trimmed, and not
-		 * that none is chosen. P6, P22
+		 * The answer has no values. Its trim point tells the member that the values are
+		 * trimmed, so the member does not conclude that none is chosen. P6, P22
 		 */
 		out = new_values(core, to, msg->learn.from, ob);
 		if (out)

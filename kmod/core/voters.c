@@ -18,10 +18,10 @@
 #define RETURN_MAX_MS	60000
 
 /*
- * While such a voter is late and does not catch up, the leader halves the number of instances that
- * may be undecided, once in PACE_MS. In this time two HELLOs arrive. After PACE_TRIES periods at
- * PACE_LEAST instances it gives up until no voter is late, because a voter with a bad link or a
- * small log may never catch up.
+ * While such a voter is late (more than a window behind) and does not catch up, the leader halves
+ * the number of instances that may be undecided. It does so every PACE_MS. In this time two HELLOs
+ * arrive. After PACE_TRIES periods at PACE_LEAST instances the leader gives up until no voter is
+ * late, because a voter with a bad link or a small log may never catch up.
  */
 #define PACE_MS		(2 * PAXOS_HELLO_MS)
 #define PACE_LEAST	8
@@ -64,8 +64,8 @@ static bool is_late(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Will a quorum of the voters be up after the change? Otherwise it would stop the group. A new
- * voter counts as up, because why_no_voter() has checked it.
+ * Will a quorum of the voters be up after the change? Otherwise the change would stop the group. A
+ * new voter counts as up, because why_no_voter() has checked it.
  */
 static bool keeps_quorum(const struct paxos_core *core, const struct paxos_options *options,
 			 u8 node)
@@ -122,7 +122,7 @@ static void write_seat(struct paxos_value *value, u32 i, u8 node, const struct p
 			  (const u8 *)&seat, sizeof(seat));
 }
 
-/* Get the address that a change names for a node. @moved is the node that it moves, 0 = none. */
+/* Get the address that a change names for a node. @moved is the node that moves, 0 = none. */
 static const struct paxos_place *place_of(const struct paxos_core *core, u8 node, u8 moved)
 {
 	if (node != core->config.node)
@@ -210,8 +210,8 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 {
 	const u8 node = ev->change.node, role = ev->change.role;
 	/*
-	 * A mere move needs no check of the node. But the change also gives a voter that lost its
-	 * state its vote back, so check that one like a new voter.
+	 * A mere move needs no check of the node. But if this voter has lost its state, the change
+	 * also gives it its vote back, so check it like a new voter.
 	 */
 	const bool moves = node == core->config.node && core->moves_at &&
 			   (role == PAXOS_ROLE_LEARNER ||

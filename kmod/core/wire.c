@@ -261,7 +261,8 @@ static void decode_prepare(struct reader *r, struct paxos_msg *m)
 }
 
 /*
- * Flags that the entries of a message may have and must have. With @nowhere they have no instance.
+ * Flags that the entries of a message may have and must have. With @nowhere, the entries have no
+ * instance.
  */
 struct entry_rule {
 	u8 may;
@@ -505,7 +506,7 @@ static void decode_accepted(struct reader *r, struct paxos_msg *m)
 	decode_votes(r, m, first, p->w.flags);
 	/*
 	 * Votes that form a run must have the flag, so that each message has only one encoding.
-	 * With the flag, they were decoded as a run, so only their number can be wrong.
+	 * With the flag, they were decoded as a run, so only their count can be wrong.
 	 */
 	if (r->reason == PAXOS_REASON_OK)
 		reader_check(r, p->w.flags ? n > 1 : !is_run(m));

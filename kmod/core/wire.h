@@ -60,7 +60,7 @@ struct paxos_header {
  * @voters: the voters, bit node - 1 for each
  * @window: instances that may be open above the decided prefix
  * @window_bytes: most bytes that the values of all open instances may have together
- * @alpha: a membership is in force from this many instances after the one that decided it
+ * @alpha: a membership takes effect this many instances after the instance that decided it
  * @quorum: sizes of the quorums
  * @fast: leaders open fast rounds
  */
@@ -156,7 +156,7 @@ struct paxos_jump {
 
 /**
  * struct paxos_descent - what a group has from the groups that it was recovered from
- * @origin: identity of the first of them, or of the group itself; key of all value digests
+ * @origin: identity of the first of those groups, or of the group itself; key of all value digests
  * @jumps: how often the group was recovered
  * @jump: the jumps by rising instance
  */

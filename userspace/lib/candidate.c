@@ -93,7 +93,10 @@ static void candidate_step(struct paxosnl_candidate *c,
 
 	election_step(&c->machine, nl_now(), event, &out);
 	for (i = 0; i < out.count; i++) {
-		/* Drop actions without room. The state machine recovers as from a lost event. */
+		/*
+		 * Drop actions that do not fit. The state machine recovers as it does from a lost
+		 * event.
+		 */
 		if (c->end - c->begin == CANDIDATE_ACTIONS)
 			break;
 		c->actions[c->end++ % CANDIDATE_ACTIONS] = out.actions[i];
@@ -156,7 +159,7 @@ static int candidate_get_group(struct paxosnl_candidate *c)
 	return 0;
 }
 
-/* Get the group last, because with this event the candidate begins. */
+/* Get the group last, because this event starts the candidate. */
 static int candidate_get_state(struct paxosnl_candidate *c)
 {
 	struct paxosnl_leader leader;

@@ -39,7 +39,7 @@ size_t claim_encode(const struct claim *c, enum claim_verb verb, uint64_t mark, 
 	return sizeof(head) + head.name + head.value;
 }
 
-/* Read an entry. Its mark goes to the stamp of @c. Returns 0 if the entry is invalid. */
+/* Read an entry. Store the entry's mark in @c->stamp. Returns 0 if the entry is invalid. */
 enum claim_verb claim_decode(struct claim *c, const void *bytes, size_t length)
 {
 	const char *text = bytes;
@@ -96,7 +96,7 @@ struct claim *claims_find(const struct claims *all, const struct claim *like)
 	return c;
 }
 
-/* Append a copy of a claim to its queue. @token is its token if the queue was empty. */
+/* Append a copy of a claim to its queue. If the queue was empty, the copy gets @token. */
 static int claims_add(struct claims *all, const struct claim *like, uint64_t token)
 {
 	struct claim *c = malloc(sizeof(*c)), **link;
@@ -143,7 +143,7 @@ int claims_apply(struct claims *all, const struct paxosnl_entry *entry)
 	struct claim request, *c;
 	const enum claim_verb verb = claim_decode(&request, entry->value, entry->length);
 
-	/* An invalid entry is no error, because all nodes would stop at it. */
+	/* Ignore an invalid entry, because an error would stop all nodes at it. */
 	if (!verb)
 		return 0;
 	c = claims_find(all, &request);
@@ -157,7 +157,9 @@ int claims_apply(struct claims *all, const struct paxosnl_entry *entry)
 		c->stamp = MAX(c->stamp, request.stamp);
 		c->due = 0;
 	} else if (verb == CLAIM_RELEASE || request.stamp == c->shown.renewed) {
-		/* An expiry has no effect if its author missed a renewal. */
+		/*
+		 * An expiry has no effect if the claim has a renewal that the expirer had not seen.
+		 */
 		claims_remove(all, c, entry->instance);
 	}
 	return 0;

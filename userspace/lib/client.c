@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A session at its client. The kernel reports where a value is decided. Nodes apply it there only
- * if its session is open, so the client must find that out, too. P28
+ * A session at its client. The kernel reports where a value is decided. Nodes apply the value only
+ * if its session is open, so the client must check the session, too. P28
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -12,7 +12,7 @@
 #include "nl.h"
 #include "snapshot.h"
 
-/* No helper ends a session that was used this recently, in microseconds. */
+/* No helper ends a session that was used within this many microseconds. */
 #define SESSION_FRESH	1000000
 
 /**

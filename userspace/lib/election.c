@@ -15,11 +15,11 @@
  *
  * PREPARING: phase 1 of Paxos. The candidate gets a new ballot, prepares it for all
  * instances that may be open, and merges the promises by the value rule (P13). When a
- * quorum has promised, it asks the kernel for a grant: from then on the kernel proposes new
+ * quorum has promised, it asks the kernel for a grant: after that the kernel proposes new
  * values with this ballot, at instances above all reported votes. Now this node leads.
  *
  * FINISHING: phase 2 for the instances below the grant that are still open, many at once.
- * The candidate proposes the reported value with the highest ballot, or a no-op if no voter
+ * The candidate proposes the reported value that has the highest ballot, or a no-op if no voter
  * of the quorum reported a vote for the instance.
  *
  * LEADING: the kernel proposes new values. The candidate renews the grant.
@@ -52,12 +52,12 @@
 
 /*
  * The random part of a back-off is at most four election timeouts. If another candidate outbid this
- * one after a phase 1 of more than a timeout, it is at most four times as long as that phase, up to
- * BACK_OFF_MAX. So candidates on slow disks and links rarely outbid each other.
+ * one after a phase 1 of more than a timeout, the random part is at most four times as long as that
+ * phase, up to BACK_OFF_MAX. So candidates on slow disks and links rarely outbid each other.
  */
 #define BACK_OFF_MAX	(2000 * MS)
 
-/* A longer write to the journal was probably a single stall, so it counts as this long. */
+/* Cap for the journal's write time, because a longer write was probably a single stall. */
 #define WRITE_MAX	(1000 * MS)
 
 /* Shortest time limit for phase 1, for groups with very short election timeouts. */
@@ -295,8 +295,8 @@ static void election_restart(struct election *e, uint64_t now,
 }
 
 /*
- * Is another candidate in phase 1, and did it ask this node for a page of its promise
- * lately? It will soon lead, unless a higher ballot makes it begin again.
+ * Is another candidate in phase 1, and did it lately fetch a page of this node's promise? That
+ * candidate will soon lead, unless a higher ballot makes it begin again.
  */
 static bool election_other_progresses(const struct election *e)
 {
@@ -369,8 +369,8 @@ static void election_handle_member(struct election *e, uint64_t now,
 	if (e->phase != ELECTION_ASKING)
 		return;
 	/*
-	 * The member has lost its leader since its last answer, and this answer is too old
-	 * to count. Ask again soon.
+	 * The member follows no leader now, but its last answer is too old to count. Ask again
+	 * soon.
 	 */
 	if (peer->voter && !peer->follows && !election_answered_lately(e, now, peer) &&
 	    e->ask_at > now + e->group.timeout_min / 2) {
@@ -390,8 +390,8 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		if (ballot)
 			break;
 		/*
-		 * Forget the lost elections if the leader led for long. If it ended soon,
-		 * it probably could not complete the open instances either.
+		 * Forget the lost elections if the leader led for long. If its lead ended early,
+		 * that leader probably could not complete the open instances either.
 		 */
 		if (now - e->since >= 2 * election_finish_max(e))
 			e->losses = 0;
@@ -404,8 +404,9 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		break;
 	case ELECTION_PREPARING:
 		/*
-		 * Give way to a leader with a higher ballot. If its ballot is lower, the
-		 * promises for this election already stop it, so go on with the election.
+		 * Give way to a leader with a higher ballot. A leader with a lower ballot is
+		 * stopped by the promises for this election, so in that case go on with the
+		 * election.
 		 */
 		if (ballot && ballot > e->ballot) {
 			election_drop_ballot(e, out);
@@ -547,7 +548,7 @@ static void election_request_grant(struct election *e, struct election_outbox *o
 
 /*
  * Read a promise of an ignored voter. The value rule (P13) does not need its votes, because
- * the other voters are a quorum. But the grant must begin above all votes, also above these.
+ * the other voters are a quorum. But the grant must begin above all votes, including this voter's.
  */
 static bool election_skip_votes(struct election *e, const struct paxosnl_promise *promise)
 {
@@ -766,9 +767,9 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 	switch (e->phase) {
 	case ELECTION_PREPARING:
 		/*
-		 * The kernel refuses the grant because it knows of a vote above it. The
-		 * page with this vote is on the way to this process, or was lost and will
-		 * be fetched again.
+		 * The kernel refuses the grant because it knows of a vote at or above the grant's
+		 * first instance. The page with this vote is on the way to this process, or was
+		 * lost and will be fetched again.
 		 */
 		if (e->tries && (error == -EINVAL || e->tries < GRANT_TRIES))
 			e->wake = min_u64(now + (MS << min_u64(e->tries - 1, GRANT_DOUBLES)),
@@ -981,7 +982,7 @@ void election_step(struct election *e, uint64_t now,
 	case ELECTION_TIMER:
 		break;
 	}
-	/* Check the timers after other events too, because these may come without a pause. */
+	/* Check the timers after other events too, because events may come without a pause. */
 	if (!out->count)
 		election_handle_timer(e, now, out);
 }

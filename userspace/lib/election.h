@@ -135,7 +135,7 @@ struct election_event {
  * @ELECTION_DROP: give the ballot back
  * @ELECTION_GET: get a ballot above the given one
  * @ELECTION_PREPARE: prepare the ballot for @instance and all later ones (phase 1)
- * @ELECTION_GRANT: let the kernel lead by the ballot, with new values from @instance on
+ * @ELECTION_GRANT: let the kernel lead with the ballot; new values start at @instance
  * @ELECTION_NO_OP: ask the voters to accept a no-op at @instance (phase 2)
  * @ELECTION_ADOPT: ask the voters to accept a value that a promise reported (phase 2)
  * @ELECTION_RENEW: renew the grant

@@ -306,7 +306,7 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 /*
  * After the kernel has dropped an event it drops all further ones until the queue is empty,
  * and it reports that only once. So the caller gets -ENOBUFS after all events that are
- * left. The state that it reads from the kernel then is newer than any lost event.
+ * left. Any state that the caller reads from the kernel afterwards is newer than the lost events.
  */
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data)

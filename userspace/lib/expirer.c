@@ -9,7 +9,7 @@
 #include "expirer.h"
 #include "nl.h"
 
-/* This clock may be so many percent faster than the owner's. */
+/* Percentage by which this clock may run faster than the owner's. */
 #define DRIFT		10
 
 /* In microseconds. It is safe to look late, because that only delays an expiry. */

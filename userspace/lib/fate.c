@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fates: the snapshot and the log of this node show whether a value is applied. That it never will
- * be is only certain after an entry has closed its session. P28
+ * Fates: the snapshot and the log of this node show whether a value is applied. A value that is not
+ * applied yet may still be applied until an entry closes its session. P28
  */
 #include <errno.h>
 

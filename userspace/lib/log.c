@@ -252,7 +252,7 @@ static void log_step_barriers(struct paxosnl_log *log)
 	}
 }
 
-/* Their events may have been lost. */
+/* Begin the waiting barriers again, because their events may have been lost. */
 static void log_repeat_barriers(struct paxosnl_log *log)
 {
 	struct log_barrier *b;

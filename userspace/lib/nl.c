@@ -321,8 +321,8 @@ void nl_events_keep(struct paxosnl *nl, int length)
 }
 
 /*
- * Keep the events of the rest of a datagram, before all events that are kept already,
- * because they arrived first.
+ * Keep the remaining events of a datagram. They arrived before the events that are kept already, so
+ * put them in front.
  */
 void nl_events_keep_first(struct paxosnl *nl, const struct nlmsghdr *nlh,
 			  int length)
@@ -549,8 +549,8 @@ static int nl_connect(struct mnl_socket *socket)
 /*
  * Bind to a random port number, because the kernel identifies the owner of a ballot by it.
  * The default is the process id, which is not unique: processes in two PID namespaces may
- * have the same one, and a new process may get the id of an old one before the kernel has
- * dropped the ballots of that one.
+ * have the same one, and a new process may get the id of an old one before the kernel has dropped
+ * the old process's ballots.
  */
 static int nl_bind(struct mnl_socket *socket)
 {

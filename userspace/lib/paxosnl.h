@@ -43,9 +43,10 @@ extern "C" {
  * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN. The voters of
  * the group must run "paxosctl leader run".
  *
- * The handle works only inside paxosnl_log_run() and inside the functions that block. There it
- * sends values, renews locks and calls callbacks. A callback must not call these functions, nor
- * paxosnl_log_save() or paxosnl_log_claims(): they fail with EDEADLK. It must not close the handle.
+ * The handle works only inside paxosnl_log_run() and inside the functions that block. During those
+ * calls it sends values, renews locks and calls callbacks. A callback must not call any of those
+ * functions, nor paxosnl_log_save() or paxosnl_log_claims(): they fail with EDEADLK. A callback
+ * must not close the handle either.
  */
 
 /**
@@ -76,8 +77,8 @@ struct paxosnl_log;
 
 /**
  * paxosnl_log_open - open a group in the network namespace of the calling thread
- * @logp: set to the handle, also after an error; pass it to paxosnl_log_error() and close it then.
- *	It is NULL if there is no memory, and both functions accept that.
+ * @logp: set to the handle, even after an error: in that case pass it to paxosnl_log_error() and
+ *	close it. It is NULL if there is no memory, and both functions accept that.
  * @group: name of the group
  *
  * Return: PAXOSNL_OK; PAXOSNL_REFUSED if there is no such group; or PAXOSNL_FAILED.
@@ -88,8 +89,8 @@ enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *grou
  * paxosnl_log_close - close a handle and its locks
  * @log: the handle, or NULL
  *
- * Blocks until the locks are released, for the handle's timeout at most. Values without a result
- * get none, and may or may not be applied. So call paxosnl_log_flush() first.
+ * Blocks until the locks are released, for the handle's timeout at most. Values that are still in
+ * flight get no result, and may or may not be applied. So call paxosnl_log_flush() first.
  */
 void paxosnl_log_close(struct paxosnl_log *log);
 
@@ -104,9 +105,9 @@ const char *paxosnl_log_error(const struct paxosnl_log *log);
 /**
  * paxosnl_log_set_timeout - set how long later calls wait for the group
  * @log: the handle
- * @timeout: time for each value or barrier in ms; 10,000 at first
+ * @timeout: time for each value or barrier in ms; the default is 10,000
  *
- * A value gets no result before the values that were submitted earlier have theirs.
+ * A value gets its result only after all values that were submitted earlier.
  */
 void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
 
@@ -120,9 +121,9 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  *
  * Return: PAXOSNL_OK, also if nothing happened. After an error of the disk, such as ENOSPC, the
  * application goes on and saves later. ENOENT means that the group is gone, perhaps for a restart.
- * Close the handle and empty the application's state after these: ECANCELED if one of its functions
- * failed; EBADMSG if the snapshot was damaged; ESTALE if another group has the name now; ERANGE if
- * values were trimmed before an application without a state got them.
+ * After the following errors, close the handle and empty the application's state: ECANCELED if a
+ * function of the application failed; EBADMSG if the snapshot was damaged; ESTALE if another group
+ * has the name now; ERANGE if values were trimmed before an application without a state got them.
  */
 enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeout);
 
@@ -141,8 +142,8 @@ int paxosnl_log_fd(struct paxosnl_log *log);
  * Appending values
  *
  * All nodes apply the values of a handle once, and in the order of the calls, even if the leader
- * changes. If a value does not get PAXOSNL_OK, neither does any value that is in flight behind it.
- * Each of these can only be applied if those before it are.
+ * changes. If a value does not get PAXOSNL_OK, neither does any later value that is in flight. Such
+ * a later value can be applied only if all values before it are applied.
  */
 
 /**
@@ -171,11 +172,11 @@ typedef void (*paxosnl_done_cb)(const struct paxosnl_receipt *receipt, void *dat
  * @log: the handle
  * @topic: its topic, NULL = none
  * @value: its bytes
- * @length: number of bytes, at most PAXOS_VALUE_MAX; with a topic, strlen(@topic) + 1 less
+ * @length: number of bytes, at most PAXOS_VALUE_MAX; a topic takes strlen(@topic) + 1 of them
  * @receipt: set to the result, or NULL
  *
- * The application of this handle may get the value only after this call. paxosnl_log_sync() waits
- * for that.
+ * When this call returns, the handle's application (see paxosnl_log_follow()) may not have the
+ * value yet. paxosnl_log_sync() waits until it does.
  *
  * Return: the status of the receipt.
  */
@@ -229,7 +230,7 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
  * Following the log
  *
  * An application gets each value once, in the same order on all nodes. If it builds a state from
- * them, the handle saves that state before the log is full, and loads it in place of trimmed
+ * the values, the handle saves that state before the log is full, and loads it in place of trimmed
  * values. Set "trim after-snapshot" for such a group.
  */
 
@@ -299,9 +300,9 @@ struct paxosnl_application {
  * @app: the application, which is copied
  * @data: passed to the functions of @app
  *
- * The handle calls them whenever it runs. If @app has a function to save, the handle saves a
- * snapshot after the first entries, and whenever the entries since the last one fill a quarter of
- * the log.
+ * The handle calls the functions of @app whenever it runs. If @app has a function to save, the
+ * handle saves a snapshot after the first entries, and whenever the entries since the last snapshot
+ * fill a quarter of the log.
  *
  * Return: PAXOSNL_OK, or an error; then nothing has changed.
  */
@@ -330,8 +331,8 @@ const char *paxosnl_log_stalled(const struct paxosnl_log *log);
  * paxosnl_log_sync - block until the application has the latest state
  * @log: the handle
  *
- * Afterwards the application has every value that any program at any node had seen, or had got
- * PAXOSNL_OK for, before the call. So a read of its state is linearizable.
+ * Afterwards the application has every value that was seen, or reported with PAXOSNL_OK, at any
+ * node before the call. So a read of the application's state is linearizable.
  *
  * Return: PAXOSNL_OK; PAXOSNL_NOT_KNOWN if no leader has answered in time; or an error of
  * paxosnl_log_run().
@@ -360,11 +361,13 @@ enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log);
  * Locks and elections
  *
  * A lock has a queue of claims, and the first one holds it. The handle renews each claim after a
- * quarter of its time to live, but only while it runs. A claim that is not renewed expires. An
- * election is a lock whose claims have a value. Locks and elections with equal names are unrelated.
+ * quarter of the claim's time to live, but only while the handle runs. A claim that is not renewed
+ * expires. An election is a lock whose claims have a value. Locks and elections with equal names
+ * are unrelated.
  *
- * A process can be paused right after it has checked its lock. So pass the token to the resource
- * with each request, and let the resource refuse tokens below the highest one that it has seen.
+ * A process can be paused right after it has checked its lock. So pass the fencing token (see
+ * paxosnl_lock_token()) to the resource with each request, and let the resource refuse tokens below
+ * the highest one that it has seen.
  */
 
 struct paxosnl_lock;
@@ -412,7 +415,7 @@ enum paxosnl_status paxosnl_lock_try(struct paxosnl_log *log, const char *name, 
 				     struct paxosnl_lock **lockp);
 
 /**
- * paxosnl_election_open - stand in an election, without waiting
+ * paxosnl_election_open - enter an election, without waiting
  * @log: the handle
  * @name: name of the election
  * @value: text for other programs, such as an address, of at most PAXOSNL_NAME_MAX bytes; or NULL
@@ -451,7 +454,8 @@ enum paxosnl_lock_state paxosnl_lock_state(struct paxosnl_lock *lock);
  * paxosnl_lock_token - get the fencing token of a claim
  * @lock: the claim
  *
- * Return: the instance where it got the lock, 0 = it has not. Each later holder has a higher token.
+ * Return: the instance where the claim got the lock, 0 = it has not got it. Each later holder has a
+ * higher token.
  */
 uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock);
 
@@ -475,7 +479,7 @@ void paxosnl_lock_close(struct paxosnl_lock *lock);
 
 /**
  * struct paxosnl_claim - a place in the queue of a lock or an election
- * @election: it stands in an election
+ * @election: the claim is for an election, not for a lock
  * @name: name of the lock or the election
  * @value: in an election, the text of the candidate
  * @node: node of its owner
@@ -504,7 +508,8 @@ typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
  * @data: passed to @cb
  *
  * Call paxosnl_log_sync() first to get the latest claims. To watch them, call this function after
- * each paxosnl_log_run(), which from now on returns when they may have changed.
+ * each paxosnl_log_run(). Once this function was called, paxosnl_log_run() also returns when the
+ * claims may have changed.
  *
  * Return: PAXOSNL_OK; PAXOSNL_FAILED with ENODATA while the node waits for its group or for a
  * snapshot; or another error.
@@ -562,7 +567,7 @@ int paxosnl_open(struct paxosnl **nlp);
  * @nl: the handle, or NULL
  *
  * The kernel drops the ballots and barriers of the handle, and stops submitting its values.
- * A value that it sent before may still be decided.
+ * A value that the kernel has already sent may still be decided.
  */
 void paxosnl_close(struct paxosnl *nl);
 
@@ -643,7 +648,7 @@ int paxosnl_entry_dump(struct paxosnl *nl, const char *group, uint64_t from,
 /*
  * Barriers: linearizable reads
  *
- * A read of the log is linearizable if it comes after a barrier: it then has every value
+ * A read of the log is linearizable if it comes after a barrier. Such a read sees every value
  * whose decision any node reported before the barrier began.
  */
 
@@ -655,7 +660,8 @@ int paxosnl_entry_dump(struct paxosnl *nl, const char *group, uint64_t from,
  * @instance: set to the barrier's instance: every value that any node reported as decided
  *	before the call is at or below it, and this node has decided all instances up to it
  *
- * Blocks until then. Events that arrive meanwhile are kept for paxosnl_event_read().
+ * Blocks until the barrier is reached. Events that arrive meanwhile are kept for
+ * paxosnl_event_read().
  *
  * Return: 0; -ETIME if no leader confirmed the barrier in time; -EINTR if a signal came;
  * -EAGAIN if too many barriers wait at this node; or another negative errno.
@@ -681,9 +687,9 @@ struct paxosnl_barrier {
  * @group: name of the group
  * @cookie: a new random number that names the barrier
  *
- * PAXOS_CMD_BARRIER_NTF with @cookie says that the barrier was reached. It does not come
- * while no leader confirms the barrier. A cookie must not be used twice, not even by
- * another process, because an event of the first barrier could end the second too early.
+ * PAXOS_CMD_BARRIER_NTF with @cookie says that the barrier was reached. This event does not come
+ * while no leader confirms the barrier. A cookie must not be used twice, not even by another
+ * process, because an event of the first barrier could end the second too early.
  *
  * Return: 0; -EAGAIN if too many barriers wait at this node; or another negative errno.
  */
@@ -691,12 +697,12 @@ int paxosnl_barrier_begin(struct paxosnl *nl, const char *group,
 			  uint64_t cookie);
 
 /**
- * paxosnl_barrier_del - give a barrier up
+ * paxosnl_barrier_del - cancel a barrier
  * @nl: the handle
  * @group: name of the group
  * @cookie: the cookie of paxosnl_barrier_begin()
  *
- * The event may have arrived before, and is then still read.
+ * If the barrier's event has already arrived, paxosnl_event_read() still delivers it.
  *
  * Return: 0 or a negative errno.
  */
@@ -706,10 +712,10 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie);
  * Proposing one value at a time
  *
  * A proposer has a socket of its own and the state of one session: a random client id, and
- * the sequence of the last value. It numbers its values as
- * paxosnl_sessions_feed() expects it. When the outcome of a value is unknown, the proposer
- * begins another session with another client id. In the old session, later values would be
- * skipped if the unknown value is never chosen.
+ * the sequence of the last value. The proposer numbers its values as paxosnl_sessions_feed()
+ * expects. When the outcome of a value is unknown, the proposer begins another session with another
+ * client id. In the old session, later values would be skipped if the unknown value is never
+ * chosen.
  *
  *	struct paxosnl_outcome outcome;
  *	struct paxosnl_proposer *p;
@@ -767,8 +773,9 @@ struct paxosnl_session {
  * @PAXOSNL_CHOSEN: the value is chosen
  * @PAXOSNL_OTHER: another value is chosen at the requested instance, and this one is not in
  *	the log
- * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be: no voter was asked to
- *	accept it, or only at instances where another value is chosen, or its session had ended
+ * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be: no voter was asked to accept
+ *	it, or voters were asked only at instances where another value is chosen, or its session had
+ *	ended
  * @PAXOSNL_UNKNOWN: voters were asked to accept the value, and it may be chosen now or
  *	later
  */
@@ -844,8 +851,8 @@ bool paxosnl_proposer_refused(const struct paxosnl_proposer *p);
  * @stopped: returns true when the program has to end, for example because a signal handler
  *	set a flag; NULL = never
  *
- * The proposer calls @stopped after each signal and at least twice a second. A value that
- * it is working on then has the outcome PAXOSNL_NOT_PROPOSED or PAXOSNL_UNKNOWN, as after a
+ * The proposer calls @stopped after each signal and at least twice a second. If @stopped returns
+ * true, the value in progress gets the outcome PAXOSNL_NOT_PROPOSED or PAXOSNL_UNKNOWN, as after a
  * timeout.
  */
 void paxosnl_proposer_stop_when(struct paxosnl_proposer *p, bool (*stopped)(void));
@@ -881,8 +888,8 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
- * Blocks until the outcome is known or the time is up. If a node leads the group, this call
- * ends its lead, because it uses a higher ballot.
+ * Blocks until the outcome is known or the time is up. If a node leads the group, this call ends
+ * its lead, because the proposer uses a higher ballot.
  *
  * A value with an @instance gets a session of its own, because later values of the proposer
  * may be chosen at lower instances.
@@ -920,8 +927,8 @@ int paxosnl_propose_again(struct paxosnl_proposer *p, uint64_t client,
  * paxosnl_propose_close - close a session, so that no further value of it is applied
  * @p: any proposer of the group, also one of another process or node
  * @client: client id of the session
- * @sequence: sequence of the value whose outcome is unknown; several processes that close
- *	the session because of this value then propose the same entry
+ * @sequence: sequence of the value whose outcome is unknown; it lets all processes that close the
+ *	session because of this value propose the same entry
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
@@ -940,12 +947,12 @@ int paxosnl_propose_close(struct paxosnl_proposer *p, uint64_t client,
 /**
  * paxosnl_proposer_yield - let Basic Paxos give up as soon as the group has a leader
  * @p: the proposer
- * @yields: whether it gives up; false at first
+ * @yields: whether Basic Paxos gives up; the default is false
  *
  * Applies to the functions that run Basic Paxos. When a leader appears, they return with
- * @led set in the outcome. Submit the value through the leader then, with the client and
- * sequence of the outcome: it may be in the log already, and both entries together are
- * applied once.
+ * @led set in the outcome. In that case submit the value through the leader, with the client and
+ * sequence of the outcome. The value may be in the log already, but only one of the two entries is
+ * applied.
  */
 void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
 
@@ -1050,9 +1057,9 @@ uint64_t paxosnl_sessions_next(const struct paxosnl_sessions *t);
  * @entry: the entry, from paxosnl_entry_dump()
  * @delivery: set to whether to apply the entry
  *
- * Pass every entry of the log, in order, from instance 1 or from paxosnl_sessions_load() on.
- * Otherwise the table cannot tell a repeated value from a new one. A call that fails changes
- * nothing.
+ * Pass every entry of the log, in order, starting at instance 1 or where paxosnl_sessions_load()
+ * left the table. Otherwise the table cannot tell a repeated value from a new one. A call that
+ * fails changes nothing.
  *
  * Return: 0; -EINVAL if this is not the next entry; -EPROTONOSUPPORT if the library does
  * not know the entry's kind; or -ENOMEM.
@@ -1078,8 +1085,8 @@ int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,
  * @group: name of the group
  * @t: the table, whose next instance is trimmed
  *
- * Return: 0; -ENODATA if no snapshot covers the trimmed instances; -EBADMSG if it is damaged; or
- * another negative errno. The text is in paxosnl_error().
+ * Return: 0; -ENODATA if no snapshot covers the trimmed instances; -EBADMSG if the snapshot is
+ * damaged; or another negative errno. The text is in paxosnl_error().
  */
 int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t);
 
@@ -1088,7 +1095,8 @@ int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_
  * @nl: the handle
  * @group: name of the group
  * @timeout: longest wait in ms while this node needs a snapshot
- * @s: zeroed, or the present session if all its values are applied; replaced if that may end soon
+ * @s: zeroed, or the present session if all its values are applied; replaced by a new session if it
+ *	may expire soon
  *
  * Call it before the first value, and again whenever no value is in flight. The next value gets the
  * client @s->client and the sequence @s->applied + 1. For each value that is applied, set
@@ -1117,7 +1125,8 @@ bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
  * paxosnl_session_read - find out from the snapshot and the log which values are applied
  * @nl: the handle
  * @group: name of the group
- * @s: the session, or zeroed apart from its client; updated up to the decided prefix or to its end
+ * @s: the session, or zeroed apart from its client; updated up to the decided prefix or to the end
+ *	of the session
  * @sequence: sequence of the first value in question
  * @cb: called for each entry of the client that is not trimmed, or NULL; a return value other than
  *	0 ends the reading
@@ -1227,9 +1236,9 @@ const char *paxosnl_channel_error(const struct paxosnl_channel *ch);
  * A submitter keeps the state of one session at its client. It does no I/O. The caller
  * submits each value that paxosnl_submitter_next() names, and reports each completion.
  *
- * A value that is chosen is not always applied: if the value before it is lost, or is
- * chosen later, all nodes skip it. The submitter notices this from the completions, and
- * names the value again once the values before it are applied.
+ * A value that is chosen is not always applied: if the value before it is lost, or is chosen later,
+ * all nodes skip the chosen value. The submitter notices this from the completions, and names the
+ * value again once the values before it are applied.
  */
 
 struct paxosnl_submitter;
@@ -1252,7 +1261,7 @@ int paxosnl_submitter_open(struct paxosnl_submitter **sp, unsigned int window);
  *
  * The values up to @applied count as applied from now on. Begin a new session instead unless it is
  * certain that @applied is applied, and that values submitted before with higher sequences
- * are the same that the caller submits now.
+ * are the same as those that the caller submits now.
  */
 void paxosnl_submitter_resume(struct paxosnl_submitter *s, uint64_t applied);
 
@@ -1280,8 +1289,8 @@ int paxosnl_submitter_add(struct paxosnl_submitter *s, uint64_t *sequence);
  * @s: the submitter
  *
  * The value counts as submitted from now on. While a value that was skipped waits for the
- * values before it, the submitter names no value after it, because nodes would skip that
- * one too.
+ * values before it, the submitter names no value after it, because nodes would skip the later value
+ * too.
  *
  * Return: the sequence, 0 = none now.
  */
@@ -1301,9 +1310,8 @@ void paxosnl_submitter_returned(struct paxosnl_submitter *s, uint64_t sequence);
  * For use after a timeout, a change of the leader, or a loss of completions. The log may
  * then hold a value twice, and it is applied once.
  *
- * Afterwards the submitter accepts completions from the last applied value on. A caller
- * that lost completions therefore reads the log from there, and reports each entry of the
- * client.
+ * Afterwards the submitter accepts completions that follow the last applied value. A caller that
+ * lost completions therefore reads the log after that value, and reports each entry of the client.
  */
 void paxosnl_submitter_again(struct paxosnl_submitter *s);
 
@@ -1320,7 +1328,8 @@ void paxosnl_submitter_again(struct paxosnl_submitter *s);
  * further value is applied.
  *
  * If completions of values are lost, the submitter submits these values again, which does
- * no harm. It does not notice that the session has ended: ask paxosnl_session_is_open().
+ * no harm. But the submitter may not notice that the session has ended, so ask
+ * paxosnl_session_is_open().
  *
  * Return: 0; -EINVAL if @instance is not above that of the entry before; -EPROTONOSUPPORT
  * for another kind; -EBADMSG for a sequence that the submitter never gave out, which means
@@ -1387,8 +1396,8 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
  *
  * With @request the function does not wait for a reply, and a refusal is an event of type
  * PAXOS_CMD_SUBMIT. The event is in the socket when the function returns. Read it with a
- * timeout of 0 before you submit the client's next values, because these are not applied if
- * the refused ones are missing.
+ * timeout of 0 before you submit the client's next values, because those are not applied if the
+ * refused values are missing.
  *
  * Return: 0; -EAGAIN if too many values are under way, so wait until some are decided;
  * -EMSGSIZE if the values are too long; or another negative errno.
@@ -1430,8 +1439,8 @@ int paxosnl_submit_expire(struct paxosnl *nl, const char *group, uint64_t client
 /*
  * Groups
  *
- * To set up a group, call paxosnl_group_new() and, for each other node,
- * paxosnl_member_new() on all nodes. Then call paxosnl_group_init() on one voter.
+ * To set up a group, call paxosnl_group_new() on every node, followed by paxosnl_member_new() for
+ * each other node. Then call paxosnl_group_init() on one voter.
  */
 
 /**
@@ -1488,8 +1497,7 @@ struct paxosnl_address {
  * @incarnation: 128 random bits that name this node's state, which is lost with its memory
  * @membership: instance that decided the membership in force, 0 = the first membership
  * @next_membership: instance that decided a membership which is not in force yet, 0 = none
- * @manual_return: if this node loses its state, the leader does not give it its vote back by
- *	itself
+ * @manual_return: if this node loses its state, the leader does not restore its vote automatically
  * @moving: this node gets another address, and the members do not know it yet
  * @prefix: decided prefix: this node has decided all instances up to this one
  * @trim: trim point: this node has deleted all instances up to this one
@@ -1508,7 +1516,7 @@ struct paxosnl_address {
  * @needs_snapshot: all members that answer have trimmed the instance after @prefix
  * @closed: no entry above this instance, up to @prefix, closes a session
  * @locked: no entry above this instance, up to @prefix, is a request for a lock
- * @horizon: no session has expired that was used at this instance or later
+ * @horizon: sessions that were used at this instance or later have not expired
  * @why: reason why this node may not propose, NULL = it may
  *
  * paxosnl_group_new() reads the fields up to @timeout_max, and 0 means the kernel's
@@ -1608,9 +1616,9 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group);
  * @nl: the handle
  * @group: name and new settings, see struct paxosnl_group
  *
- * A new local address must be the only change. If the group is @moving afterwards, submit it to the
- * log by paxosnl_member_role(), with this node and its present role. The node uses the address
- * once all members that are up know it.
+ * A new local address must be the only change. If the group is @moving afterwards, submit the
+ * address to the log by paxosnl_member_role(), with this node and its present role. The node uses
+ * the address once all members that are up know it.
  *
  * Return: 0 or a negative errno.
  */
@@ -1622,7 +1630,8 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * @name: name of the group
  * @fast: the new option
  *
- * This submits a change of the membership, like paxosnl_member_role(). It holds for all nodes.
+ * This submits a change of the membership, like paxosnl_member_role(). The option applies to all
+ * nodes.
  *
  * Return: 0, -EEXIST if the option has this value already, -EBUSY if there is no leader or another
  * change is under way, or another negative errno.
@@ -1673,10 +1682,10 @@ int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix
  * @to: last instance to delete
  * @force: delete although too few members are known to have decided these instances
  *
- * Save a snapshot first. Without one, no program can start to apply each value once, and no late
- * node can join.
+ * Save a snapshot first. Without one, a program that starts later cannot apply each value once, and
+ * a late node cannot join.
  *
- * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if too few members have it and
+ * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if too few members have decided @to and
  * @force is false; or another negative errno.
  */
 int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
@@ -1932,8 +1941,8 @@ int paxosnl_leader_ask(struct paxosnl *nl, const char *group);
  * Candidates
  *
  * A node leads a group only while a process on it runs a candidate for that group. The
- * candidate notices when the group has no leader, gets a ballot prepared, and lets the
- * kernel lead by it.
+ * candidate notices when the group has no leader, gets a ballot prepared, and lets the kernel lead
+ * with that ballot.
  */
 
 /* The highest priority of a candidate. */
@@ -2006,7 +2015,7 @@ int paxosnl_candidate_open(struct paxosnl_candidate **cp, const char *group,
 			   unsigned int priority);
 
 /**
- * paxosnl_candidate_close - close a candidate, and resign if this node leads by it
+ * paxosnl_candidate_close - close a candidate, and resign if it made this node the leader
  * @c: the candidate, or NULL
  */
 void paxosnl_candidate_close(struct paxosnl_candidate *c);
@@ -2036,8 +2045,8 @@ typedef void (*paxosnl_expiry_cb)(const struct paxosnl_claim *claim, const char 
  * @cb: called before the candidate submits an expiry, or NULL
  * @data: passed to @cb
  *
- * Each candidate lets claims expire, whether it leads or not. It must be able to read the snapshot
- * of its node for that.
+ * Each candidate lets claims expire, whether it leads or not. To do so, it must be able to read the
+ * snapshot of its node.
  */
 void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb cb, void *data);
 
@@ -2059,7 +2068,7 @@ int paxosnl_candidate_run(struct paxosnl_candidate *c, unsigned int timeout,
 			  paxosnl_standing_cb cb, void *data);
 
 /**
- * paxosnl_candidate_resign - end the lead, and never lead again by this candidate
+ * paxosnl_candidate_resign - end the lead, and keep this candidate from leading again
  * @c: the candidate
  *
  * The other nodes are informed, so their candidates begin at once.
@@ -2114,8 +2123,8 @@ struct paxosnl_proposal {
  * paxosnl_ballot_get - get a new ballot
  * @nl: the handle that will own the ballot
  * @group: name of the group
- * @above: a ballot that the new one must exceed; it always exceeds all that the kernel has
- *	seen
+ * @above: a ballot that the new one must exceed; the new one always exceeds all ballots that the
+ *	kernel has seen
  * @ballot: set to the ballot
  *
  * Return: 0; -EPERM if this node may not propose; or another negative errno.
@@ -2147,8 +2156,8 @@ int paxosnl_ballot_prepare(struct paxosnl *nl, const char *group,
  * @proposal: the value
  *
  * The caller must choose the value by the value rule (P13), because the kernel does not
- * check it: if the promises reported votes, it is the value with the highest ballot.
- * PAXOS_CMD_CHOSEN_NTF reports the decision.
+ * check it: if the promises reported votes, the caller must propose the value with the highest
+ * ballot. PAXOS_CMD_CHOSEN_NTF reports the decision.
  *
  * Return: 0, -EMSGSIZE if the value is too long, or another negative errno.
  */
@@ -2157,7 +2166,7 @@ int paxosnl_ballot_accept(struct paxosnl *nl, const char *group,
 			  const struct paxosnl_proposal *proposal);
 
 /**
- * paxosnl_ballot_grant - let the kernel lead by a ballot
+ * paxosnl_ballot_grant - let the kernel lead with a ballot
  * @nl: the handle that owns the ballot
  * @group: name of the group
  * @ballot: a ballot that was prepared without @single, and that a quorum of voters has
@@ -2200,7 +2209,7 @@ int paxosnl_ballot_del(struct paxosnl *nl, const char *group, uint64_t ballot);
 /*
  * Events
  *
- * The kernel sends events for all processes to the handles that subscribed to them. It
+ * The kernel sends multicast events to the handles that subscribed to them. It
  * sends the events of a ballot, a barrier or a submission to the handle that owns it,
  * without a subscription.
  */
@@ -2285,8 +2294,8 @@ struct paxosnl_refused {
  * @group: name of the group
  * @ballot: the ballot
  * @upto: 0 = the event is for one instance, and the fields after this one describe it.
- *	Otherwise the ballot is granted, and all instances up to this one are chosen. It is
- *	below the first instance of the grant, and the fields after this one are 0.
+ *	Otherwise the ballot is granted, and all instances up to this one are chosen. In that case
+ *	@upto is below the first instance of the grant, and the fields after it are 0.
  * @instance: the instance
  * @client: client of the chosen value, which may be another proposer's
  * @sequence: sequence of the chosen value
@@ -2305,7 +2314,7 @@ struct paxosnl_chosen {
 };
 
 /**
- * struct paxosnl_grant_end - event: this node no longer leads by a ballot
+ * struct paxosnl_grant_end - event: this node no longer leads with a ballot
  * @group: name of the group
  * @ballot: the ballot
  * @why: enum paxos_grant_end
@@ -2415,8 +2424,8 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp);
  * @data: passed to @cb
  *
  * If the handle is not read fast enough, the kernel drops events. The function then first
- * delivers the events that are left, and returns -ENOBUFS after them. Get the state that
- * the events report again, for example with a dump, and continue to read.
+ * delivers the events that are left, and returns -ENOBUFS after them. In that case read the current
+ * state, for example with a dump, and continue to read events.
  *
  * Return: 0 if events were read, or none came in time; -ENOBUFS if events were lost; -EINTR if a
  * signal came; -ENODEV if no event came for a second and the module was unloaded; another negative

@@ -429,7 +429,7 @@ struct propose_led {
 	uint64_t instance;
 };
 
-/* Is it worth waiting after this refusal? A full log is, if a policy trims it. */
+/* Is it worth waiting after this refusal? For a full log it is, if a policy trims the log. */
 static bool propose_may_wait(struct paxosnl_proposer *p, int error)
 {
 	struct paxosnl_group group;

@@ -264,8 +264,8 @@ static void proposer_decide(struct proposer *p, uint64_t now,
 	}
 	/*
 	 * Any value is allowed, so use the own value. An earlier round may have proposed
-	 * it here already. No voter of this quorum has accepted it, so that round can no
-	 * longer succeed, and the value needs this one.
+	 * it here already. No voter of this quorum has accepted it, so that round can no longer
+	 * succeed, and this round must propose the value again.
 	 */
 	p->opened = !p->open;
 	p->open = p->instance;
@@ -402,7 +402,7 @@ static void proposer_handle_promise(struct proposer *p, uint64_t now,
 	/*
 	 * Count the complete promises here. Do not use the kernel's flag for a quorum,
 	 * because it also counts pages that did not reach this process. The value rule
-	 * would miss the votes in them.
+	 * would miss the votes in those pages.
 	 */
 	if (whole >= p->ballot.quorum_1)
 		proposer_decide(p, now, out);

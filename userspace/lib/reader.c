@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Readers: deliver each value once, from the snapshot of the node on. They also make the snapshots
- * of an application. Views do the same for the locks. P20, P28
+ * Readers: deliver each value once, starting after the snapshot of the node. They also make the
+ * snapshots of an application. Views do the same for the locks. P20, P28
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -124,8 +124,9 @@ int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_
 }
 
 /*
- * Make a table with the sessions at instance @upto, 0 = at the decided prefix. It is at a later
- * instance if only the snapshot has @upto. The caller closes the table, also after an error.
+ * Make a table with the sessions at instance @upto, 0 = at the decided prefix. The table is at a
+ * later instance if only the snapshot covers @upto. The caller closes the table, also after an
+ * error.
  */
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp)
 {
@@ -143,8 +144,8 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
 
 /*
  * Call this before the snapshot gets ahead of the trim point, and before a trim below the snapshot.
- * Without the sessions of that point, no reader could deliver the values in between. The policy
- * "after-snapshot" does not keep these values.
+ * Without the sessions at the trim point, no reader could deliver the values between that point and
+ * the snapshot. The policy "after-snapshot" does not keep these values.
  */
 void reader_keep_sessions(struct store *st, uint64_t trim)
 {
@@ -326,7 +327,9 @@ int reader_save(struct reader *r)
 	return rc;
 }
 
-/* Save again after a failure, and if the file is lost. The members may have none that fits. */
+/*
+ * Save again after a failure, and if the file is lost. The members may have no snapshot that fits.
+ */
 static void reader_check_file(struct reader *r)
 {
 	char path[PATH_MAX];
@@ -339,7 +342,10 @@ static void reader_check_file(struct reader *r)
 		r->saved = 0;
 }
 
-/* The first snapshot is due at once. It keeps the helper from making some without the state. */
+/*
+ * The first snapshot is due at once. It keeps the helper from making snapshots that lack the
+ * application's state.
+ */
 static bool reader_is_due(const struct reader *r)
 {
 	const uint64_t instance = reader_instance(r);

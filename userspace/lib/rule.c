@@ -4,7 +4,7 @@
  *
  * Let k be the highest ballot at which a voter of the quorum has voted. Only the votes at k
  * matter, because the proposer of k applied this rule too: if a value was chosen below k,
- * it proposed that value.
+ * that proposer proposed the same value.
  *
  * (i) No voter has voted: no value is chosen below the ballot, and none can be any more,
  *     because a quorum has promised the ballot. Any value is allowed.

@@ -27,7 +27,7 @@ struct rule_value {
  * struct rule_reply - the promise of one voter for one instance
  * @node: the voter; no two replies may have the same one
  * @voted: the voter reports a vote, which is in @ballot and @value
- * @chosen: the voter reports the chosen value, which is in @value; @voted is false then
+ * @chosen: the voter reports the chosen value, which is in @value; if so, @voted is false
  * @ballot: ballot of the vote
  * @value: the value that it voted for, or the chosen one
  */

@@ -4,9 +4,9 @@
  * Whether an entry is applied depends only on the entries before it, so all nodes that read
  * the log skip the same entries.
  *
- * The table forgets sessions that have expired. A late copy of their first value must not begin
- * them again. A sequence that is applied is never above its instance, and only sessions that were
- * last used below the horizon expire. So the table refuses first values up to the horizon. See
+ * The table forgets sessions that have expired. A late copy of the first value must not begin such
+ * a session again. A sequence that is applied is never above its instance, and only sessions that
+ * were last used below the horizon expire. So the table refuses first values up to the horizon. See
  * Liskov, Shrira and Wroclawski, "Efficient at-most-once messages based on synchronized clocks".
  */
 #include <endian.h>
@@ -232,7 +232,7 @@ static void session_export(const struct paxosnl_sessions *t, const struct sessio
 	};
 }
 
-/* A search ends at a free slot. So insert the sessions behind the new free slot again. */
+/* A search ends at a free slot. So reinsert the sessions that follow the new free slot. */
 static void session_remove(struct paxosnl_sessions *t, struct session *s)
 {
 	size_t i = (size_t)(s - t->slots);
@@ -252,7 +252,7 @@ static void session_remove(struct paxosnl_sessions *t, struct session *s)
 	}
 }
 
-/* Raise the horizon, and forget the sessions that the entry names, unless they have moved on. */
+/* Raise the horizon, and forget the sessions that the entry names, unless they were used since. */
 static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
 {
 	struct paxosnl_session session;
@@ -381,7 +381,8 @@ int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *sessi
 
 /*
  * Get the next session, with a cursor that begins at 0. Returns false after the last one. The odd
- * factor mixes the slots, because in their own order sessions would crowd in a smaller table.
+ * factor mixes the slots, because sessions that are copied in slot order would cluster in a smaller
+ * table.
  */
 bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
 		   struct paxosnl_session *session)

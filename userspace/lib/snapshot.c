@@ -182,8 +182,8 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 }
 
 /*
- * Write a snapshot for the last instance that @t was fed into an empty file. @save writes the
- * state, NULL = there is none. Returns -ECANCELED if it fails.
+ * Write a snapshot into an empty file. It covers the last instance that @t was fed. @save writes
+ * the state, NULL = there is none. Returns -ECANCELED if @save fails.
  */
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   paxosnl_state_cb save, void *data)
@@ -227,7 +227,7 @@ static uint64_t snapshot_read_trailer(struct snapshot *s, const struct snapshot_
 	return s->blocks * SNAPSHOT_SUM + sizeof(*trailer);
 }
 
-/* Check the index of @s, and fill in the fields after it. */
+/* Check the index of @s, and fill in the fields of @s that come from the trailer. */
 int snapshot_parse(struct snapshot *s)
 {
 	const struct snapshot_trailer *trailer;

@@ -24,7 +24,10 @@ static const char *store_root(void)
 	return secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
 }
 
-/* Get the group from the kernel. The name has the node, because namespaces share their files. */
+/*
+ * Get the group from the kernel. The directory's name includes the node id, because network
+ * namespaces share their files.
+ */
 int store_init(struct store *st, struct paxosnl *nl, const char *name)
 {
 	const int rc = paxosnl_group_get(nl, name, &st->group);
@@ -305,7 +308,10 @@ void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 	close(lock);
 }
 
-/* Let the log continue after the node's snapshot. Returns -EEXIST if it has reached that. */
+/*
+ * Let the log continue after the node's snapshot. Returns -EEXIST if the log has already reached
+ * the snapshot's instance.
+ */
 int store_install(struct store *st, const struct snapshot *s)
 {
 	const struct timespec pause = { 0, 10000000 };

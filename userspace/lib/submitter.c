@@ -4,9 +4,9 @@
  * I/O and read no clock.
  *
  * A value is applied only after all earlier values of its client (P28). If a value is lost,
- * or is chosen after its successor, the successor is chosen but skipped. It must then be
- * submitted again, but only once the values before it are applied, because otherwise it
- * would be skipped again.
+ * or is chosen after its successor, the successor is chosen but skipped. The successor must then be
+ * submitted again, but only once the values before it are applied, because otherwise it would be
+ * skipped again.
  *
  * The client can tell all this from its own completions in the order of the log, because
  * entries of other clients do not matter.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Writers: drive a submitter with a channel and a clock. They never wait. Each value gets one
- * result, in order. If a value fails, all values behind it fail too, and the writer begins another
- * session. So no value is applied without those before it, unless the program knows. P28
+ * result, in order. If a value fails, all later values in flight fail too, and the writer begins
+ * another session. So no value is applied without those before it, unless the program knows. P28
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -191,7 +191,10 @@ int writer_resend(struct writer *w)
 	return 0;
 }
 
-/* A node that needs a snapshot may make a session that is too old. Give it half of the time. */
+/*
+ * A node that needs a snapshot may make a session that is too old. So wait for the snapshot, for at
+ * most half of the timeout.
+ */
 static bool writer_awaits_snapshot(struct writer *w)
 {
 	struct paxosnl_group group;
@@ -278,7 +281,7 @@ static void writer_returned(struct writer *w, uint64_t first, uint32_t count)
 		paxosnl_submitter_returned(w->submitter, first + count);
 }
 
-/* Handle a call of which the kernel took no value. */
+/* Handle a call in which the kernel took no value. */
 static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int error)
 {
 	struct paxosnl_group group;

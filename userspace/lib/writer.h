@@ -29,7 +29,8 @@ struct writer_value {
  * @group: name of the group
  * @timeout: time for each new value in ms
  * @epoll: descriptor that must watch the channel, -1 = none
- * @before: called before the kernel gets new values, or NULL; if it fails, they are given up
+ * @before: called before the kernel gets new values, or NULL; if it fails, the writer gives up
+ *	those values
  * @data: passed to @before
  * @channel: takes values and returns completions, NULL = not open now
  * @submitter: decides which values to submit, NULL = there is no session

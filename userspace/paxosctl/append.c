@@ -2,7 +2,7 @@
 /*
  * paxosctl log append: lines of standard input, each once, even if it takes several runs. A state
  * file names the session before the kernel gets its first line. The next run closes that session,
- * and the log then tells how many lines it has applied.
+ * and the log then tells how many lines of that session are applied.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -99,7 +99,10 @@ void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt)
 	b->doubtful |= receipt->status == PAXOSNL_NOT_KNOWN;
 }
 
-/* Any record of a session leads to the right number, so only the first one must be durable. */
+/*
+ * The next run can count the applied lines from any record of a session, so only the session's
+ * first record must be durable.
+ */
 int bulk_save(struct bulk *b, const struct paxosnl_session *session)
 {
 	const bool begins = session->client != b->record.session.client;

@@ -59,7 +59,7 @@ static int candidate_cb(const struct paxosnl_standing *standing, void *data)
 	c->reported = true;
 	if (standing->type == PAXOSNL_LEADING || standing->type == PAXOSNL_FINISHING)
 		c->led = true;
-	/* The library also reports this when a candidate ends that never led. */
+	/* When a candidate ends, the library reports PAXOSNL_RESIGNED even if it never led. */
 	if (standing->type == PAXOSNL_RESIGNED && !c->led)
 		return 0;
 	event_begin(ctl, standing->type < ARRAY_SIZE(standings) ?

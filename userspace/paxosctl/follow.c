@@ -32,7 +32,7 @@
  * @passed: the output has all values up to this instance, 0 = none
  * @hash: hash of the log at @passed
  * @kept: @passed in the state file
- * @printed: the output has grown since then
+ * @printed: the output has grown since @kept was written
  * @foreign: the state file belongs to another log
  */
 struct follow {

@@ -271,7 +271,7 @@ static int group_batch_member(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* Quote the path, because it may hold spaces. A double quote in it stands in single quotes. */
+/* Quote the path, because it may hold spaces. Wrap each double quote in single quotes. */
 static void group_batch_path(FILE *file, const char *keyword, const char *path)
 {
 	fprintf(file, " %s \"", keyword);
@@ -531,7 +531,7 @@ int group_create(struct ctl *ctl, struct paxosnl_group *group)
 }
 
 /**
- * group_wait - wait while a group is in a state that its disk ends
+ * group_wait - wait while a group is in a state that ends when its disk I/O is done
  * @ctl: the context
  * @name: name of the group
  * @state: PAXOS_STATE_READING, or PAXOS_STATE_STARTING for the only voter
@@ -569,8 +569,8 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * Wait until the members know this node's new address. Until then it also needs the old one. With
- * "force", the members ignore this node until their operator tells them the address.
+ * Wait until the members know this node's new address. Until then this node also needs the old
+ * address. With "force", the members ignore this node until their operator tells them the address.
  */
 static int group_move(struct ctl *ctl, const char *name, bool force)
 {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The guard: a process between "lock run" and its command. It ends the command and all of its
- * descendants when the time of the lock is nearly up, or when "lock run" has died. It needs nothing
- * from "lock run" for that, so that process may be stopped. If the guard dies, "lock run" does its
- * work. Both are subreapers, so that a daemon cannot escape by a double fork.
+ * descendants when the time of the lock is nearly up, or when "lock run" has died. The guard does
+ * so even while "lock run" is stopped. If the guard dies, "lock run" ends the command itself. Both
+ * are subreapers, so that a daemon cannot escape by a double fork.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -106,7 +106,7 @@ static void run_command(char **argv, const sigset_t *mask, pid_t guard)
 	_exit(status);
 }
 
-/* Signals for the process group or the name of "lock run" must miss the guard. */
+/* Signals sent to "lock run" by process group or by name must not reach the guard. */
 static void guard_step_aside(void)
 {
 	FILE *line = fopen("/proc/self/cmdline", "re");

@@ -25,7 +25,7 @@
 #define IDLE_MIN	2000	/* clients rely on a session for a second without asking */
 #define IDLE_DEFAULT	600000
 
-#define STUCK_ROUNDS	10	/* a crowded log waits so long for a snapshot of the application */
+#define STUCK_ROUNDS	10	/* a crowded log waits this long for the application's snapshot */
 #define SHARE_DEFAULT	5	/* percent */
 
 /**
@@ -148,7 +148,10 @@ static bool helper_is_crowded(const struct helper *h)
 	return h->st.group.log_used > h->st.group.log_size / 8 * 5;
 }
 
-/* Does the policy wait for an application? That may have failed, or may not run on this node. */
+/*
+ * Does the policy wait for an application? The application may have failed, or may not run on this
+ * node.
+ */
 static bool helper_is_stuck(struct helper *h)
 {
 	struct snapshot s;
@@ -162,7 +165,10 @@ static bool helper_is_stuck(struct helper *h)
 	return stuck;
 }
 
-/* A snapshot is useless without the entries after it. Then a whole node matters more than speed. */
+/*
+ * A snapshot is useless without the entries after it. If the members have trimmed them, stop
+ * pausing, because catching up matters more than the group's speed.
+ */
 static void helper_check_overtaken(struct helper *h, const struct members *m)
 {
 	if (h->hurries || !h->fetching || !h->st.group.needs_snapshot || m->trim == UINT64_MAX ||
@@ -189,8 +195,8 @@ static bool helper_still_lacks(struct helper *h)
 }
 
 /*
- * The time of some blocks shows how much they used of the scarcest resource, be it a link, a disk
- * or a CPU. Leave most of that resource to the group while it decides values.
+ * The time that some blocks took shows how much they used of the scarcest resource, be it a link, a
+ * disk or a CPU. Leave most of that resource to the group while it decides values.
  */
 static bool helper_pause(uint64_t took, void *data)
 {

@@ -17,7 +17,7 @@
 /* All times are in ms. */
 #define TTL_DEFAULT	10000
 #define SHOW_TIMEOUT	3000
-#define SILENCE		5000	/* a note tells the user that the group has not answered so long */
+#define SILENCE		5000	/* tell the user if the group has not answered for this long */
 
 /**
  * struct claimant - a run of a command of "lock" or "election"

@@ -122,8 +122,8 @@ static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *me
 }
 
 /*
- * Has the log made the node a member, with this role and address? Then a file that adds all members
- * again after a reboot was only slower.
+ * Has the log made the node a member, with this role and address? If so, the log was just faster
+ * than the file that adds all members again after a reboot, and that is no error.
  */
 static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member)
 {
@@ -135,8 +135,8 @@ static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member
 
 /*
  * Add a member on a node that lost its state. The log says whether the member votes, and this node
- * may not have it yet, so do not ask the group to change that. If the log has added the member
- * already, keep its address from there, because that of the boot file may be old.
+ * may not have the log yet, so do not ask the group to change the role. If the log has added the
+ * member already, keep the address from the log, because the address in the boot file may be old.
  */
 static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *member)
 {

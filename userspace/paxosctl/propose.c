@@ -267,8 +267,8 @@ static int propose_lead_on(struct propose *propose)
 }
 
 /*
- * Basic Paxos gave the value up because a leader appeared. The value may still be chosen, so the
- * leader gets it with the same client and sequence, and it is applied once.
+ * Basic Paxos stopped proposing the value because a leader appeared. The value may still be chosen,
+ * so the leader gets it with the same client and sequence, and it is applied once.
  */
 static int propose_hand_over(struct propose *propose,
 			     const struct paxosnl_outcome *o, uint64_t deadline)

@@ -90,7 +90,7 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	    (want->quorum_2 && want->quorum_2 != have->quorum_2) ||
 	    (want->quorum_fast && want->quorum_fast != have->quorum_fast))
 		return "quorum";
-	/* After init the log has this option, like the roles. */
+	/* After init a change in the log can set this option, and also the roles. */
 	if (want->fast != have->fast && !have->has_identity)
 		return "fast";
 	if (want->role != have->role && !have->has_identity)
@@ -120,8 +120,8 @@ static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
 }
 
 /*
- * Add or change one member. With @keep it keeps its role. In a volatile group it also keeps its
- * address, which the running members have just sent. An address in a journal may be older.
+ * Add or change one member. With @keep the member keeps its role. In a volatile group it also keeps
+ * its address, which the running members have just sent. An address in a journal may be older.
  */
 static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t timeout, bool keep,
 		       const struct paxosnl_group *group)

@@ -103,8 +103,8 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 }
 
 /*
- * Make a snapshot of the sessions at the decided prefix. The one on the disk is at the trim point,
- * so the entries after it would be trimmed before the receiver gets them.
+ * Make a snapshot of the sessions at the decided prefix. The snapshot on the disk is at the trim
+ * point, so the entries after it would be trimmed before the receiver gets them.
  */
 static int transfer_make(struct store *st, struct snapshot *s)
 {
@@ -289,7 +289,7 @@ static int transfer_flush(struct snapshot *s)
 	return rc && ftruncate(s->fd, 0) ? -errno : rc;
 }
 
-/* Each request waits for a round trip, so ask for one more block for each millisecond of that. */
+/* Each request waits for a round trip, so ask for one more block per ms of round trip. */
 static int transfer_fill(struct transfer *t, struct snapshot *s, const struct snapshot *old)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];

@@ -83,7 +83,7 @@ static int change_decided(const struct paxosnl_event *event, void *data)
 
 /*
  * The new voter is not heard yet, another change is under way, or the kernel has no memory. Each of
- * these may pass.
+ * these may be temporary.
  */
 static bool change_may_retry(int error)
 {

@@ -606,8 +606,8 @@ static uint64_t back_off_after(uint64_t time, unsigned int losses)
 }
 
 /*
- * A candidate that lost many elections to a disturbance must not wait long after its end. Only a
- * long phase 1 needs long waits, because the candidates outbid each other otherwise.
+ * A candidate that lost many elections to a disturbance must not wait long after the disturbance
+ * ends. Only a long phase 1 needs long waits, because the candidates outbid each other otherwise.
  */
 static void long_back_off_needs_a_long_phase_1(void)
 {

@@ -26,8 +26,8 @@
  * @prefix: its decided prefix
  * @cut: it sends and receives nothing
  * @deaf: it sends, but receives nothing
- * @stood: its clocks have stood still for so many ms
- * @rate: its clocks run so many percent too fast
+ * @stood: its clocks have stood still for this many ms
+ * @rate: its clocks run this many percent too fast
  * @log: the handle of its program
  * @expirer: its candidate
  */

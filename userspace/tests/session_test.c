@@ -269,7 +269,7 @@ static void fill(struct paxosnl_sessions *t, uint64_t upto)
 		append(t, NO_OP, 0, 0);
 }
 
-/* Name a session behind an unknown one. Returns true if the table has forgotten it. */
+/* Name an unknown session, then this one. Returns true if the table has forgotten this one. */
 static bool expire(struct paxosnl_sessions *t, uint64_t horizon, uint64_t client, uint64_t applied)
 {
 	const struct session_name names[] = { { 1, 1 }, { htobe64(client), htobe64(applied) } };
