@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Why a datagram was dropped. Counters, tracepoints and documentation use the same names. The
- * reasons before NO_IDENTITY are found without the group's state.
+ * Why a datagram was dropped. Counters, tracepoints and documentation use the same names. Most
+ * reasons before NO_IDENTITY are found before the step, without the group's lock.
  */
 #ifndef _PAXOS_CORE_REASON_H
 #define _PAXOS_CORE_REASON_H

@@ -19,7 +19,7 @@
 #define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
 #define TCP_PAUSE_S	600	/* seconds that a source waits; the receiver may check old blocks */
 #define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
-#define TCP_HELLO_MS	100	/* ms for a valid hello while all connections are in use */
+#define TCP_HELLO_MS	100	/* ms to wait for a valid hello if all connections are in use */
 #define TCP_SERVERS	64	/* most connections at once; each has a process */
 
 union tcp_address {
@@ -43,7 +43,7 @@ struct tcp_peer {
 /**
  * struct tcp_servers - the processes that serve connections
  * @count: their number
- * @each: id of each, and its start by now_ms()
+ * @each: the pid of each process, and its start time from now_ms()
  */
 struct tcp_servers {
 	int count;

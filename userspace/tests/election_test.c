@@ -399,7 +399,7 @@ static void at_most_256_instances_are_open_at_once(void)
 		check(begun[i] == 1);
 }
 
-/* The candidate proposes them again after a timeout, and after lost events. */
+/* The candidate proposes undecided instances again after a timeout, and after lost events. */
 static void instances_without_result_are_proposed_again(void)
 {
 	granted_above(40);
@@ -431,7 +431,10 @@ static void refused_instances_are_proposed_again_soon(void)
 	check(e.phase != ELECTION_FINISHING && did(ELECTION_DROP));
 }
 
-/* Slow progress is enough to continue. Without any, another candidate may reach more voters. */
+/*
+ * A candidate continues while it makes slow progress. Without progress it gives up, because another
+ * candidate may reach more voters.
+ */
 static void candidate_without_progress_gives_up(void)
 {
 	uint64_t since;
@@ -452,7 +455,7 @@ static void candidate_without_progress_gives_up(void)
 	check(now - since >= 1000 * MS && now - since <= 1300 * MS);
 }
 
-/* P13: the promises of a quorum without that voter are enough. */
+/* P13: the candidate may ignore a voter whose value does not arrive if the others are a quorum. */
 static void voter_with_an_unavailable_value_is_ignored(void)
 {
 	struct paxosnl_vote last = vote(5, BALLOT(1, 2), 70, false);
@@ -478,8 +481,8 @@ static void voter_with_an_unavailable_value_is_ignored(void)
 	check(!did(ELECTION_GRANT));
 	page(4, 5, UINT64_MAX, NULL, 0);
 	/*
-	 * The grant begins above all reported votes, also the ignored one, where a no-op is
-	 * proposed.
+	 * The grant begins above all reported votes, including the ignored vote. The instance of
+	 * that vote gets a no-op.
 	 */
 	check(did(ELECTION_GRANT) && did(ELECTION_GRANT)->instance == 6);
 	step((struct election_event){ .type = ELECTION_GRANTED });
@@ -639,7 +642,10 @@ static void refused_grant_is_repeated_until_votes_arrive(void)
 	page(4, 5, 26, NULL, 0);
 	page(4, 27, UINT64_MAX, &late, 1);
 	check(did(ELECTION_GRANT) && did(ELECTION_GRANT)->instance == 31);
-	/* The requests end with phase 1. After other errors the candidate gives up earlier. */
+	/*
+	 * After -EINVAL the candidate repeats the grant until phase 1 times out. After other errors
+	 * it gives up earlier.
+	 */
 	for (i = 0; i < 100 && e.phase == ELECTION_PREPARING; i++) {
 		refused_grant(-EINVAL);
 		timer();
@@ -779,7 +785,10 @@ static void lost_events_cause_a_new_look(void)
 	check(did(ELECTION_DROP));
 }
 
-/* Two of three votes, and the two voters without a promise, would be a fast quorum. P13 */
+/*
+ * P13: two of the three promises report the same value. The two voters that did not promise may
+ * have voted for it, too. These four votes would be a fast quorum, so the value may be chosen.
+ */
 static void majority_of_fast_votes_is_proposed(void)
 {
 	uint32_t odd, node;
