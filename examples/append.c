@@ -26,7 +26,7 @@ int main(int argc, char **argv)
 		status = paxosnl_log_append(log, NULL, argv[2], strlen(argv[2]), &receipt);
 		if (status != PAXOSNL_NOT_KNOWN)
 			break;
-		/* The value may still be applied. Appending it again now could double it. */
+		/* The value may still be applied. Appending it again now could apply it twice. */
 		while (status == PAXOSNL_NOT_KNOWN && receipt.error != ESTALE) {
 			fprintf(stderr, "append: %s\n", receipt.why);
 			sleep(1);

@@ -16,8 +16,8 @@ jobs=${JOBS:-$(nproc)}
 export CCACHE_DIR=$cache/ccache CCACHE_BASEDIR=$top CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
 export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 
-# The kernels that tests use: series that tests/vm/kernel knows. The first one runs most
-# tests, and the others those that depend on the kernel.
+# The kernels that tests use: series that tests/vm/kernel knows. The first one runs most tests. The
+# others run only the tests that depend on the kernel.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
 results=0
@@ -40,8 +40,8 @@ skip() {
 	printf 'ok %d - %s # SKIP %s\n' "$results" "$1" "$2"
 }
 
-# together COMMAND...: run a command that prints one result beside others, on all CPUs. The
-# results are printed in order by together_end.
+# together COMMAND...: run a command in the background, with at most one such command for each CPU.
+# The command prints one result. together_end prints the results in order.
 together() {
 	while [ "$(jobs -rp | wc -l)" -ge "$jobs" ]; do
 		wait -n
@@ -61,7 +61,7 @@ together_end() {
 	rm -r "$build/together.$$"
 }
 
-# Print the plan at the end, because the number of results is not known before. If it is
+# Print the plan at the end, because the number of results is not known before. If the plan is
 # missing, scripts/ktap knows that the script did not finish.
 results_end() {
 	printf '1..%d\n' "$results"

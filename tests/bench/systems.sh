@@ -246,7 +246,7 @@ paxos-journal_begin() {
 	disks_begin "$1"
 }
 
-# Count the writes of the node that has most, since its start.
+# Values per flush are computed for the node that has made the most journal writes since it started.
 paxos-journal_row() {
 	local rc=0
 
@@ -352,7 +352,7 @@ pace-256_run() {
 # Run five clusters with default options, one after the other. The slowest run shows stalls, which
 # the number of instructions per commit does not show.
 
-# Print the counters of all nodes that are not 0, because they may explain a stall.
+# Print the nonzero counters of all nodes, because they may explain a stall.
 counters() {
 	local i
 

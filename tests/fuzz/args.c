@@ -217,7 +217,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	return 0;
 }
 
-/* Insert or replace a word in some mutations. libFuzzer does the others. */
+/* Some mutations insert or replace a word. Leave the other mutations to libFuzzer. */
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsigned int seed)
 {
 	uint32_t random = seed;

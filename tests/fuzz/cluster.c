@@ -232,7 +232,8 @@ static void accept(struct cluster *c, struct host *host, struct round *r, uint64
 			return;
 		ev.accept.id = made->id;
 		/*
-		 * Without the bytes the node must get them from a voter, which may be impossible.
+		 * If the request has no bytes, the node must get them from a voter, which may be
+		 * impossible.
 		 */
 		if (!(wrong && shape & 64))
 			ev.accept.value = value_of(&host->pool, made);
@@ -277,7 +278,7 @@ static void trim(struct cluster *c, struct host *host, uint64_t to, bool force)
 	fuzz_check(ev.error || to <= prefix);
 }
 
-/* Install the base of another node. A damaged one must not corrupt the memory of the node. */
+/* Install the base of another node. A damaged base must not corrupt the memory of @host. */
 static void install(struct cluster *c, struct host *host, const struct program_op *op)
 {
 	struct host *source = &c->host[op->c % c->n];
@@ -349,7 +350,7 @@ static void propose(struct cluster *c, struct host *host, const struct program_o
 		drop(c, host, PAXOS_EVENT_DROP, r->owner, r->ballot);
 }
 
-/* Send ACCEPT for a value whose bytes no voter has. They may arrive later. */
+/* Send ACCEPT for a value whose bytes no voter has. The bytes may arrive later. */
 static void accept_by_name(struct cluster *c, struct host *host, const struct round *r,
 			   uint64_t instance, const struct made *made)
 {
@@ -429,7 +430,7 @@ static struct round *lead(struct cluster *c, struct host *host, const struct pro
 	return r;
 }
 
-/* Get the instances below the grant decided, as its owner must. */
+/* Decide the instances below the grant, as the owner of the grant must. */
 static void finish(struct cluster *c, struct host *host, struct round *r, uint8_t shape)
 {
 	uint64_t instance = host->core.log.prefix + 1;
@@ -596,7 +597,10 @@ static void run_op(struct cluster *c, const struct program_op *op)
 	}
 }
 
-/* The head chooses the kind of the cluster, and whether the group is initialized at once. */
+/*
+ * The head of the program chooses the kind of cluster, and whether the group is initialized at
+ * once.
+ */
 static void begin(struct cluster *c, const struct program_op *head)
 {
 	static const uint8_t sizes[] = { 3, 3, 3, 5, 5, 1, 2, 4 };

@@ -94,7 +94,7 @@ struct report {
  * @whole: voters that sent their whole promise, bit node - 1 for each
  * @n: number of @report
  * @report: votes and chosen values in the promises
- * @blind: some of them did not fit into @report
+ * @blind: some votes or chosen values did not fit into @report
  */
 struct round {
 	uint64_t ballot;

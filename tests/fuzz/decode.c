@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the decoder. For any input it must return a message, or the reason for refusing the input.
- * It must not read beyond the input. A decoded message must give the same bytes when it is encoded
- * again.
+ * Fuzzes the decoder. For any input the decoder must return a message, or the reason for refusing
+ * the input. It must not read beyond the input. A decoded message must give the same bytes when it
+ * is encoded again.
  */
 #include "bundle.h"
 #include "fuzz.h"

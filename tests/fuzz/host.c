@@ -3,7 +3,7 @@
 
 #include "cluster.h"
 
-/* Chunks that a refill leaves in the pool. They are few, so that the pool runs empty at times. */
+/* Chunks that a refill leaves in the pool: so few that the pool sometimes runs empty. */
 static const uint32_t keep[PAXOS_CHUNK_CLASSES] = {
 	[PAXOS_CHUNK_SMALL] = 16, [PAXOS_CHUNK_MIDDLE] = 4, [PAXOS_CHUNK_PAGE] = 10,
 };
@@ -94,7 +94,7 @@ void host_start(struct cluster *c, struct host *host)
 	tell_members(c, host);
 }
 
-/* The node loses its memory. Check that the core returns all of it to the pool. */
+/* The node loses its memory. Check that the core returns every chunk to the pool. */
 void host_stop(struct cluster *c, struct host *host)
 {
 	enum paxos_chunk_class class;

@@ -201,13 +201,13 @@ static void fill_hello(struct cluster *c, struct host *host, struct paxos_msg *m
 	m->hello.state = op->d % (PAXOS_STATE_NON_VOTING + 1);
 	m->hello.nonce = op->c & 16 ? 1 + op->e : 0;
 	/*
-	 * Most of these HELLOs return the last nonce of the receiver, because otherwise it ignores
-	 * them as old.
+	 * Most of these HELLOs return the last nonce of the receiver, because the receiver ignores
+	 * any other HELLO as old.
 	 */
 	m->hello.echo = op->d % 8 ? ++host->core.nonce : op->e;
 }
 
-/* The membership of the present group, or the one of a possible new group. */
+/* The membership of the present group, or that of a possible new group. */
 static void fill_init(struct cluster *c, struct host *host, struct paxos_msg *m,
 		      struct paxos_header *header, const struct program_op *op)
 {
@@ -446,7 +446,7 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 		m->fragment.index = (uint8_t)(op->e % paxos_value_fragments(m->entry[0].length));
 }
 
-/* In a group with fast rounds, turn a message into its counterpart there. */
+/* If the group has fast rounds, turn a message into its counterpart in a fast round. */
 static void make_fast(struct host *host, struct paxos_msg *m, const struct program_op *op)
 {
 	const u64 ballot = paxos_ballot_fast(op->c & 64 ? m->accept.ballot :

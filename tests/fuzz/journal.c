@@ -2,7 +2,8 @@
 /*
  * Fuzzes the journal of a single voter. The input is a program: it proposes values, trims, ends or
  * tears writes, restarts the node, and damages the disk. Without damage the node must start with
- * each value that was chosen. Batches with false content and a right checksum must not crash it.
+ * each value that was chosen. Batches with false content and a right checksum must not crash the
+ * node.
  */
 #include "fuzz.h"
 #include "program.h"
@@ -113,7 +114,7 @@ static void stop(void)
 			free(chunk);
 }
 
-/* P33: the node has each chosen value, or its vote for it. */
+/* P33: for each chosen value, the node has the value or its own vote for the value. */
 static void check_values(void)
 {
 	uint64_t s;

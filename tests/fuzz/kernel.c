@@ -526,7 +526,8 @@ int poll(struct pollfd *fds, nfds_t n, int timeout)
 	(void)n;
 	fuzz_check(timeout >= 0);
 	/*
-	 * Without input left, each wait takes longer, so that the program reaches its timeouts.
+	 * Once the input is used up, each wait takes longer, so that the program reaches its
+	 * timeouts.
 	 */
 	kernel.now += (uint64_t)timeout * 1000000 <<
 		      (kernel.empty_reads < 24 ? kernel.empty_reads : 24);
@@ -586,7 +587,7 @@ int open(const char *path, int flags, ...)
 	int fd;
 
 	errno = ENOENT;
-	/* A journal could fill the memory. The fuzzer "journal" tests their content. */
+	/* A journal could fill the memory. The fuzzer "journal" tests the content of journals. */
 	if (!is_file(path) || flags & O_DIRECT)
 		return -1;
 	fd = memfd_create("f", MFD_CLOEXEC);
@@ -630,7 +631,7 @@ static int refuse(struct paxos_channel_enter *enter, int error, const char *text
 	return -1;
 }
 
-/* Read all bytes of the values, so that ASan finds invalid ones. */
+/* Read all bytes of the values, so that ASan finds invalid memory. */
 static void read_values(const struct paxos_channel_enter *enter)
 {
 	const struct paxos_channel_value *value = (void *)(uintptr_t)enter->values;
@@ -644,7 +645,7 @@ static void read_values(const struct paxos_channel_enter *enter)
 	}
 }
 
-/* Report the taken values as one run. A dishonest kernel reports others. */
+/* Report the taken values as one run. A dishonest kernel reports other values. */
 static void report_run(struct paxos_channel_enter *enter)
 {
 	struct paxos_channel_run *run = (void *)(uintptr_t)enter->runs;
@@ -675,7 +676,7 @@ static int enter_channel(struct paxos_channel_enter *enter)
 	}
 	if (sel < 64)
 		return refuse(enter, errors[sel % 8], sel & 8 ? "a reason" : "");
-	/* Report values that were taken earlier first. */
+	/* First report the values that an earlier call took. */
 	if (kernel.pending.count)
 		report_run(enter);
 	else

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The system that the library and the tool see: a netlink socket whose answers come from the
- * input, a clock that advances when the program waits, and one file. The Makefile renames their
- * system calls to the functions of kernel.c.
+ * The system that the library and the tool see: a netlink socket whose answers come from the input,
+ * a clock that advances when the program waits, and one file. The Makefile renames the system calls
+ * of the library and the tool to the functions of kernel.c.
  */
 #ifndef FUZZ_KERNEL_H
 #define FUZZ_KERNEL_H
@@ -32,7 +32,8 @@ bool kernel_is_used_up(void);
 void kernel_file(const uint8_t *text, size_t size);
 
 /*
- * Returns how many descriptors were closed that open() did not return. They belong to channels.
+ * Returns how many of the closed descriptors did not come from open(). Such descriptors belong to
+ * channels.
  */
 unsigned int kernel_closed(void);
 

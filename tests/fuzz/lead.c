@@ -104,8 +104,8 @@ void lead_submit(struct cluster *c, struct host *host, uint64_t owner, uint8_t n
 	if (!ev.error)
 		return;
 	/*
-	 * The node takes all values or none. If it takes none, the caller still owns them
-	 * unchanged.
+	 * The node takes all values or none. If it takes none, the values are unchanged and the
+	 * caller still owns them.
 	 */
 	fuzz_check(host->core.submissions.count <= before);
 	for (; s; s = next, n--) {
@@ -116,7 +116,7 @@ void lead_submit(struct cluster *c, struct host *host, uint64_t owner, uint8_t n
 	fuzz_check(!n);
 }
 
-/* P28: the reported instances rise, and the log has the values there. */
+/* P28: the reported instances rise, and the log has each value at its reported instance. */
 static void take_done(struct cluster *c, struct host *host, struct paxos_outbox *ob)
 {
 	uint64_t last = 0;

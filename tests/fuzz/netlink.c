@@ -10,7 +10,7 @@
 #include "kernel.h"
 #include "paxosnl.h"
 
-/* Reads every byte of an argument, so that ASan finds invalid ones. */
+/* Reads every byte of an argument, so that ASan finds invalid memory. */
 static volatile uint8_t checksum;
 
 static void read_bytes(const void *bytes, size_t length)
@@ -277,7 +277,9 @@ static int ask_submit(struct paxosnl *nl, uint8_t what)
 	return paxosnl_submit(nl, "g1", 5, 1, values, 2, kernel_byte() & 1 ? &request : NULL);
 }
 
-/* An open channel has one descriptor, which is closed once. A failed one has none. */
+/*
+ * An open channel has one descriptor, which is closed once. A channel that failed to open has none.
+ */
 static int ask_channel(struct paxosnl *nl)
 {
 	static const char value[PAXOS_VALUE_MAX];

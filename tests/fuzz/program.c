@@ -9,8 +9,8 @@
 #define OP	sizeof(struct program_op)
 
 /*
- * Make room for @count instructions, or for fewer if the program would become too long. Returns its
- * new length.
+ * Make room for @count instructions, or for fewer if the program would become too long. Returns the
+ * new length of the program.
  */
 static size_t insert(uint8_t *data, size_t n, size_t max, size_t at, size_t count)
 {
@@ -89,8 +89,8 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 			data[fuzz_random(&random) % (n * OP)] = (uint8_t)fuzz_random(&random);
 		else
 			/*
-			 * Let libFuzzer change one instruction, because it tries the numbers that
-			 * the code compares with.
+			 * Let libFuzzer change one instruction, because libFuzzer tries the numbers
+			 * that occur in the code's comparisons.
 			 */
 			LLVMFuzzerMutate(data + fuzz_random(&random) % n * OP, OP, OP);
 	}

@@ -20,8 +20,8 @@ enum what {
 };
 
 /*
- * Higher numbers are the event "there is a leader", which must be rare because it ends the
- * proposal.
+ * Instructions with this number or a higher one are the event "there is a leader", which must be
+ * rare because it ends the proposal.
  */
 #define LED_FROM	(256 / N_WHAT * N_WHAT)
 
@@ -59,7 +59,7 @@ static struct {
 	struct asked asked[EVENTS];
 	unsigned int n_asked;
 	bool may_be[INSTANCES];		/* the proposer's value may be chosen there */
-	bool chosen_own[INSTANCES];	/* an event said that it is chosen there */
+	bool chosen_own[INSTANCES];	/* an event said that this value is chosen there */
 	bool chosen_other[INSTANCES];	/* an event said that another value is chosen there */
 	struct asked last;
 	bool last_opened;
@@ -86,7 +86,7 @@ static struct rule_value value_of(uint8_t n)
 	return value;
 }
 
-/* P12: a quorum of different voters has sent whole promises. P13: they allow the value. */
+/* P12: a quorum of different voters has sent whole promises. P13: the promises allow the value. */
 static void check_rule(const struct proposer_action *action)
 {
 	const struct heard *best = NULL;

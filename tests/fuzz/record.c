@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Linked into the simulator. Writes some messages of each kind to files in RECORD_DIR, which are
- * the first inputs for the fuzzer of the decoder.
+ * Linked into the simulator. Writes some messages of each kind to files in RECORD_DIR. These files
+ * are the first inputs for the fuzzer of the decoder.
  */
 #include <stdio.h>
 #include <stdlib.h>

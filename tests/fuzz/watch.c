@@ -86,7 +86,7 @@ static void check_slot(struct cluster *c, struct host *host, const struct paxos_
 {
 	struct seen *seen = seen_at(host, slot->instance);
 
-	/* Two instances of a long log share the entry, and it was last used for the other one. */
+	/* In a long log, instances share an entry. This entry still describes another instance. */
 	if (seen->instance && seen->instance != slot->instance)
 		return remember(seen, slot);
 	fuzz_check(slot->promised >= seen->promised);
@@ -223,7 +223,7 @@ static void check_grant(const struct cluster *c, const struct host *host, uint64
 		   is_free(host, &c->round[i], instance));
 }
 
-/* P11: only the node that handed the ballot out uses it, and for one value at each instance. */
+/* P11: only the node that handed out the ballot uses it, and for one value at each instance. */
 static void check_accept(struct cluster *c, struct host *host, uint64_t ballot,
 			 const struct paxos_entry *e)
 {

@@ -275,7 +275,10 @@ static void promise_raised_by_a_vote_answers_no_prepare(struct kunit *test)
 	expect_refused(test, bed, ballot(3, 3), PAXOS_REFUSAL_BALLOT, ballot(4, 2));
 }
 
-/* The PROMISE would report a vote at its own ballot, and the proposer would drop it. */
+/*
+ * A repeated PROMISE would report a vote at the promised ballot, so the proposer would drop that
+ * PROMISE.
+ */
 static void promise_is_not_repeated_after_a_vote(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -508,7 +511,7 @@ static void trimmed_instance_is_refused(struct kunit *test)
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_TRIMMED, 0);
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 3), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, only_message(test, bed, PAXOS_WIRE_PROMISE, 2)->promise.trim, 2);
-	/* The trim point has reached the first instance of the promise, which is void now. */
+	/* The trim point has reached the first instance of the promise, so the promise is void. */
 	trim(test, bed, 3);
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 3), PAXOS_REASON_TRIMMED);
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_TRIMMED, ballot(4, 2));
@@ -701,7 +704,7 @@ static void no_page_over_an_instance_promised_to_another(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare_page(bed, ballot(4, 2), 5, 1, upto + 1, false),
 			PAXOS_REASON_BALLOT);
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_BALLOT, ballot(5, 3));
-	/* That instance is not part of the first page. */
+	/* The instance with the higher promise is not part of the first page. */
 	KUNIT_EXPECT_EQ(test, prepare_page(bed, ballot(4, 2), 5, 1, 1, false), PAXOS_REASON_OK);
 	accept(bed, ballot(6, 3), 2, value(bed, 2));
 	KUNIT_EXPECT_EQ(test, prepare_page(bed, ballot(4, 2), 5, 1, 1, false),
@@ -709,7 +712,10 @@ static void no_page_over_an_instance_promised_to_another(struct kunit *test)
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_BALLOT, ballot(6, 3));
 }
 
-/* A step looks at a limited number of instances, so the page ends early and says where. P6 */
+/*
+ * A step looks at a limited number of instances, so the page ends early and names the last instance
+ * that it covers. P6
+ */
 static void page_over_many_empty_instances_is_limited(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -979,7 +985,7 @@ static void accept_of_several_values_gets_one_answer(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, msg->entry[i].instance, 1 + i);
 }
 
-/* Deliver an ACCEPT of @n values which announces that another ACCEPT follows. */
+/* Deliver an ACCEPT of @n values. It announces that another ACCEPT follows. */
 static void accept_more(struct kunit *test, struct bed *bed, u64 b, u64 first, u16 n)
 {
 	struct paxos_value *v = value(bed, 1);
@@ -1048,8 +1054,8 @@ static void full_answer_is_sent_while_more_accepts_follow(struct kunit *test)
 }
 
 /*
- * An ACCEPT at another ballot ends the wait. It also replaces the vote for instance 2, so
- * the answer at the old ballot leaves that instance out.
+ * An ACCEPT at another ballot makes the acceptor send its delayed answer. This ACCEPT also replaces
+ * the vote for instance 2, so the answer at the old ballot omits that instance.
  */
 static void delayed_answer_is_sent_before_a_vote_at_another_ballot(struct kunit *test)
 {
@@ -1063,7 +1069,7 @@ static void delayed_answer_is_sent_before_a_vote_at_another_ballot(struct kunit 
 	expect_answer(test, bed, 2, ballot(5, 3), 2, 1);
 }
 
-/* One REFUSED covers instances 3 and 4, and the ACCEPTEDs leave them out. */
+/* One REFUSED covers instances 3 and 4, and the ACCEPTEDs omit these instances. */
 static void answer_leaves_out_refused_instances(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);

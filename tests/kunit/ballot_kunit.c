@@ -67,7 +67,7 @@ static void next_ballot_is_above_the_given_one(struct kunit *test)
 		u64 ballot = paxos_ballot_above(floor, node);
 
 		KUNIT_EXPECT_GT(test, ballot, floor);
-		/* The fast ballot below it is above the given one, too. */
+		/* The fast ballot below the new ballot is above the given one, too. */
 		KUNIT_EXPECT_GT(test, ballot - 1, floor);
 		KUNIT_EXPECT_EQ(test, paxos_ballot_node(ballot), node);
 		KUNIT_EXPECT_TRUE(test, paxos_ballot_is_classic(ballot));

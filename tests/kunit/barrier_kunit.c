@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of barriers: the point that a barrier waits for, and how the leader confirms it. P26 */
+/*
+ * Tests of barriers: the instance that a barrier waits for (its point), and how the leader confirms
+ * that point. P26
+ */
 
 #include "cluster.h"
 
@@ -166,7 +169,10 @@ static void question_to_an_unreachable_leader_is_relayed(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The relay already waits for an answer, but values may have been decided since it asked. P26 */
+/*
+ * The relay already waits for the answer to its own question. That answer may lack values that were
+ * decided after the question, so the relay must ask again for node 3. P26
+ */
 static void relay_sends_a_new_question_for_a_member(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -323,7 +329,7 @@ static void outbid_leader_does_not_confirm_a_barrier(struct kunit *test)
 	b = begin_barrier(c, 1, 0);
 	cluster_pass(c, 20);
 	KUNIT_EXPECT_FALSE(test, b->done);
-	/* The old leader gets their answers again, which name the higher ballot. */
+	/* The old leader gets answers from the other nodes again. They name the higher ballot. */
 	memset(c->cut, 0, sizeof(c->cut));
 	cluster_pass(c, 60);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->leader.ballot, higher);
@@ -361,7 +367,7 @@ static void higher_own_promise_prevents_a_confirmation(struct kunit *test)
 	cluster_vote(node, 2, ballot, 1, value);
 	KUNIT_ASSERT_EQ(test, node->core.log.prefix, 1);
 	b = begin_barrier(c, 1, 0);
-	/* The own acceptor promises a higher ballot while the answers are in flight. */
+	/* The leader's own acceptor promises a higher ballot while the answers are in flight. */
 	node->core.highest_promised = ballot + 2;
 	msg.heartbeat.ballot = ballot;
 	msg.heartbeat.number = node->core.grant.heartbeat.number;
@@ -386,9 +392,9 @@ static void barriers_share_questions_and_heartbeats(struct kunit *test)
 	cluster_settle(c);
 	for (i = 0; i < ARRAY_SIZE(b); i++)
 		KUNIT_EXPECT_TRUE(test, b[i]->done);
-	/* Two questions of each of two nodes, and their answers. */
+	/* Two nodes send two questions each, and each question gets an answer. */
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_BARRIER], 8);
-	/* At most one exchange of heartbeats with two nodes for each question. */
+	/* Each question causes at most one exchange of heartbeats with the two nodes. */
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_HEARTBEAT] - beats, 16);
 }
 
@@ -528,7 +534,7 @@ static void lost_messages_are_sent_again(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, b->done);
 }
 
-/* The old leader named a point, but the instances up to there may never be decided. */
+/* The old leader named a point, but the instances up to that point may never be decided. */
 static void new_leader_is_asked_again(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);

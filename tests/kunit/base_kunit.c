@@ -83,7 +83,7 @@ static void base_is_not_installed_over_newer_state(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.trim, 0);
 }
 
-/* P23a: try both ends of the instances between the change and its effect. */
+/* P23a: a change takes effect a window later. Try bases at both ends of that range. */
 static void base_between_a_change_and_its_effect_has_both_memberships(struct kunit *test)
 {
 	static const u64 after[] = { 0, CLUSTER_WINDOW - 2, CLUSTER_WINDOW - 1 };
@@ -167,7 +167,10 @@ static void base_of_another_log_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, check(c, 2, base, 3), -ESTALE);
 }
 
-/* All nodes are lost. One starts from a base, so the instances after that base are lost, too. */
+/*
+ * All nodes lose their state. Node 1 starts from a base, so the instances after that base are lost,
+ * too.
+ */
 static void recovery_from_a_base_refuses_later_bases_of_the_old_group(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5);

@@ -351,7 +351,7 @@ static void voter_that_lost_its_state_does_not_vote(struct kunit *test)
 			   PAXOS_ID_BYTES);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 1);
 	KUNIT_EXPECT_NOT_NULL(test, paxos_bootstrap_why_not(cluster_core(c, 3)));
-	/* Another init does not make it a voter again. */
+	/* Another init does not make the node a voter again. */
 	KUNIT_EXPECT_EQ(test, init_error(c, 3, &node), -EEXIST);
 	KUNIT_EXPECT_EQ(test, init_error(c, 1, &node), 0);
 	cluster_pass(c, 3000);
@@ -384,8 +384,8 @@ static void restart_node(struct cluster *c, u8 id)
 }
 
 /*
- * The hosts restart one after the other. Once too many voters have lost their state, the
- * last one raises an alarm, and does not pass the old identity on.
+ * The hosts restart one after the other. Once too many voters have lost their state, the remaining
+ * voter raises an alarm, and gives the old identity to no restarted host.
  */
 static void group_whose_majority_lost_its_state_raises_an_alarm(struct kunit *test)
 {
@@ -403,7 +403,7 @@ static void group_whose_majority_lost_its_state_raises_an_alarm(struct kunit *te
 	KUNIT_EXPECT_EQ(test, c->node[2]->alarms, 1);
 	KUNIT_EXPECT_EQ(test, c->node[2]->alarm, PAXOS_ALARM_DEAD);
 	KUNIT_EXPECT_EQ(test, init_error(c, 3, &node), -ENOTRECOVERABLE);
-	/* It would wait for ever for a leader. */
+	/* A submitted value would wait for ever for a leader, so the node refuses it. */
 	value = cluster_value(c->node[2], 2, 100);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 3, 1, &value, 1), -ENOTRECOVERABLE);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 1);
@@ -510,7 +510,7 @@ static enum paxos_reason receive(struct cluster *c, u8 id, const struct paxos_he
 	return ev.reason;
 }
 
-/* If an option or a voter of an INIT is changed, its identity does not match any more. */
+/* If an option or a voter in an INIT is changed, the identity in that INIT no longer matches. */
 static void forged_init_is_refused(struct kunit *test)
 {
 	struct cluster *c = new_configured_cluster(test, 3, 0);
@@ -534,7 +534,7 @@ static void forged_init_is_refused(struct kunit *test)
 	msg->init.options.quorum.phase_2++;
 	KUNIT_EXPECT_EQ(test, receive(c, 1, &header, msg), PAXOS_REASON_IDENTITY);
 	msg->init.options.quorum.phase_2--;
-	/* Only a voter that the INIT names can send it while the group begins. */
+	/* While the group begins, the sender of an INIT must be a voter that the INIT names. */
 	wrong = header;
 	wrong.incarnation[0]++;
 	KUNIT_EXPECT_EQ(test, receive(c, 1, &wrong, msg), PAXOS_REASON_INCARNATION);
@@ -583,8 +583,8 @@ static void init_with_another_identity_is_refused(struct kunit *test)
 }
 
 /*
- * Two programs may run init at the same time while a voter restarts. Their INITs then name
- * different incarnations of this voter, so they have different identities. P8
+ * Two programs may run init at the same time while a voter restarts. The two INITs then name
+ * different incarnations of this voter, and therefore different identities. P8
  */
 static void adopted_identity_is_not_replaced(struct kunit *test)
 {
@@ -733,7 +733,7 @@ static void recorded_init_of_an_old_identity_is_not_adopted(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->state, PAXOS_STATE_VOTING);
 }
 
-/* Node 2 sent this HELLO with another incarnation. It was recorded and is sent again. */
+/* A HELLO that node 2 sent with another incarnation was recorded, and is now replayed. */
 static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -798,7 +798,7 @@ static void late_answer_does_not_bring_back_an_old_incarnation(struct kunit *tes
 			   PAXOS_ID_BYTES);
 }
 
-/* Node 2 answered before the operator deleted it and added it again. */
+/* Node 2 answered before the operator deleted this member and added it again. */
 static void answer_from_before_a_member_was_added_is_dropped(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 2);
@@ -825,8 +825,8 @@ static void answer_from_before_a_member_was_added_is_dropped(struct kunit *test)
 }
 
 /*
- * Nodes 3 to 5 restarted before init, and node 2 knows only their old incarnations. It must not
- * take them for voters that lost their state since. P8
+ * Nodes 3 to 5 restarted before init, and node 2 knows only their old incarnations. Node 2 must not
+ * mistake them for voters that lost their state after init. P8
  */
 static void restart_before_init_loses_no_vote(struct kunit *test)
 {
@@ -847,7 +847,7 @@ static void restart_before_init_loses_no_vote(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Make a node whose voters @first to the last one have another incarnation now. */
+/* Make node 1 of a group in which the voters @first to @voters have new incarnations. */
 static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters, u8 first)
 {
 	struct cluster_node *node = cluster_voter(test, 1, voters);
@@ -857,7 +857,10 @@ static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters,
 	return node;
 }
 
-/* A leader that this node does not hear needs no promises, so values can still be decided. */
+/*
+ * The group may have a leader that this node does not hear. That leader needs no new promises, so a
+ * quorum for phase 2 can still decide values.
+ */
 static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *test)
 {
 	struct cluster_node *node = node_with_lost_voters(test, 5, 3);

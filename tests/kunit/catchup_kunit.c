@@ -194,7 +194,9 @@ static void lost_part_of_an_answer_is_requested_again(struct kunit *test)
 	expect_learn(test, node, 0, 2, 41, 70);
 }
 
-/* An answer has a limited number of datagrams, so the rest is requested at once. */
+/*
+ * An answer has a limited number of datagrams, so the node requests the rest of the range at once.
+ */
 static void rest_of_a_range_is_requested_after_a_short_answer(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, PAXOS_LEARN_MAX);
@@ -334,7 +336,7 @@ static void requests_are_limited_by_free_memory(struct kunit *test)
 	expect_learn(test, node, 0, 2, 6, 6);
 }
 
-/* The time for which a node waits for memory begins with the first value that found none. */
+/* The node's wait for memory begins when the first value cannot be allocated. */
 static void node_waits_for_memory_after_a_value_found_none(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -424,7 +426,9 @@ static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test
 	KUNIT_EXPECT_EQ(test, n_learns(node), 1);
 }
 
-/* A slow member is not silent, so the node waits twice as long as the last answer took. */
+/*
+ * A slow member must not count as silent, so the node waits twice as long as the last answer took.
+ */
 static void retry_time_follows_the_time_of_the_last_answer(struct kunit *test)
 {
 	struct cluster_node *node = new_node_with_memory(test);
@@ -445,7 +449,7 @@ static void retry_time_follows_the_time_of_the_last_answer(struct kunit *test)
 	a = (struct answer){ .asked = 11, .first = 11, .n = 10, .last = true };
 	receive_answer(test, node, v, a);
 	KUNIT_EXPECT_EQ(test, paxos_catchup_deadline(&node->core), 10 + 5);
-	/* The time does not exceed PAXOS_RETRY_MAX_MS. */
+	/* The retry time does not exceed PAXOS_RETRY_MAX_MS. */
 	cluster_tick(node, 10 + 5);
 	cluster_tick(node, 2000);
 	a = (struct answer){ .asked = 21, .first = 21, .n = 10, .last = true };

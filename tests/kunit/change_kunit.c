@@ -120,8 +120,8 @@ static void ballot_is_void_after_a_change(struct kunit *test)
 }
 
 /*
- * P12: the same holds for Basic Paxos. Node 2 does not hear of the leader's higher ballot, only of
- * its decisions.
+ * P12: in Basic Paxos, too, a change makes earlier promises void. Node 2 learns the leader's
+ * decisions, but not the leader's higher ballot.
  */
 static void promises_are_void_after_a_change(struct kunit *test)
 {
@@ -203,7 +203,7 @@ static void second_change_has_no_effect(struct kunit *test)
 	expect_progress(c, 1);
 }
 
-/* The same if the second one is only decided once the first one is in force. */
+/* The second change also has no effect if it is decided after the first one is in force. */
 static void change_of_an_old_membership_has_no_effect(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -304,13 +304,13 @@ static void voter_without_state_gets_its_vote_back(struct kunit *test)
 	for (i = 0; i < 2; i++) {
 		reboot(c, 3, 1);
 		KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->state, PAXOS_STATE_NON_VOTING);
-		/* The second time takes twice as long. */
+		/* After the second restart, the node waits twice as long for its vote. */
 		pass_with_leader(c, 1, (i + 1) * PAXOS_SILENT_MS - 500);
 		KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->state, PAXOS_STATE_NON_VOTING);
 		pass_with_leader(c, 1, 2500);
 		expect_voters(c, 7);
 	}
-	/* The group lives without the voters that kept their state. */
+	/* Nodes 1 and 2 lose their state in turn, too, and the group still goes on. */
 	reboot(c, 1, 2);
 	pass_with_leader(c, 2, WAIT);
 	expect_voters(c, 7);
@@ -321,7 +321,7 @@ static void voter_without_state_gets_its_vote_back(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Restart node 3, and expect that node 1 gives it its vote back after this time. */
+/* Restart node 3, and expect that it gets its vote back from node 1 after this time. */
 static void expect_return_after(struct cluster *c, u32 ms)
 {
 	reboot(c, 3, 1);
@@ -374,7 +374,7 @@ static void voter_is_not_replaced_without_a_quorum(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->state, PAXOS_STATE_NON_VOTING);
 }
 
-/* P10: node 4 gets no ACCEPT, heartbeat or HELLO, so only the change tells it the ballot. */
+/* P10: node 4 gets no ACCEPT, heartbeat or HELLO, so it learns the ballot only from the change. */
 static void new_voter_hands_out_ballots_above_that_of_the_change(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 1);
@@ -389,7 +389,10 @@ static void new_voter_hands_out_ballots_above_that_of_the_change(struct kunit *t
 	KUNIT_EXPECT_GT(test, cluster_hand_out(c->node[3], OWNER, 0), ballot);
 }
 
-/* The others have all its decisions and know that it has resigned, before any timeout. */
+/*
+ * Before any timeout, the other nodes have all decisions of the leader and know that it has
+ * resigned.
+ */
 static void leader_that_removes_itself_hands_over(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -428,8 +431,9 @@ static void last_voter_is_not_removed(struct kunit *test)
 }
 
 /*
- * Node 3 gets its vote back. An ACCEPT for an instance below the change comes late. There, the
- * membership names the incarnation that node 3 had before. P8
+ * A change gives node 3 its vote back. Then a late ACCEPT arrives for an instance at which the
+ * change is not yet in force. The membership of that instance names the old incarnation of node 3.
+ * P8
  */
 static void new_incarnation_does_not_vote_below_the_change(struct kunit *test)
 {
@@ -464,7 +468,7 @@ static void load_leader(struct cluster *c, u8 leader, u32 n)
 	pass_with_leader(c, leader, PAXOS_HELLO_MS);
 }
 
-/* Node 3 could never get its vote back while it falls behind. */
+/* The leader must slow down, because node 3 cannot get its vote back while it falls behind. */
 static void leader_takes_fewer_values_for_a_late_voter(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -500,7 +504,7 @@ static void leader_takes_fewer_values_for_a_late_voter(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* P8: node 4 waits for its vote while node 5 gets its own one back. */
+/* P8: node 5 gets its vote back, while node 4 still has to wait. */
 static void one_voter_at_a_time_gets_its_vote_back(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -515,9 +519,9 @@ static void one_voter_at_a_time_gets_its_vote_back(struct kunit *test)
 }
 
 /*
- * Node 2 hears nothing of node 3 after its restart, only that it got its vote back. So it must not
- * count node 3 as lost when node 1 loses its state, too. @late: it does get a HELLO of node 3, but
- * from before the restart.
+ * Node 3 restarts. Node 2 gets no datagram of node 3 afterwards, and only learns from the log that
+ * node 3 got its vote back. So node 2 must not count node 3 as lost when node 1 loses its state,
+ * too. @late: node 2 does get a HELLO of node 3, but one from before the restart.
  */
 static void return_unheard(struct kunit *test, bool late)
 {
@@ -620,8 +624,8 @@ static void trim_keeps_a_pending_change_and_one_in_force(struct kunit *test)
 }
 
 /*
- * Node 1 becomes the only voter, and node 2 misses that. Node 1 goes on alone and trims its log.
- * P23a
+ * Node 1 becomes the only voter, and node 2 misses that change. Node 1 goes on alone and trims its
+ * log. P23a
  */
 static void former_voter_learns_that_the_other_one_went_on(struct kunit *test)
 {
@@ -663,7 +667,10 @@ static void damage_base(struct kunit *test, struct paxos_core *core)
 	paxos_value_write(core->kept[PAXOS_BASE_IN_FORCE].value, 20, &byte, 1);
 }
 
-/* P34: programs ask again and again, but this node asks for the bytes only now and then. */
+/*
+ * P34: programs ask for the base again and again, but this node fetches the damaged change only now
+ * and then.
+ */
 static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -683,8 +690,8 @@ static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 }
 
 /*
- * P23a: node 4 misses a change, and all members trim the log up to it. @flip: a bit of the change
- * has flipped in the memory of these nodes, bit node - 1 for each.
+ * P23a: node 4 misses a change, and all members trim the log up to that change. @flip: the nodes in
+ * whose memory the change is damaged, bit node - 1 for each.
  */
 static void join_late(struct kunit *test, u64 flip)
 {
@@ -728,7 +735,7 @@ static void late_node_learns_it_from_a_member_with_intact_memory(struct kunit *t
 
 /*
  * The change is damaged at all members that have trimmed it. Node 4 is late, but it still has the
- * change, so the others repair theirs and can then make a snapshot for it.
+ * change. So the others repair their copies, and can then make a snapshot for node 4.
  */
 static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 {
@@ -758,7 +765,10 @@ static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 	expect_progress(c, 4);
 }
 
-/* The same if the log of node 4 is full. It is about to skip that log, which makes room. */
+/*
+ * Node 4 also learns the missed change if its log is full. The node is about to replace that log
+ * with a snapshot, which frees memory.
+ */
 static void late_node_with_a_full_log_learns_it(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -769,7 +779,7 @@ static void late_node_with_a_full_log_learns_it(struct kunit *test)
 	u64 trim;
 	u8 id;
 
-	/* This is about as long as the change. */
+	/* This value is about as long as the change. */
 	cluster_values(c, 1, &value, 1, 208);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);
 	cluster_pass(c, PAXOS_HELLO_MS);
@@ -801,7 +811,7 @@ static void late_node_with_a_full_log_learns_it(struct kunit *test)
 	}
 }
 
-/* Node 5 skips the change that made node 3 a learner, and must not take it for removed. */
+/* Node 5 skips the change that made node 3 a learner, and must not treat node 3 as removed. */
 static void late_node_keeps_a_former_voter(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -823,7 +833,7 @@ static void late_node_keeps_a_former_voter(struct kunit *test)
 	expect_voters(c, 19);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[2].present);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[3].present);
-	/* If it was removed, it is silent soon. */
+	/* A removed node soon falls silent, so node 5 drops a former voter that is silent. */
 	c->node[2]->down = true;
 	cluster_pass(c, 60000 + 2 * PAXOS_HELLO_MS);
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 5)->peer[2].present);
@@ -836,7 +846,7 @@ static void removed_voter_leaves_once_it_knows(struct kunit *test)
 	struct cluster *c = new_group(test, 4, 0);
 
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, 0), 0);
-	/* It still hears that the others know it, too. */
+	/* Node 4 stays a member for a moment, so it learns that the others know of the removal. */
 	cluster_pass(c, PAXOS_SILENT_MS - PAXOS_HELLO_MS);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[3].present);
 	cluster_pass(c, 3 * PAXOS_HELLO_MS);
@@ -883,7 +893,7 @@ static void change_by_3(struct cluster *c, u8 node, u8 role, u64 expected)
 
 /*
  * Nodes 1 and 2 left the group, moved and joined again. Node 3 then loses its state and learns all
- * this from the log. It must neither drop them nor use their old addresses.
+ * this from the log. It must neither drop nodes 1 and 2 nor use their old addresses.
  */
 static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 {
@@ -907,7 +917,7 @@ static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 	core->config.role = voter;
 	for (id = 1; id <= 2; id++)
 		add_member(c, 3, id, voter, 3);
-	/* Learning takes long, and node 3 reaches the instances without nodes 1 and 2. */
+	/* Learning is slow, and node 3 reaches the instances at which it is the only voter. */
 	c->drop_every = 4;
 	for (i = 0; i < 20000 && voters(c, 3) != 4; i++)
 		cluster_pass(c, 1);
@@ -925,7 +935,7 @@ static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 
 /*
  * Node 3 left the group and came back as a learner. Node 4 then loses its state, and continues at a
- * trim point. It must not drop the learner that its operator configured.
+ * trim point. Node 4 must not drop node 3, because the operator configured node 3 as a learner.
  */
 static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
 {
@@ -951,7 +961,10 @@ static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->members, 7);
 }
 
-/* While node 3 is cut off, nodes 4 and 5 replace the others. It only needs to know one of them. */
+/*
+ * While node 3 is cut off, nodes 4 and 5 replace nodes 1 and 2. Node 3 then needs the address of
+ * only one new voter.
+ */
 static void node_that_missed_all_changes_needs_one_address(struct kunit *test)
 {
 	static const struct { u8 by, node, role; } steps[] = {
@@ -987,7 +1000,7 @@ static void node_that_missed_all_changes_needs_one_address(struct kunit *test)
 	expect_progress(c, 3);
 }
 
-/* The group could decide nothing until the node has the log. */
+/* If the learner became a voter now, the group could decide nothing until this node has the log. */
 static void learner_far_behind_does_not_become_a_voter(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 2, 1);
@@ -1045,7 +1058,7 @@ static void change_names_the_addresses_of_its_nodes(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->grant.ballot);
 }
 
-/* The operator moves node 3. A leader that does not know this yet must not move it back. */
+/* The operator moves node 3. A leader that does not know this yet must not move node 3 back. */
 static void change_of_another_node_keeps_an_address(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -1079,7 +1092,7 @@ static void damaged_change_is_fetched_again(struct kunit *test)
 	struct paxos_slot *slot;
 	u8 byte;
 
-	/* Node 3 votes for the change, and learns only after the damage that it is decided. */
+	/* Node 3 votes for the change, and learns of the decision only after the damage. */
 	expect_progress(c, 1);
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 2, PAXOS_ROLE_LEARNER), 0);
 	c->cut[0] = paxos_node_bit(3);
@@ -1104,7 +1117,10 @@ static void damaged_change_is_fetched_again(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The same for a change that is in force. A trim needs its bytes, so it must not fail for ever. */
+/*
+ * A damaged change that is in force is fetched again, too. A trim needs the bytes of this change,
+ * and would otherwise fail for ever.
+ */
 static void trim_repairs_a_damaged_change(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1130,7 +1146,7 @@ static void trim_repairs_a_damaged_change(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->log.trim, version);
 }
 
-/* An operator who names the address of a removed voter wants to keep it as a learner. */
+/* An operator who names the address of a removed voter wants to keep that node as a learner. */
 static void removed_voter_stays_if_it_is_added_again(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -1151,7 +1167,7 @@ static void removed_voter_stays_if_it_is_added_again(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 2)->peer[3].present);
 }
 
-/* Ask a node to use another address, or tell it the address of a member. */
+/* Tell node @at a new address of @node, which is @at itself or one of its members. */
 static int move(struct cluster *c, u8 at, u8 node, u8 last, bool force)
 {
 	struct paxos_event ev = {
@@ -1182,7 +1198,10 @@ static void expect_place(struct cluster *c, u8 node, u8 last)
 					last);
 }
 
-/* The others learn the address from the log. The node uses it once all of them know it. */
+/*
+ * The others learn the new address from the log. The node uses this address once all of them know
+ * it.
+ */
 static void node_moves_to_another_address(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 1);
@@ -1243,7 +1262,7 @@ static void recovery_cancels_a_removal(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->members, 3);
 }
 
-/* The old address may be gone, so that the node reaches no leader. */
+/* The old address may be gone, and then the node cannot reach a leader. */
 static void node_without_a_leader_moves_at_once_by_force(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1307,7 +1326,7 @@ static void forced_move_is_in_the_log_too(struct kunit *test)
 
 /*
  * Node 3 restarts and gets the present address of node 2, but does not hear node 2 at first. An old
- * change names the old address. The later move has to correct it.
+ * change in the log names the old address. The later move in the log has to correct that address.
  */
 static void last_move_in_the_log_counts(struct kunit *test)
 {
@@ -1329,7 +1348,7 @@ static void last_move_in_the_log_counts(struct kunit *test)
 	cluster_add_members(c, 3, 0);
 	KUNIT_EXPECT_EQ(test, move(c, 3, 2, 9, false), 0);
 	c->cut[1] = paxos_node_bit(3);
-	/* It has applied the first change, and now hears node 2. */
+	/* Node 3 has applied the first change, and now hears node 2. */
 	c->losing = BIT_ULL(PAXOS_WIRE_VALUES);
 	cluster_pass(c, 2 * PAXOS_HELLO_MS);
 	cluster_core(c, 3)->peer[1].place.addr[3] = 1;
@@ -1342,7 +1361,7 @@ static void last_move_in_the_log_counts(struct kunit *test)
 	expect_place(c, 2, 9);
 }
 
-/* The others do not answer a removed node, so it must not take them for lost. */
+/* The others do not answer a removed node. It must not conclude that they are lost. */
 static void removed_node_does_not_recover_the_group(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1388,7 +1407,7 @@ static void other_changes_name_the_old_address(struct kunit *test)
 	expect_place(c, 1, 1);
 }
 
-/* P38: a move names the incarnation of the node, so it would also give it a vote. */
+/* P38: a move names the incarnation of the node, so the move would also give the node a vote. */
 static void late_voter_gets_no_vote_by_a_move(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1429,8 +1448,8 @@ static void removed_node_stays_removed(struct kunit *test)
 }
 
 /*
- * Node 3 was cut off and recovered the group, while the others went on. While node 2 is away, node
- * 1 keeps values, because the group goes on when node 2 is back.
+ * Node 3 was cut off and recovered the group, while the others went on. While node 2 is down, node
+ * 1 still takes submitted values, because the old group goes on when node 2 is back.
  */
 static void values_wait_although_the_group_was_recovered(struct kunit *test)
 {

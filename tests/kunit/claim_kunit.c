@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of claims: a false number from a single member does not stop a node. P39 */
+/* Tests of the plausibility check: a false number from a single member does not stop a node. P39 */
 
 #include "cluster.h"
 
@@ -228,7 +228,7 @@ static void high_trim_point_of_one_member_is_ignored(struct kunit *test)
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 
 	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
-	/* The node has not asked for it. */
+	/* The node has not asked for this answer. */
 	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, 0), PAXOS_REASON_UNWANTED);
 	receive_hello(node, 2, 0, U64_MAX - 1);
 	KUNIT_EXPECT_EQ(test, node->core.catchup.request[PAXOS_LEARN_REQUESTS - 1].asked, 1);
@@ -311,7 +311,7 @@ static enum paxos_reason receive_named_value(struct cluster_node *node, u8 from,
 	return cluster_receive(node, from, &msg);
 }
 
-/* The bytes of a false value can never be fetched, so it must not block the true one. */
+/* The bytes of a false value can never be fetched, so that value must not block the true one. */
 static void long_value_that_no_member_has_is_replaced(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

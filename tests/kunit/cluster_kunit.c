@@ -896,8 +896,8 @@ void cluster_replay(struct cluster *c)
 }
 
 /*
- * Give a node a new key, which consists of 32 bytes @seed. As in the module, the first event makes
- * room for the key, and the second one sets it.
+ * Give a node a new key, in which each of the 32 bytes is @seed. As in the module, the first event
+ * makes room for the key, and the second one sets the key.
  */
 int cluster_rekey(struct cluster *c, u8 id, u8 seed, bool force)
 {
@@ -1472,7 +1472,10 @@ int cluster_install(struct cluster *c, u8 id, struct paxos_base *base, u64 numbe
 	return ev.error;
 }
 
-/* Node @to needs a snapshot. Install one of the trim point of node @from, and let it catch up. */
+/*
+ * Node @to needs a snapshot. Install one made at the trim point of node @from, and let node @to
+ * catch up.
+ */
 void cluster_snapshot(struct cluster *c, u8 from, u8 to)
 {
 	const struct paxos_core *core = cluster_core(c, from);
@@ -1518,7 +1521,9 @@ static void late_node_waits_for_a_snapshot(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_all_have(c, 41, NULL));
 }
 
-/* Member 2 has the instances. The node hears it, but its own datagrams do not arrive there. P20 */
+/*
+ * Node 2 has the instances. Node 3 hears node 2, but datagrams from node 3 to node 2 are lost. P20
+ */
 static void late_node_waits_for_a_member_that_has_the_instances(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_late_node(test, 3);
@@ -1609,7 +1614,7 @@ static void late_accept_of_a_losing_value_raises_no_alarm(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Only node 2 still has the trimmed instances, but requests of node 3 to it are lost. P39 */
+/* Only node 2 still has the trimmed instances, but requests from node 3 to node 2 are lost. P39 */
 static void silent_member_does_not_stop_catching_up(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_late_node(test, 5);

@@ -194,7 +194,10 @@ static void member_gets_no_vote_outside_the_span(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, fast_accept(c, 3, 2, FIRST, a), PAXOS_REASON_NO_SPAN);
 	KUNIT_EXPECT_EQ(test, fast_accept(c, 3, 2, FIRST + 3, a), PAXOS_REASON_NO_SPAN);
 	KUNIT_EXPECT_EQ(test, fast_accept(c, 3, 2, FIRST + 2, a), PAXOS_REASON_OK);
-	/* A restart forgets the span, and the ANY after a heartbeat brings it back. */
+	/*
+	 * The voter forgets the span in a restart, and learns it again from the ANY message that
+	 * follows a heartbeat.
+	 */
 	memset(span, 0, sizeof(*span));
 	KUNIT_EXPECT_EQ(test, fast_accept(c, 3, 2, FIRST, a), PAXOS_REASON_NO_SPAN);
 	cluster_pass(c, 2 * cluster_core(c, 1)->config.heartbeat);
@@ -225,7 +228,7 @@ static void late_any_does_not_open_a_closed_span(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, is_fast(c, 3));
 }
 
-/* After a restart, such a slot may lack an earlier vote for another value. P3 */
+/* After a restart, a slot with a chosen value may lack an earlier vote for another value. P3 */
 static void voter_that_knows_the_decision_gives_no_fast_vote(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 4, 0);
@@ -354,7 +357,7 @@ static void recovery_fetches_the_value_that_may_be_chosen(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, count_copies(c, 1, b), 1);
 }
 
-/* Nodes 3 to 5 may have voted like node 1 or like node 2, so each value may be chosen. P15 */
+/* Nodes 3 to 5 may have voted like node 1 or like node 2, so either value may be chosen. P15 */
 static void recovery_waits_for_a_quorum_of_phase_1(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 5);
@@ -561,7 +564,10 @@ static void bulk_of_values_goes_to_the_leader(struct kunit *test)
 	KUNIT_EXPECT_LT(test, time_to_decide(c, 2), PAXOS_RETRY_MS);
 }
 
-/* The values of node 2 reach the voters first each time, and node 4 learns of none in time. */
+/*
+ * The values of node 2 reach the voters first each time, and node 4 learns of none of these values
+ * in time.
+ */
 static void value_that_lost_twice_goes_to_the_leader(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 4, 1);

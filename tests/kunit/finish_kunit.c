@@ -118,7 +118,7 @@ static void all_open_instances_are_proposed_at_once(struct kunit *test)
 	expect_all(c);
 }
 
-/* The leader repeats them, so the owner asks only once. */
+/* The leader repeats lost ACCEPTs, so the owner asks only once. */
 static void lost_accepts_are_sent_again(struct kunit *test)
 {
 	u64 ballot, s;
@@ -220,8 +220,8 @@ static void second_value_at_a_ballot_is_refused(struct kunit *test)
 }
 
 /*
- * From the first instance of the grant on, only the kernel may propose, and not the owner. After
- * the end of the grant, neither of them may. P11, P16
+ * At the first instance of the grant and above, only the kernel may propose, and not the owner.
+ * After the end of the grant, neither of them may. P11, P16
  */
 static void proposal_above_or_after_the_grant_is_refused(struct kunit *test)
 {
@@ -353,7 +353,10 @@ static void lowest_instance_does_not_wait_for_later_ones(struct kunit *test)
 	expect_all(c);
 }
 
-/* Later instances wait for the lowest one. Its retry time is short although theirs has grown. */
+/*
+ * Later instances wait for the lowest one. So the retry time of the lowest instance is short,
+ * although that of the later instances has grown.
+ */
 static void lowest_instance_is_repeated_soon(struct kunit *test)
 {
 	u64 ballot, s;
@@ -370,7 +373,7 @@ static void lowest_instance_is_repeated_soon(struct kunit *test)
 	expect_all(c);
 }
 
-/* The owner still proposes at that instance. */
+/* The owner still proposes at the instance whose value is being fetched. */
 static void grant_begins_above_a_value_that_is_being_fetched(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 3);

@@ -240,7 +240,7 @@ static void missing_fragments_are_fetched(struct kunit *test)
 	expect_vote(test, bed, ballot(4, 2), 1, v);
 }
 
-/* The node has not received the first ACCEPT, and the fragments came with that one. */
+/* The node has missed the first ACCEPT, and the fragments that were sent with it. */
 static void all_fragments_are_fetched_after_a_retransmission(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);

@@ -156,7 +156,10 @@ static struct paxos_msg *new_msg(struct bed *b, u8 type)
 	return &b->msg;
 }
 
-/* A member answers and asks. It is at its own @batch, and has @seen a batch of this node. */
+/*
+ * Deliver a HELLO that answers this node and asks for an answer. @batch is the member's own batch,
+ * and @seen is the last batch of this node that the member saw.
+ */
 static void hello(struct bed *b, u8 from, u64 batch, u64 seen)
 {
 	struct paxos_msg *msg = new_msg(b, PAXOS_WIRE_HELLO);
@@ -581,7 +584,10 @@ static void copy_has_its_last_vote(struct kunit *test)
 		expect_value(b, s, false, 11);
 }
 
-/* P33a: the node catches up below its highest slot, and trims its log to make room for that. */
+/*
+ * P33a: the node catches up below its highest slot, and trims its log to make room for the values
+ * that it learns.
+ */
 static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -707,7 +713,7 @@ static void hold_ends_the_lead(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, 0);
 	cluster_pass(c, 10);
 	cluster_lead(c, 2);
-	/* Node 1 is up, but nodes 1 and 2 would be no quorum. */
+	/* Node 1 is up but on hold, so without node 3 the voters would have no quorum. */
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 2, 3, 0), -EBUSY);
 }
 
@@ -749,7 +755,7 @@ static void old_journal_never_votes(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 1);
 	seen = cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.batch;
 	b->block[b->last] = NULL;
-	/* Batches with values that the node learns meanwhile do not make up for the lost one. */
+	/* The node learns values meanwhile, but their batches do not replace the lost batch. */
 	for (s = 1; s <= 3; s++) {
 		KUNIT_ASSERT_EQ(test, crash(b), 0);
 		put(b, s, 0, 11, 8);

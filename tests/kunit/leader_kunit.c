@@ -123,7 +123,10 @@ static void values_are_chosen_in_one_round_trip(struct kunit *test)
 	u32 i, before;
 
 	make_leader(c, 1);
-	/* Send the heartbeat that is due now. Later it would announce the decided instances. */
+	/*
+	 * Send the heartbeat that is due now. If it were sent later, it would announce the decided
+	 * instances.
+	 */
 	cluster_pass(c, 1);
 	cluster_values(c, 1, value, MANY, 64);
 	before = c->delivered[PAXOS_WIRE_PREPARE];
@@ -458,7 +461,7 @@ static void expect_decided_at_the_learner(struct kunit *test, bool further_accep
 	cluster_settle(c);
 	submit(c, 1, &value[1], 1);
 	cluster_settle(c);
-	/* The later values are not decided, and no heartbeat can announce the second. */
+	/* The later values are not decided, and no heartbeat can announce the second value. */
 	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPTED) | BIT_ULL(PAXOS_WIRE_HEARTBEAT);
 	submit(c, 1, &value[2], 1);
 	if (further_accept)
@@ -579,7 +582,7 @@ static void leader_with_the_higher_ballot_is_followed(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_leader(c, 1, ballot));
 	cluster_pass(c, 40);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, higher);
-	/* The answer of node 3 to a heartbeat named the higher ballot to node 1. */
+	/* Node 1 learnt the higher ballot when node 3 answered its heartbeat. */
 	KUNIT_EXPECT_FALSE(test, is_leader(c, 1, ballot));
 	KUNIT_EXPECT_TRUE(test, is_leader(c, 2, higher));
 	cluster_no_alarm(c);
@@ -756,8 +759,8 @@ static void new_leader_is_announced_at_once(struct kunit *test)
 }
 
 /*
- * The leader learnt the value from a member and counted no votes for it. So it must not announce
- * the instance as decided at its own ballot. P18a
+ * The leader learnt the value from a member and counted no votes for the value. So the leader must
+ * not announce the instance as decided at its own ballot. P18a
  */
 static void leader_announces_only_instances_that_it_counted(struct kunit *test)
 {

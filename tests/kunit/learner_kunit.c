@@ -496,7 +496,7 @@ static void learn_is_answered_with_chosen_values(struct kunit *test)
 }
 
 /*
- * Make a node with 50 decided instances, of which a datagram has room for two. The node has
+ * Make a node with 50 decided instances. A datagram has room for two of their values. The node has
  * just voted, and its window is 4.
  */
 static struct cluster_node *busy_node(struct kunit *test)
@@ -540,7 +540,10 @@ static void answers_to_late_members_are_delayed_while_voting(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), 0);
 }
 
-/* Otherwise a member could not catch up while this node decides more than the rate limit allows. */
+/*
+ * A late member may get two instances for each new instance of the log. Otherwise it could not
+ * catch up while this node decides more than the rate limit allows.
+ */
 static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -557,7 +560,7 @@ static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 	while (s < 12 * PAXOS_LEARN_MAX) {
 		for (i = 0; i < PAXOS_LEARN_MAX / 4; i++, s++)
 			receive_values(test, node, 2, s + 1, 1, v, 0, 0);
-		/* The time stands still, so the rate limit allows the first answer alone. */
+		/* The time stands still, so the rate limit allows only the first answer. */
 		node->core.transfer.voted_at = node->core.now;
 		receive_learn(node, 3, 1, PAXOS_LEARN_MAX);
 		for (i = 0; i < cluster_outs(node, PAXOS_WIRE_VALUES); i++)
@@ -571,7 +574,7 @@ static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 	KUNIT_EXPECT_LE(test, sent, 2 * grown + 2 * PAXOS_LEARN_MAX);
 }
 
-/* The log grew while no member was late. That must not allow a burst now. */
+/* The log grew while no member was late. That growth must not allow a burst of answers now. */
 static void growth_of_long_ago_allows_two_answers(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -588,11 +591,14 @@ static void growth_of_long_ago_allows_two_answers(struct kunit *test)
 		receive_learn(node, 3, 1 + i * PAXOS_LEARN_MAX, (i + 1) * PAXOS_LEARN_MAX);
 		answers += !!cluster_outs(node, PAXOS_WIRE_VALUES);
 	}
-	/* The rate limit allows the third one. */
+	/* The growth allows two answers, and the rate limit allows a third. */
 	KUNIT_EXPECT_EQ(test, answers, 3);
 }
 
-/* Ticks are a millisecond apart, and a busy log may grow faster than by one answer. */
+/*
+ * Ticks are a millisecond apart, and in that time a busy log may grow by more instances than one
+ * answer carries.
+ */
 static void tick_answers_several_late_members(struct kunit *test)
 {
 	struct cluster_node *node = busy_node(test);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of LIVENESS messages: which ones count, when they are sent, and how they are encoded. */
+/*
+ * Tests of LIVENESS messages: which ones count, when they are sent, and how they are encoded. A
+ * node draws a new run id at each start.
+ */
 
 #include <kunit/test.h>
 
@@ -98,8 +101,8 @@ static void answer_counts_only_if_its_number_was_sent(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 3, own.run_id, 5, 140), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 140);
 	/*
-	 * A repeated answer shows that messages of the peer arrive here, but not that messages of
-	 * this node still arrive there.
+	 * A repeated answer shows that messages of the peer reach this node, but not that messages
+	 * of this node still reach the peer.
 	 */
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 4, own.run_id, 5, 150), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 140);
@@ -143,10 +146,10 @@ static void messages_are_sent_as_often_as_requested(struct kunit *test)
 	paxos_liveness_want(&p, 100, 1236, 9500);
 	paxos_liveness_write(&p, &own, 1, 1240, false, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1240), 1250);
-	/* An answer replaces the next regular message, so the one after it is due later. */
+	/* An answer replaces the next regular message, so the following message is due later. */
 	paxos_liveness_write(&p, &own, 2, 1248, true, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1248), 1263);
-	/* Another group of the same pair of hosts does not bring it forward again. */
+	/* Another group of the same pair of hosts does not make that message due earlier. */
 	paxos_liveness_want(&p, 10, 1249, 2000);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1249), 1263);
 	/* The request for the short period has ended. */
@@ -159,7 +162,7 @@ static void messages_are_sent_as_often_as_requested(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 9500), U64_MAX);
 }
 
-/* Each request is met until it ends. */
+/* Each request for a period applies until the request ends. */
 static void longer_period_applies_when_a_shorter_one_ends(struct kunit *test)
 {
 	struct paxos_liveness p = { };

@@ -435,7 +435,7 @@ static void trimmed_instances_are_unknown_at_once_and_freed_later(struct kunit *
 	KUNIT_EXPECT_NOT_NULL(test, paxos_log_find(&bed->w, 71));
 }
 
-/* The page may stay for long, so trimmed values on it must be released at once. */
+/* The page may stay for a long time, so its trimmed values must be released at once. */
 static void trim_releases_values_on_a_page_that_stays(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -527,7 +527,7 @@ static void skip_continues_at_another_trim_point(struct kunit *test)
 		KUNIT_ASSERT_NOT_NULL(test, slot);
 		KUNIT_EXPECT_EQ(test, slot->vbal, s);
 	}
-	/* New instances can be decided there. */
+	/* New instances can be decided above the new trim point. */
 	s = param->to + 1;
 	if (!slot_of(test, s)->vval)
 		KUNIT_EXPECT_EQ(test, slot_of(test, s)->promised, 0);

@@ -75,7 +75,10 @@ static void submit_all(struct cluster *c)
 	}
 }
 
-/* Give a node that is about to miss trimmed instances a snapshot, each one further behind. */
+/*
+ * Give a snapshot to a node that is about to miss trimmed instances. Each snapshot lags further
+ * behind the log than the one before.
+ */
 static void help(struct cluster *c, u8 id)
 {
 	const struct paxos_log *log = &cluster_core(c, 1)->log;
@@ -134,7 +137,7 @@ static void restart_without_memory(struct cluster *c, u8 id)
 		;
 }
 
-/* An ACCEPT announces decided instances, and uses the room that they leave. */
+/* An ACCEPT announces decided instances, and uses the room that they free in the window. */
 static void full_window_is_as_fast(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, CLUSTER_WINDOW - 1);
@@ -151,7 +154,10 @@ static void full_window_is_as_fast(struct kunit *test)
 	KUNIT_EXPECT_GT(test, log->prefix - before, nearly / 2);
 }
 
-/* Node 3 stays late, so node 1 takes fewer values. It must take some of the members, too. */
+/*
+ * Node 3 stays late, so node 1 takes fewer values. Node 1 must still take some values from the
+ * other members.
+ */
 static void members_get_their_turn_while_a_voter_is_late(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 12);
@@ -168,7 +174,7 @@ static void members_get_their_turn_while_a_voter_is_late(struct kunit *test)
 	run(c, 1000);
 	KUNIT_EXPECT_GT(test, load.submitted[1] - before, 100);
 	KUNIT_EXPECT_TRUE(test, core->grant.ballot);
-	/* The leader gives up, because the voter may never catch up. */
+	/* The leader ends its pace limit, because the voter may never catch up. */
 	cluster_core(c, 1)->grant.pace.failed += 13;
 	run(c, 8000);
 	KUNIT_EXPECT_EQ(test, core->grant.pace.limit, 0);
@@ -192,7 +198,10 @@ static void voter_returns_while_another_is_late(struct kunit *test)
 						       cluster_core(c, 4)->config.incarnation));
 }
 
-/* Voters that lost their state get more than the log grows, so that they catch up under load. */
+/*
+ * Voters that lost their state get instances faster than the log grows, so they catch up under
+ * load.
+ */
 static void late_voters_catch_up_under_load(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 40);

@@ -124,7 +124,7 @@ static enum paxos_reason receive_page(struct cluster_node *node, u64 ballot, u64
 	return cluster_receive(node, 2, &msg);
 }
 
-/* A lost page must not cost a timeout, and later pages must not cause a request each. */
+/* A lost page must not cost a timeout, and the pages after it must not each cause a request. */
 static void lost_page_is_requested_after_the_last_page_of_an_answer(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

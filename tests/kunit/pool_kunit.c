@@ -166,7 +166,10 @@ static void reserve_of_small_chunks_is_enough_for_a_window(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_pool_wants(pool, PAXOS_CHUNK_SMALL), 8192);
 }
 
-/* The next burst may be as large, but a full log has no room for such a reserve. */
+/*
+ * The reserve grows because the next burst may be as large. It shrinks again when the log is full,
+ * because a full log has no room for such a reserve.
+ */
 static void reserve_grows_once_the_pool_was_empty(struct kunit *test)
 {
 	struct paxos_pool *pool = new_pool(test, 16 << 20);
@@ -184,7 +187,7 @@ static void reserve_grows_once_the_pool_was_empty(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, pool->reserve[PAXOS_CHUNK_PAGE], 2048);
 }
 
-/* The log is meant for decided values, so not more than a quarter of it may be idle. */
+/* The log is meant for decided values, so at most a quarter of its memory may be idle. */
 static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 {
 	enum paxos_chunk_class c;

@@ -593,8 +593,8 @@ static void prepare_for_a_decided_instance_reports_its_value(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&note->id, &v->id));
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
 	/*
-	 * A ballot for all instances can be prepared, although the first one is decided. The owner
-	 * learns the decided value when it proposes its own.
+	 * A ballot for all instances can be prepared, although the first instance is decided. The
+	 * owner learns the decided value when it proposes its own value.
 	 */
 	ballot = cluster_hand_out(node, OTHER, 0);
 	cluster_prepare(node, OTHER, ballot, 1, false);
@@ -657,7 +657,7 @@ static void missing_adopted_value_is_fetched(struct kunit *test)
 
 /*
  * The voter that reported the value may be down. Voters 3 and 5 have not sent their whole promises,
- * but one of them may be the only other one that has the value.
+ * but one of them may be the only other voter that has the value.
  */
 static void fetch_without_an_answer_goes_to_all_voters(struct kunit *test)
 {
@@ -1009,7 +1009,7 @@ static void accept_without_room_in_the_window_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPT), 1);
 }
 
-/* The owner may accept the value again when there is room. */
+/* The owner may ask for votes for the value again when there is room. */
 static void fetched_value_without_room_can_be_accepted_again(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

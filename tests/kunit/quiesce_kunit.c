@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of quiescence: a leader whose LIVENESS messages replace its heartbeats, and events
- * that end this.
+ * Tests of quiescence: a leader whose LIVENESS messages replace its heartbeats, and events that end
+ * quiescence.
  */
 
 #include "cluster.h"
@@ -67,8 +67,9 @@ static void idle_leader_becomes_quiescent(struct kunit *test)
 	before = c->liveness_sent;
 	n = count_heartbeats(c, 2 * PAXOS_QUIESCE_BEATS * 10);
 	/*
-	 * The leader sends only two heartbeats to each of two members in this time, but a LIVENESS
-	 * message to each member in each interval. All of these are answered.
+	 * In this time the leader sends only two heartbeats to each of two members, but one
+	 * LIVENESS message to each member in each interval. The members answer all heartbeats and
+	 * all LIVENESS messages.
 	 */
 	KUNIT_EXPECT_EQ(test, n, 8);
 	KUNIT_EXPECT_LE(test, c->liveness_sent - before, 4 * (2 * PAXOS_QUIESCE_BEATS + 1));
@@ -116,7 +117,10 @@ static void member_that_is_down_does_not_prevent_quiescence(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
-/* The timeout begins with the last LIVENESS message, and not when the node evaluates it. P38 */
+/*
+ * The timeout begins when the last LIVENESS message arrives, and not when the node evaluates that
+ * message. P38
+ */
 static void failure_of_a_quiescent_leader_is_noticed_in_time(struct kunit *test)
 {
 	u32 after, ms;
@@ -182,7 +186,10 @@ static void submitted_value_ends_quiescence(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->grant.quiesce.active);
 }
 
-/* LIVENESS messages for other groups of the node must not delay this. P38 */
+/*
+ * The members must notice the resignation in time, although the leader's node keeps sending
+ * LIVENESS messages for other groups. P38
+ */
 static void resignation_of_a_quiescent_leader_is_noticed(struct kunit *test)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RESIGN };
@@ -245,7 +252,9 @@ static void liveness_messages_of_a_restarted_node_do_not_count(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, 0);
 }
 
-/* A leader learns of a higher ballot only from answers to heartbeats, so it must send some. */
+/*
+ * A leader learns of a higher ballot only from answers to heartbeats, so it must send heartbeats.
+ */
 static void higher_promise_ends_the_liveness_epoch(struct kunit *test)
 {
 	u64 ballot, epoch;
@@ -334,7 +343,10 @@ static void barrier_ends_quiescence(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, b->done);
 }
 
-/* No LIVENESS message was sent to the new address, and other groups may go on with the old one. */
+/*
+ * No LIVENESS message was sent to the member's new address, and other groups may keep using the old
+ * address.
+ */
 static void change_of_a_member_ends_quiescence(struct kunit *test)
 {
 	struct paxos_event ev = {

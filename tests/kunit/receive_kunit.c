@@ -246,7 +246,10 @@ static void truncated_datagram_is_dropped(struct kunit *test)
 	for (length = 0; length < whole; length++) {
 		bool head = length >= PAXOS_WIRE_FRAME;
 
-		/* A complete header names the shorter length, to get past the first check. */
+		/*
+		 * If the header is complete, it names the shorter length, so that the datagram
+		 * passes the first check.
+		 */
 		set_length(bed, head ? length : whole);
 		bed->length = length;
 		bed->linear = length;
@@ -536,7 +539,7 @@ static void liveness_message_is_answered_once(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, count_in_namespace(bed, "out-liveness"), out + 1);
 }
 
-/* The messages may take a few milliseconds to receive, and each of these allows one answer. */
+/* Receiving the messages may take a few milliseconds, and each millisecond allows one answer. */
 static void liveness_answers_are_limited(struct kunit *test)
 {
 	struct bed *bed = test->priv;

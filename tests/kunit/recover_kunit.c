@@ -7,7 +7,7 @@
 #define OWNER	CLUSTER_OWNER
 #define NUMBER	BIT_ULL(32)
 
-/* Ask a node to recover the group, as paxosctl does: again as long as members may answer. */
+/* Ask a node to recover the group. Like paxosctl, ask again once the members had time to answer. */
 static int recover(struct cluster *c, u8 id, u8 *node)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RECOVER };
@@ -153,7 +153,7 @@ static void highest_instance_of_a_restarted_member_is_reported(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, ev.recovered.highest, highest);
 }
 
-/* An old voter that reaches the new group says why it stands still. */
+/* An old voter that reaches the new group reports why it cannot decide values. */
 static void old_voter_learns_of_the_new_group(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -172,8 +172,9 @@ static void old_voter_learns_of_the_new_group(struct kunit *test)
 }
 
 /*
- * The hosts of two voters restarted one after the other. The first still got the identity of the
- * group. The second got none, because the group was dead then, so it joins the new group.
+ * The hosts of two voters restarted one after the other. The first host still got the identity of
+ * the group. The second got none, because by then too many voters had lost their state. So the
+ * second host joins the new group.
  */
 static void group_goes_on_after_too_many_restarts(struct kunit *test)
 {
@@ -240,7 +241,7 @@ static void new_nodes_join_the_new_group(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* A member may have come back since it was asked, so the node has to ask again. */
+/* A member may have come back since the node asked it, so the node has to ask again. */
 static void answers_of_long_ago_do_not_count(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -327,7 +328,9 @@ static void group_that_was_recovered_twice_has_no_successor(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->successor, 0);
 }
 
-/* The first membership of the new group is in no entry of the log, so a trim keeps none. */
+/*
+ * The first membership of the new group is in no entry of the log, so a trim keeps no entry for it.
+ */
 static void log_of_a_recovered_group_is_trimmed(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -382,7 +385,9 @@ static void numbers_jump_where_the_group_was_recovered(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_descent_number(&descent, U64_MAX), U64_MAX);
 }
 
-/* The group goes on at node 3, which is up. A second group would use the same numbers. */
+/*
+ * The group goes on at node 3, which is up. A second new group would use the same instance numbers.
+ */
 static void group_is_recovered_at_one_node_only(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -415,7 +420,7 @@ static void number_of_the_first_new_instance_has_a_limit(struct kunit *test)
 	KUNIT_EXPECT_LE(test, paxos_descent_number(&core->descent, prefix + 1), BIT_ULL(61));
 }
 
-/* An identity from before the first decision also has votes to keep. */
+/* A group that has an identity may have votes to keep, even before its first decision. */
 static void empty_log_is_recovered(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -525,7 +530,8 @@ static void node_with_more_votes_wins(struct kunit *test)
 
 /*
  * Node 3 has voted for a change at instance 2, and knows no decision. The change follows the first
- * membership, whose version is 0, as that of the new group. It must not bring the lost voters back.
+ * membership of the old group, whose version is 0. The membership of the new group has version 0,
+ * too, but the change must not bring back the lost voters.
  */
 static void old_change_has_no_effect_in_the_new_group(struct kunit *test)
 {

@@ -162,7 +162,7 @@ static void present_key_again_does_not_block_a_change(struct kunit *test)
 	}
 }
 
-/* Members would seem to have the new key, but would refuse its tags. */
+/* With equal key ids, members would seem to have the new key already, but would refuse its tags. */
 static void key_with_the_id_of_the_present_one_is_refused(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);

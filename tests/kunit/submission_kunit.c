@@ -178,8 +178,8 @@ static void values_wait_while_the_leader_is_full(struct kunit *test)
 }
 
 /*
- * When a member has found no room, the leader's own values use at most three quarters of the
- * window.
+ * After a value of a member has found no room, the leader's own values use at most three quarters
+ * of the window.
  */
 static void leader_leaves_room_for_values_of_members(struct kunit *test)
 {
@@ -549,8 +549,8 @@ static void submit_from_before_a_restart_is_dropped(struct kunit *test)
 }
 
 /*
- * An acknowledgement must come from the leader that got the values. Its number must not be
- * lower than the last one, nor so high that no node can reach it.
+ * An acknowledgement must come from the leader that got the values. The acknowledged number must
+ * not be lower than the last one, nor so high that no node can reach it.
  */
 static void wrong_acknowledgement_is_dropped(struct kunit *test)
 {
@@ -632,8 +632,8 @@ static void renew_grant(struct cluster *c)
 }
 
 /*
- * Make a group that node 1 leads. The last node is cut off from the leader, but knows
- * members that follow it.
+ * Make a group that node 1 leads. The last node is cut off from the leader, but knows members that
+ * follow the leader.
  */
 static struct cluster *new_group_with_a_cut_link(struct kunit *test, u8 n)
 {
@@ -703,7 +703,7 @@ static void leader_is_tried_again_after_a_failed_relay(struct kunit *test)
 	cluster_values(c, 3, value, MANY, 64);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 3, OWNER, value, MANY), 0);
 	for (i = 0; i < 40; i++) {
-		/* From now on they reach the leader, but still not the relay. */
+		/* From now on the datagrams of node 3 reach the leader, but still not the relay. */
 		if (i == 20)
 			c->cut[2] = paxos_node_bit(2);
 		renew_grant(c);
@@ -750,8 +750,8 @@ static void restarted_relay_gets_the_values_again(struct kunit *test)
 }
 
 /*
- * Member @relay names the highest ballot, so node 5 first chooses it as its relay. But it gets no
- * datagrams of node 5, which must then try another relay.
+ * Member @relay names the highest ballot, so node 5 first chooses this member as relay. But the
+ * member gets no datagrams of node 5, so node 5 must try another relay.
  */
 static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 {
@@ -839,7 +839,7 @@ static void unreachable_relay_is_replaced(struct kunit *test)
 	expect_relay_is_replaced(test, 2);
 }
 
-/* The search for a relay reaches this member last. */
+/* The search for a relay reaches the member with the highest id last. */
 static void unreachable_relay_with_the_highest_id_is_replaced(struct kunit *test)
 {
 	expect_relay_is_replaced(test, 4);
@@ -900,7 +900,7 @@ static void relayed_values_do_not_go_to_a_second_relay(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->node[relay - 1]->n_done, 1);
 }
 
-/* A client submits its value again at another node, which already relays it. */
+/* A client submits its value again at another node, which already relays this value. */
 static void relay_takes_a_relayed_value_from_its_own_client(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 5);

@@ -366,7 +366,10 @@ static void sequence_numbers_of_datagrams_rise(struct kunit *test)
 	}
 }
 
-/* Transfers must continue there, and LIVENESS messages to the old address no longer count. */
+/*
+ * Transfers must continue at the new address, and LIVENESS messages to the old address no longer
+ * count.
+ */
 static void member_with_a_new_address_gets_a_hello(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -503,8 +506,8 @@ static u64 count_answers(const struct bed *bed)
 #endif
 
 /*
- * If the k-th allocation fails, at most the answer is lost, and then it is counted. The answer may
- * leave all the same, because the kernel also allocates memory that it can do without.
+ * If the k-th allocation fails, at most the answer is lost, and such a loss is counted. The answer
+ * may still be sent, because the kernel also allocates memory that it can do without.
  */
 static void failed_allocation_loses_only_the_answer(struct kunit *test)
 {
@@ -533,7 +536,10 @@ static void failed_allocation_loses_only_the_answer(struct kunit *test)
 static struct kunit_case udp_cases[] = {
 	KUNIT_CASE(truncated_datagram_is_dropped),
 	KUNIT_CASE(truncated_datagram_over_ipv6_is_dropped),
-	/* This runs after IPv6, because a device with such a small MTU loses its IPv6 address. */
+	/*
+	 * This case runs after the IPv6 case, because it sets an MTU so small that the device loses
+	 * its IPv6 address.
+	 */
 	KUNIT_CASE(truncated_datagram_in_ip_fragments_is_dropped),
 	KUNIT_CASE(datagram_without_a_checksum_is_dropped),
 	KUNIT_CASE(random_datagrams_are_dropped),

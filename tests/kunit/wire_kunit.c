@@ -628,7 +628,7 @@ static void truncated_message_is_refused(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, decode(bed, bed->bytes, length), PAXOS_REASON_SHORT);
 	for (; length < bed->length; length++)
 		KUNIT_EXPECT_EQ(test, decode(bed, bed->bytes, length), PAXOS_REASON_LENGTH);
-	/* Do the same with a length field that fits the shorter datagram. */
+	/* Repeat the check with a length field that fits the shorter datagram. */
 	for (length = PAXOS_WIRE_FRAME; length < bed->length; length++) {
 		set_length(bed->bytes, length);
 		KUNIT_EXPECT_EQ_MSG(test, decode(bed, bed->bytes, length), PAXOS_REASON_LENGTH,
@@ -1254,8 +1254,8 @@ static void last_page_that_announces_more_is_refused(struct kunit *test)
 }
 
 /*
- * Can paxos_outbox_vote() or paxos_outbox_append() build this message? They include the bytes of
- * each short value, and of no long one.
+ * Can paxos_outbox_vote() or paxos_outbox_append() build this message? These functions include the
+ * bytes of each short value, but never those of a long one.
  */
 static bool can_append(const struct paxos_msg *msg)
 {

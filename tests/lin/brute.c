@@ -17,7 +17,10 @@ static bool returns_before(const struct lin_op *a, const struct lin_op *b)
 	return a < b;
 }
 
-/* Must the order contain this operation? It may leave out those that returned after @last. */
+/*
+ * Must the order contain this operation? The order may leave out operations that returned after
+ * @last.
+ */
 static bool must(const struct lin_op *op, const struct lin_op *last)
 {
 	return op->outcome == LIN_OK && (!last || !returns_before(last, op));
@@ -79,7 +82,7 @@ bool brute_check(const struct lin_model *model, const struct lin_history *histor
 
 /*
  * Is the order in the report possible, and does it include all operations that returned before the
- * stuck one?
+ * stuck operation, the first one whose result does not fit?
  */
 bool brute_replay(const struct lin_model *model, const struct lin_history *history,
 		  const struct lin_report *report)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * A checker of linearizability (P29). A history is linearizable if a single object could have given
- * the same results. The object executes one operation after another, and each at a point between
- * its invocation and its return. The checker looks for such an order.
+ * the same results. The object executes one operation after another. Each operation takes effect
+ * between its invocation and its return. The checker looks for such an order.
  *
  * text.c describes the text format of histories.
  */
@@ -128,7 +128,8 @@ struct lin_verb {
  * @bytes: size of that data now
  * @step: execute the operation; return false if its results do not fit; LIN_MAYBE has no results
  *	to compare
- * @ruled_out: return true if known results of other operations rule out this one in this state
+ * @ruled_out: return true if known results of other operations rule out this operation in this
+ *	state
  * @show: write the state as text
  */
 struct lin_model {
@@ -154,9 +155,9 @@ struct lin_model {
  * @stuck: LIN_VIOLATED: the first operation, by time of return, whose result does not fit
  * @stuck_at: place of that return among all invocations and returns of successful operations on the
  *	key
- * @placed: LIN_VIOLATED: a possible order of the operations before it
- * @n_placed: number of these
- * @state: LIN_VIOLATED: state of the object after them, as text
+ * @placed: LIN_VIOLATED: a possible order of the operations before @stuck
+ * @n_placed: length of @placed
+ * @state: LIN_VIOLATED: state of the object after @placed, as text
  * @steps: how often the search tried to place an operation
  * @bytes: highest use of memory
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * lin-test [SEED [N]]: tests the checker and prints KTAP. For each model it compares the results
- * for N small random histories with those of trying all orders. Long histories must not take
- * long.
+ * lin-test [SEED [N]]: tests the checker and prints KTAP. For each model it checks N small random
+ * histories, and compares each verdict with that of a search that tries all orders. Long histories
+ * must be checked quickly.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -87,7 +87,7 @@ static void try_small(const struct lin_model *model, uint64_t seed, unsigned int
 	result(good > n / 10 && good < n - n / 10, "both verdicts occur", model->name);
 }
 
-/* Check long histories of a correct object with a few timeouts, then with one wrong result. */
+/* Check a long correct history that has a few timeouts. Then check it with one false result. */
 static void try_large(const struct lin_model *model, uint64_t seed)
 {
 	const struct random_shape shape = {

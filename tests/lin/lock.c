@@ -10,9 +10,9 @@
  *	cancel = ok			a release by a client that does not know its token
  *
  * If the result of an acquire is unknown, its token is unknown too, but it is higher than all
- * earlier ones. The first successful operation with such a token shows which one it is. A stale
- * result shows which one it is not. The model does not store that, because clients only name tokens
- * that they have received.
+ * earlier ones. The first successful operation that names such a token reveals the unknown token. A
+ * stale result rules out one token. The model does not remember tokens that were ruled out, because
+ * clients only name tokens that they have received.
  */
 #include <inttypes.h>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A log, which stores values from index 1 on, without gaps. They never change.
+ * A log, which stores values from index 1 on, without gaps. A stored value never changes.
  *
  *	append V = ok INDEX
  *	read INDEX = ok V | ok none	none: the log is shorter
  *	prefix N = ok V...		the first N values, or all if there are fewer
  *
- * A state is the number of a whole log. Each log consists of a shorter log and one more value.
- * Every log is stored once, so equal logs have equal numbers.
+ * A state is a number that identifies a whole log. Each log consists of a shorter log and one more
+ * value. Every log is stored once, so equal logs have equal numbers.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -204,8 +204,8 @@ static bool step(void *model, const struct lin_op *op, struct lin_state *state)
 }
 
 /*
- * Does a result have another value at the index that this append would get? Without this check the
- * search would try every value of a long log at every index.
+ * Does the result of any operation show a different value at the index that this append would get?
+ * Without this check the search would try every value of a long log at every index.
  */
 static bool ruled_out(const void *model, const struct lin_op *op, const struct lin_state *state)
 {

@@ -2,9 +2,10 @@
 /*
  * The states that the search has visited. A key consists of the placed operations with known
  * results, and of the state after them. A maybe is an operation with an unknown result. Each time
- * the search reaches a key, the set of placed maybes is stored with it. Lowe (2017) compares key
- * and set as one. Here a set also counts as visited if a subset of it was, because a search that
- * has used fewer maybes can do everything that the other can.
+ * the search reaches a key, the set of placed maybes is stored with the key. Lowe (2017) requires
+ * both key and set to be equal. Here a set also counts as visited if one of its subsets was
+ * visited, because an order that has used fewer maybes can continue in every way that an order with
+ * more can.
  */
 #include <stdlib.h>
 #include <string.h>

@@ -153,7 +153,7 @@ static void draw(const struct lin_model *model, const struct random_shape *shape
 
 	if (!free_at)
 		abort();
-	/* Leave out "cancel" of the lock, which is its last verb. Known histories test it. */
+	/* Leave out "cancel", the last verb of the lock. The files in histories/ test it. */
 	while (model->verb[n_verbs].name && strcmp(model->verb[n_verbs].name, "cancel"))
 		n_verbs++;
 	for (i = 0; i < shape->n_ops; i++) {
@@ -200,8 +200,8 @@ void random_history(const struct lin_model *model, const struct random_shape *sh
 	draw(model, shape, random, history, random_op);
 	qsort(random_op, shape->n_ops, sizeof(*random_op), by_point);
 	/*
-	 * Make an object for each symbol. Those of clients stay unused, because only keys name
-	 * objects.
+	 * Make an object for each symbol. The objects for the symbols of clients stay unused,
+	 * because only keys name objects.
 	 */
 	object = calloc(history->n_names, sizeof(*object));
 	if (!object)

@@ -52,12 +52,12 @@ struct frame {
  * @prepared: data of the model
  * @limit: limit of memory in bytes
  * @sure: operations with known results, by invocation
- * @n_sure: number of these
+ * @n_sure: length of @sure
  * @maybe: operations with unknown results, by invocation
- * @n_maybe: number of these
+ * @n_maybe: length of @maybe
  * @twin: for each @maybe, index plus one of the next equal one, 0 = none
- * @free: operations of @maybe that may be placed next, a list by index plus one; of equal ones only
- *	the first unplaced one
+ * @free: operations of @maybe that may be placed next, a list by index plus one; of several equal
+ *	operations, the list has only the first unplaced one
  * @event: events of unplaced operations, a list in order of time
  * @call: for each @sure, the index of its invocation in @event; then the same for returns
  * @placed: placed operations of @sure, one bit for each
@@ -350,7 +350,7 @@ static enum lin_verdict search(struct search *s, const struct lin_history *histo
 	return LIN_PASSED;
 }
 
-/* A search that has skipped orders is only final if it has found a solution. */
+/* If the search has skipped orders, its verdict is final only if it has found a solution. */
 static enum lin_verdict search_all(struct search *s, const struct lin_history *history)
 {
 	enum lin_verdict verdict;
@@ -433,8 +433,9 @@ static void link_twins(struct search *s)
 }
 
 /*
- * Prepare the model with the results up to @horizon, or with all if it is NULL. With all results,
- * the model may rule out operations because of later ones, so the search may stop too early.
+ * Prepare the model with the results up to @horizon, or with all results if @horizon is NULL. With
+ * all results, the model may rule out an operation because of a later result, so the search may
+ * stop too early.
  */
 static void *prepare(const struct lin_model *model, const struct lin_op *const *op, size_t n,
 		     const struct lin_op *horizon)
@@ -502,9 +503,9 @@ static enum lin_verdict check_key(const struct lin_model *model,
 }
 
 /*
- * The model may have ruled out operations because of later results, so the search may have
- * stopped too early. Repeat it with only the results up to that point, until it gets no further.
- * If that takes too long, keep the report.
+ * The model may have ruled out operations because of later results, so the search may have stopped
+ * too early. Repeat the search with only the results up to the stuck operation, until the search
+ * gets no further. If a repetition reaches the limit, keep the last report.
  */
 static void find_stuck(const struct lin_model *model, const struct lin_history *history,
 		       const struct lin_op *const *op, size_t n, size_t limit,

@@ -11,10 +11,10 @@
  * Times are whole numbers of any unit. An operation precedes another one if it returned before the
  * other one was invoked. Equal times give no order. OUTCOME is ok, failed (the operation never
  * takes effect) or maybe (unknown, as after a timeout). For a maybe, RETURNED is "-" or the time
- * when the client gave up. The operation may take effect later. A client has one operation in
- * progress at a time, but it may continue after a maybe. Each KEY names an object. Values are
- * words. The words none, busy, stale, yes and no have a special meaning. # begins a comment. The
- * file of each model describes its verbs and results.
+ * when the client gave up. The operation may still take effect after that time. A client has one
+ * operation in progress at a time, but it may continue after a maybe. Each KEY names an object.
+ * Values are words. The words none, busy, stale, yes and no have a special meaning. # begins a
+ * comment. The file of each model describes its verbs and results.
  */
 #include <ctype.h>
 #include <errno.h>

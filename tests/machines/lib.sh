@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Several virtual machines with a network between them. Each has a disk of its own, and its
-# frames are captured outside of it. The caller sources scripts/lib.sh first:
+# Several virtual machines with a network between them. Each has a disk of its own, and the host
+# captures all frames. The caller sources scripts/lib.sh first:
 #
 #	machines_begin DIRECTORY
 #	machine_start 1 COMMAND...

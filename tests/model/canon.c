@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The canonical form of the current memory: everything that decides its behaviour, and nothing
- * else. It leaves out addresses of chunks, numbers of records and times. Two memories with the
- * same form count as one. With twins=1 the search checks that they behave in the same way.
+ * The canonical form of the current node's memory: everything that decides the node's behaviour,
+ * and nothing else. The form leaves out addresses of chunks, numbers of records and times. Two
+ * memories with the same form count as one. With twins=1 the search checks that they behave in the
+ * same way.
  */
 #include "fast.h"
 #include "model.h"

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The C code of fast.pml. The acceptors run the module's core, and one further node owns all
- * ballots. It uses the library's value rule, also to recover. Unlike the module's leader, it sends
- * a value that the rule demands at the fast ballot, as Lamport's coordinator does. So the search
- * reaches every case of the rule. The search of explore covers the module's own coordinator.
+ * ballots. This owner applies the library's value rule both to promises and, to recover from a
+ * collision, to fast votes. If the rule demands a value, the owner may send that value at the fast
+ * ballot. Lamport's coordinator does so, but the module's leader does not. So the search reaches
+ * every case of the rule. The program explore covers the module's own coordinator.
  */
 #include "ballot.h"
 #include "fast_world.h"
@@ -103,7 +104,7 @@ static void take_answer(const struct move *m, const struct paxos_msg *msg)
 	const struct paxos_entry *e = &msg->entry[0];
 	u64 ballot;
 
-	/* A repeated promise can differ only after phase 1, when promises count no more. */
+	/* A repeated promise can differ only after phase 1, when promises no longer count. */
 	if (msg->type == PAXOS_WIRE_PROMISE && !h->open && !h->value) {
 		ballot = 2 * paxos_ballot_counter(e->ballot) + paxos_ballot_is_classic(e->ballot);
 		h->promise[m->nodes] = (u8)(msg->n_entries ? 1 + 4 * ballot + e->id.client : 1);
@@ -186,7 +187,10 @@ static void make_move(const struct move *m)
 		use_replies(m);
 }
 
-/* A move that only shows a violation is enabled, too, so that the trail ends with it. */
+/*
+ * Also enable a move that changes nothing but shows a violation, so that spin's trail (its
+ * counterexample) ends with that move.
+ */
 static void find_enabled(void)
 {
 	const struct world before = world;
@@ -208,7 +212,10 @@ void world_init(void)
 	node_bootstrap(first);
 	for (i = 0; i < ACCEPTORS; i++)
 		world.acceptor[i] = (int)node_get(first[i])->own;
-	/* No ballot is below the first one, so it needs no promises. The values are symmetric. */
+	/*
+	 * The first ballot needs no promises, because no ballot is below it. The values are
+	 * symmetric, so trying one is enough.
+	 */
 	world.hand_out[0].value = 1;
 	for (hand_out = 0; hand_out < HAND_OUTS; hand_out++) {
 		const bool fast = hand_out == FAST_HAND_OUT;

@@ -37,7 +37,10 @@ struct world {
 
 extern struct world world;
 
-/* The moves that change @world. They follow from it, so spin restores them but compares none. */
+/*
+ * The moves that change @world. They follow from @world, so spin restores this array but does not
+ * compare it.
+ */
 extern bool can_move[MOVES];
 
 void world_init(void);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sets of all messages that a node has sent, and the rules that they must obey. The checks use
- * only these messages, not the state of the core.
+ * Sets of all messages that a node has sent, and the rules that these messages must obey. The
+ * checks use only these messages, not the state of the core.
  */
 #include <stdlib.h>
 
@@ -113,7 +113,9 @@ static void check_promise(const struct history *h, const struct message *m)
 	}
 }
 
-/* A promise may be the first message about a vote, if a crash came before its ACCEPTED. */
+/*
+ * A promise may be the first message about a vote, if the node crashed before it sent the ACCEPTED.
+ */
 static bool reports(const struct message *promise, const struct paxos_entry *vote, u64 ballot)
 {
 	const struct paxos_entry *e = entry_at(promise, vote->instance);
@@ -170,7 +172,7 @@ static void check_vote(const struct history *h, const struct message *m,
 	}
 }
 
-/* P10, P11: a node uses only its own ballots, with one value at each. */
+/* P10, P11: a node uses only its own ballots, with one value at each ballot. */
 static void check_accept(const struct history *h, const struct message *m)
 {
 	u64 ballot = m->msg.accept.ballot;
@@ -377,7 +379,10 @@ static unsigned int majority(u64 voters)
 	return (unsigned int)hweight64(voters) / 2 + 1;
 }
 
-/* P23: is a change in force here? Then the first voters have decided it a window below. */
+/*
+ * P23: is the change of the voters in force at @instance? It is if the first voters have decided
+ * the change at least one window below @instance.
+ */
 static bool is_changed(const u32 *history, u64 instance)
 {
 	const unsigned int need = majority(setup.voters);
@@ -422,8 +427,8 @@ static bool reported_fast(const struct history *h, const struct vote *v)
 }
 
 /*
- * P12, P13: a quorum has promised, and its promises allow the value. After fast votes they may
- * allow any value, so there only the check of agreement holds.
+ * P12, P13: a quorum has promised, and its promises allow the value. If a promise reports a fast
+ * vote, this function allows any value, and only the check of agreement can find a wrong one.
  */
 static void check_request(const u32 *history, const struct vote *v, unsigned int node)
 {
@@ -484,7 +489,7 @@ u32 history_chosen(void)
  * @history: number of each node's set of messages
  * @claims: values that each node has stored as chosen
  * @node: index of the node that has sent messages last
- * @before: its set before these messages
+ * @before: number of that node's set before it sent these messages
  */
 void history_check_all(const u32 *history, const u32 *claims, unsigned int node, u32 before)
 {
@@ -513,7 +518,7 @@ void history_check_all(const u32 *history, const u32 *claims, unsigned int node,
 			 node + 1, ballot_text(first_vote(decided)->ballot));
 	for (; requests; requests &= requests - 1)
 		check_request(history, first_vote(requests), node + 1);
-	/* P8: only a change that names its new incarnation gives a node its vote back. */
+	/* P8: a node may vote again only after a change has named its new incarnation. */
 	if (h->again && !is_changed(history, h->again))
 		violated("amnesia (P8): node %u lost its memory, but votes", node + 1);
 }

@@ -103,8 +103,8 @@ static void take_message(const struct paxos_out *out)
 		return;
 	/*
 	 * Once the group is initialized, only a new node sends HELLO. The first HELLOs may still
-	 * arrive at any time. Later ones would differ only in the highest ballot, which other
-	 * messages show, and would only add states.
+	 * arrive at any time. Later HELLOs would only add states, because they differ only in the
+	 * highest ballot, which other messages show too.
 	 */
 	if (out->msg.type == PAXOS_WIRE_HELLO && mem.core.state != PAXOS_STATE_CONFIGURED &&
 	    mem.initialized)
@@ -116,7 +116,10 @@ static void take_message(const struct paxos_out *out)
 			send_out(out, to);
 }
 
-/* The proposer knows no changes of the membership, so it must take its own one for a value. */
+/*
+ * The proposer does not know about changes of the membership, so present the change that it
+ * proposed as an ordinary value.
+ */
 static u8 kind_for_proposer(u8 kind)
 {
 	return kind == PAXOS_KIND_MEMBERSHIP ? PAXOS_KIND_VALUE : kind;
@@ -331,7 +334,7 @@ static void perform(const struct proposer_outbox *todo)
 		const struct proposer_action *action = &todo->actions[i];
 
 		/*
-		 * Every action except a drop is the last one, because it may lead to further
+		 * Return after any action except a drop, because the action may lead to further
 		 * actions.
 		 */
 		switch (action->type) {
@@ -383,8 +386,9 @@ static void receive_note(void)
 }
 
 /*
- * Nonces detect replayed HELLOs. Here they would make every state a new one, so each HELLO counts
- * as an answer to the last question. The node then accepts more than it really would.
+ * Nonces detect replayed HELLOs. Here nonces would make every state a new one, so each HELLO is
+ * treated as if it echoed the receiver's last nonce. As a result, the node accepts more HELLOs than
+ * a real node would.
  */
 static void receive_message(u32 id)
 {
@@ -413,7 +417,10 @@ static void become_durable(void)
 	mem.back_submitted = 0;
 }
 
-/* Let the current node prepare a ballot for all instances, or with @grant lead by it. */
+/*
+ * Let the current node prepare a ballot for all instances, or, if @grant is set, lead with that
+ * ballot.
+ */
 void memory_lead(bool grant)
 {
 	struct paxos_event ev = {
@@ -440,7 +447,10 @@ void memory_lead(bool grant)
 static void submit_value(void)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_SUBMIT, .submit = { &mem.submission, 1 } };
-	/* The proposer has sequence 1, and the no-op takes the place of the last second value. */
+	/*
+	 * The proposer uses sequence 1, so use 2. Node PROPOSERS_MAX cannot, because value_index()
+	 * gives the index of its sequence 2 to the no-op.
+	 */
 	const u64 sequence = mem.core.config.node < PROPOSERS_MAX ? 2 : 1;
 
 	mem.guesses = false;

@@ -4,10 +4,10 @@
  * library's proposer.
  *
  * The search ends because of two properties. A step depends only on the state of its node, so each
- * step of a node's state runs once and its result is stored. And a state of the cluster has one
- * number for each node, which identifies the node's own state and all messages that it has
- * sent. Each sent message may arrive at any time, any number of times, or never. So loss, delay,
- * reordering and duplication need no events of their own.
+ * step from a given state runs once and its result is stored. And a state of the cluster has one
+ * number for each node. This number identifies the node's own state and all messages that the node
+ * has sent. Each sent message may arrive at any time, any number of times, or never. So loss,
+ * delay, reordering and duplication need no events of their own.
  */
 #ifndef MODEL_MODEL_H
 #define MODEL_MODEL_H
@@ -34,8 +34,8 @@
  * @voters: nodes that vote at first, bit node - 1 for each
  * @change: if not 0, the value of node 1 makes these nodes the voters. It names the second
  *	incarnation of a node that crashes and loses its memory.
- * @window: instances that may be in progress, and from a change to the first instance with the new
- *	voters
+ * @window: number of instances that may be in progress; also the distance from a change to the
+ *	first instance with the new voters
  * @rounds: number of ballots that the proposer of each node may get, by node id - 1
  * @pinned: instance for all values, 0 = the first free one
  * @all: nodes that prepare all instances at once, bit node - 1 for each
@@ -85,7 +85,8 @@ extern struct setup setup;
  * @EVENT_CRASH: the node crashes and restarts
  * @EVENT_GUESS: a program submits a value
  * @EVENT_OVERDUE: the leader stops waiting for a fast quorum
- * @EVENT_MESSAGE: this plus the number of a message: the node receives the message
+ * @EVENT_MESSAGE: the node receives a message; the event is EVENT_MESSAGE plus the number of the
+ *	message
  */
 enum event {
 	EVENT_START,
@@ -107,7 +108,7 @@ struct letter {
 };
 
 /**
- * struct memory - the whole memory of a node; a copy of it is a copy of the node
+ * struct memory - the whole memory of a node; copying this structure copies the node
  * @core: state of the group
  * @pool: memory for values
  * @dir: directory of the log

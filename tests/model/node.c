@@ -21,13 +21,10 @@ struct image {
 };
 
 /*
- * struct own - the memory of a node, without the messages that it has sent
- * @image: the memory
- * @twin: another memory with the same canonical form, NULL = none
- * @specials: the possible events that are no messages, one bit each
- * @claims: the values that the node knows to be chosen, one bit each
- * @node: the node
- * @starts: how often it has started
+ * struct own - the memory of a node, without the messages that it has sent @image: the memory
+ * @twin: another memory with the same canonical form, NULL = none @specials: the possible events
+ * other than messages, one bit each @claims: the values that the node knows to be chosen, one bit
+ * each @node: the node @starts: how often it has started
  */
 struct own {
 	struct image *image;
@@ -64,7 +61,7 @@ static struct move *moves;
 static u32 moves_room;
 static struct table lists;
 
-/* Number of the messages from before the first state, if node 1 leads. */
+/* If node 1 leads: how many messages were sent before the first state. */
 static u32 prologue;
 
 /* The last event that ran. If there is a violation, this event has caused it. */

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The C code of paxos.pml. The acceptors are nodes 1 to 3 and run the module's core. The proposers
- * are processes of spin with the library's value rule. They are nodes 4 to 6, so that each ballot
- * reaches the acceptors in a datagram. They must be voters to send these messages, but they receive
- * none. Two of the three acceptors are a quorum. This file counts them, and not the core.
+ * are processes of spin with the library's value rule. The proposers are nodes 4 to 6, so that each
+ * ballot reaches the acceptors in a datagram. They must be voters to send such datagrams, but they
+ * receive none. Two of the three acceptors are a quorum. Quorums are counted by this file, not by
+ * the core.
  *
  * The results of steps are stored by state and message, as in explore. So the number of an
  * acceptor's state identifies its memory, and spin need not copy the memory.
@@ -178,8 +179,9 @@ static int report(int acceptor, int ballot, int pick)
 
 /*
  * Can the proposer send ACCEPT after the promises of @quorum? Both masks have a bit for each
- * acceptor. For an acceptor in @pick, the promise with the highest vote counts, for others that
- * with the lowest. Returns false for a @pick that makes no difference.
+ * acceptor. For an acceptor in @pick, the promise with the highest vote counts. For any other
+ * acceptor, the promise with the lowest vote counts. Returns false for a @pick that makes no
+ * difference.
  */
 bool proposer_can_ask(int ballot, int quorum, int pick)
 {

@@ -48,7 +48,7 @@ static void keep_prepare(const struct frame *f, size_t length)
 	prepare_length = length;
 }
 
-/* The oldest comes first, and the newest is left out, because it would renew the promise. */
+/* Send the oldest PREPARE first. Skip the newest, because it would restore a lost promise. */
 static void send_prepares(int fd)
 {
 	unsigned int i;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * arrivals GROUP COUNT MEAN SEED: submit COUNT values of 64 bytes at random times, whether earlier
- * ones are decided or not. They are MEAN microseconds apart on average. Print for each value the
- * microseconds until this node has decided it.
+ * ones are decided or not. Submissions are MEAN microseconds apart on average. Print for each value
+ * the microseconds until this node has decided it.
  */
 #include <inttypes.h>
 #include <poll.h>

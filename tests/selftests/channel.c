@@ -301,7 +301,7 @@ static void one_by_one(void)
 
 /*
  * Needs a leader. Each request offers up to 700 values of different lengths. The kernel
- * may take only the first of them.
+ * may take only the first few of them.
  */
 static void many(void)
 {

@@ -65,7 +65,7 @@ start() {
 	done
 }
 
-# capture NODE: write its promises and votes to $work/answers.NODE from now on
+# capture NODE: start writing the node's promises and votes to $work/answers.NODE
 capture() {
 	: >"$work/answers.$1"
 	ip netns exec br answers "p$1" >>"$work/answers.$1" &

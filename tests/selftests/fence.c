@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * fence FILE [alone]: a command for "lock run". FILE is a resource that checks tokens: it has the
- * highest one so far. The command writes to it until it is refused, and ignores SIGTERM. It prints
- * "taken TOKEN" after its first write, and "refused TOKEN" at the end.
+ * fence FILE [alone]: a command for "lock run". FILE is a resource that checks tokens: it stores
+ * the highest token so far. The command writes to FILE until a write is refused, and ignores
+ * SIGTERM. It prints "taken TOKEN" after its first write, and "refused TOKEN" at the end.
  *
  * With "alone" it prints "overlap TOKEN" if a process of an earlier command still runs. It also
- * starts a daemon, which is such a process.
+ * starts a daemon, which the next command reports in this way unless the daemon was killed.
  */
 #include <fcntl.h>
 #include <signal.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * flip JOURNAL SEED: flip one bit in a block that is not empty, and print its position. Most bits
- * are before the zeros that fill the block. With "at POSITION" in place of SEED, flip that bit.
+ * flip JOURNAL SEED: flip one bit in a block that is not empty, and print its position. Most seeds
+ * select a bit before the zeros that pad the block. With "at POSITION" in place of SEED, flip that
+ * bit.
  */
 #include <err.h>
 #include <fcntl.h>

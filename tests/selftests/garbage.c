@@ -406,7 +406,7 @@ static void watch(struct port *p)
 }
 
 /*
- * A real attacker has its own CPU, but this one takes its time from the members. So skip the
+ * A real attacker has its own CPU, but this one takes CPU time from the members. So skip the
  * queueing discipline, and record only a few frames in each round.
  */
 static void port_make_cheap(const struct port *p)

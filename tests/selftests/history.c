@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * history GROUP CLIENT SEED COUNT: a client for the test "histories". It does COUNT random
- * operations on registers, a log and locks. It prints each with the name of its model first, in the
- * format of tests/lin.
+ * operations on registers, a log and locks. It prints each operation in the format of tests/lin,
+ * preceded by the name of the operation's model.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -30,7 +30,7 @@ struct command {
 	uint32_t old;
 };
 
-/* The results are a part of the state, because a snapshot may replace the command. */
+/* Keep results in the state, because a client may get a snapshot instead of its own command. */
 static struct {
 	uint32_t registers[KEYS];
 	uint32_t last[CLIENTS];
@@ -51,7 +51,7 @@ static uint64_t now(void)
 	return t.tv_sec * 1000000ull + t.tv_nsec / 1000;
 }
 
-/* Each claim is a client of its own, so that the model knows which one a release ends. */
+/* Record each claim as a separate client, so that the model knows which claim a release ends. */
 static void record(const char *model, uint32_t claim, uint32_t key, const char *format, ...)
 {
 	va_list args;

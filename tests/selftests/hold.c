@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * hold GROUP: prepare a ballot, grant it to the kernel and renew it, without an election
- * and without regard to other leaders. Prints when it leads and why the grant ended, and
- * exits then.
+ * and without regard to other leaders. Prints a line when it leads. When the grant ends, it prints
+ * the reason and exits.
  *
  * Unlike a real proposer, it does not finish open instances of other proposers: the grant
  * begins above the highest vote that was reported.
@@ -112,7 +112,7 @@ static int lead(struct paxosnl *nl, struct hold *hold)
 			continue;
 		renew = now_ms() + RENEW_MS;
 		rc = paxosnl_ballot_renew(nl, hold->group, ballot);
-		/* An event gives the reason, and has already arrived. */
+		/* -ESTALE means that the grant has ended. A queued event says why. */
 		if (rc && rc != -ESTALE)
 			return fail(nl, "renew");
 	}

@@ -27,7 +27,7 @@ ends() {
 	[ $rc = "$1" ] || fail "status $rc instead of $1"
 }
 
-# child PID: its first child
+# child PID: print the pid of the first child of this process
 child() {
 	local first
 
@@ -35,12 +35,12 @@ child() {
 	echo "$first"
 }
 
-# claims NODE OBJECT COUNT: "lock show" or "election show" lists so many claims
+# claims NODE OBJECT COUNT: "lock show" or "election show" lists COUNT claims
 claims() {
 	[ "$(ctl "$1" "$2" show "$group" | wc -l)" = "$3" ]
 }
 
-# has_lines FILE COUNT [PATTERN]: the file has at least so many lines that match
+# has_lines FILE COUNT [PATTERN]: the file has at least COUNT lines that match
 has_lines() {
 	[ "$(grep -c "${3:-}" "$1")" -ge "$2" ]
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * tally GROUP: an application for the test "endless". Its values are the numbers from 1 on, in any
+ * tally GROUP: an application for the test "endless". Its values are the numbers 1 to N, in any
  * order. The value "report" prints their count, and whether each came once. The state has a fixed
  * size, so all growth of memory is the library's.
  *
@@ -11,7 +11,7 @@
 
 #include <paxosnl.h>
 
-/* The sum over the values, less the sum over the numbers up to their count. */
+/* @balance: the sum of mix() over the values, minus that over 1 to @count. 0 = each came once. */
 static struct {
 	uint64_t count;
 	uint64_t balance;

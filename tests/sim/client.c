@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A client: a simulated program that proposes values at a node, with the proposer of libpaxosnl.
- * Notes reach it late or not at all, like netlink messages.
+ * Notes reach the client late or not at all, like netlink messages.
  */
 
 #include <stdlib.h>
 
 #include "sim.h"
 
-#define VALUE_TIMEOUT	20000000	/* microseconds until a client gives a value up */
+#define VALUE_TIMEOUT	20000000	/* microseconds until a client gives up on a value */
 #define OPEN_BEFORE	100		/* instances that a client may decide in that time */
 
 /* The bytes of a value follow from its client and sequence, so every checker can compute them. */
@@ -205,13 +205,16 @@ static bool must_know(struct sim *sim, const struct sim_client *client)
 {
 	uint32_t i;
 
-	/* The leader's log or the node's own may be full, also of values that wait for a leader. */
+	/*
+	 * The leader's log or the node's own may be full. Values that still wait for a leader can
+	 * fill it, too.
+	 */
 	for (i = 0; i < sim->n_nodes && sim_may_fill(sim); i++)
 		if (node_is_full(&sim->node[i]))
 			return false;
 	/*
-	 * Without a leader, a client decides one instance after the other. It may get no further
-	 * than the instances that a leader left open.
+	 * Without a leader, a client decides one instance after the other. Its time may run out
+	 * while it still decides the instances that a leader left open.
 	 */
 	if (sim_node(sim, client->node)->core.log.prefix >= client->prefix + OPEN_BEFORE)
 		return false;
@@ -261,7 +264,7 @@ static void queue_timer_at(struct sim *sim, struct sim_client *client, uint64_t 
 {
 	if (client->wake_at == at)
 		return;
-	/* An earlier event of the timer is ignored when its time comes. */
+	/* A timer event that was queued before stays in the queue, but is ignored. */
 	client->wake_at = at;
 	queue_push(sim, (struct sim_event){
 		.at = at,
@@ -458,7 +461,9 @@ static void submit(struct sim *sim, struct sim_client *client)
 	perform(sim, client, &out);
 }
 
-/* The node reports the result of a submission. The client of this node may own it. */
+/*
+ * The node reports the result of a submission. The submission may belong to a client at this node.
+ */
 void client_done(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s)
 {
 	struct sim_client *client = find(sim, node->id, s->owner);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Damage: a bit of a value flips in a node's memory. The node may continue with the damaged bytes,
- * because it does not hash a value each time it reads it. No other node may store them.
+ * because it does not hash a value each time it reads it. No other node may store the damaged
+ * bytes.
  */
 #include <stdlib.h>
 
@@ -133,7 +134,10 @@ void damage_strike(struct sim *sim, struct sim_node *node, struct rng *rng)
 		 sim->ticks);
 }
 
-/* @have is a copy of a value's bytes. Undo the bits in it that flipped in the node's memory. */
+/*
+ * @have is a copy of a value's bytes. In this copy, restore the bits that flipped in the node's
+ * memory.
+ */
 void damage_undo(const struct sim *sim, const struct sim_node *node, const struct paxos_vid *id,
 		 uint8_t *have, const uint8_t *want)
 {
@@ -154,8 +158,8 @@ static bool is_within_reach(const struct sim *sim, uint8_t from, const struct si
 }
 
 /*
- * Can the node not decide its next instance, because all copies within its reach are damaged? The
- * copies are those of the chosen value, or of the value with the highest vote.
+ * Is the node unable to decide its next instance, because all copies of the value within its reach
+ * are damaged? That value is the chosen one, or else the one with the highest vote.
  */
 static bool is_stuck(const struct sim *sim, const struct sim_node *node)
 {
@@ -196,8 +200,8 @@ static bool keeps_damaged_change(const struct paxos_core *core)
 }
 
 /*
- * Is the next instance of the node trimmed, and a change at the trim point damaged at each
- * member within reach? Then no member can make a snapshot for the node.
+ * Have members within reach trimmed the node's next instance, and does each of them keep a damaged
+ * change of the membership at its trim point? If so, no member can make a snapshot for the node.
  */
 static bool lacks_change(const struct sim *sim, const struct sim_node *node)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The disk of a node, with its journal. One write is in flight at a time. It may stall or fail, and
- * a crash may leave any of its sectors on the disk. While the node is down, the disk may be damaged
- * or replaced by an older copy.
+ * The disk of a node, with its journal. One write is in flight at a time. The write may stall or
+ * fail, and after a crash any subset of its sectors may be on the disk. While the node is down, the
+ * disk may be damaged or replaced by an older copy.
  */
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -106,7 +106,10 @@ static int flush(struct paxos_disk *disk)
 {
 	struct sim_disk *d = (struct sim_disk *)disk;
 
-	/* Fail only once, as Linux does. So a node that tries again starts, which is a bug. P31 */
+	/*
+	 * Fail only once, as Linux does. A node that wrongly retries the flush therefore starts,
+	 * and disk_start() reports that as a bug. P31
+	 */
 	if (d->bad_flush) {
 		d->bad_flush = false;
 		d->unflushed = true;
@@ -180,7 +183,7 @@ void disk_write(struct sim *sim, struct sim_node *node)
 	wake(sim, node, d->done_at);
 }
 
-/* The write in flight does not end. Mostly only some of its sectors reach the disk. */
+/* The write in flight does not end. In most cases only some of its sectors reach the disk. */
 static void tear(struct sim_disk *d)
 {
 	struct rng rng = disk_rng(d, KNOB_crash);
@@ -366,7 +369,10 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 	if (!e.n)
 		return;
 	d->harmed = true;
-	/* The write in flight has a number too, so the last durable batch may be the one before. */
+	/*
+	 * The write in flight has a number too, so the last durable batch may have the number
+	 * before the newest.
+	 */
 	d->lost_tail = back <= 1;
 	switch (rng_below(&rng, 4)) {
 	case 0:

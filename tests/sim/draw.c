@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The plan of a run: the value of each option, called a knob. The seed determines the values that
- * the command line does not set. Each run leaves out some kinds of faults, so that others can show
- * more bugs (swarm testing, Groce et al., 2012).
+ * the command line does not set. Each run leaves out some kinds of faults, so that the remaining
+ * kinds can show more bugs (swarm testing, Groce et al., 2012).
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -106,8 +106,8 @@ static uint64_t draw(const struct knob *knob, uint64_t seed)
 }
 
 /*
- * Draw a knob. The option "edges" says how often it gets the lower or upper end of its range
- * instead, per mille.
+ * Draw a knob. The option "edges" says how often, per mille, the knob gets the lower or upper end
+ * of its range instead.
  */
 static uint64_t draw_edge(const struct knob *knob, uint64_t seed, uint64_t edges)
 {
@@ -156,7 +156,10 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 
 	if (plan->fast)
 		fit_fast(plan, order);
-	/* Up to a tenth of the writes fail. That is rare, because such a journal ends early. */
+	/*
+	 * For one seed in ten, up to a tenth of the writes fail. Keep such runs rare, because their
+	 * journals fail early.
+	 */
 	if (order->seed % 10 == 9 && !(order->given & 1ULL << KNOB_error))
 		plan->error *= 10;
 	/* Half of the nodes replace the others. Each change uses a window of instances. */
@@ -173,7 +176,10 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 	least = (1 << 18) + 3 * plan->window_bytes + 512 * plan->window;
 	if (plan->log_size < least && !(order->given & 1ULL << KNOB_log_size))
 		plan->log_size = least;
-	/* Sizes that are no majorities stay the same, and may not fit another number of voters. */
+	/*
+	 * A quorum size other than a majority stays fixed when the voters change, so it might not
+	 * fit the new number of voters.
+	 */
 	if ((plan->quorum_2 > n || plan->renew) && !(order->given & 1ULL << KNOB_quorum_2))
 		plan->quorum_2 = 0;
 	if (!plan->quorum_2)
@@ -263,8 +269,8 @@ static int compare(const void *a, const void *b)
 
 /*
  * Parse the name of one fault, as fault_name() writes it: NAME:NUMBER, NAME:PLACE:NUMBER or
- * NAME:FROM-TO:NUMBER. PLACE is a node or a client. NUMBER counts the occasions for this fault
- * there.
+ * NAME:FROM-TO:NUMBER. PLACE is a node or a client. NUMBER counts the occasions for this fault at
+ * that place.
  */
 static bool parse_fault(char *text, uint64_t *fault)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Faults of hosts and links. Each fault has random numbers of its own for each tick, so that other
- * faults do not change it.
+ * faults do not affect when it strikes.
  */
 #include "sim.h"
 
@@ -112,7 +112,7 @@ static void crashes(struct sim *sim)
 	}
 }
 
-/* The pause ends when the faults stop, at the latest. So events are never postponed for longer. */
+/* End the pause no later than the faults, so that no event is postponed beyond that time. */
 static void pause_until(struct sim *sim, struct sim_node *node, uint64_t until, const char *fault)
 {
 	until = min(until, sim->end);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Datagrams of a faulty member: copies of real ones with one field changed and a valid tag. The
- * checks that bind a message to its group, sender and attempt (P1, P24) must refuse them even
- * though the tag is valid. Bytes of a value are changed only where the receiver compares digests.
+ * checks that bind a message to its group, sender and attempt (P1, P24) must refuse these datagrams
+ * even though the tag is valid. Bytes of a value are changed only where the receiver compares
+ * digests.
  */
 #include <endian.h>
 
@@ -103,7 +104,7 @@ static bool change(struct sim *sim, uint8_t *bytes, uint16_t len, uint8_t to, st
 	if (paxos_wire_decode(bytes, len, &header, &msg, sim->scratch) != PAXOS_REASON_OK ||
 	    msg.type == PAXOS_WIRE_HELLO)
 		return false;
-	/* A node adopts a correct INIT of any sender, so only its identity is changed. */
+	/* A node adopts a correct INIT of any sender, so change only the identity in an INIT. */
 	switch (msg.type == PAXOS_WIRE_INIT ? 0 : rng_below(rng, 8)) {
 	case 0:
 		put(bytes, AT(header, identity), rng_next(rng));

@@ -11,7 +11,7 @@
 
 /*
  * Like the tool, check whether the node or a member follows a leader. Without candidates the answer
- * is always no, because then no node is sure to lead.
+ * is always no, because no node is sure to lead in such a run.
  */
 bool handover_is_due(struct sim *sim, const struct sim_client *client)
 {
@@ -23,7 +23,7 @@ bool handover_is_due(struct sim *sim, const struct sim_client *client)
 
 static void submit(struct sim *sim, struct sim_client *client)
 {
-	/* node_step() may report the result at once, and handover_done() sets @try_at then. */
+	/* node_step() may call handover_done(), which sets @try_at. So set it before the step. */
 	client->handover.try_at = UINT64_MAX;
 	if (!submitter_submit(sim, client->node, client->id, client->sequence, 1))
 		client->handover.try_at = sim->now + PAUSE;

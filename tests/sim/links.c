@@ -27,9 +27,9 @@ static bool is_gone(enum shape shape, uint32_t n, uint32_t i, uint32_t j, uint32
 }
 
 /*
- * Cut links in one of these shapes. HALVES separates two sets of nodes and ALONE a single node,
- * both in one direction or in both. After RING, STAR and CHAIN only the links of that shape remain.
- * SOME cuts each link at random.
+ * Cut links in one of these shapes. HALVES separates two sets of nodes and ALONE isolates a single
+ * node. These two shapes cut either one direction or both. After RING, STAR and CHAIN only the
+ * links of that shape remain. SOME cuts each link at random.
  */
 static void cut_in(struct sim *sim, enum shape shape, struct rng *rng, const char *why)
 {
@@ -133,8 +133,9 @@ void links_calm(struct sim *sim)
 	memset(sim->down, 0, sizeof(sim->down));
 	memset(sim->clogged, 0, sizeof(sim->clogged));
 	/*
-	 * The group needs all links until every voter has joined. A node that missed a change may
-	 * only have links to nodes that joined by it, and it does not know these.
+	 * The group needs all links until every voter has joined. It also needs them until all
+	 * nodes use the same membership. Otherwise a node that missed a change might have links
+	 * only to nodes that joined through that change, which it does not know.
 	 */
 	if (sim->plan.remains && fault_all_joined(sim) && voters_all_agree(sim))
 		cut_in(sim, shapes[sim->plan.remains - 1], &rng, "for good");
@@ -155,7 +156,8 @@ bool links_cut(const struct sim *sim, uint8_t from, uint8_t to)
 
 /*
  * Does a node have working links in both directions to quorums of both phases, itself included? A
- * voter that needs a snapshot may refuse to promise until it has one.
+ * voter that needs a snapshot may refuse to promise until it has the snapshot, so do not count that
+ * voter.
  */
 bool links_quorum(const struct sim *sim, uint8_t node)
 {

@@ -16,7 +16,7 @@
 
 #include "sim.h"
 
-/* Only builds with sanitizers define it. */
+/* Only builds with sanitizers define this function. */
 #pragma weak __sanitizer_set_death_callback
 void __sanitizer_set_death_callback(void (*callback)(void));
 
@@ -54,7 +54,7 @@ static int run_one(const struct sim_order *order, enum sim_trace trace)
 		return 2;
 	printf("# seed %llu: ", (unsigned long long)order->seed);
 	plan_print(&plan);
-	/* If the run crashes the process, its trace up to there must have been written. */
+	/* If the run crashes the process, the trace up to the crash must not be lost. */
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	sim = sim_run(order, trace, NULL);
 	failed = sim->failed;

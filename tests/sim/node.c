@@ -17,7 +17,9 @@ void node_give(struct sim *sim, struct sim_node *node)
 {
 	enum paxos_chunk_class class;
 
-	/* Take back memory first, because one class may have what another one lacks. */
+	/*
+	 * Take back memory first, because one class of chunks may hold memory that another lacks.
+	 */
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++)
 		while (paxos_pool_spares(&node->pool, class))
 			free(paxos_pool_reclaim(&node->pool, class));
@@ -168,7 +170,7 @@ void node_tick(struct sim *sim, struct sim_node *node, uint32_t starts)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_TICK };
 
-	/* Ignore a tick that was queued before an earlier one replaced it. */
+	/* Ignore this tick if a tick with an earlier time has replaced it. */
 	if (!node->up || starts != node->starts || node->tick_at != sim->now)
 		return;
 	node->tick_at = 0;
@@ -268,7 +270,8 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 }
 
 /*
- * Can the node take no more values until its log is trimmed? It has given the alarm for that. P5
+ * Is the node unable to take more values until its log is trimmed? Such a node has raised an alarm.
+ * P5
  */
 bool node_is_full(const struct sim_node *node)
 {

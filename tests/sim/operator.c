@@ -12,8 +12,8 @@ static bool is_up(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * Would "group init" at this node need the word "alone"? The operator uses it only for a new group.
- * A group may have grown since its first voter was configured.
+ * Would "group init" at this node need the word "alone"? The operator uses that word only for a new
+ * group, because an existing group may have grown since its first voter was configured.
  */
 static bool is_alone(const struct sim *sim, const struct sim_node *node)
 {
@@ -51,7 +51,7 @@ static uint32_t remaining_voters(struct sim *sim, const struct sim_node *node)
 	return n;
 }
 
-/* Does the node report that its group is dead? This must be true. */
+/* Does the node report that its group is dead? Fail the run if such a report is false. */
 static bool reports_death(struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_quorum *quorum = &node->core.membership.options.quorum;
@@ -81,9 +81,9 @@ static bool must_be_added_again(struct sim *sim, const struct sim_node *node,
 }
 
 /*
- * Delete and add again all nodes that cannot start voting, because they adopted another group than
- * the one that decides, or a membership whose voters lost their memory. Do the same with all nodes
- * of a dead group, as the manual says.
+ * Delete each node that cannot start voting, and add it again. Such a node has adopted either a
+ * group other than the one that decides, or a membership whose voters lost their memory. Do the
+ * same with all nodes of a dead group, as the manual says.
  */
 static void readd_nodes(struct sim *sim)
 {

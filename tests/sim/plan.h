@@ -28,8 +28,9 @@ struct story;
  * SELDOM	0 in four runs of five, otherwise like EVENLY
  * FAULT	0 in half of the runs and after the faults have stopped, otherwise like EVENLY
  *
- * Each knob has its own random numbers, which depend on its name. So a new knob does not change
- * the other knobs of a seed. Add it at the end, because a fault depends on its knob's place.
+ * Each knob has its own random numbers, which depend on its name. So a new knob does not change the
+ * other knobs of a seed. Add a new knob at the end, because a fault depends on the position of its
+ * knob in this list.
  */
 #define SIM_KNOBS(X)									\
 	X(nodes, 1, SIM_NODES, SIZES, 1, SIM_NODES, "nodes, learners included")		\
@@ -131,7 +132,10 @@ struct sim_order {
 
 #define FAULT_NAME	40
 
-/* Names a fault by its knob, its place, and the number of the occasion there. */
+/*
+ * Names a fault by its knob, its place (a node, client or link), and the number of the occasion at
+ * that place.
+ */
 static inline uint64_t sim_fault_id(enum sim_knob knob, uint8_t from, uint8_t to, uint32_t number)
 {
 	return (uint64_t)knob << 56 | (uint64_t)from << 48 | (uint64_t)to << 40 | number;

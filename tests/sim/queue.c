@@ -66,7 +66,7 @@ static void datagram_free(uint8_t *bytes)
 }
 #endif
 
-/* An event that was queued again has given its bytes to the new one. */
+/* An event that was queued again has no bytes, because the new event owns them. */
 void event_free(struct sim_event *event)
 {
 	if (!event->bytes)

@@ -2,8 +2,8 @@
 /*
  * A ranger: a proposer that prepares its ballot for a whole range of instances, like a leader. It
  * collects the pages of promises and gets one instance after another decided with its ballot,
- * sometimes out of order. Then, or earlier, it may grant the ballot to the kernel, which leads with
- * it. It obeys all rules of the protocol.
+ * sometimes out of order. At any point after the promises, the ranger may grant the ballot to the
+ * kernel, which then leads. The ranger obeys all rules of the protocol.
  */
 #include <stdlib.h>
 
@@ -31,11 +31,11 @@ struct report {
  * @ballot: its ballot
  * @from: first instance of its PREPARE
  * @next: lowest instance that it still has to get decided
- * @upto: last instance that it proposes at by itself
+ * @upto: last instance at which the ranger itself proposes
  * @whole: voters that sent their whole promise, bit node - 1 for each
  * @since: time of its last progress
  * @working: an ACCEPT is in progress
- * @outbid: its ballot is of no more use
+ * @outbid: its ballot is no longer usable
  * @left: number of values that it may still submit under its grant
  * @report: votes that the promises reported
  * @n_reports: number of @report
@@ -345,7 +345,7 @@ static void store_promise(struct sim *sim, struct sim_ranger *r, const struct pa
 	}
 }
 
-/* Store the content of notes at once. The next timer acts on it. */
+/* Store the content of notes at once. The ranger acts on that content at its next timer. */
 void ranger_note(struct sim *sim, const struct sim_node *node, const struct paxos_note *note)
 {
 	struct sim_ranger *r;

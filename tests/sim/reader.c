@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A reader: a process at any node, voter or learner, that waits for a barrier and then reads its
- * node's log up to the point that the barrier gives. Sometimes it gives up. After the faults have
- * stopped, each reader waits for a last barrier, which must end.
+ * node's log up to the point that the barrier gives. Sometimes the reader gives up. After the
+ * faults have stopped, each reader waits for a last barrier, which must end.
  */
 #include <stdlib.h>
 
@@ -58,7 +58,7 @@ static void begin(struct sim *sim, struct sim_reader *r)
 	free(b);
 }
 
-/* Drop the barrier alone, or all that the reader owns, as if its process had ended. */
+/* Drop the barrier alone, or drop all that the reader owns as if its process had ended. */
 static void give_up(struct sim *sim, struct sim_reader *r)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_DROP_BARRIER };
@@ -170,8 +170,8 @@ void readers_start(struct sim *sim)
 }
 
 /*
- * Does the node still have time to get a snapshot? It first tries the members that may have the
- * instances, with a growing pause.
+ * Does the node still have time to get a snapshot? The node first asks the members that may still
+ * have the instances, and backs off between attempts.
  */
 bool readers_may_skip(const struct sim *sim, const struct sim_node *node)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * LIVENESS messages between the nodes. The module keeps this state for each address, and shares it
- * between the groups of a namespace. The fault "raise" stands for another group that ends the epoch
- * of the node.
+ * LIVENESS messages between the nodes. The module keeps the state of these messages for each
+ * address, and shares it between the groups of a namespace. The fault "raise" stands for another
+ * group that ends the epoch of the node.
  */
 #include "sim.h"
 

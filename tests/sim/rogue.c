@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A rogue: a process that sends forbidden requests to its node in any order. It sends ACCEPT
- * before a quorum has promised, with a ballot that was dropped or belongs to another process,
- * with a second value, or for an instance that was not prepared. It sends PREPARE twice, trims at
- * random, and removes voters. P8, P10 to P12 and P22 must hold nevertheless. The module trusts
- * its users to follow P13, so the rogue breaks that rule only in requests that the node must refuse
+ * A rogue: a process that sends forbidden requests, in any order, to its node. It sends ACCEPT
+ * before a quorum has promised, with a ballot that was dropped or belongs to another process, with
+ * a second value, or for an instance that was not prepared. It sends PREPARE twice, trims at
+ * random, and removes voters. P8, P10 to P12 and P22 must hold nevertheless. The module trusts its
+ * users to follow P13, so the rogue breaks that rule only in requests that the node must refuse
  * anyway.
  */
 #include <stdlib.h>

@@ -242,7 +242,7 @@ static bool simplify_quorums(struct shrink *s)
 	majority = plan_voters(&plan) / 2 + 1;
 	if (plan.quorum_1 + plan.quorum_2 == plan_voters(&plan) + 1 && plan.quorum_2 == majority)
 		return false;
-	/* Without quorum_1 the plan computes it, for any number of nodes. */
+	/* Unset quorum_1, so that the plan computes it for any number of nodes. */
 	order.given &= ~(1ULL << KNOB_quorum_1);
 	order.value[KNOB_quorum_2] = 0;
 	order.given |= 1ULL << KNOB_quorum_2;
@@ -312,8 +312,8 @@ static int compare(const void *a, const void *b)
 }
 
 /*
- * Replace the probabilities of faults by a list of those that happened, so that single ones can
- * be removed.
+ * Replace the probabilities of faults by a list of the faults that happened, so that single faults
+ * can be removed.
  */
 static bool list_faults(struct shrink *s)
 {
@@ -397,7 +397,10 @@ static void report(const struct shrink *s, const struct sim_order *from, uint64_
 	fflush(stdout);
 }
 
-/* If something never happens, the run fails only after the long calm at its end. Shorten that. */
+/*
+ * A run that makes no progress fails only after the calm, the long period without faults at its
+ * end. Shorten that period.
+ */
 static void shorten_calm(struct shrink *s)
 {
 	uint64_t ms;

@@ -114,8 +114,8 @@ static void build_clients(struct sim *sim)
 }
 
 /*
- * Queue a datagram again for the time when the paused host continues. Half of them are lost,
- * because a host's buffers are limited.
+ * Queue a datagram again for the time when the paused host continues. Half of these datagrams are
+ * lost, because a host's buffers are limited.
  */
 static void postpone(struct sim *sim, struct sim_event *ev, uint64_t until)
 {
@@ -126,7 +126,9 @@ static void postpone(struct sim *sim, struct sim_event *ev, uint64_t until)
 	ev->bytes = NULL;
 }
 
-/* A function that queues the event again clears @ev->bytes, because the new event owns them. */
+/*
+ * A function that queues the event again clears @ev->bytes, because the new event owns the bytes.
+ */
 static void handle(struct sim *sim, struct sim_event *ev)
 {
 	struct sim_node *node = ev->to ? sim_node(sim, ev->to) : NULL;
@@ -243,8 +245,8 @@ bool sim_can_rejoin(const struct sim *sim)
 }
 
 /*
- * Clients that use Basic Paxos outbid the leader, and candidates outbid them, so neither is sure
- * to get a value decided.
+ * Clients that use Basic Paxos outbid the leader, and candidates outbid these clients, so neither
+ * side is sure to get a value decided.
  */
 bool sim_is_duel(const struct sim *sim)
 {

@@ -8,7 +8,7 @@
 #include "sim.h"
 
 #define BATCH	12	/* most values of one request */
-#define TOGETHER 100000	/* us between two times at which submitters meet */
+#define TOGETHER 100000	/* period in us at which all submitters submit together */
 #define TOTAL	60	/* most values of one submitter; the history has a limited size */
 
 /**
@@ -40,8 +40,8 @@ static void wake(struct sim *sim, struct sim_submitter *m)
 }
 
 /*
- * Submit @n values, or fewer if the pool is nearly empty. Returns the number; the node takes all
- * or none.
+ * Submit @n values, or fewer if the pool is nearly empty. The node takes all of these values or
+ * none. Returns the number that it took.
  */
 uint32_t submitter_submit(struct sim *sim, uint8_t at, uint64_t id, uint64_t sequence,
 			  uint32_t n)
@@ -81,7 +81,7 @@ uint32_t submitter_submit(struct sim *sim, uint8_t at, uint64_t id, uint64_t seq
 	return 0;
 }
 
-/* The reported instances must rise, and the log must have the values there. */
+/* The reported instances must rise, and the log must have each value at its instance. */
 void submitter_done(struct sim *sim, struct sim_node *node, struct paxos_outbox *ob)
 {
 	const struct paxos_submission *s;
@@ -130,7 +130,7 @@ void submitter_timer(struct sim *sim, uint8_t index)
 	if (!node->up || rng_chance(&m->rng, 300))
 		return;
 	n = (uint32_t)rng_between(&m->rng, 1, min_t(uint64_t, BATCH, TOTAL - m->sequence));
-	/* Fewer values at a time make more collisions before all are used up. */
+	/* Smaller requests cause more collisions before the TOTAL values are used up. */
 	if (sim->plan.fast && rng_chance(&m->rng, 800))
 		n = min(n, 2U);
 	m->sequence += submitter_submit(sim, m->node, m->id, m->sequence + 1, n);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Voters: which nodes a group needs, and changes of the membership by an operator. The group must
- * be able to decide after each change, so no fault takes a quorum of it away.
+ * be able to decide after each change, so no fault may leave the new voters without a quorum.
  */
 #include <stdlib.h>
 
@@ -62,7 +62,7 @@ bool voters_all_agree(const struct sim *sim)
 	return true;
 }
 
-/* Does the node vote, also once it has the newest membership? */
+/* Does the node vote now, and will it still vote once it has the newest membership? */
 bool voters_count(const struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_membership *m = newest(sim);
@@ -72,8 +72,8 @@ bool voters_count(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * @value is a change that is under way. Can its voters decide if these nodes lose their memory?
- * This is not known if a bit of the value has flipped.
+ * @value is a change that is under way. Can its voters decide if the nodes in @crash lose their
+ * memory? Returns false if a bit of @value has flipped, because its voters are unknown.
  */
 static bool survives(const struct sim *sim, const struct sim_node *at, struct paxos_value *value,
 		     uint64_t crash)
@@ -135,8 +135,8 @@ bool voters_survive(const struct sim *sim, uint64_t crash)
 }
 
 /*
- * May an operator give the node this role? The other voters must be able to decide without it,
- * because it may lose its memory before the change is decided.
+ * May an operator give the node this role? The other voters must be able to decide without the
+ * node, because the node may lose its memory before the change is decided.
  */
 static bool may_change(const struct sim *sim, const struct sim_node *at,
 		       const struct sim_node *node, uint8_t role)
@@ -155,7 +155,7 @@ static bool may_change(const struct sim *sim, const struct sim_node *at,
 		n += &sim->node[i] != node && voters_count(sim, &sim->node[i]);
 	if (!sim->plan.crash && !sim->plan.fall)
 		n += role == PAXOS_ROLE_VOTER;
-	/* With renew, the quorums follow the number of voters. */
+	/* With the knob "renew", the quorum sizes follow the number of voters. */
 	return n >= (sim->plan.renew ? voters / 2 + 1 :
 		     max(voters / 2 + 1, max(sim->plan.quorum_1, sim->plan.quorum_2)));
 }
@@ -180,7 +180,6 @@ static void change_role(struct sim *sim, struct sim_node *at, const struct sim_n
 		 role == PAXOS_ROLE_VOTER ? "voter" : "learner", at->id, sim->ticks);
 }
 
-/* An operator changes the role of a node. */
 /* Turn the fast rounds off or on again. */
 static void change_fast(struct sim *sim, struct sim_node *at)
 {
@@ -200,6 +199,7 @@ static void change_fast(struct sim *sim, struct sim_node *at)
 			 ev.change.fast ? "on" : "off");
 }
 
+/* An operator changes the role of a node, or turns the fast rounds off or on. */
 void voters_change(struct sim *sim)
 {
 	struct sim_node *at, *node;
@@ -221,7 +221,7 @@ void voters_change(struct sim *sim)
 
 /*
  * Returns the node whose role the operator changes next, or NULL if none of the first voters is
- * left. All other nodes become voters, and then the first ones learners.
+ * left. First all other nodes become voters. After that, the first voters become learners.
  */
 static struct sim_node *next_to_renew(struct sim *sim, uint8_t *role)
 {
@@ -242,7 +242,7 @@ static struct sim_node *next_to_renew(struct sim *sim, uint8_t *role)
 	return NULL;
 }
 
-/* An operator replaces the first voters one by one, also when the faults have stopped. */
+/* An operator replaces the first voters one by one, even after the faults have stopped. */
 void voters_renew(struct sim *sim)
 {
 	uint8_t role;
@@ -258,8 +258,9 @@ void voters_renew(struct sim *sim)
 }
 
 /*
- * Has the operator replaced all first voters? This is not sure without candidates, if some links
- * stay cut, or if the log is too long for further changes.
+ * Has the operator replaced all first voters? Also returns true if the operator might never finish:
+ * if the run has no candidates, if some links stay cut, or if the log is too long for further
+ * changes.
  */
 bool voters_renewed(struct sim *sim)
 {

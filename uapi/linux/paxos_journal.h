@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
  * The journal of a node: the state that it needs after a crash. It is a file or a block device that
- * consists of blocks. The first two are superblocks. All others are a ring of batches.
+ * consists of blocks. The first two are superblocks. The others form a ring of batches.
  *
  * A batch is one write. It has the slots that have changed, and the whole state of the node apart
  * from its log. Numbers are big-endian and naturally aligned, and padding is zero. Checksums are
@@ -28,13 +28,13 @@
  * @pad: zero
  * @id: random number that names the journal
  * @generation: number of this superblock; the one with the higher number is valid
- * @blocks: length of the ring
+ * @blocks: length of the ring in blocks
  * @place: first batch that is needed, in blocks from the beginning of the first turn of the ring
  * @number: number of that batch, from 1
  * @reached: all batches below this number were durable when the superblock was written
  * @checksum: covers all bytes before it
  *
- * Both superblocks are written one after the other, so a damaged one loses nothing.
+ * The two superblocks are written one after the other, so if one is damaged, the other is enough.
  */
 struct paxos_journal_super {
 	__be64	magic;
@@ -60,7 +60,7 @@ struct paxos_journal_super {
  * @node: offset of the &struct paxos_journal_node, where the slots end
  *
  * A batch is never split by the end of the ring. If fewer than PAXOS_JOURNAL_BATCH blocks are left
- * there, it begins at the first block of the ring.
+ * before that end, the batch begins at the first block of the ring.
  */
 struct paxos_journal_batch {
 	__be64	checksum;
@@ -71,7 +71,7 @@ struct paxos_journal_batch {
 };
 
 /**
- * struct paxos_journal_slot - an instance; it replaces all earlier ones with the same number
+ * struct paxos_journal_slot - the state of an instance; it replaces earlier slots of that instance
  * @instance: the instance
  * @promised: ballot of a promise for this instance alone, 0 = none
  * @nonce: nonce of the PREPARE for that promise
@@ -123,7 +123,7 @@ struct paxos_journal_slot {
  * @copy_next: highest instance that is not copied yet, 0 = none
  *
  * The batch ends with a slot for the change of the membership that is in force at @trim, and one
- * for the change that is pending there. Each may be missing.
+ * for the change that is pending at @trim. Either slot may be missing.
  */
 struct paxos_journal_node {
 	__u8	incarnation[16];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
- * The base: the kernel's part of a snapshot. A node needs it to continue the log after an instance
- * without the entries up to there. Programs store it and pass it on unchanged.
+ * The base: the kernel's part of a snapshot. With the base of an instance, a node can continue the
+ * log without the entries up to that instance. Programs store the base and pass it on unchanged.
  *
  * Numbers are big-endian and naturally aligned. Padding and unused bytes are zero. See
  * Documentation/snapshots.rst.

@@ -5,7 +5,7 @@
  * padding is zero. A receiver refuses a message whose length is not the one in its header.
  *
  * A datagram fits the IPv6 minimum MTU of 1,280 bytes. So IP never fragments it, and no path needs
- * to be probed. The bytes of a longer value are sent in several FRAGMENTs.
+ * to be probed. The bytes of a value that does not fit are sent in several FRAGMENTs.
  */
 #ifndef _UAPI_LINUX_PAXOS_WIRE_H
 #define _UAPI_LINUX_PAXOS_WIRE_H
@@ -40,11 +40,11 @@ enum paxos_wire_type {
 /* The type of struct paxos_wire_liveness, which belongs to no group. */
 #define PAXOS_WIRE_LIVENESS	64
 
-/* The first bytes of a header, which are the same in all datagrams of a sender. */
+/* Length of the first part of a header, which is the same in all datagrams of a sender. */
 #define PAXOS_WIRE_SENDER	48
 
 /**
- * struct paxos_wire_header - the beginning of every datagram except a LIVENESS
+ * struct paxos_wire_header - the beginning of every message except a LIVENESS
  * @version: PAXOS_WIRE_VERSION
  * @sender: node id of the sender, 1 to 64
  * @key: id of the key that the tag is made with, 0 for "auth none"
@@ -73,7 +73,7 @@ struct paxos_wire_header {
 	__be64	sequence;
 };
 
-/* Length of the tag, which is at the end of every datagram and covers all bytes before it. */
+/* Length of the tag, which is at the end of every message and covers the rest of the message. */
 #define PAXOS_WIRE_TAG		8
 
 #define PAXOS_WIRE_OPTIONS_FAST	1	/* leaders open fast rounds */
@@ -100,7 +100,7 @@ struct paxos_wire_options {
 	__u8	flags;
 };
 
-#define PAXOS_WIRE_HELLO_MANUAL	1	/* do not give the sender its lost vote back by yourself */
+#define PAXOS_WIRE_HELLO_MANUAL	1	/* only an operator may give the sender its vote back */
 #define PAXOS_WIRE_HELLO_JOURNAL 2	/* the sender has a journal */
 #define PAXOS_WIRE_HELLO_SILENCED 4	/* its journal is old or has failed, so it does not vote */
 
@@ -183,8 +183,8 @@ struct paxos_wire_seat {
  * @jumps: how often the group had been recovered, see &struct paxos_wire_init
  * @pad: zero
  *
- * The change is in force @options.alpha instances after its own. It has no effect if another change
- * was decided since @base.
+ * The change takes effect @options.alpha instances after the instance that decides it. It has no
+ * effect if another change was decided since @base.
  */
 struct paxos_wire_change {
 	__be64	base;
@@ -264,9 +264,9 @@ struct paxos_wire_prepare {
  * @client: client that made the value
  * @sequence: number that the client gave the value
  *
- * An entry with PAXOS_WIRE_ENTRY_NEXT ends before @instance. It has the ballot and the client of
- * the entry before it, and the next instance and sequence. In a SUBMIT, @instance is 0 in all
- * entries.
+ * An entry with PAXOS_WIRE_ENTRY_NEXT ends before the field @instance. Its ballot and client are
+ * those of the previous entry, and its instance and sequence are one higher. In a SUBMIT, @instance
+ * is 0 in all entries.
  */
 struct paxos_wire_entry {
 	__be64	digest;
@@ -555,8 +555,8 @@ struct paxos_wire_barrier {
  * @flags: PAXOS_WIRE_SUBMIT_*
  * @pad: zero
  *
- * A sender numbers its values in order. Its first number is random, and the next leader gets
- * higher numbers than the last one.
+ * A sender numbers its values in order. Its first number is random, and a new leader gets higher
+ * numbers than the previous leader got.
  */
 struct paxos_wire_submit {
 	__be64	ballot;

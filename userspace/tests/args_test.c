@@ -261,7 +261,10 @@ static void batch_line_may_have_1000_words(void)
 	free(line);
 }
 
-/* A cluster does not notice if the tool reads a byte wrongly, because all members do so. */
+/*
+ * If the tool misreads a byte of the key, a cluster test does not notice, because all members
+ * misread it in the same way.
+ */
 static void key_file_gives_its_bytes_and_absolute_path(void)
 {
 	static const char text[] =

@@ -140,7 +140,7 @@ static void candidate_asks_until_a_quorum_has_no_leader(void)
 	member(4, false, 0, 0);
 	member(5, true, 10000 * MS, 0);
 	check(e.phase == ELECTION_ASKING);
-	/* It repeats the question less and less often, and does nothing else. */
+	/* The candidate repeats the question less and less often, and does nothing else. */
 	for (i = 0; i < 20; i++) {
 		timer();
 		check(e.phase == ELECTION_ASKING && did(ELECTION_ASK) && out.count == 1);
@@ -226,7 +226,10 @@ static void member_with_prefix(uint32_t node, bool answered, uint64_t prefix)
 	});
 }
 
-/* Node 2 has decided @ahead instances more. Let node 1 back off, and look at its group. */
+/*
+ * Node 2 has decided @ahead more instances than node 1. Let node 1 back off and then look at its
+ * group.
+ */
 static void begin_behind(uint64_t ahead, bool answers)
 {
 	begin(10);
@@ -246,13 +249,13 @@ static void candidate_a_window_behind_a_member_learns_first(void)
 
 	begin_behind(ROOM / 2 - 1, true);
 	check(e.phase == ELECTION_PREPARING);
-	/* Node 1 cannot learn from a member that is down, so it does not wait for it. */
+	/* Node 1 cannot learn from a member that is down, so it does not wait for that member. */
 	begin_behind(ROOM / 2, false);
 	check(e.phase == ELECTION_PREPARING);
 	begin_behind(ROOM / 2, true);
 	for (i = 0; i < 3; i++) {
 		check(e.phase == ELECTION_WAITING && !did(ELECTION_GET));
-		/* It has lost no election, so the pause does not grow. */
+		/* Node 1 has lost no election, so the pause does not grow. */
 		check(election_wake(&e) - now <= 50 * MS);
 		timer();
 		group_with_prefix(0, 4);
@@ -455,7 +458,10 @@ static void candidate_without_progress_gives_up(void)
 	check(now - since >= 1000 * MS && now - since <= 1300 * MS);
 }
 
-/* P13: the candidate may ignore a voter whose value does not arrive if the others are a quorum. */
+/*
+ * P13: if the value that a voter reported does not arrive, the candidate may ignore this voter,
+ * provided that the other voters are a quorum.
+ */
 static void voter_with_an_unavailable_value_is_ignored(void)
 {
 	struct paxosnl_vote last = vote(5, BALLOT(1, 2), 70, false);
@@ -514,7 +520,7 @@ static void lost_election_extends_time_to_finish(void)
 {
 	granted_above(1);
 	check(time_without_progress(100 * MS) < 1300 * MS);
-	/* Its grant ends, and the next leader fails soon. */
+	/* The candidate's grant ends, and the next leader fails soon. */
 	leader(0);
 	leader(BALLOT(3, 2));
 	now += 1000 * MS;
@@ -609,8 +615,9 @@ static uint64_t back_off_after(uint64_t time, unsigned int losses)
 }
 
 /*
- * A candidate that lost many elections to a disturbance must not wait long after the disturbance
- * ends. Only a long phase 1 needs long waits, because the candidates outbid each other otherwise.
+ * A candidate that lost many elections during a disturbance must not wait long after the
+ * disturbance ends. Long waits are needed only if phase 1 takes long, because with short waits the
+ * candidates would then keep outbidding each other.
  */
 static void long_back_off_needs_a_long_phase_1(void)
 {

@@ -340,7 +340,7 @@ static void begin(void)
 	}
 }
 
-/* Let time pass. Bit N of @programs and @candidates lets those of node N run. */
+/* Let time pass. Bit N of @programs runs node N's program, bit N of @candidates its candidate. */
 static void pass(int64_t time, unsigned int programs, unsigned int candidates)
 {
 	const int64_t until = ms + time;

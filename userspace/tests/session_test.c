@@ -269,7 +269,10 @@ static void fill(struct paxosnl_sessions *t, uint64_t upto)
 		append(t, NO_OP, 0, 0);
 }
 
-/* Name an unknown session, then this one. Returns true if the table has forgotten this one. */
+/*
+ * Feed an expire entry that names an unknown session and the session of @client. Returns true if
+ * the table has forgotten the session of @client.
+ */
 static bool expire(struct paxosnl_sessions *t, uint64_t horizon, uint64_t client, uint64_t applied)
 {
 	const struct session_name names[] = { { 1, 1 }, { htobe64(client), htobe64(applied) } };
@@ -293,7 +296,7 @@ static void forgotten_session_never_begins_again(void)
 	check(append(t, VALUE, 7, 1) == PAXOSNL_DELIVER);
 	check(append(t, VALUE, 7, 2) == PAXOSNL_DELIVER);
 	append(t, CLOSE, 8, 1);
-	/* No horizon would cover a sequence above its instance. */
+	/* A sequence above its own instance is refused, because no horizon would cover it. */
 	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_SKIP_UNKNOWN);
 	fill(t, STEP + 5);
 	check(expire(t, STEP + 5, 7, 2) && expire(t, 1, 8, 0));

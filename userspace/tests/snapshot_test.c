@@ -140,7 +140,7 @@ static int save(FILE *file, void *fails)
 	return !fwrite(&state, sizeof(state), 1, file) || fails;
 }
 
-/* It ignores errors, as a careless application does. */
+/* This callback ignores errors, as a careless application does. */
 static int load(FILE *file, void *data)
 {
 	return fread(&state, sizeof(state), 1, file) && getc(file) != EOF;
@@ -426,7 +426,10 @@ static void client_learns_that_its_session_has_ended(void)
 	check(expired.applied == 1 && expired.closed == STEP + 1);
 	first_value(&unborn);
 	check(unborn.applied == STEP + 1);
-	/* After a pause, a session that may expire is replaced, and another one is kept. */
+	/*
+	 * After a pause, a session that may expire is replaced. A session that cannot expire yet is
+	 * kept.
+	 */
 	spared.used -= 2000000;
 	unborn.used -= 2000000;
 	check(!paxosnl_session_begin(nl, "g", 0, &spared) && !spared.instance);
@@ -446,7 +449,7 @@ static void session_that_was_closed_in_a_pause_is_replaced(void)
 	check(!paxosnl_session_begin(nl, "g", 0, &s) && s.client != client);
 }
 
-/* The value is applied. A later close must not make it look as if it never was. */
+/* The value was applied. A later close must not suggest that the value was never applied. */
 static void outcome_in_a_forgotten_session_is_not_known(void)
 {
 	struct paxosnl_session s = { .client = 7 };

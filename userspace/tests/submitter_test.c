@@ -164,8 +164,8 @@ static void lost_completion_is_found_in_the_log(void)
 }
 
 /*
- * A channel may report only the second instance of a value, but all nodes apply it at the
- * first.
+ * A value may be in the log twice. A channel may report only the second instance, but all nodes
+ * apply the value at the first.
  */
 static void completion_of_a_resubmitted_value_is_stale(void)
 {
@@ -194,7 +194,10 @@ static void completion_of_a_resubmitted_value_is_stale(void)
 	paxosnl_submitter_close(s);
 }
 
-/* If the count of the old value remained, the client would read the log for each new value. */
+/*
+ * If a slot kept the number of submissions of its old value, the client would read the log for each
+ * new value.
+ */
 static void reused_slot_counts_submissions_from_0(void)
 {
 	struct paxosnl_submitter *s = submitted(1);
@@ -405,7 +408,7 @@ static void world_choose(struct world *w)
 		check(told.instance == truth.instance ||
 		      (!told.instance && told.verdict == PAXOSNL_SKIP_REPEAT));
 	}
-	/* The submitter never counts a value as applied before it is. */
+	/* The submitter never counts a value as applied too early. */
 	check(paxosnl_submitter_applied(w->s) <= w->delivered);
 }
 

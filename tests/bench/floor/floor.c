@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Sends the datagrams of a commit between kernel sockets, without protocol, state or locks. This
- * is the least that a commit can cost. The rest is the module's own work. Sockets and sending work
- * as in kmod/.
+ * is the least that a commit can cost. Any cost above that is the work of paxos.ko itself. Sockets
+ * and sending work as in kmod/.
  *
  * Each open file is a node, in the network namespace of the process that opened it.
  */

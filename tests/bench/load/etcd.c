@@ -2,7 +2,7 @@
 /*
  * The target etcd: sends a Put for each value, with gRPC over one HTTP/2 connection. The client is
  * as cheap as possible, so that its own instructions matter little. After the first Put it sends
- * headers as table indexes, and of the answers it reads only the headers of the frames. If an
+ * headers as table indexes, and it reads only the frame headers of the answers. If an
  * answer has no data, the Put has failed, and the program ends.
  */
 #include <arpa/inet.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Adds a learner to the voters' members during a run. The learner cannot catch up before that, so
- * it is still far behind when the measurement starts.
+ * Adds a learner to the voters' members during a run. The learner cannot catch up until it is
+ * added, so it is still far behind when the measurement starts.
  */
 #include "learner.h"
 #include "node.h"

@@ -4,7 +4,8 @@
  * reports the cost of COUNT values. Before that, up to 200 values plus two times OUTSTANDING fill
  * the caches. WHERE names the leader: an address for etcd, the path of a socket for twin, and a
  * group for paxos-volatile. LEARNER is a node that is not a member of the voters' group yet. It is
- * added when the caches are full, and the measurement starts when it receives instances.
+ * added when the caches are full, and the measurement starts when the learner begins to receive
+ * instances.
  */
 #include <errno.h>
 #include <stdbool.h>

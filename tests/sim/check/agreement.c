@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P17: at most one value is chosen for an instance, by the votes that were sent. P18, P18a: a node
- * stores a value as chosen, sends it as chosen, or reports it to a proposer only if a quorum voted
- * for it.
+ * P17: the votes that were sent choose at most one value for an instance. P18, P18a: a node stores
+ * a value as chosen, sends it as chosen, or reports it to a proposer only if a quorum voted for it.
  */
 #include "ballot.h"
 #include "check.h"
@@ -71,7 +70,10 @@ static void state(struct sim *sim, struct sim_node *node)
 	const struct paxos_log *log = &node->core.log;
 	uint64_t s;
 
-	/* A node that learns a value makes a record. */
+	/*
+	 * A node that learns a value makes a record, so without a new record it has learned
+	 * nothing.
+	 */
 	if (node->core.record == history_witness(sim, node)->record)
 		return;
 	for (s = history_witness(sim, node)->prefix + 1; s <= log->top; s++) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P10: a node hands a ballot out once, above all ballots that it has seen, and only if it is a
- * voter. The ballot belongs to one attempt of one owner. The node's own acceptor promises it
- * before PREPARE leaves. P11: only the owner may use a ballot, until it drops it, and the node
- * votes before it sends ACCEPT. P16: a ballot is not used after a higher one was received. A
- * leader stops as soon as its own acceptor has promised a higher ballot, even for another
- * instance.
+ * P10: only a voter hands out ballots. It hands out each ballot once, and the ballot is above all
+ * ballots that the voter has seen. The ballot belongs to one attempt of one owner. The node's own
+ * acceptor promises the ballot before PREPARE leaves. P11: only the owner may use a ballot, and
+ * only until the owner drops it. The node votes before it sends ACCEPT. P16: a ballot is not used
+ * after a higher one was received. A leader stops as soon as its own acceptor has promised a higher
+ * ballot, even for another instance.
  */
 #include "ballot.h"
 #include "check.h"
@@ -16,8 +16,8 @@ static void check_hand_out(struct sim *sim, struct sim_node *node, const struct 
 	const struct attempt *a = history_attempt(w->group, ev->ballot);
 
 	/*
-	 * A new incarnation may use a ballot again that no present voter has seen. It gets its vote
-	 * by a change of the membership, which voids the old ballot.
+	 * A new incarnation may reuse a ballot that no present voter has seen. The incarnation
+	 * becomes a voter through a change of the membership, and that change voids the old ballot.
 	 */
 	if (a && a->number == node->starts)
 		sim_fail(sim, "ballot: node %u hands %s out twice", node->id,

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P26: the point of a barrier covers all instances that were chosen before the read began, and all
- * for which the leader had sent ACCEPT by then. After that, the leader has sent a heartbeat, and
- * enough voters have answered it. A value was chosen at the leader's ballot. The reading node has
- * decided all instances up to the point.
+ * P26: the point of a barrier is the instance that the reading node must reach. The point covers
+ * all instances that were chosen before the read began, and all for which the leader had sent
+ * ACCEPT by then. When the read ends, three more conditions must hold. Enough voters have answered
+ * a heartbeat that the leader sent after the read began. A value was chosen at the leader's ballot.
+ * The reading node has decided all instances up to the point.
  *
- * A value with only a fast quorum counts as chosen once a node knows that, because no client can
- * have its result before.
+ * A value with only a fast quorum counts as chosen once a node has learned the value, because no
+ * client can have the result any earlier.
  *
- * The leader's own acceptor counts if it had not promised a higher ballot when the read began.
+ * The leader's own acceptor counts as an answer to the heartbeat if it had not promised a higher
+ * ballot when the read began.
  */
 #include <stdlib.h>
 
@@ -82,7 +84,7 @@ static bool is_confirmed(const struct reading *r, const struct attempt *a)
 				min(quorum->phase_1, quorum->phase_2));
 }
 
-/* Returns NULL if a leader may have given this point, or else the reason why none may. */
+/* Returns NULL if a leader may have given this point, or else the reason why no leader may. */
 static const char *fault_of(const struct reading *r)
 {
 	const char *why = "not enough voters answered a leader since the read began";
@@ -151,7 +153,10 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 	a->beat = realloc(a->beat, msg->heartbeat.number * sizeof(*a->beat));
 	if (!a->beat)
 		abort();
-	/* The outbox had no room for the missing heartbeats. They are not later than this one. */
+	/*
+	 * The outbox had no room for the missing heartbeats. They were due no later than this one,
+	 * so give them the same event.
+	 */
 	while (a->n_beats < msg->heartbeat.number)
 		a->beat[a->n_beats++] = sim->events;
 }

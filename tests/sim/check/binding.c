@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A node must ignore some messages. They must not change its state, and it must not answer them as
- * a voter. P24: these are messages with another identity or another version of the membership,
- * messages with the node's own id as the sender, and messages of a voter with an unknown
- * incarnation. P10: the same holds if the ballot belongs to another node than the sender, and for
- * ACCEPT with a fast ballot.
+ * A node must ignore some messages. Such messages must not change the node's state, and the node
+ * must not answer them as a voter. P24: these are messages with another identity or another version
+ * of the membership, messages with the node's own id as the sender, and messages of a voter with an
+ * unknown incarnation. P10: the same holds if the ballot belongs to a node other than the sender,
+ * and for ACCEPT with a fast ballot.
  */
 #include "ballot.h"
 #include "check.h"
@@ -24,7 +24,7 @@ struct snapshot {
 
 static struct snapshot before;
 static bool foreign;	/* wrong identity, incarnation, membership or sender */
-static bool wrong_ballot;	/* ballot of another node than the sender, or a fast one */
+static bool wrong_ballot;	/* ballot that is not the sender's, or a fast ballot */
 
 static struct snapshot take_snapshot(const struct sim_node *node)
 {

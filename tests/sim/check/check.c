@@ -104,7 +104,9 @@ static void check_early(struct sim *sim, struct sim_node *node, uint64_t instanc
 	check_make(sim, node, &msg);
 }
 
-/* An ACCEPTED may be sent later, or wait until the votes are on the disk. But they count now. */
+/*
+ * An ACCEPTED may be sent later, or wait until the votes are on the disk. But the votes count now.
+ */
 void check_delayed(struct sim *sim, struct sim_node *node)
 {
 	const struct paxos_delayed_answer *delayed = &node->core.delayed_answer;

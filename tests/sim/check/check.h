@@ -16,7 +16,7 @@
  * @event: called after a node has handled an event, before @make is called for its messages
  * @make: called for each message that a node makes, even if it must wait for the disk
  * @leave: called when a message leaves the node, or when the node handles its own message
- * @state: called after each step and the calls of @make for it
+ * @state: called after each step, once @make was called for the step's messages
  * @note: called for each note of a node
  * @end: called at the end of a run, if no checker has failed
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P7, P33: the disk of a node has each promise and vote before the node sends it, or counts it
- * itself. The same holds for the node's own promise before a PREPARE (P10). The checker reads each
- * batch when it is on the disk, independently of the core.
+ * P7, P33: the disk of a node has each promise and vote before the node sends that promise or vote,
+ * or counts it toward a quorum. The same holds for the node's own promise before a PREPARE (P10).
+ * The checker reads each batch as soon as the batch is on the disk, and does not rely on the core.
  */
 #include <stdlib.h>
 
@@ -71,7 +71,7 @@ void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *
 	}
 }
 
-/* Get the highest batch of a member that the disk of a node names. */
+/* Get the highest batch of @member that @node has seen, according to the disk of @node. */
 uint64_t durable_seen(const struct sim *sim, const struct sim_node *node,
 		      const struct sim_node *member)
 {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P3: a voter votes at a fast ballot only if it has received ANY for the instance since its start,
- * or if the owner of the ballot asks. P14: the owner sends ANY only for instances that are free.
- * P15: it sends ACCEPT there only after the fast votes of a quorum, and with a value that they
- * allow. P28: the spans of one leader bring a value into the log once.
+ * ANY is the message that opens a span of instances for fast rounds. P3: a voter votes at a fast
+ * ballot only if it has received ANY for the instance since the voter started, or if the owner of
+ * the ballot asks for the vote. P14: the owner sends ANY only for instances where the promises
+ * allow any value. P15: the owner sends ACCEPT for such an instance only after it has received the
+ * fast votes of a quorum, and with a value that these votes allow. P28: the spans of one leader
+ * bring a value into the log once.
  */
 #include "ballot.h"
 #include "check.h"
@@ -128,7 +130,10 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 		check_votes(sim, node, msg);
 }
 
-/* Clients with lower ids submit a value again by themselves, and so do relays. */
+/*
+ * Skip clients with ids below SIM_CANDIDATES, and clients that used a relay, because both such
+ * clients and relays submit values again by themselves.
+ */
 static void check_once(struct sim *sim, const struct group *group, uint64_t s)
 {
 	const struct instance *in = &group->instance[s];

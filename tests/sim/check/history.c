@@ -227,7 +227,10 @@ void history_restart(struct sim *sim, struct sim_node *node)
 			struct voter *v = &group->instance[s].voter[node->id - 1];
 
 			forget_lost_votes(v, paxos_log_find(&node->core.log, s));
-			/* Here the node names only the chosen value, at any ballot. */
+			/*
+			 * For a decided instance, the node names only the chosen value, whatever
+			 * the ballot.
+			 */
 			if (s <= w->prefix)
 				v->promised = 0;
 		}
@@ -242,9 +245,9 @@ static bool is_none(const uint8_t identity[PAXOS_ID_BYTES])
 }
 
 /*
- * A node has decided a change that no other node knew before. The first node that learns of it
- * defines it, and checker_voter compares the others. P23: it must not follow the last change too
- * soon.
+ * A node has decided a change that no other node knew before. The history takes the change from
+ * this first node, and checker_voter compares the other nodes with the history. P23: the change
+ * must not be decided before the previous change is in force.
  */
 static void record_change(struct sim *sim, struct group *group, const struct paxos_membership *m)
 {
@@ -291,7 +294,10 @@ void history_adopt(struct sim *sim, struct sim_node *node)
 		sim->history->groups = group;
 	}
 	w->group = group;
-	/* A new incarnation may forget what the old one promised, because it has other votes. */
+	/*
+	 * A new incarnation may forget what the old one promised, because it counts as a different
+	 * voter.
+	 */
 	memset(&group->promise[node->id - 1], 0, sizeof(group->promise[0]));
 	group->bound[node->id - 1] = 0;
 	if (history_names(&group->first, node->id, node->core.config.incarnation))
@@ -299,8 +305,8 @@ void history_adopt(struct sim *sim, struct sim_node *node)
 }
 
 /*
- * A page counts if no page before it is missing, and if it reports no vote at the ballot or
- * above. P6, P13
+ * A page of a promise counts if no earlier page is missing, and if the page reports no vote at the
+ * ballot or above. P6, P13
  */
 static void record_promise(struct attempt *a, uint8_t from, const struct paxos_msg *msg)
 {
@@ -381,7 +387,7 @@ static void record_heartbeat(struct attempt *a, uint8_t from, const struct paxos
 		*at = max(*at, a->beat[msg->heartbeat.number - 1]);
 }
 
-/* Record a message that its sender may send. */
+/* Record a message that the sender was allowed to send. */
 static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 			   const struct paxos_msg *msg)
 {
@@ -443,8 +449,8 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 }
 
 /*
- * The reports of a member count for one incarnation, which its last HELLO names. Returns false for
- * a late message of another one.
+ * The reports of a member count only for the incarnation that the member's last HELLO names.
+ * Returns false for a late message of another incarnation.
  */
 static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t type)
 {
@@ -460,8 +466,9 @@ static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t
 }
 
 /*
- * Does a message count? Those of phases 1 and 2, and heartbeats, do only if they are from a voter
- * with the same membership. Others may come from any member whose incarnation is known. P24
+ * Does a message count? Heartbeats and the messages of phases 1 and 2 count only if they are from a
+ * voter with the same membership. Other messages may come from any member whose incarnation is
+ * known. P24
  */
 static bool is_of_version(struct sim *sim, const struct sim_node *node,
 			  const struct paxos_header *h, uint8_t type, bool known)
@@ -479,8 +486,8 @@ static bool is_of_version(struct sim *sim, const struct sim_node *node,
 
 /*
  * Does the node accept the message as new? A HELLO of an unknown incarnation, or with a used
- * sequence number, must answer a question of this node. With a key, other messages are dropped
- * until a HELLO has done so. P34
+ * sequence number, must echo a nonce of this node. If the group has a key, the sender's other
+ * messages are dropped until such a HELLO has arrived. P34
  */
 static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 		   const struct paxos_msg *msg)
@@ -657,7 +664,10 @@ static void add_request(struct sim *sim, struct group *group, uint64_t instance,
 
 	if (!in || history_request(in, ballot))
 		return;
-	/* Double the length whenever it is a power of two, because then the array is full. */
+	/*
+	 * Double the array whenever the number of requests is a power of two, because the array is
+	 * full at that point.
+	 */
 	if (!(in->n_requests & (in->n_requests - 1))) {
 		uint32_t n = in->n_requests ? 2 * in->n_requests : 1;
 
@@ -715,8 +725,8 @@ void history_make(struct sim *sim, struct sim_node *node, const struct paxos_msg
 }
 
 /*
- * Called when a message leaves its node, or when the node handles it itself. From now on its
- * votes count.
+ * Called when a message leaves its node, or when the node handles its own message. From now on the
+ * votes in the message count.
  */
 void history_leave(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {

@@ -59,7 +59,10 @@ struct request {
 	uint64_t event;
 };
 
-/* @known: the value has a classic quorum, or a node has stored it. @ballot: its first quorum */
+/*
+ * @known: the value has a classic quorum, or a node has stored it. @ballot: the ballot of the
+ * value's first quorum.
+ */
 struct instance {
 	struct voter voter[SIM_NODES];
 	struct request *request;
@@ -138,7 +141,10 @@ struct attempt {
 	uint64_t beat_answered[SIM_NODES];
 };
 
-/* A voter's promise for all instances. @made is the last ballot that waited for the disk. */
+/*
+ * A voter's promise for all instances. @made is the ballot of the last promise that waited for the
+ * disk.
+ */
 struct promise {
 	uint64_t made;
 	uint64_t ballot;
@@ -161,7 +167,7 @@ struct change {
  * @next: the group that was initialized before this one
  * @identity: identity of the group
  * @first: the first membership
- * @change: the last change of it, NULL = none
+ * @change: the last change of the membership, NULL = none
  * @proven: the identity was compared with the one that follows from the membership
  * @adopted: voters that have adopted the identity, bit node - 1 for each
  * @promise: promises for all instances, by node id - 1
@@ -194,8 +200,9 @@ struct group {
  * @told: last instance that its DECIDED notes have reported
  * @highest: highest ballot that it has received or handed out
  * @reported: highest decided prefix that each member has reported to it, by node id - 1
- * @reporter: incarnation of the member that reported it
- * @any: from the first to the last instance of the ANYs with each leader's last ballot
+ * @reporter: for each member, the incarnation that @reported comes from
+ * @any: for each leader, by node id - 1: the range of instances that its ANYs have opened at its
+ *	last ballot
  * @asked: fast ballot whose owner asks for votes in this step, 0 = none
  */
 struct witness {

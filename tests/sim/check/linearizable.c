@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P29: the results that clients got are linearizable. Each instance is a register that is written
- * once: all clients get the same value for it, and some process had proposed this value there
- * before. The group is a log to which clients append. A value is in it once. If a client proposes
- * a value after another one was reported as chosen, the new one comes later in the log, because
- * all instances below a reported one are chosen.
+ * once: all clients get the same value for it, and some process had proposed this value for the
+ * instance before. The group is a log to which clients append. A value is in the log once. If a
+ * client proposes a value after another one was reported as chosen, the new one comes later in the
+ * log, because all instances below a reported one are chosen.
  *
  * A read through a barrier returns the log up to the barrier's point, which covers all values
  * that were reported as chosen before the read began. Reads without a barrier may return an old
  * prefix, so they are not checked. The results that a client gets through its node need only be
  * true, not recent. At the end the whole log is read from the votes of quorums.
  *
- * The result of an operation is "maybe" if the client does not know it or was killed. It is also
- * "maybe" for values of all other processes, because their results are not recorded.
+ * The result of an operation is "maybe" if the client does not know the result or was killed. It is
+ * also "maybe" for values of all other processes, because their results are not recorded.
  */
 #include <stdlib.h>
 
@@ -266,7 +266,9 @@ static void check_history(struct sim *sim, const struct lin_model *model,
 			 model == &lin_log ? "log" : "value written once");
 		break;
 	case LIN_GAVE_UP:
-		/* The search may take too long for some histories. The simulator counts them. */
+		/*
+		 * The search may take too long for some histories. The simulator counts such runs.
+		 */
 		sim_note(sim, "linearizable: gave up on %s", h->name[report.key]);
 		sim->given_up = true;
 		break;
@@ -329,7 +331,7 @@ static void add_readings(struct sim *sim, struct lin_history *h, const struct gr
 	}
 }
 
-/* Is the same value chosen at a lower instance? once.c checks whether it may be. */
+/* Is the same value chosen at a lower instance? once.c checks whether that is allowed. */
 static bool is_again(const struct group *group, uint64_t s)
 {
 	const struct paxos_vid *id = &group->instance[s].id;

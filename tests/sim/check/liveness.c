@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P38: some time after the faults have stopped, all nodes have the same log, unless the memory of
- * one is full. A client has the result of each value if its node is a voter with working links in
- * both directions to a quorum. If it has submitted the value to the leader, its node also needs
- * such links to the leader. Clients that use Basic Paxos beside candidates may never succeed.
+ * P38: some time after the faults have stopped, all nodes have the same log, unless the memory of a
+ * node is full. A client has the result of each value if its node is a voter with working links in
+ * both directions to a quorum. If the client has submitted the value to the leader, its node also
+ * needs such links to the leader. Clients that use Basic Paxos while candidates run might never
+ * succeed.
  */
 
 #include "check.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P28: a proposer that does not know the result of its value proposes it again only at the same
- * instance, so the log has the value once. A submitted value may be there more often, once for
- * each leader and once for an earlier proposal, see single.c.
+ * instance, so the log has the value once. A submitted value may be in the log more often: once for
+ * each leader, and once more if it was proposed before it was submitted. See single.c.
  */
 #include "check.h"
 

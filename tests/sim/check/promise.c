@@ -101,7 +101,10 @@ static void check_page(struct sim *sim, struct sim_node *node, const struct paxo
 	}
 }
 
-/* A promise allows the fast ballot of its hand-out. A classic vote does not. */
+/*
+ * After a promise, a voter may still vote at the fast ballot of the same hand-out. After a vote at
+ * the classic ballot, it may not.
+ */
 static bool is_too_low(const struct group *group, const struct instance *in, uint8_t node,
 		       uint64_t ballot)
 {
@@ -138,7 +141,10 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 		check_page(sim, node, msg);
 }
 
-/* Check a promise that waits for the disk now, because the node may vote before it sends it. */
+/*
+ * If a promise still waits for the disk, check it now, because the node may vote before the promise
+ * is sent.
+ */
 static void state(struct sim *sim, struct sim_node *node)
 {
 	const struct paxos_promise *p = &node->core.promise;

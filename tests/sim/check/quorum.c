@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P12: a node sends ACCEPT only after it has received whole promises for this ballot and nonce
- * from a phase 1 quorum of voters. P12: it uses the ballot only for the membership that it was
- * prepared for. P18: it sends an instance as decided only after it has
- * received votes at this ballot from a phase 2 quorum.
+ * P12: a node sends ACCEPT only after it has received whole promises for this ballot and nonce from
+ * a phase 1 quorum of voters. P12: the node uses the ballot only for the membership that the ballot
+ * was prepared for. P18: the node announces an instance as decided only after it has received votes
+ * at this ballot from a phase 2 quorum.
  */
 #include "check.h"
 

@@ -43,7 +43,10 @@ static uint32_t count_against(const struct attempt *a, uint64_t instance, uint64
 	return n;
 }
 
-/* The highest votes are at the fast ballot @k. May no other value have a fast quorum there? */
+/*
+ * The highest votes are at the fast ballot @k. Do the promises rule out that another value has a
+ * fast quorum at @k?
+ */
 static bool fast_allows(const struct attempt *a, uint64_t instance, uint64_t k,
 			const struct paxos_vid *id)
 {

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P28: a leader assigns instances to the values of a client in the order of their submission, and
- * only one to each value, even if datagrams are lost, duplicated or reordered. Only another leader
- * may assign a second instance to a value.
+ * only one instance to each value, even if datagrams are lost, duplicated or reordered. Only
+ * another leader may assign a second instance to a value.
  *
  * A relay may lose values, and a node may change its relay. Then the leader receives values again
  * and assigns further instances to them. But a value must not get its first instance after a
- * younger value of the same client, because programs would skip it. The only exception is a relayed
- * value that its own node no longer waits for.
+ * younger value of the same client, because programs would skip the older value. The only exception
+ * is a relayed value that its own node no longer waits for.
  */
 #include "ballot.h"
 #include "check.h"
 
 /*
  * Remember clients whose node uses a relay, because a relay can lose values. The relay may also
- * follow an earlier leader. Then the node gives its values new numbers, even if it sends none.
+ * follow an earlier leader. In that case the node renumbers its values, even if it sends none of
+ * them to the relay.
  */
 static void state(struct sim *sim, struct sim_node *node)
 {
@@ -80,7 +81,10 @@ static void check_order(struct sim *sim, struct sim_node *node, struct group *gr
 		if (!in)
 			return;
 		own = history_vote(&in->voter[node->id - 1], g->ballot);
-		/* In a span, a value can lose its instance while the next one wins. */
+		/*
+		 * In a span, a value can lose its instance while the client's next value wins an
+		 * instance.
+		 */
 		if (history_is_opened(in, g->ballot))
 			continue;
 		if (own && own->id.client == e->id.client &&

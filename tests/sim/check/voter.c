@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P8: a node promises and votes only if the membership of the instance names it and its
+ * P8: a node promises and votes only if the membership of the instance names the node and its
  * incarnation, and only after every voter has adopted the group's identity. P23: a node uses the
- * membership of its next instance, and all nodes have the same one there. The operator removes
- * voters only through the log.
+ * membership of its next instance, and all nodes have the same membership for that instance. The
+ * operator removes voters only through the log.
  */
 #include "check.h"
 
