@@ -118,7 +118,7 @@ void paxos_membership_identity(const struct paxos_membership *m, u32 group,
 		in.jump[i].last = cpu_to_be64(descent->jump[i].last);
 		in.jump[i].next = cpu_to_be64(descent->jump[i].next);
 	}
-	/* A group that was never recovered is named by the first part alone. */
+	/* If the group was never recovered, the hash does not cover in.origin and in.jump. */
 	paxos_blake2s(hash, &in,
 		      descent && descent->jumps ? sizeof(in) : offsetof(typeof(in), origin));
 	memcpy(identity, hash, PAXOS_ID_BYTES);
@@ -142,7 +142,7 @@ u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
 	/* Pairs with make_group() and set_identity(). */
 	for (i = smp_load_acquire(&descent->jumps) - 1; i >= 0; i--)
 		if (instance > descent->jump[i].last)
-			/* max() keeps U64_MAX ("and all above"), for which the sum wraps. */
+			/* U64_MAX means "and all above". Its sum wraps, so max() keeps it. */
 			return max(instance, descent->jump[i].next +
 					     (instance - descent->jump[i].last - 1));
 	return instance;

@@ -18,8 +18,8 @@
 #define JUMP	BIT_ULL(32)
 
 /*
- * Find a member that is up and has decided more than this node, or has voted for more. Returns 0 if
- * there is none.
+ * Find a member that is up and has a higher decided prefix than this node. If the prefixes are
+ * equal, a vote or value in a higher instance counts, too. Returns 0 if there is no such member.
  */
 static u8 find_longer(const struct paxos_core *core)
 {
@@ -44,7 +44,7 @@ static u64 highest_named(const struct paxos_core *core)
 {
 	const u64 highest = max(core->log.top, max(core->catchup.target, core->highest_named));
 
-	/* A damaged member may name any number. All later jumps must fit above it. */
+	/* A damaged member may name any number. Limit the result, so that later jumps fit. */
 	return min(highest, BIT_ULL(60));
 }
 
