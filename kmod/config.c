@@ -249,7 +249,7 @@ static int publish_group(struct paxos_group *group, struct netlink_ext_ack *exta
 	err = paxos_group_insert(group, extack);
 	if (!err)
 		return 0;
-	/* The name was inserted before the id was refused, so a request may have the group. */
+	/* If only the id was refused, a request may already have found the group by its name. */
 	spin_lock_bh(&group->lock);
 	group->dead = true;
 	spin_unlock_bh(&group->lock);
@@ -383,7 +383,7 @@ static int step_key(struct paxos_group *group, struct paxos_event *event,
 	const struct paxos_keyring *ring = &group->core.keys;
 	int err;
 
-	/* "group sync" repeats the key, also while the members are still changing to it. */
+	/* "group sync" sets the same key again, even while the members are still changing to it. */
 	if (!event->key.force && key->mark == ring->key[ring->newest].mark)
 		return 0;
 	err = paxos_group_step(group, event);

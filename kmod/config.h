@@ -26,8 +26,8 @@ struct paxos_net;
 #define PAXOS_LOG_SIZE_MAX		(256ULL * SZ_1G)
 
 /**
- * struct paxos_timing - heartbeats and election timeouts in ms; 0 = the default for a new group, or
- *	no change
+ * struct paxos_timing - heartbeats and election timeouts in ms; 0 selects the default in a new
+ *	group, and keeps the old value in an existing group
  * @heartbeat: time between two heartbeats of a leader
  * @timeout_min: shortest election timeout
  * @timeout_max: longest election timeout

@@ -33,7 +33,7 @@ static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 bl
 		done = vfs_iter_read(f->file, &iter, &pos, 0);
 	invalidate_kernel_vmap_range(f->buf, bytes);
 	revert_creds(old);
-	/* A disk in memory never makes this task sleep. */
+	/* Let other tasks run, because I/O on a RAM disk never sleeps. */
 	cond_resched();
 	if (done < 0)
 		return done;
@@ -70,8 +70,8 @@ static int disk_flush(struct paxos_disk *disk)
 }
 
 /*
- * Unless the file system is on a local disk, a write may not be durable, or a program can delay it
- * for ever.
+ * The file system must be on a local disk. On other file systems a write may not be durable, or a
+ * program (such as a FUSE server) can delay it for ever.
  */
 static bool is_on_disk(const struct super_block *sb)
 {

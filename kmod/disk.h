@@ -15,7 +15,8 @@ struct netlink_ext_ack;
  * struct paxos_file - an open journal
  * @disk: reads, writes and flushes it
  * @file: the file
- * @cancel: reads fail once this is true, because a long journal takes minutes to read
+ * @cancel: points to &paxos_group.dead; reads fail once that is true, so that a deleted group does
+ *	not go on reading a long journal for minutes
  * @buf: memory of PAXOS_BATCH_BYTES for reads and writes
  * @pages: the pages of @buf
  */

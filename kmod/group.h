@@ -64,7 +64,8 @@ struct paxos_trimming {
  * @refill: work that gives @pool memory
  * @peers_changed: work that gives @peer the members and addresses that the log names
  * @write: work that reads and writes @journal, see store.c
- * @journal: the open journal, NULL = none; valid for @write, and while @write_at is not 0
+ * @journal: the open journal, NULL = none; steps may use it only while @write_at is not 0,
+ *	because otherwise it belongs to @write
  * @journal_file: path of the journal, NULL = unknown
  * @memcg: memory cgroup that is charged for @pool
  * @key_file: path that the newest key was read from, NULL = unknown; under @lock

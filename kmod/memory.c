@@ -144,7 +144,7 @@ static u32 alloc_values(struct paxos_group *group, u8 kind, const u32 *length, u
  * @group: the group
  * @kind: enum paxos_kind
  * @length: length of each value in bytes, at most PAXOS_VALUE_MAX
- * @n: number of values, small enough to take them all without releasing the group's lock
+ * @n: number of values; must be small, because they are allocated under the group's lock
  * @value: filled in with the values; their ids and bytes are not set
  * @extack: set to the reason on failure
  *

@@ -363,7 +363,7 @@ void *paxos_nl_dump_message(struct sk_buff *skb, struct netlink_callback *cb, u8
 }
 
 /**
- * paxos_nl_check_dump - refuse a request that dumps all groups but names one
+ * paxos_nl_check_dump - refuse a group id or name in a request to dump all groups
  * @cb: the dump
  *
  * Return: 0 or -EINVAL.

@@ -28,7 +28,7 @@ static int emit_counter(void *ctx, const char *name, u64 value)
 	return 0;
 }
 
-/* The core counts these under the group's lock, so that classic rounds pay nothing for them. */
+/* The counters of fast rounds are part of the core, so read them under the group's lock. */
 static int put_fast_counters(struct sk_buff *skb, struct paxos_group *group)
 {
 	static const char * const names[PAXOS_FAST_COUNTER_COUNT] = {

@@ -281,7 +281,8 @@ static int put_secrets(struct sk_buff *skb, const struct paxos_group *group)
  * paxos_nlmsg_fill_group - add the attributes of a group
  * @skb: the message
  * @group: the group
- * @admin: the receiver has CAP_NET_ADMIN, so add identity, incarnation and key file, too
+ * @admin: the receiver has CAP_NET_ADMIN, so add the identity, the incarnation, and the paths of
+ *	the key and the journal
  *
  * Context: any, not under the group's lock.
  * Return: 0, -ENODEV if the group is being deleted, or -EMSGSIZE.

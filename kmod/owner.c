@@ -287,7 +287,7 @@ int paxos_owner_submits(struct paxos_group *group, u64 port, struct netlink_ext_
  * @home: the namespace's state
  * @port: netlink port of the socket
  *
- * Does not take the mutex for a socket that owns nothing. That check is safe without the mutex,
+ * Returns at once if the hash bucket of @port is empty. That check is safe without the mutex,
  * because a socket closes only after its last request.
  *
  * Context: process.
@@ -315,7 +315,7 @@ void paxos_owner_gone(struct paxos_net *home, u64 port)
 	mutex_unlock(&home->owner_mutex);
 }
 
-/* Uses the outbox of this CPU. That is safe with bottom halves off, because no step is running. */
+/* Uses the outbox of this CPU, so bottom halves must be off, with the scratch lock held. */
 static struct paxos_submission *drop_submissions(struct paxos_core *core)
 {
 	struct paxos_outbox *ob = &paxos_scratch()->outbox;

@@ -521,8 +521,8 @@ void paxos_peer_update(struct work_struct *work)
  * paxos_peer_detach - stop LIVENESS messages and a move for a dead group
  * @group: the group
  *
- * Must run a grace period before the group's socket closes, because &struct paxos_remote refers to
- * the socket.
+ * After this call, a grace period must pass before the group's socket closes, because
+ * &struct paxos_remote refers to the socket.
  *
  * Context: process, under the namespace's mutex.
  */

@@ -192,9 +192,9 @@ u64 paxos_remote_epoch(struct paxos_net *home)
  * paxos_remote_end_epoch - begin the next liveness epoch
  * @home: the namespace's state
  *
- * Needed when a heartbeat, or an answer to one, that this node sent in the present epoch is no
- * longer true. Wakes the quiesced leaders of this node, so that they send heartbeats in the new
- * epoch.
+ * LIVENESS messages confirm the heartbeats and the answers that this node sent in the present
+ * epoch. So the epoch must end when one of those is no longer true. Wakes the quiesced leaders of
+ * this node, so that they send heartbeats in the new epoch.
  *
  * Context: bottom halves off; before any message is sent that contradicts the present epoch.
  */

@@ -34,9 +34,9 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
  * With PREEMPT_RT another task may run on this CPU while bottom halves are off.
  * On all other kernels it cannot, and this function is empty.
  *
- * A task may take the lock again while it holds it, because a timer's tick steps
- * many groups, and because a datagram that is redirected to this host arrives while
- * it is being sent. Take this lock before a group's lock.
+ * The lock is recursive, for two reasons. The timer holds it while it calls
+ * paxos_group_step(), which takes it again. And a datagram that is redirected to this
+ * host can arrive while its sender holds the lock. Take this lock before a group's lock.
  *
  * Context: bottom halves off.
  */

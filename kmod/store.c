@@ -330,8 +330,8 @@ void paxos_store_start(struct paxos_group *group)
 }
 
 /*
- * P33b: a clone has the memory and the disk of an earlier time. This notification may come too
- * late.
+ * P33b: stop voting, because a cloned or restored machine may lack promises and votes that this
+ * node has made. The notification may come too late, after the clone has voted.
  */
 static int machine_cloned(struct notifier_block *nb, unsigned long action, void *data)
 {

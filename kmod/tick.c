@@ -16,7 +16,10 @@
 #include "tick.h"
 #include "timer.h"
 
-/* Most groups that tick in one run of the timer, so that other softirqs are not delayed. */
+/*
+ * One run of the timer ticks at most this many due groups, and wakes at most this many quiesced
+ * leaders, so that other softirqs are not delayed.
+ */
 #define AT_ONCE		128
 
 /* Groups that one run checks for a quiesced leader. */

@@ -616,7 +616,7 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
  * changed. With a key, each sequence number counts only once.
  *
  * Return: PAXOS_REASON_OK; IDENTITY if the member has another identity; INCARNATION if the
- * member still has to prove that its HELLO is new.
+ * member still has to prove that its HELLO is new; REPLAY if the sequence number is not new.
  */
 enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from,
 						const struct paxos_msg *msg,

@@ -300,7 +300,7 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 }
 
 /**
- * paxos_catchup_needs_snapshot - have all members that answer trimmed the next instance?
+ * paxos_catchup_needs_snapshot - is the next instance trimmed at all members that answer?
  * @core: the group
  *
  * This is only advice for programs, so a member that names a false trim point does no harm. P39

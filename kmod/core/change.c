@@ -99,8 +99,8 @@ void paxos_change_drop_peer(struct paxos_core *core, u8 node)
 }
 
 /*
- * Does a member that this node hears use the membership of this instance, or a later one? If so,
- * this node lags behind, and older changes say nothing about the member.
+ * Is a member up, and does it use the membership of this instance or a later one? If so, this node
+ * lags behind, and older changes say nothing about the member.
  */
 static bool is_beyond(const struct paxos_core *core, const struct paxos_peer *peer, u64 instance)
 {

@@ -16,8 +16,8 @@ static inline bool paxos_change_is_pending(const struct paxos_core *core)
 }
 
 /*
- * Is the change decided at instance @version in force or still pending, once the log has reached
- * @instance? Returns PAXOS_BASE_*. P23
+ * A change was decided at instance @version. Is it in force or still pending when the log has
+ * reached @instance? Returns PAXOS_BASE_*. P23
  */
 static inline int paxos_change_stage(const struct paxos_core *core, u64 version, u64 instance)
 {

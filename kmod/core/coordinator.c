@@ -186,7 +186,10 @@ static bool announce_values(struct paxos_core *core, struct paxos_outbox *ob)
 				continue;
 			paxos_outbox_append(ob, out, slot->instance, 0, slot->chosen, true);
 		}
-		/* With a higher prefix, the members would ask for the values that follow anyway. */
+		/*
+		 * Name only this instance as the prefix. A higher prefix would make the members ask
+		 * for values that this leader is about to send.
+		 */
 		out->msg.values.prefix = slot->instance;
 		out->msg.values.trim = core->log.trim;
 	}

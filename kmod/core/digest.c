@@ -76,7 +76,8 @@ static u64 sip_end(struct sip *s, u64 last)
 
 /**
  * paxos_digest_bytes - compute the SipHash-1-3 of bytes
- * @identity: identity of the group; its two halves, as big-endian numbers, are the key
+ * @identity: 16 bytes whose halves, as big-endian numbers, are the key; for a value, the first
+ *	identity of the group
  * @data: the bytes, at any alignment
  * @len: number of bytes
  *
@@ -98,7 +99,7 @@ u64 paxos_digest_bytes(const u8 identity[16], const void *data, size_t len)
 
 /**
  * paxos_digest_copy - copy bytes, and compute the SipHash-1-3 of a word and these bytes
- * @identity: identity of the group
+ * @identity: as for paxos_digest_bytes()
  * @head: the word, hashed before the bytes
  * @to: destination of the bytes
  * @from: the bytes

@@ -62,9 +62,9 @@ enum paxos_event_type {
  * @timing: TIMING: milliseconds, each above 0
  * @submit: SUBMIT: @count submissions, linked by @younger, with owner and value; the core takes
  *	all of them, or none and sets @error
- * @change: CHANGE: the node, and its new role, 0 = it leaves the group; or node 0, and the new
- *	option @fast; @submission is memory with an owner; unless the core sets @error, it keeps
- *	that memory until an outbox returns it
+ * @change: CHANGE: @node gets the new @role, role 0 = it leaves the group. If @node is 0, the
+ *	event sets the option @fast instead. @submission is memory with an owner. Unless the core
+ *	sets @error, it keeps that memory until an outbox returns it.
  * @barrier: BARRIER: memory with owner and cookie, which the core keeps until an outbox returns
  *	it
  * @key: KEY: the key, or NULL to make room for one; @force: do not wait for members

@@ -89,9 +89,9 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 }
 
 /*
- * The value is complete and its digest is wrong. Ask all other members at once, but only once. If
- * their bytes are damaged too, each answer would otherwise cause a request to every member. This
- * node asks again later, when the message that needs the value is repeated.
+ * The value is complete and its digest is wrong, so ask all other members. If their bytes are
+ * damaged too, do not ask again, because each answer would cause a request to every member. The
+ * next attempt comes when the message that needs the value is repeated.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)

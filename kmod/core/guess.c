@@ -91,8 +91,8 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 		const bool again = paxos_guess_is_sent(all, s);
 
 		/*
-		 * Send no new value after a lost one, because programs would skip the lost value if
-		 * the new one overtook it.
+		 * Send no new value if the oldest one has lost its instance. The new value could
+		 * overtake the old one, and programs would then skip the old one.
 		 */
 		if (!again && (has_lost(core) || !may_guess(core, s->value)))
 			break;

@@ -83,9 +83,9 @@ static bool is_recovered_since(const struct paxos_core *core, const struct paxos
  * @answers: it answers a question of this boot
  * @ob: the outbox
  *
- * A node records a member's batches only after that member has received the node's answer. So the
- * first answer that a restarted node gets from each member names a batch from before the restart.
- * Even if that answer comes late, it can show that the journal is old.
+ * A member records this node's batches only after this node has received that member's answer. So
+ * after a restart of this node, the first answer of each member names a batch from before the
+ * restart. Even if that answer comes late, it can show that the journal is old.
  *
  * Context: any, under the group's lock; O(members).
  */

@@ -143,8 +143,8 @@ static enum paxos_reason take_long(struct paxos_core *core, u8 from,
  * @msg: the message
  * @ob: the outbox
  *
- * If the message does not have the expected number, the answer names that number. Numbers below
- * the base of the message are decided or dropped, so this node does not wait for them.
+ * If the message does not have the expected number, the answer names that number. This node does
+ * not wait for numbers below the base of the message, because the member no longer sends them.
  *
  * Context: any, under the group's lock; O(entries).
  * Return: PAXOS_REASON_OK, or why not all values were taken.

@@ -21,8 +21,8 @@ static_assert(sizeof(struct paxos_journal_node) +
 #define SLICE_BYTES	32768
 
 /*
- * Bytes of a batch for all slots, and for changed slots while the log is being copied. See
- * paxos_ring_least().
+ * The slots in a batch may take ROOM bytes. While the log is being copied, the changed slots may
+ * take only ROOM_NEW of these bytes. See paxos_ring_least().
  */
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
 #define ROOM_NEW	(ROOM / 4)
@@ -105,7 +105,10 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	}
 	if (!j->copy.from.number && ring->head.place - ring->tail.place > j->copy_above) {
 		j->copy.from = ring->head;
-		/* Higher slots may be above the window of the prefix that this batch saves. */
+		/*
+		 * Copy no slot above j->top. This batch saves a decided prefix, and such a slot may
+		 * be more than a window above that prefix.
+		 */
 		j->copy.next = j->top;
 	}
 }

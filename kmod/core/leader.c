@@ -596,8 +596,8 @@ void paxos_leader_counted(struct paxos_core *core, u64 instance)
 }
 
 /*
- * Propose no-ops up to an instance, or as many as the step has room for. All of them are one value,
- * so they take no further memory. P16 allows that, because no instance of the grant has a vote.
+ * Propose no-ops up to an instance, or as many as the step has room for. They share one value to
+ * save memory. P16 allows no-ops, because no promise reported a vote in an instance of the grant.
  */
 static void propose_no_ops(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
 {

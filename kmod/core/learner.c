@@ -58,7 +58,8 @@ enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slo
  * value only if it has exactly this ballot. This node asks for all other values.
  *
  * Context: any, under the group's lock; O(range), at most the window.
- * Return: PAXOS_REASON_OK, or DUPLICATE if the decided prefix covers the range.
+ * Return: PAXOS_REASON_OK; DUPLICATE if the decided prefix covers the range; or FAST if the ballot
+ * is not classic.
  */
 enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 					const struct paxos_decided *d, struct paxos_outbox *ob)

@@ -166,7 +166,7 @@ enum paxos_reason paxos_liveness_read(const u8 *buf, struct paxos_liveness_msg *
 	return PAXOS_REASON_OK;
 }
 
-/* Does the message answer a later message of this node than any earlier answer did? */
+/* Is the message a new answer? It must echo a number of this node that is above @echoed. */
 static bool liveness_answers(const struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			     const struct paxos_liveness_msg *msg)
 {

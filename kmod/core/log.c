@@ -219,7 +219,7 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 	slot->vbal = ballot;
 }
 
-/* With these numbers, most programs know without reading the log that no session or lock ended. */
+/* These fields let a program see that no session or lock has ended, without reading the log. */
 static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 {
 	if (slot->chosen->kind == PAXOS_KIND_CLOSE)
@@ -233,11 +233,11 @@ static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 /**
  * paxos_log_advance - move the decided prefix over chosen instances
  * @log: the log
- * @identity: identity of the group
+ * @identity: first identity of the group, see &paxos_descent.origin
  * @change: instance of a change of the membership that the caller has checked, 0 = none
  *
- * P20: in order and without a gap. P21: compute the running hash of each instance. It stops before
- * any other change of the membership, because the caller has to look at each.
+ * P20: in order and without a gap. P21: compute the running hash of each instance. The prefix stops
+ * before each change of the membership except @change, because the caller has to check it first.
  *
  * Context: any, under the group's lock; O(instances that it moves over).
  * Return: number of instances that it moved over.

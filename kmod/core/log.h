@@ -92,7 +92,7 @@ struct paxos_slot {
  * @top: highest instance that has a slot
  * @closed: no instance above this one, up to @prefix, closes a session. P28
  * @locked: no instance above this one, up to @prefix, is a request for a lock. P27
- * @horizon: no entry up to @prefix that ends idle sessions has a higher sequence. P28
+ * @horizon: no expire entry up to @prefix has a sequence above this number. P28
  */
 struct paxos_log {
 	struct paxos_pool *pool;

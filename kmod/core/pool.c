@@ -28,7 +28,7 @@ static const struct {
 /* Bytes of values in one burst. This is the default limit for the bytes of a window. */
 #define BURST		(8U << 20)
 
-/* Do not run the worker only to take back fewer chunks of a class than this. */
+/* With this many spare chunks in one class, it is worth running the worker to take them back. */
 #define MANY_SPARES	256
 
 static_assert(PAXOS_VALUE_MAX / PAXOS_CHUNK_PAGE_SIZE <= 16 / 2,
@@ -186,7 +186,7 @@ static bool is_lopsided(const struct paxos_pool *pool)
  * @pool: the pool, which is not steady
  *
  * Context: any, under the group's lock.
- * Return: true if there are enough chunks to add or to take back.
+ * Return: true if the worker has enough work: chunks to add, or spare chunks to take back.
  */
 bool paxos_pool_wants_worker(const struct paxos_pool *pool)
 {
@@ -214,7 +214,7 @@ static bool is_steady(const struct paxos_pool *pool, enum paxos_chunk_class clas
  * chunks.
  *
  * Context: any, under the group's lock.
- * Return: true if each class has at least half its reserve, and none to spare.
+ * Return: true if the free chunks of each class are between half and twice its reserve.
  */
 bool paxos_pool_is_steady(const struct paxos_pool *pool)
 {

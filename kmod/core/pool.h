@@ -28,7 +28,7 @@ struct paxos_chunk {
  * @n_free: number of free chunks, by class
  * @reserve: number of chunks that should be free, by class; depends on @limit and @window, and
  *	rises when a class runs dry
- * @returned: values whose last reference was released without the group's lock
+ * @returned: values whose last reference was released; paxos_pool_drain() frees their chunks
  * @given: bytes that the owner has added and not taken back
  * @used: bytes of chunks that are in use
  * @limit: the log size in bytes; the owner adds no chunk that would raise @given above it

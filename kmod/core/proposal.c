@@ -303,7 +303,8 @@ enum paxos_reason paxos_proposal_promise(struct paxos_core *core, u8 from,
  * P16: nothing more is sent by a ballot once a higher one is known. Votes that still arrive are
  * counted.
  *
- * Return: PAXOS_REASON_OK, or STALE if this refusal concerns no proposal any more.
+ * Return: PAXOS_REASON_OK; STALE if this refusal concerns no proposal any more; or LEAP if the
+ * member names a ballot that fails the plausibility check.
  */
 enum paxos_reason paxos_proposal_refused(struct paxos_core *core, u8 from,
 					 const struct paxos_msg *msg, struct paxos_outbox *ob)

@@ -19,7 +19,7 @@ static u16 newest_id(const struct paxos_keyring *ring)
  * @node: the member
  *
  * Context: any, under the group's lock.
- * Return: true if no HELLO of the member named that key as its newest one.
+ * Return: true unless the member's last HELLO named that key as its newest one.
  */
 bool paxos_rekey_lacks(const struct paxos_core *core, u8 node)
 {

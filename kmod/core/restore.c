@@ -270,8 +270,8 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	paxos_bootstrap_restore(core, &r->first, &r->descent, r->node.flags & PAXOS_JOURNAL_LIVE,
 				&r->ob);
 	/*
-	 * A log that was full must fit again. But the pool now has other free chunks, and old votes
-	 * need memory until later slots replace them.
+	 * Double the limit for now, so that a log that was full fits again. The free chunks may be
+	 * of other classes than before, and old votes need memory until later slots replace them.
 	 */
 	log->pool->limit = 2 * limit;
 	log->window += (u32)(prefix - trim);

@@ -240,7 +240,7 @@ static u64 heard_members(const struct paxos_core *core)
  * @ask: ask for a HELLO in return, which proves that the member is up
  * @ob: the outbox
  *
- * Return: the message, or NULL if the outbox has no room.
+ * Return: the message, or NULL if @to is 0 or the outbox has no room.
  */
 struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool ask,
 					struct paxos_outbox *ob)

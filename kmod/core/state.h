@@ -22,7 +22,7 @@
 #define PAXOS_RETRY_MS		25	/* until the first retransmission, at most */
 #define PAXOS_RETRY_MAX_MS	800	/* between later retransmissions, at most */
 
-#define PAXOS_TELL_MS		1	/* from a decision to its DECIDED, without an ACCEPT */
+#define PAXOS_TELL_MS		1	/* from a decision to DECIDED, if no ACCEPT follows */
 #define PAXOS_GRANT_MS		3000	/* a grant ends if its owner does not renew it */
 
 /* Most barriers that may wait at a node. */
@@ -41,7 +41,7 @@
 /* The wait doubles only if the voter loses its state within this time after it got its vote. */
 #define PAXOS_REPLACED_MS	600000
 
-#define PAXOS_TWINS		4	/* returns of an incarnation that show two hosts */
+#define PAXOS_TWINS		4	/* incarnations that come back so often are twins */
 #define PAXOS_LEARN_REQUESTS	4	/* LEARNs that a node has in flight at once */
 #define PAXOS_FETCH_MAX		4	/* long values fetched at once for each LEARN */
 
@@ -57,8 +57,7 @@
  * @saved: if @journal is set: its journal has the chosen values up to this instance
  * @trim: its trim point
  * @follows: ballot of the leader that it follows, 0 = none
- * @named: last ballot that the member named and that was above all that this node had seen, 0 =
- *	none
+ * @named: last ballot from the member that was higher than &paxos_core.highest_seen, 0 = none
  * @second: second of this node's clock in which @spent was counted
  * @spent: bytes of answers that the member got in that second
  * @heard_at: time of its last HELLO that proved to be new
@@ -73,8 +72,8 @@
  * @lag: instances that this node had decided and the member had not, as of its last HELLO
  * @above: instances above @prefix up to the highest one in which the member has a value
  * @logged: @place is from the log, and not from this node's operator
- * @leaves: it is no longer a member and is removed once it has this instance, U64_MAX = once it is
- *	silent, 0 = it stays
+ * @leaves: a change has removed the member; this node forgets it once the member has this instance
+ *	or is silent; U64_MAX = only once it is silent, 0 = it stays
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
  * @newest: id of the newest key that the member accepts, as of its last HELLO
@@ -359,7 +358,8 @@ struct paxos_queued_learn {
  * struct paxos_transfer - the rate limit for members that catch up
  * @voted_at: time of this node's last vote, 0 = never
  * @paid: time until which the rate limit is used up, in half milliseconds
- * @grown: the log's growth up to this instance was spent on answers above the rate limit
+ * @grown: the log's growth allows answers above the rate limit; the growth up to this instance is
+ *	used up
  * @head: index of the oldest LEARN in @waiting
  * @n: number of LEARNs in @waiting
  * @waiting: ring of LEARNs
@@ -532,7 +532,7 @@ struct paxos_reads {
 /**
  * struct paxos_stall - whether this leader decides anything
  * @full: voters whose logs are nearly full, bit node - 1 for each
- * @refused_at: time when this node last had no room for a member's value, 0 = never
+ * @refused_at: time when this node last had no room for a value, 0 = never
  * @prefix: the decided prefix at @since
  * @since: time when the decided prefix last rose, or when there was last nothing to decide
  * @alarmed: the alarm for this stall was given
@@ -854,7 +854,8 @@ enum paxos_fast_counter {
  * struct paxos_fast - fast rounds at a member; all of it is lost in a restart. P3
  * @span: the latest span that this node knows of
  * @next: lowest instance of @span above all that this node has seen in use
- * @retried: instance that this node tried for its oldest value after it had lost one, 0 = none
+ * @retried: instance in which this node retried its oldest value after the value had lost an
+ *	instance, 0 = none
  * @drains: submit no further value until those in flight are decided, so that a span can open
  * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
  * @submitter: member other than the leader that gets this node's vote, by instance modulo
@@ -899,7 +900,8 @@ struct paxos_fast {
  *	is not decided yet
  * @peer: the members by node id - 1
  * @members: configured members except this node, bit node - 1 for each
- * @peers_changed: a change of the membership has added, moved or removed members
+ * @peers_changed: a change of the membership has added, moved or removed members, or this node has
+ *	another address
  * @seen: the journals of the members by node id - 1. P33b
  * @sightings: number of changes of @seen
  * @log: the instances

@@ -186,7 +186,7 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 
 	/*
 	 * Check who owns the ballot first: the piggybacked DECIDED must not be applied either
-	 * if this node may not send the ACCEPT.
+	 * if the sender may not send the ACCEPT.
 	 */
 	if (paxos_ballot_node(msg->accept.ballot) != from)
 		return PAXOS_REASON_NOT_OWNER;
@@ -658,9 +658,9 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	delivered = deliver_to_self(core, 0, ob);
 	paxos_step_advance(core, ob);
 	/*
-	 * Skip this after a dropped message, because it rarely makes room for submissions. But the
-	 * VALUES that announces fast decisions often begins with a decision that this node knows,
-	 * and then counts as dropped.
+	 * Skip this after a dropped message, because it rarely makes room for submissions. Fast
+	 * rounds are the exception. A VALUES message counts as dropped if this node knows one of
+	 * its decisions, although the other decisions may be new.
 	 */
 	if (ev->reason == PAXOS_REASON_OK || (core->membership.options.fast && ob->decided)) {
 		paxos_client_push(core, ob);

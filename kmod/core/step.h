@@ -16,7 +16,7 @@
 #define PAXOS_STEP_MEMORY	8	/* the pool has too little or too much free memory */
 #define PAXOS_STEP_EPOCH_OVER	16	/* begin a new liveness epoch */
 #define PAXOS_STEP_LIVENESS	32	/* send LIVENESS messages to all members */
-#define PAXOS_STEP_PEERS	64	/* the log has changed the members or their addresses */
+#define PAXOS_STEP_PEERS	64	/* the members or an address have changed */
 
 void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_core_deadline(const struct paxos_core *core);

@@ -348,8 +348,8 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 	if (is_relay_full(core))
 		return PAXOS_REASON_WINDOW;
 	/*
-	 * If a program of this node has submitted the same value, that submission cannot replace
-	 * the member's. The program's submission is dropped when the program ends.
+	 * A program of this node may have submitted the same value. Do not count the member's value
+	 * as taken then, because the program's submission is dropped when the program ends.
 	 */
 	if (*submission_find(core, &value->id))
 		return PAXOS_REASON_DUPLICATE;

@@ -14,7 +14,7 @@
 /* The rate limit, in datagrams a millisecond. */
 #define PER_MS		2
 
-/* Ticks are a millisecond apart, and a busy log may grow faster than by one answer. */
+/* From one tick to the next (1 ms), a busy log may grow by more instances than one answer holds. */
 #define ANSWERS_A_TICK	4
 
 static bool is_busy(const struct paxos_core *core)
@@ -107,7 +107,7 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
  * @core: the group
  * @node: the member, or this node
  *
- * P35: an answer is up to 288 times as long as its request. So limit the bytes that one member, or
+ * P35: an answer is up to 305 times as long as its request. So limit the bytes that one member, or
  * a sender that forges its address, can request in a second.
  *
  * Context: any, under the group's lock; O(1).

@@ -200,7 +200,7 @@ static u64 digest_fragments(struct paxos_value *value, const u8 identity[16])
 /**
  * paxos_value_digest - compute the digest of a complete value
  * @value: the value
- * @identity: identity of the group, which is the key of the hash
+ * @identity: first identity of the group (&paxos_descent.origin), which is the key of the hash
  *
  * The digest is paxos_digest_bytes() of kind, length and bytes. If the value has several
  * fragments, the hash of each fragment takes the place of its bytes, so that a value need not be
@@ -220,7 +220,7 @@ u64 paxos_value_digest(struct paxos_value *value, const u8 identity[16])
  * paxos_value_fill - copy the bytes into a value with one fragment, and compute its digest
  * @value: the value
  * @bytes: all of its bytes
- * @identity: identity of the group
+ * @identity: first identity of the group
  *
  * Return: the same as paxos_value_digest().
  */

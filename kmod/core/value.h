@@ -12,7 +12,7 @@
  * struct paxos_vid - the id of a value
  * @client: client that made the value, 0 = it is a no-op
  * @sequence: number that the client gave the value
- * @digest: SipHash-1-3 of kind, length and bytes, with the group's identity as the key
+ * @digest: SipHash-1-3 of kind, length and bytes, with the group's first identity as the key
  */
 struct paxos_vid {
 	u64 client;
@@ -95,7 +95,7 @@ static inline bool paxos_value_is_intact(struct paxos_value *value, const u8 ide
 }
 
 /**
- * paxos_pool_drain - free the chunks of values that were released without the group's lock
+ * paxos_pool_drain - free the chunks of values whose last reference was released
  * @pool: the pool
  *
  * Context: any, under the group's lock.

@@ -12,7 +12,7 @@
 /*
  * A voter that lost its state gets its vote back after RETURN_TIMEOUTS election timeouts, at least
  * PAXOS_SILENT_MS. This shows that its old incarnation is gone, and that two hosts do not use the
- * same node id. A voter that loses its state again soon waits twice as long, up to RETURN_MAX_MS.
+ * same node id. If the voter soon loses its state again, the wait doubles, up to RETURN_MAX_MS.
  */
 #define RETURN_TIMEOUTS	10
 #define RETURN_MAX_MS	60000
@@ -312,7 +312,7 @@ static bool may_return(const struct paxos_core *core, const struct paxos_voter *
 
 /*
  * Get the highest lag of the returning voters that are late, in instances, 0 = none is late. Leave
- * out voters that wait for a snapshot, because their lag grows at any pace.
+ * out voters that wait for a snapshot, because a slower leader does not help them catch up.
  */
 static u64 lag_of_late(const struct paxos_core *core)
 {

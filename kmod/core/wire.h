@@ -129,7 +129,7 @@ struct paxos_decided {
  * @from: first instance
  * @upto: last instance
  * @closed: the leader fills the rest of the span with no-ops, and takes values in SUBMITs again
- * @drain: in an ANY: there is no span yet, because the leader waits for a moment without values
+ * @drain: in an ANY: there is no span yet, because the leader waits until no value is in flight
  */
 struct paxos_span {
 	u64 ballot;
@@ -302,7 +302,7 @@ struct paxos_msg {
 };
 
 /*
- * Clear a message, except for the voters and the descent in an INIT. They take as much memory as
+ * Clear a message, except for the voters and the descent in an INIT. They take more memory than
  * all other fields, and the sender of an INIT writes them all.
  */
 static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)

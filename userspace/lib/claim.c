@@ -185,7 +185,7 @@ static void claims_visit(const void *node, VISIT visit, void *data)
 		walk->cb(c, walk->data);
 }
 
-/* Call @cb for all claims, sorted by name, and each queue in its order. */
+/* Call @cb for all claims: locks before elections, then by name, then in the order of the queue. */
 void claims_each(const struct claims *all, claim_cb cb, void *data)
 {
 	twalk_r(all->holders, claims_visit, &(struct claim_walk){ cb, data });

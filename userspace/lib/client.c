@@ -17,7 +17,7 @@
 
 /**
  * struct trace - a run of paxosnl_session_read()
- * @t: a table that is right for this one client
+ * @t: a table of sessions, which may be wrong about all other clients
  * @s: the session
  * @sequence: sequence of the value in question
  * @cb: called for the entries of the client, or NULL

@@ -748,7 +748,7 @@ static void election_handle_end(struct election *e, uint64_t now, uint64_t ballo
 	 */
 	if (e->leader == ballot)
 		e->leader = 0;
-	/* No other node has led since, so this one may go on at once with a new ballot. */
+	/* A new membership ended the grant, not a rival. So go on at once with a new ballot. */
 	if (why == PAXOS_GRANT_MEMBERSHIP) {
 		election_drop_ballot(e, out);
 		election_begin(e, now, out);

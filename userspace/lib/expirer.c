@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Expirers. The owner of a claim counts from before it submitted a renewal, and an expirer counts
- * from after it read that renewal. So the owner's time is up first, unless the clocks drift too
- * much. P27; see Gray and Cheriton, "Leases".
+ * Expirers. The owner of a claim starts its timer before it submits a renewal. An expirer starts
+ * its own timer only after it has read that renewal. So the owner's time is up first, unless the
+ * clocks drift too much. P27; see Gray and Cheriton, "Leases".
  */
 #include <sys/param.h>
 
@@ -12,7 +12,7 @@
 /* Percentage by which this clock may run faster than the owner's. */
 #define DRIFT		10
 
-/* In microseconds. It is safe to look late, because that only delays an expiry. */
+/* Pauses in microseconds. A longer pause is safe, because it only delays an expiry. */
 #define LOOK_BUSY	50000
 #define LOOK_IDLE	250000
 #define EXPIRE_AGAIN	1000000

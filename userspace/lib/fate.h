@@ -13,7 +13,8 @@
  * @session: its session; the caller sets the client
  * @sequence: its sequence, set by the caller
  * @applied: all nodes apply the value
- * @instance: instance where it is applied, 0 = it is not applied, or only a snapshot shows it
+ * @instance: instance where it is applied, 0 = it is not applied, or the instance is no longer
+ *	known
  * @skipped: first instance that holds the value without applying it, 0 = none
  * @verdict: why the value is not applied at @skipped
  * @close_at: time in microseconds to submit the next entry that closes the session

@@ -28,8 +28,8 @@
  * @until: end of the holder's time
  * @pending: number of requests without a result
  * @applied: the view must reach this instance to show the effect of the last request
- * @logs: &view.logs at that request
- * @asked: the last request was no renewal, and has not failed
+ * @logs: &view.logs when the last request got its result
+ * @asked: the last request was a CLAIM_ACQUIRE or a CLAIM_TRY, and has not failed
  * @next_at: time of the next request
  * @deadline: for CLAIM_TRY, time when it is given up
  * @awaited: paxosnl_lock_wait() runs, so a callback that closes the lock must not free it
@@ -66,7 +66,10 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
 	return !lock->closed && lock->state <= PAXOSNL_LOCK_HELD;
 }
 
-/* Only a try ends at an error. A group that is missing may be in the middle of a restart. */
+/*
+ * An error ends only a try that has not got the lock. Other claims go on even if the group is
+ * missing, because it may be in the middle of a restart.
+ */
 static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
 			      const char *why)
 {
@@ -148,7 +151,7 @@ static void lock_follow_claim(struct paxosnl_lock *lock, const struct claim *c)
 		lock_name_holder(lock, EAGAIN);
 	} else if (!c && lock->verb == CLAIM_TRY && lock->asked && !lock->pending &&
 		   now < lock->own.stamp + ttl) {
-		/* The claim cannot have expired yet, so the lock was not free. */
+		/* There is no claim, and it cannot have expired yet. So the lock was taken. */
 		lock->state = PAXOSNL_LOCK_DENIED;
 		lock_name_holder(lock, EBUSY);
 	}

@@ -600,7 +600,7 @@ int paxosnl_open(struct paxosnl **nlp)
 		return rc;
 	}
 	nl_enlarge_buffer(nl->socket);
-	/* Without these options the kernel sends the errno and no text. */
+	/* Ask for errors with a text, and without a copy of the request. */
 	mnl_socket_setsockopt(nl->socket, NETLINK_EXT_ACK, &on, sizeof(on));
 	mnl_socket_setsockopt(nl->socket, NETLINK_CAP_ACK, &on, sizeof(on));
 	rc = nl_resolve_family(nl);

@@ -117,7 +117,7 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  * @timeout: longest wait in ms, 0 = do not wait
  *
  * Returns after some work, after a signal, and after a second at the latest. So call it in a loop.
- * Its errors are those of paxosnl_log_follow().
+ * The errors below occur only if the handle has an application, see paxosnl_log_follow().
  *
  * Return: PAXOSNL_OK, also if nothing happened. After an error of the disk, such as ENOSPC, the
  * application goes on and saves later. ENOENT means that the group is gone, perhaps for a restart.
@@ -283,8 +283,9 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  *	there is no state.
  * @topic: @apply gets the values with this topic; NULL = those without one; PAXOSNL_ALL_TOPICS =
  *	all values
- * @from: without @load, the first instance that @apply wants; 0 = the oldest one that this node
- *	can deliver, which depends on its trims and snapshots. 1 = all values, or the error ERANGE.
+ * @from: without @load, the first instance that @apply wants; 0 = the oldest one that this node can
+ *	deliver, which depends on its trims and snapshots. With 1, @apply gets all values; if that
+ *	is no longer possible, paxosnl_log_run() fails with ERANGE.
  */
 struct paxosnl_application {
 	paxosnl_entry_cb apply;
@@ -437,8 +438,9 @@ enum paxosnl_status paxosnl_election_open(struct paxosnl_log *log, const char *n
  *
  * Return: PAXOSNL_OK if it holds the lock. While it still waits: PAXOSNL_REFUSED with EAGAIN if
  * another claim holds the lock, or PAXOSNL_NOT_KNOWN if the group has not answered. In a final
- * state: PAXOSNL_REFUSED with EBUSY if a try found the lock taken, with ESTALE if the lock is lost;
- * the error of a try; or PAXOSNL_FAILED with ECANCELED if a callback has closed the claim.
+ * state: PAXOSNL_REFUSED with EBUSY if paxosnl_lock_try() found the lock taken; any other error
+ * that ended such a try; PAXOSNL_REFUSED with ESTALE if the lock is lost; or PAXOSNL_FAILED with
+ * ECANCELED if a callback has closed the claim.
  */
 enum paxosnl_status paxosnl_lock_wait(struct paxosnl_lock *lock, int timeout);
 
@@ -504,7 +506,8 @@ typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
 /**
  * paxosnl_log_claims - list the claims of all locks and elections, as this node knows them
  * @log: the handle
- * @cb: called for each claim; sorted by name, and for each name in the order of the queue
+ * @cb: called for each claim: first those of locks, then those of elections. Both lists are sorted
+ *	by name, and claims with the same name come in the order of their queue.
  * @data: passed to @cb
  *
  * Call paxosnl_log_sync() first to get the latest claims. To watch them, call this function after
@@ -637,8 +640,9 @@ int paxosnl_entry_get(struct paxosnl *nl, const char *group, uint64_t instance,
  * @cb: called for each entry; a return value other than 0 ends the dump
  * @data: passed to @cb
  *
- * If instances were trimmed, the next call of @cb has @trimmed set. If all instances up to
- * @upto are trimmed, @cb is called once with @trimmed and without an entry.
+ * If instances were trimmed, the next call of @cb has @trimmed set. If all instances up to @upto
+ * are trimmed, @cb is called once with @trimmed and without an entry. If a recovery of the group
+ * skipped the number @from, the dump may go beyond @upto.
  *
  * Return: 0, a negative errno, or the value that @cb returned.
  */
@@ -927,12 +931,12 @@ int paxosnl_propose_again(struct paxosnl_proposer *p, uint64_t client,
  * paxosnl_propose_close - close a session, so that no further value of it is applied
  * @p: any proposer of the group, also one of another process or node
  * @client: client id of the session
- * @sequence: sequence of the value whose outcome is unknown; it lets all processes that close the
- *	session because of this value propose the same entry
+ * @sequence: sequence of the value whose outcome is unknown; processes that pass the same @client
+ *	and @sequence propose the same entry
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
- * After this call a reader of the log up to the instance in @outcome knows for good which
+ * If the outcome is PAXOSNL_CHOSEN, the log up to the instance in @outcome shows for good which
  * values of the client are applied.
  *
  * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and ends the lead of a
@@ -1244,7 +1248,7 @@ const char *paxosnl_channel_error(const struct paxosnl_channel *ch);
 struct paxosnl_submitter;
 
 /**
- * paxosnl_submitter_open - begin a session
+ * paxosnl_submitter_open - make a submitter for one session
  * @sp: set to the submitter, or to NULL on error
  * @window: how many values may be submitted and not applied yet
  *
@@ -1259,9 +1263,9 @@ int paxosnl_submitter_open(struct paxosnl_submitter **sp, unsigned int window);
  * @s: the submitter
  * @applied: last sequence of the session that is applied
  *
- * The values up to @applied count as applied from now on. Begin a new session instead unless it is
- * certain that @applied is applied, and that values submitted before with higher sequences
- * are the same as those that the caller submits now.
+ * The values up to @applied count as applied from now on. The caller must be certain that they are
+ * applied. If values with higher sequences were submitted before, the caller must use those
+ * sequences for the same values again. If in doubt, begin a new session instead.
  */
 void paxosnl_submitter_resume(struct paxosnl_submitter *s, uint64_t applied);
 
@@ -1388,8 +1392,8 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
  * @sequence: the client's number of the first value, from 1; the others get the numbers
  *	after it
  * @values: the values
- * @count: number of values; if more than one, their bytes and 7 more for each must not
- *	exceed PAXOS_VALUE_MAX
+ * @count: number of values; if there are several, their total length plus 7 bytes per value must
+ *	not exceed PAXOS_VALUE_MAX
  * @request: NULL = wait for the kernel's reply; otherwise set to the number of the request
  *
  * The kernel takes all values or none. PAXOS_CMD_SUBMITTED_NTF reports the decided ones.
@@ -1492,7 +1496,7 @@ struct paxosnl_address {
  * @voters: number of configured voters, including this node if it is one
  * @state: enum paxos_state
  * @has_identity: the group is initialised, the caller has CAP_NET_ADMIN, and @identity is valid
- * @identity: 128 random bits that the last initialisation gave the group
+ * @identity: 128 bits that name the group, computed at its initialisation or last recovery
  * @has_incarnation: the caller has CAP_NET_ADMIN, and @incarnation is valid
  * @incarnation: 128 random bits that name this node's state, which is lost with its memory
  * @membership: instance that decided the membership in force, 0 = the first membership
@@ -1519,7 +1523,7 @@ struct paxosnl_address {
  * @horizon: sessions that were used at this instance or later have not expired
  * @why: reason why this node may not propose, NULL = it may
  *
- * paxosnl_group_new() reads the fields up to @timeout_max, and 0 means the kernel's
+ * paxosnl_group_new() reads @manual_return and the fields up to @timeout_max; 0 means the kernel's
  * default. paxosnl_group_set() reads @name, @local, @log_size, @heartbeat, @timeout_min,
  * @timeout_max, @trim_policy, @keep, @key, @key_file and @force, and 0 means no change.
  */
@@ -1648,7 +1652,7 @@ int paxosnl_group_fast(struct paxosnl *nl, const char *name, bool fast);
 int paxosnl_group_del(struct paxosnl *nl, const char *name);
 
 /**
- * paxosnl_group_init - begin to initialise a group: give it an identity and fix its voters
+ * paxosnl_group_init - begin to initialise a group: give it an identity and its first voters
  * @nl: the handle
  * @name: name of the group
  *
@@ -1774,8 +1778,8 @@ int paxosnl_member_dump(struct paxosnl *nl, const char *group,
  * @nl: the handle
  * @member: group, node, address and role
  *
- * Return: 0; -EBUSY for a voter if the group is initialised, because voters are fixed then;
- * or another negative errno.
+ * Return: 0; -EBUSY for a voter if the group is initialised, because then only
+ * paxosnl_member_role() changes the voters; or another negative errno.
  */
 int paxosnl_member_new(struct paxosnl *nl, const struct paxosnl_member *member);
 

@@ -263,8 +263,8 @@ static void proposer_decide(struct proposer *p, uint64_t now,
 		return;
 	}
 	/*
-	 * Any value is allowed, so use the own value. An earlier round may have proposed
-	 * it here already. No voter of this quorum has accepted it, so that round can no longer
+	 * Any value is allowed, so use the own value. An earlier round may have proposed it here
+	 * already. But no voter of this quorum has accepted it. So the earlier round can no longer
 	 * succeed, and this round must propose the value again.
 	 */
 	p->opened = !p->open;

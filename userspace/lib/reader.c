@@ -44,7 +44,7 @@ static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
 	if (entry->trimmed >= paxosnl_sessions_next(f->t))
 		return nl_errorf(f->nl, -ERANGE, "the log begins at instance %" PRIu64,
 				 entry->trimmed + 1);
-	/* A dump that begins at a recovery ends later than it was asked to. */
+	/* A dump that begins in the jump of a recovery may go beyond the requested end. */
 	if (f->upto && entry->instance > f->upto)
 		return 0;
 	rc = paxosnl_sessions_feed(f->t, entry, &delivery);
@@ -93,7 +93,7 @@ static int reader_find(struct store *st, const struct paxosnl_sessions *t, struc
 			 st->group.trim + 1, st->dir);
 }
 
-/* Try to continue a table near the trim point. Returns false if only the snapshot can. */
+/* Load the file "sessions" into @t. Returns false if the caller must load the snapshot instead. */
 static bool reader_load_kept(struct store *st, struct paxosnl_sessions *t)
 {
 	struct snapshot s;
@@ -143,9 +143,10 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
 }
 
 /*
- * Call this before the snapshot gets ahead of the trim point, and before a trim below the snapshot.
- * Without the sessions at the trim point, no reader could deliver the values between that point and
- * the snapshot. The policy "after-snapshot" does not keep these values.
+ * Save the sessions at instance @trim in the file "sessions". Call this before the snapshot gets
+ * ahead of the trim point, and before a trim below the snapshot. Without the sessions at the trim
+ * point, no reader could deliver the values between that point and the snapshot. The policy
+ * "after-snapshot" does not keep these values.
  */
 void reader_keep_sessions(struct store *st, uint64_t trim)
 {
@@ -178,7 +179,7 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 	if (!rc && paxosnl_sessions_next(t) - 1 > instance)
 		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
 			       paxosnl_sessions_next(t) - 1);
-	/* The helper trims up to its snapshots at once. */
+	/* The file "sessions" is not needed if the helper trims up to this snapshot at once. */
 	if (!rc && (save || instance + st.group.keep > st.group.prefix || !st.group.keep))
 		reader_keep_sessions(&st, st.group.trim);
 	rc = rc ? : store_save(&st, t, save, data);
@@ -259,7 +260,7 @@ static int reader_look(struct reader *r)
 	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions);
 }
 
-/* Has an application without a state missed a value if the reader continues after @instance? */
+/* Would an application without a state miss a value if the reader continued after @instance? */
 static bool reader_misses(const struct reader *r, uint64_t instance)
 {
 	return !r->app.load && r->app.from && r->app.from <= instance;
@@ -328,7 +329,8 @@ int reader_save(struct reader *r)
 }
 
 /*
- * Save again after a failure, and if the file is lost. The members may have no snapshot that fits.
+ * Let the reader save again if the last save failed, or if the snapshot file is gone. Do not wait
+ * for a copy from the members, because they may have no snapshot that fits.
  */
 static void reader_check_file(struct reader *r)
 {
@@ -396,7 +398,10 @@ static void view_keep_timer(struct claim *old, void *claims)
 		c->due = old->due;
 }
 
-/* A busy log may be trimmed between any two steps. Claims must keep their timers to expire. */
+/*
+ * Load the claims after a trim, but keep their timers. A busy log may be trimmed between any two
+ * steps, so a claim whose timer started again each time would never expire.
+ */
 static int view_load(struct view *v, struct paxosnl *nl, const char *group)
 {
 	struct paxosnl_sessions *t;

@@ -5,9 +5,11 @@
  * the log skip the same entries.
  *
  * The table forgets sessions that have expired. A late copy of the first value must not begin such
- * a session again. A sequence that is applied is never above its instance, and only sessions that
- * were last used below the horizon expire. So the table refuses first values up to the horizon. See
- * Liskov, Shrira and Wroclawski, "Efficient at-most-once messages based on synchronized clocks".
+ * a session again. A value is never applied at an instance below its sequence, and a session
+ * expires only if it was last used below the horizon. So all applied sequences of an expired
+ * session are below the horizon, and the table refuses a first value unless its sequence is above
+ * the horizon. See Liskov, Shrira and Wroclawski, "Efficient at-most-once messages based on
+ * synchronized clocks".
  */
 #include <endian.h>
 #include <errno.h>

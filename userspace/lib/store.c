@@ -80,7 +80,10 @@ int store_lock(struct store *st, const char *file, int how)
 	rc = mkdir(st->dir, 0700) ? -errno : store_sync(store_root());
 	if (rc && rc != -EEXIST)
 		return store_error(st, rc, "make", "");
-	/* The directory restricts access. Its owner may be another user than the helper. */
+	/*
+	 * Let all users read the file, because the helper and the directory's owner may be
+	 * different users. The directory restricts access.
+	 */
 	fd = open(store_path(st, file, path), O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (fd < 0)
 		return store_error(st, -errno, "open", file);
@@ -137,7 +140,7 @@ int store_find(struct store *st, struct snapshot *s)
 	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
 }
 
-/* Open the file "sessions", see reader_keep_sessions(). Fails unless it reaches the log. */
+/* Open the file "sessions", see reader_keep_sessions(). Fails if it is below the trim point. */
 int store_find_sessions(struct store *st, struct snapshot *s)
 {
 	char path[PATH_MAX];
@@ -167,7 +170,10 @@ static void store_set_aside(struct store *st)
 	rename(path, store_path(st, name, aside));
 }
 
-/* Refuse a snapshot that has less than the present one. The caller has locked the store. */
+/*
+ * Refuse a snapshot that is older than the present one, or that lacks the application's state
+ * although the node has an application. The caller has locked the store.
+ */
 static int store_admit(struct store *st, uint64_t instance, bool has_state)
 {
 	struct snapshot old;
@@ -201,7 +207,7 @@ static int store_rename(struct store *st, const char *file, int fd)
 	return store_sync(st->dir);
 }
 
-/* Make a complete @file of the directory the snapshot of the node. @s has it open. */
+/* Rename @file to "snapshot". The file must be complete, and @s has it open. */
 int store_commit(struct store *st, const char *file, const struct snapshot *s)
 {
 	const int lock = store_lock(st, "lock", LOCK_EX);
@@ -260,7 +266,7 @@ static int store_end(struct store *st, int fd, int lock, int rc)
 	return rc;
 }
 
-/* Make a copy of @s the snapshot of the node. */
+/* Copy @s into the directory, as the new snapshot of the node. */
 int store_import(struct store *st, struct snapshot *s)
 {
 	const int rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);

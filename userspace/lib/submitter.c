@@ -147,7 +147,10 @@ uint64_t paxosnl_submitter_next(struct paxosnl_submitter *s)
 
 		if (slot->state == SUBMITTER_SKIPPED)
 			return 0;
-		/* Such a value could begin the session, and nodes would skip those before it. */
+		/*
+		 * A value with such a sequence can begin a session. If it overtook the earlier
+		 * values, nodes would skip them. So wait until they are applied.
+		 */
 		if (s->cursor % PAXOSNL_SESSION_STEP == 1 && s->cursor != s->applied + 1)
 			return 0;
 		if (slot->state == SUBMITTER_DUE) {

@@ -2,7 +2,8 @@
 /*
  * Writers: drive a submitter with a channel and a clock. They never wait. Each value gets one
  * result, in order. If a value fails, all later values in flight fail too, and the writer begins
- * another session. So no value is applied without those before it, unless the program knows. P28
+ * another session. So a value is applied without an earlier one only if the failure of the earlier
+ * one was reported. P28
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -126,7 +127,7 @@ void writer_give_up(struct writer *w, int error, const char *why)
 	}
 }
 
-/* Free a writer without a callback. */
+/* End the session and free all values. Their callbacks are not called. */
 void writer_clear(struct writer *w)
 {
 	writer_end_session(w);
@@ -177,8 +178,9 @@ static int writer_resume(struct writer *w)
 }
 
 /*
- * The only value was proposed before, as the next one of the session that the caller has set. Count
- * it as submitted once, so that its next completion makes the writer look into the log.
+ * The writer has one value, which was proposed before with the next sequence of @w->session. The
+ * caller has set that session. Count the value as submitted once, so that its next completion makes
+ * the writer look into the log.
  */
 int writer_resend(struct writer *w)
 {

@@ -139,8 +139,9 @@ static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_orde
 }
 
 /*
- * A regular file can be read again, so it gets a state file in the directory of the node. A file
- * with the same path and another first line is a new one.
+ * If standard input is a regular file, it can be read again. Then name a state file for it in the
+ * directory of the node. An input with the same path but another first line gets another state
+ * file.
  */
 static int bulk_name_file(struct store *st, struct bulk *b, const char *topic)
 {

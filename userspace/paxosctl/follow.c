@@ -145,7 +145,10 @@ static int follow_event_cb(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
-/* The next instance is trimmed. "once" goes on after the snapshot if that hides no wanted value. */
+/*
+ * The next instance is trimmed. With "once", continue after the snapshot, unless that skips an
+ * instance that the user wants.
+ */
 static int follow_trimmed(struct follow *follow)
 {
 	const uint64_t wanted = follow->from ? MAX(follow->next, follow->from) : 0;

@@ -31,8 +31,8 @@ bool group_filling(const struct paxosnl_group *group)
 }
 
 /*
- * Would this node lose votes with its group? While it is in state "voting", @why is set only if the
- * group can never decide anything again.
+ * Would this node lose votes if its group were deleted? If a volatile node is in state "voting" and
+ * @why is set, its votes are useless: for example, the group can never decide anything again.
  */
 static bool group_would_lose_votes(const struct paxosnl_group *group)
 {
@@ -192,7 +192,7 @@ struct group_silent {
  * @ctl: the context
  * @silent: an entry for each group that has members
  * @count: number of entries
- * @next: index after the entry found last, because both dumps have the same order
+ * @next: index where the next search begins; groups are looked up in the order of @silent
  * @shown: number of groups that were printed
  */
 struct group_list {
@@ -431,8 +431,8 @@ static void group_take_key(struct paxosnl_group *group, const struct arg *arg)
 }
 
 /*
- * Linux checks for about a second whether another host has a new IPv6 address. Until then the
- * kernel refuses to bind it, so try again.
+ * When this host gets a new IPv6 address, Linux checks for about a second that no other host has
+ * it. During that check the kernel refuses to bind the address, so try again.
  */
 static int group_try(struct ctl *ctl,
 		     int (*request)(struct paxosnl *nl, const struct paxosnl_group *group),
@@ -905,8 +905,8 @@ static int group_init_wait(struct ctl *ctl, struct paxosnl *events,
 }
 
 /*
- * A user who forgets "member add" would get a group for each node. Ask for the word "alone"
- * instead.
+ * A user who forgets "member add" would get a separate group on each node. So a group with one
+ * voter needs the word "alone".
  */
 static int group_init_check(struct ctl *ctl, const char *name, bool alone)
 {

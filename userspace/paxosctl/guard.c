@@ -38,7 +38,7 @@ struct guard_order {
  * struct watch - the state of the guard
  * @fds: the socket to "lock run", a signalfd for SIGCHLD, and a timer
  * @command: the command's process
- * @order: the latest order that counts
+ * @order: the latest order that was not ignored
  * @ttl: time to live of the lock in ms
  * @late: the command was told to end, because the lock was not renewed
  */
@@ -126,7 +126,7 @@ static void guard_step_aside(void)
 	sched_setscheduler(0, SCHED_RR, &(struct sched_param){ .sched_priority = 1 });
 }
 
-/* After SIGTERM for lateness the command is ending, so a renewal gives it no more time. */
+/* Once the command has got SIGTERM because a renewal was late, no renewal gives it more time. */
 static void watch_read_orders(struct watch *w)
 {
 	struct guard_order order;

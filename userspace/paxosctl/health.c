@@ -88,8 +88,8 @@ static void health_leader(struct health *h, const char *group, uint32_t timeout)
  * @argc: number of words after "health"
  * @argv: these words
  *
- * Return: EXIT_DONE if the group has a leader with a quorum, no voter is missing, no change of the
- * voters is under way and this node's log has room; otherwise EXIT_REFUSED.
+ * Return: an exit code, EXIT_REFUSED if a fault was found. Examples of faults are a missing leader
+ * or voter, a change of the voters that is under way, and a log that is nearly full.
  */
 int group_health(struct ctl *ctl, int argc, char **argv)
 {

@@ -25,7 +25,7 @@
 #define IDLE_MIN	2000	/* clients rely on a session for a second without asking */
 #define IDLE_DEFAULT	600000
 
-#define STUCK_ROUNDS	10	/* a crowded log waits this long for the application's snapshot */
+#define STUCK_ROUNDS	10	/* rounds that a crowded log waits for the application's snapshot */
 #define SHARE_DEFAULT	5	/* percent */
 
 /**
@@ -45,7 +45,7 @@
  * @limit: the policy allowed a trim up to this instance in the last round
  * @mark: decided prefix at @mark_at
  * @mark_at: time when sessions were last examined
- * @said: the last work that failed; its error is not printed again at once
+ * @said: the last action that failed; the same error is not printed again for a minute
  * @said_at: time when it was printed
  */
 struct helper {
@@ -128,7 +128,7 @@ static int helper_member_cb(const struct paxosnl_member *member, void *data)
 	m->lowest = MIN(m->lowest, member->prefix);
 	if (member->prefix > m->h->st.group.prefix)
 		m->trim = MIN(m->trim, member->trim);
-	/* The leader has other work. */
+	/* Prefer a source that does not lead, because the leader has other work. */
 	if (!(m->h->failed >> (member->node - 1) & 1) &&
 	    (!m->source.node || m->source.node == m->leader))
 		m->source = *member;
@@ -195,8 +195,8 @@ static bool helper_still_lacks(struct helper *h)
 }
 
 /*
- * The time that some blocks took shows how much they used of the scarcest resource, be it a link, a
- * disk or a CPU. Leave most of that resource to the group while it decides values.
+ * Pause a transfer. @took shows how long the last blocks occupied the bottleneck: a link, a disk or
+ * a CPU. While the group decides values, leave the bottleneck to the group for most of the time.
  */
 static bool helper_pause(uint64_t took, void *data)
 {
@@ -274,7 +274,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	return !rc || rc == -EINTR;
 }
 
-/* Ask one member after the other, until the node has a snapshot that reaches a log. */
+/* Ask one member after the other for a snapshot that is recent enough to continue with the log. */
 static void helper_fetch_any(struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
@@ -326,7 +326,10 @@ static int helper_entry_cb(const struct paxosnl_entry *entry, void *data)
 	return 0;
 }
 
-/* Get the numbers of the first entry from an instance on. A recovery leaves a gap in them. */
+/*
+ * Get the first entry at or above @from, because a recovery leaves a gap in the instances. The
+ * caller may only use the numbers in the entry, not its value.
+ */
 static struct paxosnl_entry helper_entry(struct helper *h, uint64_t from)
 {
 	struct paxosnl_entry entry = { .instance = 0 };
@@ -343,7 +346,10 @@ static uint64_t helper_oldest(struct helper *h)
 	return first && first <= h->st.group.prefix ? first + (h->st.group.prefix - first) / 4 : 0;
 }
 
-/* Get the last instance before those that the policy keeps. A gap does not count. */
+/*
+ * Get the highest instance that the policy does not keep. Instances in the gap of a recovery do not
+ * count as kept.
+ */
 static uint64_t helper_unkept(struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
@@ -356,9 +362,10 @@ static uint64_t helper_unkept(struct helper *h)
 }
 
 /*
- * Trim as far as the policy allows, but never above the snapshot. While the log has room, entries
- * stay for one more round, and for all members that are up. So slow readers miss nothing, and a
- * member finds the entries after its snapshot. The kernel checks that a quorum has them. P22
+ * Trim as far as the policy allows. If an application makes the snapshots, never trim above its
+ * snapshot. While the log has room, keep entries for one more round, and until all members that are
+ * up have them. So slow readers miss nothing, and a member finds the entries after its snapshot.
+ * The kernel checks that a quorum has the entries that are trimmed. P22
  */
 static void helper_trim(struct helper *h, bool round)
 {
@@ -400,7 +407,7 @@ static int helper_ignore(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
-/* A busy node has no room for a further value at most times, so try for a while. */
+/* Most of the time a busy node has no room for another value, so try for a while. */
 static int helper_submit(struct helper *h, uint64_t horizon, const void *names, size_t length)
 {
 	const uint64_t end = now_ms() + ROUND;
@@ -442,7 +449,10 @@ static int helper_end_sessions(struct helper *h, uint64_t horizon)
 	return rc;
 }
 
-/* All helpers keep the time, because the leader may change. A lost entry is made again later. */
+/*
+ * Only the leader's helper ends idle sessions, but every helper updates @mark, because the leader
+ * may change. If an expire entry is lost, a later call submits another one.
+ */
 static void helper_expire(struct helper *h)
 {
 	const uint64_t horizon = session_floor(h->mark);

@@ -79,7 +79,7 @@ static int journal_try(struct journal *j, int flags)
 		if (!j->device && !S_ISREG(status.st_mode))
 			return -ENOTBLK;
 	}
-	/* With O_EXCL a device that is mounted cannot be opened, and the reverse. */
+	/* With O_EXCL a mounted device cannot be opened, and an open one cannot be mounted. */
 	j->fd = open(j->path, (j->device ? (flags & ~O_CREAT) | O_EXCL : flags) | O_DIRECT |
 		     O_CLOEXEC, 0600);
 	if (j->fd < 0)
@@ -190,7 +190,7 @@ static int sync_directory(const char *path)
 }
 
 /*
- * Write all blocks, because the first write to a block also changes the file system's own data.
+ * Write all blocks now, because the first write to a block also changes the file system's metadata.
  * The superblocks come last, so a journal that is not complete has none.
  */
 static int journal_format(struct journal *j, uint64_t blocks)
@@ -251,7 +251,7 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 	return fail("cannot write journal \"%s\": %s", j->path, strerror(-error));
 }
 
-/* Would the path be a new file in memory? A mistyped device would fill /dev in this way. */
+/* Would the path be a new file on tmpfs? A mistyped device name would create one and fill /dev. */
 static bool is_new_in_memory(const char *path)
 {
 	char copy[PATH_MAX];

@@ -49,8 +49,10 @@ static bool key_parse(const char *text, uint8_t bytes[PAXOS_KEY_LEN])
 /**
  * key_read - read a key from a file
  * @path: the path
- * @key: set to the key and the absolute path, because the kernel keeps the path for "group show
- *	NAME batch", and its output may be run in another directory
+ * @key: set to the key and the absolute path of the file
+ *
+ * The kernel keeps the path, and "group show NAME batch" prints it in a command. The path must be
+ * absolute, because that command may be run in another directory.
  *
  * Return: an exit code.
  */

@@ -22,7 +22,7 @@
 /**
  * struct claimant - a run of a command of "lock" or "election"
  * @ctl: the context
- * @election: it is one of "election"
+ * @election: the command belongs to "election", not to "lock"
  * @group: name of the group
  * @name: name of the lock or the election, NULL = all
  * @log: the handle
@@ -86,7 +86,10 @@ static int claimant_names(struct claimant *c, int *argc, char ***argv, bool requ
 	return EXIT_DONE;
 }
 
-/* Returns EXIT_DONE with the lock. The command has not run otherwise, so no outcome is unknown. */
+/*
+ * Returns EXIT_DONE once this process holds the lock. A failure is never EXIT_UNKNOWN, because the
+ * command has not run.
+ */
 static int claimant_wait(struct claimant *c, struct paxosnl_lock *lock)
 {
 	const uint64_t begun = now_ms(), end = c->timeout ? begun + c->timeout : UINT64_MAX;
@@ -273,7 +276,7 @@ static void claimant_show_cb(const struct paxosnl_claim *claim, void *data)
 	print_end(p);
 }
 
-/* Without a leader the claims of this node are still of interest. */
+/* If no leader answers, still show the claims as this node knows them. */
 static int claimant_list(struct claimant *c)
 {
 	enum paxosnl_status status, synced;

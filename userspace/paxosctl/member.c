@@ -51,7 +51,7 @@ void member_print(struct ctl *ctl, const struct paxosnl_member *member)
 	}
 	print_bool(p, "stranger", ", IN ANOTHER GROUP WITH THIS ID", member->stranger);
 	print_bool(p, "twins", ", TWO HOSTS USE THIS ID", member->twins);
-	/* Four bytes are enough to see that a member has restarted. */
+	/* Four bytes are enough to see that a member has lost its state. */
 	if (member->has_incarnation)
 		print_hex(p, "incarnation", ", incarnation", member->incarnation,
 			  p->json || ctl->statistics ? sizeof(member->incarnation) : 4);
@@ -122,8 +122,8 @@ static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *me
 }
 
 /*
- * Has the log made the node a member, with this role and address? If so, the log was just faster
- * than the file that adds all members again after a reboot, and that is no error.
+ * Has the log already made the node a member, with this role and address? That is no error: after a
+ * reboot a file adds all members again, and the log may add them first.
  */
 static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member)
 {
@@ -150,8 +150,9 @@ static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *memb
 }
 
 /*
- * Does this command only configure this host? It does in the batch that adds the group, because the
- * file may be older than the last change of the voters.
+ * Does this command only configure this host? That is so in a batch that also adds the group,
+ * because the batch file may be older than the last change of the voters. It is also so while this
+ * node has no vote.
  */
 static bool member_is_local(struct ctl *ctl, const char *name)
 {
@@ -283,7 +284,7 @@ static int member_named(struct ctl *ctl, int argc, char **argv, const char **gro
 	return ctl_begin(ctl, argc, argv, group, args, ARRAY_SIZE(args));
 }
 
-/* Give a voter that lost its state its vote back now. */
+/* Let a voter that lost its state vote again now. */
 static int member_replace(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t node = 0, timeout = CHANGE_TIMEOUT;
@@ -313,7 +314,7 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 }
 
 /**
- * member_remove - remove a voter through the log, or another member on this host
+ * member_remove - remove a member: a voter through the log, any other one on this host only
  * @ctl: the context
  * @group: name of the group
  * @node: the member

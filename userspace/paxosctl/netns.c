@@ -130,7 +130,7 @@ static void netns_visit_all(struct netns_walk *walk, const char *parent, const c
  * @ctl: the context; before each call of @run, its members nl and netns are set for the namespace
  * @run: the function; the walk ends when it returns another code than EXIT_DONE
  *
- * Afterwards this process is in another namespace than before.
+ * Afterwards this process may be in another namespace than before.
  *
  * Return: EXIT_DONE, or the exit code that ended the walk.
  */

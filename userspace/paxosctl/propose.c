@@ -531,9 +531,9 @@ static int propose_submit(struct propose *propose)
 }
 
 /*
- * Proposes a value again that was proposed before. First look into the log: the value may be
- * applied, its session may be closed, or an earlier value of its client may be missing, and then
- * every node would skip it.
+ * Proposes a value that was proposed before. First look into the log, because the value may be
+ * applied already, or its session may be closed. An earlier value of its client may also be
+ * missing. Then every node would skip this value.
  */
 static int propose_again(struct propose *propose, bool by_leader)
 {

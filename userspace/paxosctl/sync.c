@@ -189,7 +189,7 @@ static int sync_remove_others(struct ctl *ctl, const struct wanted *w)
 	return rc;
 }
 
-/* New voters come first, so that the group never has fewer voters than before or after. */
+/* Add new voters before removing old ones, so that the group does not shrink in between. */
 static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
 {
 	struct paxosnl_group *want = &w->spec.group, have;

@@ -22,7 +22,10 @@
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* most blocks of one request */
 
-/* The receiver asks for a snapshot of at least an instance, with an application's state or not. */
+/*
+ * The receiver asks for a snapshot of instance @least or a later one. If @state is not 0, the
+ * snapshot must have an application's state.
+ */
 struct transfer_want {
 	uint64_t least;
 	uint64_t state;
@@ -87,7 +90,7 @@ static int transfer_put(struct transfer *t, const void *bytes, size_t length)
 	       transfer_write(t, tag, sizeof(tag), 0);
 }
 
-/* Read the tag of a message that was read. */
+/* Read and verify the tag that follows the message in @bytes. */
 static int transfer_check(struct transfer *t, const void *bytes, size_t length)
 {
 	uint8_t tag[TRANSFER_TAG], expected[TRANSFER_TAG];
@@ -159,8 +162,9 @@ static int transfer_send_blocks(struct transfer *t, struct store *st, struct sna
 }
 
 /*
- * Answer a receiver whose hello was read, apart from its tag. That tag has a key for the receiver's
- * nonce alone, so a host without the group's key gets no byte. A replayed hello gets only a nonce.
+ * Answer a receiver. The caller has read the hello, but not its tag. The key for that tag is
+ * derived from the group's key and the receiver's nonce, so a host without the group's key gets no
+ * answer. A replayed hello gets only this node's nonce.
  */
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello)
 {
@@ -281,7 +285,10 @@ static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, u
 	       !snapshot_write_at(s->fd, bytes, snapshot_block_length(s, i), i * SNAPSHOT_BLOCK);
 }
 
-/* The pause must count the time of the disk. After a failure no block of the file is certain. */
+/*
+ * Flush now, so that the time for the disk counts towards the next pause. After a failed flush any
+ * block of the file may be lost, so empty the file.
+ */
 static int transfer_flush(struct snapshot *s)
 {
 	const int rc = fdatasync(s->fd) ? -errno : 0;
@@ -328,7 +335,9 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 	snapshot_close(&old);
 	if (rc)
 		return rc;
-	/* The snapshot is complete even if the source misses this. */
+	/*
+	 * Tell the source that the transfer has ended. The snapshot is complete even if this fails.
+	 */
 	transfer_fetch(t, s, 0, 0, NULL);
 	if (ftruncate(s->fd, (off_t)s->body))
 		return -errno;

@@ -19,9 +19,9 @@
  * @node: the node, 0 = the change sets @fast
  * @fast: the new option fast
  * @role: enum paxos_role, 0 = it leaves the group
- * @introduces: the change only makes the node known, so it must not take the vote of a voter
+ * @introduces: the change only makes the node known, so it must not turn a voter into a learner
  * @end: time to give up, see now_ms()
- * @base: instance that decided the membership in force before
+ * @base: instance that decided the membership that this change replaces
  * @last: last instance of that membership
  * @know: number of voters that know the new membership
  * @submitted: the change may still be decided

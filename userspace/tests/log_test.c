@@ -49,7 +49,10 @@ struct socket {
 	uint64_t cookie;
 };
 
-/* @values are taken and not decided. The values up to @reported are completed. */
+/*
+ * @values were submitted and are not decided yet. Completions are reported up to the instance
+ * @reported.
+ */
 struct paxosnl_channel {
 	struct node *node;
 	struct paxosnl_entry values[2 * PAXOSNL_IN_FLIGHT];
@@ -888,7 +891,7 @@ static void candidate_reads_no_log_without_locks(void)
 	check(decided == 3 && !dumped);
 }
 
-/* P27, with clocks that drift by 9 % against each other, cuts, and programs that pause. */
+/* P27, with clocks that drift by 8 % against each other, cuts, and programs that pause. */
 static void holders_never_overlap(void)
 {
 	struct paxosnl_lock *lock[NODES];

@@ -73,7 +73,10 @@ static const struct rule_case cases[] = {
 	{ "fast: two of four replies are too few: any value", 5, 4, 4,
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 1), VOTE(FAST(2), 2),
 	    VOTE(FAST(2), 2) }, RULE_FREE },
-	/* The votes are too few for a fast quorum, but the only value must be proposed (ii). */
+	/*
+	 * The votes are too few for a fast quorum, but the only value must be proposed. This is
+	 * case (ii) in rule.c.
+	 */
 	{ "fast: one value with one vote: that value", 5, 4, 4,
 	  { VOTE(FAST(2), 1), NONE, NONE, NONE }, RULE_VALUE, 1 },
 	{ "fast: one value above another: the upper value", 5, 4, 4,
@@ -142,9 +145,8 @@ static void void_returns_highest_ballot(void)
 }
 
 /*
- * All ways in which n acceptors can vote at one fast ballot, each for one of three values
- * or for none. For every set of at least Q1 replies, the rule must return a value that has
- * F votes.
+ * Try all ways in which n acceptors can vote at one fast ballot, each for one of three values or
+ * for none. If a value has F votes, the rule must return it for every set of at least Q1 replies.
  */
 static void no_fast_quorum_is_overlooked(void)
 {

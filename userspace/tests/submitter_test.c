@@ -88,7 +88,7 @@ static void skipped_values_are_submitted_again(void)
 	check(!complete(s, 2, 1));
 	check(told.verdict == PAXOSNL_SKIP_UNKNOWN);
 	check(!complete(s, 3, 2));
-	/* Values 1 and 4 have no completion yet, so values 2 and 3 would be skipped again. */
+	/* Value 1 has no completion yet, so values 2 and 3 would be skipped again. */
 	check(!paxosnl_submitter_next(s));
 	check(!complete(s, 1, 3));
 	check(told.verdict == PAXOSNL_DELIVER);

@@ -7,8 +7,8 @@
 #define _PAXOS_COMPAT_LINUX_LOCAL_LOCK_H
 
 /*
- * The header of Linux 6.12 uses spinlocks with PREEMPT_RT, and `current' with lockdep, but does not
- * include them.
+ * In Linux 6.12, <linux/local_lock.h> lacks two includes. It needs spinlocks if PREEMPT_RT is on,
+ * and `current' if lockdep is on.
  */
 #include <linux/sched.h>
 #include <linux/spinlock.h>
