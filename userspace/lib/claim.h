@@ -56,7 +56,7 @@ struct claim_record {
  * struct claim - a place in the queue of a lock
  * @shown: the fields for programs
  * @owner: as in struct claim_head
- * @stamp: the owner's clock before its latest renewal in ms
+ * @stamp: time on the owner's clock in ms, read before the owner submitted its latest renewal
  * @due: time in microseconds when this process lets the claim expire, 0 = not set since the last
  *	renewal; this field alone differs between nodes
  * @next: the next claim in the queue
