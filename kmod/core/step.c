@@ -150,8 +150,9 @@ static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_h
 	struct paxos_peer *peer = paxos_core_peer(core, h->sender);
 
 	/*
-	 * The functions that receive HELLO and INIT check this themselves, because these messages
-	 * arrive before the sender has proved that its boot is the latest.
+	 * HELLO and INIT may arrive before the sender has proved that its boot is the latest, so
+	 * their handlers check the boot. An INIT of the latest boot may be replayed. That is
+	 * harmless, because a node adopts an identity only once.
 	 */
 	if (!h->key || msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
 		return PAXOS_REASON_OK;
