@@ -104,7 +104,7 @@ void paxos_addr_to_place(const struct paxos_addr *addr, struct paxos_place *plac
  * @place: the address
  * @addr: set to the address
  *
- * Return: false if the address is not known.
+ * Return: false if @place has no address, that is if its family is neither 4 nor 6.
  */
 bool paxos_addr_from_place(const struct paxos_place *place, struct paxos_addr *addr)
 {

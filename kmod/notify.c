@@ -22,7 +22,10 @@
 /* Space in bytes that each vote of a promise adds to an event. */
 #define VOTE_SIZE	96
 
-/* Sends the message, or frees it after an error. Ignores errors, because events may be lost. */
+/*
+ * Sends the message, or frees it if @error is set. Ignores a failure to send, because events may be
+ * lost.
+ */
 static void send_multicast(struct net *net, unsigned int mcgrp, struct sk_buff *skb, void *head,
 			   int error)
 {
@@ -354,8 +357,8 @@ static int notify_barrier(struct paxos_group *group, const struct paxos_barrier 
  * @group: the group
  * @ob: the outbox of a step
  *
- * Context: bottom halves off and RCU read side, both since the step, so that the namespace stays
- * valid; not under the group's lock.
+ * Context: not under the group's lock. The caller must keep bottom halves off and stay in the RCU
+ * read section from the step until this call, so that the namespace stays valid.
  */
 void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
 {
@@ -376,7 +379,8 @@ void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
  *
  * If the socket has no room, the event is lost, and the owner must ask again after a timeout.
  *
- * Context: bottom halves off and RCU read side since the step; not under the group's lock.
+ * Context: bottom halves off and RCU read side; not under the group's lock. If @b comes from a
+ * step, the rule of paxos_notify() applies, too.
  */
 void paxos_notify_barriers(struct paxos_group *group, struct paxos_barrier *b)
 {

@@ -16,7 +16,7 @@
 /**
  * struct paxos_replay - received sequence numbers
  * @highest: the highest one, 0 = none
- * @seen: ring with a bit for each number less than PAXOS_REPLAY_SPAN below @highest, set if the
+ * @seen: ring of bits for the last PAXOS_REPLAY_SPAN numbers up to @highest; a bit is set if its
  *	number was received
  */
 struct paxos_replay {

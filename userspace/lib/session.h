@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The inside of a table of sessions, for snapshots and for the end of idle sessions. */
+/* Internal functions for sessions and their table, which snapshots and expiry need. */
 #ifndef PAXOSNL_SESSION_H
 #define PAXOSNL_SESSION_H
 
@@ -11,7 +11,7 @@ struct session_name {
 	uint64_t applied;
 };
 
-/* Get the highest horizon that is possible after an instance. */
+/* Round an instance down to a multiple of PAXOSNL_SESSION_STEP. Each horizon is such a multiple. */
 static inline uint64_t session_floor(uint64_t instance)
 {
 	return instance - instance % PAXOSNL_SESSION_STEP;

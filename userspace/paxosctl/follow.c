@@ -17,7 +17,7 @@
  * @ctl: the context
  * @group: name of the group
  * @next: the next instance to read
- * @from: the first instance to print, 0 = the first that this node can
+ * @from: the first instance to print, 0 = the first one that is available on this node
  * @explicit: trimmed instances must not be skipped
  * @left: with @limited, number of values still to print
  * @limited: end after @left values
@@ -31,7 +31,7 @@
  * @file: the state file, if it is open
  * @passed: the output has all values up to this instance, 0 = none
  * @hash: hash of the log at @passed
- * @kept: @passed in the state file
+ * @kept: the value of @passed that was last saved in the state file
  * @printed: the output has grown since @kept was written
  * @foreign: the state file belongs to another log
  */
