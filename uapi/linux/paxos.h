@@ -20,8 +20,10 @@
 
 /**
  * enum paxos_store - Storage for promises and votes.
- * @PAXOS_STORE_VOLATILE: Memory. A node that restarts loses them.
- * @PAXOS_STORE_JOURNAL: A file or a block device. They survive a power cut.
+ * @PAXOS_STORE_VOLATILE: Memory. A node that restarts loses its promises and
+ *   votes.
+ * @PAXOS_STORE_JOURNAL: A file or a block device. Promises and votes survive a
+ *   power cut.
  */
 enum paxos_store {
 	PAXOS_STORE_VOLATILE = 1,
@@ -30,8 +32,8 @@ enum paxos_store {
 
 /**
  * enum paxos_auth - Authentication of datagrams.
- * @PAXOS_AUTH_NONE: No key. Tags only detect damage; any host that can send
- *   from a member's address can forge datagrams.
+ * @PAXOS_AUTH_NONE: No key. The tag of a datagram only detects damage, so any
+ *   host that can send from a member's address can forge datagrams.
  * @PAXOS_AUTH_KEY: A key that all members share. Hosts without the key cannot
  *   forge datagrams.
  */
@@ -54,16 +56,16 @@ enum paxos_role {
  * enum paxos_state - State of a node in its group.
  * @PAXOS_STATE_CONFIGURED: The node does not know the identity of the group
  *   yet.
- * @PAXOS_STATE_ADOPTED: The node knows the identity, but not yet that every
- *   voter has it.
+ * @PAXOS_STATE_ADOPTED: The node knows the identity of the group, but has not
+ *   yet learned that every voter knows it, too.
  * @PAXOS_STATE_VOTING: The node is a voter and votes.
  * @PAXOS_STATE_LEARNING: The node is configured as a learner.
- * @PAXOS_STATE_NON_VOTING: The node is configured as a voter, but lacks its
- *   state, so it only learns.
- * @PAXOS_STATE_READING: The node reads its journal. The group takes no other
- *   request than get and del.
- * @PAXOS_STATE_STARTING: The node has read its journal, and votes once a
- *   quorum has answered.
+ * @PAXOS_STATE_NON_VOTING: The node is configured as a voter, but only learns,
+ *   for example because it lost its promises and votes.
+ * @PAXOS_STATE_READING: The node is reading its journal. Meanwhile the group
+ *   only accepts group-get, member-get, leader-get, counter-get and group-del.
+ * @PAXOS_STATE_STARTING: The node has read its journal. It begins to vote
+ *   after a quorum of the voters has answered its HELLO messages.
  * @PAXOS_STATE_FAILED: The node cannot use its journal, so it does not vote.
  */
 enum paxos_state {
@@ -81,17 +83,18 @@ enum paxos_state {
  * enum paxos_kind - Kind of a log entry.
  * @PAXOS_KIND_VALUE: A value of an application.
  * @PAXOS_KIND_NO_OP: No value. Fills an instance that would otherwise stay
- *   open.
+ *   undecided.
  * @PAXOS_KIND_CLOSE: End of the client's session.
  * @PAXOS_KIND_MEMBERSHIP: A change of the membership, in the format of struct
  *   paxos_wire_change.
- * @PAXOS_KIND_EXPIRE: End of idle sessions. The bytes name each by its client
- *   and its last sequence. The sequence of the entry is an instance before
- *   which they were last used.
- * @PAXOS_KIND_TOPIC: A value with a topic. The first byte is the length of the
- *   topic's name. The name and the value follow.
- * @PAXOS_KIND_LOCK: A request for a lock or an election. Only programs read
- *   its bytes.
+ * @PAXOS_KIND_EXPIRE: End of idle sessions. The bytes of the entry list the
+ *   client and the last sequence of each session. The entry's own sequence
+ *   attribute holds the horizon, an instance before which all listed sessions
+ *   were last used.
+ * @PAXOS_KIND_TOPIC: A value with a topic. The bytes of the entry are one byte
+ *   with the length of the topic's name, then the name, then the value.
+ * @PAXOS_KIND_LOCK: A request for a lock or an election. The kernel does not
+ *   interpret the bytes of the entry.
  */
 enum paxos_kind {
 	PAXOS_KIND_VALUE = 1,
@@ -105,9 +108,10 @@ enum paxos_kind {
 
 /**
  * enum paxos_trim_policy - When the log of a node is to be trimmed.
- * @PAXOS_TRIM_MANUAL: Only when an operator requests it.
- * @PAXOS_TRIM_KEEP: All but a number of the last instances.
- * @PAXOS_TRIM_AFTER_SNAPSHOT: Up to the last snapshot of the application.
+ * @PAXOS_TRIM_MANUAL: Trim only when an operator requests it.
+ * @PAXOS_TRIM_KEEP: Trim all but the newest instances. The attribute keep says
+ *   how many stay.
+ * @PAXOS_TRIM_AFTER_SNAPSHOT: Trim up to the last snapshot of the application.
  */
 enum paxos_trim_policy {
 	PAXOS_TRIM_MANUAL = 1,
@@ -121,8 +125,10 @@ enum paxos_trim_policy {
  * @PAXOS_REFUSAL_WINDOW: The instance is above the member's window.
  * @PAXOS_REFUSAL_TRIMMED: The member has trimmed the instance.
  * @PAXOS_REFUSAL_FULL: The member's log is full and must be trimmed.
- * @PAXOS_REFUSAL_NON_VOTING: The member lost its state, so it does not vote.
- * @PAXOS_REFUSAL_MEMBERSHIP: The member has another membership.
+ * @PAXOS_REFUSAL_NON_VOTING: The member does not vote, for example because it
+ *   lost its promises and votes.
+ * @PAXOS_REFUSAL_MEMBERSHIP: The member uses a different membership than this
+ *   node.
  */
 enum paxos_refusal {
 	PAXOS_REFUSAL_BALLOT = 1,
@@ -134,27 +140,28 @@ enum paxos_refusal {
 };
 
 /**
- * enum paxos_alarm - Condition that an operator must know.
- * @PAXOS_ALARM_EQUIVOCATION: A ballot has two values for one instance.
- * @PAXOS_ALARM_DISAGREEMENT: Two values are chosen for one instance.
- * @PAXOS_ALARM_DIVERGENCE: A member has another hash for the same decided
- *   prefix.
+ * enum paxos_alarm - Condition that an operator must know about.
+ * @PAXOS_ALARM_EQUIVOCATION: Two different values were proposed for one
+ *   instance at the same ballot.
+ * @PAXOS_ALARM_DISAGREEMENT: Two different values are chosen for one instance.
+ * @PAXOS_ALARM_DIVERGENCE: A member and this node have different running
+ *   hashes for the same decided prefix.
  * @PAXOS_ALARM_LOG_FILLING: The log is three quarters full.
  * @PAXOS_ALARM_TRIMMED_AWAY: All members trimmed instances that this node
  *   still needs.
  * @PAXOS_ALARM_BALLOT_LEAP: A member sent a ballot that is too high to be
  *   valid.
  * @PAXOS_ALARM_STALLED: Values are pending, but the leader has decided none
- *   for seconds.
- * @PAXOS_ALARM_DEAD: Too many voters lost their state, so the group cannot
- *   decide any more.
+ *   for several seconds.
+ * @PAXOS_ALARM_DEAD: Too many voters lost their promises and votes, so the
+ *   group cannot decide any more.
  * @PAXOS_ALARM_TWINS: Two hosts use the same node id.
- * @PAXOS_ALARM_RIVALS: The group was recovered at two nodes, so there are two
- *   groups.
+ * @PAXOS_ALARM_RIVALS: The group was recovered separately at two nodes, so
+ *   there are now two groups.
  * @PAXOS_ALARM_JOURNAL_FAILED: The node cannot use its journal any more, so it
  *   does not vote.
- * @PAXOS_ALARM_JOURNAL_OLD: A member has seen writes that the journal lacks,
- *   so the node does not vote.
+ * @PAXOS_ALARM_JOURNAL_OLD: A member knows of writes that this node's journal
+ *   lacks. The journal is therefore an old copy, and the node does not vote.
  */
 enum paxos_alarm {
 	PAXOS_ALARM_EQUIVOCATION = 1,
@@ -173,17 +180,18 @@ enum paxos_alarm {
 
 /**
  * enum paxos_grant_end - Reason why a node stopped leading.
- * @PAXOS_GRANT_RESIGNED: The owner deleted the ballot or closed its socket, or
- *   an operator requested it.
+ * @PAXOS_GRANT_RESIGNED: The program that owns the ballot deleted it or closed
+ *   its socket, or an operator sent leader-resign.
  * @PAXOS_GRANT_OUTBID: The node received a higher ballot.
- * @PAXOS_GRANT_NOT_RENEWED: The owner did not renew the grant in time.
- * @PAXOS_GRANT_ALONE: A quorum of voters did not answer in time.
- * @PAXOS_GRANT_STALLED: No value was decided for seconds, though a quorum of
- *   the other voters has log space.
+ * @PAXOS_GRANT_NOT_RENEWED: The program that owns the ballot did not renew the
+ *   grant in time.
+ * @PAXOS_GRANT_ALONE: Fewer voters than a quorum answered in time.
+ * @PAXOS_GRANT_STALLED: Values were pending, but none was decided for several
+ *   seconds, although a quorum of the other voters had room in their logs.
  * @PAXOS_GRANT_MEMBERSHIP: A new membership is in force, and the node needs a
  *   new ballot for it.
- * @PAXOS_GRANT_NON_VOTING: The node stopped voting, because its journal has
- *   failed or is old.
+ * @PAXOS_GRANT_NON_VOTING: The node stopped voting, for example because its
+ *   journal has failed or is an old copy.
  */
 enum paxos_grant_end {
 	PAXOS_GRANT_RESIGNED = 1,

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
- * Channels. A process submits values to one group through a file descriptor, and reads their
- * completions, both with one system call. PAXOS_CMD_CHANNEL opens the descriptor.
+ * Channels. A channel is a file descriptor through which a process submits values to one group and
+ * reads their completions. A completion reports the outcome of one or more values. One system call
+ * can both submit values and read completions. PAXOS_CMD_CHANNEL opens the descriptor.
  *
  * Any process that has the descriptor may use it, without further privileges. Several threads may
- * use it at the same time. After the last copy is closed, completions are dropped, but values in
- * flight may still be decided.
+ * use it at the same time. After the last copy of the descriptor is closed, completions are
+ * dropped, but values in flight may still be decided.
  *
  * poll() reports POLLIN while there are completions to read, and POLLHUP and POLLERR after the
  * group was deleted.
@@ -29,9 +30,9 @@ struct paxos_channel_value {
 };
 
 /**
- * struct paxos_channel_run - values that are done, with consecutive sequences and instances
+ * struct paxos_channel_run - a completion, for values with consecutive sequences and instances
  * @client: id of the client that made the values
- * @sequence: the client's number of the first value
+ * @sequence: sequence number that the client gave the first value
  * @instance: instance of the first value; 0 if this node does not know the result
  * @count: number of values
  * @kind: enum paxos_kind, the same for all values
@@ -47,8 +48,8 @@ struct paxos_channel_run {
 /**
  * struct paxos_channel_enter - submit values, wait, and read completions
  * @client: id of the client that made the values, not 0
- * @sequence: the client's number of the first value, at least 1; the other values have the next
- *	numbers
+ * @sequence: sequence number of the first value, at least 1; each further value gets the next
+ *	number
  * @values: array of @n_values struct paxos_channel_value; NULL for PAXOS_KIND_CLOSE
  * @runs: array of @max_runs struct paxos_channel_run, set to the completions
  * @text: buffer of @text_length bytes, or NULL; set to a zero-terminated text that says why the
@@ -57,25 +58,29 @@ struct paxos_channel_run {
  * @n_values: number of values to submit; if 0, the other fields about values are ignored
  * @kind: PAXOS_KIND_VALUE, PAXOS_KIND_TOPIC or PAXOS_KIND_LOCK; or PAXOS_KIND_CLOSE, with
  *	@n_values 1
- * @max_runs: size of @runs
- * @min_done: wait until this many values are done, including those done before the call
+ * @max_runs: number of elements of @runs
+ * @min_done: wait until the unread completions cover at least this many values; values that were
+ *	done before the call count, too
  * @text_length: size of @text in bytes
  * @flags: must be 0
  * @taken: set to the number of values that were taken
  * @n_runs: set to the number of completions in @runs
  *
- * The kernel takes the values in order, in batches of up to 256, and each batch completely or not
- * at all. If it refuses the first batch, the call fails at once and reads no completions. If it
- * refuses a later batch, the call goes on, and @text has the reason. Once a batch is taken, the
- * call can only fail with EFAULT, for a bad address in @runs. Then @taken is valid, and no
- * completion is lost.
+ * The kernel takes the values in order, in portions of up to 256 values. It takes each portion
+ * completely or not at all. If it refuses the first portion, the call fails at once and reads no
+ * completions. If it refuses a later portion, the call takes no more values, but still waits and
+ * reads completions, and @text contains the reason.
  *
- * A signal or the deletion of the group ends the wait. The call fails with EINTR or ENODEV only if
- * it took no value and there is no completion to read. Values that are in flight when the group is
- * deleted are reported as done, with instance 0.
+ * Once the kernel has taken a portion, the only possible error is EFAULT, for a bad address in
+ * @runs. Even after this error, @taken is valid and no completion is lost.
  *
- * EAGAIN means that too many values are in flight at this node, or that too many completions are
- * not read yet.
+ * A signal or the deletion of the group ends the wait. The call still succeeds if it has taken
+ * values or can read completions. If it has neither taken a value nor found a completion, it fails
+ * with EINTR after a signal, and with ENODEV after a deletion. Values that are in flight when the
+ * group is deleted are reported as done, with instance 0.
+ *
+ * EAGAIN means that too many values are in flight at this node, or that too many completions have
+ * not been read yet.
  */
 struct paxos_channel_enter {
 	__u64 client;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
  * The journal of a node: the state that it needs after a crash. It is a file or a block device that
- * consists of blocks. The first two are superblocks. The others form a ring of batches.
+ * consists of blocks. The first two blocks are superblocks. The other blocks form a ring of
+ * batches.
  *
- * A batch is one write. It has the slots that have changed, and the whole state of the node apart
- * from its log. Numbers are big-endian and naturally aligned, and padding is zero. Checksums are
- * SipHash-1-3 with the id of the journal as the key. See Documentation/journal.rst.
+ * A batch is one write. It contains the slots that have changed, and the whole state of the node
+ * apart from its log. Numbers are big-endian and naturally aligned, and padding is zero. Checksums
+ * are SipHash-1-3 with the id of the journal as the key. See Documentation/journal.rst.
  */
 #ifndef _UAPI_LINUX_PAXOS_JOURNAL_H
 #define _UAPI_LINUX_PAXOS_JOURNAL_H
@@ -17,7 +18,7 @@
 #define PAXOS_JOURNAL_VERSION	1
 #define PAXOS_JOURNAL_BLOCK	4096	/* bytes of a block */
 #define PAXOS_JOURNAL_SUPERS	2	/* superblocks, at the beginning */
-#define PAXOS_JOURNAL_BATCH	64	/* most blocks of a batch */
+#define PAXOS_JOURNAL_BATCH	64	/* maximum number of blocks in a batch */
 
 /**
  * struct paxos_journal_super - where the journal begins
@@ -26,15 +27,18 @@
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
  * @pad: zero
- * @id: random number that names the journal
- * @generation: number of this superblock; the one with the higher number is valid
+ * @id: random number that identifies the journal
+ * @generation: rises with each write of a superblock; the superblock with the higher generation is
+ *	the current one
  * @blocks: length of the ring in blocks
- * @place: first batch that is needed, in blocks from the beginning of the first turn of the ring
- * @number: number of that batch, from 1
+ * @place: position of the oldest batch that is still needed, in blocks. Positions keep rising when
+ *	the ring wraps around, so the batch is at block @place % @blocks of the ring.
+ * @number: number of the batch at @place; batches are numbered from 1
  * @reached: all batches below this number were durable when the superblock was written
  * @checksum: covers all bytes before it
  *
- * The two superblocks are written one after the other, so if one is damaged, the other is enough.
+ * The two superblocks are written one after the other, never together. If one of them is damaged,
+ * the other is enough to read the journal.
  */
 struct paxos_journal_super {
 	__be64	magic;
@@ -52,12 +56,12 @@ struct paxos_journal_super {
 };
 
 /**
- * struct paxos_journal_batch - the beginning of a batch; slots and the node follow
- * @checksum: covers all bytes after it, up to @length
- * @before: @checksum of the batch before
- * @number: number of the batch; it rises by one
- * @length: length in bytes; the rest of the last block is zero
- * @node: offset of the &struct paxos_journal_node, where the slots end
+ * struct paxos_journal_batch - the header of a batch; slots and the state of the node follow
+ * @checksum: checksum of the rest of the batch, from the next field up to offset @length
+ * @before: @checksum of the previous batch
+ * @number: number of the batch, one higher than that of the previous batch
+ * @length: length of the batch in bytes; the rest of the last block is zero
+ * @node: offset of the &struct paxos_journal_node in the batch; the slots end at this offset
  *
  * A batch is never split by the end of the ring. If fewer than PAXOS_JOURNAL_BATCH blocks are left
  * before that end, the batch begins at the first block of the ring.
@@ -75,7 +79,8 @@ struct paxos_journal_batch {
  * @instance: the instance
  * @promised: ballot of a promise for this instance alone, 0 = none
  * @nonce: nonce of the PREPARE for that promise
- * @ballot: ballot of the vote for the value, 0 = the node did not vote for it, but it is chosen
+ * @ballot: ballot at which the node voted for the value; 0 = the node did not vote for it. If the
+ *	slot has a value and @ballot is 0, the value is chosen.
  * @value: id of the value
  * @length: length of the value; its bytes follow, padded to a multiple of 8
  * @kind: enum paxos_kind, 0 = there is no value
@@ -92,38 +97,43 @@ struct paxos_journal_slot {
 	__u8	pad[3];
 };
 
-#define PAXOS_JOURNAL_LIVE	1	/* all first voters have adopted the identity */
-#define PAXOS_JOURNAL_OLD	2	/* a member has seen a later batch: do not vote */
+#define PAXOS_JOURNAL_LIVE	1	/* all initial voters have adopted the identity */
+#define PAXOS_JOURNAL_OLD	2	/* the journal is an old copy: the node must not vote */
 #define PAXOS_JOURNAL_REMOVED	4	/* the group has removed the node */
 
 /**
  * struct paxos_journal_node - the state of the node apart from its log
- * @incarnation: random number that names the state in the journal
+ * @incarnation: random number that identifies the state in the journal
  * @boot: how often the node started with this journal
  * @flags: PAXOS_JOURNAL_LIVE, PAXOS_JOURNAL_OLD, PAXOS_JOURNAL_REMOVED
- * @members: number of &struct paxos_journal_member that follow
- * @voters: number of &struct paxos_wire_voter after them, which are the first membership; 0 = the
- *	group has no identity yet
- * @jumps: number of &struct paxos_wire_jump after them
+ * @members: number of &struct paxos_journal_member that follow this struct
+ * @voters: number of &struct paxos_wire_voter that follow the members; they are the voters of the
+ *	first membership; 0 = the group has no identity yet
+ * @jumps: number of &struct paxos_wire_jump that follow the voters
  * @options: options of the first membership
  * @origin: identity of the group before any recovery
- * @batch: number of the batch that the node names in its HELLOs
+ * @batch: batch number that the node reports in its HELLOs, see &paxos_wire_hello.batch
  * @prefix: the values of all slots up to this instance are chosen
  * @hash: running hash at @prefix
  * @trim: trim point
  * @trim_hash: running hash at @trim
- * @horizon: no entry of the kind PAXOS_KIND_EXPIRE up to @trim has a higher sequence
+ * @horizon: upper bound for the horizons in all expire entries (PAXOS_KIND_EXPIRE) up to @trim
  * @ballot: ballot that is promised for all instances, 0 = none
  * @nonce: nonce of the PREPARE for that promise
- * @from: first instance that the PREPARE asked for
+ * @from: first instance that this PREPARE asked for
  * @promised: highest ballot that the node promised or voted at, in any instance
  * @highest: highest ballot that the node has seen or handed out
- * @copy_place: place of the batch where a copy of the log began
- * @copy_number: number of that batch, 0 = no copy is under way
+ * @copy_place: position of the batch in which the present copy of the log began, counted like
+ *	&paxos_journal_super.place
+ * @copy_number: number of the batch at @copy_place, 0 = no copy is under way
  * @copy_next: highest instance that is not copied yet, 0 = none
  *
- * The batch ends with a slot for the change of the membership that is in force at @trim, and one
- * for the change that is pending at @trim. Either slot may be missing.
+ * To free old batches, the node copies its whole log into new batches, beginning with the highest
+ * instance. The three copy fields record the progress of this copy.
+ *
+ * After the jumps, the batch ends with up to two slots that contain changes of the membership. The
+ * first has the change that is in force at @trim. The second has the change that is decided but not
+ * yet in force at @trim. Either slot may be missing.
  */
 struct paxos_journal_node {
 	__u8	incarnation[16];
@@ -153,7 +163,7 @@ struct paxos_journal_node {
 /**
  * struct paxos_journal_member - the progress of a member's journal
  * @member: node id and incarnation of the member
- * @batch: highest batch that the member has named
+ * @batch: highest batch number that the member has reported in a HELLO
  */
 struct paxos_journal_member {
 	struct paxos_wire_voter member;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
- * The base: the kernel's part of a snapshot. With the base of an instance, a node can continue the
- * log without the entries up to that instance. Programs store the base and pass it on unchanged.
+ * The base: the kernel's part of a snapshot. A base belongs to one instance. A node that has the
+ * base can continue the log after that instance, without having the earlier entries. Programs store
+ * the base and pass it on unchanged.
  *
  * Numbers are big-endian and naturally aligned. Padding and unused bytes are zero. See
  * Documentation/snapshots.rst.
@@ -13,14 +14,14 @@
 #include <linux/paxos.h>
 #include <linux/paxos_wire.h>
 
-/* The changes of the membership that matter at an instance. */
-#define PAXOS_BASE_IN_FORCE	0	/* it is in force at the next instance */
-#define PAXOS_BASE_PENDING	1	/* it is decided, and takes effect later */
+/* Indexes of &paxos_base.change: the two changes of the membership that a base can contain. */
+#define PAXOS_BASE_IN_FORCE	0	/* the change in force at the instance after the base */
+#define PAXOS_BASE_PENDING	1	/* a change that is decided, but takes effect later */
 #define PAXOS_BASE_CHANGES	2
 
 /**
  * struct paxos_base_change - a change of the membership
- * @instance: instance that decided it, 0 = there is no such change
+ * @instance: instance at which the change was decided, 0 = there is no such change
  * @value: id of its value
  * @length: length of its value
  * @pad: zero
@@ -36,9 +37,10 @@ struct paxos_base_change {
 
 /**
  * struct paxos_base - the state of a group after an instance
- * @instance: the instance, as in datagrams; programs see another number after a recovery
+ * @instance: the instance, numbered as in datagrams; after a recovery, programs see a different
+ *	number for the same instance
  * @hash: running hash at @instance
- * @horizon: no entry of the kind PAXOS_KIND_EXPIRE up to @instance has a higher sequence
+ * @horizon: upper bound for the horizons in all expire entries (PAXOS_KIND_EXPIRE) up to @instance
  * @identity: identity of the group
  * @origin: identity of the group before any recovery
  * @options: options of the first membership
@@ -46,8 +48,10 @@ struct paxos_base_change {
  * @jumps: number of recoveries
  * @pad: zero
  * @group: id of the group
- * @first: @voters &struct paxos_wire_voter, and directly behind them @jumps &struct paxos_wire_jump
- * @change: the later memberships, at PAXOS_BASE_IN_FORCE and PAXOS_BASE_PENDING
+ * @first: the voters of the first membership, each a &struct paxos_wire_voter; they are directly
+ *	followed by the jumps, each a &struct paxos_wire_jump
+ * @change: changes since the first membership, at the indexes PAXOS_BASE_IN_FORCE and
+ *	PAXOS_BASE_PENDING
  */
 struct paxos_base {
 	__be64	instance;

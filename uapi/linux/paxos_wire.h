@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
- * The datagrams of Paxos: a header, a body, and a tag over both. A UDP datagram has one message,
- * or HEARTBEATs of several groups in a row. Numbers are big-endian and naturally aligned, and
- * padding is zero. A receiver refuses a message whose length is not the one in its header.
+ * The datagrams of Paxos. A message consists of a header, a body, and an authentication tag over
+ * both. A UDP datagram contains either one message, or several HEARTBEATs of different groups, one
+ * after the other. Numbers are big-endian and naturally aligned, and padding is zero. A receiver
+ * refuses a message whose length is not the one in its header.
  *
- * A datagram fits the IPv6 minimum MTU of 1,280 bytes. So IP never fragments it, and no path needs
- * to be probed. The bytes of a value that does not fit are sent in several FRAGMENTs.
+ * A datagram fits the IPv6 minimum MTU of 1,280 bytes. So IP never fragments it, and there is no
+ * need for path MTU discovery. If a value is too long for one datagram, its bytes are sent in
+ * several FRAGMENTs.
  */
 #ifndef _UAPI_LINUX_PAXOS_WIRE_H
 #define _UAPI_LINUX_PAXOS_WIRE_H
@@ -13,7 +15,7 @@
 #include <linux/types.h>
 
 #define PAXOS_WIRE_VERSION	6
-#define PAXOS_WIRE_MAX		1232	/* 1,280 less IPv6 and UDP headers */
+#define PAXOS_WIRE_MAX		1232	/* 1,280 minus the IPv6 and UDP headers */
 #define PAXOS_WIRE_FRAGMENT_SIZE	1024	/* bytes of a value in one FRAGMENT */
 
 enum paxos_wire_type {
@@ -37,10 +39,13 @@ enum paxos_wire_type {
 	__PAXOS_WIRE_MAX,
 };
 
-/* The type of struct paxos_wire_liveness, which belongs to no group. */
+/* The message type of struct paxos_wire_liveness. Such a message belongs to no group. */
 #define PAXOS_WIRE_LIVENESS	64
 
-/* Length of the first part of a header, which is the same in all datagrams of a sender. */
+/*
+ * Length of the first part of a header, up to @boot. This part is the same in all messages of a
+ * sender, until the group's identity, membership or key changes.
+ */
 #define PAXOS_WIRE_SENDER	48
 
 /**
@@ -49,14 +54,14 @@ enum paxos_wire_type {
  * @sender: node id of the sender, 1 to 64
  * @key: id of the key that the tag is made with, 0 for "auth none"
  * @group: id of the group
- * @incarnation: random number that names the sender's state
+ * @incarnation: random number that identifies the sender's state
  * @identity: identity of the group, 0 before init
- * @membership: instance at which the sender's membership was decided, 0 = the first one
+ * @membership: instance at which the sender's membership was decided, 0 = first membership
  * @boot: how often the sender started with this incarnation, from 1
  * @type: enum paxos_wire_type
  * @pad: zero
  * @length: length of the message in bytes, with header and tag
- * @sequence: number of the datagram; within one boot it rises by one
+ * @sequence: number of the message; within one boot, it rises by one with each message
  */
 struct paxos_wire_header {
 	__u8	version;
@@ -81,8 +86,8 @@ struct paxos_wire_header {
 /**
  * struct paxos_wire_options - options that must be equal on all voters of a group
  * @voters: the voters, bit node - 1 for each
- * @window: instances that may be open above the decided prefix
- * @window_bytes: bytes of values in open instances
+ * @window: how many instances above the decided prefix may be in progress
+ * @window_bytes: limit for the total bytes of the values in these instances
  * @alpha: a membership is in force this many instances after it was decided
  * @quorum_1: promises that make a quorum
  * @quorum_2: votes that make a quorum
@@ -100,28 +105,30 @@ struct paxos_wire_options {
 	__u8	flags;
 };
 
-#define PAXOS_WIRE_HELLO_MANUAL	1	/* only an operator may give the sender its vote back */
+#define PAXOS_WIRE_HELLO_MANUAL	1	/* only an operator may let the sender vote again */
 #define PAXOS_WIRE_HELLO_JOURNAL 2	/* the sender has a journal */
-#define PAXOS_WIRE_HELLO_SILENCED 4	/* its journal is old or has failed, so it does not vote */
+#define PAXOS_WIRE_HELLO_SILENCED 4	/* the sender is silenced, or its disk hangs */
 
 /**
  * struct paxos_wire_hello - the progress of a member
- * @options: options of the sender, or those that init has set
+ * @options: options that the sender is configured with; after init, the group's options
  * @prefix: decided prefix: the sender knows the chosen values up to here
  * @trim: trim point of the sender
  * @hash: running hash at the decided prefix
  * @highest: highest ballot that the sender has seen
- * @follows: ballot of the leader that the sender follows, or leads by; 0 = none
- * @nonce: number of a question; the receiver answers at once and repeats it; 0 = no question
- * @echo: number of the question that this HELLO answers, 0 = none
+ * @follows: ballot of the sender's leader, which may be the sender itself; 0 = no leader
+ * @nonce: if not 0, this HELLO is a question: the receiver answers at once, with this number in
+ *	@echo
+ * @echo: @nonce of the question that this HELLO answers, 0 = none
  * @hears: members whose HELLOs the sender receives, bit node - 1 for each
  * @saved: the sender's journal has the chosen values up to here
- * @batch: last batch with records in the sender's journal, 0 = none
- * @seen: with @echo: highest @batch that the sender of the question has named, 0 = none
+ * @batch: number of the last batch with records in the sender's journal, 0 = none
+ * @seen: in an answer: highest @batch that the sender has seen from the receiver, 0 = none
  * @state: enum paxos_state
  * @flags: PAXOS_WIRE_HELLO_*
  * @key: id of the newest key that the sender accepts, 0 for "auth none"
- * @above: instances from @prefix to the highest one in which the sender has voted or knows a value
+ * @above: distance from @prefix to the highest instance in which the sender has voted or knows a
+ *	value
  */
 struct paxos_wire_hello {
 	struct paxos_wire_options options;
@@ -173,14 +180,15 @@ struct paxos_wire_seat {
 };
 
 /**
- * struct paxos_wire_change - the value of a PAXOS_KIND_MEMBERSHIP
- * @base: instance that decided the membership which this one replaces, 0 = the first one
- * @highest: highest ballot that the proposer had seen; every node hands out only higher ones
+ * struct paxos_wire_change - the value of a log entry of the kind PAXOS_KIND_MEMBERSHIP
+ * @base: instance at which the replaced membership was decided, 0 = first membership
+ * @highest: highest ballot that the proposer had seen; afterwards, nodes hand out only higher
+ *	ballots
  * @options: options of the new membership
  * @seats: number of &struct paxos_wire_seat that follow: the voters, then learners, each by rising
  *	node id
  * @moved: node whose address is new, 0 = none
- * @jumps: how often the group had been recovered, see &struct paxos_wire_init
+ * @jumps: number of recoveries of the group before this change, see &struct paxos_wire_init
  * @pad: zero
  *
  * The change takes effect @options.alpha instances after the instance that decides it. It has no
@@ -203,8 +211,8 @@ struct paxos_wire_change {
  * @options: options of the first membership
  * @voters: number of &struct paxos_wire_voter that follow, by rising node id
  * @flags: PAXOS_WIRE_INIT_LIVE
- * @jumps: how often the group was recovered; if not 0, the first identity of the group and as many
- *	&struct paxos_wire_jump follow the voters
+ * @jumps: number of recoveries; if not 0, the voters are followed by the group's first identity,
+ *	and then by one &struct paxos_wire_jump for each recovery
  * @pad: zero
  */
 struct paxos_wire_init {
@@ -215,11 +223,11 @@ struct paxos_wire_init {
 	__u8	pad[5];
 };
 
-#define PAXOS_WIRE_JUMPS	4	/* most jumps in an INIT */
+#define PAXOS_WIRE_JUMPS	4	/* maximum number of jumps in an INIT */
 
 /**
- * struct paxos_wire_jump - "group recover": programs see a jump in the numbers of the instances
- * @last: last instance that was decided before
+ * struct paxos_wire_jump - a gap that "group recover" has left in the instance numbers
+ * @last: last instance that was decided before the recovery
  * @next: number that programs see for the instance after @last
  */
 struct paxos_wire_jump {
@@ -231,9 +239,10 @@ struct paxos_wire_jump {
 #define PAXOS_WIRE_MORE		2	/* in a PROMISE: the next page follows at once */
 
 /**
- * struct paxos_wire_prepare - asks for a promise, one page at a time
+ * struct paxos_wire_prepare - asks for a promise; a long promise is sent in parts, called pages
  * @ballot: the ballot
- * @nonce: random number that the promise repeats, so that an older promise does not count
+ * @nonce: random number that the promise repeats, so that a promise for an earlier PREPARE is
+ *	ignored
  * @from: first instance of the promise
  * @page: first instance of the page that is asked for
  * @flags: PAXOS_WIRE_SINGLE
@@ -250,7 +259,7 @@ struct paxos_wire_prepare {
 
 #define PAXOS_WIRE_ENTRY_CHOSEN	1	/* the value is known to be chosen */
 #define PAXOS_WIRE_ENTRY_INLINE	2	/* the bytes follow, padded to a multiple of eight */
-#define PAXOS_WIRE_ENTRY_NEXT	4	/* short form, which continues the entry before it */
+#define PAXOS_WIRE_ENTRY_NEXT	4	/* the entry has the short form, see below */
 
 /**
  * struct paxos_wire_entry - an instance and a value
@@ -260,13 +269,13 @@ struct paxos_wire_prepare {
  * @flags: PAXOS_WIRE_ENTRY_*
  * @pad: zero
  * @instance: the instance
- * @ballot: ballot of the vote in a PROMISE, of the request in an ACCEPT, else 0
+ * @ballot: in a PROMISE: ballot of the vote; in an ACCEPT: ballot of the message; else 0
  * @client: client that made the value
  * @sequence: number that the client gave the value
  *
- * An entry with PAXOS_WIRE_ENTRY_NEXT ends before the field @instance. Its ballot and client are
- * those of the previous entry, and its instance and sequence are one higher. In a SUBMIT, @instance
- * is 0 in all entries.
+ * An entry with PAXOS_WIRE_ENTRY_NEXT has a short form, which omits @instance and all later fields.
+ * Its ballot and client are the same as in the previous entry. Its instance and sequence are each
+ * one higher than in the previous entry. In a SUBMIT, @instance is 0 in all entries.
  */
 struct paxos_wire_entry {
 	__be64	digest;
@@ -286,7 +295,7 @@ struct paxos_wire_entry {
  * @nonce: as in the PREPARE
  * @from: as in the PREPARE
  * @page: first instance of this page
- * @upto: last instance of this page; all ones in the last page
+ * @upto: last instance of this page; all bits are set in the last page
  * @trim: trim point of the sender
  * @entries: number of &struct paxos_wire_entry that follow
  * @flags: PAXOS_WIRE_SINGLE or PAXOS_WIRE_MORE
@@ -317,8 +326,8 @@ struct paxos_wire_decided {
 };
 
 #define PAXOS_WIRE_ACCEPT_MORE	1	/* another ACCEPT follows at once: answer them together */
-#define PAXOS_WIRE_ACCEPT_KEPT	2	/* the values come from memory, so check their digests */
-#define PAXOS_WIRE_ACCEPT_AGAIN	4	/* sent before, so no fragments follow */
+#define PAXOS_WIRE_ACCEPT_KEPT	2	/* the values waited in memory, so check their digests */
+#define PAXOS_WIRE_ACCEPT_AGAIN	4	/* a retransmission, so no FRAGMENTs follow */
 
 /**
  * struct paxos_wire_accept - asks for votes; entries with rising instances follow
@@ -328,8 +337,8 @@ struct paxos_wire_decided {
  * @flags: PAXOS_WIRE_ACCEPT_*
  * @pad: zero
  *
- * A FAST_ACCEPT has the same body. Its ballot is fast, @decided and @flags are zero, and all
- * entries carry their bytes.
+ * A FAST_ACCEPT has the same body. Its ballot is a fast ballot, @decided and @flags are zero, and
+ * all entries carry their bytes.
  */
 struct paxos_wire_accept {
 	__be64	ballot;
@@ -351,7 +360,10 @@ struct paxos_wire_vid {
 	__be64	digest;
 };
 
-/* The values are of one client, with successive sequences. Only digests follow the first id. */
+/*
+ * All values have the same client and consecutive sequences. So the message contains the complete
+ * id only for the first value, and just the digest for each further value.
+ */
 #define PAXOS_WIRE_ACCEPTED_RUN	1
 
 /**
@@ -406,7 +418,7 @@ struct paxos_wire_learn {
  * struct paxos_wire_values - decided values; entries follow
  * @prefix: decided prefix of the sender
  * @trim: trim point of the sender
- * @asked: low half of the first instance in the LEARN, 0 = this answers no LEARN
+ * @asked: low 32 bits of the first instance in the LEARN, 0 = not an answer to a LEARN
  * @entries: number of &struct paxos_wire_entry that follow
  * @flags: PAXOS_WIRE_VALUES_LAST
  * @pad: zero
@@ -424,7 +436,7 @@ struct paxos_wire_values {
 
 /**
  * struct paxos_wire_fetch - asks for fragments of a value
- * @instance: instance of the value, 0 = the value is submitted
+ * @instance: instance of the value, 0 = a submitted value that has no instance yet
  * @ballot: ballot that the answer repeats
  * @value: id of the value
  * @missing: fragments that are asked for, bit n for fragment n
@@ -439,9 +451,9 @@ struct paxos_wire_fetch {
 };
 
 /**
- * struct paxos_wire_fragment - a fragment of a value; its bytes follow, padded
- * @instance: instance of the value, 0 = the value is submitted
- * @ballot: ballot that the value is proposed at, or that of the FETCH
+ * struct paxos_wire_fragment - a fragment of a value; its bytes follow, padded to a multiple of 8
+ * @instance: instance of the value, 0 = a submitted value that has no instance yet
+ * @ballot: ballot at which the value is proposed; in an answer to a FETCH, the FETCH's ballot
  * @value: id of the value
  * @length: length of the whole value in bytes
  * @kind: enum paxos_kind
@@ -459,7 +471,7 @@ struct paxos_wire_fragment {
 };
 
 #define PAXOS_WIRE_HEARTBEAT_ANSWER	1	/* an answer of a voter to the leader */
-#define PAXOS_WIRE_HEARTBEAT_RESIGN	2	/* the leader stops leading by this ballot */
+#define PAXOS_WIRE_HEARTBEAT_RESIGN	2	/* the leader gives up this ballot */
 #define PAXOS_WIRE_HEARTBEAT_FULL	4	/* in an answer: the voter's log is nearly full */
 
 /**
@@ -470,7 +482,8 @@ struct paxos_wire_fragment {
  *	else 0
  * @prefix: decided prefix of the sender
  * @decided: decided instances that the leader announces; zero in an answer
- * @epoch_id: run id plus epoch of the LIVENESS messages that confirm this message, 0 = none do
+ * @epoch_id: sum of run_id and epoch in the sender's LIVENESS messages; 0 = no LIVENESS confirms
+ *	this message
  * @flags: PAXOS_WIRE_HEARTBEAT_*
  * @pad: zero
  */
@@ -485,7 +498,7 @@ struct paxos_wire_heartbeat {
 	__u8	pad[7];
 };
 
-#define PAXOS_WIRE_LIVENESS_ANSWER	1	/* the sender needs no answer */
+#define PAXOS_WIRE_LIVENESS_ANSWER	1	/* an answer, which is not answered again */
 
 /**
  * struct paxos_wire_liveness - confirms the HEARTBEATs that the sender sent in this epoch
@@ -496,16 +509,20 @@ struct paxos_wire_heartbeat {
  * @run_id: random number that the sender drew when it started, not 0
  * @epoch: number that rises when something in a HEARTBEAT of the sender is no longer true
  * @number: number of the message, rising, from 1
- * @echo_run_id: run id of the last message that the sender received from the receiver, 0 = none
- * @echo_number: number of that message
+ * @echo_run_id: @run_id of the last LIVENESS that came in the opposite direction, 0 = none
+ * @echo_number: @number of that LIVENESS
  * @pad: zero
  * @type: PAXOS_WIRE_LIVENESS
  * @flags: PAXOS_WIRE_LIVENESS_ANSWER
  * @length: length of the datagram in bytes
  * @tag: tag over all bytes before it
  *
- * A LIVENESS passes between two addresses. It confirms all HEARTBEATs from its source to its
- * destination whose @epoch_id is the sum of @run_id and @epoch, in groups with this key.
+ * A LIVENESS goes from one address to another. It tells the receiver that earlier HEARTBEATs are
+ * still true. This applies to each HEARTBEAT that meets all of these conditions:
+ *
+ * - It had the same source and destination as the LIVENESS.
+ * - Its group uses the same key.
+ * - Its epoch_id is the sum of @run_id and @epoch.
  */
 struct paxos_wire_liveness {
 	__u8	version;
@@ -527,7 +544,7 @@ struct paxos_wire_liveness {
 #define PAXOS_WIRE_BARRIER_ANSWER	1	/* an answer to the member that asked */
 
 /**
- * struct paxos_wire_barrier - asks the leader which instance a read has to wait for, or answers
+ * struct paxos_wire_barrier - a question or answer: which instance must a read wait for?
  * @ballot: ballot of the leader that is asked
  * @number: number that the member gave the question; the answer repeats it
  * @point: in an answer: instance that the read has to wait for; else 0
@@ -549,14 +566,16 @@ struct paxos_wire_barrier {
 /**
  * struct paxos_wire_submit - values for the leader; entries without an instance follow
  * @ballot: ballot of the leader
- * @number: number of the first entry; in an answer: number that the leader expects next
+ * @number: number that the sender gave the first entry; in an answer: number that the leader
+ *	expects next
  * @base: lowest number that the sender may still send; 0 in an answer
  * @entries: number of &struct paxos_wire_entry that follow, with consecutive numbers
  * @flags: PAXOS_WIRE_SUBMIT_*
  * @pad: zero
  *
- * A sender numbers its values in order. Its first number is random, and a new leader gets higher
- * numbers than the previous leader got.
+ * A node numbers the values that it sends to the leader, beginning with a random number. When the
+ * leader changes, the node continues with numbers above all those that it sent to the previous
+ * leader.
  */
 struct paxos_wire_submit {
 	__be64	ballot;
@@ -567,11 +586,11 @@ struct paxos_wire_submit {
 	__u8	pad[5];
 };
 
-#define PAXOS_WIRE_ANY_CLOSED	1	/* submit further values to the leader */
-#define PAXOS_WIRE_ANY_DRAIN	2	/* opens nothing; let the values in flight drain */
+#define PAXOS_WIRE_ANY_CLOSED	1	/* the span is closed: send further values in SUBMITs */
+#define PAXOS_WIRE_ANY_DRAIN	2	/* submit no more until values in flight are decided */
 
 /**
- * struct paxos_wire_any - lets the voters vote for the value of any member
+ * struct paxos_wire_any - opens a span for fast rounds, in which any member may ask for votes
  * @ballot: the fast ballot of the leader
  * @from: first instance
  * @upto: last instance

@@ -8,9 +8,10 @@ c-version-name: paxos-genl-version
 max-by-define: true
 kernel-policy: per-op
 doc: >-
-  Groups of hosts that agree on one sequence of values by Paxos. The kernel has
-  the acceptor and the learner; a process decides which node proposes. A request
-  names its group by name, by id, or by both; replies have both.
+  Groups of hosts that agree on one sequence of values by Paxos. The kernel runs the
+  acceptor and the learner. A program decides which node proposes. A request identifies
+  its group by name, by id, or by both. Replies contain both. Documentation/overview.rst
+  explains the terms.
 
 definitions:
   -
@@ -32,7 +33,7 @@ definitions:
     type: const
     name: nonces-len
     value: 32
-    doc: Length of the two nonces of a transfer together, in bytes.
+    doc: Total length in bytes of the two nonces for the transfer of a snapshot.
   -
     type: const
     name: path-max
@@ -61,10 +62,10 @@ definitions:
     entries:
       -
         name: volatile
-        doc: Memory. A node that restarts loses them.
+        doc: Memory. A node that restarts loses its promises and votes.
       -
         name: journal
-        doc: A file or a block device. They survive a power cut.
+        doc: A file or a block device. Promises and votes survive a power cut.
   -
     type: enum
     name: auth
@@ -74,8 +75,8 @@ definitions:
       -
         name: none
         doc: >-
-          No key. Tags only detect damage; any host that can send from a member's
-          address can forge datagrams.
+          No key. The tag of a datagram only detects damage, so any host that can send
+          from a member's address can forge datagrams.
       -
         name: key
         doc: A key that all members share. Hosts without the key cannot forge datagrams.
@@ -101,7 +102,9 @@ definitions:
         doc: The node does not know the identity of the group yet.
       -
         name: adopted
-        doc: The node knows the identity, but not yet that every voter has it.
+        doc: >-
+          The node knows the identity of the group, but has not yet learned that every
+          voter knows it, too.
       -
         name: voting
         doc: The node is a voter and votes.
@@ -110,13 +113,19 @@ definitions:
         doc: The node is configured as a learner.
       -
         name: non-voting
-        doc: The node is configured as a voter, but lacks its state, so it only learns.
+        doc: >-
+          The node is configured as a voter, but only learns, for example because it
+          lost its promises and votes.
       -
         name: reading
-        doc: The node reads its journal. The group takes no other request than get and del.
+        doc: >-
+          The node is reading its journal. Meanwhile the group only accepts group-get,
+          member-get, leader-get, counter-get and group-del.
       -
         name: starting
-        doc: The node has read its journal, and votes once a quorum has answered.
+        doc: >-
+          The node has read its journal. It begins to vote after a quorum of the voters
+          has answered its HELLO messages.
       -
         name: failed
         doc: The node cannot use its journal, so it does not vote.
@@ -131,7 +140,7 @@ definitions:
         doc: A value of an application.
       -
         name: no-op
-        doc: No value. Fills an instance that would otherwise stay open.
+        doc: No value. Fills an instance that would otherwise stay undecided.
       -
         name: close
         doc: End of the client's session.
@@ -142,16 +151,19 @@ definitions:
       -
         name: expire
         doc: >-
-          End of idle sessions. The bytes name each by its client and its last sequence.
-          The sequence of the entry is an instance before which they were last used.
+          End of idle sessions. The bytes of the entry list the client and the last
+          sequence of each session. The entry's own sequence attribute holds the
+          horizon, an instance before which all listed sessions were last used.
       -
         name: topic
         doc: >-
-          A value with a topic. The first byte is the length of the topic's name.
-          The name and the value follow.
+          A value with a topic. The bytes of the entry are one byte with the length of
+          the topic's name, then the name, then the value.
       -
         name: lock
-        doc: A request for a lock or an election. Only programs read its bytes.
+        doc: >-
+          A request for a lock or an election. The kernel does not interpret the bytes
+          of the entry.
   -
     type: enum
     name: trim-policy
@@ -161,13 +173,13 @@ definitions:
     entries:
       -
         name: manual
-        doc: Only when an operator requests it.
+        doc: Trim only when an operator requests it.
       -
         name: keep
-        doc: All but a number of the last instances.
+        doc: Trim all but the newest instances. The attribute keep says how many stay.
       -
         name: after-snapshot
-        doc: Up to the last snapshot of the application.
+        doc: Trim up to the last snapshot of the application.
   -
     type: enum
     name: refusal
@@ -188,25 +200,27 @@ definitions:
         doc: The member's log is full and must be trimmed.
       -
         name: non-voting
-        doc: The member lost its state, so it does not vote.
+        doc: The member does not vote, for example because it lost its promises and votes.
       -
         name: membership
-        doc: The member has another membership.
+        doc: The member uses a different membership than this node.
   -
     type: enum
     name: alarm
-    doc: Condition that an operator must know.
+    doc: Condition that an operator must know about.
     value-start: 1
     entries:
       -
         name: equivocation
-        doc: A ballot has two values for one instance.
+        doc: Two different values were proposed for one instance at the same ballot.
       -
         name: disagreement
-        doc: Two values are chosen for one instance.
+        doc: Two different values are chosen for one instance.
       -
         name: divergence
-        doc: A member has another hash for the same decided prefix.
+        doc: >-
+          A member and this node have different running hashes for the same decided
+          prefix.
       -
         name: log-filling
         doc: The log is three quarters full.
@@ -218,22 +232,26 @@ definitions:
         doc: A member sent a ballot that is too high to be valid.
       -
         name: stalled
-        doc: Values are pending, but the leader has decided none for seconds.
+        doc: Values are pending, but the leader has decided none for several seconds.
       -
         name: dead
-        doc: Too many voters lost their state, so the group cannot decide any more.
+        doc: >-
+          Too many voters lost their promises and votes, so the group cannot decide any
+          more.
       -
         name: twins
         doc: Two hosts use the same node id.
       -
         name: rivals
-        doc: The group was recovered at two nodes, so there are two groups.
+        doc: The group was recovered separately at two nodes, so there are now two groups.
       -
         name: journal-failed
         doc: The node cannot use its journal any more, so it does not vote.
       -
         name: journal-old
-        doc: A member has seen writes that the journal lacks, so the node does not vote.
+        doc: >-
+          A member knows of writes that this node's journal lacks. The journal is
+          therefore an old copy, and the node does not vote.
   -
     type: enum
     name: grant-end
@@ -244,28 +262,30 @@ definitions:
       -
         name: resigned
         doc: >-
-          The owner deleted the ballot or closed its socket, or an operator
-          requested it.
+          The program that owns the ballot deleted it or closed its socket, or an
+          operator sent leader-resign.
       -
         name: outbid
         doc: The node received a higher ballot.
       -
         name: not-renewed
-        doc: The owner did not renew the grant in time.
+        doc: The program that owns the ballot did not renew the grant in time.
       -
         name: alone
-        doc: A quorum of voters did not answer in time.
+        doc: Fewer voters than a quorum answered in time.
       -
         name: stalled
         doc: >-
-          No value was decided for seconds, though a quorum of the other voters has
-          log space.
+          Values were pending, but none was decided for several seconds, although a
+          quorum of the other voters had room in their logs.
       -
         name: membership
         doc: A new membership is in force, and the node needs a new ballot for it.
       -
         name: non-voting
-        doc: The node stopped voting, because its journal has failed or is old.
+        doc: >-
+          The node stopped voting, for example because its journal has failed or is an
+          old copy.
 
 attribute-sets:
   -
@@ -324,11 +344,11 @@ attribute-sets:
       -
         name: window
         type: u32
-        doc: Highest number of open instances above the decided prefix.
+        doc: Number of instances above the decided prefix that may be in progress.
       -
         name: window-bytes
         type: u32
-        doc: Highest number of bytes of values in open instances.
+        doc: Limit in bytes for the total length of the values that are in progress.
       -
         name: log-size
         type: u64
@@ -350,17 +370,21 @@ attribute-sets:
         type: binary
         checks:
           exact-len: 16
-        doc: Identity that group-init gave the group; absent before.
+        doc: Identity that group-init gave the group; absent until this node knows it.
       -
         name: incarnation
         type: binary
         checks:
           exact-len: 16
-        doc: Random id of this node's state; new after the state is lost.
+        doc: >-
+          Random id of this node's promises, votes and log. A node that loses them gets
+          a new incarnation.
       -
         name: membership
         type: u64
-        doc: Instance that decided the present membership, 0 for the first membership.
+        doc: >-
+          Instance at which the present membership was decided, 0 for the first
+          membership.
       -
         name: prefix
         type: u64
@@ -397,8 +421,9 @@ attribute-sets:
         name: force
         type: flag
         doc: >-
-          For group-trim, trim even if fewer voters than a quorum have the
-          instances. For group-set, stop accepting the old key at once.
+          For group-trim, trim even if no quorum of the voters is known to have the
+          instances. For group-set with a key, stop accepting the old key at once. For
+          group-set with an address, use the new address at once.
       -
         name: alarm
         type: u32
@@ -406,7 +431,9 @@ attribute-sets:
       -
         name: instance
         type: u64
-        doc: For alarm-ntf, the instance.
+        doc: >-
+          For alarm-ntf, the instance that the alarm is about. For group-recover, the
+          highest instance that this node or a member is known to have used.
       -
         name: voters
         type: u32
@@ -434,7 +461,7 @@ attribute-sets:
         type: string
         checks:
           max-len: path-max
-        doc: Path that the key was read from. The kernel only reports it.
+        doc: Path that the key was read from. The kernel only stores and reports the path.
       -
         name: key-missing
         type: u64
@@ -443,38 +470,40 @@ attribute-sets:
         name: preparing
         type: u32
         doc: >-
-          Time in ms since another node requested the next page of this node's
-          promise; absent if none did.
+          Time in ms since another node last requested a new page of this node's
+          promise; absent if there was no such request. A page is the part of a promise
+          that reports the votes for one range of instances.
       -
         name: next-membership
         type: u64
         doc: >-
-          Instance that decided a membership which is not in force yet; absent if
-          there is none.
+          If a new membership is decided but not yet in force, the instance at which it
+          was decided; absent otherwise.
       -
         name: manual-return
         type: flag
         doc: >-
-          If this node loses its state, the leader does not give it its vote back
-          by itself.
+          If this node loses its promises and votes, the leader does not automatically
+          let it vote again.
       -
         name: moving
         type: flag
         doc: >-
-          This node gets another address, and the members do not know it yet, see
-          group-set.
+          This node is moving to a new address, and some members may not know that
+          address yet. See group-set.
       -
         name: journal-fd
         type: u32
         doc: >-
-          File descriptor of the journal if store is journal, open with O_RDWR, O_DIRECT
-          and O_DSYNC. Needs CAP_SYS_ADMIN. Never in replies.
+          File descriptor of the journal, if the attribute store is journal. Open the
+          file with O_RDWR, O_DIRECT and O_DSYNC. The caller needs CAP_SYS_ADMIN. Never
+          in replies.
       -
         name: journal-file
         type: string
         checks:
           max-len: path-max
-        doc: Path of the journal. The kernel only reports it.
+        doc: Path of the journal. The kernel only stores and reports the path.
       -
         name: journal-size
         type: u64
@@ -482,7 +511,7 @@ attribute-sets:
       -
         name: saved
         type: u64
-        doc: The journal has the chosen values up to this instance.
+        doc: Instance up to which the journal contains the chosen values.
       -
         name: write-time
         type: u32
@@ -490,36 +519,48 @@ attribute-sets:
       -
         name: boot
         type: u32
-        doc: Number of starts with this journal.
+        doc: Number of times that this node has started with this journal.
       -
         name: trim-policy
         type: u32
         enum: trim-policy
-        doc: The kernel only reports it. A program follows it by group-trim.
+        doc: >-
+          The kernel only stores and reports the policy. A program carries it out by
+          sending group-trim.
       -
         name: keep
         type: u64
-        doc: Number of instances that stay if trim-policy is keep.
+        doc: Number of instances that stay in the log if trim-policy is keep.
       -
         name: needs-snapshot
         type: flag
-        doc: All members that answer have trimmed the instance after the prefix.
+        doc: >-
+          This node needs a snapshot to catch up. The reachable members that are ahead
+          have all trimmed the next instance that this node needs.
       -
         name: closed
         type: u64
-        doc: No entry above this instance, up to the prefix, has the kind close.
+        doc: >-
+          Between this instance (excluded) and the decided prefix, the log has no entry
+          of the kind close.
       -
         name: horizon
         type: u64
-        doc: No entry of the kind expire, up to the prefix, has a higher sequence.
+        doc: >-
+          Upper limit for the horizons of all expire entries up to the decided prefix.
+          An expire entry stores its horizon in its sequence attribute.
       -
         name: locked
         type: u64
-        doc: No entry above this instance, up to the prefix, has the kind lock.
+        doc: >-
+          Between this instance (excluded) and the decided prefix, the log has no entry
+          of the kind lock.
       -
         name: fast
         type: flag
-        doc: Leaders open fast rounds, in which members send values straight to the voters.
+        doc: >-
+          The group uses fast rounds, in which members send values straight to the
+          voters.
       -
         name: quorum-fast
         type: u32
@@ -592,33 +633,33 @@ attribute-sets:
         name: follows
         type: u64
         doc: >-
-          Ballot of the leader that the member follows, or its own if it leads;
-          0 for none, absent if there was no message from the member.
+          Ballot of the leader that the member follows, or the member's own ballot if it
+          leads. 0 if the member has no leader. Absent if there was no message from the
+          member.
       -
         name: answered
         type: u64
         doc: >-
-          Time in ms since the member last answered a question of this node. An
-          answer shows that datagrams pass in both directions. Absent if there was
-          none.
+          Time in ms since the member last answered a HELLO message of this node; absent
+          if it never did. An answer shows that datagrams pass in both directions.
       -
         name: stranger
         type: flag
         doc: >-
-          The member belongs to another group with the same id, perhaps to one that
-          was recovered from the same log.
+          The member belongs to a group with the same id but another identity. For
+          example, one of the two groups was made from the other by group-recover.
       -
         name: lag
         type: u64
         doc: >-
-          Number of instances that this node had decided and the member had not,
-          when its last HELLO arrived.
+          Number of instances by which the member's decided prefix was behind this
+          node's, when the member's last HELLO message arrived.
       -
         name: counts
         type: flag
         doc: >-
-          The votes of the member count, because the membership names its present
-          incarnation.
+          The member's votes count towards a quorum, because the membership lists the
+          member with its present incarnation.
       -
         name: twins
         type: flag
@@ -626,7 +667,9 @@ attribute-sets:
       -
         name: saved
         type: u64
-        doc: The member has a journal, with the chosen values up to this instance.
+        doc: >-
+          Instance up to which the member's journal contains the chosen values; absent
+          if the member has no journal.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -654,7 +697,7 @@ attribute-sets:
       -
         name: sequence
         type: u64
-        doc: The client's number of the value; begins at 1.
+        doc: Number that the client gave the value. Numbers begin at 1.
       -
         name: digest
         type: u64
@@ -678,13 +721,15 @@ attribute-sets:
       -
         name: trimmed
         type: u64
-        doc: In a dump, the last trimmed instance if the request includes it.
+        doc: >-
+          The last trimmed instance. Only present if a dump skips requested instances
+          because they are trimmed.
       -
         name: previous
         type: u64
         doc: >-
-          The instance before this one, if their numbers do not follow each other
-          because the group was recovered in between.
+          Number of the previous entry in the log. Only present if a recovery of the
+          group left a gap between that number and the number of this entry.
   -
     name: vote
     name-prefix: paxos-a-vote-
@@ -720,7 +765,7 @@ attribute-sets:
   -
     name: ballot
     name-prefix: paxos-a-ballot-
-    doc: A ballot that a socket holds, and the answers to it.
+    doc: A ballot that a netlink socket owns, and the voters' answers to that ballot.
     attributes:
       -
         name: group-id
@@ -736,11 +781,14 @@ attribute-sets:
       -
         name: above
         type: u64
-        doc: The new ballot is higher than this one.
+        doc: For ballot-get, the new ballot must be higher than this ballot.
       -
         name: instance
         type: u64
-        doc: First instance that the ballot prepares, or the instance of a value.
+        doc: >-
+          For ballot-prepare, the first instance to prepare. For ballot-grant, the first
+          instance for new values. Elsewhere, the instance of the value or of the
+          refusal.
       -
         name: single
         type: flag
@@ -765,14 +813,17 @@ attribute-sets:
       -
         name: from
         type: u64
-        doc: First instance of the page of a promise.
+        doc: >-
+          First instance of this page of a promise. A page is the part of a promise that
+          reports the votes for one range of instances.
       -
         name: upto
         type: u64
         doc: >-
-          Last instance of the page of a promise, all ones for no end. In
-          chosen-ntf for a granted ballot, all instances below the grant up to
-          this one are chosen, and the event names no value.
+          In promise-ntf, the last instance of the page, or 2^64 - 1 if the page covers
+          all later instances. In chosen-ntf for a granted ballot, the instance up to
+          which all values are chosen. That instance is always below the first instance
+          of the grant, and the event contains no value.
       -
         name: trim
         type: u64
@@ -790,7 +841,7 @@ attribute-sets:
       -
         name: quorum
         type: flag
-        doc: The complete promises make a quorum.
+        doc: The kernel has complete promises from a quorum of the voters.
       -
         name: refusal
         type: u32
@@ -798,7 +849,7 @@ attribute-sets:
       -
         name: highest
         type: u64
-        doc: Highest ballot, which caused the refusal or the end of the grant.
+        doc: The higher ballot that caused the refusal or the end of the grant.
       -
         name: client
         type: u64
@@ -852,7 +903,7 @@ attribute-sets:
         name: first
         type: u64
         doc: >-
-          First instance of the grant. This attribute and those up to quorum are
+          First instance of the grant. The attributes first, next, number and quorum are
           present only if this node leads.
       -
         name: next
@@ -870,12 +921,14 @@ attribute-sets:
         name: followed
         type: u32
         doc: >-
-          Id of the leader that another member follows while this node has none;
-          absent otherwise.
+          If this node has no leader but another member follows one, the id of that
+          leader; absent otherwise.
       -
         name: relay
         type: u32
-        doc: Id of the member that forwards values of this node to that leader.
+        doc: >-
+          If the attribute followed is present, the id of the member that forwards this
+          node's values to that leader.
   -
     name: barrier
     name-prefix: paxos-a-barrier-
@@ -892,14 +945,14 @@ attribute-sets:
       -
         name: cookie
         type: u64
-        doc: Number that the request chooses and the event repeats.
+        doc: Number that the caller chooses for its request. barrier-ntf repeats it.
       -
         name: instance
         type: u64
         doc: >-
-          The reader must read the log up to this instance, which this node has
-          decided. All values that any node reported as decided before the request
-          are at or below it.
+          The reader must read the log up to this instance. This node has decided the
+          log that far. If any node reported a value as decided before the request, that
+          value is at or below this instance.
   -
     name: submit
     name-prefix: paxos-a-submit-
@@ -921,8 +974,8 @@ attribute-sets:
         name: sequence
         type: u64
         doc: >-
-          The client's number of the first value, at least 1. The other values have
-          the next numbers.
+          Number that the client gives the first value, at least 1. The other values of
+          the request get the following numbers.
       -
         name: value
         type: binary
@@ -933,18 +986,18 @@ attribute-sets:
         type: nest
         nested-attributes: run
         multi-attr: true
-        doc: A run of values that are done.
+        doc: Completed values with consecutive sequences at consecutive instances.
       -
         name: kind
         type: u32
         enum: kind
         doc: >-
-          Kind of the values, value (the default), topic, lock, expire, or close,
-          which has no bytes.
+          Kind of all values in the request. One of value (the default), topic, lock,
+          expire and close. A request of the kind close has no value attribute.
   -
     name: run
     name-prefix: paxos-a-run-
-    doc: Values of consecutive sequences at consecutive instances.
+    doc: Values with consecutive sequences at consecutive instances.
     attributes:
       -
         name: sequence
@@ -954,8 +1007,8 @@ attribute-sets:
         name: instance
         type: u64
         doc: >-
-          Instance of the first value; 0 if the result is unknown, because this
-          node continued after a snapshot or the group was deleted here.
+          Instance of the first value. 0 means that the outcome is unknown, because this
+          node has installed a snapshot or the group was deleted at this node.
       -
         name: count
         type: u32
@@ -982,7 +1035,7 @@ attribute-sets:
   -
     name: counter
     name-prefix: paxos-a-counter-
-    doc: Counters of a group, or of the namespace if no group is named.
+    doc: Counters of a group, or of the network namespace if no group is named.
     attributes:
       -
         name: group-id
@@ -1011,7 +1064,9 @@ attribute-sets:
   -
     name: snapshot
     name-prefix: paxos-a-snapshot-
-    doc: The kernel's part of a snapshot, and of its transfer.
+    doc: >-
+      The base of a snapshot (the part that the kernel provides), and the key for the
+      transfer of a snapshot.
     attributes:
       -
         name: group-id
@@ -1034,17 +1089,21 @@ attribute-sets:
         type: binary
         checks:
           exact-len: nonces-len
-        doc: Random bytes, the first half from the receiver and the second from the source.
+        doc: >-
+          Random bytes. The first half comes from the node that receives the snapshot,
+          and the second half from the node that sends it.
       -
         name: key-id
         type: u32
-        doc: Names a key of the group; by default the one that this node sends with.
+        doc: >-
+          Id of the group key from which to derive the key for the transfer. The default
+          is the key that this node uses for sending.
       -
         name: key
         type: binary
         checks:
           exact-len: key-len
-        doc: Key for one transfer.
+        doc: Key for one transfer of a snapshot.
 
 operations:
   list:
@@ -1148,8 +1207,10 @@ operations:
       name: group-set
       doc: >-
         Change the log size, the trim policy, the timing, the key or the local address
-        of a running group. A new address must then reach the members by member-role,
-        with this node and its present role. With force it is used at once.
+        of a running group. After a change of the address, tell the members by sending
+        member-role with this node's id and its present role. The node sends from the
+        old address until the members know the new one, unless the request has the flag
+        force.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1180,8 +1241,9 @@ operations:
     -
       name: group-init
       doc: >-
-        Create the group on all voters. Every voter must be running. Returns at
-        once; group-ntf reports when the state changes.
+        Initialise the group on all voters, and compute its identity. Every voter must
+        be running. The request returns at once, and group-ntf reports when the state
+        changes.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1226,8 +1288,8 @@ operations:
     -
       name: member-get
       doc: >-
-        Get a member, or dump the members of one group or of all groups. This
-        node is not a member of its own groups.
+        Get a member, or dump the members of one group or of all groups. Members are the
+        other nodes of a group, so this node is not listed.
       attribute-set: member
       do:
         request:
@@ -1264,7 +1326,9 @@ operations:
         reply: *member-reply
     -
       name: member-new
-      doc: Add a member. After group-init it must be a learner, see member-role.
+      doc: >-
+        Add a member. After group-init, a member can only be added as a learner. Use
+        member-role to make it a voter.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1356,7 +1420,7 @@ operations:
         reply: *entry-reply
     -
       name: decided-ntf
-      doc: The decided prefix rose. Read the values by entry-get.
+      doc: The decided prefix rose. Read the values with entry-get.
       attribute-set: entry
       mcgrp: decided
       event:
@@ -1367,7 +1431,9 @@ operations:
           - upto
     -
       name: ballot-get
-      doc: Hand out a new ballot to this socket, which holds it until it closes.
+      doc: >-
+        Get a new ballot. This socket owns the ballot until it sends ballot-del or is
+        closed.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1404,10 +1470,10 @@ operations:
     -
       name: ballot-accept
       doc: >-
-        Ask the voters to accept a value for an instance. The ballot must have
-        complete promises from a quorum. Needs a value with client and sequence, or
-        the client, sequence and digest of a vote in a promise, or the kind no-op,
-        or the kind close with client and sequence.
+        Ask the voters to accept a value for an instance. A quorum must have sent
+        complete promises for the ballot. For a new value, set client, sequence and
+        value. For a value that a promise reported, set client, sequence and digest. For
+        a no-op, set only kind. For a close, set kind, client and sequence.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1424,7 +1490,7 @@ operations:
             - value
     -
       name: ballot-del
-      doc: Drop a ballot. The node sends no more messages by it.
+      doc: Drop a ballot. The node sends no more messages for this ballot.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1465,8 +1531,8 @@ operations:
     -
       name: chosen-ntf
       doc: >-
-        A value is chosen for the instance of a ballot. Only for the owner of the
-        ballot.
+        A value is chosen for the instance that a ballot works on. Only for the owner of
+        the ballot.
       attribute-set: ballot
       event:
         attributes:
@@ -1482,8 +1548,9 @@ operations:
     -
       name: counter-get
       doc: >-
-        Get the counters of a group, or dump those of all groups and of the
-        namespace. The message with the counters of the namespace names no group.
+        Get the counters of a group, or dump the counters of all groups and of the
+        network namespace. The message for the namespace has no group-id and no
+        group-name.
       attribute-set: counter
       do:
         request:
@@ -1500,9 +1567,10 @@ operations:
     -
       name: ballot-grant
       doc: >-
-        Let this node lead by a ballot. New values get the given instance and those
-        above it, and a quorum must have sent complete promises for all of them. The
-        grant ends when the ballot is dropped, or without ballot-renew.
+        Let this node lead with a prepared ballot. The kernel assigns new values to the
+        given instance and to those above it. A quorum must have sent complete promises
+        for all these instances. The grant ends when the ballot is dropped, or when
+        ballot-renew does not come in time.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1514,7 +1582,9 @@ operations:
             - instance
     -
       name: ballot-renew
-      doc: Renew the grant of a ballot. Needed at least once a second.
+      doc: >-
+        Renew the grant of a ballot. Send this request every second, because the grant
+        ends three seconds after the last renewal.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1525,7 +1595,9 @@ operations:
             - ballot
     -
       name: grant-ntf
-      doc: This node stopped leading by a ballot. Only for the owner of the ballot.
+      doc: >-
+        The grant of a ballot ended, so this node stopped leading. Only for the owner of
+        the ballot.
       attribute-set: ballot
       event:
         attributes:
@@ -1571,8 +1643,8 @@ operations:
     -
       name: leader-ask
       doc: >-
-        Ask every member which leader it follows. member-ntf reports each answer,
-        which shows that datagrams pass in both directions.
+        Ask every member which leader it follows. member-ntf reports each answer. An
+        answer also shows that datagrams pass in both directions.
       attribute-set: leader
       flags: [uns-admin-perm]
       do:
@@ -1582,7 +1654,7 @@ operations:
             - group-name
     -
       name: leader-ntf
-      doc: The group has another leader, or none.
+      doc: The group has a new leader, or no longer has a leader.
       attribute-set: leader
       mcgrp: events
       event:
@@ -1594,8 +1666,9 @@ operations:
     -
       name: barrier
       doc: >-
-        Wait until this node has decided all values that any node reported as
-        decided before this request. barrier-ntf reports the end. Needs a leader.
+        Begin a linearizable read. barrier-ntf arrives when this node's log has every
+        value that any node reported as decided before this request. The event does not
+        arrive while there is no leader.
       attribute-set: barrier
       flags: [uns-admin-perm]
       do:
@@ -1624,10 +1697,11 @@ operations:
     -
       name: submit
       doc: >-
-        Submit values to the leader, now or when there is one. Either all values
-        are taken or none. submitted-ntf reports to this socket when this node
-        knows that they are decided. Needs no ACK. After EAGAIN, wait until some
-        of the values in flight are done.
+        Submit values. The kernel sends them to the leader as soon as there is a leader.
+        It accepts either all values of the request or none. When this node learns that
+        values are decided, it sends submitted-ntf to this socket. The request needs no
+        netlink ACK. After EAGAIN, wait until some of the values in flight are complete,
+        and try again.
       attribute-set: submit
       flags: [uns-admin-perm]
       do:
@@ -1641,7 +1715,9 @@ operations:
             - kind
     -
       name: submitted-ntf
-      doc: Values of a client are done. Only for the socket that submitted them.
+      doc: >-
+        Values of a client are complete, which means decided or with an unknown outcome.
+        Only for the socket that submitted them.
       attribute-set: submit
       event:
         attributes:
@@ -1652,8 +1728,9 @@ operations:
     -
       name: channel
       doc: >-
-        Open a file descriptor that submits values to the group and reads their
-        completions with one system call. It stays open after this socket closes.
+        Open a file descriptor for the group. With it, one system call both submits
+        values and reads completions. The descriptor stays open after this socket
+        closes.
       attribute-set: channel
       flags: [uns-admin-perm]
       do:
@@ -1669,11 +1746,11 @@ operations:
     -
       name: member-role
       doc: >-
-        Change the role of a node in a running group, through the log. Without a
-        role the node leaves the group. submitted-ntf reports to this socket when
-        the change is decided. It has no effect if another change was decided
-        before it. Otherwise the group uses it some instances later, see
-        next-membership.
+        Change the role of a node in a running group, through an entry in the log. If
+        the request has no role, the node leaves the group. submitted-ntf reports to
+        this socket when the change is decided. The change takes effect some instances
+        later, see next-membership. It has no effect if a competing change was decided
+        first.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1686,9 +1763,11 @@ operations:
     -
       name: group-recover
       doc: >-
-        Make a new group out of the log of this node, because the state of a quorum
-        is lost. Fails with EAGAIN while members may still answer. The reply has the
-        last decided instance, and the highest one that any member named.
+        Make a new group out of this node's log, after too many voters have lost their
+        promises and votes. The first request only contacts the members, and requests
+        fail with EAGAIN until the members have had time to answer. In the reply, prefix
+        is this node's decided prefix, and instance is the highest instance that this
+        node or a member is known to have used.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1703,8 +1782,8 @@ operations:
     -
       name: base-get
       doc: >-
-        Get the base for a snapshot at an instance from the trim point to the decided
-        prefix.
+        Get the base for a snapshot at an instance. The instance must be between the
+        trim point and the decided prefix, both included.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:
@@ -1721,7 +1800,8 @@ operations:
     -
       name: base-check
       doc: >-
-        Fail with ESTALE unless a base is from the log of this group. Changes nothing.
+        Check that a base is from the log of this group, and fail with ESTALE if it is
+        not. The request changes nothing.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:
@@ -1734,10 +1814,12 @@ operations:
     -
       name: base-set
       doc: >-
-        Continue the log after a base. Store its snapshot first, because the node never
-        delivers the instances up to there. Fails with EEXIST if the node has decided
-        them. A node without an identity takes the one of the base, even if it then
-        refuses the later memberships in the base.
+        Install the base of a snapshot, so that the log continues after the base's
+        instance. Store the snapshot first, because the node will never deliver the
+        instances that the snapshot covers. Fails with EEXIST if the node has already
+        decided these instances. A node without an identity adopts the identity in the
+        base. It keeps that identity even if the request then fails because of a change
+        of the membership that the base contains.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:
@@ -1750,8 +1832,8 @@ operations:
     -
       name: transfer-key-get
       doc: >-
-        Derive the key for one transfer of a snapshot from a key of the group, its
-        identity and two nonces.
+        Derive the key for one transfer of a snapshot. The inputs are a key of the
+        group, the group's identity and two nonces.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:
@@ -1770,8 +1852,9 @@ operations:
     -
       name: group-fast
       doc: >-
-        Turn the fast rounds of a running group on, or without the flag off. This is
-        a change of the membership, and submitted-ntf reports it as for member-role.
+        Turn the fast rounds of a running group on if the request has the flag fast, and
+        off if it does not. This is a change of the membership. submitted-ntf reports to
+        this socket when the change is decided.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
