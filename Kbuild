@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Objects and flags of the module. Makefile has the targets for developers. This file also
-# works inside a kernel tree, where CONFIG_PAXOS selects the module.
+# Objects and flags of the module. This file also works inside a kernel tree, where
+# CONFIG_PAXOS selects the module. The targets for developers are in Makefile.
 #
-# Every .c file of kmod/ must be in one of the two lists, one a line and sorted.
-# scripts/tidy checks this.
+# The object of every .c file in kmod/ must be in one of the two lists below. Each list is
+# sorted and has one object on each line. scripts/tidy checks this.
 
 paxos-core := \
 	kmod/core/acceptor.o \
@@ -101,9 +101,9 @@ paxos-here = $(patsubst $(src)/%.c,%.o,$(wildcard $(addprefix $(src)/,$(1:.o=.c)
 paxos-objs-all := $(call paxos-here,$(paxos-core) $(paxos-kernel))
 
 # The KUnit suites call functions that paxos.ko does not export. So with PAXOS_KUNIT, the
-# module's objects and the suites are linked into one module, paxos_kunit.ko, in a
-# directory of its own (scripts/module --kunit). Only one of the two modules can be loaded
-# at a time.
+# module's objects and the suites are linked into one module, paxos_kunit.ko.
+# "scripts/module --kunit" builds it in a separate directory. paxos.ko and paxos_kunit.ko
+# cannot be loaded at the same time.
 ifdef PAXOS_KUNIT
   ifndef CONFIG_KUNIT
     $(error PAXOS_KUNIT needs a kernel with CONFIG_KUNIT)
@@ -119,8 +119,9 @@ endif
 ccflags-y += -I$(src)/kmod -I$(src)/uapi
 ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 
-# A header in kmod/compat comes before the kernel's header of the same name, and includes
-# that by #include_next. Only kmod/compat has checks for kernel versions.
+# Put kmod/compat first in the include path. A header there replaces the kernel's header of the
+# same name, and includes the kernel's header with #include_next. Code that depends on the kernel's
+# version belongs only in kmod/compat.
 LINUXINCLUDE := -I$(src)/kmod/compat $(LINUXINCLUDE)
 include $(dir $(lastword $(MAKEFILE_LIST)))kmod/compat/Kbuild
 

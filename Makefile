@@ -4,11 +4,11 @@
 
 .DEFAULT_GOAL := module
 .SUFFIXES:
-# The targets share build/, so run them one after the other. The scripts use -j
-# themselves.
+# The targets share build/, so run them one after the other. The scripts that they call run
+# parallel jobs themselves.
 .NOTPARALLEL:
 
-# Headers or build directory of one kernel. Empty: all supported kernels.
+# Headers or build directory of one kernel. If KDIR is empty, build for all supported kernels.
 KDIR :=
 DESTDIR :=
 
@@ -51,13 +51,14 @@ kunit:
 selftest:
 	@$(call ktap,tests/selftests/run $(T))
 
-#: make machines  reset COUNT=3 times one of three machines that carry a group; SEED selects which
+#: make machines  run a group on three virtual machines, and reset one of them COUNT=3 times;
+#:                SEED determines which one
 .PHONY: machines
 machines:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/attrition)
 
-#: make powercut  cut the power of some of five machines with journals COUNT=3 times, under load;
-#:                then stop machines that hold a lock
+#: make powercut  run a group with journals on five virtual machines under load, and cut the power
+#:                of some of them COUNT=3 times; then pause machines while they hold a lock
 .PHONY: powercut
 powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut)
@@ -94,7 +95,7 @@ sim:
 	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) scripts/sim
 
 #: make fuzz      fuzz the code with sanitizers, for SECONDS=60 in all; T=PREFIX selects some
-#:                fuzzers; SEED=1 determines the random inputs, SEED=0 makes others each time
+#:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
 .PHONY: fuzz
 fuzz:
 	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) scripts/fuzz $(T))
@@ -121,7 +122,8 @@ lin:
 explore:
 	@$(call ktap,scripts/explore $(SET))
 
-#: make stories   run the protocol's example runs, and compare their output; WRITE=1 saves it
+#: make stories   run the protocol's example runs, and compare their output with the saved output;
+#:                WRITE=1 saves the new output instead
 .PHONY: stories
 stories:
 	@$(call ktap,WRITE=$(WRITE) scripts/stories)
@@ -132,8 +134,8 @@ spin:
 	@$(call ktap,scripts/spin)
 
 #: make mutants   put bugs into copies of the core, and check that the tests find each of them;
-#:                T="PREFIX ..." selects some, T=FILE.patch tests another one, CONTROL=no skips
-#:                the tests of the unchanged tree
+#:                T="PREFIX ..." selects some bugs, T=FILE.patch tests the bug in that file,
+#:                CONTROL=no skips the tests of the unchanged tree
 .PHONY: mutants
 mutants:
 	@$(call ktap,tests/mutants/run $(T))

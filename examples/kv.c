@@ -18,7 +18,11 @@
 
 #include <paxosnl.h>
 
-/* A sorted tree of strings "KEY VALUE". The fixed order in snapshots helps transfers. */
+/*
+ * A sorted tree of strings "KEY VALUE". Because it is sorted, all nodes write the pairs to their
+ * snapshots in the same order. So an interrupted transfer of a snapshot can continue from another
+ * node.
+ */
 static void *store;
 static bool must_save;
 
@@ -65,7 +69,10 @@ static void hash_pair(const void *node, VISIT visit, void *data)
 	} while (*at++);
 }
 
-/* An invalid command has no effect. It must not be an error, because all nodes would stop. */
+/*
+ * Ignore invalid commands. Every node applies the same commands, so an error here would stop the
+ * program on all nodes.
+ */
 static int apply(const struct paxosnl_entry *entry, void *data)
 {
 	static char command[PAXOS_VALUE_MAX + 1];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * subscribe GROUP TOPIC: print each value of a topic once, until standard input ends. This shows a
- * handle in an event loop.
+ * subscribe GROUP TOPIC: print each value of a topic once, until standard input ends. The example
+ * shows how to use the library in a program that has its own event loop.
  *
  * Build: cc subscribe.c -o subscribe $(pkg-config --cflags --libs libpaxosnl)
  */

@@ -25,7 +25,10 @@ int main(int argc, char **argv)
 		status = paxosnl_lock_open(log, argv[2], 10000, &lock);
 		if (!status)
 			status = paxosnl_lock_wait(lock, -1);
-		/* Longer work must call paxosnl_log_run() before paxosnl_lock_left() is used up. */
+		/*
+		 * The lock is held for the time that paxosnl_lock_left() returns. If the work takes
+		 * longer, call paxosnl_log_run() within that time to renew the lock.
+		 */
 		if (!status) {
 			printf("%" PRIu64 "\n", paxosnl_lock_token(lock));
 			fflush(stdout);

@@ -31,19 +31,20 @@ struct paxos_addr {
 	};
 };
 
-/* "[" address "]:" port */
+/* Size of a buffer for the text "[ADDRESS]:PORT". */
 #define PAXOS_ADDR_TEXT		56
 
 /**
  * struct paxos_peer_link - address of a member and the routes to it
- * @addr: address of the member; never changes: a new address gets a new link
+ * @addr: address of the member; it never changes, because a member that moves gets a new link
  * @before: address that the member may still send from while it moves to @addr; family 0 = none
  * @cache: route to the member, one for each CPU
- * @remote: the node at @addr, shared by all groups with the same socket and key; NULL once the
- *	group is dead, or if the member gets no LIVENESS messages
- * @twin: first bytes of the incarnation in the last HELLO with this node id from another address
+ * @remote: the receiver of LIVENESS messages at @addr, shared by all groups that use the same
+ *	socket and key; NULL if the group is dead, or if the member gets no LIVENESS messages
+ * @twin: if a HELLO came with the member's node id but from another address, the first bytes of the
+ *	incarnation in the last such HELLO
  * @twin_at: time of that HELLO in ms, 0 = none
- * @foreign: the last datagram from @addr had a tag that matches no key of the group
+ * @foreign: the authentication tag of the last datagram from @addr matched no key of the group
  * @rcu: frees the link
  */
 struct paxos_peer_link {

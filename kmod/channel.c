@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Channels: a process submits values to one group through a file descriptor. One system call
- * submits values and reads completions.
+ * Channels: a process submits values to one group through a file descriptor. One system call both
+ * submits values and reads completions, which are the results of earlier submissions.
  *
- * No completion is lost for lack of memory, because the memory of a finished submission holds
- * its completion.
+ * No completion is lost for lack of memory, because a completion reuses the memory of the
+ * submission that has finished.
  */
 
 #include <linux/anon_inodes.h>
@@ -27,10 +27,13 @@
 #include "slab.h"
 #include "submit.h"
 
-/* Limit for a channel's values in flight and unread completions. Each may take memory. */
+/*
+ * Limit for the sum of a channel's values in flight and its unread completions, because each of
+ * them may occupy memory.
+ */
 #define PENDING_MAX	(2 * PAXOS_WINDOW_MAX)
 
-/* Limit for the values of one step, which runs under the group's lock. */
+/* Most values that one step submits. The limit keeps the group's lock from being held for long. */
 #define VALUES_AT_ONCE	256
 
 /* Most runs in one copy to userspace. A run is a series of results with consecutive sequences. */
@@ -49,9 +52,9 @@ static struct paxos_group *get_group(struct paxos_channel *ch)
 }
 
 /*
- * Returns how many of @n values to submit next. Returns 1 if the window is full, so that the group
- * refuses that value with the right error. The caller holds the channel's lock, so the group stays
- * valid.
+ * Returns how many of @n values to submit next. If the window is full, returns 1 and not 0, so that
+ * the group refuses that value and supplies the right error. The caller holds the channel's lock,
+ * which keeps @group valid.
  */
 static u32 submit_room(const struct paxos_group *group, u32 n)
 {
@@ -334,8 +337,8 @@ static __poll_t channel_poll(struct file *file, poll_table *table)
 }
 
 /*
- * Drops the submissions of the channel that are in flight, as for a netlink socket that closes.
- * The values may still be decided.
+ * Drops the channel's submissions that are in flight. The same happens to the submissions of a
+ * netlink socket when it is closed. The values may still be decided.
  */
 static void leave_group(struct paxos_channel *ch)
 {
@@ -405,8 +408,8 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group)
 	init_waitqueue_head(&ch->wait);
 	ch->group = group;
 	/*
-	 * Cyclic, so that the number of a closed channel is not used again soon. A step may still
-	 * have completions for the closed channel.
+	 * A step may still have completions for a channel that was just closed. Allocate the
+	 * numbers cyclically, so that a new channel does not get that number and those completions.
 	 */
 	if (xa_alloc_cyclic(&group->channels, &ch->number, ch, xa_limit_32b,
 			    &group->next_channel, GFP_KERNEL_ACCOUNT) >= 0)
@@ -433,7 +436,10 @@ struct file *paxos_channel_open(struct paxos_group *group, struct netlink_ext_ac
 	if (!ch)
 		return ERR_PTR(-ENOMEM);
 	file = anon_inode_getfile("[paxos]", &operations, ch, O_RDWR);
-	/* The channel is in the group's list now, so a group that dies later detaches it. */
+	/*
+	 * The channel is already in group->channels. So if the group dies after this check, it
+	 * finds the channel and detaches it.
+	 */
 	if (!IS_ERR(file) && !is_dead(group))
 		return file;
 	xa_erase(&group->channels, ch->number);

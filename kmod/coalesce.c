@@ -30,8 +30,8 @@ static void send_bundle(struct paxos_bundle *bundle)
 }
 
 /*
- * Returns the bundle for this socket and link, or an empty one. If all are in use, sends one to
- * empty it.
+ * Returns the bundle for this socket and link, or else an empty bundle. If all bundles are in use
+ * for other destinations, sends one of them and reuses it.
  */
 static struct paxos_bundle *find_bundle(struct paxos_coalesce *c, struct paxos_socket *socket,
 					struct paxos_peer_link *link)

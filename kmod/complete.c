@@ -27,7 +27,11 @@ static bool run_continues(const struct paxos_channel_run *run, const struct paxo
 	       s->instance == (run->instance ? run->instance + run->count : 0);
 }
 
-/* Returns true if the channel keeps the memory of @s for a new run. */
+/*
+ * Adds the result of @s to the channel's last run, or begins a new run. A run is a series of
+ * results with consecutive sequences. Returns true if a new run reuses the memory of @s, so the
+ * caller must not free @s.
+ */
 static bool channel_add(struct paxos_channel *ch, struct paxos_submission *s)
 {
 	struct paxos_value *value = s->value;
@@ -56,9 +60,9 @@ static bool channel_add(struct paxos_channel *ch, struct paxos_submission *s)
 }
 
 /*
- * Adds the completions of one channel, beginning with @s, and wakes its readers. Appends the
- * submissions that the caller must free to the list that ends at **@end. Returns the first
- * submission of another owner.
+ * Adds @s and the following submissions of the same owner to @ch as completions, and wakes the
+ * readers of @ch. Submissions that the caller must free are appended to the list that ends at
+ * **@end. Returns the first submission of another owner.
  */
 static struct paxos_submission *complete_channel(struct paxos_channel *ch,
 						 struct paxos_submission *s,
@@ -83,8 +87,9 @@ static struct paxos_submission *complete_channel(struct paxos_channel *ch,
 }
 
 /*
- * Reports completions to channels. Wakes the readers of a channel once for consecutive
- * completions. Returns the other submissions: those of netlink sockets, and those without an owner.
+ * Reports completions to channels. Consecutive completions of one channel cause only one wake-up.
+ * Returns the submissions that belong to no channel: those of netlink sockets, and those without an
+ * owner.
  */
 static struct paxos_submission *complete_channels(struct paxos_group *group,
 						  struct paxos_submission *first)
@@ -111,9 +116,9 @@ static struct paxos_submission *complete_channels(struct paxos_group *group,
 	return rest;
 }
 
-/* Reports that are built at the same time, each for one socket and client. */
+/* Most reports that are built at the same time. Each report is for one socket and one client. */
 #define REPORTS		4
-/* A new report reserves RUN_SIZE bytes each for up to RUNS_MAX runs. More runs may fit. */
+/* A new report reserves room for up to RUNS_MAX runs of RUN_SIZE bytes. More runs may fit. */
 #define RUNS_MAX	32
 #define RUN_SIZE	64
 
@@ -240,8 +245,9 @@ static struct report *report_find(struct report *report, const struct paxos_subm
 }
 
 /*
- * Reports completions to netlink sockets, in few messages, because each one wakes a process. If a
- * socket has no room, the event is lost, and the client has to find its values in the log.
+ * Reports completions to netlink sockets. Uses few messages, because each message wakes a process.
+ * If a socket has no room for a message, the message is lost, and the client has to find its values
+ * in the log.
  */
 static void complete_sockets(struct paxos_group *group, const struct paxos_submission *first)
 {
@@ -283,7 +289,10 @@ void paxos_complete(struct paxos_group *group, struct paxos_submission *first)
 {
 	struct paxos_submission *rest, *s;
 
-	/* Programs see numbers instead of instances, see paxos_descent_number(). */
+	/*
+	 * After a recovery, the numbers that programs see for instances differ from the kernel's
+	 * own. See paxos_descent_number().
+	 */
 	for (s = group->core.descent.jumps ? first : NULL; s; s = s->next)
 		s->instance = paxos_group_number(group, s->instance);
 	rest = complete_channels(group, first);

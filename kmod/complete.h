@@ -12,7 +12,10 @@
 struct paxos_group;
 struct paxos_submission;
 
-/* Marks the owner of a submission as a channel. A netlink port has only 32 bits. */
+/*
+ * This bit is set in the owner of a submission if the owner is a channel. A netlink port has only
+ * 32 bits, so it never has this bit.
+ */
 #define PAXOS_CHANNEL_OWNER		BIT_ULL(63)
 
 /**
@@ -34,10 +37,10 @@ struct paxos_completion {
  * @closed: the descriptor is closed, so completions are dropped
  * @first: oldest run that was not read, NULL = none
  * @last: newest run; valid if @first is set
- * @done: values in all unread runs
- * @pending: values in flight or not read
+ * @done: number of values in all unread runs
+ * @pending: number of values that are in flight or have an unread result
  * @wait: processes that wait for completions
- * @rcu: frees the channel; steps look it up without a lock
+ * @rcu: frees the channel after a grace period, because steps look it up without a lock
  */
 struct paxos_channel {
 	spinlock_t lock;	/* guards the fields below, but not number */

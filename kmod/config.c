@@ -25,7 +25,7 @@
 #include "store.h"
 #include "timer.h"
 
-/* Refuses @value. The reason is @text, which says what is expected, followed by the value. */
+/* Refuses @value. @text says what is expected. The error text is @text followed by @value. */
 static int refuse_number(struct netlink_ext_ack *extack, const char *text, u32 value)
 {
 	paxos_extack_format(extack, text, "%s, not %u", text, value);
@@ -47,9 +47,12 @@ static int check_name(const char *name, struct netlink_ext_ack *extack)
 }
 
 /*
- * Get the size of a log with room for the slots of @windows windows, a small chunk for each slot,
- * and the bytes of one window. The log also needs room for one more value, because the lowest open
- * instance takes a value even if the window has no bytes left.
+ * Get the log size that has room for all of these:
+ *
+ * - the slots of @windows windows, with a small chunk of the pool for each slot
+ * - @window_bytes bytes of values
+ * - one more value of the largest size, because the lowest undecided instance accepts a value even
+ *   if @window_bytes is used up
  */
 static u64 log_size_of(u32 window, u32 window_bytes, u32 windows)
 {
@@ -107,7 +110,7 @@ static int check_timing(const struct paxos_timing *t, struct netlink_ext_ack *ex
 				    t->timeout_min, t->timeout_max);
 		return -EINVAL;
 	}
-	/* Otherwise a single lost heartbeat could make a follower drop its leader. */
+	/* With a longer interval, one lost heartbeat could make a follower drop its leader. */
 	if (t->heartbeat > t->timeout_min / 2) {
 		paxos_extack_format(extack, "heartbeat is above half of timeout-min",
 				    "heartbeat %u ms is above half of timeout-min %u ms",
@@ -249,7 +252,10 @@ static int publish_group(struct paxos_group *group, struct netlink_ext_ack *exta
 	err = paxos_group_insert(group, extack);
 	if (!err)
 		return 0;
-	/* If only the id was refused, a request may already have found the group by its name. */
+	/*
+	 * The group is inserted by name first, and then by id. If the second insertion failed, a
+	 * request may have found the group by its name in between.
+	 */
 	spin_lock_bh(&group->lock);
 	group->dead = true;
 	spin_unlock_bh(&group->lock);
@@ -280,8 +286,9 @@ static void fill_timing(struct paxos_timing *t, u32 heartbeat, u32 timeout_min, 
 }
 
 /*
- * Each change of the voters uses a whole window of instances. A voter that lost its memory needs
- * such a change, too. By default the log has room for CHANGES such windows.
+ * Each change of the voters uses a whole window of instances. Such a change is also needed to give
+ * a voter its vote back after it has lost its memory. By default the log has room for the slots of
+ * this many changes.
  */
 #define CHANGES	8
 
@@ -374,8 +381,8 @@ static int set_log_size(struct paxos_group *group, u64 log_size, struct netlink_
 }
 
 /*
- * Members that do not have the new key yet can still use the old one, unless the change is forced.
- * See core/rekey.c.
+ * Installs a new key. Members that do not have the new key yet can still use the old one, unless
+ * the change is forced. See core/rekey.c.
  */
 static int step_key(struct paxos_group *group, struct paxos_event *event,
 		    const struct paxos_key *key)
@@ -383,16 +390,19 @@ static int step_key(struct paxos_group *group, struct paxos_event *event,
 	const struct paxos_keyring *ring = &group->core.keys;
 	int err;
 
-	/* "group sync" sets the same key again, even while the members are still changing to it. */
+	/*
+	 * "group sync" may set the newest key again while the members are still changing to that
+	 * key. This must succeed and change nothing.
+	 */
 	if (!event->key.force && key->mark == ring->key[ring->newest].mark)
 		return 0;
 	err = paxos_group_step(group, event);
 	if (err)
 		return err;
 	/*
-	 * A group has room for two keys. The first step has disabled the one that the group does
-	 * not send with, and the next step overwrites it. Datagrams are checked without the lock,
-	 * so wait until no receiver reads the disabled key.
+	 * A group has room for two keys, and sends with one of them. The step above has disabled
+	 * the other key, and the step below overwrites it. Datagrams are checked without the lock,
+	 * so wait until no CPU still reads the disabled key.
 	 */
 	synchronize_net();
 	event->key.key = key;
@@ -433,9 +443,9 @@ static int set_key(struct paxos_group *group, const struct paxos_group_change *c
 }
 
 /*
- * Makes all changes or none, but see paxos_group_set() for an exception. The timing comes last,
- * because it cannot fail after its check. The log size changes before the key, and gets its old
- * value back if the key is refused.
+ * Makes all changes or none; paxos_group_set() describes the one exception. The log size is changed
+ * first, and is set back if the new key is refused. The timing is changed last, because that cannot
+ * fail once check_timing() has passed.
  */
 static int change_group(struct paxos_group *group, const struct paxos_group_change *change,
 			struct netlink_ext_ack *extack)
@@ -481,8 +491,9 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
  * @extack: set to the reason on failure
  *
  * Context: process; the caller has a reference to @group.
- * Return: 0 or a negative errno. After an error nothing has changed, with one exception: a higher
- * log size stays if the log no longer fits the old one.
+ * Return: 0 or a negative errno. After an error nothing has changed, with one exception. If the log
+ * size was raised and then the key was refused, the log may meanwhile have outgrown the old size.
+ * In that case the new size stays.
  */
 int paxos_group_set(struct paxos_group *group, const struct paxos_group_change *change,
 		    struct netlink_ext_ack *extack)
@@ -492,7 +503,7 @@ int paxos_group_set(struct paxos_group *group, const struct paxos_group_change *
 	mutex_lock(&group->home->mutex);
 	err = change_group(group, change, extack);
 	mutex_unlock(&group->home->mutex);
-	/* Also after a failed shrink, because that may have taken chunks from the pool. */
+	/* Refill even after an error, because a failed shrink may have taken chunks of the pool. */
 	paxos_memory_refill(group, __GFP_RETRY_MAYFAIL);
 	return err;
 }
@@ -506,8 +517,8 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	spin_lock_bh(&group->lock);
 	group->dead = true;
 	/*
-	 * The LIVENESS messages of this node confirm that it leads the group or follows the group's
-	 * leader. That is no longer true, so the messages need a new epoch.
+	 * In the present liveness epoch, the LIVENESS messages of this host confirm that this node
+	 * leads the group or follows its leader. A dead group does neither, so end the epoch.
 	 */
 	if (group->core.grant.ballot || group->core.epoch_ballot)
 		paxos_remote_end_epoch(home);
@@ -516,7 +527,7 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	spin_unlock_bh(&group->lock);
 	paxos_timer_end(group);
 	paxos_peer_detach(group);
-	/* Steps that are running still send through the socket. */
+	/* Running steps still send through the socket, so only remove_dead() releases it. */
 	group->last = paxos_socket_put(group->socket);
 	list_add(&group->ending, ending);
 }

@@ -12,7 +12,7 @@
 struct netlink_ext_ack;
 struct paxos_net;
 
-/* Defaults of group-new. */
+/* Defaults for the parameters of a new group. */
 #define PAXOS_WINDOW_DEFAULT		1024
 #define PAXOS_WINDOW_BYTES_DEFAULT	SZ_8M
 #define PAXOS_LOG_SIZE_DEFAULT		((u64)SZ_16M)
@@ -54,8 +54,8 @@ struct paxos_timing {
  * @fast: leaders open fast rounds
  * @timing: heartbeats and election timeouts
  * @trimming: when the log is to be trimmed; policy 0 = manually
- * @manual_return: if the node loses its state, it does not get its vote back by itself
- * @key: PAXOS_KEY_LEN bytes, NULL = "auth none"
+ * @manual_return: if the node loses its state, it does not get its vote back automatically
+ * @key: the key, PAXOS_KEY_LEN bytes; NULL = datagrams are not authenticated ("auth none")
  * @key_file: path that the key was read from, NULL = unknown
  * @journal: the group has a journal
  * @journal_fd: file descriptor of the journal in the calling process

@@ -15,7 +15,10 @@
 
 static struct workqueue_struct *workqueue;
 
-/* Uses the credentials of the program that opened the file, because a worker has all privileges. */
+/*
+ * Read or write with the credentials of the program that opened the file. This runs in a kernel
+ * worker, and the worker's own credentials would grant all privileges.
+ */
 static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 block, u32 n)
 {
 	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
@@ -152,8 +155,8 @@ void paxos_disk_close(struct paxos_file *f)
 /**
  * paxos_disk_queue - run work that may wait for a disk
  * @work: the work; if it is queued already, @at replaces its time
- * @now: time in ms
- * @at: time of the work in ms
+ * @now: current time in ms
+ * @at: time in ms at which the work is to run
  *
  * Context: any.
  */
@@ -166,8 +169,10 @@ void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
  * paxos_disk_init - create the workqueue of the journals
  *
  * The memory pools use another workqueue, so that a hung disk does not block their refills.
- * Hibernation freezes the journals' workqueue, because otherwise the hibernation image would lack
- * votes that are written after it is taken.
+ *
+ * The workqueue of the journals is frozen during hibernation. If it kept running, it could write
+ * votes to a journal after the hibernation image was taken, and the resumed node would not know
+ * these votes.
  *
  * Return: 0 or -ENOMEM.
  */

@@ -13,11 +13,11 @@ struct netlink_ext_ack;
 
 /**
  * struct paxos_file - an open journal
- * @disk: reads, writes and flushes it
+ * @disk: the operations that read, write and flush the journal
  * @file: the file
  * @cancel: points to &paxos_group.dead; reads fail once that is true, so that a deleted group does
  *	not go on reading a long journal for minutes
- * @buf: memory of PAXOS_BATCH_BYTES for reads and writes
+ * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
  * @pages: the pages of @buf
  */
 struct paxos_file {

@@ -120,7 +120,7 @@ static void pool_free(struct paxos_pool *pool)
  * paxos_group_clear_core - give the whole log of a core back to its pool
  * @core: the core, which no other task uses
  *
- * Context: process. A full log has many allocations, so other tasks run meanwhile.
+ * Context: process. Reschedules, because freeing a full log takes long.
  */
 void paxos_group_clear_core(struct paxos_core *core)
 {
@@ -158,13 +158,13 @@ void paxos_group_put(struct paxos_group *group)
 }
 
 /**
- * paxos_group_identity - read the first identity of a group, the key for value digests
+ * paxos_group_identity - read the original identity of a group, the key for value digests
  * @group: the group
  * @identity: buffer of PAXOS_ID_BYTES
  *
  * Context: any, without the group's lock.
- * Return: false if the group has no identity yet. The first identity never changes, not even
- * in a recovery.
+ * Return: false if the group has no identity yet. The original identity never changes, not even in
+ * a recovery.
  */
 bool paxos_group_identity(struct paxos_group *group, u8 *identity)
 {
@@ -233,8 +233,8 @@ int paxos_group_insert(struct paxos_group *group, struct netlink_ext_ack *extack
  * paxos_group_remove - remove a group from the tables of its namespace
  * @group: the group
  *
- * Readers may still use the group until a grace period has passed, and holders of a reference
- * for longer.
+ * RCU readers may still use the group until a grace period has passed. Holders of a reference may
+ * use it until they drop the reference.
  *
  * Context: process, under the namespace's mutex.
  */
@@ -248,7 +248,7 @@ void paxos_group_remove(struct paxos_group *group)
 }
 
 /**
- * paxos_group_open - create the tables of groups of a namespace
+ * paxos_group_open - create the tables in which a namespace keeps its groups
  * @home: the namespace's state
  *
  * Return: 0 or a negative errno.

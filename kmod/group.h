@@ -21,9 +21,9 @@ struct paxos_socket;
 struct paxos_stats;
 
 /**
- * struct paxos_trimming - when the log is to be trimmed; a program does it
+ * struct paxos_trimming - when the helper program is to trim the log
  * @policy: enum paxos_trim_policy
- * @keep: for PAXOS_TRIM_KEEP, the number of instances that stay
+ * @keep: for PAXOS_TRIM_KEEP, the number of instances that a trim leaves in the log
  */
 struct paxos_trimming {
 	u32 policy;
@@ -38,39 +38,41 @@ struct paxos_trimming {
  * @home: the namespace's state; valid until the group is dead
  * @by_name: entry in &paxos_net.names
  * @refs: references; the namespace holds one until the group is deleted
- * @lock: guards the fields from @core to @sequence; taken with bottom halves off; datagrams and
- *	events are sent after it is released
+ * @lock: guards the fields from @core to @sequence; taken with bottom halves off, and released
+ *	before datagrams and events are sent
  * @core: the protocol's state
  * @pool: memory for the log
  * @log_size: limit of @pool in bytes, as the operator has set it; the pool has a higher limit
  *	while the journal is read
- * @dead: the group takes no more steps, and nothing arms its timer
+ * @dead: the group is being deleted; it runs no more steps, and nothing arms its timer
  * @armed: time of the next tick in ms, 0 = none
- * @offline: why the group has no state from its journal, a constant text; NULL = the group has its
- *	state, or is volatile. An offline group has no members and takes no steps.
- * @write_at: time in ms when @write runs, U64_MAX = it is not queued; 0 = it is due or running, or
- *	no journal is open
- * @journal_size: length of the journal in bytes, 0 = none was read
+ * @offline: a group is offline while it has not loaded its state from its journal. An offline group
+ *	has no members and runs no steps. This field is a constant text with the reason; NULL = the
+ *	group has loaded its state, or is volatile.
+ * @write_at: time in ms for which the work @write is queued; U64_MAX = it is not queued; 0 = it is
+ *	due or running, or no journal is open
+ * @journal_size: length of the journal in bytes, 0 = no journal has been read
  * @trimming: when the log is to be trimmed
- * @sequence: sequence number of the last datagram
- * @socket: socket that is bound to @local; valid in an RCU read side or under the namespace's
- *	mutex, until a grace period after the group is dead
- * @other_socket: second socket, which receives at the other address while this node moves; NULL =
- *	the node does not move; valid like @socket
+ * @sequence: sequence number of the last datagram that this node sent
+ * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
+ *	mutex. It stays valid for one grace period after the group becomes dead.
+ * @other_socket: while this node moves to a new address, it receives at both the old and the new
+ *	address. This is the socket for the address that is not @local; NULL = the node is not
+ *	moving. The rules for @socket apply here, too.
  * @last: the group was the last user of @socket and must release it
  * @peer: links to the members, by node id - 1; read under RCU, written under the namespace's
  *	mutex
  * @due: entry in &paxos_timer.due, while @armed is set
- * @refill: work that gives @pool memory
- * @peers_changed: work that gives @peer the members and addresses that the log names
+ * @refill: work that allocates memory for @pool
+ * @peers_changed: work that updates @peer after the log has changed members or their addresses
  * @write: work that reads and writes @journal, see store.c
- * @journal: the open journal, NULL = none; steps may use it only while @write_at is not 0,
- *	because otherwise it belongs to @write
+ * @journal: the open journal, NULL = none; while @write_at is 0, the journal belongs to the work
+ *	@write, and steps must not use it
  * @journal_file: path of the journal, NULL = unknown
  * @memcg: memory cgroup that is charged for @pool
  * @key_file: path that the newest key was read from, NULL = unknown; under @lock
  * @owners: sockets that hold ballots, wait for barriers or submit values; see owner.c
- * @channels: channels by number; see channel.c
+ * @channels: descriptors for submitting values, by channel number; see channel.c
  * @next_channel: where the search for the next channel number begins
  * @ending: entry in the list of groups that are deleted together
  * @stats: the group's counters
@@ -118,7 +120,7 @@ static inline void paxos_group_get(struct paxos_group *group)
 	refcount_inc(&group->refs);
 }
 
-/* Read &paxos_group.offline without the lock. A group that is online stays so. */
+/* Read &paxos_group.offline without the lock. Once a group is online, it stays online. */
 static inline const char *paxos_group_why_offline(const struct paxos_group *group)
 {
 	/* Pairs with store_go_online(). */
@@ -126,9 +128,10 @@ static inline const char *paxos_group_why_offline(const struct paxos_group *grou
 }
 
 /*
- * After a recovery, programs see other numbers for the instances. The descent lists the jumps in
- * these numbers. Reading it needs no lock, because a jump is added before any instance after that
- * jump is used.
+ * Convert an instance to the number that programs see for it. The two are equal until the group is
+ * recovered. At each recovery the numbers jump ahead, while the kernel's instances continue without
+ * a gap. The descent lists these jumps. Reading the descent needs no lock, because a jump is added
+ * before any instance after that jump is used.
  */
 static inline u64 paxos_group_number(const struct paxos_group *group, u64 instance)
 {

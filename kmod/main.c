@@ -89,7 +89,7 @@ static int __init paxos_init(void)
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto store;
-	/* Last, because requests may arrive before this returns. */
+	/* Register the netlink family last, because requests may arrive at once. */
 	err = paxos_netlink_init();
 	if (err)
 		goto net;

@@ -16,7 +16,7 @@
 #include "slab.h"
 #include "stats.h"
 
-/* Limit for the chunks that are given or taken before the lock is released. */
+/* Most chunks that are added to or taken from a pool in one go, under the group's lock. */
 #define CHUNKS_AT_ONCE		256
 
 static struct paxos_chunk *take_spares(struct paxos_pool *pool)
@@ -52,7 +52,10 @@ static struct paxos_chunk *give_chunks(struct paxos_pool *pool, enum paxos_chunk
 	return chunks;
 }
 
-/* Frees and allocates while the lock is released. Sets *@again if there was work to do. */
+/*
+ * One round of a refill. The group's lock is not held while chunks are freed or allocated. Sets
+ * *@again if there was work to do.
+ */
 static int refill_once(struct paxos_group *group, gfp_t effort, bool *again)
 {
 	struct paxos_chunk *spares, *chunks[PAXOS_CHUNK_CLASSES];
@@ -148,8 +151,8 @@ static u32 alloc_values(struct paxos_group *group, u8 kind, const u32 *length, u
  * @value: filled in with the values; their ids and bytes are not set
  * @extack: set to the reason on failure
  *
- * Context: process; the caller keeps its reference to @group for longer than the values.
- * Return: 0 or a negative errno; then no value is allocated.
+ * Context: process; the caller must hold its reference to @group until it has released the values.
+ * Return: 0 or a negative errno. After an error, no value is allocated.
  */
 int paxos_group_values(struct paxos_group *group, u8 kind, const u32 *length, u32 n,
 		       struct paxos_value **value, struct netlink_ext_ack *extack)
@@ -191,7 +194,7 @@ int paxos_group_values(struct paxos_group *group, u8 kind, const u32 *length, u3
  * @length: number of bytes, at most PAXOS_VALUE_MAX
  * @extack: set to the reason on failure
  *
- * Context: process; the caller keeps its reference to @group for longer than the value.
+ * Context: process; the caller must hold its reference to @group until it has released the value.
  * Return: the value, without an id, or an error pointer.
  */
 struct paxos_value *paxos_group_value(struct paxos_group *group, u8 kind, const u8 *bytes,
@@ -207,7 +210,7 @@ struct paxos_value *paxos_group_value(struct paxos_group *group, u8 kind, const 
 }
 
 /**
- * paxos_memory_alloc_dir - allocate the directory of a log
+ * paxos_memory_alloc_dir - allocate a log's directory, which points to its pages of slots
  * @size: number of entries
  *
  * Context: process.
@@ -250,8 +253,9 @@ static int shrink_log(struct paxos_group *group, u64 log_size, struct netlink_ex
 		paxos_pool_drain(pool);
 		used = pool->used;
 		/*
-		 * Lower the limit only if the contents fit, so that a shrink that must fail
-		 * does not make other allocations fail.
+		 * Lower the limit only if the contents of the log fit. If they do not fit, the
+		 * shrink will fail anyway, and a lower limit would meanwhile make other allocations
+		 * fail.
 		 */
 		if (used <= log_size) {
 			paxos_pool_set_limit(pool, log_size);
@@ -297,7 +301,8 @@ static int grow_log(struct paxos_group *group, u64 log_size)
 /**
  * paxos_memory_resize - change the memory limit of a group's log
  * @group: the group
- * @log_size: new limit in bytes; the caller has checked that a window fits
+ * @log_size: new limit in bytes; the caller has checked that it is enough for one window of
+ *	instances
  * @extack: set to the reason on failure
  *
  * Context: process, under the namespace's mutex.

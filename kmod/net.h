@@ -18,9 +18,10 @@ struct paxos_stats;
 
 /**
  * struct paxos_remotes - remote nodes of a namespace, see remote.c
- * @table: remote nodes by key; read under RCU, written under &paxos_net.mutex
+ * @table: hash table of the remote nodes; read under RCU, written under &paxos_net.mutex
  * @list: the same nodes; read under RCU, written under &paxos_net.mutex
- * @run_id: random number that names this run of the namespace in LIVENESS messages
+ * @run_id: random number, drawn when this struct is set up; LIVENESS messages contain it, so that
+ *	their receivers notice a restart
  * @epoch: liveness epoch, see &struct paxos_epoch
  * @number: number of the last LIVENESS message
  */
@@ -34,12 +35,14 @@ struct paxos_remotes {
 
 /**
  * struct paxos_timer - the timer that all groups of a namespace share
- * @lock: guards all fields; taken under a group's lock, or without one
- * @due: groups by the time of their next tick
- * @armed: expiry of @timer, KTIME_MAX = not armed, 0 = the handler runs or is due, and will arm it
+ * @lock: guards all fields; may be taken while a group's lock is held
+ * @due: the groups, sorted by the time of their next tick
+ * @armed: expiry time of @timer; KTIME_MAX = not armed; 0 = the timer's handler is running or due,
+ *	and will arm the timer itself
  * @liveness_at: time of the next LIVENESS message, KTIME_MAX = none
- * @wake_passes: remaining passes over all groups, which wake quiesced leaders; 0 = none
- * @wake_next: group id at which the current pass goes on
+ * @wake_passes: when the liveness epoch ends, the timer makes passes over all groups to wake their
+ *	quiesced leaders; this is the number of passes that remain, 0 = none
+ * @wake_next: id of the group at which the current pass continues
  * @timer: expires when the first tick, LIVENESS message or pass is due
  */
 struct paxos_timer {

@@ -20,7 +20,10 @@
 #include "owner.h"
 #include "run.h"
 
-/* Every attribute set has the same numbers for group id and name, so one function reads them. */
+/*
+ * The attributes for the group's id and name have the same numbers in every attribute set, so one
+ * function can read them from any request.
+ */
 #define BEGINS_WITH_GROUP(set)							\
 	static_assert((int)PAXOS_A_##set##_GROUP_ID == PAXOS_A_GROUP_ID &&	\
 		      (int)PAXOS_A_##set##_GROUP_NAME == PAXOS_A_GROUP_NAME)
@@ -55,8 +58,8 @@ int paxos_nl_refuse(struct netlink_ext_ack *extack, int error, const struct nlat
  * paxos_nl_missing - refuse a request that lacks an attribute
  * @extack: set to the reason; may be NULL
  * @attr: number of the missing attribute
- * @text: the reason, a constant string; names the attribute, because old tools ignore the
- *	number
+ * @text: the reason, a constant string; it must name the attribute, because old tools ignore the
+ *	number in @attr
  *
  * Return: -EINVAL.
  */
@@ -111,8 +114,8 @@ struct paxos_group *paxos_nl_find_group(struct paxos_net *home, struct nlattr **
 }
 
 /*
- * An offline group can only be shown and deleted, because the worker that reads the journal uses
- * the pool without the lock.
+ * A group is offline until it has read its journal. Such a group can only be shown and deleted,
+ * because the worker that reads the journal uses the pool without the group's lock.
  */
 static const char *why_not_now(const struct paxos_group *group, u8 cmd)
 {
@@ -340,7 +343,7 @@ int paxos_nl_reply(struct genl_info *info, size_t size, u8 cmd,
  */
 void paxos_nl_dump_begin(struct paxos_net *home, struct netlink_callback *cb)
 {
-	/* Bit 31 keeps the number above 0, because netlink does not compare a number of 0. */
+	/* Set bit 31, because netlink skips its check for changes if cb->seq is 0. */
 	cb->seq = (u32)atomic_read(&home->generation) | 1U << 31;
 }
 
@@ -406,8 +409,8 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb,
 			break;
 		}
 		/*
-		 * No group has the id at the cursor, so begin with the first member of the next
-		 * group.
+		 * The group at the cursor does not exist, so this is a later group. Begin with its
+		 * first member.
 		 */
 		if (c->group != wanted)
 			c->node = 0;
@@ -479,8 +482,8 @@ int __init paxos_netlink_init(void)
 /**
  * paxos_netlink_uninit - unregister the netlink family
  *
- * No group exists any more, because each holds a reference to the module. So no event can be sent.
- * No request is running when this returns.
+ * Each group holds a reference to the module, so no group exists when the module is unloaded, and
+ * no event can be sent. No request is running when this function returns.
  */
 void paxos_netlink_uninit(void)
 {

@@ -51,7 +51,10 @@ int paxos_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 	return paxos_nl_check_dump(cb) ? : paxos_nl_dump_groups(skb, cb, dump_group);
 }
 
-/* Inside the module 0 selects the default, so a 0 from userspace must be refused here. */
+/*
+ * Reads an optional number from 1 to @max. Inside the module, 0 stands for "use the default". So an
+ * explicit 0 from userspace must be refused here, or it would silently select the default.
+ */
 static int get_limited(struct genl_info *info, int attr, u32 max, const char *text, u32 *value)
 {
 	struct nlattr *nla = info->attrs[attr];

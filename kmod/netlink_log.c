@@ -51,9 +51,9 @@ static int put_value(struct sk_buff *skb, struct paxos_value *value)
 }
 
 /*
- * Programs see each instance as a number. After a recovery, the numbers jump to a higher multiple
- * of 2^32, while the instances continue without a gap. Add the last number before such a jump,
- * because a program would otherwise take the gap for missing entries.
+ * After a recovery, the instance numbers that programs see jump to a higher multiple of 2^32, while
+ * the kernel's own instances continue without a gap. A program could mistake such a jump for
+ * missing entries. So the first entry after a jump also carries the number of the entry before it.
  */
 static int put_previous(struct sk_buff *skb, const struct paxos_group *group, u64 instance)
 {
@@ -97,8 +97,8 @@ static int reply_entry(struct paxos_group *group, u64 number, struct genl_info *
 	int error;
 
 	/*
-	 * Both conversions need the same descent, which changes if this node adopts a recovered
-	 * group.
+	 * Hold the lock, so that both conversions use the same descent. The descent changes when
+	 * this node adopts the identity of a recovered group.
 	 */
 	spin_lock_bh(&group->lock);
 	instance = paxos_group_instance(group, number, false);
@@ -155,8 +155,8 @@ static u64 incarnation_of(const struct paxos_group *group)
 }
 
 /*
- * Only sets the size. The first call of dumpit() checks the request, because Linux 6.1 drops the
- * text of an error that start() returns.
+ * Only sets the buffer size of the dump. The request is checked later, in the first call of
+ * dumpit(), because Linux 6.1 drops the text of an error that start() returns.
  */
 int paxos_nl_entry_get_start(struct netlink_callback *cb)
 {
@@ -165,9 +165,11 @@ int paxos_nl_entry_get_start(struct netlink_callback *cb)
 }
 
 /*
- * Gets the last instance in the range of numbers from @from to @upto. A program begins each range
- * with the number after the last entry that it has read. If a recovery skipped that number, the
- * range begins after the jump and keeps its length.
+ * Gets the last instance of a dump for which a program requested the numbers @from to @upto.
+ *
+ * A program that follows the log sets @from to the number of its last entry plus 1. A recovery may
+ * have skipped that number. In that case the range is moved so that it begins at the first entry
+ * after the jump, and it keeps its length.
  */
 static u64 find_last(const struct paxos_group *group, u64 from, u64 upto)
 {
@@ -213,9 +215,9 @@ static int dump_entries_begin(struct netlink_callback *cb, struct paxos_net *hom
 }
 
 /*
- * Adds one message with the next entry. If the log was trimmed past the cursor, the message also
- * has the trim point. If all remaining entries of the range are trimmed, the message has no entry.
- * The log may be trimmed during the dump.
+ * Adds one message with the next entry. The log may have been trimmed past the cursor, before or
+ * during the dump. In that case the message has the trim point and the first entry above it. If all
+ * remaining entries of the range are trimmed, the message has only the trim point.
  */
 static int dump_entry(struct sk_buff *skb, struct netlink_callback *cb, struct paxos_group *group)
 {

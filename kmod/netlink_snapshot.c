@@ -13,7 +13,10 @@
 #include "netlink_gen.h"
 #include "nlmsg.h"
 
-/* The event gets its own memory for the base, because an attribute is aligned to 4 bytes only. */
+/*
+ * Allocate a buffer for the base. The event cannot use the base within a netlink attribute, because
+ * an attribute is aligned to only 4 bytes.
+ */
 static int base_event(struct genl_info *info, struct paxos_event *event)
 {
 	const int error = paxos_nl_get_u64(info, PAXOS_A_SNAPSHOT_INSTANCE,

@@ -14,7 +14,10 @@
 #include "owner.h"
 #include "submit.h"
 
-/* Counts the values in the message, because info->attrs has only the last one. */
+/*
+ * A request may have several value attributes, but info->attrs keeps only the last one. So walk the
+ * message to count them.
+ */
 static int count_values(struct genl_info *info, struct paxos_submit *submit)
 {
 	const struct nlattr *attr;

@@ -53,7 +53,7 @@ int paxos_nlmsg_put_u64(struct sk_buff *skb, int attr, u64 value)
 }
 
 /**
- * paxos_nlmsg_put_instance - add the number of an instance
+ * paxos_nlmsg_put_instance - add an instance, as the number that programs see for it
  * @skb: the message
  * @group: the group
  * @attr: the attribute
@@ -72,7 +72,8 @@ int paxos_nlmsg_put_instance(struct sk_buff *skb, const struct paxos_group *grou
  * @skb: the message
  * @group: the group
  *
- * Both attributes have the same numbers in every set, see BEGINS_WITH_GROUP() in netlink.c.
+ * These two attributes have the same numbers in every attribute set, see BEGINS_WITH_GROUP() in
+ * netlink.c.
  *
  * Return: 0 or -EMSGSIZE.
  */
@@ -145,8 +146,8 @@ static int put_config(struct sk_buff *skb, const struct paxos_core *core)
 }
 
 /*
- * Members only need to know that this node does not vote. This node's operator also gets the
- * reason.
+ * Get the state that the operator sees. It is more detailed than the state that the members get:
+ * they only learn that this node does not vote, while the operator also learns why.
  */
 static u32 shown_state(const struct paxos_group *group)
 {
@@ -176,7 +177,10 @@ static int put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
-/* The worker that reads the journal changes the pool without the lock. */
+/*
+ * Report 0 for an offline group, because the worker that reads the journal changes the pool without
+ * the group's lock.
+ */
 static u64 log_used(const struct paxos_group *group)
 {
 	return group->offline ? 0 : group->pool.used;
@@ -260,8 +264,9 @@ static int put_key(struct sk_buff *skb, const struct paxos_group *group)
 }
 
 /*
- * Only for administrators. The identity is the key of value digests, and in a group without a key,
- * the incarnations are the protection against forged datagrams.
+ * Only administrators get these attributes. The identity is secret because it is the key of the
+ * value digests. The incarnation is secret because a group without a key relies on the incarnations
+ * to detect forged datagrams.
  */
 static int put_secrets(struct sk_buff *skb, const struct paxos_group *group)
 {
@@ -311,7 +316,10 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 	return error;
 }
 
-/* Is a member up, while another incarnation of it sends from another address? */
+/*
+ * Does a second host use this member's node id? That is the case if the member is up, and datagrams
+ * with its node id but a different incarnation arrive from another address.
+ */
 static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct paxos_peer *peer)
 {
 	const struct paxos_peer_link *link;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Events for userspace. Some go to all listeners, others only to the socket that owns the
+ * Events for userspace. Some events go to all listeners. Others go only to the socket that owns the
  * ballot or the barrier. Netlink drops an event if the socket has no room. After such a loss, a
  * program that follows the log continues from the last instance that it has read, and a proposer
  * asks again after a timeout.
@@ -176,7 +176,7 @@ void paxos_notify_alarm(struct paxos_group *group, const struct paxos_note *note
 		send_multicast(net, PAXOS_NLGRP_EVENTS, skb, head, put_alarm(skb, group, note));
 }
 
-/* An event without a node reports that there is no leader. */
+/* If there is no leader, the event has no node attribute. */
 static int put_leader(struct sk_buff *skb, const struct paxos_note *note)
 {
 	if (!note->node)
@@ -357,8 +357,8 @@ static int notify_barrier(struct paxos_group *group, const struct paxos_barrier 
  * @group: the group
  * @ob: the outbox of a step
  *
- * Context: not under the group's lock. The caller must keep bottom halves off and stay in the RCU
- * read section from the step until this call, so that the namespace stays valid.
+ * Context: not under the group's lock. From the step until this call, the caller must keep bottom
+ * halves off and stay in one RCU read section, so that the namespace stays valid.
  */
 void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
 {
@@ -380,7 +380,7 @@ void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
  * If the socket has no room, the event is lost, and the owner must ask again after a timeout.
  *
  * Context: bottom halves off and RCU read side; not under the group's lock. If @b comes from a
- * step, the rule of paxos_notify() applies, too.
+ * step, the caller must have stayed in this context since the step, as for paxos_notify().
  */
 void paxos_notify_barriers(struct paxos_group *group, struct paxos_barrier *b)
 {

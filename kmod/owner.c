@@ -16,10 +16,16 @@
 #include "run.h"
 #include "scratch.h"
 
-/* Limit for the ballots that a group has handed out. Each takes memory and makes steps longer. */
+/*
+ * Limit for the number of ballots that sockets hold in one group. Each ballot uses memory and makes
+ * the group's steps slower.
+ */
 #define BALLOTS_MAX	1024
 
-/* How many submissions of a dead group are completed before bottom halves may run again. */
+/*
+ * When a group is deleted, at most this many of its submissions are completed in one go, with
+ * bottom halves off.
+ */
 #define COMPLETE_MAX	256
 
 /**
@@ -29,9 +35,9 @@
  * @group: the group, which removes its owners before it is freed
  * @port: netlink port of the socket
  * @ballots: number of ballots that the socket holds
- * @reads: the socket asked for a barrier; set until it closes
- * @submits: the socket submitted values; set until it closes
- * @rcu: frees the owner; submissions look it up without a lock
+ * @reads: the socket has asked for a barrier; stays set until the socket closes
+ * @submits: the socket has submitted values; stays set until the socket closes
+ * @rcu: frees the owner after a grace period, because is_submitter() finds owners without a lock
  */
 struct paxos_owner {
 	struct hlist_node by_port;
@@ -193,10 +199,11 @@ static int add_barrier(struct paxos_group *group, struct paxos_event *event)
  * paxos_owner_barrier - begin a barrier for a socket
  * @group: the group
  * @port: netlink port of the socket
- * @cookie: cookie that the event of the barrier repeats
+ * @cookie: number that the program has chosen; the notification for the barrier contains it
  * @event: PAXOS_EVENT_BARRIER, filled in here
  *
- * paxos_notify_barriers() frees the barrier once a step has put it into the outbox.
+ * This function allocates the barrier. When a step has put the barrier into the outbox,
+ * paxos_notify_barriers() frees it.
  *
  * Context: process; the caller has a reference to @group.
  * Return: 0 or a negative errno, with the reason in @event.
@@ -243,8 +250,8 @@ static int add_submitter(struct paxos_group *group, u64 port, struct netlink_ext
 	dead = group->dead;
 	spin_unlock_bh(&group->lock);
 	/*
-	 * A group that dies after this check removes the owner in paxos_owner_forget(), which
-	 * waits for the mutex.
+	 * The group may be deleted after this check, but the new owner does not leak. The caller
+	 * holds the owner mutex, so paxos_owner_forget() runs later and removes the owner.
 	 */
 	if (dead) {
 		paxos_extack_text(extack, "the group is being deleted");
@@ -263,8 +270,8 @@ static int add_submitter(struct paxos_group *group, u64 port, struct netlink_ext
  * @port: netlink port of the socket
  * @extack: set to the reason on failure
  *
- * When the socket closes, its submissions are dropped. Takes the mutex only for the first
- * request of a socket.
+ * The registration makes sure that the socket's submissions are dropped when the socket closes.
+ * Only the first call for a socket takes the owner mutex.
  *
  * Context: process, in a request of the socket; the caller has a reference to @group.
  * Return: 0 or a negative errno.
@@ -287,8 +294,9 @@ int paxos_owner_submits(struct paxos_group *group, u64 port, struct netlink_ext_
  * @home: the namespace's state
  * @port: netlink port of the socket
  *
- * Returns at once if the hash bucket of @port is empty. That check is safe without the mutex,
- * because a socket closes only after its last request.
+ * Returns at once if the hash bucket of @port is empty. That check is safe without the mutex. Only
+ * a request of the socket can add an owner with this port, and a closed socket has finished all its
+ * requests.
  *
  * Context: process.
  */
@@ -315,7 +323,9 @@ void paxos_owner_gone(struct paxos_net *home, u64 port)
 	mutex_unlock(&home->owner_mutex);
 }
 
-/* Uses the outbox of this CPU, so bottom halves must be off, with the scratch lock held. */
+/*
+ * Uses the outbox of this CPU, so the caller must turn bottom halves off and hold the scratch lock.
+ */
 static struct paxos_submission *drop_submissions(struct paxos_core *core)
 {
 	struct paxos_outbox *ob = &paxos_scratch()->outbox;
@@ -326,8 +336,8 @@ static struct paxos_submission *drop_submissions(struct paxos_core *core)
 }
 
 /*
- * A group may have tens of thousands of submissions. So complete some at a time, and let other
- * softirqs run in between.
+ * A group may have tens of thousands of submissions. So complete only COMPLETE_MAX of them at a
+ * time, and let other softirqs run in between.
  */
 static void complete_in_parts(struct paxos_group *group, struct paxos_submission *first)
 {

@@ -158,7 +158,10 @@ static int peer_set(struct paxos_group *group, u8 node, const struct paxos_addr 
 	paxos_addr_to_place(addr, &event.member.place);
 	before = rcu_replace_pointer(group->peer[node - 1], link,
 				     lockdep_is_held(&group->home->mutex));
-	/* Makes the core send a HELLO to the new address, and end the liveness epoch if needed. */
+	/*
+	 * This step makes the core send a HELLO to the new address. If necessary, the step also
+	 * ends the liveness epoch.
+	 */
 	err = step_member(group, &event, extack);
 	if (err) {
 		rcu_assign_pointer(group->peer[node - 1], before);
@@ -168,7 +171,10 @@ static int peer_set(struct paxos_group *group, u8 node, const struct paxos_addr 
 	return err;
 }
 
-/* A removed voter stays a member for some seconds, see core/change.c. */
+/*
+ * When the log removes a voter, that node stays a member for some seconds, see core/change.c.
+ * Returns true during that time.
+ */
 static bool is_leaving(struct paxos_group *group, u8 node)
 {
 	bool leaves;
@@ -284,7 +290,10 @@ static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
 {
 	struct paxos_remote *remote = link->remote;
 
-	/* Softirqs read this pointer, so clear it before the grace period of @remote begins. */
+	/*
+	 * Softirqs read link->remote under RCU. So clear the pointer before paxos_remote_put()
+	 * starts the grace period after which @remote is freed.
+	 */
 	WRITE_ONCE(link->remote, NULL);
 	paxos_remote_put(group->home, remote);
 }
@@ -293,8 +302,10 @@ static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
  * paxos_peer_relink - use the new key or the new socket of a group for LIVENESS messages
  * @group: the group
  *
- * Each member gets a new link. Until a member has the new key, LIVENESS messages to it fail and
- * leaders send heartbeats instead. The same applies if there is no memory for a link.
+ * Replaces the link to each member. A member that does not have the new key yet drops this host's
+ * LIVENESS messages, so leaders send it heartbeats instead. If there is no memory for a new link,
+ * the member keeps its old link without a remote. Such a member also gets heartbeats instead of
+ * LIVENESS messages.
  *
  * Context: process, under the namespace's mutex.
  */
@@ -350,8 +361,10 @@ static void release_socket(struct paxos_socket *socket)
 }
 
 /*
- * Send from the new address if the members know it, or if the operator forced the move. The
- * node receives at both addresses until the move is over.
+ * Continues a move of this node to another address. During the move, the node has two sockets and
+ * receives on both. It begins to send from the new address when the members know that address, or
+ * at once if the operator has forced the move. When the move is over, this function releases the
+ * socket that is no longer needed.
  */
 static void finish_move(struct paxos_group *group)
 {
@@ -364,7 +377,10 @@ static void finish_move(struct paxos_group *group)
 		return;
 	spin_lock_bh(&group->lock);
 	moves_at = group->core.moves_at;
-	/* Members that are still learning the change know only the old address. */
+	/*
+	 * If @moves_at is an instance, the move is decided, but some members may not have learned
+	 * it yet. Keep sending from the old address, because those members accept no other address.
+	 */
 	use = (!moves_at || moves_at == PAXOS_MOVES) &&
 	      paxos_addr_from_place(&group->core.config.place, &place) &&
 	      paxos_addr_equal(&place, &other->addr);
@@ -402,7 +418,10 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
 	}
 	finish_move(group);
 	paxos_addr_to_place(addr, &event.member.place);
-	/* The node uses @addr already. The operator cancels a move, or repeats a forced one. */
+	/*
+	 * The node already uses @addr, so no new socket is needed. The operator is cancelling a
+	 * move, or repeating a forced move.
+	 */
 	if (paxos_addr_equal(addr, &group->local))
 		return step_member(group, &event, extack);
 	err = check_addr(group, self, addr, extack);
@@ -411,7 +430,10 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
 	other = paxos_socket_get(group->home, addr, group->socket->receive, extack);
 	if (IS_ERR(other))
 		return PTR_ERR(other);
-	/* Members send to the new address as soon as they know it. */
+	/*
+	 * Begin to receive at the new address before the step, because members send to that address
+	 * as soon as they know it.
+	 */
 	before = group->other_socket;
 	WRITE_ONCE(group->other_socket, other);
 	err = step_member(group, &event, extack);
@@ -448,7 +470,7 @@ int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, bo
 	return err;
 }
 
-/* Time until the next attempt if another request holds the mutex, or if memory is short. */
+/* Time until paxos_peer_update() tries again if the mutex is busy or memory is short. */
 #define UPDATE_MS	10
 
 /*
@@ -486,11 +508,11 @@ static bool update_link(struct paxos_group *group, u8 node)
 }
 
 /**
- * paxos_peer_update - give a group the members and addresses that its log names
+ * paxos_peer_update - make a group's links match the members and addresses in its log
  * @work: &paxos_group.peers_changed
  *
- * Does not wait for the namespace's mutex, because a request that deletes the group holds the mutex
- * while waiting for this work.
+ * If the namespace's mutex is busy, this work queues itself again. Waiting for the mutex could
+ * deadlock, because a request that deletes the group holds the mutex while it waits for this work.
  *
  * Context: process.
  */
@@ -518,7 +540,7 @@ void paxos_peer_update(struct work_struct *work)
 }
 
 /**
- * paxos_peer_detach - stop LIVENESS messages and a move for a dead group
+ * paxos_peer_detach - stop a dead group's LIVENESS messages and any change of its address
  * @group: the group
  *
  * After this call, a grace period must pass before the group's socket closes, because
@@ -541,10 +563,10 @@ void paxos_peer_detach(struct paxos_group *group)
 
 /**
  * paxos_peer_forget - delete all members of a dead group
- * @group: the group, dead for a grace period, so nothing is sent
+ * @group: the group; it has been dead for a grace period, so it sends nothing any more
  *
- * Drops the cached routes at once. They hold devices, and the removal of a namespace waits until
- * its devices are released.
+ * Drops the cached routes at once. A route holds a reference to its network device, and the removal
+ * of a namespace waits until all references to its devices are gone.
  *
  * Context: process, under the namespace's mutex.
  */

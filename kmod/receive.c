@@ -40,7 +40,7 @@ struct arrival {
 	struct paxos_stats __percpu *stats;
 };
 
-/* Sets @bytes, which bounds all later reads. */
+/* Checks the UDP header and sets @a->bytes. Later code reads no more than that many bytes. */
 static enum paxos_reason check_length(struct arrival *a)
 {
 	const struct udphdr *udp;
@@ -66,9 +66,12 @@ static enum paxos_reason check_length(struct arrival *a)
 }
 
 /*
- * Sets @data, and copies the payload if it is not linear. A local sender can still write to pages
- * that it passed to its socket. So later code reads only @data, and the bytes that are decoded are
- * those that were authenticated.
+ * Sets @a->data to the payload. If the payload is not in the linear part of the skb, this function
+ * copies it to scratch memory.
+ *
+ * Later code must read only @a->data, and never the pages of the skb. A sender on this host can
+ * still write to pages that it has passed to its socket, so it could change the bytes between the
+ * check of the tag and the decoding.
  */
 static enum paxos_reason linearize(struct arrival *a)
 {
@@ -91,8 +94,9 @@ static enum paxos_reason check_tag(const struct arrival *a)
 }
 
 /*
- * A datagram names a member but comes from another address, so a second host may use the node id.
- * Record that for the operator only, because the datagram may be a replay.
+ * The datagram has the node id of a member, but does not come from that member's address. If it is
+ * a HELLO with a valid tag, a second host may be using the same node id. Record this so that the
+ * operator can see it. Take no other action, because the datagram may be just a replay.
  */
 static void note_twin(const struct arrival *a, struct paxos_peer_link *link)
 {
@@ -143,7 +147,10 @@ static enum paxos_reason authenticate(struct arrival *a, const struct paxos_sock
 	/* "group show" lists the members that use another key. */
 	if (READ_ONCE(link->foreign) != foreign)
 		WRITE_ONCE(link->foreign, foreign);
-	/* The member uses its new address, so another host may get the old one. */
+	/*
+	 * The member now sends from its new address. Stop accepting its old address, because
+	 * another host may get that address.
+	 */
 	if (reason == PAXOS_REASON_OK && !moves && READ_ONCE(link->before.family))
 		WRITE_ONCE(link->before.family, 0);
 	return reason;
@@ -274,7 +281,10 @@ void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
 		reason = split_bundle(&a, socket);
 	paxos_scratch_unlock();
 	if (reason == PAXOS_REASON_OK) {
-		/* A budget above 0 keeps the skb in this CPU's cache, for the next make_skb(). */
+		/*
+		 * With a NAPI budget above 0, the skb goes into this CPU's cache, where the next
+		 * make_skb() can reuse it.
+		 */
 		napi_consume_skb(skb, 1);
 		return;
 	}

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Remote nodes. Groups that have members at the same node share the LIVENESS messages to that node.
- * These messages replace the heartbeats of quiesced leaders. All groups of a namespace share one
- * liveness epoch.
+ * Remotes: the destinations of LIVENESS messages. These messages replace the heartbeats of quiesced
+ * leaders. Groups that have a member at the same address share one remote, and so one series of
+ * messages, if they also use the same socket and key. All groups of a namespace share one liveness
+ * epoch.
  */
 
 #include <linux/ip.h>
@@ -24,7 +25,9 @@
 #include "trace.h"
 #include "xmit.h"
 
-/* LIVENESS messages that are sent in one run of the timer. The others wait for the next run. */
+/*
+ * One run of the timer sends at most this many LIVENESS messages. The rest wait for the next run.
+ */
 #define AT_ONCE		128
 
 static const struct rhashtable_params table_params = {
@@ -48,7 +51,7 @@ static void make_key(struct paxos_remote_key *key, struct paxos_socket *socket,
 }
 
 /**
- * paxos_remote_open - create the table of remote nodes of a namespace
+ * paxos_remote_open - create the table of remotes of a namespace
  * @home: the namespace's state
  *
  * Return: 0 or a negative errno.
@@ -68,7 +71,7 @@ int paxos_remote_open(struct paxos_net *home)
 
 /**
  * paxos_remote_close - undo paxos_remote_open()
- * @home: the namespace's state, without members
+ * @home: the namespace's state; no group may have members any more
  */
 void paxos_remote_close(struct paxos_net *home)
 {
@@ -108,18 +111,20 @@ static void remote_free_rcu(struct rcu_head *rcu)
 }
 
 /**
- * paxos_remote_get - find or add the remote node of a member
+ * paxos_remote_get - find or add the remote of a member
  * @home: the namespace's state
  * @socket: socket of the member's group
  * @addr: address of the member
  * @key: newest key of the group
  *
- * Groups share a remote node only if they have the same key. A LIVENESS message replaces
- * heartbeats of all these groups, and each group trusts only holders of its own key.
+ * Groups share a remote only if they have the same key. A LIVENESS message replaces the heartbeats
+ * of all groups that share the remote, and a group must not trust a message that was made without
+ * its own key.
  *
  * Context: process, under the namespace's mutex.
- * Return: the remote node with one more user; NULL if another key with the same id is in use for
- * @addr, so the group gets no LIVENESS messages from that member; or ERR_PTR(-ENOMEM).
+ * Return: the remote, with its count of users raised by one; ERR_PTR(-ENOMEM); or NULL. NULL means
+ * that a different key with the same id is already in use for @addr. In that case, the group gets
+ * no LIVENESS messages from this member.
  */
 struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socket *socket,
 				      const struct paxos_addr *addr,
@@ -150,9 +155,9 @@ struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socke
 }
 
 /**
- * paxos_remote_put - remove a user of a remote node
+ * paxos_remote_put - remove a user of a remote
  * @home: the namespace's state
- * @remote: the remote node, or NULL; freed a grace period after its last user is removed
+ * @remote: the remote, or NULL; freed a grace period after its last user is removed
  *
  * Context: process, under the namespace's mutex.
  */
@@ -192,17 +197,20 @@ u64 paxos_remote_epoch(struct paxos_net *home)
  * paxos_remote_end_epoch - begin the next liveness epoch
  * @home: the namespace's state
  *
- * LIVENESS messages confirm the heartbeats and the answers that this node sent in the present
- * epoch. So the epoch must end when one of those is no longer true. Wakes the quiesced leaders of
- * this node, so that they send heartbeats in the new epoch.
+ * A LIVENESS message confirms the heartbeats, and the answers to heartbeats, that this host has
+ * sent in the present epoch. So the epoch must end as soon as one of these messages is no longer
+ * true. This function also wakes the quiesced leaders of the namespace, so that they send
+ * heartbeats in the new epoch.
  *
- * Context: bottom halves off; before any message is sent that contradicts the present epoch.
+ * Context: bottom halves off; call it before sending any message that contradicts a heartbeat or an
+ * answer of the present epoch.
  */
 void paxos_remote_end_epoch(struct paxos_net *home)
 {
 	/*
-	 * Fully ordered, and pairs with the barrier in next_tick(): a leader that quiesces at the
-	 * same time either reads the new epoch or is found by the timer.
+	 * This increment is fully ordered, and pairs with smp_mb() in next_tick(). If a leader
+	 * quiesces at the same time, either next_tick() sees the new epoch, or the timer sees that
+	 * the leader is quiesced and wakes it.
 	 */
 	atomic64_inc_return(&home->remotes.epoch);
 	paxos_timer_wake_leaders(&home->timer);
@@ -216,10 +224,11 @@ static struct paxos_remote *remote_of(struct paxos_group *group, int i)
 }
 
 /**
- * paxos_remote_want_liveness - request LIVENESS messages to all members of a group
+ * paxos_remote_want_liveness - start or keep sending LIVENESS messages to a group's members
  * @group: the group
  *
- * The messages end at the time paxos_quiesce_until(), unless the group requests them again.
+ * The messages stop at the time that paxos_quiesce_until() returns, unless this function is called
+ * again before then.
  *
  * Context: under the group's lock, RCU read side.
  */
@@ -244,7 +253,8 @@ void paxos_remote_want_liveness(struct paxos_group *group)
 /**
  * paxos_remote_read_status - read the liveness of the members
  * @group: the group
- * @heard: status by node id - 1; filled in for members and voters, zeroed for this node
+ * @heard: array, indexed by node id - 1; set to the status of each member and voter; the entry of
+ *	this node is set to zero
  *
  * Context: under the group's lock, RCU read side.
  */
@@ -265,13 +275,16 @@ void paxos_remote_read_status(struct paxos_group *group, struct paxos_node_statu
 		heard[i] = remote->liveness.heard;
 		spin_unlock(&remote->lock);
 	}
-	/* @heard is scratch memory, in which another group may have used this entry. */
+	/*
+	 * Clear the entry of this node. @heard is scratch memory, so the entry may still contain
+	 * the status of a member of another group.
+	 */
 	memset(&heard[core->config.node - 1], 0, sizeof(*heard));
 }
 
 /*
- * Reads number and epoch under the lock, so that a message with a higher number never has a lower
- * epoch.
+ * Reads the message number and the epoch under the remote's lock, so that a message with a higher
+ * number never has a lower epoch.
  */
 static void remote_send(struct paxos_net *home, struct paxos_remote *remote, u64 now, bool answer)
 {
@@ -355,7 +368,8 @@ static struct paxos_remote *remote_find(struct paxos_socket *socket, const struc
  * @bytes: the message, PAXOS_LIVENESS_SIZE bytes
  *
  * Accepts the message only if it comes from a member of a group that uses @socket, and its tag was
- * made with that group's key. The answer is never longer than the message. P34, P35
+ * made with that group's key. If this function sends an answer, the answer is never longer than the
+ * received message. P34, P35
  *
  * Context: bottom halves off, RCU read side.
  * Return: PAXOS_REASON_OK, or the reason why the message is dropped.

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Remote nodes. Groups that have members at the same node share its LIVENESS messages. */
+/*
+ * Remotes: the destinations of LIVENESS messages. Groups that have a member at the same address
+ * share one remote, if they also use the same socket and key.
+ */
 #ifndef _PAXOS_REMOTE_H
 #define _PAXOS_REMOTE_H
 
@@ -16,10 +19,10 @@ struct paxos_net;
 struct paxos_socket;
 
 /**
- * struct paxos_remote_key - hash key of a remote node
+ * struct paxos_remote_key - hash key of a remote
  * @socket: local socket
- * @addr: address of the node; an IPv4 address is mapped to IPv6
- * @port: UDP port of the node
+ * @addr: address of the other host; an IPv4 address is mapped to IPv6
+ * @port: UDP port of the other host
  * @key: id of the key that authenticates the LIVENESS messages
  * @pad: 0, because all bytes are hashed
  */
@@ -32,13 +35,13 @@ struct paxos_remote_key {
 };
 
 /**
- * struct paxos_remote - a node that is a member of groups with the same socket and key
+ * struct paxos_remote - an address of another host, with the socket and key used for it
  * @by_key: entry in &paxos_remotes.table
  * @list: entry in &paxos_remotes.list
  * @key: hash key
  * @secret: key that authenticates the LIVENESS messages
- * @link: address of the node and the routes to it
- * @users: members that refer to this node; under &paxos_net.mutex
+ * @link: address of the other host and the routes to it
+ * @users: number of links to members that use this remote; under &paxos_net.mutex
  * @lock: guards @liveness; no other lock is taken under it
  * @liveness: state of the LIVENESS messages in both directions
  */

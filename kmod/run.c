@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Steps. Each runs under the group's lock. Its messages and events are sent without the lock. */
+/*
+ * Running steps. A step runs under the group's lock. The messages and notifications that it
+ * produces are sent after the lock is released.
+ */
 
 #include <linux/workqueue.h>
 
@@ -35,7 +38,7 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
 /**
  * struct step_result - results of a step that are used after the lock is released
  * @header: header of the messages; valid if the outbox has messages
- * @refill: the pool needs chunks or has spare ones
+ * @refill: the pool needs more chunks of memory, or has spare chunks to free
  * @peers: the log has changed the members
  */
 struct step_result {
@@ -45,9 +48,11 @@ struct step_result {
 };
 
 /*
- * Returns the time of the next tick. Tick at once if the liveness epoch ended while this leader
- * quiesced, because the timer's pass that wakes quiesced leaders may already have skipped this
- * group.
+ * Returns the time of the next tick.
+ *
+ * When the liveness epoch ends, the timer goes through all groups and wakes the quiesced leaders.
+ * If this leader was just quiescing at that time, the timer may have missed it. So a quiesced
+ * leader ticks at once if the epoch has changed since the step began.
  */
 static u64 next_tick(const struct paxos_group *group, const struct paxos_event *event)
 {
@@ -61,7 +66,7 @@ static u64 next_tick(const struct paxos_group *group, const struct paxos_event *
 }
 
 /**
- * paxos_run_queue_write - queue the worker of a journal for its next write, or to close it
+ * paxos_run_queue_write - queue the journal's worker, so that it writes or closes the journal
  * @group: the group; its &paxos_group.write_at is not 0
  *
  * Context: any, under the group's lock.
@@ -100,7 +105,10 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		paxos_remote_read_status(group, heard);
 	}
 	bits = paxos_step(core, event, ob);
-	/* Must come before the messages of this step, which contradict the present epoch. */
+	/*
+	 * End the epoch before the messages of this step are sent, because they contradict the
+	 * heartbeats or answers that this node has sent in the epoch.
+	 */
 	if (bits & PAXOS_STEP_EPOCH_OVER)
 		paxos_remote_end_epoch(group->home);
 	if (bits & PAXOS_STEP_LIVENESS)
@@ -170,8 +178,9 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
  * @event: the event; its results are set
  * @scratch: scratch memory of this CPU
  *
- * Sends messages and events after it has released the group's lock, but in the same RCU read
- * side, because a group that is deleted waits for a grace period before it closes its socket.
+ * Sends the step's messages and notifications after it has released the group's lock. The socket is
+ * still open at that time, because the caller is in an RCU read side, and the deletion of a group
+ * waits for a grace period before it closes the socket.
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  */
@@ -223,7 +232,10 @@ void paxos_run_refill(struct work_struct *work)
 	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };
 
 	paxos_memory_refill(group, __GFP_NORETRY);
-	/* There was no memory for some values. Request them now, not only after a timeout. */
+	/*
+	 * While this node was catching up, the pool had no memory for some values. Run a tick, so
+	 * that the node requests these values now instead of after a timeout.
+	 */
 	if (READ_ONCE(group->core.catchup.no_memory))
 		paxos_group_step(group, &tick);
 }
@@ -231,10 +243,12 @@ void paxos_run_refill(struct work_struct *work)
 /**
  * paxos_run_init - create the workqueue that refills pools
  *
- * Its workers have a high priority. Softirq uses up a pool within a few milliseconds, and drops
- * values when the pool is empty. A worker of normal priority may have to wait that long for the
- * time slice of a busy program to end. The workers do not try hard to get memory, because that
- * would slow down other programs.
+ * Its workers have a high priority. Incoming values can use up a pool's free memory within a few
+ * milliseconds, and further values are then dropped. A worker of normal priority might have to wait
+ * just as long for the time slice of a busy program to end.
+ *
+ * The workers allocate with __GFP_NORETRY, because trying harder to get memory would slow down
+ * other programs.
  *
  * Return: 0 or -ENOMEM.
  */

@@ -16,7 +16,7 @@ static DEFINE_PER_CPU(struct paxos_scratch *, scratches);
  * struct scratch_lock - which task uses the scratch memory of a CPU
  * @lock: the lock
  * @owner: the task that holds @lock, NULL = none
- * @depth: how often @owner took it
+ * @depth: how many times @owner has taken @lock without releasing it
  */
 struct scratch_lock {
 	local_lock_t lock;
@@ -31,8 +31,8 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
 /**
  * paxos_scratch_lock - keep other tasks off this CPU's scratch memory
  *
- * With PREEMPT_RT another task may run on this CPU while bottom halves are off.
- * On all other kernels it cannot, and this function is empty.
+ * With PREEMPT_RT another task may run on this CPU while bottom halves are off. On all other
+ * kernels this cannot happen, and this function is empty.
  *
  * The lock is recursive, for two reasons. The timer holds it while it calls
  * paxos_group_step(), which takes it again. And a datagram that is redirected to this
@@ -45,7 +45,7 @@ void paxos_scratch_lock(void)
 {
 	struct scratch_lock *here = this_cpu_ptr(&locks);
 
-	/* Only this task can have set @owner to this task. */
+	/* This test needs no lock, because no other task ever sets @owner to the current task. */
 	if (READ_ONCE(here->owner) != current) {
 		local_lock_nested_bh(&locks.lock);
 		WRITE_ONCE(here->owner, current);
@@ -117,7 +117,7 @@ void paxos_scratch_uninit(void)
 	unsigned int cpu;
 
 	for_each_possible_cpu(cpu) {
-		/* Clear the memory, because it has keys. */
+		/* Clear the memory, because it contains keys. */
 		kvfree_sensitive(per_cpu(scratches, cpu), sizeof(struct paxos_scratch));
 		per_cpu(scratches, cpu) = NULL;
 	}

@@ -12,7 +12,10 @@ struct paxos_group;
 struct paxos_peer_link;
 struct paxos_socket;
 
-/* Bundles that a CPU fills at the same time, each for one socket and address. */
+/*
+ * Number of bundles that a CPU can fill at the same time. Each bundle is for one pair of local
+ * socket and destination address.
+ */
 #define PAXOS_COALESCE_BUNDLES	16
 
 /**
@@ -37,9 +40,9 @@ struct paxos_bundle {
 
 /**
  * struct paxos_coalesce - bundles of one CPU, see coalesce.c
- * @active: the CPU collects heartbeats
+ * @active: the CPU is collecting heartbeats in bundles, instead of sending them at once
  * @n_bundles: entries of @bundle in use
- * @next: counter that selects the bundle to send when all are in use
+ * @next: when all bundles are in use, this counter selects the one that is sent to make room
  * @bundle: the bundles
  *
  * The groups and links in the bundles stay valid, because the RCU read side lasts until all bundles
@@ -62,8 +65,9 @@ struct paxos_coalesce {
  * @entry: entries of @msg
  * @in: the received datagram, if it was not linear
  * @heard: liveness of the group's members, by node id - 1
- * @coalesce: heartbeats that are collected, so that those to one node share a datagram
- * @subkeys: cache of the keys of recent senders
+ * @coalesce: collects heartbeats, so that heartbeats to the same address share a datagram
+ * @subkeys: cache of the keys that were derived from a group's key for recent senders, see
+ *	core/tag.c
  */
 struct paxos_scratch {
 	bool busy;

@@ -32,9 +32,11 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
  * paxos_send_outbox - send the messages of a step
  * @group: the group
  * @scratch: scratch memory of this CPU, with the outbox
- * @header: header of the group at the time of the step, with the first sequence number to use
+ * @header: header for the messages, as it was at the time of the step; it contains the sequence
+ *	number for the first message
  *
- * Counts and drops datagrams that cannot be sent, because the network may drop them, too.
+ * If a datagram cannot be sent, this function drops it and counts the failure. That is safe,
+ * because the protocol must cope with lost datagrams anyway.
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  */

@@ -13,7 +13,7 @@ static struct kmem_cache *chunk_caches[PAXOS_CHUNK_CLASSES];
 
 static struct kmem_cache *submission_cache;
 
-/* Objects that are allocated or freed by one call. */
+/* Maximum number of objects that this file collects for one bulk call to the slab allocator. */
 #define BATCH	16
 
 static void destroy_chunk_caches(void)
@@ -38,7 +38,10 @@ static int create_chunk_caches(void)
 	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
 		u32 size = paxos_pool_chunk_size(c), head = 0;
 
-		/* Hardened usercopy only permits copies to the part after @head. */
+		/*
+		 * With hardened usercopy, the first @head bytes of a chunk cannot be copied from or
+		 * to userspace. This protects the fields of a value that come before its bytes.
+		 */
 		if (c != PAXOS_CHUNK_PAGE)
 			head = offsetof(struct paxos_value, bytes);
 		chunk_caches[c] = kmem_cache_create_usercopy(name[c], size, 0, SLAB_ACCOUNT, head,
@@ -73,7 +76,8 @@ void paxos_slab_free_chunks(struct paxos_chunk *chunk)
  * @n: number of chunks
  * @effort: __GFP_NORETRY or __GFP_RETRY_MAYFAIL: how hard to try if memory is short
  *
- * Does not invoke the OOM killer, because a pool without memory only refuses values.
+ * Does not invoke the OOM killer, because a failure is harmless: a pool that gets no memory merely
+ * refuses new values.
  *
  * Context: process.
  * Return: a list of at most @n chunks, shorter if memory is short; NULL = none.
@@ -144,7 +148,7 @@ void paxos_slab_free_submissions(struct paxos_submission *first)
  * @n: number of submissions, at least 1
  *
  * Context: process.
- * Return: true, or false if there is not enough memory; then none is allocated.
+ * Return: true on success. If there is not enough memory, allocates nothing and returns false.
  */
 bool paxos_slab_alloc_bulk(void **memory, u32 n)
 {

@@ -94,9 +94,9 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 	}
 	socket->sock->sk->sk_allocation = GFP_ATOMIC;
 	/*
-	 * Ignore the path MTU. With their headers, datagrams have at most 1,280 bytes, which any
-	 * usual path carries. An ICMP error that reports less is probably forged, and the host
-	 * would drop datagrams because of it.
+	 * Ignore the path MTU. A datagram has at most 1,280 bytes with its headers, and every usual
+	 * path can carry that much. An ICMP error that reports a smaller MTU is probably forged. If
+	 * the host accepted that MTU, it would drop our larger datagrams.
 	 */
 	if (socket->addr.family == AF_INET)
 		ip_sock_set_mtu_discover(socket->sock->sk, IP_PMTUDISC_INTERFACE);
@@ -112,7 +112,7 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
  * @extack: set to the reason on failure
  *
  * Context: process, under the namespace's mutex.
- * Return: the socket with one more user, or an error pointer.
+ * Return: the socket, with its count of users raised by one, or an error pointer.
  */
 struct paxos_socket *paxos_socket_get(struct paxos_net *home, const struct paxos_addr *addr,
 				      paxos_socket_receive_t receive,
@@ -166,9 +166,10 @@ bool paxos_socket_put(struct paxos_socket *socket)
 
 /**
  * paxos_socket_release - close a socket
- * @socket: the socket, without users for a grace period; freed
+ * @socket: the socket, which has had no users for a grace period; this function frees it
  *
- * Replaces udp_tunnel_sock_release(), which would wait for a grace period for each socket.
+ * Does not use udp_tunnel_sock_release(), because that function would wait for a grace period for
+ * each socket.
  *
  * Context: process.
  */

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Counters of a group, and of a namespace for datagrams that belong to no group. */
+/*
+ * Counters. Each group has its own counters. Each namespace has counters, too, for datagrams that
+ * belong to no group.
+ */
 #ifndef _PAXOS_STATS_H
 #define _PAXOS_STATS_H
 
@@ -8,7 +11,10 @@
 #include "core/port.h"
 #include "core/reason.h"
 
-/* Counters except those by message type and by drop reason: X(constant, name, description). */
+/*
+ * The list of counters, each as X(constant, name, description). The counters for each message type
+ * and for each drop reason are not in this list.
+ */
 #define PAXOS_COUNTERS(X)							\
 	X(IN_BYTES, "in-bytes", "bytes of accepted messages")			\
 	X(OUT_BYTES, "out-bytes", "bytes of sent messages")			\

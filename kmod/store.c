@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The store: the worker of a group's journal. It reads the journal, then keeps one write in flight,
- * and closes the journal after a failure or when the group is deleted. Only the worker waits for
- * the disk. It holds references to the group and the module, but none to the namespace.
+ * The store: the worker of a group's journal. The worker first reads the journal. After that it
+ * writes to the journal, one write at a time. It closes the journal after a failure or when the
+ * group is deleted. Only the worker waits for the disk. The worker holds references to the group
+ * and the module, but none to the namespace.
  */
 
 #include <linux/fs.h>
@@ -24,8 +25,8 @@
 
 /**
  * struct journal_store - an open journal and its group
- * @journal: its state; belongs to the worker while &paxos_group.write_at is 0
- * @file: its disk
+ * @journal: state of the journal; only the worker may use it while &paxos_group.write_at is 0
+ * @file: the file or block device that contains the journal
  * @group: the group
  * @entry: entry in the list of all stores
  */
@@ -37,8 +38,8 @@ struct journal_store {
 };
 
 /**
- * struct paxos_reading - memory to read a journal
- * @restore: reads it
+ * struct paxos_reading - memory that is needed while a journal is read
+ * @restore: working state of paxos_restore()
  * @core: receives the restored state, so that requests never see a partial state
  */
 struct paxos_reading {
@@ -46,7 +47,10 @@ struct paxos_reading {
 	struct paxos_core core;
 };
 
-/* The stores of all namespaces, because they share the disks. */
+/*
+ * One list holds the stores of all namespaces, because groups in different namespaces could try to
+ * use the same journal.
+ */
 static LIST_HEAD(stores);
 static DEFINE_MUTEX(stores_mutex);
 
@@ -68,9 +72,10 @@ static void store_go_online(struct paxos_group *group)
 
 	spin_lock_bh(&group->lock);
 	/*
-	 * A node that starts from an old copy of its journal repeats a boot number. Members must
-	 * not take the node's datagrams for replays, because only their answers tell the node that
-	 * its journal is old. So begin the sequence numbers at the wall-clock time.
+	 * A node that starts from an old copy of its journal reuses a boot number. If it reused its
+	 * sequence numbers, too, the members would drop its datagrams as replays. The node would
+	 * then never get the answers that tell it that its journal is old. So begin the sequence
+	 * numbers at the wall-clock time.
 	 */
 	group->sequence = ktime_get_real_ns();
 	/* Pairs with paxos_group_why_offline(). */
@@ -119,7 +124,10 @@ static int store_read(struct journal_store *store)
 	return err;
 }
 
-/* The namespace is valid until a grace period after the group is dead. */
+/*
+ * Tells programs the result of reading the journal. This needs the group's namespace, which stays
+ * valid only until a grace period after the group is dead. So test @group->dead under RCU.
+ */
 static void store_report_read(struct paxos_group *group, int err)
 {
 	const bool old = !err && READ_ONCE(group->core.hold) == PAXOS_HOLD_OLD;
@@ -171,7 +179,10 @@ static int store_write(struct journal_store *store)
 	return err;
 }
 
-/* The group is dead. Save its last decisions, and let an empty batch follow them. P32 */
+/*
+ * The group is dead. Write its last decisions, and then an empty batch. Without a later batch,
+ * damage to these decisions would look like an interrupted write. P32
+ */
 static void store_write_last(struct journal_store *store)
 {
 	struct paxos_journal *j = &store->journal;
@@ -185,7 +196,10 @@ static void store_write_last(struct journal_store *store)
 	} while (more && !store_write(store));
 }
 
-/* Take the journal for the worker. Returns true if a write is due. */
+/*
+ * Give the worker exclusive use of the journal, by setting @group->write_at to 0. Returns true if a
+ * write is due.
+ */
 static bool store_begin_work(struct paxos_group *group)
 {
 	bool due;
@@ -228,11 +242,14 @@ static void store_work(struct work_struct *work)
 		return;
 	if (!err)
 		store_write_last(store);
-	/* A step may have queued this work again just before the worker took the journal. */
+	/* A step may have queued this work again just before store_begin_work() ran. */
 	cancel_delayed_work(&group->write);
 	paxos_store_close(group);
 	paxos_group_put(group);
-	/* The module waits for its workqueue before it is unloaded. */
+	/*
+	 * This may be the last reference to the module. That is safe, because unloading waits until
+	 * this work has ended.
+	 */
 	module_put(THIS_MODULE);
 }
 
@@ -297,7 +314,7 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 
 /**
  * paxos_store_close - close the journal of a group, if it has one
- * @group: the group; its worker has not started, or is the caller
+ * @group: the group; either its worker has not started yet, or that worker is the caller
  *
  * Context: process.
  */
@@ -318,7 +335,7 @@ void paxos_store_close(struct paxos_group *group)
 
 /**
  * paxos_store_start - begin to read the journal of a group
- * @group: the group, which is published and holds the module
+ * @group: the group, which is already published and holds a reference to the module
  *
  * Context: process; does not wait for the disk.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Submissions: values that userspace submits, by netlink or through a channel. The core keeps a
- * submission until it is done. Then complete.c reports it to its owner.
+ * submission until it is done. Then complete.c reports the result to the submission's owner, which
+ * is the socket or channel that submitted the value.
  */
 
 #include <linux/netlink.h>
@@ -18,7 +19,7 @@
 #include "slab.h"
 #include "submit.h"
 
-/* Values that are allocated and read at once. */
+/* Values are allocated and read in batches of at most this many. */
 #define BATCH	16
 
 /* Frees submissions that the core did not take. They are linked by @younger, not by @next. */
@@ -61,9 +62,9 @@ static struct paxos_submission *submission_alloc(u64 owner, u32 count)
 
 /**
  * struct source - position of the next value in a request
- * @attr: netlink: next attribute, which may be of another type
- * @left: netlink: bytes from @attr to the end of the request
- * @from: channel: next value
+ * @attr: for netlink: the next attribute, which does not always hold a value
+ * @left: for netlink: bytes from @attr to the end of the request
+ * @from: for a channel: the location of the next value, in userspace
  */
 struct source {
 	const struct nlattr *attr;
@@ -132,7 +133,7 @@ static int find_values(const struct paxos_submit *submit, struct source *source,
 	return 0;
 }
 
-/* Copies each fragment on its own, because a value is not contiguous in memory. */
+/* Copies each fragment separately, because the kernel does not store a value contiguously. */
 static int read_memory(struct paxos_value *value, const struct paxos_channel_value *from,
 		       struct netlink_ext_ack *extack)
 {
@@ -161,8 +162,9 @@ static int read_value(const struct paxos_submit *submit, const union place *plac
 }
 
 /*
- * Allocates and reads the values of the next submissions, and moves @s and @sequence past them.
- * Sets the ids here, because the core needs them from the start.
+ * Allocates and reads the values for up to BATCH submissions, beginning with *@s. Advances *@s and
+ * *@sequence past these submissions. Also sets the id of each value, because the core needs the id
+ * as soon as it gets the submission.
  */
 static int fill_batch(struct paxos_group *group, const struct paxos_submit *submit,
 		      const u8 *identity, struct paxos_submission **s, u64 *sequence,
@@ -223,8 +225,8 @@ static int fill_all(struct paxos_group *group, const struct paxos_submit *submit
  * @submit: the values
  * @extack: set to the reason on failure
  *
- * Takes all values or none. Each value that is taken is reported to its owner when it is done,
- * unless the owner closes first.
+ * Submits either all values or none. When a submitted value is done, its result is reported to the
+ * owner, unless the owner has been closed by then.
  *
  * Context: process; the caller has a reference to @group.
  * Return: 0 or a negative errno.
@@ -245,7 +247,7 @@ int paxos_submit(struct paxos_group *group, const struct paxos_submit *submit,
 	err = fill_all(group, submit, event.submit.first, extack);
 	if (!err) {
 		err = paxos_group_step(group, &event);
-		/* The submissions may be done and freed already. */
+		/* Do not touch the submissions any more: they may already be done and freed. */
 		if (!err)
 			return 0;
 		if (event.why)
@@ -259,7 +261,7 @@ int paxos_submit(struct paxos_group *group, const struct paxos_submit *submit,
  * paxos_submit_change - submit a change of the membership
  * @group: the group
  * @owner: netlink port of the socket
- * @event: PAXOS_EVENT_CHANGE, without a submission
+ * @event: PAXOS_EVENT_CHANGE; this function allocates the event's submission
  * @extack: set to the reason on failure
  *
  * Context: process; the caller has a reference to @group.
@@ -276,7 +278,7 @@ int paxos_submit_change(struct paxos_group *group, u64 owner, struct paxos_event
 		return -ENOMEM;
 	}
 	err = paxos_group_step(group, event);
-	/* The submission may be done and freed already. */
+	/* Do not touch the submission any more: it may already be done and freed. */
 	if (!err)
 		return 0;
 	free_made(event->change.submission);

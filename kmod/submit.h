@@ -13,15 +13,16 @@ struct paxos_group;
 
 /**
  * struct paxos_submit - request to submit values
- * @owner: netlink port of the socket; for a channel, its number ORed with PAXOS_CHANNEL_OWNER
+ * @owner: netlink port of the socket; for a channel, the channel's number ORed with
+ *	PAXOS_CHANNEL_OWNER
  * @client: id of the client that made the values
- * @sequence: the client's number of the first value
+ * @sequence: sequence number that the client gave the first value
  * @kind: enum paxos_kind, the same for all values
  * @count: number of values
  * @values: values of a channel; used if @attrs is NULL
  * @type: type of the attributes in @attrs that hold a value
- * @attrs: attributes of a netlink request; NULL for a channel, or if @kind has no bytes.
- *	They contain @count values, each of at most PAXOS_VALUE_MAX bytes.
+ * @attrs: attributes of a netlink request; NULL for a channel, or if entries of this @kind have no
+ *	bytes. The attributes contain @count values, each of at most PAXOS_VALUE_MAX bytes.
  * @length: length of @attrs in bytes
  */
 struct paxos_submit {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Ticks: one hrtimer serves all groups of a namespace, so that groups that are due
- * together tick one after the other and their heartbeats to a node share a datagram.
+ * Ticks: one hrtimer serves all groups of a namespace. Groups that are due at the same time tick in
+ * the same run of the timer, so their heartbeats to the same host can share a datagram.
  */
 
 #include <linux/hrtimer.h>
@@ -22,7 +22,7 @@
  */
 #define AT_ONCE		128
 
-/* Groups that one run checks for a quiesced leader. */
+/* One run of the timer looks at no more than this many groups to find quiesced leaders. */
 #define CHECKS_AT_ONCE	1024
 
 static struct paxos_group *take_due(struct paxos_timer *timer, ktime_t now)
@@ -55,7 +55,10 @@ static void send_liveness(struct paxos_timer *timer, ktime_t now)
 		paxos_timer_set_liveness(timer, paxos_remote_send_due(home, ktime_to_ms(now)));
 }
 
-/* Returns the id of the next group to check. Sets *@wanted to false if there is nothing to do. */
+/*
+ * A pass over all groups wakes the quiesced leaders, and may take several runs of the timer.
+ * Returns the group id at which the pass continues. Sets *@wanted to false if no pass is pending.
+ */
 static unsigned long wake_from(struct paxos_timer *timer, bool *wanted)
 {
 	unsigned long next;
@@ -101,7 +104,10 @@ static void wake_leaders(struct paxos_timer *timer)
 	wake_upto(timer, !group, id);
 }
 
-/* Deleting a group removes it from the queue, and then waits until this RCU read side ends. */
+/*
+ * The handler of the timer. It needs no references to the groups that it ticks. A request that
+ * deletes a group removes the group from the timer's queue, and then waits for a grace period.
+ */
 static enum hrtimer_restart timer_tick(struct hrtimer *hrtimer)
 {
 	struct paxos_timer *timer = container_of(hrtimer, struct paxos_timer, timer);
@@ -146,7 +152,7 @@ void paxos_tick_open(struct paxos_net *home)
 
 /**
  * paxos_tick_close - stop the timer of a namespace
- * @home: the namespace's state, without groups, because a group could arm the timer again
+ * @home: the namespace's state; it must have no groups, because a group could arm the timer again
  *
  * Context: process.
  */

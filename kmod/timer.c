@@ -84,8 +84,8 @@ void paxos_timer_init(struct paxos_group *group)
  * @now: the present time in ms
  * @deadline: time of the tick in ms, U64_MAX = none
  *
- * Needs the group's lock, because otherwise an older step could overwrite the deadline of a newer
- * one.
+ * The caller must still hold the group's lock. Without the lock, a step could overwrite the
+ * deadline that a later step has set.
  *
  * Context: under the group's lock.
  */
@@ -97,8 +97,8 @@ void paxos_timer_arm(struct paxos_group *group, u64 now, u64 deadline)
 	/* At least 1 ms from now, so that a group cannot tick in an endless loop. */
 	deadline = max(deadline, now + 1);
 	/*
-	 * Do not move the tick to a later time. Almost every message postpones the deadline, and a
-	 * tick that is early costs less than moving the timer each time.
+	 * Do not move the tick to a later time. Almost every message postpones the deadline, and
+	 * one needless early tick costs less than moving the timer for each message.
 	 */
 	if (deadline == U64_MAX || (group->armed && group->armed <= deadline))
 		return;
@@ -135,8 +135,10 @@ void paxos_timer_set_liveness(struct paxos_timer *timer, u64 due)
  * paxos_timer_wake_leaders - tick all quiesced leaders of the namespace
  * @timer: the timer
  *
- * Requests two passes over all groups, because a running pass may already have checked some groups.
- * That pass is not restarted, so frequent calls cannot starve groups with high ids.
+ * The timer's handler finds these leaders in a pass over all groups, in the order of their ids. A
+ * pass may already be under way, and may have gone past some groups. So this function requests two
+ * passes: the rest of the present one, and a complete one. It does not restart the present pass,
+ * because with frequent restarts the handler might never reach the groups with high ids.
  *
  * Context: bottom halves off.
  */
@@ -151,7 +153,7 @@ void paxos_timer_wake_leaders(struct paxos_timer *timer)
 
 /**
  * paxos_timer_end - stop the ticks of a group
- * @group: the group, dead, so that no step arms its tick again
+ * @group: the group; it must be dead, so that no step arms its tick again
  *
  * A tick that is running ends within a grace period.
  *

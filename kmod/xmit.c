@@ -20,8 +20,9 @@
 #include "xmit.h"
 
 /*
- * Reserves space for the UDP, IP and link headers. Uses the NAPI functions, as drivers do, because
- * they reuse the skbs of received datagrams and do not clear the buffer.
+ * Makes an skb with the payload, and with space for the UDP, IP and link headers. Uses the NAPI
+ * functions, as drivers do. These functions are cheap, because they reuse the skbs of received
+ * datagrams and do not clear the buffer.
  */
 static struct sk_buff *make_skb(const struct dst_entry *dst, const u8 *bytes, u32 length)
 {
@@ -64,7 +65,10 @@ static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
 	rt = ip_route_output_flow(sock_net(sk), &flow, sk);
 	if (IS_ERR(rt))
 		return rt;
-	/* A datagram to many hosts would make this node an amplifier. */
+	/*
+	 * Refuse broadcast and multicast routes. One answer of this node would reach many hosts, so
+	 * an attacker could use the node to amplify traffic.
+	 */
 	if (rt->rt_flags & (RTCF_BROADCAST | RTCF_MULTICAST)) {
 		ip_rt_put(rt);
 		return ERR_PTR(-EACCES);
@@ -74,9 +78,10 @@ static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
 }
 
 /*
- * Replaces udp_tunnel_xmit_skb(), which also scrubs encapsulated packets and updates counters of a
- * tunnel device. The IP id is 0, because a datagram that must not be fragmented needs none (see
- * RFC 6864).
+ * Adds the UDP and IPv4 headers, and sends the skb. Does not use udp_tunnel_xmit_skb(), because
+ * that function also does work that only tunnels need: it scrubs the encapsulated packet and
+ * updates the counters of a tunnel device. The IP id is 0, because a datagram that must not be
+ * fragmented needs none (see RFC 6864).
  */
 static void emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
 		  const struct paxos_addr *from, const struct paxos_addr *to)

@@ -10,19 +10,19 @@ build=$top/build
 cache=${PAXOS_CACHE:-$HOME/.cache/paxos}
 jobs=${JOBS:-$(nproc)}
 
-# The tests compile hundreds of copies of the core that differ in one file. ccache compiles the
-# other files once, if it is installed.
+# The tests compile hundreds of copies of the core, and each copy differs from the original in only
+# one file. If ccache is installed, the unchanged files are compiled only once.
 [[ $PATH == /usr/lib/ccache:* ]] || PATH=/usr/lib/ccache:$PATH
 export CCACHE_DIR=$cache/ccache CCACHE_BASEDIR=$top CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
 export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 
-# The kernels that tests use: series that tests/vm/kernel knows. The first one runs most tests. The
-# others run only the tests that depend on the kernel.
+# The kernels that the tests use, as series from the list of tests/vm/kernel. Most tests run only on
+# the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
 results=0
 
-# result STATUS NAME [DETAILS]: print one result, after the details if it failed
+# result STATUS NAME [DETAILS]: print one result. If STATUS is not 0, print DETAILS before it.
 result() {
 	local no=
 
@@ -61,14 +61,16 @@ together_end() {
 	rm -r "$build/together.$$"
 }
 
-# Print the plan at the end, because the number of results is not known before. If the plan is
-# missing, scripts/ktap knows that the script did not finish.
+# Print the plan, which is the line "1..N" with the number of results. It comes last, because that
+# number is not known earlier. If the plan is missing, scripts/ktap knows that the script did not
+# finish.
 results_end() {
 	printf '1..%d\n' "$results"
 }
 
-# kernel_release KDIR: output of uname -r on that kernel, which is also the name of its
-# directory of modules. The file kernel.release differs from it on Debian's 6.1.
+# kernel_release KDIR: print what "uname -r" prints on that kernel. This is also the name of the
+# kernel's directory of modules. Do not use the file kernel.release, because on Debian's 6.1 it
+# contains a different string.
 kernel_release() {
 	sed -n 's/^#define UTS_RELEASE "\(.*\)"$/\1/p' \
 		"$1/include/generated/utsrelease.h" 2>/dev/null

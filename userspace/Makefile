@@ -108,7 +108,8 @@ $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 # Keep the objects of the tests.
 .SECONDARY:
 
-# These tests replace the kernel, and the second one also the clocks.
+# In snapshot_test and log_test, the linker replaces the functions that talk to the kernel by
+# functions of the test. In log_test it also replaces the clocks.
 replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
 wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
 comma := ,
@@ -159,7 +160,8 @@ install: all
 			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
 		chmod 644 $(DESTDIR)$(UNITDIR)/$$unit.service || exit; \
 	done
-# The loader finds a new library only through its cache. A package has scripts that update it.
+# The dynamic loader finds a new library only after ldconfig has updated its cache. With DESTDIR the
+# files go into a package, whose own scripts update the cache.
 	$(if $(DESTDIR),,ldconfig)
 
 .PHONY: clean

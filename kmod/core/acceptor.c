@@ -6,7 +6,10 @@
 #include "fragment.h"
 #include "transfer.h"
 
-/* A page is one PROMISE, for a range of instances. One PREPARE gets at most this many. */
+/*
+ * A promise for all instances is sent in pages. Each page is one PROMISE message, which reports the
+ * votes in a range of instances. One PREPARE is answered with at most this many pages.
+ */
 #define MAX_PAGES	6
 
 /* Most instances that one step looks at after a write to the journal. */
@@ -22,8 +25,8 @@
  * @core: the group
  * @slot: the instance, NULL if it has no slot
  *
- * Return: the highest of the promise for all instances, the promise for this instance alone,
- * and the ballot of its vote.
+ * Return: the highest of three ballots: the one promised for all instances, the one promised for
+ * this instance alone, and the ballot of this node's vote in the instance.
  */
 u64 paxos_acceptor_promised(const struct paxos_core *core, const struct paxos_slot *slot)
 {
@@ -62,7 +65,7 @@ static u8 refusal_code(enum paxos_reason reason)
  * @to: the proposer's node
  * @ballot: ballot of the refused message
  * @instance: instance of the refused message
- * @reason: why; only some reasons have a REFUSED, the others send nothing
+ * @reason: why the message is refused; a REFUSED is sent only if refusal_code() knows the reason
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
@@ -95,8 +98,9 @@ static enum paxos_reason may_vote(const struct paxos_core *core)
 }
 
 /*
- * Give a changed slot a new record number. Once this node has the chosen value on its disk, further
- * promises and votes in the instance decide nothing, so they need no record.
+ * Give a changed slot a new record number. The exception is an instance whose chosen value is
+ * already in this node's journal. Further promises and votes there decide nothing, so they need no
+ * record.
  */
 static void record_slot(struct paxos_core *core, struct paxos_slot *slot)
 {
@@ -105,10 +109,14 @@ static void record_slot(struct paxos_core *core, struct paxos_slot *slot)
 }
 
 /*
- * Report the vote for an instance in a promise. P5: a chosen value replaces the vote. Returns false
- * if there is no room. In that case the caller must not send the promise, because a missing vote
- * would count as "no vote". P7: the promise has a later record than the vote, so the vote is
- * durable once the promise is.
+ * Add this node's vote for an instance to a PROMISE. P5: if the chosen value is known, report that
+ * value instead of the vote.
+ *
+ * P7: the vote is durable by now, because a PROMISE is only sent once its own record is durable,
+ * and that record is later than the record of the vote.
+ *
+ * Returns false if the outbox has no room. The caller must then not send the PROMISE, because the
+ * proposer would conclude that this node has not voted in the instance.
  */
 static bool report_vote(const struct paxos_core *core, struct paxos_outbox *ob,
 			struct paxos_out *out, const struct paxos_slot *slot)
@@ -195,9 +203,12 @@ static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
 }
 
 /*
- * Find the last instance of a page. A page ends when it has enough votes or instances. The last
- * page covers all higher instances. P6: refuse the page if one of its instances is promised to a
- * higher ballot, or has a vote at this ballot or at its fast ballot.
+ * Find the last instance of the page that begins at instance @page. A page ends after PAGE_ENTRIES
+ * votes or PAGE_SCAN instances. The last page has no upper end.
+ *
+ * P6: refuse the page if one of its instances is promised to a higher ballot. Also refuse it if
+ * this node has already voted in one of the instances at @ballot, or at the fast ballot of the same
+ * hand-out.
  */
 static enum paxos_reason page_end(const struct paxos_core *core, u64 ballot, u64 page, u64 *upto)
 {
@@ -246,7 +257,7 @@ static enum paxos_reason prepare_page(struct paxos_core *core, u8 from,
 
 		if (!slot || report_vote(core, ob, out, slot))
 			continue;
-		/* A vote that is left out would count as "no vote". */
+		/* The proposer would read a missing vote as "no vote", so drop the page. */
 		ob->n_out--;
 		return PAXOS_REASON_OUTBOX_FULL;
 	}
@@ -255,9 +266,10 @@ static enum paxos_reason prepare_page(struct paxos_core *core, u8 from,
 }
 
 /*
- * Send several pages to another node at once, because each further PREPARE costs a round trip. If
- * this node is the proposer, send one page in each step. This node receives its own page in the
- * same step and copies the votes into a note, so the page needs twice the room.
+ * If the proposer is another node, send several pages at once, because each further PREPARE costs a
+ * round trip. If this node is the proposer, send only one page in each step. That page needs twice
+ * the room in the outbox, because this node receives it in the same step and copies its votes into
+ * a note.
  */
 static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -285,7 +297,10 @@ static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 	return before ? PAXOS_REASON_OK : reason;
 }
 
-/* Record the progress of another node's phase 1, because candidates wait while it advances. */
+/*
+ * Record how far another node has come with its PREPARE. A candidate on this node waits as long as
+ * the other node keeps asking for higher pages.
+ */
 static void note_progress(struct paxos_core *core, u8 from, u64 page)
 {
 	struct paxos_promise *p = &core->promise;
@@ -357,8 +372,9 @@ enum paxos_reason paxos_acceptor_prepare(struct paxos_core *core, u8 from,
 }
 
 /*
- * P2, P3: a promise names the classic ballot of a hand-out, and still allows a vote at the fast
- * ballot of that hand-out. After a vote at the classic ballot, the fast ballot is too low.
+ * Is @ballot too low for a vote? P2, P3: a promise for the classic ballot of a hand-out still
+ * allows a vote at the fast ballot of the same hand-out. The fast ballot only becomes too low once
+ * this node has voted at the classic ballot.
  */
 static bool is_too_low(const struct paxos_core *core, const struct paxos_slot *slot, u64 ballot)
 {
@@ -391,8 +407,8 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 	if (may_vote(core) != PAXOS_REASON_OK)
 		return PAXOS_REASON_NON_VOTING;
 	/*
-	 * P8: an earlier membership holds for this instance, and might not name this node's
-	 * incarnation.
+	 * P8: do not vote in an instance that belongs to an earlier membership, because that
+	 * membership might not name this node's incarnation.
 	 */
 	if (m->version != core->first.version && slot->instance < m->version + m->options.alpha)
 		return PAXOS_REASON_NON_VOTING;
@@ -416,16 +432,17 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 	record_slot(core, slot);
 	core->highest_promised = max(core->highest_promised, ballot);
 	core->transfer.voted_at = core->now;
-	/* Nothing needs a reassembly for this ballot or a lower one any more. */
+	/* After this vote, fragments of a value at this ballot or a lower one are useless. */
 	if (slot->reassembly.value && slot->reassembly.ballot <= ballot)
 		paxos_log_set_reassembly(&core->log, slot, NULL);
 	return PAXOS_REASON_OK;
 }
 
 /*
- * Append a vote to the last ACCEPTED if the instances are consecutive and the vote fits. Otherwise
- * begin a new ACCEPTED. P7: if the vote's record is not durable, do nothing, because
- * paxos_acceptor_durable() answers later.
+ * Append a vote to the last ACCEPTED if it is for the next instance and the message has room. If
+ * not, begin a new ACCEPTED.
+ *
+ * P7: do nothing while the vote's record is not durable. paxos_acceptor_durable() answers later.
  */
 static void answer_vote(const struct paxos_core *core, u64 to, u64 ballot,
 			const struct paxos_slot *slot, struct paxos_out **last,
@@ -522,8 +539,8 @@ void paxos_acceptor_answer_range(struct paxos_core *core, u8 to, u64 ballot, u64
 }
 
 /*
- * Leave out instances where this node has meanwhile voted at a higher ballot, because the slot only
- * has the latest vote.
+ * Send the ACCEPTED that delay_answer() has held back. Leave out instances where this node has
+ * meanwhile voted at a higher ballot, because a slot only stores the latest vote.
  */
 __flatten
 static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob)
@@ -545,8 +562,8 @@ static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob
 }
 
 /*
- * Delay the answer, so that consecutive votes of one message, or of several that arrive
- * together, share an ACCEPTED.
+ * Delay the answer to a vote, so that votes in consecutive instances share one ACCEPTED. The votes
+ * may be for one ACCEPT, or for several ACCEPTs that arrive together.
  */
 static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance, struct paxos_outbox *ob)
 {
@@ -564,8 +581,8 @@ static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance, stru
 }
 
 /*
- * Returns OK if this node has voted for the value, STALE or DUPLICATE while fragments of the value
- * are missing.
+ * Handle one value of an ACCEPT. Returns OK if this node has voted for the value. Returns STALE or
+ * DUPLICATE if the vote has to wait for missing fragments of the value.
  */
 static enum paxos_reason accept_one(struct paxos_core *core, u8 from,
 				    const struct paxos_entry *entry, const struct paxos_msg *msg,
@@ -659,7 +676,10 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 	return first;
 }
 
-/* Rerun a PREPARE whose promise is durable now. The owner of the ballot counts as the sender. */
+/*
+ * The record of a promise is durable now. Handle its PREPARE again, as if the owner of the ballot
+ * had repeated it, so that the PROMISE is sent.
+ */
 static void prepare_durable(struct paxos_core *core, u64 ballot, u64 nonce, u64 from, bool single,
 			    struct paxos_outbox *ob)
 {
@@ -674,7 +694,10 @@ static void prepare_durable(struct paxos_core *core, u64 ballot, u64 nonce, u64 
 	paxos_acceptor_prepare(core, (u8)paxos_ballot_node(ballot), &msg, ob);
 }
 
-/* Answer the vote and the promise in a slot. A vote needs no answer if a value is chosen. */
+/*
+ * The record of a slot is durable now, so send the ACCEPTED and the PROMISE that waited for it. No
+ * ACCEPTED is needed if a value is already chosen.
+ */
 static void slot_durable(struct paxos_core *core, struct paxos_slot *slot, struct paxos_out **last,
 			 struct paxos_outbox *ob)
 {
@@ -695,8 +718,8 @@ static void slot_durable(struct paxos_core *core, struct paxos_slot *slot, struc
  * @d: progress of the journal
  * @ob: the outbox
  *
- * P7: this node does not store answers while they wait. It rebuilds them from its promises and
- * votes.
+ * P7: an answer must wait until its record is durable. This node does not store the waiting
+ * answers, but builds them here from its promises and votes.
  *
  * Context: any, under the group's lock; O(1).
  * Return: false if answers are left, so the caller has to call this again with the same @d.
@@ -716,14 +739,14 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 		if (!n-- || ob->n_out > PAXOS_OUTBOX_MESSAGES / 4 ||
 		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
 			return false;
-		/* Once core->saved covers the slot, record_slot() no longer marks it. */
+		/* record_slot() gives no further record to slots up to core->saved. */
 		if (d->next <= d->prefix)
 			core->saved = d->next;
 		if (slot && slot->record && (slot->record <= core->durable || d->next <= d->prefix))
 			slot_durable(core, slot, &last, ob);
 	}
 	core->saved = max(core->saved, d->prefix);
-	/* The promise reports the votes, so it comes after them. */
+	/* Send the PROMISE for all instances last, because it reports the votes in the slots. */
 	if (p->record && p->record <= core->durable) {
 		p->record = 0;
 		prepare_durable(core, p->ballot, p->nonce, p->from, false, ob);

@@ -10,8 +10,8 @@
  *
  * The next call continues after this range.
  *
- * P18a: announce only instances where this leader counted a quorum of votes at its own ballot.
- * Values that it learned in another way do not count.
+ * P18a: announce only instances where this leader counted a quorum of votes at its own ballot. Skip
+ * instances whose value it learned in another way.
  *
  * Context: any, under the group's lock; O(range).
  * Return: true if there is a range.
@@ -52,8 +52,9 @@ static u64 learner_nodes(const struct paxos_core *core)
  * @core: the group, which this node leads
  * @ob: the outbox
  *
- * All members get the next range that was not announced. If there is none, learners get the last
- * range that an ACCEPT announced to the voters.
+ * If a range of decided instances has not been announced yet, all members get a DECIDED for it. If
+ * there is no such range, only the learners get a DECIDED. It repeats the last range that the
+ * voters got in an ACCEPT, because learners get no ACCEPT.
  *
  * Context: any, under the group's lock.
  */
@@ -81,8 +82,8 @@ void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob)
  * @d: filled in: the range for the ACCEPT; its ballot is 0 if there is none
  * @ob: the outbox
  *
- * Learners get no ACCEPT, so they get a DECIDED, but at most one each millisecond. One for each
- * commit would make a commit a tenth more expensive.
+ * Learners get no ACCEPT, so they need a separate DECIDED. They get at most one DECIDED each
+ * millisecond, because a DECIDED for every commit would make commits 10 % more expensive.
  *
  * Context: any, under the group's lock.
  */

@@ -19,11 +19,12 @@ u64 paxos_ballot_make(u64 counter, u32 node, bool classic)
 }
 
 /**
- * paxos_ballot_above - make a node's classic ballot with the counter of @floor plus one
+ * paxos_ballot_above - make a classic ballot whose counter is one higher than that of @floor
  * @floor: the ballot to exceed, 0 = none
  * @node: node that will use the ballot
  *
- * P10: the counter always rises, so the fast ballot with the same counter is above @floor too.
+ * P10: the counter is always raised. So the fast ballot that belongs to the result is above @floor,
+ * too.
  *
  * Context: any.
  * Return: the ballot, or 0 if there is no higher counter.

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Ballots: counter, node and kind in one integer, so that they compare as integers. This is
- * Chubby's rule s = m * n + i with n fixed at 2^17. Because n is fixed, a ballot stays unique when
- * the membership changes.
+ * Ballots. A ballot packs a counter, a node id and a kind (fast or classic) into one integer, so
+ * ballots compare as integers:
+ *
+ *	ballot = counter * 2^17 + node * 2 + (classic ? 1 : 0)
+ *
+ * Chubby makes its ballots in the same way, but multiplies the counter by the number of nodes. Here
+ * the factor is fixed, so a ballot stays unique when the membership changes.
  */
 #ifndef _PAXOS_CORE_BALLOT_H
 #define _PAXOS_CORE_BALLOT_H
@@ -14,7 +18,10 @@
 #define PAXOS_BALLOT_COUNTER_MAX	((1ULL << 47) - 1)
 #define PAXOS_BALLOT_CLASSIC		1ULL
 
-/* Ballot of a reassembly whose value is known to be chosen. It is above all real ballots. */
+/*
+ * While a slot collects the fragments of a value that is known to be chosen, this number stands in
+ * for the ballot. It is above all real ballots.
+ */
 #define PAXOS_BALLOT_CHOSEN		U64_MAX
 
 static inline u64 paxos_ballot_counter(u64 ballot)
@@ -53,7 +60,7 @@ static inline u64 paxos_ballot_classic(u64 ballot)
  * is classic, this is the same as @ballot > @other.
  *
  * Context: any.
- * Return: true if @ballot is of a higher hand-out.
+ * Return: true if @ballot belongs to a higher hand-out than @other.
  */
 static inline bool paxos_ballot_outbids(u64 ballot, u64 other)
 {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Barriers make linearizable reads possible at any node. The node asks the leader for a point: an
- * instance such that all values that were acknowledged before the question are at or below it.
- * After the question, the leader sends a heartbeat. The leader answers the question when enough
- * voters have answered the heartbeat and none of them has promised a higher ballot. The read runs
- * when the node has all instances up to the point. P26
+ * Barriers make linearizable reads possible at any node. P26
+ *
+ * 1. The node sends the leader a question, in a BARRIER message. It asks for a point: an instance
+ *    at or above all values that were acknowledged before the question.
+ * 2. The leader sends a heartbeat, to check that it still leads.
+ * 3. When enough voters have answered that heartbeat, and none of them has promised a higher
+ *    ballot, the leader answers the question.
+ * 4. The read runs when the node has all instances up to the point.
  *
  * A node that does not receive the leader's heartbeats, or gets no answer, also asks a relay: a
  * member that follows the leader. The relay then asks a question of its own, and forwards the
@@ -42,7 +45,8 @@ static u64 fresh_number(struct paxos_core *core)
 /**
  * paxos_barrier_begin - begin to wait for a linearizable read
  * @core: the group
- * @ev: PAXOS_EVENT_BARRIER; an outbox returns the barrier once it is done or dropped
+ * @ev: PAXOS_EVENT_BARRIER with the barrier; once the barrier is done or dropped, the step hands it
+ *	back in its outbox
  *
  * Without a leader the barrier waits until there is one, or until its owner drops it.
  *
@@ -74,7 +78,7 @@ void paxos_barrier_begin(struct paxos_core *core, struct paxos_event *ev)
  * @core: the group
  * @ev: PAXOS_EVENT_DROP_BARRIER or DROP_OWNER
  * @owner: drop all barriers of the owner, not only one
- * @ob: the outbox: returns the barriers
+ * @ob: the outbox, which gets the dropped barriers
  *
  * Context: any, under the group's lock; O(barriers).
  */
@@ -103,12 +107,14 @@ void paxos_barrier_drop(struct paxos_core *core, struct paxos_event *ev, bool ow
 }
 
 /*
- * Did enough voters answer this heartbeat or a later one? This node's own acceptor counts,
- * because a promise above the grant's ballot ends the grant, see paxos_leader_yield().
+ * Did enough voters answer heartbeat number @beat or a later one? This node counts as one of them
+ * without an answer. If it had promised a higher ballot, it would no longer lead, see
+ * paxos_leader_yield().
  *
- * The smaller of the two quorums is enough. A decision at a higher ballot needs a quorum of
- * promises and a quorum of votes. The two sizes add up to more than the number of voters, so a set
- * of the smaller size meets every quorum of the larger size.
+ * A quorum of the smaller of the two sizes is enough. The two sizes add up to more than the number
+ * of voters, so the voters that answered overlap with every quorum of the larger size. A decision
+ * at a higher ballot needs a quorum of each size, so one of these voters would have taken part in
+ * that decision.
  */
 static bool is_confirmed(const struct paxos_core *core, u64 beat)
 {
@@ -144,7 +150,7 @@ static void begin_exchange(struct paxos_core *core, struct paxos_outbox *ob)
 	g->reads.exchange = g->heartbeat.number;
 }
 
-/* This node handles a message to itself at once. */
+/* Send a BARRIER. If @to is this node, handle the message at once instead. */
 static void barrier_send(struct paxos_core *core, u8 to, const struct paxos_msg *msg,
 			 struct paxos_outbox *ob)
 {
@@ -176,9 +182,9 @@ static void barrier_answer(struct paxos_core *core, u8 node, u64 ballot, u64 poi
 }
 
 /*
- * The leader changed, so ask for all points again. This node may never reach a point of the old
- * leader, because the new leader might not decide all instances that the old one opened. Forget
- * relayed questions, because the members repeat them.
+ * The leader changed, so ask for all points again. A point from the old leader might never be
+ * reached, because the new leader need not decide all instances that the old leader opened. Forget
+ * the questions that this node relays for other members, because those members repeat them.
  */
 static void start_over(struct paxos_core *core, u64 ballot)
 {
@@ -195,8 +201,9 @@ static void start_over(struct paxos_core *core, u64 ballot)
 }
 
 /*
- * Forward a member's question to the leader. P26: this node has to ask a new question, because the
- * answer to an earlier one does not cover values that were acknowledged in between.
+ * Forward a member's question to the leader. P26: this node cannot reuse a question that it already
+ * has in flight. The answer to that question would not cover values that were acknowledged between
+ * the two questions. So the member waits for this node's next question.
  */
 static enum paxos_reason relay_question(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg)
@@ -231,7 +238,10 @@ static enum paxos_reason receive_question(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_DUPLICATE;
 	g->reads.members |= paxos_node_bit(from);
 	read->number = msg->barrier.number;
-	/* P26: cover every ACCEPT that was sent, and count only answers to later heartbeats. */
+	/*
+	 * P26: the point covers every instance for which an ACCEPT was sent. Only heartbeats that
+	 * are sent from now on can confirm the point.
+	 */
 	read->point = g->next - 1;
 	read->beat = g->heartbeat.number + 1;
 	paxos_quiesce_wake(core);
@@ -268,7 +278,7 @@ static enum paxos_reason barrier_receive_answer(struct paxos_core *core, u8 from
 }
 
 /**
- * paxos_barrier_receive - receive BARRIER: a member's question, or the answer to this node's
+ * paxos_barrier_receive - receive BARRIER: a member's question, or an answer for this node
  * @core: the group
  * @from: the member that sent it
  * @msg: the message
@@ -296,8 +306,9 @@ static u64 find_ballot(const struct paxos_core *core)
 }
 
 /*
- * Also ask a relay after some retransmissions. This node's datagrams might not reach the leader,
- * even though the leader's heartbeats arrive here.
+ * Should this node ask a relay? It must if it follows no leader. It also does after some
+ * retransmissions, because its datagrams might not reach the leader, even though the leader's
+ * heartbeats arrive here.
  */
 static bool needs_relay(const struct paxos_core *core)
 {
@@ -323,8 +334,8 @@ static void send_question(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Does anything wait for the next question? Barriers are in order of arrival, so it is enough to
- * check the last one.
+ * Does a barrier or a member wait for this node's next question? The barriers are in order of
+ * arrival, so it is enough to check the last barrier.
  */
 static bool some_wait(const struct paxos_barriers *all)
 {
@@ -370,7 +381,7 @@ void paxos_barrier_ask(struct paxos_core *core, struct paxos_outbox *ob)
 	send_question(core, ob);
 }
 
-/* P26: answer members whose question enough voters have confirmed. */
+/* P26: answer each question once enough voters have answered a heartbeat that was sent after it. */
 static void answer_confirmed(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;

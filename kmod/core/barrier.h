@@ -9,15 +9,16 @@
 #include "event.h"
 
 /*
- * Is there a barrier, a member's question to forward, or a question in flight? Runs in each step,
- * so it must be cheap.
+ * Does this node have a barrier, a member's question to forward, or a question of its own in
+ * flight? A question is a BARRIER message that asks the leader which instance a read must wait for.
+ * This check runs in each step, so it must be cheap.
  */
 static inline bool paxos_barrier_asks(const struct paxos_core *core)
 {
 	return core->barriers.first || core->barriers.waiting || core->barriers.number;
 }
 
-/* Is there a barrier, a member's question to forward, or one that this leader has to answer? */
+/* Does this node have a barrier, or a member's question that it has to forward or answer? */
 static inline bool paxos_barrier_waits(const struct paxos_core *core)
 {
 	return core->barriers.first || core->barriers.waiting || core->grant.reads.members;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Bases. A node never skips instances by itself, because its programs would miss their values. A
- * program first stores a snapshot that replaces these values, and then installs the base from that
- * snapshot. P20, P23a
+ * Bases: the kernel's part of a snapshot. A node never skips instances by itself, because its
+ * programs would miss the values in those instances. Instead, a program first stores a snapshot
+ * that replaces these values. Then it installs the base of that snapshot, and the node continues
+ * its log after the base. P20, P23a
  */
 
 #include "base.h"
@@ -18,9 +19,9 @@ static_assert(PAXOS_INLINE_MAX == PAXOS_WIRE_FRAGMENT_SIZE, "a base has room for
 #define WHY_NO_IDENTITY	"the group has no identity yet: run group init"
 
 /**
- * paxos_base_write_first - write the first voters and the jumps, for a base or a journal
+ * paxos_base_write_first - encode the voters of the first membership, and the jumps
  * @core: the group, which has an identity
- * @to: memory as long as &paxos_base.first
+ * @to: buffer in a base or for the journal, with the size of &paxos_base.first
  *
  * Context: any, under the group's lock.
  * Return: number of bytes.
@@ -49,12 +50,12 @@ u32 paxos_base_write_first(const struct paxos_core *core, u8 *to)
 }
 
 /**
- * paxos_base_read_first - read the bytes of paxos_base_write_first()
+ * paxos_base_read_first - decode the bytes that paxos_base_write_first() wrote
  * @at: the bytes
  * @voters: number of voters
  * @jumps: number of jumps
- * @first: has its options; the other fields are filled in
- * @descent: has its origin; the other fields are filled in
+ * @first: the first membership; the caller sets its options, and this function fills in the rest
+ * @descent: the descent; the caller sets its origin, and this function fills in the rest
  *
  * Context: any.
  * Return: false if the bytes or the options are not valid.
@@ -143,8 +144,8 @@ void paxos_base_get(struct paxos_core *core, struct paxos_event *ev, struct paxo
 }
 
 /*
- * Is the base from the log of this node's group? A base from before a recovery counts if its
- * instance is not above the jump of that recovery.
+ * Is the base from the log of this node's group? A base that was made before a recovery is
+ * accepted, too, if the recovery kept the log at least up to the base's instance.
  */
 static bool base_is_ours(const struct paxos_core *core, const struct paxos_base *base,
 			 const struct paxos_descent *descent)
@@ -226,7 +227,7 @@ static enum paxos_reason base_read_change(struct paxos_core *core,
 		.bytes = w->bytes,
 	};
 
-	/* A recovery has replaced all memberships before it. */
+	/* Ignore a change from before the last recovery, which has replaced the membership. */
 	if (be64_to_cpu(w->instance) <= core->first.version)
 		return PAXOS_REASON_OK;
 	if (entry.length > sizeof(w->bytes))
@@ -242,8 +243,8 @@ static void base_continue(struct paxos_core *core, const struct paxos_base *base
 	paxos_log_skip(&core->log, be64_to_cpu(base->instance), be64_to_cpu(base->hash));
 	core->log.horizon = max(core->log.horizon, be64_to_cpu(base->horizon));
 	/*
-	 * A skipped instance may hold a value that this node submitted, and this node would never
-	 * know.
+	 * A value that this node submitted may have been decided in a skipped instance. This node
+	 * would never see that decision, so the submission would never finish.
 	 */
 	paxos_submission_drop_all(core, ob);
 	paxos_core_record(core);
@@ -279,8 +280,8 @@ void paxos_base_install(struct paxos_core *core, struct paxos_event *ev, struct 
 	for (i = 0; i < PAXOS_BASE_CHANGES && reason == PAXOS_REASON_OK; i++)
 		reason = base_read_change(core, &base->change[i], &change[i]);
 	/*
-	 * The snapshot replaces the whole log. If the log is full, trim it to make room for the
-	 * base's changes of the membership.
+	 * The log has no room for the changes of the membership that the base contains. Trim the
+	 * log to make room. The snapshot replaces the whole log anyway.
 	 */
 	if (reason == PAXOS_REASON_FULL) {
 		paxos_submission_drop_all(core, ob);

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Bootstrap: gives a new group its identity, and exchanges HELLOs with the members. */
+/*
+ * Bootstrap: gives a new group its identity, and exchanges HELLOs with the members.
+ *
+ * A HELLO that carries a nonce is a question. The answer is a HELLO that echoes the nonce, which
+ * proves that the answer is new and not a replay.
+ */
 
 #include "bootstrap.h"
 #include "change.h"
@@ -33,7 +38,8 @@ static void set_state(struct paxos_core *core, u8 state, struct paxos_outbox *ob
  * paxos_bootstrap_reset_peers - forget the progress of members with another identity
  * @core: the group, which has just got its identity
  *
- * Prefix, trim point and leader of a member only count if it has the same identity.
+ * The decided prefix, trim point and leader that a member has reported are only meaningful if the
+ * member has the same identity as this node.
  *
  * Context: any, under the group's lock.
  */
@@ -80,11 +86,11 @@ static void set_identity(struct paxos_core *core, const struct paxos_membership 
 }
 
 /**
- * paxos_bootstrap_restore - give a node the identity that its journal or a snapshot has
+ * paxos_bootstrap_restore - give this node the identity from its journal or from a snapshot
  * @core: the group, without an identity
  * @m: the first membership
  * @descent: the recoveries of the group
- * @live: all first voters have adopted the identity
+ * @live: all voters of the first membership have adopted the identity
  * @ob: the outbox
  */
 void paxos_bootstrap_restore(struct paxos_core *core, const struct paxos_membership *m,
@@ -126,7 +132,10 @@ static u64 not_adopted(struct paxos_core *core)
 	return nodes;
 }
 
-/* Get the voters that may still have their state. The others have another incarnation now. */
+/*
+ * Get the voters that may still have their state. A voter is known to have lost its state if its
+ * incarnation differs from the one in the membership.
+ */
 static u64 voters_with_state(const struct paxos_core *core)
 {
 	const struct paxos_membership *m = &core->membership;
@@ -165,8 +174,8 @@ static bool is_outdated(const struct paxos_core *core)
  * @core: the group
  *
  * P8: a voter that lost its state votes again only after a change of the membership. A group is
- * dead if it has too few voters left to decide that change. An existing leader may go on without a
- * quorum of promises.
+ * dead if it has too few voters left to decide that change. As long as the group has a leader,
+ * quorum 2 is enough, because the leader already has its promises.
  *
  * Context: any, under the group's lock; O(voters).
  * Return: true if this is certain.
@@ -208,7 +217,7 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
 		    !memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES))
 			up |= paxos_node_bit(voter->node);
 	}
-	/* A leader goes on without a quorum of promises. */
+	/* Quorum 1 is only needed without a leader, because a leader already has its promises. */
 	return paxos_quorum_has(up, m->options.quorum.phase_2) &&
 	       (paxos_quorum_has(up, m->options.quorum.phase_1) || core->leader.ballot ||
 		paxos_submission_find_relay(core));
@@ -218,9 +227,9 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
  * paxos_bootstrap_why_never - get the reason why no value of this node can be decided any more
  * @core: the group
  *
- * Unlike paxos_bootstrap_why_not(), this ignores conditions that may be temporary. A leader whose
- * heartbeats do not reach this node may go on without a quorum of promises, and silent voters may
- * come back.
+ * Unlike paxos_bootstrap_why_not(), this function ignores conditions that may be temporary. Voters
+ * that do not answer may come back. Even if too few voters are left for quorum 1, the group may
+ * still have a leader whose heartbeats do not reach this node.
  *
  * Context: any, under the group's lock; O(members).
  * Return: a constant text, or NULL if the group may go on.
@@ -273,7 +282,10 @@ static void send_init(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
 	struct paxos_out *out;
 
-	/* No member may join a recovered group that a crash of this node would undo. */
+	/*
+	 * If this node has just recovered the group, wait until the recovery is durable. No member
+	 * may join the new group while a crash of this node could still undo the recovery.
+	 */
 	if (core->hold && core->awaited > core->durable)
 		return;
 	out = paxos_outbox_message(ob, PAXOS_WIRE_INIT, to & ~paxos_core_self(core));
@@ -290,8 +302,8 @@ static void send_init(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
  * @core: the group
  * @ob: the outbox
  *
- * For a second, each answer causes a note, even if nothing changed. An answer also shows that
- * datagrams pass in both directions.
+ * During the next second, each answer causes a note, even if the member reports nothing new. An
+ * answer also shows that datagrams pass in both directions.
  */
 void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -300,9 +312,9 @@ void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *o
 }
 
 /*
- * A nonce in a HELLO asks for a HELLO that echoes it. Send that echo, and add a nonce of this node
- * if the received HELLO may be a replay. One datagram does both, so that each HELLO causes at most
- * one answer.
+ * Send a HELLO that echoes the member's @nonce, if the member sent one. The caller sets @ask if the
+ * member's message may be a replay. The HELLO then also carries a nonce of this node. Echo and
+ * nonce share one datagram, so that each received HELLO causes at most one HELLO in return.
  */
 static void answer_hello(struct paxos_core *core, const struct paxos_header *header, u64 nonce,
 			 bool ask, struct paxos_outbox *ob)
@@ -358,9 +370,9 @@ static bool collect_voters(struct paxos_core *core, struct paxos_event *ev,
  * @ev: PAXOS_EVENT_INIT
  * @ob: the outbox
  *
- * The identity follows from the voters and their incarnations, so a repeated init gives the
- * same one, at any voter. Init is complete when every voter has adopted the identity; a note
- * reports that.
+ * The identity is computed from the voters and their incarnations. So a repeated init gives the
+ * same identity, even at another voter. Init is complete when every voter has adopted the identity.
+ * A note then tells the program.
  */
 void paxos_bootstrap_init(struct paxos_core *core, struct paxos_event *ev,
 			  struct paxos_outbox *ob)
@@ -445,9 +457,10 @@ static void notice_successor(struct paxos_core *core, u8 from, const struct paxo
  * @header: its header
  * @ob: the outbox
  *
- * P8: this node becomes a voter only if the membership names its incarnation. Otherwise it waits
- * until all voters have adopted the identity, and then joins without a vote. A voter with other
- * options adopts nothing.
+ * P8: this node becomes a voter only if the membership in the INIT names its incarnation. If the
+ * membership names this node but has other options than this node, the INIT is refused. A node that
+ * the membership does not name waits until all voters have adopted the identity, and then joins
+ * without a vote.
  *
  * Return: PAXOS_REASON_OK, or why not.
  */
@@ -474,7 +487,7 @@ enum paxos_reason paxos_bootstrap_receive_init(struct paxos_core *core, u8 from,
 	paxos_membership_identity(&m, core->config.group, descent, identity);
 	if (memcmp(identity, header->identity, PAXOS_ID_BYTES))
 		return PAXOS_REASON_IDENTITY;
-	/* Until all voters have adopted the identity, only a voter can send it. */
+	/* Until all voters have adopted the identity, accept an INIT only from a voter. */
 	if (!msg->init.live && !paxos_membership_names(&m, from, header->incarnation))
 		return PAXOS_REASON_INCARNATION;
 	if (paxos_core_has_identity(core)) {
@@ -505,7 +518,10 @@ enum paxos_reason paxos_bootstrap_receive_init(struct paxos_core *core, u8 from,
 	return PAXOS_REASON_OK;
 }
 
-/* P21: logs with the same prefix have the same hash. A difference cannot be repaired. */
+/*
+ * P21: all nodes must have the same running hash at an instance. A difference means that the logs
+ * have diverged, which cannot be repaired.
+ */
 static void compare_hash(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			 struct paxos_outbox *ob)
 {
@@ -540,10 +556,12 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 }
 
 /*
- * A member without an identity sent HELLO. Answer with INIT. Until all voters have the identity,
- * send it only to voters. Do not spread the identity of a dead group, because it would prevent a
- * new init. If this group was recovered on another node and has no quorum, leave the member to the
- * new group.
+ * A member without an identity sent HELLO. Answer with INIT, except in these cases:
+ *
+ * - The group is dead. A member with its identity would prevent a new init.
+ * - The group has no quorum, and another node has recovered a new group from it. The member should
+ *   join the new group.
+ * - Not all voters have adopted the identity yet, and the member is not one of the voters.
  */
 static void hello_none(struct paxos_core *core, u8 from, const struct paxos_header *header,
 		       struct paxos_outbox *ob)
@@ -557,9 +575,10 @@ static void hello_none(struct paxos_core *core, u8 from, const struct paxos_head
 }
 
 /*
- * The member has proved another incarnation. If two incarnations keep taking turns, two hosts use
- * the same node id. Delayed datagrams can make an old incarnation come back, too. But such
- * datagrams all arrive soon after the restart, whereas two hosts take turns for ever.
+ * The member has answered a question with another incarnation than before. If two incarnations keep
+ * taking turns, two hosts use the same node id. Delayed datagrams can also make an old incarnation
+ * reappear, but only shortly after a restart. So raise the alarm only if the turns go on for some
+ * time.
  */
 static void incarnation_changed(struct paxos_core *core, u8 from,
 				const u8 incarnation[PAXOS_ID_BYTES], struct paxos_outbox *ob)
@@ -577,7 +596,7 @@ static void incarnation_changed(struct paxos_core *core, u8 from,
 	peer->changed_at = core->now;
 }
 
-/* Record the progress of a member. @same: it has this node's identity */
+/* Record what a member reports in its HELLO. @same is true if it has this node's identity. */
 static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
 			 const struct paxos_header *header, bool same)
 {
@@ -611,9 +630,10 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
  * @header: its header
  * @ob: the outbox
  *
- * The first HELLO of a member counts only if it answers a new question of this node. A replayed
- * HELLO cannot do that. The same holds for the first HELLO after the member's incarnation or boot
- * changed. With a key, each sequence number counts only once.
+ * The first HELLO of a member is accepted only if it answers a recent question of this node, which
+ * a replayed HELLO cannot do. The same holds for the first HELLO after the member's incarnation or
+ * boot has changed. If the group has a key, each sequence number in the header is accepted only
+ * once.
  *
  * Return: PAXOS_REASON_OK; IDENTITY if the member has another identity; INCARNATION if the
  * member still has to prove that its HELLO is new; REPLAY if the sequence number is not new.
@@ -637,16 +657,17 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (known && !paxos_peer_is_new(peer, header))
 		return PAXOS_REASON_REPLAY;
 	/*
-	 * A member that came back with only the new key cannot read a question that is tagged with
-	 * the old one. So record the member's keys even if its HELLO has not proved to be new.
+	 * Record the member's keys even if its HELLO has not yet proved to be new. During a change
+	 * of the key, a member may restart with only the new key. It cannot give that proof as long
+	 * as this node tags its questions with the old key.
 	 */
 	peer->greeted_at = max(core->now, 1ULL);
 	peer->newest = msg->hello.key;
 	peer->sends = header->key;
 	paxos_rekey_go_on(core);
 	/*
-	 * Answer before an INIT is sent, because members accept INIT only from members that
-	 * they know.
+	 * Answer before any INIT is sent below, because the member accepts an INIT only from a node
+	 * that has answered one of its questions.
 	 */
 	answer_hello(core, header, msg->hello.nonce, !answers && !known, ob);
 	if (!answers && !known)
@@ -659,8 +680,9 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (answers) {
 		peer->answered_at = core->now;
 		/*
-		 * Before its restart, the member may have answered a later question, and that
-		 * answer may still arrive. So after a restart only answers to new questions count.
+		 * If the member has just restarted, an answer from before the restart may still
+		 * arrive, and may echo a higher nonce than this one. So in that case, accept only
+		 * answers to questions that this node asks from now on.
 		 */
 		peer->proved = known ? msg->hello.echo : core->nonce;
 	}
@@ -683,7 +705,10 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 			hello_same(core, from, msg, header, ob);
 		else
 			reason = PAXOS_REASON_IDENTITY;
-		/* The member may still be in the group that this one was recovered from. */
+		/*
+		 * This group was recovered from an older group, and the member may still be in the
+		 * older one. The INIT tells the member about the recovery.
+		 */
 		if (reason == PAXOS_REASON_IDENTITY && core->descent.jumps)
 			send_init(core, paxos_node_bit(from), ob);
 	}
@@ -723,7 +748,10 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	paxos_hold_check(core, ob);
 	if (core->now >= core->hello_at) {
 		paxos_change_tick(core);
-		/* A lost question must not keep a restarted voter from voting for long. */
+		/*
+		 * A restarted voter does not vote until its questions are answered. So it repeats
+		 * them sooner, in case one was lost.
+		 */
 		core->hello_at = core->now + (core->hold == PAXOS_HOLD_STARTING ? PAXOS_INIT_MS :
 										  PAXOS_HELLO_MS);
 		paxos_core_send_hello(core, paxos_core_members(core), needs_answers(core), ob);

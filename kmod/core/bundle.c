@@ -23,8 +23,8 @@ static bool is_unit(const u8 *at)
  * @len: its length in bytes
  * @unit: set to the length of each message in a bundle, or to @len if the datagram is no bundle
  *
- * P34: this checks all headers before any message is used, so a datagram that is no bundle costs
- * only a look at its headers.
+ * P34: all headers are checked before any message is used. So a malformed bundle costs only a look
+ * at its headers.
  *
  * Context: any.
  * Return: PAXOS_REASON_OK, or PAXOS_REASON_BUNDLE if the datagram begins with a heartbeat, and the

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Catching up: asks members for decided instances that this node lacks. A few requests are in
- * flight at a time, each for another range. So the next answer is on its way while this node
- * handles the current one. P20, P34, P36
+ * Catching up: this node asks a member, the source, for decided instances that it lacks. It sends
+ * LEARN, and the source answers with VALUES. A few requests are in flight at a time, each for a
+ * different range of instances. So the next answer is on its way while this node handles the
+ * current one. P20, P34, P36
  */
 
 #include "ballot.h"
@@ -11,8 +12,9 @@
 #include "fragment.h"
 
 /*
- * Do not ask for fewer instances than this while more memory may come. For short values, ask for at
- * least PAXOS_LEARN_MAX, because one answer has room for that many.
+ * If the pool has memory for fewer values than this, wait for a refill instead of sending a small
+ * request. For short values the minimum is PAXOS_LEARN_MAX, because one answer has room for that
+ * many.
  */
 #define LEARN_LEAST	(PAXOS_LEARN_MAX / 4)
 
@@ -26,7 +28,7 @@ static bool has_value(const struct paxos_core *core, u64 instance)
 	return slot && slot->chosen;
 }
 
-/* Does this node know which value is chosen, and does it fetch the bytes? */
+/* Does this node already know which value is chosen, and is it fetching the value's bytes? */
 static bool is_coming(const struct paxos_core *core, u64 instance)
 {
 	const struct paxos_slot *slot = paxos_log_find(&core->log, instance);
@@ -64,8 +66,9 @@ static bool has_next(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Get the next member that is not silent and has the instance after this node's decided prefix. If
- * there is none, take one that is ahead, because its answer tells where its log begins.
+ * Choose the next source. Prefer a member that has not left a LEARN unanswered, and that has the
+ * instance after this node's decided prefix. If there is no such member, take any member that is
+ * ahead, because its answer tells this node where that member's log begins.
  */
 static u8 next_source(struct paxos_core *core)
 {
@@ -106,7 +109,10 @@ static void choose_source(struct paxos_core *core)
 	struct paxos_catchup *c = &core->catchup;
 	u8 source;
 
-	/* Choose once for each catch-up. notice_silence() replaces a member that is silent. */
+	/*
+	 * Choose only once for each catch-up. If the source stops answering, notice_silence()
+	 * replaces it.
+	 */
 	if (c->source_chosen || c->target - core->log.prefix <= PAXOS_LEARN_MAX)
 		return;
 	c->source_chosen = true;
@@ -134,7 +140,7 @@ static void catchup_begin(struct paxos_core *core, u8 source)
 /**
  * paxos_catchup_set_target - record that an instance is decided
  * @core: the group
- * @source: a member that knows it
+ * @source: a member that knows that @target is decided
  * @target: the instance; those below it may be decided too
  */
 void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
@@ -153,8 +159,9 @@ void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
  * @core: the group
  * @instance: instance of the value
  *
- * Each request fetches only its first few long values at a time, because there may be no memory for
- * all of them.
+ * For a long value, the answer to a LEARN has only the id, and this node fetches the bytes
+ * separately. For each request, it fetches only the first PAXOS_FETCH_MAX missing values at a time,
+ * because there may be no memory for all of them.
  *
  * Return: false if this node has to ask for the instance again later.
  */
@@ -192,8 +199,8 @@ static u64 first_missing(const struct paxos_core *core, const struct paxos_learn
 }
 
 /*
- * Expect the next values to be as long as the last one of this answer. Returns the instance of that
- * value, 0 = the answer has none.
+ * Assume that the next values have the same length as the last value of this answer. Returns the
+ * instance of that last value, or 0 if the answer has no values.
  */
 static u64 expect_alike(struct paxos_core *core, struct paxos_learn_request *req,
 			const struct paxos_msg *msg)
@@ -212,8 +219,9 @@ static u64 expect_alike(struct paxos_core *core, struct paxos_learn_request *req
 }
 
 /*
- * The member has answered a later request first, so its answers to earlier ones are probably lost.
- * A busy member may also have queued them.
+ * The source has answered the request @by. If earlier requests to the same source are still
+ * unanswered, treat their answers as lost. That is the likely cause, although a busy source may
+ * only have queued those requests.
  */
 static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_request *by)
 {
@@ -233,8 +241,9 @@ static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_r
 }
 
 /*
- * Get the time until the next answer counts as lost: twice the time that the answer to @req took,
- * within limits. If a member limits its rate, asking it more often would only make it slower.
+ * Get the time after which the next answer counts as lost. It is twice the time that the answer to
+ * @req took, within limits. The source may be slow because it limits its rate, and then more
+ * frequent requests would only make it slower.
  */
 static u32 answer_time(const struct paxos_core *core, const struct paxos_learn_request *req)
 {
@@ -265,9 +274,9 @@ static int find_request(const struct paxos_core *core, u8 from, const struct pax
  * @msg: the message
  * @progress: this node learned something new from it
  *
- * Values that are missing after the last datagram of an answer are lost. Ask for them again at
- * once, but only if there was progress. Otherwise this node would request a useless answer as
- * fast as the network allows.
+ * If values are still missing after the last datagram of an answer, they were lost. This node asks
+ * for them again at once, but only if the answer brought progress. Without that condition, it would
+ * request the same useless answer as fast as the network allows.
  */
 void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			    bool progress)
@@ -303,7 +312,8 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
  * paxos_catchup_needs_snapshot - is the next instance trimmed at all members that answer?
  * @core: the group
  *
- * This is only advice for programs, so a member that names a false trim point does no harm. P39
+ * The result is only advice for programs. So a member that reports a false trim point cannot do
+ * harm. P39
  *
  * Context: any, under the group's lock; O(members).
  * Return: true if this node cannot catch up without a snapshot.
@@ -329,7 +339,7 @@ bool paxos_catchup_needs_snapshot(const struct paxos_core *core)
  * @core: the group
  * @from: the member that sent @msg
  * @msg: VALUES, whose trim point is above this node's decided prefix
- * @ob: the outbox: gets one alarm if no member has the instance. P20
+ * @ob: the outbox; if no member has the instance, it gets an alarm, once for each instance. P20
  *
  * Context: any, under the group's lock; O(members).
  * Return: PAXOS_REASON_TRIMMED, or UNWANTED if this node did not ask.
@@ -352,7 +362,7 @@ enum paxos_reason paxos_catchup_trimmed(struct paxos_core *core, u8 from,
 }
 
 /**
- * paxos_catchup_restart - ask for the instances after a snapshot, without the earlier back-off
+ * paxos_catchup_restart - reset the back-off, and continue to catch up after a snapshot
  * @core: the group
  *
  * Context: any, under the group's lock; O(members).
@@ -420,7 +430,7 @@ static void send_learn(struct paxos_core *core, struct paxos_learn_request *req,
 	out->msg.learn.upto = req->last;
 }
 
-/* The answer is lost or was useless. */
+/* Repeat a request that has timed out, because its answer was lost or useless. */
 static void request_again(struct paxos_core *core, struct paxos_learn_request *req,
 			  struct paxos_outbox *ob)
 {
@@ -462,7 +472,7 @@ static void continue_request(struct paxos_core *core, struct paxos_learn_request
 		send_learn(core, req, missing, ob);
 }
 
-/* Number of values that the pool has memory for, apart from those in flight. */
+/* Get the number of further values that the pool has memory for, after the values in flight. */
 static u64 free_room(const struct paxos_core *core, u64 in_flight)
 {
 	const u64 free = core->log.pool->n_free[core->catchup.class];
@@ -470,7 +480,11 @@ static u64 free_room(const struct paxos_core *core, u64 in_flight)
 	return free > in_flight ? free - in_flight : 0;
 }
 
-/* Should this node wait for more free memory? Not for long, because there may never be more. */
+/*
+ * Should this node wait for more free memory before it sends a request? It waits while other
+ * requests are in flight (@busy). Without such requests it waits only briefly, because the pool may
+ * never get more memory.
+ */
 static bool waits_for_memory(struct paxos_core *core, bool busy)
 {
 	struct paxos_catchup *c = &core->catchup;
@@ -527,8 +541,8 @@ static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * A LEARN timed out. Back off. If the member has answered nothing since it was chosen or since the
- * last timeout, ask another one.
+ * If a LEARN has timed out, back off. Also change the source if it has not answered since it was
+ * chosen or since the previous timeout.
  */
 static void notice_silence(struct paxos_core *core)
 {
@@ -541,7 +555,10 @@ static void notice_silence(struct paxos_core *core)
 			break;
 	if (i == PAXOS_LEARN_REQUESTS)
 		return;
-	/* P39: if a faulty member named an instance that is not decided, do not ask for ever. */
+	/*
+	 * P39: a faulty member may have set the target to an instance that is not decided. Lower
+	 * the target to what the members report now, so that this node does not ask for ever.
+	 */
 	c->target = min(c->target, paxos_claim_highest(core));
 	c->cwnd = 1;
 	c->retry_ms = min_t(u32, 2 * c->retry_ms, PAXOS_RETRY_MAX_MS);
@@ -555,8 +572,9 @@ static void notice_silence(struct paxos_core *core)
 
 /*
  * If there was no memory for some values, request them again once the pool has gained free chunks.
- * The chunks that were already free are too few, or have the wrong size. If those chunks counted,
- * this node would request the same values as fast as the network allows.
+ * Chunks that were free all along are no reason to try again, because they are too few or have the
+ * wrong size. This node would only request the same values over and over, as fast as the network
+ * allows.
  */
 static void notice_refill(struct paxos_core *core)
 {
@@ -617,7 +635,10 @@ u64 paxos_catchup_deadline(const struct paxos_core *core)
 	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
 		if (c->request[i].from)
 			deadline = min(deadline, c->request[i].retry_at);
-	/* There is no request, because memory is short or a change is damaged. */
+	/*
+	 * No request is in flight. Either memory is short, or this node waits for the repair of a
+	 * change of the membership that is damaged in its memory.
+	 */
 	if (deadline == U64_MAX)
 		deadline = max(c->no_memory_at + PAXOS_RETRY_MS, core->repair_at);
 	return deadline;

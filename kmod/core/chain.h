@@ -19,19 +19,22 @@ static inline u64 paxos_chain_word(u64 hash, u64 word)
 
 /**
  * paxos_chain_next - compute the running hash at an instance
- * @hash: running hash at the instance before, 0 at the first
+ * @hash: running hash at the previous instance, 0 if @instance is the first one
  * @key: key of the group, see paxos_digest_key()
  * @instance: the instance
  * @id: id of the value that is chosen there
  *
- * The hash finds bugs, not attacks. A hash that withstands attacks would take five times as long.
- * It would gain nothing, because members trust each other about which values are chosen, and the
- * digest protects the bytes of a value.
+ * The hash finds bugs, not attacks. A cryptographic hash would take five times as long and gain
+ * nothing. Members trust each other about which values are chosen, and the digest in @id already
+ * protects the bytes of a value.
  *
- * Each step can be inverted, so two logs that differ only in one client, sequence or digest never
- * have the same hash. If one bit of one of these fields changes, each bit of the hash changes in
- * half of all cases. The same values in another order give another hash, because each step mixes
- * one value into the hash of all values before it.
+ * The hash has these properties:
+ *
+ * - Two logs that differ in only one client, sequence or digest never have the same hash, because
+ *   each operation below can be inverted.
+ * - If one bit of such a field changes, each bit of the hash changes in half of all cases.
+ * - The same values in another order give another hash, because each value is mixed into the hash
+ *   of all values before it.
  *
  * Return: the hash.
  */

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Changes of the membership. A change is an entry of the log. A change decided at instance s takes
- * effect at instance s + alpha, where alpha is the window. A node opens instance i only if it has
- * all instances up to i - alpha. So the node always knows which membership holds for i. P23
+ * effect at instance s + alpha, where alpha is the size of the window. Until then the change is
+ * pending.
  *
- * No node opens s + alpha or a later instance until it has all instances below s + alpha. At that
- * point the node switches to the new membership. So a single membership holds for all open
- * instances at a time. The switch voids all ballots that were prepared before it. P12
+ * A node opens instance i (begins to work on it) only if it has all instances up to i - alpha.
+ * Any change that affects i is among those instances, so the node always knows which
+ * membership holds for i. P23
+ *
+ * While a change at s is pending, a node opens no instance from s + alpha on. Once the node has all
+ * instances below s + alpha, it switches to the new membership. So all open instances always have
+ * the same membership. The switch voids all ballots that were prepared before it. P12
  */
 #include "announce.h"
 #include "ballot.h"
@@ -99,8 +103,8 @@ void paxos_change_drop_peer(struct paxos_core *core, u8 node)
 }
 
 /*
- * Is a member up, and does it use the membership of this instance or a later one? If so, this node
- * lags behind, and older changes say nothing about the member.
+ * Is a member up, and does it use the membership that was decided at @instance, or a later one? If
+ * so, the member is ahead of this node, and what older changes say about it may be out of date.
  */
 static bool is_beyond(const struct paxos_core *core, const struct paxos_peer *peer, u64 instance)
 {
@@ -116,17 +120,23 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 	/* A later change may replace an address that came from the log. */
 	if (!peer->present || peer->logged)
 		return true;
-	/* A member that moves knows this change before it uses the new address. */
+	/*
+	 * The change moves this member. The member switches to the new membership while it still
+	 * uses its old address. So only a later membership shows that the change is out of date.
+	 */
 	if (moved)
 		return !is_beyond(core, peer, instance + 1);
-	/* Keep the address that the operator set for a voter, because the change may be older. */
+	/*
+	 * The operator has set the address, and the change may be older than that setting. So keep
+	 * the address if the member is ahead of this node, or if it is a voter already.
+	 */
 	return !is_beyond(core, peer, instance) &&
 	       !paxos_membership_names(&core->membership, seat->node, seat->incarnation);
 }
 
 /*
- * Add each node that a change names as a member, with the address from the change. A voter that the
- * change does not name leaves the group once the change is in force.
+ * Make every node that has a seat in the change a member, with the address from its seat. A voter
+ * that has no seat in the change leaves the group once the change is in force.
  */
 static void seat_members(struct paxos_core *core, struct paxos_value *value,
 			 const struct paxos_wire_change *w, u64 instance)
@@ -175,9 +185,11 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
 }
 
 /*
- * A change is decided. Ignore it if another change was decided, or the group was recovered, after
- * this change was made. If voters and addresses stay the same, the change only adds learners. The
- * membership stays the same, so such a change takes effect at once.
+ * Apply a decided change. Ignore the change if it is out of date: since it was proposed, another
+ * change was decided or the group was recovered.
+ *
+ * A change that keeps the voters and their addresses only adds learners. It needs no new
+ * membership, so it takes effect at once.
  */
 static void change_decided(struct paxos_core *core, u64 instance, struct paxos_value *value,
 			   struct paxos_outbox *ob)
@@ -206,10 +218,12 @@ static void change_decided(struct paxos_core *core, u64 instance, struct paxos_v
  * @core: the group
  * @ob: the outbox
  *
- * P34: all nodes must apply the same change, so its bytes are checked again.
+ * P34: all nodes must apply the same change, so check first that its bytes were not damaged in
+ * memory.
  *
  * Context: any, under the group's lock; O(instances that it moves over).
- * Return: number of instances that it moved over, 0 if the next instance is no decided change.
+ * Return: number of instances by which the decided prefix rose; 0 if the next instance holds no
+ * decided change, or if that change is damaged.
  */
 u64 paxos_change_next(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -237,9 +251,9 @@ static struct paxos_value *find_kept(const struct paxos_core *core, u64 instance
 /**
  * paxos_change_kept - get a change that is in force or pending at the trim point
  * @core: the group
- * @entry: names instance and value
+ * @entry: the instance of the change and the id of its value
  *
- * The log has no slot for it any more, but other members may need its bytes.
+ * The log has no slot for such a change any more, but other members may need its bytes.
  *
  * Context: any, under the group's lock.
  * Return: the value, which belongs to the group; NULL if the entry names no such change.
@@ -272,11 +286,12 @@ bool paxos_change_repair(struct paxos_core *core, struct paxos_value *value,
 }
 
 /**
- * paxos_change_forget_hellos - forget HELLOs whose incarnation is not that of the membership
+ * paxos_change_forget_hellos - forget voters' HELLOs that contradict the new membership
  * @core: the group, whose membership has just changed
  *
- * Such a HELLO may be from before the restart that gave the voter its present incarnation, so it
- * does not show that a voter lost its state.
+ * A voter's last HELLO may have another incarnation than the new membership has for that voter.
+ * This does not show that the voter has lost its state, because the HELLO may be from before the
+ * restart that gave the voter its present incarnation.
  *
  * Context: any, under the group's lock.
  */
@@ -313,8 +328,8 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 		if (!peer->present)
 			continue;
 		/*
-		 * If this node lags behind, its operator may already have added a former voter as a
-		 * learner.
+		 * A removed voter stays if it is configured as a learner here. If this node lags
+		 * behind, its operator may already have added the former voter again in that role.
 		 */
 		if (core->leaving & paxos_node_bit(node) && peer->role == PAXOS_ROLE_VOTER) {
 			peer->leaves = core->log.prefix;
@@ -324,7 +339,11 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 		if (old < 0 || new < 0 || !memcmp(before->voter[old].incarnation,
 						  m->voter[new].incarnation, PAXOS_ID_BYTES))
 			continue;
-		/* A node that learns the log again cannot tell how long ago this happened. */
+		/*
+		 * The voter has a new incarnation, so it had lost its state. Count that only if
+		 * this node votes. A node that is learning the log again cannot tell how long ago
+		 * the loss was.
+		 */
 		if (core->state != PAXOS_STATE_VOTING)
 			continue;
 		peer->replacements = min_t(u8, paxos_peer_replacements(peer, core->now) + 1,
@@ -334,7 +353,7 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 }
 
 /**
- * paxos_change_end_ballots - end this node's lead and all ballots of its programs
+ * paxos_change_end_ballots - stop leading, and end all ballots of this node's programs
  * @core: the group
  * @why: enum paxos_grant_end, for the owner of the grant
  * @refusal: enum paxos_refusal, for the owners of other ballots
@@ -379,7 +398,7 @@ void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struc
 
 /**
  * paxos_change_switch - use the next membership from now on
- * @core: the group; all instances below the one where @next takes effect are decided here
+ * @core: the group; this node has all instances below the one where core->next takes effect
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
@@ -415,7 +434,7 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /**
- * paxos_change_at - find the changes that matter at an instance
+ * paxos_change_at - find the change in force and the pending change at an instance
  * @core: the group
  * @instance: the instance, from the trim point to the decided prefix
  * @change: PAXOS_BASE_CHANGES entries, filled in without new references
@@ -458,12 +477,13 @@ static void keep_changes(struct paxos_core *core, const struct paxos_change *cha
 }
 
 /**
- * paxos_change_trim - trim the log, and keep the changes that matter at the new trim point
+ * paxos_change_trim - trim the log, but keep the changes that still apply
  * @core: the group
  * @to: last instance to trim, at most the decided prefix
  * @ob: the outbox
  *
- * The journal and later snapshots need these changes. P23a
+ * The change in force and the pending change at the new trim point are kept, because the journal
+ * and later snapshots need them. P23a
  *
  * Context: any, under the group's lock; O(changes above @to).
  * Return: false if nothing was trimmed, because a change is damaged.
@@ -474,7 +494,11 @@ bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 
 	if (to <= core->log.trim)
 		return true;
-	/* A damaged change that is kept already must not stop trims, because the log would fill. */
+	/*
+	 * Look up the changes only if there may be a new one to keep. The lookup fails if a change
+	 * is damaged. Damage to a change that is already kept must not stop the trims, because the
+	 * log would fill up.
+	 */
 	if (core->next.version ||
 	    core->membership.version > core->kept[PAXOS_BASE_IN_FORCE].instance) {
 		if (!paxos_change_at(core, to, change, ob))
@@ -493,7 +517,8 @@ bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
  * @change: PAXOS_BASE_CHANGES entries
  *
  * Context: any, under the group's lock.
- * Return: false if they contradict each other, or the changes that this node has decided.
+ * Return: false if the changes contradict each other, or if they contradict changes that this node
+ * knows to be decided.
  */
 bool paxos_change_fits(const struct paxos_core *core, u64 instance,
 		       const struct paxos_change *change)
@@ -523,8 +548,8 @@ bool paxos_change_fits(const struct paxos_core *core, u64 instance,
 }
 
 /*
- * This node has skipped changes, and one of them may have made a former voter a learner. So drop a
- * former voter only once it is silent.
+ * This node has skipped changes, and one of them may have added a removed voter again as a learner.
+ * So keep each removed voter as a member until it stops sending HELLOs.
  */
 static void keep_former_voters(struct paxos_core *core)
 {
@@ -539,8 +564,8 @@ static void keep_former_voters(struct paxos_core *core)
 }
 
 /**
- * paxos_change_skip - use the memberships at the trim point where this node continues
- * @core: the group, which has just skipped the instances up to that trim point
+ * paxos_change_skip - take over the memberships from a base or a journal
+ * @core: the group, which has just skipped the instances up to its new trim point
  * @change: changes that paxos_change_fits() has accepted; the group takes references
  * @ob: the outbox
  *
@@ -555,7 +580,10 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 	struct paxos_wire_change w;
 
 	keep_changes(core, change);
-	/* The change may build on a skipped change, so accept it whatever its w.base is. */
+	/*
+	 * w.base names the membership that the change replaces. This node may have skipped that
+	 * membership, so accept the change whatever its w.base is.
+	 */
 	if (in_force->instance > before && read_change(core, in_force->value, &w, &core->next)) {
 		core->next.version = in_force->instance;
 		seat_members(core, in_force->value, &w, in_force->instance);
@@ -568,9 +596,10 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 }
 
 /*
- * A removed voter has to learn that it was removed, and that a quorum of the new voters knows of
- * the removal, because its operator waits for both. Other nodes may also need values from the
- * removed voter.
+ * May this node forget a removed voter? Not at once, for two reasons. Other nodes may still need
+ * values from the removed voter. And the removed voter's operator waits until that voter has
+ * learned two things: that it was removed, and that a quorum of the new voters knows of the
+ * removal.
  */
 static bool has_left(const struct paxos_core *core, const struct paxos_peer *peer)
 {
@@ -582,7 +611,7 @@ static bool has_left(const struct paxos_core *core, const struct paxos_peer *pee
 	       core->now - max(peer->leaves_at, peer->heard_at) >= LEAVE_MS;
 }
 
-/* Do all members that are up use the membership of this instance, or a later one? */
+/* Do all members that are up use the membership that was decided at @instance, or a later one? */
 static bool is_known(const struct paxos_core *core, u64 instance)
 {
 	u64 members;
@@ -602,7 +631,7 @@ static bool is_known(const struct paxos_core *core, u64 instance)
 }
 
 /**
- * paxos_change_tick - drop members that have left the group, and let this node finish a move
+ * paxos_change_tick - drop members that have left, and finish a change of this node's address
  * @core: the group
  *
  * Context: any, under the group's lock; O(members).

@@ -9,7 +9,10 @@
 #define PAXOS_SEATS_MAX	((PAXOS_INLINE_MAX - sizeof(struct paxos_wire_change)) / \
 			 sizeof(struct paxos_wire_seat))
 
-/* Is a membership decided that is not in force yet? Then no instance above the limit is open. */
+/*
+ * Is a membership decided but not yet in force? While that is so, this node opens no instance above
+ * core->log.limit.
+ */
 static inline bool paxos_change_is_pending(const struct paxos_core *core)
 {
 	return core->next.version;

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Claims: checks the ballots and instances that a single member names, because a false one could
- * stop this node for good. P39
+ * Plausibility checks for ballots and instances. One false number from a single member could stop
+ * this node for good. P39
  */
 
 #include "ballot.h"
 #include "claim.h"
 
-/* Get the voters that named a ballot with this counter or a higher one. This node may be one. */
+/*
+ * Get the voters that have reported a ballot whose counter is at least that of @ballot. This node
+ * is included if it has seen such a ballot.
+ */
 static u64 named_by(struct paxos_core *core, u64 ballot)
 {
 	u64 voters = 0;
@@ -29,13 +32,14 @@ static u64 named_by(struct paxos_core *core, u64 ballot)
  * @core: the group
  * @ballot: the ballot, 0 = none
  *
- * Counters may rise by PAXOS_BALLOT_LEAP at once, and by PAXOS_BALLOT_RISE a millisecond over time.
- * So a member that names ever higher ballots needs 34 years to use up the counter, and one datagram
- * uses up only a small part of its range.
+ * The rise of the counter is limited as by a token bucket. The counter may rise by
+ * PAXOS_BALLOT_LEAP at once, and this allowance is refilled by PAXOS_BALLOT_RISE each millisecond.
+ * So one datagram uses up only a small part of the counter's range, and a member that keeps sending
+ * higher ballots needs 34 years to use up all of it.
  *
  * Context: any, under the group's lock; O(voters).
- * Return: false if the ballot is too high, and no majority of the voters has named a ballot with
- * at least the same counter.
+ * Return: false if the ballot is too high. A ballot above the limit is still accepted if a majority
+ * of the voters has reported a ballot with at least the same counter.
  */
 bool paxos_claim_take(struct paxos_core *core, u64 ballot)
 {
@@ -51,8 +55,8 @@ bool paxos_claim_take(struct paxos_core *core, u64 ballot)
 		if (hweight64(named_by(core, ballot)) <= voters / 2U)
 			return false;
 		/*
-		 * A majority named such a ballot, so it is genuine. Let the counter rise further,
-		 * so that the next elections are not refused.
+		 * A majority reported such a ballot, so it is genuine. Leave an allowance of one
+		 * second's rise, so that the ballots of the next elections are not refused.
 		 */
 		risen = now + PAXOS_BALLOT_LEAP - 1000 * PAXOS_BALLOT_RISE;
 	}
@@ -68,8 +72,8 @@ bool paxos_claim_take(struct paxos_core *core, u64 ballot)
  * @ballot: the ballot, 0 = none
  * @ob: the outbox
  *
- * An alarm reports a ballot that is too high. The caller must not promise such a ballot, vote at it
- * or follow its leader, but may apply a DECIDED.
+ * If the ballot is too high, this function raises an alarm. The caller must then not promise the
+ * ballot, vote at it or follow its leader. The caller may still apply a DECIDED with that ballot.
  *
  * Context: any, under the group's lock.
  * Return: false if the ballot is too high, see paxos_claim_take().

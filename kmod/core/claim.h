@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Claims: ballots and instances that one member names. A false number could stop this node for
- * good, so each number is compared with what the other members have said. P39
+ * Plausibility checks for the ballots and instances that a member reports. A false number could
+ * stop this node for good, so each number is compared with those from the other members. P39
  */
 #ifndef _PAXOS_CORE_CLAIM_H
 #define _PAXOS_CORE_CLAIM_H
@@ -9,8 +9,9 @@
 #include "state.h"
 
 /*
- * A ballot counter that is further ahead than this counts as false, unless a majority of the voters
- * names it. An election raises the counter only by one.
+ * If a ballot's counter is more than this above the highest one seen so far, the ballot counts as
+ * false, unless a majority of the voters reports such a counter. An election raises the counter
+ * only by one.
  */
 #define PAXOS_BALLOT_LEAP	BIT_ULL(32)
 

@@ -13,8 +13,8 @@
 #define STEP_SUBMISSIONS	48
 
 /*
- * A node numbers its submissions, beginning at a random number. This range is so large that two
- * boots of a node hardly ever use the same numbers.
+ * A node numbers its submissions, beginning at a random number up to FIRST_NUMBERS. The range is so
+ * large that two boots of a node hardly ever use the same numbers.
  */
 #define FIRST_NUMBERS		BIT_ULL(40)
 
@@ -49,9 +49,9 @@ static void count_from(struct paxos_core *core, u64 number)
 }
 
 /*
- * Send all submissions to another leader or relay, which has none of them yet. If only the relay
- * changes, keep the numbers, so that the leader takes no value twice when this node returns to the
- * direct route.
+ * Send all submissions to another leader or relay, which has none of them yet. If the leader stays
+ * the same and only the relay changes, the submissions keep their numbers. The leader can then
+ * recognise values that it already has, when this node later sends to it directly again.
  */
 static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 {
@@ -63,8 +63,8 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->ballot = ballot;
 	all->relay = relay;
 	/*
-	 * The last leader may have decided some of the values in instances that this node lacks.
-	 * Wait for these instances first.
+	 * The previous leader may have decided some of the values in instances that this node
+	 * lacks. Send nothing until this node has these instances, see waits_for_log().
 	 */
 	all->after = core->catchup.target;
 	all->full = false;
@@ -74,17 +74,17 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->acked = 0;
 	all->rewound_to = 0;
 	/*
-	 * Continue the numbering, because this node may return to an earlier leader, which drops
-	 * numbers that it has already taken. Begin with a random number if there is no last number.
-	 * Do the same if the last number is absurdly high, which only a false answer of a member
-	 * can cause. P39
+	 * Continue the numbering, because this node may later return to an earlier leader, and that
+	 * leader drops numbers that it has already seen. Begin at a random number only if this node
+	 * has used no number yet, or if the last number is absurdly high. Only a false answer from
+	 * a member can cause such a number. P39
 	 */
 	if (ballot != before)
 		count_from(core, all->number && all->number < U64_MAX / 4 ? all->number :
 									    random_number(core, 0));
 	/*
-	 * Do not restart the timeout for the same relay, because a faulty one could extend it for
-	 * ever by naming a new ballot each time.
+	 * Do not restart the timeout if the relay stays the same. A faulty relay could postpone the
+	 * timeout for ever, by reporting a new leader's ballot again and again.
 	 */
 	if (same)
 		return;
@@ -133,13 +133,16 @@ static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
 		value[n++] = s->value;
 	reason = paxos_leader_assign(core, core->config.node, value, n,
 				     all->next_to_send != all->fresh, &taken, ob);
-	/* If this node stays full while other voters have room, it steps down. */
+	/*
+	 * Record that there was no room. If that lasts while other voters have room, this leader
+	 * steps down.
+	 */
 	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST)
 		paxos_stall_refuse(core);
 	/*
-	 * Try again when instances are decided, or after a timeout. If the pool only waits for its
-	 * worker to refill it, try again at the next tick, because there may be no open instance
-	 * whose decision would trigger the retry.
+	 * With all->full set, this node tries again when an instance is decided, or after a
+	 * timeout. Do not set it if the pool only waits for a refill, because there may be no open
+	 * instance whose decision would trigger the retry. In that case the next tick tries again.
 	 */
 	all->full = reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST &&
 		    reason != PAXOS_REASON_POOL_EMPTY;
@@ -211,8 +214,8 @@ static struct paxos_out *send_submission(struct paxos_core *core, struct paxos_s
 	if (!is_long(s))
 		return out;
 	/*
-	 * Send the fragments only once. After a retransmitted SUBMIT the leader asks for those
-	 * that it lacks.
+	 * Send the fragments only with the first SUBMIT. After a retransmitted SUBMIT, the leader
+	 * asks for the fragments that it lacks.
 	 */
 	if (!again)
 		paxos_fragment_send(core, 0, s->ballot, s->value, U32_MAX, out->to, ob);
@@ -220,9 +223,9 @@ static struct paxos_out *send_submission(struct paxos_core *core, struct paxos_s
 }
 
 /*
- * Must this node get more of the log before it sends submissions? An earlier leader may have
- * decided them in instances that this node lacks, and they would get into the log twice. If no
- * member has these instances, the catch-up lowers its target, which ends the wait.
+ * Must this node catch up before it sends submissions? An earlier leader may have decided the
+ * values in instances that this node lacks. Sending them again would put them into the log twice.
+ * If no member has these instances, the catch-up lowers its target, which ends the wait.
  */
 static bool waits_for_log(const struct paxos_core *core)
 {
@@ -288,7 +291,8 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 		all->acked = number;
 		/*
 		 * An acknowledgement by a relay does not extend the timeout, because the relay may
-		 * be unable to pass the values on. Only a decided value does.
+		 * be unable to pass the values on. With a relay, the timeout is only extended when
+		 * a value is decided.
 		 */
 		if (!all->relay) {
 			all->retry_ms = paxos_core_retry_ms(core);
@@ -303,7 +307,10 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 	 */
 	if (!all->relay)
 		all->first_unacked = s;
-	/* After one loss every later datagram causes the same answer, so go back only once. */
+	/*
+	 * After one SUBMIT is lost, the receiver answers every later SUBMIT with the same expected
+	 * number. Retransmit from that number only once.
+	 */
 	if (all->rewound_to == number && !msg->submit.full)
 		return PAXOS_REASON_DUPLICATE;
 	all->rewound_to = number;
@@ -313,8 +320,8 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 }
 
 /*
- * Try another relay. After the last one try the leader again, because this node's datagrams may
- * reach it by now.
+ * Try another relay. Once all relays were tried, try the leader again, because this node's
+ * datagrams may reach it by now.
  */
 static void leave_relay(struct paxos_core *core)
 {
@@ -348,8 +355,8 @@ static void change_route(struct paxos_core *core)
  * @core: the group
  * @ob: the outbox, for a damaged value
  *
- * paxos_client_push() sends the values. If the bytes of the oldest of them have changed in memory,
- * this function returns that value to its owner.
+ * The retransmission itself is left to paxos_client_push(). If the oldest unacknowledged value was
+ * damaged in memory, this function gives that value up and returns it to its owner.
  *
  * Context: any, under the group's lock.
  */

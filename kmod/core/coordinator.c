@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The coordinator: the leader's part in fast rounds. The leader opens a span, extends the span as
- * the decided prefix rises, and announces the values decided in it. If an instance gets no fast
- * quorum, the leader proposes a value for it in a classic round. If that happens often, the leader
- * closes the span. See Lamport, "Fast Paxos", 2006, section 3.2. P14, P15
+ * the decided prefix rises, and announces the values decided in the span. If no value gets a fast
+ * quorum in an instance, the leader "recovers" the instance: it proposes a value there in a classic
+ * round. If many instances need that, the leader closes the span. See Lamport, "Fast Paxos", 2006,
+ * section 3.2. P14, P15
  */
 #include "ballot.h"
 #include "change.h"
@@ -14,10 +15,15 @@
 #include "stall.h"
 
 /*
- * The leader keeps a penalty, and closes the span when the penalty reaches PENALTY_MAX. A fast
- * decision saves two message delays and lowers the penalty by one. In a collision two values
- * compete for one instance, and each loses about three delays. The span closes after four
- * collisions or two timeouts in a row, or soon if more than a quarter of the instances collide.
+ * The leader keeps a score, the penalty, which shows whether fast rounds cost more time than they
+ * save. It closes the span when the penalty reaches PENALTY_MAX.
+ *
+ * A fast decision saves two message delays, and lowers the penalty by one. In a collision, two
+ * values compete for one instance, and each of them loses about three message delays. A collision
+ * raises the penalty, and so does a timeout.
+ *
+ * With these numbers, the span closes after four collisions in a row, or after two timeouts in a
+ * row. It also closes soon if more than a quarter of the instances have a collision.
  */
 #define PENALTY_COLLISION	3
 #define PENALTY_TIMEOUT		6
@@ -30,14 +36,15 @@
 #define TIMEOUTS_ALONE		3
 
 /*
- * A span opens only when no value is in flight. Under steady load, ask the members at this interval
- * to hold back new values until those in flight are decided.
+ * The leader can open a span only when no value is in flight, and under steady load that may never
+ * be the case. So at this interval the leader asks the members to drain: to hold back new values
+ * until the values in flight are decided.
  */
 #define DRAIN_MS		1000
 
 /*
- * Are enough voters for a fast quorum up, with room in their logs? Count only voters that answered
- * a heartbeat after the time @after.
+ * Are enough voters for a fast quorum up, with room in their logs? Another voter counts as up only
+ * if its last answer to a heartbeat is recent, and arrived after the time @after.
  */
 static bool has_fast_quorum(const struct paxos_core *core, u64 after)
 {
@@ -46,9 +53,11 @@ static bool has_fast_quorum(const struct paxos_core *core, u64 after)
 }
 
 /*
- * Only classic rounds can refuse values or slow them down. The leader must close a span before the
- * logs are full, because the no-ops that fill a closed span need memory, and barriers wait for
- * these no-ops.
+ * Must the leader use classic rounds, because it has to slow the group down or because logs are
+ * nearly full? Only in classic rounds can the leader delay or refuse values.
+ *
+ * The leader must not wait until the logs are completely full. After it has closed the span, it
+ * fills the unused instances with no-ops. These no-ops need memory, and barriers wait for them.
  */
 static bool needs_classic(const struct paxos_core *core)
 {
@@ -68,15 +77,16 @@ static u64 lowest_in_span(const struct paxos_core *core)
 	return max(core->fast.span.from, core->log.prefix + 1);
 }
 
-/* Get one above the highest instance of the span that is in use. */
+/* Get the instance after the highest one that is in use in the span. */
 static u64 above_used(const struct paxos_core *core)
 {
 	return min(core->grant.next, core->fast.span.upto + 1);
 }
 
 /*
- * A single submitter causes no collisions, so fast rounds suit it. But it may always have values in
- * flight, which keeps a span from opening.
+ * Ask the members to drain, once every DRAIN_MS. This helps if only one node submits values. Such a
+ * node causes no collisions, so fast rounds suit it. But it may have values in flight all the time,
+ * and then the leader could never open a span.
  */
 static void ask_to_drain(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -98,9 +108,13 @@ static void ask_to_drain(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
+ * Open a span at g->next, if the conditions for a span are met.
+ *
  * P14: g->next and all higher instances are free, because no promise reported a vote in them, and
- * this leader has proposed nothing in them. All earlier instances must be decided, so that one span
- * at a time is enough. P23: no change of the membership may be pending.
+ * this leader has proposed nothing in them. All instances below g->next must be decided. This
+ * includes the instances of the previous span, so a node has to remember only one span.
+ *
+ * P23: the leader opens no span while a change of the membership is pending.
  */
 static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -109,13 +123,19 @@ static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 
 	if (paxos_core_has_span(core, g->ballot) && core->log.prefix < core->fast.span.upto)
 		c->changed_at = core->now;
-	/* A voter that has failed may be the reason why the last span was closed. */
+	/*
+	 * The last span may have been closed because a voter failed. So count only the voters that
+	 * have answered a heartbeat since c->changed_at.
+	 */
 	if (core->now - c->changed_at < c->pause_ms || paxos_change_is_pending(core) ||
 	    needs_classic(core) || !has_fast_quorum(core, c->changed_at))
 		return;
 	if (g->next != core->log.prefix + 1)
 		return ask_to_drain(core, ob);
-	/* P26: the no-op for the first barrier needs a classic round, so propose it now. */
+	/*
+	 * P26: before the leader answers a barrier, a value must be decided at its classic ballot.
+	 * That needs a classic round, so propose a no-op now, before the span opens.
+	 */
 	if (!g->proved)
 		return paxos_leader_prove(core, ob);
 	paxos_fast_set_span(core, &(struct paxos_span){
@@ -129,7 +149,10 @@ static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 	c->changed_at = core->now;
 }
 
-/* Extend the span after a quarter of it was used, so that few decisions need an ANY. */
+/*
+ * Each extension of the span costs an ANY. So do not extend the span after every decision, but only
+ * after a quarter of it has been used.
+ */
 static void extend_span(struct paxos_core *core)
 {
 	struct paxos_span *span = &core->fast.span;
@@ -141,7 +164,10 @@ static void extend_span(struct paxos_core *core)
 	core->grant.fast.any_at = 0;
 }
 
-/* Repeat ANY after heartbeats, for members that missed the ANY or have restarted. P3 */
+/*
+ * Send ANY if the span has changed. While the span is open, also repeat the ANY after heartbeats,
+ * because a member may have missed it or may have restarted. P3
+ */
 static void send_any(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
@@ -159,8 +185,10 @@ static void send_any(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Send the decided values of the span to all members. P18a: a DECIDED would not do, because a voter
- * may have voted for another value at the same ballot. Returns false if the outbox had no room.
+ * Send the decided values of the span to all members. Returns false if the outbox had no room.
+ *
+ * P18a: a DECIDED is not enough here, because it contains only a ballot and no values. At a fast
+ * ballot, a voter may have voted for a value other than the decided one.
  */
 static bool announce_values(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -187,8 +215,9 @@ static bool announce_values(struct paxos_core *core, struct paxos_outbox *ob)
 			paxos_outbox_append(ob, out, slot->instance, 0, slot->chosen, true);
 		}
 		/*
-		 * Name only this instance as the prefix. A higher prefix would make the members ask
-		 * for values that this leader is about to send.
+		 * Report this instance as the decided prefix, even if the real prefix is higher.
+		 * With the real prefix, the members would ask for values that this leader is about
+		 * to send anyway.
 		 */
 		out->msg.values.prefix = slot->instance;
 		out->msg.values.trim = core->log.trim;
@@ -205,9 +234,12 @@ static bool is_undecided(const struct paxos_core *core, u64 instance)
 }
 
 /*
- * P13: get the index of the value that a fast quorum may have voted for, or -1 if there is none.
- * The voters whose votes are unknown may have voted for it, too. Once the votes of a phase 1 quorum
- * are known, at most one value passes this test. P14
+ * P13: find a value that a fast quorum may have voted for. Returns its index in @tally, or -1 if
+ * there is no such value.
+ *
+ * Some votes may not have arrived here. So a value qualifies if its known votes and all unknown
+ * votes together are a fast quorum. Once the votes of a phase 1 quorum are known, at most one value
+ * qualifies. P14
  */
 static int possible_value(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {
@@ -263,10 +295,13 @@ static struct paxos_value *new_no_op(struct paxos_core *core)
 }
 
 /*
- * Get the value to propose in a classic round, with a reference. Returns NULL if it is too early.
+ * Get the value that the leader must propose to recover an instance. The caller gets a reference to
+ * the value. Returns NULL if the leader still has to wait, for example for votes or for the bytes
+ * of the value.
  *
- * P15: the fast votes of a phase 1 quorum count as promises for the classic ballot, because a voter
- * votes only once at the fast ballot, and no ballot lies between the fast and the classic one.
+ * P15: the leader needs no PREPARE for this classic round, because the fast votes of a phase 1
+ * quorum serve as promises for the classic ballot. That is safe for two reasons: a voter votes only
+ * once at the fast ballot, and no ballot lies between the fast and the classic ballot.
  */
 static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_slot *slot,
 					  struct paxos_fast_tally *tally, struct paxos_outbox *ob)
@@ -278,7 +313,10 @@ static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_
 
 	if (!chosen && !paxos_quorum_has(tally->voted, quorum->phase_1))
 		return NULL;
-	/* Any value is allowed. Prefer the leader's own vote, because its bytes are here. */
+	/*
+	 * No value can have a fast quorum, so any value is allowed. Prefer the value that this
+	 * leader voted for, because this node has its bytes.
+	 */
 	if (i < 0)
 		return slot->vval && paxos_value_is_intact(slot->vval, core->descent.origin) ?
 		       paxos_value_get(slot->vval) : new_no_op(core);
@@ -290,7 +328,10 @@ static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_
 	return paxos_value_get(value);
 }
 
-/* Leave out the no-ops that fill a closed span, because they say nothing about the load. */
+/*
+ * Update the counters and the penalty for a recovered instance. Do not count the no-ops that fill a
+ * closed span, because they say nothing about the load.
+ */
 static void count_recovery(struct paxos_core *core, const struct paxos_fast_tally *tally,
 			   const struct paxos_value *value)
 {
@@ -330,8 +371,10 @@ static bool recover_instances(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Ask for the missing votes in overdue instances, by proposing a no-op at the fast ballot. A voter
- * that has voted repeats its vote. Returns false if the outbox had no room.
+ * Ask for the missing votes in overdue instances, where the leader no longer waits for a fast
+ * quorum. To ask, the leader proposes a no-op at the fast ballot. A voter that has already voted
+ * repeats its vote, and any other voter votes for the no-op. Returns false if the outbox had no
+ * room.
  */
 static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -344,7 +387,7 @@ static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 	if (c->remind >= c->overdue)
 		return true;
 	no_op = new_no_op(core);
-	/* The next timeout tries again. */
+	/* There is no memory. The leader tries again after the next timeout. */
 	if (!no_op)
 		return true;
 	while (c->remind < c->overdue && (room = paxos_fast_room(ob))) {
@@ -379,7 +422,11 @@ static void time_out(struct paxos_core *core)
 		c->penalty += has_fast_quorum(core, 0) ? PENALTY_TIMEOUT : PENALTY_MAX;
 }
 
-/* One timer serves all instances, so an instance waits between one and two periods. */
+/*
+ * All instances share one timer. When the timer starts, c->marked records which instances are in
+ * use, and only these become overdue when it expires. An instance that comes into use meanwhile
+ * waits for the next run of the timer. So an instance becomes overdue after one to two timeouts.
+ */
 static void run_timer(struct paxos_core *core)
 {
 	struct paxos_coordination *c = &core->grant.fast;
@@ -398,8 +445,10 @@ static void run_timer(struct paxos_core *core)
 }
 
 /*
- * P38: recovering an instance needs a phase 1 quorum. If that is the larger quorum, a leader may
- * get enough answers to its heartbeats to stay leader, and yet decide nothing in the span.
+ * P38: does the leader reach too few voters to recover an instance? To stay leader, it needs
+ * answers to its heartbeats from a phase 2 quorum. To recover an instance, it needs votes from a
+ * phase 1 quorum. So if the phase 1 quorum is larger, the leader could stay leader and yet decide
+ * nothing in the span.
  */
 static bool cannot_recover(const struct paxos_core *core)
 {
@@ -412,7 +461,7 @@ static bool cannot_recover(const struct paxos_core *core)
 
 /**
  * paxos_coordinator_step - do the leader's work for fast rounds
- * @core: the group, which has the option fast
+ * @core: the group, in which the option "fast" is on
  * @ob: the outbox, which may have messages already
  *
  * Context: any, under the group's lock; O(PAXOS_SPAN_MAX).
@@ -431,7 +480,10 @@ void paxos_coordinator_step(struct paxos_core *core, struct paxos_outbox *ob)
 		if (cannot_recover(core))
 			return paxos_leader_end(core, PAXOS_GRANT_ALONE, 0, ob);
 		done &= recover_instances(core, ob);
-		/* Only a higher ballot can move the prefix above all instances in use. */
+		/*
+		 * If the prefix has reached g->next, an instance was decided although this leader
+		 * has never seen it in use. Only a higher ballot can have decided that instance.
+		 */
 		if (c->penalty >= PENALTY_MAX || needs_classic(core) || core->log.prefix >= g->next)
 			paxos_leader_close_span(core);
 		done &= remind_voters(core, ob);

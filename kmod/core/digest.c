@@ -15,7 +15,10 @@ static u64 read_le64(const u8 *at)
 	return le64_to_cpu(w);
 }
 
-/* The bytes after the last whole word, with the length in the highest byte. */
+/*
+ * Build the last word of the input. It contains the bytes that follow the last whole 8-byte word.
+ * Its highest byte is the length of the input, modulo 256.
+ */
 static u64 last_word(const u8 *at, size_t len)
 {
 	u64 last = (u64)len << 56;
@@ -76,12 +79,12 @@ static u64 sip_end(struct sip *s, u64 last)
 
 /**
  * paxos_digest_bytes - compute the SipHash-1-3 of bytes
- * @identity: 16 bytes whose halves, as big-endian numbers, are the key; for a value, the first
- *	identity of the group
+ * @identity: the key of the hash, read as two big-endian 64-bit numbers; for the digest of a value,
+ *	this is the first identity of the group
  * @data: the bytes, at any alignment
  * @len: number of bytes
  *
- * Words are little-endian on every machine, so all nodes compute the same hash.
+ * Every machine reads @data as little-endian words, so all nodes compute the same hash.
  *
  * Return: the hash.
  */

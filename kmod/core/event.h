@@ -10,7 +10,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_MESSAGE,	/* a member sent a message */
 	PAXOS_EVENT_TICK,	/* time passed */
 	PAXOS_EVENT_MEMBER,	/* a member is added, or its role changes */
-	PAXOS_EVENT_MEMBER_MOVED,	/* a member has another link, and maybe another address */
+	PAXOS_EVENT_MEMBER_MOVED,	/* the link to a member, or a node's address, changed */
 	PAXOS_EVENT_MEMBER_GONE,
 	PAXOS_EVENT_INIT,	/* the operator runs group init */
 	PAXOS_EVENT_HAND_OUT,	/* a program asks for a ballot */
@@ -26,7 +26,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_TIMING,	/* change heartbeat interval and election timeouts */
 	PAXOS_EVENT_SUBMIT,	/* a program submits values */
 	PAXOS_EVENT_RECOVER,	/* make a new group out of this node's log */
-	PAXOS_EVENT_CHANGE,	/* the operator changes the role of a node, or the option fast */
+	PAXOS_EVENT_CHANGE,	/* the operator changes the role of a node, or the option "fast" */
 	PAXOS_EVENT_ASK,	/* ask each member which leader it follows */
 	PAXOS_EVENT_BARRIER,	/* a program begins a linearizable read */
 	PAXOS_EVENT_DROP_BARRIER,	/* the program no longer waits for the read */
@@ -39,46 +39,52 @@ enum paxos_event_type {
 
 /**
  * struct paxos_event - an event and its result
- * @type: enum paxos_event_type
+ * @type: enum paxos_event_type; in the fields below, a prefix such as "TICK:" says which type of
+ *	event uses the field
  * @now: time in ms
- * @epoch_id: names the epoch of this node's LIVENESS messages, 0 = it sends none
- * @heard: TICK: what LIVENESS messages say of the other nodes, by node id - 1; only the members of
- *	the group are filled in; may be NULL
+ * @epoch_id: id of this node's liveness epoch, 0 = this node sends no LIVENESS messages
+ * @heard: TICK: status of the other nodes according to their LIVENESS messages, or NULL. The index
+ *	is node id - 1, and only the entries for members of the group are filled in.
  * @message: MESSAGE: header and body
- * @member: MEMBER: node, role and address; MEMBER_MOVED: node, and its address if that has changed;
- *	MEMBER_GONE: node
- * @hand_out: HAND_OUT: the ballot must be above @above; @proposal is zeroed memory, which the
- *	core keeps until DROP or DROP_OWNER returns it in @dropped
+ * @member: MEMBER: node, role and address. MEMBER_MOVED: the node, and its address if the address
+ *	has changed. MEMBER_GONE: the node.
+ * @hand_out: HAND_OUT: the new ballot must be higher than @above. @proposal is zeroed memory from
+ *	the caller. The core keeps that memory until DROP or DROP_OWNER returns it in @dropped.
  * @prepare: PREPARE: begin phase 1
- * @accept: ACCEPT: begin phase 2 with @value, whose reference the caller keeps; or, if @value
- *	is NULL, with the value @id, whose bytes this node or a voter has
+ * @accept: ACCEPT: begin phase 2 with @value; the caller keeps its reference to the value. If
+ *	@value is NULL, @id identifies the value, and this node or a voter has its bytes.
  * @drop: DROP: owner and ballot; DROP_BARRIER: owner and cookie; DROP_OWNER: owner
- * @trim: TRIM: trim up to instance @to; with @force even if no quorum has the instances
- * @base: GET_BASE, CHECK_BASE, SET_BASE: the base, which GET_BASE fills in, and the number that
- *	programs see for its instance
+ * @trim: TRIM: trim up to instance @to; with @force, trim even if no quorum has these instances
+ * @base: GET_BASE, CHECK_BASE, SET_BASE: @bytes is the base of a snapshot, which GET_BASE fills in.
+ *	@number is the instance of that base, as programs see it.
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
  * @grant: GRANT: lead by @ballot, beginning at instance @first; RENEW: owner and ballot
- * @timing: TIMING: milliseconds, each above 0
- * @submit: SUBMIT: @count submissions, linked by @younger, with owner and value; the core takes
- *	all of them, or none and sets @error
- * @change: CHANGE: @node gets the new @role, role 0 = it leaves the group. If @node is 0, the
- *	event sets the option @fast instead. @submission is memory with an owner. Unless the core
- *	sets @error, it keeps that memory until an outbox returns it.
- * @barrier: BARRIER: memory with owner and cookie, which the core keeps until an outbox returns
- *	it
- * @key: KEY: the key, or NULL to make room for one; @force: do not wait for members
- * @recovered: result of RECOVER, as numbers of instances: the decided prefix, and the highest
- *	instance that any member named
+ * @timing: TIMING: the new times in ms, each above 0
+ * @submit: SUBMIT: a list of @count submissions, linked by their field @younger. The caller has set
+ *	the owner and the value of each. The core either takes all of them, or takes none and sets
+ *	@error.
+ * @change: CHANGE: @node gets the new @role; role 0 = the node leaves the group. If @node is 0, the
+ *	event sets the option @fast instead. @submission is memory from the caller, with the owner
+ *	filled in. Unless the core sets @error, it keeps that memory and later returns it in an
+ *	outbox.
+ * @barrier: BARRIER: memory from the caller, with owner and cookie filled in. The core keeps that
+ *	memory and later returns it in an outbox.
+ * @key: KEY: the new key, or NULL = only make room for a new key. With @force, do not wait for the
+ *	members.
+ * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has
+ *	reported; both are numbered as programs see them
  * @reason: result of MESSAGE: why the message was dropped
- * @more: result of DURABLE: there was no room for all answers, so the caller repeats the event
- * @error: result of the others: 0 or a negative errno
- * @why: with @error: a constant text for the operator
- * @node: with @error: the affected member, 0 = none
- * @instance: with @error: the affected instance, 0 = none; HAND_OUT: the lowest instance whose
- *	chosen value is unknown
+ * @more: result of DURABLE: the outbox had no room for all answers, so the caller must repeat the
+ *	event
+ * @error: result of all other types of event: 0 or a negative errno
+ * @why: if @error is set: a constant text for the operator
+ * @node: if @error is set: the affected member, 0 = none
+ * @instance: if @error is set: the affected instance, 0 = none. Also a result of HAND_OUT: the
+ *	lowest instance whose chosen value is unknown.
  * @ballot: result of HAND_OUT
- * @dropped: result of DROP and DROP_OWNER: memory to free, linked by @next
+ * @dropped: result of DROP and DROP_OWNER: proposals that the caller must free, linked by their
+ *	field @next
  */
 struct paxos_event {
 	u8 type;

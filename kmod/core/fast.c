@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fast rounds at every member. The leader opens a span of instances with ANY. For these instances,
- * any member sends its values straight to the voters. A voter votes for the first value that it
- * receives for an instance, and answers the leader and that member. The leader and the member both
- * count the votes by value. See Lamport, "Fast Paxos", 2006. P3, P18
+ * The part of fast rounds that every member runs. The leader opens a span of instances with the
+ * message ANY. For these instances, any member may send its values straight to the voters. A voter
+ * votes for the first value that it receives for an instance. It sends its vote to the leader and
+ * to the member that sent the value. Both of them count the votes, separately for each value. See
+ * Lamport, "Fast Paxos", 2006. P3, P18
  */
 #include "acceptor.h"
 #include "ballot.h"
@@ -14,7 +15,7 @@
 #include "quiesce.h"
 #include "submission.h"
 
-/* Messages and entries of the outbox that fast rounds leave free for the rest of the step. */
+/* Fast rounds leave this many messages and entries of the outbox free for the rest of the step. */
 #define STEP_RESERVE	10
 
 static_assert(sizeof(struct paxos_fast_tally) <= 256, "a tally fits into a small chunk");
@@ -24,7 +25,8 @@ static_assert(PAXOS_VOTERS_MAX <= 16, "a tally has a bit for each voter");
  * paxos_fast_room - get the number of values that a step can still propose at once
  * @ob: the outbox
  *
- * Each value may need a message to the voters, and one for this node's own vote.
+ * Each value may need two messages in the outbox: a FAST_ACCEPT to the voters, and an ACCEPTED with
+ * this node's own vote.
  *
  * Context: any.
  * Return: the number, at most PAXOS_FAST_BATCH.
@@ -52,11 +54,11 @@ void paxos_fast_set_span(struct paxos_core *core, const struct paxos_span *span)
 }
 
 /**
- * paxos_fast_use - record that a member has tried an instance of the span
+ * paxos_fast_use - record that a member has proposed a value in an instance of the span
  * @core: the group
  * @instance: the instance
  *
- * P26: from now on, the leader's barriers cover the instance.
+ * P26: if this node leads, every barrier that begins from now on waits for this instance, too.
  *
  * Context: any, under the group's lock.
  */
@@ -95,7 +97,10 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 
 	if (paxos_ballot_node(any->ballot) != from)
 		return PAXOS_REASON_NOT_OWNER;
-	/* P39: this node has checked the ballot of the leader that it follows. */
+	/*
+	 * P39: accept an ANY only from the leader that this node follows, because the ballot of
+	 * that leader has passed the plausibility check.
+	 */
 	if (paxos_ballot_classic(any->ballot) != core->leader.ballot)
 		return PAXOS_REASON_STALE;
 	if (any->drain) {
@@ -112,8 +117,8 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 }
 
 /*
- * Get the slot for a fast vote. Returns NULL with a reason if this node has no vote to report, and
- * cannot give one.
+ * Get the slot for a fast vote. This succeeds if this node has already voted at @ballot, or may do
+ * so now. Otherwise it returns NULL and sets @reason.
  */
 static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 instance,
 				       u32 length, enum paxos_reason *reason)
@@ -127,7 +132,10 @@ static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 
 	slot = paxos_log_slot(&core->log, instance, reason);
 	if (!slot || slot->vbal == ballot)
 		return slot;
-	/* P3: after a restart the slot may have only the chosen value, and not an earlier vote. */
+	/*
+	 * P3: do not vote in a decided instance. After a restart, its slot may contain only the
+	 * chosen value, although this node had voted for another value at this ballot.
+	 */
 	if (slot->chosen)
 		*reason = PAXOS_REASON_SETTLED;
 	else if (!paxos_log_has_room(&core->log, slot, length))
@@ -135,7 +143,10 @@ static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 
 	return *reason == PAXOS_REASON_OK ? slot : NULL;
 }
 
-/* P3: vote for the first value at the ballot. For any later one, repeat that vote. */
+/*
+ * P3: vote for the first value that arrives for this instance and ballot. Answer any later value by
+ * repeating that vote.
+ */
 static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
 				   const struct paxos_entry *entry, struct paxos_out **last,
 				   struct paxos_outbox *ob)
@@ -160,7 +171,11 @@ static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
 		if (reason != PAXOS_REASON_OK)
 			return reason;
 	}
-	/* While the vote waits for its record, only the member with this value needs the answer. */
+	/*
+	 * Besides the leader, only one member gets the answer. If the vote is durable, the answer
+	 * is sent now, and goes to @from. Otherwise it is sent later, and must go to the member
+	 * whose value got the vote.
+	 */
 	if (slot->record <= core->durable || paxos_vid_equal(&slot->vval->id, &entry->id))
 		core->fast.submitter[entry->instance % PAXOS_SPAN_MAX] = from;
 	paxos_acceptor_answer_vote(core, slot, last, ob);
@@ -174,11 +189,13 @@ static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
  * @msg: the message
  * @ob: the outbox
  *
- * P3: a member other than the leader needs a span. There are no refusals, because only the leader
- * could act on them, and the leader gets the same facts from the answers to its heartbeats.
+ * P3: if the sender is not the leader, this node votes only in instances of the span. This node
+ * never answers with REFUSED. Only the leader could act on a refusal, and the leader learns the
+ * same facts from the answers to its heartbeats.
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK if this node has a vote in one of the instances, or else why it has none.
+ * Return: PAXOS_REASON_OK if this node has voted in at least one of the instances, now or earlier.
+ * Otherwise the reason why it has not.
  */
 enum paxos_reason paxos_fast_accept(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 				    struct paxos_outbox *ob)
@@ -199,10 +216,11 @@ enum paxos_reason paxos_fast_accept(struct paxos_core *core, u8 from, const stru
 }
 
 /**
- * paxos_fast_propose - send FAST_ACCEPT to the voters, and vote if this node is one
+ * paxos_fast_propose - send FAST_ACCEPT to the voters, and vote if this node is a voter
  * @core: the group
  * @ballot: the fast ballot
- * @guess: the values, by rising instance; they are intact, and the caller keeps its references
+ * @guess: the values with their instances, lowest instance first; the values must be undamaged, and
+ *	the caller keeps its references to them
  * @n: number of values, at most paxos_fast_room()
  * @ob: the outbox
  *
@@ -256,7 +274,10 @@ struct paxos_fast_tally *paxos_fast_tally(const struct paxos_core *core, u64 ins
 	       tally : NULL;
 }
 
-/* Begin a tally, or return NULL if there is no memory. It replaces a decided instance's tally. */
+/*
+ * Begin to count the votes of an instance. Returns NULL if there is no memory. Instances that are
+ * PAXOS_SPAN_MAX apart use the same memory, so this may overwrite the tally of a decided instance.
+ */
 static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 instance)
 {
 	struct paxos_fast_tally **place = &core->fast.tally[instance % PAXOS_SPAN_MAX];
@@ -272,8 +293,9 @@ static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 in
 }
 
 /*
- * P26: a member uses a fast decision only if the leader knows of the instance, because the leader's
- * barriers must cover it.
+ * P26: has the leader seen this instance in use? A barrier waits only for the instances that the
+ * leader has seen. So another member may treat a fast quorum as a decision only if it has also
+ * received the leader's vote.
  */
 static bool leader_knows(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {
@@ -286,11 +308,12 @@ static bool leader_knows(const struct paxos_core *core, const struct paxos_fast_
 /**
  * paxos_fast_decide - record the chosen value if a fast quorum has voted for it
  * @core: the group
- * @tally: the votes of an open instance
+ * @tally: the votes of an undecided instance
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
- * Return: false if no value has a fast quorum, or if this node lacks its bytes.
+ * Return: false if no value has a fast quorum. Also false if this node cannot record the value yet,
+ * because it lacks the leader's vote, a slot, or the bytes of the value.
  */
 bool paxos_fast_decide(struct paxos_core *core, const struct paxos_fast_tally *tally,
 		       struct paxos_outbox *ob)
@@ -353,12 +376,13 @@ static enum paxos_reason count_fast_vote(struct paxos_core *core, u16 voter, u64
 /**
  * paxos_fast_accepted - receive ACCEPTED with a fast ballot: count the votes by value
  * @core: the group
- * @from: the voter; the step has checked that it is one
+ * @from: the sender; the step has checked that it is a voter
  * @msg: the message
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK if one of the votes counted, or else why the last one did not.
+ * Return: PAXOS_REASON_OK if at least one vote was counted. Otherwise the reason why the last vote
+ * was dropped.
  */
 enum paxos_reason paxos_fast_accepted(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 				      struct paxos_outbox *ob)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Fast rounds at every member: ANY, fast votes, and their tally. P3, P18 */
+/* The part of fast rounds that every member runs: ANY, voting, and counting votes. P3, P18 */
 #ifndef _PAXOS_CORE_FAST_H
 #define _PAXOS_CORE_FAST_H
 
@@ -11,7 +11,7 @@
 /**
  * struct paxos_guess - a value, and the instance at which a member proposes it in a fast round
  * @instance: the instance
- * @value: the value, which is short
+ * @value: the value, at most PAXOS_INLINE_MAX bytes long
  */
 struct paxos_guess {
 	u64 instance;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Receives FETCH and FRAGMENT: sends fragments to members, and uses values that become
- * complete.
+ * Receives FETCH and FRAGMENT. This node answers a FETCH with the requested fragments. It stores
+ * each FRAGMENT, and passes the value on when all of its fragments have arrived.
  */
 
 #include "acceptor.h"
@@ -47,9 +47,13 @@ enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 }
 
 /*
- * May a fragment begin a reassembly? Fragments may arrive before their ACCEPT, so this is allowed
- * if this node could vote at the ballot. It is also allowed if a proposal or the recovery of
- * a fast round needs the value.
+ * A fragment has arrived for a value that this node is not reassembling. May this node begin a
+ * reassembly? It may if the instance is undecided, and one of these is true:
+ *
+ * - A proposal of this node needs the value.
+ * - This node leads, and needs the value to recover an instance of a fast round.
+ * - This node could vote at the fragment's ballot, and the sender owns that ballot. This case
+ *   exists because a fragment may arrive before its ACCEPT.
  */
 static bool may_begin(const struct paxos_core *core, u8 from, const struct paxos_slot *slot,
 		      const struct paxos_entry *entry)
@@ -89,9 +93,10 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 }
 
 /*
- * The value is complete and its digest is wrong, so ask all other members. If their bytes are
- * damaged too, do not ask again, because each answer would cause a request to every member. The
- * next attempt comes when the message that needs the value is repeated.
+ * The value is complete, but its digest is wrong. If this node still needs the value, ask all
+ * members except the sender for it. If their bytes are damaged too, do not ask again, because each
+ * answer would then cause another request to every member. This node tries again when the message
+ * that needs the value is retransmitted.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)
@@ -158,7 +163,9 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 			  paxos_value_fragment_length(entry->length, index));
 	reassembly->missing &= ~(1U << index);
 	if (reassembly->missing) {
-		/* The last fragment came, so the missing ones before it are lost. */
+		/*
+		 * This is the value's last fragment, so assume that the missing ones are lost.
+		 */
 		if (reassembly->flags && index + 1 == paxos_value_fragments(entry->length))
 			paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
 		return PAXOS_REASON_OK;

@@ -6,8 +6,8 @@
 #include "quiesce.h"
 
 /*
- * Tell userspace and the members which leader this node follows. From these HELLOs, a member
- * without a leader learns whether a quorum has none either.
+ * Tell userspace which leader this node follows, and tell the members in a HELLO. A member that has
+ * no leader uses these HELLOs to find out whether a quorum has no leader either.
  */
 static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox *ob)
 {
@@ -22,8 +22,9 @@ static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox
 }
 
 /*
- * Get a pseudo-random timeout from the node and the leader's ballot. It differs between nodes, so
- * that they do not all become candidates at once.
+ * Compute a pseudo-random election timeout from this node's id and incarnation and from the
+ * leader's ballot. The timeout differs between nodes, so that they do not all become candidates at
+ * once.
  */
 static u64 election_timeout(const struct paxos_core *core, u64 ballot)
 {
@@ -39,7 +40,7 @@ static u64 election_timeout(const struct paxos_core *core, u64 ballot)
 /**
  * paxos_follow_leader - record a heartbeat, and follow its leader
  * @core: the group
- * @ballot: the leader's ballot, at least that of the last leader
+ * @ballot: the leader's ballot; it must not be lower than the ballot of the previous leader
  * @number: number of the heartbeat
  * @epoch_id: epoch id of the leader's node, 0 = none
  * @ob: the outbox
@@ -89,7 +90,8 @@ void paxos_follow_restart_timeout(struct paxos_core *core)
 /**
  * paxos_follow_tick - stop following a leader that was silent for the election timeout
  * @core: the group, which this node does not lead
- * @heard: what LIVENESS messages say about each node, by node id - 1; NULL = nothing
+ * @heard: status of the other nodes according to their LIVENESS messages, indexed by node id - 1;
+ *	may be NULL
  * @ob: the outbox
  *
  * Context: any, under the group's lock.

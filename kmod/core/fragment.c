@@ -21,7 +21,8 @@ u32 paxos_fragment_mask(u32 length)
  * paxos_fragment_copy_inline - make a value from an entry that carries its bytes
  * @core: the group
  * @entry: the entry
- * @vouched: the tag of the message protects the bytes, so do not check the digest
+ * @vouched: true = skip the check of the digest, because the message's tag is enough to show that
+ *	the bytes are undamaged
  * @reason: set to the cause if the result is NULL
  *
  * Context: any, under the group's lock.
@@ -44,7 +45,10 @@ struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 		paxos_value_write(value, 0, entry->bytes, entry->length);
 		return value;
 	}
-	/* An inline value has at most one fragment, so its bytes are contiguous. */
+	/*
+	 * An inline value, whose bytes are in the entry, has at most one fragment. So its bytes are
+	 * contiguous.
+	 */
 	if (paxos_value_fill(value, entry->bytes, core->descent.origin) == entry->id.digest)
 		return value;
 	paxos_value_put(value);
@@ -53,12 +57,13 @@ struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 }
 
 /**
- * paxos_fragment_find_value - get the value that an entry names, if its bytes are here
+ * paxos_fragment_find_value - get the value of an entry, if the slot or the entry has its bytes
  * @core: the group
  * @slot: the instance
  * @entry: the entry, which may carry the bytes
  * @vouched: as for paxos_fragment_copy_inline()
- * @reason: set to the cause if the result is NULL; PAXOS_REASON_OK = the bytes have to be fetched
+ * @reason: set to the cause if the result is NULL; PAXOS_REASON_OK then means that the caller has
+ *	to fetch the bytes
  *
  * Context: any, under the group's lock.
  * Return: the value, whose reference belongs to the caller, or NULL.
@@ -76,9 +81,9 @@ struct paxos_value *paxos_fragment_find_value(struct paxos_core *core, struct pa
 }
 
 /*
- * Another message needs a value that is being reassembled already. Record what to do once the
- * value is complete: store it as chosen, or else vote for it at the highest ballot that asked for
- * a vote.
+ * Another message needs a value that this node is already reassembling. Record what to do once the
+ * value is complete. If any message said that the value is chosen, store it as chosen. Otherwise
+ * vote for it, at the highest ballot among the ACCEPTs that asked for a vote.
  */
 static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u8 from)
 {
@@ -90,7 +95,7 @@ static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u
 		r->from = from;
 		return;
 	}
-	/* Only an ACCEPT names the ballot to vote at; a fragment alone does not. */
+	/* The ballot for the vote must come from an ACCEPT, and not from a FRAGMENT. */
 	if ((flags & PAXOS_REASSEMBLY_ACCEPT) &&
 	    (!(r->flags & PAXOS_REASSEMBLY_ACCEPT) || ballot >= r->ballot)) {
 		r->flags |= PAXOS_REASSEMBLY_ACCEPT;
@@ -100,20 +105,20 @@ static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u
 }
 
 /**
- * paxos_fragment_begin - begin the reassembly of a value, or join one
+ * paxos_fragment_begin - begin the reassembly of a value, or update it if it is under way
  * @core: the group
  * @slot: the instance
- * @entry: names value, length and kind
+ * @entry: gives the id, the length and the kind of the value
  * @ballot: ballot that the value is proposed at, or PAXOS_BALLOT_CHOSEN
  * @flags: PAXOS_REASSEMBLY_*: what to do once the value is complete
  * @from: member that has the bytes
  *
- * If another value is being reassembled for this instance, replace it only if the new ballot is
- * higher.
+ * A slot can reassemble only one value at a time. If the slot is busy with another value, the new
+ * value replaces the old value only if the new value has the higher ballot.
  *
  * Context: any, under the group's lock.
- * Return: PAXOS_REASON_OK if a reassembly begins, DUPLICATE if the value is being reassembled
- * already, or why it cannot begin.
+ * Return: PAXOS_REASON_OK if a reassembly begins, or DUPLICATE if this value is already being
+ * reassembled. Otherwise the reason why no reassembly can begin.
  */
 enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slot *slot,
 				       const struct paxos_entry *entry, u64 ballot, u8 flags,
@@ -153,7 +158,7 @@ enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slo
  * @to: members that may have the value, bit node - 1 for each
  * @instance: instance of the value, 0 for a submitted value
  * @ballot: ballot that the FRAGMENTs of the answer carry
- * @id: the value
+ * @id: id of the value
  * @missing: the missing fragments, bit n for fragment n
  */
 void paxos_fragment_request(struct paxos_outbox *ob, u64 to, u64 instance, u64 ballot,
@@ -176,14 +181,14 @@ void paxos_fragment_request(struct paxos_outbox *ob, u64 to, u64 instance, u64 b
 }
 
 /**
- * paxos_fragment_check_change - check a decided change of the membership
+ * paxos_fragment_check_change - check that a decided change of the membership is undamaged
  * @core: the group
  * @instance: instance of the change
  * @change: its value
  * @ob: the outbox
  *
- * If a bit of it has flipped in this node's memory, ask the members for the bytes, but not more
- * often than every PAXOS_RETRY_MS. paxos_change_repair() takes the answer. P34
+ * A bit of the change may have flipped in this node's memory. In that case, ask the members for the
+ * bytes, at most once every PAXOS_RETRY_MS. paxos_change_repair() handles the answer. P34
  *
  * Context: any, under the group's lock.
  * Return: true if the change is intact.
@@ -237,16 +242,18 @@ void paxos_fragment_fetch_elsewhere(struct paxos_core *core, struct paxos_slot *
  * paxos_fragment_fetch_others - fetch an inline value that arrived damaged
  * @core: the group
  * @slot: the instance
- * @entry: names value, length and kind
+ * @entry: gives the id, the length and the kind of the value
  * @ballot: as for paxos_fragment_begin()
  * @flags: as for paxos_fragment_begin()
  * @from: the member that sent bytes which do not match the digest
  * @ob: the outbox
  *
- * A bit may have flipped in the memory of that member, so it would send the same bytes again. Ask
- * the other members. A message may have many damaged values. Fetch only one of them, so that one
- * datagram does not make this node send a thousand. When the message is repeated, the next value
- * is fetched. P35
+ * A bit may have flipped in the memory of @from, which would then send the same damaged bytes
+ * again. So ask the other members.
+ *
+ * One message may contain many damaged values. Fetch only one of them, so that one received
+ * datagram cannot make this node send a thousand datagrams. This node fetches the next damaged
+ * value when the message is repeated. P35
  *
  * Context: any, under the group's lock; O(messages in the outbox).
  */

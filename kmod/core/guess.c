@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Sends the submissions of this node straight to the voters, while the leader runs fast rounds.
- * This node guesses a free instance for each value. The node tries no other instance for the value
- * until the guessed one is decided, so the log gets the value only once. Fast and classic values of
- * a node are never in flight together, because they could overtake each other. P28
+ * This node guesses a free instance for each value. It tries no other instance for the value until
+ * the guessed instance is decided, so the value gets into the log only once.
+ *
+ * A node never has values in flight in fast rounds and in classic rounds at the same time, because
+ * such values could overtake each other. P28
  */
 #include "ballot.h"
 #include "coordinator.h"
@@ -11,7 +13,10 @@
 #include "guess.h"
 #include "submission.h"
 
-/* With more waiting values than this, a classic round is better, because it has no limit. */
+/*
+ * If more values than this are waiting, classic rounds are better, because they are not limited to
+ * the PAXOS_SPAN_MAX instances of a span.
+ */
 #define MOST_VALUES	(PAXOS_SPAN_MAX / 2)
 
 static u64 next_instance(const struct paxos_core *core)
@@ -47,7 +52,11 @@ static bool has_lost(const struct paxos_core *core)
 	return paxos_guess_is_sent(all, all->oldest) && all->oldest->number <= core->log.prefix;
 }
 
-/* Queue all sent values again if each has lost its instance. Otherwise return false. */
+/*
+ * If every value in flight has lost its instance to another value, queue these values to be sent
+ * again. Returns false, and changes nothing, if one of the guessed instances is still above the
+ * decided prefix.
+ */
 static bool take_back(struct paxos_core *core)
 {
 	struct paxos_submissions *all = &core->submissions;
@@ -78,7 +87,7 @@ static void assign_guess(struct paxos_core *core, struct paxos_submission *s)
 	all->retry_at = core->now + all->retry_ms;
 }
 
-/* Send as many values as fit into a batch. Returns false if there were none. */
+/* Send up to PAXOS_FAST_BATCH values. Returns false if no value could be sent. */
 static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_submissions *all = &core->submissions;
@@ -91,8 +100,9 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 		const bool again = paxos_guess_is_sent(all, s);
 
 		/*
-		 * Send no new value if the oldest one has lost its instance. The new value could
-		 * overtake the old one, and programs would then skip the old one.
+		 * Send no new value if the oldest value has lost its instance. The new value could
+		 * be decided before the oldest one. Programs would then skip the new value, because
+		 * it is out of order.
 		 */
 		if (!again && (has_lost(core) || !may_guess(core, s->value)))
 			break;
@@ -114,11 +124,12 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 
 /**
  * paxos_guess_push - send submissions in fast rounds, if that is possible
- * @core: the group, which has a route to a leader
+ * @core: the group; this node can send to a leader, directly or through a relay
  * @ob: the outbox, which may have messages already
  *
- * A value that has lost two instances goes to the leader, which then returns to classic rounds. So
- * a distant node does not lose to a near one for ever. P38
+ * If a value has lost two instances to other values, this node submits it to the leader, and the
+ * leader returns to classic rounds. Without this rule, a node that is far from the voters could
+ * lose to a nearer node for ever. P38
  *
  * Context: any, under the group's lock; bounded by the outbox.
  * Return: false if the caller has to send the waiting submissions to the leader.
@@ -142,13 +153,20 @@ bool paxos_guess_push(struct paxos_core *core, struct paxos_outbox *ob)
 	if (!paxos_guess_is_sent(all, all->oldest)) {
 		if (s->ballot == all->ballot)
 			return false;
-		/* Classic values are in flight. One more would close the span, or prevent it. */
+		/*
+		 * Older values of this node are in flight in classic rounds. If the next value
+		 * suits a fast round, hold it back until they are decided. Sending it to the leader
+		 * would close the span, or keep a span from opening.
+		 */
 		if (s != all->oldest) {
 			all->held = may_guess(core, s->value) ||
 				    (core->fast.drains && suits_fast_round(core, s->value));
 			return all->held;
 		}
-		/* If this node leads, it can open the span now. */
+		/*
+		 * This node's values have drained. If this node leads, it can try to open the span
+		 * now.
+		 */
 		if (core->fast.drains)
 			paxos_coordinator_step(core, ob);
 		core->fast.drains = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Receives the heartbeats of other leaders, and the answers to this node's own. P38 */
+/* Receives the heartbeats of other nodes, and the answers to this node's own heartbeats. P38 */
 
 #include "ballot.h"
 #include "claim.h"
@@ -67,7 +67,7 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
 }
 
 /**
- * paxos_heartbeat_receive - receive HEARTBEAT: a leader's, or an answer
+ * paxos_heartbeat_receive - receive HEARTBEAT: the heartbeat of a leader, or a voter's answer
  * @core: the group
  * @from: the member that sent it
  * @msg: the message
@@ -76,7 +76,7 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
  * Two nodes may both think that they lead. This node follows the one with the higher ballot. A
  * heartbeat only shows that its sender is up, and which instances the sender knows to be decided.
  *
- * Context: any, under the group's lock; O(range decided), at most the window.
+ * Context: any, under the group's lock; O(instances announced as decided), at most the window.
  * Return: PAXOS_REASON_OK, or why it was dropped.
  */
 enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
@@ -84,7 +84,12 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 {
 	struct paxos_leader *l = &core->leader;
 	const u64 ballot = msg->heartbeat.ballot;
-	/* P39: a heartbeat with a falsely high number must not block true ones for ever. */
+	/*
+	 * P39: this node ignores a heartbeat unless its number is higher than that of the previous
+	 * heartbeat. So one falsely high number could block all true heartbeats for ever. To
+	 * prevent that, accept any number once this node has accepted no heartbeat for
+	 * PAXOS_SILENT_MS.
+	 */
 	const bool lost = !l->ballot && core->now - l->heard_at >= PAXOS_SILENT_MS;
 	bool plausible;
 
@@ -101,7 +106,7 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 		paxos_learner_decided(core, from, &msg->heartbeat.decided, ob);
 	if (!plausible)
 		return PAXOS_REASON_LEAP;
-	/* The answer tells an outbid leader the higher ballot. */
+	/* Answer even a leader that is outbid, because the answer tells it the higher ballot. */
 	answer_heartbeat(core, from, msg, ob);
 	/* A quorum has promised the ballot of the last leader, so ignore lower ballots. */
 	if (paxos_ballot_outbids(l->last_ballot, ballot) ||

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Holds. A journal cannot show that it is an old copy. So each node names its last batch in its
- * HELLOs, and the members remember the highest batch that it has named. After a start, the node
- * asks the members for that batch. P33b
+ * Holds keep a node from voting while it cannot rely on its journal.
+ *
+ * A node cannot tell from its journal alone whether the journal is an old copy. So each node
+ * reports the number of its last batch in its HELLOs, and the members remember the highest number
+ * that the node has reported. After a start, the node asks the members for that number, and
+ * compares it with its journal. P33b
  */
 
 #include "change.h"
@@ -13,7 +16,8 @@
  * paxos_hold_begin - stop voting and leading for good
  * @core: the group
  * @hold: enum paxos_hold, above PAXOS_HOLD_STARTING
- * @witness: member that has seen a later batch, 0 = there is another reason
+ * @witness: member that has seen a batch which this node's journal lacks, 0 = the hold has another
+ *	reason
  * @ob: the outbox
  *
  * Answers that wait for the journal are never sent. The node goes on learning. P31
@@ -29,7 +33,10 @@ void paxos_hold_begin(struct paxos_core *core, u8 hold, u8 witness, struct paxos
 	paxos_quiesce_member_changed(core);
 	if (core->state == PAXOS_STATE_VOTING)
 		core->state = PAXOS_STATE_NON_VOTING;
-	/* An old journal must stay marked, because the witness may be down at the next start. */
+	/*
+	 * Cause a write, which marks the journal if it is an old copy. The mark must be on the
+	 * disk, because the witness may be down when this node starts the next time.
+	 */
 	paxos_core_await(core);
 	core->hello_at = core->now;
 	paxos_outbox_note(ob, PAXOS_NOTE_STATE);
@@ -38,7 +45,7 @@ void paxos_hold_begin(struct paxos_core *core, u8 hold, u8 witness, struct paxos
 }
 
 /**
- * paxos_hold_seen - get the highest batch that the sender of a message has named
+ * paxos_hold_seen - get the highest batch number that the sender of a message has reported
  * @core: the group
  * @header: header of the message
  *
@@ -57,8 +64,10 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 	const u64 before = paxos_hold_seen(core, header);
 
 	/*
-	 * Keep the batch of the incarnation that the membership names, because that incarnation may
-	 * return after another one has run.
+	 * This node stores one batch number for each member. If the stored number belongs to the
+	 * incarnation that is in the membership, do not replace it with a number from another
+	 * incarnation. The incarnation in the membership may come back later, and ask for its
+	 * number.
 	 */
 	if (batch <= before ||
 	    (!before && paxos_membership_names(&core->membership, header->sender,
@@ -69,23 +78,32 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 	core->sightings++;
 }
 
-/* An operator may recover a group from an old journal. Members of the old group do not count. */
+/*
+ * Is this node's group a recovered one, and does the sender have another identity? An operator may
+ * recover a group from an old journal. So a member of the old group must not put this node on hold,
+ * even if it has seen later batches.
+ */
 static bool is_recovered_since(const struct paxos_core *core, const struct paxos_header *header)
 {
 	return core->descent.jumps && memcmp(header->identity, core->identity, PAXOS_ID_BYTES);
 }
 
 /**
- * paxos_hold_hello - compare the batches in a HELLO with those that this node knows
+ * paxos_hold_hello - compare the batch numbers in a HELLO with those that this node knows
  * @core: the group
- * @header: header of the HELLO, which has proved to be new
+ * @header: header of the HELLO; the caller has checked that the HELLO is new
  * @msg: the HELLO
- * @answers: it answers a question of this boot
+ * @answers: the HELLO answers a HELLO that this node has sent since it started
  * @ob: the outbox
  *
- * A member records this node's batches only after this node has received that member's answer. So
- * after a restart of this node, the first answer of each member names a batch from before the
- * restart. Even if that answer comes late, it can show that the journal is old.
+ * An answer contains the highest batch number that the member has seen from this node. If that
+ * number is above this node's own, the journal is an old copy.
+ *
+ * After this node restarts, a member records no new numbers until this node's HELLOs say that it
+ * hears the member. This node says so only after the member's first answer has arrived. So the
+ * first answer always contains a number from before the restart, even if the answer comes late.
+ * This node therefore compares the first answer with the last batch that its journal had at the
+ * start.
  *
  * Context: any, under the group's lock; O(members).
  */
@@ -110,7 +128,7 @@ void paxos_hold_hello(struct paxos_core *core, const struct paxos_header *header
  * @core: the group
  *
  * Context: any, under the group's lock; O(members).
- * Return: bit node - 1 for each.
+ * Return: these members, bit node - 1 for each.
  */
 u64 paxos_hold_strangers(const struct paxos_core *core)
 {
@@ -128,7 +146,10 @@ u64 paxos_hold_strangers(const struct paxos_core *core)
 	return strangers;
 }
 
-/* Get the voters that have their state and have answered in this boot. This node may be one. */
+/*
+ * Get the voters that have not lost their memory, and that have answered since this node started.
+ * The result may include this node.
+ */
 static u64 find_witnesses(const struct paxos_core *core)
 {
 	const struct paxos_membership *m = &core->membership;
@@ -153,9 +174,11 @@ static u64 find_witnesses(const struct paxos_core *core)
  * @core: the group
  * @ob: the outbox
  *
- * Wait up to one more election timeout for the other voters, because perhaps only one voter has
- * seen the last batch. After a recovery on another node the hold stays, because the old group must
- * not come back.
+ * Once a quorum has answered, wait up to one more election timeout for the remaining voters,
+ * because one of them may be the only voter that has seen this node's last batch.
+ *
+ * If an operator has recovered the group on another node, this node stays on hold, because the old
+ * group must not come back.
  *
  * Context: any, under the group's lock; O(members).
  */

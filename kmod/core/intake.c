@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Intake: takes the values of each member in the order of their numbers. For each member, this node
- * keeps the number that it expects next, and the fragments of one long value. So memory does not
- * grow with what members send. P36
+ * Intake: receives the values that other members submit. Each member numbers its values, and this
+ * node takes them in that order. For each member, this node stores only the number that it expects
+ * next, and the fragments of one long value. So a member cannot make the intake use more memory by
+ * sending more. P36
  *
- * A node that follows the leader also takes values of members that cannot reach the leader, and
- * relays them.
+ * The leader proposes the values that it takes. A node that follows the leader takes the values of
+ * members that cannot reach the leader, and relays these values.
  */
 #include "fragment.h"
 #include "intake.h"
@@ -13,7 +14,7 @@
 #include "stall.h"
 #include "submission.h"
 
-/* Does this node lead with this ballot, or can it reach the leader that does? */
+/* Is this node the leader with this ballot, or can it reach that leader? */
 static bool is_reached(const struct paxos_core *core, u64 ballot)
 {
 	return ballot && core->leader.ballot == ballot && core->submissions.unreached != ballot;
@@ -42,8 +43,8 @@ static void intake_fetch(struct paxos_core *core, u8 from, struct paxos_outbox *
 }
 
 /*
- * Propose the values if this node leads, or relay them. If there is no room for all, tell the
- * member which number to send next.
+ * Propose the values if this node leads, and otherwise relay them. If there is room for only some
+ * of them, or for none, tell the member which number to send next.
  */
 static enum paxos_reason intake_assign(struct paxos_core *core, u8 from, struct paxos_value **value,
 				       u32 n, struct paxos_outbox *ob)
@@ -143,8 +144,11 @@ static enum paxos_reason take_long(struct paxos_core *core, u8 from,
  * @msg: the message
  * @ob: the outbox
  *
- * If the message does not have the expected number, the answer names that number. This node does
- * not wait for numbers below the base of the message, because the member no longer sends them.
+ * If the message contains no value with the number that this node expects next, this node answers
+ * with the expected number.
+ *
+ * The field "base" of the message is the lowest number that the member may still send. If this node
+ * expects a lower number, it stops waiting for that number and expects the base instead.
  *
  * Context: any, under the group's lock; O(entries).
  * Return: PAXOS_REASON_OK, or why not all values were taken.
@@ -206,7 +210,7 @@ enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from
 	in->missing &= ~(1U << index);
 	if (!in->missing)
 		return take_whole(core, from, ob);
-	/* The last fragment came, so the missing ones before it are lost. */
+	/* This is the value's last fragment, so assume that the missing ones are lost. */
 	if (index + 1 == paxos_value_fragments(entry->length))
 		intake_fetch(core, from, ob);
 	return PAXOS_REASON_OK;

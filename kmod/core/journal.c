@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The journal. A step only marks the slots that it changes. One write is in flight at a time. A
- * write has all slots that were marked since the previous write, so their answers share a flush.
- * P7, P30 to P33a
+ * The journal. A step writes nothing itself, and only marks the slots that it changes. One write is
+ * in flight at a time. The next write contains all slots that were marked in the meantime. So all
+ * answers that wait for these slots share one flush of the disk. P7, P30 to P33a
  */
 
 #include "base.h"
@@ -16,18 +16,25 @@ static_assert(sizeof(struct paxos_journal_node) +
 	      PAXOS_BATCH_NODE_MAX,
 	      "the node always has room");
 
-/* Most slots that paxos_journal_fill() looks at in one call, and bytes after which it returns. */
+/*
+ * One call of paxos_journal_fill() looks at no more than SLICE_SLOTS slots. It also returns once it
+ * has added more than SLICE_BYTES bytes to the batch.
+ */
 #define SLICE_SLOTS	1024
 #define SLICE_BYTES	32768
 
 /*
- * The slots in a batch may take ROOM bytes. While the log is being copied, the changed slots may
- * take only ROOM_NEW of these bytes. See paxos_ring_least().
+ * The slots in a batch may take ROOM bytes. While the log is being copied (see struct
+ * paxos_journal_copy), the changed slots may take only ROOM_NEW of these bytes, and the rest is for
+ * the copy. See paxos_ring_least().
  */
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
 #define ROOM_NEW	(ROOM / 4)
 
-/* A restored machine must not write, because it could overwrite later batches on its disk. */
+/*
+ * A virtual machine that was cloned or restored must not write. Its disk may contain batches that
+ * are newer than its memory, and a write could overwrite them.
+ */
 static bool may_write(const struct paxos_journal *j, const struct paxos_core *core)
 {
 	return !j->failed && core->hold != PAXOS_HOLD_CLONED;
@@ -62,7 +69,11 @@ static void put_bytes(struct paxos_journal *j, const void *bytes, u32 length)
 	j->length += length;
 }
 
-/* Write a slot if it ends within @room bytes. A chosen value replaces a vote for another one. P5 */
+/*
+ * Append a slot to the batch. Returns false if the batch would become longer than @room bytes. If
+ * this node voted for a value other than the chosen one, store the chosen value and not the vote.
+ * P5
+ */
 static bool put_slot(struct paxos_journal *j, const struct paxos_slot *slot, u32 room)
 {
 	struct paxos_value *value = slot->chosen ? slot->chosen : slot->vval;
@@ -106,8 +117,9 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	if (!j->copy.from.number && ring->head.place - ring->tail.place > j->copy_above) {
 		j->copy.from = ring->head;
 		/*
-		 * Copy no slot above j->top. This batch saves a decided prefix, and such a slot may
-		 * be more than a window above that prefix.
+		 * Slots above j->top are not in the ring yet. Do not copy them, because they may be
+		 * more than a window above the decided prefix that this batch stores. A starting
+		 * node would refuse such a slot.
 		 */
 		j->copy.next = j->top;
 	}
@@ -133,7 +145,10 @@ static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 	j->sightings = core->sightings;
 }
 
-/* P23a: the first membership and those at the trim point. The log has the later ones. */
+/*
+ * P23a: store the first membership, and the changes of the membership that matter at the trim
+ * point. Later changes are entries of the log, so they are stored with the slots.
+ */
 static void put_memberships(struct paxos_journal *j, const struct paxos_core *core,
 			    struct paxos_journal_node *node)
 {
@@ -159,7 +174,9 @@ static void put_memberships(struct paxos_journal *j, const struct paxos_core *co
 	}
 }
 
-/* Work out how far the journal is once this batch is durable. */
+/*
+ * Fill in j->durable with the progress that the journal will have made once this batch is durable.
+ */
 static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 {
 	struct paxos_journal_pass *pass = &j->pass;
@@ -169,9 +186,14 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 	d->prefix = max(min(pass->next - 1, pass->prefix), core->log.trim);
 	j->fresh = pass->record > core->durable || d->prefix > core->saved;
 	/*
-	 * P33b: batches without records do not count, because two nodes would record each other's
-	 * batches for ever. Batches of a node on hold do not count, because an old journal would
-	 * reach the number that the members have seen.
+	 * P33b: d->batch is the batch number that this node will report in its HELLOs. It stays the
+	 * same in two cases:
+	 *
+	 * - The batch has no records. A node writes such a batch to store the number that a member
+	 *   has reported. If the node reported that batch in turn, two nodes would make each other
+	 *   write for ever.
+	 * - This node is on hold. Its journal may be an old copy. If new batches raised its number
+	 *   to the one that the members have seen, the old copy would go unnoticed.
 	 */
 	d->batch = j->fresh && !core->hold ? j->ring.head.number : core->batch;
 	if (pass->next <= pass->last)
@@ -180,7 +202,10 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 	pass->next = 0;
 }
 
-/* P33a: each batch ends with a base record. */
+/*
+ * P33a: each batch ends with a base record, which contains all state of the node except for the
+ * slots.
+ */
 static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_log *log = &core->log;
@@ -213,14 +238,15 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 }
 
 /**
- * paxos_journal_fill - make a part of the next write
+ * paxos_journal_fill - put the next part of the next write into the buffer
  * @j: the journal; no write is in flight
  * @core: the group
  *
- * The caller repeats this until the write is complete, and may release the lock in between.
+ * The caller repeats this call until the buffer contains the whole write, and may release the lock
+ * between the calls.
  *
  * Context: any, under the group's lock; O(1).
- * Return: true once the write is complete.
+ * Return: true once the buffer contains the whole write.
  */
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 {
@@ -244,8 +270,9 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 			break;
 	}
 	/*
-	 * Copy the highest instance first. A trim that reaches a copied slot ends the copy, so a
-	 * copy is at most as long as the log.
+	 * Copy from the highest instance down. The log may be trimmed meanwhile, but the copy ends
+	 * as soon as the trim point reaches the copied slots. So all copied slots were in the log
+	 * at the same time, and a copy is never longer than the log.
 	 */
 	for (; copy->next > log->trim; copy->next--) {
 		if (!n-- || j->length > slice)
@@ -262,10 +289,10 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 }
 
 /**
- * paxos_journal_seal - finish the next write
+ * paxos_journal_seal - make the buffer ready to be written, and get its place on the disk
  * @j: the journal; paxos_journal_fill() has returned true
  * @now: time in ms
- * @block: set to the first block of the disk that gets &paxos_journal.buf
+ * @block: set to the block of the disk at which the caller must write &paxos_journal.buf
  * @n: set to the number of blocks
  *
  * Context: any, without the group's lock; O(bytes of the write).
@@ -286,14 +313,14 @@ int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
 }
 
 /**
- * paxos_journal_done - the write has ended
+ * paxos_journal_done - handle the end of a write
  * @j: the journal
  * @error: 0 if the write is durable, or a negative errno
  * @now: time in ms
- * @ev: filled in: the caller gives this event to paxos_step(), and repeats that while
+ * @ev: filled in with an event; the caller passes it to paxos_step(), and does so again as long as
  *	&paxos_event.more is set
  *
- * P31: a failed write is never repeated, because the disk may have dropped earlier ones with it.
+ * P31: a failed write is never repeated, because the disk may have lost earlier writes, too.
  *
  * Context: any, without the group's lock.
  */
@@ -326,7 +353,8 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
  * @core: the group
  *
  * Context: any, under the group's lock.
- * Return: true if another write has to follow. A copy of the log goes on after the next start.
+ * Return: true if another write has to follow. An unfinished copy of the log is no reason for
+ * another write, because the copy continues after the next start.
  */
 bool paxos_journal_settle(const struct paxos_journal *j, struct paxos_core *core)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The journal: makes the writes that keep a node's state on a disk. At paxos_journal_deadline() the
- * caller runs paxos_journal_fill() and paxos_journal_seal(), writes, and runs paxos_journal_done().
+ * The journal: prepares the writes that keep a node's state on a disk. When the time from
+ * paxos_journal_deadline() has come, the caller runs paxos_journal_fill() and paxos_journal_seal().
+ * Then it writes the buffer to the disk, and runs paxos_journal_done().
  */
 #ifndef _PAXOS_CORE_JOURNAL_H
 #define _PAXOS_CORE_JOURNAL_H
@@ -9,11 +10,11 @@
 #include "event.h"
 #include "ring.h"
 
-/* If no answer waits for the next batch, write that batch only after this time. P32 */
+/* If no answer waits for the next batch, write it only this long after the last write. P32 */
 #define PAXOS_JOURNAL_IDLE_MS	100
 
 /**
- * struct paxos_journal_pass - writes all slots that have changed, in one batch or several
+ * struct paxos_journal_pass - a pass, which writes all changed slots in one batch or several
  * @record: the pass makes the records up to this one durable
  * @prefix: decided prefix when the pass began
  * @next: next instance to look at, 0 = no pass is under way
@@ -27,8 +28,9 @@ struct paxos_journal_pass {
 };
 
 /**
- * struct paxos_journal_copy - writes the whole log again, so that older batches are free. P33a
- * @from: first batch with copies; its number is 0 if no copy is under way
+ * struct paxos_journal_copy - a copy of the whole log into new batches, which frees the older
+ *	batches. P33a
+ * @from: first batch that contains copied slots; its number is 0 if no copy is under way
  * @next: highest instance that is not copied yet, 0 = none
  */
 struct paxos_journal_copy {
@@ -39,18 +41,18 @@ struct paxos_journal_copy {
 /**
  * struct paxos_journal - a journal, and its next write
  * @ring: the batches
- * @copy_above: the log is copied when more blocks of the ring than this are in use
+ * @copy_above: a copy of the log begins when more than this many blocks of the ring are in use
  * @buf: memory of PAXOS_BATCH_BYTES for the write; belongs to the caller
  * @length: length of the batch in @buf in bytes, 0 = none was begun
  * @node: offset of &struct paxos_journal_node in that batch
  * @durable: progress of the journal once that batch is durable
- * @pass: slots that have changed
- * @copy: slots that block the ring
- * @top: no slot in the ring has a higher instance
- * @sightings: &paxos_core.sightings in the last batch
- * @supers: superblocks to write before the next batch
- * @fresh: the last batch has records, so another one has to follow. P32
- * @failed: a write has failed, so none follows. P31
+ * @pass: progress in writing the slots that have changed
+ * @copy: progress in copying the log, which frees old batches of the ring
+ * @top: upper limit for the instances of the slots in the ring
+ * @sightings: value of &paxos_core.sightings when the last batch was filled
+ * @supers: number of superblocks to write before the next batch
+ * @fresh: the last batch has records, so another batch has to follow, even an empty one. P32
+ * @failed: a write has failed, so no further write follows. P31
  * @at: time when the last write began or ended
  */
 struct paxos_journal {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The leader: proposes values with a ballot that a program prepared for all instances and then
- * granted to the kernel. P10 to P12, P16, P38
+ * granted to the kernel. That program is the owner of the grant. The grant covers all instances
+ * from a first instance on. The owner itself proposes the values for the undecided instances below
+ * the grant. P10 to P12, P16, P38
  */
 #include "acceptor.h"
 #include "announce.h"
@@ -12,19 +14,22 @@
 #include "quiesce.h"
 #include "stall.h"
 
-/* Messages and entries of the outbox that new values leave free for the rest of the step. */
+/* New values leave this many messages and entries of the outbox free for the rest of the step. */
 #define STEP_RESERVE	10
 
 /* After a member's value had to wait for room, limit this node's own values for this time. */
 #define BACKPRESSURE_MS	1000
 
-/* A new leader waits at most this much longer than the election timeout for the first answers. */
+/*
+ * A new leader allows the election timeout plus some extra time for the first answers to its
+ * heartbeats. This is the limit for the extra time.
+ */
 #define FIRST_ANSWER_MS	1000
 
 /*
- * Time from closing a span to opening the next one. It doubles if a span is closed soon after it
- * opened, or has fewer than GAINS_MIN fast decisions. GAINS_MIN fast decisions save about as much
- * time as closing a span costs.
+ * Limits for the pause between closing a span of fast rounds and opening the next span. The pause
+ * doubles if the span was closed soon after it opened, or if it had fewer than GAINS_MIN fast
+ * decisions. That many fast decisions save about as much time as it costs to close a span.
  */
 #define PAUSE_MIN_MS	100
 #define PAUSE_MAX_MS	6400
@@ -37,7 +42,7 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
 {
 	struct paxos_note *note;
 
-	/* The owner has ended. */
+	/* The program that owned the grant has ended, so there is no program to tell. */
 	if (!core->grant.owner)
 		return;
 	note = paxos_outbox_note(ob, PAXOS_NOTE_GRANT);
@@ -50,10 +55,13 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
 }
 
 /*
- * Add a value to the ACCEPT @before if @before goes to the same nodes and has room. Otherwise begin
- * a new ACCEPT. If @before only lacked room, mark it, so that the voters answer both together.
+ * Send ACCEPT for a slot to the nodes @to. @before is the previous ACCEPT in the outbox, or NULL.
+ * If @before goes to the same nodes and has room, add the value to it. Otherwise begin a new
+ * ACCEPT. If @before goes to the same nodes but is full, set its flag "more", so that the voters
+ * answer both ACCEPTs together.
  *
- * @again: the ACCEPT was sent before. The value's memory may have been damaged since its digest was
+ * Set @again for a retransmission, and for the recovery of an instance of a fast round. In these
+ * cases the value has waited in this node's memory, and may have been damaged since its digest was
  * checked. So ask the voters to check the digest again. The tag does not show such damage, because
  * this node computes the tag when it sends the datagram.
  */
@@ -84,8 +92,9 @@ static struct paxos_out *leader_send_accept(struct paxos_core *core, const struc
 }
 
 /*
- * Send this node's own votes, then all ACCEPTs, then all fragments. This takes three loops, because
- * the entries of a message must be adjacent in the outbox. P11
+ * Send the values of the instances from @first to @end - 1. First put this node's own votes into
+ * the outbox, then all ACCEPTs, then all fragments. One loop cannot do all three, because the
+ * entries of a message must be adjacent in the outbox. P11
  */
 static void send_new(struct paxos_core *core, u64 first, u64 end, struct paxos_outbox *ob)
 {
@@ -130,14 +139,15 @@ static enum paxos_reason leader_vote(struct paxos_core *core, struct paxos_value
 	slot = paxos_log_slot(&core->log, g->next, &reason);
 	if (!slot)
 		return reason;
-	/* A higher ballot uses the instance. */
+	/* This leader has not used the instance, so a value in it is from a higher ballot. */
 	if (slot->chosen || slot->vval)
 		return PAXOS_REASON_BALLOT;
 	if (!paxos_log_has_room(&core->log, slot, value->length))
 		return PAXOS_REASON_WINDOW;
 	/*
-	 * Do not vote for a damaged value. The other voters would refuse it, but P13 would make
-	 * later proposers propose it again.
+	 * Do not vote for a damaged value. The other voters would refuse the value, but this node's
+	 * vote would remain. The value rule (P13) would then make later proposers propose the
+	 * damaged value again.
 	 */
 	if (kept && !paxos_value_is_intact(value, core->descent.origin))
 		return PAXOS_REASON_DIGEST;
@@ -149,7 +159,10 @@ static enum paxos_reason leader_vote(struct paxos_core *core, struct paxos_value
 	return PAXOS_REASON_OK;
 }
 
-/* Does the step have room for the ACCEPT, its fragments and this node's own vote? */
+/*
+ * Does the outbox have room for one more value: for its ACCEPT, its fragments and this node's own
+ * vote? @messages and @entries add up the room that the caller's values need.
+ */
 static bool leader_has_room(const struct paxos_outbox *ob, const struct paxos_value *value,
 			    unsigned int *messages, unsigned int *entries)
 {
@@ -170,7 +183,11 @@ static u32 most_open(const struct paxos_core *core)
 	return limit ? min(limit, core->log.window) : core->log.window;
 }
 
-/* After a member's value had to wait for room, leave a quarter of the window to the members. */
+/*
+ * Must a value of this node wait, to leave room for the values of other members? For a while after
+ * a member's value had to wait for room, this node's own values may fill only three quarters of the
+ * window.
+ */
 static bool has_backpressure(const struct paxos_core *core, u8 from)
 {
 	const struct paxos_grant *g = &core->grant;
@@ -197,8 +214,9 @@ static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *o
 }
 
 /*
- * A change of the membership waits until a value of this leader's own ballot is decided. P23. The
- * change does not wait for room, because it may give a voter its vote back.
+ * Must a value wait before it gets an instance? P23: a change of the membership waits until a value
+ * has been decided at this leader's own ballot. But back-pressure and the pace do not delay a
+ * change, because the change may give a voter its vote back.
  */
 static bool has_to_wait(const struct paxos_core *core, u8 from, const struct paxos_value *value)
 {
@@ -212,8 +230,9 @@ static bool has_to_wait(const struct paxos_core *core, u8 from, const struct pax
  * paxos_leader_close_span - return to classic rounds, if this leader runs fast ones
  * @core: the group, which this node leads
  *
- * P14: an ANY cannot be taken back, so classic rounds go on above the span. The coordinator fills
- * the rest of the span.
+ * P14: the leader cannot take back an ANY, so the voters may still cast fast votes anywhere in the
+ * span. Therefore new values get instances above the span. coordinator.c fills the unused instances
+ * of the span with no-ops.
  *
  * Context: any, under the group's lock.
  */
@@ -233,7 +252,10 @@ void paxos_leader_close_span(struct paxos_core *core)
 	c->wake_at = core->now;
 	c->pause_ms = core->now - c->changed_at >= c->pause_ms && c->gains >= GAINS_MIN ? 0 :
 		      min_t(u32, 2 * c->pause_ms, PAUSE_MAX_MS);
-	/* A value that found no room during the fill comes again a round trip later. */
+	/*
+	 * While no-ops fill the span, the leader may have no room for a value. The member sends
+	 * that value again a round trip later, so the pause must be long enough for that.
+	 */
 	c->pause_ms = max(c->pause_ms, max_t(u32, PAUSE_MIN_MS, 3 * c->wait_ms));
 	c->changed_at = core->now;
 	paxos_quiesce_wake(core);
@@ -242,12 +264,13 @@ void paxos_leader_close_span(struct paxos_core *core)
 /**
  * paxos_leader_recover - propose values at instances of the span, in a classic round
  * @core: the group, which this node leads
- * @slot: the instances, rising; P15 allows the value in each
- * @value: the values, which are short; the slots take references
- * @n: number of instances; the outbox has room for two messages and two entries for each
+ * @slot: the slots, lowest instance first
+ * @value: for each slot, a short value that P15 allows there; the slot takes a reference
+ * @n: number of slots; the outbox must have room for two messages and two entries for each slot
  * @ob: the outbox
  *
- * P11: this node's acceptor votes first. P16: a higher promise would already have ended the grant.
+ * P11: this node's acceptor votes first. P16: the acceptor cannot refuse, because a promise for a
+ * higher ballot would already have ended the grant.
  *
  * Context: any, under the group's lock; O(@n).
  */
@@ -279,17 +302,21 @@ void paxos_leader_recover(struct paxos_core *core, struct paxos_slot **slot,
  * @from: the member that submitted the values, or this node
  * @value: the values; the caller keeps its references
  * @n: number of values
- * @kept: values have been in memory since their digests were checked, so check them again
+ * @kept: the values have waited in memory since their digests were checked, so check the digests
+ *	again
  * @taken: set to the number of values at the start of @value that got an instance
  * @ob: the outbox
  *
- * P11: this node's acceptor votes first, and an instance gets one value. P16: no value is
- * proposed after a higher ballot was seen. Values also wait until the owner has finished the
- * instances below the grant, because one of those instances may already have the same value.
+ * P11: this node's acceptor votes first, and an instance gets only one value. P16: no value is
+ * proposed after a higher ballot was seen.
+ *
+ * No value is proposed until all instances below the grant are decided, because one of those
+ * instances may already contain the same value.
  *
  * Context: any, under the group's lock; O(values taken).
- * Return: PAXOS_REASON_OK if all values got an instance, or if the others only have to wait for the
- * next step, because the outbox is full; otherwise why they have to wait.
+ * Return: PAXOS_REASON_OK if all values got an instance. Also PAXOS_REASON_OK if the outbox is
+ * full, so that the remaining values only have to wait for the next step. Otherwise the reason why
+ * the remaining values have to wait.
  */
 enum paxos_reason paxos_leader_assign(struct paxos_core *core, u8 from,
 				      struct paxos_value **value, u32 n, bool kept, u32 *taken,
@@ -318,7 +345,10 @@ enum paxos_reason paxos_leader_assign(struct paxos_core *core, u8 from,
 	if (first < g->next)
 		send_from(core, first, ob);
 	if (reason == PAXOS_REASON_BALLOT) {
-		/* This drops members' partly received values, which may be in @value. */
+		/*
+		 * Ending the grant drops the long values in the intake. @value may point to one of
+		 * them, so do not use @value after this call.
+		 */
 		paxos_leader_end(core, PAXOS_GRANT_OUTBID, core->highest_promised, ob);
 		return reason;
 	}
@@ -329,7 +359,10 @@ enum paxos_reason paxos_leader_assign(struct paxos_core *core, u8 from,
 	return reason;
 }
 
-/* Get the highest instance, from @first on, that has a value here; @first - 1 if none has. */
+/*
+ * Get the highest instance in which this node has a vote or a chosen value. Returns @first - 1 if
+ * there is no such instance at or above @first.
+ */
 static u64 highest_used(const struct paxos_core *core, u64 first)
 {
 	u64 s = core->log.top;
@@ -337,7 +370,7 @@ static u64 highest_used(const struct paxos_core *core, u64 first)
 	for (; s >= first; s--) {
 		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
 
-		/* A promise for the instance alone, or fragments of a value, are no vote. */
+		/* A slot may contain only a promise or fragments. Such a slot does not count. */
 		if (slot && (slot->vval || slot->chosen))
 			return s;
 	}
@@ -351,9 +384,11 @@ static u64 highest_used(const struct paxos_core *core, u64 first)
  * @ev: PAXOS_EVENT_GRANT
  * @ob: the outbox
  *
- * P12: a quorum must have sent complete promises for all instances, and no promise may report a
- * vote at the grant's first instance or above. The owner completes the instances below it with
- * the same ballot. P10: this node's acceptor must not have promised a higher ballot.
+ * P12: the ballot must be prepared for all instances, and a quorum must have sent complete
+ * promises. The grant must begin above every vote that these promises report. The owner uses the
+ * same ballot to get the instances below the grant decided.
+ *
+ * P10: this node's acceptor must not have promised a higher ballot.
  *
  * Context: any, under the group's lock.
  */
@@ -378,7 +413,9 @@ void paxos_leader_grant(struct paxos_core *core, struct paxos_proposal *p,
 	if (p->phase < PAXOS_PHASE_PREPARED)
 		return paxos_refuse(ev, -EPERM, "no quorum of promises yet");
 	least = max(p->highest, highest_used(core, core->log.prefix + 1)) + 1;
-	/* The owner fetches a value to propose it at that instance. */
+	/*
+	 * The owner is about to propose a value at p->instance, so the grant must begin above it.
+	 */
 	if (p->phase == PAXOS_PHASE_FETCHING)
 		least = max(least, p->instance + 1);
 	if (first < p->from || first < least) {
@@ -398,8 +435,8 @@ void paxos_leader_grant(struct paxos_core *core, struct paxos_proposal *p,
 	g->renewed_at = core->now;
 	g->heartbeat.quorum_at = core->now;
 	/*
-	 * A round trip may take longer than the timeout. Phase 1 took at least one, so it shows
-	 * how long the first answer may take.
+	 * A round trip may take longer than the election timeout. Phase 1 took at least one round
+	 * trip, so its duration shows how long the first answer to a heartbeat may take.
 	 */
 	g->heartbeat.first_answer_ms = min_t(u64, core->now - p->began_at, FIRST_ANSWER_MS);
 	g->fast.wait_ms = paxos_core_retry_ms(core) +
@@ -454,9 +491,9 @@ static void send_heartbeat(struct paxos_core *core, bool resign, struct paxos_ou
  * @highest: the higher ballot that was seen, 0 = none
  * @ob: the outbox
  *
- * P11, P16: nothing more is sent with the ballot, retransmissions included. Votes that still
- * arrive are counted, because they may make a value chosen. The last heartbeat tells the
- * members, so that they need not wait for their election timeout.
+ * P11, P16: this node proposes nothing more with the ballot, and retransmits nothing. It still
+ * counts votes that arrive, because they may complete a quorum. A last heartbeat tells the members
+ * that this node resigns, so that they need not wait for their election timeout.
  *
  * Context: any, under the group's lock.
  */
@@ -512,8 +549,8 @@ void paxos_leader_resign(struct paxos_core *core, struct paxos_event *ev,
  * @core: the group
  * @ev: PAXOS_EVENT_TIMING
  *
- * The new times hold at once: the next heartbeat follows within the new interval, and the
- * leader that this node follows gets a new timeout from now on.
+ * The new times apply at once. If this node leads, its next heartbeat follows within the new
+ * interval. If it follows a leader, its election timeout starts again with the new settings.
  *
  * Context: any, under the group's lock.
  */
@@ -534,8 +571,8 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
  * @core: the group
  * @instance: the instance; this node has voted, and the ACCEPT is in the outbox
  *
- * From now on the leader retransmits the ACCEPT, so the owner may have any number of such ACCEPTs
- * in flight.
+ * A proposal can retransmit the ACCEPT of only one instance at a time. So from now on the leader
+ * retransmits this ACCEPT, and the owner may have any number of such ACCEPTs in flight.
  *
  * Context: any, under the group's lock.
  */
@@ -555,7 +592,8 @@ void paxos_leader_finishes(struct paxos_core *core, u64 instance)
  * @core: the group
  * @ob: the outbox
  *
- * Send one note for a step, not for each instance, because one message may decide a hundred.
+ * Send one note for the whole step, and not one for each instance, because one message may decide a
+ * hundred instances.
  *
  * Context: any, under the group's lock.
  */
@@ -576,13 +614,15 @@ void paxos_leader_finished(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /**
- * paxos_leader_counted - a quorum voted for a value of this leader
+ * paxos_leader_counted - record that a quorum has voted for a value of this leader
  * @core: the group
  * @instance: the instance
  *
- * Restart the retransmission timer if this instance is the next one after the decided prefix. If
- * the instance is above a gap, the voters may not have received the value in the gap, so the timer
- * keeps running. Members learn of the decision with the next ACCEPT, or a little later.
+ * Restart the retransmission timer only if this instance directly follows the decided prefix. If a
+ * lower instance is still undecided, the voters may not have received the ACCEPT for that lower
+ * instance, so the timer keeps running.
+ *
+ * The members learn of the decision with the next ACCEPT, or from a DECIDED a little later.
  */
 void paxos_leader_counted(struct paxos_core *core, u64 instance)
 {
@@ -596,8 +636,9 @@ void paxos_leader_counted(struct paxos_core *core, u64 instance)
 }
 
 /*
- * Propose no-ops up to an instance, or as many as the step has room for. They share one value to
- * save memory. P16 allows no-ops, because no promise reported a vote in an instance of the grant.
+ * Propose no-ops up to instance @upto, or fewer if the outbox has no room for all. The no-ops share
+ * one struct paxos_value to save memory. P16 allows no-ops here, because no promise reported a vote
+ * in an instance of the grant.
  */
 static void propose_no_ops(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
 {
@@ -626,8 +667,9 @@ static void propose_no_ops(struct paxos_core *core, u64 upto, struct paxos_outbo
  * @core: the group, for which a change is pending
  * @ob: the outbox
  *
- * P23: the change takes effect only at that instance, and clients may submit too few values to
- * reach it. If the step has no room for all no-ops, the next one sends more.
+ * P23: the next membership takes effect at a fixed instance, and only when all lower instances are
+ * decided. Clients may submit too few values to fill these instances, so the leader proposes
+ * no-ops. If the outbox has no room for all no-ops, the next step sends more.
  *
  * Context: any, under the group's lock; bounded by the outbox.
  */
@@ -635,19 +677,22 @@ void paxos_leader_fill(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	const struct paxos_grant *g = &core->grant;
 
-	/* The span is open here only if a leader with a higher ballot decided the change. */
+	/*
+	 * A leader closes its span before it proposes a change. So the span can still be open here
+	 * only if another leader, with a higher ballot, got the change decided.
+	 */
 	paxos_leader_close_span(core);
 	if (g->ballot && g->next <= core->log.limit && core->log.prefix + 1 >= g->first)
 		propose_no_ops(core, core->log.limit, ob);
 }
 
 /**
- * paxos_leader_prove - get a value of this leader's own ballot decided
+ * paxos_leader_prove - get a value decided at this leader's own ballot
  * @core: the group
  * @ob: the outbox
  *
- * P26: the leader must not answer reads until such a value is decided. Propose a no-op if nothing
- * else is in flight. The tick tries again if there is no room or memory.
+ * P26: the leader must not answer reads until such a value is decided. Propose a no-op if no other
+ * value is in flight. If there is no room or no memory for the no-op, a later tick tries again.
  *
  * Context: any, under the group's lock.
  */
@@ -715,7 +760,7 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 		paxos_quiesce_update_quorum(core, heard);
 	if (paxos_quorum_has(paxos_core_self(core), core->membership.options.quorum.phase_2))
 		g->heartbeat.quorum_at = core->now;
-	/* P38: step down without a quorum, so that no client waits for this leader in vain. */
+	/* P38: step down if no quorum answers, so that no client waits for this leader in vain. */
 	if (core->now - g->heartbeat.quorum_at >=
 	    core->config.timeout_max + g->heartbeat.first_answer_ms)
 		return paxos_leader_end(core, PAXOS_GRANT_ALONE, 0, ob);
@@ -723,7 +768,7 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 		return paxos_leader_end(core, PAXOS_GRANT_STALLED, 0, ob);
 	if (g->reads.members)
 		paxos_leader_prove(core, ob);
-	/* The no-op may have shown that a higher ballot exists, which ends the grant. */
+	/* paxos_leader_prove() ends the grant if it finds that a higher ballot exists. */
 	if (!g->ballot)
 		return;
 	paxos_quiesce_check(core, heard);
@@ -738,9 +783,10 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 }
 
 /**
- * paxos_leader_tick - send what is due if this node leads; otherwise check that its leader is up
+ * paxos_leader_tick - do the timed work of a leader, or check that the followed leader is up
  * @core: the group
- * @heard: what LIVENESS messages say of the other nodes, by node id - 1; or NULL
+ * @heard: status of the other nodes according to their LIVENESS messages, indexed by node id - 1;
+ *	may be NULL
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
@@ -775,7 +821,10 @@ u64 paxos_leader_deadline(const struct paxos_core *core)
 		deadline = min(deadline, g->fast.wake_at);
 	if (paxos_core_is_proposing(core))
 		deadline = min(deadline, g->retry.at);
-	/* No-ops up to the next membership had no room in the last step, or no memory. */
+	/*
+	 * paxos_leader_fill() has more no-ops to propose. In the last step it had no room or no
+	 * memory for them.
+	 */
 	if (core->next.version && g->next <= core->log.limit && core->log.prefix + 1 >= g->first)
 		deadline = min(deadline, core->now + paxos_core_retry_ms(core));
 	return deadline;

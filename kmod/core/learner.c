@@ -24,12 +24,17 @@ static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct
  * @value: the value, complete; the slot takes a reference
  * @ob: the outbox
  *
- * The caller has counted a quorum of votes (P18), has a vote at an announced ballot (P18a), or
- * learned the value from a member. The decided prefix rises at the end of the step.
+ * The caller knows that the value is chosen for one of these reasons:
+ *
+ * - This node has counted a quorum of votes for the value. P18
+ * - A member announced a decision at the ballot at which this node voted for the value. P18a
+ * - A member sent the value as a chosen one.
+ *
+ * The decided prefix rises at the end of the step.
  *
  * Context: any, under the group's lock.
- * Return: PAXOS_REASON_OK; DUPLICATE if this was known; or DISAGREEMENT if another value is
- * chosen, which violates P17 and raises an alarm.
+ * Return: PAXOS_REASON_OK; DUPLICATE if this node already knew that the value is chosen; or
+ * DISAGREEMENT if another value is chosen, which violates P17 and raises an alarm.
  */
 enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slot *slot,
 				       struct paxos_value *value, struct paxos_outbox *ob)
@@ -54,8 +59,9 @@ enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slo
  * @d: ballot and range of instances
  * @ob: the outbox
  *
- * P18a: DECIDED does not say which value is chosen. This node's own vote is for the chosen
- * value only if it has exactly this ballot. This node asks for all other values.
+ * P18a: DECIDED contains a ballot, and does not say which values are chosen. If this node voted at
+ * exactly that ballot in an instance, it knows that the value of its vote is chosen. For all other
+ * instances of the range, this node has to ask a member for the value.
  *
  * Context: any, under the group's lock; O(range), at most the window.
  * Return: PAXOS_REASON_OK; DUPLICATE if the decided prefix covers the range; or FAST if the ballot
@@ -133,9 +139,10 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 		return reason;
 	coming = slot->reassembly.flags & PAXOS_REASSEMBLY_CHOSEN;
 	/*
-	 * Two members named different values, so one of them is wrong. No member has the bytes
-	 * of a value that does not exist. So fetch the value that was named last, until one
-	 * becomes complete.
+	 * This node is fetching one value as the chosen one, and now a member reports another. One
+	 * of the two reports is false. If it is about a value that does not exist, no member can
+	 * send the bytes, and the fetch never ends. So always switch to the value that was reported
+	 * last, until one of the values is complete.
 	 */
 	if (coming && !paxos_vid_equal(&slot->reassembly.value->id, &entry->id)) {
 		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, entry->instance, ob);
@@ -159,7 +166,8 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK, or why the first useless entry was dropped.
+ * Return: PAXOS_REASON_OK if no entry was dropped. Otherwise the reason for the first dropped
+ * entry.
  */
 __flatten
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,

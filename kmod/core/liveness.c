@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Node liveness: while leaders are quiesced, one LIVENESS message for each pair of hosts replaces
- * the heartbeats of all groups that they share. The message confirms all heartbeats and answers
- * that its sender sent in the present epoch. The sender begins a new epoch when one of them is no
- * longer true. So a LIVENESS message extends timeouts. It is not a vote, a promise or an answer to
- * a read. P26, P38
+ * Node liveness. While leaders are quiesced, one LIVENESS message between two hosts replaces the
+ * heartbeats of all groups that these hosts share. With this message, the sender confirms
+ * everything that it has said in the present epoch, in heartbeats and in answers to heartbeats. The
+ * sender begins a new epoch as soon as one of these statements is no longer true.
+ *
+ * A LIVENESS message only extends timeouts. It is not a vote, a promise or an answer to a read.
+ * P26, P38
  */
 #include "liveness.h"
 
@@ -25,8 +27,9 @@ static void expire_period(struct paxos_liveness *liveness, u64 now)
 }
 
 /*
- * Remember a longer period, which applies after the present one has ended. If there are several,
- * the shortest of them applies until the last one ends.
+ * Remember a request for messages with a period that is longer than the present one. The longer
+ * period applies after the present request has ended. There is room for only one such request, so
+ * merge several requests: use the shortest of their periods, and the latest of their end times.
  */
 static void keep_period(struct paxos_liveness *liveness, u64 period, u64 until)
 {
@@ -36,13 +39,14 @@ static void keep_period(struct paxos_liveness *liveness, u64 period, u64 until)
 
 /**
  * paxos_liveness_want - ask for regular messages to a node
- * @liveness: the messages between this node and the other
+ * @liveness: state of the messages between this node and the other node
  * @period: time between two messages in ms
  * @now: the time
  * @until: time when the messages end, unless this is called again
  *
- * Groups may ask for different periods. The shortest one applies, because messages may come too
- * often without harm. The longer ones apply after it has ended.
+ * Groups may ask for different periods. The shortest period applies, because it does no harm if
+ * messages come more often than a group needs. When the request for the shortest period has ended,
+ * the longer periods apply.
  */
 void paxos_liveness_want(struct paxos_liveness *liveness, u64 period, u64 now, u64 until)
 {
@@ -58,7 +62,7 @@ void paxos_liveness_want(struct paxos_liveness *liveness, u64 period, u64 now, u
 		keep_period(liveness, liveness->period, liveness->until);
 		liveness->until = 0;
 	} else {
-		/* An answer may have postponed the next message. */
+		/* Leave due_at as it is, because an answer may have postponed the next message. */
 		liveness->until = max(liveness->until, until);
 		return;
 	}
@@ -70,7 +74,7 @@ void paxos_liveness_want(struct paxos_liveness *liveness, u64 period, u64 now, u
 
 /**
  * paxos_liveness_due - get the time of the next message
- * @liveness: the messages between this node and the other
+ * @liveness: state of the messages between this node and the other node
  * @now: the time
  *
  * Return: time in ms, U64_MAX = never.
@@ -83,19 +87,20 @@ u64 paxos_liveness_due(struct paxos_liveness *liveness, u64 now)
 
 /**
  * paxos_liveness_write - write the next message
- * @liveness: the messages between this node and the other
+ * @liveness: state of the messages between this node and the other node
  * @own: epoch of this node
- * @number: number of the message; this node counts its messages to all nodes together
+ * @number: number of the message; this node uses one counter for its messages to all nodes
  * @now: the time
- * @answer: the message answers one that came
- * @buf: PAXOS_LIVENESS_SIZE bytes, filled in except key and tag, which paxos_tag_seal_liveness()
- *	writes
+ * @answer: the message is the answer to a received message
+ * @buf: PAXOS_LIVENESS_SIZE bytes for the message; this function fills in all but the key and the
+ *	tag, which paxos_tag_seal_liveness() writes
  *
  * Neither the number nor the epoch may be lower than in the last message to the same node.
  *
- * An answer says all that a regular message would. So the next regular message is due only one and
- * a half periods later. The other node should send its next message before that time, and this
- * node's answer postpones the regular message again.
+ * An answer contains the same information as a regular message. So after an answer, this node
+ * postpones its next regular message until one and a half periods from now. The other node normally
+ * sends again within one period, and this node's answer postpones the regular message once more. So
+ * only one of the two nodes has to send regular messages.
  */
 void paxos_liveness_write(struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			  u64 number, u64 now, bool answer, u8 *buf)
@@ -128,7 +133,7 @@ void paxos_liveness_write(struct paxos_liveness *liveness, const struct paxos_ep
  * @buf: the datagram
  * @len: its length in bytes
  *
- * Return: true if paxos_liveness_read() decodes it; false if it is for a group.
+ * Return: true if the caller must pass it to paxos_liveness_read(); false if it is for a group.
  */
 bool paxos_liveness_is_message(const u8 *buf, size_t len)
 {
@@ -166,7 +171,10 @@ enum paxos_reason paxos_liveness_read(const u8 *buf, struct paxos_liveness_msg *
 	return PAXOS_REASON_OK;
 }
 
-/* Is the message a new answer? It must echo a number of this node that is above @echoed. */
+/*
+ * Is the message a new answer to this node? It is if it echoes the number of a message that this
+ * node has sent, and that number is higher than all numbers echoed before.
+ */
 static bool liveness_answers(const struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			     const struct paxos_liveness_msg *msg)
 {
@@ -176,15 +184,18 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
 
 /**
  * paxos_liveness_receive - receive a LIVENESS message
- * @liveness: the messages between this node and the sender
+ * @liveness: state of the messages between this node and the sender
  * @own: epoch of this node
  * @msg: the message
  * @now: the time
  *
- * A message whose run id has changed counts only if it answers a message of this node. A
- * recorded or damaged message cannot do that. Even if a message does not count, this node's next
- * message repeats its run id and number. If the peer has really restarted, it answers that message,
- * and the answer counts.
+ * A new run id means that the sender has restarted, unless the message is replayed or damaged. So
+ * this node trusts a new run id only if the message answers a message of this node, which a
+ * replayed or damaged message cannot do.
+ *
+ * Even if this node does not trust the message, it echoes the run id and the number in its own next
+ * message. If the sender has really restarted, it answers that next message, and this node trusts
+ * the answer.
  *
  * Return: PAXOS_REASON_OK, or why the message is dropped.
  */
@@ -196,8 +207,9 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
 	const bool answers = liveness_answers(liveness, own, msg);
 
 	/*
-	 * Each message repeats the number of the last one that its sender received. So a message
-	 * with a new answer is newer than all before it, even if a forged one had a higher number.
+	 * Drop a message that seems to be old, unless it is a new answer. Each message echoes the
+	 * number of the last message that its sender received. So a new answer is newer than all
+	 * messages that arrived before it, even if one of those was forged and had a higher number.
 	 */
 	if (msg->run_id == liveness->run_id && !answers) {
 		if (msg->number <= liveness->number)
@@ -226,15 +238,15 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
 
 /**
  * paxos_liveness_needs_answer - does a message that was received need an answer?
- * @liveness: the messages between this node and the sender
+ * @liveness: state of the messages between this node and the sender
  * @msg: the message
  * @now: the time
  *
- * Answer only one of the messages that come within a millisecond. After a link was blocked, all
- * delayed messages come at once, and an answer to each would delay newer datagrams. The next answer
- * acknowledges all of them.
+ * Answer at most one message each millisecond. After a link was blocked, all delayed messages
+ * arrive at once, and an answer to each of them would delay newer datagrams. This node's next
+ * answer acknowledges all of these messages.
  *
- * Return: true if it does.
+ * Return: true if the caller has to send an answer.
  */
 bool paxos_liveness_needs_answer(const struct paxos_liveness *liveness,
 				 const struct paxos_liveness_msg *msg, u64 now)

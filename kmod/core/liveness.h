@@ -10,7 +10,8 @@
 /**
  * struct paxos_epoch - the present liveness epoch of a node
  * @run_id: random number, drawn when the node started
- * @epoch: number of the epoch; rises when a heartbeat or an answer of the node is no longer true
+ * @epoch: number of the epoch; it rises when a heartbeat that the node has sent, or one of its
+ *	answers to a heartbeat, is no longer true
  */
 struct paxos_epoch {
 	u64 run_id;
@@ -18,10 +19,10 @@ struct paxos_epoch {
 };
 
 /**
- * struct paxos_node_status - what LIVENESS messages say of another node
- * @epoch_id: epoch id in its last message, see paxos_epoch_id(); 0 = none came
+ * struct paxos_node_status - the status of another node, according to its LIVENESS messages
+ * @epoch_id: epoch id in its last message, see paxos_epoch_id(); 0 = no message has arrived
  * @heard_at: time of its last message
- * @answered_at: time of its last message that answered one of this node's, 0 = never
+ * @answered_at: time of its last message that answered a message of this node, 0 = never
  */
 struct paxos_node_status {
 	u64 epoch_id;
@@ -29,7 +30,10 @@ struct paxos_node_status {
 	u64 answered_at;
 };
 
-/* Get the first whole multiple of a period after @now. Messages due then are sent together. */
+/*
+ * Get the first multiple of @period after @now. Messages that are scheduled in this way become due
+ * at the same time, so they can be sent together.
+ */
 static inline u64 paxos_next_multiple(u64 now, u64 period)
 {
 	return now - now % period + period;
@@ -42,7 +46,7 @@ static inline u64 paxos_next_multiple(u64 now, u64 period)
  * @number: number of the message
  * @echo_run_id: run id of the last message that the sender received from this node, 0 = none
  * @echo_number: number of that message
- * @answer: the message is an answer, so it needs none itself
+ * @answer: the message is an answer, so the receiver does not answer it
  */
 struct paxos_liveness_msg {
 	u64 run_id;
@@ -55,20 +59,20 @@ struct paxos_liveness_msg {
 
 /**
  * struct paxos_liveness - the LIVENESS messages between this node and another
- * @heard: what the messages say of the other node
+ * @heard: status of the other node, according to its messages
  * @run_id: run id of the other node
  * @epoch: epoch of the other node
- * @number: number of the last message with @run_id
- * @last_run_id: run id of the last message, even if that message did not count; this node's next
- *	message repeats it and @last_number
- * @last_number: number of the last message, even if that message did not count
+ * @number: number of the last received message with @run_id
+ * @last_run_id: run id of the last received message, even if this node did not trust that run id;
+ *	this node's next message echoes @last_run_id and @last_number
+ * @last_number: number of that message
  * @sent: number of the last message to the other node
- * @echoed: highest message number of this node that the other node repeated
+ * @echoed: highest number of a message of this node that the other node has echoed
  * @told_at: time of the last answer to the other node
- * @period: time between two messages in ms
- * @until: time when messages with @period end, 0 = none are sent
- * @later: time between two messages after @until in ms
- * @later_until: time when messages with @later end, 0 = none are sent
+ * @period: time between two regular messages to the other node in ms
+ * @until: time until which @period applies, 0 = no regular messages are sent
+ * @later: the period that applies after @until, in ms
+ * @later_until: time until which @later applies, 0 = regular messages end at @until
  * @due_at: time of the next message
  */
 struct paxos_liveness {
@@ -92,8 +96,8 @@ struct paxos_liveness {
  * paxos_epoch_id - get one number that identifies an epoch
  * @epoch: the epoch
  *
- * Run ids are random 64-bit numbers, and a node has few epochs. So two epochs hardly ever have the
- * same sum.
+ * The id is the sum of the run id and the number of the epoch. Run ids are random 64-bit numbers,
+ * and a node has few epochs. So two epochs hardly ever have the same id.
  *
  * Return: the epoch id, never 0.
  */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The log: slots for instances, in a ring of pages. A slot is never evicted to make room. */
+/*
+ * The log: one slot for each instance. Slots are allocated in pages, and a ring of pointers leads
+ * to the pages. A slot is never evicted to make room.
+ */
 
 #include "chain.h"
 #include "digest.h"
@@ -11,10 +14,11 @@ static_assert(sizeof(struct paxos_slot) * PAXOS_SLOTS_PER_PAGE <= PAXOS_CHUNK_PA
 /**
  * paxos_log_dir_size - get the length of the ring
  * @log_size: limit of the pool in bytes
- * @window: instances that may be open
+ * @window: number of instances above the decided prefix that may be in progress
  *
- * Each page up to the decided prefix is a chunk of the pool, so @log_size limits their number. The
- * window limits the number of pages above.
+ * The ring needs an entry for each page of slots. The pages up to the decided prefix are all
+ * allocated from the pool, so @log_size limits their number. @window limits the number of pages
+ * above the decided prefix.
  *
  * Return: number of pages, a power of two.
  */
@@ -91,7 +95,8 @@ struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 		return NULL;
 	}
 	/*
-	 * Trimmed pages are freed a few at a time, so one may still be at this place of the ring.
+	 * Trimmed pages are freed only a few at a time. So a trimmed page may still occupy the
+	 * entry of the ring that this instance needs.
 	 */
 	if (paxos_log_page(instance) - log->tail >= log->dir_size) {
 		*reason = PAXOS_REASON_POOL_EMPTY;
@@ -110,14 +115,17 @@ struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 	return slot;
 }
 
-/* Does the slot have no other value than this one? */
+/*
+ * Is @value the only value that the slot has, if it has any? A reassembly always counts as another
+ * value.
+ */
 static bool has_no_other(const struct paxos_slot *slot, const struct paxos_value *value)
 {
 	return !slot->reassembly.value && (!slot->vval || slot->vval == value) &&
 	       (!slot->chosen || slot->chosen == value);
 }
 
-/* Replace one value of a slot, and update the number of open bytes. */
+/* Replace one value of a slot, and keep log->open_bytes up to date. */
 static void swap_values(struct paxos_log *log, struct paxos_slot *slot,
 			struct paxos_value **field, struct paxos_value *value)
 {
@@ -193,8 +201,8 @@ void paxos_log_set_chosen(struct paxos_log *log, struct paxos_slot *slot,
 	if (PAXOS_VIOLATED(slot->chosen))
 		return;
 	/*
-	 * In nearly all cases the slot has the same value from a vote, or no value, because this
-	 * node did not vote.
+	 * In nearly all cases, this node has either voted for the chosen value, or has not voted at
+	 * all.
 	 */
 	if (has_no_other(slot, value)) {
 		if (!slot->vval && slot->instance > log->prefix)
@@ -219,7 +227,11 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 	slot->vbal = ballot;
 }
 
-/* These fields let a program see that no session or lock has ended, without reading the log. */
+/*
+ * Record the latest entry that closes a session, the latest request for a lock, and the highest
+ * horizon of an expire entry. From these fields a program can see that no session or lock has
+ * ended, and it need not read the log for that.
+ */
 static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 {
 	if (slot->chosen->kind == PAXOS_KIND_CLOSE)
@@ -236,8 +248,11 @@ static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
  * @identity: first identity of the group, see &paxos_descent.origin
  * @change: instance of a change of the membership that the caller has checked, 0 = none
  *
- * P20: in order and without a gap. P21: compute the running hash of each instance. The prefix stops
- * before each change of the membership except @change, because the caller has to check it first.
+ * P20: the prefix moves in order, and stops at the first instance whose chosen value is unknown.
+ * P21: each instance that it passes gets its running hash.
+ *
+ * The caller has to check each change of the membership before the prefix may pass it. So the
+ * prefix also stops before any such change, except for the one at instance @change.
  *
  * Context: any, under the group's lock; O(instances that it moves over).
  * Return: number of instances that it moved over.
@@ -273,8 +288,9 @@ static void slot_release(struct paxos_slot *slot)
 }
 
 /*
- * Free the trimmed slots of the page that also has the lowest remaining slot. That page may stay
- * for a long time, and a full log needs the memory of the trimmed values.
+ * The page at the trim point may contain both trimmed and remaining slots, and then it cannot be
+ * freed. Release the values of its trimmed slots now. The page may stay for a long time, and a full
+ * log needs the memory of these values.
  */
 static void release_beside(struct paxos_log *log)
 {
@@ -378,7 +394,7 @@ bool paxos_log_reap(struct paxos_log *log, unsigned int budget)
 }
 
 /**
- * paxos_log_forget - prepare the log for paxos_log_reap() to free all of it
+ * paxos_log_forget - mark the whole log as trimmed, so that paxos_log_reap() frees all of it
  * @log: the log; afterwards only paxos_log_reap() and paxos_log_clear() may use it
  *
  * The caller can then free the pages a few at a time.
@@ -392,7 +408,7 @@ void paxos_log_forget(struct paxos_log *log)
 
 /**
  * paxos_log_clear - free all pages
- * @log: the log; afterwards only its ring may be used
+ * @log: the log; afterwards the caller may use only the memory of the ring
  *
  * Context: process, or under the group's lock; O(pages in use).
  */
@@ -420,7 +436,10 @@ struct paxos_slot **paxos_log_move(struct paxos_log *log, struct paxos_slot **di
 	const u32 old_size = log->dir_size;
 	u64 page;
 
-	/* The pages in use fit into one turn of the old ring, so no two get the same place. */
+	/*
+	 * All pages in use fit into the old ring, and the new ring is at least as long. So no two
+	 * pages get the same entry in the new ring.
+	 */
 	for (page = log->tail; page < log->head; page++)
 		dir[page & (dir_size - 1)] = old[page & (old_size - 1)];
 	log->dir = dir;

@@ -31,7 +31,8 @@ struct paxos_tally {
  * @ballot: ballot that the value is proposed at, or PAXOS_BALLOT_CHOSEN
  * @value: the value, NULL = there is no reassembly
  * @missing: missing fragments, bit n for fragment n
- * @from: member that has the bytes; if it sent an ACCEPT, it also gets the answer
+ * @from: member that has the bytes; if this member sent an ACCEPT, it also gets the answer to that
+ *	ACCEPT
  * @flags: PAXOS_REASSEMBLY_*
  *
  * The reassembly is separate from the vote, because a vote needs the whole value.
@@ -53,8 +54,8 @@ struct paxos_reassembly {
  * @vval: value of the last vote
  * @chosen: the chosen value, NULL = not known; separate from the vote
  * @hash: running hash at this instance, valid up to the decided prefix
- * @record: record of the last promise, vote or chosen value while an answer may wait for it, 0 =
- *	none does; see paxos_core_record()
+ * @record: number of the record that stores the slot's last promise, vote or chosen value; answers
+ *	wait until that record is durable; 0 = no answer has to wait; see paxos_core_record()
  * @tally: votes that this node counts
  * @reassembly: a value that is being received
  */
@@ -71,7 +72,10 @@ struct paxos_slot {
 	struct paxos_reassembly reassembly;
 };
 
-/* A power of two, because 32-bit machines divide instances by it. */
+/*
+ * This must be a power of two, so that 32-bit machines need no 64-bit division to find the page of
+ * an instance.
+ */
 #define PAXOS_SLOTS_PER_PAGE	32U
 
 /**
@@ -79,8 +83,9 @@ struct paxos_slot {
  * @pool: pool for pages and values
  * @dir: ring of pages; the caller of the core owns its memory
  * @dir_size: length of the ring, a power of two
- * @window: instances above @prefix that may be open
- * @limit: no instance above this one may be open, whatever @window says
+ * @window: number of instances above @prefix that may be open, which means in progress
+ * @limit: highest instance that may be open, even if @window allows more; PAXOS_LOG_NO_LIMIT unless
+ *	a change of the membership is pending
  * @window_bytes: most bytes that the values of all open instances may have together
  * @open_bytes: bytes that these values have now
  * @tail: lowest page that may still be in the ring
@@ -90,9 +95,9 @@ struct paxos_slot {
  * @prefix: decided prefix: the values of all instances up to here are chosen and known
  * @hash: running hash at @prefix
  * @top: highest instance that has a slot
- * @closed: no instance above this one, up to @prefix, closes a session. P28
- * @locked: no instance above this one, up to @prefix, is a request for a lock. P27
- * @horizon: no expire entry up to @prefix has a sequence above this number. P28
+ * @closed: the last entry up to @prefix that closes a session is at or below this instance. P28
+ * @locked: the last request for a lock up to @prefix is at or below this instance. P27
+ * @horizon: upper limit for the horizons of all expire entries up to @prefix. P28
  */
 struct paxos_log {
 	struct paxos_pool *pool;
@@ -114,7 +119,7 @@ struct paxos_log {
 	u64 horizon;
 };
 
-/* The highest instance of all. All ones means "no end". */
+/* The highest possible instance. U64_MAX is not an instance, because it means "no end". */
 #define PAXOS_LOG_NO_LIMIT	(U64_MAX - 1)
 
 /* Does paxos_log_reap() have something to free? */
@@ -168,7 +173,10 @@ static inline struct paxos_slot *paxos_log_find(const struct paxos_log *log, u64
 	return slot;
 }
 
-/* Get the running hash at an instance from the trim point to the decided prefix. */
+/*
+ * Get the running hash at an instance, which must be between the trim point and the decided prefix,
+ * both included.
+ */
 static inline u64 paxos_log_hash(const struct paxos_log *log, u64 instance)
 {
 	const struct paxos_slot *slot = paxos_log_find(log, instance);
@@ -182,7 +190,10 @@ static inline bool paxos_log_is_bare(const struct paxos_slot *slot)
 	return !slot->vval && !slot->chosen && !slot->reassembly.value;
 }
 
-/* Count the bytes of the values in a slot. A value that is there twice counts once. */
+/*
+ * Count the bytes of the values in a slot. If several fields point to the same value, count that
+ * value once.
+ */
 static inline u64 paxos_log_slot_bytes(const struct paxos_slot *slot)
 {
 	u64 bytes = 0;
@@ -203,10 +214,12 @@ static inline u64 paxos_log_slot_bytes(const struct paxos_slot *slot)
  * @slot: the instance
  * @length: length of the value in bytes
  *
- * One value always fits, however small the window is. A value for the lowest open instance always
- * fits too, because the instances above it cannot be delivered without it.
+ * The values of all open instances together may have at most &paxos_log.window_bytes bytes. There
+ * are two exceptions. A value of any length fits if the other open instances hold no bytes. And a
+ * value for the lowest open instance always fits, because the instances above it cannot be
+ * delivered without it.
  *
- * Return: false if the window has too many bytes.
+ * Return: true if the value fits.
  */
 static inline bool paxos_log_has_room(const struct paxos_log *log, const struct paxos_slot *slot,
 				      u32 length)

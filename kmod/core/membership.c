@@ -43,7 +43,8 @@ bool paxos_membership_names(const struct paxos_membership *m, u8 node,
  * @a: options of this node
  * @b: options of another voter
  *
- * Return: an error text that names the first option that must be equal and is not, or NULL.
+ * Return: NULL if the voters agree on all options that they must share. Otherwise an error text
+ * that names the first option that differs.
  */
 const char *paxos_options_difference(const struct paxos_options *a, const struct paxos_options *b)
 {
@@ -70,12 +71,12 @@ const char *paxos_options_difference(const struct paxos_options *a, const struct
  * paxos_membership_identity - compute the identity of a group from its first membership
  * @m: the first membership
  * @group: id of the group
- * @descent: which groups it was recovered from; NULL = none
+ * @descent: the recoveries that led to this group; NULL = none
  * @identity: filled in
  *
- * The identity is the BLAKE2s hash of the group's id, the options, the node and incarnation of
- * each voter in node order, and the descent, cut to 128 bits. So a repeated init of the same
- * voters gives the same identity.
+ * The identity is a BLAKE2s hash, cut to 128 bits. The hash covers the group's id, the options, the
+ * node id and incarnation of each voter in the order of the node ids, and the descent. So a
+ * repeated init with the same voters gives the same identity.
  */
 void paxos_membership_identity(const struct paxos_membership *m, u32 group,
 			       const struct paxos_descent *descent, u8 identity[PAXOS_ID_BYTES])
@@ -129,10 +130,11 @@ void paxos_membership_identity(const struct paxos_membership *m, u32 group,
  * @descent: the descent of the group
  * @instance: the instance
  *
- * The numbers jump where the group was recovered, because a lost voter may have decided further
- * instances. So no number names two different entries.
+ * When a group is recovered, a lost voter may have decided instances that the recovered group does
+ * not know of. Programs must never see the same number for two different entries. So the numbers
+ * that programs see jump ahead at each recovery, while the instances continue without a gap.
  *
- * Context: any. It needs no lock, because a jump is written before the count of jumps.
+ * Context: any. This needs no lock, because a new jump is stored before the count of jumps rises.
  * Return: the number; the instance itself if the group was never recovered.
  */
 u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
@@ -142,7 +144,10 @@ u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
 	/* Pairs with make_group() and set_identity(). */
 	for (i = smp_load_acquire(&descent->jumps) - 1; i >= 0; i--)
 		if (instance > descent->jump[i].last)
-			/* U64_MAX means "and all above". Its sum wraps, so max() keeps it. */
+			/*
+			 * Callers pass U64_MAX to mean "and all above". For that instance the sum
+			 * overflows, and max() makes sure that the result is still U64_MAX.
+			 */
 			return max(instance, descent->jump[i].next +
 					     (instance - descent->jump[i].last - 1));
 	return instance;
@@ -152,7 +157,8 @@ u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
  * paxos_descent_instance - get the instance that a program means by a number
  * @descent: the descent of the group
  * @number: the number
- * @next: for a number that was left out, return the instance after the jump and not the one before
+ * @next: matters only if a jump skipped @number: true = return the first instance after the jump,
+ *	false = return the last instance before it
  *
  * Context: any, see paxos_descent_number().
  * Return: the instance.

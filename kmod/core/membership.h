@@ -7,8 +7,8 @@
 
 /**
  * struct paxos_membership - the voters in force
- * @version: instance that decided the membership; the first membership has 0, or after a recovery
- *	the last instance that was kept from the old group
+ * @version: instance that decided the membership; for the first membership of a group, see
+ *	paxos_descent_version()
  * @options: options that are equal on all voters
  * @voter: the voters by rising node id
  */
@@ -41,9 +41,12 @@ static inline u64 paxos_node_bit(u32 node)
 #define paxos_options_equal(a, b)	(!paxos_options_difference(a, b))
 
 /*
- * Get the version of the first membership. It is 0, or after a recovery the last instance that was
- * kept from the old group. A membership change only applies to the version that it is based on.
- * The old group's changes are based on lower versions, so a node that learns them ignores them.
+ * Get the version of the group's first membership. It is 0 if the group was never recovered. After
+ * a recovery, it is the last instance that was kept from the old group.
+ *
+ * The log of a recovered group still contains the old group's changes of the membership. A change
+ * takes effect only if it is based on the current version. The old changes are based on lower
+ * versions, so a node that learns them ignores them.
  */
 static inline u64 paxos_descent_version(const struct paxos_descent *descent)
 {

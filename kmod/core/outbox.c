@@ -5,7 +5,7 @@
 
 /**
  * paxos_outbox_init - make an outbox empty
- * @ob: the outbox; its arrays are not written
+ * @ob: the outbox; the contents of its arrays are left as they are
  */
 void paxos_outbox_init(struct paxos_outbox *ob)
 {
@@ -25,8 +25,8 @@ void paxos_outbox_init(struct paxos_outbox *ob)
  * @type: enum paxos_wire_type
  * @to: nodes that it goes to, bit node - 1 for each
  *
- * Return: the message, zeroed, or NULL if @to is 0 or there is no room. A message without room is
- * lost, as any datagram may be.
+ * Return: the message, zeroed, or NULL if @to is 0 or the outbox is full. In a full outbox the
+ * message is lost, just as any datagram may be lost.
  */
 struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
 {
@@ -72,7 +72,7 @@ struct paxos_entry *paxos_outbox_entry(struct paxos_outbox *ob, struct paxos_msg
 /**
  * paxos_outbox_append - append a value to the last message if it fits
  * @ob: the outbox
- * @out: a message with values, whose entries were all appended by this function
+ * @out: the last message of the outbox; if it has entries, this function must have appended them
  * @instance: instance of the value, 0 in a SUBMIT
  * @ballot: ballot of the value, 0 = none
  * @value: the value; if it is short, the message carries its bytes and takes a reference
@@ -128,12 +128,12 @@ struct paxos_note *paxos_outbox_note(struct paxos_outbox *ob, u8 type)
 }
 
 /**
- * paxos_outbox_note_entries - let a note report the entries of a message
+ * paxos_outbox_note_entries - attach a copy of the entries of a message to a note
  * @ob: the outbox
  * @note: the last note
- * @msg: the message; the bytes of its values are not reported
+ * @msg: the message; the bytes of its values are not copied
  *
- * Return: false if there is no room; the note is removed then.
+ * Return: false if there is no room. In that case the note is removed from the outbox.
  */
 bool paxos_outbox_note_entries(struct paxos_outbox *ob, struct paxos_note *note,
 			       const struct paxos_msg *msg)
@@ -159,7 +159,8 @@ bool paxos_outbox_note_entries(struct paxos_outbox *ob, struct paxos_note *note,
 
 /**
  * paxos_outbox_release - release the values of an outbox after all was sent and delivered
- * @ob: the outbox, empty afterwards; the caller has taken its barriers and finished submissions
+ * @ob: the outbox, which is empty afterwards; the caller must already have taken the barriers and
+ *	the finished submissions out of it
  *
  * Context: any, with or without the group's lock; the group's pool must still exist.
  */

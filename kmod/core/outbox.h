@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The outbox: everything that a step wants done after its caller has released the lock.
+ * The outbox: the messages and notes that a step produces. The caller of the step sends them after
+ * it has released the group's lock.
  */
 #ifndef _PAXOS_CORE_OUTBOX_H
 #define _PAXOS_CORE_OUTBOX_H
@@ -16,8 +17,8 @@ struct paxos_submission;
 /**
  * struct paxos_out - a message to send
  * @to: nodes that it goes to, bit node - 1 for each
- * @size: length of the datagram in bytes, which paxos_outbox_append() and paxos_outbox_vote() keep
- *	up to date; 0 = it is computed when the message is encoded
+ * @size: length of the datagram in bytes, 0 = it is computed when the message is encoded;
+ *	paxos_outbox_append() and paxos_outbox_vote() keep this field up to date
  * @msg: the message
  */
 struct paxos_out {
@@ -44,19 +45,23 @@ enum paxos_note_type {
  * @node: MEMBER, PROMISE, REFUSED, ALARM: the member; LEADER: the leader, 0 = none
  * @reason: REFUSED: enum paxos_refusal; ALARM: enum paxos_alarm; GRANT: enum paxos_grant_end
  * @kind: CHOSEN: enum paxos_kind
- * @whole: PROMISE: the voter has sent its whole promise
- * @quorum: PROMISE: a quorum has sent whole promises
+ * @whole: PROMISE: the voter has sent all pages of its promise
+ * @quorum: PROMISE: a quorum of voters has sent all pages
  * @owner: owner of the ballot
  * @ballot: the ballot
  * @highest: REFUSED, GRANT: the higher ballot, 0 = none
  * @instance: REFUSED, CHOSEN, ALARM: the instance
  * @from: DECIDED, PROMISE: first instance of the range
- * @upto: DECIDED, PROMISE: last instance of the range; CHOSEN by a granted ballot: all instances
- *	up to here are decided, with any value; 0 = only @instance is
+ * @upto: DECIDED, PROMISE: last instance of the range. CHOSEN: for a granted ballot, all instances
+ *	up to this one are decided, though not necessarily with the owner's values; 0 = the note is
+ *	only about @instance.
  * @trim: PROMISE: trim point of the voter
  * @id: CHOSEN: id of the value
  * @n_entries: PROMISE: number of reported votes
  * @entry: PROMISE: the reported votes
+ *
+ * Many fields are used only by some types of notes. The descriptions give these types in capitals,
+ * for example PROMISE for PAXOS_NOTE_PROMISE.
  */
 struct paxos_note {
 	u8 type;
@@ -78,11 +83,11 @@ struct paxos_note {
 };
 
 /**
- * struct paxos_barrier - a read that waits; the caller of paxos_step() allocates it
+ * struct paxos_barrier - a linearizable read that waits; the caller of paxos_step() allocates it
  * @next: next barrier of the group or of an outbox
  * @owner: program that asked for it
  * @cookie: number that the owner gave it
- * @point: everything that was acknowledged before the barrier began is at or below this instance
+ * @point: every value that was acknowledged before the read began is at or below this instance
  * @phase: what the barrier waits for, see barrier.c
  * @done: this node has all instances up to @point; false = the barrier was dropped
  */
@@ -100,13 +105,14 @@ struct paxos_barrier {
  * @n_out: number of messages
  * @n_entries: number of entries of messages and notes
  * @n_notes: number of notes
- * @lost: messages and notes that had no room; to other nodes they are lost datagrams
- * @barriers: barriers that wait no more; the caller tells the owners of those that are done, and
- *	frees all
- * @done: submissions that wait no more, in the order of the log; the caller tells their owners and
- *	frees them
+ * @lost: number of messages and notes that did not fit into the outbox; for the other nodes, such a
+ *	message is like a lost datagram
+ * @barriers: barriers that have ended; the caller notifies the owner of each barrier that has
+ *	&paxos_barrier.done set, and frees all barriers
+ * @done: submissions that have ended, in the order of the log; the caller notifies their owners and
+ *	frees the submissions
  * @last_done: last submission in @done
- * @decided: the note that the decided prefix rose, NULL = it did not rise yet
+ * @decided: the PAXOS_NOTE_DECIDED in @note, NULL = the decided prefix has not risen yet
  * @out: the messages
  * @entry: entries of messages and notes
  * @note: the notes
@@ -159,8 +165,9 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 	size_t size;
 
 	/*
-	 * In a run, the votes are for successive values of one client. A single vote has the same
-	 * size with and without a run, so a second vote may still begin a run.
+	 * An ACCEPTED has a shorter encoding, called a run, if its votes are for successive values
+	 * of one client. The size so far shows whether the message is still a run. With only one
+	 * vote, both encodings have the same size, so the second vote can always begin a run.
 	 */
 	if (n) {
 		const struct paxos_vid *last = &msg->entry[n - 1].id;
@@ -202,7 +209,8 @@ static inline bool paxos_outbox_put(struct paxos_outbox *ob, struct paxos_out *o
 	if (!at)
 		return false;
 	/*
-	 * Write the entry in place, because copying it would cost nearly as much as all the rest.
+	 * Write the entry directly into the outbox. Building it elsewhere and copying it would cost
+	 * nearly as much as the rest of this function.
 	 */
 	at->instance = instance;
 	at->ballot = ballot;

@@ -7,10 +7,10 @@
  * The reserve: chunks of each class that are kept free, because a burst of values may need them
  * before the owner's worker can add more.
  *
- * @part: the reserve is 1/@part of the pool's limit, within these bounds:
- * @least: smallest reserve in chunks; the worker is called when half of the reserve is used, and
- *	the other half must still hold a value of any length
- * @most: largest reserve in chunks; one run of softirq cannot use more
+ * @part: the reserve in bytes is the pool's limit divided by @part, within the next two bounds
+ * @least: smallest reserve in chunks; the worker starts only when half of the reserve is used, so
+ *	the other half must be enough for the longest value
+ * @most: largest reserve in chunks; one run of softirq cannot use more chunks than this
  */
 static const struct {
 	u32 part;
@@ -25,7 +25,7 @@ static const struct {
 /* A large window or a burst can raise the reserve of a class to 1/MOST_PART of the limit. */
 #define MOST_PART	16
 
-/* Bytes of values in one burst. This is the default limit for the bytes of a window. */
+/* Assumed size of a burst of values in bytes. It equals the default of window-bytes. */
 #define BURST		(8U << 20)
 
 /* With this many spare chunks in one class, it is worth running the worker to take them back. */
@@ -59,7 +59,8 @@ static u32 for_window(const struct paxos_pool *pool, enum paxos_chunk_class clas
 /**
  * paxos_pool_set_limit - set the limit, and how many chunks are kept free
  * @pool: the pool
- * @limit: bytes that the pool may have; if it has more now, it gets no chunks until it has less
+ * @limit: bytes that the pool may have; a pool that is already larger gets no further chunks until
+ *	it has shrunk below the limit
  *
  * Context: any, under the group's lock.
  */
@@ -78,9 +79,9 @@ void paxos_pool_set_limit(struct paxos_pool *pool, u64 limit)
 }
 
 /**
- * paxos_pool_set_window - set how many values may arrive before the worker can run
+ * paxos_pool_set_window - adjust the reserve to the group's window
  * @pool: the pool
- * @window: instances that may be open
+ * @window: the window in instances; this many values may arrive before the worker can run
  *
  * Context: any, under the group's lock.
  */
@@ -95,8 +96,9 @@ void paxos_pool_set_window(struct paxos_pool *pool, u32 window)
  * @pool: the pool
  * @class: class of the chunk
  *
- * Long values come in bursts that need more memory than an idle group should keep free. A group
- * that has seen a burst keeps enough chunks free for the next burst, until its log is full.
+ * A burst of long values needs more memory than an idle group should keep free. So the reserve
+ * starts small, and this function raises it to make room for the next burst. If the log is full,
+ * the function resets the reserves to their normal sizes instead.
  *
  * Context: any, under the group's lock.
  */
@@ -117,7 +119,7 @@ void paxos_pool_ran_dry(struct paxos_pool *pool, enum paxos_chunk_class class)
  * @class: class of the chunks
  *
  * Context: any, under the group's lock.
- * Return: number of chunks, which keeps the pool within its limit.
+ * Return: number of chunks; adding them does not take the pool above its limit.
  */
 u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
@@ -134,15 +136,15 @@ u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class
  * @pool: the pool
  * @class: class of the chunks
  *
- * Twice the reserve stays, so that the worker does not add and take back the same chunks all the
- * time.
+ * The pool keeps up to twice its reserve of free chunks. This margin prevents the worker from
+ * adding and taking back the same chunks all the time.
  *
  * Context: any, under the group's lock.
  * Return: number of chunks.
  */
 u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
-	/* A log from a journal may leave the pool above its limit. */
+	/* The pool may be above its limit after a log was restored from a journal. */
 	u32 keep = pool->given > pool->limit ? 0 : 2 * pool->reserve[class];
 
 	return pool->n_free[class] > keep ? pool->n_free[class] - keep : 0;
@@ -153,7 +155,8 @@ u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class clas
  * @pool: the pool
  *
  * Context: any, under the group's lock.
- * Return: true if a class has less than half its reserve, and the limit allows more.
+ * Return: true if less than half of the reserve of some class is free, and the limit allows the
+ * owner to add chunks of that class.
  */
 bool paxos_pool_is_low(const struct paxos_pool *pool)
 {
@@ -183,7 +186,7 @@ static bool is_lopsided(const struct paxos_pool *pool)
 
 /**
  * paxos_pool_wants_worker - should the owner's worker run?
- * @pool: the pool, which is not steady
+ * @pool: the pool, for which paxos_pool_is_steady() has returned false
  *
  * Context: any, under the group's lock.
  * Return: true if the worker has enough work: chunks to add, or spare chunks to take back.
@@ -210,8 +213,8 @@ static bool is_steady(const struct paxos_pool *pool, enum paxos_chunk_class clas
  * paxos_pool_is_steady - is there nothing to add and nothing to take back?
  * @pool: the pool
  *
- * This runs after every step and is nearly always true, so it only looks at the number of free
- * chunks.
+ * This check runs after every step and is nearly always true. To be fast, it only looks at the
+ * number of free chunks.
  *
  * Context: any, under the group's lock.
  * Return: true if the free chunks of each class are between half and twice its reserve.
@@ -223,7 +226,7 @@ bool paxos_pool_is_steady(const struct paxos_pool *pool)
 }
 
 /**
- * paxos_pool_is_full - does the limit allow no further chunk?
+ * paxos_pool_is_full - would one more chunk take the pool above its limit?
  * @pool: the pool
  * @class: class of the chunk
  *

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The kernel interfaces that the core uses, and userspace versions of them, so that the module,
- * the tests and the simulator run the same code. Keep this file short. Code that needs more belongs
- * in the callers of the core.
+ * The kernel interfaces that the core uses, and userspace versions of them, so that the module, the
+ * tests and the simulator run the same code. Keep this file short. If code needs further kernel
+ * interfaces, put that code into the callers of the core.
  */
 #ifndef _PAXOS_CORE_PORT_H
 #define _PAXOS_CORE_PORT_H
@@ -25,8 +25,8 @@
 #include <crypto/blake2s.h>
 
 /*
- * With KASAN each inlined function keeps its own stack frame, so a flattened function would need
- * too much stack.
+ * __flatten inlines all calls in a function. With KASAN, the inlined functions do not share stack
+ * space, so the function would need too much stack.
  */
 #ifdef CONFIG_KASAN
 #undef __flatten
@@ -49,7 +49,7 @@ static inline u64 paxos_siphash(const u64 key[2], const void *data, size_t len)
 	return siphash(data, len, &k);
 }
 
-/* The same as paxos_siphash() of the numbers as little-endian bytes. */
+/* Gives the same result as paxos_siphash() over the four numbers in little-endian byte order. */
 static inline u64 paxos_siphash_4u64(const u64 key[2], u64 a, u64 b, u64 c, u64 d)
 {
 	const siphash_key_t k = { { key[0], key[1] } };
@@ -87,7 +87,7 @@ typedef uint64_t u64;
 #define ARRAY_SIZE(a)		(sizeof(a) / sizeof((a)[0]))
 #endif
 #define READ_ONCE(x)		(*(const volatile __typeof__(x) *)&(x))
-/* An acquire that reads a released value also sees all earlier writes, as in the kernel. */
+/* As in the kernel: a reader that sees a released value also sees all writes before the release. */
 #define smp_load_acquire(p)	__atomic_load_n(p, __ATOMIC_ACQUIRE)
 /* Pairs with smp_load_acquire(). */
 #define smp_store_release(p, v)	__atomic_store_n(p, v, __ATOMIC_RELEASE)
@@ -180,7 +180,10 @@ static inline struct llist_node *llist_del_all(struct llist_head *head)
 #define llist_entry(ptr, type, member) \
 	((type *)(void *)((char *)(ptr) - offsetof(type, member)))
 
-/* Each program defines this. It may abort, or count the violation and continue. */
+/*
+ * Each program that uses the core defines this function. The function may abort the program, or
+ * count the violation and return.
+ */
 bool paxos_violated(const char *what, const char *file, int line);
 #define PAXOS_VIOLATED(cond) \
 	((cond) ? paxos_violated(#cond, __FILE__, __LINE__) : false)
@@ -201,8 +204,8 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len);
 #endif /* __KERNEL__ */
 
 /*
- * For a large variable that is always written before it is read. Many kernels clear the stack
- * first, which is too slow in a function that runs for every datagram.
+ * Marks a large local variable that is always written before it is read. Many kernels are built to
+ * clear all local variables first, which is too slow in a function that runs for every datagram.
  */
 #ifndef __uninitialized
 #ifndef __has_attribute

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Proposals: phases 1 and 2 with the ballots of this node's programs. Enforces P10 to P12. */
+/*
+ * Proposals: runs phase 1 (PREPARE, PROMISE) and phase 2 (ACCEPT) for the ballots that programs on
+ * this node hold. The program that holds a ballot is its "owner". For pages and whole promises, see
+ * &struct paxos_proposal. Enforces P10 to P12.
+ */
 
 #include "acceptor.h"
 #include "ballot.h"
@@ -10,7 +14,7 @@
 #include "learner.h"
 #include "proposal.h"
 
-/* Most proposals whose messages one tick retransmits. The next tick does the others. */
+/* One tick retransmits for at most this many proposals. The others wait for the next tick. */
 #define TICK_PROPOSALS	16
 
 static void refuse_reason(struct paxos_event *ev, enum paxos_reason reason)
@@ -62,8 +66,8 @@ static void proposal_retry_soon(const struct paxos_core *core, struct paxos_prop
  * @core: the group
  * @ev: PAXOS_EVENT_HAND_OUT
  *
- * P10: only a voter that may vote hands out ballots. Each is above all ballots that this node
- * has seen or handed out.
+ * P10: only a voter that may vote hands out ballots. Each new ballot is above all ballots that this
+ * node has seen or handed out.
  */
 void paxos_proposal_hand_out(struct paxos_core *core, struct paxos_event *ev)
 {
@@ -122,8 +126,8 @@ static enum paxos_reason prepare_own(struct paxos_core *core, const struct paxos
  * @ev: PAXOS_EVENT_PREPARE
  * @ob: the outbox
  *
- * P10: this node's acceptor promises first, and PREPARE leaves only when that promise is durable.
- * The owner receives that promise like those of other voters.
+ * P10: this node's acceptor promises first, and PREPARE is sent only when that promise is durable.
+ * The owner is told of this promise in the same way as of the promises of other voters.
  */
 void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob)
@@ -175,8 +179,10 @@ void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 }
 
 /*
- * P6, P13: the promise is void if the voter has trimmed the first instance, or voted at this ballot
- * or above. It must not count as "no vote".
+ * P6, P13: a promise is void in two cases, and must then not be taken to mean "no vote":
+ *
+ * - The voter has trimmed the first instance that the PREPARE asks for.
+ * - The voter reports a vote at the proposal's ballot or at a higher one.
  */
 static bool voids_promise(const struct paxos_proposal *p, const struct paxos_msg *msg)
 {
@@ -209,10 +215,10 @@ static void use_report(struct paxos_core *core, struct paxos_proposal *p, u8 fro
 }
 
 /*
- * The last page of an answer came before the page that this node needs next, so that page is lost.
- * Ask for it at once, but only once. If the link loses all long datagrams, this node would
- * otherwise request the same pages again in each round trip. Further requests wait for the
- * retransmission timer.
+ * A voter answers one PREPARE with several pages. If the last of them arrives while an earlier page
+ * is missing, the earlier page is lost. Ask for the lost page immediately, but only one time, and
+ * leave further requests to the retransmission timer. Without this limit, a link that loses all
+ * long datagrams would make this node request the same pages in every round trip.
  */
 static void ask_for_lost_page(struct paxos_proposal *p, u8 from, u64 page,
 			      const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -228,14 +234,15 @@ static void ask_for_lost_page(struct paxos_proposal *p, u8 from, u64 page,
 /**
  * paxos_proposal_promise - receive PROMISE: one page of a voter's promise
  * @core: the group
- * @from: the voter; the step has checked that it is one
+ * @from: the sender; the step has checked that it is a voter
  * @msg: the message
  * @ob: the outbox
  *
- * P6: pages count only in order. P12: only whole promises count for the quorum.
+ * P6: a page is accepted only if all earlier pages have arrived. P12: a promise counts towards the
+ * quorum only when all its pages have arrived.
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK, or why the page does not count.
+ * Return: PAXOS_REASON_OK, or the reason why the page was dropped.
  */
 enum paxos_reason paxos_proposal_promise(struct paxos_core *core, u8 from,
 					 const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -263,7 +270,8 @@ enum paxos_reason paxos_proposal_promise(struct paxos_core *core, u8 from,
 
 	note = paxos_outbox_note(ob, PAXOS_NOTE_PROMISE);
 	/*
-	 * The owner must see every page. Without room for the note, the page has to come again.
+	 * The owner must see every page. If the outbox has no room for the note, treat the page as
+	 * lost, so that it is requested again.
 	 */
 	if (!note || !paxos_outbox_note_entries(ob, note, msg))
 		return PAXOS_REASON_OUTBOX_FULL;
@@ -300,8 +308,8 @@ enum paxos_reason paxos_proposal_promise(struct paxos_core *core, u8 from,
  * @msg: the message
  * @ob: the outbox
  *
- * P16: nothing more is sent by a ballot once a higher one is known. Votes that still arrive are
- * counted.
+ * P16: once this node knows of a higher ballot, it sends nothing more with the refused ballot. It
+ * still counts votes that arrive for the refused ballot.
  *
  * Return: PAXOS_REASON_OK; STALE if this refusal concerns no proposal any more; or LEAP if the
  * member names a ballot that fails the plausibility check.
@@ -317,8 +325,9 @@ enum paxos_reason paxos_proposal_refused(struct paxos_core *core, u8 from,
 	if (!paxos_claim_ballot(core, from, msg->refused.highest, ob))
 		return PAXOS_REASON_LEAP;
 	/*
-	 * The voter knows no higher ballot. It received this ballot's ACCEPT before the PREPARE,
-	 * and a voter does not promise a ballot at which it has already voted.
+	 * Ignore this refusal, because the voter knows no higher ballot. The ACCEPT of this ballot
+	 * has overtaken the PREPARE. The voter then refused the PREPARE only because it never
+	 * promises a ballot at which it has already voted.
 	 */
 	if (msg->refused.reason == PAXOS_REFUSAL_BALLOT && msg->refused.highest == p->ballot &&
 	    p->phase != PAXOS_PHASE_PREPARING)
@@ -356,7 +365,10 @@ static void proposal_send_accept(struct paxos_core *core, u64 ballot, u64 instan
 		ob->n_out--;
 }
 
-/* The leader retransmits ACCEPTs of a granted ballot, and counts their votes. */
+/*
+ * If the ballot is granted, leave the ACCEPT in flight to the code in leader.c, which retransmits
+ * it from now on. The proposal is then free for another instance.
+ */
 static void give_to_leader(struct paxos_core *core, struct paxos_proposal *p)
 {
 	if (!p->granted || p->phase != PAXOS_PHASE_ACCEPTING)
@@ -397,7 +409,7 @@ static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_
 	return PAXOS_REASON_OK;
 }
 
-/* Propose at the proposal's own instance; the ACCEPT is repeated until a value is chosen. */
+/* Make the proposal work on this instance. It repeats the ACCEPT until a value is chosen. */
 static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_proposal *p,
 				       struct paxos_slot *slot, struct paxos_value *value,
 				       struct paxos_outbox *ob)
@@ -421,9 +433,10 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 }
 
 /*
- * Ask for the value of a vote. First ask only the voter that reported the highest vote, or that
- * sent the last value. If that voter does not answer, ask all voters. This includes voters that
- * have sent only some pages of their promises, because the vote may be in such a page.
+ * Ask for the bytes of a value that a promise has reported as a vote. The first request goes only
+ * to p->reporter, the voter that most likely has the value. If that voter does not answer, ask all
+ * voters. Ask even voters whose promise is incomplete, because the owner may have taken the vote
+ * from one of the pages that they did send.
  */
 static void fetch_value(struct paxos_core *core, const struct paxos_proposal *p, bool again,
 			struct paxos_outbox *ob)
@@ -446,8 +459,9 @@ static void begin_fetch(struct paxos_core *core, struct paxos_proposal *p, u64 i
 }
 
 /*
- * Finish an instance below the grant. This node has the value, so it sends the ACCEPT at once, even
- * while the proposal fetches the value for another instance.
+ * Propose the owner's value for an instance below the first instance of the grant. This node has
+ * the bytes of the value. So it sends the ACCEPT at once, even if the proposal is busy fetching the
+ * value for another instance.
  */
 static enum paxos_reason finish_instance(struct paxos_core *core, struct paxos_proposal *p,
 					 struct paxos_slot *slot, const struct paxos_vid *id,
@@ -470,8 +484,9 @@ static enum paxos_reason finish_instance(struct paxos_core *core, struct paxos_p
 }
 
 /*
- * A proposal fetches one value at a time. The lowest open instance comes first, because the window
- * may have no room for other values until that instance is decided.
+ * Is the proposal busy with an undecided instance below @instance? A proposal fetches only one
+ * value at a time. The lower instance has priority, because the window may have no room for other
+ * values until that instance is decided.
  */
 static bool fetches_lower(const struct paxos_core *core, const struct paxos_proposal *p,
 			  u64 instance)
@@ -495,7 +510,10 @@ static const char *why_no_accept(const struct paxos_proposal *p, const struct pa
 	return NULL;
 }
 
-/* P11: only the kernel proposes from the grant's first instance on. */
+/*
+ * P11: after a grant, the owner may propose only below the first instance of the grant, and only as
+ * long as this node leads with the ballot.
+ */
 static bool is_granted_away(const struct paxos_core *core, const struct paxos_proposal *p,
 			    u64 instance)
 {
@@ -509,10 +527,12 @@ static bool is_granted_away(const struct paxos_core *core, const struct paxos_pr
  * @ev: PAXOS_EVENT_ACCEPT
  * @ob: the outbox
  *
- * P12: a quorum must have sent whole promises. P13: the program has to choose the right value.
- * A ballot works on one instance at a time. A granted ballot may have any number of ACCEPTs in
- * flight, but fetches one value at a time; its owner learns the results from
- * paxos_leader_finished().
+ * P12: a quorum must have sent whole promises. P13: the program, not the kernel, applies the value
+ * rule.
+ *
+ * A ballot that is not granted works on one instance at a time. A granted ballot may have any
+ * number of ACCEPTs in flight, but fetches only one value at a time. The owner of a granted ballot
+ * learns the results from paxos_leader_finished().
  */
 void paxos_proposal_accept(struct paxos_core *core, struct paxos_event *ev,
 			   struct paxos_outbox *ob)
@@ -569,7 +589,7 @@ void paxos_proposal_accept(struct paxos_core *core, struct paxos_event *ev,
 }
 
 /**
- * paxos_proposal_have - go on with proposals that fetched a value
+ * paxos_proposal_have - continue the proposals that were waiting for a fetched value
  * @core: the group
  * @from: the member that had the value
  * @slot: the instance
@@ -593,18 +613,18 @@ void paxos_proposal_have(struct paxos_core *core, u8 from, struct paxos_slot *sl
 			continue;
 		paxos_acceptor_refuse(core, core->config.node, p->ballot, p->instance, reason,
 				      ob);
-		/* When the owner asks again, this node still has the value. */
+		/* The slot keeps the value, so the owner's next attempt need not fetch it again. */
 		paxos_proposal_end_phase_2(p);
 	}
 }
 
 /**
- * paxos_proposal_wants - does a proposal fetch this value?
+ * paxos_proposal_wants - is any proposal fetching this value?
  * @core: the group
  * @instance: the instance
  * @id: the value
  *
- * Return: true if one does.
+ * Return: true if a proposal is fetching the value.
  */
 bool paxos_proposal_wants(const struct paxos_core *core, u64 instance,
 			  const struct paxos_vid *id)
@@ -638,7 +658,7 @@ struct paxos_value *paxos_proposal_value(const struct paxos_core *core, u64 inst
 }
 
 /**
- * paxos_proposal_grant - begin to lead by a ballot
+ * paxos_proposal_grant - begin to lead with a ballot
  * @core: the group
  * @ev: PAXOS_EVENT_GRANT
  * @ob: the outbox
@@ -659,12 +679,13 @@ void paxos_proposal_grant(struct paxos_core *core, struct paxos_event *ev,
 /**
  * paxos_proposal_drop - take ballots back
  * @core: the group
- * @ev: PAXOS_EVENT_DROP or DROP_OWNER; its @dropped gets their memory
+ * @ev: PAXOS_EVENT_DROP or DROP_OWNER; the dropped proposals are put on its list @dropped, for the
+ *	caller to free
  * @owner: drop all ballots of the owner, not only one
  * @ob: the outbox
  *
- * P11: nothing more is sent by these ballots. Votes that still arrive are counted, because they
- * may make a value chosen.
+ * P11: this node sends nothing more with these ballots. It still counts votes that arrive for them,
+ * because such votes may complete a quorum.
  */
 void paxos_proposal_drop(struct paxos_core *core, struct paxos_event *ev, bool owner,
 			 struct paxos_outbox *ob)
@@ -691,8 +712,8 @@ void paxos_proposal_drop(struct paxos_core *core, struct paxos_event *ev, bool o
 }
 
 /*
- * This node's acceptor promised a higher ballot. P16: send nothing more by this one. The owner
- * gets a REFUSED, as from any other voter.
+ * This node's acceptor has promised a higher ballot. P16: send nothing more with the proposal's
+ * ballot. The owner gets a REFUSED, as from any other voter.
  */
 static void proposal_outbid(struct paxos_core *core, struct paxos_proposal *p, u64 instance,
 			    struct paxos_outbox *ob)
@@ -713,7 +734,10 @@ static void prepare_again(struct paxos_core *core, struct paxos_proposal *p,
 	u64 first = 0;
 	int i;
 
-	/* The step that answered may have had no room for this node's own promise. */
+	/*
+	 * The proposal still waits for this node's own promise. The outbox may have had no room for
+	 * that promise when it became durable, so ask for it again.
+	 */
 	if (p->waits) {
 		prepare_own(core, p, ob);
 		return;
@@ -745,9 +769,9 @@ static void proposal_accept_again(struct paxos_core *core, struct paxos_proposal
 }
 
 /*
- * Are pages of this node's own promise missing? One step may have no room for all of them. A grant
- * needs these pages even if other voters make the quorum, because the grant must begin above this
- * node's own votes.
+ * Are pages of this node's own promise missing? The outbox of one step may be too small for all
+ * pages. Even if other voters already form a quorum, a grant needs these pages, because the grant
+ * must begin above all instances in which this node has voted.
  */
 static bool lacks_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {
@@ -760,7 +784,7 @@ static u64 own_page(const struct paxos_core *core, const struct paxos_proposal *
 	return p->page[paxos_membership_index(&core->membership, core->config.node)];
 }
 
-/* Has the last requested page of this node's own promise arrived? Then request the next one. */
+/* Has the last requested page of this node's own promise arrived? Then the next one is due. */
 static bool has_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {
 	return lacks_own_pages(core, p) && own_page(core, p) != p->asked;
@@ -777,8 +801,8 @@ static bool is_waiting(const struct paxos_core *core, const struct paxos_proposa
  * @core: the group
  * @ob: the outbox
  *
- * The interval doubles each time. Fragments are not repeated, because voters ask for those that
- * they lack.
+ * The interval doubles each time. The fragments of a long value are not repeated, because each
+ * voter asks for the fragments that it lacks.
  *
  * Context: any, under the group's lock.
  */

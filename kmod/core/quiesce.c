@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Quiescence: a leader without news stops its heartbeats. The LIVENESS messages of its node then
- * show that it is up, and those of the voters show that they still follow it. One heartbeat in
- * PAXOS_QUIESCE_BEATS is still sent, for members that missed the others. P38
+ * Quiescence: a leader without news stops its regular heartbeats. News is anything that the members
+ * need a heartbeat for, such as a higher decided prefix or a new liveness epoch.
+ *
+ * LIVENESS messages then replace both the heartbeats and their answers. Those from the leader's
+ * host show that the leader is up. Those from the voters' hosts show that the voters still follow
+ * the leader. A LIVENESS message "confirms" a heartbeat or an answer if both have the same epoch.
+ *
+ * The leader still sends one in every PAXOS_QUIESCE_BEATS heartbeats, for members that missed the
+ * earlier ones. The heartbeats of a quiesced leader are called "rare" here. P38
  */
 #include "ballot.h"
 #include "quiesce.h"
 #include "rekey.h"
 
-/* After this many heartbeats without news, the leader asks for LIVENESS messages. */
+/* After this many heartbeats without news, the leader asks its host to send LIVENESS messages. */
 #define WANT_AFTER	2
 
-/* After this many heartbeats without news, the leader may stop sending them. */
+/* After this many heartbeats without news, the leader may quiesce. */
 #define QUIESCE_AFTER	3
 
 /*
- * After this many heartbeats without news, every member that is up should have received one. Then
- * the answers of a quorum are enough to stop the heartbeats.
+ * At first, the leader quiesces only if every member has answered. After this many heartbeats
+ * without news, every member that is up should have received at least one of them. From then on,
+ * the answers of a quorum are enough.
  */
 #define HEARD_AFTER	8
 
@@ -33,7 +40,10 @@ static u64 next_beat(const struct paxos_core *core)
 	return paxos_next_multiple(core->now, core->config.heartbeat);
 }
 
-/* Spread the rare heartbeats of all groups over the time between two of them. */
+/*
+ * Get the time of the next rare heartbeat. The offset within the period depends on the group id, so
+ * that the rare heartbeats of many groups are spread over the period.
+ */
 static u64 rare_beat(const struct paxos_core *core)
 {
 	const u64 period = (u64)core->config.heartbeat * PAXOS_QUIESCE_BEATS;
@@ -76,8 +86,8 @@ void paxos_quiesce_wake(struct paxos_core *core)
  * paxos_quiesce_member_changed - react to a member that was added, removed or moved
  * @core: the group
  *
- * The member's old address may still get LIVENESS messages because of other groups. These messages
- * must no longer confirm heartbeats of this group, so end the epoch.
+ * This host may go on sending LIVENESS messages to the member's old address on behalf of other
+ * groups. These messages must no longer confirm heartbeats of this group, so end the epoch.
  *
  * Context: any, under the group's lock.
  */
@@ -90,7 +100,7 @@ void paxos_quiesce_member_changed(struct paxos_core *core)
 
 /**
  * paxos_quiesce_sent - account for a heartbeat that is being sent
- * @core: the group; the heartbeat has the last number of &paxos_grant.heartbeat
+ * @core: the group; &paxos_heartbeats.number is already the number of this heartbeat
  *
  * Context: any, under the group's lock.
  */
@@ -107,11 +117,12 @@ void paxos_quiesce_sent(struct paxos_core *core)
 }
 
 /**
- * paxos_quiesce_answered - account for an answer to a heartbeat
+ * paxos_quiesce_answered - record that this voter answers a heartbeat
  * @core: the group
  * @ballot: ballot of the heartbeat; this voter has promised no higher one
  *
- * The LIVENESS messages of this node confirm the answer until paxos_quiesce_ends_epoch().
+ * The LIVENESS messages of this node confirm the answer until the epoch ends, see
+ * paxos_quiesce_ends_epoch().
  *
  * Context: any, under the group's lock.
  */
@@ -120,7 +131,7 @@ void paxos_quiesce_answered(struct paxos_core *core, u64 ballot)
 	core->epoch_ballot = core->epoch_ballot ? min(core->epoch_ballot, ballot) : ballot;
 }
 
-/* Time when a LIVENESS message last showed that a voter follows this leader, 0 = never. */
+/* Get the last time when a LIVENESS showed that voter @i follows this leader, 0 = never. */
 static u64 answered_at(const struct paxos_core *core, int i, const struct paxos_node_status *heard)
 {
 	const struct paxos_node_status *h = &heard[core->membership.voter[i].node - 1];
@@ -129,7 +140,7 @@ static u64 answered_at(const struct paxos_core *core, int i, const struct paxos_
 	       min(h->answered_at, core->now) : 0;
 }
 
-/* Get this node, and the voters that have shown at time @at or later that they follow it. */
+/* Get the voters that were known to follow this leader at time @at or later, and this node. */
 static u64 known_since(const struct paxos_core *core, u64 at, const struct paxos_node_status *heard)
 {
 	u64 voters = paxos_core_self(core);
@@ -163,7 +174,11 @@ void paxos_quiesce_update_quorum(struct paxos_core *core, const struct paxos_nod
 	}
 }
 
-/* Get the voters that have the latest news, and whose LIVENESS messages still confirm that. */
+/*
+ * Get the voters that need no further heartbeat. Such a voter has answered a heartbeat with the
+ * latest news, and a recent LIVENESS message has confirmed the answer. This node is always
+ * included.
+ */
 static u64 covered_voters(const struct paxos_core *core, const struct paxos_node_status *heard)
 {
 	const u64 fresh = core->config.timeout_min - core->config.timeout_min / 4;
@@ -178,7 +193,7 @@ static u64 covered_voters(const struct paxos_core *core, const struct paxos_node
 	return voters;
 }
 
-/* Reads, undecided values and a change of the key need heartbeats. P26 */
+/* The leader must not quiesce while reads wait (P26), values are undecided or the key changes. */
 static bool may_quiesce(const struct paxos_core *core, const struct paxos_node_status *heard)
 {
 	const struct paxos_grant *g = &core->grant;
@@ -191,8 +206,8 @@ static bool may_quiesce(const struct paxos_core *core, const struct paxos_node_s
 		return false;
 	known = covered_voters(core, heard);
 	/*
-	 * Learners and members that are down do not answer, so after more heartbeats a quorum is
-	 * enough.
+	 * A member that is down never answers, and neither does a learner. So after HEARD_AFTER
+	 * heartbeats, the answers of a quorum are enough.
 	 */
 	if (known == (core->members | paxos_core_self(core)))
 		return true;
@@ -220,8 +235,9 @@ void paxos_quiesce_begin(struct paxos_core *core, const struct paxos_node_status
  * @core: the group, which this node leads
  * @heard: what LIVENESS messages say of each node, by node id - 1, or NULL
  *
- * Each check asks for LIVENESS messages for a limited time. So a node that is cut off, and no
- * longer leads, stops sending them.
+ * If the leader stays quiesced, the check renews the request for LIVENESS messages. Each request
+ * lasts only for a limited time. So when a node is cut off and stops leading, its LIVENESS messages
+ * stop by themselves.
  *
  * Context: any, under the group's lock.
  */
@@ -240,7 +256,8 @@ void paxos_quiesce_check(struct paxos_core *core, const struct paxos_node_status
  * @core: the group
  * @heard: what LIVENESS messages say of each node, by node id - 1
  *
- * A LIVENESS message counts if it confirms the leader's last heartbeat and came after it.
+ * A LIVENESS message extends the deadline if it has the same epoch as the leader's last heartbeat,
+ * and arrived after that heartbeat.
  *
  * Context: any, under the group's lock.
  */
@@ -260,8 +277,9 @@ void paxos_quiesce_extend_leader(struct paxos_core *core, const struct paxos_nod
  * paxos_quiesce_ends_epoch - is a heartbeat or an answer of this epoch no longer true?
  * @core: the group, at the end of a step
  *
- * This is so if the node led and no longer does, or if it promised or voted at a higher ballot
- * than that of a heartbeat which it answered.
+ * A heartbeat is no longer true if this node sent it and has stopped leading since. An answer to a
+ * heartbeat is no longer true if this node has since promised or voted at a higher ballot than the
+ * heartbeat's. See also paxos_quiesce_member_changed().
  *
  * Return: true if the caller has to begin a new epoch before it sends anything.
  */
@@ -282,7 +300,8 @@ bool paxos_quiesce_ends_epoch(struct paxos_core *core)
  * paxos_quiesce_wants_liveness - does the leader need LIVENESS messages to all members?
  * @core: the group, at the end of a step
  *
- * Return: true if it needs them as often as heartbeats, until paxos_quiesce_until().
+ * Return: true if the caller has to send LIVENESS messages at the heartbeat interval, until the
+ * time that paxos_quiesce_until() returns.
  */
 bool paxos_quiesce_wants_liveness(struct paxos_core *core)
 {
@@ -296,8 +315,8 @@ bool paxos_quiesce_wants_liveness(struct paxos_core *core)
  * paxos_quiesce_until - get the time when a request for LIVENESS messages ends
  * @core: the group
  *
- * A quiesced leader checks its quorum twice within the longest election timeout. Each check repeats
- * the request.
+ * A quiesced leader checks its quorum twice within the longest election timeout, and each check
+ * renews the request. So a request that lasts a little longer than this timeout leaves no gap.
  *
  * Return: time in ms.
  */
@@ -310,7 +329,8 @@ u64 paxos_quiesce_until(const struct paxos_core *core)
  * paxos_quiesce_deadline - get the time when a quiesced leader checks its quorum
  * @core: the group, which this node leads
  *
- * This is early enough to send heartbeats, and to get answers, before the leader has to give up.
+ * A leader steps down if no quorum has answered for the longest election timeout. The check comes
+ * after half of that time, so that the leader can still resume its heartbeats and get answers.
  *
  * Return: time in ms, U64_MAX = the leader is not quiesced.
  */

@@ -26,8 +26,8 @@ const char *paxos_quorum_check(const struct paxos_quorum *q);
 static inline bool paxos_quorum_has(u64 nodes, unsigned int size)
 {
 	/*
-	 * There are only a few nodes, so this is faster than hweight64() on a CPU without an
-	 * instruction for it.
+	 * Count the bits in a loop. Only a few bits are set, so the loop is faster than hweight64()
+	 * on a CPU without a population count instruction.
 	 */
 	while (nodes && size) {
 		nodes &= nodes - 1;

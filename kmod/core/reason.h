@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Why a datagram was dropped. Counters, tracepoints and documentation use the same names. Most
- * reasons before NO_IDENTITY are found before the step, without the group's lock.
+ * The reasons for dropping a datagram: X(constant, name, description). Counters, tracepoints and
+ * documentation use the same names. Most of the reasons listed above NO_IDENTITY are detected
+ * without the group's lock, before the step begins.
  */
 #ifndef _PAXOS_CORE_REASON_H
 #define _PAXOS_CORE_REASON_H

@@ -2,11 +2,12 @@
 /*
  * Recovery: too many voters have lost their state for good, so the group can decide nothing. An
  * operator makes a new group out of the log of one node. That node becomes the only voter. It keeps
- * its votes and all values that it knew to be decided. The next leader proposes the values of those
- * votes again.
+ * all values that it knew to be decided, and also its votes in undecided instances. The next leader
+ * proposes the values of those votes again.
  *
- * The lost voters may have decided further instances. So the new group has another identity, and
- * programs see higher numbers for its instances.
+ * The lost voters may have decided further instances that this node does not know of. So the new
+ * group gets another identity. And the instance numbers that programs see jump ahead, so that the
+ * new group does not reuse a number of the old group.
  */
 #include "bootstrap.h"
 #include "change.h"
@@ -14,12 +15,13 @@
 #include "quorum.h"
 #include "recover.h"
 
-/* The number of the first new instance is a multiple of this. */
+/* Programs see a multiple of this as the number of the first instance after a recovery. */
 #define JUMP	BIT_ULL(32)
 
 /*
- * Find a member that is up and has a higher decided prefix than this node. If the prefixes are
- * equal, a vote or value in a higher instance counts, too. Returns 0 if there is no such member.
+ * Find a member that is up and has a longer log than this node. A log is longer if its decided
+ * prefix is higher. If the prefixes are equal, the longer log is the one that has a vote or a value
+ * in a higher instance. Returns 0 if there is no such member.
  */
 static u8 find_longer(const struct paxos_core *core)
 {
@@ -44,13 +46,17 @@ static u64 highest_named(const struct paxos_core *core)
 {
 	const u64 highest = max(core->log.top, max(core->catchup.target, core->highest_named));
 
-	/* A damaged member may name any number. Limit the result, so that later jumps fit. */
+	/*
+	 * A faulty member may report any number. Limit the result, so that later jumps cannot
+	 * overflow.
+	 */
 	return min(highest, BIT_ULL(60));
 }
 
 /*
- * Did this node ask all members, and did they have time to answer? Otherwise a member could count
- * as down although its link has just come back, or as up although it was just lost.
+ * Has this node sent a HELLO to all members, and have they had time to answer? If the HELLO is
+ * still to be sent, send it. Without this wait, a member whose link has just come back would count
+ * as down, and a member that has just failed would count as up.
  */
 static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -58,7 +64,7 @@ static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
 
 	if (core->recovers_at && since < PAXOS_SILENT_MS)
 		return false;
-	/* The members' answers count for only one request, and expire soon. */
+	/* The answers are valid for only one attempt to recover, and only for a short time. */
 	if (core->recovers_at && since < 3 * PAXOS_SILENT_MS) {
 		core->recovers_at = 0;
 		return true;
@@ -86,7 +92,7 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
 	next->voter[0].node = core->config.node;
 	memcpy(next->voter[0].incarnation, core->config.incarnation, PAXOS_ID_BYTES);
 	core->leaving = 0;
-	/* The hold ends when the journal has the new group. */
+	/* Do not vote until the new group is durable in the journal. */
 	core->hold = core->volatile_store ? PAXOS_HOLD_NONE : PAXOS_HOLD_STARTING;
 	paxos_change_switch(core, ob);
 	paxos_change_release(core->kept);
@@ -105,8 +111,8 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
  * @ev: PAXOS_EVENT_RECOVER; its @recovered is set
  * @ob: the outbox
  *
- * The first request only asks the members. Requests fail with -EAGAIN until the members had time to
- * answer.
+ * The first request only sends a HELLO to the members, to find out which of them are up. This
+ * request and the following ones fail with -EAGAIN until the members have had time to answer.
  *
  * Context: any, under the group's lock; O(members).
  */
@@ -117,12 +123,15 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 
 	if (!paxos_core_has_identity(core) || core->state == PAXOS_STATE_ADOPTED)
 		return paxos_refuse(ev, -EPERM, "the group has not started, so there is no log to keep");
-	/* The others go on without this node, and do not answer it. */
+	/* The remaining members go on without a removed node, and do not answer it. */
 	if (core->removed)
 		return paxos_refuse(ev, -EPERM, PAXOS_WHY_REMOVED);
 	if (core->hold == PAXOS_HOLD_FAILED || core->hold == PAXOS_HOLD_CLONED)
 		return paxos_refuse(ev, -EPERM, paxos_hold_why(core));
-	/* After a crash the new group must not decide the instances of the old one again. */
+	/*
+	 * The journal must contain the whole decided prefix. If it did not, a crash would lose
+	 * instances of the old group, and the new group would decide them a second time.
+	 */
 	if (!core->volatile_store && core->saved < core->log.prefix)
 		return paxos_refuse(ev, -EAGAIN, "the journal lacks the last instances: try again");
 	if (!has_asked(core, ob))

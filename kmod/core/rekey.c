@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Changes the key of a group that is in use. A node accepts the new key as soon as it has it, and
- * names it in HELLO. It sends with the new key when every member that is up has named it. It
- * accepts the old key until all these members send with the new key. So no member refuses a
- * datagram because of the change, and a host that is down does not delay it.
+ * Changes the key of a running group. Each node goes through three stages:
+ *
+ * - As soon as the node has the new key, it accepts datagrams with either key. Its HELLOs report
+ *   the id of the new key.
+ * - When every member that is up has reported the new key, the node begins to send with it.
+ * - When every member that is up sends with the new key, the node stops accepting the old key.
+ *
+ * So no member drops a datagram because of the change, and a host that is down does not delay the
+ * change.
  */
 
 #include "rekey.h"
@@ -14,12 +19,12 @@ static u16 newest_id(const struct paxos_keyring *ring)
 }
 
 /**
- * paxos_rekey_lacks - has a member not shown that it has the newest key?
+ * paxos_rekey_lacks - might a member lack this node's newest key?
  * @core: the group
  * @node: the member
  *
  * Context: any, under the group's lock.
- * Return: true unless the member's last HELLO named that key as its newest one.
+ * Return: false if the member's last HELLO reported the same newest key, true otherwise.
  */
 bool paxos_rekey_lacks(const struct paxos_core *core, u8 node)
 {
@@ -29,8 +34,9 @@ bool paxos_rekey_lacks(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Get the members that a change of the key has to wait for: those that are up. A host that is down
- * must not keep the old key in use. The operator has to set the new key on that host.
+ * Get the members that a change of the key has to wait for, which are the members that are up.
+ * Waiting for a host that is down would keep the old key in use. The operator has to set the new
+ * key on such a host before it can rejoin.
  */
 static u64 awaited_members(const struct paxos_core *core)
 {
@@ -62,8 +68,9 @@ static u8 first_without(const struct paxos_core *core, u16 id)
  * @core: the group
  *
  * Context: any, under the group's lock; O(members).
- * Return: false while the key changes. LIVENESS messages have tags of the newest key, so a member
- * without it drops them, and the leader has to send heartbeats.
+ * Return: false if a member that is up may still lack the newest key. The leader must then keep
+ * sending heartbeats, because LIVENESS messages are tagged with the newest key, and that member
+ * would drop them.
  */
 bool paxos_rekey_is_over(const struct paxos_core *core)
 {
@@ -75,7 +82,10 @@ bool paxos_rekey_is_over(const struct paxos_core *core)
 	return true;
 }
 
-/* Get the place for the next key. The other place has the key that this node sends with. */
+/*
+ * The key ring has two places. One holds the key that this node sends with. Get the index of the
+ * other place, which takes the next key.
+ */
 static u8 next_place(const struct paxos_keyring *ring)
 {
 	return ring->sends ? 0 : 1;
@@ -86,8 +96,9 @@ static u8 next_place(const struct paxos_keyring *ring)
  * @core: the group
  * @ev: PAXOS_EVENT_KEY without a key
  *
- * This node stops accepting the key that the new one will replace. Datagrams are checked without a
- * lock, so the caller must wait for a grace period before paxos_rekey_begin() writes the new key.
+ * The new key will overwrite one of the two keys in the key ring, so this node stops accepting that
+ * key now. Datagrams are checked without a lock. So the caller must wait for an RCU grace period
+ * before it calls paxos_rekey_begin(), which writes the new key.
  *
  * Context: any, under the group's lock.
  */
@@ -114,9 +125,10 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 	if (ring->newest != ring->sends) {
 		ring->newest = ring->sends;
 		/*
-		 * Tell the members at once that this node drops its newest key. Otherwise the last
-		 * member to get that key would send with it, and this node would drop all datagrams
-		 * of that member.
+		 * This node withdraws a key that it has already reported in its HELLOs, so tell the
+		 * members at once. Without this HELLO, the last member to get that key would
+		 * conclude that all members have it, and would begin to send with it. This node
+		 * would then drop all datagrams of that member.
 		 */
 		core->hello_at = core->now;
 	}
@@ -136,7 +148,10 @@ void paxos_rekey_begin(struct paxos_core *core, struct paxos_event *ev)
 	const struct paxos_key *old = &ring->key[ring->sends];
 	const u8 place = next_place(ring);
 
-	/* The keys have the same id, so members would seem to have the new one already. */
+	/*
+	 * The new key differs from the present key but has the same id. HELLOs report only the id,
+	 * so all members would seem to have the new key already.
+	 */
 	if (ev->key.key->id == old->id && ev->key.key->mark != old->mark) {
 		ev->error = -EEXIST;
 		ev->why = "members could not tell this key from the present one: make another key";
@@ -144,7 +159,8 @@ void paxos_rekey_begin(struct paxos_core *core, struct paxos_event *ev)
 	}
 
 	/*
-	 * This is the present key, and a copy of it would take the place that the next key needs.
+	 * The given key is the one that this node already sends with. Do not store it a second
+	 * time, because the copy would occupy the place that the next key needs.
 	 */
 	if (ev->key.key->mark == old->mark) {
 		if (ev->key.force)
@@ -188,8 +204,9 @@ void paxos_rekey_go_on(struct paxos_core *core)
  * paxos_rekey_derive - derive the key for one transfer of a snapshot
  * @core: the group
  * @id: id of the group's key to derive it from
- * @nonces: random bytes of both programs
- * @key: filled in; it does not reveal the group's key, so it cannot make tags for datagrams
+ * @nonces: random bytes from the two programs that send and receive the snapshot
+ * @key: set to the derived key; it does not reveal the group's key, so a program cannot use it to
+ *	forge datagrams
  *
  * Context: any, under the group's lock.
  * Return: false if this node accepts no key with this id.

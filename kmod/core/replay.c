@@ -4,13 +4,13 @@
 #include "replay.h"
 
 /**
- * paxos_replay_take - is this sequence number new?
+ * paxos_replay_take - check whether a sequence number is new, and record it
  * @replay: the received numbers; zeroed memory at first
  * @number: the number
  *
  * Context: any, under the group's lock; O(1).
- * Return: true if it is; false if it was received before, is too far below the highest one to
- * tell, or is 0.
+ * Return: true if the number is new. False if the number is 0, if it was received before, or if it
+ * is so far below the highest number that the window no longer covers it.
  */
 bool paxos_replay_take(struct paxos_replay *replay, u64 number)
 {

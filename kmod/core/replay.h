@@ -10,7 +10,7 @@
 
 #define PAXOS_REPLAY_WORDS	32
 
-/* A datagram is dropped if its number is this far, or further, below the highest received one. */
+/* A datagram is dropped if its number is at least this far below the highest received number. */
 #define PAXOS_REPLAY_SPAN	((PAXOS_REPLAY_WORDS - 1) * 64)
 
 /**

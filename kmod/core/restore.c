@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Restoring reads a journal twice. The first reading finds the journal's end and the trim point. In
- * the second reading, each slot above the trim point replaces the earlier slots of the same
- * instance. Then the log is decided again up to the prefix in the journal, in the same way as
- * before the crash. P33
+ * Restoring reads a journal twice. The first reading finds the journal's end and the trim point.
+ * The second reading puts all slots above the trim point into the log. If the journal has several
+ * slots for one instance, the last one wins. Finally the node advances its decided prefix to the
+ * prefix that the journal has stored, with the same code as before the restart. P33
  */
 
 #include "ballot.h"
@@ -13,7 +13,7 @@
 #include "restore.h"
 #include "step.h"
 
-/* Instances that are decided again before other tasks may run. */
+/* restore_prefix() lets other tasks run each time it has processed this many instances. */
 #define CHUNK		1024
 
 #define WHY_INVALID	"the journal contradicts itself: replace it by a new one"
@@ -36,7 +36,7 @@ static int refill_pool(struct paxos_restore *r, struct paxos_core *core)
 	return err;
 }
 
-/* Make the value of a slot in a batch. */
+/* Build a value in the pool from a slot that was read from the journal. */
 static int read_value(struct paxos_restore *r, struct paxos_core *core,
 		      const struct paxos_journal_slot *w, const u8 *bytes,
 		      struct paxos_value **value)
@@ -50,7 +50,11 @@ static int read_value(struct paxos_restore *r, struct paxos_core *core,
 	bool full = false;
 	int err;
 
-	/* A leader's slots share one no-op. With a copy for each slot, the log might not fit. */
+	/*
+	 * A leader that fills many slots with no-ops uses one value in memory for all of them.
+	 * Share the value here, too. With a copy for each slot, the log might no longer fit into
+	 * the pool.
+	 */
 	if (w->kind == PAXOS_KIND_NO_OP && r->no_op && paxos_vid_equal(&r->no_op->id, &id)) {
 		*value = paxos_value_get(r->no_op);
 		return 0;
@@ -75,7 +79,11 @@ static bool is_ballot(__be64 ballot)
 	return !ballot || paxos_ballot_is_valid(be64_to_cpu(ballot));
 }
 
-/* Until the last batch is read, a chosen value is kept like a vote with the ballot 0. */
+/*
+ * Put a slot from the journal into the log. For now, its value is stored as a vote. A chosen value
+ * that this node did not vote for becomes a vote with the ballot 0. After the last batch is read,
+ * make_chosen() marks the values that are chosen.
+ */
 static int restore_slot(struct paxos_restore *r, struct paxos_core *core,
 			const struct paxos_journal_slot *w, const u8 *bytes)
 {
@@ -162,7 +170,10 @@ static bool read_first(struct paxos_restore *r)
 	return paxos_base_read_first(at, r->node.voters, r->node.jumps, &r->first, &r->descent);
 }
 
-/* Read the changes that matter at the trim point. The caller releases them, also after an error. */
+/*
+ * Read the change of the membership that is in force at the trim point, and the change that is
+ * pending there. The caller releases both, even after an error.
+ */
 static int restore_changes(struct paxos_restore *r, struct paxos_core *core, u32 length,
 			   struct paxos_change *change)
 {
@@ -187,7 +198,7 @@ static int restore_changes(struct paxos_restore *r, struct paxos_core *core, u32
 	return paxos_change_fits(core, trim, change) ? 0 : restore_refuse(r, WHY_INVALID);
 }
 
-/* Go on at the trim point, with the memberships that matter there. P23a */
+/* Make the log begin at the trim point, with the memberships in force and pending there. P23a */
 static int restore_trim(struct paxos_restore *r, struct paxos_core *core, u32 length)
 {
 	struct paxos_change change[PAXOS_BASE_CHANGES] = { { .value = NULL } };
@@ -212,8 +223,9 @@ static void make_chosen(struct paxos_log *log, struct paxos_slot *slot)
 }
 
 /*
- * Decide the instances up to the prefix in the journal again, one after the other. A change of the
- * membership must take effect before the instances where it is in force are decided.
+ * Mark the instances as decided, in order, up to the prefix that the journal has stored. The order
+ * matters, because a change of the membership must take effect before this node goes on to the
+ * instances in which the new membership is in force.
  */
 static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
 {
@@ -242,7 +254,10 @@ static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
 	return 0;
 }
 
-/* Above the prefix, only a value without a vote is known to be chosen. */
+/*
+ * Above the decided prefix, a value with a ballot may be just a vote. A value with the ballot 0 is
+ * known to be chosen, because the journal has no other reason to store it.
+ */
 static void restore_open(struct paxos_log *log)
 {
 	struct paxos_slot *slot;
@@ -270,14 +285,19 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	paxos_bootstrap_restore(core, &r->first, &r->descent, r->node.flags & PAXOS_JOURNAL_LIVE,
 				&r->ob);
 	/*
-	 * Double the limit for now, so that a log that was full fits again. The free chunks may be
-	 * of other classes than before, and old votes need memory until later slots replace them.
+	 * Double the pool's limit for now, because restoring a full log can need more memory than
+	 * the log had before. The pool's chunks may be divided differently among the classes. And
+	 * old votes occupy memory until later slots replace them.
 	 */
 	log->pool->limit = 2 * limit;
 	log->window += (u32)(prefix - trim);
 	r->no_op = NULL;
 	err = restore_trim(r, core, length);
-	/* The journal may have instances after a change that is pending at the trim point. */
+	/*
+	 * A change of the membership that is pending at the trim point sets log->limit. The change
+	 * may have taken effect before the node stopped, so the journal may contain instances above
+	 * that limit. Lift the limit while the slots are read.
+	 */
 	pending = log->limit;
 	log->limit = PAXOS_LOG_NO_LIMIT;
 	err = err ? : restore_slots(r, core, ring);
@@ -316,7 +336,11 @@ static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct
 	restore_members(r, core);
 	err = w->voters ? restore_log(r, core, &j->ring, length) : 0;
 	core->removed = w->flags & PAXOS_JOURNAL_REMOVED;
-	/* Resume an unfinished copy of the log, because the reserve has room for only one copy. */
+	/*
+	 * The node may have stopped while it was copying its log to the head of the ring. Resume
+	 * that copy and do not begin a new one, because the ring has room for only one copy. See
+	 * paxos_ring_least().
+	 */
 	if (be64_to_cpu(w->copy_number) > j->ring.tail.number) {
 		j->copy.from.place = be64_to_cpu(w->copy_place);
 		j->copy.from.number = be64_to_cpu(w->copy_number);
@@ -342,8 +366,9 @@ static int open_journal(struct paxos_restore *r, const struct paxos_core *core,
 }
 
 /*
- * P33: the last batch may only be in the cache of the disk, so flush first. Then write both
- * superblocks, because one may be old or damaged. Also write a batch with the new boot.
+ * P33: the last batch may exist only in the cache of the disk, so flush the disk first. Then write
+ * both superblocks, because one of them may be old or damaged. Finally write a batch that contains
+ * the new boot counter.
  */
 static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
 {
@@ -369,14 +394,15 @@ static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct p
 
 /**
  * paxos_restore - start a node with its journal
- * @core: a new group with a random incarnation, which it keeps if the journal is empty
+ * @core: a new group with a random incarnation; the node keeps this incarnation only if the journal
+ *	is empty
  * @j: the journal, zeroed except for its buffer
- * @r: has the disk; tells why this failed
+ * @r: provides the disk; after a failure, its reader contains the reason
  *
  * After a failure the caller clears @core, and must not use it. P32
  *
- * Context: process; sleeps if @r does. No other task may use @core or its pool.
- * Return: 0, -EBADMSG, or an errno from @r.
+ * Context: process; sleeps if the functions in @r do. No other task may use @core or its pool.
+ * Return: 0, -EBADMSG, or an errno from a function in @r.
  */
 int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos_restore *r)
 {

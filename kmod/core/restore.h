@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Restoring: gives a node the state that its journal has. */
+/* Restoring: loads the state of a node from its journal. */
 #ifndef _PAXOS_CORE_RESTORE_H
 #define _PAXOS_CORE_RESTORE_H
 
@@ -7,14 +7,14 @@
 
 /**
  * struct paxos_restore - memory and functions to read a journal into a group
- * @reader: has the disk, and the reason after a failure
+ * @reader: reads the disk; after a failure, it contains the reason
  * @refill: give the group's pool the chunks that it wants, and let other tasks run; returns a
  *	negative errno or 0
- * @ob: takes messages and notes, which are dropped
+ * @ob: collects the messages and notes that restoring produces; they are never sent
  * @no_op: the last no-op that was read, or NULL
  * @first: the first membership
  * @descent: the recoveries of the group
- * @node: the node in the last batch
+ * @node: the node's state apart from its log, from the last batch
  * @bytes: @node and all bytes that follow it in the batch
  *
  * The caller sets &paxos_ring_reader.disk and @refill.

@@ -10,18 +10,27 @@ static_assert(sizeof(struct paxos_journal_slot) == 64, "no holes");
 static_assert(sizeof(struct paxos_journal_node) == 176, "no holes");
 static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 
-/* Bytes for the superblocks, the unused end of the ring, and batches that are not full. */
+/*
+ * Extra bytes that a journal needs for its superblocks, for the unused blocks at the end of the
+ * ring, and for batches that are not full.
+ */
 #define SLACK		(16ULL * PAXOS_BATCH_BYTES)
 
 #define WHY_DAMAGED	"the journal is damaged: replace it by a new one"
 
 /**
- * paxos_ring_least - get the shortest journal for a log
+ * paxos_ring_least - get the minimum length of a journal for a given log-size
  * @log_size: log-size of the group in bytes
  *
- * A slot is shorter on the disk than in memory. The log is copied when half of the ring is used.
- * The batches of that copy, with the new slots in them, are less than twice as long as the log. So
- * the log is full before the ring is, and the other half is the reserve of P33a.
+ * The journal needs four times the log-size, for these reasons:
+ *
+ * - When half of the ring is used, the node copies its whole log to the head of the ring. Once the
+ *   copy is complete, the older batches may be overwritten.
+ * - The copy must fit into the other half of the ring, which is the reserve of P33a.
+ * - A slot is shorter on the disk than in memory, so the copied slots need less than log-size.
+ *   Their batches also contain slots that change meanwhile, but stay below twice log-size in total.
+ *
+ * So the log becomes full before the ring does.
  *
  * Return: length in bytes.
  */
@@ -31,7 +40,7 @@ u64 paxos_ring_least(u64 log_size)
 }
 
 /**
- * paxos_ring_log_size - get the longest log for a journal
+ * paxos_ring_log_size - get the maximum log-size for a journal of a given length
  * @bytes: length of the journal
  *
  * Return: log-size in bytes, see paxos_ring_least().
@@ -45,7 +54,7 @@ u64 paxos_ring_log_size(u64 bytes)
  * paxos_ring_make - begin an empty journal
  * @ring: filled in
  * @id: random number
- * @blocks: length of the journal with its superblocks
+ * @blocks: length of the journal in blocks, including its superblocks
  */
 void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks)
 {
@@ -71,7 +80,8 @@ static u64 batch_checksum(const struct paxos_ring *ring, const u8 *batch, u32 le
  * @ring: the ring; all its batches are durable
  * @block: a block, filled in
  *
- * Return: where to write @block: the block of the disk that has the older superblock.
+ * Return: number of the disk block to write @block to. This is the block that holds the older of
+ * the two superblocks.
  */
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 {
@@ -172,8 +182,8 @@ static void take_super(struct paxos_ring *ring, const struct paxos_journal_super
 
 /**
  * paxos_ring_open - read the superblocks
- * @ring: filled in; its head is its first batch
- * @reader: has the disk
+ * @ring: filled in; its head is set to the oldest batch that is still needed
+ * @reader: provides the disk
  *
  * Context: process; sleeps if the disk does.
  * Return: 0, -EBADMSG, or the errno of the disk.
@@ -212,7 +222,10 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 	return 0;
 }
 
-/* Get the bytes of @n blocks within one turn. Reads ahead, because most batches are short. */
+/*
+ * Get the bytes of @n blocks, which must not cross the end of the ring. Most batches are short, so
+ * read ahead, and serve the following calls from the same buffer.
+ */
 static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		       u32 n, const u8 **bytes)
 {
@@ -272,7 +285,10 @@ static bool has_slots(const u8 *batch, u32 at, u32 end)
 	return at == end;
 }
 
-/* Check all lengths, because any program that can write the file can make a right checksum. */
+/*
+ * Check all lengths in a batch. A correct checksum does not make them safe, because any program
+ * that can write the file can also compute the checksum.
+ */
 static bool is_well_formed(const u8 *batch, const struct paxos_journal_batch *w)
 {
 	const u32 length = be32_to_cpu(w->length), at = be32_to_cpu(w->node);
@@ -289,7 +305,7 @@ static bool is_well_formed(const u8 *batch, const struct paxos_journal_batch *w)
 /**
  * paxos_ring_read - read the batch at the head, and move the head past it
  * @ring: the ring
- * @reader: has the disk
+ * @reader: provides the disk
  * @batch: set to the batch, which is valid until the next read; its lengths are checked
  *
  * Context: process; sleeps if the disk does.
@@ -311,8 +327,10 @@ int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, c
 }
 
 /*
- * P32: the batch at the head is not valid. If a later one is anywhere in the ring, the journal is
- * damaged. Otherwise the write was torn or never began, and no answer relies on it.
+ * P32: there is no valid batch at the head. The journal is damaged if the superblock says that this
+ * batch was durable, or if a later batch is anywhere in the ring. If neither is the case, the
+ * journal ends here: the write of this batch was interrupted or never began, so no answer relies on
+ * it.
  */
 static int check_end(const struct paxos_ring *ring, struct paxos_ring_reader *reader)
 {
@@ -328,9 +346,9 @@ static int check_end(const struct paxos_ring *ring, struct paxos_ring_reader *re
 /**
  * paxos_ring_check - read the whole journal, and find its end
  * @ring: the ring after paxos_ring_open(); its head is moved past the last valid batch
- * @reader: has the disk
- * @node: PAXOS_BATCH_NODE_MAX bytes, set to that batch's &struct paxos_journal_node and all that
- *	follows it
+ * @reader: provides the disk
+ * @node: buffer of PAXOS_BATCH_NODE_MAX bytes; gets the end of the last valid batch, from its
+ *	&struct paxos_journal_node on
  *
  * Context: process; sleeps if the disk does; O(length of the ring).
  * Return: number of bytes in @node, 0 if there is no batch, -EBADMSG, or the errno of the disk.

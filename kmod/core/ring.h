@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The ring: superblocks and batches of a journal on a disk. It needs no group, so paxosctl uses it
- * for a journal that is not in use.
+ * The ring: the layout of a journal on a disk. Two superblocks are followed by a ring of batches,
+ * see uapi/linux/paxos_journal.h. This code does not depend on a running group, so paxosctl can use
+ * it on a journal that is not in use.
  */
 #ifndef _PAXOS_CORE_RING_H
 #define _PAXOS_CORE_RING_H
@@ -11,17 +12,18 @@
 /* Length of the longest batch in bytes. */
 #define PAXOS_BATCH_BYTES	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
 
-/* A &struct paxos_journal_node and all that follows it is never longer than this. */
+/* Maximum length in bytes of the last part of a batch, from &struct paxos_journal_node on. */
 #define PAXOS_BATCH_NODE_MAX	8192
 
 /**
  * struct paxos_disk - the disk of a journal; its functions may sleep, and return a negative errno
  *	or 0
- * @blocks: length of the disk
- * @read: read up to PAXOS_JOURNAL_BATCH blocks; sets a pointer to their bytes, which is aligned to
- *	8 bytes and valid until the next call
- * @write: write the first blocks of &paxos_journal.buf, and wait until they are durable
- * @flush: wait until all that was ever written is durable
+ * @blocks: length of the disk in blocks
+ * @read: read @n blocks, at most PAXOS_JOURNAL_BATCH, and point @bytes at their contents; the
+ *	contents are aligned to 8 bytes, and valid until the next call
+ * @write: write the first @n blocks of &paxos_journal.buf to the disk at @block, and wait until
+ *	they are durable
+ * @flush: wait until all earlier writes to the disk are durable
  */
 struct paxos_disk {
 	u64 blocks;
@@ -32,7 +34,8 @@ struct paxos_disk {
 
 /**
  * struct paxos_ring_mark - a batch in the ring
- * @place: its first block, counted from the beginning of the first turn of the ring
+ * @place: position of its first block; positions keep counting up when the ring wraps around, see
+ *	paxos_ring_block()
  * @number: its number
  */
 struct paxos_ring_mark {
@@ -42,12 +45,12 @@ struct paxos_ring_mark {
 
 /**
  * struct paxos_ring - the batches of a journal
- * @id: names the journal, and is the key of its checksums
+ * @id: random number that identifies the journal; also the key for its checksums
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
  * @generation: number of the last superblock
- * @blocks: length of the ring
- * @tail: first batch that is needed
+ * @blocks: length of the ring in blocks, without the superblocks
+ * @tail: oldest batch that is still needed
  * @head: next batch to read or to write
  * @reached: according to the superblock, the journal has all batches below this number
  * @before: checksum of the batch before @head
@@ -67,8 +70,8 @@ struct paxos_ring {
 /**
  * struct paxos_ring_reader - reads a ring
  * @disk: the disk
- * @bytes: blocks of the last read
- * @place: place of the first of them
+ * @bytes: contents of the blocks that were read last
+ * @place: position of the first of these blocks, as in &struct paxos_ring_mark
  * @n: number of these blocks
  * @supers: number of valid superblocks
  * @why: after a failure: a constant text for the operator
@@ -82,7 +85,7 @@ struct paxos_ring_reader {
 	const char *why;
 };
 
-/* Get the block on the disk where a place of the ring is. */
+/* Convert a position in the ring to the number of a block on the disk. */
 static inline u64 paxos_ring_block(const struct paxos_ring *ring, u64 place)
 {
 	return PAXOS_JOURNAL_SUPERS + place % ring->blocks;
@@ -94,13 +97,13 @@ static inline u64 paxos_ring_bytes(const struct paxos_ring *ring)
 	return (PAXOS_JOURNAL_SUPERS + ring->blocks) * PAXOS_JOURNAL_BLOCK;
 }
 
-/* Get the length in bytes of a slot with a value of this length. */
+/* Get the size in bytes that a slot has in a batch, if its value has @length bytes. */
 static inline u32 paxos_ring_slot_size(u32 length)
 {
 	return (u32)sizeof(struct paxos_journal_slot) + (length + 7) / 8 * 8;
 }
 
-/* Get the length in bytes of a node with its members, voters and jumps. */
+/* Get the size in bytes of @node together with the members, voters and jumps that follow it. */
 static inline u32 paxos_ring_node_size(const struct paxos_journal_node *node)
 {
 	return (u32)(sizeof(*node) + node->members * sizeof(struct paxos_journal_member) +

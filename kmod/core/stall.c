@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Stalls: voters may receive a leader's heartbeats although the leader decides nothing. That
- * happens if its log is full, or if a link loses only long datagrams. The leader steps down if a
- * quorum of the other voters has room. Without such a quorum, a new leader would have the same
- * problem.
+ * Stalls: a leader may be unable to decide anything although the voters receive its heartbeats.
+ * This happens if the leader's log is full, or if a link loses only long datagrams. A stalled
+ * leader steps down, but only if a quorum of the other voters has room in their logs. Without such
+ * a quorum, a new leader would stall, too.
  */
 #include "quiesce.h"
 #include "stall.h"
@@ -16,8 +16,8 @@
 #define STALL_TIMEOUTS	10
 
 /*
- * A member submits a refused value again within this time. If no refusal was sent for longer, no
- * refused value waits.
+ * If the leader refuses a value, the member submits the value again within this time. So if the
+ * leader's last refusal is longer ago than this, no member is still waiting with a refused value.
  */
 #define REFUSED_MS	(2 * PAXOS_RETRY_MAX_MS)
 
@@ -33,7 +33,7 @@ static bool has_work(const struct paxos_core *core)
 /**
  * paxos_stall_with_room - get the voters that answered a heartbeat lately and have room
  * @core: the group, which this node leads
- * @after: only answers after this time count, 0 = all do
+ * @after: consider only answers that arrived after this time, 0 = no such limit
  *
  * Context: any, under the group's lock; O(voters).
  * Return: the voters except this node, bit node - 1 for each.
@@ -52,10 +52,11 @@ u64 paxos_stall_with_room(const struct paxos_core *core, u64 after)
 }
 
 /**
- * paxos_stall_refuse - this leader has no room for a value
+ * paxos_stall_refuse - record that this leader has no room for a value
  * @core: the group
  *
- * Heartbeats go on, because their answers say whether other voters have room.
+ * The leader must not stay quiesced, because the answers to its heartbeats tell it whether other
+ * voters have room.
  *
  * Context: any, under the group's lock.
  */
@@ -84,7 +85,7 @@ void paxos_stall_answered(struct paxos_core *core, u8 from, bool full)
 /**
  * paxos_stall_is_over - should this leader step down because it decides nothing?
  * @core: the group, which this node leads
- * @ob: the outbox: one alarm for each stall
+ * @ob: the outbox, which gets one alarm for each stall
  *
  * Context: any, under the group's lock; O(voters).
  * Return: true if values have waited for too long and a quorum of the other voters has room.

@@ -4,8 +4,8 @@
 #include "state.h"
 
 /*
- * Nonces count up from a number that differs in each boot, so answers to questions of an
- * earlier boot match no question of this one.
+ * In each boot, nonces count up from a different number. So a late answer to a HELLO from an
+ * earlier boot does not match any nonce of this boot.
  */
 static u64 first_nonce(const struct paxos_config *config)
 {
@@ -104,7 +104,8 @@ void paxos_core_header(const struct paxos_core *core, struct paxos_header *heade
 /**
  * paxos_core_options - get the options in force
  * @core: the group
- * @options: the options of the membership; before init those that init would use
+ * @options: set to the options of the membership; before "group init", set to the options that this
+ *	command would use
  */
 void paxos_core_options(const struct paxos_core *core, struct paxos_options *options)
 {
@@ -173,11 +174,13 @@ struct paxos_proposal *paxos_core_proposal(const struct paxos_core *core, u64 ba
 }
 
 /**
- * paxos_core_tell_chosen - end the proposals for an instance whose value is chosen
+ * paxos_core_tell_chosen - end phase 2 of the proposals for an instance whose value is chosen
  * @core: the group
  * @slot: the instance; its chosen value is known
- * @ob: the outbox: notes to the owners, except for ballots that were granted; their owners get
- *	one note a step from paxos_leader_finished()
+ * @ob: the outbox
+ *
+ * The owner of each such proposal gets a note, unless the ballot was granted. For a granted ballot,
+ * paxos_leader_finished() sends one note for all instances that a step has decided.
  */
 void paxos_core_tell_chosen(struct paxos_core *core, const struct paxos_slot *slot,
 			    struct paxos_outbox *ob)
@@ -205,11 +208,11 @@ void paxos_core_tell_chosen(struct paxos_core *core, const struct paxos_slot *sl
 }
 
 /**
- * paxos_core_end_proposal - send nothing more by a ballot
+ * paxos_core_end_proposal - stop sending messages with a ballot
  * @core: the group
  * @ballot: the ballot, which was granted
  *
- * P11, P16: this includes ACCEPTs that its owner asked for.
+ * P11, P16: this also stops the ACCEPTs that the ballot's owner has requested.
  */
 void paxos_core_end_proposal(struct paxos_core *core, u64 ballot)
 {

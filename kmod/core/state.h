@@ -1,8 +1,22 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The state of a group at one node. paxos_step() changes it under the group's lock. It
- * points only to memory that belongs to the group, so the model checkers can copy that
- * memory to copy the state.
+ * The state of a group at one node. paxos_step() changes the state under the group's lock. All
+ * pointers in the state lead to memory that belongs to the group, so a model checker can copy the
+ * state by copying that memory.
+ *
+ * The main structure is &struct paxos_core, near the end of this file. The other structures are its
+ * parts. These terms are used throughout:
+ *
+ * - A set of nodes is a u64 in which node n has bit n - 1. The comments say "bit node - 1".
+ * - An array "by index of the voter" is in the order of the voters in the membership.
+ * - An instance is "open" while it is in progress above the decided prefix.
+ * - The "acceptor" is the part of this node that promises and votes.
+ * - In phase 1 a proposer asks for promises (PREPARE), and in phase 2 for votes (ACCEPT).
+ * - The "owner" of a ballot, a submission or a barrier is the program that asked for it.
+ * - A "change" is a log entry that changes the membership.
+ * - The "id" of a value consists of its client, its sequence and a digest of its bytes.
+ * - A "long" value does not fit into one message. It travels in fragments, which a node can "fetch"
+ *   from a member.
  */
 #ifndef _PAXOS_CORE_STATE_H
 #define _PAXOS_CORE_STATE_H
@@ -14,81 +28,97 @@
 #include "replay.h"
 #include "tag.h"
 
-/* Times are milliseconds of a clock that the caller owns and never sets back. */
+/*
+ * Times are in milliseconds. The caller of paxos_step() provides the clock, which never runs
+ * backwards.
+ */
 #define PAXOS_HELLO_MS		1000	/* between two HELLOs */
 #define PAXOS_HELLO_SOON_MS	20	/* from a rise of the decided prefix to the next HELLO */
-#define PAXOS_SILENT_MS		3500	/* a member that sends no HELLO for so long is down */
-#define PAXOS_INIT_MS		100	/* between two INITs to voters that have not adopted */
+#define PAXOS_SILENT_MS		3500	/* a member is down after this long without a HELLO */
+#define PAXOS_INIT_MS		100	/* between two INITs to voters without the identity */
 #define PAXOS_RETRY_MS		25	/* until the first retransmission, at most */
 #define PAXOS_RETRY_MAX_MS	800	/* between later retransmissions, at most */
 
 #define PAXOS_TELL_MS		1	/* from a decision to DECIDED, if no ACCEPT follows */
 #define PAXOS_GRANT_MS		3000	/* a grant ends if its owner does not renew it */
 
-/* Most barriers that may wait at a node. */
+/* Maximum number of barriers that may wait at a node. */
 #define PAXOS_BARRIERS_MAX	1024
 
 /*
- * Most instances that one LEARN asks for, and most datagrams of its answer. Eight datagrams have
- * room for 104 values of 64 bytes each from one client. P35
+ * A node asks a member for decided values with the message LEARN. These are the maximum number of
+ * instances in one LEARN, and the maximum number of datagrams in the answer. Eight datagrams have
+ * room for 104 values of 64 bytes each, if all are from one client. P35
  */
 #define PAXOS_LEARN_MAX		104
 #define PAXOS_LEARN_DATAGRAMS	8
 
-/* If a voter keeps losing its state, its wait for its vote doubles at most this many times. */
+/*
+ * A voter that has lost its state has to wait before the leader lets it vote again. If the voter
+ * keeps losing its state, the waiting time doubles with each loss, but at most this many times.
+ */
 #define PAXOS_REPLACEMENTS_MAX	5
 
-/* The wait doubles only if the voter loses its state within this time after it got its vote. */
+/* The waiting time doubles only for a loss within this time after the voter got its vote back. */
 #define PAXOS_REPLACED_MS	600000
 
-#define PAXOS_TWINS		4	/* incarnations that come back so often are twins */
+#define PAXOS_TWINS		4	/* alarm when &paxos_peer.twins reaches this count */
 #define PAXOS_LEARN_REQUESTS	4	/* LEARNs that a node has in flight at once */
 #define PAXOS_FETCH_MAX		4	/* long values fetched at once for each LEARN */
 
 /**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
- * @heard: a HELLO of the member has proved to be new
+ * @heard: at least one HELLO of the member has proved to be new, see below
  * @role: enum paxos_role
  * @state: enum paxos_state
  * @boot: how often the member started with its incarnation
- * @differs: error text that names the first option that differs from this node's, NULL = none
+ * @differs: error text about the first option in which the member differs from this node, NULL = no
+ *	option differs
  * @prefix: its decided prefix
- * @saved: if @journal is set: its journal has the chosen values up to this instance
+ * @saved: instance up to which its journal contains the chosen values; valid if @journal is set
  * @trim: its trim point
  * @follows: ballot of the leader that it follows, 0 = none
- * @named: last ballot from the member that was higher than &paxos_core.highest_seen, 0 = none
- * @second: second of this node's clock in which @spent was counted
- * @spent: bytes of answers that the member got in that second
+ * @named: last ballot that the member reported above &paxos_core.highest_seen, 0 = none; used by
+ *	the plausibility check
+ * @second: the second in which @spent was counted, as &paxos_core.now / 1000
+ * @spent: bytes that this node sent in that second to answer requests of the member
  * @heard_at: time of its last HELLO that proved to be new
  * @answered_at: time of its last answer to a HELLO of this node, 0 = never
- * @proved: nonce of the last question that it answered; only an answer to a later question
- *	proves that a HELLO is new
- * @greeted_at: time of its last HELLO, new or not, 0 = never
+ * @proved: nonce of the last question that the member answered; from now on, only an echo of a
+ *	higher nonce counts as an answer
+ * @greeted_at: time of its last HELLO, even if that HELLO did not prove to be new, 0 = never
  * @hears: members whose HELLOs it receives, bit node - 1 for each
- * @changed_at: time when this node first heard of its present incarnation
- * @replaced_at: time when its present incarnation got its vote, 0 = at the first membership
- * @replacements: how often it lost its state and got its vote back in a short time
- * @lag: instances that this node had decided and the member had not, as of its last HELLO
- * @above: instances above @prefix up to the highest one in which the member has a value
- * @logged: @place is from the log, and not from this node's operator
- * @leaves: a change has removed the member; this node forgets it once the member has this instance
- *	or is silent; U64_MAX = only once it is silent, 0 = it stays
+ * @changed_at: time when this node first learned of the member's present incarnation
+ * @replaced_at: time when its present incarnation became a voter, 0 = it has been a voter since the
+ *	first membership
+ * @replacements: how often in quick succession it lost its state and got its vote back, see
+ *	PAXOS_REPLACED_MS
+ * @lag: number of instances by which its decided prefix was below this node's, at its last HELLO
+ * @above: the member has no value in any instance higher than @prefix + @above
+ * @logged: @place comes from a change in the log, and not from this node's operator
+ * @leaves: 0 unless a change has removed the member. This node forgets a removed member when the
+ *	member's decided prefix reaches this instance, or when its HELLOs have stopped. With
+ *	U64_MAX, only the second condition applies.
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
  * @newest: id of the newest key that the member accepts, as of its last HELLO
- * @sends: id of the key that its last HELLO was tagged with
- * @replay: sequence numbers of its datagrams; unused with "auth none", where one forged
- *	number would make this node drop all true ones
- * @manual: it does not want its lost vote back by itself
+ * @sends: id of the key with which it made the authentication tag of its last HELLO
+ * @replay: sequence numbers of the datagrams received from it; unused with "auth none", because one
+ *	forged high number would make this node drop all genuine datagrams
+ * @manual: if the member loses its state, the leader must not give it its vote back automatically
  * @journal: it has a journal
- * @silenced: its journal is old, has failed or hangs, so it does not vote
- * @twins: how often an earlier incarnation came back in a short time, because two hosts use its
- *	node id
+ * @silenced: it does not vote, because it is silenced or because its disk hangs
+ * @twins: how often in a row its previous incarnation came back after a short time, which is a sign
+ *	that two hosts use its node id
  * @place: its address
- * @incarnation: names the member's state, which is lost with its memory
+ * @incarnation: its present incarnation
  * @before: its incarnation before @incarnation
  * @identity: the group's identity as the member knows it, 0 = none
+ *
+ * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
+ * which is a HELLO with a nonce. The member answers with a HELLO that echoes the nonce, and this
+ * answer "proves to be new". Later HELLOs with the same incarnation and boot need no echo.
  */
 struct paxos_peer {
 	bool present;
@@ -131,7 +161,7 @@ struct paxos_peer {
 	u8 identity[PAXOS_ID_BYTES];
 };
 
-/* Does a header name the incarnation and the boot that the member has proved? */
+/* Are the incarnation and boot in @header those that the member has proved with a HELLO? */
 static inline bool paxos_peer_is_proved(const struct paxos_peer *peer,
 					const struct paxos_header *header)
 {
@@ -139,13 +169,13 @@ static inline bool paxos_peer_is_proved(const struct paxos_peer *peer,
 	       !memcmp(peer->incarnation, header->incarnation, PAXOS_ID_BYTES);
 }
 
-/* Count the replacements of a member that followed each other closely, up to this time. */
+/* Get &paxos_peer.replacements as of time @at. The count expires after PAXOS_REPLACED_MS. */
 static inline u8 paxos_peer_replacements(const struct paxos_peer *peer, u64 at)
 {
 	return at < peer->replaced_at + PAXOS_REPLACED_MS ? peer->replacements : 0;
 }
 
-/* Is this the first datagram with its sequence number? Always true without a key. */
+/* Is this the first datagram with its sequence number? Always true if the group has no key. */
 static inline bool paxos_peer_is_new(struct paxos_peer *peer, const struct paxos_header *header)
 {
 	return !header->key || paxos_replay_take(&peer->replay, header->sequence);
@@ -154,7 +184,7 @@ static inline bool paxos_peer_is_new(struct paxos_peer *peer, const struct paxos
 enum paxos_phase {
 	PAXOS_PHASE_HANDED,	/* the ballot was handed out, and nothing was sent */
 	PAXOS_PHASE_PREPARING,	/* PREPARE was sent, and there is no quorum of promises yet */
-	PAXOS_PHASE_PREPARED,	/* a quorum sent whole promises */
+	PAXOS_PHASE_PREPARED,	/* a quorum has sent whole promises, see below */
 	PAXOS_PHASE_FETCHING,	/* the bytes of the value for the ACCEPT are being fetched */
 	PAXOS_PHASE_ACCEPTING,	/* ACCEPT was sent */
 	PAXOS_PHASE_OVER,	/* outbid or decided: nothing more is sent */
@@ -169,22 +199,27 @@ enum paxos_phase {
  * @from: first instance that the PREPARE asks for
  * @instance: instance of its ACCEPT, 0 = none yet
  * @began_at: time of the first PREPARE
- * @whole: voters that sent their whole promise, bit node - 1 for each
- * @highest: highest instance that these promises report a value for
- * @page: first instance of the next page of each voter's promise, by index of the voter
+ * @whole: voters that have sent all pages of their promise, bit node - 1 for each
+ * @highest: highest instance for which any page received so far reports a value
+ * @page: for each voter, the instance at which the next page of its promise must begin; by index of
+ *	the voter
  * @id: id of the value in the ACCEPT
  * @value: that value, NULL while its bytes are fetched
  * @asked: first instance of the page that this node last asked its own acceptor for
- * @again: voters that were asked again for a lost page, and have not sent it yet
+ * @again: voters that were asked to repeat a lost page, and have not sent that page yet
  * @retry_at: time of the next retransmission
  * @retry_ms: time between two retransmissions
  * @waits: the first PREPARE waits until this node's own promise is durable
- * @reported: highest ballot of a vote for @from in the promises
- * @reporter: voter that reported that vote, or that sent the last fetched value; this node asks it
- *	first for the next value
+ * @reported: highest ballot among the votes that the promises report for the instance @from
+ * @reporter: voter that this node asks first when it has to fetch a value; this is the voter that
+ *	reported the vote at @reported, or the member that sent the last fetched value
  * @phase: enum paxos_phase
- * @single: the PREPARE asks for @from alone
- * @granted: the kernel leads by this ballot, or did
+ * @single: the PREPARE asks for the instance @from alone, and not for all higher instances too
+ * @granted: the owner has granted the ballot to the kernel; stays set after the grant has ended
+ *
+ * A promise may report more votes than fit into one datagram. So a voter sends its promise in
+ * "pages", each of which is a PROMISE message for a range of instances. A promise is "whole" when
+ * all its pages have arrived.
  */
 struct paxos_proposal {
 	struct paxos_proposal *next;
@@ -235,14 +270,14 @@ static inline void paxos_proposal_end_phase_2(struct paxos_proposal *p)
 /**
  * struct paxos_seen - the journal of a member, as far as this node knows it
  * @incarnation: incarnation of the member
- * @batch: highest batch that the member has named, 0 = none
+ * @batch: highest batch number that the member has reported in a HELLO, 0 = none
  */
 struct paxos_seen {
 	u8 incarnation[PAXOS_ID_BYTES];
 	u64 batch;
 };
 
-/* Why a node with a journal must not vote. A higher value replaces a lower one. */
+/* Reasons why a node with a journal must not vote. If several apply, the highest one is kept. */
 enum paxos_hold {
 	PAXOS_HOLD_NONE,
 	PAXOS_HOLD_STARTING,	/* no quorum has answered since the node read its journal */
@@ -253,11 +288,12 @@ enum paxos_hold {
 
 /**
  * struct paxos_durable - the progress of a journal after a write
- * @record: it has all records up to this one
- * @prefix: it has the chosen values up to this instance
- * @batch: number of its last batch that counts, see &paxos_core.batch
+ * @record: the journal contains all records up to this number
+ * @prefix: the journal contains the chosen values up to this instance
+ * @batch: batch number that HELLOs report from now on, see &paxos_core.batch
  * @ms: time that the write took
- * @next: instance where paxos_acceptor_durable() goes on, 0 at first
+ * @next: instance at which the next call of paxos_acceptor_durable() continues, 0 before the first
+ *	call
  */
 struct paxos_durable {
 	u64 record;
@@ -272,20 +308,20 @@ struct paxos_durable {
  * @group: the group's id
  * @node: id of this node
  * @role: enum paxos_role
- * @window: instances that may be open
- * @window_bytes: most bytes that the values of all open instances may have together
+ * @window: maximum number of open instances
+ * @window_bytes: maximum total length of the values in all open instances, in bytes
  * @quorum_1: size of a phase 1 quorum, 0 = a majority
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
- * @quorum_fast: size of a fast quorum, 0 = the smallest safe one of at least 3/4 of the voters
- * @fast: leaders open fast rounds
+ * @quorum_fast: size of a fast quorum, 0 = 3/4 of the voters, or more if safety requires it
+ * @fast: leaders may use fast rounds
  * @boot: how often this incarnation started
  * @heartbeat: ms between two heartbeats of a leader
  * @timeout_min: shortest election timeout in ms
  * @timeout_max: longest election timeout in ms
- * @manual: if this node loses its state, the leader does not give it its vote back by itself
+ * @manual: if this node loses its state, the leader must not give it its vote back automatically
  * @place: address of this node
- * @incarnation: random, names this node's state
- * @key: the key for tags, all zero for "auth none"
+ * @incarnation: incarnation of this node
+ * @key: the key for authentication tags, all zero for "auth none"
  */
 struct paxos_config {
 	u32 group;
@@ -311,10 +347,12 @@ struct paxos_config {
  * struct paxos_promise - this acceptor's promise for all instances
  * @ballot: the promised ballot, 0 = none
  * @nonce: nonce of the PREPARE
- * @from: first instance that the PREPARE asked for; the promise itself holds for all
- * @record: the promise's record while the answer waits for that record, see paxos_core_record()
- * @page: first instance of the highest page that another node asked for, 0 = none
- * @page_at: time of that PREPARE
+ * @from: first instance that the PREPARE asked for; the promise itself holds for all instances
+ * @record: number of the record that must be durable before the PROMISE is sent, 0 = the PROMISE
+ *	does not wait; see paxos_core_record()
+ * @page: first instance of the highest page of this promise that another node has asked for,
+ *	0 = none
+ * @page_at: time of the PREPARE that asked for this page
  */
 struct paxos_promise {
 	u64 ballot;
@@ -326,7 +364,7 @@ struct paxos_promise {
 };
 
 /**
- * struct paxos_delayed_answer - votes whose ACCEPTED waits, so that later votes can share it
+ * struct paxos_delayed_answer - votes whose ACCEPTED is delayed, so that it can include later votes
  * @ballot: ballot of the votes, 0 = no vote waits
  * @first: first instance
  * @end: one above the last instance
@@ -339,7 +377,10 @@ struct paxos_delayed_answer {
 	u64 at;
 };
 
-/* Most LEARNs that may wait at a node. It drops further ones, and their senders repeat them. */
+/*
+ * Maximum number of LEARNs that may wait for an answer at a node. The node drops further LEARNs,
+ * and their senders repeat them.
+ */
 #define PAXOS_LEARNS_QUEUED	16
 
 /**
@@ -355,11 +396,11 @@ struct paxos_queued_learn {
 };
 
 /**
- * struct paxos_transfer - the rate limit for members that catch up
+ * struct paxos_transfer - the rate limit for answers to members that catch up
  * @voted_at: time of this node's last vote, 0 = never
- * @paid: time until which the rate limit is used up, in half milliseconds
- * @grown: the log's growth allows answers above the rate limit; the growth up to this instance is
- *	used up
+ * @paid: time from which the rate limit allows the next answer, in half milliseconds
+ * @grown: each rise of the decided prefix allows some answers in addition to the rate limit; the
+ *	rise up to this instance has already been spent on such answers
  * @head: index of the oldest LEARN in @waiting
  * @n: number of LEARNs in @waiting
  * @waiting: ring of LEARNs
@@ -375,17 +416,18 @@ struct paxos_transfer {
 
 /**
  * struct paxos_learn_request - a range of instances that this node asks a member for
- * @from: lowest instance of the range that is missing here, 0 = the request is free
+ * @from: lowest instance of the range that is missing here, 0 = this entry is unused
  * @upto: highest instance of the range
  * @asked: first instance of the last LEARN
  * @asked_at: time of the first LEARN that began with @asked
  * @last: last instance of the last LEARN
- * @sequence: number of that LEARN among all that this node sent
+ * @sequence: serial number of that LEARN, see &paxos_catchup.sequence
  * @retry_at: time of the next retransmission
  * @source: the member that was asked
  * @pending: the last datagram of the answer has not come
  * @again: the member answered, so ask for the missing instances at once
- * @named: the answer only names its values, because they are long; this node fetches their bytes
+ * @named: the values are long, so the answer contains only their ids; this node fetches their bytes
+ *	separately
  */
 struct paxos_learn_request {
 	u64 from;
@@ -403,23 +445,25 @@ struct paxos_learn_request {
 
 /**
  * struct paxos_catchup - how this node gets decided instances that it lacks
- * @target: highest instance that a member said is decided
- * @next: lowest instance that no request has covered
- * @gone: instance that the last alarm reported as trimmed at all members, 0 = none
- * @sequence: number of the last LEARN
+ * @target: highest instance that a member has reported as decided
+ * @next: lowest instance that this node has not asked for yet
+ * @gone: instance for which this node last raised the alarm that all members have trimmed it,
+ *	0 = none
+ * @sequence: serial number of the last LEARN that this node sent
  * @recover: LEARNs numbered below this were sent before @cwnd last shrank, so losing them does not
  *	shrink it again
  * @retry_ms: time until an answer counts as lost
  * @source: the member that is asked
- * @silent: members that answered no LEARN since the last answer, bit node - 1 for each
- * @cwnd: congestion window: how many requests may be in flight; it grows by one with each
- *	complete answer, and is halved by a loss
- * @class: chunk class of the last values, enum paxos_chunk_class
- * @source_chosen: this node has looked for a source other than the leader
- * @answered: the source has answered since it was chosen
+ * @silent: members that have left a LEARN unanswered, bit node - 1 for each; cleared when any
+ *	answer brings progress
+ * @cwnd: congestion window: how many requests may be in flight; it grows by one with each complete
+ *	answer, is halved by a loss, and falls to 1 after a timeout
+ * @class: size class of the pool chunks that the latest values needed, enum paxos_chunk_class
+ * @source_chosen: in this catch-up, this node has already looked for a source other than the leader
+ * @answered: the source has answered since it was chosen, and since the last timeout
  * @no_memory: the pool had no memory for a value, or for a further request
  * @no_memory_at: time when a request first had to wait for memory
- * @free_chunks: lowest number of free chunks in the pool since @no_memory is set
+ * @free_chunks: lowest number of free chunks in the pool since @no_memory was set
  * @request: requests in flight
  */
 struct paxos_catchup {
@@ -442,10 +486,11 @@ struct paxos_catchup {
 };
 
 /**
- * struct paxos_read - a member's BARRIER question to this leader
- * @number: the member's number of the question
- * @point: highest instance that ACCEPT was sent for when the question came
- * @beat: number of the first heartbeat after the question
+ * struct paxos_read - a member's BARRIER message, which asks this leader for a barrier
+ * @number: number that the member gave this question
+ * @point: the answer: highest instance that this leader had used when the question arrived
+ * @beat: number of the first heartbeat after the question arrived; the leader answers when a quorum
+ *	has answered this heartbeat or a later one
  */
 struct paxos_read {
 	u64 number;
@@ -455,10 +500,11 @@ struct paxos_read {
 
 /**
  * struct paxos_announcements - which decided instances the leader has announced
- * @upto: all instances up to here are announced, if this leader counted their votes
- * @due_at: time to send DECIDED for instances that no ACCEPT has announced, 0 = none
+ * @upto: nothing is left to announce up to this instance; the leader skips instances for which it
+ *	has not counted a quorum of votes itself
+ * @due_at: time to send a DECIDED for decisions that no ACCEPT has announced, 0 = none is due
  * @learners_at: time of the last DECIDED to learners, which get no ACCEPT
- * @pending: instances for the next DECIDED to learners
+ * @pending: instances that are announced to the voters, but not yet to the learners
  */
 struct paxos_announcements {
 	u64 upto;
@@ -474,8 +520,8 @@ struct paxos_announcements {
  * @answered: number of the last heartbeat that each voter answered, by index of the voter
  * @answered_at: time of each voter's last answer, 0 = never
  * @quorum_at: time when a quorum last showed that it follows this leader
- * @first_answer_ms: extra time, added to the timeout, for the first quorum to answer; 0 once a
- *	quorum has answered
+ * @first_answer_ms: a new leader waits this much longer than the election timeout for the first
+ *	answers of a quorum; 0 once a quorum has answered
  */
 struct paxos_heartbeats {
 	u64 number;
@@ -488,13 +534,15 @@ struct paxos_heartbeats {
 
 /**
  * struct paxos_quiescence - whether LIVENESS messages replace heartbeats of this leader
- * @epochs: epoch id of each voter when it answered last, by index of the voter, 0 = none
+ * @epochs: epoch id in each voter's last answer to a heartbeat, by index of the voter, 0 = none
  * @epoch_id: epoch id of this node in all heartbeats from @since on
  * @since: number of the first heartbeat with the present epoch id and decided prefix
  * @beats: number of heartbeats from @since on
  * @prefix: the decided prefix in these heartbeats
  * @wanted: LIVENESS messages are to be sent to all members
- * @active: LIVENESS messages replace heartbeats, and the next heartbeat is far away
+ * @active: the leader is quiesced: LIVENESS messages replace nearly all heartbeats
+ *
+ * An "epoch id" is the number that identifies a liveness epoch, see paxos_epoch_id().
  */
 struct paxos_quiescence {
 	u64 epochs[PAXOS_VOTERS_MAX];
@@ -509,9 +557,9 @@ struct paxos_quiescence {
 /**
  * struct paxos_retransmission - when ACCEPTs without a quorum of votes are sent again
  * @at: time of the next retransmission
- * @ms: time until the one after that
- * @from: instance where the next step continues, because one step sends only a few ACCEPTs; 0 =
- *	begin with the lowest
+ * @ms: interval between retransmissions
+ * @from: one step retransmits only a few ACCEPTs, and the next step continues at this instance;
+ *	0 = begin at the lowest undecided instance
  */
 struct paxos_retransmission {
 	u64 at;
@@ -522,7 +570,7 @@ struct paxos_retransmission {
 /**
  * struct paxos_reads - BARRIER questions that this leader has to answer
  * @members: members that wait for an answer, bit node - 1 for each; see &paxos_core.read
- * @exchange: number of the last heartbeat that was sent to answer such questions
+ * @exchange: number of the last heartbeat that the leader sent because of such questions
  */
 struct paxos_reads {
 	u64 members;
@@ -534,8 +582,8 @@ struct paxos_reads {
  * @full: voters whose logs are nearly full, bit node - 1 for each
  * @refused_at: time when this node last had no room for a value, 0 = never
  * @prefix: the decided prefix at @since
- * @since: time when the decided prefix last rose, or when there was last nothing to decide
- * @alarmed: the alarm for this stall was given
+ * @since: last time when the decided prefix rose or the leader had nothing to decide
+ * @alarmed: the alarm for this stall was raised
  */
 struct paxos_stall {
 	u64 full;
@@ -546,12 +594,16 @@ struct paxos_stall {
 };
 
 /**
- * struct paxos_pace - whether this leader takes fewer values, so that a voter can come back
+ * struct paxos_pace - how this leader slows the group down, so that a voter can catch up
  * @at: time when @limit was last reconsidered
- * @lag: lowest number of instances that a returning voter has lacked, 0 = none is late
+ * @lag: lag in instances of the late voter that is furthest behind, as the lowest value measured so
+ *	far; 0 = no voter is late
  * @open: highest number of undecided instances since @at
- * @limit: number of instances that may be undecided, 0 = the window
- * @failed: how often such a voter came no closer at the lowest limit
+ * @limit: number of instances that may be undecided, 0 = only the window limits them
+ * @failed: number of periods in which the lag did not shrink although @limit was at its minimum
+ *
+ * A voter that has lost its state must learn the log again before it gets its vote back. Such a
+ * voter is "late" while it is more than a window behind. See voters.c.
  */
 struct paxos_pace {
 	u64 at;
@@ -564,20 +616,23 @@ struct paxos_pace {
 /**
  * struct paxos_coordination - how this leader runs fast rounds
  * @wake_at: time of the next paxos_coordinator_step(), 0 = the next heartbeat is early enough
- * @announced: the members got the values of the span up to this instance
- * @any_at: time of the last ANY, 0 = one is due
+ * @announced: the leader has sent the members the decided values of the span up to this instance
+ * @any_at: time of the last ANY, the message that announces the span; 0 = an ANY is due now
  * @any_beat: number of the last heartbeat before that ANY
- * @wait_ms: time that the voters have for their votes
- * @due_at: time when the instances below @marked become overdue, 0 = none waits
+ * @wait_ms: how long the leader waits for the votes of a fast quorum
+ * @due_at: time when the instances below @marked become overdue, 0 = the timer is not running
  * @marked: one above the highest instance that was in use when @due_at was set
- * @overdue: in instances below this one, the leader does not wait for a fast quorum
- * @remind: next overdue instance in which the voters have to be asked for their votes
- * @timeouts: how often @due_at passed in a row
- * @penalty: rises with collisions and timeouts, and falls with fast decisions
+ * @overdue: the leader no longer waits for a fast quorum in the instances below this one
+ * @remind: next overdue instance for which the leader has to ask the voters for their votes
+ * @timeouts: how many times in a row the timer @due_at has expired
+ * @penalty: rises with timeouts and with collisions (values that compete for one instance), and
+ *	falls with fast decisions; the leader closes the span if the penalty gets too high
  * @gains: number of values that a fast quorum has decided in the span
- * @changed_at: time when the span was opened, or when it was filled after it was closed
+ * @changed_at: while a span is open, time when it was opened; for a closed span, time when the last
+ *	of its instances was decided
  * @pause_ms: time from @changed_at until the next span may be opened
- * @drain_at: time when the leader asks the members to let their values drain, 0 = not set
+ * @drain_at: time when the leader asks the members to hold back new values until those in flight
+ *	are decided, so that a span can open; 0 = not set
  */
 struct paxos_coordination {
 	u64 wake_at;
@@ -598,24 +653,25 @@ struct paxos_coordination {
 };
 
 /**
- * struct paxos_grant - the ballot that this node leads by
- * @ballot: the ballot, 0 = this node does not lead
- * @owner: program that granted the ballot and renews the grant, 0 = it has ended
- * @first: first instance of the grant; the owner proposes below it
+ * struct paxos_grant - the state of this node as the leader
+ * @ballot: the granted ballot, 0 = this node does not lead
+ * @owner: program that granted the ballot and renews the grant, 0 = the program is gone
+ * @first: first instance that the kernel assigns; the owner proposes the values for lower instances
  * @next: instance of the next value
- * @finishing: highest instance below @first that the owner proposed at
- * @finished: the owner was told that all instances below @first up to here are decided
+ * @finishing: highest instance below @first for which the owner has proposed a value
+ * @finished: the owner was told that all instances up to this one are decided; it is not told about
+ *	instances from @first on
  * @renewed_at: time of the last renewal
- * @proved: a value proposed by this ballot is decided, so reads may be answered. P26
- * @change: last instance where this leader gave a voter its vote back, 0 = none
+ * @proved: a value has been decided at this ballot, so reads may be answered. P26
+ * @change: instance of this leader's last change that gives a voter its vote back, 0 = none
  * @backpressure_at: time when a member last had to wait for room, 0 = never
  * @announce: announcements of decided instances
  * @heartbeat: heartbeats and their answers
  * @quiesce: whether heartbeats may pause
  * @retry: retransmission of ACCEPTs
  * @reads: BARRIER questions
- * @stall: progress
- * @pace: whether this leader takes fewer values
+ * @stall: whether this leader decides anything
+ * @pace: limit on undecided instances while a voter catches up
  * @fast: fast rounds
  */
 struct paxos_grant {
@@ -644,7 +700,7 @@ struct paxos_grant {
  * @ballot: the leader's ballot, 0 = none
  * @last_ballot: ballot of the last leader; it never falls, because a quorum has promised it
  * @number: number of the last heartbeat by @last_ballot
- * @epoch_id: epoch id of the leader's node in that heartbeat, 0 = none
+ * @epoch_id: epoch id in that heartbeat, 0 = none
  * @heard_at: time of that heartbeat, or of a LIVENESS message that confirms it
  * @deadline: time when this node stops following the leader
  * @timeout: this node's election timeout for this leader in ms
@@ -666,18 +722,19 @@ struct paxos_leader {
 
 /**
  * struct paxos_submission - a value that waits to be decided
- * @next: next in its hash bucket; once the value is decided, next in the outbox
+ * @next: next submission in the hash bucket; once the value is decided, next in &paxos_outbox.done
  * @older: the submission before it
  * @younger: the submission after it
- * @owner: program that is told the result, 0 = it has ended; or PAXOS_OWNER_RELAYED
- * @value: the value; its reference belongs to the submission
- * @ballot: ballot of the leader that @number is valid for; the fast one if the voters got the value
- * @number: place of the value among those sent to that leader; with a fast ballot, the instance
- *	that the voters got it for
+ * @owner: program that is told the result, 0 = the program is gone; or PAXOS_OWNER_RELAYED
+ * @value: the value; the submission holds a reference to it
+ * @ballot: ballot of the leader that the value was sent to; if the value was sent straight to the
+ *	voters in a fast round, that leader's fast ballot
+ * @number: position of the value among the values sent to that leader; in a fast round, the
+ *	instance for which the value was sent
  * @instance: instance where the value was decided, 0 = unknown
  *
- * The caller of paxos_step() allocates a submission. A relayed one is in a chunk of
- * the pool.
+ * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
+ * that this node relays, the core takes the memory from the pool.
  */
 struct paxos_submission {
 	struct paxos_submission *next;
@@ -691,29 +748,30 @@ struct paxos_submission {
 };
 
 /**
- * struct paxos_submissions - the queue of submissions, and its way to the leader
+ * struct paxos_submissions - the queue of submissions, and how they are sent to the leader
  * @bucket: hash table by client and sequence
  * @oldest: first of the queue
  * @youngest: last of the queue
  * @next_to_send: first submission that was not sent, NULL = all were
  * @first_unacked: first submission that the leader has not acknowledged
  * @fresh: first submission that came in this step, NULL = none
- * @count: submissions of this node's programs
- * @relayed: submissions of other members
+ * @count: number of submissions from this node's programs
+ * @relayed: number of submissions that this node relays for other members
  * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
  * @avoid: relays through which no value was decided in time, bit node - 1 for each; other relays
  *	are tried first
- * @unreached: ballot of a leader that this node follows and that acknowledged nothing in time,
- *	0 = none
+ * @unreached: this node follows the leader with this ballot, but that leader has acknowledged no
+ *	value in time, so this node looks for a relay; 0 = none
  * @ballot: ballot of the leader that the values are sent to
  * @number: number of the next value that is sent to that leader for the first time
- * @acked: the leader's last acknowledgement: the number that it expects
- * @rewound_to: @acked at the time when @next_to_send was last set back, 0 = never
+ * @acked: the number that the leader expects next, according to its last acknowledgment
+ * @rewound_to: number from which this node last began to send values again because of an
+ *	acknowledgment; repeats of that acknowledgment are ignored; 0 = none
  * @after: send nothing before the decided prefix reaches this instance
  * @full: the leader has no room now
- * @held: @next_to_send waits until other values are decided, because of fast rounds
- * @retry_at: time when the values without acknowledgement are sent again
- * @retry_ms: time until the retransmission after that
+ * @held: because of fast rounds, @next_to_send must not be sent until earlier values are decided
+ * @retry_at: time when the unacknowledged values are sent again
+ * @retry_ms: interval between retransmissions
  */
 struct paxos_submissions {
 	struct paxos_submission *bucket[PAXOS_SUBMISSION_BUCKETS];
@@ -740,7 +798,7 @@ struct paxos_submissions {
 
 /**
  * struct paxos_intake - values that a member submits to this leader or relay
- * @expected: number of the next value, 0 = none came yet
+ * @expected: number that the member's next value must have, 0 = no value has arrived yet
  * @value: the long value with that number, whose fragments arrive one at a time; NULL = none
  * @missing: its missing fragments, bit n for fragment n
  */
@@ -758,18 +816,18 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
 }
 
 /**
- * struct paxos_barriers - barriers that wait at this node, and the question in flight
+ * struct paxos_barriers - barriers that wait at this node, and its BARRIER question to the leader
  * @first: the oldest barrier
  * @last: the newest barrier
  * @count: number of barriers
- * @asked: number of questions so far
+ * @asked: how many questions this node has asked so far
  * @ballot: ballot of the leader that is asked
  * @relay: member that forwards the question to the leader, 0 = none
- * @waiting: members whose questions this node forwards with its next one, bit node - 1 each
- * @relayed: members whose questions went with the question in flight
+ * @waiting: members that wait for this node to relay their question, bit node - 1 for each
+ * @relayed: members to which this node passes on the answer to the question in flight
  * @number: number of the question in flight, 0 = none
  * @retry_at: time of its next retransmission
- * @retry_ms: time until the one after that
+ * @retry_ms: interval between retransmissions
  */
 struct paxos_barriers {
 	struct paxos_barrier *first;
@@ -806,14 +864,16 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
 }
 
 /*
- * A span reaches at most this many instances above the decided prefix. The leader fills them with
- * no-ops when it closes the span, so the limit is low. More values at once go in classic rounds.
+ * A span reaches at most this many instances above the decided prefix. The limit is low, because
+ * the leader has to fill all unused instances with no-ops when it closes the span. If more values
+ * than this are in flight at once, the group uses classic rounds.
  */
 #define PAXOS_SPAN_MAX		64U
 
 /*
- * Most values whose votes are counted in one fast instance. Any further value has at least this
- * many votes against it, so it lacks a majority. Every fast quorum is a majority. P14
+ * In one instance of a fast round, votes are counted for at most this many different values. No
+ * further value can be chosen: the counted values already have the votes of more than half of the
+ * voters, and every fast quorum is a majority. P14
  */
 #define PAXOS_FAST_VALUES	((PAXOS_VOTERS_MAX + 1) / 2)
 
@@ -822,8 +882,9 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @instance: the instance
  * @ballot: the ballot
  * @id: ids of the values
- * @voters: voters of each value, a bit for each index in the membership; 0 = there is no value
- * @voted: voters of any value
+ * @voters: for each entry of @id, the voters that voted for this value, one bit for each index in
+ *	the membership; 0 = the entry is unused
+ * @voted: voters that have voted for any value
  * @fetching: the leader has asked for the bytes of the value that it must propose
  */
 struct paxos_fast_tally {
@@ -851,15 +912,15 @@ enum paxos_fast_counter {
 };
 
 /**
- * struct paxos_fast - fast rounds at a member; all of it is lost in a restart. P3
+ * struct paxos_fast - a node's state for fast rounds; the journal does not store it. P3
  * @span: the latest span that this node knows of
- * @next: lowest instance of @span above all that this node has seen in use
- * @retried: instance in which this node retried its oldest value after the value had lost an
- *	instance, 0 = none
+ * @next: instance after the highest one of @span that this node has seen in use
+ * @retried: if another value wins the instance that this node picked for its oldest value, this
+ *	node tries a second instance, which is stored here; 0 = none
  * @drains: submit no further value until those in flight are decided, so that a span can open
  * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
- * @submitter: member other than the leader that gets this node's vote, by instance modulo
- *	PAXOS_SPAN_MAX; 0 = none
+ * @submitter: member that asked for this node's vote, and gets the answer in addition to the
+ *	leader; by instance modulo PAXOS_SPAN_MAX, 0 = none
  * @counter: by enum paxos_fast_counter
  */
 struct paxos_fast {
@@ -877,55 +938,61 @@ struct paxos_fast {
 /**
  * struct paxos_core - the state of a group at this node
  * @config: the operator's settings
- * @keys: keys for tags
+ * @keys: keys for authentication tags
  * @state: enum paxos_state
- * @identity: names the group since its last init, 0 = before init
- * @descent: which groups it was recovered from
- * @successor: member that recovered another group from this one, 0 = none
- * @successor_next: highest number that such a group began with
- * @recovers_at: time when paxos_recover() asked the members, 0 = its next call asks them
- * @highest_named: highest instance in which a member ever said that it has a value
+ * @identity: the group's identity, 0 = the group is not initialized on this node yet
+ * @descent: the group's history of recoveries
+ * @successor: member that has made a new group out of this group by a recovery, 0 = none
+ * @successor_next: instance number at which such a new group began; the highest one if there were
+ *	several
+ * @recovers_at: time when paxos_recover() sent HELLOs to find out which members are up, 0 = its
+ *	next call sends them
+ * @highest_named: highest instance for which a member has ever reported having a value
  * @first: the first membership, which gave the group its identity
  * @membership: the voters in force for all instances above the decided prefix; valid once there is
  *	an identity
- * @next: voters that are decided and not in force yet; its version is 0 if there are none
- * @leaving: voters that are no members once @next is in force, bit node - 1 for each
- * @kept: the changes that matter at the trim point, see PAXOS_BASE_CHANGES. P23a
- * @repair_at: earliest time to ask for the bytes of a damaged change again
+ * @next: membership that is decided but not yet in force; its version is 0 if there is none
+ * @leaving: voters that leave the group when @next takes effect, bit node - 1 for each
+ * @kept: the change that is in force at the trim point, and the change that is pending there; they
+ *	are kept although their instances are trimmed. P23a
+ * @repair_at: if a change was damaged in memory, earliest time of the next request for its bytes
  * @changes: number of changes of the membership that this node has made
  * @removed: a change has removed this voter from the group
  * @next_place: address that this node moves to; valid if @moves_at is not 0
- * @moves_at: instance of the change that tells the members this node's new address; the node uses
- *	the old address until they know the new one; 0 = it does not move, PAXOS_MOVES = the change
- *	is not decided yet
+ * @moves_at: instance of the change that announces @next_place; this node keeps its old address
+ *	until the members know the new one. 0 = this node is not moving, PAXOS_MOVES = the change is
+ *	not decided yet.
  * @peer: the members by node id - 1
  * @members: configured members except this node, bit node - 1 for each
  * @peers_changed: a change of the membership has added, moved or removed members, or this node has
  *	another address
  * @seen: the journals of the members by node id - 1. P33b
- * @sightings: number of changes of @seen
+ * @sightings: how often @seen was updated; the journal uses this count to notice updates
  * @log: the instances
  * @promise: this acceptor's promise for all instances
- * @delayed_answer: votes whose ACCEPTED waits
+ * @delayed_answer: votes whose ACCEPTED is delayed
  * @highest_seen: highest ballot that was seen or handed out
- * @risen: limits how fast members can raise the counter of @highest_seen; see claim.c
+ * @risen: state of the token bucket that limits how fast members can raise @highest_seen; see
+ *	claim.c
  * @highest_promised: highest ballot that this acceptor promised or voted at, in any instance
  * @record: number of the last record
- * @awaited: number of the last record that an answer waits for, 0 = none ever did
+ * @awaited: number of the last record for which an answer has had to wait, 0 = none so far
  * @durable: number of the last durable record
- * @saved: the journal has the chosen values up to this instance; unused without a journal
- * @batch: last batch with records in the journal, which HELLOs name; 0 = none. P33b
+ * @saved: the journal contains the chosen values up to this instance; unused without a journal
+ * @batch: number of the journal's last batch with records, 0 = none; this node reports it in its
+ *	HELLOs. P33b
  * @write_ms: time that the last write to the journal took
  * @hold: enum paxos_hold
- * @waits_at: time since which answers have waited and no write has ended, 0 = none wait
- * @restored: @batch when this node started
+ * @waits_at: time since which answers have been waiting for the journal without any write
+ *	completing, 0 = no answer waits
+ * @restored: value of @batch when this node started
  * @answered: members that have answered a HELLO since this node started, bit node - 1 for each
- * @hold_until: after a start, time until which this node waits for the remaining voters to answer;
- *	0 = no quorum has answered yet
+ * @hold_until: after a start, this node stays on hold until a quorum has answered, and then waits
+ *	until this time for the remaining voters; 0 = no quorum has answered yet
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up
- * @grant: the ballot that this node leads by
+ * @grant: the state of this node as the leader
  * @read: BARRIER questions of members by node id - 1; see &paxos_reads.members
  * @leader: the leader that this node follows
  * @barriers: barriers of programs at this node
@@ -933,18 +1000,20 @@ struct paxos_fast {
  * @intake: values of the members by node id - 1
  * @fast: fast rounds
  * @now: time of the step
- * @epoch_id: names the epoch of this node's LIVENESS messages, 0 = it sends none
- * @epoch_ballot: lowest ballot whose heartbeat this acceptor answered in the epoch, 0 = none;
- *	a promise above it ends the epoch
- * @epoch_over: a heartbeat or an answer of the epoch is no longer true
+ * @epoch_id: epoch id in this node's LIVENESS messages, 0 = it sends none
+ * @epoch_ballot: lowest ballot among the heartbeats that this node has answered in the present
+ *	epoch, 0 = none; the epoch ends if this node promises a higher ballot
+ * @epoch_over: the epoch must end, because a heartbeat or an answer that this node sent in it is no
+ *	longer true
  * @nonce: nonce of the last HELLO that asked a question
  * @hello_at: time of the next HELLO
  * @asked_at: time when a program last asked which leader the members follow, 0 = never
  * @init_at: time of the next INIT while a voter has not adopted the identity
- * @volatile_store: records are durable as soon as they are made
- * @warned_full: the alarm for a filling log was given
- * @warned_dead: the alarm was given that too many voters lost their state
- * @warned_rival: the alarm was given that the group was recovered twice
+ * @volatile_store: there is no journal, so a record counts as durable as soon as it is made
+ * @warned_full: this node has raised the alarm that its log is filling up
+ * @warned_dead: this node has raised the alarm that too many voters have lost their state
+ * @warned_rival: this node has raised the alarm that two separate recoveries were made from the
+ *	same group
  */
 struct paxos_core {
 	struct paxos_config config;
@@ -1013,8 +1082,9 @@ struct paxos_core {
 };
 
 /*
- * Number the record of a change that must survive a crash. Returns the record that must be durable
- * before an answer relies on the change, 0 = there is no journal. P7
+ * Allocate the next record number, for an update of the state that must survive a crash. An answer
+ * that relies on the update must wait until this record is durable. Returns the number, or 0 if
+ * there is no journal. P7
  */
 static inline u64 paxos_core_record(struct paxos_core *core)
 {
@@ -1025,7 +1095,7 @@ static inline u64 paxos_core_record(struct paxos_core *core)
 	return 0;
 }
 
-/* Like paxos_core_record(), but an answer waits, so the record must be written at once. */
+/* Like paxos_core_record(), but the journal must write at once, because an answer is waiting. */
 static inline u64 paxos_core_await(struct paxos_core *core)
 {
 	core->awaited = paxos_core_record(core);
@@ -1033,8 +1103,8 @@ static inline u64 paxos_core_await(struct paxos_core *core)
 }
 
 /*
- * Get the time until the first retransmission in ms. It is not longer than the election timeout,
- * because a short timeout shows that the network is fast.
+ * Get the time until the first retransmission in ms. An operator sets a short election timeout only
+ * on a fast network, so this time is never longer than the shortest election timeout.
  */
 static inline u32 paxos_core_retry_ms(const struct paxos_core *core)
 {
@@ -1051,7 +1121,7 @@ static inline bool paxos_core_has_identity(const struct paxos_core *core)
 	return core->state != PAXOS_STATE_CONFIGURED;
 }
 
-/* Get the state of this node if the membership names its incarnation. */
+/* Get the state that this node has as a voter: it votes unless it is on hold. */
 static inline u8 paxos_core_voter_state(const struct paxos_core *core)
 {
 	return core->hold ? PAXOS_STATE_NON_VOTING : PAXOS_STATE_VOTING;
@@ -1110,7 +1180,7 @@ static inline u64 paxos_core_members(const struct paxos_core *core)
 }
 
 /**
- * paxos_core_leads - does this node lead by this ballot?
+ * paxos_core_leads - does this node lead with this ballot?
  * @core: the group
  * @ballot: the ballot
  *
@@ -1121,7 +1191,7 @@ static inline bool paxos_core_leads(const struct paxos_core *core, u64 ballot)
 	return ballot && core->grant.ballot == ballot;
 }
 
-/* Has the leader with this classic ballot opened a span? It may have closed it since. */
+/* Has the leader with this classic ballot opened a span? Also true if the span is closed now. */
 static inline bool paxos_core_has_span(const struct paxos_core *core, u64 ballot)
 {
 	return core->fast.span.ballot + 1 == ballot;
@@ -1148,7 +1218,7 @@ static inline u64 paxos_core_lowest_open(const struct paxos_core *core)
  * paxos_core_is_proposing - has this leader sent ACCEPTs whose instances are not decided?
  * @core: the group
  *
- * This includes instances below the grant that the owner asked it to finish.
+ * This includes ACCEPTs that the owner requested for instances below &paxos_grant.first.
  *
  * Return: true if it has.
  */

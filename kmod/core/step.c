@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxos_step(), through which all events enter the core. It checks the sender of a message, calls
- * the file that handles the event, and then does the work that this made possible.
+ * paxos_step(), through which all events enter the core. The step passes each event to the handler
+ * for its type. If the event is a message, the step checks the sender first. After the handler, the
+ * step does the work that the event has made possible, such as advancing the decided prefix.
  */
 
 #include "acceptor.h"
@@ -31,7 +32,7 @@
 #include "transfer.h"
 #include "voters.h"
 
-/* Pages of trimmed slots that one step frees at most. */
+/* One step frees at most this many pages of trimmed slots. */
 #define REAP_PAGES	4
 
 #define WHY_FIXED	"the log of a running group names its voters: use the request member-role"
@@ -66,8 +67,8 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 }
 
 /*
- * P8, P24: accept messages of phases 1 and 2 only from a voter that has the same membership as
- * this node.
+ * P8, P24: some messages, such as those of phases 1 and 2 of Paxos, are valid only between voters.
+ * Check that the sender is a voter, and that it uses the same membership as this node.
  */
 static enum paxos_reason check_voter(struct paxos_core *core, const struct paxos_header *h,
 				     const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -98,7 +99,13 @@ static bool is_present(const struct paxos_peer *peer, const struct paxos_header 
 	return peer->heard && !memcmp(peer->incarnation, h->incarnation, PAXOS_ID_BYTES);
 }
 
-/* P3: the leader's FAST_ACCEPT needs no ANY, so its sender is checked like that of an ACCEPT. */
+/*
+ * Must the sender of this message be a voter?
+ *
+ * P3: a voter normally votes on a FAST_ACCEPT only after the leader has allowed that with an ANY
+ * message. A FAST_ACCEPT from the leader itself needs no such permission. So its sender must pass
+ * the same check as the sender of an ACCEPT.
+ */
 static bool needs_voter(const struct paxos_header *h, const struct paxos_msg *msg)
 {
 	return paxos_wire_is_versioned(msg->type) ||
@@ -125,8 +132,8 @@ static enum paxos_reason check_sender(struct paxos_core *core, const struct paxo
 	if (needs_voter(h, msg))
 		return check_voter(core, h, msg, ob);
 	/*
-	 * Drop a SUBMIT sent before the peer restarted, because its numbers are only valid within
-	 * one boot.
+	 * Drop a SUBMIT that the peer sent before it restarted. A peer numbers the values that it
+	 * submits, and these numbers are only valid within one boot.
 	 */
 	if (msg->type == PAXOS_WIRE_SUBMIT && !msg->submit.answer)
 		return is_present(peer, h) && peer->boot == h->boot ?
@@ -150,9 +157,10 @@ static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_h
 	struct paxos_peer *peer = paxos_core_peer(core, h->sender);
 
 	/*
-	 * HELLO and INIT may arrive before the sender has proved that its boot is the latest, so
-	 * their handlers check the boot. An INIT of the latest boot may be replayed. That is
-	 * harmless, because a node adopts an identity only once.
+	 * A HELLO or INIT may arrive before this node has proof of the sender's current boot, so
+	 * the handlers of these two types check the boot themselves. They do not detect a replayed
+	 * INIT from the current boot. Such a replay is harmless, because a node adopts an identity
+	 * only once.
 	 */
 	if (!h->key || msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
 		return PAXOS_REASON_OK;
@@ -162,8 +170,8 @@ static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_h
 }
 
 /*
- * Tell programs that the decided prefix rose by this number of instances. A step has at most one
- * note about that.
+ * Tell programs that the decided prefix rose by @n instances. If the prefix rises several times in
+ * one step, a single note reports the whole rise.
  */
 static void prefix_rose(struct paxos_core *core, u64 n, struct paxos_outbox *ob)
 {
@@ -186,8 +194,8 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 	const bool plausible = paxos_claim_ballot(core, from, msg->accept.ballot, ob);
 
 	/*
-	 * Check who owns the ballot first: the piggybacked DECIDED must not be applied either
-	 * if the sender may not send the ACCEPT.
+	 * An ACCEPT may also announce decisions. First check that the sender owns the ballot. If it
+	 * does not, this node must ignore both the ACCEPT and the announcement.
 	 */
 	if (paxos_ballot_node(msg->accept.ballot) != from)
 		return PAXOS_REASON_NOT_OWNER;
@@ -195,10 +203,17 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_FAST;
 	if (msg->accept.decided.ballot)
 		paxos_learner_decided(core, from, &msg->accept.decided, ob);
-	/* A vote raises the promise too, so it needs a plausible ballot. */
+	/*
+	 * A vote at a ballot is also a promise for that ballot, so the ballot must have passed the
+	 * plausibility check.
+	 */
 	if (!plausible)
 		return PAXOS_REASON_LEAP;
-	/* This message's decisions free room in the window, which the leader may have used. */
+	/*
+	 * The decisions in this message have moved the leader's window forward, so the entries may
+	 * lie beyond this node's window. If so, advance the decided prefix now, which moves this
+	 * node's window, too.
+	 */
 	if (msg->entry[msg->n_entries - 1].instance > paxos_log_window_end(&core->log))
 		prefix_rose(core, paxos_log_advance(&core->log, core->descent.origin, 0), ob);
 	return paxos_acceptor_accept(core, from, msg, ob);
@@ -275,8 +290,9 @@ static void receive_message(struct paxos_core *core, struct paxos_event *ev,
 }
 
 /*
- * The members agreed to the old options. Their next HELLO shows whether they agree to the new
- * ones.
+ * Adding or removing a member may change the options, which include the list of voters. In that
+ * case this node no longer knows whether the members have the same options as it has. So treat
+ * their options as different until their next HELLO arrives.
  */
 static void members_changed(struct paxos_core *core, const struct paxos_options *before)
 {
@@ -303,8 +319,10 @@ static void add_member(struct paxos_core *core, struct paxos_event *ev)
 	paxos_core_options(core, &options);
 	if (paxos_core_has_identity(core)) {
 		/*
-		 * After init, only the log changes the voters. But a node that lost its state has
-		 * to add them again.
+		 * After "group init", only an entry of the log can change the voters, so the
+		 * requested role must match the membership. A request to add an existing voter is
+		 * allowed, because a node that lost its state needs its members to be configured
+		 * again.
 		 */
 		if (votes && !(options.voters & bit))
 			return paxos_refuse(ev, -EBUSY, WHY_FIXED);
@@ -326,10 +344,10 @@ static void add_member(struct paxos_core *core, struct paxos_event *ev)
 }
 
 /*
- * This node gets another address. The node uses the old address until the members have learned the
- * new one from the log. With "force", the node uses the new address at once, because the old one
- * may be gone. The log still has to name the new address, because nodes that join later learn it
- * from the log.
+ * Give this node a new address. Normally the node keeps using the old address until the members
+ * have learned the new one from the log. With "force", the node uses the new address at once,
+ * because the old one may be gone. Even with "force", the new address must be written to the log,
+ * because nodes that join later learn it from there.
  */
 static void move_self(struct paxos_core *core, struct paxos_event *ev)
 {
@@ -354,20 +372,26 @@ static void move_self(struct paxos_core *core, struct paxos_event *ev)
 	core->peers_changed = true;
 }
 
-/* The link to a member has changed, and maybe its address. Greet it there. */
+/*
+ * The link to a member has changed, and the member may have a new address. Send a HELLO over the
+ * new link at once.
+ */
 static void move_member(struct paxos_core *core, struct paxos_event *ev)
 {
 	struct paxos_peer *peer = paxos_core_peer(core, ev->member.node);
 
 	if (ev->member.node == core->config.node)
 		return move_self(core, ev);
-	/* The log may have removed it meanwhile. */
+	/* A change of the membership may have removed the member meanwhile. */
 	if (!peer->present)
 		return paxos_refuse(ev, -ENOENT, "no such member");
 	if (ev->member.place.family) {
 		peer->place = ev->member.place;
 		peer->logged = false;
-		/* The operator wants to keep a member that is about to leave. */
+		/*
+		 * If the member was about to be forgotten, keep it, because the operator has just
+		 * set its address.
+		 */
 		peer->leaves = 0;
 	}
 	core->hello_at = core->now;
@@ -390,8 +414,8 @@ static void remove_member(struct paxos_core *core, struct paxos_event *ev)
 }
 
 /*
- * Is this voter known to have all instances up to @to? A voter that lost its state does not count
- * even if it learned them again, because it no longer votes.
+ * Is this voter known to have all instances up to @to? The answer is no for a voter that lost its
+ * state. It may have learned the instances again, but it no longer votes.
  */
 static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u64 to)
 {
@@ -404,7 +428,7 @@ static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u
 	       !memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES);
 }
 
-/* P22: trim only instances that a quorum is known to have, unless the operator forces the trim. */
+/* P22: trim instances only if a quorum is known to have them, or if the operator forces it. */
 static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	u64 to = ev->trim.to, have = 0;
@@ -426,12 +450,15 @@ static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct pax
 				    "a quorum must have these instances first: wait, or use force");
 	if (!paxos_change_trim(core, to, ob))
 		return paxos_refuse(ev, -EAGAIN, "a membership is damaged in memory: try again");
-	/* There is room again, so try the values that found none. */
+	/* The trim has made room, so retry the submissions that were waiting for room. */
 	core->submissions.full = false;
 	core->hello_at = core->now;
 }
 
-/* Without a leader, values wait for one. So refuse them if there will never be one. */
+/*
+ * While there is no leader, submitted values wait until a leader is elected. If no value of this
+ * node can ever be decided again, they would wait for ever, so refuse them.
+ */
 static void submit_values(struct paxos_core *core, struct paxos_event *ev)
 {
 	const char *why = core->leader.ballot ? NULL : paxos_bootstrap_why_never(core);
@@ -441,7 +468,7 @@ static void submit_values(struct paxos_core *core, struct paxos_event *ev)
 	paxos_submission_take(core, ev);
 }
 
-/* Records have become durable, so send what waited for them. P7 */
+/* Records have become durable, so send the answers that waited for them. P7 */
 static void records_durable(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob)
 {
@@ -456,7 +483,10 @@ static void records_durable(struct paxos_core *core, struct paxos_event *ev,
 	ev->more = !paxos_acceptor_durable(core, &ev->durable, ob);
 	if (!news)
 		return;
-	/* P33b: members that get an answer learn of the batch at once, the others soon. */
+	/*
+	 * P33b: the members must learn the new batch number, which HELLOs carry. Send a HELLO now
+	 * to each member that gets an answer in this step. The other members get a HELLO soon.
+	 */
 	for (i = 0; i < ob->n_out; i++)
 		to |= ob->out[i].to;
 	paxos_core_send_hello(core, to & core->members, false, ob);
@@ -535,8 +565,8 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 
 /*
  * Deliver this node's messages to itself, in the same way as those of other nodes. Answers are
- * appended to the outbox, and this loop delivers them too. The loop ends, because each answer
- * belongs to a later phase of Paxos than its question.
+ * appended to the outbox, and this loop delivers them too. The loop cannot run for ever, because
+ * each answer belongs to a later phase of Paxos than the message that caused it.
  */
 static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *ob)
 {
@@ -589,7 +619,11 @@ void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob)
 		paxos_change_switch(core, ob);
 }
 
-/* The coordinator decides an instance once it has fetched the value, and then has more to do. */
+/*
+ * Do the leader's work for fast rounds. This work may itself decide an instance, for example when a
+ * missing value has been fetched. The decided prefix then rises, which gives the leader more work.
+ * So repeat until the prefix stays the same.
+ */
 static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	u64 prefix;
@@ -611,27 +645,31 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *
  * 1. Reclaim values released since the last step, so that the event finds memory.
  * 2. Handle the event.
- * 3. Stop leading if this node's acceptor promised a higher ballot. P16: the leader may send
- *    nothing after that, so this comes before all phases that send.
- * 4. Ask the leader which instance the waiting barriers must reach. If this node leads, it may
- *    have to propose a no-op for that, so this comes before its own votes are delivered.
+ * 3. Stop leading if this node's acceptor promised a higher ballot. P16: after such a promise the
+ *    node must not send anything as the leader, so this phase comes before all phases that send.
+ * 4. If programs wait for barriers, ask the leader which instance they have to wait for. If this
+ *    node is the leader, it may have to propose a no-op before it can answer. This phase comes
+ *    before phase 5, so that phase 5 also handles the no-op.
  * 5. Deliver this node's messages to itself, so that its own votes are counted.
  * 6. Move the decided prefix over instances that these votes decided.
- * 7. Send submissions to the leader. Decided instances have just made room for them. If this
- *    node leads, it votes for the values at once, so phases 5 and 6 are repeated. If a change of
- *    the membership is pending, fill the log up to the instance where it takes effect. Then run
- *    the fast rounds, which these values and no-ops may have closed.
- * 8. Tell the candidate which instances below its grant are decided, and finish barriers. This
- *    comes after the last change of the decided prefix.
+ * 7. Send submissions to the leader, because the decisions of phase 6 may have made room for them.
+ *    If a change of the membership is pending, the leader fills the log with no-ops up to the
+ *    instance where the change takes effect. Then the leader does its work for fast rounds. That
+ *    work comes last, because the new values and no-ops may have made the leader close its span. If
+ *    this phase produced messages, repeat phases 5 and 6, so that a leader votes for its own
+ *    proposals at once.
+ * 8. A grant begins at some instance. Tell the candidate how far the log below that instance is
+ *    decided. Also finish the barriers that the decided prefix has reached. Both need the final
+ *    decided prefix of this step.
  * 9. Ask members for decided instances that are still missing.
  * 10. Free some pages of trimmed instances.
- * 11. Check whether the liveness epoch ends. This comes late, because every phase before may end
- *     the grant or raise the promise.
- * 12. Reclaim values released in this step, and count the bytes of answers. Then the outbox is
- *     complete, and the result tells the caller what to do.
+ * 11. Check whether the liveness epoch ends. It ends if this node has stopped leading or has
+ *     promised a higher ballot. Earlier phases may cause either, so this check comes late.
+ * 12. Reclaim values released in this step, and count the bytes of answers towards each member's
+ *     limit. The outbox is now complete, and the return value tells the caller what to do.
  *
- * Context: any, under the group's lock; does not sleep or allocate. The work is O(entries of
- * the message), and at most the window.
+ * Context: any, under the group's lock; does not sleep or allocate. The work is O(entries of the
+ * message), and never more than O(window).
  * Return: PAXOS_STEP_* bits. The caller releases the lock, then sends the messages and delivers
  * the notes of the outbox, and calls paxos_outbox_release().
  */
@@ -659,9 +697,13 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	delivered = deliver_to_self(core, 0, ob);
 	paxos_step_advance(core, ob);
 	/*
-	 * Skip this after a dropped message, because it rarely makes room for submissions. Fast
-	 * rounds are the exception. A VALUES message counts as dropped if this node knows one of
-	 * its decisions, although the other decisions may be new.
+	 * Skip phase 7 if the event was a message that this node dropped, because such a message
+	 * rarely makes room for submissions.
+	 *
+	 * There is an exception: a group with fast rounds runs phase 7 whenever the decided prefix
+	 * rose. The prefix can rise after a "dropped" message, because a VALUES message is reported
+	 * as dropped if this node already knew one of its decisions, even if the other decisions
+	 * were new.
 	 */
 	if (ev->reason == PAXOS_REASON_OK || (core->membership.options.fast && ob->decided)) {
 		paxos_client_push(core, ob);

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The step: takes one event, changes the state, and fills an outbox. The caller holds the
- * group's lock meanwhile. After it has released the lock it sends messages, delivers notes and
- * frees memory.
+ * The step: takes one event, changes the state, and fills an outbox. The caller holds the group's
+ * lock during the step. After releasing the lock, the caller sends the messages, delivers the notes
+ * and frees memory.
  */
 #ifndef _PAXOS_CORE_STEP_H
 #define _PAXOS_CORE_STEP_H
 
 #include "event.h"
 
-/* Result of a step, beside the outbox. */
+/* Bits in the return value of paxos_step(). */
 #define PAXOS_STEP_SEND		1	/* the outbox has messages */
 #define PAXOS_STEP_NOTE		2	/* the outbox has notes or finished submissions */
 #define PAXOS_STEP_REFILL	4	/* the pool runs low: refill it */

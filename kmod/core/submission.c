@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submissions: values of this node's programs. They stay here until this node learns that they are
- * decided, whichever node leads and whatever datagrams are lost. This node numbers them in order
- * of arrival, and the leader takes them only in that order. So a leader takes no value twice, and
- * values rarely overtake each other. After a change of leaders the log may have a value twice.
- * Client and sequence identify the second copy, and the program that applies the log skips it. P28
+ * Submissions: values that this node's programs want to put into the log. This node keeps each
+ * value until it learns that the value is decided, even if the leader changes or datagrams are
+ * lost.
+ *
+ * This node numbers the values in order of arrival, and the leader takes them only in that order.
+ * So one leader never takes a value twice, and values rarely overtake each other. But a new leader
+ * may take a value that the old leader took too, and then the log has the value twice. Both copies
+ * have the same client and sequence, so the program that applies the log recognises the second copy
+ * and skips it. P28
  *
  * A node that cannot reach the leader sends its values to a relay: a member that follows the
- * leader. The relay adds them to its own submissions. The relay may lose them when it restarts or
- * loses the leader, so the submitting node keeps sending the oldest ones until they are decided.
+ * leader. The relay adds them to its own submissions. The relay may lose these values when it
+ * restarts or stops following the leader. So the submitting node keeps resending its oldest values
+ * until they are decided.
  */
 #include "ballot.h"
 #include "submission.h"
@@ -85,8 +90,8 @@ static void free_relayed(struct paxos_core *core, struct paxos_submission *s)
 }
 
 /*
- * Remove a submission, and append it to the outbox, which returns it to the caller. A relayed one
- * is freed instead, because no program of this node waits for it.
+ * Remove a submission from the queue, and return it to the caller of paxos_step() through the
+ * outbox. A relayed submission is freed instead, because no program of this node waits for it.
  */
 static void take_out(struct paxos_core *core, struct paxos_submission **link,
 		     struct paxos_outbox *ob)
@@ -108,8 +113,9 @@ static void take_out(struct paxos_core *core, struct paxos_submission **link,
  * paxos_submission_drop_relayed - drop all values that this node relays
  * @core: the group
  *
- * The members send them again, oldest first. Drop all, because otherwise a younger value of
- * a client could overtake an older one.
+ * The members that submitted the values send them again, oldest first. Dropping only some values
+ * would be wrong: if an older value of a client were dropped and a younger one were kept, the
+ * younger value could reach the leader first.
  *
  * Context: any, under the group's lock; O(submissions).
  */
@@ -156,8 +162,8 @@ static void submission_give_back(struct paxos_core *core, struct paxos_submissio
  * @core: the group
  * @ev: PAXOS_EVENT_SUBMIT; either all values are taken or none
  *
- * This works without a leader, too. As flow control, a node has at most as many submissions as the
- * window has instances.
+ * Values are taken even while there is no leader. For flow control, the number of submissions from
+ * this node's programs is limited to the size of the window.
  *
  * Context: any, under the group's lock; O(values).
  */
@@ -183,8 +189,9 @@ void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
 
 		next = s->younger;
 		/*
-		 * The client has moved to this node, so its submission replaces the relayed
-		 * one.
+		 * This node already relays the same value for another member, so the client must
+		 * have moved from that member to this node. Replace the relayed copy with the
+		 * client's own submission.
 		 */
 		if (same && same->owner == PAXOS_OWNER_RELAYED) {
 			paxos_submission_drop_relayed(core);
@@ -204,7 +211,7 @@ void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
  * paxos_submission_drop - drop the submissions of a program that has ended
  * @core: the group
  * @owner: the program
- * @ob: the outbox: returns them; their values may still be decided
+ * @ob: the outbox, which gets the dropped submissions; their values may still be decided
  */
 void paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob)
 {
@@ -222,7 +229,7 @@ void paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outb
 /**
  * paxos_submission_drop_all - drop all submissions, because their results will not be known
  * @core: the group, which is deleted or has skipped a part of its log
- * @ob: the outbox: returns them without an instance
+ * @ob: the outbox, which gets the dropped submissions, each without an instance
  */
 void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -235,9 +242,9 @@ void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
 /**
  * paxos_submission_delivered - return submissions that are decided
  * @core: the group
- * @first: first new instance of the decided prefix
- * @upto: last new instance
- * @ob: the outbox: returns them with their instance
+ * @first: first instance that has just been added to the decided prefix
+ * @upto: last such instance
+ * @ob: the outbox, which gets the decided submissions, each with its instance
  *
  * Context: any, under the group's lock; O(range).
  */
@@ -287,9 +294,10 @@ static bool may_relay(const struct paxos_core *core, u8 node)
 	const u32 leader = paxos_ballot_node(peer->follows);
 
 	/*
-	 * If this node has lost its leader, the member may have lost it too since its last HELLO.
-	 * So trust only a HELLO that came after the loss, or that names the leader which this node
-	 * follows.
+	 * The member's last HELLO says which leader it follows, but that HELLO may be out of date:
+	 * if this node has lost its leader, the member may have lost the same leader. So trust the
+	 * HELLO only if it arrived after this node lost its leader, or if it names the leader that
+	 * this node still follows.
 	 */
 	return peer->follows && leader != node && leader != core->config.node &&
 	       (peer->heard_at > core->leader.deadline || peer->follows == core->leader.ballot) &&
@@ -302,8 +310,13 @@ static bool is_avoided(const struct paxos_submissions *all, u8 node)
 }
 
 /*
- * Is @node a better relay than @than? First prefer a member that is not in @avoid, so that a member
- * with a false ballot cannot cut this node off from the leader. Then prefer the higher ballot. P39
+ * Is @node a better relay than the member @than? Two criteria apply, in this order:
+ *
+ * 1. Prefer a member that has not failed as a relay, see &paxos_submissions.avoid.
+ * 2. Prefer the member that follows the leader with the higher ballot.
+ *
+ * P39: without the first criterion, a member that reports a false, high ballot would always win,
+ * and could cut this node off from the leader.
  */
 static bool is_better(const struct paxos_core *core, u8 node, u8 than)
 {
@@ -312,16 +325,16 @@ static bool is_better(const struct paxos_core *core, u8 node, u8 than)
 
 	if (is_avoided(all, than) != is_avoided(all, node))
 		return is_avoided(all, than);
-	/* Keep the relay that already has values. */
+	/* If the ballots are equal, keep the present relay, because it already has the values. */
 	return ballot > other || (ballot == other && node == all->relay);
 }
 
 /**
  * paxos_submission_find_relay - find a member that forwards messages to the leader
- * @core: the group, in which this node follows no leader or does not reach it
+ * @core: the group, in which this node follows no leader, or cannot reach its leader
  *
  * Context: any, under the group's lock; O(members).
- * Return: the member, 0 = none. Its @follows is the leader's ballot.
+ * Return: node id of the member, 0 = none. The member's &paxos_peer.follows is the leader's ballot.
  */
 u8 paxos_submission_find_relay(const struct paxos_core *core)
 {
@@ -333,7 +346,10 @@ u8 paxos_submission_find_relay(const struct paxos_core *core)
 	return relay;
 }
 
-/* Leave memory for votes, because without them no relayed value is decided. */
+/*
+ * Limit the number of relayed values, so that the pool keeps memory for votes. If this node could
+ * not vote, the relayed values might never be decided.
+ */
 static bool is_relay_full(const struct paxos_core *core)
 {
 	const u64 values = core->log.pool->limit / RELAYED_SHARE / PAXOS_VALUE_MAX;
@@ -348,8 +364,9 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 	if (is_relay_full(core))
 		return PAXOS_REASON_WINDOW;
 	/*
-	 * A program of this node may have submitted the same value. Do not count the member's value
-	 * as taken then, because the program's submission is dropped when the program ends.
+	 * A program of this node may have submitted the same value. In that case, do not tell the
+	 * member that its value was taken. The program's submission is dropped when the program
+	 * ends, and then this node would no longer forward the value.
 	 */
 	if (*submission_find(core, &value->id))
 		return PAXOS_REASON_DUPLICATE;
@@ -364,10 +381,10 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 
 /**
  * paxos_submission_relay - add values of a member to this node's submissions
- * @core: the group, whose leader this node follows
+ * @core: the group, in which this node follows a leader
  * @value: the values; the caller keeps its references
  * @n: number of values
- * @taken: set to the number of values at the start of @value that were added
+ * @taken: set to the number of values that were added; they are the first ones in @value
  *
  * Context: any, under the group's lock; O(values).
  * Return: PAXOS_REASON_OK, or why the other values have to wait.
@@ -389,10 +406,11 @@ enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_v
  * paxos_submission_give_up_damaged - return a value whose bytes have changed in memory
  * @core: the group
  * @s: the submission
- * @ob: the outbox: returns it
+ * @ob: the outbox, which gets the submission
  *
- * No leader accepts the damaged bytes. The owner has the right ones, and can submit the value
- * again. The value may still be decided, because an earlier leader may have taken it.
+ * No leader accepts the damaged bytes. The program that submitted the value still has the correct
+ * bytes, and can submit them again. The value may still be decided, because an earlier leader may
+ * have taken it.
  *
  * Context: any, under the group's lock.
  */

@@ -3,14 +3,17 @@
  * Keys and tags. The tag is a SipHash-2-4, which was designed to authenticate short messages
  * between hosts (Aumasson and Bernstein, 2012).
  *
- * Two thirds of a short datagram are its header, and most of the header is the same in all
- * datagrams of a sender. So the tag is made in two steps. First these constant bytes are hashed
- * with both halves of the group's key. The result is the key of the sender, which is cached. Then
- * all other bytes are hashed with the sender's key. The result is the tag.
+ * The header makes up two thirds of a short datagram, and most bytes of the header are the same in
+ * all datagrams of a sender. To avoid hashing these constant bytes every time, the tag is made in
+ * two steps:
+ *
+ * 1. The constant bytes are hashed twice, once with each half of the group's key. The two results
+ *    form the key of the sender, which is cached.
+ * 2. All other bytes are hashed with the key of the sender. The result is the tag.
  *
  * The body of a long message is first hashed to 8 bytes with SipHash-1-3, which takes little more
  * than half as long as SipHash-2-4. That is safe, because the SipHash-1-3 key is used for nothing
- * else, and because SipHash-2-4 hides the result.
+ * else, and because the 8 bytes are never sent. They are only input for SipHash-2-4.
  */
 
 #include "digest.h"
@@ -57,7 +60,7 @@ void paxos_key_make(struct paxos_key *key, const u8 secret[PAXOS_KEY_LEN])
 	for (i = 0; i < 4; i++)
 		key->half[i / 2][i % 2] = read_be64(secret + 8 * i);
 	key->mark = paxos_siphash(key->half[0], secret, PAXOS_KEY_LEN) | 1;
-	/* An id must not be 0. It does not reveal the key, because SipHash hides it. */
+	/* The id 0 is reserved for "auth none". The id is a hash, so it does not reveal the key. */
 	key->id = (u16)(1 + paxos_siphash(key->half[1], NULL, 0) % U16_MAX);
 }
 
@@ -129,7 +132,10 @@ void paxos_tag_seal(const struct paxos_key *key, struct paxos_subkeys *subkeys, 
 	write_be64(buf + len - PAXOS_WIRE_TAG, tag_of(key, subkeys, buf, len));
 }
 
-/* The tags are compared as numbers, which takes the same time wherever they differ. */
+/*
+ * The tags are compared as 64-bit numbers, so the time of the comparison does not reveal which
+ * bytes differ.
+ */
 static enum paxos_reason tag_check(const struct paxos_key *key, struct paxos_subkeys *subkeys,
 				   const u8 *buf, size_t len)
 {
@@ -160,8 +166,8 @@ void paxos_keyring_init(struct paxos_keyring *ring, const struct paxos_key *key)
  * @len: its length in bytes
  *
  * Context: any, without the group's lock.
- * Return: PAXOS_REASON_OK; AUTH if the group does not accept the key that the message names; TAG if
- * the message was changed, or made without that key.
+ * Return: PAXOS_REASON_OK; PAXOS_REASON_AUTH if the group accepts no key with the id in the
+ * message; PAXOS_REASON_TAG if the message was changed, or if its tag was not made with that key.
  */
 enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 				      struct paxos_subkeys *subkeys, const u8 *buf, size_t len)

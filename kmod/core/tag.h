@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Keys and tags. Every datagram ends with a tag over all bytes before it. With a secret key the
- * tag keeps forged datagrams out. With the constant key of "auth none" it finds damage that the
- * UDP checksum misses. P34
+ * Keys and tags. Every datagram ends with a tag, which is a keyed hash of all bytes before it. With
+ * a secret key, the tag keeps forged datagrams out. A group with the option "auth none" uses a
+ * constant key. In such a group, the tag only detects damage that the UDP checksum misses. P34
  */
 #ifndef _PAXOS_CORE_TAG_H
 #define _PAXOS_CORE_TAG_H
@@ -14,7 +14,7 @@
  * struct paxos_key - a key for tags
  * @half: two SipHash keys; all zero for "auth none"
  * @mark: hash of the key, to compare keys; it is never sent; 0 for "auth none"
- * @id: names the key in headers, 0 for "auth none"
+ * @id: number that identifies the key in the header of a datagram, 0 for "auth none"
  */
 struct paxos_key {
 	u64 half[2][2];
@@ -22,16 +22,16 @@ struct paxos_key {
 	u16 id;
 };
 
-/* The body of a message that is longer than this is hashed with fewer rounds first. */
+/* If a message has more bytes than this, its body is first hashed with the faster SipHash-1-3. */
 #define PAXOS_TAG_SHORT		160
 
 /**
  * struct paxos_subkey - the keys for the datagrams of one sender
  * @sender: first bytes of the sender's headers, which are the same in all of its datagrams
- * @mark: mark of the key that @key was derived from
- * @key: SipHash-2-4 key, derived from that key and @sender
+ * @mark: &paxos_key.mark of the group's key that @key was derived from
+ * @key: SipHash-2-4 key, derived from the group's key and @sender
  * @body: SipHash-1-3 key for long bodies, derived from @key
- * @used: the keys are valid
+ * @used: this cache entry has been filled in
  */
 struct paxos_subkey {
 	u64 sender[PAXOS_WIRE_SENDER / sizeof(u64)];
@@ -48,10 +48,11 @@ struct paxos_subkey {
  * @key: the keys
  * @accepts: keys whose datagrams are accepted, bit i for @key[i]
  * @sends: index of the key that this node sends with
- * @newest: index of the newest key; while it differs from @sends, a member may lack that key
+ * @newest: index of the newest key; it differs from @sends while a member may still lack the newest
+ *	key
  *
- * This is read without a lock. So a key is only written a grace period after its bit in @accepts
- * was cleared.
+ * Readers of this struct take no lock. So before an element of @key is overwritten, its bit in
+ * @accepts must be cleared, and an RCU grace period must pass.
  */
 struct paxos_keyring {
 	struct paxos_key key[PAXOS_KEYS];
@@ -64,9 +65,10 @@ struct paxos_keyring {
 
 /**
  * struct paxos_subkeys - a cache of keys for senders
- * @subkey: the keys, at a place that depends on group and sender
+ * @subkey: the cache entries; the index is computed from the ids of the group and the sender
  *
- * A missing key is derived again, which doubles the cost of a short tag.
+ * After a cache miss the key is derived again, which doubles the cost of the tag for a short
+ * message.
  */
 struct paxos_subkeys {
 	struct paxos_subkey subkey[PAXOS_SUBKEYS];

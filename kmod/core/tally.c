@@ -8,7 +8,10 @@
 #include "proposal.h"
 #include "tally.h"
 
-/* Send DECIDED, or extend the last one if it ends at the instance before. */
+/*
+ * Announce that @instance is decided. If the previous DECIDED message ends just before @instance,
+ * extend that message instead of adding a new one.
+ */
 static void announce_decided(struct paxos_core *core, u64 ballot, u64 instance,
 			     struct paxos_out **last, struct paxos_outbox *ob)
 {
@@ -59,8 +62,9 @@ static enum paxos_reason count_vote(struct paxos_core *core, u8 from, u64 ballot
 	if (value)
 		return paxos_learner_chosen(core, slot, value, ob);
 	/*
-	 * The ballot was given back, and this node has voted for another value since. Learn the
-	 * value from the voter.
+	 * The value is chosen, but this node no longer has it: the proposer has released its
+	 * ballot, and this node has since voted for another value. So learn the chosen value from
+	 * the voter that sent this vote.
 	 */
 	paxos_catchup_set_target(core, from, entry->instance);
 	return PAXOS_REASON_OK;
@@ -69,12 +73,12 @@ static enum paxos_reason count_vote(struct paxos_core *core, u8 from, u64 ballot
 /**
  * paxos_tally_accepted - receive ACCEPTED: count votes for values of this node
  * @core: the group
- * @from: the voter; the step has checked that it is one
+ * @from: the sender; the step has checked that it is a voter
  * @msg: the message
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK, or why the first useless vote did not count.
+ * Return: PAXOS_REASON_OK, or the reason for the first vote that was not counted.
  */
 enum paxos_reason paxos_tally_accepted(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)

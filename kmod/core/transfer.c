@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Transfer: answers members that catch up, at a limited rate. Voting comes first. So a node that
- * votes sends at most two datagrams a millisecond, in total, to members that are far behind. It
- * also sends them two instances for each one that it decided, because otherwise they could never
- * catch up with a busy log. LEARNs above that rate wait here in order of arrival. The rate is not
- * limited while this node does not vote, nor for a member that is less than a window behind. P34
+ * Transfer: a member that lacks decided values asks for them with LEARN messages. This file sends
+ * the answers. It limits their rate, so that they do not delay this node's votes.
+ *
+ * While this node is busy voting, all members that are far behind share two allowances:
+ *
+ * - two datagrams each millisecond;
+ * - in addition, two instances for each instance that is newly decided. Without this allowance, the
+ *   members could never catch up with a log that grows fast.
+ *
+ * A LEARN that exceeds the allowances waits in a queue, in order of arrival. There is no limit
+ * while this node is not voting, and no limit for a member that is less than a window behind. P34
  */
 #include "transfer.h"
 
@@ -14,7 +20,10 @@
 /* The rate limit, in datagrams a millisecond. */
 #define PER_MS		2
 
-/* From one tick to the next (1 ms), a busy log may grow by more instances than one answer holds. */
+/*
+ * Most answers that one tick sends. One answer would be too few, because in the millisecond between
+ * two ticks a busy log may grow by more instances than an answer holds.
+ */
 #define ANSWERS_A_TICK	4
 
 static bool is_busy(const struct paxos_core *core)
@@ -24,7 +33,10 @@ static bool is_busy(const struct paxos_core *core)
 	return t->voted_at && core->now - t->voted_at < BUSY_MS;
 }
 
-/* Has the log grown enough for an extra answer, that is by half of the longest answer? */
+/*
+ * Has the log grown enough for an extra answer? For each newly decided instance, this node may send
+ * two instances. So a full answer needs PAXOS_LEARN_MAX / 2 new instances.
+ */
 static bool has_grown(const struct paxos_core *core)
 {
 	return core->log.prefix >= core->transfer.grown + PAXOS_LEARN_MAX / 2;
@@ -89,7 +101,10 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 	if (is_near(core, msg))
 		return;
 	if (has_grown(core))
-		/* Saved-up growth allows only two answers in a burst. */
+		/*
+		 * Ignore unused growth beyond PAXOS_LEARN_MAX instances, so that a burst has at
+		 * most two full answers.
+		 */
 		t->grown = max(t->grown, prefix - min(prefix, PAXOS_LEARN_MAX)) +
 			   DIV_ROUND_UP(instances, 2);
 	else
@@ -98,7 +113,7 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 
 /*
  * Most bytes of answers that a member gets in a second, in multiples of the log size. A member that
- * catches up needs far less, because one log has everything that it lacks.
+ * catches up needs far less, because it cannot lack more than one whole log.
  */
 #define LOGS_A_SECOND	4
 
@@ -107,11 +122,12 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
  * @core: the group
  * @node: the member, or this node
  *
- * P35: an answer is up to 305 times as long as its request. So limit the bytes that one member, or
- * a sender that forges its address, can request in a second.
+ * P35: an answer is up to 305 times as long as its request. So limit the bytes of answers that each
+ * member gets in a second. The limit also holds if an attacker sends the requests with the member's
+ * address.
  *
  * Context: any, under the group's lock; O(1).
- * Return: false if the member got all that it may get in this second.
+ * Return: false if the member has reached its limit for this second.
  */
 bool paxos_transfer_may_answer(struct paxos_core *core, u8 node)
 {
@@ -144,7 +160,7 @@ void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *
 		const struct paxos_out *out = &ob->out[i];
 		struct paxos_peer *peer;
 
-		/* A message to several members is no answer. */
+		/* An answer goes to one member, so skip messages to several members. */
 		if (!transfer_is_answer(out->msg.type) || hweight64(out->to) != 1)
 			continue;
 		peer = &core->peer[__ffs64(out->to)];
@@ -199,9 +215,10 @@ void paxos_transfer_tell(struct paxos_core *core, u8 to, const struct paxos_slot
 }
 
 /*
- * P35: answer a LEARN with at most PAXOS_LEARN_MAX instances in PAXOS_LEARN_DATAGRAMS messages.
- * Only short values are inline, and the member fetches the others. The last message is marked. When
- * it arrives, the member knows that all messages that are still missing are lost.
+ * P35: answer a LEARN with at most PAXOS_LEARN_MAX instances in PAXOS_LEARN_DATAGRAMS messages. The
+ * messages contain the bytes of short values only, and the member fetches the bytes of long values
+ * later. The last message has the flag "last". When that message arrives, the member treats the
+ * messages that are still missing as lost.
  */
 __flatten
 static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
@@ -215,8 +232,9 @@ static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
 
 	if (msg->learn.from <= core->log.trim) {
 		/*
-		 * The answer has no values. Its trim point tells the member that the values are
-		 * trimmed, so the member does not conclude that none is chosen. P6, P22
+		 * The answer has no values. It contains this node's trim point, which tells the
+		 * member that the values were trimmed. Without it, the member might conclude that
+		 * no value is chosen there. P6, P22
 		 */
 		out = new_values(core, to, msg->learn.from, ob);
 		if (out)
@@ -258,8 +276,8 @@ static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
- * Return: PAXOS_REASON_OK, also if the LEARN waits; TRIMMED if its first instance is trimmed;
- * UNKNOWN if no value is known here.
+ * Return: PAXOS_REASON_OK if the LEARN was answered or has to wait; PAXOS_REASON_TRIMMED if its
+ * first instance is trimmed; PAXOS_REASON_UNKNOWN if this node knows none of the requested values.
  */
 enum paxos_reason paxos_transfer_receive_learn(struct paxos_core *core, u8 from,
 					       const struct paxos_msg *msg, struct paxos_outbox *ob)

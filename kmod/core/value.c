@@ -42,7 +42,7 @@ static struct paxos_value *with_pages(struct paxos_value *value, u32 pages, bool
  * @pool: pool for its chunks
  * @length: length in bytes, 0 to PAXOS_VALUE_MAX
  * @kind: enum paxos_kind
- * @full: set if there is no value because the pool is at its limit; may be NULL
+ * @full: on failure, set to whether the pool is at its limit; may be NULL
  *
  * Context: any, under the group's lock.
  * Return: the value with one reference and no id yet, or NULL.
@@ -81,8 +81,8 @@ struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 ki
  * paxos_value_put - release a reference
  * @value: the value, or NULL
  *
- * The last reference only puts the value on a list, so this needs no lock. paxos_pool_drain()
- * frees its chunks under the group's lock.
+ * Releasing the last reference only puts the value on a list, so this function needs no lock.
+ * Later, paxos_pool_drain() frees the value's chunks under the group's lock.
  *
  * Context: any, with or without the group's lock; the pool must still exist.
  */
@@ -112,7 +112,7 @@ void paxos_value_free(struct paxos_value *value)
  * @value: the value
  * @index: number of the fragment, below paxos_value_fragments()
  *
- * Return: its first byte; a fragment is contiguous.
+ * Return: pointer to the first byte of the fragment. The bytes of a fragment are contiguous.
  */
 u8 *paxos_value_fragment(struct paxos_value *value, u32 index)
 {
@@ -200,11 +200,12 @@ static u64 digest_fragments(struct paxos_value *value, const u8 identity[16])
 /**
  * paxos_value_digest - compute the digest of a complete value
  * @value: the value
- * @identity: first identity of the group (&paxos_descent.origin), which is the key of the hash
+ * @identity: key of the hash: the identity that the group had before any recovery, see
+ *	&paxos_descent.origin
  *
- * The digest is paxos_digest_bytes() of kind, length and bytes. If the value has several
- * fragments, the hash of each fragment takes the place of its bytes, so that a value need not be
- * contiguous.
+ * The digest is paxos_digest_bytes() of kind, length and bytes. If the value has several fragments,
+ * each fragment is hashed separately, and these hashes are used instead of the bytes. So the bytes
+ * of a long value need not be contiguous in memory.
  *
  * Return: the digest.
  */
@@ -217,10 +218,10 @@ u64 paxos_value_digest(struct paxos_value *value, const u8 identity[16])
 }
 
 /**
- * paxos_value_fill - copy the bytes into a value with one fragment, and compute its digest
+ * paxos_value_fill - copy the bytes into a short value, and compute its digest
  * @value: the value
- * @bytes: all of its bytes
- * @identity: first identity of the group
+ * @bytes: all bytes of the value; they must fit into one fragment
+ * @identity: as for paxos_value_digest()
  *
  * Return: the same as paxos_value_digest().
  */

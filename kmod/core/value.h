@@ -12,7 +12,8 @@
  * struct paxos_vid - the id of a value
  * @client: client that made the value, 0 = it is a no-op
  * @sequence: number that the client gave the value
- * @digest: SipHash-1-3 of kind, length and bytes, with the group's first identity as the key
+ * @digest: SipHash-1-3 of kind, length and bytes, keyed with the identity that the group had before
+ *	any recovery
  */
 struct paxos_vid {
 	u64 client;
@@ -30,8 +31,8 @@ struct paxos_vid {
  * @ref: number of references
  * @length: length in bytes
  * @kind: enum paxos_kind
- * @class: class of the chunk with this struct
- * @pages: number of pages with the bytes, 0 = the bytes are in @bytes
+ * @class: size class of the chunk that holds this struct, enum paxos_chunk_class
+ * @pages: number of pages that hold the bytes, 0 = the bytes are in @bytes
  * @head: kind and length, which are hashed together with the bytes
  * @bytes: the bytes of a short value
  * @page: pages with the bytes of a long value
@@ -58,7 +59,7 @@ static inline bool paxos_vid_equal(const struct paxos_vid *a, const struct paxos
 	       a->digest == b->digest;
 }
 
-/* Get the number of FRAGMENTs of a value. An empty value has one, without bytes. */
+/* Get the number of FRAGMENT messages that a value needs. An empty value needs one, too. */
 static inline u32 paxos_value_fragments(u32 length)
 {
 	return length ? DIV_ROUND_UP(length, PAXOS_WIRE_FRAGMENT_SIZE) : 1;
@@ -69,7 +70,7 @@ static inline u32 paxos_value_fragment_length(u32 length, u32 index)
 	return min_t(u32, length - index * PAXOS_WIRE_FRAGMENT_SIZE, PAXOS_WIRE_FRAGMENT_SIZE);
 }
 
-/* Take another reference to a value. Without a value this does nothing. */
+/* Take another reference to a value. Does nothing if @value is NULL. */
 static inline struct paxos_value *paxos_value_get(struct paxos_value *value)
 {
 	if (value)

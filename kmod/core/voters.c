@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Voters: makes changes of the membership. An operator changes the role of a node at any member,
- * and the change reaches the log like any other submission. If a voter lost its state, the leader
- * gives it its vote back by a change that names its new incarnation. P8, P23
+ * Voters: this file creates the log entries that change the membership. Such an entry is called a
+ * change. There are two occasions for a change:
+ *
+ * - An operator changes the role of a node, or an option. The operator may do so at any member, and
+ *   the change reaches the log like any other submission.
+ * - A voter has lost its state, and therefore no longer votes. The leader proposes a change with
+ *   the voter's new incarnation, which lets the voter vote again. Until then, the voter is called a
+ *   returning voter.
+ *
+ * P8, P23
  */
 #include "change.h"
 #include "leader.h"
@@ -10,18 +17,23 @@
 #include "voters.h"
 
 /*
- * A voter that lost its state gets its vote back after RETURN_TIMEOUTS election timeouts, at least
- * PAXOS_SILENT_MS. This shows that its old incarnation is gone, and that two hosts do not use the
- * same node id. If the voter soon loses its state again, the wait doubles, up to RETURN_MAX_MS.
+ * A returning voter has to wait before it may vote again. The wait lasts RETURN_TIMEOUTS election
+ * timeouts, but at least PAXOS_SILENT_MS. If no other incarnation of the voter appears in this
+ * time, the leader concludes that the old incarnation is gone, and that only one host uses the node
+ * id. If the voter soon loses its state again, the wait doubles, up to RETURN_MAX_MS.
  */
 #define RETURN_TIMEOUTS	10
 #define RETURN_MAX_MS	60000
 
 /*
- * While such a voter is late (more than a window behind) and does not catch up, the leader halves
- * the number of instances that may be undecided. It does so every PACE_MS. In this time two HELLOs
- * arrive. After PACE_TRIES periods at PACE_LEAST instances the leader gives up until no voter is
- * late, because a voter with a bad link or a small log may never catch up.
+ * A returning voter is late if it is more than a window behind. While a late voter does not catch
+ * up, the leader slows the group down. Every PACE_MS, the leader halves the number of instances
+ * that may be undecided, down to PACE_LEAST. PACE_MS is long enough for two HELLOs, which report
+ * the voter's progress.
+ *
+ * A voter with a bad link or a small log may never catch up. So the leader gives up after
+ * PACE_TRIES periods without progress at PACE_LEAST. It does not slow the group down again until
+ * there has been a moment when no voter was late.
  */
 #define PACE_MS		(2 * PAXOS_HELLO_MS)
 #define PACE_LEAST	8
@@ -38,7 +50,10 @@ static bool is_heard(const struct paxos_core *core, u8 node)
 	return paxos_core_hears(core, &core->peer[node - 1]);
 }
 
-/* Do enough voters receive the HELLOs of a node? Otherwise it could stop the group as a voter. */
+/*
+ * Do enough voters receive the HELLOs of a node? If not, making the node a voter could stop the
+ * group.
+ */
 static bool has_contact(const struct paxos_core *core, u8 node)
 {
 	const struct paxos_quorum *quorum = &core->membership.options.quorum;
@@ -55,7 +70,7 @@ static bool has_contact(const struct paxos_core *core, u8 node)
 	return paxos_quorum_has(heard, max(quorum->phase_1, quorum->phase_2));
 }
 
-/* Is a node far behind? As a voter it could hold up the group until it has the log. */
+/* Is a node far behind? If it became a voter, it could hold up the group until it has caught up. */
 static bool is_late(const struct paxos_core *core, u8 node)
 {
 	if (node == core->config.node)
@@ -64,8 +79,9 @@ static bool is_late(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Will a quorum of the voters be up after the change? Otherwise the change would stop the group. A
- * new voter counts as up, because why_no_voter() has checked it.
+ * Will a quorum of the voters be up after the change? If not, the change would stop the group. A
+ * node that the change makes a voter is assumed to be up, because why_no_voter() has checked that
+ * node.
  */
 static bool keeps_quorum(const struct paxos_core *core, const struct paxos_options *options,
 			 u8 node)
@@ -87,7 +103,11 @@ static bool keeps_quorum(const struct paxos_core *core, const struct paxos_optio
 	return paxos_quorum_has(up & options->voters, need);
 }
 
-/* The sizes of quorums follow the number of voters, unless the operator has set others. */
+/*
+ * Compute the quorum sizes for a new number of voters. Sizes that had their default value get the
+ * default for the new number. Sizes that the operator has chosen are kept, except that the fast
+ * quorum is adjusted to stay safe and reachable.
+ */
 static void resize_quorums(const struct paxos_quorum *before, struct paxos_quorum *q,
 			   unsigned int voters)
 {
@@ -122,7 +142,7 @@ static void write_seat(struct paxos_value *value, u32 i, u8 node, const struct p
 			  (const u8 *)&seat, sizeof(seat));
 }
 
-/* Get the address that a change names for a node. @moved is the node that moves, 0 = none. */
+/* Get the address of @node to write into a change. @moved is the node that moves, 0 = none. */
 static const struct paxos_place *place_of(const struct paxos_core *core, u8 node, u8 moved)
 {
 	if (node != core->config.node)
@@ -131,8 +151,8 @@ static const struct paxos_place *place_of(const struct paxos_core *core, u8 node
 }
 
 /*
- * Make the change that gives a node a role, 0 = none. Node 0 changes only the options. Returns NULL
- * if there is no memory.
+ * Make the change that gives @role to @node. If @role is 0, the change removes the node from the
+ * group. If @node is 0, the change only sets the options. Returns NULL if there is no memory.
  */
 static struct paxos_value *make_change(struct paxos_core *core, const struct paxos_options *options,
 				       u8 node, u8 role)
@@ -185,7 +205,7 @@ static void options_with(const struct paxos_core *core, u8 node, u8 role,
 		resize_quorums(&now->quorum, &options->quorum, hweight64(options->voters));
 }
 
-/* Why must a node not become a voter? Returns NULL if it may. */
+/* Get the reason why a node must not become a voter, or NULL if it may become one. */
 static const char *why_no_voter(const struct paxos_core *core, u8 node, int *error)
 {
 	*error = -EEXIST;
@@ -210,8 +230,9 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 {
 	const u8 node = ev->change.node, role = ev->change.role;
 	/*
-	 * A mere move needs no check of the node. But if this voter has lost its state, the change
-	 * also gives it its vote back, so check it like a new voter.
+	 * If the change only gives this node a new address, skip the checks for a new voter. But if
+	 * this node is a voter that has lost its state, the same change also lets it vote again, so
+	 * the checks are needed.
 	 */
 	const bool moves = node == core->config.node && core->moves_at &&
 			   (role == PAXOS_ROLE_LEARNER ||
@@ -282,7 +303,7 @@ void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev)
 	paxos_refuse(ev, submit.error, submit.why);
 }
 
-/* Time for which a new incarnation has to be the only one before it gets its vote. */
+/* Get the time in ms that a returning voter has to wait before it may vote again. */
 static u64 return_ms(const struct paxos_core *core, const struct paxos_peer *peer)
 {
 	const u64 least = max_t(u64, PAXOS_SILENT_MS, RETURN_TIMEOUTS * core->config.timeout_max);
@@ -291,7 +312,7 @@ static u64 return_ms(const struct paxos_core *core, const struct paxos_peer *pee
 	return min_t(u64, least << replacements, max_t(u64, least, RETURN_MAX_MS));
 }
 
-/* Has this voter lost its state, and does it wait for its vote? */
+/* Has this voter lost its state, and is it waiting until it may vote again? */
 static bool is_returning(const struct paxos_core *core, const struct paxos_voter *voter)
 {
 	const struct paxos_peer *peer = &core->peer[voter->node - 1];
@@ -311,8 +332,9 @@ static bool may_return(const struct paxos_core *core, const struct paxos_voter *
 }
 
 /*
- * Get the highest lag of the returning voters that are late, in instances, 0 = none is late. Leave
- * out voters that wait for a snapshot, because a slower leader does not help them catch up.
+ * Among the returning voters that are late, find the one that is furthest behind. Leave out voters
+ * that wait for a snapshot, because a slower leader does not help them catch up. Returns the number
+ * of instances that the voter lacks, 0 = there is no such voter.
  */
 static u64 lag_of_late(const struct paxos_core *core)
 {
@@ -327,7 +349,10 @@ static u64 lag_of_late(const struct paxos_core *core)
 	return lag;
 }
 
-/* Take fewer values while a voter that lost its state falls behind, and more again later. */
+/*
+ * Lower the limit on undecided instances while a returning voter does not catch up, and raise the
+ * limit again afterwards. See PACE_MS.
+ */
 static void set_pace(struct paxos_core *core)
 {
 	struct paxos_pace *pace = &core->grant.pace;
@@ -355,11 +380,11 @@ static void set_pace(struct paxos_core *core)
 }
 
 /**
- * paxos_voters_tick - help a voter that lost its state, and give it its vote back
+ * paxos_voters_tick - help returning voters to catch up, and let them vote again
  * @core: the group
  * @ob: the outbox
  *
- * Only the leader does this, and for one voter at a time.
+ * Only the leader does this. It proposes the change for one voter at a time.
  *
  * Context: any, under the group's lock; O(voters).
  */

@@ -32,7 +32,10 @@ static_assert(PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_accept) +
 	      sizeof(struct paxos_wire_entry) + PAXOS_INLINE_MAX <= PAXOS_WIRE_MAX,
 	      "an ACCEPT with one inline value fits");
 
-/* Wire structs at any alignment, so that they can be used in the datagram without a copy. */
+/*
+ * These wrappers allow a wire struct at any alignment, so that the code can access the struct
+ * directly in the datagram, without a copy.
+ */
 struct header_at {
 	struct paxos_wire_header w;
 } __packed __may_alias;
@@ -122,7 +125,7 @@ static void reader_check_zero(struct reader *r, const void *pad, size_t n)
 
 static void check_instance(struct reader *r, u64 instance)
 {
-	/* All ones means "no end", so no instance has this number. */
+	/* U64_MAX stands for a range without an end, so no instance has this number. */
 	reader_check(r, instance && instance != U64_MAX);
 }
 
@@ -184,7 +187,10 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 				      PAXOS_WIRE_HELLO_SILENCED)));
 }
 
-/* Instances and numbers rise, and a number is never below its instance. */
+/*
+ * The jumps must be in ascending order of instances. Each jump must also increase the distance
+ * between an instance and the number that programs see for it.
+ */
 static void decode_descent(struct reader *r, struct paxos_descent *d, u8 jumps)
 {
 	struct paxos_jump before = { .last = 0 };
@@ -261,8 +267,8 @@ static void decode_prepare(struct reader *r, struct paxos_msg *m)
 }
 
 /*
- * Flags that the entries of a message may have and must have. With @nowhere, the entries have no
- * instance.
+ * Rules for the entries of one message type. @may has the allowed flags, and @must has the required
+ * flags. @nowhere means that the entries have no instance.
  */
 struct entry_rule {
 	u8 may;
@@ -388,7 +394,10 @@ static void decode_promise(struct reader *r, struct paxos_msg *m)
 	if (m->promise.single)
 		reader_check(r, m->promise.page == m->promise.from &&
 			     m->promise.upto == m->promise.from);
-	/* No page follows the last one. */
+	/*
+	 * A PROMISE must not announce a further page if it is about a single instance, or if its
+	 * page already includes all remaining instances.
+	 */
 	reader_check(r, !m->promise.more || (!m->promise.single && m->promise.upto != U64_MAX));
 	reader_check(r, !(w.flags & ~(PAXOS_WIRE_SINGLE | PAXOS_WIRE_MORE)));
 	reader_check_zero(r, w.pad, sizeof(w.pad));
@@ -396,7 +405,10 @@ static void decode_promise(struct reader *r, struct paxos_msg *m)
 	for (i = 0; r->reason == PAXOS_REASON_OK && i < m->n_entries; i++) {
 		reader_check(r, m->entry[i].instance >= m->promise.page);
 		reader_check(r, m->entry[i].instance <= m->promise.upto);
-		/* A chosen value may have no vote, but a vote has a ballot. */
+		/*
+		 * A vote needs a ballot. A chosen value needs none, because the sender may have
+		 * learned the value without voting for it.
+		 */
 		reader_check(r, m->entry[i].chosen || paxos_ballot_is_valid(m->entry[i].ballot));
 	}
 }
@@ -434,7 +446,7 @@ static void decode_accept(struct reader *r, struct paxos_msg *m)
 	reader_check_zero(r, p->w.pad, sizeof(p->w.pad));
 	reader_check(r, p->w.entries);
 	decode_entries(r, m, be16_to_cpu(p->w.entries), accept_rule);
-	/* The vote is at the ballot of the ACCEPT, so an entry must not name another. */
+	/* The vote is at the ballot of the ACCEPT, so each entry must have that ballot. */
 	for (i = 0; r->reason == PAXOS_REASON_OK && i < m->n_entries; i++)
 		reader_check(r, m->entry[i].ballot == m->accept.ballot);
 }
@@ -505,8 +517,9 @@ static void decode_accepted(struct reader *r, struct paxos_msg *m)
 	m->n_entries = n;
 	decode_votes(r, m, first, p->w.flags);
 	/*
-	 * Votes that form a run must have the flag, so that each message has only one encoding.
-	 * With the flag, they were decoded as a run, so only their count can be wrong.
+	 * Each message must have only one encoding, so the flag PAXOS_WIRE_ACCEPTED_RUN must be set
+	 * exactly if the votes form a run. If the flag is set, the votes were decoded as a run, so
+	 * it only remains to check that there are at least two.
 	 */
 	if (r->reason == PAXOS_REASON_OK)
 		reader_check(r, p->w.flags ? n > 1 : !is_run(m));
@@ -1110,7 +1123,7 @@ static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 	case PAXOS_WIRE_FAST_ACCEPT:
 		return encode_accept(at, m);
 	case PAXOS_WIRE_ACCEPTED:
-		/* The length shows whether the votes are a run. A single vote is never one. */
+		/* The length shows whether the votes are a run. A single vote is never a run. */
 		return encode_accepted(at, m, m->n_entries > 1 &&
 				       length == paxos_wire_accepted_size(m->n_entries, true));
 	case PAXOS_WIRE_REFUSED:
@@ -1241,7 +1254,7 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
  * @buf: a buffer of @length bytes
  * @length: the result of paxos_wire_size(), at most PAXOS_WIRE_MAX
  * @header: header of the sender; the type is taken from @msg
- * @msg: the message; entries that carry bytes have a value
+ * @msg: the message; each entry that carries bytes must have &paxos_entry.value set
  *
  * Key id and tag are zero until paxos_tag_seal() writes them.
  *
@@ -1291,7 +1304,7 @@ size_t paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header *header
 
 /**
  * paxos_wire_peek - read the group and the sender of a datagram
- * @buf: the datagram; its header is enough
+ * @buf: the datagram; only its header is read
  * @len: length of the datagram in bytes
  * @group: set to the group's id
  * @sender: set to the sender's node id, 1 to PAXOS_NODE_MAX
@@ -1332,7 +1345,8 @@ enum paxos_reason paxos_wire_peek(const u8 *buf, size_t len, u32 *group, u8 *sen
  * tag, so call paxos_keyring_check() first.
  *
  * Context: any.
- * Return: PAXOS_REASON_OK, or why the datagram is refused; @header and @msg are undefined then.
+ * Return: PAXOS_REASON_OK, or why the datagram is refused. After a refusal, @header and @msg are
+ * undefined.
  */
 __flatten
 enum paxos_reason paxos_wire_decode(const u8 *buf, size_t len, struct paxos_header *header,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Decoded messages, and the functions that decode and encode them. The decoder accepts any bytes,
- * and returns a message or the reason why there is none.
+ * Decoded messages, and the functions that decode and encode them. The decoder can safely be given
+ * any bytes. It returns either a message or the reason why the bytes are invalid.
  */
 #ifndef _PAXOS_CORE_WIRE_H
 #define _PAXOS_CORE_WIRE_H
@@ -16,7 +16,11 @@
 /* Largest window. It is limited, because a step may have to look at every open instance. */
 #define PAXOS_WINDOW_MAX	65536
 
-/* Length of an entry with PAXOS_WIRE_ENTRY_NEXT, without the bytes of the value. */
+/*
+ * Length of an entry in the short form, without the bytes of the value. The short form has the flag
+ * PAXOS_WIRE_ENTRY_NEXT. It omits instance, ballot, client and sequence, because they follow from
+ * the previous entry.
+ */
 #define PAXOS_ENTRY_NEXT_SIZE	offsetof(struct paxos_wire_entry, instance)
 
 /* Length of the header and the tag. */
@@ -39,9 +43,10 @@
  * @boot: how often the sender started with its incarnation
  * @sequence: number of the datagram
  * @membership: instance that decided the membership which the sender uses
- * @incarnation: names the sender's state
+ * @incarnation: incarnation of the sender
  * @identity: identity of the group, zero before init
- * @key: id of the key of a received message; in a message to send paxos_tag_seal() writes it
+ * @key: in a received message, id of the key that its tag was made with; unused for sending,
+ *	because paxos_tag_seal() writes the id
  */
 struct paxos_header {
 	u8 type;
@@ -58,7 +63,7 @@ struct paxos_header {
 /**
  * struct paxos_options - options that are equal on all voters of a group
  * @voters: the voters, bit node - 1 for each
- * @window: instances that may be open above the decided prefix
+ * @window: how many instances above the decided prefix may be open (in progress)
  * @window_bytes: most bytes that the values of all open instances may have together
  * @alpha: a membership takes effect this many instances after the instance that decided it
  * @quorum: sizes of the quorums
@@ -82,8 +87,8 @@ struct paxos_options {
  * @kind: enum paxos_kind
  * @chosen: the value is known to be chosen
  * @carried: the message carries the bytes
- * @bytes: in a received message: the bytes, in the datagram
- * @value: in a message to send: the value, with a reference
+ * @bytes: in a received message, points to the bytes of the value within the datagram
+ * @value: in a message to send, the value; the entry holds a reference to it
  */
 struct paxos_entry {
 	u64 instance;
@@ -98,8 +103,8 @@ struct paxos_entry {
 };
 
 /*
- * Make an entry for a vote, which only names the value. Every field is written, so the entry need
- * not be cleared first.
+ * Make an entry for a vote. Such an entry has only the instance and the id of the value. Every
+ * field is written, so the entry need not be cleared first.
  */
 static inline void paxos_entry_vote(struct paxos_entry *e, u64 instance, u64 client,
 				    u64 sequence, u64 digest)
@@ -129,7 +134,8 @@ struct paxos_decided {
  * @from: first instance
  * @upto: last instance
  * @closed: the leader fills the rest of the span with no-ops, and takes values in SUBMITs again
- * @drain: in an ANY: there is no span yet, because the leader waits until no value is in flight
+ * @drain: set in an ANY message that opens no span yet, because the leader first waits until no
+ *	value is in flight
  */
 struct paxos_span {
 	u64 ballot;
@@ -147,7 +153,7 @@ struct paxos_voter {
 /**
  * struct paxos_jump - see &struct paxos_wire_jump
  * @last: last instance before the jump
- * @next: number of the instance after it
+ * @next: number that programs see for the first instance after the jump
  */
 struct paxos_jump {
 	u64 last;
@@ -155,10 +161,10 @@ struct paxos_jump {
 };
 
 /**
- * struct paxos_descent - what a group has from the groups that it was recovered from
- * @origin: identity of the first of those groups, or of the group itself; key of all value digests
+ * struct paxos_descent - the history of a group's recoveries
+ * @origin: identity that the group had before any recovery; it is the key of all value digests
  * @jumps: how often the group was recovered
- * @jump: the jumps by rising instance
+ * @jump: the jump of each recovery, in ascending order of instances
  */
 struct paxos_descent {
 	u8 origin[PAXOS_ID_BYTES];
@@ -171,12 +177,12 @@ struct paxos_descent {
  * @type: enum paxos_wire_type
  * @n_entries: number of entries
  * @entry: entries of a PROMISE, ACCEPT, FAST_ACCEPT, ACCEPTED (only instance and id), VALUES or
- *	SUBMIT, or the single one of a FETCH or FRAGMENT
+ *	SUBMIT, or the single entry of a FETCH or FRAGMENT
  * @hello: &struct paxos_wire_hello
  * @init: &struct paxos_wire_init
  * @prepare: &struct paxos_wire_prepare
  * @promise: &struct paxos_wire_promise
- * @accept: &struct paxos_wire_accept, also of a FAST_ACCEPT
+ * @accept: &struct paxos_wire_accept, also used for a FAST_ACCEPT
  * @accepted: &struct paxos_wire_accepted
  * @refused: &struct paxos_wire_refused
  * @decided: &struct paxos_wire_decided
@@ -302,19 +308,26 @@ struct paxos_msg {
 };
 
 /*
- * Clear a message, except for the voters and the descent in an INIT. They take more memory than
- * all other fields, and the sender of an INIT writes them all.
+ * Clear a message, except for the voters and the descent in an INIT. Clearing these two fields
+ * would cost more than clearing all others. It is also needless, because the code that builds an
+ * INIT overwrites both.
  */
 static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)
 {
-	/* HELLO is rare, and much longer than a HEARTBEAT, which is the longest of the others. */
+	/*
+	 * The second memset() clears as many bytes as a HEARTBEAT has, which is enough for the
+	 * other types. A HELLO is much longer but rare, so it is cleared separately.
+	 */
 	if (type == PAXOS_WIRE_HELLO)
 		memset(&msg->hello, 0, sizeof(msg->hello));
 	memset(msg, 0, offsetof(struct paxos_msg, heartbeat) + sizeof(msg->heartbeat));
 	msg->type = type;
 }
 
-/* Does a message of this type count only with the same version of the membership? P24 */
+/*
+ * P24: for a message of this type, must the sender and the receiver use the same version of the
+ * membership? FAST_ACCEPT has that rule, too, but check_sender() handles it separately.
+ */
 static inline bool paxos_wire_is_versioned(u8 type)
 {
 	switch (type) {
@@ -337,8 +350,9 @@ static inline size_t paxos_wire_padded(size_t n)
 }
 
 /*
- * Can an entry with these fields have the short form after the entry @before? It must have the next
- * instance, except in a SUBMIT, whose entries have no instance.
+ * Can an entry with these fields use the short form if it follows the entry @before? It must have
+ * the same ballot and client as @before, the next sequence, and the next instance. In a SUBMIT,
+ * entries have no instance yet, so both instances are 0.
  */
 static inline bool paxos_wire_goes_on(const struct paxos_entry *before, u64 instance, u64 ballot,
 				      const struct paxos_vid *id)
@@ -364,8 +378,9 @@ static inline size_t paxos_wire_entry_size(const struct paxos_entry *e,
 }
 
 /*
- * Get the length of an ACCEPTED with @n votes. In a run, the votes are for successive values of one
- * client. So only the first vote has a whole id, and the others have only a digest.
+ * Get the length of an ACCEPTED with @n votes. The votes form a run if they are for successive
+ * values of one client. In a run, only the first vote has the whole id of its value, and the other
+ * votes have only the digest.
  */
 static inline size_t paxos_wire_accepted_size(u16 n, bool run)
 {

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make -C tests/bench O=DIR builds the measuring programs of the guest. tests/bench/run builds the
-# kernel modules.
+# make -C tests/bench O=DIR builds the programs that take the measurements in the virtual machine.
+# The kernel modules are built by tests/bench/run.
 
 top := ../..
 O := $(top)/build/bench

@@ -1,8 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# The systems to compare. Each has the functions SYSTEM_begin NODES, SYSTEM_row NODES BYTES
-# OUTSTANDING, which prints a row of JSON, and SYSTEM_end.
+# The systems to compare. Each system has three functions:
+#
+#   SYSTEM_begin NODES                   prepare the system
+#   SYSTEM_row NODES BYTES OUTSTANDING   take one measurement, and print it as a row of JSON
+#   SYSTEM_end                           clean up
+#
+# A measurement with one fixed size has only the function NAME_run.
 
 pids=()
 
@@ -56,8 +61,8 @@ twin_end() {
 	:
 }
 
-# etcd: members write to memory, and the load runs at the leader's node. The election timeout is
-# long, because all members share one CPU.
+# etcd: the members keep their files in memory, and the program "load" runs at the leader's node.
+# The election timeout is long, because all members share one CPU.
 
 etcd_begin() {
 	local n=$1 cluster='' i
@@ -124,8 +129,8 @@ etcd_end() {
 
 # paxos-*: the module, with a voter at every node.
 
-# groups NODES COUNT [OPTION...]: create and initialize the groups g1, g2 and so on, with $auth and
-# $store
+# groups NODES COUNT [OPTION...]: create and initialize the groups g1, g2 and so on. The variables
+# $auth and $store contain further options for "group add".
 auth='auth none'
 store=volatile
 groups() {
@@ -179,7 +184,7 @@ paxos-volatile_end() {
 	:
 }
 
-# The same with authentication.
+# paxos-key: like paxos-volatile, but with authentication.
 
 paxos-key_begin() {
 	(umask 077 && paxosctl genkey >/tmp/key)
@@ -196,7 +201,8 @@ paxos-key_end() {
 	rm /tmp/key
 }
 
-# Each node has ext4 on a ramdisk at /tmp/disk.NODE. dm-delay holds each write for $disk_ms ms.
+# Disks for etcd-disk and paxos-journal. Each node has ext4 on a ramdisk at /tmp/disk.NODE. dm-delay
+# delays each write by $disk_ms ms.
 
 disk_ms=4
 export DM_DISABLE_UDEV=1
@@ -246,7 +252,8 @@ paxos-journal_begin() {
 	disks_begin "$1"
 }
 
-# Values per flush are computed for the node that has made the most journal writes since it started.
+# values_per_flush is the number of decided instances divided by the number of journal writes. The
+# nodes may differ in their number of writes, so use the highest number among the nodes 1 to 3.
 paxos-journal_row() {
 	local rc=0
 
@@ -265,7 +272,8 @@ paxos-journal_end() {
 	disks_end
 }
 
-# Time from "group sync" until a node has read a journal with a nearly full log of the default size.
+# Measure how fast a node reads its journal when "group sync" starts the node again. The journal
+# contains a nearly full log of the default size.
 replay_run() {
 	local began us rc=0
 
@@ -352,7 +360,7 @@ pace-256_run() {
 # Run five clusters with default options, one after the other. The slowest run shows stalls, which
 # the number of instructions per commit does not show.
 
-# Print the nonzero counters of all nodes, because they may explain a stall.
+# Print the nonzero counters of the nodes 1 to 3, because they may explain a stall.
 counters() {
 	local i
 

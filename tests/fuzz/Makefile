@@ -37,7 +37,7 @@ args := args.c kernel.c $(wildcard $(LIB)/*.c) \
 
 all: $(fuzzers:%=$(O)/%)
 
-# kernel.c replaces these system calls of the library and the tool.
+# The library and the tool call the stand-ins in kernel.c instead of these functions.
 asked := connect sendto recvfrom recvmsg poll clock_gettime nanosleep getrandom setsockopt \
 	open close mkdir ioctl fopen setns mnl_socket_open2 mnl_socket_bind mnl_socket_setsockopt \
 	mnl_socket_get_fd mnl_socket_close

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the whole tool. The input determines its arguments, the text of a batch, and the answers
- * of the kernel. The exit status must be 0 to 3, with a message on standard error unless it is 0.
- * With --json the output must be valid JSON.
+ * Fuzzes the whole of paxosctl. The input determines the arguments, the text that paxosctl reads
+ * from a file or from standard input, and the answers of the kernel. The exit status must be 0 to
+ * 3. If it is not 0, there must be a message on standard error. With --json the output must be
+ * valid JSON.
  */
 #include <getopt.h>
 #include <stdbool.h>
@@ -13,10 +14,10 @@
 #include "kernel.h"
 #include "paxosctl.h"
 
-#define WORDS		32	/* most words on the command line */
+#define WORDS		32	/* maximum number of words on the command line */
 #define TEXT_MAX	6000
 
-/* Words of an input. One byte selects a word. */
+/* A byte of the input that is below NUMBER selects one of these words. The byte 0 ends a list. */
 static const char * const vocabulary[] = {
 	"", "group", "member", "propose", "log", "stats", "monitor", "help", "show", "add", "set",
 	"del", "init", "follow", "trim", "file", "f", "-", "g1", "id", "node", "local", "volatile",
@@ -29,12 +30,15 @@ static const char * const vocabulary[] = {
 	"key", "genkey", "snapshot", "save", "install", "read", "keep", "after-snapshot",
 };
 
-#define SPELLED		255	/* the bytes up to the next zero are a word */
-#define NUMBER		128	/* this byte and higher ones are numbers */
+#define SPELLED		255	/* after this byte, the bytes up to the next zero are one word */
+#define NUMBER		128	/* the bytes 128 to 254 stand for the numbers 0 to 126 */
 
 int paxosctl_main(int argc, char **argv);
 
-/* stop.c waits for a signal. Here the signal comes when the input is used up. */
+/*
+ * These functions replace stop.c, which waits for a signal. Here the signal seems to arrive when
+ * the input is used up.
+ */
 void stop_on_signals(void)
 {
 }
@@ -55,7 +59,7 @@ bool stop_unread(const struct ctl *ctl)
 	return false;
 }
 
-/* guard.c would run words of the input as a command. */
+/* These functions replace guard.c, which would execute words of the input as a command. */
 int guard_check(void)
 {
 	return EXIT_DONE;
@@ -139,7 +143,7 @@ static void check_json(const char *text, size_t length)
 	}
 }
 
-/* Options come before the object, and short ones may be combined. */
+/* Options come before the first word of the command. Short options may be combined, as in -jps. */
 static bool wants_json(char **argv)
 {
 	for (argv++; *argv && **argv == '-'; argv++)

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes a cluster of cores. The input is a program: it sends requests to nodes, delivers,
- * duplicates or loses datagrams, restarts nodes without their memory, and sends false messages.
+ * Fuzzes a cluster of nodes that run the code of kmod/core. The input is a program, which is a list
+ * of instructions (see program.h). An instruction can:
+ *
+ * - send a request to a node
+ * - deliver, duplicate or lose a datagram
+ * - restart a node without its memory
+ * - send a false message
  */
 #include "ballot.h"
 #include "cluster.h"
 
-#define STEPS	3000	/* limit for the steps of all nodes */
+#define STEPS	3000	/* a run ends when all nodes together have taken this many steps */
 
 enum what {
 	DELIVER, DELIVER_KEEP, LOSE, DELIVER_ALL, TICK, INIT, HAND_OUT, PREPARE, ACCEPT,
@@ -15,12 +20,12 @@ enum what {
 	N_WHAT = HOSTILE + PAXOS_WIRE_FRAGMENT,
 };
 
-/* Instructions with this number or a higher one do the same action many times. */
+/* An instruction whose field "what" is MANY or higher repeats one action many times. */
 #define MANY	224
 
 enum many { MANY_VALUES, MANY_BALLOTS, MANY_MEMBERS, MANY_CHUNKS, N_MANY };
 
-/* Instructions from this number up to MANY are for leaders and their followers. */
+/* An instruction whose field "what" is LEAD to MANY - 1 is for a leader or its followers. */
 #define LEAD	192
 
 enum lead {
@@ -145,7 +150,7 @@ static struct round *hand_out(struct cluster *c, struct host *host, uint64_t own
 	return r;
 }
 
-/* Returns a recent ballot of the node. A high @sel allows ballots of other nodes. */
+/* Returns a recent ballot of the node. If @sel is above 250, the ballot may be of any node. */
 static struct round *pick_round(struct cluster *c, const struct host *host, uint8_t sel)
 {
 	uint32_t i, n = sel % 4;
@@ -205,7 +210,7 @@ static bool apply_rule(const struct cluster *c, const struct round *r, uint64_t 
 	return true;
 }
 
-/* P12: ACCEPT needs whole promises from a quorum. */
+/* P12: a node may send ACCEPT only after a quorum has sent complete promises. */
 static void check_quorum(const struct cluster *c, const struct host *host, const struct round *r)
 {
 	if (!c->hostile)
@@ -232,8 +237,8 @@ static void accept(struct cluster *c, struct host *host, struct round *r, uint64
 			return;
 		ev.accept.id = made->id;
 		/*
-		 * If the request has no bytes, the node must get them from a voter, which may be
-		 * impossible.
+		 * Sometimes pass only the id of the value. The node must then fetch the bytes from
+		 * a voter, and it may be that no voter has them.
 		 */
 		if (!(wrong && shape & 64))
 			ev.accept.value = value_of(&host->pool, made);
@@ -278,7 +283,10 @@ static void trim(struct cluster *c, struct host *host, uint64_t to, bool force)
 	fuzz_check(ev.error || to <= prefix);
 }
 
-/* Install the base of another node. A damaged base must not corrupt the memory of @host. */
+/*
+ * Install the base of another node, with one byte possibly damaged. The damage must not cause an
+ * invalid memory access in @host.
+ */
 static void install(struct cluster *c, struct host *host, const struct program_op *op)
 {
 	struct host *source = &c->host[op->c % c->n];
@@ -316,7 +324,7 @@ static void durable(struct cluster *c, struct host *host, uint8_t back)
 	while (ev.more);
 }
 
-/* Enlarge the directory of the log, as a higher log-size does. */
+/* Enlarge the ring that holds the log's pages, as the module does when log-size is raised. */
 static void move(struct host *host)
 {
 	struct paxos_log *log = &host->core.log;
@@ -332,7 +340,7 @@ static void move(struct host *host)
 	host->pool.limit *= 2;
 }
 
-/* Do all steps of a proposal, because random instructions rarely form one. */
+/* Do all steps of a proposal, because random instructions rarely do them in the right order. */
 static void propose(struct cluster *c, struct host *host, const struct program_op *op)
 {
 	struct round *r = hand_out(c, host, 1 + op->a % 3, 0);
@@ -364,7 +372,10 @@ static void accept_by_name(struct cluster *c, struct host *host, const struct ro
 	host_step(c, host, &ev);
 }
 
-/* Prepare more ballots for one instance than a step can report or retransmit. */
+/*
+ * Prepare many ballots for one instance. One step then has no room to report on all of these
+ * ballots, or to retransmit all of their messages.
+ */
 static void many_ballots(struct cluster *c, struct host *host, const struct program_op *op)
 {
 	uint64_t instance = op->b & 64 ? host->core.log.trim + 1 :
@@ -430,7 +441,7 @@ static struct round *lead(struct cluster *c, struct host *host, const struct pro
 	return r;
 }
 
-/* Decide the instances below the grant, as the owner of the grant must. */
+/* Decide the instances below the grant's first instance, as a candidate must. */
 static void finish(struct cluster *c, struct host *host, struct round *r, uint8_t shape)
 {
 	uint64_t instance = host->core.log.prefix + 1;
@@ -452,7 +463,7 @@ static void run_lead(struct cluster *c, struct host *host, const struct program_
 
 	switch ((op->what - LEAD) % N_LEAD) {
 	case LEAD_GRANT:
-		/* The first instance may also be one for which a vote was reported. */
+		/* Sometimes let the grant begin at an instance for which a vote was reported. */
 		if (r)
 			lead_grant(c, host, r, op->b & 2 && r->n ?
 				   r->report[op->c % r->n].instance :
@@ -598,8 +609,8 @@ static void run_op(struct cluster *c, const struct program_op *op)
 }
 
 /*
- * The head of the program chooses the kind of cluster, and whether the group is initialized at
- * once.
+ * The head of the program, which is its first eight bytes, chooses the kind of cluster. It also
+ * chooses whether this function initializes the group.
  */
 static void begin(struct cluster *c, const struct program_op *head)
 {
@@ -641,7 +652,7 @@ static void begin(struct cluster *c, const struct program_op *head)
 	tick_all(c, 0);
 	deliver_all(c, 80);
 	fuzz_check(!init(c, &c->host[0]).error);
-	/* Voters report with the next HELLO that they have adopted the identity. */
+	/* Let time pass, because a voter reports its new identity only with its next HELLO. */
 	for (i = 0; i < 2; i++) {
 		tick_all(c, 0);
 		deliver_all(c, 80);

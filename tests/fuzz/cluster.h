@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A cluster of cores and the datagrams between them, in memory. The input of the fuzzer decides
- * what happens next.
+ * A cluster of nodes that run the code of kmod/core, and the datagrams between them. Everything is
+ * in the memory of one process. The input of the fuzzer decides what happens next.
  */
 #ifndef FUZZ_CLUSTER_H
 #define FUZZ_CLUSTER_H
@@ -11,17 +11,17 @@
 #include "step.h"
 
 #define CLUSTER_NODES	6	/* at most five voters and a learner */
-#define CLUSTER_MAIL	96	/* datagrams on their way; when it is full, the oldest is lost */
+#define CLUSTER_MAIL	96	/* datagrams in flight; one more pushes out the oldest */
 #define CLUSTER_ROUNDS	48	/* ballots of proposers */
-#define CLUSTER_REPORTS	48	/* reports of promises for one ballot */
-#define CLUSTER_VALUES	64	/* values */
+#define CLUSTER_REPORTS	48	/* votes and chosen values that the promises for a ballot report */
+#define CLUSTER_VALUES	64	/* values that one run can make */
 #define CLUSTER_SLOTS	512	/* instances remembered for each node */
 #define CLUSTER_VOTES	512	/* votes remembered for all nodes */
-#define CLUSTER_SENT	128	/* values of ACCEPTs */
+#define CLUSTER_SENT	128	/* entries of sent ACCEPTs that are remembered */
 
 /**
- * struct made - a value; its bytes follow from its id
- * @id: id of the value; its digest includes the group's identity
+ * struct made - a value that the fuzzer has made; value_of() computes its bytes from its id
+ * @id: id of the value; the digest in the id depends on the group's identity
  * @length: length in bytes
  * @kind: enum paxos_kind
  */
@@ -36,8 +36,8 @@ struct made {
  * @group: first bytes of the group's identity
  * @instance: instance of the slot, 0 = none
  * @promised: ballot that the acceptor has promised for this instance alone
- * @vbal: ballot of its vote
- * @vote: id of the value of its vote
+ * @vbal: ballot of the acceptor's vote, 0 = no vote
+ * @vote: id of the value that the acceptor voted for
  * @is_chosen: @chosen is valid
  * @chosen: id of the chosen value
  */
@@ -53,7 +53,7 @@ struct seen {
 
 /**
  * struct mail - a datagram on its way
- * @to: receivers, bit node - 1 for each
+ * @to: set of receivers; bit 0 stands for node 1
  * @from: the sender
  * @length: length of @bytes
  * @bytes: the datagram, in a buffer of exactly this length
@@ -87,12 +87,12 @@ struct report {
  * @owner: owner id of the proposer
  * @node: node that handed the ballot out
  * @starts: &host.starts of that node when it handed the ballot out
- * @from: first instance of its PREPARE
+ * @from: first instance of the ballot's PREPARE
  * @single: the PREPARE asks for @from alone
  * @prepared: the node accepted a PREPARE request
  * @granted: the ballot was granted to the node
- * @whole: voters that sent their whole promise, bit node - 1 for each
- * @n: number of @report
+ * @whole: set of voters that have sent their complete promise; bit 0 stands for node 1
+ * @n: number of elements in @report
  * @report: votes and chosen values in the promises
  * @blind: some votes or chosen values did not fit into @report
  */
@@ -116,12 +116,12 @@ struct round {
  * @id: node id
  * @voter: the node is configured as a voter
  * @starved: its pool gets no memory
- * @starts: number of starts of the node; names its incarnation
+ * @starts: how often the node has started; the node's incarnation is made from this number
  * @core: state of the group
  * @before: parts of @core after the last step
  * @pool: memory of the group
- * @dir: directory of the log
- * @seen: slots after the last step, by instance modulo CLUSTER_SLOTS
+ * @dir: memory for the ring that holds the log's pages
+ * @seen: slots after the last step, indexed by instance modulo CLUSTER_SLOTS
  */
 struct host {
 	uint8_t id;
@@ -144,12 +144,12 @@ struct host {
 };
 
 /**
- * struct vote - votes for one value at one ballot, or an ACCEPT
+ * struct vote - the votes for one value at one ballot; in &cluster.sent, an entry of an ACCEPT
  * @group: first bytes of the group's identity
  * @instance: the instance
  * @ballot: the ballot
  * @id: id of the value
- * @voters: voters that sent ACCEPTED for it, bit node - 1 for each
+ * @voters: set of voters that have sent ACCEPTED for the value; bit 0 stands for node 1
  */
 struct vote {
 	uint64_t group;
@@ -163,26 +163,27 @@ struct vote {
  * struct cluster - a run
  * @n: number of nodes
  * @n_voters: number of voters, which have the lowest ids
- * @journal: records become durable when the program says so, and not at once
- * @hostile: a voter sent false messages, or a proposer broke the value rule, so agreement is not
- *	checked
+ * @journal: the nodes act as if they had journals: a record becomes durable only when an
+ *	instruction of the input says so
+ * @hostile: a voter has sent false messages, or a proposer has broken the value rule. From then on,
+ *	the fuzzer does not check that the nodes agree.
  * @now: time in ms
  * @steps: number of steps so far
  * @config: configuration of all nodes
  * @log_size: limit of each pool
- * @host: the nodes by id - 1
+ * @host: the nodes; @host[0] is node 1
  * @mail: datagrams on their way, oldest first
- * @n_mail: number of @mail
+ * @n_mail: number of elements in @mail
  * @round: ballots of proposers
- * @n_rounds: number of @round
- * @made: values
- * @n_made: number of @made
+ * @n_rounds: number of elements in @round
+ * @made: all values that the fuzzer has made
+ * @n_made: number of elements in @made
  * @vote: votes that were sent
- * @n_votes: number of @vote
+ * @n_votes: number of elements in @vote
  * @votes_full: some votes did not fit into @vote, so a missing vote proves nothing
- * @sent: values of ACCEPTs
- * @n_sent: number of @sent
- * @chosen: chosen values, by instance modulo CLUSTER_SLOTS
+ * @sent: instance, ballot and value of each entry of the ACCEPTs that were sent
+ * @n_sent: number of elements in @sent
+ * @chosen: chosen values, indexed by instance modulo CLUSTER_SLOTS
  */
 struct cluster {
 	uint8_t n;

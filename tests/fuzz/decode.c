@@ -28,7 +28,7 @@ static void fill_pool(void)
 	}
 }
 
-/* The bytes of an entry must lie inside the datagram. Make a value of them. */
+/* Check that the bytes of an entry lie inside the datagram, and copy them into a new value. */
 static void take_bytes(struct paxos_msg *msg, struct paxos_entry *entry, const uint8_t *data,
 		       size_t size)
 {
@@ -48,8 +48,8 @@ static void take_bytes(struct paxos_msg *msg, struct paxos_entry *entry, const u
 }
 
 /*
- * The encoded message must equal the input. Key and tag are left out, because only paxos_tag_seal()
- * and paxos_tag_seal_liveness() write them.
+ * The encoded message must equal the input. The comparison skips the key id and the tag, because
+ * the encoder does not write them. Only paxos_tag_seal() and paxos_tag_seal_liveness() do.
  */
 static void check_bytes(uint8_t *again, const uint8_t *data, size_t size)
 {
@@ -154,7 +154,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		msg.type = data[0];
 		msg.n_entries = 0;
 		fuzz_check(*paxos_wire_type_name(data[0]));
-		/* LIVENESS messages are shorter, because they belong to no group. */
+		/* A LIVENESS message belongs to no group, so it lacks the usual header. */
 		fuzz_check(paxos_wire_size(&msg) >= PAXOS_WIRE_FRAME ||
 			   data[0] == PAXOS_WIRE_LIVENESS ||
 			   *paxos_wire_type_name(data[0]) == '?');
@@ -169,7 +169,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	return 0;
 }
 
-/* Cut a long input to whole messages, or fill a bundle with copies of the first message. */
+/*
+ * Turn the input into a bundle. If the input has room for two or more messages, cut it after the
+ * last whole one. If it has room for only one, append copies of that message.
+ */
 static size_t make_bundle(uint8_t *data, size_t size, size_t max_size,
 			  struct paxos_wire_header *w)
 {
@@ -206,7 +209,10 @@ static size_t make_liveness(uint8_t *data, size_t size, size_t max_size)
 	return sizeof(w);
 }
 
-/* Repair the header after most mutations, because a wrong header hides all other checks. */
+/*
+ * Repair the header after most mutations. With a wrong header, the decoder would refuse the input
+ * at once and never reach its other checks.
+ */
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsigned int seed)
 {
 	struct paxos_wire_header w;

@@ -3,7 +3,7 @@
 
 #include "cluster.h"
 
-/* Chunks that a refill leaves in the pool: so few that the pool sometimes runs empty. */
+/* A refill stops at this many free chunks. The numbers are low, so that the pool can run empty. */
 static const uint32_t keep[PAXOS_CHUNK_CLASSES] = {
 	[PAXOS_CHUNK_SMALL] = 16, [PAXOS_CHUNK_MIDDLE] = 4, [PAXOS_CHUNK_PAGE] = 10,
 };
@@ -30,7 +30,7 @@ void host_feed(struct host *host, uint8_t times)
 	}
 }
 
-/* Take the free chunks out of the pool, except those of the classes whose bits are set. */
+/* Take the free chunks out of the pool. Skip each class whose bit is set in @classes. */
 void host_drain(struct host *host, uint8_t classes)
 {
 	enum paxos_chunk_class class;
@@ -172,7 +172,7 @@ static struct round *find_round(struct cluster *c, uint64_t ballot)
 	return NULL;
 }
 
-/* Give a page of a promise to the proposer, as netlink does. */
+/* A promise may arrive in several pages. Give one page to the proposer, as netlink does. */
 static void take_promise(struct cluster *c, struct host *host, const struct paxos_note *note)
 {
 	struct round *r = find_round(c, note->ballot);
@@ -244,7 +244,7 @@ void host_deliver(struct cluster *c, const struct mail *mail, uint8_t to)
 		host_receive(c, to, mail->bytes, mail->length);
 }
 
-/* Make a value. Its bytes follow from its id. */
+/* Make a value, with bytes that are computed from its id. */
 struct paxos_value *value_of(struct paxos_pool *pool, const struct made *made)
 {
 	static uint8_t bytes[PAXOS_VALUE_MAX];

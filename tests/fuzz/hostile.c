@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * False messages of a member. They are well formed, have a valid sender, and their fields are
- * close to the values that matter to the receiver.
+ * Makes false messages that seem to come from a member. Most of them are well formed and have a
+ * valid sender. Their instances and ballots are close to the numbers that the receiver compares
+ * them with, such as its decided prefix or its promise.
  */
 #include "ballot.h"
 #include "cluster.h"
@@ -201,13 +202,13 @@ static void fill_hello(struct cluster *c, struct host *host, struct paxos_msg *m
 	m->hello.state = op->d % (PAXOS_STATE_NON_VOTING + 1);
 	m->hello.nonce = op->c & 16 ? 1 + op->e : 0;
 	/*
-	 * Most of these HELLOs return the last nonce of the receiver, because the receiver ignores
-	 * any other HELLO as old.
+	 * Usually pretend that the receiver has just sent a nonce, and echo that nonce. Without the
+	 * echo, the receiver may drop the HELLO as a replay.
 	 */
 	m->hello.echo = op->d % 8 ? ++host->core.nonce : op->e;
 }
 
-/* The membership of the present group, or that of a possible new group. */
+/* Fill an INIT with the membership of the present group, or with that of a possible new group. */
 static void fill_init(struct cluster *c, struct host *host, struct paxos_msg *m,
 		      struct paxos_header *header, const struct program_op *op)
 {
@@ -245,7 +246,7 @@ static void fill_range(struct cluster *c, struct host *host, struct paxos_decide
 	d->upto = d->first + span % 64 * (span >> 6) * (span >> 6);
 }
 
-/* A page of a promise, which may or may not fit a PREPARE of the receiver. */
+/* Fill one page of a promise. It may or may not match a PREPARE that the receiver has sent. */
 static void fill_promise(struct cluster *c, struct host *host, struct paxos_msg *m, uint8_t from,
 			 const struct program_op *op)
 {
@@ -263,7 +264,7 @@ static void fill_promise(struct cluster *c, struct host *host, struct paxos_msg 
 			m->promise.from = p->from;
 			m->promise.single = p->single;
 			m->promise.page = i < 0 ? p->from : p->page[i];
-			/* Change one field. */
+			/* Sometimes make the promise differ slightly from the PREPARE. */
 			if (op->f == 224)
 				m->promise.single = !p->single;
 			if (op->f == 240)
@@ -386,7 +387,7 @@ static void fill_body(struct cluster *c, struct host *host, struct paxos_msg *m,
 	}
 }
 
-/* Returns the number of entries that the type of message allows. */
+/* Choose a number of entries that is valid for this type of message. */
 static uint16_t count_entries(uint8_t type, const struct program_op *op)
 {
 	switch (type) {
@@ -414,7 +415,7 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 	uint16_t i, n = count_entries(m->type, op);
 
 	if (m->type == PAXOS_WIRE_PROMISE) {
-		/* The entries lie inside the page, and have a ballot of their own. */
+		/* Begin the entries inside the page, and choose a separate ballot for them. */
 		instance = max(instance, m->promise.page);
 		ballot = hostile_ballot(c, host, from, op->c);
 	}
@@ -446,7 +447,7 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 		m->fragment.index = (uint8_t)(op->e % paxos_value_fragments(m->entry[0].length));
 }
 
-/* If the group has fast rounds, turn a message into its counterpart in a fast round. */
+/* Turn a message into its counterpart in a fast round. Only for groups with fast rounds. */
 static void make_fast(struct host *host, struct paxos_msg *m, const struct program_op *op)
 {
 	const u64 ballot = paxos_ballot_fast(op->c & 64 ? m->accept.ballot :

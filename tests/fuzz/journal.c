@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the journal of a single voter. The input is a program: it proposes values, trims, ends or
- * tears writes, restarts the node, and damages the disk. Without damage the node must start with
- * each value that was chosen. Batches with false content and a right checksum must not crash the
- * node.
+ * Fuzzes the journal of a single voter. The input is a program (see program.h) whose instructions
+ * propose values, trim the log, restart the node and damage the disk. They also decide whether a
+ * write completes, fails, or is torn, which means that only some of its sectors reach the disk.
+ *
+ * If the disk is not damaged, the node must still have each chosen value after a restart. A batch
+ * with false content and a correct checksum must not crash the node.
  */
 #include "fuzz.h"
 #include "program.h"
@@ -28,12 +30,13 @@ static struct paxos_core core;
 
 /**
  * struct run - the history of the disk
- * @dirty: blocks that are not zero
+ * @dirty: for each block, true if it has been written and so may not be zero
  * @last: first block of the last write
- * @bad: a read of this block fails, 0 = none does
- * @harmed: the disk was damaged, so the node may refuse it or lack its last batch
+ * @bad: number of a block that cannot be read, 0 = none
+ * @harmed: the disk was damaged, so the node may refuse to start from it, or may lose the last
+ *	batch
  * @decided: highest decided prefix so far
- * @digest: digest of the chosen value, by instance
+ * @digest: digest of each chosen value, indexed by instance
  */
 static struct run {
 	bool dirty[BLOCKS];
@@ -114,7 +117,7 @@ static void stop(void)
 			free(chunk);
 }
 
-/* P33: for each chosen value, the node has the value or its own vote for the value. */
+/* P33: after a restart, the node still has its vote for each chosen value, with intact bytes. */
 static void check_values(void)
 {
 	uint64_t s;
@@ -190,7 +193,10 @@ static bool write_once(enum what what, const struct program_op *op)
 	return what != FORGE;
 }
 
-/* Run phase 1 for the next instance, and vote. The value is chosen with the next write. */
+/*
+ * Prepare a ballot for the next instance, and vote for a value. The value is chosen when the next
+ * write has made the vote durable.
+ */
 static void propose(const struct program_op *op)
 {
 	const uint32_t length = op->a & 1 ? op->b * 128U : op->b;
@@ -223,7 +229,7 @@ static void propose(const struct program_op *op)
 /* Returns false if the node has to restart. */
 static bool run_op(const struct program_op *op)
 {
-	/* Half of the instructions add values, so that the log grows. */
+	/* Half of the instructions can only be PROPOSE or WRITE, so that the log grows. */
 	const enum what what = op->what & 128 ? op->what % 2 : op->what % N_WHAT;
 	const uint64_t block = (run.last + BLOCKS - op->a % 16) % BLOCKS;
 

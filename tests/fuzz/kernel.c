@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Answers the system calls of the library and the tool from the input. */
+/* A fake kernel for the library and the tool. The fuzzer's input determines its answers. */
 
 #include <errno.h>
 #include <fcntl.h>
@@ -48,7 +48,7 @@ static struct {
 	int files[FILES_MAX];	/* descriptors that are open */
 	unsigned int n_files;
 	unsigned int closed;	/* number of closed descriptors that are not in @files */
-	struct paxos_channel_run pending;	/* values that were taken but not reported */
+	struct paxos_channel_run pending;	/* submitted values whose result is not reported */
 	void *poisoned;
 	size_t poisoned_size;
 } kernel;
@@ -168,7 +168,11 @@ static void put_number(struct writer *w, uint16_t type, uint8_t kind, uint8_t se
 			number = number << 8 | kernel_byte();
 	else if (sel >= 230)
 		number = UINT64_MAX - (sel - 230);
-	/* The program may read an attribute as a string, which must be ASCII. */
+	/*
+	 * The program may read this attribute as a string, and an honest kernel sends only ASCII
+	 * strings. So keep a small number within ASCII. End a large number with the byte 0xff, so
+	 * that it does not look like a terminated string.
+	 */
 	if (kernel.honest && sel < 230)
 		number &= 0x7f;
 	else if (kernel.honest)
@@ -353,8 +357,8 @@ static void put_message(struct writer *w, struct mnl_socket *s, uint8_t what)
 }
 
 /*
- * Describe the netlink family like the kernel. A dishonest kernel may answer from the input
- * instead.
+ * Answer a request for the netlink family as the real kernel does. If the fake kernel is not
+ * honest, next() may skip this function and make an answer from the input.
  */
 static void put_family(struct writer *w, struct mnl_socket *s)
 {
@@ -602,7 +606,9 @@ int open(const char *path, int flags, ...)
 }
 
 /*
- * The number of a channel's descriptor comes from the input, and may equal that of an open file.
+ * Really close only the descriptors that open() has returned, and just count the others, which
+ * belong to channels. A channel's descriptor is a number from the input, so it may happen to equal
+ * the descriptor of an open file.
  */
 int close(int fd)
 {
@@ -645,7 +651,7 @@ static void read_values(const struct paxos_channel_enter *enter)
 	}
 }
 
-/* Report the taken values as one run. A dishonest kernel reports other values. */
+/* Report the pending values as one run of instances. A dishonest kernel reports other values. */
 static void report_run(struct paxos_channel_enter *enter)
 {
 	struct paxos_channel_run *run = (void *)(uintptr_t)enter->runs;
@@ -711,7 +717,7 @@ int ioctl(int fd, unsigned long request, ...)
 	return enter_channel(enter);
 }
 
-/* No snapshot is written, and no helper starts. */
+/* Always fail, so that the program writes no snapshot and starts no helper. */
 int mkdir(const char *path, mode_t mode)
 {
 	(void)path;

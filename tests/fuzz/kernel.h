@@ -13,7 +13,8 @@
  * kernel_begin - begin a run
  * @data: input for the answers of the kernel
  * @size: length of @data
- * @honest: strings are valid names like those of the module, and the netlink family exists
+ * @honest: make the answers more like those of the real module: strings are terminated and in
+ *	ASCII, the netlink family exists, and a channel reports the values that were submitted
  */
 void kernel_begin(const uint8_t *data, size_t size, bool honest);
 

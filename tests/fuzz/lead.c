@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Requests to a core that leads or follows: grants, submissions and barriers, with checks of their
- * results.
+ * Sends requests to a node that is a leader or a follower, and checks the results. The requests are
+ * grants, submissions and barriers.
  */
 #include "barrier.h"
 #include "cluster.h"
 #include "submission.h"
 
-/* A read, and the highest instance that was known to be chosen when it began. */
+/* A linearizable read. @floor is the highest instance known to be chosen when the read began. */
 struct reading {
 	struct paxos_barrier barrier;
 	uint64_t group;
@@ -22,7 +22,10 @@ static uint64_t group_of(const struct host *host)
 	return starts;
 }
 
-/* P12: a grant begins above all reported votes, and its ballot is the highest promised one. */
+/*
+ * P12: the first instance of a grant is above all instances for which promises reported votes. The
+ * ballot of the grant is the highest ballot that the node has promised.
+ */
 static void check_grant(const struct cluster *c, const struct host *host, struct round *r,
 			uint64_t first)
 {
@@ -53,7 +56,10 @@ void lead_grant(struct cluster *c, struct host *host, struct round *r, uint64_t 
 	check_grant(c, host, r, first);
 }
 
-/* A correct grant begins above all instances in the node's log and in the promises. */
+/*
+ * Return a valid first instance for a grant. This instance is above all instances in the node's
+ * log, and above all instances for which promises reported votes.
+ */
 uint64_t lead_first(const struct host *host, const struct round *r)
 {
 	uint64_t first = max(r->from, host->core.log.top + 1);
@@ -104,8 +110,8 @@ void lead_submit(struct cluster *c, struct host *host, uint64_t owner, uint8_t n
 	if (!ev.error)
 		return;
 	/*
-	 * The node takes all values or none. If it takes none, the values are unchanged and the
-	 * caller still owns them.
+	 * The node accepts either all values of a request or none. Here it has refused the request,
+	 * so the values are unchanged and the caller still owns them.
 	 */
 	fuzz_check(host->core.submissions.count <= before);
 	for (; s; s = next, n--) {
@@ -116,7 +122,10 @@ void lead_submit(struct cluster *c, struct host *host, uint64_t owner, uint8_t n
 	fuzz_check(!n);
 }
 
-/* P28: the reported instances rise, and the log has each value at its reported instance. */
+/*
+ * P28: each completed submission reports an instance. These instances must be in rising order, and
+ * the log must contain each value at the instance that was reported for it.
+ */
 static void take_done(struct cluster *c, struct host *host, struct paxos_outbox *ob)
 {
 	uint64_t last = 0;

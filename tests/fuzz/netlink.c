@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the library with a kernel that may answer anything. The library must read only what it
- * has received, must free all memory, and must give only valid memory to callbacks.
+ * Fuzzes the library with a fake kernel that may give any answer. The library must read only bytes
+ * that it has received, must free all memory, and must pass only valid memory to callbacks.
  */
 #include <errno.h>
 #include <string.h>
@@ -277,9 +277,7 @@ static int ask_submit(struct paxosnl *nl, uint8_t what)
 	return paxosnl_submit(nl, "g1", 5, 1, values, 2, kernel_byte() & 1 ? &request : NULL);
 }
 
-/*
- * An open channel has one descriptor, which is closed once. A channel that failed to open has none.
- */
+/* Closing a channel must close exactly one descriptor. A failed open must return no channel. */
 static int ask_channel(struct paxosnl *nl)
 {
 	static const char value[PAXOS_VALUE_MAX];
@@ -345,8 +343,9 @@ static int ask(struct paxosnl *nl, uint8_t what)
 }
 
 /*
- * P28: the sequences of a session must be consecutive, because later values would otherwise be
- * skipped. Returns the next sequence, or 1 if a new session begins.
+ * P28: the values of a session must have consecutive sequence numbers, because programs that read
+ * the log would skip the values after a gap. Returns the sequence number that the next value must
+ * have, which is 1 if that value begins a new session.
  */
 static uint64_t check_session(const struct paxosnl_outcome *outcome, uint64_t instance,
 			      uint64_t next)

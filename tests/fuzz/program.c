@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Mutations of a program: they change whole instructions, or bytes within one. */
+/*
+ * Mutations of a program (see program.h). They change whole instructions, or bytes within one
+ * instruction.
+ */
 
 #include <string.h>
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * An input that is a program: a head and instructions of eight bytes each. Mutations insert,
- * remove and swap whole instructions.
+ * Some fuzzers treat their input as a program, which is a list of instructions of eight bytes each.
+ * A fuzzer may use the first eight bytes for its settings. Mutations insert, remove and swap whole
+ * instructions.
  */
 #ifndef FUZZ_PROGRAM_H
 #define FUZZ_PROGRAM_H

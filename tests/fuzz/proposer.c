@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the proposer's state machine with random events. From these events alone, the checks
- * decide whether the proposer may propose a value (P11, P12, P13) and report a result.
+ * Fuzzes the proposer's state machine with random events. Whenever the proposer proposes a value
+ * (P11, P12, P13) or reports a result, the checks verify that the events so far allow this.
  */
 #include <string.h>
 
@@ -20,8 +20,8 @@ enum what {
 };
 
 /*
- * Instructions with this number or a higher one are the event "there is a leader", which must be
- * rare because it ends the proposal.
+ * An instruction whose field @what is LED_FROM or higher causes the event LED, "there is a leader".
+ * This event must be rare, because it ends the proposal.
  */
 #define LED_FROM	(256 / N_WHAT * N_WHAT)
 
@@ -48,7 +48,7 @@ static struct {
 	uint64_t deadline;
 	uint64_t sequence;
 	uint64_t pinned;
-	struct paxosnl_ballot ballot;	/* the present one; .ballot = 0 if there is none */
+	struct paxosnl_ballot ballot;	/* the present ballot; .ballot = 0 if there is none */
 	bool waits;			/* the proposer has requested a ballot */
 	uint64_t above;
 	uint64_t highest;		/* highest ballot so far */
@@ -58,9 +58,9 @@ static struct {
 	unsigned int n_heard;
 	struct asked asked[EVENTS];
 	unsigned int n_asked;
-	bool may_be[INSTANCES];		/* the proposer's value may be chosen there */
-	bool chosen_own[INSTANCES];	/* an event said that this value is chosen there */
-	bool chosen_other[INSTANCES];	/* an event said that another value is chosen there */
+	bool may_be[INSTANCES];		/* by instance: the proposer's value may be chosen */
+	bool chosen_own[INSTANCES];	/* an event reported the proposer's value as chosen */
+	bool chosen_other[INSTANCES];	/* an event reported another value as chosen */
 	struct asked last;
 	bool last_opened;
 	bool done;
@@ -114,7 +114,7 @@ static void check_rule(const struct proposer_action *action)
 		fuzz_check(is_own(&action->value));
 }
 
-/* P11: an instance has one value at a ballot. */
+/* P11: the proposer proposes at most one value with each ballot. */
 static void check_accept(const struct proposer_action *action)
 {
 	unsigned int i;
@@ -352,7 +352,8 @@ static void send_chosen(const struct program_op *op, bool own)
 	uint64_t instance = op->d & 1 ? run.instance : op->a % FIRST;
 
 	/*
-	 * Skip events that give an instance two chosen values, because agreement excludes them.
+	 * Skip an event that would report a second, different chosen value for an instance. Paxos
+	 * guarantees that this never happens.
 	 */
 	if (instance < INSTANCES && (run.chosen_own[instance] || run.chosen_other[instance]) &&
 	    run.chosen_own[instance] != is_own(&value))
@@ -367,7 +368,10 @@ static void send_chosen(const struct program_op *op, bool own)
 	step(&event);
 }
 
-/* An action that failed had no effect, unless the result is unknown. */
+/*
+ * Report that the last action failed. Such an action had no effect, except after the event
+ * PROPOSER_DOUBTFUL, which means that the result is unknown.
+ */
 static void send_failed(enum proposer_event_type type)
 {
 	struct proposer_event event = { .type = type };
@@ -408,7 +412,7 @@ static void run_op(const struct program_op *op)
 		return step(&lost);
 	case LED:
 		step(&led);
-		/* The proposer must end in any state and leave the value to the leader. */
+		/* In any state, the proposer must end and leave the value to the leader. */
 		fuzz_check(run.done);
 		return;
 	case FAILED:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Linked into the simulator. Writes some messages of each kind to files in RECORD_DIR. These files
- * are the first inputs for the fuzzer of the decoder.
+ * This file is linked into the simulator, and writes some messages of each type to files in
+ * RECORD_DIR. The fuzzer of the decoder uses those files as its first inputs.
  */
 #include <stdio.h>
 #include <stdlib.h>

@@ -13,8 +13,9 @@ static struct seen *seen_at(struct host *host, uint64_t instance)
 }
 
 /*
- * Returns the first bytes of the group's identity. Voters that have lost their memory may
- * initialize a new group, where earlier votes do not count.
+ * Returns the first bytes of the group's identity, so that the checks can tell groups apart. Voters
+ * that have lost their memory may initialize a new group, and votes in the old group mean nothing
+ * in the new one.
  */
 static uint64_t group_of(const struct host *host)
 {
@@ -37,7 +38,7 @@ void watch_before(struct host *host)
 	host->before.followed = core->leader.last_ballot;
 }
 
-/* P17, P18, P19: a chosen value needs a quorum of votes that were sent. */
+/* P17, P18, P19: a value is chosen only if a quorum of voters has sent votes for it. */
 static void check_chosen(struct cluster *c, struct host *host, const struct paxos_slot *slot)
 {
 	struct seen *known = &c->chosen[slot->instance % CLUSTER_SLOTS];
@@ -86,7 +87,10 @@ static void check_slot(struct cluster *c, struct host *host, const struct paxos_
 {
 	struct seen *seen = seen_at(host, slot->instance);
 
-	/* In a long log, instances share an entry. This entry still describes another instance. */
+	/*
+	 * In a long log, several instances share one entry of host->seen. If the entry still
+	 * describes another instance, there is nothing to compare the slot with.
+	 */
 	if (seen->instance && seen->instance != slot->instance)
 		return remember(seen, slot);
 	fuzz_check(slot->promised >= seen->promised);
@@ -157,7 +161,7 @@ static void check_window(struct cluster *c, struct host *host)
 	fuzz_check(host->pool.used <= host->pool.given);
 }
 
-/* P2, P3: a voter votes for one value at a ballot. Record its votes. */
+/* P2, P3: a voter votes for at most one value per instance and ballot. Also record the votes. */
 static void check_accepted(struct cluster *c, struct host *host, const struct paxos_msg *msg)
 {
 	uint16_t i;
@@ -204,8 +208,8 @@ static bool is_free(const struct host *host, const struct round *r, uint64_t ins
 }
 
 /*
- * P11, P12: the kernel proposes values of its own only with a granted ballot, and only where P13
- * allows any value.
+ * P11, P12: the kernel picks the value for an instance by itself only if it has a grant for the
+ * ballot, and only if the value rule (P13) allows any value at that instance.
  */
 static void check_grant(const struct cluster *c, const struct host *host, uint64_t ballot,
 			uint64_t instance)
@@ -223,7 +227,10 @@ static void check_grant(const struct cluster *c, const struct host *host, uint64
 		   is_free(host, &c->round[i], instance));
 }
 
-/* P11: only the node that handed out the ballot uses it, and for one value at each instance. */
+/*
+ * P11: only the node that handed out a ballot may use it, and that node may propose only one value
+ * for each instance with this ballot.
+ */
 static void check_accept(struct cluster *c, struct host *host, uint64_t ballot,
 			 const struct paxos_entry *e)
 {

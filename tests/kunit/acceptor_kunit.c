@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the acceptor. Node 1 of three voters gets messages of nodes 2 and 3. */
+/* Tests of the acceptor. Node 1 is one of three voters, and gets messages from nodes 2 and 3. */
 
 #include "cluster.h"
 
@@ -211,7 +211,7 @@ static void promise_never_falls(struct kunit *test)
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_BALLOT, ballot(4, 3));
 }
 
-/* The promise also holds for instances below the first one of the PREPARE. P1 */
+/* A promise for all instances also holds below the first instance named in the PREPARE. P1 */
 static void promise_for_all_holds_below_its_first_instance(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -252,14 +252,17 @@ static void another_nonce_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare_page(bed, ballot(5, 2), CLUSTER_NONCE + 1, 3, 3, true),
 			PAXOS_REASON_BALLOT);
 	KUNIT_EXPECT_NULL(test, cluster_out(bed->node, PAXOS_WIRE_PROMISE, 0));
-	/* Another range with the same nonce is refused, too. */
+	/* A PREPARE with the same nonce but another range of instances is refused, too. */
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 2), PAXOS_REASON_BALLOT);
 	KUNIT_EXPECT_NULL(test, cluster_out(bed->node, PAXOS_WIRE_PROMISE, 0));
 	KUNIT_EXPECT_EQ(test, prepare_single(bed, ballot(4, 2), 9), PAXOS_REASON_BALLOT);
 	KUNIT_EXPECT_NULL(test, cluster_out(bed->node, PAXOS_WIRE_PROMISE, 0));
 }
 
-/* A vote raises the promise, but a PREPARE at the same ballot must not get a PROMISE. P1 */
+/*
+ * A vote raises the promise to the ballot of the vote. Even so, a later PREPARE with that ballot
+ * must not get a PROMISE. P1
+ */
 static void promise_raised_by_a_vote_answers_no_prepare(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -276,8 +279,8 @@ static void promise_raised_by_a_vote_answers_no_prepare(struct kunit *test)
 }
 
 /*
- * A repeated PROMISE would report a vote at the promised ballot, so the proposer would drop that
- * PROMISE.
+ * The acceptor has promised a ballot and then voted at it. If it repeated its PROMISE now, it would
+ * report a vote at the promised ballot itself, and a proposer drops such a PROMISE.
  */
 static void promise_is_not_repeated_after_a_vote(struct kunit *test)
 {
@@ -350,7 +353,10 @@ static void accept_below_the_promise_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, accept(bed, ballot(4, 2), 1, v), PAXOS_REASON_BALLOT);
 }
 
-/* Without this rule, two values could be chosen when three ballots compete. P2 */
+/*
+ * If a vote did not raise the promise, three competing ballots could get two different values
+ * chosen. P2
+ */
 static void vote_raises_the_promise(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -410,7 +416,7 @@ static void second_value_at_a_ballot_is_dropped_with_an_alarm(struct kunit *test
 	expect_vote(test, bed, ballot(4, 2), 1, v);
 }
 
-/* Client and sequence of the two values are equal. */
+/* The two values have the same client and the same sequence number. */
 static void values_with_different_digests_are_different(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -428,14 +434,15 @@ static void value_with_a_wrong_digest_gets_no_vote(struct kunit *test)
 	struct paxos_value *v = value(bed, 1);
 
 	/*
-	 * The acceptor compares the digest only if the value has waited in the leader's memory,
-	 * where a bit may have flipped. Otherwise the tag of the datagram protects the bytes.
+	 * The acceptor checks the digest only if the ACCEPT says that the value has waited in the
+	 * leader's memory, where a bit may have flipped. For all other values, the authentication
+	 * tag of the datagram is enough to protect the bytes.
 	 */
 	bed->kept = true;
 	cluster_entry(&bed->entry[0], 1, v, bed->bytes[0]);
 	bed->bytes[0][49] ^= 1;
 	KUNIT_EXPECT_EQ(test, accept_n(bed, ballot(4, 2), 1), PAXOS_REASON_DIGEST);
-	/* The leader would send the same bytes again, so the acceptor asks another voter. */
+	/* The leader would only repeat the damaged bytes, so the acceptor asks another voter. */
 	KUNIT_EXPECT_EQ(test, bed->node->ob->n_out, 1);
 	KUNIT_ASSERT_NOT_NULL(test, cluster_out(bed->node, PAXOS_WIRE_FETCH, 0));
 	KUNIT_EXPECT_EQ(test, cluster_out(bed->node, PAXOS_WIRE_FETCH, 0)->to, paxos_node_bit(3));
@@ -480,7 +487,7 @@ static void accept_beyond_the_window_bytes_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, accept(bed, ballot(4, 2), 2, w), PAXOS_REASON_WINDOW);
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_WINDOW, 0);
 	expect_vote(test, bed, ballot(4, 2), 1, v);
-	/* A new vote replaces the old one, so the bytes of the old value do not count. */
+	/* The new vote replaces the old one, so the old value no longer uses up window_bytes. */
 	KUNIT_EXPECT_EQ(test, accept(bed, ballot(5, 2), 1, w), PAXOS_REASON_OK);
 }
 
@@ -643,7 +650,10 @@ static void vote_for_many(struct kunit *test, struct bed *bed, u64 b)
 			KUNIT_ASSERT_EQ(test, accept(bed, b, s, v), PAXOS_REASON_OK);
 }
 
-/* The pages report each vote once and cover all instances. P6 */
+/*
+ * A long promise is split into pages, each for a range of instances. Together, the pages must cover
+ * all instances and report each vote once. P6
+ */
 static void pages_join_without_a_hole(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -691,7 +701,7 @@ static void no_page_after_a_higher_promise(struct kunit *test)
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_BALLOT, ballot(5, 3));
 }
 
-/* The higher promise covers one instance of the second page. P6 */
+/* The acceptor promises a higher ballot for one instance that belongs to the second page. P6 */
 static void no_page_over_an_instance_promised_to_another(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -713,8 +723,8 @@ static void no_page_over_an_instance_promised_to_another(struct kunit *test)
 }
 
 /*
- * A step looks at a limited number of instances, so the page ends early and names the last instance
- * that it covers. P6
+ * One step examines only a limited number of instances. When it reaches this limit, the acceptor
+ * ends the page early, and the page says which instance is the last one that it covers. P6
  */
 static void page_over_many_empty_instances_is_limited(struct kunit *test)
 {
@@ -744,7 +754,7 @@ static void page_over_many_empty_instances_is_limited(struct kunit *test)
 	KUNIT_EXPECT_GT(test, pages, 1);
 }
 
-/* A proposer must never take a part of a promise for the whole. P6 */
+/* A proposer must never mistake a part of a promise for the whole promise. P6 */
 static void promise_without_room_in_the_outbox_is_not_cut(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -843,7 +853,7 @@ static void vote_waits_for_its_record(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPTED), 1);
 }
 
-/* One step has no room for the answers to all votes of a large window. P7 */
+/* The outbox of one step is too small for the answers to all votes of a large window. P7 */
 static void many_votes_are_answered_in_several_steps(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -872,8 +882,8 @@ static void many_votes_are_answered_in_several_steps(struct kunit *test)
 }
 
 /*
- * If this node has the chosen value on its disk, other promises and votes in the instance need no
- * record. P7
+ * Once this node has the chosen value of an instance on its disk, later promises and votes for that
+ * instance need no record. P7
  */
 static void saved_instance_needs_no_record(struct kunit *test)
 {
@@ -985,7 +995,7 @@ static void accept_of_several_values_gets_one_answer(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, msg->entry[i].instance, 1 + i);
 }
 
-/* Deliver an ACCEPT of @n values. It announces that another ACCEPT follows. */
+/* Deliver an ACCEPT with @n values and with the flag that says that another ACCEPT follows. */
 static void accept_more(struct kunit *test, struct bed *bed, u64 b, u64 first, u16 n)
 {
 	struct paxos_value *v = value(bed, 1);
@@ -1036,7 +1046,7 @@ static void answer_is_sent_in_time_without_another_accept(struct kunit *test)
 	expect_answer(test, bed, 0, ballot(4, 2), 1, 5);
 }
 
-/* An ACCEPTED has room for a limited number of votes, so a full one is sent at once. */
+/* An ACCEPTED has room for a limited number of votes, and is sent as soon as it is full. */
 static void full_answer_is_sent_while_more_accepts_follow(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -1054,8 +1064,9 @@ static void full_answer_is_sent_while_more_accepts_follow(struct kunit *test)
 }
 
 /*
- * An ACCEPT at another ballot makes the acceptor send its delayed answer. This ACCEPT also replaces
- * the vote for instance 2, so the answer at the old ballot omits that instance.
+ * The acceptor has delayed its answer for instances 1 to 3. An ACCEPT at another ballot makes it
+ * send this answer. The new ACCEPT also replaces the vote for instance 2, so the delayed answer
+ * omits instance 2.
  */
 static void delayed_answer_is_sent_before_a_vote_at_another_ballot(struct kunit *test)
 {
@@ -1095,7 +1106,7 @@ static void answer_leaves_out_refused_instances(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, slot_of(bed, 3)->vval);
 }
 
-/* The acceptor fetches one of the damaged values at a time. P35 */
+/* The acceptor fetches the damaged values one at a time. P35 */
 static void accept_of_many_damaged_values_causes_one_fetch(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 5);

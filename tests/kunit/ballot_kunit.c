@@ -57,7 +57,7 @@ static void invalid_ballot_is_detected(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_ballot_is_valid(param->ballot));
 }
 
-/* The given ballot may belong to any node. P10 */
+/* The ballot that the new one must exceed may belong to any node. P10 */
 static void next_ballot_is_above_the_given_one(struct kunit *test)
 {
 	u64 floor = 0;
@@ -67,7 +67,7 @@ static void next_ballot_is_above_the_given_one(struct kunit *test)
 		u64 ballot = paxos_ballot_above(floor, node);
 
 		KUNIT_EXPECT_GT(test, ballot, floor);
-		/* The fast ballot below the new ballot is above the given one, too. */
+		/* The new ballot's fast ballot, which is one lower, is also above @floor. */
 		KUNIT_EXPECT_GT(test, ballot - 1, floor);
 		KUNIT_EXPECT_EQ(test, paxos_ballot_node(ballot), node);
 		KUNIT_EXPECT_TRUE(test, paxos_ballot_is_classic(ballot));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of barriers: the instance that a barrier waits for (its point), and how the leader confirms
- * that point. P26
+ * Tests of barriers. The "point" of a barrier is the instance that it waits for. A node asks the
+ * leader for the point in a BARRIER message, called a "question". Before the leader answers, it
+ * confirms with heartbeats that it still leads. P26
  */
 
 #include "cluster.h"
@@ -9,7 +10,10 @@
 #define OWNER	CLUSTER_OWNER
 #define READER	7
 
-/* Make node @id the leader. The owner of its ballot finishes the instances below @first. */
+/*
+ * Make node @id the leader. The kernel proposes from instance @first on. The instances below @first
+ * are left to the program that owns the ballot.
+ */
 static u64 make_leader_from(struct cluster *c, u8 id, u64 first)
 {
 	struct cluster_node *node = c->node[id - 1];
@@ -86,7 +90,7 @@ static void barrier_covers_all_acknowledged_values(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The leader has sent ACCEPT, so the value may be acknowledged at any time. */
+/* The leader has sent ACCEPT, so a node may report the value as decided at any time. */
 static void barrier_covers_values_without_a_quorum(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -170,8 +174,9 @@ static void question_to_an_unreachable_leader_is_relayed(struct kunit *test)
 }
 
 /*
- * The relay already waits for the answer to its own question. That answer may lack values that were
- * decided after the question, so the relay must ask again for node 3. P26
+ * Node 2 is the relay for node 3. When the question of node 3 arrives, node 2 is still waiting for
+ * the answer to a question of its own. That answer may not cover values that were decided after
+ * node 2 asked, so node 2 must send a new question for node 3. P26
  */
 static void relay_sends_a_new_question_for_a_member(struct kunit *test)
 {
@@ -211,7 +216,7 @@ static void leader_without_a_decided_value_proposes_a_no_op(struct kunit *test)
 	c->losing = 0;
 	cluster_pass(c, PAXOS_RETRY_MS);
 	KUNIT_EXPECT_TRUE(test, b->done);
-	/* The point was taken before the no-op, when the log was empty. */
+	/* The leader set the point before it proposed the no-op, when the log was still empty. */
 	KUNIT_EXPECT_EQ(test, b->point, 0);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 1);
 	/* One no-op is enough for all barriers. */
@@ -281,7 +286,10 @@ static void barrier_needs_answers_of_a_quorum(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, b->done);
 }
 
-/* A quorum of one phase shares a voter with each quorum of the other phase. */
+/*
+ * Each quorum of promises shares a voter with each quorum of votes. So heartbeat answers from
+ * either kind of quorum are enough.
+ */
 static void smaller_of_two_quorums_can_confirm_a_barrier(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 5);
@@ -308,7 +316,7 @@ static void smaller_of_two_quorums_can_confirm_a_barrier(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, b->done);
 }
 
-/* The other nodes have a new leader and decide values that the old one does not know. */
+/* The other nodes have a new leader, and decide values that the old leader does not know of. */
 static void outbid_leader_does_not_confirm_a_barrier(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -329,7 +337,7 @@ static void outbid_leader_does_not_confirm_a_barrier(struct kunit *test)
 	b = begin_barrier(c, 1, 0);
 	cluster_pass(c, 20);
 	KUNIT_EXPECT_FALSE(test, b->done);
-	/* The old leader gets answers from the other nodes again. They name the higher ballot. */
+	/* The old leader gets heartbeat answers again, and they report the higher ballot. */
 	memset(c->cut, 0, sizeof(c->cut));
 	cluster_pass(c, 60);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->leader.ballot, higher);
@@ -394,11 +402,11 @@ static void barriers_share_questions_and_heartbeats(struct kunit *test)
 		KUNIT_EXPECT_TRUE(test, b[i]->done);
 	/* Two nodes send two questions each, and each question gets an answer. */
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_BARRIER], 8);
-	/* Each question causes at most one exchange of heartbeats with the two nodes. */
+	/* Each question causes at most one exchange of heartbeats with nodes 2 and 3. */
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_HEARTBEAT] - beats, 16);
 }
 
-/* An answer covers only barriers that began before its question. */
+/* An answer is valid only for barriers that began before the question was sent. */
 static void later_barrier_waits_for_the_next_question(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -420,7 +428,7 @@ static void later_barrier_waits_for_the_next_question(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, first->done);
 	KUNIT_EXPECT_FALSE(test, second->done);
 	KUNIT_EXPECT_NE(test, cluster_core(c, 2)->barriers.number, number);
-	/* An answer counts only once. */
+	/* A second copy of the same answer is dropped. */
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 1, &answer), PAXOS_REASON_STALE);
 	KUNIT_EXPECT_FALSE(test, second->done);
 	c->losing = 0;
@@ -453,7 +461,10 @@ static void answer_of_another_node_than_the_leader_is_dropped(struct kunit *test
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 3, &answer), PAXOS_REASON_DUPLICATE);
 }
 
-/* With the old numbers, the node could mistake an old answer for the answer to a new question. */
+/*
+ * If a node reused its question numbers after a restart, it could mistake an old answer for the
+ * answer to a new question.
+ */
 static void restarted_node_uses_new_question_numbers(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -474,7 +485,7 @@ static void restarted_node_uses_new_question_numbers(struct kunit *test)
 	KUNIT_EXPECT_NE(test, cluster_core(c, 3)->barriers.number, number);
 }
 
-/* Values of another leader are decided at the instances that this leader would use next. */
+/* Another leader has got values decided at the instances that this leader would use next. */
 static void leader_whose_next_instance_is_decided_ends(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -534,7 +545,10 @@ static void lost_messages_are_sent_again(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, b->done);
 }
 
-/* The old leader named a point, but the instances up to that point may never be decided. */
+/*
+ * The old leader has answered with a point, but now the instances up to that point may never be
+ * decided.
+ */
 static void new_leader_is_asked_again(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of bases, the kernel's part of a snapshot, and of the keys for their transfer. */
+/* Tests of bases (the kernel's part of a snapshot), and of the keys for transferring snapshots. */
 
 #include "cluster.h"
 #include "core/rekey.h"
 
-/* Node 1 leads, and decides one entry. */
+/* Get one log entry decided. Node 1 must be the leader. */
 static void decide(struct cluster *c, u8 kind, u64 sequence)
 {
 	struct cluster_node *node = c->node[0];
@@ -19,7 +19,7 @@ static void decide(struct cluster *c, u8 kind, u64 sequence)
 	cluster_pass(c, 50);
 }
 
-/* The last node is down while three values are decided. */
+/* Make a group that has decided three values while the node with the highest id was down. */
 static struct cluster *new_group(struct kunit *test, u8 n)
 {
 	struct cluster *c = cluster_new_group(test, n);
@@ -32,7 +32,7 @@ static struct cluster *new_group(struct kunit *test, u8 n)
 	return c;
 }
 
-/* Make a voter a learner. Returns the instance of the change. */
+/* Turn voter @id into a learner. Returns the instance of this change of membership. */
 static u64 demote(struct cluster *c, u8 id)
 {
 	KUNIT_ASSERT_EQ(c->test, cluster_change(c, 1, id, PAXOS_ROLE_LEARNER), 0);
@@ -83,7 +83,10 @@ static void base_is_not_installed_over_newer_state(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.trim, 0);
 }
 
-/* P23a: a change takes effect a window later. Try bases at both ends of that range. */
+/*
+ * P23a: a change of membership takes effect one window of instances after its own instance. Try
+ * bases at the beginning and at the end of the range in between.
+ */
 static void base_between_a_change_and_its_effect_has_both_memberships(struct kunit *test)
 {
 	static const u64 after[] = { 0, CLUSTER_WINDOW - 2, CLUSTER_WINDOW - 1 };
@@ -139,7 +142,11 @@ static void damaged_base_changes_nothing(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_install(c, 5, base, at), -EBADMSG);
 }
 
-/* With this base, node 5 would count quorums among the first voters. P23a */
+/*
+ * The base contains the pending change, but lacks the earlier change that is in force. If node 5
+ * installed this base, it would count quorums among the voters of the group's first
+ * membership. P23a
+ */
 static void pending_change_without_the_change_before_it_is_refused(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5);
@@ -168,8 +175,9 @@ static void base_of_another_log_is_refused(struct kunit *test)
 }
 
 /*
- * All nodes lose their state. Node 1 starts from a base, so the instances after that base are lost,
- * too.
+ * All nodes lose their state. Node 1 installs a base and recovers the group from it. The instances
+ * that the old group decided after this base are not part of the recovered group, so a base for one
+ * of those instances must be refused.
  */
 static void recovery_from_a_base_refuses_later_bases_of_the_old_group(struct kunit *test)
 {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of bootstrap. A group begins once, with all its voters. */
+/*
+ * Tests of bootstrap ("group init"). A group begins only once, and all its voters must take part.
+ */
 
 #include "cluster.h"
 
@@ -81,7 +83,7 @@ static void init_makes_all_voters_vote(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The identity is computed from the voters, so each init has the same result. */
+/* The identity is computed from the membership, so each init computes the same identity. */
 static void repeated_init_at_any_voter_changes_nothing(struct kunit *test)
 {
 	const struct group *param = test->param_value;
@@ -229,7 +231,7 @@ static void init_with_different_options_is_refused(struct kunit *test)
 	cluster_decide(c, 1, 1, cluster_value(c->node[0], 1, 10));
 }
 
-/* Node 2 has a voter that the others do not have. */
+/* Node 2 is configured with an additional voter that the other nodes do not know. */
 static void init_with_different_voters_is_refused(struct kunit *test)
 {
 	struct cluster *c = new_configured_cluster(test, 3, 0);
@@ -278,7 +280,10 @@ static void init_at_a_learner_is_refused(struct kunit *test)
 	expect_state(test, c, 3, PAXOS_STATE_CONFIGURED);
 }
 
-/* A voter first adopts the identity. It votes once it knows that all voters have adopted it. */
+/*
+ * A voter first adopts the group's identity. It starts to vote only when it knows that all voters
+ * have adopted this identity.
+ */
 static void no_voter_votes_before_all_have_adopted(struct kunit *test)
 {
 	struct cluster *c = new_configured_cluster(test, 3, 0);
@@ -296,7 +301,7 @@ static void no_voter_votes_before_all_have_adopted(struct kunit *test)
 		KUNIT_EXPECT_NOT_NULL(test, paxos_bootstrap_why_not(cluster_core(c, id)));
 	c->cut[0] = 0;
 	cluster_pass(c, 3000);
-	/* Datagrams of node 2 to node 3 are still lost. */
+	/* Datagrams from node 2 to node 3 are still lost. */
 	expect_initialized(test, c, 3);
 }
 
@@ -368,7 +373,7 @@ static void group_whose_majority_lost_its_state_decides_nothing(struct kunit *te
 	cluster_restart(c, 3);
 	cluster_add_members(c, 2, 0);
 	cluster_add_members(c, 3, 0);
-	/* Node 1 does not know yet that the others lost their state, or it would refuse. */
+	/* Node 1 still proposes, because it does not know yet that the others lost their state. */
 	cluster_propose(c, 1, 2, cluster_value(c->node[0], 2, 100));
 	cluster_pass(c, 8000);
 	KUNIT_EXPECT_FALSE(test, c->node[0]->proposer.chosen);
@@ -384,8 +389,9 @@ static void restart_node(struct cluster *c, u8 id)
 }
 
 /*
- * The hosts restart one after the other. Once too many voters have lost their state, the remaining
- * voter raises an alarm, and gives the old identity to no restarted host.
+ * The hosts restart one after the other, and each loses its state. Once too many voters have lost
+ * their state, the remaining voter raises an alarm. From then on it does not give the old identity
+ * to any restarted host.
  */
 static void group_whose_majority_lost_its_state_raises_an_alarm(struct kunit *test)
 {
@@ -443,7 +449,7 @@ static void late_learner_adopts_the_identity_and_catches_up(struct kunit *test)
 }
 
 /*
- * Node 1 still has the old identity. The operator must delete the group there and create it
+ * Node 1 still has the old identity. The operator must delete the group on node 1 and create it
  * again.
  */
 static void init_with_a_voter_of_another_identity_is_refused(struct kunit *test)
@@ -474,7 +480,10 @@ static void init_with_a_voter_of_another_identity_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 0);
 }
 
-/* Make an INIT of node 2, for a group that begins or, if @live, already runs. */
+/*
+ * Make an INIT from node 2. If @live is set, the INIT is for a group that already runs. If not, it
+ * is for a group that is just beginning.
+ */
 static struct paxos_msg *init_of(struct cluster *c, struct paxos_header *header, bool live)
 {
 	struct paxos_membership *m = kunit_kzalloc(c->test, sizeof(*m), GFP_KERNEL);
@@ -510,7 +519,10 @@ static enum paxos_reason receive(struct cluster *c, u8 id, const struct paxos_he
 	return ev.reason;
 }
 
-/* If an option or a voter in an INIT is changed, the identity in that INIT no longer matches. */
+/*
+ * An INIT contains the options, the voters, and the identity that is computed from them. If an
+ * option or a voter is changed, the identity no longer matches.
+ */
 static void forged_init_is_refused(struct kunit *test)
 {
 	struct cluster *c = new_configured_cluster(test, 3, 0);
@@ -543,7 +555,7 @@ static void forged_init_is_refused(struct kunit *test)
 	expect_state(test, c, 1, PAXOS_STATE_ADOPTED);
 }
 
-/* A voter adopts only what its own operator has configured. */
+/* A voter adopts an identity only with the options that its own operator has configured. */
 static void voter_refuses_options_that_differ_from_its_own(struct kunit *test)
 {
 	struct cluster *c = new_configured_cluster(test, 3, 0);
@@ -605,7 +617,10 @@ static void adopted_identity_is_not_replaced(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, identity, cluster_core(c, 1)->identity, PAXOS_ID_BYTES);
 }
 
-/* A trim must not count instances that the voter had before it lost its state. P22 */
+/*
+ * A voter that has lost its state no longer has the instances that it reported earlier. So the
+ * other nodes must not rely on those reports when they trim their logs. P22
+ */
 static void new_incarnation_resets_prefix_and_trim_point(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -680,7 +695,10 @@ static void different_hash_of_the_same_prefix_raises_an_alarm(struct kunit *test
 	}
 }
 
-/* Node 2 agreed to a group of two voters, but not to one of three. */
+/*
+ * Node 2 agrees with node 1 on a group of two voters. Then node 1 adds a third voter, and must no
+ * longer assume that node 2 agrees.
+ */
 static void agreement_ends_when_a_voter_is_added(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 3);
@@ -703,7 +721,7 @@ static void agreement_ends_when_a_voter_is_added(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->state, PAXOS_STATE_CONFIGURED);
 }
 
-/* The INIT was recorded before all voters lost their state. */
+/* An INIT is recorded, all voters lose their state, and then the INIT is replayed. */
 static void recorded_init_of_an_old_identity_is_not_adopted(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -733,7 +751,7 @@ static void recorded_init_of_an_old_identity_is_not_adopted(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->state, PAXOS_STATE_VOTING);
 }
 
-/* A HELLO that node 2 sent with another incarnation was recorded, and is now replayed. */
+/* Node 1 gets a replay of a HELLO that node 2 sent with another incarnation. */
 static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -756,7 +774,10 @@ static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 	cluster_step(node, &ev);
 	KUNIT_EXPECT_EQ(test, ev.reason, PAXOS_REASON_INCARNATION);
 	KUNIT_EXPECT_MEMEQ(test, peer->incarnation, before, PAXOS_ID_BYTES);
-	/* Node 1 asks node 2 a question. The answer proves that one HELLO is new, and no other. */
+	/*
+	 * Node 1 sends a HELLO with a nonce. A HELLO that echoes this nonce is no replay, so node 1
+	 * accepts the incarnation in it. But the same nonce works only once.
+	 */
 	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_HELLO), 1);
 	nonce = cluster_out(node, PAXOS_WIRE_HELLO, 0)->msg.hello.nonce;
 	KUNIT_EXPECT_NE(test, nonce, 0);
@@ -770,8 +791,9 @@ static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 }
 
 /*
- * Two questions overtake each other. Node 2 answers the later one, restarts, and then answers the
- * earlier one. The answer from before the restart comes last.
+ * Node 1 sends two questions (HELLOs with a nonce), and they arrive in reverse order. Node 2
+ * answers the second question, restarts, and then answers the first question. The answers arrive in
+ * reverse order, too, so the answer with the old incarnation comes last.
  */
 static void late_answer_does_not_bring_back_an_old_incarnation(struct kunit *test)
 {
@@ -798,7 +820,10 @@ static void late_answer_does_not_bring_back_an_old_incarnation(struct kunit *tes
 			   PAXOS_ID_BYTES);
 }
 
-/* Node 2 answered before the operator deleted this member and added it again. */
+/*
+ * Node 2 sends an answer. Before the answer arrives at node 1, the operator deletes member 2 there
+ * and adds it again.
+ */
 static void answer_from_before_a_member_was_added_is_dropped(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 2);
@@ -847,7 +872,10 @@ static void restart_before_init_loses_no_vote(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Make node 1 of a group in which the voters @first to @voters have new incarnations. */
+/*
+ * Make node 1 of a group with @voters voters. The voters from id @first on have lost their state,
+ * so they have new incarnations.
+ */
 static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters, u8 first)
 {
 	struct cluster_node *node = cluster_voter(test, 1, voters);
@@ -858,8 +886,9 @@ static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters,
 }
 
 /*
- * The group may have a leader that this node does not hear. That leader needs no new promises, so a
- * quorum for phase 2 can still decide values.
+ * Too few voters have kept their state for a quorum of promises, but enough for a quorum of votes.
+ * The group may still have a leader that this node does not hear. Such a leader needs no new
+ * promises and can still decide values, so this node must not refuse submitted values.
  */
 static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *test)
 {
@@ -873,7 +902,10 @@ static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *t
 	KUNIT_EXPECT_STREQ(test, paxos_bootstrap_why_never(core), PAXOS_WHY_DEAD);
 }
 
-/* The membership that this node missed may name the new incarnations. */
+/*
+ * This node has missed a change of membership. That change may have given the voters with new
+ * incarnations their votes back.
+ */
 static void values_wait_while_a_member_uses_a_later_membership(struct kunit *test)
 {
 	struct cluster_node *node = node_with_lost_voters(test, 3, 2);

@@ -54,7 +54,10 @@ static void bundle_of_any_valid_size_is_split(struct kunit *test)
 
 	for (n = 1; n <= PAXOS_BUNDLE_MAX; n++)
 		expect(test, n * PAXOS_BUNDLE_UNIT, PAXOS_REASON_OK, PAXOS_BUNDLE_UNIT);
-	/* Too many bytes for a datagram count as a single message, which the decoder refuses. */
+	/*
+	 * Input that is too long for a datagram is not split. It is passed on as a single message,
+	 * which the decoder refuses.
+	 */
 	n *= PAXOS_BUNDLE_UNIT;
 	expect(test, n, PAXOS_REASON_OK, n);
 }
@@ -70,7 +73,7 @@ static void truncated_bundle_is_refused(struct kunit *test)
 			expect(test, len, PAXOS_REASON_BUNDLE, 0);
 }
 
-/* Not even the valid messages before a wrong one are used. P34 */
+/* If one message is wrong, the whole bundle is dropped, even the messages before it. P34 */
 static void bundle_with_a_wrong_message_is_refused(struct kunit *test)
 {
 	const size_t len = PAXOS_BUNDLE_MAX * PAXOS_BUNDLE_UNIT;
@@ -95,8 +98,7 @@ static void bundle_with_a_wrong_message_is_refused(struct kunit *test)
 }
 
 /*
- * A datagram with a request gets a limited number of answers, so it must not have two
- * requests. P35
+ * One datagram may cause only a limited number of answers, so it must not contain two requests. P35
  */
 static void only_heartbeats_are_bundled(struct kunit *test)
 {
@@ -104,7 +106,7 @@ static void only_heartbeats_are_bundled(struct kunit *test)
 	size_t one = put_message(bed->bytes, 1, PAXOS_WIRE_LEARN);
 
 	put_message(bed->bytes + one, 2, PAXOS_WIRE_LEARN);
-	/* Two LEARNs count as a single message, which the decoder refuses because of its length. */
+	/* The two LEARNs are passed on as one message, which the decoder refuses as too long. */
 	expect(test, 2 * one, PAXOS_REASON_OK, 2 * one);
 	expect(test, one, PAXOS_REASON_OK, one);
 }

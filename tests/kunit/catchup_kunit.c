@@ -6,8 +6,8 @@
 
 #include "cluster.h"
 
-#define MANY	1000	/* more than all requests together cover */
-#define MANY_OPEN	1024	/* a window with room for all of them */
+#define MANY	1000	/* more instances than all LEARNs in flight can ask for */
+#define MANY_OPEN	1024	/* a window with room for MANY instances */
 
 /* The nth LEARN of the last step. */
 static struct paxos_out *learn(struct cluster_node *node, unsigned int nth)
@@ -88,7 +88,7 @@ static enum paxos_reason receive_answer(struct kunit *test, struct cluster_node 
 	return cluster_receive(node, a.from ? a.from : 2, &msg);
 }
 
-/* Deliver an answer of one datagram, which begins with the first instance of its LEARN. */
+/* Deliver an answer that fits in one datagram. The LEARN and the answer both begin at @first. */
 static enum paxos_reason receive_whole_answer(struct kunit *test, struct cluster_node *node,
 					      struct paxos_value *value, u64 first, u16 n)
 {
@@ -109,7 +109,7 @@ static struct cluster_node *new_node_with_memory(struct kunit *test)
 	return node;
 }
 
-/* Make a node with memory that is behind node 2, whose decided prefix is @prefix. */
+/* Make a node with enough memory, and tell it that node 2 has the decided prefix @prefix. */
 static struct cluster_node *new_late_node(struct kunit *test, u64 prefix)
 {
 	struct cluster_node *node = new_node_with_memory(test);
@@ -118,7 +118,7 @@ static struct cluster_node *new_late_node(struct kunit *test, u64 prefix)
 	return node;
 }
 
-/* The next range is requested as soon as the last one is complete. P20 */
+/* The next range is requested as soon as the previous range is complete. P20 */
 static void long_gap_is_requested_in_ranges(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, PAXOS_LEARN_MAX + 4);
@@ -129,7 +129,7 @@ static void long_gap_is_requested_in_ranges(struct kunit *test)
 	expect_learn(test, node, 0, 2, 1, PAXOS_LEARN_MAX);
 	receive_answer(test, node, v, (struct answer){ .asked = 1, .first = 1, .n = half });
 	KUNIT_EXPECT_EQ(test, n_learns(node), 0);
-	/* Values count whether or not they are part of an answer. */
+	/* These values answer no LEARN, but they complete the range all the same. */
 	receive_answer(test, node, v, (struct answer){ .first = half + 1, .n = half });
 	KUNIT_EXPECT_EQ(test, n_learns(node), 1);
 	expect_learn(test, node, 0, 2, PAXOS_LEARN_MAX + 1, 2 * PAXOS_LEARN_MAX);
@@ -146,7 +146,10 @@ static void complete_answer_ends_the_requests(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_catchup_deadline(&node->core), U64_MAX);
 }
 
-/* The congestion window grows by one with each answer, up to PAXOS_LEARN_REQUESTS. */
+/*
+ * The congestion window is the number of LEARNs that may be in flight. It grows by one with each
+ * complete answer, up to PAXOS_LEARN_REQUESTS.
+ */
 static void congestion_window_grows_with_complete_answers(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, MANY);
@@ -195,7 +198,8 @@ static void lost_part_of_an_answer_is_requested_again(struct kunit *test)
 }
 
 /*
- * An answer has a limited number of datagrams, so the node requests the rest of the range at once.
+ * An answer has a limited number of datagrams, so it may end before the requested range does. The
+ * node then requests the rest of the range at once.
  */
 static void rest_of_a_range_is_requested_after_a_short_answer(struct kunit *test)
 {
@@ -209,7 +213,7 @@ static void rest_of_a_range_is_requested_after_a_short_answer(struct kunit *test
 	expect_learn(test, node, 0, 2, 3, upto);
 }
 
-/* Without a pause the node could request useless answers for ever. P34 */
+/* If the node asked again at once, requests and useless answers could alternate for ever. P34 */
 static void useless_answer_is_not_requested_again_at_once(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, PAXOS_LEARN_MAX);
@@ -221,11 +225,17 @@ static void useless_answer_is_not_requested_again_at_once(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, n_learns(node), 0);
 	KUNIT_EXPECT_GE(test, paxos_catchup_deadline(&node->core), deadline);
 	cluster_tick(node, paxos_catchup_deadline(&node->core));
-	/* The damaged values above the first are already being fetched from node 3. */
+	/*
+	 * The LEARN asks only for instance 1, because the node is already fetching the other
+	 * damaged values from node 3.
+	 */
 	expect_learn(test, node, 0, 2, 1, 1);
 }
 
-/* The node waits although there is memory for other values, and more instances are missing. P34 */
+/*
+ * The log has no room for the values of an answer. The node must then wait before it sends another
+ * LEARN, even though it lacks more instances and still has memory for shorter values. P34
+ */
 static void values_for_a_full_log_are_not_requested_again_at_once(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -244,7 +254,7 @@ static void values_for_a_full_log_are_not_requested_again_at_once(struct kunit *
 	receive_hello(node, 2, MANY, 0);
 	cluster_tick(node, paxos_catchup_deadline(&node->core));
 	KUNIT_ASSERT_EQ(test, n_learns(node), 1);
-	/* Set the congestion window as after several complete answers. */
+	/* Give the congestion window the size that it would have after several complete answers. */
 	node->core.catchup.cwnd = PAXOS_LEARN_REQUESTS;
 	cluster_tick(node, node->core.now);
 	deadline = paxos_catchup_deadline(&node->core);
@@ -280,7 +290,10 @@ static void value_that_is_being_fetched_is_not_requested_again(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, n_learns(node), 0);
 }
 
-/* A later request to the same member was answered first. */
+/*
+ * If a member answers a later LEARN first, the node assumes that the answer to the earlier LEARN is
+ * lost.
+ */
 static void overtaken_answer_counts_as_lost(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, MANY);
@@ -336,7 +349,7 @@ static void requests_are_limited_by_free_memory(struct kunit *test)
 	expect_learn(test, node, 0, 2, 6, 6);
 }
 
-/* The node's wait for memory begins when the first value cannot be allocated. */
+/* The node starts to wait for memory at the moment when it first fails to allocate a value. */
 static void node_waits_for_memory_after_a_value_found_none(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -373,7 +386,7 @@ static void few_long_values_are_fetched_at_once(struct kunit *test)
 
 		KUNIT_EXPECT_EQ(test, slot && slot->reassembly.flags, i <= PAXOS_FETCH_MAX);
 	}
-	/* When one is complete, one more is requested. */
+	/* When one value is complete, the node fetches one more. */
 	for (i = 0; i < 2; i++) {
 		struct paxos_entry entry = {
 			.instance = 1,
@@ -408,7 +421,10 @@ static void set_short_timeouts(struct kunit *test, struct cluster_node *node)
 	KUNIT_EXPECT_EQ(test, ev.error, 0);
 }
 
-/* An operator sets a shorter election timeout only for a faster network. */
+/*
+ * An operator sets a short election timeout only on a fast network, where the node can also repeat
+ * a request sooner.
+ */
 static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test)
 {
 	struct cluster_node *node = new_node_with_memory(test);
@@ -427,7 +443,8 @@ static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test
 }
 
 /*
- * A slow member must not count as silent, so the node waits twice as long as the last answer took.
+ * The node must not mistake a slow member for a silent one. So before it repeats a request, it
+ * waits twice as long as the last answer took.
  */
 static void retry_time_follows_the_time_of_the_last_answer(struct kunit *test)
 {
@@ -441,7 +458,7 @@ static void retry_time_follows_the_time_of_the_last_answer(struct kunit *test)
 	cluster_tick(node, 5);
 	expect_learn(test, node, 0, 2, 1, PAXOS_LEARN_MAX);
 	cluster_tick(node, 8);
-	/* The first request was sent at 0. Its repetition does not count. */
+	/* The answer took 8 ms, measured from the first request and not from its repetition. */
 	receive_answer(test, node, v, a);
 	expect_learn(test, node, 0, 2, 11, PAXOS_LEARN_MAX);
 	KUNIT_EXPECT_EQ(test, paxos_catchup_deadline(&node->core), 8 + 2 * 8);
@@ -489,7 +506,10 @@ static void silent_member_is_replaced_by_another(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, asked[1], 6);
 }
 
-/* The node asks another member only if the next request gets no answer at all. */
+/*
+ * After a partial answer, the node asks the same member again. It turns to another member only if
+ * that second request gets no answer at all.
+ */
 static void member_that_answered_in_part_is_asked_again(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, PAXOS_LEARN_MAX);
@@ -552,8 +572,8 @@ static void deleted_member_is_not_asked(struct kunit *test)
 }
 
 /*
- * The only member that had the instances is down. Node 3 has trimmed them, but it can answer with
- * its trim point.
+ * Node 2 is the only member that has the instances, and it is down. Node 3 has trimmed them. The
+ * node asks node 3 anyway, because node 3 can answer with its trim point.
  */
 static void member_that_trimmed_is_asked_if_no_other_has_the_instances(struct kunit *test)
 {

@@ -61,8 +61,9 @@ static void add_flips(u32 flips[64], const u64 w[WORDS], u32 bit)
 }
 
 /*
- * There are 20,480 pairs of an input bit and an output bit, with 128 tries each. The bounds are six
- * standard deviations from the mean.
+ * There are 20,480 pairs of an input bit and an output bit. For each pair, flip the input bit 128
+ * times, and count how often the output bit changes. This count must be within six standard
+ * deviations of the mean.
  */
 static void each_input_bit_changes_each_output_bit_half_the_time(struct kunit *test)
 {
@@ -84,7 +85,7 @@ static void each_input_bit_changes_each_output_bit_half_the_time(struct kunit *t
 	}
 }
 
-/* Swap two numbers of an instance, and then two instances. */
+/* First swap two inputs of the hash of one instance. Then swap the values of two instances. */
 static void hash_depends_on_the_order(struct kunit *test)
 {
 	const struct paxos_vid a = { 3, 4, 5 }, b = { 6, 7, 8 };

@@ -46,7 +46,7 @@ static void expect_voters(struct cluster *c, u64 expected)
 	}
 }
 
-/* Decide a value with a leader of the present membership. */
+/* Make node @id the leader of the present membership, and check that it gets a value decided. */
 static void expect_progress(struct cluster *c, u8 id)
 {
 	const u64 before = cluster_core(c, id)->log.prefix;
@@ -121,7 +121,8 @@ static void ballot_is_void_after_a_change(struct kunit *test)
 
 /*
  * P12: in Basic Paxos, too, a change makes earlier promises void. Node 2 learns the leader's
- * decisions, but not the leader's higher ballot.
+ * decisions, but never promises the leader's higher ballot. So only the change can be the reason
+ * why the ballot of node 2 is refused.
  */
 static void promises_are_void_after_a_change(struct kunit *test)
 {
@@ -189,7 +190,7 @@ static void message_of_another_membership_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ev.reason, PAXOS_REASON_OK);
 }
 
-/* Only the first of two changes of the same membership has an effect. */
+/* Two changes are based on the same membership. Only the first of them has an effect. */
 static void second_change_has_no_effect(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -203,7 +204,10 @@ static void second_change_has_no_effect(struct kunit *test)
 	expect_progress(c, 1);
 }
 
-/* The second change also has no effect if it is decided after the first one is in force. */
+/*
+ * Two changes are based on the same membership, and the second one is decided only after the first
+ * one is in force. Here, too, the second change has no effect.
+ */
 static void change_of_an_old_membership_has_no_effect(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -221,7 +225,7 @@ static void change_of_an_old_membership_has_no_effect(struct kunit *test)
 	expect_progress(c, 1);
 }
 
-/* P23: a leader proposes a change only after a value of its own ballot was chosen. */
+/* P23: a leader proposes a change only after a value was chosen at the leader's own ballot. */
 static void new_leader_proposes_a_value_before_a_change(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -255,7 +259,7 @@ static void change_that_cannot_work_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), 0);
 }
 
-/* Without node 3, the two remaining voters would need node 2, which is down. */
+/* Without node 3, a quorum would need both remaining voters, but node 2 is down. */
 static void change_that_would_stop_the_group_is_refused(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -269,7 +273,7 @@ static void change_that_would_stop_the_group_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, voters(c, 1), 5);
 }
 
-/* Restart a node without its state, and elect a leader, which decides nothing. */
+/* Restart node @id without its state, and make @leader the leader. No value is submitted. */
 static void reboot(struct cluster *c, u8 id, u8 leader)
 {
 	cluster_restart(c, id);
@@ -278,7 +282,7 @@ static void reboot(struct cluster *c, u8 id, u8 leader)
 	cluster_lead(c, leader);
 }
 
-/* Pass the time, and renew the grant meanwhile as its owner would. */
+/* Let @ms pass, and keep renewing the leader's grant, as the candidate would. */
 static void pass_with_leader(struct cluster *c, u8 leader, u32 ms)
 {
 	for (; ms >= 1000; ms -= 1000) {
@@ -321,7 +325,7 @@ static void voter_without_state_gets_its_vote_back(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Restart node 3, and expect that it gets its vote back from node 1 after this time. */
+/* Restart node 3, and check that it gets its vote back after about @ms. Node 1 leads. */
 static void expect_return_after(struct cluster *c, u32 ms)
 {
 	reboot(c, 3, 1);
@@ -390,8 +394,8 @@ static void new_voter_hands_out_ballots_above_that_of_the_change(struct kunit *t
 }
 
 /*
- * Before any timeout, the other nodes have all decisions of the leader and know that it has
- * resigned.
+ * The other nodes learn all decisions of the leader, and learn of its resignation, before any
+ * election timeout expires.
  */
 static void leader_that_removes_itself_hands_over(struct kunit *test)
 {
@@ -431,9 +435,9 @@ static void last_voter_is_not_removed(struct kunit *test)
 }
 
 /*
- * A change gives node 3 its vote back. Then a late ACCEPT arrives for an instance at which the
- * change is not yet in force. The membership of that instance names the old incarnation of node 3.
- * P8
+ * Node 3 has lost its state, and gets its vote back through a change. Then a late ACCEPT arrives
+ * for an instance at which the change is not yet in force. At that instance the old incarnation of
+ * node 3 is the voter, so the new incarnation must not vote. P8
  */
 static void new_incarnation_does_not_vote_below_the_change(struct kunit *test)
 {
@@ -458,7 +462,7 @@ static void new_incarnation_does_not_vote_below_the_change(struct kunit *test)
 	expect_progress(c, 1);
 }
 
-/* Submit values at the leader, and pass a second. */
+/* Submit values at the leader, and let a second pass. */
 static void load_leader(struct cluster *c, u8 leader, u32 n)
 {
 	struct paxos_value *value[16];
@@ -492,7 +496,9 @@ static void leader_takes_fewer_values_for_a_late_voter(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->grant.next, core->log.prefix + 9);
 	c->node[1]->down = false;
 	c->losing = 0;
-	/* The voter has caught up, but has to wait for a minute. */
+	/*
+	 * Node 3 catches up, but it has got its vote back so often that it must now wait a minute.
+	 */
 	core->peer[2].replacements = 5;
 	core->peer[2].replaced_at = core->now;
 	pass_with_leader(c, 1, 12 * PAXOS_HELLO_MS);
@@ -519,9 +525,11 @@ static void one_voter_at_a_time_gets_its_vote_back(struct kunit *test)
 }
 
 /*
- * Node 3 restarts. Node 2 gets no datagram of node 3 afterwards, and only learns from the log that
- * node 3 got its vote back. So node 2 must not count node 3 as lost when node 1 loses its state,
- * too. @late: node 2 does get a HELLO of node 3, but one from before the restart.
+ * Node 3 restarts without its state, and later gets its vote back. Node 2 receives no datagram from
+ * the restarted node 3, and learns the new incarnation only from the log. Then node 1 loses its
+ * state. Node 2 must see that node 3 is a voter again, so that the group still has a quorum.
+ *
+ * If @late is set, node 2 also gets a delayed HELLO that node 3 sent before its restart.
  */
 static void return_unheard(struct kunit *test, bool late)
 {
@@ -570,7 +578,10 @@ static void voter_with_manual_return_waits_for_the_operator(struct kunit *test)
 	expect_voters(c, 7);
 }
 
-/* Two hosts with one node id take turns. Neither gets a vote, and an alarm reports them. */
+/*
+ * Two hosts take turns in using the same node id. Neither becomes a voter, and the leader raises an
+ * alarm.
+ */
 static void two_hosts_with_one_id_are_reported(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -656,7 +667,7 @@ static void former_voter_learns_that_the_other_one_went_on(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.prefix, cluster_core(c, 1)->log.prefix);
 }
 
-/* Flip a bit of the change in force at the trim point of a node. */
+/* A node keeps a copy of the change that is in force at its trim point. Flip a bit of this copy. */
 static void damage_base(struct kunit *test, struct paxos_core *core)
 {
 	u8 byte;
@@ -668,8 +679,8 @@ static void damage_base(struct kunit *test, struct paxos_core *core)
 }
 
 /*
- * P34: programs ask for the base again and again, but this node fetches the damaged change only now
- * and then.
+ * P34: the change that belongs in the base is damaged. However often programs ask for the base,
+ * this node sends at most one FETCH for the change in each retry interval.
  */
 static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 {
@@ -690,8 +701,9 @@ static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 }
 
 /*
- * P23a: node 4 misses a change, and all members trim the log up to that change. @flip: the nodes in
- * whose memory the change is damaged, bit node - 1 for each.
+ * P23a: node 4 misses a change, and all other members trim the change from their logs. Each of them
+ * keeps a copy of the change. @flip has a bit for each node whose copy is damaged, bit 0 for
+ * node 1.
  */
 static void join_late(struct kunit *test, u64 flip)
 {
@@ -729,13 +741,14 @@ static void late_node_learns_it_from_a_member_with_intact_memory(struct kunit *t
 {
 	join_late(test, paxos_node_bit(1));
 	join_late(test, paxos_node_bit(2));
-	/* Nodes 1 and 2 repair their memory with the help of node 3. */
+	/* Nodes 1 and 2 repair their copies of the change with the help of node 3. */
 	join_late(test, paxos_node_bit(1) | paxos_node_bit(2));
 }
 
 /*
- * The change is damaged at all members that have trimmed it. Node 4 is late, but it still has the
- * change. So the others repair their copies, and can then make a snapshot for node 4.
+ * All members that have trimmed the change from their logs have a damaged copy of it. Node 4 is
+ * behind the others, but still has the intact change. The others repair their copies from node 4,
+ * and can then make a snapshot for node 4.
  */
 static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 {
@@ -766,8 +779,8 @@ static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 }
 
 /*
- * Node 4 also learns the missed change if its log is full. The node is about to replace that log
- * with a snapshot, which frees memory.
+ * Node 4 must learn the change that it has missed even if its log is full. The node is about to
+ * replace that log with a snapshot, which frees memory.
  */
 static void late_node_with_a_full_log_learns_it(struct kunit *test)
 {
@@ -811,7 +824,10 @@ static void late_node_with_a_full_log_learns_it(struct kunit *test)
 	}
 }
 
-/* Node 5 skips the change that made node 3 a learner, and must not treat node 3 as removed. */
+/*
+ * Node 5 installs a snapshot, so it never sees the change that made node 3 a learner. It only sees
+ * that node 3 is no longer a voter, and must not conclude that node 3 was removed.
+ */
 static void late_node_keeps_a_former_voter(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -833,20 +849,26 @@ static void late_node_keeps_a_former_voter(struct kunit *test)
 	expect_voters(c, 19);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[2].present);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[3].present);
-	/* A removed node soon falls silent, so node 5 drops a former voter that is silent. */
+	/*
+	 * A node that was removed soon stops sending. So if a former voter is silent, node 5
+	 * assumes that it was removed, and drops it.
+	 */
 	c->node[2]->down = true;
 	cluster_pass(c, 60000 + 2 * PAXOS_HELLO_MS);
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 5)->peer[2].present);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[3].present);
 }
 
-/* A removed voter stays a member until it knows that it was removed, but at most a minute. */
+/* A removed voter stays a member until it knows of its removal, but for at most a minute. */
 static void removed_voter_leaves_once_it_knows(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
 
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, 0), 0);
-	/* Node 4 stays a member for a moment, so it learns that the others know of the removal. */
+	/*
+	 * Node 4 stays a member for a moment longer, so that it can learn that the others know of
+	 * its removal.
+	 */
 	cluster_pass(c, PAXOS_SILENT_MS - PAXOS_HELLO_MS);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[3].present);
 	cluster_pass(c, 3 * PAXOS_HELLO_MS);
@@ -892,8 +914,9 @@ static void change_by_3(struct cluster *c, u8 node, u8 role, u64 expected)
 }
 
 /*
- * Nodes 1 and 2 left the group, moved and joined again. Node 3 then loses its state and learns all
- * this from the log. It must neither drop nodes 1 and 2 nor use their old addresses.
+ * Nodes 1 and 2 left the group, moved to new addresses and joined again. Node 3 then loses its
+ * state, and learns these changes from the log one by one. On the way it must neither drop nodes 1
+ * and 2 nor use their old addresses.
  */
 static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 {
@@ -917,7 +940,7 @@ static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 	core->config.role = voter;
 	for (id = 1; id <= 2; id++)
 		add_member(c, 3, id, voter, 3);
-	/* Learning is slow, and node 3 reaches the instances at which it is the only voter. */
+	/* Slow node 3 down, and stop it at the part of the log where it is the only voter. */
 	c->drop_every = 4;
 	for (i = 0; i < 20000 && voters(c, 3) != 4; i++)
 		cluster_pass(c, 1);
@@ -962,8 +985,8 @@ static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
 }
 
 /*
- * While node 3 is cut off, nodes 4 and 5 replace nodes 1 and 2. Node 3 then needs the address of
- * only one new voter.
+ * While node 3 is cut off, nodes 4 and 5 replace nodes 1 and 2. To find the group again, node 3
+ * needs the address of only one of the new voters.
  */
 static void node_that_missed_all_changes_needs_one_address(struct kunit *test)
 {
@@ -1000,7 +1023,10 @@ static void node_that_missed_all_changes_needs_one_address(struct kunit *test)
 	expect_progress(c, 3);
 }
 
-/* If the learner became a voter now, the group could decide nothing until this node has the log. */
+/*
+ * If the learner became a voter now, the group could decide nothing until this new voter had caught
+ * up.
+ */
 static void learner_far_behind_does_not_become_a_voter(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 2, 1);
@@ -1023,7 +1049,10 @@ static void learner_far_behind_does_not_become_a_voter(struct kunit *test)
 	expect_voters(c, 3);
 }
 
-/* A node that only the submitting node knows becomes a member at all nodes. */
+/*
+ * At first only node 2 knows node 4. A change that node 2 submits carries the address of node 4, so
+ * node 4 becomes a member at all nodes.
+ */
 static void change_names_the_addresses_of_its_nodes(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 4);
@@ -1058,7 +1087,10 @@ static void change_names_the_addresses_of_its_nodes(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->grant.ballot);
 }
 
-/* The operator moves node 3. A leader that does not know this yet must not move node 3 back. */
+/*
+ * The operator gives node 3 a new address. A leader that does not know this yet must not restore
+ * the old address when it changes another node.
+ */
 static void change_of_another_node_keeps_an_address(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -1084,7 +1116,10 @@ static void change_of_another_node_keeps_an_address(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ev.error, -ENOENT);
 }
 
-/* P34: a bit of a decided change flips in the memory of a node. Another node repairs it. */
+/*
+ * P34: a bit of a decided change flips in the memory of node 3, which then fetches the change from
+ * another node.
+ */
 static void damaged_change_is_fetched_again(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1118,8 +1153,8 @@ static void damaged_change_is_fetched_again(struct kunit *test)
 }
 
 /*
- * A damaged change that is in force is fetched again, too. A trim needs the bytes of this change,
- * and would otherwise fail for ever.
+ * A damaged change is fetched again even if it is already in force. A trim needs the bytes of this
+ * change, so every trim would fail until the change is repaired.
  */
 static void trim_repairs_a_damaged_change(struct kunit *test)
 {
@@ -1146,7 +1181,7 @@ static void trim_repairs_a_damaged_change(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->log.trim, version);
 }
 
-/* An operator who names the address of a removed voter wants to keep that node as a learner. */
+/* If the operator sets the address of a removed voter, that node stays as a learner. */
 static void removed_voter_stays_if_it_is_added_again(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -1167,7 +1202,7 @@ static void removed_voter_stays_if_it_is_added_again(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 2)->peer[3].present);
 }
 
-/* Tell node @at a new address of @node, which is @at itself or one of its members. */
+/* Tell node @at that @node has the new address 10.0.0.@last. @node may be @at itself. */
 static int move(struct cluster *c, u8 at, u8 node, u8 last, bool force)
 {
 	struct paxos_event ev = {
@@ -1187,7 +1222,7 @@ static int move(struct cluster *c, u8 at, u8 node, u8 last, bool force)
 	return ev.error;
 }
 
-/* All nodes that are up must know the last byte of a node's address. */
+/* Check that all other nodes that are up have an address for @node that ends in @last. */
 static void expect_place(struct cluster *c, u8 node, u8 last)
 {
 	u8 id;
@@ -1199,8 +1234,8 @@ static void expect_place(struct cluster *c, u8 node, u8 last)
 }
 
 /*
- * The others learn the new address from the log. The node uses this address once all of them know
- * it.
+ * Node 2 gets a new address. The other nodes learn this address from the log, and node 2 starts to
+ * use it once all of them know it.
  */
 static void node_moves_to_another_address(struct kunit *test)
 {
@@ -1233,8 +1268,9 @@ static void node_moves_to_another_address(struct kunit *test)
 }
 
 /*
- * Node 3 has learned that node 2 is removed, but nodes 1 and 2 are destroyed before that is in
- * force. Node 2 must stay a member of the recovered group, so that it can learn of the recovery.
+ * Node 3 has learned of a change that removes node 2. Before the change is in force, nodes 1 and 2
+ * are destroyed, and node 3 recovers the group. Node 2 must stay a member of the recovered group,
+ * so that it can learn of the recovery.
  */
 static void recovery_cancels_a_removal(struct kunit *test)
 {
@@ -1262,7 +1298,7 @@ static void recovery_cancels_a_removal(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->members, 3);
 }
 
-/* The old address may be gone, and then the node cannot reach a leader. */
+/* The node's old address may no longer work, so that the node cannot reach a leader. */
 static void node_without_a_leader_moves_at_once_by_force(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1277,7 +1313,10 @@ static void node_without_a_leader_moves_at_once_by_force(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->config.place.addr[3], 9);
 }
 
-/* Members may know the new address already, so the log has to name the old one again. */
+/*
+ * Node 2 takes back a move. Members may already know the new address, so another change has to put
+ * the old address into the log again.
+ */
 static void move_is_taken_back_by_another_move(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1300,7 +1339,10 @@ static void move_is_taken_back_by_another_move(struct kunit *test)
 	expect_place(c, 2, 1);
 }
 
-/* A host that restarts learns all changes again. The last one must name the present address. */
+/*
+ * A host that restarts learns all changes from the log again. So even after a forced move, the last
+ * change must contain the present address.
+ */
 static void forced_move_is_in_the_log_too(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1325,8 +1367,9 @@ static void forced_move_is_in_the_log_too(struct kunit *test)
 }
 
 /*
- * Node 3 restarts and gets the present address of node 2, but does not hear node 2 at first. An old
- * change in the log names the old address. The later move in the log has to correct that address.
+ * Node 3 restarts and is configured with the present address of node 2, but does not hear node 2 at
+ * first. Node 3 then learns an old change from the log, which sets the old address of node 2. The
+ * later change that moved node 2 must set the present address again.
  */
 static void last_move_in_the_log_counts(struct kunit *test)
 {
@@ -1361,7 +1404,7 @@ static void last_move_in_the_log_counts(struct kunit *test)
 	expect_place(c, 2, 9);
 }
 
-/* The others do not answer a removed node. It must not conclude that they are lost. */
+/* The others do not answer a removed node. That node must not conclude that they are gone. */
 static void removed_node_does_not_recover_the_group(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1375,7 +1418,7 @@ static void removed_node_does_not_recover_the_group(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, paxos_bootstrap_why_not(cluster_core(c, 3)), PAXOS_WHY_REMOVED);
 }
 
-/* A member that waits for its identity does not learn the change. */
+/* A member that has no identity yet cannot learn the change, so the move must not wait for it. */
 static void move_does_not_wait_for_a_host_outside_the_group(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 1);
@@ -1399,7 +1442,7 @@ static void other_changes_name_the_old_address(struct kunit *test)
 	cluster_pass(c, 3 * PAXOS_HELLO_MS);
 	cluster_lead(c, 1);
 	KUNIT_EXPECT_EQ(test, move(c, 1, 1, 9, false), 0);
-	/* Node 4 knows only node 2, like a new host. */
+	/* Node 4 does not know node 1, as if node 4 were a new host. */
 	paxos_change_drop_peer(cluster_core(c, 4), 1);
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_LEARNER), 0);
 	cluster_pass(c, 5 * PAXOS_HELLO_MS);
@@ -1407,7 +1450,10 @@ static void other_changes_name_the_old_address(struct kunit *test)
 	expect_place(c, 1, 1);
 }
 
-/* P38: a move names the incarnation of the node, so the move would also give the node a vote. */
+/*
+ * P38: the change that moves a node also contains the node's incarnation. So for a voter that has
+ * lost its state, this change would also give the vote back, even if the voter is still far behind.
+ */
 static void late_voter_gets_no_vote_by_a_move(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1425,7 +1471,10 @@ static void late_voter_gets_no_vote_by_a_move(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 3, 3, PAXOS_ROLE_VOTER), -ENOTCONN);
 }
 
-/* A removed node still hears of the next change. It stays removed, and makes no second group. */
+/*
+ * Node 5 is removed, but still learns of the next change. It must stay removed, and must not start
+ * a second group by a recovery.
+ */
 static void removed_node_stays_removed(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -1448,8 +1497,9 @@ static void removed_node_stays_removed(struct kunit *test)
 }
 
 /*
- * Node 3 was cut off and recovered the group, while the others went on. While node 2 is down, node
- * 1 still takes submitted values, because the old group goes on when node 2 is back.
+ * Node 3 was cut off and recovered the group, while nodes 1 and 2 went on with the old group. Now
+ * node 2 is down, so the old group has no quorum. Node 1 must still queue submitted values, because
+ * the old group goes on when node 2 is back.
  */
 static void values_wait_although_the_group_was_recovered(struct kunit *test)
 {

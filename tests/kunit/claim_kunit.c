@@ -63,7 +63,7 @@ static enum paxos_reason receive_accept(struct kunit *test, struct cluster_node 
 	return receive_accept_of(test, node, ballot, cluster_value(node, 1, 50));
 }
 
-/* Such a ballot would use up the counter, here and at all nodes that learn it. */
+/* Such a ballot would use up the ballot counter, at this node and at all nodes that see it. */
 static void ballot_near_the_end_of_the_counter_is_refused(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -91,8 +91,8 @@ static void refusal_with_too_high_a_ballot_does_not_end_a_proposal(struct kunit 
 	u64 ballot = cluster_hand_out(node, OWNER, 0);
 
 	/*
-	 * The node does not know this proposal, so it ignores the ballot that the refusal
-	 * names.
+	 * The refusal is for a ballot that this node never handed out, so the node also ignores the
+	 * higher ballot that the refusal reports.
 	 */
 	KUNIT_EXPECT_EQ(test, cluster_refuse(node, 2, paxos_ballot_make(9, 1, true),
 					     PAXOS_REFUSAL_BALLOT, paxos_ballot_make(99, 2, true)),
@@ -122,7 +122,10 @@ static void ballot_that_a_majority_names_is_accepted(struct kunit *test)
 	KUNIT_EXPECT_GT(test, cluster_hand_out(node, OWNER, 0), far);
 }
 
-/* The ballot of the majority is far above the allowed rise, but the next election must succeed. */
+/*
+ * A majority of the voters reports a ballot far above the limit of the plausibility check. The node
+ * must accept this ballot, so that the next election can succeed.
+ */
 static void election_after_a_leap_of_the_majority_succeeds(struct kunit *test)
 {
 	const u64 counter = 10 * PAXOS_BALLOT_LEAP;
@@ -134,7 +137,10 @@ static void election_after_a_leap_of_the_majority_succeeds(struct kunit *test)
 			PAXOS_REASON_OK);
 }
 
-/* Nodes that were started at different times must refuse the same ballots. */
+/*
+ * The allowed leap of the ballot counter must not grow while a node is idle, because nodes that
+ * were started at different times must refuse the same ballots.
+ */
 static void idle_group_allows_no_longer_leap(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -147,7 +153,7 @@ static void idle_group_allows_no_longer_leap(struct kunit *test)
 			PAXOS_REASON_OK);
 }
 
-/* With repeated leaps one member could use up the counter with 32,768 datagrams. */
+/* If leaps could be repeated, one member could use up the counter with 32,768 datagrams. */
 static void repeated_leaps_of_a_member_are_refused(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -161,7 +167,10 @@ static void repeated_leaps_of_a_member_are_refused(struct kunit *test)
 	cluster_tick(node, node->core.now + hour);
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, paxos_ballot_make(2 * counter, 2, true)),
 			PAXOS_REASON_LEAP);
-	/* Even hosts that hold elections all the time do not need such a fast rise. */
+	/*
+	 * After a leap, the counter may rise by PAXOS_BALLOT_RISE each millisecond. That is more
+	 * than hosts need even if they hold elections all the time.
+	 */
 	counter += hour * PAXOS_BALLOT_RISE;
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, paxos_ballot_make(counter, 2, true)),
 			PAXOS_REASON_OK);
@@ -222,7 +231,7 @@ static enum paxos_reason receive_values(struct cluster_node *node, u8 from, u64 
 	return cluster_receive(node, from, &msg);
 }
 
-/* A node that skipped all future instances would never decide anything again. */
+/* If the node skipped to this false trim point, it would never decide anything again. */
 static void high_trim_point_of_one_member_is_ignored(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -236,7 +245,7 @@ static void high_trim_point_of_one_member_is_ignored(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
 }
 
-/* The datagram may have been recorded, or may answer a question from before a restart. */
+/* Such a datagram may be a replay, or may answer a LEARN that was sent before a restart. */
 static void trim_point_that_answers_no_learn_is_ignored(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -258,7 +267,7 @@ static void trim_point_that_answers_no_learn_is_ignored(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->alarms, 1);
 }
 
-/* The node must not vote at such a ballot, but it learns decided values. */
+/* The node must not vote at a ballot that is too high, but it still learns decided values. */
 static void instances_decided_at_too_high_a_ballot_are_learnt(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -276,7 +285,10 @@ static void instances_decided_at_too_high_a_ballot_are_learnt(struct kunit *test
 	KUNIT_EXPECT_EQ(test, node->core.catchup.target, 5);
 }
 
-/* Submitted values wait only for instances that members have. */
+/*
+ * Node 2 falsely reports a very high instance as decided. A value submitted at node 3 must not wait
+ * for node 3 to catch up to that instance.
+ */
 static void high_instance_of_one_member_does_not_delay_submissions(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -311,7 +323,10 @@ static enum paxos_reason receive_named_value(struct cluster_node *node, u8 from,
 	return cluster_receive(node, from, &msg);
 }
 
-/* The bytes of a false value can never be fetched, so that value must not block the true one. */
+/*
+ * Node 2 reports a chosen value that does not exist, so its bytes can never be fetched. This false
+ * value must not block the true value, which node 3 reports.
+ */
 static void long_value_that_no_member_has_is_replaced(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -351,7 +366,7 @@ static void bytes_of_answers_are_limited(struct kunit *test)
 
 	paxos_log_set_chosen(&node->core.log,
 			     paxos_log_slot(&node->core.log, 1, &reason), v);
-	/* The member gets the same amount in each second. */
+	/* The member gets the same number of bytes in each second. */
 	for (second = 5; second < 8; second++) {
 		cluster_tick(node, 1000 * second);
 		reason = PAXOS_REASON_OK;
@@ -364,7 +379,7 @@ static void bytes_of_answers_are_limited(struct kunit *test)
 		KUNIT_EXPECT_GE(test, bytes, 3 * node->pool.limit);
 		KUNIT_EXPECT_LE(test, bytes, 4 * node->pool.limit);
 	}
-	/* The member gets no other answers either. */
+	/* The member has reached its limit, so its other requests get no answers either. */
 	KUNIT_EXPECT_EQ(test, receive_learn(node, 2), PAXOS_REASON_RATE);
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, paxos_ballot_make(1, 2, true)),
 			PAXOS_REASON_RATE);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Helpers for the suites of the core: single nodes in memory, and clusters of them over a
- * simulated network. Datagrams pass through the wire format, each step is checked against
- * the rules of the protocol, and cluster_exit() checks each node for leaks.
+ * Helpers for the test suites of kmod/core/. They make single nodes in memory, and clusters of such
+ * nodes with a simulated network. Datagrams are encoded and decoded in the wire format. Each step
+ * is checked against the rules of the protocol, and cluster_exit() checks each node for leaks.
  */
 #ifndef _PAXOS_KUNIT_CLUSTER_H
 #define _PAXOS_KUNIT_CLUSTER_H
@@ -59,8 +59,8 @@ struct cluster_proposer {
 };
 
 /**
- * struct cluster_node - a core with its own memory
- * @next: previous node of the same test
+ * struct cluster_node - one node: a struct paxos_core with its own memory
+ * @next: next entry in the list of the test's nodes
  * @test: the test
  * @core: the core
  * @pool: its pool
@@ -73,9 +73,9 @@ struct cluster_proposer {
  * @down: the node gets no datagrams and no ticks
  * @alarms: number of alarms that it raised
  * @alarm: kind of the last alarm
- * @promised: highest promise for all instances, which must never fall
+ * @promised: the node's promise for all instances after the last step; it must never fall
  * @sequence: sequence number of its last datagram
- * @proposer: its program in userspace
+ * @proposer: state of the simulated program that proposes at this node
  * @done: completed submissions, in order
  * @n_done: number of submissions in @done
  */
@@ -120,8 +120,8 @@ struct cluster_datagram {
  * @recorded: copies of all datagrams sent while @recording was set, in random order
  * @n_recorded: number of copies
  * @recording: copy each datagram that is sent
- * @foreign: nodes have different keys, so datagrams with an unknown key are no failure
- * @cut: for each sender, by id - 1: nodes that get none of its datagrams, bit node - 1 for each
+ * @foreign: the nodes have different keys, so a datagram with an unknown key does not fail the test
+ * @cut: broken links: if bit b of cut[a] is set, datagrams from node a + 1 to node b + 1 are lost
  * @losing: message types that are lost, bit t for type t
  * @drop_every: on average, one datagram in @drop_every is lost, 0 = none
  * @duplicate_every: on average, one datagram in @duplicate_every is duplicated, 0 = none
@@ -130,12 +130,12 @@ struct cluster_datagram {
  * @sent: number of datagrams so far
  * @delivered: number of delivered messages, by type
  * @liveness_on: the nodes send LIVENESS messages
- * @no_liveness: nodes whose LIVENESS messages are lost, bit node - 1 for each
+ * @no_liveness: nodes whose LIVENESS messages are lost, bit 0 for node 1 and so on
  * @liveness_sent: number of LIVENESS messages so far
  * @epoch_id: liveness epoch of each node
  * @number: number of each node's last LIVENESS message
  * @liveness: [a][b] is what node a + 1 knows of node b + 1 from LIVENESS messages
- * @heard: buffer for a tick: what the node of this tick knows of each other node
+ * @heard: buffer that passes a node its row of @liveness in a tick
  * @chosen: ids of the chosen values, by instance
  * @hash: running hash, by instance
  * @subkeys: cache of keys for tags
@@ -199,7 +199,10 @@ struct paxos_out *cluster_out(const struct cluster_node *node, u8 type, unsigned
 unsigned int cluster_outs(const struct cluster_node *node, u8 type);
 struct paxos_note *cluster_note(const struct cluster_node *node, u8 type, unsigned int nth);
 
-/* Requests of a program to one node. They return the error, or the ballot. */
+/*
+ * Requests of a program to one node. cluster_hand_out() returns the ballot, and the functions of
+ * type int return 0 or a negative errno.
+ */
 u64 cluster_hand_out(struct cluster_node *node, u64 owner, u64 above);
 int cluster_prepare(struct cluster_node *node, u64 owner, u64 ballot, u64 instance, bool single);
 int cluster_accept(struct cluster_node *node, u64 owner, u64 ballot, u64 instance,
@@ -208,7 +211,7 @@ int cluster_adopt(struct cluster_node *node, u64 owner, u64 ballot, u64 instance
 		  const struct paxos_vid *id);
 void cluster_tick(struct cluster_node *node, u64 now);
 void cluster_durable(struct cluster_node *node, u64 record, u64 saved);
-/* Messages of another voter to one node. */
+/* Messages from another voter to one node. */
 enum paxos_reason cluster_promise(struct cluster_node *node, u8 from, u64 ballot, u64 instance,
 				  bool single);
 enum paxos_reason cluster_vote(struct cluster_node *node, u8 from, u64 ballot, u64 instance,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Helpers for the suites of the core, and tests of whole groups. */
+/* Helpers for the test suites of kmod/core/, and tests of whole groups. */
 
 #include "cluster.h"
 
-/* cluster_settle() fails after this many datagrams, because the nodes would never stop. */
+/* After this many datagrams, cluster_settle() assumes that the nodes never stop, and fails. */
 #define CLUSTER_STORM	200000
 
 static void incarnation_of(u8 id, u8 run_id, u8 incarnation[PAXOS_ID_BYTES])
@@ -84,7 +84,7 @@ static void keep_done(struct cluster_node *node)
 	node->ob->last_done = NULL;
 }
 
-/* Release all memory that the node took from its pool, and check that the pool got all of it. */
+/* Release all memory that the node took from its pool, and check that the pool got it all back. */
 static void release_node(struct cluster_node *node)
 {
 	drop_owners(node);
@@ -98,7 +98,7 @@ static void release_node(struct cluster_node *node)
 			    node->core.config.node);
 }
 
-/* Exit function of each suite that makes nodes. It releases them and checks them for leaks. */
+/* Exit function of each suite that makes nodes. Releases the nodes and checks them for leaks. */
 void cluster_exit(struct kunit *test)
 {
 	struct cluster_node *node;
@@ -128,7 +128,7 @@ static void node_begin(struct cluster_node *node, u8 id, u8 run_id, u64 now)
 }
 
 /**
- * cluster_node - make a configured node: a voter of a group without other members
+ * cluster_node - make a node that is configured as a voter and has no members yet
  * @test: the test
  * @id: id of the node
  *
@@ -276,7 +276,10 @@ enum paxos_reason cluster_receive(struct cluster_node *node, u8 from, const stru
 		.message = { .header = &header, .msg = msg },
 	};
 
-	/* The first HELLO of a member counts only if it answers a question of this node. */
+	/*
+	 * A node accepts the first HELLO of a member only if this HELLO echoes a nonce of the node.
+	 * So add such an echo.
+	 */
 	if (msg->type == PAXOS_WIRE_HELLO && !msg->hello.echo) {
 		memcpy(&hello, msg, offsetof(struct paxos_msg, hello) + sizeof(msg->hello));
 		hello.hello.echo = ++node->core.nonce;
@@ -426,7 +429,7 @@ int cluster_accept(struct cluster_node *node, u64 owner, u64 ballot, u64 instanc
 	return ev.error;
 }
 
-/* Propose a value that a promise reported. The node has to find its bytes by the id. */
+/* Propose a value that a promise reported. The node gets only the id, and must find the bytes. */
 int cluster_adopt(struct cluster_node *node, u64 owner, u64 ballot, u64 instance,
 		  const struct paxos_vid *id)
 {
@@ -451,7 +454,10 @@ void cluster_tick(struct cluster_node *node, u64 now)
 	cluster_step(node, &ev);
 }
 
-/* The node's journal now has these records, and the chosen values up to an instance. */
+/*
+ * Tell the node that its journal has stored all records up to @record, and the chosen values up to
+ * instance @saved.
+ */
 void cluster_durable(struct cluster_node *node, u64 record, u64 saved)
 {
 	struct paxos_event ev = {
@@ -889,15 +895,15 @@ void cluster_replay(struct cluster *c)
 	const struct cluster_datagram *d;
 
 	c->recording = false;
-	/* Deliver all of them before any answer. */
+	/* Deliver all recorded datagrams before any answer to them. */
 	for (d = c->recorded; d; d = d->next)
 		deliver(c, d);
 	cluster_settle(c);
 }
 
 /*
- * Give a node a new key, in which each of the 32 bytes is @seed. As in the module, the first event
- * makes room for the key, and the second one sets the key.
+ * Give a node a new key, in which each of the 32 bytes is @seed. As in the module, this takes two
+ * events: the first makes room for the key, and the second sets it.
  */
 int cluster_rekey(struct cluster *c, u8 id, u8 seed, bool force)
 {
@@ -1037,7 +1043,7 @@ void cluster_give_up(struct cluster *c, u8 id)
  * cluster_values - make values of equal length
  * @c: the cluster
  * @id: the node that keeps the values
- * @value: the new values
+ * @value: array that receives the new values
  * @n: number of values
  * @length: length of each in bytes
  */
@@ -1057,7 +1063,7 @@ void cluster_values(struct cluster *c, u8 id, struct paxos_value **value, u32 n,
  * @value: the values
  * @n: number of values
  *
- * Return: the error.
+ * Return: 0, or the negative errno with which the node refused.
  */
 int cluster_submit(struct cluster *c, u8 id, u64 owner, struct paxos_value **value, u32 n)
 {
@@ -1140,7 +1146,7 @@ void cluster_lead(struct cluster *c, u8 id)
  * @instance: the instance
  * @value: the value
  *
- * The node's proposer has the result once cluster_settle() returns.
+ * After the next cluster_settle(), the result is in the node's field @proposer.
  */
 void cluster_propose(struct cluster *c, u8 id, u64 instance, struct paxos_value *value)
 {
@@ -1452,7 +1458,7 @@ static void late_node_catches_up(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Get the base for an instance, and expect this error. */
+/* Ask node @id for the base of instance @number, and check that the result is @error. */
 struct paxos_base *cluster_base(struct cluster *c, u8 id, u64 number, int error)
 {
 	struct paxos_base *base = kunit_kmalloc(c->test, sizeof(*base), GFP_KERNEL);
@@ -1473,8 +1479,8 @@ int cluster_install(struct cluster *c, u8 id, struct paxos_base *base, u64 numbe
 }
 
 /*
- * Node @to needs a snapshot. Install one made at the trim point of node @from, and let node @to
- * catch up.
+ * Check that node @to needs a snapshot. Install a snapshot from the trim point of node @from, and
+ * let node @to catch up.
  */
 void cluster_snapshot(struct cluster *c, u8 from, u8 to)
 {
@@ -1562,7 +1568,10 @@ static void voter_that_lost_its_state_does_not_vote(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Node 2 has learnt the instances again, but with a new incarnation it is no voter. P8, P22 */
+/*
+ * Node 2 has learnt the instances again, but with its new incarnation it is no voter. So its copy
+ * of the instances does not allow another node to trim them. P8, P22
+ */
 static void voter_that_lost_its_state_does_not_permit_a_trim(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -1645,7 +1654,7 @@ static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Only node 2 still has the instances, and it comes back after the alarm of node 3. P20 */
+/* Only node 2 still has the instances. It is down until node 3 has raised an alarm. P20 */
 static void trimmed_instances_are_learnt_after_an_outage(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_late_node(test, 3);

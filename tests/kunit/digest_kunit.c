@@ -5,7 +5,7 @@
 
 #include "core/digest.h"
 
-/* Entry n is the hash of the n bytes 00 01 02 and so on, with the key 00 01 02 to 0f. */
+/* Entry n is the hash of the n bytes 00, 01, 02, ... The key is the 16 bytes 00 to 0f. */
 static const u64 published[] = {
 	0xabac0158050fc4dc, 0xc9f49bf37d57ca93, 0x82cb9b024dc7d44d, 0x8bf80ab8e7ddf7fb,
 	0xcf75576088d38328, 0xdef9d52f49533b67, 0xc50d2b50c59f22a7, 0xd3927d989bb11140,
@@ -38,7 +38,7 @@ static const struct longer longer[] = {
 	{ 1032, 0x7fb036d448f36d94 },
 };
 
-/* The same key in the form of an identity, which has two big-endian numbers. */
+/* The same key, written as a group's identity: two big-endian numbers of 64 bits. */
 static const u8 key[16] = { 7, 6, 5, 4, 3, 2, 1, 0, 15, 14, 13, 12, 11, 10, 9, 8 };
 
 static u8 *new_bytes(struct kunit *test, size_t len)
@@ -99,7 +99,7 @@ static void hash_depends_on_each_bit_of_the_key(struct kunit *test)
 	}
 }
 
-/* The hash covers the head and the bytes, but only the bytes are copied. */
+/* The hash covers an 8-byte head and the bytes after it, but the head is not copied. */
 static void copy_has_the_same_hash_and_bytes(struct kunit *test)
 {
 	size_t i, n, shift;

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of fast rounds: votes, collisions, recovery, and the return to classic rounds. P3, P15 */
+/*
+ * Tests of fast rounds: votes, collisions, recovery, and the return to classic rounds. In this
+ * file, "recovery" means that the leader gets a value decided for an instance whose fast round has
+ * failed. P3, P15
+ */
 
 #include "cluster.h"
 #include "core/client.h"
@@ -7,7 +11,7 @@
 #define OWNER		CLUSTER_OWNER
 #define FIRST		2	/* first instance of the span, after the leader's no-op */
 
-/* Make a group with fast rounds that node 1 leads. The nodes with the highest ids are learners. */
+/* Make a group with fast rounds, led by node 1. The last @learners nodes are learners. */
 static struct cluster *start_fast_group(struct cluster *c, u8 learners)
 {
 	struct kunit *test = c->test;
@@ -228,7 +232,10 @@ static void late_any_does_not_open_a_closed_span(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, is_fast(c, 3));
 }
 
-/* After a restart, a slot with a chosen value may lack an earlier vote for another value. P3 */
+/*
+ * A voter that has restarted may know the chosen value of an instance, but no longer know that it
+ * voted for another value there. So a fast vote could be its second vote at the same ballot. P3
+ */
 static void voter_that_knows_the_decision_gives_no_fast_vote(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 4, 0);
@@ -337,7 +344,10 @@ static void collision_is_recovered_without_a_timeout(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_fast(c, 3));
 }
 
-/* Node 5 may have voted like nodes 2 to 4, so the leader must not propose its own vote. */
+/*
+ * The leader has voted for value a, and nodes 2 to 4 for value b. Node 5 is cut off, and may have
+ * voted for b, too. So b may be chosen, and the leader must propose b.
+ */
 static void recovery_fetches_the_value_that_may_be_chosen(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 5, 0);
@@ -466,7 +476,7 @@ static void span_does_not_open_again_on_old_answers(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, is_fast(c, 1));
 }
 
-/* Three voters are enough for the heartbeats, but not for a recovery. P38 */
+/* Three voters are enough to confirm the leader's heartbeats, but a recovery needs four. P38 */
 static void leader_that_cannot_recover_steps_down(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 5);
@@ -486,7 +496,11 @@ static void leader_that_cannot_recover_steps_down(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
-/* The leader reaches all voters, so only the lack of fast decisions shows the fault. */
+/*
+ * The link between nodes 2 and 3 is broken. The leader reaches all voters, so it can notice the
+ * fault only because no fast round leads to a decision. It then doubles the pause before it opens
+ * the next span.
+ */
 static void idle_span_without_fast_decisions_doubles_the_pause(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 3, 0);
@@ -522,7 +536,11 @@ static void span_with_fast_decisions_resets_the_pause(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, leader->pause_ms, 100);
 }
 
-/* The record of the promise does not cover the later vote. P7 */
+/*
+ * Node 2 casts a fast vote after its promise, and then gets the PREPARE again. A PROMISE would now
+ * report this vote. But a PROMISE waits only for the record of the promise, so the vote might not
+ * be durable yet. P7
+ */
 static void late_prepare_gets_no_page_with_a_fast_vote(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 3, 0);
@@ -565,8 +583,8 @@ static void bulk_of_values_goes_to_the_leader(struct kunit *test)
 }
 
 /*
- * The values of node 2 reach the voters first each time, and node 4 learns of none of these values
- * in time.
+ * Node 4 submits a value, but its datagrams are lost. Twice in a row, a value of node 2 wins the
+ * instance that node 4 has tried. Node 4 then sends its value to the leader.
  */
 static void value_that_lost_twice_goes_to_the_leader(struct kunit *test)
 {
@@ -587,7 +605,10 @@ static void value_that_lost_twice_goes_to_the_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, count_copies(c, 1, value), 1);
 }
 
-/* The first value of node 4 loses its instance, and the second one is undecided. P28 */
+/*
+ * Make a group in which node 4 has submitted two values. The first value has lost its instance to a
+ * value of node 2. The instance of the second value is still undecided. P28
+ */
 static struct cluster *new_group_with_lost_value(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 4, 1);
@@ -601,7 +622,10 @@ static struct cluster *new_group_with_lost_value(struct kunit *test)
 	return c;
 }
 
-/* The second value of node 4 can still win its instance, so another try could log it twice. P28 */
+/*
+ * The second value of node 4 may still be chosen at its instance. If node 4 tried another instance
+ * now, the value could get into the log twice. P28
+ */
 static void undecided_value_keeps_its_instance(struct kunit *test)
 {
 	struct cluster *c = new_group_with_lost_value(test);
@@ -725,7 +749,10 @@ static void option_changes_through_the_log(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The leader has no memory for the no-ops after the change, so no instance is open. P23 */
+/*
+ * A change is decided, but the leader has no memory for the no-ops that would bring it into force.
+ * So the change stays pending, although no instance is open. P23
+ */
 static void no_span_opens_while_a_change_is_pending(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 3, 0);

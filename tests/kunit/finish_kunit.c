@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of finishing: a new leader proposes all open instances again, at the same time. */
+/*
+ * Tests of finishing. A new leader must "finish" the instances that the old leader left undecided
+ * (open), by proposing their values again. It does so for all of them at the same time. The "owner"
+ * is the program that prepared the new leader's ballot.
+ */
 
 #include "cluster.h"
 
@@ -82,8 +86,8 @@ static int adopt_value(struct cluster *c, u64 ballot, u64 instance)
 }
 
 /*
- * Make node 1 the leader. All values of node 2 are open, and all other nodes have voted for
- * them.
+ * Make node 1 the new leader. The old leader, node 2, has left all its values undecided, although
+ * all other nodes have voted for them.
  */
 static struct cluster *new_cluster_with_open_instances(struct kunit *test, u64 *ballot)
 {
@@ -118,7 +122,7 @@ static void all_open_instances_are_proposed_at_once(struct kunit *test)
 	expect_all(c);
 }
 
-/* The leader repeats lost ACCEPTs, so the owner asks only once. */
+/* The kernel repeats lost ACCEPTs by itself, so the owner has to propose each value only once. */
 static void lost_accepts_are_sent_again(struct kunit *test)
 {
 	u64 ballot, s;
@@ -162,7 +166,7 @@ static void expect_note(struct cluster_node *node, u64 ballot)
 	KUNIT_EXPECT_NULL(node->test, cluster_note(node, PAXOS_NOTE_CHOSEN, 1));
 }
 
-/* The note names the instance up to which all are decided. */
+/* The note contains the instance up to which all instances are decided. */
 static void owner_is_notified_of_decided_instances(struct kunit *test)
 {
 	struct cluster_node *node;
@@ -185,7 +189,7 @@ static void owner_is_notified_of_decided_instances(struct kunit *test)
 	/* A repeated request is answered at once. */
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 3), 0);
 	expect_note(node, ballot);
-	/* The owner gets no notes of values that the leader proposes by itself. */
+	/* The owner gets no notes about values that the kernel proposes by itself. */
 	own = cluster_value(node, OPEN + 1, 50);
 	KUNIT_ASSERT_EQ(test, cluster_submit(c, 1, OWNER, &own, 1), 0);
 	cluster_vote(node, 3, ballot, OPEN + 1, own);
@@ -210,8 +214,8 @@ static void second_value_at_a_ballot_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPT), 0);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_FETCH), 0);
 	/*
-	 * The same value again is no error. Nothing is sent, because the leader repeats its
-	 * ACCEPT anyway.
+	 * The owner may propose the same value again. Nothing is sent for this request, because the
+	 * leader repeats its ACCEPT anyway.
 	 */
 	KUNIT_EXPECT_EQ(test, cluster_adopt(node, OWNER, ballot, 1, &value[0]->id), 0);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPT), 0);
@@ -220,8 +224,8 @@ static void second_value_at_a_ballot_is_refused(struct kunit *test)
 }
 
 /*
- * At the first instance of the grant and above, only the kernel may propose, and not the owner.
- * After the end of the grant, neither of them may. P11, P16
+ * From the first instance of the grant on, only the kernel may propose, and the owner may not. Once
+ * the grant has ended, neither of them may propose with its ballot. P11, P16
  */
 static void proposal_above_or_after_the_grant_is_refused(struct kunit *test)
 {
@@ -245,7 +249,10 @@ static void proposal_above_or_after_the_grant_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_ACCEPT], 0);
 }
 
-/* The earlier proposal must not prevent the owner from proposing at other instances. */
+/*
+ * The owner has proposed a value before the grant. That proposal must not prevent the owner from
+ * proposing at other instances.
+ */
 static void proposal_from_before_the_grant_continues(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 3);
@@ -294,7 +301,10 @@ static void value_in_memory_does_not_wait_for_a_missing_one(struct kunit *test)
 	expect_all(c);
 }
 
-/* Node 2 is cut off, but the first FETCH goes to all voters. */
+/*
+ * The first FETCH goes to all voters, including node 2, which is cut off. Node 4 answers it, so the
+ * next FETCH goes only to node 4.
+ */
 static void voter_that_had_the_last_value_is_asked_first(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 5);
@@ -354,8 +364,9 @@ static void lowest_instance_does_not_wait_for_later_ones(struct kunit *test)
 }
 
 /*
- * Later instances wait for the lowest one. So the retry time of the lowest instance is short,
- * although that of the later instances has grown.
+ * The ACCEPTs for instances 2 and above have been lost for a long time, so their retry time has
+ * grown. Then the owner proposes for instance 1. All other instances wait for this one, so its
+ * ACCEPT must be repeated after a short time.
  */
 static void lowest_instance_is_repeated_soon(struct kunit *test)
 {
@@ -373,7 +384,10 @@ static void lowest_instance_is_repeated_soon(struct kunit *test)
 	expect_all(c);
 }
 
-/* The owner still proposes at the instance whose value is being fetched. */
+/*
+ * The owner has proposed a value whose bytes are still being fetched. The instance of this value is
+ * in use, so the grant must begin above it.
+ */
 static void grant_begins_above_a_value_that_is_being_fetched(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 3);

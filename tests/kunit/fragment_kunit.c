@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of reassembly. Node 1 of three voters gets long values of nodes 2 and 3 in fragments. */
+/*
+ * Tests of reassembly. Node 1 is one of three voters, and gets long values in fragments from nodes
+ * 2 and 3.
+ */
 
 #include "cluster.h"
 
@@ -156,7 +159,7 @@ static void fragments_can_come_in_any_order(struct kunit *test)
 	accept(bed, ballot(4, 2), 1, v);
 	for (i = 0; i < units; i++) {
 		expect_no_vote(test, bed, 1);
-		/* Begin with the last fragment, and go on in larger steps. */
+		/* Deliver the fragments out of order: go back by seven, and wrap around. */
 		unit = (unit + 31 * units - 7) % units;
 		while (!(slot_of(bed, 1)->reassembly.missing & 1U << unit))
 			unit = (unit + 1) % units;
@@ -395,7 +398,7 @@ static const struct stray strays[] = {
 
 KUNIT_ARRAY_PARAM_DESC(strays, strays, desc);
 
-/* Only a value that could get this node's vote takes memory. P36 */
+/* The node allocates memory for a fragment only if it could vote for the value. P36 */
 static void useless_fragment_takes_no_memory(struct kunit *test)
 {
 	const struct stray *param = test->param_value;
@@ -432,8 +435,8 @@ static void fragment_beyond_the_window_bytes_is_refused(struct kunit *test)
 }
 
 /*
- * When a member sends a damaged value, the node asks the others once. If that answer is damaged,
- * too, it waits. P34
+ * When a member sends a damaged value, the node asks the other members for the value once. If it
+ * gets a damaged copy again, the node waits before it sends another request. P34
  */
 static void damaged_copies_cause_one_request(struct kunit *test)
 {
@@ -497,7 +500,7 @@ static void fragments_of_an_accept_count_for_the_chosen_value(struct kunit *test
 	KUNIT_EXPECT_NOT_NULL(test, slot_of(bed, 1)->chosen);
 }
 
-/* A chosen value ranks above all ballots. */
+/* A chosen value replaces an incomplete value, however high the ballot of that value is. */
 static void chosen_value_replaces_any_reassembly(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);

@@ -280,7 +280,10 @@ static void log_size_can_change(struct kunit *test)
 	end_group(group);
 }
 
-/* Member 2 still sends with the key that the new one would replace. */
+/*
+ * One request sets a new key and a new log size. The key is refused, because it would replace a key
+ * that member 2 still sends with.
+ */
 static void refused_key_does_not_change_the_log_size(struct kunit *test)
 {
 	static const u8 secret[PAXOS_KEY_LEN] = { 1 };
@@ -327,8 +330,8 @@ static void values_can_use_the_whole_log(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, PTR_ERR_OR_ZERO(last), -ENOSPC);
 	KUNIT_EXPECT_GT(test, n, most * 3 / 4);
 	/*
-	 * The values do not fit the smaller size, so neither the limit nor the free memory
-	 * may change.
+	 * The values do not fit into the smaller log size. So the request to shrink the log fails,
+	 * and must change neither the limit nor the free memory.
 	 */
 	KUNIT_EXPECT_EQ(test, set_log_size(group, SZ_32M), 0);
 	given = group->pool.given;
@@ -340,7 +343,7 @@ static void values_can_use_the_whole_log(struct kunit *test)
 	KUNIT_EXPECT_LE(test, group->pool.given, group->pool.limit);
 	for (i = 0; i < n; i++)
 		paxos_value_put(value[i]);
-	/* All free memory is in chunks of a page now, and small chunks are needed. */
+	/* All free memory is in page-sized chunks now, but the next values need smaller chunks. */
 	for (i = 0; i < n; i++) {
 		value[i] = paxos_group_value(group, PAXOS_KIND_VALUE, bytes, 1000, NULL);
 		KUNIT_EXPECT_FALSE(test, IS_ERR(value[i]));

@@ -10,8 +10,8 @@
 #define BLOCKS		2048	/* the shortest journal for LOG_SIZE */
 
 /*
- * Node 1 of three voters, with a disk in memory. A block that was never written is NULL. @last is
- * the first block of the last batch, and a read of @bad fails.
+ * Node 1 of three voters, with a disk in memory. The pointer of a block that was never written is
+ * NULL. @last is the first block of the last batch. @bad is a block that cannot be read.
  */
 struct bed {
 	struct paxos_disk disk;
@@ -82,7 +82,10 @@ static int restore(struct bed *b)
 	return paxos_restore(b->core, &b->j, &b->r);
 }
 
-/* Make one write, which ends with this error, and count the votes that are sent after it. */
+/*
+ * Make one write to the journal, and count the votes that the node sends after it. If @error is not
+ * 0, the write fails with this error.
+ */
 static void write_once(struct bed *b, int error)
 {
 	struct paxos_event ev;
@@ -157,8 +160,9 @@ static struct paxos_msg *new_msg(struct bed *b, u8 type)
 }
 
 /*
- * Deliver a HELLO that answers this node and asks for an answer. @batch is the member's own batch,
- * and @seen is the last batch of this node that the member saw.
+ * Deliver a HELLO from member @from. The HELLO answers a HELLO of this node, and asks for an answer
+ * in turn. @batch is the number of the member's own last batch. @seen is the highest batch number
+ * that the member has seen from this node.
  */
 static void hello(struct bed *b, u8 from, u64 batch, u64 seen)
 {
@@ -201,7 +205,7 @@ static enum paxos_reason prepare(struct bed *b, int n, u64 instance, bool single
 	return cluster_receive(b->node, 2, msg);
 }
 
-/* Vote for a new value at the nth ballot, or learn that it is chosen if @n is 0. */
+/* Make a value, and vote for it at the nth ballot. If @n is 0, learn it as chosen instead. */
 static void put(struct bed *b, u64 instance, int n, u8 client, u32 length)
 {
 	enum paxos_reason reason;
@@ -359,7 +363,7 @@ static void ballot_of_a_trimmed_vote_survives(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare(b, 2, 2, false), PAXOS_REASON_BALLOT);
 }
 
-/* Without the horizon, a client would take its expired session for an open one. P28 */
+/* Without the horizon, a client would mistake its expired session for an open one. P28 */
 static void horizon_of_a_trimmed_log_survives(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -566,7 +570,10 @@ static void copy_that_begins_at_a_start_has_all_slots(struct kunit *test)
 	expect_value(b, 1, false, 11);
 }
 
-/* A batch takes seven of these values, so the last one is alone in its batch. */
+/*
+ * The journal copies the log into new batches in order to free the old batches. A batch has room
+ * for seven of these 15 values, so the last value is alone in its batch.
+ */
 static void copy_has_its_last_vote(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -585,8 +592,9 @@ static void copy_has_its_last_vote(struct kunit *test)
 }
 
 /*
- * P33a: the node catches up below its highest slot, and trims its log to make room for the values
- * that it learns.
+ * P33a: while the journal copies the log, the node keeps learning values for instances below its
+ * highest slot, and trims its log to make room for them. The copy must not keep growing with these
+ * values.
  */
 static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 {
@@ -614,7 +622,10 @@ static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 	expect_value(b, 24 + CLUSTER_WINDOW, false, 12);
 }
 
-/* P33b: the disk may be newer than the memory. */
+/*
+ * P33b: a virtual machine that was restored from an image may have a disk that is newer than its
+ * memory.
+ */
 static void restored_machine_writes_nothing(struct kunit *test)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };
@@ -755,7 +766,10 @@ static void old_journal_never_votes(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 1);
 	seen = cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.batch;
 	b->block[b->last] = NULL;
-	/* The node learns values meanwhile, but their batches do not replace the lost batch. */
+	/*
+	 * The node writes new batches for values that it learns. These batches must not hide that a
+	 * batch was lost.
+	 */
 	for (s = 1; s <= 3; s++) {
 		KUNIT_ASSERT_EQ(test, crash(b), 0);
 		put(b, s, 0, 11, 8);
@@ -860,7 +874,10 @@ static void highest_batch_of_a_member_survives(struct kunit *test)
 	hello(b, 2, 77, 0);
 	hello(b, 2, 5, 0);
 	write_all(b);
-	/* The member has restarted, and lacks an answer of this node. */
+	/*
+	 * The member has restarted, and has no answer from this node yet. So this node must not
+	 * store the batch number in the member's HELLO.
+	 */
 	b->msg.hello.batch = 78;
 	b->msg.hello.hears = 0;
 	cluster_receive(b->node, 2, &b->msg);

@@ -23,7 +23,7 @@ static int grant(struct cluster *c, u8 id, u64 ballot, u64 first)
 	return request_grant(c, id, PAXOS_EVENT_GRANT, OWNER, ballot, first);
 }
 
-/* Get a ballot for node @id and send PREPARE, for all instances or for one. */
+/* Get a ballot for node @id and send PREPARE, for all instances or, if @single, only for @from. */
 static u64 send_prepare(struct cluster *c, u8 id, u64 from, bool single)
 {
 	struct cluster_node *node = c->node[id - 1];
@@ -94,7 +94,10 @@ static void only_a_prepared_ballot_is_granted(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The owner has to finish instances with reported votes, so the grant begins above them. P13 */
+/*
+ * If promises report votes for some instances, the program that owns the ballot has to get these
+ * instances decided. So the grant begins above them. P13
+ */
 static void grant_begins_above_reported_votes(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -124,8 +127,8 @@ static void values_are_chosen_in_one_round_trip(struct kunit *test)
 
 	make_leader(c, 1);
 	/*
-	 * Send the heartbeat that is due now. If it were sent later, it would announce the decided
-	 * instances.
+	 * Let the leader send the heartbeat that is due now. If that heartbeat were sent later, it
+	 * would announce the decided instances in place of the DECIDED that this test counts.
 	 */
 	cluster_pass(c, 1);
 	cluster_values(c, 1, value, MANY, 64);
@@ -221,7 +224,7 @@ static void accept_is_repeated_to_voters_without_an_answer(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_ACCEPT], 4);
 }
 
-/* Voters fetch the fragments after the first retransmission, and do not wait for the second one. */
+/* Voters fetch the lost fragments as soon as the ACCEPT is repeated for the first time. */
 static void lost_long_value_is_fetched_at_once(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -237,7 +240,10 @@ static void lost_long_value_is_fetched_at_once(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 1, 1, value[0]));
 }
 
-/* Later instances are chosen all the time, which must not delay the retransmission. */
+/*
+ * The ACCEPT for one instance is lost. Later instances are chosen all the time, but this progress
+ * must not delay the retransmission of the lost ACCEPT.
+ */
 static void gap_is_closed_under_load(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -281,8 +287,9 @@ static void higher_ballot_ends_the_grant(struct kunit *test)
 }
 
 /*
- * The acceptor promises a higher ballot for a single instance, which is enough. Afterwards neither
- * the leader nor the owner of the grant may ask for votes. P16
+ * The leader's own acceptor promises a higher ballot. The promise is only for a single instance,
+ * but it still ends the grant. Afterwards neither the kernel nor the owner of the grant may ask for
+ * votes. P16
  */
 static void higher_promise_of_the_own_acceptor_ends_the_grant(struct kunit *test)
 {
@@ -308,8 +315,8 @@ static void higher_promise_of_the_own_acceptor_ends_the_grant(struct kunit *test
 }
 
 /*
- * Node 3 has voted, so it refuses a PREPARE that arrives late. Its refusal names no higher
- * ballot.
+ * The leader's PREPARE reaches node 3 only after node 3 has voted at the same ballot, so node 3
+ * refuses it. This refusal reports no higher ballot, so the leader goes on.
  */
 static void refusal_with_the_own_ballot_does_not_end_the_grant(struct kunit *test)
 {
@@ -391,7 +398,7 @@ static void grant_lasts_while_it_is_renewed(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, 0);
 }
 
-/* Another node can then lead. P38 */
+/* A leader without a quorum must stop, so that another node can lead. P38 */
 static void leader_without_a_quorum_stops(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 5);
@@ -405,7 +412,10 @@ static void leader_without_a_quorum_stops(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, is_leader(c, 1, ballot));
 }
 
-/* The promises took longer than the election timeout, so heartbeat answers may, too. P38 */
+/*
+ * The promises took longer than the election timeout to arrive. So the leader must allow as much
+ * time for the first answers to its heartbeats. P38
+ */
 static void first_heartbeat_answers_may_take_as_long_as_promises(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -510,7 +520,7 @@ static void silent_leader_is_dropped_after_the_timeout(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, 0);
 }
 
-/* The promise for a single instance has a slot in the log, but no vote. */
+/* A promise for a single instance uses a slot in the log, but this slot contains no vote. */
 static void promise_without_a_vote_does_not_prevent_a_grant(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -746,7 +756,7 @@ static void heartbeats_of_all_groups_are_due_together(struct kunit *test)
 	}
 }
 
-/* Other candidates need not wait for the first regular heartbeat. */
+/* Other candidates learn of the new leader before its first regular heartbeat is due. */
 static void new_leader_is_announced_at_once(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -797,7 +807,10 @@ static void leader_announces_only_instances_that_it_counted(struct kunit *test)
 	KUNIT_EXPECT_GT(test, beats, 0);
 }
 
-/* An operator sets a shorter election timeout only for a faster network. */
+/*
+ * An operator sets a short election timeout only on a fast network, where the node can also repeat
+ * a request sooner.
+ */
 static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);

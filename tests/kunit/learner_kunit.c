@@ -324,7 +324,10 @@ static const struct mismatch mismatches[] = {
 
 KUNIT_ARRAY_PARAM_DESC(mismatches, mismatches, desc);
 
-/* DECIDED does not name the value, so the node asks for it. P18a */
+/*
+ * The node has voted at another ballot than the one in the DECIDED. DECIDED does not say which
+ * value was chosen, so the node has to ask for the value. P18a
+ */
 static void decided_does_not_apply_to_a_vote_at_another_ballot(struct kunit *test)
 {
 	const struct mismatch *param = test->param_value;
@@ -496,8 +499,8 @@ static void learn_is_answered_with_chosen_values(struct kunit *test)
 }
 
 /*
- * Make a node with 50 decided instances. A datagram has room for two of their values. The node has
- * just voted, and its window is 4.
+ * Make a node with 50 decided instances. The values are so long that a datagram has room for only
+ * two. The node has just voted, and its window is 4.
  */
 static struct cluster_node *busy_node(struct kunit *test)
 {
@@ -524,7 +527,7 @@ static void answers_to_late_members_are_delayed_while_voting(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), 3);
 	receive_learn(node, 3, 7, 8);
 	receive_learn(node, 2, 9, 10);
-	/* A repeated LEARN waits only once. */
+	/* A LEARN that is already queued is not queued a second time. */
 	receive_learn(node, 3, 7, 8);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), 0);
 	KUNIT_EXPECT_LE(test, paxos_core_deadline(&node->core), now + 2);
@@ -541,8 +544,9 @@ static void answers_to_late_members_are_delayed_while_voting(struct kunit *test)
 }
 
 /*
- * A late member may get two instances for each new instance of the log. Otherwise it could not
- * catch up while this node decides more than the rate limit allows.
+ * For each instance by which the log grows, a member that is behind may get two instances on top of
+ * the rate limit. Without this rule, the member could never catch up while the log grows faster
+ * than the rate limit allows.
  */
 static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 {
@@ -574,7 +578,10 @@ static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 	KUNIT_EXPECT_LE(test, sent, 2 * grown + 2 * PAXOS_LEARN_MAX);
 }
 
-/* The log grew while no member was late. That growth must not allow a burst of answers now. */
+/*
+ * The log grew while no member was behind. This old growth must not allow a burst of answers when a
+ * member falls behind later.
+ */
 static void growth_of_long_ago_allows_two_answers(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -596,8 +603,8 @@ static void growth_of_long_ago_allows_two_answers(struct kunit *test)
 }
 
 /*
- * Ticks are a millisecond apart, and in that time a busy log may grow by more instances than one
- * answer carries.
+ * Ticks are a millisecond apart. In that time a busy log may grow by more instances than one answer
+ * carries, so one tick must be able to send several answers.
  */
 static void tick_answers_several_late_members(struct kunit *test)
 {
@@ -608,7 +615,7 @@ static void tick_answers_several_late_members(struct kunit *test)
 	for (i = 0; i < 5; i++)
 		receive_learn(node, 3, 7 + 2 * i, 8 + 2 * i);
 	KUNIT_ASSERT_EQ(test, node->core.transfer.n, 5);
-	/* The node votes no more, so the rate is not limited. */
+	/* The rate limit applies only while the node is voting, so pretend that it has stopped. */
 	node->core.transfer.voted_at = 0;
 	cluster_tick(node, node->core.now + 1);
 	KUNIT_EXPECT_EQ(test, node->core.transfer.n, 1);

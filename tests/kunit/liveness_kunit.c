@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of LIVENESS messages: which ones count, when they are sent, and how they are encoded. A
- * node draws a new run id at each start.
+ * Tests of LIVENESS messages: which ones are accepted, when they are sent, and how they are
+ * encoded. A "run" is the time from one start of a node to the next. At each start, the node picks
+ * a new run id.
  */
 
 #include <kunit/test.h>
@@ -55,7 +56,10 @@ static u64 echoed_number(const u8 *bytes, u64 *run_id)
 	return msg.echo_number;
 }
 
-/* A single damaged or recorded message must not replace the real peer. */
+/*
+ * A message with a new run id is accepted only if it answers a message of this node. So a single
+ * damaged or replayed message cannot make this node forget the peer's real run.
+ */
 static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 {
 	struct paxos_liveness_msg msg = {
@@ -69,7 +73,10 @@ static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive(&p, 80, 1, 1, 110), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.epoch_id, 59);
 	KUNIT_EXPECT_EQ(test, p.heard.heard_at, 100);
-	/* The next message tells the peer which number it has to repeat. */
+	/*
+	 * This node's next message echoes the new run id, and carries the number that the peer has
+	 * to echo in its answer.
+	 */
 	paxos_liveness_write(&p, &own, 5, 110, true, bytes);
 	KUNIT_EXPECT_EQ(test, echoed_number(bytes, &run_id), 1);
 	KUNIT_EXPECT_EQ(test, run_id, 80);
@@ -77,7 +84,7 @@ static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_liveness_receive(&p, &own, &msg, 120), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.epoch_id, 81);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 120);
-	/* Messages of the previous run no longer count, even if they answer. */
+	/* Messages of the peer's previous run are now ignored, even if they are answers. */
 	msg.run_id = 50;
 	msg.number = 1001;
 	KUNIT_EXPECT_EQ(test, paxos_liveness_receive(&p, &own, &msg, 130), PAXOS_REASON_OK);
@@ -101,15 +108,15 @@ static void answer_counts_only_if_its_number_was_sent(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 3, own.run_id, 5, 140), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 140);
 	/*
-	 * A repeated answer shows that messages of the peer reach this node, but not that messages
-	 * of this node still reach the peer.
+	 * This answer echoes the same number as the one before. It shows that messages from the
+	 * peer reach this node. It does not show that messages from this node still reach the peer.
 	 */
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 4, own.run_id, 5, 150), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 140);
 	KUNIT_EXPECT_EQ(test, p.heard.heard_at, 150);
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 5, own.run_id, 9, 160), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 160);
-	/* A message of another run does not count before it answers. */
+	/* A message with a new run id is ignored unless it answers a message of this node. */
 	KUNIT_EXPECT_EQ(test, receive(&p, 80, 1, 1, 170), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 160);
 	KUNIT_EXPECT_EQ(test, p.heard.heard_at, 160);
@@ -123,7 +130,9 @@ static void one_of_several_simultaneous_messages_is_answered(struct kunit *test)
 	u8 bytes[PAXOS_LIVENESS_SIZE];
 
 	KUNIT_EXPECT_TRUE(test, paxos_liveness_needs_answer(&p, &msg, 100));
-	/* Only a message that was sent as an answer counts as one. */
+	/*
+	 * This node sends a regular message, which is no answer. So the peer still needs an answer.
+	 */
 	paxos_liveness_write(&p, &own, 1, 100, false, bytes);
 	KUNIT_EXPECT_TRUE(test, paxos_liveness_needs_answer(&p, &msg, 100));
 	paxos_liveness_write(&p, &own, 2, 100, true, bytes);
@@ -146,13 +155,15 @@ static void messages_are_sent_as_often_as_requested(struct kunit *test)
 	paxos_liveness_want(&p, 100, 1236, 9500);
 	paxos_liveness_write(&p, &own, 1, 1240, false, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1240), 1250);
-	/* An answer replaces the next regular message, so the following message is due later. */
+	/* An answer replaces the next regular message, so this node next sends later than 1260. */
 	paxos_liveness_write(&p, &own, 2, 1248, true, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1248), 1263);
-	/* Another group of the same pair of hosts does not make that message due earlier. */
+	/*
+	 * Another group asks for the same period. This does not make the next message due earlier.
+	 */
 	paxos_liveness_want(&p, 10, 1249, 2000);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1249), 1263);
-	/* The request for the short period has ended. */
+	/* The request for the period of 10 ms ends at 2000. Then the period of 100 ms applies. */
 	paxos_liveness_write(&p, &own, 3, 1999, false, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1999), 2000);
 	paxos_liveness_write(&p, &own, 4, 2000, false, bytes);
@@ -162,7 +173,10 @@ static void messages_are_sent_as_often_as_requested(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 9500), U64_MAX);
 }
 
-/* Each request for a period applies until the request ends. */
+/*
+ * Each group asks for LIVENESS messages with a certain period, until a certain time. The shortest
+ * period applies among the requests that have not yet ended.
+ */
 static void longer_period_applies_when_a_shorter_one_ends(struct kunit *test)
 {
 	struct paxos_liveness p = { };

@@ -18,7 +18,10 @@ struct bed {
 	struct paxos_value *value[2 * SPAN];
 };
 
-/* The directory has eight entries. The window is four pages long. */
+/*
+ * The log keeps its slots in pages, and its directory is a ring of pointers to these pages. In
+ * these tests the directory has eight entries, and the window is four pages long.
+ */
 static int log_test_init(struct kunit *test)
 {
 	struct bed *bed = kunit_kzalloc(test, sizeof(*bed), GFP_KERNEL);
@@ -68,7 +71,7 @@ static void expect_refused(struct kunit *test, u64 instance, enum paxos_reason e
 	KUNIT_EXPECT_EQ(test, reason, expected);
 }
 
-/* The nth value of a test. Its first use determines the length. */
+/* Get the nth value of a test. The first call for each @n makes the value, with @length bytes. */
 static struct paxos_value *value_of(struct kunit *test, unsigned int n, u32 length)
 {
 	struct bed *bed = test->priv;
@@ -340,7 +343,7 @@ static void open_bytes_count_the_values_of_open_instances(struct kunit *test)
 	paxos_log_set_reassembly(&bed->w, slot, &parts);
 	KUNIT_EXPECT_EQ(test, bed->w.open_bytes, 130);
 	paxos_log_set_vote(&bed->w, slot, 2, b);
-	/* A value that is in two places counts once. */
+	/* A slot that refers to the same value twice counts the value's bytes only once. */
 	KUNIT_EXPECT_EQ(test, bed->w.open_bytes, 30);
 	paxos_log_set_reassembly(&bed->w, slot, NULL);
 	KUNIT_EXPECT_EQ(test, bed->w.open_bytes, 30);
@@ -365,12 +368,12 @@ static void window_limits_the_open_bytes(struct kunit *test)
 	struct paxos_slot *first = slot_of(test, 1), *second = slot_of(test, 2);
 
 	bed->w.window_bytes = 100;
-	/* A single value of any length fits. */
+	/* If no other value is open, a value of any length fits. */
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, PAXOS_VALUE_MAX));
 	paxos_log_set_vote(&bed->w, first, 1, value_of(test, 0, 60));
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, second, 40));
 	KUNIT_EXPECT_FALSE(test, paxos_log_has_room(&bed->w, second, 41));
-	/* A value of any length can also replace the only one. */
+	/* A value of any length may also replace the only open value. */
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, PAXOS_VALUE_MAX));
 	paxos_log_set_chosen(&bed->w, first, value_of(test, 0, 60));
 	paxos_log_advance(&bed->w, identity, 0);
@@ -378,7 +381,10 @@ static void window_limits_the_open_bytes(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, 101));
 }
 
-/* No later instance can be delivered before the lowest open one. P38 */
+/*
+ * Later instances cannot be delivered until the lowest open instance is decided, so this instance
+ * must never be refused for lack of room. P38
+ */
 static void lowest_open_instance_always_has_room(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -435,7 +441,10 @@ static void trimmed_instances_are_unknown_at_once_and_freed_later(struct kunit *
 	KUNIT_EXPECT_NOT_NULL(test, paxos_log_find(&bed->w, 71));
 }
 
-/* The page may stay for a long time, so its trimmed values must be released at once. */
+/*
+ * A page that is only partly trimmed may stay for a long time, so the values of its trimmed slots
+ * must be released at once.
+ */
 static void trim_releases_values_on_a_page_that_stays(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -585,7 +594,7 @@ static void log_moves_to_a_longer_directory(struct kunit *test)
 	memset(bed->dir, 0, sizeof(bed->dir));
 }
 
-/* A pool of the log's size never has more pages than the directory has entries. P36 */
+/* The directory must have an entry for each page that the pool can supply. P36 */
 static void directory_is_long_enough_for_the_pool(struct kunit *test)
 {
 	static const u64 logs[] = { 0, 65536, 1 << 20, 16 << 20, 1ULL << 32 };

@@ -64,7 +64,7 @@ static void equal_memberships_have_the_same_identity(struct kunit *test)
 
 	paxos_membership_identity(new_membership(test, 5), 7, NULL, a);
 	m = new_membership(test, 5);
-	/* Unused places for voters are not part of the identity. */
+	/* Unused entries of the array of voters do not affect the identity. */
 	memset(&m->voter[5], 0xff, sizeof(m->voter[5]));
 	paxos_membership_identity(m, 7, NULL, b);
 	KUNIT_EXPECT_MEMEQ(test, a, b, PAXOS_ID_BYTES);
@@ -168,7 +168,7 @@ static const struct change changes[] = {
 
 KUNIT_ARRAY_PARAM_DESC(changes, changes, desc);
 
-/* No node can change any of these alone. P14 */
+/* The identity depends on all options and voters, so no node can change one of them alone. P14 */
 static void identity_depends_on_each_option_and_voter(struct kunit *test)
 {
 	const struct change *param = test->param_value;

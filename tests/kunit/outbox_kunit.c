@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the outbox: messages without room are counted as lost, and no value leaks. */
+/* Tests of the outbox: messages that do not fit are counted as lost, and no value leaks. */
 
 #include "cluster.h"
 
@@ -34,7 +34,7 @@ static void message_in_a_full_outbox_is_lost(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, paxos_outbox_message(ob, PAXOS_WIRE_LEARN, 1));
 }
 
-/* A group of one voter has no other members. */
+/* A message has no receiver if the group has only one node. */
 static void message_without_a_receiver_is_not_lost(struct kunit *test)
 {
 	struct paxos_outbox *ob = new_outbox(test);

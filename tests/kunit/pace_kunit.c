@@ -39,7 +39,7 @@ static struct paxos_value *new_value(struct cluster_node *node)
 	return value;
 }
 
-/* Submit a value. Returns false if the node takes none now. */
+/* Submit a value. Returns false if the node refuses it. */
 static bool submit(struct cluster *c, struct cluster_node *node)
 {
 	struct paxos_submission *s = kunit_kzalloc(c->test, sizeof(*s), GFP_KERNEL);
@@ -76,8 +76,8 @@ static void submit_all(struct cluster *c)
 }
 
 /*
- * Give a snapshot to a node that is about to miss trimmed instances. Each snapshot lags further
- * behind the log than the one before.
+ * Give node @id a snapshot if it needs one, or if it has no memory to learn the log. The longer the
+ * test runs, the further the snapshot lags behind the leader's decided prefix.
  */
 static void help(struct cluster *c, u8 id)
 {
@@ -89,7 +89,7 @@ static void help(struct cluster *c, u8 id)
 		cluster_install(c, id, cluster_base(c, 1, at, 0), at);
 }
 
-/* Run the load for some time, but not longer than node 1 leads. */
+/* Run the load for @ms, but stop early if node 1 no longer leads. */
 static void run(struct cluster *c, u32 ms)
 {
 	u8 id;
@@ -125,7 +125,7 @@ static struct cluster *new_group(struct kunit *test, unsigned int n, u32 open)
 	return c;
 }
 
-/* This voter lost its state, and has no memory to learn the log. */
+/* Restart a voter without its state, and leave it no free memory with which to learn the log. */
 static void restart_without_memory(struct cluster *c, u8 id)
 {
 	struct cluster_node *node = c->node[id - 1];
@@ -137,7 +137,10 @@ static void restart_without_memory(struct cluster *c, u8 id)
 		;
 }
 
-/* An ACCEPT announces decided instances, and uses the room that they free in the window. */
+/*
+ * A full window must not slow the group down. An ACCEPT announces decided instances, which makes
+ * room in the voter's window, and the values of the same ACCEPT can already use this room.
+ */
 static void full_window_is_as_fast(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, CLUSTER_WINDOW - 1);
@@ -155,8 +158,8 @@ static void full_window_is_as_fast(struct kunit *test)
 }
 
 /*
- * Node 3 stays late, so node 1 takes fewer values. Node 1 must still take some values from the
- * other members.
+ * Node 3 cannot catch up, so the leader, node 1, slows the group down. The leader must still
+ * propose some of the values that other members submit.
  */
 static void members_get_their_turn_while_a_voter_is_late(struct kunit *test)
 {
@@ -174,13 +177,19 @@ static void members_get_their_turn_while_a_voter_is_late(struct kunit *test)
 	run(c, 1000);
 	KUNIT_EXPECT_GT(test, load.submitted[1] - before, 100);
 	KUNIT_EXPECT_TRUE(test, core->grant.ballot);
-	/* The leader ends its pace limit, because the voter may never catch up. */
+	/*
+	 * If the pace limit has not helped for a long time, the leader lifts it, because node 3 may
+	 * never catch up.
+	 */
 	cluster_core(c, 1)->grant.pace.failed += 13;
 	run(c, 8000);
 	KUNIT_EXPECT_EQ(test, core->grant.pace.limit, 0);
 }
 
-/* Node 5 stays late. Node 4 has the log again, and waits for its vote. */
+/*
+ * Node 5 cannot catch up. Node 4 also loses its state, but learns the log again, and must get its
+ * vote back without waiting for node 5.
+ */
 static void voter_returns_while_another_is_late(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 12);
@@ -192,7 +201,9 @@ static void voter_returns_while_another_is_late(struct kunit *test)
 	KUNIT_EXPECT_GT(test, core->grant.pace.limit, 0);
 	cluster_restart(c, 4);
 	cluster_add_members(c, 4, 0);
-	/* The change ends the ballot of node 1. */
+	/*
+	 * The change that gives node 4 its vote back ends the ballot of node 1, so run() returns.
+	 */
 	run(c, 6000);
 	KUNIT_EXPECT_TRUE(test, paxos_membership_names(&core->membership, 4,
 						       cluster_core(c, 4)->config.incarnation));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of promises with several pages. P6, P12 */
+/* Tests of long promises, which are split into pages, each for a range of instances. P6, P12 */
 
 #include "cluster.h"
 
@@ -124,7 +124,10 @@ static enum paxos_reason receive_page(struct cluster_node *node, u64 ballot, u64
 	return cluster_receive(node, 2, &msg);
 }
 
-/* A lost page must not cost a timeout, and the pages after it must not each cause a request. */
+/*
+ * The node must request a lost page without waiting for a timeout. But it must send only one
+ * request, and not one for each page that arrives after the gap.
+ */
 static void lost_page_is_requested_after_the_last_page_of_an_answer(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -145,8 +148,9 @@ static void lost_page_is_requested_after_the_last_page_of_an_answer(struct kunit
 }
 
 /*
- * A link that loses all long datagrams loses the page each time. If the node asked again at once,
- * each round trip would carry a request and six pages.
+ * If a link loses all long datagrams, the same page is lost each time. So only the first loss of a
+ * page causes an immediate request. If each loss did, every round trip would carry a request and
+ * six pages.
  */
 static void page_that_is_always_lost_is_requested_again_once(struct kunit *test)
 {
@@ -176,7 +180,10 @@ static void receive_prepare(struct cluster_node *node, u64 ballot, u64 page, u64
 			PAXOS_REASON_OK);
 }
 
-/* Other candidates wait only while this one makes progress. */
+/*
+ * Other candidates wait for a candidate only while it makes progress in collecting the pages of a
+ * promise.
+ */
 static void only_a_request_for_a_further_page_is_progress(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

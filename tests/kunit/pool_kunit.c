@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the pool: its limit, its reserve, and the count of chunks. */
+/*
+ * Tests of the pool: its limit, its reserve, and the count of chunks. The reserve is the number of
+ * chunks that should be kept free. A worker adds chunks to the pool, and removes spare ones.
+ */
 
 #include "cluster.h"
 
@@ -108,7 +111,10 @@ static void pool_is_low_before_it_is_empty(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_pool_is_low(pool));
 }
 
-/* With a smaller margin a worker would move the same chunks back and forth. */
+/*
+ * If the pool gave up spare chunks sooner, the worker would add and remove the same chunks again
+ * and again.
+ */
 static void pool_keeps_twice_its_reserve(struct kunit *test)
 {
 	const struct class_of_chunk *param = test->param_value;
@@ -149,7 +155,7 @@ static void burst_of_values_finds_memory(struct kunit *test)
 	}
 }
 
-/* A follower without memory for a full window would have to wait for timers. */
+/* A follower that has no memory for a full window of values would have to wait for retries. */
 static void reserve_of_small_chunks_is_enough_for_a_window(struct kunit *test)
 {
 	struct paxos_pool *pool = kunit_kzalloc(test, sizeof(*pool), GFP_KERNEL);
@@ -159,7 +165,7 @@ static void reserve_of_small_chunks_is_enough_for_a_window(struct kunit *test)
 	KUNIT_EXPECT_LT(test, paxos_pool_wants(pool, PAXOS_CHUNK_SMALL), 1024);
 	paxos_pool_set_window(pool, 1024);
 	KUNIT_EXPECT_EQ(test, paxos_pool_wants(pool, PAXOS_CHUNK_SMALL), 1024);
-	/* Most of the log is meant for decided values, so the reserve has a limit. */
+	/* Most of the log's memory is meant for decided values, so the reserve has a limit. */
 	paxos_pool_set_window(pool, 1 << 20);
 	KUNIT_EXPECT_EQ(test, paxos_pool_wants(pool, PAXOS_CHUNK_SMALL), 4096);
 	paxos_pool_set_limit(pool, 32 << 20);
@@ -167,8 +173,9 @@ static void reserve_of_small_chunks_is_enough_for_a_window(struct kunit *test)
 }
 
 /*
- * The reserve grows because the next burst may be as large. It shrinks again when the log is full,
- * because a full log has no room for such a reserve.
+ * When a burst of values has emptied the pool, the reserve grows, because the next burst may be
+ * just as large. The reserve shrinks again when the log is full, because a full log has no room for
+ * so many free chunks.
  */
 static void reserve_grows_once_the_pool_was_empty(struct kunit *test)
 {
@@ -205,7 +212,10 @@ static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 	}
 }
 
-/* Half of the reserve is used, and the worker has not been asked to run. */
+/*
+ * The longest value must fit even in the worst case: half of the reserve is used, which is just too
+ * little to wake the worker.
+ */
 static void longest_value_always_fits(struct kunit *test)
 {
 	struct paxos_pool *pool = new_pool(test, 1 << 20);

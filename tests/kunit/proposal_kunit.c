@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of proposals. Node 1 of three or five voters owns the ballots. */
+/*
+ * Tests of proposals. Node 1 is one of three or five voters, and proposes. The "owner" of a ballot
+ * is the program that got the ballot from node 1.
+ */
 
 #include "cluster.h"
 
@@ -108,7 +111,7 @@ static enum paxos_reason receive_fragment(struct kunit *test, struct cluster_nod
 	return receive_fragment_of(test, node, from, ballot, 1, value, unit);
 }
 
-/* Ballots that this node handed out itself count, too. P10 */
+/* A new ballot is also above all ballots that this node has handed out itself. P10 */
 static void new_ballot_is_above_all_that_were_seen(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -213,7 +216,10 @@ static void own_promise_comes_before_prepare(struct kunit *test)
 	node->core.volatile_store = false;
 	KUNIT_EXPECT_EQ(test, cluster_prepare(node, OWNER, ballot, 3, false), 0);
 	KUNIT_EXPECT_EQ(test, node->core.promise.ballot, ballot);
-	/* PREPARE waits until that promise is durable. This node does not count it yet. P7 */
+	/*
+	 * Until its own promise is durable, the node neither sends PREPARE nor counts this promise
+	 * towards the quorum. P7
+	 */
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
 	KUNIT_EXPECT_EQ(test, node->core.proposals->whole, 0);
 	cluster_durable(node, node->core.promise.record, 0);
@@ -386,7 +392,10 @@ static const struct wrong_promise wrong_promises[] = {
 	{ "of one instance alone", for_one_instance },
 	{ "that begins with a later page", second_page },
 	{ "of a voter that has trimmed some of it", trimmed_above },
-	/* Such a promise is void. It must not count as a promise without votes. P13 */
+	/*
+	 * A promise with one of the following reports is void. The node must not just drop the
+	 * reported vote and count the rest as a promise without votes. P13
+	 */
 	{ "that reports a vote at the ballot itself", voted_at_the_ballot },
 	{ "that reports a vote above the ballot", voted_above_the_ballot },
 };
@@ -415,7 +424,7 @@ static void wrong_promise_does_not_count(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_accept(node, OWNER, ballot, 5, v), 0);
 }
 
-/* Node 2 sends this page of its promise for instances 3 and above. */
+/* Deliver a page, from @page to @upto, of a promise of node 2 for instances 3 and above. */
 static enum paxos_reason receive_page(struct cluster_node *node, u64 ballot, u64 page, u64 upto)
 {
 	const struct paxos_msg msg = promise_page(ballot, 3, page, upto);
@@ -515,7 +524,7 @@ static void own_vote_comes_before_accept(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&out->msg.entry[0].id, &v->id));
 }
 
-/* A ballot has at most one value for each instance. P11 */
+/* At most one value is proposed for each instance and ballot. P11 */
 static void second_value_for_an_instance_is_refused(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -640,7 +649,7 @@ static void missing_adopted_value_is_fetched(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, out);
 	KUNIT_EXPECT_EQ(test, out->to, paxos_node_bit(4));
 	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&out->msg.entry[0].id, &v->id));
-	/* The ballot must not have a second value for the instance. */
+	/* The owner must not propose a second value for the same instance and ballot. */
 	KUNIT_EXPECT_EQ(test, cluster_accept(node, OWNER, ballot, 1, w), -EBUSY);
 	for (unit = 0; unit < 3; unit++) {
 		KUNIT_EXPECT_TRUE(test, !slot_of(node, 1)->vval);
@@ -656,8 +665,8 @@ static void missing_adopted_value_is_fetched(struct kunit *test)
 }
 
 /*
- * The voter that reported the value may be down. Voters 3 and 5 have not sent their whole promises,
- * but one of them may be the only other voter that has the value.
+ * Voters 2 and 4 have reported the value, but may be down now. Voters 3 and 5 have sent no promise,
+ * so they may have the value, too. So the node must ask them as well.
  */
 static void fetch_without_an_answer_goes_to_all_voters(struct kunit *test)
 {
@@ -740,7 +749,10 @@ static void prepare_is_repeated_to_voters_without_an_answer(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_proposal_deadline(&node->core), U64_MAX);
 }
 
-/* An operator sets a shorter election timeout only for a faster network. */
+/*
+ * An operator sets a short election timeout only on a fast network, where the node can also repeat
+ * a request sooner.
+ */
 static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -796,7 +808,7 @@ static void accept_is_repeated_to_voters_without_an_answer(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_proposal_deadline(&node->core), U64_MAX);
 }
 
-/* Retransmissions end, too. P16 */
+/* After a refusal, the node does not even repeat earlier messages of the ballot. P16 */
 static void refused_ballot_sends_nothing_more(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -991,7 +1003,7 @@ static void receive_accept(struct cluster_node *node, u64 instance, struct paxos
 	cluster_receive(node, 2, &msg);
 }
 
-/* The owner may then propose a shorter value, or the same one later. */
+/* After the refusal, the owner may propose a shorter value, or try the same value again later. */
 static void accept_without_room_in_the_window_is_refused(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -1009,7 +1021,10 @@ static void accept_without_room_in_the_window_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPT), 1);
 }
 
-/* The owner may ask for votes for the value again when there is room. */
+/*
+ * The window has no room for a fetched value. Once there is room, the owner may propose the value
+ * again.
+ */
 static void fetched_value_without_room_can_be_accepted_again(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -1017,7 +1032,7 @@ static void fetched_value_without_room_can_be_accepted_again(struct kunit *test)
 	u64 ballot = cluster_hand_out(node, OWNER, paxos_ballot_make(9, 1, true));
 	const u64 window_bytes = node->core.log.window_bytes;
 
-	/* The limit holds only while another instance is open. */
+	/* Open another instance first, because window_bytes does not limit a single open value. */
 	receive_accept(node, 1, w);
 	cluster_prepare(node, OWNER, ballot, 2, true);
 	receive_report(node, 2, ballot, 2, paxos_ballot_make(4, 3, true), v);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of quiescence: a leader whose LIVENESS messages replace its heartbeats, and events that end
- * quiescence.
+ * Tests of quiescence, in which LIVENESS messages replace the heartbeats of an idle leader, and of
+ * the events that end quiescence.
  */
 
 #include "cluster.h"
@@ -67,9 +67,9 @@ static void idle_leader_becomes_quiescent(struct kunit *test)
 	before = c->liveness_sent;
 	n = count_heartbeats(c, 2 * PAXOS_QUIESCE_BEATS * 10);
 	/*
-	 * In this time the leader sends only two heartbeats to each of two members, but one
-	 * LIVENESS message to each member in each interval. The members answer all heartbeats and
-	 * all LIVENESS messages.
+	 * This time is 2 * PAXOS_QUIESCE_BEATS heartbeat intervals. Each of the two members gets
+	 * only two heartbeats, but one LIVENESS message in each interval. The members answer every
+	 * message, which doubles both counts.
 	 */
 	KUNIT_EXPECT_EQ(test, n, 8);
 	KUNIT_EXPECT_LE(test, c->liveness_sent - before, 4 * (2 * PAXOS_QUIESCE_BEATS + 1));
@@ -87,7 +87,7 @@ static void leader_without_liveness_messages_sends_heartbeats(struct kunit *test
 	expect_leader(c, ballot);
 }
 
-/* A quiescent leader would not notice the loss of its quorum. */
+/* Without LIVENESS messages, a quiescent leader would not notice the loss of its quorum. */
 static void leader_with_lost_liveness_messages_sends_heartbeats(struct kunit *test)
 {
 	u64 ballot;
@@ -102,7 +102,7 @@ static void leader_with_lost_liveness_messages_sends_heartbeats(struct kunit *te
 	expect_leader(c, ballot);
 }
 
-/* The leader sends heartbeats for a short time only. */
+/* When a member goes down, the leader sends heartbeats only for a short time. */
 static void member_that_is_down_does_not_prevent_quiescence(struct kunit *test)
 {
 	u64 ballot;
@@ -118,8 +118,8 @@ static void member_that_is_down_does_not_prevent_quiescence(struct kunit *test)
 }
 
 /*
- * The timeout begins when the last LIVENESS message arrives, and not when the node evaluates that
- * message. P38
+ * The election timeout runs from the arrival of the last LIVENESS message, and not from the later
+ * tick in which the group looks at that message. P38
  */
 static void failure_of_a_quiescent_leader_is_noticed_in_time(struct kunit *test)
 {
@@ -154,7 +154,9 @@ static void leader_that_was_cut_off_stops_its_liveness_messages(struct kunit *te
 	KUNIT_EXPECT_EQ(test, c->liveness_sent, before);
 }
 
-/* LIVENESS messages have tags of the new key, so node 3 drops them until it has this key. */
+/*
+ * LIVENESS messages are authenticated with the new key, so node 3 drops them until it has this key.
+ */
 static void heartbeats_continue_while_a_member_lacks_the_key(struct kunit *test)
 {
 	u64 ballot;
@@ -253,7 +255,8 @@ static void liveness_messages_of_a_restarted_node_do_not_count(struct kunit *tes
 }
 
 /*
- * A leader learns of a higher ballot only from answers to heartbeats, so it must send heartbeats.
+ * A leader learns of a higher ballot only from answers to heartbeats. So a voter that promises a
+ * higher ballot ends its liveness epoch, which makes the leader send heartbeats again.
  */
 static void higher_promise_ends_the_liveness_epoch(struct kunit *test)
 {
@@ -303,7 +306,10 @@ static void quiescent_leader_with_a_one_way_link_ends(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, 0);
 }
 
-/* A LIVENESS message only confirms heartbeats, and this group has received none. */
+/*
+ * A LIVENESS message can only stand in for a heartbeat if an earlier heartbeat had the same
+ * liveness epoch. In this test, node 2 knows of no such heartbeat.
+ */
 static void liveness_messages_without_a_heartbeat_do_not_count(struct kunit *test)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_TICK };
@@ -344,8 +350,9 @@ static void barrier_ends_quiescence(struct kunit *test)
 }
 
 /*
- * No LIVENESS message was sent to the member's new address, and other groups may keep using the old
- * address.
+ * A member may have got a new address. No LIVENESS message has been sent to that address yet, and
+ * other groups may keep exchanging LIVENESS messages with the old address. So the leader must send
+ * heartbeats again.
  */
 static void change_of_a_member_ends_quiescence(struct kunit *test)
 {

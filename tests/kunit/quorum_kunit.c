@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of quorum sizes: the defaults, and that exactly the sizes that P14 allows are valid. */
+/*
+ * Tests of quorum sizes. They check the default sizes, and that a choice of sizes is valid exactly
+ * if P14 allows it.
+ */
 
 #include <kunit/test.h>
 
@@ -11,7 +14,7 @@ struct expected {
 	u8 fast;
 };
 
-/* Majorities, and the smallest fast quorum that P14 allows. */
+/* For each number of voters: the majority, and the smallest fast quorum that P14 allows. */
 static const struct expected defaults[] = {
 	{ 1, 1, 1 }, { 2, 2, 2 }, { 3, 2, 3 }, { 4, 3, 3 }, { 5, 3, 4 },
 	{ 6, 4, 5 }, { 7, 4, 6 }, { 8, 5, 6 }, { 9, 5, 7 }, { 10, 6, 8 },
@@ -49,13 +52,16 @@ static void fast_quorum_below_the_default_is_refused(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, paxos_quorum_check(&q));
 }
 
-/* Does each set of @a out of @n nodes share a node with each set of @b? */
+/* Among @n nodes, does each set of @a nodes share a node with each set of @b nodes? */
 static bool must_meet(unsigned int n, unsigned int a, unsigned int b)
 {
 	return a + b > n;
 }
 
-/* Does each set of @a nodes share a node with the intersection of any two sets of @b? */
+/*
+ * Among @n nodes, take one set of @a nodes and two sets of @b nodes. Do the three sets always have
+ * a node in common?
+ */
 static bool must_meet_three(unsigned int n, unsigned int a, unsigned int b)
 {
 	unsigned int common = 2 * b > n ? 2 * b - n : 0;

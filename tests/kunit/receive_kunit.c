@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the receive path: which datagrams reach a group, and how others are counted. */
+/* Tests of the receive path: which datagrams reach a group, and how dropped ones are counted. */
 
 #include <kunit/test.h>
 #include <linux/etherdevice.h>
@@ -30,7 +30,7 @@
  * struct bed - a group with one member, and a datagram to it
  * @home: state of the namespace
  * @group: the group; this node is 1, the member is 2
- * @bytes: a HELLO of the member
+ * @bytes: the datagram, at first a HELLO from the member
  * @length: length of @bytes
  * @source: source address of the datagram
  * @port: source port
@@ -38,7 +38,7 @@
  * @checksum: checksum in the UDP header
  * @protocol: ETH_P_IP
  * @linear: number of bytes that follow the UDP header in the same buffer
- * @wire: @bytes with their tag
+ * @wire: a copy of @bytes with the authentication tag filled in
  * @n_damaged: number of bytes of @wire that are damaged after the tag was made
  * @damaged_at: first damaged byte
  * @subkeys: cache of keys for tags
@@ -77,7 +77,10 @@ static void make_hello(struct kunit *test, struct bed *bed)
 	size_t length;
 
 	header.incarnation[0] = 2;
-	/* The first HELLO of a member counts only if it answers a question of this node. */
+	/*
+	 * This node accepts the first HELLO of a member only if that HELLO echoes a nonce that this
+	 * node has sent. So pretend that this node has just sent a nonce.
+	 */
 	spin_lock_bh(&bed->group->lock);
 	msg.hello.echo = ++bed->group->core.nonce;
 	spin_unlock_bh(&bed->group->lock);
@@ -213,7 +216,11 @@ static struct wanted count(struct paxos_stats __percpu *stats, const char *name)
 	return wanted;
 }
 
-/* Receive the datagram, and check that this counter rises by one and no other does. */
+/*
+ * Receive the datagram. Check that the counter @name rises by one, and that the datagram is counted
+ * under no other name. If @found is set, use the counters of the group. If not, use those of the
+ * namespace.
+ */
 static void expect(struct kunit *test, struct bed *bed, const char *name, bool found)
 {
 	struct paxos_stats __percpu *stats = found ? bed->group->stats : bed->home->stats;
@@ -247,8 +254,9 @@ static void truncated_datagram_is_dropped(struct kunit *test)
 		bool head = length >= PAXOS_WIRE_FRAME;
 
 		/*
-		 * If the header is complete, it names the shorter length, so that the datagram
-		 * passes the first check.
+		 * If the datagram is long enough for a header and a tag, write the shorter length
+		 * into the header. The datagram then passes the first check of its length, and
+		 * reaches the group.
 		 */
 		set_length(bed, head ? length : whole);
 		bed->length = length;
@@ -442,7 +450,10 @@ static u64 bytes_sent(struct bed *bed)
 	return count(bed->group->stats, "out-bytes").value;
 }
 
-/* Make a bundle of @n heartbeats, all to this group except the one with index @other. */
+/*
+ * Make a bundle of @n heartbeats. The heartbeat with index @other is for an unknown group, and all
+ * others are for the group of this test.
+ */
 static void make_bundle(struct bed *bed, u32 n, u32 other)
 {
 	struct paxos_msg msg = { .type = PAXOS_WIRE_HEARTBEAT };
@@ -465,7 +476,7 @@ static void make_bundle(struct bed *bed, u32 n, u32 other)
 	bed->udp_length = bed->length + sizeof(struct udphdr);
 }
 
-/* The group drops each heartbeat, because it has no identity. P34 */
+/* The group has no identity yet, so it drops each heartbeat that reaches it. P34 */
 static void messages_of_a_bundle_are_checked_one_by_one(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -521,7 +532,7 @@ static u64 count_in_namespace(const struct bed *bed, const char *name)
 	return count(bed->home->stats, name).value;
 }
 
-/* An answer gets no answer, or two nodes would go on without end. */
+/* A node must not reply to an answer, because two nodes would then exchange answers for ever. */
 static void liveness_message_is_answered_once(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -539,7 +550,10 @@ static void liveness_message_is_answered_once(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, count_in_namespace(bed, "out-liveness"), out + 1);
 }
 
-/* Receiving the messages may take a few milliseconds, and each millisecond allows one answer. */
+/*
+ * A node sends at most one answer each millisecond. Receiving the 500 messages may take several
+ * milliseconds, so the expected limit depends on the time that has passed.
+ */
 static void liveness_answers_are_limited(struct kunit *test)
 {
 	struct bed *bed = test->priv;

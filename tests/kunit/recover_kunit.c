@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of "group recover": a new group out of the log of one node. */
+/* Tests of "group recover", which makes a new group out of the log of one node. */
 
 #include "cluster.h"
 #include "core/recover.h"
@@ -7,7 +7,10 @@
 #define OWNER	CLUSTER_OWNER
 #define NUMBER	BIT_ULL(32)
 
-/* Ask a node to recover the group. Like paxosctl, ask again once the members had time to answer. */
+/*
+ * Ask a node to recover the group. The first request only makes the node find out which members are
+ * up. So wait for their answers and then repeat the request, as paxosctl does.
+ */
 static int recover(struct cluster *c, u8 id, u8 *node)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RECOVER };
@@ -20,7 +23,10 @@ static int recover(struct cluster *c, u8 id, u8 *node)
 	cluster_do(c, id, &ev);
 	if (node)
 		*node = ev.node;
-	/* The new group may decide other values. */
+	/*
+	 * Above the decided prefix, the new group may decide other values than the old group did.
+	 * So the test cluster must forget the old decisions.
+	 */
 	for (s = cluster_core(c, id)->log.prefix + 1; !ev.error && s < CLUSTER_LOGGED; s++) {
 		memset(&c->chosen[s], 0, sizeof(c->chosen[s]));
 		c->hash[s] = 0;
@@ -39,7 +45,10 @@ static void decide(struct cluster *c, u8 id, u32 n)
 	cluster_pass(c, 2 * PAXOS_HELLO_MS);
 }
 
-/* Nodes 1 and 2 are destroyed. Node 3 has voted for a value that it does not know to be decided. */
+/*
+ * Make a group whose nodes 1 and 2 are destroyed. Node 3 has voted for a value, but has not learned
+ * whether that value is decided.
+ */
 static struct cluster *new_ruin(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -99,7 +108,7 @@ static void group_that_can_go_on_is_not_recovered(struct kunit *test)
 	c->node[0]->down = true;
 	cluster_pass(c, 2 * PAXOS_SILENT_MS);
 	KUNIT_EXPECT_EQ(test, recover(c, 2, NULL), -EBUSY);
-	/* Node 1 was only away, and comes back when it is asked. */
+	/* Node 3 goes down, too. But node 1 comes back in time to answer node 2. */
 	c->node[2]->down = true;
 	cluster_pass(c, 2 * PAXOS_SILENT_MS);
 	c->node[0]->down = false;
@@ -126,7 +135,10 @@ static void longer_log_of_a_member_wins(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, recover(c, 4, NULL), 0);
 }
 
-/* The others decide values that node 3 does not get, and then they restart. */
+/*
+ * Nodes 1 and 2 decide values that node 3 does not get. Then nodes 1 and 2 restart and lose their
+ * logs.
+ */
 static void highest_instance_of_a_restarted_member_is_reported(struct kunit *test)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RECOVER };
@@ -153,7 +165,10 @@ static void highest_instance_of_a_restarted_member_is_reported(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, ev.recovered.highest, highest);
 }
 
-/* An old voter that reaches the new group reports why it cannot decide values. */
+/*
+ * When a voter of the old group comes into contact with the new group, the voter reports the
+ * recovery as the reason why it cannot decide values.
+ */
 static void old_voter_learns_of_the_new_group(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -165,16 +180,19 @@ static void old_voter_learns_of_the_new_group(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->successor, 3);
 	KUNIT_EXPECT_STREQ(test, paxos_bootstrap_why_not(cluster_core(c, 2)), PAXOS_WHY_SUCCESSOR);
 	KUNIT_EXPECT_EQ(test, paxos_descent_version(&cluster_core(c, 2)->descent), 0);
-	/* A majority that was only away is not overruled. */
+	/*
+	 * Node 1 comes back, too. Nodes 1 and 2 are a majority of the old group, so the old group
+	 * may go on in spite of the recovery.
+	 */
 	c->node[0]->down = false;
 	cluster_pass(c, 2 * PAXOS_SILENT_MS);
 	KUNIT_EXPECT_NULL(test, paxos_bootstrap_why_not(cluster_core(c, 2)));
 }
 
 /*
- * The hosts of two voters restarted one after the other. The first host still got the identity of
- * the group. The second got none, because by then too many voters had lost their state. So the
- * second host joins the new group.
+ * Nodes 1 and 2 restart one after the other, and lose their memory. Node 1 still gets the identity
+ * of the old group from a member. Node 2 gets no identity, because by then too many voters have
+ * lost their memory. So after the recovery, node 2 joins the new group.
  */
 static void group_goes_on_after_too_many_restarts(struct kunit *test)
 {
@@ -198,7 +216,10 @@ static void group_goes_on_after_too_many_restarts(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.prefix, cluster_core(c, 3)->log.prefix);
 }
 
-/* Other hosts join. They learn old changes of the voters, which have no effect any more. */
+/*
+ * Nodes 1 and 2 restart without their memory, join the new group and learn its log. This log
+ * contains a change of the voters from the old group, and that change must have no effect any more.
+ */
 static void new_nodes_join_the_new_group(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 4);
@@ -219,7 +240,7 @@ static void new_nodes_join_the_new_group(struct kunit *test)
 	for (id = 1; id <= 3; id++)
 		c->node[id - 1]->down = true;
 	cluster_pass(c, 2 * PAXOS_SILENT_MS);
-	/* A learner can keep the log, too. */
+	/* The group can be recovered at a learner, too. */
 	KUNIT_EXPECT_EQ(test, recover(c, 4, NULL), 0);
 	decide(c, 4, 2);
 	for (id = 1; id <= 2; id++) {
@@ -241,7 +262,10 @@ static void new_nodes_join_the_new_group(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* A member may have come back since the node asked it, so the node has to ask again. */
+/*
+ * Long ago, the node checked which members are up. A member may have come back since then, so the
+ * node has to check again.
+ */
 static void answers_of_long_ago_do_not_count(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -329,7 +353,8 @@ static void group_that_was_recovered_twice_has_no_successor(struct kunit *test)
 }
 
 /*
- * The first membership of the new group is in no entry of the log, so a trim keeps no entry for it.
+ * A trim normally keeps the log entry that contains the membership in force. The first membership
+ * of a recovered group comes from no log entry, so here the trim keeps none.
  */
 static void log_of_a_recovered_group_is_trimmed(struct kunit *test)
 {
@@ -386,7 +411,8 @@ static void numbers_jump_where_the_group_was_recovered(struct kunit *test)
 }
 
 /*
- * The group goes on at node 3, which is up. A second new group would use the same instance numbers.
+ * The group was recovered at node 3, and node 3 is up. Node 2 must refuse to recover the group as
+ * well, because both new groups would use the same instance numbers.
  */
 static void group_is_recovered_at_one_node_only(struct kunit *test)
 {
@@ -407,7 +433,7 @@ static void group_is_recovered_at_one_node_only(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, recover(c, 2, NULL), 0);
 }
 
-/* A member whose memory is damaged may name any instance. */
+/* A faulty member may report an instance that is absurdly high. */
 static void number_of_the_first_new_instance_has_a_limit(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -420,7 +446,7 @@ static void number_of_the_first_new_instance_has_a_limit(struct kunit *test)
 	KUNIT_EXPECT_LE(test, paxos_descent_number(&core->descent, prefix + 1), BIT_ULL(61));
 }
 
-/* A group that has an identity may have votes to keep, even before its first decision. */
+/* A group that has decided nothing can be recovered, too, because it may have votes to keep. */
 static void empty_log_is_recovered(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -445,7 +471,10 @@ static struct cluster *new_ruin_of_5(struct kunit *test)
 	return c;
 }
 
-/* Node 4 still has the old group. Host 1 is new, and belongs to the new group. */
+/*
+ * Node 4 is still in the old group when node 1 starts without an identity. Node 1 must join the new
+ * group, so node 4 must not send it the old identity.
+ */
 static void old_voter_gives_the_old_identity_to_no_new_host(struct kunit *test)
 {
 	struct cluster *c = new_ruin_of_5(test);
@@ -461,7 +490,10 @@ static void old_voter_gives_the_old_identity_to_no_new_host(struct kunit *test)
 			   PAXOS_ID_BYTES);
 }
 
-/* The first new group has decided values, and is destroyed, too. */
+/*
+ * Node 5 recovers the group, decides values, and is destroyed, too. Then node 4 recovers the old
+ * group a second time.
+ */
 static void second_new_group_uses_higher_numbers(struct kunit *test)
 {
 	struct cluster *c = new_ruin_of_5(test);
@@ -499,8 +531,9 @@ static void two_new_groups_raise_an_alarm(struct kunit *test)
 }
 
 /*
- * Nodes 1, 2 and 5 vote for a value, and node 1 tells its client that it is decided. Nodes 4 and 5
- * know the same decisions, but only node 5 has the value.
+ * Nodes 1, 2 and 5 vote for a value, and node 1 tells its client that the value is decided. Then
+ * nodes 1 to 3 are destroyed. Nodes 4 and 5 have the same decided prefix, but only node 5 has the
+ * value, so the group must be recovered at node 5.
  */
 static void node_with_more_votes_wins(struct kunit *test)
 {
@@ -529,9 +562,10 @@ static void node_with_more_votes_wins(struct kunit *test)
 }
 
 /*
- * Node 3 has voted for a change at instance 2, and knows no decision. The change follows the first
- * membership of the old group, whose version is 0. The membership of the new group has version 0,
- * too, but the change must not bring back the lost voters.
+ * Node 3 has voted for a change of the voters at instance 2, but has learned no decision. A change
+ * is based on one version of the membership, here on version 0 of the old group. The first
+ * membership of the new group has version 0, too. Even so, the change must have no effect in the
+ * new group, because it would bring back the lost voters.
  */
 static void old_change_has_no_effect_in_the_new_group(struct kunit *test)
 {

@@ -16,7 +16,7 @@ static void make_key(struct paxos_key *key, u8 seed)
 	paxos_key_make(key, secret);
 }
 
-/* Does the node send with the key made from @seed? 0 = no key. */
+/* Does the node send with the key made from @seed? Seed 0 stands for sending without a key. */
 static bool sends_with_key(struct cluster *c, u8 id, u8 seed)
 {
 	struct paxos_key key = { };
@@ -39,7 +39,7 @@ static void key_can_change_while_values_are_decided(struct kunit *test)
 
 	for (seed = 1; seed <= 10; seed++) {
 		for (id = 1; id <= 3; id++) {
-			/* Members go on with the old key until the last one has the new key. */
+			/* Node 1 sends with the old key until all nodes have the new key. */
 			KUNIT_EXPECT_TRUE(test, sends_with_key(c, 1, seed - 1));
 			KUNIT_EXPECT_EQ(test, cluster_rekey(c, id, seed, false), 0);
 			cluster_decide(c, 1, s, cluster_value(c->node[0], (u8)s, 100));
@@ -98,7 +98,10 @@ static void member_that_is_down_does_not_delay_a_change(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->state, PAXOS_STATE_NON_VOTING);
 }
 
-/* The other nodes still send questions with the old key, which the member does not have. */
+/*
+ * Node 3 restarts with only the new key. The other nodes still send their HELLOs with the old key,
+ * so node 3 cannot accept these HELLOs at first.
+ */
 static void member_can_return_with_the_new_key_during_a_change(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -118,7 +121,7 @@ static void member_can_return_with_the_new_key_during_a_change(struct kunit *tes
 	KUNIT_EXPECT_TRUE(test, accepts_one_key(c, 1));
 }
 
-/* The old key must also be dropped if the new one is given twice. */
+/* The test sets each key twice. Even so, the nodes must end up accepting only the newest key. */
 static void small_groups_can_change_their_key(struct kunit *test)
 {
 	unsigned int n;
@@ -140,7 +143,10 @@ static void small_groups_can_change_their_key(struct kunit *test)
 	}
 }
 
-/* A copy of the present key must not take the place of the next key. */
+/*
+ * The operator gives node 3 the key that the node already uses. The node must not store a second
+ * copy, because it needs that place in its key ring for the next key.
+ */
 static void present_key_again_does_not_block_a_change(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -162,7 +168,10 @@ static void present_key_again_does_not_block_a_change(struct kunit *test)
 	}
 }
 
-/* With equal key ids, members would seem to have the new key already, but would refuse its tags. */
+/*
+ * HELLOs report only the id of a key. If the new key had the id of the present key, all members
+ * would seem to have the new key already. But they would drop each datagram that is sent with it.
+ */
 static void key_with_the_id_of_the_present_one_is_refused(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -206,8 +215,8 @@ static void second_change_during_the_first_is_refused(struct kunit *test)
 	u8 id;
 
 	/*
-	 * Node 3 gets no datagrams of the others. It has the new key, but goes on with the
-	 * old one.
+	 * Node 3 gets the new key, but no datagrams from the other nodes. So node 3 does not learn
+	 * that they have the new key, and goes on sending with the old key.
 	 */
 	for (id = 1; id <= 2; id++)
 		KUNIT_EXPECT_EQ(test, cluster_rekey(c, id, 1, false), 0);
@@ -225,8 +234,10 @@ static void second_change_during_the_first_is_refused(struct kunit *test)
 }
 
 /*
- * The operator replaces key 1, which node 3 lacks, with key 2. This takes two steps, and the module
- * waits between them until no CPU uses key 1 any more. Meanwhile node 3 gets key 1 after all.
+ * Nodes 1 and 2 have got key 1, but do not send with it yet, because node 3 lacks it. Now the
+ * operator replaces key 1 with key 2 at node 1. This takes two steps: the node first stops
+ * accepting key 1, and later stores key 2. In between, the module waits until no CPU uses key 1 any
+ * more. During this wait, node 3 gets key 1 after all, and reports that key in a HELLO.
  */
 static void hello_between_the_two_steps_changes_no_key(struct kunit *test)
 {
@@ -241,7 +252,7 @@ static void hello_between_the_two_steps_changes_no_key(struct kunit *test)
 	cluster_pass(c, 1000);
 	cluster_do(c, 1, &ev);
 	KUNIT_EXPECT_EQ(test, ev.error, 0);
-	/* No CPU may read the place where the next key will be written. */
+	/* No CPU may read the place in the key ring where the next key will be written. */
 	KUNIT_EXPECT_EQ(test, ring->accepts, 1 << ring->sends);
 	/* Node 1 says at once that it no longer has key 1. */
 	cluster_pass(c, 10);

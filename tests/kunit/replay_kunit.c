@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of replay protection: the window over sequence numbers, and a whole recorded run
- * that is sent again. P34, P39
+ * Tests of replay protection. Some test the window in which a node remembers the sequence numbers
+ * that it has seen. The last test records all datagrams of a run and sends them again. P34, P39
  */
 
 #include "cluster.h"
@@ -25,7 +25,10 @@ static void late_number_within_the_window_counts(struct kunit *test)
 	struct paxos_replay r = { };
 	u64 n;
 
-	/* First delay every hundredth number as long as the window allows. Then swap each pair. */
+	/*
+	 * In the first loop, every hundredth number arrives as late as the window allows. In the
+	 * second loop, the numbers arrive swapped in pairs, as in 2, 1, 4, 3.
+	 */
 	for (n = 1; n < 5 * PAXOS_REPLAY_SPAN; n++) {
 		const u64 late = n + 1 - PAXOS_REPLAY_SPAN;
 
@@ -56,7 +59,10 @@ static void number_below_the_window_is_refused(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_replay_take(&r, U64_MAX - 1));
 }
 
-/* The jump is longer than the whole window, so each word must be cleared. */
+/*
+ * The sequence number rises by more than the length of the window, so each word of the window's
+ * bitmap must be cleared.
+ */
 static void jump_clears_the_whole_window(struct kunit *test)
 {
 	const u64 high = 100 * PAXOS_REPLAY_SPAN + 7;
@@ -129,7 +135,10 @@ static void repeated_hello_with_a_key_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_core_peer(&node->core, 2)->heard_at, 3000);
 }
 
-/* Without a key any host can forge a high number. */
+/*
+ * Without a key, any host can forge a high sequence number. So a node must not drop later messages
+ * because their numbers are lower.
+ */
 static void high_number_without_a_key_does_not_count(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -151,7 +160,7 @@ static void numbers_begin_again_with_each_boot(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_HELLO), 1);
 	nonce = cluster_out(node, PAXOS_WIRE_HELLO, 0)->msg.hello.nonce;
 	KUNIT_EXPECT_EQ(test, receive_hello(node, 9, 2, 2, nonce), PAXOS_REASON_OK);
-	/* The HELLO that proved the new boot also counts only once. */
+	/* A replay of the HELLO that proved the new boot is dropped, too. */
 	KUNIT_EXPECT_EQ(test, receive_hello(node, 9, 2, 2, nonce), PAXOS_REASON_REPLAY);
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, 9, 2, 3), PAXOS_REASON_OK);
 	/* This datagram was recorded during the previous boot. */
@@ -159,8 +168,8 @@ static void numbers_begin_again_with_each_boot(struct kunit *test)
 }
 
 /*
- * The membership names the incarnation of the voter, but its sequence numbers are unknown
- * before its first HELLO.
+ * A node knows the incarnation of each voter from the membership. But it can detect replays only
+ * after the voter's first HELLO, which shows the voter's present sequence number.
  */
 static void message_with_a_key_before_the_first_hello_is_dropped(struct kunit *test)
 {
@@ -252,7 +261,10 @@ static void replay_of_a_whole_run_changes_nothing(struct kunit *test)
 	expect_no_change(test, c);
 	decide(test, c, 1, 21);
 
-	/* Do the same after all nodes have lost their state, before and after the next init. */
+	/*
+	 * Let all nodes lose their state. Replay the datagrams before the next init, and once more
+	 * after it.
+	 */
 	memset(c->chosen, 0, sizeof(c->chosen));
 	memset(c->hash, 0, sizeof(c->hash));
 	for (id = 1; id <= 4; id++)

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of stalls: a leader that decides nothing gives up its grant if a quorum of the other
- * voters has room in the log. P38
+ * Tests of stalls. A leader is stalled if it has work but decides nothing. It then gives up its
+ * grant, but only if a quorum of the other voters has room in their logs. P38
  */
 
 #include "cluster.h"
 
 #define OWNER	CLUSTER_OWNER
 
-/* Advance the time, and let the owner renew the grant. */
+/* Advance the time. Meanwhile renew the grant of node 1, as its candidate would do. */
 static void pass_with_renewals(struct cluster *c, u32 ms)
 {
 	struct paxos_event renew = { .type = PAXOS_EVENT_RENEW, .grant.owner = OWNER };
@@ -20,7 +20,10 @@ static void pass_with_renewals(struct cluster *c, u32 ms)
 	}
 }
 
-/* Make node 1 the leader. It has decided some values, and the ACCEPT of one more is lost. */
+/*
+ * Make node 1 the leader, and let it decide ten values. Then submit one more value, and lose all
+ * ACCEPTs from now on.
+ */
 static struct cluster *new_stalled_cluster(struct kunit *test, unsigned int n)
 {
 	struct cluster *c = cluster_new_group(test, n);
@@ -66,7 +69,7 @@ static void leader_that_decides_values_slowly_stays(struct kunit *test)
 	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
-/* Another leader would find the same full logs. */
+/* A new leader would not help, because the full logs would stall it, too. */
 static void leader_stays_with_an_alarm_if_the_others_are_full(struct kunit *test)
 {
 	struct cluster *c = new_stalled_cluster(test, 3);
@@ -83,7 +86,10 @@ static void leader_stays_with_an_alarm_if_the_others_are_full(struct kunit *test
 	KUNIT_EXPECT_EQ(test, c->node[0]->alarms, 1);
 }
 
-/* A leader with a full log has no memory for the no-op that barriers wait for. */
+/*
+ * A new leader answers barriers only after it has decided a value, if necessary a no-op. This
+ * leader cannot propose the no-op, because its log is full.
+ */
 static void full_leader_gives_up_if_only_barriers_wait(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -113,7 +119,7 @@ static void full_leader_gives_up_if_only_barriers_wait(struct kunit *test)
 	}
 }
 
-/* The logs of the others are trimmed while the leader still decides nothing. */
+/* The other voters get room in their logs again while the leader is still stalled. */
 static void leader_gives_up_once_the_others_have_room_again(struct kunit *test)
 {
 	struct cluster *c = new_stalled_cluster(test, 3);
@@ -132,7 +138,10 @@ static void leader_gives_up_once_the_others_have_room_again(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
-/* Two of five voters are down, so the others are no quorum without this node. */
+/*
+ * Two of five voters are down. Only two voters are left besides the leader, and they are not a
+ * quorum.
+ */
 static void leader_stays_if_too_few_other_voters_are_up(struct kunit *test)
 {
 	struct cluster *c = new_stalled_cluster(test, 5);
@@ -196,7 +205,10 @@ static void leader_with_a_full_log_gives_up(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->node[0]->alarm, PAXOS_ALARM_STALLED);
 }
 
-/* No value waits any more, so an idle leader can stay. */
+/*
+ * The waiting value is decided as soon as the log has room. After that the leader decides nothing
+ * because it is idle, which is not a stall.
+ */
 static void leader_stays_once_its_full_log_has_room_again(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_full_leader(test);
@@ -210,7 +222,10 @@ static void leader_stays_once_its_full_log_has_room_again(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* There is memory for the value of the leader's own client, but none for its instance. */
+/*
+ * A client at the leader submits a value. The leader has memory for the value, but none for the
+ * slot of its instance.
+ */
 static void leader_without_room_for_its_own_client_gives_up(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);

@@ -122,8 +122,8 @@ static void expect_untouched(struct kunit *test, struct bed *bed)
 /**
  * struct kind - a type of message
  * @type: the type
- * @between_voters: only voters send and receive it
- * @greets: it is also valid before this node has an identity
+ * @between_voters: only voters send and receive this type
+ * @greets: this type is valid even before the receiver has an identity
  */
 struct kind {
 	u8 type;
@@ -205,8 +205,9 @@ static void message_with_another_identity_is_dropped(struct kunit *test)
 }
 
 /*
- * Messages of phases 1 and 2 must come from a voter that the membership names. Others must
- * come from a member whose incarnation is known. P8, P24
+ * A message of phase 1 or 2 must come from a voter, with the incarnation that the membership lists
+ * for this voter. Any other message must come from a member whose incarnation the receiver knows.
+ * P8, P24
  */
 static void message_of_an_unknown_incarnation_is_dropped(struct kunit *test)
 {
@@ -221,7 +222,7 @@ static void message_of_an_unknown_incarnation_is_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive(bed), PAXOS_REASON_INCARNATION);
 	KUNIT_EXPECT_EQ(test, bed->node->ob->n_out, 0);
 	expect_untouched(test, bed);
-	/* The new incarnation is known now, but it is no voter. */
+	/* Now the node knows the new incarnation, but the membership still lists the old one. */
 	memcpy(peer->incarnation, bed->header.incarnation, PAXOS_ID_BYTES);
 	if (param->between_voters) {
 		KUNIT_EXPECT_EQ(test, receive(bed), PAXOS_REASON_INCARNATION);
@@ -251,7 +252,11 @@ static void phase_1_and_2_messages_of_a_learner_are_dropped(struct kunit *test)
 	expect_untouched(test, bed);
 }
 
-/* Only messages between voters need the same membership. PREPARE and ACCEPT get a REFUSED. P24 */
+/*
+ * For a message between voters, sender and receiver must have the same membership. If the
+ * memberships differ, the receiver drops the message, and answers a PREPARE or an ACCEPT with
+ * REFUSED. Other messages are not affected. P24
+ */
 static void message_of_voters_under_another_membership_is_dropped(struct kunit *test)
 {
 	const struct kind *param = test->param_value;
@@ -329,7 +334,7 @@ static void voters_cannot_change_after_init(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, set_member(node, 4, PAXOS_ROLE_VOTER), -EBUSY);
 	KUNIT_EXPECT_EQ(test, set_member(node, 2, PAXOS_ROLE_LEARNER), -EBUSY);
 	KUNIT_EXPECT_EQ(test, delete_member(node, 2), -EBUSY);
-	/* Learners can still change, and a voter can be configured again. */
+	/* Learners can still be added and deleted, and adding a voter again is no error. */
 	KUNIT_EXPECT_EQ(test, set_member(node, 4, PAXOS_ROLE_LEARNER), 0);
 	KUNIT_EXPECT_EQ(test, set_member(node, 2, PAXOS_ROLE_VOTER), 0);
 	KUNIT_EXPECT_EQ(test, delete_member(node, 4), 0);
@@ -405,7 +410,10 @@ static void receive_hello(struct cluster_node *node, u8 from, u64 prefix)
 	cluster_receive(node, from, &msg);
 }
 
-/* The quorum includes this node. P22 */
+/*
+ * A trim without force needs a quorum of voters that have the log up to the new trim point. This
+ * node is one of them. P22
+ */
 static void trim_above_what_a_quorum_has_is_refused(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 5);
@@ -420,7 +428,7 @@ static void trim_above_what_a_quorum_has_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, trim(node, 5, false), -EBUSY);
 	KUNIT_EXPECT_EQ(test, trim(node, 4, false), 0);
 	KUNIT_EXPECT_EQ(test, node->core.log.trim, 4);
-	/* The trim point never falls. To trim less than before is no error. */
+	/* A request to trim below the trim point is no error, but the trim point never falls. */
 	KUNIT_EXPECT_EQ(test, trim(node, 3, false), 0);
 	KUNIT_EXPECT_EQ(test, node->core.log.trim, 4);
 	KUNIT_EXPECT_EQ(test, trim(node, 9, true), 0);
@@ -448,7 +456,10 @@ static void trim_before_init_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, trim(node, 1, true), -EPERM);
 }
 
-/* The alarm is raised again only after the log was less than half full. */
+/*
+ * A log that is over three quarters full raises an alarm. The next such alarm is raised only if the
+ * log was less than half full in between.
+ */
 static void filling_log_raises_one_alarm(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -558,7 +569,10 @@ static void step_returns_what_its_caller_has_to_do(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, bits & PAXOS_STEP_REFILL);
 }
 
-/* Each step frees a few pages, and the deadline asks for ticks until all are free. */
+/*
+ * After a trim, each step frees only a few pages. The core asks for further ticks, through its
+ * deadline, until all trimmed pages are free.
+ */
 static void trimmed_pages_are_freed_in_several_steps(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -641,7 +655,7 @@ static void random_messages_never_lower_the_prefix(struct kunit *test)
 	bed->node->alarms = 0;
 }
 
-/* Each step first reclaims the values that were released since the last one. */
+/* Each step first reclaims the values that were released since the previous step. */
 static void released_value_is_reclaimed_by_the_next_step(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

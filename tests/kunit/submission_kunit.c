@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of submissions. Values go from any node to the leader in order, and their owner
- * gets the result once the node's learner has them.
+ * Tests of submissions. Values go from any node to the leader, in order. The owner of a value is
+ * the program that submitted it. The owner gets the result when the value appears in the log of the
+ * owner's node.
  */
 
 #include "cluster.h"
@@ -49,7 +50,7 @@ static void follower_sends_its_values_in_one_datagram(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 1);
 	cluster_pass(c, PAXOS_TELL_MS);
 	expect_in_order(c, 2, value, 9, 1);
-	/* The node's own learner has the values, so nothing is sent again. */
+	/* The values are in the log of node 2 now, so it does not send them again. */
 	cluster_pass(c, 100);
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 1);
 }
@@ -178,8 +179,8 @@ static void values_wait_while_the_leader_is_full(struct kunit *test)
 }
 
 /*
- * After a value of a member has found no room, the leader's own values use at most three quarters
- * of the window.
+ * After the leader had no room for a member's value, it lets its own values fill at most three
+ * quarters of the window.
  */
 static void leader_leaves_room_for_values_of_members(struct kunit *test)
 {
@@ -217,7 +218,10 @@ static void invalid_submission_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value[CLUSTER_WINDOW - 1], 1), 0);
 }
 
-/* A fragment must have the id, the length and the kind of the value that SUBMIT named. */
+/*
+ * A SUBMIT only announces a long value, and the bytes follow in fragments. Each fragment must have
+ * the id, the length and the kind that the SUBMIT announced.
+ */
 static void fragment_of_another_value_is_refused(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -284,7 +288,10 @@ static void values_of_an_ended_owner_are_dropped(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 2, nth_done(c, 2, 3)->instance, value[3]));
 }
 
-/* The values are withdrawn while their SUBMIT is lost, so their numbers never arrive. */
+/*
+ * A node numbers the values that it sends to the leader. Here a SUBMIT is lost, and two of its
+ * values are withdrawn before it is sent again. The leader must not wait for their numbers.
+ */
 static void leader_skips_numbers_of_withdrawn_values(struct kunit *test)
 {
 	struct paxos_event gone = { .type = PAXOS_EVENT_DROP_OWNER, .drop.owner = OWNER + 1 };
@@ -306,7 +313,10 @@ static void leader_skips_numbers_of_withdrawn_values(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 2, 3, value[4]));
 }
 
-/* The restarted node begins with new numbers, but the leader still expects the old ones. */
+/*
+ * The restarted node numbers its values anew, but the leader still expects the old numbering to
+ * continue.
+ */
 static void restarted_node_can_submit_again(struct kunit *test)
 {
 	struct paxos_event renew = { .type = PAXOS_EVENT_RENEW };
@@ -335,7 +345,7 @@ static void restarted_node_can_submit_again(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The message is allocated, because the stack of a test is too small for several. */
+/* Allocate the message, because the stack of a test is too small for several messages. */
 static struct paxos_msg *new_submit(struct cluster *c, struct paxos_entry *entry, u16 n)
 {
 	const struct paxos_core *core = cluster_core(c, 1);
@@ -351,7 +361,10 @@ static struct paxos_msg *new_submit(struct cluster *c, struct paxos_entry *entry
 	return msg;
 }
 
-/* The leader must not take later values before it has all bytes of the long one. */
+/*
+ * The third of four values is long, so the SUBMIT does not carry its bytes. The leader must not
+ * propose the fourth value before it has all bytes of the third.
+ */
 static void values_behind_an_incomplete_value_wait(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -384,7 +397,10 @@ static void values_behind_an_incomplete_value_wait(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->grant.next, 3);
 }
 
-/* The first value was withdrawn, and another one got its number. */
+/*
+ * While the leader waits for the bytes of a long value, the member withdraws that value, and
+ * submits another value under the same number.
+ */
 static void another_long_value_replaces_a_withdrawn_one(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -448,7 +464,11 @@ static void leader_with_a_full_log_refuses_values(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->grant.next, 2);
 }
 
-/* The pool is empty for a moment, and no open instance wakes the leader. */
+/*
+ * The leader's pool is empty for a moment, so the leader cannot propose a value. No instance is in
+ * progress, so no vote will arrive that could trigger a second attempt. The leader must try again
+ * by itself.
+ */
 static void leader_proposes_soon_after_a_refill(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -471,7 +491,10 @@ static void leader_proposes_soon_after_a_refill(struct kunit *test)
 	expect_in_order(c, 1, &value, 1, 1);
 }
 
-/* The leader has no room, and the follower's log is full, too. So it does not help to wait. */
+/*
+ * The leader has no room, and the follower's log is full, too. Waiting would not help, so the
+ * follower refuses new values.
+ */
 static void follower_with_a_full_log_refuses_values(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -497,7 +520,11 @@ static void follower_with_a_full_log_refuses_values(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 2, OWNER, &value[1], 1), 0);
 }
 
-/* The values that found no room are withdrawn, so no decision says that there is room again. */
+/*
+ * A node refuses values while its log is full and the leader has no room. The next decision
+ * normally ends this state. But if the waiting values were withdrawn, no decision comes, so a trim
+ * must end the state, too.
+ */
 static void trim_ends_the_refusal_of_values(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -517,7 +544,7 @@ static void trim_ends_the_refusal_of_values(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);
 }
 
-/* Numbers of values are only valid within one boot of the member. */
+/* The numbers that a member gives to its values are valid only within one boot of the member. */
 static void submit_from_before_a_restart_is_dropped(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -549,8 +576,10 @@ static void submit_from_before_a_restart_is_dropped(struct kunit *test)
 }
 
 /*
- * An acknowledgement must come from the leader that got the values. The acknowledged number must
- * not be lower than the last one, nor so high that no node can reach it.
+ * The leader acknowledges values by their number. The submitting node drops an acknowledgement if:
+ * - it does not come from the leader and the ballot that the values were sent to,
+ * - its number is lower than that of the previous acknowledgement, or
+ * - its number is so high that no node could have counted that far.
  */
 static void wrong_acknowledgement_is_dropped(struct kunit *test)
 {
@@ -632,8 +661,8 @@ static void renew_grant(struct cluster *c)
 }
 
 /*
- * Make a group that node 1 leads. The last node is cut off from the leader, but knows members that
- * follow the leader.
+ * Make a group that node 1 leads. The last node is cut off from the leader, but knows which members
+ * still follow the leader and can serve as relays.
  */
 static struct cluster *new_group_with_a_cut_link(struct kunit *test, u8 n)
 {
@@ -665,7 +694,7 @@ static void values_are_relayed_to_an_unreachable_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, ballot);
 }
 
-/* The node receives heartbeats, but its own datagrams to the leader are lost. P38 */
+/* Node 3 receives the leader's heartbeats, but its own datagrams to the leader are lost. P38 */
 static void values_are_relayed_if_the_leader_takes_none(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -730,7 +759,7 @@ static void relay_limits_the_number_of_relayed_values(struct kunit *test)
 	expect_in_order(c, 3, value, MANY, 1);
 }
 
-/* The relay loses the values that it took, so the node must send them again. */
+/* The relay restarts and loses the relayed values, so node 5 must send them again. */
 static void restarted_relay_gets_the_values_again(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 5);
@@ -750,8 +779,9 @@ static void restarted_relay_gets_the_values_again(struct kunit *test)
 }
 
 /*
- * Member @relay names the highest ballot, so node 5 first chooses this member as relay. But the
- * member gets no datagrams of node 5, so node 5 must try another relay.
+ * Member @relay seems to follow the leader with the highest ballot, so node 5 first chooses this
+ * member as its relay. But no datagram from node 5 reaches this member, so node 5 must try another
+ * relay.
  */
 static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 {
@@ -773,7 +803,10 @@ static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 	expect_in_order(c, 5, value, 20, 1);
 }
 
-/* A false answer names a number that no node reaches by itself. P39 */
+/*
+ * A false acknowledgement makes node 3 number its values from an absurdly high number on. When the
+ * leader changes, node 3 must go back to lower numbers. P39
+ */
 static void false_number_is_dropped_with_the_next_leader(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -800,7 +833,7 @@ static void false_number_is_dropped_with_the_next_leader(struct kunit *test)
 	expect_in_order(c, 3, value, 2, 1);
 }
 
-/* Two of the three relays get no datagrams of the node. P38 */
+/* Two of the three possible relays get no datagrams from node 5. P38 */
 static void each_relay_is_tried(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 5);
@@ -817,7 +850,10 @@ static void each_relay_is_tried(struct kunit *test)
 	expect_in_order(c, 5, value, 4, 1);
 }
 
-/* The relay takes values but cannot forward them, while a client submits more. */
+/*
+ * The relay acknowledges values, but cannot forward them. A client keeps submitting values, so new
+ * acknowledgements keep arriving. Node 5 must still give up this relay.
+ */
 static void relay_that_forwards_nothing_is_replaced(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 5);
@@ -846,8 +882,9 @@ static void unreachable_relay_with_the_highest_id_is_replaced(struct kunit *test
 }
 
 /*
- * The node first sends the values to a relay that names an older ballot, and then to the leader.
- * The leader remembers the numbers of earlier values, so the node must not reuse them. P28
+ * Node 3 sends two values to the leader. It sends further values to a relay that reports an older
+ * ballot, and then to the same leader again. The leader remembers the numbers of the first two
+ * values, so node 3 must not use these numbers again. P28
  */
 static void numbers_for_a_leader_are_not_reused(struct kunit *test)
 {
@@ -872,7 +909,10 @@ static void numbers_for_a_leader_are_not_reused(struct kunit *test)
 	expect_in_order(c, 3, value, 8, 1);
 }
 
-/* The relay loses the leader, too. It then sends only its own values to another relay. */
+/*
+ * The relay is cut off from the leader, too, and now needs a relay itself. It sends only its own
+ * values there, and drops the values of node 5.
+ */
 static void relayed_values_do_not_go_to_a_second_relay(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 5);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of keys and tags: which datagrams are accepted, and examples for other
- * implementations. P34
+ * Tests of keys and authentication tags. They check which datagrams are accepted, and the example
+ * datagrams that the documentation gives for other implementations. P34
  */
 
 #include "cluster.h"
@@ -103,7 +103,7 @@ static void expect_bytes(struct kunit *test, struct bed *bed, const struct paxos
 	KUNIT_EXPECT_MEMEQ(test, bed->bytes, example, length);
 }
 
-/* Node 2 of three in group 7 sends an INIT without a key, and an ACCEPT with one. */
+/* Group 7 has three nodes. Node 2 sends an INIT without a key, and an ACCEPT with a key. */
 static void encoded_examples_match_the_documentation(struct kunit *test)
 {
 	static const struct paxos_key none;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests with datagrams that pass through the kernel's UDP. They are truncated, random, in IP
- * fragments or over IPv6, or there is no memory for the answer. Each one must be counted once.
+ * Tests with datagrams that pass through the kernel's UDP. The tests send truncated and random
+ * datagrams, use IP fragments and IPv6, and let the allocation of an answer fail. The module must
+ * count each datagram exactly once.
  */
 
 #include <kunit/test.h>
@@ -29,7 +30,7 @@
 #define NON_MEMBER_PORT	40279
 
 /**
- * struct bed - a group of two nodes at one address, and a source that is no member
+ * struct bed - a group of two nodes at one IP address, and a sender that is not a member
  * @net: the namespace
  * @home: state of the module in the namespace
  * @group: the group; this node is 1
@@ -39,7 +40,7 @@
  * @mtu: MTU of the loopback device before the test
  * @length: length of @bytes
  * @bytes: a HELLO of the member that asks for an answer
- * @wire: @bytes with their tag
+ * @wire: a copy of @bytes with the authentication tag filled in
  * @subkeys: cache of keys for tags
  */
 struct bed {
@@ -96,7 +97,10 @@ static void make_hello(struct kunit *test, struct bed *bed)
 	msg.hello.options.window_bytes = PAXOS_WINDOW_BYTES_DEFAULT;
 	msg.hello.options.alpha = PAXOS_WINDOW_DEFAULT;
 	msg.hello.nonce = 1;
-	/* The first HELLO of a member counts only if it answers a question of this node. */
+	/*
+	 * This node accepts the first HELLO of a member only if that HELLO echoes a nonce that this
+	 * node has sent. So pretend that this node has just sent a nonce.
+	 */
 	spin_lock_bh(&bed->group->lock);
 	msg.hello.echo = ++bed->group->core.nonce;
 	spin_unlock_bh(&bed->group->lock);
@@ -224,7 +228,7 @@ static struct wanted count(const struct bed *bed, const char *name)
 	return wanted;
 }
 
-/* Wait until @more datagrams have been counted, and check that there were not more. */
+/* Wait until @more further datagrams have been counted, and check that the count is exact. */
 static void expect_counted(struct kunit *test, const struct bed *bed, struct wanted before,
 			   u64 more, const char *name)
 {
@@ -335,7 +339,10 @@ static void random_datagrams_are_dropped(struct kunit *test)
 	expect_counted(test, bed, before, n, "junk");
 	KUNIT_EXPECT_EQ(test, count(bed, "in-hello").value, before.value);
 	KUNIT_EXPECT_EQ(test, bed->group->pool.given, given);
-	/* The group sends a HELLO each second by itself, which is no answer. */
+	/*
+	 * The datagrams must get no answers. But the group sends a HELLO each second anyway, so
+	 * allow a few bytes.
+	 */
 	KUNIT_EXPECT_LT(test, count(bed, "out-bytes").value, sent + n / 10 * whole);
 }
 
@@ -349,7 +356,7 @@ static bool receive_from_group(struct bed *bed, struct socket *at, u32 ms)
 	return kernel_recvmsg(at, &msg, &vec, 1, vec.iov_len, 0) > 0;
 }
 
-/* A receiver with a key accepts each number once. P34 */
+/* The numbers must rise, because a receiver with a key accepts each number only once. P34 */
 static void sequence_numbers_of_datagrams_rise(struct kunit *test)
 {
 	const struct paxos_wire_header *head;
@@ -367,8 +374,9 @@ static void sequence_numbers_of_datagrams_rise(struct kunit *test)
 }
 
 /*
- * Transfers must continue at the new address, and LIVENESS messages to the old address no longer
- * count.
+ * When a member gets a new address, this node must send a HELLO there at once. Transfers have to
+ * continue at the new address, and the LIVENESS messages that went to the old address are no longer
+ * valid.
  */
 static void member_with_a_new_address_gets_a_hello(struct kunit *test)
 {
@@ -393,7 +401,7 @@ static void member_with_a_new_address_gets_a_hello(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, receive_from_group(bed, bed->non_member, 30000));
 }
 
-/* All hosts of the network would get the datagrams to one node. */
+/* With a broadcast address, all hosts of the network would get the datagrams for one node. */
 static void broadcast_address_is_refused(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -447,7 +455,7 @@ static void receive(struct kunit *test, struct bed *bed, struct sk_buff *skb)
 	kfree_skb(skb);
 }
 
-/* Each buffer has only a few bytes, which no normal sender causes. */
+/* Split the datagram into buffers of a few bytes each. No normal sender would cause this. */
 static void datagram_in_a_list_of_buffers_is_received(struct kunit *test)
 {
 	const u32 step = 7, first = sizeof(struct udphdr) + 3;
@@ -506,8 +514,10 @@ static u64 count_answers(const struct bed *bed)
 #endif
 
 /*
- * If the k-th allocation fails, at most the answer is lost, and such a loss is counted. The answer
- * may still be sent, because the kernel also allocates memory that it can do without.
+ * Receive a HELLO again and again, and in round k let the k-th allocation fail. The HELLO must
+ * always be processed. Its answer may be lost, but then a counter must show the loss. The answer
+ * may also be sent in spite of the failure, because the kernel can do without some of its
+ * allocations.
  */
 static void failed_allocation_loses_only_the_answer(struct kunit *test)
 {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of values: bytes across the borders of chunks, digests, and memory. */
+/*
+ * Tests of values: reading and writing bytes, digests, and allocation. A long value is stored in
+ * several chunks of the pool, so many tests cross the border between two chunks.
+ */
 
 #include "cluster.h"
 
@@ -10,7 +13,10 @@ struct size_of_value {
 	u32 chunks;
 };
 
-/* The head of a value has pointers, so its size differs between architectures. */
+/*
+ * The longest value that fits into one chunk. This length differs between architectures, because
+ * struct paxos_value contains pointers.
+ */
 #define INLINE_MAX	(2048 - (u32)offsetof(struct paxos_value, bytes))
 
 static const struct size_of_value sizes[] = {
@@ -92,7 +98,10 @@ static void value_takes_no_more_chunks_than_it_needs(struct kunit *test)
 	release_value(test, pool, value);
 }
 
-/* Pieces cross the borders of chunks. They are written from the end, and read from the start. */
+/*
+ * The pieces cross the borders between chunks. The test writes the last piece first, and reads the
+ * first piece first.
+ */
 static void value_can_be_written_in_pieces(struct kunit *test)
 {
 	const struct size_of_value *param = test->param_value;
@@ -236,7 +245,10 @@ static void digest_depends_on_the_order_of_fragments(struct kunit *test)
 	release_value(test, pool, value);
 }
 
-/* Each round gives the pool one more page, but it still has too few for the value. */
+/*
+ * Each round gives the pool one more page. The allocation fails until the pool has all eight pages
+ * that the value needs.
+ */
 static void failed_allocation_leaks_nothing(struct kunit *test)
 {
 	struct paxos_pool *pool = new_pool(test, 1, 0, 0);
@@ -256,7 +268,10 @@ static void failed_allocation_leaks_nothing(struct kunit *test)
 	release_value(test, pool, new_value(test, pool, PAXOS_VALUE_MAX));
 }
 
-/* The log is full at its limit. Below the limit a worker will add memory. */
+/*
+ * A failed allocation reports a full log only if the pool has reached its limit. Below the limit
+ * the failure is temporary, because a worker will add memory.
+ */
 static void failed_allocation_reports_a_full_log(struct kunit *test)
 {
 	static const u32 lengths[] = { 0, 1000, 5000 };

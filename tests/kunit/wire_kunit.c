@@ -845,7 +845,10 @@ struct wrong_field {
 	.size = sizeof(((struct paxos_wire_##body *)0)->member), \
 }
 
-/* A field of the nth entry. @skip is the length of the bytes that the entries before it carry. */
+/*
+ * A field of the nth entry. @skip is the number of value bytes, with padding, that the earlier
+ * entries carry.
+ */
 #define E(body, n, skip, member) { \
 	.at = HEADER + sizeof(struct paxos_wire_##body) + \
 	      (n) * sizeof(struct paxos_wire_entry) + (skip) + \
@@ -1191,10 +1194,16 @@ static void recovery_with_wrong_jumps_is_refused(struct kunit *test)
 	} wrong[] = {
 		{ count, 1, PAXOS_WIRE_JUMPS + 1, PAXOS_REASON_FIELD },
 		{ count, 1, PAXOS_WIRE_JUMPS - 1, PAXOS_REASON_LENGTH },
-		/* The last instance before a jump never falls. */
+		/*
+		 * The last instance before the second jump must not be lower than the last instance
+		 * before the first jump, which is 10.
+		 */
 		{ second, 8, 10, PAXOS_REASON_OK },
 		{ second, 8, 9, PAXOS_REASON_FIELD },
-		/* Each jump leaves out at least one number. */
+		/*
+		 * Each jump must leave out at least one number. Without the second jump, the next
+		 * instance would have the number 1010.
+		 */
 		{ second + 8, 8, 1011, PAXOS_REASON_OK },
 		{ second + 8, 8, 1010, PAXOS_REASON_FIELD },
 	};
@@ -1209,7 +1218,10 @@ static void recovery_with_wrong_jumps_is_refused(struct kunit *test)
 	}
 }
 
-/* Votes for successive values of one client must be encoded as a run, and not as a list. */
+/*
+ * An ACCEPTED normally lists the id of each value. If the values are successive values of one
+ * client, it must use the shorter encoding as a run instead.
+ */
 static void run_encoded_as_a_list_is_refused(struct kunit *test)
 {
 	struct bed *bed = new_bed_with(test, PAXOS_WIRE_ACCEPTED);
@@ -1276,8 +1288,8 @@ static bool can_append(const struct paxos_msg *msg)
 }
 
 /*
- * For an entry without bytes, make a value that has no memory for bytes. So a sanitizer detects
- * code that reads them.
+ * Get the value of an entry. If the entry carries no bytes, make a value without memory for its
+ * bytes, so that a sanitizer detects any code that reads them.
  */
 static struct paxos_value *value_of(struct kunit *test, const struct paxos_entry *e)
 {

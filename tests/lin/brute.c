@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The definition of linearizability, for small histories: try every order of every subset of the
- * operations that may have taken effect.
+ * A brute-force check that follows the definition of linearizability. It tries every order of every
+ * subset of the operations that may have taken effect, so it is only fast enough for small
+ * histories. lin_test.c compares the real search with this check.
  */
 #include <stdlib.h>
 
 #include "lin_test.h"
 
-/* Does @a return before @b? Operations with equal times have the same order as in the search. */
+/* Does @a return before @b? If the times are equal, break the tie in the same way as search.c. */
 static bool returns_before(const struct lin_op *a, const struct lin_op *b)
 {
 	if (a->ret != b->ret)
@@ -18,8 +19,8 @@ static bool returns_before(const struct lin_op *a, const struct lin_op *b)
 }
 
 /*
- * Must the order contain this operation? The order may leave out operations that returned after
- * @last.
+ * Must every valid order contain this operation? A valid order contains all successful operations,
+ * except that it may leave out those that returned after @last.
  */
 static bool must(const struct lin_op *op, const struct lin_op *last)
 {
@@ -54,8 +55,8 @@ static bool try(const struct lin_model *model, void *prepared, const struct lin_
 }
 
 /*
- * Is the history linearizable? With @last, check only the key of that operation. The order may then
- * leave out operations that returned after @last.
+ * Is the history linearizable? If @last is not NULL, check only the operations on the key of @last,
+ * and allow orders that leave out operations which returned after @last.
  */
 bool brute_check(const struct lin_model *model, const struct lin_history *history,
 		 const struct lin_op *last)
@@ -81,8 +82,9 @@ bool brute_check(const struct lin_model *model, const struct lin_history *histor
 }
 
 /*
- * Is the order in the report possible, and does it include all operations that returned before the
- * stuck operation, the first one whose result does not fit?
+ * Check the report of a violation. The report contains the stuck operation, which is the first one
+ * whose result does not fit, and an order of earlier operations. That order must be possible. It
+ * must also include all successful operations on the key that returned before the stuck one.
  */
 bool brute_replay(const struct lin_model *model, const struct lin_history *history,
 		  const struct lin_report *report)

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A history: operations, and the names in them, which are stored as numbers. */
+/*
+ * Storage for a history: its operations, and the names of clients, keys and values. Each name is
+ * stored once, and operations refer to it by a number, its symbol.
+ */
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -85,8 +88,8 @@ uint32_t lin_symbol(struct lin_history *history, const char *name)
 }
 
 /*
- * Add a copy of an operation. It gets its words from @args and @results. Operations can be added in
- * any order.
+ * Add a copy of an operation to the history, with the arguments in @args and the results in
+ * @results. Operations can be added in any order.
  */
 struct lin_op *lin_add(struct lin_history *history, const struct lin_op *op,
 		       const uint64_t *args, const uint64_t *results)

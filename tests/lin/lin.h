@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A checker of linearizability (P29). A history is linearizable if a single object could have given
- * the same results. The object executes one operation after another. Each operation takes effect
- * between its invocation and its return. The checker looks for such an order.
+ * A checker of linearizability (P29). Its input is a history: the operations that clients have run
+ * on an object, each with its result and with the times of its invocation and its return.
  *
- * text.c describes the text format of histories.
+ * The history is linearizable if a single object could have given the same results by executing one
+ * operation after another. In that order, each operation must take effect between its invocation
+ * and its return. The checker searches for such an order.
+ *
+ * A history may use several objects, each of which is identified by a key. text.c describes the
+ * text format of histories.
  */
 #ifndef LIN_LIN_H
 #define LIN_LIN_H
@@ -26,7 +30,7 @@
 #define LIN_NEVER	UINT64_MAX
 
 /**
- * enum lin_outcome - result of an operation for its client
+ * enum lin_outcome - how an operation ended, as far as its client knows
  * @LIN_OK: the operation took effect, and has results
  * @LIN_FAILED: the operation never takes effect
  * @LIN_MAYBE: unknown; the operation may take effect at any later time, or never
@@ -41,7 +45,7 @@ enum lin_outcome {
  * enum lin_verdict - result of the checker
  * @LIN_PASSED: the history is linearizable
  * @LIN_VIOLATED: the history is not linearizable
- * @LIN_GAVE_UP: unknown, because the search reached its limit of memory or time
+ * @LIN_GAVE_UP: unknown, because the search reached its limit of memory or steps
  */
 enum lin_verdict {
 	LIN_PASSED,
@@ -53,14 +57,14 @@ enum lin_verdict {
  * struct lin_op - an operation of a client
  * @invoke: time of the invocation; only the order of times matters
  * @ret: time of the return, LIN_NEVER for LIN_MAYBE
- * @client: symbol of the client, see &lin_history.name
- * @key: symbol of the object
+ * @client: name of the client as a symbol, which is an index in &lin_history.name
+ * @key: name of the object as a symbol
  * @verb: index in &lin_model.verb
  * @outcome: enum lin_outcome
  * @n_args: number of arguments in @word
  * @n_results: number of results in @word, after the arguments
- * @line: its line in the text, 0 = none
- * @word: numbers, symbols, or special words like LIN_NONE
+ * @line: line of the operation in the text file, 0 = not read from a file
+ * @word: the arguments and results; each is a number, a symbol, or a special word like LIN_NONE
  */
 struct lin_op {
 	uint64_t invoke;
@@ -82,7 +86,8 @@ struct lin_op {
  * @size: allocated length of @op
  * @name: the names; a symbol is the index of a name here
  * @n_names: number of symbols
- * @hash: hash table from name to symbol plus one, with open addressing
+ * @hash: hash table with open addressing, to find the symbol of a name; a slot contains the symbol
+ *	plus one, 0 = free
  * @n_hash: size of @hash, a power of two
  */
 struct lin_history {
@@ -108,7 +113,7 @@ struct lin_state {
  * @name: name of the operation
  * @args: a letter for each argument: n = a number, w = a symbol; the last letter may be followed by
  *	? (optional) or * (any number of times)
- * @results: the same for the results
+ * @results: a letter for each result, in the same form as @args
  */
 struct lin_verb {
 	const char *name;
@@ -122,14 +127,14 @@ struct lin_verb {
  * @verb: operations of the object; the last element has no name
  * @by_client: the effect of an operation depends on its client
  * @first: initial state
- * @prepare: allocate data for the operations on one key, which the other functions get as
- *	@prepared; or NULL
- * @release: free that data
- * @bytes: size of that data now
- * @step: execute the operation; return false if its results do not fit; LIN_MAYBE has no results
- *	to compare
- * @ruled_out: return true if known results of other operations rule out this operation in this
- *	state
+ * @prepare: allocate data for checking the operations on one key; the other functions get this data
+ *	as @prepared. NULL = the model needs no such data.
+ * @release: free the data from @prepare
+ * @bytes: return the present size of the data from @prepare
+ * @step: apply the operation to the state; return false if the object's results differ from those
+ *	in the history. A LIN_MAYBE operation has no results to compare.
+ * @ruled_out: return true if the results of other operations show that this operation cannot be
+ *	executed in this state; may be NULL
  * @show: write the state as text
  */
 struct lin_model {
@@ -150,15 +155,15 @@ struct lin_model {
 /**
  * struct lin_report - result of lin_check()
  * @verdict: the verdict
- * @key: LIN_VIOLATED: the object that is not linearizable; LIN_GAVE_UP: the first undecided
- *	object
- * @stuck: LIN_VIOLATED: the first operation, by time of return, whose result does not fit
- * @stuck_at: place of that return among all invocations and returns of successful operations on the
- *	key
- * @placed: LIN_VIOLATED: a possible order of the operations before @stuck
+ * @key: for LIN_VIOLATED, the object that is not linearizable; for LIN_GAVE_UP, the first object on
+ *	which the search gave up
+ * @stuck: for LIN_VIOLATED, the first operation, by time of return, whose result does not fit
+ * @stuck_at: position of the return of @stuck, if the invocations and returns of all successful
+ *	operations on the key are sorted by time
+ * @placed: for LIN_VIOLATED, a possible order of the operations before @stuck
  * @n_placed: length of @placed
- * @state: LIN_VIOLATED: state of the object after @placed, as text
- * @steps: how often the search tried to place an operation
+ * @state: for LIN_VIOLATED, the state of the object after the operations in @placed, as text
+ * @steps: how often the search tried to append an operation to its order
  * @bytes: highest use of memory
  */
 struct lin_report {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * lin-test [SEED [N]]: tests the checker and prints KTAP. For each model it checks N small random
- * histories, and compares each verdict with that of a search that tries all orders. Long histories
- * must be checked quickly.
+ * lin-test [SEED [N]]: tests the checker and prints KTAP. For each model, the checker gets N small
+ * random histories. Each verdict must equal that of brute.c, which tries all orders. The checker
+ * also gets a few long histories, and must be done with them quickly.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -39,7 +39,10 @@ static void print(const struct lin_model *model, const struct lin_history *histo
 	lin_text_report(stdout, model, history, report);
 }
 
-/* Is the reported operation stuck, and is the reported order before it possible? */
+/*
+ * Is the report of a violation right? The reported order must be possible, and no order may get
+ * past the operation that is reported as stuck.
+ */
 static bool is_right(const struct lin_model *model, const struct lin_history *history,
 		     const struct lin_report *report)
 {
@@ -132,8 +135,9 @@ static void try_large(const struct lin_model *model, uint64_t seed)
 }
 
 /*
- * Forty concurrent writes, and a read of a value that was never written, have more orders than
- * fit in memory.
+ * The history has forty concurrent writes, and then a read of a value that was never written. No
+ * order of the writes explains the read. To prove this, the search would have to visit more states
+ * than fit in memory, so it must give up.
  */
 static void test_limit(void)
 {

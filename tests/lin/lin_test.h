@@ -12,7 +12,7 @@
  * @n_keys: number of objects
  * @n_values: number of different values in arguments
  * @longest: longest duration of an operation
- * @maybe: operations with an unknown result, per mille
+ * @maybe: how many of 1,000 operations have an unknown result
  * @falsified: number of results that are changed at random
  */
 struct random_shape {

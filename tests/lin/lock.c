@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A lock with tokens (P27). It has at most one holder, and each grant has a higher token than all
- * earlier ones. It never expires on its own, only by the operation "expire".
+ * A lock with tokens (P27). The lock has at most one holder. Each new holder gets a token, a number
+ * that is higher than all earlier tokens. The lock never expires on its own, only by the operation
+ * "expire".
  *
  *	acquire = ok TOKEN | ok busy
  *	release TOKEN = ok | ok stale	stale: the client does not hold the lock with this token
@@ -9,10 +10,13 @@
  *	holder = ok TOKEN | ok none
  *	cancel = ok			a release by a client that does not know its token
  *
- * If the result of an acquire is unknown, its token is unknown too, but it is higher than all
- * earlier ones. The first successful operation that names such a token reveals the unknown token. A
- * stale result rules out one token. The model does not remember tokens that were ruled out, because
- * clients only name tokens that they have received.
+ * An acquire with an unknown result may have taken the lock. In that case the model only knows that
+ * the holder's token is higher than all earlier tokens. The model learns the exact token from the
+ * first operation that shows it: a "holder" that returns it, or a "release" or "expire" that
+ * succeeds with it.
+ *
+ * A result of stale can show that a certain token is not the holder's token. The model does not
+ * remember this fact, because clients only pass tokens that they have received.
  */
 #include <inttypes.h>
 
@@ -23,7 +27,7 @@ enum { ACQUIRE, RELEASE, EXPIRE, HOLDER, CANCEL };
 /* Indices of &lin_state.word. */
 enum {
 	CLIENT,		/* symbol of the holder plus one, 0 = none */
-	TOKEN,		/* the last token, or the lowest possible one */
+	TOKEN,		/* the last token; if it is unknown, the lowest that it can be */
 	EXACT,		/* there is a holder, and its token is known */
 };
 

@@ -6,8 +6,9 @@
  *	read INDEX = ok V | ok none	none: the log is shorter
  *	prefix N = ok V...		the first N values, or all if there are fewer
  *
- * A state is a number that identifies a whole log. Each log consists of a shorter log and one more
- * value. Every log is stored once, so equal logs have equal numbers.
+ * The search tries many orders of the appends, and so builds many different logs. Each of these
+ * logs is stored once, as a shorter log plus one more value, and gets a number. The state of the
+ * object is the number of its log, so equal logs give equal states.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,8 +26,9 @@ static const struct lin_verb verbs[] = {
 };
 
 /*
- * The log @before with one more @value. Number 0 is the empty log. @jump is a shorter prefix of
- * the log, chosen so that a few jumps reach any prefix (Myers, 1983).
+ * A stored log. It consists of the shorter log whose number is @before, followed by @value. Number
+ * 0 is the empty log. @jump is the number of another prefix of this log, chosen so that any prefix
+ * can be reached by following only a few @jump and @before links (Myers, 1983).
  */
 struct stored_log {
 	uint64_t before;
@@ -41,7 +43,7 @@ struct logs {
 	size_t size;
 	size_t *slot;		/* hash table by (before, value): number of the log, 0 = none */
 	size_t n_slots;
-	uint64_t *known;	/* values in the results of all operations, by index */
+	uint64_t *known;	/* for each index, the value that a result shows there */
 	uint64_t n_known;
 };
 
@@ -108,7 +110,10 @@ static uint64_t cut(const struct logs *logs, uint64_t log, uint64_t length)
 	return log;
 }
 
-/* If results contradict each other, keep the first one. The search finds the contradiction. */
+/*
+ * Record that a result shows @value at @index. If two results show different values, keep the first
+ * value. The search will find the contradiction.
+ */
 static void store_known(struct logs *logs, uint64_t index, uint64_t value)
 {
 	if (index && index < logs->n_known && logs->known[index] == LIN_NONE)
@@ -167,7 +172,7 @@ static size_t bytes(const void *model)
 	       logs->n_known * sizeof(*logs->known);
 }
 
-/* Does the log begin with these values? It is at least @n values long. */
+/* Does the log begin with these @n values? The caller ensures that it has at least @n values. */
 static bool begins(const struct logs *logs, uint64_t log, const uint64_t *value, uint64_t n)
 {
 	log = cut(logs, log, n);

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * lin [-m MIB] MODEL [FILE]: checks whether the history in FILE, or on standard input, is
- * linearizable. Exit status: 0 yes, 1 no, 2 an error in the arguments or in the history, 3
- * unknown, because the search reached its limit of memory.
+ * linearizable. MIB limits the memory of the search. The exit status is:
+ *
+ *	0	the history is linearizable
+ *	1	the history is not linearizable
+ *	2	an error in the arguments or in the history
+ *	3	unknown, because the search reached its limit of memory or steps
  */
 #include <errno.h>
 #include <stdlib.h>

@@ -1,19 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The states that the search has visited. A key consists of the placed operations with known
- * results, and of the state after them. A maybe is an operation with an unknown result. Each time
- * the search reaches a key, the set of placed maybes is stored with the key. Lowe (2017) requires
- * both key and set to be equal. Here a set also counts as visited if one of its subsets was
- * visited, because an order that has used fewer maybes can continue in every way that an order with
- * more can.
+ * Remembers where the search has already been, so that it does no work twice. search.c explains the
+ * terms "placed" and "maybe".
+ *
+ * A position of the search has two parts:
+ * - The key says which operations with known results are placed, and what the state of the object
+ *   is. It has nothing to do with the keys that identify objects in a history.
+ * - The set says which maybes are placed.
+ *
+ * For each key, this file stores all sets with which the search has reached that key. Lowe (2017)
+ * skips a position only if both its key and its set were seen before. This file also skips a
+ * position if its key was seen with a subset of its set. The earlier visit had more maybes left to
+ * place, so it could continue in every way that the new visit can.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "lin.h"
 
+/*
+ * @block is a sequence of records, one for each key and one for each set. A record consists of a
+ * link, a length n, and n words of content. The link of a key leads to its first set, and the link
+ * of a set leads to the next set of the same key. A link is an offset plus one, 0 = none.
+ */
 struct lin_memo {
-	uint64_t *block;	/* keys: first set, n, n words; sets: next set, n, n words */
+	uint64_t *block;
 	size_t used;
 	size_t size;
 	size_t *slot;		/* hash table of keys: offset in the block plus one */
@@ -101,7 +112,10 @@ static bool has_all(const uint64_t *set, size_t n, const uint64_t *of, size_t n_
 	return true;
 }
 
-/* Returns false if the key was visited before with this set or a subset of it. */
+/*
+ * Record a visit. Returns false if the key was visited before, with this set or with a subset of
+ * this set.
+ */
 bool lin_memo_add(struct lin_memo *memo, const uint64_t *key, size_t n, const uint64_t *set,
 		  size_t n_set)
 {

@@ -9,7 +9,7 @@
 
 #include "lin_test.h"
 
-/* An operation. It takes effect at time @point if @done is set, and never otherwise. */
+/* An operation. If @done is set, it takes effect at time @point. If not, it has no effect. */
 struct random_op {
 	struct lin_op op;
 	uint64_t point;
@@ -66,7 +66,7 @@ static void do_counter(struct object *o, struct random_op *d, const char *verb)
 	add_result(d, o->total);
 }
 
-/* Use mostly the current token, because others have no effect. */
+/* "release" and "expire" mostly get the current token, because other tokens have no effect. */
 static void do_lock(struct object *o, struct random_op *d, const char *verb, uint64_t *random)
 {
 	if (!strcmp(verb, "acquire")) {
@@ -141,8 +141,9 @@ static int by_point(const void *a, const void *b)
 }
 
 /*
- * Draw the operations of the clients. Each takes effect between its invocation and its return. One
- * with the outcome LIN_MAYBE may also take effect later, or never.
+ * Choose random operations for the clients. An operation normally takes effect between its
+ * invocation and its return. An operation with the outcome LIN_MAYBE may also take effect later, or
+ * never.
  */
 static void draw(const struct lin_model *model, const struct random_shape *shape,
 		 uint64_t *random, struct lin_history *history, struct random_op *random_op)
@@ -200,8 +201,8 @@ void random_history(const struct lin_model *model, const struct random_shape *sh
 	draw(model, shape, random, history, random_op);
 	qsort(random_op, shape->n_ops, sizeof(*random_op), by_point);
 	/*
-	 * Make an object for each symbol. The objects for the symbols of clients stay unused,
-	 * because only keys name objects.
+	 * Make an object for each symbol, so that a key can be used as an index. Clients have
+	 * symbols, too, and the objects for those symbols stay unused.
 	 */
 	object = calloc(history->n_names, sizeof(*object));
 	if (!object)

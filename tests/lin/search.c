@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The search (Wing and Gong, 1993). It places one operation after another. The next one must have
- * been invoked before any unplaced operation returned. If none fits, the search goes back. A
- * state that was visited before, with the same placed operations, is not searched again (Lowe,
- * 2017). Each key is searched on its own (Herlihy and Wing, 1990).
+ * The search for an order of the operations (Wing and Gong, 1993). It builds the order by appending
+ * one operation after another, which is called placing the operation. An operation can be placed if
+ * both of these hold:
+ * - No unplaced operation returned before this operation was invoked.
+ * - The object, in its present state, gives the result that the operation has in the history.
  *
- * An operation with an unknown result, a maybe, need not be placed. These rules reduce the cost of
- * maybes, and exclude no solution:
- *  - operations with known results are tried first
- *  - a maybe that does not change the state is not placed
- *  - of two equal maybes, the one that was invoked first is placed first
- *  - an operation is not placed after a maybe if it is also possible without that maybe and leads
- *    to the same state. The order without the maybe is tried anyway, and allows everything that the
- *    other one does.
- * In practice few maybes follow each other directly, so orders with few in a row are searched
- * first.
+ * If no operation can be placed, the search takes back the last one and tries another. If it
+ * reaches the same state with the same placed operations a second time, it does not search on from
+ * there (Lowe, 2017). Each key is searched on its own (Herlihy and Wing, 1990).
+ *
+ * An operation with an unknown result is called a maybe. It may be placed or left out, so maybes
+ * make the search expensive. These rules reduce the cost, and exclude no solution:
+ * - Operations with known results are tried first.
+ * - A maybe that does not change the state is not placed.
+ * - Of two equal maybes, the one that was invoked first is placed first.
+ * - An operation is not placed right after a maybe if it would also fit without that maybe, and
+ *   would lead to the same state. The search tries the order without the maybe anyway, and that
+ *   order can continue in every way that the order with the maybe can.
+ *
+ * In practice, few maybes take effect in a row. So the search first allows only one maybe in a row,
+ * and raises this limit only if it finds no solution.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +28,8 @@
 #include "lin.h"
 
 /*
- * An invocation or a return of an operation with known results. Number 0 is the head of the list.
+ * An invocation or a return of an operation with known results. Events form a circular list, linked
+ * by array index. Element 0 of the array is the head of the list.
  */
 struct event {
 	size_t next;
@@ -31,7 +38,7 @@ struct event {
 	bool returns;
 };
 
-/* The neighbours of an element in a list. Number 0 is the head of the list. */
+/* The neighbours of an element in a circular list. Element 0 is the head of the list. */
 struct link {
 	size_t next;
 	size_t prev;
@@ -51,28 +58,30 @@ struct frame {
  * @model: the kind of object
  * @prepared: data of the model
  * @limit: limit of memory in bytes
- * @sure: operations with known results, by invocation
+ * @sure: operations with known results, sorted by time of invocation
  * @n_sure: length of @sure
- * @maybe: operations with unknown results, by invocation
+ * @maybe: operations with unknown results, sorted by time of invocation
  * @n_maybe: length of @maybe
- * @twin: for each @maybe, index plus one of the next equal one, 0 = none
- * @free: operations of @maybe that may be placed next, a list by index plus one; of several equal
- *	operations, the list has only the first unplaced one
- * @event: events of unplaced operations, a list in order of time
- * @call: for each @sure, the index of its invocation in @event; then the same for returns
+ * @twin: for each operation in @maybe, the index plus one of the next equal operation, 0 = none
+ * @free: list of the maybes that may be placed next; element i + 1 stands for @maybe[i]. If several
+ *	unplaced maybes are equal, only the first of them is in the list.
+ * @event: invocations and returns of the unplaced operations of @sure, as a list in order of time
+ * @call: @call[i] is the index in @event of the invocation of @sure[i], and @call[@n_sure + i] is
+ *	the index of its return
  * @placed: placed operations of @sure, one bit for each
- * @top: highest bit in @placed plus one
+ * @top: index of the highest set bit in @placed, plus one
  * @used: placed operations of @maybe, one bit for each
- * @used_top: highest bit in @used plus one
- * @row: number of maybes since the last placed operation with a known result
- * @longest: limit of @row
+ * @used_top: index of the highest set bit in @used, plus one
+ * @row: number of maybes that were placed since the last operation with a known result
+ * @longest: highest @row that this run of the search allows
  * @cut: the search has skipped orders because of @longest
  * @state: state after all placed operations
  * @frame: placed operations in order
  * @depth: number of placed operations
  * @memo: visited states
  * @key: buffer for a key of @memo
- * @best: index in @event of the latest return that the search could not pass
+ * @best: how far the search has got: index in @event of the latest return at which it had to go
+ *	back
  * @steps: number of operations that were tried
  * @report: result for the caller
  */
@@ -141,8 +150,9 @@ static void restore_event(struct search *s, size_t number)
 }
 
 /*
- * Write a key of the placed operations and the state. Operations before the first unplaced one need
- * no bits.
+ * Write the key for the memo, which consists of the placed operations and the state. Returns its
+ * length. All operations before the first unplaced one are placed, so the key stores the index of
+ * that first unplaced operation, and leaves out the words of the bitmap before it.
  */
 static size_t write_key(struct search *s)
 {
@@ -180,7 +190,7 @@ static void unlink_maybe(struct search *s, size_t number)
 	s->free[old->next].prev = old->prev;
 }
 
-/* A maybe is placed. The next one that is equal to it may follow. */
+/* Take a placed maybe off the list @free. Put the next equal maybe on the list, if there is one. */
 static void use_maybe(struct search *s, size_t i)
 {
 	size_t next = s->free[i + 1].next;
@@ -193,7 +203,7 @@ static void use_maybe(struct search *s, size_t i)
 	link_before(s, s->twin[i], next);
 }
 
-/* Undo use_maybe(), after everything that came later was undone. */
+/* Undo use_maybe(). The caller must already have undone all later changes of the list. */
 static void restore_maybe(struct search *s, size_t i)
 {
 	if (s->twin[i])
@@ -277,7 +287,11 @@ static bool put(struct search *s, size_t i, bool is_maybe)
 	return false;
 }
 
-/* Report the latest return that the search could not pass. */
+/*
+ * The search has to go back, because it cannot place the operation whose return is event @number.
+ * If the search has never got this far before, put that operation and the present order into the
+ * report.
+ */
 static void note_stuck(struct search *s, size_t number, const struct lin_history *history)
 {
 	struct lin_report *r = s->report;
@@ -295,8 +309,9 @@ static void note_stuck(struct search *s, size_t number, const struct lin_history
 }
 
 /*
- * Arrays double when they grow, so stop at half of the limit. The number of steps is limited in
- * proportion to the memory.
+ * Has the search reached its limit? Stop when half of the allowed memory is in use, because arrays
+ * double when they grow. The number of steps has a limit, too, which is proportional to the allowed
+ * memory.
  */
 static bool is_full(struct search *s)
 {
@@ -326,7 +341,10 @@ static enum lin_verdict search(struct search *s, const struct lin_history *histo
 			}
 			continue;
 		}
-		/* No operation before this return fits, so try the maybes. */
+		/*
+		 * Event @at is a return. No operation with a known result that was invoked before
+		 * it can be placed, so try the maybes.
+		 */
 		if (maybe && s->maybe[maybe - 1]->invoke <= s->sure[s->event[at].op]->ret) {
 			if (put(s, maybe - 1, true)) {
 				at = s->event[0].next;
@@ -350,7 +368,11 @@ static enum lin_verdict search(struct search *s, const struct lin_history *histo
 	return LIN_PASSED;
 }
 
-/* If the search has skipped orders, its verdict is final only if it has found a solution. */
+/*
+ * Run the search with a rising limit on the number of maybes in a row. If a run finds no solution
+ * but has skipped orders because of this limit, one of those orders may be a solution. So the
+ * search then runs again with a higher limit.
+ */
 static enum lin_verdict search_all(struct search *s, const struct lin_history *history)
 {
 	enum lin_verdict verdict;
@@ -433,9 +455,8 @@ static void link_twins(struct search *s)
 }
 
 /*
- * Prepare the model with the results up to @horizon, or with all results if @horizon is NULL. With
- * all results, the model may rule out an operation because of a later result, so the search may
- * stop too early.
+ * Prepare the model with the operations that returned no later than @horizon, or with all
+ * operations if @horizon is NULL. find_stuck() explains why a horizon is needed.
  */
 static void *prepare(const struct lin_model *model, const struct lin_op *const *op, size_t n,
 		     const struct lin_op *horizon)
@@ -457,7 +478,7 @@ static void *prepare(const struct lin_model *model, const struct lin_op *const *
 	return prepared;
 }
 
-/* Check the operations on one key. They are sorted by invocation. */
+/* Check the operations on one key. @op is sorted by time of invocation. */
 static enum lin_verdict check_key(const struct lin_model *model,
 				  const struct lin_history *history,
 				  const struct lin_op *const *op, size_t n, size_t limit,
@@ -503,9 +524,12 @@ static enum lin_verdict check_key(const struct lin_model *model,
 }
 
 /*
- * The model may have ruled out operations because of later results, so the search may have stopped
- * too early. Repeat the search with only the results up to the stuck operation, until the search
- * gets no further. If a repetition reaches the limit, keep the last report.
+ * The search has found a violation. Now find the first operation whose result does not fit.
+ *
+ * The model may have ruled out operations because of results that come much later in the history.
+ * In that case the search got stuck too early, and has reported the wrong operation. So repeat the
+ * search, and show the model only the results up to the reported operation. Do this until the
+ * search gets no further. If a repetition gives up, keep the previous report.
  */
 static void find_stuck(const struct lin_model *model, const struct lin_history *history,
 		       const struct lin_op *const *op, size_t n, size_t limit,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The text format of a history: one operation in a line, in any order.
+ * The text format of a history. Each line is one operation, and the lines may be in any order.
  *
  *	INVOKED RETURNED CLIENT KEY VERB [ARGUMENT...] = OUTCOME [RESULT...]
  *
@@ -8,13 +8,19 @@
  *	2   9   b  x  read     = ok 1
  *	5   -   c  x  write 2  = maybe
  *
- * Times are whole numbers of any unit. An operation precedes another one if it returned before the
- * other one was invoked. Equal times give no order. OUTCOME is ok, failed (the operation never
- * takes effect) or maybe (unknown, as after a timeout). For a maybe, RETURNED is "-" or the time
- * when the client gave up. The operation may still take effect after that time. A client has one
- * operation in progress at a time, but it may continue after a maybe. Each KEY names an object.
- * Values are words. The words none, busy, stale, yes and no have a special meaning. # begins a
- * comment. The file of each model describes its verbs and results.
+ * INVOKED and RETURNED are times, as whole numbers of any unit. Operation A precedes operation B if
+ * A returned before B was invoked. If these two times are equal, either order is allowed.
+ *
+ * OUTCOME is one of:
+ * - ok: the operation took effect.
+ * - failed: the operation never takes effect.
+ * - maybe: the outcome is unknown, as after a timeout. RETURNED is "-", or the time when the client
+ *   gave up. The operation may still take effect after that time.
+ *
+ * A client has one operation in progress at a time, but after a maybe it may start the next one.
+ * Each KEY identifies an object. A value may be any word, but the words none, busy, stale, yes and
+ * no have a special meaning. The character # begins a comment. The source file of each model, such
+ * as register.c, describes its verbs and results.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -184,7 +190,10 @@ static int by_client(const void *a, const void *b)
 	return x->line < y->line ? -1 : x->line > y->line;
 }
 
-/* A client must wait for its result. A history that was written by hand may break this rule. */
+/*
+ * Check that each client waits for the result of one operation before it invokes the next. A
+ * history that was written by hand may break this rule.
+ */
 static void check_clients(struct reader *r, const struct lin_history *history)
 {
 	const struct lin_op **op = calloc(history->n_ops + 1, sizeof(*op));
@@ -205,7 +214,7 @@ static void check_clients(struct reader *r, const struct lin_history *history)
 	free(op);
 }
 
-/* Read a history. Returns false after messages on standard error if it is invalid. */
+/* Read a history. If it is invalid, print the reasons on standard error and return false. */
 bool lin_text_read(FILE *file, const char *name, const struct lin_model *model,
 		   struct lin_history *history)
 {

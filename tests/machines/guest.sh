@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Prepares a virtual machine of tests/machines: network and module. The caller sets $node.
+# Sets up the network and loads the module in a virtual machine. The caller sets $node.
 # shellcheck disable=SC2154
 
 modprobe -a virtio_net udp_tunnel ip6_udp_tunnel || exit
@@ -12,7 +12,8 @@ cp "$TOOL" /tmp/bin/
 PATH=/tmp/bin:$PATH
 insmod "$MODULE" || exit
 
-# pause SECONDS: like sleep, but start no program, because that takes long under emulation
+# pause SECONDS: like sleep, but built into the shell, because starting a program takes long under
+# emulation
 mkfifo /tmp/never
 pause() {
 	read -rt "$1" _ <>/tmp/never || :

@@ -1,16 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Several virtual machines with a network between them. Each has a disk of its own, and the host
-# captures all frames. The caller sources scripts/lib.sh first:
+# Functions that run several virtual machines with a network between them. Each machine has a disk
+# of its own, and the host captures all Ethernet frames. The caller sources scripts/lib.sh first,
+# and then uses these functions:
 #
 #	machines_begin DIRECTORY
 #	machine_start 1 COMMAND...
 #	machine_kill 1			like a power cut
 #
-# Machine N has the MAC address 52:54:00:00:00:N and runs its command as tests/vm/run does.
-# DIRECTORY/share is writable for all machines. DIRECTORY/N has the disk and the results of machine
-# N. DIRECTORY/capture has the frames of all machines.
+# Machine N has the MAC address 52:54:00:00:00:N, and runs its command through tests/vm/run. All
+# machines can write to DIRECTORY/share. DIRECTORY/N contains the disk and the results of machine N.
+# The file DIRECTORY/capture contains the frames of all machines.
 
 # shellcheck disable=SC2154	# scripts/lib.sh sets $top
 

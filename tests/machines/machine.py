@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 """
-Virtual machines with journals for powercut.py and pause.py. The variable MACHINES has their number.
+Virtual machines with journals, for powercut.py and pause.py. The environment variable MACHINES says
+how many machines there are.
 
-An emulated boot takes long. So each machine starts from the memory of one that has just booted and
-has never opened its disk.
+A boot takes long under emulation. So only one machine really boots, and its memory is saved before
+it has opened its disk. Every later start of a machine loads this saved memory.
+
+Both programs take the same arguments:
 
     PROGRAM DIRECTORY QEMU KERNEL SWITCH-PORT DISKS SEED COUNT
 """
@@ -60,7 +63,10 @@ class Machine:
             disk.truncate(16 << 20)
 
     def start_disk(self):
-        """The cache of nbdkit passes writes on at a flush, and loses the others when it is killed."""
+        """
+        Returns the disk for QEMU. A lossy disk is served by nbdkit, which keeps writes in a cache
+        until the next flush. Killing nbdkit loses all writes that were not flushed.
+        """
         disk, path = f'disk.{self.node}', f'nbd.{self.node}'
         if DISKS == 'plain':
             return disk

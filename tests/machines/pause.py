@@ -1,11 +1,19 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """
-A test of tests/machines/powercut (P27). Each machine stands in an election. The command of the
-holder sends its token to a resource outside, again and again. The test stops the holder's machine
-for three times the time to live, so that its clock stands still. When the machine goes on, its
-command must be gone within the time to live, and the resource must take nothing from it. In every
-second round the machine goes on without a network. machine.py explains the arguments.
+One of the tests that tests/machines/powercut runs. It checks that a paused holder of a lock can do
+no harm (P27).
+
+Each machine runs "paxosctl election run". The winner, called the holder, gets a token that is
+higher than all earlier tokens, and runs a command. This command keeps sending the token to a
+resource outside the machines. The resource refuses a write if it has seen a higher token.
+
+The test pauses the holder's machine for three times the lock's time to live. The clock of that
+machine stands still meanwhile. When the machine resumes, its command must end within one time to
+live, and the resource must accept no further write from it. In every second round, the machine
+resumes without a network.
+
+machine.py explains the arguments.
 """
 import os
 import sys
@@ -19,12 +27,12 @@ COMMAND = 'trap "" TERM; while :; do echo $PAXOS_TOKEN; sleep 0.1; done'
 
 
 class Resource:
-    """Takes a write unless it has seen a higher token."""
+    """A resource that accepts a write unless it has already seen a higher token."""
 
     def __init__(self):
         self.lock = threading.Lock()
-        self.taken = []     # token and machine of each write that was taken
-        self.refused = []   # token and time of the others
+        self.taken = []     # token and machine of each accepted write
+        self.refused = []   # token and time of each refused write
 
     def serve(self, machine):
         machine.client.socket.settimeout(None)

@@ -1,10 +1,11 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """
-The test of tests/machines/powercut. This program is the client: it sends values to "paxosctl
-propose" in one machine, and keeps the acknowledgements outside of all machines. With values in
-flight it kills QEMU: one, a majority, or all. Exits with 1 if an acknowledged value is missing
-afterwards, or if the hashes differ. machine.py explains the arguments.
+The main test that tests/machines/powercut runs. This program is the client. It sends values to
+"paxosctl propose" in one machine, and keeps the acknowledgements outside of all machines. While
+values are in flight, it kills the QEMU processes of one machine, of a majority, or of all machines,
+and then starts them again. It exits with 1 if an acknowledged value is missing afterwards, or if
+the running hashes of the nodes differ. machine.py explains the arguments.
 """
 import base64
 import os
@@ -15,7 +16,7 @@ import time
 from machine import COUNT, DIRECTORY, NODES, PATIENCE, SEED, Machine, boot, start, wait_until
 
 IN_FLIGHT = 16      # values without an acknowledgement
-KEPT = 400          # instances that stay in the logs; the hash covers the earlier ones
+KEPT = 400          # instances that a trim keeps; the running hash still checks the trimmed ones
 
 
 def cut_under_load(draw, cut, victims):
@@ -51,7 +52,10 @@ def all_agree():
 
 
 def settle():
-    """After a barrier, a node has each value that was acknowledged before."""
+    """
+    Wait until all nodes have the same log. The barrier ensures that this log contains every value
+    that was acknowledged so far.
+    """
     wait_until('equal logs', all_agree)
     machines[0].run(f'paxosctl log barrier g timeout {PATIENCE}000')
     wait_until('equal logs', all_agree)
@@ -94,7 +98,10 @@ def check_failed_flush(machine):
 
 
 def check_clone(machine):
-    """A machine that goes on from saved memory gets another generation id, and must not vote."""
+    """
+    A machine that resumes from saved memory gets a new VM generation id. The module must treat the
+    machine as a clone, and stop voting.
+    """
     machine.save_memory()
     machine.resume()
     machine.wait_running()

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * switch CAPTURE: an Ethernet switch for the virtual machines of tests/machines. QEMU sends each
- * frame as a UDP datagram to 127.0.0.1, so no frame leaves this host. The switch prints its port,
- * and appends the beginning of each frame to the pcap file CAPTURE.
+ * frame as a UDP datagram to 127.0.0.1, so no frame leaves this host. The switch prints its UDP
+ * port, and appends the beginning of each frame to the pcap file CAPTURE.
  *
  * The last byte of a MAC address is the number of its machine.
  */
@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 
-/* Bytes of a frame in the capture: all headers, and the ballot of a message. */
+/* Number of bytes to capture of each frame: enough for all headers and the ballot of a message. */
 #define SNAP_LENGTH	160
 
 static struct sockaddr_in machine[256];

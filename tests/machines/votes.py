@@ -1,10 +1,13 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """
-Check the capture of a group's datagrams. A membership counts one incarnation of each node. So under
-one membership, all promises, votes and proposals of a node must come from one incarnation. None may
-come from an incarnation that was replaced before. Exits with 1 if one does, or if the capture does
-not have this number of incarnations.
+Checks in a capture of a group's datagrams that no old incarnation of a node has voted. A membership
+lists one incarnation of each voter. So all promises, votes and proposals that a node sends under
+one membership must come from the same incarnation. And once a new incarnation of a node has sent
+such a message, the older incarnations must send no more.
+
+Exits with 1 if one of these rules is broken, or if the number of incarnations that sent such
+messages is not INCARNATIONS.
 
     votes.py CAPTURE INCARNATIONS
 """

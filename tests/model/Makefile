@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make -C tests/model O=DIR builds the model checker. CORE=DIR and LIB=DIR use other copies of the
-# core and of the library, such as copies with a planted bug.
+# make -C tests/model O=DIR builds the model checker. Set CORE=DIR or LIB=DIR to build it with
+# another copy of the core or of the library, such as a copy with a planted bug.
 
 top := ../..
 O := $(top)/build/model
@@ -11,7 +11,7 @@ CC := gcc
 OPTIMIZE := -O2
 WARNINGS := -Wall -Wextra -Werror
 
-# The files that explore and the model for spin share.
+# The source files that the program "explore" shares with the models for spin.
 own := $(filter-out explore.c world.c fast_world.c,$(wildcard *.c))
 objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c)) \
 	$(O)/lib/proposer.o $(O)/lib/rule.o $(O)/port.o $(own:%.c=$(O)/%.o)
@@ -20,13 +20,14 @@ flags := -std=gnu11 -g $(OPTIMIZE) $(WARNINGS) \
 	$(addprefix -I,$(abspath $(CORE) $(top)/uapi $(LIB) .))
 libs := -lsodium -lb2
 
-# Compile in the directory of the core, so that ccache sees the same paths for each copy of it.
+# Compile inside the directory of the core, so that ccache sees the same paths for each copy of the
+# core.
 compile = mkdir -p $(@D) && cd $(CORE) && $(CC) $(flags) -c -o $(abspath $@ $<)
 
 $(O)/explore: $(O)/explore.o $(objects)
 	$(CC) -o $@ $^ $(libs)
 
-# The search by spin, with promises for one instance (one) or for all (all).
+# The search by spin: in spin-one a promise is for one instance, and in spin-all for all instances.
 $(O)/spin-%: $(O)/%/pan.c world.c $(objects)
 	$(CC) $(filter-out -W%,$(flags)) -w -DSAFETY -DNOREDUCE -DMEMLIM=4096 -DSINGLE=$(if $(filter one,$*),1,0) \
 		-o $@ $^ $(libs)

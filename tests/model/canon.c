@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The canonical form of the current node's memory: everything that decides the node's behaviour,
- * and nothing else. The form leaves out addresses of chunks, numbers of records and times. Two
- * memories with the same form count as one. With twins=1 the search checks that they behave in the
- * same way.
+ * The canonical form of the current node's memory. This form contains everything that determines
+ * the node's behaviour, and nothing else. For example, it leaves out the addresses of chunks, the
+ * numbers of records, and all times.
+ *
+ * The search treats two memories with the same form as the same state. With the option twins=1, it
+ * checks that such memories really behave in the same way.
  */
 #include "fast.h"
 #include "model.h"
@@ -32,7 +34,10 @@ static void put_value(const struct paxos_value *value)
 		put_id(&value->id);
 }
 
-/* Only the progress of a record counts: durable, being written, or new. */
+/*
+ * Leave out the number of a record. Store only whether the record is durable, is being written, or
+ * still waits for a write.
+ */
 static void put_record(u64 record)
 {
 	put(record <= mem.core.durable ? 0 : record <= mem.submitted ? 1 : 2);
@@ -112,7 +117,7 @@ static void put_peers(const struct paxos_core *core)
 	}
 }
 
-/* The order of the requests makes no difference in such a small cluster. */
+/* In such a small cluster, it makes no difference in which order the LEARN requests were sent. */
 static void put_catchup(const struct paxos_catchup *l)
 {
 	unsigned int i;
@@ -154,7 +159,10 @@ static void put_fast(const struct paxos_core *core)
 
 	put(core->fast.span.ballot << 1 | core->fast.span.closed);
 	put(core->fast.next << 1 | mem.guesses);
-	/* The submitter matters only to a vote that waits for its record. */
+	/*
+	 * The node that asked for a fast vote matters only while that vote waits for its record to
+	 * become durable.
+	 */
 	put(slot && slot->record > core->durable ? core->fast.submitter[FAST_INSTANCE] : 0);
 	put(core->leader.ballot);
 	put(all->oldest ? all->oldest->ballot << 2 | !!all->next_to_send << 1 | 1 : 0);
@@ -252,8 +260,9 @@ static void put_disk(void)
 }
 
 /*
- * Returns the values that the node knows to be chosen, as a mask: bit 8 * (instance - 1) + n - 1 is
- * set for the value with the index n.
+ * Returns the values that the node knows to be chosen, as a mask with one byte for each instance.
+ * Byte 0 is for instance 1. Within a byte, bit 0 is for the value whose value_index() is 1, bit 1
+ * is for index 2, and so on.
  */
 u32 canon_claims(void)
 {
@@ -276,7 +285,7 @@ u32 canon_claims(void)
 		else
 			claims |= 1U << (8 * (s - 1) + value_index(&slot->chosen->id) - 1);
 	}
-	/* The result that the proposer got counts, too. */
+	/* If the proposer was told that its own value is chosen, include that value, too. */
 	if (mem.proposer.phase == PROPOSER_IDLE && o->result == PAXOSNL_CHOSEN && o->instance)
 		claims |= 1U << (8 * (o->instance - 1) + value_index(&own) - 1);
 	return claims;

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * explore [KEY=VALUE]...: visits every state that a tiny cluster can reach, breadth first. It ends
- * when no state is left, or at the first violation, for which it prints the shortest sequence of
- * events. Lost messages need no events, because a message may arrive at any later time or never.
+ * explore [KEY=VALUE]...: visits every state that a tiny cluster can reach, breadth first. The
+ * search ends when no state is left, or at the first violation of a rule. For a violation, it
+ * prints the shortest sequence of events that leads there. The loss of a message needs no event of
+ * its own, because each sent message may arrive at any later time, or never.
  *
- * Exit status: 0 all states were visited without a violation, 1 a violation, 2 an error, 3 the
- * limit was reached, so the search is incomplete.
+ * The exit status is:
+ *
+ *	0	all states were visited without a violation
+ *	1	a violation was found
+ *	2	an error
+ *	3	the limit on the number of states was reached, so the search is incomplete
  */
 #include <stdlib.h>
 #include <time.h>
@@ -21,7 +26,10 @@ struct setup setup = {
 	.limit = 400000000,
 };
 
-/* A state of the cluster consists of the state of each node and the number of its parent state. */
+/*
+ * A state of the cluster is stored as one number for the state of each node, followed by the number
+ * of the cluster state from which the search first reached it.
+ */
 #define STRIDE	(setup.nodes + 1)
 
 static u32 *states;
@@ -94,7 +102,7 @@ static bool add(const u32 *state, u32 parent)
 	return true;
 }
 
-/* Collect the messages that all others have sent to a node. */
+/* Collect the messages that the other nodes have sent to @node. */
 static void collect(const u32 *state, unsigned int node, u64 heard[WORDS])
 {
 	u32 w, words = (message_count() - 1) / 64 + 1;
@@ -131,7 +139,7 @@ static void check(const u32 *state, unsigned int node, u32 before)
 	history_check_all(history, claims, node, was->history);
 }
 
-/* Print the messages of an event, each once with all its receivers. */
+/* Print the messages that an event has sent. Print a message with several receivers only once. */
 static void print_messages(u8 id, const u32 *list, u32 n)
 {
 	char text[512];
@@ -190,7 +198,7 @@ static u32 event_between(u32 from, u32 to, const u64 *heard)
 	die("no event leads to this state");
 }
 
-/* Print the events from the first state to this one. Returns their number. */
+/* Print the events that lead from the first state to state @id. Returns the number of events. */
 static unsigned int print_path(u32 id)
 {
 	const u32 *state = state_at(id), *before;
@@ -275,7 +283,7 @@ static u64 number(const char *text)
 	return n;
 }
 
-/* Parse a set of nodes like "13". */
+/* Parse a set of nodes with one digit for each node. For example, "13" means nodes 1 and 3. */
 static u64 node_set(const char *text)
 {
 	u64 nodes = 0;

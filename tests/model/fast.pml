@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Fast Paxos for one instance, with two values, three hand-outs, and acceptors that run the module's
- * core. The first and the last hand-out are classic. The second one uses its fast ballot, and may
- * recover at its classic ballot. Two hand-outs are not enough, because a value that is chosen in the
- * first must survive few fast votes in the second. fast_world.c numbers the moves.
+ * Fast Paxos for one instance, with two values and three hand-outs. The acceptors run the module's
+ * core. The first and the last hand-out use only their classic ballots. The second hand-out uses
+ * its fast ballot, and may use its classic ballot to recover from a collision.
+ *
+ * Three hand-outs are needed to cover this case: a value is chosen in the first hand-out, only a
+ * few acceptors cast fast votes in the second, and the third must still propose the chosen value.
+ *
+ * A move is one step of an acceptor or of a proposer. fast_world.c defines and numbers the moves.
  */
 c_decl {
 \#include "fast_world.h"

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The C code of fast.pml. The acceptors run the module's core, and one further node owns all
- * ballots. This owner applies the library's value rule both to promises and, to recover from a
- * collision, to fast votes. If the rule demands a value, the owner may send that value at the fast
- * ballot. Lamport's coordinator does so, but the module's leader does not. So the search reaches
- * every case of the rule. The program explore covers the module's own coordinator.
+ * The C code of fast.pml. The acceptors run the module's core. One further node, the owner, is the
+ * proposer of all ballots. The owner applies the library's value rule to promises. To recover from
+ * a collision in the fast round, it also applies the rule to the fast votes.
+ *
+ * If the promises force a value, the owner may send that value at the fast ballot. The coordinator
+ * in Lamport's Fast Paxos does this, but the module's leader does not. The model allows it so that
+ * the search reaches every case of the value rule. The program "explore" checks the behaviour of
+ * the module's own leader.
  */
 #include "ballot.h"
 #include "fast_world.h"
@@ -40,8 +43,10 @@ enum action {
  * struct move - a step of an acceptor or of the owner
  * @action: the step
  * @hand_out: index of the hand-out
- * @nodes: index of the acceptor; or the acceptors whose answers the owner uses, a bit for each
- * @value: value of the message; or the value that the owner takes if the rule allows any
+ * @nodes: for a step of an acceptor, the index of that acceptor; for a step of the owner, the
+ *	acceptors whose answers it uses, a bit for each
+ * @value: for a step of an acceptor, the value in the message; for a step of the owner, the value
+ *	that it proposes if the value rule leaves the choice free
  * @message: number of the message that the acceptor receives
  */
 static struct move {
@@ -104,7 +109,10 @@ static void take_answer(const struct move *m, const struct paxos_msg *msg)
 	const struct paxos_entry *e = &msg->entry[0];
 	u64 ballot;
 
-	/* A repeated promise can differ only after phase 1, when promises no longer count. */
+	/*
+	 * Store a promise only during phase 1 of its hand-out. An acceptor may repeat a promise
+	 * with different content, but only after phase 1, when the owner needs no more promises.
+	 */
 	if (msg->type == PAXOS_WIRE_PROMISE && !h->open && !h->value) {
 		ballot = 2 * paxos_ballot_counter(e->ballot) + paxos_ballot_is_classic(e->ballot);
 		h->promise[m->nodes] = (u8)(msg->n_entries ? 1 + 4 * ballot + e->id.client : 1);
@@ -151,7 +159,10 @@ static bool get_reply(const struct move *m, int acceptor, struct rule_reply *rep
 	return report >= 0;
 }
 
-/* P13, P15: use the promises or the fast votes of a quorum, once for each ballot. */
+/*
+ * P13, P15: apply the value rule to the promises or the fast votes of a quorum. The owner does this
+ * only once for each ballot.
+ */
 static void use_replies(const struct move *m)
 {
 	struct hand_out *h = &world.hand_out[m->hand_out];
@@ -188,8 +199,9 @@ static void make_move(const struct move *m)
 }
 
 /*
- * Also enable a move that changes nothing but shows a violation, so that spin's trail (its
- * counterexample) ends with that move.
+ * Find the moves that spin may make next. These are the moves that change @world, and the moves
+ * that cause a violation without changing it. The second kind is needed so that spin's
+ * counterexample, its trail, ends with the move that causes the violation.
  */
 static void find_enabled(void)
 {
@@ -213,8 +225,8 @@ void world_init(void)
 	for (i = 0; i < ACCEPTORS; i++)
 		world.acceptor[i] = (int)node_get(first[i])->own;
 	/*
-	 * The first ballot needs no promises, because no ballot is below it. The values are
-	 * symmetric, so trying one is enough.
+	 * The first ballot needs no promises, because no ballot is below it. The two values are
+	 * interchangeable, so it is enough to let the first ballot propose value 1.
 	 */
 	world.hand_out[0].value = 1;
 	for (hand_out = 0; hand_out < HAND_OUTS; hand_out++) {
@@ -240,7 +252,7 @@ void world_init(void)
 	find_enabled();
 }
 
-/* P17, P18: get the values that have a quorum at any ballot, a bit for each. */
+/* P17, P18: get the values for which a quorum has voted at some ballot, a bit for each. */
 static int chosen_values(void)
 {
 	int hand_out, value, i, votes, chosen = 0;

@@ -12,9 +12,10 @@
  * struct hand_out - the messages that were sent with the two ballots of a hand-out
  * @open: values that a FAST_ACCEPT may have, a bit for each
  * @value: value of the ACCEPT, 0 = none was sent
- * @promise: by acceptor: 0 = no promise; or 1, plus 4 * the number of the reported ballot, plus the
- *	reported value
- * @fast: by acceptor: values of its votes at the fast ballot, a bit for each
+ * @promise: the promise of each acceptor: 0 = none, 1 = a promise without a vote. A promise that
+ *	reports a vote for value V is stored as 1 + 4 * B + V. B is twice the counter of the
+ *	reported ballot, plus 1 if that ballot is classic.
+ * @fast: for each acceptor, the values that it voted for at the fast ballot, a bit for each
  * @classic: acceptors that voted at the classic ballot, a bit for each
  */
 struct hand_out {
@@ -38,8 +39,8 @@ struct world {
 extern struct world world;
 
 /*
- * The moves that change @world. They follow from @world, so spin restores this array but does not
- * compare it.
+ * For each move, whether it is possible now. The array is computed from @world. So spin restores
+ * the array when it backtracks, but ignores it when it compares states.
  */
 extern bool can_move[MOVES];
 

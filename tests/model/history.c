@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sets of all messages that a node has sent, and the rules that these messages must obey. The
- * checks use only these messages, not the state of the core.
+ * The history of a node is the set of all messages that the node has sent. This file stores
+ * histories, and checks that they obey the rules of the protocol. The checks use only the messages,
+ * not the state of the core.
  */
 #include <stdlib.h>
 
@@ -114,7 +115,8 @@ static void check_promise(const struct history *h, const struct message *m)
 }
 
 /*
- * A promise may be the first message about a vote, if the node crashed before it sent the ACCEPTED.
+ * Does the promise report this vote? A node may crash after a vote is durable, but before it has
+ * sent the ACCEPTED. A later promise can then be the first message that shows the vote.
  */
 static bool reports(const struct message *promise, const struct paxos_entry *vote, u64 ballot)
 {
@@ -123,7 +125,10 @@ static bool reports(const struct message *promise, const struct paxos_entry *vot
 	return setup.durable && e && e->ballot == ballot && paxos_vid_equal(&e->id, &vote->id);
 }
 
-/* A fast vote goes to each member that asks, so an earlier message may have the same vote. */
+/*
+ * Has the node sent the same fast vote before? It may have, because it sends its fast vote to each
+ * member that asks.
+ */
 static bool is_repeated(const struct history *h, const struct paxos_entry *vote, u64 ballot)
 {
 	u32 i;
@@ -140,8 +145,8 @@ static bool is_repeated(const struct history *h, const struct paxos_entry *vote,
 }
 
 /*
- * P2, P3: a node must not vote below its earlier promises and votes, nor for two values at one
- * ballot.
+ * P2, P3: a node must not vote at a ballot that is lower than one of its earlier promises or votes.
+ * It must not vote for two values at one ballot, either.
  */
 static void check_vote(const struct history *h, const struct message *m,
 		       const struct paxos_entry *vote)
@@ -246,7 +251,7 @@ static void summarize(struct history *h, u32 id)
 					       &m->msg.entry[i].id);
 		break;
 	case PAXOS_WIRE_DECIDED:
-		/* DECIDED does not name the value, so use the id 0. */
+		/* DECIDED does not say which value is decided, so use the id 0. */
 		for (s = m->msg.decided.first; s <= m->msg.decided.upto; s++)
 			h->decided |= vote_bit(s, ballot, &(struct paxos_vid){ 0 });
 		break;
@@ -325,7 +330,10 @@ u32 history_add(u32 id, const u32 *messages, u32 n)
 	return id;
 }
 
-/* Has this voter promised the ballot without reporting a vote above @limit? */
+/*
+ * Has this voter sent a promise for the ballot and the instance of @v? Consider only promises that
+ * report no vote for this instance, or a vote at a ballot of at most @limit.
+ */
 static bool allows(const struct history *h, const struct vote *v, u64 limit)
 {
 	u32 i;
@@ -344,7 +352,10 @@ static bool allows(const struct history *h, const struct vote *v, u64 limit)
 	return false;
 }
 
-/* Returns the highest ballot at which a voter has reported this value, 0 = none. */
+/*
+ * Look at this voter's promises for the ballot and the instance of @v. If they report a vote for
+ * the value of @v, return the highest ballot of such a vote. If not, return 0.
+ */
 static u64 reported(const struct history *h, const struct vote *v)
 {
 	u64 highest = 0;
@@ -380,8 +391,8 @@ static unsigned int majority(u64 voters)
 }
 
 /*
- * P23: is the change of the voters in force at @instance? It is if the first voters have decided
- * the change at least one window below @instance.
+ * P23: is the change of the voters in force at @instance? It is in force if the original voters
+ * have decided the change in an instance that is at least one window below @instance.
  */
 static bool is_changed(const u32 *history, u64 instance)
 {
@@ -410,7 +421,7 @@ static bool is_quorum(const u32 *history, const struct vote *v, u64 limit)
 	return n >= (setup.quorum_1 ? setup.quorum_1 : majority(voters));
 }
 
-/* Has a voter reported a fast vote in its promise for this ballot? */
+/* Has this voter reported a fast vote in its promise for the ballot of @v? */
 static bool reported_fast(const struct history *h, const struct vote *v)
 {
 	u32 i;
@@ -427,8 +438,9 @@ static bool reported_fast(const struct history *h, const struct vote *v)
 }
 
 /*
- * P12, P13: a quorum has promised, and its promises allow the value. If a promise reports a fast
- * vote, this function allows any value, and only the check of agreement can find a wrong one.
+ * P12, P13: check a request for votes. A quorum must have promised its ballot, and these promises
+ * must allow its value. If a promise reports a fast vote, this function allows any value. A wrong
+ * value is then only detected if it leads to two chosen values (P17).
  */
 static void check_request(const u32 *history, const struct vote *v, unsigned int node)
 {
@@ -486,10 +498,10 @@ u32 history_chosen(void)
 
 /**
  * history_check_all - check the rules for the whole cluster
- * @history: number of each node's set of messages
- * @claims: values that each node has stored as chosen
- * @node: index of the node that has sent messages last
- * @before: number of that node's set before it sent these messages
+ * @history: for each node, the number of its history
+ * @claims: for each node, the values that it has stored as chosen; see canon_claims()
+ * @node: index of the node that made the last step
+ * @before: number of that node's history before the step
  */
 void history_check_all(const u32 *history, const u32 *claims, unsigned int node, u32 before)
 {
@@ -518,7 +530,10 @@ void history_check_all(const u32 *history, const u32 *claims, unsigned int node,
 			 node + 1, ballot_text(first_vote(decided)->ballot));
 	for (; requests; requests &= requests - 1)
 		check_request(history, first_vote(requests), node + 1);
-	/* P8: a node may vote again only after a change has named its new incarnation. */
+	/*
+	 * P8: a node that has lost its memory may vote again only after a change of the membership
+	 * has made its new incarnation a voter.
+	 */
 	if (h->again && !is_changed(history, h->again))
 		violated("amnesia (P8): node %u lost its memory, but votes", node + 1);
 }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Sets of all messages that a node has sent. Each set is stored once. */
+/*
+ * The history of a node is the set of all messages that the node has sent. Each different set is
+ * stored once, and is identified by a number.
+ */
 #ifndef MODEL_HISTORY_H
 #define MODEL_HISTORY_H
 
@@ -12,10 +15,10 @@
  * struct history - a set of sent messages
  * @votes: votes in these messages, one bit for each; see vote_bit() in history.c
  * @accepts: requests for votes in these messages
- * @decided: instances and ballots that these messages call decided
- * @message: the messages by number
+ * @decided: instances and ballots that DECIDED messages in the set announce, one bit for each pair
+ * @message: numbers of the messages, in rising order
  * @n: number of messages
- * @to: messages to each node, one bit for each
+ * @to: for each receiver, a bitmap of the messages that were sent to it
  * @again: lowest instance for which the node promised or voted after it lost its memory, 0 = none
  */
 struct history {

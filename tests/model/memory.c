@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The current node: a core, its memory and its proposer. Its address never changes, so pointers
- * remain valid when a saved copy is restored.
+ * The current node, which is the node that runs the next event. It consists of a core, the memory
+ * of that core, and a proposer, all in the variable mem. To run another node or another state, the
+ * search copies a saved memory into mem. The address of mem never changes, so the pointers in the
+ * saved copy remain valid.
  *
  * Time does not advance. Timers for retransmissions are not needed, because a sent message may
- * arrive at any time. Timers that change the behaviour of a node, such as the timeout of a
- * proposer, are events that may happen at any time.
+ * arrive at any time. Some timers change the behaviour of a node, such as the timeout of a
+ * proposer. The expiry of such a timer is an event that may happen at any time.
  */
 #include <stdlib.h>
 
@@ -81,7 +83,7 @@ static void send_out(const struct paxos_out *out, u8 to)
 	struct paxos_msg msg = out->msg;
 	struct paxos_header header;
 
-	/* receive_message() treats each HELLO as an answer. */
+	/* Leave out the nonces, because receive_message() treats each HELLO as an answer anyway. */
 	if (msg.type == PAXOS_WIRE_HELLO) {
 		msg.hello.nonce = 0;
 		msg.hello.echo = 0;
@@ -91,8 +93,9 @@ static void send_out(const struct paxos_out *out, u8 to)
 }
 
 /*
- * A message without receivers was sent by the core to its own node, and handled in the same step.
- * Record it too, so that the node's own promises and votes are known.
+ * Record a message from the outbox, once for each receiver. A message without receivers is one that
+ * the core sent to its own node and handled in the same step. Record such a message too, so that
+ * the checks see the promises and votes that a node gives to itself.
  */
 static void take_message(const struct paxos_out *out)
 {
@@ -102,9 +105,10 @@ static void take_message(const struct paxos_out *out)
 	if (!(setup.types & 1U << out->msg.type))
 		return;
 	/*
-	 * Once the group is initialized, only a new node sends HELLO. The first HELLOs may still
-	 * arrive at any time. Later HELLOs would only add states, because they differ only in the
-	 * highest ballot, which other messages show too.
+	 * Once the group is initialized, record only the HELLOs of a node that has restarted
+	 * without its memory. The HELLOs from the time before may still arrive at any time. Further
+	 * HELLOs of the other nodes would only add states: they differ only in the highest ballot,
+	 * and other messages report that ballot, too.
 	 */
 	if (out->msg.type == PAXOS_WIRE_HELLO && mem.core.state != PAXOS_STATE_CONFIGURED &&
 	    mem.initialized)
@@ -117,8 +121,8 @@ static void take_message(const struct paxos_out *out)
 }
 
 /*
- * The proposer does not know about changes of the membership, so present the change that it
- * proposed as an ordinary value.
+ * The library's proposer does not know about changes of the membership. So if it has proposed such
+ * a change, present the change to it as an ordinary value.
  */
 static u8 kind_for_proposer(u8 kind)
 {
@@ -211,7 +215,7 @@ static void get(u64 above)
 	const struct paxos_quorum *q = &mem.core.membership.options.quorum;
 	unsigned int i;
 
-	/* No ballot is left. The proposer waits for an answer that never comes. */
+	/* The proposer has used up its ballots. Let it wait for an answer that never comes. */
 	if (!mem.rounds)
 		return;
 	mem.rounds--;
@@ -334,8 +338,9 @@ static void perform(const struct proposer_outbox *todo)
 		const struct proposer_action *action = &todo->actions[i];
 
 		/*
-		 * Return after any action except a drop, because the action may lead to further
-		 * actions.
+		 * A step of the proposer asks for at most a drop and one more action, so return
+		 * after that action. The action may cause further steps of the proposer, whose
+		 * actions run in a nested call of this function.
 		 */
 		switch (action->type) {
 		case PROPOSER_DROP:
@@ -386,9 +391,9 @@ static void receive_note(void)
 }
 
 /*
- * Nonces detect replayed HELLOs. Here nonces would make every state a new one, so each HELLO is
- * treated as if it echoed the receiver's last nonce. As a result, the node accepts more HELLOs than
- * a real node would.
+ * A real node uses nonces to detect replayed HELLOs. In the model, nonces would make every state
+ * differ from all earlier states. So treat each HELLO as if it echoed the receiver's last nonce. As
+ * a result, the node accepts more HELLOs than a real node would.
  */
 static void receive_message(u32 id)
 {
@@ -418,8 +423,8 @@ static void become_durable(void)
 }
 
 /*
- * Let the current node prepare a ballot for all instances, or, if @grant is set, lead with that
- * ballot.
+ * Make the current node the leader, in two calls. The first call, without @grant, prepares a ballot
+ * for all instances. The second call, with @grant, lets the node lead with that ballot.
  */
 void memory_lead(bool grant)
 {
@@ -448,8 +453,9 @@ static void submit_value(void)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_SUBMIT, .submit = { &mem.submission, 1 } };
 	/*
-	 * The proposer uses sequence 1, so use 2. Node PROPOSERS_MAX cannot, because value_index()
-	 * gives the index of its sequence 2 to the no-op.
+	 * The node's proposer uses sequence 1, so the submitted value gets sequence 2. Node
+	 * PROPOSERS_MAX is an exception and uses sequence 1, because in value_index() its sequence
+	 * 2 would get the same index as the no-op.
 	 */
 	const u64 sequence = mem.core.config.node < PROPOSERS_MAX ? 2 : 1;
 
@@ -506,7 +512,9 @@ static void normalize_proposer(void)
 {
 	struct proposer *p = &mem.proposer;
 
-	/* Without a ballot left, a waiting proposer does nothing more, so call it idle. */
+	/*
+	 * A proposer that waits but has used up its ballots will do nothing more. Mark it as idle.
+	 */
 	if (!mem.rounds && (p->phase == PROPOSER_WAITING || p->phase == PROPOSER_GETTING))
 		p->phase = PROPOSER_IDLE;
 	if (p->phase == PROPOSER_IDLE)
@@ -520,8 +528,9 @@ static void normalize_proposer(void)
 }
 
 /*
- * The leader keeps its grant until it is outbid. It keeps its span open, too, because with one
- * instance a closed span is the same as an overdue one.
+ * Stop the leader's timers, so that it keeps its grant until it sees a higher ballot. The leader
+ * never closes its span of fast rounds, either. The search misses nothing by this, because the span
+ * has only one instance, and closing such a span has the same effect as EVENT_OVERDUE.
  */
 static void normalize_leader(struct paxos_core *core)
 {
@@ -567,7 +576,8 @@ void memory_normalize(void)
 
 /*
  * Reduce the node to what a journal restores: its incarnation, promises, votes and chosen values.
- * Counted votes, incomplete values and ballots of the proposer are lost.
+ * The node loses the votes that it has counted, the values of which it has only some fragments, and
+ * the ballots of its proposer.
  */
 void memory_scrub(void)
 {
@@ -614,7 +624,9 @@ static bool wants_own_promise(void)
 	return false;
 }
 
-/* Returns the possible events except messages, one bit for each. */
+/*
+ * Returns the events that can happen now, one bit for each. Arrivals of messages are not included.
+ */
 u32 memory_specials(void)
 {
 	const struct proposer *p = &mem.proposer;
@@ -629,7 +641,10 @@ u32 memory_specials(void)
 		events |= 1U << EVENT_TIMER;
 	if (core->volatile_store ? core->state == PAXOS_STATE_CONFIGURED : wants_own_promise())
 		events |= 1U << EVENT_TICK;
-	/* A voter knows the value already, but a learner has to ask for it. */
+	/*
+	 * A learner lacks a decided value, and needs a tick to ask for it. A voter needs no such
+	 * tick, because it already has the value.
+	 */
 	if (core->state == PAXOS_STATE_LEARNING && core->catchup.target > core->log.prefix)
 		events |= 1U << EVENT_TICK;
 	if (core->record > mem.submitted && mem.submitted == core->durable)

@@ -10,7 +10,7 @@ static struct table messages;
 static struct message *decoded;
 static u32 room;
 
-/* Store datagrams, not structures, so that each message passes the encoder and the decoder. */
+/* Store the message as a datagram, so that it passes through the encoder and the decoder. */
 u32 message_intern(const struct paxos_header *header, const struct paxos_msg *msg, u8 to)
 {
 	u8 key[1 + PAXOS_WIRE_MAX];
@@ -48,7 +48,10 @@ u32 message_count(void)
 	return messages.n;
 }
 
-/* Set the pointer to the entries each time, because they move when the array of messages grows. */
+/*
+ * The array of messages moves when it grows, and the entries move with it. So set the pointer to
+ * the entries anew in each call.
+ */
 const struct message *message_get(u32 id)
 {
 	static struct paxos_entry entry[PAXOS_ENTRIES_MAX];
@@ -79,8 +82,9 @@ const char *ballot_text(u64 ballot)
 }
 
 /*
- * Returns the index of a value from 1 on, or 0 if no node proposes it. A node proposes one value
- * after each of its two starts. A leader's no-op takes the index of the last of these values.
+ * Returns the index of a value, counted from 1, or 0 if no node proposes this value. A node starts
+ * at most twice, and proposes one value after each start. So node 1 has the indices 1 and 2, node 2
+ * has 3 and 4, and so on. A leader's no-op gets the highest of all these indices.
  */
 unsigned int value_index(const struct paxos_vid *id)
 {

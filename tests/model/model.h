@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The model checker: runs every order of events in a tiny cluster, with the module's core and the
- * library's proposer.
+ * The model checker. It runs every order of events in a tiny cluster, with the module's core and
+ * the library's proposer. Two properties keep the search small enough to finish:
  *
- * The search ends because of two properties. A step depends only on the state of its node, so each
- * step from a given state runs once and its result is stored. And a state of the cluster has one
- * number for each node. This number identifies the node's own state and all messages that the node
- * has sent. Each sent message may arrive at any time, any number of times, or never. So loss,
- * delay, reordering and duplication need no events of their own.
+ * - The result of a step depends only on the event and on the state of the node that runs it. So
+ *   each such step runs only once, and its result is stored.
+ * - A state of the cluster is just one number for each node. This number identifies the node's
+ *   memory and the set of all messages that the node has sent. Each message in that set may arrive
+ *   at any time, any number of times, or never. So loss, delay, reordering and duplication need no
+ *   events of their own.
  */
 #ifndef MODEL_MODEL_H
 #define MODEL_MODEL_H
@@ -18,13 +19,13 @@
 #include "step.h"
 
 #define NODES_MAX	6
-#define PROPOSERS_MAX	4	/* nodes from 1 on that may propose a value */
+#define PROPOSERS_MAX	4	/* only nodes with an id up to this may propose a value */
 #define PROPOSALS	4	/* ballots that a node may hold at once */
 #define SMALLS		16	/* small chunks in a node's pool */
 #define LETTERS		12	/* notes that may wait for a proposer */
 #define VOTES		4	/* votes in a note, at most */
 
-#define FAST_INSTANCE	2	/* the leader proves its ballot in instance 1 */
+#define FAST_INSTANCE	2	/* instance 1 holds the new leader's no-op */
 
 #define NOW		1000000	/* time of all clocks in ms, which never advances */
 
@@ -32,25 +33,27 @@
  * struct setup - the cluster and the events that are explored
  * @nodes: number of nodes
  * @voters: nodes that vote at first, bit node - 1 for each
- * @change: if not 0, the value of node 1 makes these nodes the voters. It names the second
- *	incarnation of a node that crashes and loses its memory.
+ * @change: if not 0, node 1 proposes a change of the membership that makes these nodes the voters.
+ *	If one of these nodes is to crash and lose its memory, the change contains the incarnation
+ *	that the node has after the crash.
  * @window: number of instances that may be in progress; also the distance from a change to the
  *	first instance with the new voters
  * @rounds: number of ballots that the proposer of each node may get, by node id - 1
- * @pinned: instance for all values, 0 = the first free one
+ * @pinned: instance in which all values are proposed, 0 = each in the first free instance
  * @all: nodes that prepare all instances at once, bit node - 1 for each
  * @types: types of messages that are sent, bit t for type t
- * @async: notes reach the proposer in a later event
- * @drops: a proposer may time out even without a ballot left
- * @durable: nodes whose records become durable later, bit node - 1 for each; on the others they
- *	are durable at once
- * @crash: nodes that crash once, bit node - 1 for each; they keep only durable records
+ * @async: a note of the core reaches the proposer in an event of its own, and not at once
+ * @drops: a proposer may time out even after it has used up its ballots
+ * @durable: nodes with a journal, bit node - 1 for each. Their records become durable in a later
+ *	event. On the other nodes, records are treated as durable at once.
+ * @crash: nodes that may crash once, bit node - 1 for each. A node with a journal keeps its durable
+ *	records, and any other node loses its memory.
  * @quorum_1: size of a phase 1 quorum, 0 = a majority
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
  * @fast: nodes that submit a value, bit node - 1 for each. If not 0, node 1 leads and has opened a
  *	span of one instance, FAST_INSTANCE.
  * @limit: number of states after which the search stops
- * @twins: check that memories with the same canonical form behave in the same way
+ * @twins: check that memories with the same canonical form (see canon.c) behave in the same way
  */
 struct setup {
 	unsigned int nodes;
@@ -80,8 +83,8 @@ extern struct setup setup;
  * @EVENT_NOTE: the proposer receives the next note of the core
  * @EVENT_TIMER: the timer of the proposer expires
  * @EVENT_TICK: the timer of the core expires
- * @EVENT_SUBMIT: a write of all records so far begins
- * @EVENT_DURABLE: the write ends
+ * @EVENT_SUBMIT: the journal begins to write all records that exist so far
+ * @EVENT_DURABLE: that write ends, so its records are durable
  * @EVENT_CRASH: the node crashes and restarts
  * @EVENT_GUESS: a program submits a value
  * @EVENT_OVERDUE: the leader stops waiting for a fast quorum
@@ -113,20 +116,21 @@ struct letter {
  * @pool: memory for values
  * @dir: directory of the log
  * @proposal: memory for ballots
- * @taken: the core uses this element of @proposal
+ * @taken: for each element of @proposal, whether the core uses it
  * @proposer: the node's proposer
  * @submission: memory for the submitted value
- * @guesses: a value is still to be submitted
+ * @guesses: EVENT_GUESS is still to happen at this node
  * @letter: notes that the proposer has not received yet
- * @letters: number of @letter
- * @started: the proposer has its value
+ * @letters: number of notes in @letter
+ * @started: EVENT_START has happened, so the proposer has got its value
  * @initialized: the group is initialized
  * @rounds: number of ballots that the proposer may still get
  * @crashes: number of crashes that the node may still have
  * @starts: number of starts of the node; part of its incarnation
- * @submitted: number of the last record of the last write
- * @back: what a crash now would leave of the memory, as a number from node.c
- * @back_submitted: the same for a crash after the end of the last write
+ * @submitted: number of the last record that the journal has begun to write
+ * @back: the memory with which the node would restart if it crashed now, as the number that node.c
+ *	has given to that memory
+ * @back_submitted: the value that @back will have when the write in progress ends
  * @small: memory of the small chunks
  * @page: memory of a chunk for slots
  */
@@ -207,7 +211,7 @@ const char *ballot_text(u64 ballot);
 const char *value_text(const struct paxos_vid *id);
 unsigned int value_index(const struct paxos_vid *id);
 
-/* table.c: byte strings, each stored once and named by a number */
+/* table.c: byte strings, each stored once and identified by a number */
 struct table {
 	u8 *bytes;
 	size_t used;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * States of nodes, and the steps from each. A step depends only on the node and the event, so it
- * runs once and its result is stored.
+ * The states of nodes, and the steps that lead from one state to the next. The result of a step
+ * depends only on the node's memory and on the event. So each step runs only once, and its result
+ * is stored.
  */
 #include <setjmp.h>
 #include <signal.h>
@@ -13,7 +14,10 @@
 #define LINE	64
 #define LINES	(sizeof(struct memory) / LINE)
 
-/* A node's memory, stored as the pieces of LINE bytes that differ from its first memory. */
+/*
+ * A saved memory of a node. The memory is divided into pieces of LINE bytes. An image contains only
+ * the pieces that differ from the node's initial memory, which is in base[].
+ */
 struct image {
 	u32 n;
 	u16 line[LINES];
@@ -21,10 +25,13 @@ struct image {
 };
 
 /*
- * struct own - the memory of a node, without the messages that it has sent @image: the memory
- * @twin: another memory with the same canonical form, NULL = none @specials: the possible events
- * other than messages, one bit each @claims: the values that the node knows to be chosen, one bit
- * each @node: the node @starts: how often it has started
+ * struct own - the memory of a node, without the messages that it has sent
+ * @image: the memory
+ * @twin: another memory with the same canonical form (see canon.c), NULL = none
+ * @specials: the possible events other than messages, one bit for each
+ * @claims: the values that the node knows to be chosen, one bit for each
+ * @node: node id
+ * @starts: how often the node has started
  */
 struct own {
 	struct image *image;
@@ -61,7 +68,10 @@ static struct move *moves;
 static u32 moves_room;
 static struct table lists;
 
-/* If node 1 leads: how many messages were sent before the first state. */
+/*
+ * With fast rounds, node 1 is made the leader before the search begins. This is the number of
+ * messages that were sent up to that point. It is 0 without fast rounds.
+ */
 static u32 prologue;
 
 /* The last event that ran. If there is a violation, this event has caused it. */
@@ -116,7 +126,10 @@ static bool is_same(const struct image *a, const struct image *b)
 	return a->n == b->n && !memcmp(a, b, sizeof(u32) + a->n * (sizeof(u16) + LINE));
 }
 
-/* Returns the number of the current memory. */
+/*
+ * Returns the number that identifies the current memory. Memories with the same canonical form get
+ * the same number. A memory with a new form is saved.
+ */
 static u32 intern(void)
 {
 	u64 words[CANON_MAX];
@@ -154,7 +167,10 @@ static void handle_abort(int signal)
 	siglongjmp(aborted, 1);
 }
 
-/* A failed assertion of the core is a violation: the search then prints the events before it. */
+/*
+ * Treat a failed assertion of the core as a violation, so that the search prints the events that
+ * led to it.
+ */
 static void run_event(u32 event)
 {
 	signal(SIGABRT, handle_abort);
@@ -165,7 +181,10 @@ static void run_event(u32 event)
 	signal(SIGABRT, SIG_DFL);
 }
 
-/* Returns the number of the memory that a journal would restore, 0 = no crash can follow. */
+/*
+ * Returns the number of the memory that the node would have after a restart from its journal.
+ * Returns 0 if the node has no crash left.
+ */
 static u32 intern_scrubbed(void)
 {
 	static struct memory copy;
@@ -215,7 +234,8 @@ static const struct move *move_of(u32 own, u32 event)
 }
 
 /*
- * Repeat each step from a second memory with the same canonical form. The results must be equal.
+ * Check that memories with the same canonical form behave in the same way. For each stored step
+ * whose memory has a twin, run the same event on the twin. Both results must be equal.
  */
 u32 node_check_twins(void)
 {
@@ -283,9 +303,13 @@ static void try_event(u32 state, u32 event)
 }
 
 /*
- * HELLO and INIT matter only if the sender or the receiver has restarted. The
- * decided prefixes in a HELLO do not change the votes. Of the messages that made node 1 the leader,
- * only ANY is repeated.
+ * May the search skip the delivery of this message to a node in this state? It skips two kinds of
+ * messages:
+ *
+ * - The messages that were sent before the search began, if node 1 was made the leader. The
+ *   exception is ANY, the message that opens a span.
+ * - HELLO and INIT, unless the sender or the receiver has restarted. A HELLO also contains the
+ *   sender's decided prefix, but the prefix has no effect on votes.
  */
 static bool is_irrelevant(u32 state, u32 message)
 {
@@ -297,7 +321,10 @@ static bool is_irrelevant(u32 state, u32 message)
 	       m->starts == 1 && owns[nodes[state].own].starts == 1;
 }
 
-/* Returns a state with all events that can change it, given the messages sent to it. */
+/*
+ * Find all events that can change this state, and add them to its hops. @heard has one bit for each
+ * message that was sent to the node. Returns the state.
+ */
 const struct node *node_expand(u32 state, const u64 *heard)
 {
 	u32 w, specials;
@@ -395,7 +422,10 @@ static void queue_sent(void)
 	queued += n_sent;
 }
 
-/* Let node 1 lead, and open a span. The limit of the log keeps all further instances closed. */
+/*
+ * Let node 1 lead, and open a span. The span ends at FAST_INSTANCE, because log.limit forbids the
+ * use of higher instances.
+ */
 static void open_span(void)
 {
 	u8 node;
@@ -417,7 +447,10 @@ static void open_span(void)
 		slot = paxos_log_find(&mem.core.log, 1);
 		if (mem.core.fast.span.upto != FAST_INSTANCE || !slot)
 			die("node %u has no span", node);
-		/* The DECIDED for the no-op would wait for a timer. */
+		/*
+		 * The leader's no-op in instance 1 is chosen, but the leader sends DECIDED only
+		 * when a timer expires. So pass the decision to each node directly.
+		 */
 		paxos_learner_decided(&mem.core, 1, &(struct paxos_decided){ slot->vbal, 1, 1 },
 				      NULL);
 		paxos_log_advance(&mem.core.log, mem.core.descent.origin, 0);
@@ -451,7 +484,7 @@ static void start_group(void)
 	exchange(setup.voters);
 	init();
 	exchange(setup.voters);
-	/* The first HELLO of a learner gets the identity as its answer. */
+	/* Each learner sends its first HELLO, and gets the group's identity in the answer. */
 	exchange(~0ULL);
 	if (setup.fast)
 		open_span();

@@ -17,14 +17,15 @@ struct hop {
 
 /**
  * struct node - a state of a node: its memory and all messages that it has sent
- * @own: number of its memory, see node_step()
- * @history: number of the set of sent messages
- * @claims: values that it knows to be chosen, see canon_claims()
+ * @own: number that identifies the node's memory, see node_step()
+ * @history: number that identifies the set of sent messages
+ * @claims: values that the node knows to be chosen, see canon_claims()
  * @id: node id
+ * @asked_specials: the events other than messages have been tried on this state
  * @asked: messages whose effect on this state is known, one bit for each
  * @hop: events that change the state
- * @hops: number of @hop
- * @room: allocated length of @hop
+ * @hops: number of elements of @hop that are in use
+ * @room: number of elements of @hop that are allocated
  */
 struct node {
 	u32 own;

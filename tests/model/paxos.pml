@@ -18,9 +18,12 @@ bool wrong = false;
 
 /*
  * A proposer sends ACCEPT after the promises of a quorum. Both parameters are bit masks of
- * acceptors. An acceptor may have sent several promises for the ballot, each with another vote:
- * For an acceptor in @pick the proposer uses the promise with the highest vote, for others that
- * with the lowest.
+ * acceptors.
+ *
+ * An acceptor may have sent several promises for the same ballot, and each of them may report a
+ * different vote. If the acceptor is in @pick, the proposer uses the promise that reports the vote
+ * with the highest ballot. If not, it uses the promise that reports the vote with the lowest
+ * ballot.
  */
 #define ASK(quorum, pick)						\
 	:: atomic {							\

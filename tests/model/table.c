@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tables store each byte string once, and name it by a number from 0. */
+/* A table stores each byte string once, and gives it a number. The numbers start at 0. */
 
 #include <stdlib.h>
 

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The C code of paxos.pml. The acceptors are nodes 1 to 3 and run the module's core. The proposers
- * are processes of spin with the library's value rule. The proposers are nodes 4 to 6, so that each
- * ballot reaches the acceptors in a datagram. They must be voters to send such datagrams, but they
- * receive none. Two of the three acceptors are a quorum. Quorums are counted by this file, not by
- * the core.
+ * are processes of the model checker spin, and use the library's value rule.
  *
- * The results of steps are stored by state and message, as in explore. So the number of an
- * acceptor's state identifies its memory, and spin need not copy the memory.
+ * The proposers are separate nodes, 4 to 6, so that each ballot reaches the acceptors in a
+ * datagram. Only a voter may send such datagrams, so the proposers are configured as voters, too.
+ * But they receive no datagrams, and so they never vote. This file counts quorums itself, and does
+ * not leave that to the core. Two of the three acceptors are a quorum.
+ *
+ * Like explore.c, this file uses node.c, which gives each memory of an acceptor a number and stores
+ * the result of each step. So spin only has to keep the number in its state, and need not copy the
+ * memory.
  */
 #include "ballot.h"
 #include "node.h"
@@ -35,7 +38,7 @@ static u64 ballot_of(int ballot)
 	return paxos_ballot_make(1, (u32)(ACCEPTORS + ballot), true);
 }
 
-/* Returns the number of a ballot, 0 for none. */
+/* The reverse of ballot_of(): returns 1 to BALLOTS, or 0 for no ballot. */
 static int number_of(u64 ballot)
 {
 	int b;
@@ -133,7 +136,10 @@ static void take_answers(int acceptor, const u32 *list, u32 n)
 	}
 }
 
-/* Was the message sent, and would it change anything? Otherwise spin skips it. */
+/*
+ * Returns true if the message was sent, and if its arrival would change the world. spin delivers
+ * only such messages.
+ */
 bool acceptor_can_hear(int acceptor, int ballot, bool accept)
 {
 	struct world before = world;
@@ -178,10 +184,13 @@ static int report(int acceptor, int ballot, int pick)
 }
 
 /*
- * Can the proposer send ACCEPT after the promises of @quorum? Both masks have a bit for each
- * acceptor. For an acceptor in @pick, the promise with the highest vote counts. For any other
- * acceptor, the promise with the lowest vote counts. Returns false for a @pick that makes no
- * difference.
+ * Can the proposer send ACCEPT after the promises of @quorum? @quorum and @pick have one bit for
+ * each acceptor.
+ *
+ * An acceptor may have sent several promises for the ballot. If the acceptor is in @pick, the
+ * proposer uses the promise with the highest vote. If not, it uses the promise with the lowest
+ * vote. If a @pick other than 0 selects the same promises as a @pick of 0, this function returns
+ * false, so that spin does not try the same case twice.
  */
 bool proposer_can_ask(int ballot, int quorum, int pick)
 {
@@ -247,7 +256,10 @@ const char *proposer_told(int ballot)
 	return text;
 }
 
-/* P17: two votes at the same ballot choose its value. */
+/*
+ * Returns true after a violation, or if two different values are chosen. The value of a ballot is
+ * chosen if two acceptors have voted at that ballot (P17).
+ */
 bool world_is_wrong(void)
 {
 	int ballot, i, votes, chosen = 0;

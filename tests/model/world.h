@@ -11,11 +11,11 @@
 /**
  * struct world - the state that spin stores, besides its own processes
  * @acceptor: number of each acceptor's state, which identifies its whole memory
- * @prepared: a PREPARE was sent, by ballot
- * @value: value of the ACCEPT, by ballot; 0 = none was sent
- * @promise: promises that were sent, by acceptor and ballot: bit k is set for a promise that
- *	reports a vote at ballot k, bit 0 for a promise without a vote
- * @voted: an ACCEPTED was sent, by acceptor and ballot
+ * @prepared: for each ballot, whether its PREPARE was sent
+ * @value: for each ballot, the value in its ACCEPT; 0 = no ACCEPT was sent
+ * @promise: for each acceptor and ballot, the promises that the acceptor has sent. Bit k is set
+ *	if a promise reported a vote at ballot k. Bit 0 is set if a promise reported no vote.
+ * @voted: for each acceptor and ballot, whether the acceptor has sent ACCEPTED
  *
  * Sent messages are never removed, because each may arrive at any time, and more than once.
  */
@@ -36,11 +36,14 @@ bool proposer_can_ask(int ballot, int quorum, int pick);
 void proposer_ask(int ballot, int quorum, int pick);
 bool world_is_wrong(void);
 
-/* The last step as text, for a reader of a trail. */
+/* The last step as text. spin prints these texts when it replays the steps to an error. */
 const char *acceptor_told(int acceptor, int ballot, bool accept);
 const char *proposer_told(int ballot);
 
-/* spin assumes that a call in a guard has side effects, so the guards are macros. */
+/*
+ * The guards (c_expr) of paxos.pml must have no side effects, and spin assumes that every function
+ * call has some. These macros hide the calls from spin.
+ */
 #define CAN_HEAR_1_0	acceptor_can_hear(Pacceptor->id, 1, 0)
 #define CAN_HEAR_1_1	acceptor_can_hear(Pacceptor->id, 1, 1)
 #define CAN_HEAR_2_0	acceptor_can_hear(Pacceptor->id, 2, 0)

@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154	# top is set by scripts/lib.sh
 #
-# Functions to put a mutant into a copy of the tree.
+# Functions that make a mutant: they put a known bug into a copy of the tree.
 
 # Directory with the patches.
 patches=$top/tests/mutants
@@ -13,8 +13,8 @@ plant() {
 	patch -p1 -F0 -s -f -d "$2" <"$patches/$1.patch" 2>&1
 }
 
-# plant_unasserted NAME DIR: copy core and library to DIR, apply the patch, and remove the
-# core's own assertions, so that only the search can find the bug.
+# plant_unasserted NAME DIR: copy the core and the library to DIR, and apply the patch. Also turn
+# off the core's own assertions, so that only the checks of the model checker can find the bug.
 plant_unasserted() {
 	rm -rf "$2"
 	mkdir -p "$2/kmod" "$2/userspace"

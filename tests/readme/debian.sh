@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# tests/readme/debian.sh: a bare Debian from debootstrap, plus git and make, in a chroot. To be
-# sourced after scripts/lib.sh. The caller sets codename, such as trixie, and root, the directory
-# of the chroot.
+# tests/readme/debian.sh: a bare Debian from debootstrap, plus git and make, in a chroot. Source
+# this file after scripts/lib.sh. The caller sets $codename to a Debian release, such as trixie, and
+# $root to the directory of the chroot.
 #
 # shellcheck disable=SC2154	# the caller sets codename, root, top and cache
 
@@ -26,8 +26,9 @@ inside() {
 		"$cache/archives-$codename" "$root" "$@" </dev/null
 }
 
-# make_base: make the bare Debian once, and keep it in the cache. force-unsafe-io makes dpkg
-# faster; a system that is lost with the host's power can be made again.
+# make_base: make the bare Debian once, and keep it in the cache. The option force-unsafe-io makes
+# dpkg faster, but a power cut of the host may then damage the system in the chroot. That is
+# acceptable, because this system can be made again.
 make_base() {
 	local apt archive base=$cache/debian-$codename.tar
 

@@ -3,9 +3,9 @@
  * again GROUP CLIENT SEQUENCE VALUE: propose a value under this client and sequence until
  * it is chosen, even if the log already has it. Prints the instance.
  *
- * again GROUP: propose each line of standard input. One proposer is used for all lines,
- * and goes on after a line that failed. Prints for each line the result (enum
- * paxosnl_result), client and sequence.
+ * again GROUP: propose each line of standard input. All lines use the same proposer, even after a
+ * line has failed. For each line, the program prints the result (enum paxosnl_result), the client
+ * and the sequence.
  */
 #include <stdint.h>
 #include <stdio.h>

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * answers PORT: capture the promises and votes of the node behind a port of the bridge. Prints
- * "answer BALLOT" for each, or "BELOW BALLOT" if the node has promised a higher ballot before.
- * After each start of the node, sends it old PREPAREs again, so that a lost promise shows.
+ * answers PORT: capture the promises and votes of the node behind a port of the bridge. For each
+ * promise or vote, the program prints "answer BALLOT". If the node has promised a higher ballot
+ * before, the program prints "BELOW BALLOT" instead.
+ *
+ * After each start of the node, the program sends old PREPAREs to the node again. A node that
+ * remembers its promise refuses them, and the program prints "refusal BALLOT". A node that has lost
+ * its promise answers them, which results in a line with "BELOW".
  */
 #include <arpa/inet.h>
 #include <err.h>
@@ -21,7 +25,10 @@
 
 #pragma pack(push, 1)
 
-/* With the virtio header, a frame whose checksum is not computed yet can be sent again. */
+/*
+ * The checksum of a captured frame may not be computed yet. The virtio header records this fact, so
+ * that the frame is still valid when it is sent again.
+ */
 struct frame {
 	struct virtio_net_hdr virtio;
 	struct ether_header eth;
@@ -48,7 +55,10 @@ static void keep_prepare(const struct frame *f, size_t length)
 	prepare_length = length;
 }
 
-/* Send the oldest PREPARE first. Skip the newest, because it would restore a lost promise. */
+/*
+ * Send the oldest PREPARE first. Skip the newest PREPARE, because a node that has lost its promise
+ * would make the same promise again, and that would hide the loss.
+ */
 static void send_prepares(int fd)
 {
 	unsigned int i;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * arrivals GROUP COUNT MEAN SEED: submit COUNT values of 64 bytes at random times, whether earlier
- * ones are decided or not. Submissions are MEAN microseconds apart on average. Print for each value
- * the microseconds until this node has decided it.
+ * arrivals GROUP COUNT MEAN SEED: submit COUNT values of 64 bytes at random times, without waiting
+ * for earlier values to be decided. Submissions are MEAN microseconds apart on average. For each
+ * value, print the time in microseconds from its submission until this node reports it as decided.
  */
 #include <inttypes.h>
 #include <poll.h>
@@ -24,7 +24,10 @@ static uint64_t now_us(void)
 	return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 
-/* Draw a geometric number of steps of 100 us, so that the arrivals are a Poisson process. */
+/*
+ * Returns a random pause that is a multiple of 100 us. Its length has a geometric distribution, so
+ * that the submissions are a Poisson process.
+ */
 static uint64_t draw_pause(uint64_t mean)
 {
 	uint64_t us = 100;

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * channel GROUP CASE [COUNT]: run one case of the channel test. Prints each expectation
- * that is not met, and exits with 1 if there was one. The comment of a case says whether
- * the group must have a leader.
+ * channel GROUP CASE [COUNT]: run one case of the channel test. Prints each expectation that is not
+ * met, and exits with 1 if any was not met. The comment above a case says whether the group must
+ * have a leader.
+ *
+ * The kernel "takes" a value when it accepts the value for submission. Later it reports the result
+ * in a "completion". One completion, also called a "run", is the result for one or more values with
+ * consecutive sequences and instances.
  */
 #include <errno.h>
 #include <poll.h>
@@ -333,7 +337,7 @@ static void many(void)
 	expect(done == count, "all values are reported");
 }
 
-/* The group must have no leader. Its window has room for 1,024 values. */
+/* The group must have no leader. The group's window has room for 1,024 values. */
 static void full(void)
 {
 	struct paxos_channel_enter enter = make_request(1, 1000, 8);
@@ -419,7 +423,10 @@ static void wait_for_ever(void)
 	expect(!paxosnl_channel_enter(ch, &enter), "the values are taken");
 }
 
-/* The group must have no leader at first. The test starts one once this prints "looks". */
+/*
+ * The group must have no leader at first. The test starts a leader after this case has printed
+ * "looks".
+ */
 static void polls(void)
 {
 	struct paxos_channel_enter enter = make_request(1, 3, 64);
@@ -591,8 +598,8 @@ static void expect_deleted(const char *when)
 	struct paxos_channel_enter enter = make_request(100, 1, 64);
 
 	/*
-	 * Just after the deletion starts the text is "deleted", and a moment later "was
-	 * deleted".
+	 * Just after the deletion has started, the error text may say "is being deleted". A moment
+	 * later it says "was deleted".
 	 */
 	refused(enter, ENODEV, "deleted");
 	expect(polled(60000) & POLLHUP, "poll reports POLLHUP");
@@ -623,7 +630,10 @@ static void gone(void)
 	expect_deleted("poll reports POLLHUP and POLLERR");
 }
 
-/* As above, but without values: one process waits for completions, and another one polls. */
+/*
+ * Like gone(), but no values are submitted. One process waits for completions, and another one
+ * polls.
+ */
 static void gone_idle(void)
 {
 	struct paxos_channel_enter enter = make_read(1, FOREVER);

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Disks for journals, for tests that source lib.sh first. Disk I is the ramdisk /dev/ramI under the
-# device mapper, so that a test can make it slow or faulty.
+# Disks for journals, for tests that source lib.sh first. Disk I is a device of the device mapper on
+# top of the ramdisk /dev/ramI. The device mapper lets a test make the disk slow or faulty.
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
@@ -10,10 +10,11 @@
 export DM_DISABLE_UDEV=1
 sectors=262144
 
-# Options of a group whose log fits the shortest journal.
+# Group options for a log that is small enough for a journal of the minimum size.
 small=(window 64 window-bytes 131072 log-size 1048576)
 
-# disk I [TARGET WORD...]: make disk I, or give it another target of the device mapper at once
+# disk I [TARGET WORD...]: create disk I with this target of the device mapper (default: linear). If
+# the disk exists, switch it to the target at once.
 disk() {
 	local table="${*:2}"
 
@@ -27,7 +28,7 @@ disk() {
 	fi
 }
 
-# new_journal I: make the shortest journal for node I
+# new_journal I: create a journal of the minimum size for node I
 new_journal() {
 	paxosctl journal create "$journals$1" size 8M force
 }

@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """
-Fails the first allocation of a system call, then the second, and so on until
-none is left to fail. A failed call must leave nothing behind. This needs a
-kernel with FAULT_INJECTION and FAILSLAB. Prints each error, and exits with 1 if
-there was one.
+Repeats a system call many times. The first time, the call's first allocation is
+made to fail, the next time its second allocation, and so on up to the last one.
+A failed call must leave nothing behind. This needs a kernel with FAULT_INJECTION
+and FAILSLAB. Prints each error, and exits with 1 if there was one.
 
     faults.py load PAXOS.KO    load the module; it is not loaded at the end
     faults.py requests         all netlink requests; the module must be loaded
@@ -60,7 +60,7 @@ class Faults:
         self.fd = os.open('/proc/thread-self/fail-nth', os.O_RDWR)
 
     def within(self, start, end):
-        """Let only those allocations fail that code in this address range asked for."""
+        """Let an allocation fail only if its call stack has an address in this range."""
         for name in ('failslab', 'fail_page_alloc'):
             self.write(FAULTS + name + '/require-start', '%#x' % start)
             self.write(FAULTS + name + '/require-end', '%#x' % end)
@@ -74,7 +74,10 @@ class Faults:
         os.pwrite(self.fd, b'%d' % k, 0)
 
     def disarm(self):
-        """Stop, and return k minus the number of allocations, or 0 if one failed."""
+        """
+        Stop injecting faults. Return 0 if an allocation was made to fail. If none
+        was, return k minus the number of allocations since arm(k).
+        """
         left = int(os.pread(self.fd, 16, 0))
         os.pwrite(self.fd, b'0', 0)
         return left
@@ -126,7 +129,10 @@ class Netlink:
                            NLM_F_REQUEST | flags, self.seq, 0, cmd, 1, 0) + attrs
 
     def drain(self):
-        """Return error and replies. Requests have ended when sendmsg() returns."""
+        """
+        Return the error and the replies. There is no need to wait for them, because
+        the kernel has handled a request by the time sendmsg() returns.
+        """
         error, replies = None, []
         while True:
             try:
@@ -306,8 +312,9 @@ def code_of(function):
 
 def attempts(total):
     """
-    Which allocations to fail: all of them, unless there are hundreds. Then only one
-    in eleven in the middle, because those all allocate chunks for a pool.
+    Yield the numbers of the allocations that are made to fail: each of the first
+    60 and the last 80, but only every eleventh in between. The allocations in between
+    are all alike, because they allocate chunks for a pool.
     """
     k = 1
     while k <= total + 1:

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * fence FILE [alone]: a command for "lock run". FILE is a resource that checks tokens: it stores
- * the highest token so far. The command writes to FILE until a write is refused, and ignores
- * SIGTERM. It prints "taken TOKEN" after its first write, and "refused TOKEN" at the end.
+ * fence FILE [alone]: a command for "lock run". Each holder of a lock gets a token, a number that
+ * is higher than the tokens of all earlier holders. FILE simulates a resource that checks tokens:
+ * it stores the highest token so far, and a write with a lower token is refused. The command
+ * ignores SIGTERM, and writes to FILE until a write is refused. It prints "taken TOKEN" after its
+ * first write, and "refused TOKEN" at the end.
  *
- * With "alone" it prints "overlap TOKEN" if a process of an earlier command still runs. It also
- * starts a daemon, which the next command reports in this way unless the daemon was killed.
+ * With "alone", the command prints "overlap TOKEN" if a process of an earlier command still runs.
+ * The command also starts a daemon. "lock run" must kill this daemon, too, or the next command
+ * prints "overlap".
  */
 #include <fcntl.h>
 #include <signal.h>

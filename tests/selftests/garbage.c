@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * garbage KIND COUNT RATE SEED PORT...: send COUNT datagrams to the node behind each of
- * these ports of a bridge. They are random, or made from datagrams that members sent to
- * the node. Each node gets RATE datagrams per second, or as many as possible if RATE is 0.
+ * garbage KIND COUNT RATE SEED PORT...: send COUNT datagrams to the node behind each of these ports
+ * of a bridge. The datagrams are random, or made from datagrams that members sent to the node. Each
+ * node gets RATE datagrams per second, or as many as possible if RATE is 0.
  *
  * KIND is one of:
- * "stranger": datagrams from addresses that belong to no member.
- * "member": datagrams from addresses of members, with valid tags for a group without a key.
- * "attack": datagrams that an attacker without the key can send from addresses of members:
- * random, damaged, forged and recorded ones.
+ * - "stranger": datagrams from addresses that belong to no member.
+ * - "member": datagrams from addresses of members. Most of them have a tag that is valid in a group
+ *   without a key.
+ * - "attack": datagrams that an attacker without the key can send from addresses of members:
+ *   random, damaged, forged and recorded ones.
  */
 #include <arpa/inet.h>
 #include <endian.h>
@@ -138,7 +139,7 @@ static void sip_round(uint64_t v[4])
 	v[2] = ROTATE(v[2], 32);
 }
 
-/* SipHash-rounds-(rounds + 2) for a length that is a multiple of 8. */
+/* SipHash-1-3 if @rounds is 1, and SipHash-2-4 if it is 2. @length must be a multiple of 8. */
 static uint64_t siphash(int rounds, const uint64_t key[2], const uint8_t *data, size_t length)
 {
 	uint64_t v[4] = {
@@ -232,7 +233,7 @@ static uint64_t odd_number(void)
 	return odd[draw(ARRAY_SIZE(odd))];
 }
 
-/* Write such a number at a random offset, as an aligned big-endian number of 1 to 8 bytes. */
+/* Write an odd_number() at a random aligned offset, big-endian and 1, 2, 4 or 8 bytes long. */
 static void put_odd(struct frame *f, size_t length)
 {
 	size_t size = (size_t)1 << draw(4);
@@ -342,8 +343,8 @@ static size_t make_attack(struct port *p, struct frame *f)
 		break;
 	default:
 		/*
-		 * recorded; seal() adds the UDP checksum, which a device may still have
-		 * to compute
+		 * recorded: an unchanged copy. It needs seal(), too, because its sender may have
+		 * left the UDP checksum for the device to compute.
 		 */
 		break;
 	}
@@ -513,8 +514,8 @@ int main(int argc, char **argv)
 		more = 0;
 		for (i = 0; i < n; i++) {
 			/*
-			 * With a rate, also send what was due while other processes had
-			 * the CPU.
+			 * If a rate is set, also send the datagrams that became due while other
+			 * processes had the CPU.
 			 */
 			do {
 				sent[i] += flood(&ports[i], due - sent[i], kind);

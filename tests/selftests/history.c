@@ -21,7 +21,7 @@
 
 enum { WRITE, CAS, APPEND };
 
-/* @value differs for all commands, and is never 0. */
+/* Each command has a different @value, and no @value is 0. */
 struct command {
 	uint32_t verb;
 	uint32_t key;
@@ -30,7 +30,11 @@ struct command {
 	uint32_t old;
 };
 
-/* Keep results in the state, because a client may get a snapshot instead of its own command. */
+/*
+ * The state also has each client's last command (@last) and its result (@result). A client may load
+ * a snapshot that already includes its command, and then never applies the command itself. Such a
+ * client finds the result here.
+ */
 static struct {
 	uint32_t registers[KEYS];
 	uint32_t last[CLIENTS];
@@ -150,7 +154,7 @@ static void holder_cb(const struct paxosnl_claim *claim, void *data)
 		tokens[claim->name[1] - '0'] = claim->token;
 }
 
-/* A read that fails says nothing, so it is repeated. */
+/* A failed read gives the checker no information, so repeat the read until it succeeds. */
 static void look(uint32_t what, uint32_t key)
 {
 	const uint32_t index = state.length + 1 + random() % 3 - !!state.length;
@@ -223,7 +227,7 @@ int main(int argc, char **argv)
 	}
 	printf("done\n");
 	fflush(stdout);
-	/* Other nodes may still need the snapshots of this one. */
+	/* Other nodes may still need the snapshots that this process writes. */
 	for (;;)
 		paxosnl_log_run(handle, 1000);
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * hold GROUP: prepare a ballot, grant it to the kernel and renew it, without an election
- * and without regard to other leaders. Prints a line when it leads. When the grant ends, it prints
- * the reason and exits.
+ * hold GROUP: prepare a ballot, grant it to the kernel, and keep renewing the grant. The program
+ * runs no election, and ignores other leaders. It prints a line when its node leads. When the grant
+ * ends, it prints the reason and exits.
  *
- * Unlike a real proposer, it does not finish open instances of other proposers: the grant
- * begins above the highest vote that was reported.
+ * Unlike a real proposer, the program does not finish instances that other proposers have left
+ * undecided. The grant begins above the highest instance for which a promise has reported a vote.
  */
 #include <errno.h>
 #include <stdio.h>

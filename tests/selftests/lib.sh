@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Functions for the cluster tests: they build a cluster of network namespaces in one
-# machine, inject faults, and compare logs. A test is an executable file in this directory
-# without a dot in its name. tests/selftests/run starts it in a guest:
+# Functions for the cluster tests: they build a cluster of network namespaces in one machine, inject
+# faults, and compare logs. A test is an executable file in this directory without a dot in its
+# name. tests/selftests/run starts each test in a virtual machine, the guest. A test looks like
+# this:
 #
 #	. "$(dirname "$0")/lib.sh"
 #	some_case() { ... }
@@ -39,9 +40,10 @@ pause() {
 
 # Results
 
-# check NAME FUNCTION [ARG...]: run one test case and print its result. The case fails at
-# the first command that fails, or after LIMIT seconds. Processes that it leaves running
-# are killed. Its output is shown if it fails; text from note is always shown.
+# check NAME FUNCTION [ARG...]: run one test case and print its result. The case fails at the first
+# command that fails, or after LIMIT seconds. Processes that it leaves running are killed. The
+# output of the case is shown only if the case fails. Text that the case passes to the function
+# "note" is always shown.
 check() {
 	local name=$1 limit=${LIMIT:-120} start=$SECONDS rc=0 pid dog
 
@@ -131,7 +133,8 @@ load() {
 	insmod "$PAXOS_KO"
 }
 
-# Each group holds a reference to the module.
+# Delete all groups of the machine. Each group holds a reference to the module, and so prevents
+# rmmod.
 delete_groups() {
 	local where name
 
@@ -289,8 +292,8 @@ wait_for() {
 	done
 }
 
-# netlink PID: the groups mask of each generic netlink socket (protocol 16) of the
-# process, one a line
+# netlink PID: print one line for each generic netlink socket (protocol 16) of the process. The line
+# is the bit mask of the multicast groups that the socket has joined.
 netlink() {
 	local fd inode
 
@@ -312,9 +315,9 @@ has_subscribed() {
 	netlink "$1" | grep '[^0]'
 }
 
-# value KEY TEXT: the first number or word with this key in JSON. Use it for frequent
-# queries, because jq needs 170 million instructions to start, which is a second of
-# emulated time.
+# value KEY TEXT: print the first number or word that has this key in the JSON text. For frequent
+# queries, use this function instead of jq. jq needs 170 million instructions to start, which is a
+# second of emulated time.
 value() {
 	[[ $2 =~ \"$1\":\ *\"?([^,\"}]*) ]] && echo "${BASH_REMATCH[1]}"
 }
@@ -393,9 +396,9 @@ kill_candidates() {
 	done
 }
 
-# force_leader NODE [GROUP]: make this node the leader without an election. The process
-# runs in the background; its pid is $holder and its output goes to $work/hold.NODE.GROUP.
-# Empty that file first, because an earlier process may have written "leads" to it.
+# force_leader NODE [GROUP]: make this node the leader without an election. The program hold.c does
+# this in the background. Its pid is put in $holder, and its output goes to $work/hold.NODE.GROUP.
+# That file is emptied first, because an earlier run of the program may have written "leads" to it.
 force_leader() {
 	local group=${2:-$group}
 	local said=$work/hold.$1.$group
@@ -422,7 +425,7 @@ leaderless() {
 	node=$(leader_at "$@") && [ -z "$node" ]
 }
 
-# one_leader NODE...: all these nodes follow the same leader, which is put in $leader
+# one_leader NODE...: all these nodes follow the same leader. Its node id is put in $leader.
 one_leader() {
 	local i
 
@@ -480,7 +483,8 @@ netem_end() {
 	done
 }
 
-# drop_one_way A B: drop all datagrams from A to B. They enter the bridge at the port of A.
+# drop_one_way A B: drop all datagrams from A to B. The filter is on the port of A, because these
+# datagrams enter the bridge there.
 drop_one_way() {
 	tc -n br qdisc show dev "p$1" | grep -q ingress ||
 		tc -n br qdisc add dev "p$1" ingress
@@ -516,8 +520,8 @@ log() {
 	ctl "$1" -j log show "$group" ${log_from:+from "$log_from"}
 }
 
-# prefix_equal COUNT NODE...: all nodes have the same decided prefix, at least COUNT; it
-# is put in $prefix
+# prefix_equal COUNT NODE...: all these nodes have the same decided prefix, and the prefix is at
+# least COUNT. The prefix is put in $prefix.
 prefix_equal() {
 	local least=$1 other i
 
@@ -530,9 +534,10 @@ prefix_equal() {
 	done
 }
 
-# save_logs COUNT NODE...: save the logs of all nodes while no new value is decided. A
-# proposer that was killed may have sent a value before, so a log that is saved later can
-# have one entry more.
+# save_logs COUNT NODE...: save the log of each node to $work/log.NODE, and fail if the decided
+# prefix changes meanwhile. The prefix can change even if no proposer is running, because a value of
+# a killed proposer may still be in flight. A log that is saved after the change would have one
+# entry more than the others.
 save_logs() {
 	local before i
 
@@ -560,8 +565,8 @@ same_logs() {
 		fail "the log has holes, or is shorter than $least entries"
 }
 
-# check_values LOG FILE...: the log has every line of the files, and except for no-ops
-# nothing else
+# check_values LOG FILE...: each line of the files is a value in the log, and the log has no other
+# values. No-ops are ignored.
 check_values() {
 	local log=$1
 
@@ -580,8 +585,8 @@ check_values() {
 		"$(($(wc -l <"$work/have") - $(wc -l <"$work/want"))) duplicates"
 }
 
-# check_reports LOG FILE NODE: the tool reported every line as chosen, and the log has
-# each at the reported instance
+# check_reports LOG FILE NODE: check the output of "propose NODE FILE". The tool must have reported
+# an instance for every line of the file, and the log must have the line at that instance.
 check_reports() {
 	jq -Rr @base64 "$2" >"$work/values"
 	grep -oE '[0-9]+$' "$2:$3" | paste -d ' ' - "$work/values" >"$work/claims"

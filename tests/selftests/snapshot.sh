@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Helpers and applications, for tests that source lib.sh first.
+# Functions that start and check snapshot helpers and applications. A test must source lib.sh before
+# this file.
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
 declare -A helper=() application=()
 helper_options=
 
-# These timeouts keep the leader while the only CPU of the guest copies snapshots.
+# With these long timeouts, the nodes keep following their leader even while the guest's only CPU is
+# busy copying snapshots.
 patient=(heartbeat 100 timeout 1000 1500)
 
 # start_helpers NODE...: the output goes to $work/helper.NODE
@@ -22,7 +24,8 @@ start_helpers() {
 	done
 }
 
-# kill_helper NODE: its children hold its lock for a moment longer
+# kill_helper NODE: kill the helper, and wait until its lock file is free. The helper's children
+# hold the lock for a moment longer than the helper itself.
 kill_helper() {
 	kill -KILL "${helper[$1]}"
 	flock "$(directory "$1")/helper" true
@@ -54,7 +57,8 @@ trimmed() {
 	[ "$(field "$1" trim)" -ge "$2" ]
 }
 
-# same_state AT WORD NODE...: all applications answer this value alike; sets $answer
+# same_state AT WORD NODE...: propose WORD at node AT. The applications at all NODEs must print the
+# same line for the instance of this value. Puts that line in $answer.
 same_state() {
 	local at i
 

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * submit GROUP COUNT OUTSTANDING TEXT [BATCH [MS]]: submit COUNT values "N of TEXT", with
- * BATCH values in a request and at most OUTSTANDING values waiting. Prints how many had
- * which outcome, and exits once all outcomes are known. Only refused values are submitted
- * again. With MS, sleep MS milliseconds after each request, and read no results until all
- * requests are sent. COUNT must then be small enough that the node refuses no value.
+ * submit GROUP COUNT OUTSTANDING TEXT [BATCH [MS]]
+ *
+ * Submit COUNT values: "1 of TEXT", "2 of TEXT" and so on. Each request contains BATCH values, and
+ * at most OUTSTANDING values wait for their results at a time. A value is submitted again only if
+ * the node has refused it. Once all results have arrived, print how many values had each kind of
+ * result, and exit.
+ *
+ * With MS, sleep MS milliseconds after each request, and read no results until all requests are
+ * sent. COUNT must then be small enough that the node refuses no value.
  */
 #include <errno.h>
 #include <stdbool.h>
@@ -29,7 +33,7 @@ struct submit {
 	uint64_t done;
 	uint64_t unknown;
 	uint64_t again;		/* results for a value that already had one */
-	uint64_t backwards;	/* values whose instance is below that of the sequence before */
+	uint64_t backwards;	/* values with a lower instance than the previous value */
 	uint64_t messages;
 	uint64_t refused;
 	uint64_t waiting;

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * tally GROUP: an application for the test "endless". Its values are the numbers 1 to N, in any
- * order. The value "report" prints their count, and whether each came once. The state has a fixed
- * size, so all growth of memory is the library's.
+ * tally GROUP: an application for the test "endless". It expects the numbers 1 to N as values, in
+ * any order. When it gets the value "report", it prints how many numbers it has got, and whether it
+ * got each number exactly once. Its state has a fixed size, so if its memory grows, the library is
+ * the cause.
  *
- * tally GROUP FIRST LAST: propose these numbers, each as a client of its own.
+ * tally GROUP FIRST LAST: propose the numbers from FIRST to LAST, with a new client for each
+ * number.
  */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include <paxosnl.h>
 
-/* @balance: the sum of mix() over the values, minus that over 1 to @count. 0 = each came once. */
+/*
+ * @count is the number of values so far. For each value, @balance grows by mix(value) and shrinks
+ * by mix(@count). So @balance is 0 if the values were the numbers 1 to @count, each exactly once.
+ */
 static struct {
 	uint64_t count;
 	uint64_t balance;

@@ -9,10 +9,11 @@ Prints each expectation that is not met, and exits with 1 if there was one.
                                        socket for all its requests; then entries,
                                        leading, trims and barriers
     ynl.py DIRECTORY SPEC races        dumps while other processes change everything
-    ynl.py DIRECTORY SPEC serve        run the tool itself for each line of the input, which names
-                                       a directory, and print its status; see serve()
+    ynl.py DIRECTORY SPEC serve        read a directory name from each line of the input, run
+                                       the tool itself in that directory, and print the tool's
+                                       exit status; see serve()
 
-DIRECTORY has tools/net/ynl.
+DIRECTORY is the directory that contains the kernel's tools/net/ynl.
 """
 import errno
 import os
@@ -25,15 +26,15 @@ import time
 
 import yaml
 
-# The loader in C is nine times as fast.
+# The YAML loader that is written in C is nine times as fast as the default one.
 yaml.SafeLoader = yaml.CSafeLoader
 sys.path.append(sys.argv[1] + '/tools/net/ynl')
 from lib import YnlFamily, NlError
 
 class Sorted:
     """
-    A socket that keeps events until the reply was read, because the library cannot
-    handle an event that arrives before the reply.
+    A socket that holds events back until the reply to a request has been read. The
+    library cannot handle an event that arrives before the reply.
     """
 
     def __init__(self, sock):
@@ -121,8 +122,8 @@ def leads(first):
     expect('the group has no leader', 'node' not in nl.do('leader-get', dict(GROUP)))
     nl.do('ballot-prepare', GROUP | grant)
     events()
-    # Open this before the grant, because reading the spec takes a while, and the grant
-    # must be renewed in time.
+    # Open the second socket before the grant. Opening it reads the spec, which takes a while, and a
+    # grant ends if it is not renewed in time.
     other = open_family()
     refused(errno.EINVAL, 'ballot is missing', 'ballot-grant', instance=first)
     refused(errno.EINVAL, 'instance is missing', 'ballot-grant', ballot=number)
@@ -152,7 +153,7 @@ def leads(first):
     expect(f'leaders {found}',
            [(one['group-name'], 'first' in one) for one in found] == [('log', True), ('six', False)])
 
-    # If another socket ends the lead, the owner of the grant gets an event.
+    # If another socket makes the leader resign, the owner of the grant gets an event.
     other.ntf_subscribe('events')
     other.do('leader-resign', dict(GROUP))
     other.check_ntf()
@@ -438,7 +439,7 @@ def races():
         others.append(pid)
     begin = time.monotonic()
     rounds = highest = 0
-    # On a slow machine, wait longer, until all processes have done something.
+    # Run for 20 s. On a slow machine, run for up to 90 s, until about 60 instances are decided.
     while (passed := time.monotonic() - begin) < 20 or highest < 60 and passed < 90:
         ids = [group['id'] for group in nl.dump('group-get', {})]
         expect(f'groups {ids}', ids == sorted(set(ids)) and {7, 2**32 - 1} <= set(ids))
@@ -462,8 +463,9 @@ def races():
 
 def serve():
     """
-    The file "arguments" has the words for the tool, and the file "reply" gets its output. Python
-    and the spec are loaded once, because that takes seconds in an emulated machine.
+    Each line of the input names a directory. In that directory, the file "arguments" contains the
+    tool's arguments, and the tool's output goes to the file "reply". This way Python and the spec
+    are loaded only once. Loading them takes seconds in an emulated machine.
     """
     import cli
 

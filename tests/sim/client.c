@@ -9,7 +9,7 @@
 #include "sim.h"
 
 #define VALUE_TIMEOUT	20000000	/* microseconds until a client gives up on a value */
-#define OPEN_BEFORE	100		/* instances that a client may decide in that time */
+#define OPEN_BEFORE	100		/* this many instances may use up VALUE_TIMEOUT */
 
 /* The bytes of a value follow from its client and sequence, so every checker can compute them. */
 uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
@@ -24,7 +24,11 @@ uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
 
 	if (rng_chance(&rng, 250))
 		length = lengths[rng_below(&rng, ARRAY_SIZE(lengths))];
-	/* Other programs should fill logs and windows. So their values are long, or many. */
+	/*
+	 * Programs with ids from SIM_OTHERS on are meant to fill logs and windows, so half of their
+	 * values are long. With the knob "rush" there are many more values, so only a few need to
+	 * be long.
+	 */
 	if (client >= SIM_OTHERS && rng_chance(&rng, sim->plan.rush ? 5 : 500))
 		length = longer[rng_below(&rng, ARRAY_SIZE(longer))];
 	length = min_t(uint32_t, length, sim->plan.bytes);
@@ -51,7 +55,7 @@ bool client_proposed(const struct sim *sim, uint64_t client, uint64_t sequence)
 	       submitter_proposed(sim, client, sequence);
 }
 
-/* Free the proposals that DROP returned. */
+/* Free the proposals that a DROP or DROP_OWNER event has returned. */
 void client_free(struct paxos_event *ev)
 {
 	while (ev->dropped) {
@@ -198,27 +202,31 @@ static void drop(struct sim *sim, struct sim_client *client, uint64_t ballot)
 }
 
 /*
- * P38: must the client know by now that its value was chosen? Not if it had too little time, or if
- * something that the protocol allows prevented it.
+ * P38: must the client know by now that its value was chosen? The answer is no if the client had
+ * too little time, or if the protocol does not promise progress in the client's situation.
  */
 static bool must_know(struct sim *sim, const struct sim_client *client)
 {
 	uint32_t i;
 
 	/*
-	 * The leader's log or the node's own may be full. Values that still wait for a leader can
-	 * fill it, too.
+	 * The client's value may have to wait for ever if the log is full at the leader or at the
+	 * client's node. Values that still wait for a leader use the memory of the log, too.
 	 */
 	for (i = 0; i < sim->n_nodes && sim_may_fill(sim); i++)
 		if (node_is_full(&sim->node[i]))
 			return false;
 	/*
-	 * Without a leader, a client decides one instance after the other. Its time may run out
-	 * while it still decides the instances that a leader left open.
+	 * Without a leader, a client must first decide the instances that an earlier leader left
+	 * open, one after the other. If there were many of them, the client's time may have run out
+	 * before it reached its own value.
 	 */
 	if (sim_node(sim, client->node)->core.log.prefix >= client->prefix + OPEN_BEFORE)
 		return false;
-	/* If the client began before the faults stopped, a pause may have taken all its time. */
+	/*
+	 * If the client began before the faults stopped, its node may have been paused until the
+	 * deadline.
+	 */
 	return !sim_is_duel(sim) && client->deadline >= sim->end + VALUE_TIMEOUT &&
 	       client->error != -ENOSPC && sim_is_reachable(sim, client);
 }
@@ -264,7 +272,7 @@ static void queue_timer_at(struct sim *sim, struct sim_client *client, uint64_t 
 {
 	if (client->wake_at == at)
 		return;
-	/* A timer event that was queued before stays in the queue, but is ignored. */
+	/* An earlier timer event stays in the queue, but client_timer() ignores it. */
 	client->wake_at = at;
 	queue_push(sim, (struct sim_event){
 		.at = at,
@@ -462,7 +470,8 @@ static void submit(struct sim *sim, struct sim_client *client)
 }
 
 /*
- * The node reports the result of a submission. The submission may belong to a client at this node.
+ * The node reports the result of a submission. If the submission belongs to one of the clients,
+ * pass the result on to that client.
  */
 void client_done(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Damage: a bit of a value flips in a node's memory. The node may continue with the damaged bytes,
- * because it does not hash a value each time it reads it. No other node may store the damaged
- * bytes.
+ * Damage: a bit of a value flips in a node's memory. That node is allowed to go on using the
+ * damaged bytes, because it does not check the digest each time it reads a value. But the damage
+ * must not spread: no other node may store the damaged bytes.
  */
 #include <stdlib.h>
 
@@ -26,7 +26,10 @@ struct sim_damage {
 	uint8_t bit;
 };
 
-/* Chooses one of all offered values, with a probability in proportion to its weight. */
+/*
+ * A random choice among the values that are passed to offer(). The probability of each value is
+ * proportional to its weight.
+ */
 struct draw {
 	struct rng *rng;
 	uint64_t weight;
@@ -42,7 +45,10 @@ static void offer(struct draw *draw, struct paxos_value *value, uint32_t weight)
 		draw->value = value;
 }
 
-/* Open instances and waiting values are few, so they have a higher weight. */
+/*
+ * Pick a value in the node's memory. Give a higher weight to values in open instances and to
+ * waiting values, because there are few of them and they would rarely be picked.
+ */
 static struct paxos_value *draw_value(const struct sim_node *node, struct rng *rng)
 {
 	const struct paxos_log *log = &node->core.log;
@@ -84,8 +90,9 @@ static bool holds(const struct paxos_slot *slot, const struct paxos_value *value
 }
 
 /*
- * Another node must have an intact copy of a value that may be chosen, because otherwise nothing
- * more can be decided. Runs that check safety only are an exception.
+ * May a bit of this value flip? If the value is in a slot, it may be chosen. In that case another
+ * node must have an intact copy, because without one nothing more could be decided. Runs with the
+ * knob "doom" check only safety, so they need no intact copy.
  */
 static bool may_strike(const struct sim *sim, const struct sim_node *node,
 		       const struct paxos_value *value)
@@ -135,8 +142,8 @@ void damage_strike(struct sim *sim, struct sim_node *node, struct rng *rng)
 }
 
 /*
- * @have is a copy of a value's bytes. In this copy, restore the bits that flipped in the node's
- * memory.
+ * @have is a copy of a value's bytes from the node's memory, and @want has the correct bytes. In
+ * @have, restore those bits that the simulator has flipped at this node.
  */
 void damage_undo(const struct sim *sim, const struct sim_node *node, const struct paxos_vid *id,
 		 uint8_t *have, const uint8_t *want)
@@ -158,8 +165,9 @@ static bool is_within_reach(const struct sim *sim, uint8_t from, const struct si
 }
 
 /*
- * Is the node unable to decide its next instance, because all copies of the value within its reach
- * are damaged? That value is the chosen one, or else the one with the highest vote.
+ * Is the node unable to decide its next instance, because the value for that instance is damaged at
+ * all nodes that it can reach? The value in question is the chosen one if any of these nodes knows
+ * it. Otherwise it is the value of the vote with the highest ballot.
  */
 static bool is_stuck(const struct sim *sim, const struct sim_node *node)
 {
@@ -200,8 +208,10 @@ static bool keeps_damaged_change(const struct paxos_core *core)
 }
 
 /*
- * Have members within reach trimmed the node's next instance, and does each of them keep a damaged
- * change of the membership at its trim point? If so, no member can make a snapshot for the node.
+ * Does the node need a snapshot that no member can make? A snapshot contains the changes of the
+ * membership that a member keeps for its trim point, so it cannot be made if such a change is
+ * damaged. Returns true if some reachable members have trimmed the node's next instance, and each
+ * of them keeps a damaged change.
  */
 static bool lacks_change(const struct sim *sim, const struct sim_node *node)
 {

@@ -12,7 +12,7 @@
 
 #define BLOCK	PAXOS_JOURNAL_BLOCK
 #define SECTOR	512
-#define RECENT	64	/* batches that a fault may strike */
+#define RECENT	64	/* a fault may strike any of the last RECENT batches */
 #define ARENA	BIT_ULL(29)	/* bytes of the largest disk */
 
 /* The blocks of a write. */
@@ -28,17 +28,17 @@ struct extent {
  * @sim: the run
  * @node: the node
  * @write: the write in flight; it has no blocks if there is none
- * @done_at: end of that write
+ * @done_at: time when that write ends
  * @writes: number of writes
  * @timer: time of the next write, 0 = none is queued
- * @recent: the last batches, by their number modulo RECENT
- * @unflushed: the last write did not end, so it may only be in the cache of the disk
- * @bad_block: a read of this block fails, 0 = none does
+ * @recent: the blocks of the last batches, by batch number modulo RECENT
+ * @unflushed: the last write did not complete, so its bytes may be only in the disk's cache
+ * @bad_block: number of a block that cannot be read, 0 = none
  * @bad_flush: the next flush fails
  * @harmed: a fault has struck while the node was down
  * @lost_tail: that fault may have taken the last batch away
  * @boot: boot of the node when it crashed
- * @batch: last batch with records that was durable
+ * @batch: number of the last batch that contained records and became durable
  * @low: blocks from this one up to @high were never written
  * @high: see @low
  * @bytes: content of the disk
@@ -67,10 +67,13 @@ struct sim_disk {
 	uint8_t buf[PAXOS_BATCH_BYTES];
 };
 
-/* All runs use the same memory, because page faults would take most of their time. */
+/*
+ * All runs reuse the same memory for their disks. With new memory, page faults would take most of a
+ * run's time.
+ */
 static struct sim_disk disks[SIM_NODES];
 
-/* Get blocks to change them. */
+/* Get the address of blocks that the caller will change, and mark them as written. */
 static uint8_t *touch(struct sim_disk *d, struct extent e)
 {
 	if (e.at < d->high)
@@ -107,8 +110,9 @@ static int flush(struct paxos_disk *disk)
 	struct sim_disk *d = (struct sim_disk *)disk;
 
 	/*
-	 * Fail only once, as Linux does. A node that wrongly retries the flush therefore starts,
-	 * and disk_start() reports that as a bug. P31
+	 * P31: a node must not retry a failed flush. Fail only once, as Linux does. If a node
+	 * retries anyway, the retry succeeds and the node starts, which disk_start() reports as a
+	 * bug.
 	 */
 	if (d->bad_flush) {
 		d->bad_flush = false;
@@ -183,7 +187,7 @@ void disk_write(struct sim *sim, struct sim_node *node)
 	wake(sim, node, d->done_at);
 }
 
-/* The write in flight does not end. In most cases only some of its sectors reach the disk. */
+/* Interrupt the write in flight. In most cases only some of its sectors reach the disk. */
 static void tear(struct sim_disk *d)
 {
 	struct rng rng = disk_rng(d, KNOB_crash);
@@ -238,7 +242,10 @@ void disk_written(struct sim *sim, const struct sim_event *event)
 	disk_write(sim, node);
 }
 
-/* Make an empty journal. It begins near the end of the ring, so that short runs wrap around. */
+/*
+ * Make an empty journal. Its first batch goes near the end of the ring of blocks, so that the ring
+ * wraps around even in short runs.
+ */
 static void format(struct sim *sim, struct sim_node *node)
 {
 	struct sim_disk *d = &disks[node->id - 1];
@@ -269,7 +276,10 @@ static void format(struct sim *sim, struct sim_node *node)
 		write_blocks(&d->disk, paxos_ring_write_super(&ring, d->buf), 1);
 }
 
-/* Have all other voters durably seen a batch that the node's journal lacks? P33b needs that. */
+/*
+ * P33b: a node finds out that its journal is an old copy only if a witness remembers a batch that
+ * the journal lacks. Is every other node such a witness, with the batch number stored on its disk?
+ */
 static bool is_witnessed(const struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_options *o = &node->core.membership.options;
@@ -289,8 +299,8 @@ static bool is_witnessed(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * Start a node with its journal, or with a new one unless @keeps is set. Returns false if the
- * operator has to replace the journal.
+ * Start a node. If @keeps is set, the node reads its existing journal. Otherwise it gets a new one.
+ * Returns false if the operator has to replace the journal.
  */
 bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 {
@@ -308,7 +318,11 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	bad_flush = d->bad_flush;
 	r.reader.disk = &d->disk;
 	if (paxos_restore(&node->core, &d->journal, &r)) {
-		/* The journal may have a change of the membership that was damaged in memory. */
+		/*
+		 * A start may fail after the disk was harmed. It may also fail after a bit has
+		 * flipped in memory, because the node may have written a damaged change of the
+		 * membership to its journal. Any other failure is a bug.
+		 */
 		if (!d->harmed && !sim->n_damages)
 			sim_fail(sim, "disk: node %u cannot start: %s", node->id, r.reader.why);
 		sim_note(sim, "node %u cannot start: %s", node->id, r.reader.why);
@@ -317,7 +331,10 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	}
 	if (bad_flush)
 		sim_fail(sim, "disk: node %u starts after a flush that failed", node->id);
-	/* Copy the log early in half of the starts, because few runs fill half of the ring. */
+	/*
+	 * A journal normally copies the log when half of its ring is in use, which happens in few
+	 * runs. To test the copying, lower that limit at half of the starts.
+	 */
 	rng = disk_rng(d, KNOB_log_size);
 	if (rng_chance(&rng, 500))
 		d->journal.copy_above = rng_between(&rng, 20, 200) + 2 * node->pool.used / BLOCK;
@@ -370,8 +387,8 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 		return;
 	d->harmed = true;
 	/*
-	 * The write in flight has a number too, so the last durable batch may have the number
-	 * before the newest.
+	 * The newest batch may be one that was still in flight at the crash. So the last durable
+	 * batch is either the newest one or the one before it.
 	 */
 	d->lost_tail = back <= 1;
 	switch (rng_below(&rng, 4)) {
@@ -383,7 +400,7 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 		touch(d, e)[rng_below(&rng, 256)] ^= (uint8_t)(1 << rng_below(&rng, 8));
 		break;
 	case 2:
-		/* The write went to another place. */
+		/* Move the batch, as if the disk had written it to the wrong place. */
 		to = (struct extent){ PAXOS_JOURNAL_SUPERS + rng_below(&rng, 400), e.n };
 		memcpy(d->buf, touch(d, e), (size_t)e.n * BLOCK);
 		memset(touch(d, e), 0, (size_t)e.n * BLOCK);

@@ -68,8 +68,9 @@ static bool refuse(const char *fmt, ...)
 }
 
 /*
- * Draw a number from low to high: first a power of two, each as likely as the others, then a
- * number between it and the next one.
+ * Draw a number from @low to @high, so that all orders of magnitude are about equally likely. For
+ * example, the range 1 to 10 is split into 1, 2 to 3, 4 to 7, and 8 to 10. First pick one of these
+ * parts, and then a number within that part.
  */
 static uint64_t draw_scale(struct rng *rng, uint64_t low, uint64_t high)
 {
@@ -106,8 +107,8 @@ static uint64_t draw(const struct knob *knob, uint64_t seed)
 }
 
 /*
- * Draw a knob. The option "edges" says how often, per mille, the knob gets the lower or upper end
- * of its range instead.
+ * Draw the value of a knob. With a probability of @edges per mille, return the lower or upper end
+ * of the knob's range instead.
  */
 static uint64_t draw_edge(const struct knob *knob, uint64_t seed, uint64_t edges)
 {
@@ -130,7 +131,10 @@ static void prefer(struct sim_plan *plan, const struct sim_order *order, enum si
 		*field(plan, knob) = value;
 }
 
-/* Fast rounds need a leader, and submitters with short values. Many submitters collide. */
+/*
+ * Adjust the other knobs for fast rounds. Fast rounds need a leader, and they need submitters with
+ * short values. With many submitters, values collide at the same instance.
+ */
 static void fit_fast(struct sim_plan *plan, const struct sim_order *order)
 {
 	struct rng rng = rng_named(~order->seed, STREAM_PLAN, "fast rounds");
@@ -147,8 +151,8 @@ static void fit_fast(struct sim_plan *plan, const struct sim_order *order)
 }
 
 /*
- * Change drawn knobs that do not fit the others. Print an error if knobs that the command line
- * sets contradict each other.
+ * Make the knobs consistent with each other. Knobs that were drawn from the seed may be changed for
+ * this. If knobs from the command line contradict each other, print an error and return false.
  */
 static bool fit(struct sim_plan *plan, const struct sim_order *order)
 {
@@ -157,12 +161,15 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 	if (plan->fast)
 		fit_fast(plan, order);
 	/*
-	 * For one seed in ten, up to a tenth of the writes fail. Keep such runs rare, because their
-	 * journals fail early.
+	 * For one seed in ten, make write errors ten times as frequent, so that up to a tenth of
+	 * the writes fail. Keep such runs rare, because their journals fail early.
 	 */
 	if (order->seed % 10 == 9 && !(order->given & 1ULL << KNOB_error))
 		plan->error *= 10;
-	/* Half of the nodes replace the others. Each change uses a window of instances. */
+	/*
+	 * With "renew", half of the nodes begin as learners and later replace the first voters.
+	 * Each change of the voters uses up a window of instances, so keep the window small.
+	 */
 	if (plan->renew && !(order->given & 1ULL << KNOB_learners))
 		plan->learners = plan->nodes / 2;
 	if (plan->renew && plan->window > RENEW_WINDOW && !(order->given & 1ULL << KNOB_window))
@@ -269,8 +276,9 @@ static int compare(const void *a, const void *b)
 
 /*
  * Parse the name of one fault, as fault_name() writes it: NAME:NUMBER, NAME:PLACE:NUMBER or
- * NAME:FROM-TO:NUMBER. PLACE is a node or a client. NUMBER counts the occasions for this fault at
- * that place.
+ * NAME:FROM-TO:NUMBER. PLACE is a node or a client, and FROM-TO is a link. NUMBER says at which
+ * occasion the fault strikes. For example, loss:1-2:5 loses the fifth datagram from node 1 to node
+ * 2.
  */
 static bool parse_fault(char *text, uint64_t *fault)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Faults of hosts and links. Each fault has random numbers of its own for each tick, so that other
- * faults do not affect when it strikes.
+ * Faults of hosts and links. These faults can strike every 20 ms, at moments that this file calls
+ * ticks. Each kind of fault gets separate random numbers for each tick, so that other faults do not
+ * affect when it strikes.
  */
 #include "sim.h"
 
@@ -13,7 +14,10 @@ static void record(struct sim_record *record, uint64_t fault)
 		record->faults[record->n_faults++] = fault;
 }
 
-/* Does the fault strike on this occasion? Draws exactly one number in any case. */
+/*
+ * Does the fault strike on this occasion? Always draws exactly one number from @rng, even if the
+ * option "faults" determines the answer.
+ */
 bool fault_strikes(struct sim *sim, enum sim_knob knob, uint8_t from, uint8_t to,
 		   uint32_t number, struct rng *rng)
 {
@@ -38,9 +42,11 @@ bool fault_all_joined(const struct sim *sim)
 }
 
 /*
- * Enough voters must keep their memory, because otherwise nothing can be decided. Exceptions are
- * runs that check safety only, and a crash of all voters, after which the group is initialized
- * again.
+ * May the nodes in the mask @nodes lose their memory? Enough voters must keep theirs, because
+ * otherwise nothing can be decided. There are two exceptions:
+ *
+ * - Runs with the knob "doom" check only safety.
+ * - If @all is set, all voters may crash together. The group is then initialized again.
  */
 static bool may_crash(const struct sim *sim, uint64_t nodes, bool all)
 {
@@ -57,7 +63,7 @@ static bool may_crash(const struct sim *sim, uint64_t nodes, bool all)
 	return (after == before || after >= voters_needed(sim)) && voters_survive(sim, nodes);
 }
 
-/* @keeps: nodes with a journal keep their state */
+/* Crash and restart the nodes in the mask @nodes. If @keeps is set, their journals survive. */
 static void crash(struct sim *sim, uint64_t nodes, bool keeps, const char *fault)
 {
 	uint32_t i;
@@ -103,7 +109,7 @@ static void crashes(struct sim *sim)
 		if (keeps || may_crash(sim, nodes, false))
 			crash(sim, nodes, keeps, "crash");
 	}
-	/* A random set of nodes, or all. */
+	/* Crash a random set of nodes, or all nodes. */
 	if (fault_chance(sim, KNOB_fall, &rng)) {
 		nodes = rng_chance(&rng, 300) ? ~0ULL : rng_next(&rng);
 		keeps = keeps_disk(sim, &rng);
@@ -112,7 +118,10 @@ static void crashes(struct sim *sim)
 	}
 }
 
-/* End the pause no later than the faults, so that no event is postponed beyond that time. */
+/*
+ * Pause a node. The pause ends at the latest when the faults stop, so that it postpones no event
+ * beyond that time.
+ */
 static void pause_until(struct sim *sim, struct sim_node *node, uint64_t until, const char *fault)
 {
 	until = min(until, sim->end);
@@ -186,7 +195,7 @@ static void strike_listed(struct sim *sim)
 	}
 }
 
-/* Draw for each fault of hosts and links whether it strikes at this tick. */
+/* For each kind of fault of hosts and links, decide at random whether it strikes at this tick. */
 void fault_tick(struct sim *sim)
 {
 	struct rng rng;

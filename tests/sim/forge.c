@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Datagrams of a faulty member: copies of real ones with one field changed and a valid tag. The
- * checks that bind a message to its group, sender and attempt (P1, P24) must refuse these datagrams
- * even though the tag is valid. Bytes of a value are changed only where the receiver compares
- * digests.
+ * Forge the datagrams of a faulty member. A forged datagram is a copy of a real one, with one field
+ * changed and with a valid tag. The receiver must refuse it anyway, by the checks that bind a
+ * message to its group, sender and attempt (P1, P24). The bytes of a value are changed only in
+ * messages for which the receiver checks the value's digest.
  */
 #include <endian.h>
 
@@ -23,7 +23,10 @@ static bool forge_value(uint8_t *bytes, const struct paxos_msg *msg, struct rng 
 {
 	uint32_t i, n;
 
-	/* The receiver checks the digest only for values that the sender had stored. */
+	/*
+	 * The receiver of an ACCEPT has to check the digest only if the value has waited in the
+	 * sender's memory.
+	 */
 	if (msg->type == PAXOS_WIRE_ACCEPT && !msg->accept.kept)
 		return false;
 	for (i = 0; i < msg->n_entries; i++) {
@@ -54,7 +57,10 @@ static bool forge_nonce(uint8_t *bytes, const struct paxos_msg *msg, struct rng 
 	return true;
 }
 
-/* The entries of an ACCEPT repeat its ballot, except those that continue the entry before. */
+/*
+ * Each entry of an ACCEPT repeats the ballot of the message, so change the ballot there, too.
+ * Entries in the short form (PAXOS_WIRE_ENTRY_NEXT) have no ballot.
+ */
 static void forge_entries(uint8_t *bytes, const struct paxos_msg *msg, uint64_t ballot)
 {
 	uint8_t *at = bytes + sizeof(struct paxos_wire_header) + sizeof(struct paxos_wire_accept);
@@ -104,7 +110,10 @@ static bool change(struct sim *sim, uint8_t *bytes, uint16_t len, uint8_t to, st
 	if (paxos_wire_decode(bytes, len, &header, &msg, sim->scratch) != PAXOS_REASON_OK ||
 	    msg.type == PAXOS_WIRE_HELLO)
 		return false;
-	/* A node adopts a correct INIT of any sender, so change only the identity in an INIT. */
+	/*
+	 * In an INIT, change only the identity. A node adopts a correct INIT from any sender, so it
+	 * need not refuse an INIT with other changes to the header.
+	 */
 	switch (msg.type == PAXOS_WIRE_INIT ? 0 : rng_below(rng, 8)) {
 	case 0:
 		put(bytes, AT(header, identity), rng_next(rng));

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Handover: once a client's node knows of a leader, the client stops using Basic Paxos and
- * submits its value to the leader, as the tool does. The value keeps its id, because it may be
- * chosen twice: where the client proposed it, and where the leader puts it. P28
+ * Handover: once a client's node knows of a leader, the client stops using Basic Paxos and submits
+ * its value to the leader, as paxosctl does. The value may then be chosen twice: at the instance
+ * where the client proposed it, and at the instance that the leader assigns. So the value keeps its
+ * id, which lets programs recognise the second copy. P28
  */
 #include "sim.h"
 #include "submission.h"
@@ -10,8 +11,9 @@
 #define PAUSE	2000	/* microseconds until the next attempt if the node is full */
 
 /*
- * Like the tool, check whether the node or a member follows a leader. Without candidates the answer
- * is always no, because no node is sure to lead in such a run.
+ * Should the client hand its value over? Like paxosctl, check whether the client's node or a member
+ * follows a leader. In a run without candidates the answer is always no, because such a run does
+ * not guarantee that there will be a leader.
  */
 bool handover_is_due(struct sim *sim, const struct sim_client *client)
 {
@@ -23,7 +25,10 @@ bool handover_is_due(struct sim *sim, const struct sim_client *client)
 
 static void submit(struct sim *sim, struct sim_client *client)
 {
-	/* node_step() may call handover_done(), which sets @try_at. So set it before the step. */
+	/*
+	 * Set @try_at before submitting, because the node's step may already call handover_done(),
+	 * and the time that it sets must not be overwritten.
+	 */
 	client->handover.try_at = UINT64_MAX;
 	if (!submitter_submit(sim, client->node, client->id, client->sequence, 1))
 		client->handover.try_at = sim->now + PAUSE;
@@ -37,7 +42,10 @@ void handover_begin(struct sim *sim, struct sim_client *client)
 	submit(sim, client);
 }
 
-/* The node returned the value with its instance, or with 0 if the instance is unknown. */
+/*
+ * The node has finished a submission. s->instance is the instance of the value, or 0 if the
+ * instance is unknown.
+ */
 void handover_done(struct sim *sim, struct sim_client *client, const struct paxos_submission *s)
 {
 	if (!client->led || s->value->id.sequence != client->sequence)

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The helper of a node: gets a snapshot from a member and installs its base. A transfer takes time,
- * so the node may have moved on, restarted or joined another group when the base arrives.
+ * The simulated helper of a node. It gets a snapshot from a member and installs the snapshot's
+ * base. A transfer takes time. So when the base arrives, the node may already have decided more
+ * instances, restarted, or joined another group.
  */
 #include "catchup.h"
 #include "sim.h"
 
-/* Take a base at any instance of a member's log. */
+/* Get a base from the member @source, for a random instance of that member's log. */
 static void helper_fetch(struct sim *sim, struct sim_node *node, struct sim_node *source)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_GET_BASE, .base.bytes = &node->base };
@@ -40,7 +41,10 @@ static void helper_install(struct sim *sim, struct sim_node *node)
 	node->base.instance = 0;
 }
 
-/* While logs are trimmed at random, helpers also install snapshots that their nodes do not need. */
+/*
+ * As long as the fault "trim" is active, a helper also fetches and installs snapshots that its node
+ * does not need.
+ */
 void helper_tick(struct sim *sim, struct sim_node *node)
 {
 	if (!paxos_core_has_identity(&node->core))

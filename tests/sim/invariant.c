@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The core's own assertions. A failed assertion ends the run like a failed check. With UNASSERTED=1
- * in the environment they are ignored, so that tests show whether the checkers find the same bugs
- * without them.
+ * Handle the assertions in the core. A failed assertion ends the run, just as a failed checker
+ * does. With UNASSERTED=1 in the environment, failed assertions are ignored. Tests use this to show
+ * that the checkers find a bug without the help of the assertions.
  */
 #include <stdlib.h>
 

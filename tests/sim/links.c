@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Links between hosts. Each direction is cut, flaps or is clogged on its own. A clogged link
- * keeps its datagrams, and delivers them all when it is free again.
+ * Links between hosts. A link can be cut, can flap (go up and down), or can be clogged. These
+ * faults strike each direction of a link separately. A clogged link holds its datagrams back, and
+ * delivers them all when it is free again.
  */
 #include "sim.h"
 
@@ -27,9 +28,12 @@ static bool is_gone(enum shape shape, uint32_t n, uint32_t i, uint32_t j, uint32
 }
 
 /*
- * Cut links in one of these shapes. HALVES separates two sets of nodes and ALONE isolates a single
- * node. These two shapes cut either one direction or both. After RING, STAR and CHAIN only the
- * links of that shape remain. SOME cuts each link at random.
+ * Cut links according to @shape:
+ *
+ * - HALVES separates two sets of nodes, and ALONE isolates a single node. Both shapes cut the links
+ *   either in one direction or in both.
+ * - RING, STAR and CHAIN cut all links except those that form a ring, a star or a chain.
+ * - SOME decides at random for each link whether to cut it.
  */
 static void cut_in(struct sim *sim, enum shape shape, struct rng *rng, const char *why)
 {
@@ -74,7 +78,7 @@ static uint64_t some(struct sim *sim, struct rng *rng)
 	return links;
 }
 
-/* Draw at each tick which of the flapping links are down. */
+/* At each tick, decide at random which of the flapping links are down. */
 static void flap(struct sim *sim)
 {
 	struct rng rng = rng_stream(sim->order->seed, STREAM_FLAP, sim->ticks);
@@ -87,7 +91,7 @@ static void flap(struct sim *sim)
 	}
 }
 
-/* Draw whether a fault of links begins at this tick. */
+/* Decide at random whether a fault of the links begins at this tick. */
 void links_tick(struct sim *sim)
 {
 	struct rng rng;
@@ -123,7 +127,10 @@ void links_tick(struct sim *sim)
 	}
 }
 
-/* The faults have stopped. P38 requires progress over the links that remain. */
+/*
+ * The faults have stopped, so repair the links. With the knob "remains", some links are then cut
+ * for the rest of the run. P38 requires progress over the links that remain.
+ */
 void links_calm(struct sim *sim)
 {
 	static const enum shape shapes[] = { CHAIN, STAR, RING };
@@ -133,9 +140,10 @@ void links_calm(struct sim *sim)
 	memset(sim->down, 0, sizeof(sim->down));
 	memset(sim->clogged, 0, sizeof(sim->clogged));
 	/*
-	 * The group needs all links until every voter has joined. It also needs them until all
-	 * nodes use the same membership. Otherwise a node that missed a change might have links
-	 * only to nodes that joined through that change, which it does not know.
+	 * Cut links only if every voter has joined and all nodes use the same membership, because
+	 * until then the group needs all links. For example, a node that has missed a change might
+	 * be left with links only to the nodes that this change added. It does not know these
+	 * nodes, so it could never catch up.
 	 */
 	if (sim->plan.remains && fault_all_joined(sim) && voters_all_agree(sim))
 		cut_in(sim, shapes[sim->plan.remains - 1], &rng, "for good");
@@ -155,9 +163,9 @@ bool links_cut(const struct sim *sim, uint8_t from, uint8_t to)
 }
 
 /*
- * Does a node have working links in both directions to quorums of both phases, itself included? A
- * voter that needs a snapshot may refuse to promise until it has the snapshot, so do not count that
- * voter.
+ * Does a node have working links in both directions to enough voters for both phases of Paxos? If
+ * the node is a voter, it counts as one of them. Do not count a voter that needs a snapshot,
+ * because that voter may refuse to promise until it has the snapshot.
  */
 bool links_quorum(const struct sim *sim, uint8_t node)
 {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * sim FROM SEEDS: runs SEEDS seeds from FROM on, and prints a line for each that fails.
+ * sim FROM SEEDS: makes SEEDS runs with the seeds FROM, FROM + 1 and so on, and prints a line for
+ *	each run that fails.
  * sim -t SEED: runs one seed and prints all its events.
- * sim -r SEED: the same without HELLO and INIT.
+ * sim -r SEED: the same, but does not print HELLO, INIT and LIVENESS messages.
  * sim -s SEED: looks for a smaller run that fails like this seed, and prints it.
  * sim -n FILE: runs a story, see story.c.
- * NAME=VALUE after the seed sets an option that would be drawn from the seed.
+ * NAME=VALUE after the seed sets an option. Options that are not set are drawn from the seed.
  */
 #include <errno.h>
 #include <malloc.h>
@@ -108,7 +109,7 @@ struct sum {
 	uint64_t fast[PAXOS_FAST_COUNTER_COUNT];
 };
 
-/* The checker of linearizability may give up on one run in 1000, but not on more. */
+/* The checker of linearizability may give up on at most one run in 1000. */
 #define GIVE_UP	1000
 
 /* Every hundredth seed runs twice, because equal seeds must give equal runs. */
@@ -170,8 +171,9 @@ static int run_many(struct sim_order *order, uint64_t seeds)
 
 	catch_crashes();
 	/*
-	 * Keep freed memory in the process, because the next run needs it again. Large blocks come
-	 * from the kernel, so that only the pages in use are cleared.
+	 * Keep freed memory in the process, because the next run needs it again. But get large
+	 * blocks by mmap(). Then calloc() need not clear them, and the kernel clears only the pages
+	 * that a run uses.
 	 */
 	mallopt(M_MMAP_THRESHOLD, 1 << 20);
 	mallopt(M_TRIM_THRESHOLD, 1 << 30);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A node: the core with its memory and its clock. Checkers see all that the core sends. */
+/*
+ * A simulated node: the core with its memory and its clock. Every message that the core sends is
+ * also shown to the checkers.
+ */
 
 #include <stdlib.h>
 
@@ -18,7 +21,8 @@ void node_give(struct sim *sim, struct sim_node *node)
 	enum paxos_chunk_class class;
 
 	/*
-	 * Take back memory first, because one class of chunks may hold memory that another lacks.
+	 * The pool has several classes of chunks. Free the spare chunks of all classes first,
+	 * because one class may hold memory that another class needs.
 	 */
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++)
 		while (paxos_pool_spares(&node->pool, class))
@@ -27,8 +31,8 @@ void node_give(struct sim *sim, struct sim_node *node)
 		uint32_t n = paxos_pool_wants(&node->pool, class);
 
 		/*
-		 * With "scarce" the pool gets only a part of what it asks for, but at least one
-		 * chunk.
+		 * With the fault "scarce", the pool gets only a part of the chunks that it asks
+		 * for, but at least one.
 		 */
 		if (sim->plan.scarce)
 			n = (uint32_t)DIV_ROUND_UP(n * (1000 - sim->plan.scarce), 1000);
@@ -45,8 +49,8 @@ void node_give(struct sim *sim, struct sim_node *node)
 }
 
 /*
- * Refill the pool at once, or later if the fault "late" strikes. Further calls until then change
- * nothing.
+ * Refill the pool. This usually happens at once, but the fault "late" delays it. While a delayed
+ * refill is queued, further calls do nothing.
  */
 static void wake_worker(struct sim *sim, struct sim_node *node)
 {
@@ -88,7 +92,10 @@ static void queue_tick(struct sim *sim, struct sim_node *node)
 	});
 }
 
-/* Messages that the node sends only to itself were delivered within the step. */
+/*
+ * Pass a message to the checkers and to the network. If the node has sent the message only to
+ * itself, the step has already delivered it.
+ */
 static void send_out(struct sim *sim, struct sim_node *node, const struct paxos_out *out)
 {
 	check_make(sim, node, &out->msg);
@@ -103,7 +110,10 @@ static void deliver_note(struct sim *sim, struct sim_node *node, const struct pa
 	ranger_note(sim, node, note);
 }
 
-/* Alarms that correct nodes give. Only a story makes a member name a damaged ballot. */
+/*
+ * Is this an alarm that a correct node may raise? The alarm about a damaged ballot is expected only
+ * in stories, because only a story makes a member send such a ballot.
+ */
 static bool is_expected(const struct sim *sim, const struct sim_node *node,
 			const struct paxos_note *note)
 {
@@ -260,7 +270,10 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 			continue;
 		ev.member.node = id;
 		ev.member.role = sim_node(sim, id)->voter ? PAXOS_ROLE_VOTER : PAXOS_ROLE_LEARNER;
-		/* As in a boot file, the log says which members vote. */
+		/*
+		 * If the node has restored its log, use the roles from the membership in that log.
+		 * The file that configures a real node at boot has these roles, too.
+		 */
 		if (paxos_core_has_identity(&node->core))
 			ev.member.role = node->core.membership.options.voters & paxos_node_bit(id) ?
 					 PAXOS_ROLE_VOTER : PAXOS_ROLE_LEARNER;
@@ -270,14 +283,14 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 }
 
 /*
- * Is the node unable to take more values until its log is trimmed? Such a node has raised an alarm.
- * P5
+ * P5: is the node unable to store more values until its log is trimmed? Such a node has raised an
+ * alarm.
  */
 bool node_is_full(const struct sim_node *node)
 {
 	enum paxos_chunk_class class;
 
-	/* A chunk that is reserved for one class does not help another. */
+	/* One full class is enough, because it cannot use the chunks of another class. */
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++)
 		if (paxos_pool_is_full(&node->pool, class))
 			return true;

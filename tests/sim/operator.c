@@ -12,8 +12,10 @@ static bool is_up(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * Would "group init" at this node need the word "alone"? The operator uses that word only for a new
- * group, because an existing group may have grown since its first voter was configured.
+ * If a node is configured as the only voter, "group init" needs the option "alone". The operator
+ * gives this option only while no node has the identity of a group. An existing group may have
+ * gained voters since this node was configured, and the node would then start a second group.
+ * Returns true if the operator must skip @node for this reason.
  */
 static bool is_alone(const struct sim *sim, const struct sim_node *node)
 {
@@ -27,7 +29,7 @@ static bool is_alone(const struct sim *sim, const struct sim_node *node)
 	return false;
 }
 
-/* Try until a node has the identity of a new group. */
+/* Pick a random node, and run "group init" there if the node has no identity yet. */
 static void init(struct sim *sim)
 {
 	struct sim_node *node = &sim->node[rng_below(&sim->init, sim->n_nodes)];
@@ -51,7 +53,11 @@ static uint32_t remaining_voters(struct sim *sim, const struct sim_node *node)
 	return n;
 }
 
-/* Does the node report that its group is dead? Fail the run if such a report is false. */
+/*
+ * Does the node report that its group is dead, which means that too many voters have lost their
+ * memory? Fail the run if such a report is false. With the knob "doom" the operator ignores the
+ * report, so the function returns false.
+ */
 static bool reports_death(struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_quorum *quorum = &node->core.membership.options.quorum;
@@ -81,9 +87,12 @@ static bool must_be_added_again(struct sim *sim, const struct sim_node *node,
 }
 
 /*
- * Delete each node that cannot start voting, and add it again. Such a node has adopted either a
- * group other than the one that decides, or a membership whose voters lost their memory. Do the
- * same with all nodes of a dead group, as the manual says.
+ * Delete each node that cannot start voting, and add it again. These are the cases:
+ *
+ * - The node has adopted the identity of another group than the one that decides values.
+ * - No node votes yet, and a voter of the node's membership has lost its memory.
+ * - The node's journal is an old copy.
+ * - The node reports that its group is dead.
  */
 static void readd_nodes(struct sim *sim)
 {
@@ -146,7 +155,10 @@ static void trim_any(struct sim *sim)
 		     rng_chance(&rng, (uint32_t)sim->plan.force));
 }
 
-/* After the faults have stopped, trim each log that is half full as far as the members allow. */
+/*
+ * Trim each log that is at least half full, as far as the members allow. This is done only after
+ * the faults have stopped.
+ */
 static void trim_full(struct sim *sim)
 {
 	uint32_t i;

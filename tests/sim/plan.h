@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The options of a run, called knobs. Each is drawn from the seed before the run begins, or set
- * by NAME=VALUE.
+ * The options of a run are called knobs, and the values of all knobs are the run's plan. The user
+ * can set a knob with NAME=VALUE. The other knobs are drawn from the seed before the run begins.
  */
 #ifndef SIM_PLAN_H
 #define SIM_PLAN_H
@@ -17,20 +17,28 @@ struct story;
 #define SIM_CLIENTS	16
 
 /*
- * One line for each knob: its name, its smallest and largest value, how and from which range it
- * is drawn, and its meaning. It is drawn as
+ * Each line of this list defines one knob. Its fields are:
+ *
+ * - the name,
+ * - the smallest and the largest value that the user may set,
+ * - the method by which the knob is drawn,
+ * - the lower and the upper end of the range from which it is drawn,
+ * - the help text.
+ *
+ * The methods are:
  *
  * FIXED	the lower end of the range
  * EVENLY	any value of the range
- * SCALE	each power of two is as likely as the others
+ * SCALE	a value of the range, on a logarithmic scale: 4 to 7 is as likely as 8 to 15
  * HALF	0 in half of the runs, otherwise like SCALE
  * SIZES	a usual size of a cluster
  * SELDOM	0 in four runs of five, otherwise like EVENLY
- * FAULT	0 in half of the runs and after the faults have stopped, otherwise like EVENLY
+ * FAULT	0 in half of the runs, otherwise like EVENLY; becomes 0 when the faults stop
  *
- * Each knob has its own random numbers, which depend on its name. So a new knob does not change the
- * other knobs of a seed. Add a new knob at the end, because a fault depends on the position of its
- * knob in this list.
+ * Each knob is drawn with its own random numbers, which depend on its name. So a new knob does not
+ * change the values that the other knobs get from a seed. But the random numbers that decide when a
+ * fault happens depend on the position of the fault's knob in this list. So add a new knob at the
+ * end.
  */
 #define SIM_KNOBS(X)									\
 	X(nodes, 1, SIM_NODES, SIZES, 1, SIM_NODES, "nodes, learners included")		\
@@ -112,10 +120,10 @@ _Static_assert(SIM_KNOB_COUNT <= 64, "each knob needs a bit in sim_order.given")
 
 /**
  * struct sim_order - seed and options of a run
- * @seed: values that were not set are drawn from it
- * @value: values that were set, by knob
- * @given: knobs that were set, bit knob for each
- * @faults: if @listed is set, exactly these faults happen; sorted
+ * @seed: seed from which the knobs that the user did not set are drawn
+ * @value: values that the user has set, by enum sim_knob
+ * @given: bit K is set if the user has set knob K
+ * @faults: sorted ids of faults; if @listed is set, these faults happen, and no others
  * @n_faults: number of @faults
  * @listed: the option "faults" was set
  * @story: script of the run, or NULL
@@ -133,8 +141,9 @@ struct sim_order {
 #define FAULT_NAME	40
 
 /*
- * Names a fault by its knob, its place (a node, client or link), and the number of the occasion at
- * that place.
+ * Make the id of a fault from its knob, its place (a node, client or link) and @number. The
+ * simulator counts the occasions on which the fault could happen at that place, and @number selects
+ * one of them. For example, "loss:1-2:16" is the loss of the 16th datagram from node 1 to node 2.
  */
 static inline uint64_t sim_fault_id(enum sim_knob knob, uint8_t from, uint8_t to, uint32_t number)
 {

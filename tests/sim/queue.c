@@ -66,7 +66,7 @@ static void datagram_free(uint8_t *bytes)
 }
 #endif
 
-/* An event that was queued again has no bytes, because the new event owns them. */
+/* If the event was queued again, @event->bytes is NULL, because the queued copy owns the bytes. */
 void event_free(struct sim_event *event)
 {
 	if (!event->bytes)

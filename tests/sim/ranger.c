@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A ranger: a proposer that prepares its ballot for a whole range of instances, like a leader. It
- * collects the pages of promises and gets one instance after another decided with its ballot,
- * sometimes out of order. At any point after the promises, the ranger may grant the ballot to the
- * kernel, which then leads. The ranger obeys all rules of the protocol.
+ * A ranger is a proposer that prepares its ballot for a whole range of instances, like a leader.
+ * The promises for such a ballot arrive in several parts, called pages. The ranger collects them,
+ * and then gets one instance after another decided with its ballot, sometimes out of order. At any
+ * time after a quorum has promised, the ranger may grant the ballot to the kernel, and its node
+ * then leads. The ranger obeys all rules of the protocol.
  */
 #include <stdlib.h>
 
@@ -22,9 +23,9 @@ struct report {
 
 /**
  * struct sim_ranger - a ranger
- * @id: client id of its values, and owner id at its node
+ * @id: client id of its values; its node also knows it by this id as the owner of ballots
  * @node: id of its node
- * @starts: starts of the node when the ranger got its ballot
+ * @starts: value of &sim_node.starts when the ranger got its ballot
  * @rng: its random numbers
  * @phase: what it is doing
  * @sequence: sequence of its last value
@@ -32,14 +33,14 @@ struct report {
  * @from: first instance of its PREPARE
  * @next: lowest instance that it still has to get decided
  * @upto: last instance at which the ranger itself proposes
- * @whole: voters that sent their whole promise, bit node - 1 for each
+ * @whole: bit N - 1 is set if all pages of the promise of node N have arrived
  * @since: time of its last progress
  * @working: an ACCEPT is in progress
  * @outbid: its ballot is no longer usable
  * @left: number of values that it may still submit under its grant
  * @report: votes that the promises reported
  * @n_reports: number of @report
- * @room: allocated length of @report
+ * @room: number of entries for which @report has room
  */
 struct sim_ranger {
 	uint64_t id;
@@ -86,8 +87,9 @@ static void give_up(struct sim *sim, struct sim_ranger *r)
 }
 
 /*
- * Choose the first instance to prepare: usually the first open one, sometimes one above, and
- * sometimes one far below, so that the promises have many pages.
+ * Choose the first instance to prepare. This is usually @open, the lowest undecided instance.
+ * Sometimes it is a slightly higher instance. Sometimes it is a much lower one, so that the
+ * promises have many pages.
  */
 static uint64_t first(struct sim_ranger *r, const struct sim_node *node, uint64_t open)
 {
@@ -103,7 +105,7 @@ static uint64_t first(struct sim_ranger *r, const struct sim_node *node, uint64_
 	}
 }
 
-/* Get a ballot, and prepare it for all instances from first() on. */
+/* Get a ballot, and prepare it for the instance that first() chooses and all higher ones. */
 static void begin(struct sim *sim, struct sim_ranger *r)
 {
 	struct sim_node *node = sim_node(sim, r->node);
@@ -204,8 +206,8 @@ static void send_accept(struct sim *sim, struct sim_ranger *r, uint64_t instance
 }
 
 /*
- * Grant the ballot to the kernel from the first instance above all reported votes. The ranger
- * itself finishes the instances below.
+ * Grant the ballot to the kernel. The grant begins above all instances for which votes were
+ * reported. The ranger itself gets the instances below the grant decided.
  */
 static void lead(struct sim *sim, struct sim_ranger *r)
 {
@@ -243,7 +245,7 @@ static void submit(struct sim *sim, struct sim_ranger *r)
 	r->left -= n;
 }
 
-/* Finish the open instances below the grant, and submit values to the leader. */
+/* Get the undecided instances below the grant decided, and submit new values to the leader. */
 static void continue_grant(struct sim *sim, struct sim_ranger *r)
 {
 	struct paxos_event renew = { .type = PAXOS_EVENT_RENEW };
@@ -290,7 +292,9 @@ void ranger_timer(struct sim *sim, uint8_t index)
 			give_up(sim, r);
 		return;
 	}
-	/* Submit values fast, so that a node with cut links falls far behind. */
+	/*
+	 * With the knob "rush", submit values fast, so that a node with cut links falls far behind.
+	 */
 	if (sim->plan.rush && r->phase == LEADING)
 		wake(sim, r, rng_between(&r->rng, 20, 200));
 	else
@@ -345,7 +349,7 @@ static void store_promise(struct sim *sim, struct sim_ranger *r, const struct pa
 	}
 }
 
-/* Store the content of notes at once. The ranger acts on that content at its next timer. */
+/* Only store what the note says. The ranger acts on it when its timer next expires. */
 void ranger_note(struct sim *sim, const struct sim_node *node, const struct paxos_note *note)
 {
 	struct sim_ranger *r;

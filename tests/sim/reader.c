@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A reader: a process at any node, voter or learner, that waits for a barrier and then reads its
- * node's log up to the point that the barrier gives. Sometimes the reader gives up. After the
- * faults have stopped, each reader waits for a last barrier, which must end.
+ * A reader is a process that waits for a barrier and then reads its node's log up to the barrier's
+ * instance. It may run at a voter or at a learner. Sometimes the reader gives up waiting. If the
+ * run has candidates, each reader waits for one last barrier after the faults have stopped, and
+ * this wait must end.
  */
 #include <stdlib.h>
 
@@ -58,7 +59,7 @@ static void begin(struct sim *sim, struct sim_reader *r)
 	free(b);
 }
 
-/* Drop the barrier alone, or drop all that the reader owns as if its process had ended. */
+/* Drop either only the barrier, or everything that the reader owns, as if its process had ended. */
 static void give_up(struct sim *sim, struct sim_reader *r)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_DROP_BARRIER };
@@ -81,7 +82,10 @@ static struct sim_reader *find(struct sim *sim, uint64_t id)
 	return NULL;
 }
 
-/* The barriers of an outbox are done, or were dropped. */
+/*
+ * Handle and free the list @b of barriers from an outbox. Each of them was either reached or
+ * dropped.
+ */
 void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrier *b)
 {
 	while (b) {
@@ -103,7 +107,7 @@ void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrie
 	}
 }
 
-/* Start a read at a node of a story. Such a reader never gives up. */
+/* Perform the action "read" of a story. The reader of a story never gives up. */
 void reader_read(struct sim *sim, uint8_t node)
 {
 	struct sim_reader *r = &sim->readers[node - 1];
@@ -170,8 +174,10 @@ void readers_start(struct sim *sim)
 }
 
 /*
- * Does the node still have time to get a snapshot? The node first asks the members that may still
- * have the instances, and backs off between attempts.
+ * May a read at this node still be unfinished, because the node needs a snapshot? That is allowed
+ * if another node has trimmed instances that this node lacks, and only for 10 s after the last
+ * disturbance. The node needs this time because it first asks the members that may still have the
+ * instances, and backs off between the attempts.
  */
 bool readers_may_skip(const struct sim *sim, const struct sim_node *node)
 {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * LIVENESS messages between the nodes. The module keeps the state of these messages for each
- * address, and shares it between the groups of a namespace. The fault "raise" stands for another
- * group that ends the epoch of the node.
+ * LIVENESS messages between the nodes. In the module, all groups of a network namespace share the
+ * state of these messages, which is kept for each address. So any of these groups can end the
+ * liveness epoch for all of them. The simulator has only one group, and its fault "raise" ends a
+ * node's epoch as another group would.
  */
 #include "sim.h"
 
@@ -57,7 +58,10 @@ static void wake_leader(struct sim *sim, struct sim_node *node)
 	});
 }
 
-/* Another group of the node ends the epoch, so leaders here must send heartbeats again. */
+/*
+ * Act as if another group on the host had ended the liveness epoch. If the node is a quiesced
+ * leader, it must now send heartbeats again.
+ */
 void remote_end_epoch(struct sim *sim, struct sim_node *node)
 {
 	if (!node->up || node->wake_at > sim->now)

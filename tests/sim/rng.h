@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Random numbers: many streams from one seed (SplitMix64, Steele et al., 2014), so that drawing
- * more numbers for one purpose does not change the numbers for another.
+ * Random numbers (SplitMix64, Steele et al., 2014). One seed gives many independent streams of
+ * numbers, one for each purpose. So drawing more numbers for one purpose does not change the
+ * numbers for another purpose.
  */
 #ifndef SIM_RNG_H
 #define SIM_RNG_H
@@ -13,6 +14,7 @@ struct rng {
 	uint64_t state;
 };
 
+/* The purposes. "By node" means that each node has its own stream for that purpose. */
 enum rng_stream {
 	STREAM_PLAN,
 	STREAM_LINK,	/* by link: faults of its datagrams */
@@ -24,7 +26,7 @@ enum rng_stream {
 	STREAM_FLAP,	/* by tick: which links are down */
 	STREAM_DISK,	/* by node: duration of its writes */
 	STREAM_LIVENESS,	/* by node: its liveness epochs */
-	STREAM_FAULT,	/* plus knob: by tick, whether the fault strikes */
+	STREAM_FAULT,	/* by tick: whether a fault strikes; add the number of the fault's knob */
 };
 
 static inline uint64_t rng_next(struct rng *rng)
@@ -55,7 +57,10 @@ static inline struct rng rng_named(uint64_t seed, uint64_t stream, const char *n
 	return rng_stream(seed, stream, number);
 }
 
-/* Returns 0 to n - 1. @n must be far below 2^32, so that the bias does not matter. */
+/*
+ * Returns a number from 0 to @n - 1. @n must be far below 2^32, because otherwise some numbers are
+ * noticeably more likely than others.
+ */
 static inline uint64_t rng_below(struct rng *rng, uint64_t n)
 {
 	return (rng_next(rng) >> 32) * n >> 32;

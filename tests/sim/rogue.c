@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A rogue: a process that sends forbidden requests, in any order, to its node. It sends ACCEPT
- * before a quorum has promised, with a ballot that was dropped or belongs to another process, with
- * a second value, or for an instance that was not prepared. It sends PREPARE twice, trims at
- * random, and removes voters. P8, P10 to P12 and P22 must hold nevertheless. The module trusts its
- * users to follow P13, so the rogue breaks that rule only in requests that the node must refuse
- * anyway.
+ * A rogue is a process that sends forbidden requests to its node, in any order:
+ *
+ * - ACCEPT before a quorum has promised,
+ * - ACCEPT with a ballot that was dropped, or that belongs to another process,
+ * - ACCEPT with a second value for an instance,
+ * - ACCEPT for an instance that was not prepared,
+ * - a second PREPARE with the same ballot,
+ * - requests to trim at random instances, and to remove voters.
+ *
+ * P8, P10 to P12 and P22 must hold nevertheless. The value rule (P13) is different, because the
+ * module trusts programs to follow it. So the rogue breaks P13 only in requests that the node must
+ * refuse for another reason.
  */
 #include <stdlib.h>
 
 #include "check/check.h"
 
-#define HELD	4	/* ballots that it remembers */
+#define HELD	4	/* number of ballots that a rogue remembers */
 
 struct sim_rogue {
 	uint64_t id;
@@ -31,7 +37,7 @@ static void wake(struct sim *sim, struct sim_rogue *r)
 	});
 }
 
-/* One of its last ballots, or a ballot that a client holds. */
+/* Pick one of the rogue's last ballots, or sometimes a ballot that a client holds. */
 static uint64_t any_ballot(struct sim *sim, struct sim_rogue *r)
 {
 	const struct sim_client *c;
@@ -90,8 +96,8 @@ static void prepare(struct sim *sim, struct sim_rogue *r, uint64_t ballot)
 }
 
 /*
- * May the rogue send this value? Yes if P13 allows it, or if the node must refuse the request
- * anyway.
+ * May the rogue send this value? It may if P13 allows the value, or if the node must refuse the
+ * request for another reason.
  */
 static bool may_send(struct sim *sim, struct sim_rogue *r, uint64_t ballot, uint64_t instance,
 		     const struct paxos_vid *id)
@@ -147,7 +153,7 @@ static void trim(struct sim *sim, struct sim_rogue *r)
 	node_step(sim, node, &ev);
 }
 
-/* Try to remove a voter of a group that is in use, which the node must refuse. */
+/* Try to remove a voter from a group that is in use. The node must refuse this request. */
 static void remove_voter(struct sim *sim, struct sim_rogue *r)
 {
 	struct sim_node *node = sim_node(sim, r->node);
@@ -164,7 +170,10 @@ static void submit(struct sim *sim, struct sim_rogue *r)
 	r->sequence += submitter_submit(sim, r->node, r->id, r->sequence + 1, 1);
 }
 
-/* Do the promises for this ballot require another process's value for the next instance? */
+/*
+ * Do the promises for this ballot report a vote, so that the value rule prescribes the value of the
+ * lowest undecided instance?
+ */
 static bool is_reported(struct sim *sim, struct sim_rogue *r, uint64_t ballot)
 {
 	struct sim_node *node = sim_node(sim, r->node);
@@ -180,8 +189,9 @@ static bool is_reported(struct sim *sim, struct sim_rogue *r, uint64_t ballot)
 }
 
 /*
- * Ask for a grant that includes an instance where the promises require another value. The node must
- * refuse it. P12, P13
+ * P12, P13: ask for a grant that begins at an instance for which the value rule prescribes a value.
+ * The node must refuse the grant, because the kernel would propose a new value there. Returns false
+ * if the rogue has no ballot with such an instance.
  */
 static bool usurp(struct sim *sim, struct sim_rogue *r)
 {
@@ -202,7 +212,10 @@ static bool usurp(struct sim *sim, struct sim_rogue *r)
 	return true;
 }
 
-/* Try usurp(), or else ask for a grant with any ballot, from any instance on. P11, P12 */
+/*
+ * P11, P12: call usurp(). If that finds no suitable ballot, ask for a grant with a random ballot
+ * and a random first instance.
+ */
 static void grant(struct sim *sim, struct sim_rogue *r)
 {
 	struct sim_node *node = sim_node(sim, r->node);

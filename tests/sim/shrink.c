@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Shrinking: finds a smaller run in which the same checker fails. First it lowers the knobs of the
- * plan. Then it removes faults in halves, quarters and so on down to single ones (delta debugging,
- * Zeller and Hildebrandt, 2002). Then it lowers the knobs again.
+ * Shrinking takes a failing run and finds a smaller run in which the same checker fails. It has
+ * three stages:
+ *
+ * 1. Lower the knobs of the plan.
+ * 2. Try to leave out half of the faults, then a quarter, and so on down to single faults (delta
+ *    debugging, Zeller and Hildebrandt, 2002).
+ * 3. Lower the knobs again.
  */
 #include <fcntl.h>
 #include <stdlib.h>
@@ -17,9 +21,9 @@
 #define TIME_LIMIT		60	/* seconds for all runs together */
 #define RUN_TIME_LIMIT		20	/* seconds for one run, because it may never end */
 #define SEEDS			600	/* other seeds that are tried with a smaller plan */
-#define SEEDS_TIME_LIMIT	10	/* seconds for these */
+#define SEEDS_TIME_LIMIT	10	/* seconds for trying the other seeds */
 
-/* Result of a run, in memory that its process shares with this one. */
+/* Result of a run. The run is a child process, which writes the result to shared memory. */
 struct verdict {
 	bool over;
 	bool failed;
@@ -35,7 +39,7 @@ struct verdict {
  * @checker: name of the checker that fails
  * @verdict: result of the last run
  * @runs: number of runs so far
- * @deadline: end of the time for all runs, by seconds()
+ * @deadline: shrinking stops when seconds() reaches this value
  */
 struct shrink {
 	struct sim_order order;
@@ -47,7 +51,10 @@ struct shrink {
 	time_t deadline;
 };
 
-/* Get the CPU time of all runs so far. With limits in real time, a busy host would shrink less. */
+/*
+ * Get the CPU time of all runs so far. The time limits use CPU time, so that a busy host shrinks a
+ * run as far as an idle one.
+ */
 static time_t seconds(void)
 {
 	struct rusage used;
@@ -116,7 +123,10 @@ static void observe(struct shrink *s, const struct sim_order *order)
 			 WEXITSTATUS(status));
 }
 
-/* Each assertion counts as a checker of its own. */
+/*
+ * Get the name of the checker from the error message @what. The name is the text before the colon.
+ * For an assertion, use the whole message, so that different assertions are different failures.
+ */
 static void name_checker(const char *what, char checker[256])
 {
 	size_t len = strncmp(what, "assertion:", 10) ? strcspn(what, ":") : strlen(what);
@@ -136,7 +146,10 @@ static void copy_order(struct sim_order *to, const struct sim_order *from)
 		memcpy(to->faults, from->faults, from->n_faults * sizeof(*faults));
 }
 
-/* Keep @order if the same checker fails after fewer than @most events. */
+/*
+ * Run @order. If the same checker fails, and does so after fewer than @most events, make @order the
+ * smallest failing run and return true.
+ */
 static bool attempt_sooner(struct shrink *s, const struct sim_order *order, uint64_t most)
 {
 	char checker[256];
@@ -177,8 +190,8 @@ static bool attempt_value(struct shrink *s, enum sim_knob knob, uint64_t value)
 }
 
 /*
- * Lower a knob to the smallest of a few values with which the run still fails. Returns true if
- * the knob is lower now.
+ * Try a few lower values of a knob, and keep the lowest with which the run still fails. Returns
+ * true if the knob is lower now.
  */
 static bool lower(struct shrink *s, enum sim_knob knob, uint64_t least)
 {
@@ -221,7 +234,7 @@ static bool mute_clients(struct shrink *s)
 	return muted;
 }
 
-/* End the faults soon after the time of the failure, because later ones do not matter. */
+/* Stop the faults right after the time of the failure, because later faults cannot matter. */
 static void stop_early(struct shrink *s)
 {
 	uint64_t ms = s->at / 1000 + 1;
@@ -230,7 +243,10 @@ static void stop_early(struct shrink *s)
 		attempt_value(s, KNOB_end, ms);
 }
 
-/* Try quorums of the usual sizes, so that a reader need not think about them. */
+/*
+ * Try majorities as quorums, so that a person who reads the trace need not think about unusual
+ * quorum sizes.
+ */
 static bool simplify_quorums(struct shrink *s)
 {
 	struct sim_order order = s->order;
@@ -249,7 +265,7 @@ static bool simplify_quorums(struct shrink *s)
 	return attempt(s, &order);
 }
 
-/* Try the smaller plan with other seeds, because some fail after far fewer events. */
+/* Try the smaller plan with other seeds, because some seeds fail after far fewer events. */
 static bool other_seeds(struct shrink *s)
 {
 	struct sim_order order = { 0 };
@@ -330,7 +346,7 @@ static bool list_faults(struct shrink *s)
 		abort();
 	memcpy(order.faults, s->verdict->record.faults, order.n_faults * sizeof(*order.faults));
 	qsort(order.faults, order.n_faults, sizeof(*order.faults), compare);
-	/* The list replaces these knobs. */
+	/* Unset the knobs for the rates of faults, because the list replaces them. */
 	for (k = 0; k < SIM_KNOB_COUNT; k++)
 		if (plan_is_fault(k))
 			order.given &= ~(1ULL << k);
@@ -339,7 +355,7 @@ static bool list_faults(struct shrink *s)
 	return s->order.listed;
 }
 
-/* Try without @n faults from index @first on. */
+/* Try the run without the @n faults that begin at index @first of the list. */
 static bool attempt_without(struct shrink *s, size_t first, size_t n)
 {
 	struct sim_order order = { 0 };
@@ -367,7 +383,10 @@ static bool shrink_faults(struct shrink *s)
 			for (first = 0; first < s->order.n_faults && !is_late(s);)
 				if (!attempt_without(s, first, n))
 					first += n;
-			/* Some faults can only be removed after others that follow them. */
+			/*
+			 * Repeat the pass over single faults, because removing a later fault may
+			 * have made an earlier fault unnecessary.
+			 */
 		} while (n == 1 && s->order.n_faults < had && !is_late(s));
 	}
 	return s->order.n_faults < before;
@@ -398,8 +417,8 @@ static void report(const struct shrink *s, const struct sim_order *from, uint64_
 }
 
 /*
- * A run that makes no progress fails only after the calm, the long period without faults at its
- * end. Shorten that period.
+ * A run ends with a long period without faults, whose length is the knob "calm". If the bug is a
+ * lack of progress, the run fails only at the end of this period. So try to shorten the period.
  */
 static void shorten_calm(struct shrink *s)
 {
@@ -433,8 +452,8 @@ static void work(struct shrink *s)
 }
 
 /*
- * Replace @order by the smallest run found that fails in the same way. Returns false if @order
- * does not fail.
+ * Search for smaller runs that fail in the same way as @order, and replace @order by the smallest
+ * of them. Returns false if @order does not fail.
  */
 bool shrink_order(struct sim_order *order)
 {

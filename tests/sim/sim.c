@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A run: makes the nodes and clients of a plan, handles one event after another, and asks the
- * checkers for a verdict.
+ * One run of the simulator. This file creates the nodes and clients that the plan asks for, handles
+ * one event after another, and asks the checkers for a verdict.
  */
 
 #include <stdarg.h>
@@ -10,7 +10,7 @@
 #include "bootstrap.h"
 #include "sim.h"
 
-/* Takes sixteen bytes at a time, because every byte of every datagram goes through here. */
+/* Hash sixteen bytes at a time for speed, because every byte of every datagram is hashed. */
 static void hash_bytes(struct sim *sim, const void *data, size_t len)
 {
 	unsigned __int128 product;
@@ -114,8 +114,8 @@ static void build_clients(struct sim *sim)
 }
 
 /*
- * Queue a datagram again for the time when the paused host continues. Half of these datagrams are
- * lost, because a host's buffers are limited.
+ * The receiver of a datagram is paused. Queue the datagram again for the time when the pause ends.
+ * Lose half of such datagrams, because the buffers of a real host are limited.
  */
 static void postpone(struct sim *sim, struct sim_event *ev, uint64_t until)
 {
@@ -127,7 +127,8 @@ static void postpone(struct sim *sim, struct sim_event *ev, uint64_t until)
 }
 
 /*
- * A function that queues the event again clears @ev->bytes, because the new event owns the bytes.
+ * Handle one event. If the event is postponed, a copy of it is queued. The copy then owns the
+ * bytes, so @ev->bytes is set to NULL.
  */
 static void handle(struct sim *sim, struct sim_event *ev)
 {
@@ -215,8 +216,9 @@ static void handle(struct sim *sim, struct sim_event *ev)
 }
 
 /*
- * Can the group decide nothing more? Too few voters have their state, or no intact copy is left
- * of a value that may be chosen. Such a run checks safety only.
+ * Is the group unable to decide any more values? This happens if too few voters have kept their
+ * memory, or if a value may be chosen but no intact copy of it is left. In such a run the simulator
+ * checks only safety, and requires no progress.
  */
 bool sim_is_stuck(const struct sim *sim)
 {
@@ -225,7 +227,10 @@ bool sim_is_stuck(const struct sim *sim)
 	if (sim->lost)
 		return true;
 	for (i = 0; i < sim->n_nodes; i++) {
-		/* P33b: a restarted voter needs links of its own to a quorum. */
+		/*
+		 * P33b: a restarted voter stays on hold until a quorum has answered it directly. If
+		 * some links stay cut (the knob "remains"), that may never happen.
+		 */
 		if (sim->node[i].core.hold && sim->plan.remains)
 			return true;
 		voting += voters_count(sim, &sim->node[i]);
@@ -233,7 +238,10 @@ bool sim_is_stuck(const struct sim *sim)
 	return voting && voting < voters_needed(sim) && sim->plan.doom;
 }
 
-/* Can a node that lost its memory join again? Not once too many voters have lost theirs. */
+/*
+ * Can a node that has lost its memory join the group again? It cannot if the group is dead, which
+ * means that too many voters have lost their memory.
+ */
 bool sim_can_rejoin(const struct sim *sim)
 {
 	uint32_t i;
@@ -245,15 +253,16 @@ bool sim_can_rejoin(const struct sim *sim)
 }
 
 /*
- * Clients that use Basic Paxos outbid the leader, and candidates outbid these clients, so neither
- * side is sure to get a value decided.
+ * Do clients compete with the leader in this run? With the knob "depose", clients use Basic Paxos
+ * although there is a leader. Their ballots outbid the leader's ballot, and the candidates then
+ * outbid the clients. So neither side is sure to get a value decided.
  */
 bool sim_is_duel(const struct sim *sim)
 {
 	return sim->n_candidates && sim->plan.depose;
 }
 
-/* P38: must the values of a client at this node be decided? */
+/* P38: must the values of @client be decided, given the state and the links of its node? */
 bool sim_is_reachable(const struct sim *sim, const struct sim_client *client)
 {
 	/* With few links left, the client's node may not reach the leader. */
@@ -263,7 +272,10 @@ bool sim_is_reachable(const struct sim *sim, const struct sim_client *client)
 	       links_quorum(sim, client->node) && !sim_is_stuck(sim);
 }
 
-/* Can values fill a log? The values of clients alone fit any log that is drawn. */
+/*
+ * Can a log become full in this run? If only the clients propose values, it cannot, because their
+ * values fit into every log size that is drawn.
+ */
 bool sim_may_fill(const struct sim *sim)
 {
 	return sim->n_candidates || sim->plan.submitters || sim->plan.grants;

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A submitter: a client at any node, voter or learner, that submits values to the leader. It has
- * several values in flight. Its node reports their instances in the order of the log.
+ * A submitter is a client that submits values to the leader. It may run at a voter or at a learner,
+ * and has several values in flight. Its node reports the instances of these values in the order of
+ * the log.
  */
 #include <stdlib.h>
 
 #include "sim.h"
 
 #define BATCH	12	/* most values of one request */
-#define TOGETHER 100000	/* period in us at which all submitters submit together */
-#define TOTAL	60	/* most values of one submitter; the history has a limited size */
+#define TOGETHER 100000	/* in some runs, all submitters submit at multiples of this time in us */
+#define TOTAL	60	/* most values of one submitter, because the checkers have limited room */
 
 /**
  * struct sim_submitter - a submitter
- * @id: client id of its values, and owner id at the node
+ * @id: client id of its values; its node also knows it by this id as the owner of submissions
  * @node: id of its node
  * @sequence: sequence of its last value
  * @rng: its random numbers
@@ -29,7 +30,10 @@ static void wake(struct sim *sim, struct sim_submitter *m)
 {
 	uint64_t at = sim->now + 1000 + rng_below(&m->rng, 200000);
 
-	/* Submit at the same times in every second run, so that values collide in fast rounds. */
+	/*
+	 * If the seed is odd, all submitters submit at the same times, so that their values collide
+	 * in fast rounds.
+	 */
 	if (sim->plan.fast && sim->order->seed % 2)
 		at += TOGETHER - at % TOGETHER;
 	queue_push(sim, (struct sim_event){
@@ -40,8 +44,8 @@ static void wake(struct sim *sim, struct sim_submitter *m)
 }
 
 /*
- * Submit @n values, or fewer if the pool is nearly empty. The node takes all of these values or
- * none. Returns the number that it took.
+ * Submit @n values, or fewer if the pool has no memory for all of them. The node takes either all
+ * submitted values or none. Returns the number of values that the node took.
  */
 uint32_t submitter_submit(struct sim *sim, uint8_t at, uint64_t id, uint64_t sequence,
 			  uint32_t n)
@@ -81,7 +85,10 @@ uint32_t submitter_submit(struct sim *sim, uint8_t at, uint64_t id, uint64_t seq
 	return 0;
 }
 
-/* The reported instances must rise, and the log must have each value at its instance. */
+/*
+ * Check and free the submissions that a step has completed. Their instances must be in rising
+ * order, and the log must contain each value at the reported instance.
+ */
 void submitter_done(struct sim *sim, struct sim_node *node, struct paxos_outbox *ob)
 {
 	const struct paxos_submission *s;

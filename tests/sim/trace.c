@@ -78,7 +78,7 @@ static void add_decided(struct text *text, const struct paxos_decided *d)
 	add_range(text, d->first, d->upto);
 }
 
-/* The vote of a promise, or the value of another message. */
+/* Add an entry of a message. In a PROMISE the entry is a vote, in other messages a value. */
 static void add_entry(struct text *text, const struct paxos_msg *msg,
 		      const struct paxos_entry *e)
 {
@@ -265,7 +265,7 @@ void trace_dropped(struct sim *sim, const struct sim_node *node, const struct pa
 		sim_note(sim, "  node %u drops it: %s", node->id, why[reason]);
 }
 
-/* Print a note of a node to its proposers or its user. */
+/* Print a note that a node sends to its programs. */
 void trace_note(struct sim *sim, const struct sim_node *node, const struct paxos_note *note)
 {
 	struct text text = { .len = 0 };
@@ -292,7 +292,10 @@ void trace_note(struct sim *sim, const struct sim_node *node, const struct paxos
 	sim_note(sim, "node %u %s", node->id, text.s);
 }
 
-/* The returned text is valid until the fourth call after this one. */
+/*
+ * The function uses four buffers in turn, so the returned text stays valid during the next three
+ * calls.
+ */
 const char *trace_ballot_text(uint64_t ballot)
 {
 	static char texts[4][40];

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Voters: which nodes a group needs, and changes of the membership by an operator. The group must
- * be able to decide after each change, so no fault may leave the new voters without a quorum.
+ * This file works out which voters a group needs, and simulates an operator who changes the
+ * membership. The group must be able to decide values after each change. So while a change is under
+ * way, no fault may leave the new voters without a quorum.
  */
 #include <stdlib.h>
 
 #include "sim.h"
 
-/* Does the node vote, or will it once it has started with its journal? */
+/*
+ * Does the node vote? Also returns true for a voter that is only on hold, unless its journal is an
+ * old copy.
+ */
 bool voters_has_vote(const struct sim_node *node)
 {
 	const struct paxos_core *core = &node->core;
@@ -72,8 +76,9 @@ bool voters_count(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * @value is a change that is under way. Can its voters decide if the nodes in @crash lose their
- * memory? Returns false if a bit of @value has flipped, because its voters are unknown.
+ * @value is a change of the membership that is under way. Could the new voters decide values if the
+ * nodes in @crash lost their memory? Returns false if a bit of @value has flipped, because then the
+ * new voters are unknown.
  */
 static bool survives(const struct sim *sim, const struct sim_node *at, struct paxos_value *value,
 		     uint64_t crash)
@@ -107,7 +112,11 @@ static bool slot_survives(const struct sim *sim, const struct sim_node *at,
 	       survives(sim, at, slot->chosen, crash);
 }
 
-/* Does each change that is submitted or not in force yet keep a quorum of voters? */
+/*
+ * May the nodes in @crash lose their memory? This function checks each change of the membership
+ * that is submitted, or is in a log but not yet in force. The new voters of each such change must
+ * keep a quorum.
+ */
 bool voters_survive(const struct sim *sim, uint64_t crash)
 {
 	uint32_t i;
@@ -220,8 +229,9 @@ void voters_change(struct sim *sim)
 }
 
 /*
- * Returns the node whose role the operator changes next, or NULL if none of the first voters is
- * left. First all other nodes become voters. After that, the first voters become learners.
+ * With the knob "renew", the operator replaces the original voters. First all other nodes become
+ * voters. After that, the original voters become learners. Returns the node whose role changes
+ * next, and sets @role to its new role. Returns NULL if there is nothing to change.
  */
 static struct sim_node *next_to_renew(struct sim *sim, uint8_t *role)
 {
@@ -242,7 +252,7 @@ static struct sim_node *next_to_renew(struct sim *sim, uint8_t *role)
 	return NULL;
 }
 
-/* An operator replaces the first voters one by one, even after the faults have stopped. */
+/* An operator replaces the original voters one by one, even after the faults have stopped. */
 void voters_renew(struct sim *sim)
 {
 	uint8_t role;
@@ -258,9 +268,9 @@ void voters_renew(struct sim *sim)
 }
 
 /*
- * Has the operator replaced all first voters? Also returns true if the operator might never finish:
- * if the run has no candidates, if some links stay cut, or if the log is too long for further
- * changes.
+ * Has the operator replaced all original voters? Also returns true in the cases in which the
+ * operator might never finish: the run has no candidates, some links stay cut, or the log is too
+ * long for further changes.
  */
 bool voters_renewed(struct sim *sim)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The hashes that kmod/core/port.h needs: SipHash-2-4 and BLAKE2s. They come from
- * independent libraries, so that the tests detect a wrong use of the kernel's functions.
+ * The hashes that kmod/core/port.h needs: SipHash-2-4 and BLAKE2s. Here they come from libraries
+ * that are independent of the kernel. The same tests run with both implementations, so they detect
+ * it if the module uses the kernel's functions wrongly.
  */
 #include <blake2.h>
 #include <sodium.h>

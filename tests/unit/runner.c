@@ -4,8 +4,8 @@
  * expectation is reported, and a failed assertion ends its case. After each case the runner
  * calls the actions that the case registered, the last one first.
  *
- * An argument selects cases by SUITE.CASE. It is a pattern if it has one of *?[, and a
- * prefix otherwise.
+ * An argument selects cases by their full names, SUITE.CASE. If the argument contains one of the
+ * characters *, ? and [, it is a shell pattern. Otherwise it selects the names that begin with it.
  */
 #include <fnmatch.h>
 #include <stdarg.h>
@@ -170,8 +170,8 @@ static void fail_end(struct kunit *test, const struct kunit_where *where,
 }
 
 /*
- * If the assertion is fatal, fail_end() does not return. The missing va_end() does no harm, because
- * GCC and Clang make no code for it.
+ * If @where is an assertion, fail_end() does not return, so va_end() is skipped. This does no harm,
+ * because GCC and Clang generate no code for va_end().
  */
 #define FAIL_END(test, where, fmt)			\
 do {							\

@@ -46,7 +46,10 @@ static void fault_oob(void)
 	kfree(bytes);
 }
 
-/* Leak several objects, because a stale register or stack slot may still point to one. */
+/*
+ * Leak several objects. A stale register or stack slot may still point to one of them, and kmemleak
+ * would not report that object.
+ */
 static void fault_leak(void)
 {
 	void *object;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Barriers: a read that comes after a barrier has every value that any node reported as
- * decided before the barrier began.
+ * Barriers. When a barrier is reached, this node's log contains every value that any node reported
+ * as decided before the barrier began.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -41,7 +41,10 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie)
 	return barrier_talk(nl, PAXOS_CMD_BARRIER_DEL, group, cookie);
 }
 
-/* Remove the barrier's event from the kept events. Leave the others. */
+/*
+ * Look for the barrier's event among the events that the handle has queued. If it is there, remove
+ * it, set *@instance and return true. All other events stay in the queue.
+ */
 static bool barrier_take(struct paxosnl *nl, uint64_t cookie,
 			 uint64_t *instance)
 {
@@ -112,16 +115,17 @@ int paxosnl_barrier(struct paxosnl *nl, const char *group, uint32_t timeout,
 		}
 		rc = barrier_wait(nl, cookie, deadline, instance);
 		/*
-		 * The caller does not know about lost events yet, so let its next read
-		 * report them.
+		 * Events may have been lost during the wait, including events that the caller
+		 * needs. Remember the loss, so that the caller's next paxosnl_event_read() reports
+		 * it.
 		 */
 		overrun |= nl->overrun || rc == -ENOBUFS;
 		if (rc) {
 			char error[sizeof(nl->error)];
 
 			/*
-			 * Keep the text of the first error, because the next request may
-			 * fail too.
+			 * Save the error text, because paxosnl_barrier_del() may fail, too, and
+			 * overwrite it.
 			 */
 			memcpy(error, nl->error, sizeof(error));
 			paxosnl_barrier_del(nl, group, cookie);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Requests for the kernel's part of a snapshot, and for the key of its transfer. */
+/*
+ * Netlink requests for snapshots: get, check or install a base (the kernel's part of a snapshot),
+ * and get the key for the transfer of a snapshot to another node.
+ */
 #include <errno.h>
 
 #include "nl.h"
@@ -55,7 +58,7 @@ static int base_key_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *dat
 	return 0;
 }
 
-/* Let the kernel derive the bytes of @key from its nonces. */
+/* Ask the kernel to derive @key->bytes from the group's key and @key->nonces. */
 int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key)
 {
 	struct nlmsghdr *nlh = base_request(nl, PAXOS_CMD_TRANSFER_KEY_GET, group);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Candidates: drive the state machine of election.c with two netlink sockets and a clock.
- * One socket holds the ballots and receives their events. The other receives the events for
- * all processes: changes of leaders, members and groups.
+ * Candidates: drive the state machine of election.c with two netlink sockets and a clock. One
+ * socket holds the ballots and receives their events. The other socket receives the multicast
+ * events, which report changes of leaders, members and groups.
  */
 #include <errno.h>
 #include <poll.h>
@@ -17,7 +17,10 @@
 #include "expirer.h"
 #include "nl.h"
 
-/* Most actions that wait. Reading the state runs many steps, and each may add actions. */
+/*
+ * Size of the queue of actions. candidate_get_state() runs many steps of the state machine before
+ * any action is executed, and each step may add actions.
+ */
 #define CANDIDATE_ACTIONS	512
 
 struct paxosnl_candidate {
@@ -29,7 +32,7 @@ struct paxosnl_candidate {
 	struct election_action actions[CANDIDATE_ACTIONS];
 	unsigned int begin;
 	unsigned int end;
-	uint32_t ended;		/* enum paxos_grant_end of the last grant, 0 = none or reported */
+	uint32_t ended;		/* enum paxos_grant_end of the last grant, 0 = nothing to report */
 	enum election_phase told;
 	uint64_t told_ballot;
 	paxosnl_standing_cb cb;
@@ -66,7 +69,7 @@ static void candidate_report(struct paxosnl_candidate *c)
 		ballot = e->ballot;
 	if (e->phase == c->told && ballot == c->told_ballot)
 		return;
-	/* Wait for the ballot, so that the caller gets one report with it. */
+	/* Delay the report until the ballot is known, so that the caller gets only one report. */
 	if (e->phase == ELECTION_PREPARING && !ballot)
 		return;
 	c->told = e->phase;
@@ -129,7 +132,10 @@ static int candidate_member_cb(const struct paxosnl_member *member, void *data)
 	struct election_event event = { .type = ELECTION_MEMBER };
 
 	event.member.node = member->node;
-	/* The role is the configured one. A voter that lost its state does not vote. */
+	/*
+	 * The role alone does not show whether a member votes. A voter that has lost its memory
+	 * keeps its role, but is non-voting.
+	 */
 	event.member.voter = member->role == PAXOS_ROLE_VOTER &&
 			     member->state == PAXOS_STATE_VOTING;
 	event.member.answered = member->has_answered;
@@ -159,7 +165,10 @@ static int candidate_get_group(struct paxosnl_candidate *c)
 	return 0;
 }
 
-/* Get the group last, because this event starts the candidate. */
+/*
+ * Pass the leader, the members and the group to the state machine. The group comes last, because
+ * ELECTION_GROUP starts an idle state machine, which must know the leader and the members by then.
+ */
 static int candidate_get_state(struct paxosnl_candidate *c)
 {
 	struct paxosnl_leader leader;
@@ -186,7 +195,7 @@ static int candidate_propose(struct paxosnl_candidate *c,
 		.digest = action->value.digest,
 	};
 
-	/* An empty value and no digest tell the kernel to make a no-op. */
+	/* For a no-op, the request needs an empty value. With NULL it would carry a digest. */
 	if (action->type == ELECTION_NO_OP)
 		proposal.value = "";
 	return paxosnl_ballot_accept(c->nl, c->group, action->ballot,
@@ -220,7 +229,7 @@ static void candidate_execute(struct paxosnl_candidate *c,
 		paxosnl_leader_ask(c->events, c->group);
 		return;
 	case ELECTION_DROP:
-		/* An error means that the ballot has ended before. */
+		/* An error means that the kernel has already dropped the ballot. */
 		paxosnl_ballot_del(c->nl, c->group, action->ballot);
 		return;
 	default:
@@ -252,7 +261,10 @@ static void candidate_execute(struct paxosnl_candidate *c,
 		rc = candidate_propose(c, action);
 		break;
 	}
-	/* The group may have been deleted, or this node may no longer lead, so find out. */
+	/*
+	 * The kernel gave no ballot. Read the state again, because the group may have been deleted
+	 * or its state may have changed.
+	 */
 	if (rc && action->type == ELECTION_GET)
 		candidate_get_state(c);
 	if (rc) {
@@ -310,7 +322,7 @@ static int candidate_ballot_cb(const struct paxosnl_event *from, void *data)
 	return c->rc;
 }
 
-/* Process the events for all processes. */
+/* Process the multicast events about groups, members and leaders. */
 static int candidate_event_cb(const struct paxosnl_event *from, void *data)
 {
 	struct paxosnl_candidate *c = data;
@@ -451,7 +463,10 @@ static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 	uint64_t now = nl_now();
 	struct timespec wait = { 0 };
 
-	/* Events that came during a request are not in the sockets any more. */
+	/*
+	 * A request may have read events from a socket and queued them in the handle, or may have
+	 * noticed that events were lost. ppoll() would report neither, so do not wait.
+	 */
 	if (c->nl->events || c->nl->overrun || c->events->events ||
 	    c->events->overrun)
 		return 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Channels: descriptors to submit values to a group and to read their completions, with one
- * system call for both.
+ * Channels. A channel is a file descriptor through which a program submits values to a group and
+ * reads their completions. One system call can do both.
  */
 #include <errno.h>
 #include <stdio.h>

@@ -86,7 +86,7 @@ struct claim *claims_holder(const struct claims *all, const struct claim *like)
 	return first ? *first : NULL;
 }
 
-/* Get the claim with the lock and the owner of @like, NULL = there is none. */
+/* Get the claim that has the same lock and the same owner as @like, NULL = there is none. */
 struct claim *claims_find(const struct claims *all, const struct claim *like)
 {
 	struct claim *c = claims_holder(all, like);
@@ -119,7 +119,10 @@ static int claims_add(struct claims *all, const struct claim *like, uint64_t tok
 	return 0;
 }
 
-/* If the claim held its lock, the next one gets it at this instance. */
+/*
+ * Remove a claim from its queue and free it. If the claim held the lock, the next claim in the
+ * queue gets the lock, with @instance as its token.
+ */
 static void claims_remove(struct claims *all, struct claim *c, uint64_t instance)
 {
 	struct claim **link = tfind(c, &all->holders, claim_compare);
@@ -137,13 +140,16 @@ static void claims_remove(struct claims *all, struct claim *c, uint64_t instance
 	free(c);
 }
 
-/* Apply an entry of the kind PAXOS_KIND_LOCK. Returns 0, or -ENOMEM without a change. */
+/*
+ * Apply an entry of the kind PAXOS_KIND_LOCK. Returns 0 or -ENOMEM. After an error, the claims are
+ * unchanged.
+ */
 int claims_apply(struct claims *all, const struct paxosnl_entry *entry)
 {
 	struct claim request, *c;
 	const enum claim_verb verb = claim_decode(&request, entry->value, entry->length);
 
-	/* Ignore an invalid entry, because an error would stop all nodes at it. */
+	/* Ignore an invalid entry, because an error would stop every reader of the log here. */
 	if (!verb)
 		return 0;
 	c = claims_find(all, &request);
@@ -158,7 +164,8 @@ int claims_apply(struct claims *all, const struct paxosnl_entry *entry)
 		c->due = 0;
 	} else if (verb == CLAIM_RELEASE || request.stamp == c->shown.renewed) {
 		/*
-		 * An expiry has no effect if the claim has a renewal that the expirer had not seen.
+		 * A CLAIM_EXPIRE contains the instance of the last renewal that the expirer has
+		 * seen. It removes the claim only if the claim was not renewed after that instance.
 		 */
 		claims_remove(all, c, entry->instance);
 	}

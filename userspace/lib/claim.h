@@ -15,9 +15,10 @@ enum claim_verb {
 
 /**
  * struct claim_head - the start of an entry of the kind PAXOS_KIND_LOCK; numbers are big-endian
- * @owner: random number that names the claim
- * @mark: for CLAIM_EXPIRE, the instance of the claim's last renewal; otherwise the owner's clock
- *	before it submitted the entry, in ms
+ * @owner: random number that identifies the claim
+ * @mark: for CLAIM_EXPIRE, the instance of the last renewal of the claim that the expirer has seen;
+ *	for all other verbs, the time in ms on the owner's clock, read before the entry was
+ *	submitted
  * @ttl: time to live in ms
  * @node: node of the owner
  * @pid: process of the owner
@@ -44,7 +45,8 @@ struct claim_head {
  * struct claim_record - a claim in a snapshot; numbers are big-endian
  * @token: as in struct paxosnl_claim
  * @renewed: as in struct paxosnl_claim
- * @entry: the claim as a CLAIM_ACQUIRE with its latest mark, padded with zeros
+ * @entry: the claim, encoded as a CLAIM_ACQUIRE entry with the claim's latest mark, and padded with
+ *	zeros
  */
 struct claim_record {
 	uint64_t token;
@@ -54,11 +56,11 @@ struct claim_record {
 
 /**
  * struct claim - a place in the queue of a lock
- * @shown: the fields for programs
+ * @shown: the fields that the library shows to programs
  * @owner: as in struct claim_head
  * @stamp: time on the owner's clock in ms, read before the owner submitted its latest renewal
- * @due: time in microseconds when this process lets the claim expire, 0 = not set since the last
- *	renewal; this field alone differs between nodes
+ * @due: time in microseconds at which this process may submit a CLAIM_EXPIRE for the claim, 0 = not
+ *	set since the last renewal. This is the only field that differs between nodes.
  * @next: the next claim in the queue
  */
 struct claim {
@@ -71,7 +73,7 @@ struct claim {
 
 /**
  * struct claims - all claims
- * @holders: tree of tsearch() with the first claim of each queue
+ * @holders: tsearch() tree that contains the first claim of each queue
  */
 struct claims {
 	void *holders;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A session at its client. The kernel reports where a value is decided. Nodes apply the value only
- * if its session is open, so the client must check the session, too. P28
+ * The client's side of a session. The kernel tells the client at which instance a value was
+ * decided. But a decided value is applied only if its session is still open, so the client must
+ * also check that its session has not ended. P28
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -12,14 +13,15 @@
 #include "nl.h"
 #include "snapshot.h"
 
-/* No helper ends a session that was used within this many microseconds. */
+/* The snapshot helper never expires a session that was used within this many microseconds. */
 #define SESSION_FRESH	1000000
 
 /**
- * struct trace - a run of paxosnl_session_read()
- * @t: a table of sessions, which may be wrong about all other clients
+ * struct trace - the state of one call of paxosnl_session_read()
+ * @t: table of sessions; it may have missed earlier entries of other clients, so it is reliable
+ *	only for the client of @s
  * @s: the session
- * @sequence: sequence of the value in question
+ * @sequence: sequence of the first value whose outcome the caller wants to know
  * @cb: called for the entries of the client, or NULL
  * @data: passed to @cb
  */
@@ -31,13 +33,21 @@ struct trace {
 	void *data;
 };
 
-/* Get the highest horizon that can neither end this session nor keep it from beginning. */
+/*
+ * Get the highest horizon that is harmless for this session. If the session has an applied value,
+ * it can expire only when the horizon is above the instance of its last applied value. If it has
+ * none yet, it can begin only while its first sequence, @s->applied + 1, is above the horizon.
+ */
 static uint64_t session_outlasts(const struct paxosnl_session *s)
 {
 	return s->instance ? : s->applied;
 }
 
-/* The prefix of a node that needs a snapshot may be below the horizon, so wait for the snapshot. */
+/*
+ * Get the state of the group. A new session takes its first sequence from the decided prefix, and
+ * that sequence must be above the horizon. While this node needs a snapshot, its prefix may be too
+ * low for that. So wait up to @timeout ms until the node has the snapshot.
+ */
 static int session_look(struct paxosnl *nl, const char *name, unsigned int timeout,
 			struct paxosnl_group *group)
 {
@@ -51,7 +61,7 @@ static int session_look(struct paxosnl *nl, const char *name, unsigned int timeo
 	return rc;
 }
 
-/* Can the next value use this session without a look at the group? */
+/* Can the next value use this session without first asking the kernel for the group's state? */
 bool session_is_fresh(const struct paxosnl_session *s)
 {
 	return s->client && !s->closed && s->instance && nl_now() - s->used < SESSION_FRESH;
@@ -95,7 +105,10 @@ bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
 	       !later.closed;
 }
 
-/* Copy the session from the table. Returns false if it has expired, or can no longer begin. */
+/*
+ * Update @trace->s from the table. Returns false if the session has expired, or if it has not begun
+ * and can no longer begin.
+ */
 static bool trace_update(struct trace *trace)
 {
 	struct paxosnl_session *s = trace->s, now = { .applied = 0 };

@@ -4,7 +4,7 @@
 
 #include "nl.h"
 
-/* Time in microseconds. The clock has no fixed start, and is never set. */
+/* Time in microseconds. The clock starts at an arbitrary value and never jumps. */
 uint64_t nl_now(void)
 {
 	struct timespec now;

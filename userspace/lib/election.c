@@ -1,26 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Elections: when a candidate gets a ballot, and how it becomes the leader with it. Its
- * main phases, in order:
+ * Elections: when a candidate gets a ballot, and how it uses the ballot to make its node the
+ * leader. These are the main phases of a candidate, in order:
  *
  * FOLLOWING: this node follows a leader.
  *
- * ASKING: this node follows no leader, but other voters may still follow one. So the
- * candidate asks them. It goes on once a quorum, including this node, follows no leader, and
- * each of these voters has answered lately (P38). Without such a quorum it gets no ballot, so
- * a node that alone misses the heartbeats cannot disturb the leader.
+ * ASKING: this node follows no leader, but other voters may still follow one. So the candidate asks
+ * the voters. It goes on to the next phase when a quorum, including this node, follows no leader.
+ * Only recent answers are counted (P38). Without such a quorum the candidate gets no ballot. So if
+ * only this node misses the heartbeats, it cannot disturb the leader.
  *
- * WAITING: the candidate backs off for a random time, longer with a low priority or after
- * lost elections, and as long as another candidate makes progress.
+ * WAITING: the candidate backs off for a random time. The time is longer if the candidate has a low
+ * priority, or has lost elections. The candidate also keeps waiting while another candidate makes
+ * progress.
  *
- * PREPARING: phase 1 of Paxos. The candidate gets a new ballot, prepares it for all
- * instances that may be open, and merges the promises by the value rule (P13). When a
- * quorum has promised, it asks the kernel for a grant: after that the kernel proposes new
- * values with this ballot, at instances above all reported votes. Now this node leads.
+ * PREPARING: phase 1 of Paxos. The candidate gets a new ballot, prepares it for all instances that
+ * may be open (undecided), and merges the promises by the value rule (P13). When a quorum has
+ * promised, the candidate asks the kernel for a grant. The grant begins at an instance above all
+ * reported votes. From that instance on, the kernel proposes new values with the ballot. Now this
+ * node leads.
  *
- * FINISHING: phase 2 for the instances below the grant that are still open, many at once.
- * The candidate proposes the reported value that has the highest ballot, or a no-op if no voter
- * of the quorum reported a vote for the instance.
+ * FINISHING: phase 2 of Paxos for the open instances below the grant's first instance. The
+ * candidate works on many of these instances at once. For each instance, it proposes the value of
+ * the reported vote with the highest ballot. If no voter of the quorum has reported a vote for the
+ * instance, the candidate proposes a no-op.
  *
  * LEADING: the kernel proposes new values. The candidate renews the grant.
  */
@@ -31,7 +34,7 @@
 
 #define MS	1000ull
 
-/* Time between two renewals of the grant. The kernel ends it 3 s after the last renewal. */
+/* Time between two renewals of the grant. The kernel ends the grant 3 s after the last renewal. */
 #define RENEW	(1000 * MS)
 
 /*
@@ -41,9 +44,8 @@
 #define ASK_MAX	(1000 * MS)
 
 /*
- * After each lost election the back-off and the time for promises are doubled, but not more
- * than this many times. They grow because disks and links may be slower than the timeouts of
- * the group.
+ * Each lost election doubles the back-off and the time limit of phase 1, because disks and links
+ * may be too slow for the timeouts of the group. LOSSES_MAX limits the number of doublings.
  */
 #define LOSSES_MAX	6u
 
@@ -51,42 +53,49 @@
 #define RESIGNED_TIMEOUTS	10
 
 /*
- * The random part of a back-off is at most four election timeouts. If another candidate outbid this
- * one after a phase 1 of more than a timeout, the random part is at most four times as long as that
- * phase, up to BACK_OFF_MAX. So candidates on slow disks and links rarely outbid each other.
+ * The random part of a back-off is normally limited to four election timeouts. But on slow disks
+ * and links, phase 1 can take longer than an election timeout, and candidates would often outbid
+ * each other. So if the last phase 1 took that long, the limit is four times its duration instead.
+ * This higher limit is at most BACK_OFF_MAX.
  */
 #define BACK_OFF_MAX	(2000 * MS)
 
-/* Cap for the journal's write time, because a longer write was probably a single stall. */
+/*
+ * Longest write time of the journal that the candidate allows for in its time limits. A longer
+ * write was probably a single stall of the disk.
+ */
 #define WRITE_MAX	(1000 * MS)
 
 /* Shortest time limit for phase 1, for groups with very short election timeouts. */
 #define PREPARE_MIN	(20 * MS)
 
 /*
- * The kernel refuses a grant that does not begin above all votes that it knows. Such a vote
- * may be in a page of a promise that has not reached this process yet. So the candidate asks
- * again until the time limit of phase 1. The first pause is 1 ms, and it is doubled at most
- * GRANT_DOUBLES times. After other errors the candidate asks GRANT_TRIES times in all.
+ * The kernel refuses a grant (-EINVAL) if it knows of a vote at or above the grant's first
+ * instance. A long promise arrives in several parts, called pages, and the page with this vote may
+ * not have reached this process yet. So the candidate repeats its request until the time limit of
+ * phase 1. The first pause between two requests is 1 ms, and the pause is doubled at most
+ * GRANT_DOUBLES times. After other errors, the candidate makes at most GRANT_TRIES requests in all.
  */
 #define GRANT_TRIES	4
 #define GRANT_DOUBLES	5u
 
-/* Time until a value that the kernel could not propose is proposed again. */
+/* If the kernel could not propose a value, the candidate tries again after this time. */
 #define FINISH_SOON	(1 * MS)
 
-/* Time until a value that is not chosen yet is proposed again. */
+/* If no further instance is chosen for this time, the candidate proposes its values again. */
 #define FINISH_AGAIN	(200 * MS)
 
-/* Most instances below the grant where the candidate proposes values at the same time. */
+/* The candidate proposes values for at most this many instances at the same time. */
 #define FINISH_OPEN	256
 
 /*
- * A candidate that completes no instance for this time gives up its ballot. It may be unable
- * to fetch a reported value, and the next ballot may get its promises from voters that did
- * not report this value. The time is FINISH_TIMEOUTS election timeouts, at least FINISH_MIN,
- * because an instance takes two round trips, and each may take an election timeout. It is
- * doubled after each lost election, up to FINISH_MAX.
+ * Time limit for completing an instance in the phase FINISHING. The candidate may be unable to
+ * fetch the bytes of a reported value. So if it completes no instance within the limit, it gives up
+ * its ballot. Its next ballot may get promises from other voters, which do not report that value.
+ *
+ * An instance takes two round trips, and each of them may take an election timeout. So the limit is
+ * FINISH_TIMEOUTS election timeouts, but at least FINISH_MIN. It is doubled after each lost
+ * election, up to FINISH_MAX.
  */
 #define FINISH_MIN	(1000 * MS)
 #define FINISH_TIMEOUTS	4
@@ -152,7 +161,10 @@ static void election_ask_members(struct election *e, uint64_t now,
 	e->ask_wait = min_u64(2 * e->ask_wait, ASK_MAX);
 }
 
-/* Longest age of an answer. An older one may be from the time before the leader was lost. */
+/*
+ * A member's answer is ignored if it is older than this, because the member may have sent it before
+ * the leader was lost.
+ */
 static uint64_t election_max_age(const struct election *e)
 {
 	return 2 * e->group.timeout_max +
@@ -172,8 +184,8 @@ static uint32_t election_quorum(const struct election *e)
 }
 
 /*
- * Does a quorum follow no leader? Only voters that answered lately count, because they and
- * this node reach each other.
+ * Is there a quorum of voters that follow no leader? Count only voters that have answered lately,
+ * because an answer shows that the link to the voter works in both directions.
  */
 static bool election_quorum_has_no_leader(const struct election *e, uint64_t now)
 {
@@ -191,9 +203,9 @@ static bool election_quorum_has_no_leader(const struct election *e, uint64_t now
 }
 
 /*
- * Has another member decided a whole window more? Then this node must learn from it first,
- * and not lead. Members that do not answer are skipped, because this node cannot learn from
- * them.
+ * Is the decided prefix of a member ahead of @prefix by a whole window or more? If so, this node
+ * must catch up before it may lead. Skip members that do not answer, because this node cannot get
+ * the missing values from them.
  */
 static bool election_is_behind(const struct election *e, uint64_t now,
 			       uint64_t prefix)
@@ -209,15 +221,19 @@ static bool election_is_behind(const struct election *e, uint64_t now,
 }
 
 /*
- * Time that a voter may need to make an answer durable. A write may be in flight before the one
- * that the answer needs. The candidate assumes that all disks are like that of its node.
+ * Time that a voter may need to make a promise or a vote durable. This is the time of two writes,
+ * because an earlier write may have to finish first. The candidate assumes that the disks of all
+ * voters are as fast as the disk of its own node.
  */
 static uint64_t election_disk_time(const struct election *e)
 {
 	return 2 * min_u64(e->group.write_time, WRITE_MAX);
 }
 
-/* Time limit for phase 1. First this node's promise becomes durable, then those of the others. */
+/*
+ * Time limit for phase 1. It includes the disk time twice, because this node's promise becomes
+ * durable first, and the promises of the other voters only afterwards.
+ */
 static uint64_t election_prepare_max(const struct election *e)
 {
 	return (max_u64(2 * e->group.timeout_max, PREPARE_MIN) << e->losses) +
@@ -225,8 +241,8 @@ static uint64_t election_prepare_max(const struct election *e)
 }
 
 /*
- * Time limit for completing an instance. It is longer after each lost election, but no new
- * value is decided meanwhile, so there is a maximum.
+ * Time limit for completing an instance. The limit grows with each lost election. It has a maximum,
+ * because the decided prefix cannot rise while the candidate waits for the instance.
  */
 static uint64_t election_finish_max(const struct election *e)
 {
@@ -274,7 +290,10 @@ static void election_check_answers(struct election *e, uint64_t now)
 		election_back_off(e, now, 0);
 		return;
 	}
-	/* The candidate backed off before it asked, so now only check for other candidates. */
+	/*
+	 * The candidate has already backed off before it asked the members. So do not back off
+	 * again, and check at once whether another candidate was faster.
+	 */
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now;
 }
@@ -295,8 +314,8 @@ static void election_restart(struct election *e, uint64_t now,
 }
 
 /*
- * Is another candidate in phase 1, and did it lately fetch a page of this node's promise? That
- * candidate will soon lead, unless a higher ballot makes it begin again.
+ * Is another candidate in phase 1, and has it lately fetched a page of this node's promise? If so,
+ * that candidate's node will soon lead, unless a higher ballot forces the candidate to begin again.
  */
 static bool election_other_progresses(const struct election *e)
 {
@@ -304,10 +323,15 @@ static bool election_other_progresses(const struct election *e)
 }
 
 /*
- * The back-off is over. If this node's acceptor promised a ballot meanwhile, another
- * candidate was faster and will soon lead. Give it the time to send its first heartbeat.
- * A node that is behind learns meanwhile. It has lost no election, so its back-off does not
- * grow.
+ * The back-off is over, so begin phase 1, except in these cases:
+ *
+ * - This node has promised a new ballot meanwhile, or another candidate is still fetching this
+ *   node's promise. In both cases another candidate was faster. Back off again, to give that
+ *   candidate's node time to send the first heartbeat.
+ * - This node is far behind with its log. Back off again while the node catches up.
+ * - The recent answers no longer show a quorum without a leader. Ask the members again.
+ *
+ * None of these cases is a lost election, so the back-off does not grow.
  */
 static void election_check_others(struct election *e, uint64_t now,
 				  struct election_outbox *out)
@@ -390,8 +414,9 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		if (ballot)
 			break;
 		/*
-		 * Forget the lost elections if the leader led for long. If its lead ended early,
-		 * that leader probably could not complete the open instances either.
+		 * The leader is gone. Reset the count of lost elections only if that leader led for
+		 * a long time. If its lead ended early, it probably failed to complete the open
+		 * instances, and this candidate may need the longer time limits for them.
 		 */
 		if (now - e->since >= 2 * election_finish_max(e))
 			e->losses = 0;
@@ -404,9 +429,9 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		break;
 	case ELECTION_PREPARING:
 		/*
-		 * Give way to a leader with a higher ballot. A leader with a lower ballot is
-		 * stopped by the promises for this election, so in that case go on with the
-		 * election.
+		 * If the leader has a higher ballot, give way to it. If it has a lower ballot, go
+		 * on with the election, because the promises for this candidate's ballot will stop
+		 * that leader.
 		 */
 		if (ballot && ballot > e->ballot) {
 			election_drop_ballot(e, out);
@@ -446,9 +471,13 @@ static uint64_t election_bit(uint32_t node)
 }
 
 /*
- * Merge one more vote at the fast ballot of a report. If a value may have a fast quorum, it has
- * more than half of the votes that a quorum reports, because Q1 + 2F > 2n. Otherwise any value is
- * allowed (P13). So it is enough to find a majority. See Boyer and Moore, "MJRTY", 1991.
+ * Merge one more vote into a report. The vote and the report have the same fast ballot.
+ *
+ * At a fast ballot, voters may have voted for different values. If one of these values may have
+ * reached a fast quorum, the candidate must propose that value (P13). Such a value always has more
+ * than half of the votes that a quorum reports, because Q1 + 2F > 2n (see rule.c). If there is no
+ * such value, the candidate may propose any value. So it is enough to find the value with a
+ * majority of the reported votes. The algorithm is from Boyer and Moore, "MJRTY", 1991.
  */
 static void election_merge_fast(struct election_report *report, uint32_t node,
 				const struct rule_value *value)
@@ -466,9 +495,9 @@ static void election_merge_fast(struct election_report *report, uint32_t node,
 }
 
 /*
- * Merge one more vote into the report of its instance by the value rule (P13). The rule
- * needs only the value with the highest ballot, so the votes can be merged one by one.
- * Return false if the ballot is of no use any more.
+ * Merge one more vote into the report of its instance by the value rule (P13). The rule needs only
+ * the value with the highest ballot, so the votes can be merged one by one. Return false if the
+ * candidate must give up its ballot.
  */
 static bool election_merge_vote(struct election *e, uint32_t node,
 				const struct paxosnl_vote *vote)
@@ -547,8 +576,9 @@ static void election_request_grant(struct election *e, struct election_outbox *o
 }
 
 /*
- * Read a promise of an ignored voter. The value rule (P13) does not need its votes, because
- * the other voters are a quorum. But the grant must begin above all votes, including this voter's.
+ * Read the promise of a voter that the candidate ignores, see election_handle_stall(). The value
+ * rule (P13) does not need this voter's votes, because the other voters are a quorum. But the grant
+ * must begin above all votes, so note the highest instance at which this voter has voted.
  */
 static bool election_skip_votes(struct election *e, const struct paxosnl_promise *promise)
 {
@@ -574,8 +604,9 @@ static void election_handle_promise(struct election *e, uint64_t now,
 		return;
 	peer = &e->peers[promise->node - 1];
 	/*
-	 * Count the complete promises here. The kernel's flag also counts pages that were
-	 * lost on the way to this process, and the value rule would miss their votes (P6).
+	 * Accept the pages of a promise only in order and without a gap. Do not rely on the
+	 * kernel's flag @promise->quorum. The kernel also counts pages that were lost on the way to
+	 * this process, and the value rule would miss the votes in those pages (P6).
 	 */
 	if (peer->whole || promise->from != peer->page)
 		return;
@@ -617,7 +648,7 @@ static void election_handle_refusal(struct election *e, uint64_t now,
 		election_lose(e, now, out);
 		return;
 	}
-	/* This node has a new membership, for which the ballot is void. */
+	/* This node has a new membership, and the ballot was only valid for the old one. */
 	if (refused->refusal == PAXOS_REFUSAL_MEMBERSHIP && refused->node == e->group.node) {
 		election_drop_ballot(e, out);
 		election_begin(e, now, out);
@@ -669,9 +700,9 @@ static bool election_propose(struct election *e, uint64_t instance,
 }
 
 /*
- * Propose values at the open instances below the grant. If a voter reported a value as
- * chosen, propose it all the same: the kernel fetches its bytes, or says at once that the
- * instance is decided here.
+ * Propose values at the open instances below the grant. Do so even if a voter has reported the
+ * value of an instance as chosen. In that case the kernel either fetches the bytes of the value, or
+ * answers at once that this node has already decided the instance.
  */
 static void election_propose_open(struct election *e, uint64_t now,
 				  struct election_outbox *out)
@@ -688,8 +719,8 @@ static void election_propose_open(struct election *e, uint64_t now,
 }
 
 /*
- * No result came, so propose the values again. The reports do not change after phase 1, so
- * each instance gets the same value again (P11).
+ * The proposed values were not chosen in time, so let election_propose_open() propose them again.
+ * The reports do not change after phase 1, so each instance gets the same value as before (P11).
  */
 static void election_reset_proposals(struct election *e, uint64_t now)
 {
@@ -743,18 +774,25 @@ static void election_handle_end(struct election *e, uint64_t now, uint64_t ballo
 	if (!election_leads(e) || ballot != e->ballot)
 		return;
 	/*
-	 * This node no longer follows its own ballot. The kernel says so by ELECTION_LEADER
-	 * too, but on another socket, so that event may come later.
+	 * While this node led, @e->leader was the candidate's own ballot. Clear the field now. The
+	 * kernel also reports the change by ELECTION_LEADER, but that event uses another socket and
+	 * may arrive later.
 	 */
 	if (e->leader == ballot)
 		e->leader = 0;
-	/* A new membership ended the grant, not a rival. So go on at once with a new ballot. */
+	/*
+	 * The grant ended because the membership changed, and not because of another candidate. So
+	 * begin phase 1 at once with a new ballot.
+	 */
 	if (why == PAXOS_GRANT_MEMBERSHIP) {
 		election_drop_ballot(e, out);
 		election_begin(e, now, out);
 		return;
 	}
-	/* Do not take part in the next election, so that another node leads. */
+	/*
+	 * If this node has resigned or stalled, stay out of the next election, so that another node
+	 * leads.
+	 */
 	if (why == PAXOS_GRANT_RESIGNED || why == PAXOS_GRANT_STALLED)
 		election_resign(e, now, out);
 	else
@@ -767,9 +805,10 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 	switch (e->phase) {
 	case ELECTION_PREPARING:
 		/*
-		 * The kernel refuses the grant because it knows of a vote at or above the grant's
-		 * first instance. The page with this vote is on the way to this process, or was
-		 * lost and will be fetched again.
+		 * If the request for the grant has failed, repeat it after a pause. -EINVAL means
+		 * that the kernel knows of a vote at or above the grant's first instance. The page
+		 * with this vote is still on the way to this process, or was lost and will be
+		 * fetched again.
 		 */
 		if (e->tries && (error == -EINVAL || e->tries < GRANT_TRIES))
 			e->wake = min_u64(now + (MS << min_u64(e->tries - 1, GRANT_DOUBLES)),
@@ -778,7 +817,7 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 			election_lose(e, now, out);
 		break;
 	case ELECTION_FINISHING:
-		/* Instance 0 means that the renewal failed, so the grant has ended. */
+		/* Instance 0 means that a renewal has failed, so the grant has ended. */
 		if (!instance) {
 			election_lose(e, now, out);
 			break;
@@ -802,7 +841,7 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 	}
 }
 
-/* Are the voters a quorum without the ignored ones? */
+/* Do the voters that are not in @ignored still form a quorum, with this node among them? */
 static bool election_can_ignore(const struct election *e, uint64_t ignored)
 {
 	uint32_t count = 1;
@@ -815,9 +854,10 @@ static bool election_can_ignore(const struct election *e, uint64_t ignored)
 }
 
 /*
- * No instance was completed in time. The bytes of a value may be out of reach, because long
- * datagrams from the voters that reported it are lost. If the other voters are a quorum,
- * their promises are enough (P13), so prepare another ballot and ignore these voters.
+ * No instance was completed in time. The kernel may be unable to fetch the bytes of the reported
+ * value, because long datagrams from the voters that reported it get lost. If the remaining voters
+ * form a quorum, their promises are enough for the value rule (P13). In that case prepare a new
+ * ballot, and ignore the voters that reported the value.
  */
 static void election_handle_stall(struct election *e, uint64_t now,
 				  struct election_outbox *out)
@@ -878,8 +918,8 @@ static void election_handle_timer(struct election *e, uint64_t now,
 }
 
 /*
- * Events were lost, so get the state from the kernel. In phase 1 a promise may be lost, so
- * begin again.
+ * Events were lost, so get the current state from the kernel. If the candidate is in phase 1, a
+ * promise may be among the lost events, so begin the election again.
  */
 static void election_handle_lost_events(struct election *e, uint64_t now,
 					struct election_outbox *out)
@@ -900,7 +940,8 @@ static void election_handle_lost_events(struct election *e, uint64_t now,
  * @e: the candidate
  * @seed: seed of the random numbers, different for each candidate
  * @priority: 1 to ELECTION_PRIORITY_MAX; a candidate with a lower priority waits longer
- * @reports: room for the votes in promises; the candidate uses it as long as it exists
+ * @reports: array for the votes that promises report; it must stay valid as long as the candidate
+ *	exists
  * @room: number of @reports, twice the window of the group
  */
 void election_init(struct election *e, uint64_t seed, unsigned int priority,
@@ -982,7 +1023,10 @@ void election_step(struct election *e, uint64_t now,
 	case ELECTION_TIMER:
 		break;
 	}
-	/* Check the timers after other events too, because events may come without a pause. */
+	/*
+	 * Check the timers after every event, because a steady stream of events may leave no time
+	 * for ELECTION_TIMER.
+	 */
 	if (!out->count)
 		election_handle_timer(e, now, out);
 }

@@ -18,13 +18,13 @@
  * @ELECTION_MEMBER: the state of a member
  * @ELECTION_LEADER: which leader this node follows now, if any
  * @ELECTION_BALLOT: the kernel gave out the requested ballot
- * @ELECTION_PROMISE: a page of a promise arrived
+ * @ELECTION_PROMISE: a page (one part) of a promise arrived
  * @ELECTION_REFUSED: a voter refused
- * @ELECTION_CHOSEN: more instances below the grant are chosen
+ * @ELECTION_CHOSEN: more instances below the first instance of the grant are chosen
  * @ELECTION_GRANTED: the kernel granted the ballot, so this node leads
  * @ELECTION_ENDED: the grant has ended
  * @ELECTION_TIMER: the time of election_wake() has come
- * @ELECTION_LOST: events were lost, and it is unknown which
+ * @ELECTION_LOST: events were lost, and the caller does not know which ones
  * @ELECTION_FAILED: an action failed
  * @ELECTION_RESIGN: the caller wants to end the lead for good
  */
@@ -53,8 +53,9 @@ enum election_event_type {
  * @timeout_max: longest election timeout
  * @prefix: decided prefix of this node
  * @promised: ballot that this node's acceptor promised for all instances, 0 = none
- * @prepares: another node prepares @promised, and fetches the promise page by page
- * @since: time since that node asked for a further page
+ * @prepares: another node is preparing the ballot @promised, and is fetching this node's promise
+ *	page by page
+ * @since: if @prepares is set, time since the other node last asked for a page
  * @write_time: time that the last write to this node's journal took
  * @votes: this node is a voter that may lead
  */
@@ -100,10 +101,10 @@ struct election_member {
  * @promise: for ELECTION_PROMISE
  * @refused: for ELECTION_REFUSED
  * @chosen: for ELECTION_CHOSEN
- * @failed: for ELECTION_FAILED: instance of the action, 0 = it has none, and the negative
- *	errno
- * @ended: for ELECTION_ENDED: the ballot, enum paxos_grant_end, and the higher ballot that
- *	ended the grant, 0 = none
+ * @failed: for ELECTION_FAILED: the instance of the failed action (0 = the action has no instance),
+ *	and the negative errno
+ * @ended: for ELECTION_ENDED: the ballot of the grant, the reason (enum paxos_grant_end), and the
+ *	higher ballot that ended the grant (0 = none)
  */
 struct election_event {
 	enum election_event_type type;
@@ -129,8 +130,9 @@ struct election_event {
 
 /**
  * enum election_action_type - actions for the caller
- * @ELECTION_LOOK: get the leader, all members, and the group, and pass them as events
- * @ELECTION_LOOK_GROUP: get the group, and pass it as an event
+ * @ELECTION_LOOK: get the state of the leader, of all members and of the group from the kernel, and
+ *	pass each state to election_step() as an event
+ * @ELECTION_LOOK_GROUP: like ELECTION_LOOK, but only for the state of the group
  * @ELECTION_ASK: ask the members which leader they follow
  * @ELECTION_DROP: give the ballot back
  * @ELECTION_GET: get a ballot above the given one
@@ -167,7 +169,10 @@ struct election_action {
 	struct rule_value value;
 };
 
-/* Most actions in one step. Only a step that completes open instances returns so many. */
+/*
+ * Maximum number of actions in one step. Only a step that proposes values for open instances
+ * returns this many.
+ */
 #define ELECTION_ACTIONS	16
 
 /**
@@ -193,13 +198,14 @@ enum election_phase {
 
 /**
  * struct election_report - the votes of all promises for one instance, merged by P13
- * @voted: a voter has voted here, or knows the chosen value
+ * @voted: a voter has reported a vote or the chosen value for this instance
  * @chosen: a voter knows the chosen value
- * @asked: this node leads, and has proposed a value here
- * @lead: at a fast @ballot: votes for @value that no vote for another value has cancelled
+ * @asked: this node leads, and has proposed a value for this instance
+ * @lead: if @ballot is fast: the counter of the majority search in election_merge_fast(). Each vote
+ *	for @value adds 1, and each vote for another value subtracts 1.
  * @ballot: highest ballot of a vote
- * @value: value of that vote, or the chosen one
- * @voters: voters that reported @value, bit node - 1 for each
+ * @value: value of the vote at @ballot, or the chosen value
+ * @voters: bitmap of the voters that reported @value; bit 0 is node 1
  */
 struct election_report {
 	bool voted;
@@ -240,33 +246,35 @@ struct election_peer {
  * @priority: 1 to ELECTION_PRIORITY_MAX
  * @group: the group
  * @known: @group is valid
- * @peers: the nodes by id - 1; the entry of this node is used only for its promise
+ * @peers: the nodes; index 0 is node 1. The entry of this node only tracks this node's promise.
  * @leader: ballot of the leader that this node follows, 0 = none
  * @wake: time of the next timer
  * @ask_at: time to ask the members again
- * @ask_wait: time between @ask_at and the next question
- * @waited: the candidate has backed off since this node lost its leader
+ * @ask_wait: length of the pause that will follow the question at @ask_at
+ * @waited: the candidate has finished a back-off, but had to ask the members again; if they answer
+ *	in time, it does not back off a second time
  * @looks: the back-off is over, and the candidate waits for ELECTION_GROUP to see whether
  *	another candidate was faster
- * @losses: elections lost since a leader was last stable
- * @took: time from the start of the last phase 1 until its last page, or until it was outbid
+ * @losses: number of elections that the candidate has lost since the group last had a stable leader
+ * @took: duration of the last phase 1, from its start until the last page of a promise arrived, or
+ *	until a voter refused because of a higher ballot
  * @ballot: the ballot that the candidate holds, 0 = none
  * @highest: highest ballot seen
- * @ignored: voters whose promises do not count, because the bytes of a value that they
- *	reported cannot be fetched, bit node - 1 for each
+ * @ignored: bitmap of the voters whose promises are ignored; bit 0 is node 1. These voters have
+ *	reported a value whose bytes could not be fetched.
  * @from: first instance that the ballot is prepared for
- * @last: highest instance with a reported vote, or @from - 1
+ * @last: highest instance with a reported vote; @from - 1 if no vote was reported
  * @first: first instance of the grant
  * @next: lowest instance that is not known to be chosen, at most @first
  * @upto: lowest instance below @first where no value was proposed yet
- * @again_at: time to propose values again that are not chosen
+ * @again_at: time to repeat the proposals whose values are not chosen yet
  * @tries: number of requests for the grant
  * @until: deadline of phase 1
  * @since: time when the phase began, or when an instance was last completed
  * @renew_at: time to renew the grant
  * @stop: the candidate must not lead again
  * @alarm: voters contradict each other
- * @reports: votes of the promises, by instance - @from
+ * @reports: the merged votes for each instance; index 0 is instance @from
  * @room: number of @reports
  */
 struct election {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Events: the kernel sends them to all handles that subscribed, or to the handle that owns
- * a ballot, a barrier or a submission.
+ * Events. The kernel sends an event about a ballot, a barrier or a submission only to the handle
+ * that owns that object. It sends the other events to all handles that have subscribed.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -60,8 +60,9 @@ static int event_promise(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		if (mnl_attr_get_type(attr) != PAXOS_A_BALLOT_VOTE)
 			continue;
 		/*
-		 * Fail if a vote cannot be stored. A promise without it would say that the
-		 * voter did not vote, and another value could be chosen (P13).
+		 * Fail if a vote cannot be stored. Without the vote, the promise would say that the
+		 * voter has not voted. The proposer could then get a second value chosen for the
+		 * instance (P13).
 		 */
 		if (!event_vote(nl, attr, count))
 			return nl_error(nl, -ENOMEM, NULL);
@@ -138,7 +139,7 @@ static void event_alarm(const struct nlmsghdr *nlh, struct paxosnl_alarm *alarm)
 	alarm->instance = nl_u64(tb[PAXOS_A_GROUP_INSTANCE]);
 }
 
-/* Return 1 for a refusal, or 0 for an ACK, which is no event. */
+/* Return 1 for a refusal, or 0 for an ACK, which is not an event. */
 static int event_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh,
 			 struct paxosnl_event *event)
 {
@@ -254,8 +255,9 @@ static int event_deliver(struct paxosnl *nl, const struct nlmsghdr *nlh,
 }
 
 /*
- * The callback of an event may make requests, as a proposer does. Their replies are read
- * into the other buffer, so they do not overwrite the events.
+ * The callback may make requests while it handles an event, as a proposer does. So switch buffers
+ * first. The replies are then read into the second buffer, and do not overwrite the events that are
+ * still to be delivered.
  */
 static int event_deliver_all(struct paxosnl *nl, int length,
 			     paxosnl_event_cb cb, void *data)
@@ -304,9 +306,10 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 }
 
 /*
- * After the kernel has dropped an event it drops all further ones until the queue is empty,
- * and it reports that only once. So the caller gets -ENOBUFS after all events that are
- * left. Any state that the caller reads from the kernel afterwards is newer than the lost events.
+ * When the socket's queue overflows, the kernel drops all further events until the queue is empty,
+ * and reports the loss only once. So this function first delivers all events that are left in the
+ * queue, and only then returns -ENOBUFS. If the caller now reads the state from the kernel, that
+ * state is newer than all lost events.
  */
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data)

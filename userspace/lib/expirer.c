@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Expirers. The owner of a claim starts its timer before it submits a renewal. An expirer starts
- * its own timer only after it has read that renewal. So the owner's time is up first, unless the
- * clocks drift too much. P27; see Gray and Cheriton, "Leases".
+ * Expirers. The owner of a claim and each expirer measure the claim's time to live with timers of
+ * their own. The owner starts its timer before it submits a renewal. An expirer starts its timer
+ * only after it has read that renewal from the log. So the owner's timer runs out first, unless the
+ * clocks drift too much (P27). See Gray and Cheriton, "Leases".
  */
 #include <sys/param.h>
 
 #include "expirer.h"
 #include "nl.h"
 
-/* Percentage by which this clock may run faster than the owner's. */
+/* Percentage by which the expirer's clock may run faster than the clock of a claim's owner. */
 #define DRIFT		10
 
 /* Pauses in microseconds. A longer pause is safe, because it only delays an expiry. */
@@ -20,10 +21,10 @@
 #define EXPIRE_TIMEOUT	5000	/* ms */
 
 /**
- * struct sweep - one look at all claims
+ * struct sweep - one check of all claims for expiry
  * @e: the expirer
  * @now: a time after the claims were read
- * @submits: entries may be submitted
+ * @submits: the expirer may now submit entries that end claims
  */
 struct sweep {
 	struct expirer *e;
@@ -59,7 +60,7 @@ static void expirer_claim_cb(struct claim *c, void *data)
 		e->cb(&c->shown, NULL, e->data);
 }
 
-/* Without a leader, entries would only pile up. */
+/* Submit only if the group has a leader, because without one the entries would only pile up. */
 static bool expirer_may_submit(struct expirer *e)
 {
 	struct paxosnl_leader leader;
@@ -69,7 +70,10 @@ static bool expirer_may_submit(struct expirer *e)
 	       (leader.node || leader.followed);
 }
 
-/* Does a bounded amount of work, because the candidate must renew its lead in time. */
+/*
+ * Each call does a limited amount of work, because the candidate that calls it must renew its grant
+ * in time.
+ */
 void expirer_step(struct expirer *e)
 {
 	const int rc = view_step(&e->view, e->writer.nl, e->writer.group);

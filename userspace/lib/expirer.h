@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Expirers: end the claims whose owners have stopped renewing them. Each candidate has one. */
+/* An expirer ends the claims that their owners no longer renew. Each candidate has an expirer. */
 #ifndef PAXOSNL_EXPIRER_H
 #define PAXOSNL_EXPIRER_H
 
@@ -9,9 +9,9 @@
 /**
  * struct expirer - the timers of all claims at one node
  * @view: the claims
- * @writer: submits the entries that end them
+ * @writer: submits the log entries that end claims
  * @wake: time of the next step in microseconds
- * @error: why the claims could not be read in the last step, 0 = they could
+ * @error: negative errno if the last step could not read the claims, 0 = no error
  * @cb: see paxosnl_candidate_on_expiry(), or NULL
  * @data: passed to @cb
  */

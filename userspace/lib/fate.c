@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fates: the snapshot and the log of this node show whether a value is applied. A value that is not
- * applied yet may still be applied until an entry closes its session. P28
+ * The fate of a value: the snapshot and the log of this node show whether the value is applied. If
+ * it is not applied yet, it may still be applied later. Only an entry that closes the value's
+ * session rules that out (P28).
  */
 #include <errno.h>
 
 #include "fate.h"
 #include "nl.h"
 
-/* The kernel repeats a close by itself, but it may give up. In microseconds. */
+/*
+ * Time in microseconds until the entry that closes the session is submitted again. The kernel
+ * retransmits the entry by itself, but it may give up.
+ */
 #define CLOSE_AGAIN	1000000
 
 static int fate_entry_cb(const struct paxosnl_entry *entry,
@@ -22,13 +26,14 @@ static int fate_entry_cb(const struct paxosnl_entry *entry,
 		fate->skipped = entry->instance;
 		fate->verdict = delivery->verdict;
 	}
-	/* Later entries cannot change the answer. */
+	/* Stop reading if the value is applied, because later entries cannot change that. */
 	return delivery->verdict == PAXOSNL_DELIVER;
 }
 
 /*
- * Look for the value in the entries that were not read yet. With @close, let the leader close the
- * session unless the answer is known. Does not wait. Returns 0 or a negative errno.
+ * Look for the value in the log entries that earlier calls have not read. If the fate is still
+ * unknown and @close is set, submit an entry that closes the value's session. Does not wait.
+ * Returns 0 or a negative errno.
  */
 int fate_step(struct paxosnl *nl, const char *group, struct fate *fate, bool close)
 {

@@ -15,7 +15,7 @@
  * @applied: all nodes apply the value
  * @instance: instance where it is applied, 0 = it is not applied, or the instance is no longer
  *	known
- * @skipped: first instance that holds the value without applying it, 0 = none
+ * @skipped: first instance where the value is in the log but was skipped, 0 = none
  * @verdict: why the value is not applied at @skipped
  * @close_at: time in microseconds to submit the next entry that closes the session
  */
@@ -29,7 +29,7 @@ struct fate {
 	uint64_t close_at;
 };
 
-/* Can no later entry change the answer? */
+/* Is the fate final, so that later entries of the log cannot change it? */
 static inline bool fate_is_known(const struct fate *fate)
 {
 	return fate->applied || fate->session.closed;

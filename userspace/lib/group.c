@@ -263,7 +263,10 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
 	return nl_talk(nl, nlh, NULL, NULL);
 }
 
-/* If @error says that the log is full, add to the text @why which instances a trim can free. */
+/*
+ * If @error says that the log is full, append the range of instances in the log to the text @why.
+ * These are the instances that a trim can free.
+ */
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size)
 {
 	const size_t length = strlen(why);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The inside of struct paxosnl_log. Times are in microseconds. */
+/* Internal definition of struct paxosnl_log. Times are in microseconds. */
 #ifndef PAXOSNL_HANDLE_H
 #define PAXOSNL_HANDLE_H
 
@@ -8,7 +8,7 @@
 
 /**
  * struct failure - an error that the program gets later
- * @status: enum paxosnl_status, PAXOSNL_OK = there is none
+ * @status: enum paxosnl_status, PAXOSNL_OK = no error
  * @error: positive errno
  * @why: the text
  */
@@ -21,25 +21,28 @@ struct failure {
 /**
  * struct paxosnl_log - a program's handle for one group
  * @nl: the socket for requests and barriers
- * @events: the socket for new entries, NULL = the handle only writes so far
+ * @events: the socket for events about new log entries, NULL = the handle has only written to the
+ *	log so far
  * @node: id of this node
- * @values: writes the values of the program
- * @requests: writes the requests for locks, so that they do not wait behind values
- * @unflushed: first failure without a callback since paxosnl_log_flush()
- * @reader: the application, NULL = none
+ * @values: the writer for the program's values
+ * @requests: the writer for lock requests; it is separate from @values, so that these requests do
+ *	not wait behind values
+ * @unflushed: first failure since the last paxosnl_log_flush(), among the releases of locks and the
+ *	values without a callback
+ * @reader: passes the log to the application, NULL = there is no application
  * @stuck: why the reader cannot go on
- * @unreported: error of the reader for paxosnl_log_run()
+ * @unreported: error of the reader that the next paxosnl_log_run() will return
  * @barriers: list of the barriers that wait
- * @watches: @view is kept up to date
- * @view: the claims
+ * @watches: the handle keeps @view up to date
+ * @view: the claims of all locks in the group
  * @blind: why @view could not be brought up to date
  * @locks: list of the program's locks
  * @releases: number of closed locks whose release has no result yet
- * @look_at: time to read the log without an event
+ * @look_at: time of the next read of the log, even if no event arrives
  * @busy: callbacks may be running
- * @epoll: descriptor for the program, -1 = it has not asked for it
+ * @epoll: the descriptor that paxosnl_log_fd() returns, -1 = the program has not asked for it
  * @timer: timerfd in @epoll
- * @armed: time of @timer
+ * @armed: time to which @timer is set
  * @last: the last error that a function returned
  * @group: name of the group
  */

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Locks and elections at their owner. Each request carries the owner's clock from before it was
- * submitted, and the claim keeps the latest one. So only a renewal that is applied extends the time
- * of the holder. P27
+ * Locks and elections, in the process that owns the claim.
+ *
+ * The owner reads its clock before it submits a request, and puts this time, the stamp, into the
+ * request. A claim in the log keeps the stamp of its latest renewal. The owner treats the lock as
+ * held until that stamp plus the time to live. So submitting a renewal is not enough to keep the
+ * lock: the renewal must be applied (P27).
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -18,21 +21,24 @@
 #define WHY_SLOW	"the group needs more than half of the time to live for a decision"
 
 /**
- * struct paxosnl_lock - a claim of this process; times are those of nl_uptime()
+ * struct paxosnl_lock - a claim of this process; times are in ms, from nl_uptime()
  * @log: the handle
  * @next: the next lock of the handle
  * @own: the claim, with the stamp of the last request
  * @verb: CLAIM_ACQUIRE or CLAIM_TRY
  * @state: enum paxosnl_lock_state
- * @token: token of the grant, 0 = there was none
- * @until: end of the holder's time
+ * @token: fencing token, 0 = the claim has never held the lock
+ * @until: time until which this process holds the lock without a further renewal
  * @pending: number of requests without a result
- * @applied: the view must reach this instance to show the effect of the last request
- * @logs: &view.logs when the last request got its result
+ * @applied: the handle's view of the claims shows the effect of the last request once the view has
+ *	reached this instance
+ * @logs: value of &view.logs when the last request got its result; if that counter has changed
+ *	since, @applied is an instance of another log
  * @asked: the last request was a CLAIM_ACQUIRE or a CLAIM_TRY, and has not failed
  * @next_at: time of the next request
- * @deadline: for CLAIM_TRY, time when it is given up
- * @awaited: paxosnl_lock_wait() runs, so a callback that closes the lock must not free it
+ * @deadline: for CLAIM_TRY, time to give up the attempt
+ * @awaited: paxosnl_lock_wait() is using this structure, so it must not be freed even if a callback
+ *	closes the lock
  * @closed: the program has closed the lock
  * @failure: why the lock is not held
  */
@@ -67,8 +73,9 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
 }
 
 /*
- * An error ends only a try that has not got the lock. Other claims go on even if the group is
- * missing, because it may be in the middle of a restart.
+ * Record an error. The error ends the claim only if the claim comes from paxosnl_lock_try() and has
+ * not got the lock yet. All other claims go on. They do so even if the group is missing, because
+ * the group may be in the middle of a restart.
  */
 static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
 			      const char *why)
@@ -131,7 +138,10 @@ static void lock_name_holder(struct paxosnl_lock *lock, int error)
 		failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT, WHY_SLOW);
 }
 
-/* @c is the claim in the view, NULL = there is none. */
+/*
+ * Update the state of @lock from @c, its claim in the handle's view. @c is NULL if the view has no
+ * such claim.
+ */
 static void lock_follow_claim(struct paxosnl_lock *lock, const struct claim *c)
 {
 	const uint64_t now = nl_uptime(), ttl = lock->own.shown.ttl;
@@ -151,7 +161,11 @@ static void lock_follow_claim(struct paxosnl_lock *lock, const struct claim *c)
 		lock_name_holder(lock, EAGAIN);
 	} else if (!c && lock->verb == CLAIM_TRY && lock->asked && !lock->pending &&
 		   now < lock->own.stamp + ttl) {
-		/* There is no claim, and it cannot have expired yet. So the lock was taken. */
+		/*
+		 * The CLAIM_TRY is applied, but the view has no claim for it. It is too early for
+		 * the claim to have expired. So the request made no claim, which means that the
+		 * lock had another holder.
+		 */
 		lock->state = PAXOSNL_LOCK_DENIED;
 		lock_name_holder(lock, EBUSY);
 	}
@@ -185,12 +199,15 @@ static void lock_step(struct paxosnl_lock *lock)
 	}
 	if (!lock->token && !lock->pending && nl_uptime() >= lock->deadline)
 		lock_note_failure(lock, PAXOSNL_NOT_KNOWN, ETIMEDOUT, WHY_SLOW);
-	/* A waiter whose claim has expired joins the queue again. A holder must not. */
+	/*
+	 * If the claim expired while it was waiting for the lock, join the queue again. If the
+	 * claim has ever held the lock, it may only be renewed.
+	 */
 	if (lock_is_live(lock) && !lock->pending && nl_uptime() >= lock->next_at)
 		lock_request(lock, lock->token || c ? CLAIM_RENEW : lock->verb);
 }
 
-/* Renew the locks of a handle, follow their claims, and free those that are released. */
+/* Update the locks of a handle from their claims, renew them, and free the released locks. */
 void locks_step(struct paxosnl_log *log)
 {
 	struct paxosnl_lock **link = &log->locks, *lock;
@@ -224,7 +241,7 @@ uint64_t locks_wake(const struct paxosnl_log *log)
 	return at > now ? nl_now() + 1000 * (at - now) : 0;
 }
 
-/* Submit new requests at once, because the program may not run the handle for a while. */
+/* Submit new requests at once, because the program may not call paxosnl_log_run() for a while. */
 static void locks_send(struct paxosnl_log *log)
 {
 	if (!log->busy)
@@ -322,7 +339,7 @@ uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock)
 	return lock->token;
 }
 
-/* Get the end of the holder's time by nl_uptime(), 0 = the lock is not held. */
+/* Get the time until which the lock is held, on the clock nl_uptime(). 0 = it is not held. */
 uint64_t lock_until(const struct paxosnl_lock *lock)
 {
 	return lock->state == PAXOSNL_LOCK_HELD ? lock->until : 0;
@@ -340,7 +357,10 @@ void paxosnl_lock_close(struct paxosnl_lock *lock)
 	if (!lock || lock->closed)
 		return;
 	lock->closed = true;
-	/* A try that was denied has left no claim. If the release fails, the claim expires. */
+	/*
+	 * Release the claim, unless a CLAIM_TRY found the lock taken and so made no claim. If the
+	 * release fails, the claim will expire instead.
+	 */
 	if (lock->failure.error != EBUSY || lock->token)
 		lock_request(lock, CLAIM_RELEASE);
 	lock->log->releases += !!lock->pending;
@@ -355,7 +375,7 @@ void locks_close(struct paxosnl_log *log)
 		paxosnl_lock_close(lock);
 }
 
-/* Free all locks. The writer has forgotten their requests. */
+/* Free all locks. The caller must have cleared the writer, whose requests point to the locks. */
 void locks_free(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The handle for applications. log_step() does all work and never waits. Each blocking function
- * repeats it, so locks are renewed and values are applied while a program waits for anything.
+ * The handle for applications. log_step() does all the work and never waits. Each blocking function
+ * calls log_step() in a loop. So the handle keeps renewing locks and applying values, no matter
+ * what the program is waiting for.
  */
 #include <errno.h>
 #include <poll.h>
@@ -23,13 +24,13 @@
 
 /**
  * struct log_barrier - a call of paxosnl_log_barrier()
- * @next: the next one of the handle
- * @cookie: names it for the kernel
- * @deadline: time when it is given up
+ * @next: the next barrier of the handle
+ * @cookie: random number that identifies the barrier in the kernel
+ * @deadline: time to give up the barrier
  * @begun: the kernel has the barrier
- * @begin_at: time of the next attempt to give it to the kernel
+ * @begin_at: time of the next attempt to give the barrier to the kernel
  * @reached: the kernel has reported @instance
- * @instance: the application must get up to this instance
+ * @instance: the application must apply the log up to this instance
  * @done: gets the result
  * @data: passed to @done
  */
@@ -68,7 +69,7 @@ void failure_set(struct failure *f, enum paxosnl_status status, int error, const
 	va_end(args);
 }
 
-/* Take the error of the last call on a socket. */
+/* Store the error of the last call on @nl in @f. */
 static struct failure *failure_of(struct failure *f, const struct paxosnl *nl, int error)
 {
 	failure_set(f, paxosnl_refused(nl) ? PAXOSNL_REFUSED : PAXOSNL_FAILED, -error, "%s",
@@ -116,7 +117,11 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 	uint64_t wake = MIN(writer_wake(&log->values), writer_wake(&log->requests));
 	const struct log_barrier *b;
 
-	/* Events that came during a request are not in the socket any more. */
+	/*
+	 * A request reads events from the socket while it waits for its reply, so poll() no longer
+	 * reports them. If there are such events, or if events were lost, the next step is due at
+	 * once.
+	 */
 	if (log->nl->events || log->nl->overrun)
 		return 0;
 	for (b = log->barriers; b; b = b->next)
@@ -171,14 +176,17 @@ static bool log_step_reader(struct paxosnl_log *log)
 	struct reader *r = log->reader;
 	const int rc = reader_step(r);
 
-	/* A broken reader gives its error text only once. */
+	/*
+	 * A broken reader returns the same error in every step, but sets the error text only the
+	 * first time. So do not overwrite that text.
+	 */
 	if (rc >= 0)
 		log->stuck.status = PAXOSNL_OK;
 	else if (rc != r->broken || log->stuck.error != -rc || !log->stuck.status)
 		failure_of(&log->stuck, log->nl, rc);
 	if (rc < 0 && rc != -ENODATA)
 		log->unreported = log->stuck;
-	/* The state is right although it could not be saved. */
+	/* A failed save does not stall the reader, because the application's state is intact. */
 	if (rc < 0 && rc == r->unsaved)
 		log->stuck.status = PAXOSNL_OK;
 	return rc > 0;
@@ -194,7 +202,7 @@ static bool log_step_view(struct paxosnl_log *log)
 	return rc > 0;
 }
 
-/* Each attempt needs another cookie, because the event of an earlier one may still come. */
+/* Each attempt needs a new cookie, because the event for an earlier attempt may still arrive. */
 static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 {
 	int rc;
@@ -209,7 +217,10 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	return rc == -EAGAIN ? 0 : rc;
 }
 
-/* Returns true if the barrier has a result. @refusal is room for its text. */
+/*
+ * Returns true if the barrier has a result, which is then in @receipt. If the kernel refuses the
+ * barrier, the error text is stored in @refusal.
+ */
 static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
 			       struct paxosnl_receipt *receipt, struct failure *refusal)
 {
@@ -267,7 +278,10 @@ static void log_repeat_barriers(struct paxosnl_log *log)
 static void log_step(struct paxosnl_log *log)
 {
 	log->busy = true;
-	/* Read events first, so that each later entry makes a descriptor readable. */
+	/*
+	 * Read the events before the log. If an entry is decided after the log was read, its event
+	 * then stays in the socket and wakes the program.
+	 */
 	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
 		log->look_at = 0;
 	if (paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
@@ -363,7 +377,10 @@ void paxosnl_log_close(struct paxosnl_log *log)
 
 	if (!log)
 		return;
-	/* The program may have freed the data of its callbacks. */
+	/*
+	 * Drop the reader, the barriers and the values before paxosnl_log_flush() runs. Their
+	 * callbacks must not be called, because the program may have freed the callbacks' data.
+	 */
 	reader_close(log->reader);
 	log->reader = NULL;
 	while ((b = log->barriers)) {
@@ -420,7 +437,10 @@ int paxosnl_log_fd(struct paxosnl_log *log)
 	return log->epoll;
 }
 
-/* A handle that only writes does not subscribe, so the values of others do not wake it. */
+/*
+ * Subscribe to the events about new log entries. A handle that only writes never calls this
+ * function, so the values of other programs do not wake it.
+ */
 static enum paxosnl_status log_subscribe(struct paxosnl_log *log)
 {
 	struct paxosnl *events;
@@ -536,7 +556,10 @@ enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log)
 	return rc ? log_request_failed(log, rc) : PAXOSNL_OK;
 }
 
-/* Take the result of a value that has no callback of the program. */
+/*
+ * Callback for releases of locks, and for values that the program has submitted without a callback.
+ * It keeps the first failure for paxosnl_log_flush().
+ */
 void log_keep_failure(const struct paxosnl_receipt *receipt, void *data)
 {
 	struct paxosnl_log *log = data;
@@ -574,7 +597,10 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
 
 	if (status)
 		return status;
-	/* The program's locks go on renewing, so only wait for those that it has closed. */
+	/*
+	 * Wait for the releases of locks, but not for renewals. Open locks keep submitting
+	 * renewals, so that wait might never end.
+	 */
 	while (log->values.count || (log->releases && nl_now() < end))
 		log_turn(log, log->values.count ? UINT64_MAX : end);
 	if (log->releases && !log->unflushed.status)
@@ -594,7 +620,10 @@ static void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
 	failure_set(&wait->failure, receipt->status, receipt->error, "%s", receipt->why);
 }
 
-/* Wait for the result of a call that has returned @status. */
+/*
+ * Wait for the result of a value or a barrier. @status is the result of the call that began it. If
+ * that call has failed, do not wait.
+ */
 static enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
 				      struct log_wait *wait, struct paxosnl_receipt *receipt)
 {

@@ -19,22 +19,26 @@
 #include "nl.h"
 
 /*
- * Wait for a reply in ms. The reply is normally there at once; a process that was not
- * scheduled may take longer. A proposer has to keep its own deadline, so the wait is short.
+ * Longest wait for a reply, in ms. The reply is normally there at once, but a process that is not
+ * scheduled may get it later. The wait is short, because a proposer has to meet its own deadline.
  */
 #define NL_REPLY_TIMEOUT	500
 
-/* Wait for each part of a dump in ms. The kernel makes a part when the part before it is read. */
+/*
+ * Longest wait for each part of a dump, in ms. The kernel makes the next part when this process has
+ * read the previous one.
+ */
 #define NL_DUMP_TIMEOUT		30000
 
 /*
- * Size of the receive buffer in bytes. The kernel takes the memory only when it is needed.
- * A completion of a few bytes takes more than a kilobyte of the buffer, so with the default
- * of 208 KiB some are lost as soon as a few hundred values are in flight.
+ * Size of the socket's receive buffer in bytes. The kernel takes the memory only when it is needed.
+ * The event that reports a value as decided has only a few bytes, but takes more than a kilobyte of
+ * the buffer. So with the default size of 208 KiB, events are lost as soon as a few hundred values
+ * are in flight.
  */
 #define NL_RECEIVE_BUFFER	(2 * 1024 * 1024)
 
-/* Keep an error and its text, and return the error. */
+/* Store the text of an error in the handle, and return the error. */
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 {
 	va_list args;
@@ -46,7 +50,7 @@ int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	return error;
 }
 
-/* The same with a constant text, NULL = that of the errno. */
+/* Like nl_errorf(), but with a constant text. If @text is NULL, use the text of strerror(). */
 int nl_error(struct paxosnl *nl, int error, const char *text)
 {
 	return nl_errorf(nl, error, "%s", text ? text : strerror(-error));
@@ -196,11 +200,11 @@ static int nl_decode_error(struct paxosnl *nl, const struct nlmsghdr *nlh)
 }
 
 /*
- * Read one datagram. The socket is connected to the kernel, so only a multicast group can
- * bring datagrams of another sender, and the sender is checked only if the handle is
- * subscribed.
+ * Read one datagram from the kernel. The socket is connected to the kernel, so datagrams of other
+ * senders can arrive only through a multicast group. Therefore the sender is checked only if the
+ * handle has subscribed to such a group.
  *
- * Return the length, which can exceed the buffer, or -1.
+ * Return the length of the datagram, which can exceed the size of the buffer, or -1.
  */
 static ssize_t nl_read(struct paxosnl *nl, int flags)
 {
@@ -314,15 +318,16 @@ static void nl_events_keep_from(struct paxosnl *nl, const struct nlmsghdr *nlh,
 			nl_event_keep(nl, nlh);
 }
 
-/* Keep the events of the datagram in the buffer. */
+/* The buffer holds a datagram. Keep its events for the next paxosnl_event_read(). */
 void nl_events_keep(struct paxosnl *nl, int length)
 {
 	nl_events_keep_from(nl, (const struct nlmsghdr *)nl->buffer, length);
 }
 
 /*
- * Keep the remaining events of a datagram. They arrived before the events that are kept already, so
- * put them in front.
+ * The delivery of events has stopped in the middle of a datagram. Keep the remaining events. Put
+ * them at the front of the list, because they arrived before the events that the list already
+ * contains.
  */
 void nl_events_keep_first(struct paxosnl *nl, const struct nlmsghdr *nlh,
 			  int length)
@@ -338,7 +343,10 @@ void nl_events_keep_first(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	}
 }
 
-/* Return the datagram in the buffer. Switch buffers, so that the next read leaves it intact. */
+/*
+ * Return the datagram that was read last. Switch buffers, so that the next read does not overwrite
+ * this datagram.
+ */
 const struct nlmsghdr *nl_swap(struct paxosnl *nl)
 {
 	const struct nlmsghdr *nlh = (const struct nlmsghdr *)nl->buffer;
@@ -380,7 +388,10 @@ static int nl_send(struct paxosnl *nl, struct nlmsghdr *nlh)
 	return nl_send_as(nl, nlh, nl->sequence);
 }
 
-/* Send a request without asking for an ACK. If the kernel refuses it, that is an event. */
+/*
+ * Send a request without asking for an ACK. If the kernel refuses the request, the refusal arrives
+ * as an event.
+ */
 int nl_send_only(struct paxosnl *nl, struct nlmsghdr *nlh, uint32_t *request)
 {
 	nl->unawaited = (nl->unawaited + 1) & ~NL_UNAWAITED;
@@ -388,7 +399,7 @@ int nl_send_only(struct paxosnl *nl, struct nlmsghdr *nlh, uint32_t *request)
 	return nl_send_as(nl, nlh, nl->unawaited | NL_UNAWAITED);
 }
 
-/* Decode an event that reports a refusal. The text is in the handle. */
+/* Decode an event that reports a refusal. Its error text is stored in the handle. */
 int nl_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh)
 {
 	int rc = nl_decode_error(nl, nlh);
@@ -398,8 +409,8 @@ int nl_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh)
 }
 
 /*
- * Read until the reply is complete, and pass its messages to the callback. If the callback
- * returns a value other than 0, read the rest without calling it, and return that value.
+ * Read until the reply is complete, and pass its messages to the callback. If the callback returns
+ * a value other than 0, read the remaining messages without passing them on, and return that value.
  */
 static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 {
@@ -453,8 +464,8 @@ static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 }
 
 /*
- * Send a request. Without a callback, wait for the ACK. With one, wait for the single
- * reply, which stays in the buffer for the caller.
+ * Send a request. If @cb is NULL, wait for the ACK. Otherwise wait for the single reply and pass it
+ * to @cb. The reply stays in the buffer, so the caller can still use it afterwards.
  */
 int nl_talk(struct paxosnl *nl, struct nlmsghdr *nlh, nl_cb cb, void *data)
 {
@@ -524,7 +535,7 @@ static int nl_resolve_family(struct paxosnl *nl)
 
 /*
  * Is the module still the one that this handle was opened with? When the module is unloaded, the
- * kernel drops the subscriptions of all handles without a word.
+ * kernel drops the subscriptions of all handles, and does not notify the handles.
  */
 int nl_check_family(struct paxosnl *nl)
 {
@@ -547,10 +558,10 @@ static int nl_connect(struct mnl_socket *socket)
 }
 
 /*
- * Bind to a random port number, because the kernel identifies the owner of a ballot by it.
- * The default is the process id, which is not unique: processes in two PID namespaces may
- * have the same one, and a new process may get the id of an old one before the kernel has dropped
- * the old process's ballots.
+ * Bind to a random netlink port number, because the kernel identifies the owner of a ballot by this
+ * number. The default port number is the process id, which is not unique. Processes in two PID
+ * namespaces may have the same id. Also, a new process may get the id of an old process before the
+ * kernel has dropped the old process's ballots.
  */
 static int nl_bind(struct mnl_socket *socket)
 {
@@ -569,8 +580,8 @@ static int nl_bind(struct mnl_socket *socket)
 }
 
 /*
- * Enlarge the receive buffer. An error does not matter, because the handle reports lost
- * events, and the caller can get their contents by other requests.
+ * Enlarge the receive buffer. Ignore errors: if the buffer overflows, the handle reports that
+ * events were lost, and the caller can get the same information by requests.
  */
 static void nl_enlarge_buffer(struct mnl_socket *socket)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The inside of a handle: requests, replies, and the events that arrive between them on the
- * same socket.
+ * Internals of a handle (struct paxosnl): requests, replies, and the events that arrive between
+ * them on the same socket.
  */
 #ifndef PAXOSNL_NL_H
 #define PAXOSNL_NL_H
@@ -53,12 +53,12 @@ static inline uint16_t nl_type(const struct nlattr *attr)
 		    (const char *)(nest) + (nest)->nla_len)
 
 /*
- * Set in the sequence number of a request that does not wait for a reply. A refusal with
- * such a number is an event.
+ * This bit is set in the netlink sequence number of a request whose sender does not wait for a
+ * reply. If the kernel refuses such a request, the library delivers the refusal as an event.
  */
 #define NL_UNAWAITED	0x80000000u
 
-/* In bytes. The kernel sends no larger datagram. */
+/* Size of a buffer for reading, in bytes. The kernel sends no larger netlink datagram. */
 #define NL_BUFFER_SIZE	(256 * 1024)
 
 struct nl_event {
@@ -80,7 +80,7 @@ struct paxosnl {
 	bool refused;		/* the kernel refused the last request that failed */
 	bool interrupted;	/* groups or members changed during the last dump */
 	bool overrun;		/* events were lost, and the caller does not know it yet */
-	bool subscribed;	/* a multicast group may bring datagrams of other senders */
+	bool subscribed;	/* the socket has joined a multicast group */
 	struct nl_mcgrp mcgrps[2];
 	struct nl_event *events;	/* arrived while a request waited for its reply */
 	struct nl_event **events_end;
@@ -93,8 +93,9 @@ struct paxosnl {
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*
-	 * Datagrams are read into @buffer, one of @buffers. The events being delivered are
-	 * in the other one, so a callback can make requests.
+	 * @buffer points to one of the two @buffers, and datagrams are read into it. The second
+	 * buffer holds the events that are being delivered. So if a callback makes a request, the
+	 * reply does not overwrite these events.
 	 */
 	uint32_t *buffer;
 	uint32_t buffers[2][NL_BUFFER_SIZE / 4];

@@ -14,11 +14,12 @@
  *	elect one process		paxosnl_election_open(), paxosnl_log_claims()
  *	use an event loop		paxosnl_log_fd()
  *
- * Part 2 has the single requests of the kernel, and the parts from which part 1 is made.
+ * Part 2 has functions that each make a single request to the kernel. It also has the building
+ * blocks from which part 1 is made.
  *
- * One thread at a time may use an object, unless a function says otherwise. The library has no
- * threads, no signal handlers and no state outside its objects. Descriptors are closed on exec.
- * After fork() only one of the two processes may use or close an object.
+ * Only one thread at a time may use an object, unless a function says otherwise. The library has no
+ * threads, no signal handlers and no state outside its objects. Its file descriptors are closed on
+ * exec. After fork(), either the parent or the child may use or close an object, but not both.
  */
 #ifndef PAXOSNL_H
 #define PAXOSNL_H
@@ -43,10 +44,13 @@ extern "C" {
  * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN. The voters of
  * the group must run "paxosctl leader run".
  *
- * The handle works only inside paxosnl_log_run() and inside the functions that block. During those
- * calls it sends values, renews locks and calls callbacks. A callback must not call any of those
- * functions, nor paxosnl_log_save() or paxosnl_log_claims(): they fail with EDEADLK. A callback
- * must not close the handle either.
+ * The handle does nothing in the background. It sends values, renews locks and calls callbacks only
+ * while the program is in paxosnl_log_run() or in a function that blocks. The comments below say
+ * that the handle "runs" during these calls.
+ *
+ * A callback must not call paxosnl_log_run(), a function that blocks, paxosnl_log_save() or
+ * paxosnl_log_claims(). Such a call fails with EDEADLK. A callback must not close the handle
+ * either.
  */
 
 /**
@@ -54,12 +58,14 @@ extern "C" {
  * @PAXOSNL_OK: done
  * @PAXOSNL_FAILED: a fault of this program or host, such as a wrong argument or a full disk. No
  *	value was appended.
- * @PAXOSNL_REFUSED: the kernel or the group has refused. No value was appended, so the program may
- *	try again.
- * @PAXOSNL_NOT_KNOWN: the group has not answered. A value may be applied, now or later. Do not
- *	append it again before paxosnl_log_resolve() has returned PAXOSNL_REFUSED.
+ * @PAXOSNL_REFUSED: the kernel or the group has refused the request. No value was appended, so the
+ *	program may try again.
+ * @PAXOSNL_NOT_KNOWN: the group has not answered. If the call was to append a value, the value may
+ *	have been applied, or may be applied later. Append it again only after paxosnl_log_resolve()
+ *	has returned PAXOSNL_REFUSED.
  *
- * After any result but PAXOSNL_OK, errno has the cause and paxosnl_log_error() has a text.
+ * After any result other than PAXOSNL_OK, errno is set to the cause, and paxosnl_log_error()
+ * returns a text that explains it.
  */
 enum paxosnl_status {
 	PAXOSNL_OK,
@@ -68,8 +74,8 @@ enum paxosnl_status {
 	PAXOSNL_NOT_KNOWN,
 };
 
-#define PAXOSNL_IN_FLIGHT	1024	/* most values of a handle without a result */
-#define PAXOSNL_NAME_MAX	255	/* most bytes in the name of a topic, lock or election */
+#define PAXOSNL_IN_FLIGHT	1024	/* at most this many values of a handle await a result */
+#define PAXOSNL_NAME_MAX	255	/* longest name of a topic, lock or election in bytes */
 #define PAXOSNL_TTL_MIN		100	/* shortest time to live of a lock in ms */
 #define PAXOSNL_ALL_TOPICS	"*"
 
@@ -77,9 +83,11 @@ struct paxosnl_log;
 
 /**
  * paxosnl_log_open - open a group in the network namespace of the calling thread
- * @logp: set to the handle, even after an error: in that case pass it to paxosnl_log_error() and
- *	close it. It is NULL if there is no memory, and both functions accept that.
+ * @logp: set to the handle, or to NULL if there is no memory
  * @group: name of the group
+ *
+ * @logp is set even if the call fails. In that case, get the reason from paxosnl_log_error(), and
+ * then call paxosnl_log_close(). Both functions accept NULL.
  *
  * Return: PAXOSNL_OK; PAXOSNL_REFUSED if there is no such group; or PAXOSNL_FAILED.
  */
@@ -89,8 +97,9 @@ enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *grou
  * paxosnl_log_close - close a handle and its locks
  * @log: the handle, or NULL
  *
- * Blocks until the locks are released, for the handle's timeout at most. Values that are still in
- * flight get no result, and may or may not be applied. So call paxosnl_log_flush() first.
+ * Blocks until the locks are released, but no longer than the timeout of the handle (see
+ * paxosnl_log_set_timeout()). Values that are still in flight get no result, and may or may not be
+ * applied. To get their results, call paxosnl_log_flush() first.
  */
 void paxosnl_log_close(struct paxosnl_log *log);
 
@@ -105,9 +114,9 @@ const char *paxosnl_log_error(const struct paxosnl_log *log);
 /**
  * paxosnl_log_set_timeout - set how long later calls wait for the group
  * @log: the handle
- * @timeout: time for each value or barrier in ms; the default is 10,000
+ * @timeout: longest wait for each value or barrier in ms; the default is 10,000
  *
- * A value gets its result only after all values that were submitted earlier.
+ * Values get their results in the order in which they were submitted.
  */
 void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
 
@@ -116,14 +125,27 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  * @log: the handle
  * @timeout: longest wait in ms, 0 = do not wait
  *
- * Returns after some work, after a signal, and after a second at the latest. So call it in a loop.
- * The errors below occur only if the handle has an application, see paxosnl_log_follow().
+ * Returns when it has done some work or when a signal arrives, and waits for at most one second
+ * even if @timeout is longer. So call it in a loop.
  *
- * Return: PAXOSNL_OK, also if nothing happened. After an error of the disk, such as ENOSPC, the
- * application goes on and saves later. ENOENT means that the group is gone, perhaps for a restart.
- * After the following errors, close the handle and empty the application's state: ECANCELED if a
- * function of the application failed; EBADMSG if the snapshot was damaged; ESTALE if another group
- * has the name now; ERANGE if values were trimmed before an application without a state got them.
+ * The errors below occur only if the handle has an application, which is a set of callbacks that
+ * apply the values of the log. See paxosnl_log_follow().
+ *
+ * After the following errors, the program can go on using the handle:
+ *
+ * - ENOSPC or another error of the disk: a snapshot could not be saved. The application still gets
+ *   values, and the handle tries again later.
+ * - ENOENT: the group no longer exists on this host, perhaps only because it is being restarted.
+ *
+ * After the following errors, close the handle and discard the application's state:
+ *
+ * - ECANCELED: a callback of the application has failed.
+ * - EBADMSG: the snapshot is damaged.
+ * - ESTALE: the name now belongs to another group.
+ * - ERANGE: values were trimmed before the application got them, and the application has no
+ *   callback that could load a snapshot instead.
+ *
+ * Return: PAXOSNL_OK, even if there was no work; or an error with errno set.
  */
 enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeout);
 
@@ -131,8 +153,8 @@ enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeou
  * paxosnl_log_fd - get a descriptor for poll() or epoll
  * @log: the handle
  *
- * Call paxosnl_log_run() with a timeout of 0 whenever the descriptor is readable. It also becomes
- * readable for the timers of the handle.
+ * Call paxosnl_log_run() with a timeout of 0 whenever the descriptor is readable. The descriptor
+ * also becomes readable when a timer of the handle expires.
  *
  * Return: the descriptor, which belongs to the handle and never changes; or -1 with errno set.
  */
@@ -141,18 +163,23 @@ int paxosnl_log_fd(struct paxosnl_log *log);
 /*
  * Appending values
  *
- * All nodes apply the values of a handle once, and in the order of the calls, even if the leader
- * changes. If a value does not get PAXOSNL_OK, neither does any later value that is in flight. Such
- * a later value can be applied only if all values before it are applied.
+ * All nodes apply each value of a handle once, and in the order in which the program appended the
+ * values. This holds even if the leader changes.
+ *
+ * Suppose that values A and B are in flight, and that A was appended first. If A gets a result
+ * other than PAXOSNL_OK, then B does not get PAXOSNL_OK either. B can be applied only if A is
+ * applied, too.
  */
 
 /**
  * struct paxosnl_receipt - the result of a value or of a barrier
  * @status: the result
  * @error: the cause as a positive errno, for example ETIMEDOUT or ENOSPC; 0 for PAXOSNL_OK
- * @instance: place of the value in the log; 0 = none, or the instance is trimmed already
- * @client: together with @sequence, names the value in its entry and for paxosnl_log_resolve(); 0
- *	if the value was refused or has failed
+ * @instance: position of the value in the log; 0 if no position is known, for example because that
+ *	part of the log is already trimmed
+ * @client: id of the client that made the value; 0 if @status is PAXOSNL_REFUSED or PAXOSNL_FAILED.
+ *	Together, @client and @sequence identify the value, both in the log and for
+ *	paxosnl_log_resolve().
  * @sequence: the client's number of the value
  * @why: text for @error; valid until the callback returns, or until the next call on the handle
  */
@@ -170,9 +197,10 @@ typedef void (*paxosnl_done_cb)(const struct paxosnl_receipt *receipt, void *dat
 /**
  * paxosnl_log_append - append a value, and block until it has a result
  * @log: the handle
- * @topic: its topic, NULL = none
- * @value: its bytes
- * @length: number of bytes, at most PAXOS_VALUE_MAX; a topic takes strlen(@topic) + 1 of them
+ * @topic: topic of the value, NULL = none
+ * @value: bytes of the value
+ * @length: number of bytes, at most PAXOS_VALUE_MAX; a topic lowers this limit by
+ *	strlen(@topic) + 1
  * @receipt: set to the result, or NULL
  *
  * When this call returns, the handle's application (see paxosnl_log_follow()) may not have the
@@ -188,16 +216,16 @@ enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topi
  * paxosnl_log_submit - append a value without waiting
  * @log: the handle
  * @topic: as in paxosnl_log_append()
- * @value: its bytes, which are copied
+ * @value: bytes of the value; the function copies them
  * @length: as in paxosnl_log_append()
- * @done: called once with the result, unless this function fails; NULL = paxosnl_log_flush()
- *	reports it
+ * @done: called once with the result of the value, unless this function fails. If @done is NULL,
+ *	paxosnl_log_flush() reports a failure of the value.
  * @data: passed to @done
  *
- * The value is sent when the handle runs next, together with the others.
+ * The value is only queued. The next time that the handle runs, it sends all queued values.
  *
- * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EAGAIN if PAXOSNL_IN_FLIGHT values have no result yet,
- * so call paxosnl_log_run() and try again; or PAXOSNL_FAILED.
+ * Return: PAXOSNL_OK; PAXOSNL_FAILED; or PAXOSNL_REFUSED with EAGAIN if the limit PAXOSNL_IN_FLIGHT
+ * is reached. After EAGAIN, call paxosnl_log_run() and try again.
  */
 enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topic,
 				       const void *value, size_t length, paxosnl_done_cb done,
@@ -207,50 +235,57 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
  * paxosnl_log_flush - block until all values and all releases of locks have a result
  * @log: the handle
  *
- * Return: the first error since the last flush, among the releases and the values without a
- * callback. Other values may have been applied.
+ * Return: PAXOSNL_OK, or the first error since the last flush. The function reports only the errors
+ * of lock releases, and of values that were submitted without a callback. An error does not mean
+ * that all values have failed: some may have been applied.
  */
 enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log);
 
 /**
  * paxosnl_log_resolve - block until it is certain whether a value is applied
- * @log: any handle of the group, also one of another process or node
- * @receipt: names the value by its client and sequence; set to the result
+ * @log: any handle of the group, even in another process or on another node
+ * @receipt: the caller sets its client and sequence to identify the value; the function fills in
+ *	the result
  *
- * If the value is not applied yet, an entry in the log makes sure that it never will be, nor any
- * later value of its client. Ask within ten minutes, because nodes forget idle clients.
+ * If the value is not applied yet, the function closes the session of the value's client. After
+ * that close, neither this value nor any later value of the client can be applied. Call the
+ * function within ten minutes of appending the value, because nodes forget idle clients.
  *
- * Return: PAXOSNL_OK if the value is applied; PAXOSNL_REFUSED if it never will be, so it can be
- * appended again; PAXOSNL_NOT_KNOWN if the group has not answered, or with ESTALE if it has
- * forgotten the client; or PAXOSNL_FAILED.
+ * Return:
+ * * PAXOSNL_OK if the value is applied.
+ * * PAXOSNL_REFUSED if the value will never be applied, so the program may append it again.
+ * * PAXOSNL_NOT_KNOWN if the group has not answered.
+ * * PAXOSNL_NOT_KNOWN with ESTALE if the group has forgotten the client.
+ * * PAXOSNL_FAILED for any other error.
  */
 enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_receipt *receipt);
 
 /*
  * Following the log
  *
- * An application gets each value once, in the same order on all nodes. If it builds a state from
- * the values, the handle saves that state before the log is full, and loads it in place of trimmed
- * values. Set "trim after-snapshot" for such a group.
+ * An application gets each value once, in the same order on all nodes. If the application builds a
+ * state from the values, the handle saves that state in a snapshot before the log is full. When the
+ * application needs values that are already trimmed, the handle loads a snapshot instead. Set the
+ * option "trim after-snapshot" for a group with such an application.
  */
 
 /**
  * struct paxosnl_entry - one decided instance
  * @group_id: id of the group
  * @group: name of the group
- * @instance: the instance, 0 = there is no entry, only @trimmed
+ * @instance: the instance; 0 = this is not an entry, but only reports the trim point in @trimmed
  * @client: client that made the value
  * @sequence: the client's number of the value, from 1
  * @digest: keyed hash of kind, length and bytes
  * @kind: enum paxos_kind
- * @length: bytes of the value
- * @value: the bytes, without a final zero
+ * @length: length of the value in bytes
+ * @value: bytes of the value, without a terminating zero
  * @hash: running hash of the log at this instance, equal on all nodes
- * @previous: the instance before this one; it is not @instance - 1 if the group was recovered in
- *	between, because the numbers jump there
- * @trimmed: in a dump, the trim point if the dump skipped trimmed instances before this
- *	entry, 0 = it skipped none
- * @topic: for an application, the topic of the value; NULL = none
+ * @previous: instance of the previous entry. This is @instance - 1, unless a recovery of the group
+ *	has left a gap in the instance numbers.
+ * @trimmed: if paxosnl_entry_dump() skipped trimmed instances just before this entry, the trim
+ *	point; otherwise 0
+ * @topic: topic of the value, NULL = none; set only in entries that are passed to an application
  */
 struct paxosnl_entry {
 	uint32_t group_id;
@@ -277,15 +312,16 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  * struct paxosnl_application - the functions of an application; each returns 0 on success
  * @apply: apply one value; this must have the same effect on all nodes. The entry is valid until
  *	the function returns.
- * @save: write the state; NULL = this process makes no snapshots. Only one kind of application of
- *	a group may make them.
- * @load: replace the state by one that @save wrote at any node; may be called at any time. NULL =
- *	there is no state.
- * @topic: @apply gets the values with this topic; NULL = those without one; PAXOSNL_ALL_TOPICS =
- *	all values
- * @from: without @load, the first instance that @apply wants; 0 = the oldest one that this node can
- *	deliver, which depends on its trims and snapshots. With 1, @apply gets all values; if that
- *	is no longer possible, paxosnl_log_run() fails with ERANGE.
+ * @save: write the state into a snapshot; NULL = this process makes no snapshots. If different
+ *	kinds of applications follow one group, only one kind may make snapshots.
+ * @load: replace the state with one that @save wrote, on this node or on another node. The handle
+ *	may call @load at any time. NULL = the application has no state.
+ * @topic: @apply gets only the values with this topic; NULL = only the values without a topic;
+ *	PAXOSNL_ALL_TOPICS = all values
+ * @from: first instance to pass to @apply; must be 0 if @load is set. 0 = begin with the oldest
+ *	instance that this node can still deliver, which depends on the node's trim point and
+ *	snapshots. 1 = begin at the start of the log. If the node can no longer deliver the
+ *	requested instance, paxosnl_log_run() fails with ERANGE.
  */
 struct paxosnl_application {
 	paxosnl_entry_cb apply;
@@ -296,22 +332,22 @@ struct paxosnl_application {
 };
 
 /**
- * paxosnl_log_follow - give the handle an application whose state is empty
- * @log: the handle; it can have one application
- * @app: the application, which is copied
+ * paxosnl_log_follow - attach an application to a handle
+ * @log: the handle; it can have only one application
+ * @app: the application, whose state must be empty; the function copies this struct
  * @data: passed to the functions of @app
  *
- * The handle calls the functions of @app whenever it runs. If @app has a function to save, the
- * handle saves a snapshot after the first entries, and whenever the entries since the last snapshot
- * fill a quarter of the log.
+ * Whenever the handle runs, it passes new values to the application. If @app->save is set, the
+ * handle saves a snapshot as soon as it has read the first entries. It saves another snapshot
+ * whenever the entries since the last snapshot fill a quarter of the log.
  *
- * Return: PAXOSNL_OK, or an error; then nothing has changed.
+ * Return: PAXOSNL_OK or an error. A call that fails changes nothing.
  */
 enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
 				       const struct paxosnl_application *app, void *data);
 
 /**
- * paxosnl_log_instance - get the instance of the application's state
+ * paxosnl_log_instance - tell how far the application has got in the log
  * @log: the handle
  *
  * Return: the last instance that was applied or skipped, 0 = none.
@@ -322,9 +358,10 @@ uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
  * paxosnl_log_stalled - tell why the application gets no values
  * @log: the handle
  *
- * Waiting for a snapshot, or for the node to join its group, is no error of paxosnl_log_run().
+ * The application gets no values while the node waits for a snapshot, or has not joined its group
+ * yet. paxosnl_log_run() does not report these conditions as errors.
  *
- * Return: a text for the operator, or NULL if this node delivers all that it has.
+ * Return: a text for the operator, or NULL if nothing keeps this node from delivering its values.
  */
 const char *paxosnl_log_stalled(const struct paxosnl_log *log);
 
@@ -332,8 +369,9 @@ const char *paxosnl_log_stalled(const struct paxosnl_log *log);
  * paxosnl_log_sync - block until the application has the latest state
  * @log: the handle
  *
- * Afterwards the application has every value that was seen, or reported with PAXOSNL_OK, at any
- * node before the call. So a read of the application's state is linearizable.
+ * When this function returns PAXOSNL_OK, the application has every value that any program on any
+ * node had read, or had appended with the result PAXOSNL_OK, before the call. So a read of the
+ * application's state is then linearizable.
  *
  * Return: PAXOSNL_OK; PAXOSNL_NOT_KNOWN if no leader has answered in time; or an error of
  * paxosnl_log_run().
@@ -361,24 +399,29 @@ enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log);
 /*
  * Locks and elections
  *
- * A lock has a queue of claims, and the first one holds it. The handle renews each claim after a
- * quarter of the claim's time to live, but only while the handle runs. A claim that is not renewed
- * expires. An election is a lock whose claims have a value. Locks and elections with equal names
- * are unrelated.
+ * A lock has a queue of claims, and the first claim in the queue holds the lock. Each claim has a
+ * time to live, and expires unless it is renewed within that time. The handle renews a claim
+ * whenever a quarter of that time has passed, but it can do so only while it runs.
  *
- * A process can be paused right after it has checked its lock. So pass the fencing token (see
- * paxosnl_lock_token()) to the resource with each request, and let the resource refuse tokens below
- * the highest one that it has seen.
+ * An election is a lock whose claims each carry a text, such as an address. A lock and an election
+ * are unrelated even if they have the same name.
+ *
+ * A process can be paused right after it has checked that it holds a lock, and can lose the lock
+ * during the pause. It then goes on to use the resource that the lock protects. To guard against
+ * this, send the lock's fencing token (see paxosnl_lock_token()) with each request to the resource.
+ * The resource must remember the highest token that it has seen, and refuse requests with a lower
+ * token.
  */
 
 struct paxosnl_lock;
 
 /**
- * enum paxosnl_lock_state - the state of a claim at its owner; the last two are final
- * @PAXOSNL_LOCK_WAITING: it does not hold the lock yet
- * @PAXOSNL_LOCK_HELD: it holds the lock
- * @PAXOSNL_LOCK_LOST: it held the lock, and was not renewed in time
- * @PAXOSNL_LOCK_DENIED: it will not get the lock; paxosnl_lock_wait() says why
+ * enum paxosnl_lock_state - the state of a claim, as the process that owns it sees it
+ * @PAXOSNL_LOCK_WAITING: the claim does not hold the lock yet
+ * @PAXOSNL_LOCK_HELD: the claim holds the lock
+ * @PAXOSNL_LOCK_LOST: the claim held the lock, but was not renewed in time. This state is final.
+ * @PAXOSNL_LOCK_DENIED: the claim will not get the lock, and paxosnl_lock_wait() says why. This
+ *	state is final.
  */
 enum paxosnl_lock_state {
 	PAXOSNL_LOCK_WAITING,
@@ -391,12 +434,13 @@ enum paxosnl_lock_state {
  * paxosnl_lock_open - join the queue of a lock, without waiting
  * @log: the handle
  * @name: name of the lock
- * @ttl: time to live in ms; it should be many times as long as a change of the leader
+ * @ttl: time to live in ms; it should be many times longer than the group needs to replace a leader
  * @lockp: set to the claim, or to NULL on error
  *
- * Each call makes a claim of its own, so a program that opens a lock twice waits for itself.
+ * Each call makes a new claim. So if a program opens the same lock twice, its second claim waits
+ * until its first claim is released.
  *
- * Return: PAXOSNL_OK, or an error; then nothing has changed.
+ * Return: PAXOSNL_OK or an error. A call that fails changes nothing.
  */
 enum paxosnl_status paxosnl_lock_open(struct paxosnl_log *log, const char *name, unsigned int ttl,
 				      struct paxosnl_lock **lockp);
@@ -408,7 +452,8 @@ enum paxosnl_status paxosnl_lock_open(struct paxosnl_log *log, const char *name,
  * @ttl: as in paxosnl_lock_open()
  * @lockp: set to the claim, or to NULL on error
  *
- * paxosnl_lock_wait() has the answer within twice the handle's timeout.
+ * Call paxosnl_lock_wait() to learn whether the claim got the lock. That call takes at most twice
+ * the timeout of the handle.
  *
  * Return: as paxosnl_lock_open().
  */
@@ -419,9 +464,11 @@ enum paxosnl_status paxosnl_lock_try(struct paxosnl_log *log, const char *name, 
  * paxosnl_election_open - enter an election, without waiting
  * @log: the handle
  * @name: name of the election
- * @value: text for other programs, such as an address, of at most PAXOSNL_NAME_MAX bytes; or NULL
+ * @value: text that other programs can read, such as an address; at most PAXOSNL_NAME_MAX bytes;
+ *	NULL = none
  * @ttl: as in paxosnl_lock_open()
- * @lockp: set to the claim, or to NULL on error; it holds the lock while this process is elected
+ * @lockp: set to the claim, or to NULL on error. This process is elected for as long as the claim
+ *	is in the state PAXOSNL_LOCK_HELD.
  *
  * Return: as paxosnl_lock_open().
  */
@@ -432,23 +479,35 @@ enum paxosnl_status paxosnl_election_open(struct paxosnl_log *log, const char *n
 /**
  * paxosnl_lock_wait - block until a claim holds its lock
  * @lock: the claim
- * @timeout: longest wait in ms; -1 = no limit; 0 = only report the state, also in a callback
+ * @timeout: longest wait in ms; -1 = no limit; 0 = only report the state. A callback may call this
+ *	function with a timeout of 0.
  *
- * A signal ends the wait. A claim that still waits keeps its place in the queue.
+ * A signal ends the wait. After a signal or a timeout, the claim keeps its place in the queue.
  *
- * Return: PAXOSNL_OK if it holds the lock. While it still waits: PAXOSNL_REFUSED with EAGAIN if
- * another claim holds the lock, or PAXOSNL_NOT_KNOWN if the group has not answered. In a final
- * state: PAXOSNL_REFUSED with EBUSY if paxosnl_lock_try() found the lock taken; any other error
- * that ended such a try; PAXOSNL_REFUSED with ESTALE if the lock is lost; or PAXOSNL_FAILED with
- * ECANCELED if a callback has closed the claim.
+ * These results mean that the claim is still waiting:
+ *
+ * - PAXOSNL_REFUSED with EAGAIN: another claim holds the lock.
+ * - PAXOSNL_NOT_KNOWN: the group has not answered.
+ *
+ * These results mean that the claim has ended:
+ *
+ * - PAXOSNL_REFUSED with EBUSY: paxosnl_lock_try() found that another claim held the lock.
+ * - PAXOSNL_REFUSED with ESTALE: the claim held the lock, and has lost it.
+ * - PAXOSNL_FAILED with ECANCELED: a callback has closed the claim.
+ *
+ * A claim from paxosnl_lock_try() also ends if any other error occurs before it gets the lock. This
+ * function then returns that error, which may be PAXOSNL_NOT_KNOWN.
+ *
+ * Return: PAXOSNL_OK if the claim holds the lock; otherwise one of the results above.
  */
 enum paxosnl_status paxosnl_lock_wait(struct paxosnl_lock *lock, int timeout);
 
 /**
- * paxosnl_lock_state - get the state of a claim now
+ * paxosnl_lock_state - get the current state of a claim
  * @lock: the claim
  *
- * Return: the state. It becomes PAXOSNL_LOCK_LOST on time, even if the handle does not run.
+ * Return: the state. It changes to PAXOSNL_LOCK_LOST as soon as the time to live is over, even if
+ * the handle has not run.
  */
 enum paxosnl_lock_state paxosnl_lock_state(struct paxosnl_lock *lock);
 
@@ -456,18 +515,18 @@ enum paxosnl_lock_state paxosnl_lock_state(struct paxosnl_lock *lock);
  * paxosnl_lock_token - get the fencing token of a claim
  * @lock: the claim
  *
- * Return: the instance where the claim got the lock, 0 = it has not got it. Each later holder has a
- * higher token.
+ * Return: the instance at which the claim got the lock, 0 = the claim never got the lock. Each
+ * later holder of the lock has a higher token.
  */
 uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock);
 
 /**
- * paxosnl_lock_left - tell how long a claim holds its lock without a further renewal
+ * paxosnl_lock_left - tell how much longer a claim holds its lock if it is not renewed
  * @lock: the claim
  *
  * Begin only work that ends within this time.
  *
- * Return: the time in ms, 0 = it does not hold the lock.
+ * Return: the time in ms, 0 = the claim does not hold the lock.
  */
 unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock);
 
@@ -483,12 +542,12 @@ void paxosnl_lock_close(struct paxosnl_lock *lock);
  * struct paxosnl_claim - a place in the queue of a lock or an election
  * @election: the claim is for an election, not for a lock
  * @name: name of the lock or the election
- * @value: in an election, the text of the candidate
- * @node: node of its owner
- * @pid: process id of its owner
+ * @value: in an election, the text that the claim's owner passed to paxosnl_election_open()
+ * @node: node of the process that owns the claim
+ * @pid: id of that process
  * @ttl: time to live in ms
- * @token: instance where it got the lock, 0 = it waits
- * @renewed: instance of its last renewal
+ * @token: instance at which the claim got the lock, 0 = the claim is still waiting
+ * @renewed: instance of the claim's last renewal
  */
 struct paxosnl_claim {
 	bool election;
@@ -510,49 +569,51 @@ typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
  *	by name, and claims with the same name come in the order of their queue.
  * @data: passed to @cb
  *
- * Call paxosnl_log_sync() first to get the latest claims. To watch them, call this function after
- * each paxosnl_log_run(). Once this function was called, paxosnl_log_run() also returns when the
- * claims may have changed.
+ * To get the latest claims, call paxosnl_log_sync() first. To watch the claims for changes, call
+ * this function after each paxosnl_log_run(). After the first call of this function,
+ * paxosnl_log_run() returns whenever the claims may have changed.
  *
- * Return: PAXOSNL_OK; PAXOSNL_FAILED with ENODATA while the node waits for its group or for a
- * snapshot; or another error.
+ * Return: PAXOSNL_OK; PAXOSNL_FAILED with ENODATA if the node has not joined its group yet, or
+ * waits for a snapshot; or another error.
  */
 enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data);
 
 /*
  * Part 2: requests and building blocks
  *
- * Which calls for which purpose:
+ * The main tasks and their functions:
  *
  *	propose without a leader	paxosnl_propose()
  *	submit without a copy		paxosnl_channel_enter(), paxosnl_submitter_open()
- *	read the log			paxosnl_entry_dump(), paxosnl_barrier() before it for
- *					a linearizable read
+ *	read the log			paxosnl_entry_dump()
+ *	make a read linearizable	paxosnl_barrier()
  *	wait for entries and alarms	paxosnl_subscribe(), paxosnl_event_read()
  *	set up a group			paxosnl_group_new(), paxosnl_member_new(),
  *					paxosnl_group_init()
  *	let this node lead a group	paxosnl_candidate_run()
  *	write another proposer		paxosnl_ballot_get()
  *
- * Rules for all of them:
+ * Rules for all functions of part 2:
  *
- * - Functions that return int return 0, or a negative errno. The text that explains the
- *   error is in the "_error" function of the same object.
+ * - Functions that return int return 0, or a negative errno. Each kind of object has a function
+ *   whose name ends in "_error", and which returns a text that explains the error.
  * - Without CAP_NET_ADMIN, a process can only get groups, members, leaders and counters.
- * - A request waits for the kernel's reply and not for the network. The reply is normally
- *   there at once. After 500 ms without it the request fails with -ETIMEDOUT, and it may
- *   have taken effect. A dump waits up to 30 s for each part.
- * - Strings and bytes in the results are in the handle's buffer. They are valid until the
- *   callback returns, or, outside a callback, until the next call on the handle.
- * - The callback of a "_get" or "_dump" function must not call functions on the same
- *   handle. They fail with -EBUSY.
+ * - A request waits only for the kernel's reply, not for other nodes. The reply normally arrives at
+ *   once. If it has not arrived after 500 ms, the function fails with -ETIMEDOUT, although the
+ *   request may have taken effect. A dump (a request for a list) waits up to 30 s for each part of
+ *   its reply.
+ * - Pointers to strings and bytes in a result point into the handle's buffer. If the result is
+ *   passed to a callback, they are valid until the callback returns. Otherwise they are valid until
+ *   the next call on the handle.
+ * - The callback of a "_get" or "_dump" function must not call functions on the same handle. Such
+ *   calls fail with -EBUSY.
  */
 
 /*
  * Handles
  *
- * A handle is one netlink socket. It keeps the events that arrive while a request waits for
- * its reply, and the text of the last error.
+ * In part 2, a handle is a struct paxosnl, which wraps one netlink socket. The handle stores the
+ * text of the last error. It also stores events that arrive while a request waits for its reply.
  */
 
 struct paxosnl;
@@ -578,8 +639,8 @@ void paxosnl_close(struct paxosnl *nl);
  * paxosnl_fd - get the descriptor of a handle, to wait for events with poll()
  * @nl: the handle
  *
- * Before each poll(), call paxosnl_event_read() with a timeout of 0: events that arrived
- * during a request are no longer in the socket.
+ * Before each poll(), call paxosnl_event_read() with a timeout of 0. Events that arrived during a
+ * request have moved from the socket into the handle, so poll() does not report them.
  *
  * Return: the descriptor, which belongs to the handle.
  */
@@ -594,7 +655,7 @@ int paxosnl_fd(const struct paxosnl *nl);
 const char *paxosnl_error(const struct paxosnl *nl);
 
 /**
- * paxosnl_refused - tell whether the kernel refused the last request that failed
+ * paxosnl_refused - tell whether the last error was a refusal by the kernel
  * @nl: the handle
  *
  * Return: true if the kernel refused the request, so that it had no effect; false if the
@@ -606,16 +667,16 @@ bool paxosnl_refused(const struct paxosnl *nl);
  * paxosnl_interrupted - tell whether groups or members changed during the last dump
  * @nl: the handle
  *
- * Return: true if the parts of the dump may not fit together. Repeat the dump if that
- * matters.
+ * Return: true if they changed. In that case the results of the dump may be inconsistent. Repeat
+ * the dump if you need consistent results.
  */
 bool paxosnl_interrupted(const struct paxosnl *nl);
 
 /*
  * Reading the log
  *
- * A node has the entries from its trim point to its decided prefix. Another node may have
- * more.
+ * A node has the entries above its trim point, up to its decided prefix. Another node may have
+ * entries that this node lacks.
  */
 
 /**
@@ -640,9 +701,12 @@ int paxosnl_entry_get(struct paxosnl *nl, const char *group, uint64_t instance,
  * @cb: called for each entry; a return value other than 0 ends the dump
  * @data: passed to @cb
  *
- * If instances were trimmed, the next call of @cb has @trimmed set. If all instances up to @upto
- * are trimmed, @cb is called once with @trimmed and without an entry. If a recovery of the group
- * skipped the number @from, the dump may go beyond @upto.
+ * The dump skips instances that are trimmed. The first entry after the skipped instances has the
+ * trim point in its field "trimmed". If all instances up to @upto are trimmed, @cb is called once,
+ * with instance 0 and with that field set.
+ *
+ * If @from lies in the gap that a recovery left in the instance numbers, the dump may go beyond
+ * @upto.
  *
  * Return: 0, a negative errno, or the value that @cb returned.
  */
@@ -652,23 +716,25 @@ int paxosnl_entry_dump(struct paxosnl *nl, const char *group, uint64_t from,
 /*
  * Barriers: linearizable reads
  *
- * A read of the log is linearizable if it comes after a barrier. Such a read sees every value
- * whose decision any node reported before the barrier began.
+ * To make a read of the log linearizable, begin a barrier, wait until this node has reached the
+ * barrier, and then read. The read sees every value that any node reported as decided before the
+ * barrier began.
  */
 
 /**
- * paxosnl_barrier - wait until this node has all that was decided before the call
+ * paxosnl_barrier - wait until this node has every value that was decided before the call
  * @nl: the handle
  * @group: name of the group
  * @timeout: longest wait in ms
- * @instance: set to the barrier's instance: every value that any node reported as decided
- *	before the call is at or below it, and this node has decided all instances up to it
+ * @instance: set to the barrier's instance. The decided prefix of this node has reached this
+ *	instance. The log up to this instance contains every value that any node reported as decided
+ *	before the call.
  *
  * Blocks until the barrier is reached. Events that arrive meanwhile are kept for
  * paxosnl_event_read().
  *
  * Return: 0; -ETIME if no leader confirmed the barrier in time; -EINTR if a signal came;
- * -EAGAIN if too many barriers wait at this node; or another negative errno.
+ * -EAGAIN if too many barriers are pending at this node; or another negative errno.
  */
 int paxosnl_barrier(struct paxosnl *nl, const char *group, uint32_t timeout,
 		    uint64_t *instance);
@@ -676,7 +742,7 @@ int paxosnl_barrier(struct paxosnl *nl, const char *group, uint32_t timeout,
 /**
  * struct paxosnl_barrier - event: a barrier was reached
  * @group: name of the group
- * @cookie: the cookie of paxosnl_barrier_begin()
+ * @cookie: the cookie that was passed to paxosnl_barrier_begin()
  * @instance: as in paxosnl_barrier()
  */
 struct paxosnl_barrier {
@@ -689,13 +755,15 @@ struct paxosnl_barrier {
  * paxosnl_barrier_begin - begin a barrier without waiting for it
  * @nl: the handle
  * @group: name of the group
- * @cookie: a new random number that names the barrier
+ * @cookie: a new random number that identifies the barrier
  *
- * PAXOS_CMD_BARRIER_NTF with @cookie says that the barrier was reached. This event does not come
- * while no leader confirms the barrier. A cookie must not be used twice, not even by another
- * process, because an event of the first barrier could end the second too early.
+ * When the barrier is reached, the handle gets the event PAXOS_CMD_BARRIER_NTF with @cookie. A
+ * leader must confirm the barrier, so the event does not come while there is no leader.
  *
- * Return: 0; -EAGAIN if too many barriers wait at this node; or another negative errno.
+ * Never use a cookie for a second barrier, not even in another process. A late event of the first
+ * barrier could make the second barrier seem to be reached too early.
+ *
+ * Return: 0; -EAGAIN if too many barriers are pending at this node; or another negative errno.
  */
 int paxosnl_barrier_begin(struct paxosnl *nl, const char *group,
 			  uint64_t cookie);
@@ -704,7 +772,7 @@ int paxosnl_barrier_begin(struct paxosnl *nl, const char *group,
  * paxosnl_barrier_del - cancel a barrier
  * @nl: the handle
  * @group: name of the group
- * @cookie: the cookie of paxosnl_barrier_begin()
+ * @cookie: the cookie that was passed to paxosnl_barrier_begin()
  *
  * If the barrier's event has already arrived, paxosnl_event_read() still delivers it.
  *
@@ -715,11 +783,13 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie);
 /*
  * Proposing one value at a time
  *
- * A proposer has a socket of its own and the state of one session: a random client id, and
- * the sequence of the last value. The proposer numbers its values as paxosnl_sessions_feed()
- * expects. When the outcome of a value is unknown, the proposer begins another session with another
- * client id. In the old session, later values would be skipped if the unknown value is never
- * chosen.
+ * A proposer has its own socket and its own session. For the session, it keeps a random client id
+ * and the sequence of the last value. It numbers its values so that each is applied once, see
+ * "Applying each value exactly once" below.
+ *
+ * Nodes apply a value only if all earlier values of its session are applied. If the outcome of a
+ * value is unknown, that value may never be chosen, and nodes would then skip all later values of
+ * the session. So after an unknown outcome, the proposer begins a new session with a new client id.
  *
  *	struct paxosnl_outcome outcome;
  *	struct paxosnl_proposer *p;
@@ -732,14 +802,14 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie);
  */
 
 /**
- * struct paxosnl_vote - a value without its bytes, and the vote or decision for it
+ * struct paxosnl_vote - a vote or a decision for a value, without the bytes of the value
  * @instance: the instance
  * @ballot: ballot of the vote
  * @client: client that made the value
  * @sequence: the client's number of the value
  * @digest: keyed hash of kind, length and bytes
  * @kind: enum paxos_kind
- * @length: bytes of the value
+ * @length: length of the value in bytes
  * @chosen: the voter knows that the value is chosen
  */
 struct paxosnl_vote {
@@ -756,12 +826,12 @@ struct paxosnl_vote {
 /**
  * struct paxosnl_session - state of a client in the log
  * @client: client id
- * @applied: last sequence that is applied. If none is: 0, or after paxosnl_session_begin() the
- *	sequence before the first one.
- * @instance: instance where @applied was applied, 0 = none
- * @closed: instance that ended the session, 0 = it is open
- * @read: the other fields describe the log up to this instance
- * @used: time of the last paxosnl_session_begin(), for that function only
+ * @applied: sequence of the last value that is applied. If no value is applied yet, this is 0,
+ *	except that paxosnl_session_begin() sets it to 1 less than the session's first sequence.
+ * @instance: instance at which the value with the sequence @applied was applied, 0 = none
+ * @closed: instance of the entry that ended the session, 0 = the session is open
+ * @read: the other fields reflect the log up to this instance
+ * @used: time of the last call of paxosnl_session_begin(); private to the library
  */
 struct paxosnl_session {
 	uint64_t client;
@@ -775,11 +845,11 @@ struct paxosnl_session {
 /**
  * enum paxosnl_result - the outcome of a proposal
  * @PAXOSNL_CHOSEN: the value is chosen
- * @PAXOSNL_OTHER: another value is chosen at the requested instance, and this one is not in
- *	the log
- * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be: no voter was asked to accept
- *	it, or voters were asked only at instances where another value is chosen, or its session had
- *	ended
+ * @PAXOSNL_OTHER: another value is chosen at the requested instance, and the proposed value is not
+ *	in the log
+ * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be. There are three possible
+ *	reasons. No voter was asked to accept the value. Or another value is chosen at every
+ *	instance for which voters were asked. Or the value's session had already ended.
  * @PAXOSNL_UNKNOWN: voters were asked to accept the value, and it may be chosen now or
  *	later
  */
@@ -793,8 +863,8 @@ enum paxosnl_result {
 /**
  * struct paxosnl_outcome - the outcome of a proposal, and the instance
  * @result: the outcome
- * @instance: instance of the value: where it is chosen, where it may be chosen, or the one
- *	that was requested; 0 = none
+ * @instance: for PAXOSNL_CHOSEN, the instance where the value is chosen; for PAXOSNL_UNKNOWN, the
+ *	instance where it may be chosen; for PAXOSNL_OTHER, the requested instance; 0 = none
  * @client: client id that the value was proposed with
  * @sequence: sequence that the value was proposed with
  * @chosen: for PAXOSNL_OTHER, the value that is chosen at @instance
@@ -821,8 +891,8 @@ struct paxosnl_proposer;
  * @pp: set to the proposer, or to NULL on error
  * @group: name of the group
  *
- * Return: 0, -ENOENT if the module is not loaded, or another negative errno. A group that
- * does not exist is an error of the first proposal.
+ * Return: 0, -ENOENT if the module is not loaded, or another negative errno. The function does not
+ * check that the group exists. If there is no such group, the first proposal fails.
  */
 int paxosnl_proposer_open(struct paxosnl_proposer **pp, const char *group);
 
@@ -841,19 +911,19 @@ void paxosnl_proposer_close(struct paxosnl_proposer *p);
 const char *paxosnl_proposer_error(const struct paxosnl_proposer *p);
 
 /**
- * paxosnl_proposer_refused - tell whether the kernel refused the last request that failed
+ * paxosnl_proposer_refused - tell whether the last error was a refusal by the kernel
  * @p: the proposer
  *
- * Return: true if the kernel refused a request of the last call; false if no request
- * failed, or its reply was lost.
+ * Return: true if the kernel refused a request during the last call on the proposer; false if no
+ * request failed, or if a request failed because its reply was lost.
  */
 bool paxosnl_proposer_refused(const struct paxosnl_proposer *p);
 
 /**
- * paxosnl_proposer_stop_when - end a call before its timeout when the program has to end
+ * paxosnl_proposer_stop_when - let a proposal end early when the program has to exit
  * @p: the proposer
- * @stopped: returns true when the program has to end, for example because a signal handler
- *	set a flag; NULL = never
+ * @stopped: returns true when the program has to exit, for example because a signal handler set a
+ *	flag; NULL = never end early
  *
  * The proposer calls @stopped after each signal and at least twice a second. If @stopped returns
  * true, the value in progress gets the outcome PAXOSNL_NOT_PROPOSED or PAXOSNL_UNKNOWN, as after a
@@ -869,15 +939,15 @@ void paxosnl_proposer_stop_when(struct paxosnl_proposer *p, bool (*stopped)(void
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
- * Blocks until the outcome is known or the time is up. The value goes through the leader if
- * the group has one. Otherwise the proposer runs Basic Paxos, until the group has a leader.
- * For many values at once use a channel, see paxosnl_channel_open().
+ * Blocks until the outcome is known or the time is up. The value goes through the leader if the
+ * group has one. Otherwise the proposer runs Basic Paxos, and hands the value over to a leader if
+ * one appears meanwhile. To have many values in flight, use a channel, see paxosnl_channel_open().
  *
- * After PAXOSNL_UNKNOWN, a second call with the same bytes proposes another value, so both
- * may be applied. Use paxosnl_propose_again() instead.
+ * Do not repeat this call after the outcome PAXOSNL_UNKNOWN. Nodes would treat the same bytes as a
+ * new value, and might apply them twice. Use paxosnl_propose_again() instead.
  *
- * Return: 0, or a negative errno if the value was not proposed: it is too long, or the
- * kernel refused because there is no such group or this node may not propose.
+ * Return: 0, or a negative errno if the value was not proposed. That happens if the value is too
+ * long, if there is no such group, or if this node may not propose.
  */
 int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
 		    size_t length, unsigned int timeout,
@@ -892,11 +962,12 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
- * Blocks until the outcome is known or the time is up. If a node leads the group, this call ends
- * its lead, because the proposer uses a higher ballot.
+ * Blocks until the outcome is known or the time is up. If the group has a leader, this call makes
+ * that node stop leading, because the proposer uses a higher ballot than the leader.
  *
- * A value with an @instance gets a session of its own, because later values of the proposer
- * may be chosen at lower instances.
+ * If @instance is not 0, the value gets a session of its own. The reason is that the values of a
+ * session must be in the log in order, but the proposer's next values may be chosen below
+ * @instance.
  *
  * Return: as paxosnl_propose().
  */
@@ -905,21 +976,24 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 			  struct paxosnl_outcome *outcome);
 
 /**
- * paxosnl_propose_again - propose a value again whose outcome is unknown
- * @p: any proposer of the group, also one of another process or node
- * @client: client id from the outcome
- * @sequence: sequence from the outcome
+ * paxosnl_propose_again - repeat a proposal whose outcome is unknown
+ * @p: any proposer of the group, even in another process or on another node
+ * @client: client id from the outcome of the first proposal
+ * @sequence: sequence from the outcome of the first proposal
  * @value: the same bytes as before, NULL = none
  * @length: number of bytes
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
- * The value may then be in the log twice, and paxosnl_sessions_feed() skips the second
- * entry. A value that is chosen is still not applied if its session has ended before, so ask
- * paxosnl_session_read() afterwards.
+ * After this call the value may be in the log twice, but paxosnl_sessions_feed() skips the second
+ * entry. The outcome PAXOSNL_CHOSEN does not prove that the value is applied, because its session
+ * may have ended earlier. Call paxosnl_session_read() afterwards to find out.
  *
- * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and ends the lead of a
- * leader.
+ * The outcome PAXOSNL_NOT_PROPOSED refers only to this call. The first proposal may still be
+ * chosen.
+ *
+ * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and makes a leader stop
+ * leading.
  *
  * Return: as paxosnl_propose().
  */
@@ -929,18 +1003,18 @@ int paxosnl_propose_again(struct paxosnl_proposer *p, uint64_t client,
 
 /**
  * paxosnl_propose_close - close a session, so that no further value of it is applied
- * @p: any proposer of the group, also one of another process or node
+ * @p: any proposer of the group, even in another process or on another node
  * @client: client id of the session
- * @sequence: sequence of the value whose outcome is unknown; processes that pass the same @client
- *	and @sequence propose the same entry
+ * @sequence: sequence of the value whose outcome is unknown. If several processes pass the same
+ *	@client and @sequence, they all propose the same entry.
  * @timeout: longest wait in ms
  * @outcome: set if the function returns 0
  *
- * If the outcome is PAXOSNL_CHOSEN, the log up to the instance in @outcome shows for good which
- * values of the client are applied.
+ * If the outcome is PAXOSNL_CHOSEN, @outcome contains the instance of the close. The log up to that
+ * instance shows which values of the client are applied, and no later entry can change this.
  *
- * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and ends the lead of a
- * leader.
+ * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and makes a leader stop
+ * leading.
  *
  * Return: as paxosnl_propose().
  */
@@ -953,32 +1027,35 @@ int paxosnl_propose_close(struct paxosnl_proposer *p, uint64_t client,
  * @p: the proposer
  * @yields: whether Basic Paxos gives up; the default is false
  *
- * Applies to the functions that run Basic Paxos. When a leader appears, they return with
- * @led set in the outcome. In that case submit the value through the leader, with the client and
- * sequence of the outcome. The value may be in the log already, but only one of the two entries is
- * applied.
+ * This setting affects the functions that run Basic Paxos. When a leader appears, they return an
+ * outcome in which the field "led" is set. The caller should then submit the value through the
+ * leader, with the client and the sequence from the outcome. This may put the value into the log a
+ * second time, but only one of the two entries is applied.
  */
 void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
 
 /*
  * Applying each value exactly once
  *
- * The log may hold a value twice, because clients and leaders send a value again when they
- * do not know whether it was chosen. A value is therefore named by its client and the
- * client's sequence. All values of one client id form a session. The values of a session
- * are applied in the order of their sequences, without gaps, and all others are skipped.
+ * The log may hold a value twice, because clients and leaders send a value again when they do not
+ * know whether it was chosen. To detect such copies, each value is identified by its client id and
+ * its sequence. All values of one client id form a session. A value is applied only if its sequence
+ * is the next one in its session. Any other value is skipped.
  *
- * A session begins with its first value. That value needs a sequence from
- * paxosnl_session_begin(). An entry of kind PAXOS_KIND_CLOSE ends a session. One of kind
- * PAXOS_KIND_EXPIRE ends idle sessions, and lets all nodes forget them.
+ * A session begins with its first value, whose sequence must come from paxosnl_session_begin(). An
+ * entry of kind PAXOS_KIND_CLOSE ends a session. An entry of kind PAXOS_KIND_EXPIRE ends idle
+ * sessions, and lets all nodes forget them.
  *
- * A table of sessions applies this rule (P28). It depends on nothing but the log, so all
- * nodes apply the same values. The table does no I/O.
+ * A table of sessions (struct paxosnl_sessions) implements these rules (P28). The caller passes
+ * each entry of the log to the table, and the table says whether to apply the entry. The answer
+ * depends only on the log, so all nodes apply the same values. The table does no I/O.
  */
 
 /*
- * The first sequence of a session is 1 more than a multiple of this number. A client submits a
- * later value with such a sequence only when all its earlier values are applied.
+ * The first sequence of a session is 1 more than a multiple of this number: 1, 10001, 20001 and so
+ * on. In a long session, a later value gets such a sequence, too. The client must not submit that
+ * value until all earlier values of the session are applied, because nodes could otherwise mistake
+ * it for the first value.
  */
 #define PAXOSNL_SESSION_STEP	10000
 
@@ -989,7 +1066,8 @@ void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
  * @PAXOSNL_SKIP_GAP: skip it: a value of the client with a lower sequence was not applied
  *	yet
  * @PAXOSNL_SKIP_CLOSED: skip it: its session was closed before
- * @PAXOSNL_SKIP_UNKNOWN: skip it: the client has no session, and this value cannot begin one
+ * @PAXOSNL_SKIP_UNKNOWN: skip it: the client has no session, and the value's sequence is not valid
+ *	as the first of a session
  * @PAXOSNL_SKIP_CLOSE: nothing to apply: the entry closes a session
  * @PAXOSNL_SKIP_NO_OP: nothing to apply: the entry is a no-op, changes the voters, or ends idle
  *	sessions
@@ -1007,10 +1085,11 @@ enum paxosnl_verdict {
 /**
  * struct paxosnl_delivery - whether to apply an entry, and why
  * @verdict: the answer
- * @instance: PAXOSNL_DELIVER: this instance; PAXOSNL_SKIP_REPEAT: where the value was
- *	applied, 0 = no longer known; PAXOSNL_SKIP_CLOSED and PAXOSNL_SKIP_CLOSE: where the
- *	session was closed; otherwise 0
- * @applied: last sequence of the client that is applied, 0 = none
+ * @instance: depends on @verdict. For PAXOSNL_DELIVER, the instance of this entry. For
+ *	PAXOSNL_SKIP_REPEAT, the instance where the value was applied, or 0 if that is no longer
+ *	known. For PAXOSNL_SKIP_CLOSED and PAXOSNL_SKIP_CLOSE, the instance where the session was
+ *	closed. For all other verdicts, 0.
+ * @applied: sequence of the client's last applied value, 0 = none
  */
 struct paxosnl_delivery {
 	enum paxosnl_verdict verdict;
@@ -1026,8 +1105,8 @@ struct paxosnl_sessions;
 /**
  * paxosnl_sessions_open - make an empty table of sessions
  * @tp: set to the table, or to NULL on error
- * @keep: for how many of its last values each session remembers the instance, which
- *	PAXOSNL_SKIP_REPEAT reports; rounded up to a power of two
+ * @keep: the table remembers the instances of the last @keep values of each session, so that it can
+ *	report them with PAXOSNL_SKIP_REPEAT; rounded up to a power of two
  *
  * Return: 0 or -ENOMEM.
  */
@@ -1061,9 +1140,9 @@ uint64_t paxosnl_sessions_next(const struct paxosnl_sessions *t);
  * @entry: the entry, from paxosnl_entry_dump()
  * @delivery: set to whether to apply the entry
  *
- * Pass every entry of the log, in order, starting at instance 1 or where paxosnl_sessions_load()
- * left the table. Otherwise the table cannot tell a repeated value from a new one. A call that
- * fails changes nothing.
+ * Pass every entry of the log, in order, because otherwise the table cannot tell a repeated value
+ * from a new one. Start at instance 1, or after the snapshot that paxosnl_sessions_load() has
+ * loaded. A call that fails changes nothing.
  *
  * Return: 0; -EINVAL if this is not the next entry; -EPROTONOSUPPORT if the library does
  * not know the entry's kind; or -ENOMEM.
@@ -1084,10 +1163,13 @@ int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,
 			 struct paxosnl_session *session);
 
 /**
- * paxosnl_sessions_load - continue a table after the snapshot of this node
+ * paxosnl_sessions_load - fill a table with the sessions from this node's snapshot
  * @nl: the handle
  * @group: name of the group
- * @t: the table, whose next instance is trimmed
+ * @t: the table
+ *
+ * Call this function when the instance that the table needs next is trimmed. Afterwards,
+ * paxosnl_sessions_next() tells where to continue in the log.
  *
  * Return: 0; -ENODATA if no snapshot covers the trimmed instances; -EBADMSG if the snapshot is
  * damaged; or another negative errno. The text is in paxosnl_error().
@@ -1098,13 +1180,14 @@ int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_
  * paxosnl_session_begin - get a session for new values
  * @nl: the handle
  * @group: name of the group
- * @timeout: longest wait in ms while this node needs a snapshot
- * @s: zeroed, or the present session if all its values are applied; replaced by a new session if it
- *	may expire soon
+ * @timeout: if this node needs a snapshot, wait at most this many ms for it
+ * @s: all zero in the first call; in later calls the present session, whose values must all be
+ *	applied. If that session may expire soon, the function replaces it with a new session.
  *
- * Call it before the first value, and again whenever no value is in flight. The next value gets the
- * client @s->client and the sequence @s->applied + 1. For each value that is applied, set
- * @s->applied to its sequence, and @s->instance and @s->read to its instance.
+ * Call this function before the first value, and again whenever no value is in flight. Give the
+ * next value the client id @s->client and the sequence @s->applied + 1. Whenever a value is
+ * applied, set @s->applied to the value's sequence, and set both @s->instance and @s->read to the
+ * value's instance.
  *
  * Return: 0 or a negative errno.
  */
@@ -1112,15 +1195,17 @@ int paxosnl_session_begin(struct paxosnl *nl, const char *group, unsigned int ti
 			  struct paxosnl_session *s);
 
 /**
- * paxosnl_session_is_open - check that no entry at this node has ended a session
+ * paxosnl_session_is_open - check that no entry in this node's log has ended a session
  * @nl: the handle
  * @group: name of the group
  * @s: the session
  *
- * Call it after completions were read, and before their values count as applied. It normally takes
- * one request.
+ * The kernel reports each decided value to its client in a "completion". But nodes apply a decided
+ * value only if its session is still open. So call this function after reading completions, and
+ * before treating their values as applied. It normally needs only one request to the kernel.
  *
- * Return: false if the session has ended, or if that is not known. Then ask paxosnl_session_read().
+ * Return: true if the session is open; false if it has ended, or if the function cannot tell. After
+ * false, call paxosnl_session_read() to find out which values are applied.
  */
 bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
 			     const struct paxosnl_session *s);
@@ -1129,14 +1214,15 @@ bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
  * paxosnl_session_read - find out from the snapshot and the log which values are applied
  * @nl: the handle
  * @group: name of the group
- * @s: the session, or zeroed apart from its client; updated up to the decided prefix or to the end
- *	of the session
- * @sequence: sequence of the first value in question
- * @cb: called for each entry of the client that is not trimmed, or NULL; a return value other than
- *	0 ends the reading
+ * @s: the session, or a struct in which only the client id is set. The function updates @s from the
+ *	log, up to the decided prefix or up to the entry that ends the session.
+ * @sequence: sequence of the first value whose outcome the caller wants to know
+ * @cb: called for each of the client's entries that are still in the log, or NULL; a return value
+ *	other than 0 ends the reading
  * @data: passed to @cb
  *
- * The values up to @s->applied are applied. If @s->closed is set, the others never will be.
+ * After the call, the values with sequences up to @s->applied are applied. If @s->closed is set,
+ * values with higher sequences will never be applied.
  *
  * Return: 0; -ESTALE if the session has expired and its entries are trimmed, so that the outcome is
  * no longer known; or an error of paxosnl_sessions_load().
@@ -1148,23 +1234,24 @@ int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_s
  * Snapshots
  *
  * The snapshot of node N of a group is in the directory /var/lib/paxos/GROUP.nodeN. The environment
- * variable PAXOS_STATE_DIR replaces /var/lib/paxos. "paxosctl snapshot run" trims the log and
- * gets snapshots from other nodes.
+ * variable PAXOS_STATE_DIR replaces /var/lib/paxos. The program "paxosctl snapshot run" trims the
+ * log and fetches snapshots from other nodes.
  */
 
 /**
  * paxosnl_snapshot_save - save a snapshot without paxosnl_log_follow()
  * @nl: the handle
  * @group: name of the group
- * @instance: last instance that the state has applied
+ * @instance: last instance that was applied to the state
  * @save: writes the state, NULL = the group has no application
  * @data: passed to @save
  *
- * A child process or a thread can call this with a copy of the state, while the application goes
- * on. The snapshot is durable when the function returns.
+ * A child process or a thread can call this function with a copy of the state, while the
+ * application goes on applying values. The snapshot is durable when the function returns.
  *
- * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL and the node
- * has an application; -ECANCELED if @save failed; or another negative errno.
+ * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL although the node's
+ * snapshots must contain an application's state; -ECANCELED if @save failed; or another negative
+ * errno.
  */
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data);
@@ -1172,9 +1259,10 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 /*
  * Channels: submitting many values
  *
- * A channel is a descriptor for one group. A program submits values to it and reads their
- * completions, both with one system call. The kernel sends the values to the leader, and to
- * the next leader if that one fails. See linux/paxos_channel.h for the structures.
+ * A channel is a file descriptor for one group. With one system call, a program both submits values
+ * to the channel and reads completions. A completion reports the instance at which a value was
+ * decided. The kernel sends the values to the leader. If the leader fails, the kernel sends them to
+ * the next leader. See linux/paxos_channel.h for the structures.
  */
 
 struct paxosnl_channel;
@@ -1212,12 +1300,12 @@ int paxosnl_channel_fd(const struct paxosnl_channel *ch);
  * @ch: the channel
  * @enter: values to submit, time to wait, and room for completions
  *
- * Blocks for at most @enter->timeout. The kernel may take fewer values than it was given:
- * submit the others again, with the same sequences.
+ * Blocks for at most @enter->timeout. The kernel may take only the first few values. In that case,
+ * submit the remaining values again, with the same sequences.
  *
- * If @enter->text is 0, the reason for an error, or for taking fewer values, is in
- * paxosnl_channel_error(). Several threads may call this function at once if each sets a
- * text buffer of its own.
+ * If the call fails, or if the kernel does not take all values, a text gives the reason. The text
+ * goes into the buffer @enter->text. If that field is 0, paxosnl_channel_error() returns the text
+ * instead. Several threads may call this function at once if each thread passes its own buffer.
  *
  * Return: 0; -EAGAIN if too many values are under way or too many completions are unread;
  * -ENODEV if the group was deleted; -EINTR if a signal came before any value was taken or
@@ -1227,22 +1315,23 @@ int paxosnl_channel_enter(struct paxosnl_channel *ch,
 			  struct paxos_channel_enter *enter);
 
 /**
- * paxosnl_channel_error - get the reason why the last call failed or took fewer values
+ * paxosnl_channel_error - tell why the last call failed, or did not submit all values
  * @ch: the channel
  *
- * Return: the text, "" if the last call took all values.
+ * Return: the text, "" if the kernel took all values of the last call.
  */
 const char *paxosnl_channel_error(const struct paxosnl_channel *ch);
 
 /*
  * Submitters: which values to submit, and which to submit again
  *
- * A submitter keeps the state of one session at its client. It does no I/O. The caller
- * submits each value that paxosnl_submitter_next() names, and reports each completion.
+ * A submitter helps a client to keep track of the values of one session. It does no I/O. The caller
+ * gets a sequence from paxosnl_submitter_next(), submits the value with that sequence, and later
+ * reports the value's completion to the submitter.
  *
- * A value that is chosen is not always applied: if the value before it is lost, or is chosen later,
- * all nodes skip the chosen value. The submitter notices this from the completions, and names the
- * value again once the values before it are applied.
+ * A value that is chosen is not always applied. For example, if value 5 is lost, or is chosen only
+ * after value 6, all nodes skip value 6. The submitter notices this from the completions. Once
+ * value 5 is applied, paxosnl_submitter_next() returns 6 again.
  */
 
 struct paxosnl_submitter;
@@ -1250,22 +1339,23 @@ struct paxosnl_submitter;
 /**
  * paxosnl_submitter_open - make a submitter for one session
  * @sp: set to the submitter, or to NULL on error
- * @window: how many values may be submitted and not applied yet
+ * @window: limit on the number of values that have a sequence but are not applied yet
  *
- * The caller gets a session by paxosnl_session_begin(), and then calls paxosnl_submitter_resume().
+ * Before the first value, get a session from paxosnl_session_begin(), and pass the session's field
+ * "applied" to paxosnl_submitter_resume().
  *
  * Return: 0, -EINVAL if @window is 0, or -ENOMEM.
  */
 int paxosnl_submitter_open(struct paxosnl_submitter **sp, unsigned int window);
 
 /**
- * paxosnl_submitter_resume - continue after a sequence
+ * paxosnl_submitter_resume - tell a submitter up to which sequence the values are applied
  * @s: the submitter
  * @applied: last sequence of the session that is applied
  *
- * The values up to @applied count as applied from now on. The caller must be certain that they are
- * applied. If values with higher sequences were submitted before, the caller must use those
- * sequences for the same values again. If in doubt, begin a new session instead.
+ * From now on, the submitter treats the values up to @applied as applied, so the caller must be
+ * certain that they are. If a sequence above @applied was already used for a value, the caller must
+ * never use it for a different value. If in doubt, begin a new session instead.
  */
 void paxosnl_submitter_resume(struct paxosnl_submitter *s, uint64_t applied);
 
@@ -1273,8 +1363,8 @@ void paxosnl_submitter_resume(struct paxosnl_submitter *s, uint64_t applied);
  * paxosnl_submitter_close - free a submitter
  * @s: the submitter, or NULL
  *
- * Values that were submitted may still be applied. Only an entry that closes the session
- * prevents it, see paxosnl_submit_close().
+ * Values that were submitted may still be applied. The only way to prevent this is an entry that
+ * closes the session, see paxosnl_submit_close().
  */
 void paxosnl_submitter_close(struct paxosnl_submitter *s);
 
@@ -1283,8 +1373,8 @@ void paxosnl_submitter_close(struct paxosnl_submitter *s);
  * @s: the submitter
  * @sequence: set to the sequence
  *
- * Return: 0; -EAGAIN if the window is full; -ESHUTDOWN if the session was closed, so begin
- * another.
+ * Return: 0; -EAGAIN if the submitter's window is full; or -ESHUTDOWN if the session was closed.
+ * After -ESHUTDOWN, begin a new session.
  */
 int paxosnl_submitter_add(struct paxosnl_submitter *s, uint64_t *sequence);
 
@@ -1292,30 +1382,32 @@ int paxosnl_submitter_add(struct paxosnl_submitter *s, uint64_t *sequence);
  * paxosnl_submitter_next - get the next value to submit
  * @s: the submitter
  *
- * The value counts as submitted from now on. While a value that was skipped waits for the
- * values before it, the submitter names no value after it, because nodes would skip the later value
- * too.
+ * From now on, the submitter treats the returned value as submitted.
  *
- * Return: the sequence, 0 = none now.
+ * If nodes have skipped a value, that value must wait until the values before it are applied.
+ * Meanwhile this function returns no later value either, because nodes would skip later values too.
+ *
+ * Return: the sequence of the value, 0 = there is nothing to submit now.
  */
 uint64_t paxosnl_submitter_next(struct paxosnl_submitter *s);
 
 /**
  * paxosnl_submitter_returned - report that a value could not be submitted
  * @s: the submitter
- * @sequence: sequence from paxosnl_submitter_next(), which will name it again
+ * @sequence: sequence of the value; paxosnl_submitter_next() will return it again
  */
 void paxosnl_submitter_returned(struct paxosnl_submitter *s, uint64_t sequence);
 
 /**
- * paxosnl_submitter_again - submit all values again that are not applied
+ * paxosnl_submitter_again - schedule all unapplied values for another submission
  * @s: the submitter
  *
- * For use after a timeout, a change of the leader, or a loss of completions. The log may
- * then hold a value twice, and it is applied once.
+ * Call this function after a timeout, a change of the leader, or a loss of completions. The log may
+ * then hold a value twice, but the value is applied only once.
  *
- * Afterwards the submitter accepts completions that follow the last applied value. A caller that
- * lost completions therefore reads the log after that value, and reports each entry of the client.
+ * The function also rewinds the submitter to the instance of the last applied value, so that the
+ * caller may report the entries after that instance again. If completions were lost, read the log
+ * after that instance, and pass each entry of the client to paxosnl_submitter_completed().
  */
 void paxosnl_submitter_again(struct paxosnl_submitter *s);
 
@@ -1325,38 +1417,42 @@ void paxosnl_submitter_again(struct paxosnl_submitter *s);
  * @kind: PAXOS_KIND_VALUE or PAXOS_KIND_CLOSE
  * @sequence: sequence of the entry
  * @instance: instance of the entry
- * @delivery: set to what all nodes do with the entry, as by paxosnl_sessions_feed()
+ * @delivery: set to whether the nodes apply the entry, as in paxosnl_sessions_feed()
  *
- * Report entries in the order of the log, repeated values included. After PAXOSNL_SKIP_GAP
- * and PAXOSNL_SKIP_UNKNOWN the submitter names the value again. After PAXOSNL_SKIP_CLOSE no
- * further value is applied.
+ * Report entries in the order of the log, including repeated values. If the verdict is
+ * PAXOSNL_SKIP_GAP or PAXOSNL_SKIP_UNKNOWN, paxosnl_submitter_next() will return the sequence
+ * again. After the verdict PAXOSNL_SKIP_CLOSE, no further value is applied.
  *
- * If completions of values are lost, the submitter submits these values again, which does
- * no harm. But the submitter may not notice that the session has ended, so ask
+ * If the completion of a value is lost, the value is submitted again, which does no harm. But the
+ * submitter may also miss the entry that ends the session, so check the session with
  * paxosnl_session_is_open().
  *
- * Return: 0; -EINVAL if @instance is not above that of the entry before; -EPROTONOSUPPORT
- * for another kind; -EBADMSG for a sequence that the submitter never gave out, which means
- * that another program uses the same client id.
+ * Return:
+ * * 0 on success.
+ * * -EINVAL if @instance is not above the instance of the entry that was reported last.
+ * * -EPROTONOSUPPORT if @kind is not one of the two kinds above.
+ * * -EBADMSG if the submitter never gave out @sequence. This means that another program uses the
+ *   same client id.
  */
 int paxosnl_submitter_completed(struct paxosnl_submitter *s, uint32_t kind,
 				uint64_t sequence, uint64_t instance,
 				struct paxosnl_delivery *delivery);
 
 /**
- * paxosnl_submitter_told - report a completion of a channel
+ * paxosnl_submitter_told - report a completion that was read from a channel
  * @s: the submitter
  * @sequence: sequence of the value
- * @instance: instance of the value, 0 = the channel does not know whether it was decided
- * @delivery: set as by paxosnl_submitter_completed()
+ * @instance: instance of the value, 0 = the channel does not know whether the value was decided
+ * @delivery: set as in paxosnl_submitter_completed()
  *
- * A value that was submitted twice may be in the log twice. All nodes apply it at the first
- * instance, and the channel may report only the second.
+ * A value that was submitted twice may be in the log twice. All nodes apply it at the first of the
+ * two instances, but the channel may report only the second. So the function refuses the completion
+ * of such a value with -ESTALE. In that case, call paxosnl_submitter_again(). Then read the log
+ * after the instance of the last applied value, and pass each entry of the client to
+ * paxosnl_submitter_completed().
  *
- * Return: as paxosnl_submitter_completed(); -EAGAIN if @instance is 0, and the submitter
- * names the value again; -ESTALE if @instance may be the second one. After -ESTALE call
- * paxosnl_submitter_again(), and report the entries of the log after the last instance
- * where a value was applied.
+ * Return: as paxosnl_submitter_completed(); -ESTALE as described above; or -EAGAIN if @instance is
+ * 0. After -EAGAIN, paxosnl_submitter_next() will return the sequence again.
  */
 int paxosnl_submitter_told(struct paxosnl_submitter *s, uint64_t sequence,
 			   uint64_t instance, struct paxosnl_delivery *delivery);
@@ -1370,7 +1466,7 @@ int paxosnl_submitter_told(struct paxosnl_submitter *s, uint64_t sequence,
 uint64_t paxosnl_submitter_applied(const struct paxosnl_submitter *s);
 
 /**
- * paxosnl_submitter_added - get the last sequence that was given out
+ * paxosnl_submitter_added - get the last sequence that paxosnl_submitter_add() gave out
  * @s: the submitter
  *
  * Return: the sequence, 0 = none.
@@ -1380,8 +1476,8 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
 /*
  * Submitting by netlink requests
  *
- * These functions do the same as a channel, with one request for the values and an event
- * for the completions. Channels are faster.
+ * These functions are an alternative to a channel. The values go to the kernel in a netlink
+ * request, and the completions come back as events. Channels are faster.
  */
 
 /**
@@ -1394,14 +1490,16 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
  * @values: the values
  * @count: number of values; if there are several, their total length plus 7 bytes per value must
  *	not exceed PAXOS_VALUE_MAX
- * @request: NULL = wait for the kernel's reply; otherwise set to the number of the request
+ * @request: NULL = wait for the kernel's reply; otherwise the function does not wait, and sets this
+ *	variable to the number of the request
  *
- * The kernel takes all values or none. PAXOS_CMD_SUBMITTED_NTF reports the decided ones.
+ * The kernel takes either all values or none. The event PAXOS_CMD_SUBMITTED_NTF reports when values
+ * are decided.
  *
- * With @request the function does not wait for a reply, and a refusal is an event of type
- * PAXOS_CMD_SUBMIT. The event is in the socket when the function returns. Read it with a
- * timeout of 0 before you submit the client's next values, because those are not applied if the
- * refused values are missing.
+ * If @request is not NULL and the kernel refuses the values, the refusal comes as an event of type
+ * PAXOS_CMD_SUBMIT. This event is already in the socket when the function returns. Check for it by
+ * calling paxosnl_event_read() with a timeout of 0, before you submit the client's next values.
+ * Nodes would skip those next values as long as the refused values are missing from the log.
  *
  * Return: 0; -EAGAIN if too many values are under way, so wait until some are decided;
  * -EMSGSIZE if the values are too long; or another negative errno.
@@ -1428,12 +1526,13 @@ int paxosnl_submit_close(struct paxosnl *nl, const char *group, uint64_t client,
  * @nl: the handle
  * @group: name of the group
  * @client: a random client id for the entry, not 0
- * @horizon: a decided instance that is a multiple of PAXOSNL_SESSION_STEP; only sessions that were
- *	last used before it end
- * @names: for each session its client and its last sequence, as big-endian numbers of 64 bits
+ * @horizon: a decided instance that is a multiple of PAXOSNL_SESSION_STEP. The entry ends a session
+ *	only if the session was last used before this instance.
+ * @names: the sessions to end. Each is a pair of big-endian 64-bit numbers: the client id, and the
+ *	sequence of the last applied value.
  * @length: length of @names in bytes
  *
- * "paxosctl snapshot run" does this at the leader.
+ * The program "paxosctl snapshot run" submits such entries when its node leads.
  *
  * Return: as paxosnl_submit().
  */
@@ -1470,24 +1569,24 @@ struct paxosnl_address {
  * @node: id of this node
  * @local: address of this node
  * @store: enum paxos_store
- * @journal_fd: if @store is PAXOS_STORE_JOURNAL, the journal, open with O_RDWR, O_DIRECT and
- *	O_DSYNC; the caller may close it after paxosnl_group_new()
+ * @journal_fd: if @store is PAXOS_STORE_JOURNAL, a descriptor of the journal, opened with O_RDWR,
+ *	O_DIRECT and O_DSYNC; the caller may close it after paxosnl_group_new()
  * @journal_file: path of the journal, or NULL
  * @auth: enum paxos_auth
  * @key: if @auth is PAXOS_AUTH_KEY, the 32 bytes of the key; the kernel never returns it
  * @key_file: path of the file that @key was read from, or NULL
- * @key_missing: members that have not shown that they have the newest key, bit node - 1 for
- *	each
- * @force: for paxosnl_group_set() only: refuse datagrams with the old key at once, even if
- *	some members do not have the new one yet; or use the new address at once
+ * @key_missing: bit N - 1 is set if member N is not known to have the newest key
+ * @force: for paxosnl_group_set() only: do not wait for the members. With a new key, refuse
+ *	datagrams with the old key at once, even if some members lack the new key. With a new
+ *	address, use that address at once.
  * @role: enum paxos_role
- * @window: number of instances that may be open above the decided prefix
- * @window_bytes: bytes of values in open instances
+ * @window: number of instances above the decided prefix that may be in progress
+ * @window_bytes: limit in bytes for the total length of the values that are in progress
  * @log_size: size limit of the log in bytes
  * @quorum_1: number of voters that must promise a ballot
  * @quorum_2: number of voters that must accept a value
  * @quorum_fast: number of voters that must accept a value in a fast round
- * @fast: leaders open fast rounds, see paxosnl_group_fast()
+ * @fast: the group uses fast rounds, see paxosnl_group_fast()
  * @trim_policy: enum paxos_trim_policy
  * @keep: if @trim_policy is PAXOS_TRIM_KEEP, the number of instances that stay in the log
  * @heartbeat: time between two heartbeats of a leader in ms
@@ -1496,36 +1595,44 @@ struct paxosnl_address {
  * @voters: number of configured voters, including this node if it is one
  * @state: enum paxos_state
  * @has_identity: the group is initialised, the caller has CAP_NET_ADMIN, and @identity is valid
- * @identity: 128 bits that name the group, computed at its initialisation or last recovery
+ * @identity: 128 bits that identify the group, computed at its initialisation or last recovery
  * @has_incarnation: the caller has CAP_NET_ADMIN, and @incarnation is valid
- * @incarnation: 128 random bits that name this node's state, which is lost with its memory
- * @membership: instance that decided the membership in force, 0 = the first membership
- * @next_membership: instance that decided a membership which is not in force yet, 0 = none
- * @manual_return: if this node loses its state, the leader does not restore its vote automatically
- * @moving: this node gets another address, and the members do not know it yet
+ * @incarnation: 128 random bits that identify this node's promises, votes and log; a node that
+ *	loses them gets a new incarnation
+ * @membership: instance at which the present membership was decided, 0 = it is the first membership
+ * @next_membership: if a new membership is decided but not yet in force, the instance at which it
+ *	was decided; otherwise 0
+ * @manual_return: if this node loses its promises and votes, the leader does not automatically let
+ *	it vote again
+ * @moving: this node is moving to a new address, and some members may not know that address yet
  * @prefix: decided prefix: this node has decided all instances up to this one
  * @trim: trim point: this node has deleted all instances up to this one
  * @hash: running hash of the log at @prefix
- * @promised: ballot that this node's acceptor promised for all instances, 0 = none
- * @is_preparing: another node prepares the ballot @promised, and fetches the promise page
- *	by page
- * @preparing: if @is_preparing, ms since that node last asked for a page
+ * @promised: ballot that this node has promised for all instances, 0 = none
+ * @is_preparing: another node is preparing the ballot @promised, and fetches this node's promise in
+ *	parts called pages, see struct paxosnl_promise
+ * @preparing: if @is_preparing is set, time in ms since that node last asked for a new page
  * @highest: highest ballot that this node has seen
- * @fast_ballot: fast ballot of the leader, 0 = it runs classic rounds now
+ * @fast_ballot: ballot that the leader uses for fast rounds, 0 = it runs no fast rounds now
  * @log_used: bytes of the log that are in use
- * @journal_size: length of the journal in bytes, 0 = this node has read none
+ * @journal_size: length of the journal in bytes, 0 = this node has not read a journal
  * @saved: the journal has the chosen values up to this instance
  * @write_time: time that the last write to the journal took in ms
- * @boot: number of starts with this journal
- * @needs_snapshot: all members that answer have trimmed the instance after @prefix
- * @closed: no entry above this instance, up to @prefix, closes a session
- * @locked: no entry above this instance, up to @prefix, is a request for a lock
+ * @boot: number of times that this node has started with this journal
+ * @needs_snapshot: this node can catch up only with a snapshot, because the reachable members that
+ *	are ahead of it have all trimmed the instance after @prefix
+ * @closed: between this instance (excluded) and @prefix, the log has no entry that closes a session
+ * @locked: between this instance (excluded) and @prefix, the log has no request for a lock
  * @horizon: sessions that were used at this instance or later have not expired
  * @why: reason why this node may not propose, NULL = it may
  *
- * paxosnl_group_new() reads @manual_return and the fields up to @timeout_max; 0 means the kernel's
- * default. paxosnl_group_set() reads @name, @local, @log_size, @heartbeat, @timeout_min,
- * @timeout_max, @trim_policy, @keep, @key, @key_file and @force, and 0 means no change.
+ * paxosnl_group_new() reads the fields from @id to @timeout_max, and also @manual_return. It
+ * requires @id, @name, @node, @local, @store and @auth. For the other settings, 0 selects the
+ * kernel's default.
+ *
+ * paxosnl_group_set() finds the group by @name. It can change @local, @log_size, @heartbeat,
+ * @timeout_min, @timeout_max, @trim_policy, @keep, @key and @key_file, and it also reads @force. A
+ * field that is 0 leaves its setting unchanged.
  */
 struct paxosnl_group {
 	uint32_t id;
@@ -1620,9 +1727,10 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group);
  * @nl: the handle
  * @group: name and new settings, see struct paxosnl_group
  *
- * A new local address must be the only change. If the group is @moving afterwards, submit the
- * address to the log by paxosnl_member_role(), with this node and its present role. The node uses
- * the address once all members that are up know it.
+ * A call that changes the local address must not change any other setting. After such a call, get
+ * the group and check its field "moving". If the field is set, the members must learn the new
+ * address through the log. To put the address there, call paxosnl_member_role() with this node's id
+ * and its present role. The node switches to the new address once all running members know it.
  *
  * Return: 0 or a negative errno.
  */
@@ -1632,13 +1740,13 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * paxosnl_group_fast - turn the fast rounds of a running group on or off
  * @nl: the handle
  * @name: name of the group
- * @fast: the new option
+ * @fast: true = on, false = off
  *
- * This submits a change of the membership, like paxosnl_member_role(). The option applies to all
- * nodes.
+ * Like paxosnl_member_role(), this function submits a change of the membership. So the setting
+ * applies to all nodes.
  *
- * Return: 0, -EEXIST if the option has this value already, -EBUSY if there is no leader or another
- * change is under way, or another negative errno.
+ * Return: 0; -EEXIST if the group already has this setting; -EBUSY if there is no leader, or if
+ * another change is under way; or another negative errno.
  */
 int paxosnl_group_fast(struct paxosnl *nl, const char *name, bool fast);
 
@@ -1656,11 +1764,11 @@ int paxosnl_group_del(struct paxosnl *nl, const char *name);
  * @nl: the handle
  * @name: name of the group
  *
- * All voters must be up. The function returns before the group is initialised. To wait,
- * subscribe to PAXOS_MCGRP_EVENTS before this call, read until PAXOS_CMD_GROUP_NTF comes,
- * and check the state of the group.
+ * All voters must be up. The function returns before the group is initialised. To wait for the
+ * result, subscribe to PAXOS_MCGRP_EVENTS before this call. After the call, read events until
+ * PAXOS_CMD_GROUP_NTF comes, and check the state of the group.
  *
- * Return: 0; -ENOTCONN if this node has not heard from a voter; or another negative errno.
+ * Return: 0; -ENOTCONN if one of the voters does not answer; or another negative errno.
  */
 int paxosnl_group_init(struct paxosnl *nl, const char *name);
 
@@ -1668,13 +1776,16 @@ int paxosnl_group_init(struct paxosnl *nl, const char *name);
  * paxosnl_group_recover - make a new group out of the log of this node
  * @nl: the handle
  * @name: name of the group
- * @prefix: set to the last decided instance, which the new group keeps
- * @highest: set to the highest instance that any member named; the values above @prefix may be lost
+ * @prefix: set to this node's decided prefix; the new group keeps the log up to this instance
+ * @highest: set to the highest instance that this node or a member is known to have used. Values
+ *	above @prefix, up to this instance, may be lost.
  *
- * Only for a group that has lost the state of a quorum for good.
+ * Use this function only if so many voters have permanently lost their promises and votes that the
+ * others cannot form a quorum.
  *
- * Return: 0; -EAGAIN while members may still answer, so try again; -EBUSY if the group can go on,
- * or if a member has a longer log; or another negative errno.
+ * Return: 0; -EAGAIN if the node is still waiting for answers from the members, so try again;
+ * -EBUSY if a quorum of the voters is up, or if a member has a longer log; or another negative
+ * errno.
  */
 int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix,
 			  uint64_t *highest);
@@ -1684,10 +1795,10 @@ int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix
  * @nl: the handle
  * @name: name of the group
  * @to: last instance to delete
- * @force: delete although too few members are known to have decided these instances
+ * @force: delete the instances even if too few members are known to have decided them
  *
- * Save a snapshot first. Without one, a program that starts later cannot apply each value once, and
- * a late node cannot join.
+ * Save a snapshot first. Without a snapshot, a program that starts later lacks the sessions that it
+ * needs to apply each value once. Also, a node that lacks the trimmed instances cannot catch up.
  *
  * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if too few members have decided @to and
  * @force is false; or another negative errno.
@@ -1708,19 +1819,23 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
  * @state: enum paxos_state from its last HELLO
  * @has_incarnation: the member has sent a HELLO, the caller has CAP_NET_ADMIN, and @incarnation
  *	is valid
- * @incarnation: 128 random bits that name the member's state
+ * @incarnation: 128 random bits that identify the member's promises, votes and log
  * @prefix: decided prefix from its last HELLO
  * @trim: trim point from its last HELLO
  * @has_heard: the member has sent a HELLO, and @heard is valid
  * @heard: ms since the last HELLO
- * @follows: ballot of the leader that the member follows or is, 0 = none
+ * @follows: ballot of the leader that the member follows, or the member's own ballot if it leads;
+ *	0 = the member has no leader
  * @has_answered: the member has answered a HELLO of this node, and @answered is valid
  * @answered: ms since that answer, which shows that the link works both ways
- * @saved: its journal has the chosen values up to this instance; @prefix if it has no journal
+ * @saved: the member's journal has the chosen values up to this instance; equal to @prefix if the
+ *	member has no journal
  * @stranger: the member belongs to another group with the same id
- * @counts: its votes count, because the membership names its present incarnation
+ * @counts: the member's votes count towards a quorum, because the membership lists the member with
+ *	its present incarnation
  * @twins: two hosts use this node id
- * @lag: instances that this node had decided and the member had not, at its last HELLO
+ * @lag: number of instances by which the member's decided prefix was behind this node's, when the
+ *	member's last HELLO arrived
  */
 struct paxosnl_member {
 	uint32_t group_id;
@@ -1778,8 +1893,10 @@ int paxosnl_member_dump(struct paxosnl *nl, const char *group,
  * @nl: the handle
  * @member: group, node, address and role
  *
- * Return: 0; -EBUSY for a voter if the group is initialised, because then only
- * paxosnl_member_role() changes the voters; or another negative errno.
+ * Once the group is initialised, a member can only be added as a learner. Use paxosnl_member_role()
+ * to make it a voter.
+ *
+ * Return: 0; -EBUSY if the role is voter and the group is initialised; or another negative errno.
  */
 int paxosnl_member_new(struct paxosnl *nl, const struct paxosnl_member *member);
 
@@ -1799,12 +1916,17 @@ int paxosnl_member_set(struct paxosnl *nl, const struct paxosnl_member *member);
  * @node: id of the node, which must be a member or this node
  * @role: enum paxos_role, 0 = the node leaves the group
  *
- * The change takes effect some instances later, see &paxosnl_group.next_membership. It has no
- * effect if another change was decided before it.
+ * The change takes effect some instances after it is decided, see &paxosnl_group.next_membership.
+ * It has no effect if a competing change is decided first.
  *
- * Return: 0; -EEXIST if the node is a voter already; -ENOTCONN if too few voters receive messages
- * from a new voter; -EBUSY if another change is under way, or if too few of the remaining voters
- * are up; or another negative errno.
+ * Return:
+ * * 0 if the change was submitted.
+ * * -EEXIST if the node is to become a voter, but is one already.
+ * * -ENOTCONN if the node is to become a voter, but too few voters receive its messages, or it has
+ *   not caught up with the log.
+ * * -EBUSY if there is no leader, if another change is under way, or if too few of the remaining
+ *   voters are up.
+ * * Another negative errno for other errors.
  */
 int paxosnl_member_role(struct paxosnl *nl, const char *group, uint32_t node, uint32_t role);
 
@@ -1865,18 +1987,18 @@ int paxosnl_counter_dump(struct paxosnl *nl, paxosnl_counter_cb cb, void *data);
  * struct paxosnl_leader - the leader of a group, as this node knows it
  * @group_id: id of the group
  * @group: name of the group
- * @node: id of the leader, 0 = this node knows none; then only @followed and @relay can be
- *	set
+ * @node: id of the leader; 0 = this node knows no leader. In that case the fields below are 0,
+ *	except perhaps @followed and @relay.
  * @ballot: ballot of the leader
  * @heard: ms since the leader's last heartbeat
  * @leads: this node is the leader, and the fields from @first to @quorum are valid
- * @first: first instance of its grant
- * @next: instance of the next value
- * @number: number of heartbeats that it has sent
+ * @first: first instance that this node's grant allows it to use for new values
+ * @next: instance that the next value will get
+ * @number: number of heartbeats that this node has sent as the leader
  * @quorum: ms since a quorum of voters last answered
- * @followed: id of a leader whose heartbeats reach another member and not this node, 0 =
- *	none; values submitted at this node reach it through @relay
- * @relay: id of that member
+ * @followed: if this node knows no leader but another member follows one, the id of that leader;
+ *	otherwise 0
+ * @relay: if @followed is set, the id of the member that forwards this node's values to that leader
  *
  * In PAXOS_CMD_LEADER_NTF only the fields up to @ballot are set.
  */
@@ -1920,7 +2042,7 @@ int paxosnl_leader_get(struct paxosnl *nl, const char *group,
 int paxosnl_leader_dump(struct paxosnl *nl, paxosnl_leader_cb cb, void *data);
 
 /**
- * paxosnl_leader_resign - end the lead of this node
+ * paxosnl_leader_resign - make this node stop leading
  * @nl: the handle
  * @group: name of the group
  *
@@ -1944,9 +2066,9 @@ int paxosnl_leader_ask(struct paxosnl *nl, const char *group);
 /*
  * Candidates
  *
- * A node leads a group only while a process on it runs a candidate for that group. The
- * candidate notices when the group has no leader, gets a ballot prepared, and lets the kernel lead
- * with that ballot.
+ * A node leads a group only while a process on that node runs a candidate for the group. The
+ * candidate notices when the group has no leader. It then prepares a ballot, and lets the kernel
+ * lead with that ballot.
  */
 
 /* The highest priority of a candidate. */
@@ -1956,13 +2078,14 @@ int paxosnl_leader_ask(struct paxosnl *nl, const char *group);
  * enum paxosnl_standing_type - the phase of a candidate
  * @PAXOSNL_IDLE: this node may not lead now
  * @PAXOSNL_FOLLOWING: another node leads
- * @PAXOSNL_ASKING: this node follows no leader, and asks whether a quorum follows none
- *	either
- * @PAXOSNL_WAITING: a quorum follows none, and the candidate backs off before it begins
- * @PAXOSNL_PREPARING: it collects promises
- * @PAXOSNL_FINISHING: this node leads, and first completes the instances that were open
+ * @PAXOSNL_ASKING: this node follows no leader, and asks the other voters whether they follow one
+ * @PAXOSNL_WAITING: a quorum of the voters follows no leader, and the candidate backs off before it
+ *	prepares a ballot
+ * @PAXOSNL_PREPARING: the candidate collects promises
+ * @PAXOSNL_FINISHING: this node leads, and is still completing the instances that were undecided
+ *	when it began to lead
  * @PAXOSNL_LEADING: this node leads
- * @PAXOSNL_RESIGNED: it has resigned, and gives other candidates time
+ * @PAXOSNL_RESIGNED: the candidate has resigned, and waits so that another candidate can take over
  */
 enum paxosnl_standing_type {
 	PAXOSNL_IDLE,
@@ -1979,13 +2102,15 @@ enum paxosnl_standing_type {
  * struct paxosnl_standing - the state of a candidate
  * @type: enum paxosnl_standing_type
  * @group: name of the group
- * @ballot: ballot of the leader that it follows, or its own, 0 = none
- * @node: node of that ballot, 0 = none
- * @first: if this node leads, the first instance of its grant
- * @open: if this node leads, the number of instances below @first that are not complete
- * @ended: reason why this node stopped leading since the last report, enum
- *	paxos_grant_end; 0 = it did not
- * @alarm: voters reported two values where there can be only one, so agreement is broken
+ * @ballot: for PAXOSNL_FOLLOWING the leader's ballot, otherwise the candidate's own ballot;
+ *	0 = none
+ * @node: id of the node that made @ballot, 0 = none
+ * @first: if this node leads, the first instance that its grant allows it to use for new values
+ * @open: if this node leads, the number of instances below @first that it still has to complete
+ * @ended: if this node has stopped leading since the last call of the callback, the reason as an
+ *	enum paxos_grant_end; otherwise 0
+ * @alarm: voters reported two different values for an instance that can have only one, so agreement
+ *	is broken
  */
 struct paxosnl_standing {
 	uint32_t type;
@@ -2005,10 +2130,11 @@ struct paxosnl_candidate;
 
 /**
  * paxosnl_candidate_open - open a candidate for a group
- * @cp: set to the candidate. After an error it may be NULL. If it is not,
- *	paxosnl_candidate_error() has the reason, and the caller must close the candidate.
+ * @cp: set to the candidate, or to NULL after some errors. If the call fails and @cp is not set to
+ *	NULL, get the reason from paxosnl_candidate_error(), and then close the candidate.
  * @group: name of the group
- * @priority: 1 to PAXOSNL_PRIORITY_MAX; a candidate with a lower priority waits longer
+ * @priority: 1 to PAXOSNL_PRIORITY_MAX; a candidate with a lower priority waits longer before it
+ *	tries to lead
  *
  * The candidate does nothing outside paxosnl_candidate_run().
  *
@@ -2033,24 +2159,28 @@ void paxosnl_candidate_close(struct paxosnl_candidate *c);
 const char *paxosnl_candidate_error(const struct paxosnl_candidate *c);
 
 /**
- * paxosnl_candidate_refused - tell whether the kernel refused the last request that failed
+ * paxosnl_candidate_refused - tell whether the last error was a refusal by the kernel
  * @c: the candidate
  *
- * Return: true if the kernel refused it.
+ * Return: true if the kernel refused the request that failed.
  */
 bool paxosnl_candidate_refused(const struct paxosnl_candidate *c);
 
-/* Gets a claim that is about to expire; or NULL, and a text that says why none can expire. */
+/*
+ * Called with a claim that is about to expire. If an error keeps the candidate from letting claims
+ * expire, the callback is called with @claim NULL instead, and @why explains the error.
+ */
 typedef void (*paxosnl_expiry_cb)(const struct paxosnl_claim *claim, const char *why, void *data);
 
 /**
  * paxosnl_candidate_on_expiry - report the locks that this candidate lets expire
  * @c: the candidate
- * @cb: called before the candidate submits an expiry, or NULL
+ * @cb: called before the candidate submits the entry that makes a claim expire, or NULL
  * @data: passed to @cb
  *
- * Each candidate lets claims expire, whether it leads or not. To do so, it must be able to read the
- * snapshot of its node.
+ * Every candidate, whether its node leads or not, watches the claims for locks and elections. It
+ * submits an entry that ends a claim if the claim was not renewed in time. To know the claims, the
+ * candidate must be able to read the snapshot of its node.
  */
 void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb cb, void *data);
 
@@ -2062,8 +2192,9 @@ void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb 
  *	ends the run
  * @data: passed to @cb
  *
- * Blocks for @timeout. Call it again at once: if the pause between two calls is longer than
- * two seconds, the kernel may end the lead of this node.
+ * Blocks for @timeout. Call the function again at once, because the candidate renews its grant only
+ * during the call. If the pause between two calls is longer than two seconds, this node may stop
+ * leading.
  *
  * Return: 0 when the time is up, -EINTR if a signal came, -ENOENT if the group was deleted,
  * another negative errno, or the value that @cb returned.
@@ -2072,24 +2203,26 @@ int paxosnl_candidate_run(struct paxosnl_candidate *c, unsigned int timeout,
 			  paxosnl_standing_cb cb, void *data);
 
 /**
- * paxosnl_candidate_resign - end the lead, and keep this candidate from leading again
+ * paxosnl_candidate_resign - stop leading, and keep this candidate from leading again
  * @c: the candidate
  *
- * The other nodes are informed, so their candidates begin at once.
+ * The other nodes are informed, so their candidates begin an election at once.
  */
 void paxosnl_candidate_resign(struct paxosnl_candidate *c);
 
 /*
  * Ballots: for programs with a proposer or candidate of their own
  *
- * The order of the calls is get, prepare, accept or grant, and del. Answers come as events
- * to the same handle. Documentation/netlink.rst describes the protocol.
+ * First call paxosnl_ballot_get() and paxosnl_ballot_prepare(). Then a proposer calls
+ * paxosnl_ballot_accept(), and a candidate calls paxosnl_ballot_grant(). Finally call
+ * paxosnl_ballot_del(). The answers of the voters come as events to the same handle.
+ * Documentation/netlink.rst describes the protocol.
  */
 
 /**
  * struct paxosnl_ballot - a ballot that the kernel gave to a handle
  * @ballot: the ballot
- * @next: lowest instance that this node does not know to be chosen
+ * @next: lowest instance for which this node knows no chosen value
  * @voters: number of voters of the group
  * @quorum_1: number of voters that must promise the ballot
  * @quorum_2: number of voters that must accept a value
@@ -2109,8 +2242,8 @@ struct paxosnl_ballot {
  * @client: client that made the value
  * @sequence: the client's number of the value, from 1
  * @kind: enum paxos_kind
- * @value: the bytes, NULL = the value that a promise reported, named by @client, @sequence
- *	and @digest
+ * @value: the bytes; NULL = propose a value that a promise reported, which the kernel finds by
+ *	@client, @sequence and @digest
  * @length: number of bytes
  * @digest: digest of the reported value, if @value is NULL
  */
@@ -2127,7 +2260,7 @@ struct paxosnl_proposal {
  * paxosnl_ballot_get - get a new ballot
  * @nl: the handle that will own the ballot
  * @group: name of the group
- * @above: a ballot that the new one must exceed; the new one always exceeds all ballots that the
+ * @above: the new ballot will be higher than this ballot, and also higher than all ballots that the
  *	kernel has seen
  * @ballot: set to the ballot
  *
@@ -2141,7 +2274,7 @@ int paxosnl_ballot_get(struct paxosnl *nl, const char *group, uint64_t above,
  * @nl: the handle that owns the ballot
  * @group: name of the group
  * @ballot: the ballot
- * @instance: the first instance
+ * @instance: first instance to prepare
  * @single: prepare only @instance; false = also all instances after it
  *
  * The answers are events PAXOS_CMD_PROMISE_NTF and PAXOS_CMD_REFUSED_NTF.
@@ -2155,13 +2288,13 @@ int paxosnl_ballot_prepare(struct paxosnl *nl, const char *group,
  * paxosnl_ballot_accept - ask all voters to accept a value (phase 2)
  * @nl: the handle that owns the ballot
  * @group: name of the group
- * @ballot: a ballot that a quorum of voters has promised completely
+ * @ballot: a ballot for which a quorum of voters has sent complete promises
  * @instance: the instance
  * @proposal: the value
  *
- * The caller must choose the value by the value rule (P13), because the kernel does not
- * check it: if the promises reported votes, the caller must propose the value with the highest
- * ballot. PAXOS_CMD_CHOSEN_NTF reports the decision.
+ * The caller must follow the value rule (P13): if the promises reported votes for @instance, it
+ * must propose the value of the vote with the highest ballot. The kernel does not check this. The
+ * event PAXOS_CMD_CHOSEN_NTF reports the decision.
  *
  * Return: 0, -EMSGSIZE if the value is too long, or another negative errno.
  */
@@ -2173,13 +2306,13 @@ int paxosnl_ballot_accept(struct paxosnl *nl, const char *group,
  * paxosnl_ballot_grant - let the kernel lead with a ballot
  * @nl: the handle that owns the ballot
  * @group: name of the group
- * @ballot: a ballot that was prepared without @single, and that a quorum of voters has
- *	promised completely
- * @instance: first instance for new values; the caller completes the instances below it
- *	with paxosnl_ballot_accept()
+ * @ballot: a ballot for which a quorum of voters has sent complete promises; it must have been
+ *	prepared with "single" set to false
+ * @instance: first instance for new values; the caller completes the instances below it with
+ *	paxosnl_ballot_accept()
  *
- * The lead lasts until paxosnl_ballot_del() or an event PAXOS_CMD_GRANT_NTF. Renew it every
- * second.
+ * The node leads until the caller calls paxosnl_ballot_del(), or until the event
+ * PAXOS_CMD_GRANT_NTF reports that the grant has ended. Call paxosnl_ballot_renew() every second.
  *
  * Return: 0; -EINVAL if a promise reported a vote at or above @instance; -ESTALE if the
  * kernel has seen a higher ballot; or another negative errno.
@@ -2213,16 +2346,15 @@ int paxosnl_ballot_del(struct paxosnl *nl, const char *group, uint64_t ballot);
 /*
  * Events
  *
- * The kernel sends multicast events to the handles that subscribed to them. It
- * sends the events of a ballot, a barrier or a submission to the handle that owns it,
- * without a subscription.
+ * The kernel sends multicast events to the handles that subscribed to them. The events of a ballot,
+ * a barrier or a submission need no subscription. They go to the handle that made the request.
  */
 
 /**
  * struct paxosnl_decided - event: the decided prefix rose
  * @group_id: id of the group
  * @group: name of the group
- * @first: first instance that is new
+ * @first: first of the instances that were added to the decided prefix
  * @upto: the decided prefix
  */
 struct paxosnl_decided {
@@ -2256,11 +2388,16 @@ struct paxosnl_alarm {
  * @from: first instance of the page
  * @upto: last instance of the page, UINT64_MAX = no end
  * @trim: trim point of the voter
- * @votes: the voter's votes in these instances; an instance without an entry has no vote
+ * @votes: the voter's votes for the instances from @from to @upto; if an instance is not listed,
+ *	the voter has not voted for it
  * @count: number of @votes
  * @whole: this page completes the voter's promise
- * @quorum: the complete promises are a quorum. Pages may be lost on the way to this handle,
- *	so a proposer must count the complete promises itself.
+ * @quorum: the kernel has complete promises from a quorum of the voters. This handle may still have
+ *	missed some pages, because events can be lost. So a proposer must count the complete
+ *	promises itself.
+ *
+ * A promise reports the voter's earlier votes. It may come in several parts, called pages. Each
+ * page reports the votes for one range of instances.
  */
 struct paxosnl_promise {
 	const char *group;
@@ -2294,14 +2431,15 @@ struct paxosnl_refused {
 };
 
 /**
- * struct paxosnl_chosen - event: a value is chosen at an instance where a ballot was used
+ * struct paxosnl_chosen - event: a value is chosen at an instance that a ballot was used for
  * @group: name of the group
  * @ballot: the ballot
- * @upto: 0 = the event is for one instance, and the fields after this one describe it.
- *	Otherwise the ballot is granted, and all instances up to this one are chosen. In that case
- *	@upto is below the first instance of the grant, and the fields after it are 0.
+ * @upto: 0 = the event reports one instance, and the fields below describe that instance. Any other
+ *	number occurs only after paxosnl_ballot_grant(), and means that all instances up to @upto
+ *	are chosen. In that case @upto is below the first instance of the grant, and the fields
+ *	below are 0.
  * @instance: the instance
- * @client: client of the chosen value, which may be another proposer's
+ * @client: client of the chosen value; this value may come from another proposer
  * @sequence: sequence of the chosen value
  * @digest: digest of the chosen value
  * @kind: enum paxos_kind
@@ -2322,7 +2460,7 @@ struct paxosnl_chosen {
  * @group: name of the group
  * @ballot: the ballot
  * @why: enum paxos_grant_end
- * @highest: the higher ballot that ended the lead, 0 = none
+ * @highest: the higher ballot that made this node stop leading, 0 = none
  */
 struct paxosnl_grant_end {
 	const char *group;
@@ -2334,7 +2472,7 @@ struct paxosnl_grant_end {
 /**
  * struct paxosnl_run - values with consecutive sequences at consecutive instances
  * @sequence: sequence of the first value
- * @instance: instance of the first value, 0 = unknown whether they were decided
+ * @instance: instance of the first value, 0 = it is unknown whether the values were decided
  * @count: number of values
  */
 struct paxosnl_run {
@@ -2358,8 +2496,7 @@ struct paxosnl_submitted {
 };
 
 /**
- * struct paxosnl_refusal - event: the kernel refused a request that did not wait for a
- * reply
+ * struct paxosnl_refusal - event: the kernel refused a request whose caller did not wait
  * @request: number of the request, from paxosnl_submit()
  * @error: negative errno
  * @why: text with the reason
@@ -2373,7 +2510,7 @@ struct paxosnl_refusal {
 /**
  * struct paxosnl_event - an event
  * @type: PAXOS_CMD_..._NTF, or PAXOS_CMD_SUBMIT for a refused request
- * @name: the same as text, as in the netlink specification
+ * @name: @type as text, spelled as in the netlink specification
  * @group: for PAXOS_CMD_GROUP_NTF; for PAXOS_CMD_GROUP_DEL_NTF only id and name are set
  * @member: for PAXOS_CMD_MEMBER_NTF; for PAXOS_CMD_MEMBER_DEL_NTF only group and node are
  *	set
@@ -2412,8 +2549,8 @@ typedef int (*paxosnl_event_cb)(const struct paxosnl_event *event, void *data);
 /**
  * paxosnl_subscribe - subscribe a handle to events
  * @nl: the handle
- * @mcgrp: PAXOS_MCGRP_DECIDED for PAXOS_CMD_DECIDED_NTF, PAXOS_MCGRP_EVENTS for changes of
- *	groups, members and leaders, and for alarms
+ * @mcgrp: PAXOS_MCGRP_DECIDED to get PAXOS_CMD_DECIDED_NTF; PAXOS_MCGRP_EVENTS to get alarms, and
+ *	changes of groups, members and leaders
  *
  * Return: 0 or a negative errno.
  */
@@ -2423,23 +2560,26 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp);
  * paxosnl_event_read - read all events that have arrived, or wait for one
  * @nl: the handle
  * @timeout: longest wait for the first event in ms, 0 = do not wait, negative = no limit
- * @cb: called for each event; a return value other than 0 ends the call, and later events
- *	are kept. @cb may make requests on the handle, but must not read events.
+ * @cb: called for each event. A return value other than 0 ends the call, and the remaining events
+ *	are kept for the next call. @cb may make requests on the handle, but must not read events.
  * @data: passed to @cb
  *
- * If the handle is not read fast enough, the kernel drops events. The function then first
- * delivers the events that are left, and returns -ENOBUFS after them. In that case read the current
- * state, for example with a dump, and continue to read events.
+ * If the program does not read events fast enough, the kernel drops some. The function then
+ * delivers the events that were not dropped, and returns -ENOBUFS after them. In that case read the
+ * current state, for example with a dump, and continue to read events.
  *
- * Return: 0 if events were read, or none came in time; -ENOBUFS if events were lost; -EINTR if a
- * signal came; -ENODEV if no event came for a second and the module was unloaded; another negative
- * errno; or the value that @cb returned.
+ * Return:
+ * * 0 if events were read, or if none came in time.
+ * * -ENOBUFS if events were lost.
+ * * -EINTR if a signal came.
+ * * -ENODEV if the module was unloaded. The function notices this after a second without events.
+ * * Another negative errno, or the value that @cb returned.
  */
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data);
 
 /*
- * Names of numbers, as the netlink specification spells them. Each function returns
+ * These functions return the name of an enum value, spelled as in the netlink specification, or
  * "unknown" for a number without a name. The strings are constant.
  */
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Proposing: drives the state machine of proposer.c with a netlink socket and a clock, or
- * submits the value to the leader.
+ * Proposing a value. This file either runs Basic Paxos, by driving the state machine of proposer.c
+ * with a netlink socket and a clock, or submits the value to the leader.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -16,7 +16,7 @@
 /* Longest time in microseconds before a proposer checks whether the program has to end. */
 #define STOP_LATE	500000u
 
-/* Pause in nanoseconds after the kernel had no room for a value. Then it is submitted again. */
+/* If the kernel has no room for a value, submit the value again after this many nanoseconds. */
 #define SUBMIT_PAUSE	2000000
 
 struct paxosnl_proposer {
@@ -81,7 +81,7 @@ static void propose_execute(struct paxosnl_proposer *p)
 
 			switch (action->type) {
 			case PROPOSER_DROP:
-				/* An error means that the ballot has ended before. */
+				/* Ignore errors, which mean that the ballot is already gone. */
 				paxosnl_ballot_del(p->nl, p->group,
 						   action->ballot);
 				break;
@@ -208,7 +208,10 @@ static int propose_check_length(struct paxosnl_proposer *p, size_t length)
 	return -EMSGSIZE;
 }
 
-/* Get a session for the next value. At least half of the time stays for the value itself. */
+/*
+ * Get a session for the next value. Use at most half of @timeout, and leave the rest for proposing
+ * the value.
+ */
 static int propose_begin_session(struct paxosnl_proposer *p, unsigned int timeout)
 {
 	const int rc = paxosnl_session_begin(p->nl, p->group, timeout / 2, &p->session);
@@ -221,8 +224,8 @@ static int propose_begin_session(struct paxosnl_proposer *p, unsigned int timeou
 }
 
 /*
- * The value is chosen. Find out whether nodes apply it, and where. @twice: the log may have an
- * earlier copy.
+ * The value is chosen. Find out whether the nodes apply it, and at which instance. @twice says that
+ * the log may have an earlier copy of the value.
  */
 static void propose_confirm(struct paxosnl_proposer *p, bool twice, struct paxosnl_outcome *o)
 {
@@ -254,7 +257,10 @@ static void propose_reset(struct paxosnl_proposer *p)
 	p->text[0] = '\0';
 }
 
-/* Does the group have a leader that this node can submit to? Basic Paxos would end its lead. */
+/*
+ * Does the group have a leader that this node can submit to? If so, avoid Basic Paxos, because its
+ * higher ballot would stop the leader.
+ */
 static bool propose_is_led(struct paxosnl_proposer *p)
 {
 	struct paxosnl_leader leader;
@@ -403,9 +409,9 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 		propose_confirm(p, false, outcome);
 	outcome->session = p->session;
 	/*
-	 * If the outcome is unknown, or if the caller submits the value to the leader now, the
-	 * value may still be chosen with this sequence. The next value must not have the same
-	 * one, so it needs another session.
+	 * If the outcome is unknown, or if the caller now submits the value to the leader, the
+	 * value may still be chosen with its sequence. The next value must not get the same
+	 * sequence, so it needs a new session.
 	 */
 	if (instance ||
 	    (!rc && (outcome->result == PAXOSNL_UNKNOWN || outcome->led)))
@@ -418,7 +424,7 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
  * @client: client of the value
  * @sequence: its sequence
  * @sent: the value may be in the log already, or may still be chosen
- * @twice: the value may be in the log twice; it is applied at the first instance
+ * @twice: the value may be in the log twice; nodes apply the first copy
  * @instance: instance of the value, 0 = unknown
  */
 struct propose_led {
@@ -429,7 +435,10 @@ struct propose_led {
 	uint64_t instance;
 };
 
-/* Is it worth waiting after this refusal? For a full log it is, if a policy trims the log. */
+/*
+ * Should the caller wait and submit again after this error? If the log is full, waiting helps only
+ * if the group has a policy that trims the log automatically.
+ */
 static bool propose_may_wait(struct paxosnl_proposer *p, int error)
 {
 	struct paxosnl_group group;
@@ -481,7 +490,10 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 			nanosleep(&pause, NULL);
 		if (rc || !enter.n_runs)
 			continue;
-		/* Without an instance the result is not known, so submit the value again. */
+		/*
+		 * If the kernel reports no instance, it does not know whether the value was
+		 * decided. In that case submit the value again.
+		 */
 		led->instance = run.instance;
 		led->twice |= !run.instance;
 		taken = run.instance;
@@ -489,7 +501,7 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 	return 0;
 }
 
-/* Submit a value to the leader. It may have been proposed by Basic Paxos before. */
+/* Submit a value to the leader. The caller may already have proposed it by Basic Paxos. */
 static int propose_through_leader(struct paxosnl_proposer *p, struct propose_led *led,
 				  unsigned int timeout, uint64_t deadline,
 				  struct paxosnl_outcome *outcome)
@@ -559,8 +571,8 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
 		propose_confirm(p, led.twice, outcome);
 	outcome->session = p->session;
 	/*
-	 * Begin another session unless the value is known to be chosen. If it is not in the
-	 * log, no later value of its session is applied.
+	 * Unless the value is known to be chosen, use a new session for the next value. If this
+	 * value never gets into the log, nodes would skip all later values of its session.
 	 */
 	if (rc || outcome->result != PAXOSNL_CHOSEN)
 		p->session.client = 0;

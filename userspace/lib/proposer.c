@@ -4,10 +4,10 @@
  *
  * A round is:
  *
- * 1. Get a ballot above all that were seen.
+ * 1. Get a ballot above all ballots seen so far.
  * 2. Phase 1: prepare the ballot for one instance, and wait until a quorum has promised it.
- * 3. Apply the value rule (P13) to the promises. It lets the proposer use its own value,
- *    or requires a value that a voter has reported.
+ * 3. Apply the value rule (P13) to the promises. The rule either lets the proposer use its own
+ *    value, or makes it use a value that a voter has reported.
  * 4. Phase 2: ask the voters to accept that value, and wait until the kernel reports the
  *    chosen value.
  *
@@ -15,40 +15,42 @@
  * another proposer's higher ballot ended the round, the proposer waits for a random time
  * before the next round. This time grows with each lost round.
  *
- * The proposer never puts its own value into the log twice. Once it has sent an ACCEPT
- * with the value at an instance, the value may be chosen there even if the round fails,
- * because a later proposer that finds a vote for the value must propose it again. So the
- * proposer stays at this instance until it knows which value is chosen there. If that is
- * its own value, it has succeeded. If it is another value, it can safely propose its own
- * at another instance. If the deadline comes first, the outcome is unknown.
+ * The proposer never puts its own value into the log twice. Suppose that it has sent an ACCEPT with
+ * its value for an instance, and the round fails. The value may still be chosen there, because a
+ * later proposer that finds a vote for the value must propose the value again. So the proposer
+ * stays at this instance until it knows which value is chosen there:
+ *
+ * - If its own value is chosen, the proposer has succeeded.
+ * - If another value is chosen, the proposer can safely try its own value at another instance.
+ * - If the deadline comes first, the outcome is unknown.
  */
 #include <errno.h>
 #include <string.h>
 
 #include "proposer.h"
 
-/* Assumed duration of phase 1 in us, until the first round has measured it. */
+/* Assumed duration of phase 1 in microseconds, until the first round has measured it. */
 #define RTT_START	5000ull
 
 /*
- * After a lost round the proposer waits for a random time. The upper limit is the average
- * duration of phase 1, doubled for each lost round. It is doubled at most BACKOFF_SHIFT
- * times, and never exceeds BACKOFF_MAX us.
+ * After a lost round the proposer waits for a random time. The upper limit is the average duration
+ * of phase 1, doubled for each lost round. The limit is doubled at most BACKOFF_SHIFT times, and
+ * never exceeds BACKOFF_MAX microseconds.
  */
 #define BACKOFF_SHIFT	8u
 #define BACKOFF_MAX	1000000ull
 
 /*
- * Range of a phase's time limit in us. The kernel retransmits lost datagrams. So if a
- * phase takes longer, no quorum answers, or events of the kernel did not reach this
+ * Lowest and highest time limit of a phase, in microseconds. The kernel retransmits lost datagrams.
+ * So a timeout means that no quorum answers, or that events of the kernel did not reach this
  * process. A new round helps in the second case, and does no harm in the first.
  */
 #define PHASE_MIN	1000000ull
 #define PHASE_MAX	8000000ull
 
 /*
- * After a voter has refused in phase 2, wait at least this long for the votes of the
- * others, in us.
+ * After a voter has refused in phase 2, wait at least this many microseconds for the votes of the
+ * other voters.
  */
 #define GRACE_MIN	20000ull
 
@@ -169,16 +171,14 @@ static void proposer_back_off(struct proposer *p, uint64_t now,
 	p->wake = now + 1 + proposer_random(p) % limit;
 }
 
-/*
- * Handle a report, by a promise or by the kernel, that a value is chosen at an instance.
- */
+/* A promise or an event of the kernel has reported that @value is chosen at @instance. */
 static void proposer_handle_chosen(struct proposer *p, uint64_t now, uint64_t instance,
 				   const struct rule_value *value,
 				   struct proposer_outbox *out)
 {
 	/*
-	 * Ignore instance 0, which means none. It would match @open and @pinned while
-	 * they are not set.
+	 * Ignore instance 0, which means "no instance". @open and @pinned are 0 while they are not
+	 * set, so the comparisons below would wrongly match it.
 	 */
 	if (!instance)
 		return;
@@ -209,8 +209,8 @@ static void proposer_handle_chosen(struct proposer *p, uint64_t now, uint64_t in
 	p->floor = max_u64(p->floor, instance + 1);
 	p->timeouts = 0;
 	/*
-	 * A proposer that backs off continues to wait, so that it does not disturb the
-	 * other one.
+	 * Try the next instance at once, unless this proposer is backing off. In that case keep
+	 * waiting, so as not to disturb the proposer that won the last round.
 	 */
 	if (p->phase == PROPOSER_PREPARING || p->phase == PROPOSER_ACCEPTING)
 		proposer_begin_round(p, now, out);
@@ -263,9 +263,9 @@ static void proposer_decide(struct proposer *p, uint64_t now,
 		return;
 	}
 	/*
-	 * Any value is allowed, so use the own value. An earlier round may have proposed it here
-	 * already. But no voter of this quorum has accepted it. So the earlier round can no longer
-	 * succeed, and this round must propose the value again.
+	 * Any value is allowed, so propose @own. An earlier round may already have proposed @own at
+	 * this instance. But the promises show that the earlier round can no longer succeed, so
+	 * this round must propose the value again.
 	 */
 	p->opened = !p->open;
 	p->open = p->instance;
@@ -313,8 +313,8 @@ static void proposer_count_refusal(struct proposer *p, uint64_t now, uint32_t no
 		return;
 	if (p->trimmed && preparing) {
 		/*
-		 * A value is chosen at this instance, but the voters that could name it
-		 * have trimmed it.
+		 * A value is chosen at this instance, but the voters that knew the value have
+		 * trimmed it. Give up if the proposer cannot move to another instance.
 		 */
 		if (p->open || p->pinned) {
 			proposer_give_up(p, PROPOSER_WHY_TRIMMED, out);
@@ -358,8 +358,9 @@ static void proposer_handle_promise(struct proposer *p, uint64_t now,
 		return;
 	if (promise->trim >= p->instance) {
 		/*
-		 * The voter has trimmed the instance, so this is no promise for it (P6).
-		 * But all instances up to the trim point are chosen.
+		 * The voter has trimmed the instance, so its answer is not a promise for this
+		 * instance (P6). But the answer shows that all instances up to the voter's trim
+		 * point are chosen. Skip them, unless the proposer must stay at its instance.
 		 */
 		if (!p->open && !p->pinned) {
 			p->floor = max_u64(p->floor, promise->trim + 1);
@@ -427,15 +428,16 @@ static void proposer_handle_refusal(struct proposer *p, uint64_t now,
 	p->highest = max_u64(p->highest, refused->highest);
 	if (p->phase == PROPOSER_PREPARING) {
 		/*
-		 * This round has sent no ACCEPT, so end it, and leave the other proposer
-		 * some time.
+		 * Another proposer has a higher ballot. This round has sent no ACCEPT yet, so end
+		 * the round, and give the other proposer time to finish.
 		 */
 		proposer_back_off(p, now, out);
 		return;
 	}
 	/*
-	 * The other voters may have accepted the value already. Wait for them for some
-	 * time, because the kernel reports no result for a dropped ballot.
+	 * The other voters may have accepted the value already. Keep the ballot for a while and
+	 * wait for their votes, because the kernel reports no result for a ballot that the proposer
+	 * has dropped.
 	 */
 	p->wake = min_u64(p->wake,
 			  now + max_u64(GRACE_MIN, 2 * p->rtt));
@@ -447,9 +449,9 @@ static void proposer_handle_failure(struct proposer *p, uint64_t now,
 				    struct proposer_outbox *out)
 {
 	/*
-	 * If the kernel refused the first ACCEPT, no voter received the value. If it is
-	 * unknown whether the kernel sent it, the value may still be chosen, so keep
-	 * @open.
+	 * If the kernel refused to send the first ACCEPT with @own, no voter has received the
+	 * value, so clear @open. But if it is unknown whether the kernel sent the ACCEPT, the value
+	 * may still be chosen, so keep @open.
 	 */
 	if (p->phase == PROPOSER_ACCEPTING && p->opened &&
 	    type != PROPOSER_DOUBTFUL)
@@ -595,7 +597,7 @@ void proposer_step(struct proposer *p, uint64_t now,
 		proposer_handle_chosen(p, now, event->chosen.instance, &value, out);
 		break;
 	case PROPOSER_LOST:
-		/* The other phases do not wait for events that can be lost. */
+		/* Only these two phases wait for events that can be lost. */
 		if (p->phase == PROPOSER_PREPARING ||
 		    p->phase == PROPOSER_ACCEPTING)
 			proposer_begin_round(p, now, out);
@@ -624,7 +626,7 @@ void proposer_step(struct proposer *p, uint64_t now,
 
 /**
  * proposer_wake - get the time for the next PROPOSER_TIMER
- * @p: the proposer, which has a value
+ * @p: the proposer, which must not be idle
  *
  * Return: the time.
  */
@@ -637,7 +639,7 @@ uint64_t proposer_wake(const struct proposer *p)
  * proposer_is_transient - tell whether an error can go away by itself
  * @error: the kernel's error, negative
  *
- * Return: true if the caller need not change anything.
+ * Return: true if the same request may succeed later.
  */
 bool proposer_is_transient(int error)
 {
@@ -663,9 +665,10 @@ static bool proposer_is_permanent(const struct proposer *p,
 		return !proposer_is_transient(error);
 	case PROPOSER_PREPARE:
 		/*
-		 * ERANGE: the instance is trimmed. ENOBUFS: it is above the window. The next
-		 * attempt normally uses another instance. It cannot do so if the caller asked
-		 * for this instance (@pinned), or if the value may be chosen there (@open).
+		 * ERANGE means that the instance is trimmed, and ENOBUFS that it is above the
+		 * window. Normally the next round simply uses another instance. So these errors are
+		 * permanent only if the caller asked for this very instance (@pinned). ERANGE is
+		 * also permanent if the proposer's value may be chosen at the instance (@open).
 		 */
 		return (error == -ERANGE && (p->pinned || p->open)) ||
 		       (error == -ENOBUFS && p->pinned);

@@ -13,15 +13,16 @@
 /**
  * enum proposer_event_type - events
  * @PROPOSER_BALLOT: the kernel gave out the requested ballot
- * @PROPOSER_PROMISE: a page of a promise arrived
+ * @PROPOSER_PROMISE: a page (one part) of a promise arrived
  * @PROPOSER_REFUSED: a voter refused
  * @PROPOSER_CHOSEN: a value is chosen at an instance
  * @PROPOSER_TIMER: the time of proposer_wake() has come
- * @PROPOSER_LOST: events were lost, and it is unknown which
+ * @PROPOSER_LOST: events were lost, and the caller does not know which ones
  * @PROPOSER_FAILED: the last action failed and had no effect
- * @PROPOSER_FAILED_FOR_GOOD: the same, and it would fail again
+ * @PROPOSER_FAILED_FOR_GOOD: like PROPOSER_FAILED, and the action would fail again
  * @PROPOSER_DOUBTFUL: it is unknown whether the last action had an effect
- * @PROPOSER_LED: the group has a leader, and the caller wants to use it instead
+ * @PROPOSER_LED: the group has a leader, and the caller wants to submit the value to that leader
+ *	instead
  * @PROPOSER_STOPPED: the program has to end
  */
 enum proposer_event_type {
@@ -56,7 +57,7 @@ struct proposer_event {
 	};
 };
 
-/* Time between two checks for a leader in microseconds, if the proposer gives way to one. */
+/* A proposer that gives way to a leader checks for a leader at this interval, in microseconds. */
 #define PROPOSER_LOOK_AGAIN	20000u
 
 /**
@@ -64,7 +65,7 @@ struct proposer_event {
  * @PROPOSER_DROP: give the ballot back
  * @PROPOSER_GET: get a ballot above the given one
  * @PROPOSER_PREPARE: prepare the ballot for one instance (phase 1)
- * @PROPOSER_ACCEPT: ask the voters to accept the own value (phase 2)
+ * @PROPOSER_ACCEPT: ask the voters to accept the proposer's own value (phase 2)
  * @PROPOSER_ADOPT: ask the voters to accept a value that a promise reported (phase 2)
  * @PROPOSER_DONE: nothing to do, the outcome is known
  */
@@ -82,7 +83,7 @@ enum proposer_action_type {
  * @type: type of the action
  * @ballot: the ballot; for PROPOSER_GET a ballot that the new one must exceed
  * @instance: the instance
- * @value: for PROPOSER_ADOPT, and for PROPOSER_ACCEPT without digest
+ * @value: for PROPOSER_ADOPT and PROPOSER_ACCEPT; for PROPOSER_ACCEPT its digest is not set
  */
 struct proposer_action {
 	enum proposer_action_type type;
@@ -106,7 +107,7 @@ struct proposer_outbox {
 
 /**
  * enum proposer_why - reason why a value is not known to be chosen
- * @PROPOSER_WHY_NONE: the value is chosen, or another one is
+ * @PROPOSER_WHY_NONE: the value is chosen, or another value is chosen at the requested instance
  * @PROPOSER_WHY_DEADLINE: the deadline has passed
  * @PROPOSER_WHY_TRIMMED: the instance is trimmed
  * @PROPOSER_WHY_FAILED: an action failed for good
@@ -144,21 +145,22 @@ enum proposer_phase {
  * @wake: deadline of the current phase
  * @ballot: the ballot of this round; @ballot.ballot is 0 if there is none
  * @instance: the instance of this round
- * @floor: lowest instance that no promise or event reported as chosen; the kernel may still
- *	report a lower one, because it also waits for the bytes of the chosen values
+ * @floor: lowest instance that may still be undecided, according to promises and events. The lowest
+ *	undecided instance that the kernel reports may be lower, because the kernel also waits for
+ *	the bytes of each chosen value.
  * @highest: highest ballot seen
  * @since: time when the phase began
  * @rtt: average time until a quorum has promised
- * @losses: rounds lost to other proposers; halved by a value that is chosen
- * @timeouts: rounds in a row that lasted too long
+ * @losses: number of rounds lost to other proposers; halved whenever @own is chosen
+ * @timeouts: number of consecutive rounds that exceeded a time limit
  * @replies: promises of this round, one for each voter
  * @whole: whether each of @replies is complete
  * @count: number of @replies
- * @refused: voters that refused in this phase, bit node - 1 for each
- * @trimmed: voters that have trimmed the instance, bit node - 1 for each
- * @refusal: enum paxos_refusal of the last refusal for another reason than a higher ballot,
- *	0 = none
- * @refuser: node of that refusal
+ * @refused: bitmap of the voters that refused in this phase; bit 0 is node 1
+ * @trimmed: bitmap of the voters that have trimmed the instance; bit 0 is node 1
+ * @refusal: reason of the last refusal (enum paxos_refusal), 0 = none; refusals because of a higher
+ *	ballot are not recorded here
+ * @refuser: the node that sent this refusal
  * @answered: number of voters that promised in the last round
  * @outcome: the outcome
  * @why: reason of the outcome

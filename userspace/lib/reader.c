@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Readers: deliver each value once, starting after the snapshot of the node. They also make the
- * snapshots of an application. Views do the same for the locks. P20, P28
+ * A reader delivers each value of the log to an application once, starting after the node's
+ * snapshot. It also saves the application's snapshots. A view reads the log in the same way, but
+ * keeps track of the claims for locks. See P20 and P28.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -13,16 +14,16 @@
 #include "nl.h"
 #include "reader.h"
 
-/* A snapshot is due when the entries after the last one fill this part of the log. */
+/* A snapshot is due when the entries since the last snapshot fill this fraction of the log. */
 #define SNAPSHOT_DUE	0.25
 
 /* A step reads at most this many entries, so that its caller can renew locks in between. */
 #define READER_CHUNK	1024
 
 /**
- * struct feed - a run of reader_feed()
+ * struct feed - the arguments of one call of reader_feed()
  * @nl: the handle
- * @t: the table
+ * @t: the table of sessions that gets the entries
  * @upto: last instance, 0 = the decided prefix
  * @cb: called for each entry, or NULL
  * @data: passed to @cb
@@ -53,7 +54,10 @@ static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
 	return f->cb ? f->cb(entry, &delivery, f->data) : 0;
 }
 
-/* Feed a table with the entries that it needs next. Returns -ERANGE if they are trimmed. */
+/*
+ * Feed the table of sessions @t with the log entries that it needs next. Returns -ERANGE if these
+ * entries are trimmed.
+ */
 int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,
 		paxosnl_delivery_cb cb, void *data)
 {
@@ -64,7 +68,7 @@ int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *
 	return paxosnl_entry_dump(nl, group, paxosnl_sessions_next(t), upto, feed_entry_cb, &f);
 }
 
-/* The same for a part of the entries up to @upto, which is not 0. */
+/* Like reader_feed(), but for at most READER_CHUNK entries. @upto must not be 0. */
 static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t,
 			     uint64_t upto, paxosnl_delivery_cb cb, void *data)
 {
@@ -78,7 +82,10 @@ static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxos
 	return nl_error(nl, -ENODATA, "the node has lost a part of its log");
 }
 
-/* Open a snapshot that reaches the trim point, and covers the instance that @t needs next. */
+/*
+ * Open the node's snapshot. Fail unless its instance is at least the trim point, and at least the
+ * instance that @t needs next.
+ */
 static int reader_find(struct store *st, const struct paxosnl_sessions *t, struct snapshot *s)
 {
 	const int rc = store_find(st, s);
@@ -93,7 +100,10 @@ static int reader_find(struct store *st, const struct paxosnl_sessions *t, struc
 			 st->group.trim + 1, st->dir);
 }
 
-/* Load the file "sessions" into @t. Returns false if the caller must load the snapshot instead. */
+/*
+ * Load the file "sessions" (see reader_keep_sessions()) into @t. Returns false if the caller must
+ * load the snapshot instead.
+ */
 static bool reader_load_kept(struct store *st, struct paxosnl_sessions *t)
 {
 	struct snapshot s;
@@ -124,9 +134,9 @@ int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_
 }
 
 /*
- * Make a table with the sessions at instance @upto, 0 = at the decided prefix. The table is at a
- * later instance if only the snapshot covers @upto. The caller closes the table, also after an
- * error.
+ * Make a table with the sessions as they were at instance @upto, or at the decided prefix if @upto
+ * is 0. If the entries up to @upto are trimmed, the table is loaded from a snapshot and may be at a
+ * later instance. The caller must close the table, even after an error.
  */
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp)
 {
@@ -143,10 +153,14 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
 }
 
 /*
- * Save the sessions at instance @trim in the file "sessions". Call this before the snapshot gets
- * ahead of the trim point, and before a trim below the snapshot. Without the sessions at the trim
- * point, no reader could deliver the values between that point and the snapshot. The policy
- * "after-snapshot" does not keep these values.
+ * Save the sessions as they were at instance @trim in the file "sessions".
+ *
+ * If the snapshot is at a later instance than the trim point, the log still has the values between
+ * the two. A reader can deliver these values only if it knows the sessions at the trim point, but
+ * the snapshot has only the sessions at its own instance. So call this function before saving a
+ * snapshot above the trim point, and before trimming to an instance below the snapshot.
+ *
+ * The policy "after-snapshot" does not keep these values, so it needs no such file.
  */
 void reader_keep_sessions(struct store *st, uint64_t trim)
 {
@@ -188,8 +202,9 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 }
 
 /*
- * Is the entry a value with this topic, NULL = without one? If so, set @value to the entry as a
- * program gets it. @name is room for its topic.
+ * Is @entry a value with the topic @topic? If @topic is NULL, is it a value without a topic? If so,
+ * set @value to the entry as a program gets it, with the topic separated from the value's bytes.
+ * The topic is stored in the buffer @name.
  */
 bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
 		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1])
@@ -238,8 +253,9 @@ void reader_close(struct reader *r)
 }
 
 /*
- * Check that the group still has the log from which @t was fed. A recovery at this node changes the
- * identity, but keeps the log.
+ * Check that the group still has the log from which @t was fed. A new identity alone does not mean
+ * another log, because a recovery at this node changes the identity but keeps the log. So fail only
+ * if the node's incarnation has changed, too.
  */
 static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxosnl_group *g,
 			const struct paxosnl_sessions *t)
@@ -260,13 +276,16 @@ static int reader_look(struct reader *r)
 	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions);
 }
 
-/* Would an application without a state miss a value if the reader continued after @instance? */
+/*
+ * An application without a state cannot load a snapshot in place of values. Would such an
+ * application miss a value that it wants if the reader skipped the log up to @instance?
+ */
 static bool reader_misses(const struct reader *r, uint64_t instance)
 {
 	return !r->app.load && r->app.from && r->app.from <= instance;
 }
 
-/* Continue after the snapshot of the node. */
+/* Load the node's snapshot, so that the reader continues after the snapshot's instance. */
 static int reader_load(struct reader *r)
 {
 	struct snapshot s;
@@ -330,7 +349,8 @@ int reader_save(struct reader *r)
 
 /*
  * Let the reader save again if the last save failed, or if the snapshot file is gone. Do not wait
- * for a copy from the members, because they may have no snapshot that fits.
+ * for the helper to fetch a snapshot from a member, because the members may have no suitable
+ * snapshot.
  */
 static void reader_check_file(struct reader *r)
 {
@@ -345,7 +365,8 @@ static void reader_check_file(struct reader *r)
 }
 
 /*
- * The first snapshot is due at once. It keeps the helper from making snapshots that lack the
+ * Is it time to save a snapshot? The first snapshot is due at once, because it shows the helper
+ * that the node has an application. Until then, the helper might make snapshots that lack the
  * application's state.
  */
 static bool reader_is_due(const struct reader *r)
@@ -384,7 +405,11 @@ int reader_step(struct reader *r)
 	if (rc || reader_instance(r) < r->target)
 		return rc ? : 1;
 	reader_check_file(r);
-	/* It is no failure if the helper has got a later snapshot, or if the kernel needs time. */
+	/*
+	 * Report a failed save only if it has set @r->unsaved. reader_save() does not set that
+	 * field if the helper has got a later snapshot or has trimmed the instance, or if the
+	 * kernel asks to try again.
+	 */
 	if (reader_is_due(r) && reader_save(r) && r->unsaved)
 		return r->unsaved;
 	return reader_instance(r) < g->prefix;
@@ -399,8 +424,9 @@ static void view_keep_timer(struct claim *old, void *claims)
 }
 
 /*
- * Load the claims after a trim, but keep their timers. A busy log may be trimmed between any two
- * steps, so a claim whose timer started again each time would never expire.
+ * The entries that the view needs are trimmed, so load the claims from the snapshot. Keep the
+ * expiry timers of the claims that were not renewed meanwhile. A busy log may be trimmed between
+ * any two steps, and if each load restarted the timers, no claim would ever expire.
  */
 static int view_load(struct view *v, struct paxosnl *nl, const char *group)
 {
@@ -420,8 +446,8 @@ static int view_load(struct view *v, struct paxosnl *nl, const char *group)
 }
 
 /*
- * Bring the claims closer to the decided prefix. @v is zeroed at first. Returns 1 if there are more
- * requests for locks, 0 if not, or a negative errno.
+ * Update the claims from the next entries of the log. @v must be zeroed before the first call.
+ * Returns 1 if the log has more requests for locks, 0 if not, or a negative errno.
  */
 int view_step(struct view *v, struct paxosnl *nl, const char *group)
 {

@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A reader applies the log to an application, and a view applies it to the locks. Neither waits. */
+/*
+ * A reader passes the values of the log to an application. A view reads the log to keep track of
+ * the claims for locks. Their functions never wait for new entries.
+ */
 #ifndef PAXOSNL_READER_H
 #define PAXOSNL_READER_H
 
 #include "snapshot.h"
 
-/* Polling interval in ms, because the helper sends no event when it replaces a missing snapshot. */
+/*
+ * Interval in ms at which a reader is run even without an event. Polling is necessary because the
+ * helper sends no event when it replaces a missing snapshot.
+ */
 #define READER_LOOK	1000
 
 /**
- * struct origin - names the log that was read
+ * struct origin - identifies the log that a reader or a view has read
  * @identity: identity of the group at the last read
  * @incarnation: incarnation of the node at the last read
  */
@@ -20,13 +26,13 @@ struct origin {
 
 /**
  * struct reader - how far an application has read the log
- * @st: the node
+ * @st: the node's group and snapshot directory
  * @sessions: the sessions, at the same instance as the application's state
  * @app: the application
  * @data: passed to the functions of @app
  * @topic: copy of the application's topic
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
- * @begun: the reader has looked for a snapshot to begin with
+ * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @broken: error that left the application's state unknown, 0 = none
  * @saved: instance of the last snapshot with the application's state, 0 = none
  * @checked_at: time in microseconds of the last check for the snapshot file, or of a failed save
@@ -49,11 +55,13 @@ struct reader {
 };
 
 /**
- * struct view - the locks of a group, as far as this node has the log
- * @sessions: the table; it stays behind while no entry is a request for a lock
- * @group: the group at the last step, without its texts
+ * struct view - the claims for the locks of a group, according to this node's log
+ * @sessions: the table of sessions, which also contains the claims; it is fed only up to the last
+ *	request for a lock, so it may be behind the decided prefix
+ * @group: state of the group at the last step; its strings are not valid
  * @upto: the claims in @sessions are up to date as of this instance
- * @logs: how often the view started again because another group had taken the name
+ * @logs: how often the view has started over because its group was replaced by another group with
+ *	the same name
  * @origin: the log
  */
 struct view {

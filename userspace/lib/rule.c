@@ -2,23 +2,28 @@
 /*
  * The value rule (P13).
  *
- * Let k be the highest ballot at which a voter of the quorum has voted. Only the votes at k
- * matter, because the proposer of k applied this rule too: if a value was chosen below k,
- * that proposer proposed the same value.
+ * In this file, n is the number of voters, Q1 the size of a quorum for promises, and F the size of
+ * a fast quorum. A quorum has promised the proposer's ballot, and has reported its votes.
  *
- * (i) No voter has voted: no value is chosen below the ballot, and none can be any more,
- *     because a quorum has promised the ballot. Any value is allowed.
- * (ii) All votes at k are for one value: it may be chosen, at k or below, so only this
- *      value is allowed. This holds for a fast k too, even if the votes are too few for a
- *      fast quorum, because the value may have been chosen at a classic ballot below k.
- * (iii) k is fast, and its votes are for several values: one of them may have reached a
- *       fast quorum, if all voters outside the quorum voted for it. Only this value is
- *       allowed. Q1 + 2F > 2n ensures that there is at most one.
- * (iv) As (iii), but no value can have reached a fast quorum: no value is chosen at k. No
- *      value is chosen below k either, because then only that value could have votes at k.
- *      Any value is allowed.
+ * Let k be the highest ballot at which a voter of the quorum has voted. Only the votes at k matter,
+ * because the proposer of k applied this rule too: if a value was chosen at a ballot below k, the
+ * proposer of k proposed that same value. There are four cases:
  *
- * A classic k has votes for one value only, because its proposer sends one value (P11).
+ * (i) No voter of the quorum has voted. So no value is chosen at a ballot below the proposer's.
+ *     None can be chosen there later either, because the quorum has promised the proposer's ballot.
+ *     Any value is allowed.
+ * (ii) All votes at k are for one value. This value may have been chosen, at k or below, so it is
+ *      the only value allowed. That is true even if k is a fast ballot and the votes are too few
+ *      for a fast quorum, because the value may have been chosen at a classic ballot below k.
+ * (iii) k is a fast ballot, and the votes at k are for several values. One of these values would
+ *       have a fast quorum if all voters outside the quorum had voted for it, too. Only this value
+ *       is allowed. Q1 + 2F > 2n ensures that there is at most one such value.
+ * (iv) As in (iii), but none of the values can have reached a fast quorum. So no value is chosen at
+ *      k. No value is chosen below k either, because in that case all votes at k would be for the
+ *      chosen value. Any value is allowed.
+ *
+ * If k is a classic ballot, all votes at k are for one value, because the proposer of a classic
+ * ballot sends only one value for each instance (P11).
  */
 #include <stddef.h>
 
@@ -71,7 +76,7 @@ static unsigned int rule_votes(const struct rule_reply *replies,
 
 /**
  * rule_apply - decide which value may be proposed at an instance
- * @replies: complete promises of different voters, at least Q1
+ * @replies: complete promises of different voters, at least Q1 of them
  * @count: number of @replies
  * @voters: number of voters n
  * @fast: size of a fast quorum F, 0 = the group has no fast rounds
@@ -119,8 +124,8 @@ enum rule_verdict rule_apply(const struct rule_reply *replies,
 		return RULE_VALUE;
 	}
 	/*
-	 * Two values at a classic ballot break P11. A group without fast rounds uses only
-	 * classic ballots, so there two values at any ballot are an error.
+	 * Two values at a classic ballot break P11. A group without fast rounds uses only classic
+	 * ballots, so in such a group two values at the same ballot are always an error.
 	 */
 	if (rule_classic(k) || !fast)
 		return RULE_ALARM;
@@ -131,8 +136,8 @@ enum rule_verdict rule_apply(const struct rule_reply *replies,
 		if (!replies[i].voted || replies[i].ballot != k)
 			continue;
 		/*
-		 * Can the value have F votes? The n - |replies| voters without a reply may
-		 * have voted for it, too.
+		 * Can the value have F votes? Besides the reported votes, it may have the votes of
+		 * all voters without a reply. Their number is @voters - @count.
 		 */
 		if (rule_votes(replies, count, k, this) + voters < count + fast)
 			continue;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The value rule (P13): which value may be proposed, given the promises of a quorum. It
- * does no I/O and keeps no state.
+ * The value rule (P13): which value may be proposed, given the promises of a quorum. The code does
+ * no I/O and keeps no state.
  */
 #ifndef PAXOSNL_RULE_H
 #define PAXOSNL_RULE_H
@@ -14,7 +14,7 @@
  * @client: client that made the value
  * @sequence: the client's number of the value
  * @digest: keyed hash of kind, length and bytes
- * @kind: enum paxos_kind; the digest covers it
+ * @kind: enum paxos_kind; the kind is also an input of @digest
  */
 struct rule_value {
 	uint64_t client;
@@ -25,11 +25,11 @@ struct rule_value {
 
 /**
  * struct rule_reply - the promise of one voter for one instance
- * @node: the voter; no two replies may have the same one
+ * @node: the voter; each reply must come from a different voter
  * @voted: the voter reports a vote, which is in @ballot and @value
  * @chosen: the voter reports the chosen value, which is in @value; if so, @voted is false
  * @ballot: ballot of the vote
- * @value: the value that it voted for, or the chosen one
+ * @value: the value that the voter voted for, or the chosen value
  */
 struct rule_reply {
 	uint32_t node;
@@ -44,7 +44,8 @@ struct rule_reply {
  * @RULE_FREE: any value may be proposed
  * @RULE_VALUE: only one value may be proposed
  * @RULE_CHOSEN: a value is known to be chosen
- * @RULE_VOID: a voter has voted at or above the ballot, so nothing may be proposed with it
+ * @RULE_VOID: a voter has voted at or above the proposer's ballot, so nothing may be proposed with
+ *	the proposer's ballot
  * @RULE_ALARM: the replies contradict each other: agreement is broken, or the quorum sizes
  *	are wrong
  */

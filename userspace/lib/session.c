@@ -4,12 +4,17 @@
  * Whether an entry is applied depends only on the entries before it, so all nodes that read
  * the log skip the same entries.
  *
- * The table forgets sessions that have expired. A late copy of the first value must not begin such
- * a session again. A value is never applied at an instance below its sequence, and a session
- * expires only if it was last used below the horizon. So all applied sequences of an expired
- * session are below the horizon, and the table refuses a first value unless its sequence is above
- * the horizon. See Liskov, Shrira and Wroclawski, "Efficient at-most-once messages based on
- * synchronized clocks".
+ * The table forgets sessions that have expired. A late copy of a session's first value may arrive
+ * after that. If this copy began the session again, the value would be applied twice. Three rules
+ * prevent this:
+ *
+ * 1. A value is applied only at an instance that is at least as high as its sequence.
+ * 2. A session expires only if it was last used at an instance below the horizon.
+ * 3. A value begins a session only if its sequence is above the horizon.
+ *
+ * By rules 1 and 2, all applied sequences of an expired session are below the horizon. So rule 3
+ * rejects every late copy. See Liskov, Shrira and Wroclawski, "Efficient at-most-once messages
+ * based on synchronized clocks".
  */
 #include <endian.h>
 #include <errno.h>
@@ -28,10 +33,11 @@
  * @client: client id
  * @applied: last sequence that is applied, 0 = none
  * @closed: instance that closed the session, 0 = it is open
- * @size: number of instances that are remembered, a power of two, 0 = none yet
+ * @size: number of its last values for which the session remembers the instance; a power of two, or
+ *	0 before the first value
  * @one: if @size is 1: the instance where @applied was applied
- * @ring: otherwise: the instances of the last @size sequences, each at index sequence
- *	modulo @size
+ * @ring: if @size is above 1: the instances of the last @size values; the index of a value is its
+ *	sequence modulo @size
  */
 struct session {
 	uint64_t client;
@@ -49,10 +55,11 @@ struct session {
  * @slots: hash table with open addressing
  * @size: number of slots, a power of two
  * @count: number of sessions
- * @keep: number of instances that a session remembers, a power of two
- * @next: instance of the last entry that was read plus 1, 1 = none was read
- * @horizon: no session can begin with a sequence up to this one
- * @claims: the locks, because only the table knows which requests for them are applied
+ * @keep: upper limit for &session.size, a power of two
+ * @next: 1 more than the instance of the last entry that was read; 1 = no entry was read
+ * @horizon: a value can begin a session only if its sequence is above this number
+ * @claims: the claims for locks; they are kept here because only this table knows which lock
+ *	requests are applied
  * @text: text of the last error
  */
 struct paxosnl_sessions {
@@ -78,13 +85,13 @@ static int session_error(struct paxosnl_sessions *t, int error,
 	return error;
 }
 
-/* A used slot has an applied value or a close. */
+/* A slot is in use if a value of its session was applied, or if its session was closed. */
 static bool session_is_used(const struct session *s)
 {
 	return s->applied || s->closed;
 }
 
-/* Mix the bits, because a program may choose its client ids without randomness. */
+/* Mix the bits, because a program may choose client ids that are not random. */
 static size_t session_hash(uint64_t client)
 {
 	client ^= client >> 33;
@@ -133,7 +140,10 @@ static uint64_t *session_instance_slot(struct session *s, uint64_t sequence)
 	return s->size == 1 ? &s->one : &s->ring[sequence & (s->size - 1)];
 }
 
-/* Get the instance where a sequence was applied, 0 if it was not, or is not remembered. */
+/*
+ * Get the instance where the value with this sequence was applied. Returns 0 if the value was not
+ * applied, or if the session no longer remembers the instance.
+ */
 static uint64_t session_instance(const struct session *s, uint64_t sequence)
 {
 	if (!sequence || sequence > s->applied ||
@@ -142,7 +152,9 @@ static uint64_t session_instance(const struct session *s, uint64_t sequence)
 	return s->size == 1 ? s->one : s->ring[sequence & (s->size - 1)];
 }
 
-/* Make room for the instance of the next sequence. A session remembers at most t->keep. */
+/*
+ * Make room for the instance of the next sequence. A session remembers at most @t->keep instances.
+ */
 static int session_remember_more(struct paxosnl_sessions *t, struct session *s)
 {
 	size_t size = s->size ? 2 * s->size : 1;
@@ -166,8 +178,8 @@ static int session_remember_more(struct paxosnl_sessions *t, struct session *s)
 }
 
 /*
- * Find or create the session of a client. A new one is not counted yet, because the caller
- * may still fail.
+ * Find or create the session of a client. A new session is not added to @t->count yet, because the
+ * caller may still fail.
  */
 static int session_get(struct paxosnl_sessions *t, uint64_t client,
 		       struct session **sp)
@@ -234,7 +246,10 @@ static void session_export(const struct paxosnl_sessions *t, const struct sessio
 	};
 }
 
-/* A search ends at a free slot. So reinsert the sessions that follow the new free slot. */
+/*
+ * Remove a session from the hash table. A search stops at the first free slot, so it would no
+ * longer find the sessions that follow the freed slot. Reinsert these sessions.
+ */
 static void session_remove(struct paxosnl_sessions *t, struct session *s)
 {
 	size_t i = (size_t)(s - t->slots);
@@ -254,7 +269,10 @@ static void session_remove(struct paxosnl_sessions *t, struct session *s)
 	}
 }
 
-/* Raise the horizon, and forget the sessions that the entry names, unless they were used since. */
+/*
+ * Apply an expire entry: raise the horizon, and forget the sessions that the entry lists. Keep a
+ * listed session if it has been used since the entry was made.
+ */
 static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
 {
 	struct paxosnl_session session;
@@ -262,7 +280,10 @@ static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entr
 	struct session *s;
 	size_t at;
 
-	/* A horizon in the future would keep all new sessions from beginning. */
+	/*
+	 * The entry's sequence is the new horizon. Ignore it unless it is below the entry's own
+	 * instance, because a horizon in the future would keep all new sessions from beginning.
+	 */
 	if (entry->sequence > t->horizon && entry->sequence < entry->instance)
 		t->horizon = session_floor(entry->sequence);
 	for (at = 0; at + sizeof(name) <= entry->length; at += sizeof(name)) {
@@ -276,14 +297,14 @@ static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entr
 	}
 }
 
-/* Does this value of a client without a session begin one? */
+/* The client of this value has no session. Does the value begin a session? */
 static bool session_begins(const struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
 {
 	return entry->sequence % PAXOSNL_SESSION_STEP == 1 && entry->sequence > t->horizon &&
 	       entry->sequence <= entry->instance;
 }
 
-/* Apply P28 to a value. */
+/* Decide whether to apply a value or to skip it (P28). */
 static void session_judge(const struct paxosnl_sessions *t, const struct session *s,
 			  const struct paxosnl_entry *entry, struct paxosnl_delivery *delivery)
 {
@@ -305,7 +326,7 @@ static void session_judge(const struct paxosnl_sessions *t, const struct session
 	}
 }
 
-/* Refuse all but the next entry, because a session is only correct if no entry is missing. */
+/* Accept only the next entry of the log, because the table is wrong if it misses an entry. */
 static int session_check_order(struct paxosnl_sessions *t,
 			       const struct paxosnl_entry *entry)
 {
@@ -382,9 +403,12 @@ int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *sessi
 }
 
 /*
- * Get the next session, with a cursor that begins at 0. Returns false after the last one. The odd
- * factor mixes the slots, because sessions that are copied in slot order would cluster in a smaller
- * table.
+ * Iterate over the sessions. Set *@cursor to 0 before the first call. Returns false after the last
+ * session.
+ *
+ * The caller may insert the sessions into another hash table. If they came in slot order, they
+ * would form clusters while that table is still small. So multiply the cursor by an odd number. The
+ * loop still visits each slot once, but in a mixed order.
  */
 bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
 		   struct paxosnl_session *session)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The file of a snapshot. Programs write and read it as a stream, so its length is not limited by
- * memory. No byte reaches a program before the checksum of its block was compared.
+ * The file of a snapshot. Programs write and read the file as a stream, so its length is not
+ * limited by memory. The checksum of each block is verified before a program gets any byte of that
+ * block.
  */
 #include <endian.h>
 #include <errno.h>
@@ -27,7 +28,7 @@ struct snapshot_session {
  * @s: the snapshot
  * @at: offset of the next byte
  * @end: for reading: offset where the stream ends
- * @loaded: for reading: number of the block in @block plus 1, 0 = none
+ * @loaded: for reading: 1 more than the number of the block that is in @block, 0 = no block
  * @block: the bytes of the present block
  */
 struct stream {
@@ -40,7 +41,7 @@ struct stream {
 
 static void snapshot_sum(uint8_t sum[SNAPSHOT_SUM], const void *bytes, size_t length)
 {
-	/* This only selects the fastest code for the CPU, so a failure does no harm. */
+	/* sodium_init() only selects the fastest code for the CPU, so ignore its failure. */
 	(void)!sodium_init();
 	crypto_generichash(sum, SNAPSHOT_SUM, bytes, length, NULL, 0);
 }
@@ -126,7 +127,10 @@ static ssize_t stream_read(void *cookie, char *bytes, size_t length)
 	return (ssize_t)n;
 }
 
-/* Let a callback use the stream. An error of the file counts even if the callback ignores it. */
+/*
+ * Pass the stream to a callback as a FILE. If reading or writing fails, return that error even if
+ * the callback has ignored it.
+ */
 static int stream_call(struct stream *stream, const char *mode, paxosnl_state_cb cb, void *data)
 {
 	FILE *file = fopencookie(stream, mode,
@@ -182,8 +186,9 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 }
 
 /*
- * Write a snapshot into an empty file. It covers the last instance that @t was fed. @save writes
- * the state, NULL = there is none. Returns -ECANCELED if @save fails.
+ * Write a snapshot into an empty file. The snapshot's instance is that of the last entry fed to @t.
+ * @save writes the application's state, NULL = there is no state. Returns -ECANCELED if @save
+ * fails.
  */
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   paxosnl_state_cb save, void *data)
@@ -245,7 +250,7 @@ int snapshot_parse(struct snapshot *s)
 	return 0;
 }
 
-/* Read the index of a file. @s owns @fd, and the caller closes @s also after an error. */
+/* Read the index of a file. @s takes over @fd. The caller must close @s, even after an error. */
 int snapshot_open(struct snapshot *s, int fd)
 {
 	struct snapshot_trailer trailer;
@@ -292,7 +297,10 @@ bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const vo
 	return !memcmp(sum, s->index + block * sizeof(sum), sizeof(sum));
 }
 
-/* Read a block of @s from any file. Returns -EBADMSG if that file has other bytes there. */
+/*
+ * Read a block of @s from @fd, which need not be the file of @s. Returns -EBADMSG if the bytes do
+ * not match the block's checksum in @s.
+ */
 int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes)
 {
 	const int rc = snapshot_read_at(fd, bytes, snapshot_block_length(s, block),
@@ -346,7 +354,10 @@ static int snapshot_claims_cb(FILE *file, void *claims)
 	return rc;
 }
 
-/* Replace the contents of a table. After an error it is empty, and needs instance 1 next. */
+/*
+ * Replace the contents of @t with the sessions and claims of the snapshot. After an error, @t is
+ * empty and expects instance 1 next.
+ */
 int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 {
 	const uint64_t claims = s->state + s->sessions * sizeof(struct snapshot_session);
@@ -360,7 +371,7 @@ int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 	return rc == -ECANCELED ? -ENOMEM : rc;
 }
 
-/* Check all blocks, and copy the snapshot into the empty file @to unless that is -1. */
+/* Check all blocks, and copy the snapshot into the empty file @to. If @to is -1, only check. */
 int snapshot_copy(struct snapshot *s, int to)
 {
 	void *bytes = malloc(SNAPSHOT_BLOCK);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Snapshots inside the library and the tool. Functions return 0 or a negative errno. Those with a
- * handle or a store also leave a text in the handle. See Documentation/snapshots.rst.
+ * Internal functions for snapshots, used by the library and by paxosctl. The functions return 0 or
+ * a negative errno. If a function takes a handle or a store, it also leaves an error text in the
+ * handle. See Documentation/snapshots.rst.
  */
 #ifndef PAXOSNL_SNAPSHOT_H
 #define PAXOSNL_SNAPSHOT_H
@@ -13,8 +14,8 @@
 #include "session.h"
 
 #define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
-#define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes of the body with one checksum */
-#define SNAPSHOT_SUM		32		/* bytes of a checksum, a BLAKE2b */
+#define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
+#define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
 #define SNAPSHOT_HAS_STATE	1
 
 /**
@@ -24,13 +25,14 @@
  * @state: length of the application's state in bytes
  * @sessions: number of sessions
  * @claims: number of claims for locks
- * @horizon: no session can begin with a sequence up to this one
+ * @horizon: a value can begin a session only if its sequence is above this number
  * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
  * @magic: SNAPSHOT_MAGIC
- * @checksum: covers the index up to here
+ * @checksum: checksum of the index, without this field
  *
- * A snapshot consists of a body and an index. The body has the state, the sessions and the claims.
- * The index has the checksum of each block of the body, and then the trailer.
+ * A snapshot consists of a body and an index. The body contains the application's state, the
+ * sessions and the claims. It is divided into blocks of SNAPSHOT_BLOCK bytes. The index contains a
+ * checksum for each block, followed by this trailer.
  */
 struct snapshot_trailer {
 	struct paxos_base base;
@@ -45,7 +47,7 @@ struct snapshot_trailer {
 };
 
 /**
- * struct snapshot - an open snapshot, whose index is checked
+ * struct snapshot - an open snapshot, whose index has been verified
  * @fd: its file, -1 = none
  * @index: the index, allocated
  * @index_length: its length in bytes
@@ -55,7 +57,7 @@ struct snapshot_trailer {
  * @sessions: as in the trailer
  * @claims: as in the trailer
  * @horizon: as in the trailer
- * @has_state: an application has made it
+ * @has_state: the snapshot contains the state of an application
  * @body: length of the body in bytes
  * @blocks: number of blocks of the body
  * @error: why a block could not be read: -EBADMSG for damage, or the errno of the disk
@@ -94,10 +96,10 @@ int snapshot_copy(struct snapshot *s, int to);
 /* base.c: requests to the kernel */
 
 /**
- * struct transfer_key - the key of one transfer
- * @has_id: @id is valid; otherwise the kernel sets it
- * @id: names the key of the group that this one is derived from
- * @nonces: random bytes of the receiver and of the source
+ * struct transfer_key - the key for one transfer of a snapshot between two nodes
+ * @has_id: @id is valid; if false, base_derive_key() gets @id from the kernel
+ * @id: identifies the group's key from which @bytes is derived
+ * @nonces: random bytes from the node that receives the snapshot and from the node that sends it
  * @bytes: the key
  */
 struct transfer_key {
@@ -117,7 +119,7 @@ int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *
  * struct store - the snapshots of a node
  * @nl: a handle
  * @name: name of the group
- * @group: the group at store_init(), without its texts
+ * @group: state of the group at the time of store_init(); its strings are not valid
  * @dir: path of the directory
  */
 struct store {
@@ -127,13 +129,19 @@ struct store {
 	char dir[PATH_MAX - 32];
 };
 
-/* Does an application make the snapshots of this node? @s is its snapshot, which may be closed. */
+/*
+ * Does an application make the snapshots of this node? @s is the node's snapshot. It need not be
+ * open.
+ */
 static inline bool store_has_application(const struct store *st, const struct snapshot *s)
 {
 	return s->has_state || st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT;
 }
 
-/* Get the last instance that the node's snapshot @s replaces, 0 = none. */
+/*
+ * Get the instance up to which the node's snapshot @s can replace the log, 0 = none. If the node
+ * has an application, a snapshot without the application's state replaces nothing.
+ */
 static inline uint64_t store_covered(const struct store *st, const struct snapshot *s)
 {
 	return s->has_state || !store_has_application(st, s) ? s->instance : 0;

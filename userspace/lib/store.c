@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The directory with the snapshot of a node. A new snapshot gets the name "snapshot" only when it
- * is complete and durable, so a program that finds one may trim the log up to it.
+ * The store: the directory with the snapshot of a node. A new snapshot gets the file name
+ * "snapshot" only when it is complete and durable. So a program that finds this file may trim the
+ * log up to the snapshot's instance.
  */
 #include <endian.h>
 #include <errno.h>
@@ -25,8 +26,9 @@ static const char *store_root(void)
 }
 
 /*
- * Get the group from the kernel. The directory's name includes the node id, because network
- * namespaces share their files.
+ * Get the state of the group from the kernel, and build the path of the directory. The path
+ * includes the node id, because several nodes of a group may run in different network namespaces of
+ * one host, and these share the file system.
  */
 int store_init(struct store *st, struct paxosnl *nl, const char *name)
 {
@@ -62,7 +64,10 @@ static int store_sync(const char *dir)
 	return rc;
 }
 
-/* Call this before the log relies on a snapshot, because its name may not be durable yet. */
+/*
+ * Flush the directory. Call this before a snapshot replaces a part of the log, because the rename
+ * that gave the snapshot its name may not be durable yet.
+ */
 int store_flush(struct store *st)
 {
 	const int rc = store_sync(st->dir);
@@ -82,7 +87,7 @@ int store_lock(struct store *st, const char *file, int how)
 		return store_error(st, rc, "make", "");
 	/*
 	 * Let all users read the file, because the helper and the directory's owner may be
-	 * different users. The directory restricts access.
+	 * different users. This is safe, because the mode of the directory restricts access.
 	 */
 	fd = open(store_path(st, file, path), O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (fd < 0)
@@ -95,8 +100,8 @@ int store_lock(struct store *st, const char *file, int how)
 }
 
 /*
- * Report that the snapshot cannot be read. Rename a damaged one, so that no program trims the log
- * up to it, and the helper gets another one.
+ * Report that the snapshot cannot be read. If it is damaged, rename it to "damaged". That keeps
+ * programs from trimming the log up to the damaged snapshot, and makes the helper get a new one.
  */
 int store_unreadable(struct store *st, const struct snapshot *s, int error)
 {
@@ -106,7 +111,9 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 
 	if (error != -EBADMSG && error != -EIO)
 		return store_error(st, error, "read", "snapshot");
-	/* A program that has the lock is replacing the snapshot. */
+	/*
+	 * If another program has the lock, it is replacing the snapshot, so do not rename the file.
+	 */
 	lock = store_lock(st, "lock", LOCK_EX | LOCK_NB);
 	if (lock < 0)
 		return nl_error(st->nl, -EBADMSG, "the snapshot is damaged");
@@ -119,8 +126,8 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 }
 
 /*
- * Open the snapshot of the node. Returns -ENODATA if it has none, a damaged one, or one from
- * another log. After an error the instance of @s is 0, and closing it is harmless.
+ * Open the snapshot of the node. Returns -ENODATA if there is no snapshot, if it is damaged, or if
+ * it comes from another log. After an error, @s->instance is 0, and closing @s is harmless.
  */
 int store_find(struct store *st, struct snapshot *s)
 {
@@ -140,7 +147,10 @@ int store_find(struct store *st, struct snapshot *s)
 	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
 }
 
-/* Open the file "sessions", see reader_keep_sessions(). Fails if it is below the trim point. */
+/*
+ * Open the file "sessions", see reader_keep_sessions(). Fails if the file's instance is below the
+ * trim point.
+ */
 int store_find_sessions(struct store *st, struct snapshot *s)
 {
 	char path[PATH_MAX];
@@ -154,7 +164,10 @@ int store_find_sessions(struct store *st, struct snapshot *s)
 	return -ENODATA;
 }
 
-/* Rename a snapshot that this node cannot use. It may be the last copy of another group's data. */
+/*
+ * This node cannot use its snapshot file, so rename the file. Do not delete it, because it may be
+ * the last copy of another group's data.
+ */
 static void store_set_aside(struct store *st)
 {
 	char path[PATH_MAX], aside[PATH_MAX], name[32] = "damaged";
@@ -171,8 +184,9 @@ static void store_set_aside(struct store *st)
 }
 
 /*
- * Refuse a snapshot that is older than the present one, or that lacks the application's state
- * although the node has an application. The caller has locked the store.
+ * Check whether a new snapshot may replace the present one. Refuse it if it is older than the
+ * present snapshot. Also refuse it if the node has an application and the new snapshot lacks the
+ * application's state. The caller has locked the store.
  */
 static int store_admit(struct store *st, uint64_t instance, bool has_state)
 {
@@ -207,7 +221,7 @@ static int store_rename(struct store *st, const char *file, int fd)
 	return store_sync(st->dir);
 }
 
-/* Rename @file to "snapshot". The file must be complete, and @s has it open. */
+/* Rename @file to "snapshot". The file must be complete, and must be open as @s. */
 int store_commit(struct store *st, const char *file, const struct snapshot *s)
 {
 	const int lock = store_lock(st, "lock", LOCK_EX);
@@ -220,7 +234,10 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 	     store_admit(st, s->instance, s->has_state);
 	if (!rc) {
 		rc = store_rename(st, file, s->fd);
-		/* After a failed flush the page cache has blocks that the disk lacks. */
+		/*
+		 * After a failed flush, the page cache may have blocks that the disk lacks. The
+		 * file would look complete although it is not, so delete it.
+		 */
 		if (rc) {
 			unlink(store_path(st, file, path));
 			store_error(st, rc, "write", file);
@@ -251,7 +268,10 @@ static int store_begin(struct store *st, uint64_t instance, bool has_state, int 
 	return rc;
 }
 
-/* End store_begin(). @rc is the result of writing the file. */
+/*
+ * Finish the work of store_begin(): rename the file "new" to "snapshot", and unlock the store. @rc
+ * is the result of writing the file. After an error, the file is deleted instead.
+ */
 static int store_end(struct store *st, int fd, int lock, int rc)
 {
 	char path[PATH_MAX];
@@ -293,7 +313,10 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state
 	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_write(fd, &base, t, save, data));
 }
 
-/* Replace the file "sessions". The log does not rely on it, so errors do not matter. */
+/*
+ * Replace the file "sessions". Errors are ignored, because the log may be trimmed without this
+ * file.
+ */
 void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 {
 	const int lock = store_lock(st, "lock", LOCK_EX);
@@ -315,8 +338,8 @@ void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 }
 
 /*
- * Let the log continue after the node's snapshot. Returns -EEXIST if the log has already reached
- * the snapshot's instance.
+ * Install the node's snapshot in the kernel, so that the log continues after the snapshot's
+ * instance. Returns -EEXIST if the log has already reached that instance.
  */
 int store_install(struct store *st, const struct snapshot *s)
 {

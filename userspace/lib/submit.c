@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submissions: requests that give the kernel many values for the leader, and the events
- * that report where they are decided.
+ * Submissions: the requests that pass values to the kernel, which sends them to the leader, and the
+ * events that report the instances at which these values are decided.
  */
 #include <errno.h>
 #include <stdlib.h>

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submitters: which values of a session to submit, and which to submit again. They do no
- * I/O and read no clock.
+ * A submitter decides which values of a session to submit, and which to submit again. It does no
+ * I/O and reads no clock.
  *
- * A value is applied only after all earlier values of its client (P28). If a value is lost,
- * or is chosen after its successor, the successor is chosen but skipped. The successor must then be
- * submitted again, but only once the values before it are applied, because otherwise it would be
- * skipped again.
+ * A value is applied only after all earlier values of its client (P28). Suppose that value 5 is
+ * lost, or is chosen later than value 6. Value 6 is then chosen, but the nodes skip it, so the
+ * client must submit it again. The client does so only after value 5 is applied, because the nodes
+ * might otherwise skip value 6 again.
  *
- * The client can tell all this from its own completions in the order of the log, because
- * entries of other clients do not matter.
+ * A completion is the kernel's report of the instance at which a submitted value was chosen. The
+ * submitter needs only the completions of its own client, in the order of the log, because entries
+ * of other clients do not affect the session.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -38,14 +39,15 @@ struct submitter_slot {
 /**
  * struct paxosnl_submitter - the state of a session at its client
  * @applied: last sequence that is applied
- * @added: last sequence that was given out
- * @cursor: all values between @applied and this sequence are SUBMITTER_SENT
+ * @added: last sequence that paxosnl_submitter_add() gave out
+ * @cursor: sequence where the search for the next value to submit begins; all values above @applied
+ *	and below @cursor are SUBMITTER_SENT
  * @instance: instance of the last completion
  * @at: instance where @applied was applied
  * @closed: instance that closed the session, 0 = it is open
- * @window: how many values may be given out and not applied yet
+ * @window: maximum number of values that have a sequence but are not applied yet
  * @size: number of slots, a power of two, at least @window
- * @slots: the slot of a value is at index sequence modulo @size
+ * @slots: the values; the index of a value is its sequence modulo @size
  */
 struct paxosnl_submitter {
 	uint64_t applied;
@@ -87,7 +89,7 @@ static void submitter_apply(struct paxosnl_submitter *s, uint64_t instance)
 	s->at = instance;
 	if (s->cursor <= sequence)
 		s->cursor = sequence + 1;
-	/* The skipped values after this one can be applied now. */
+	/* The skipped values that directly follow this one can now be submitted again. */
 	while (++sequence <= s->added &&
 	       submitter_slot(s, sequence)->state == SUBMITTER_SKIPPED)
 		submitter_mark(s, sequence, SUBMITTER_DUE);
@@ -148,8 +150,9 @@ uint64_t paxosnl_submitter_next(struct paxosnl_submitter *s)
 		if (slot->state == SUBMITTER_SKIPPED)
 			return 0;
 		/*
-		 * A value with such a sequence can begin a session. If it overtook the earlier
-		 * values, nodes would skip them. So wait until they are applied.
+		 * A value whose sequence is 1 more than a multiple of PAXOSNL_SESSION_STEP can
+		 * begin a session. If it began the session ahead of the client's earlier values,
+		 * the nodes would skip those values. So submit it only after they are applied.
 		 */
 		if (s->cursor % PAXOSNL_SESSION_STEP == 1 && s->cursor != s->applied + 1)
 			return 0;
@@ -212,7 +215,10 @@ int paxosnl_submitter_completed(struct paxosnl_submitter *s, uint32_t kind,
 		delivery->verdict = PAXOSNL_DELIVER;
 		delivery->instance = instance;
 	} else {
-		/* After a timeout the value is SUBMITTER_DUE already, and stays due. */
+		/*
+		 * An earlier value is missing, so the nodes skip this value. If a timeout has
+		 * already made it SUBMITTER_DUE, leave it in that state.
+		 */
 		if (submitter_slot(s, sequence)->state == SUBMITTER_SENT)
 			submitter_mark(s, sequence, SUBMITTER_SKIPPED);
 		delivery->verdict = s->applied ? PAXOSNL_SKIP_GAP :

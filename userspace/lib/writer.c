@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Writers: drive a submitter with a channel and a clock. They never wait. Each value gets one
- * result, in order. If a value fails, all later values in flight fail too, and the writer begins
- * another session. So a value is applied without an earlier one only if the failure of the earlier
- * one was reported. P28
+ * A writer drives a submitter (submitter.c) with a clock and a channel, the kernel's descriptor for
+ * submitting values. It never waits. Each value gets one result, and the results come in the order
+ * of the values.
+ *
+ * If a value fails, all later values in flight fail too, and the writer begins a new session.
+ * Within a session, nodes apply a value only after all earlier values (P28). So if a value is
+ * applied although an earlier value is missing, the writer has reported the failure of that earlier
+ * value.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -49,13 +53,18 @@ void writer_init(struct writer *w, struct paxosnl *nl, const char *group, uint32
 	*w = (struct writer){ nl, group, timeout, -1, .batch = WRITER_BATCH };
 }
 
-/* Get the descriptor that is readable when a step has work, -1 = none. It may change in a step. */
+/*
+ * Get the descriptor that is readable when writer_step() has work, -1 = none. Each step may change
+ * the descriptor.
+ */
 int writer_fd(const struct writer *w)
 {
 	return w->channel ? paxosnl_channel_fd(w->channel) : -1;
 }
 
-/* Keep the descriptor in an epoll set from now on. */
+/*
+ * From now on, keep the descriptor of the channel in the set @epoll. If @epoll is -1, use no set.
+ */
 int writer_watch(struct writer *w, int epoll)
 {
 	w->epoll = epoll;
@@ -78,7 +87,10 @@ uint64_t writer_wake(const struct writer *w)
 /* Closing the channel withdraws the values that have not left this node. */
 static void writer_end_session(struct writer *w)
 {
-	/* A child process may keep the channel open, and then epoll would go on watching it. */
+	/*
+	 * Remove the channel from the epoll set explicitly. Closing it is not enough if a child
+	 * process still has it open.
+	 */
 	if (w->channel && w->epoll >= 0)
 		epoll_ctl(w->epoll, EPOLL_CTL_DEL, writer_fd(w), NULL);
 	paxosnl_channel_close(w->channel);
@@ -92,7 +104,7 @@ static void writer_end_session(struct writer *w)
 	w->error = 0;
 }
 
-/* Remove the oldest value. Its callback may add values. */
+/* Remove the oldest value, and pass @receipt to its callback. The callback may add new values. */
 static void writer_report(struct writer *w, const struct paxosnl_receipt *receipt)
 {
 	const struct writer_value value = w->values[w->first];
@@ -104,7 +116,10 @@ static void writer_report(struct writer *w, const struct paxosnl_receipt *receip
 		value.done(receipt, value.data);
 }
 
-/* Report all values as not applied or not known. */
+/*
+ * End the session, and report a failure for each value. A value that may still be applied gets the
+ * status PAXOSNL_NOT_KNOWN.
+ */
 void writer_give_up(struct writer *w, int error, const char *why)
 {
 	const uint64_t taken = writer_in_doubt(w) ? w->taken : 0;
@@ -136,8 +151,8 @@ void writer_clear(struct writer *w)
 }
 
 /*
- * Take a copy of a value, with a @topic for PAXOS_KIND_TOPIC. This makes no request, so callbacks
- * may call it. Returns 0, -EAGAIN, -EMSGSIZE or -ENOMEM.
+ * Add a copy of a value to the writer. @topic is set only for PAXOS_KIND_TOPIC. This function makes
+ * no request to the kernel, so callbacks may call it. Returns 0, -EAGAIN, -EMSGSIZE or -ENOMEM.
  */
 int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *bytes, size_t length,
 	       paxosnl_done_cb done, void *data)
@@ -166,7 +181,10 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 	return 0;
 }
 
-/* Continue with the next value of the session. No value is in flight. */
+/*
+ * Make a new submitter that continues after the last applied value of the session. No value may be
+ * in flight.
+ */
 static int writer_resume(struct writer *w)
 {
 	paxosnl_submitter_close(w->submitter);
@@ -178,9 +196,12 @@ static int writer_resume(struct writer *w)
 }
 
 /*
- * The writer has one value, which was proposed before with the next sequence of @w->session. The
- * caller has set that session. Count the value as submitted once, so that its next completion makes
- * the writer look into the log.
+ * Prepare to submit a value that was proposed before. The log may already contain it. The value
+ * must be the writer's only value. The caller must have set @w->session to the session of the
+ * earlier attempt, in which the value has the next sequence.
+ *
+ * Tell the submitter that the value was already submitted once. The value's next completion then
+ * makes the writer search the log for an earlier copy.
  */
 int writer_resend(struct writer *w)
 {
@@ -194,8 +215,9 @@ int writer_resend(struct writer *w)
 }
 
 /*
- * A node that needs a snapshot may make a session that is too old. So wait for the snapshot, for at
- * most half of the timeout.
+ * The first sequence of a new session is computed from this node's decided prefix. If the node
+ * needs a snapshot, its prefix may be below the horizon, and all nodes would skip the values of
+ * such a session. So wait for the snapshot, but for at most half of the timeout.
  */
 static bool writer_awaits_snapshot(struct writer *w)
 {
@@ -206,7 +228,10 @@ static bool writer_awaits_snapshot(struct writer *w)
 	       !paxosnl_group_get(w->nl, w->group, &group) && group.needs_snapshot;
 }
 
-/* The session may expire while no value comes, so begin another one in time. */
+/*
+ * A session may expire while the writer is idle. So before new values get their sequences, replace
+ * the session if it may expire soon.
+ */
 static int writer_renew(struct writer *w)
 {
 	const uint64_t client = w->session.client;
@@ -241,7 +266,11 @@ static void writer_prepare(struct writer *w)
 	w->over = rc;
 }
 
-/* The values up to @sequence are applied. A snapshot shows only the instance of the last one. */
+/*
+ * Report the values up to @sequence as applied. @instance is the instance of the value with
+ * @sequence. If earlier values are still unreported, their entries are trimmed, and the snapshot
+ * does not have their instances. They are reported with instance 0.
+ */
 static void writer_applied(struct writer *w, uint64_t sequence, uint64_t instance)
 {
 	struct paxosnl_session *s = &w->session;
@@ -266,13 +295,16 @@ static void writer_run_done(struct writer *w, const struct paxos_channel_run *ru
 		struct paxosnl_delivery delivery;
 		int rc;
 
-		/* writer_look() has seen this instance. */
+		/* Skip the completion if writer_look() has already read its instance. */
 		if (instance && instance <= w->session.read)
 			continue;
 		rc = paxosnl_submitter_told(w->submitter, run->sequence + i, instance, &delivery);
 		if (!rc && delivery.verdict == PAXOSNL_DELIVER)
 			writer_applied(w, run->sequence + i, instance);
-		/* The log may also have the value at an earlier instance, where it is applied. */
+		/*
+		 * -ESTALE means that the value was submitted more than once. Nodes may have applied
+		 * an earlier copy, so search the log.
+		 */
 		w->look = rc == -ESTALE;
 	}
 }
@@ -288,11 +320,11 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 {
 	struct paxosnl_group group;
 
-	/* The value is still in flight. */
+	/* The kernel still has this value from an earlier call, so wait for its completion. */
 	if (error == -EEXIST && count == 1)
 		return;
 	writer_returned(w, first, count);
-	/* The kernel may take a part of the values, so try half as many. */
+	/* The kernel may accept a smaller batch, so try half as many values next time. */
 	if (count > 1)
 		w->batch = count / 2;
 	if (error == -EEXIST || (error == -EMSGSIZE && count > 1))
@@ -310,7 +342,10 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 	group_explain(w->nl, w->group, error, w->why, sizeof(w->why));
 }
 
-/* Make one call, which submits values or none. Returns true if there may be more completions. */
+/*
+ * Call the kernel once, to submit the values in @e (if any) and to read completions. Returns true
+ * if there may be more completions.
+ */
 static bool writer_enter(struct writer *w, struct paxos_channel_enter e)
 {
 	struct paxos_channel_run runs[WRITER_RUNS];
@@ -343,7 +378,10 @@ static bool writer_enter(struct writer *w, struct paxos_channel_enter e)
 	return e.n_runs == WRITER_RUNS;
 }
 
-/* Submit due values of one kind with consecutive sequences. Returns false if none is due. */
+/*
+ * Submit one batch of the values that are due. All values of a batch have the same kind and
+ * consecutive sequences. Returns false if no value is due.
+ */
 static bool writer_submit_batch(struct writer *w)
 {
 	struct paxos_channel_value values[WRITER_BATCH];
@@ -378,7 +416,10 @@ static int writer_entry_cb(const struct paxosnl_entry *entry,
 	return 0;
 }
 
-/* Find applied values in the log. The others are submitted again, unless the session has ended. */
+/*
+ * Read the log to find out which values are applied. The remaining values will be submitted again,
+ * unless the session has ended.
+ */
 static void writer_look(struct writer *w)
 {
 	struct paxosnl_session now = w->session;
@@ -432,7 +473,10 @@ void writer_step(struct writer *w)
 	if (w->look)
 		writer_look(w);
 	if (w->error == -ENODEV && was_open && !writer_in_doubt(w)) {
-		/* The channel is from a group that was stopped. It may have been started again. */
+		/*
+		 * The channel belongs to a group that was stopped. The group may have been started
+		 * again, so try a new session with a new channel.
+		 */
 		writer_end_session(w);
 		w->due = true;
 	} else if (w->error && (w->over || !writer_in_doubt(w))) {

@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Writers: get values applied once and in order, through any number of leaders. */
+/*
+ * A writer submits the values of a program. It makes sure that they are applied once and in order,
+ * even if the leader changes.
+ */
 #ifndef PAXOSNL_WRITER_H
 #define PAXOSNL_WRITER_H
 
 #include "paxosnl.h"
 
 /**
- * struct writer_value - a value without a result
- * @bytes: its bytes, allocated
+ * struct writer_value - a value whose result the writer has not reported yet
+ * @bytes: a copy of the value's bytes, from malloc()
  * @length: number of bytes
  * @kind: enum paxos_kind
- * @deadline: time in microseconds when it is given up
- * @done: gets the result, or NULL
+ * @deadline: time at which the writer gives up on the value, in microseconds, see nl_now()
+ * @done: callback that gets the result, or NULL
  * @data: passed to @done
  */
 struct writer_value {
@@ -24,30 +27,36 @@ struct writer_value {
 };
 
 /**
- * struct writer - values of one client
+ * struct writer - state of a writer, which submits the values of one client
  * @nl: a handle for requests
  * @group: name of the group
- * @timeout: time for each new value in ms
- * @epoll: descriptor that must watch the channel, -1 = none
+ * @timeout: how long the writer waits for the result of each new value, in ms
+ * @epoll: epoll set in which the writer keeps the descriptor of @channel, -1 = none
  * @before: called before the kernel gets new values, or NULL; if it fails, the writer gives up
  *	those values
  * @data: passed to @before
- * @channel: takes values and returns completions, NULL = not open now
+ * @channel: passes values to the kernel and returns their completions, NULL = not open now. A
+ *	completion is the kernel's report on a submitted value.
  * @submitter: decides which values to submit, NULL = there is no session
- * @session: the session, up to the last value that was reported
- * @values: a ring; the value at @first has the sequence after the applied one
- * @first: index of the oldest value
- * @count: number of values
- * @numbered: number of values that have a sequence
- * @taken: highest sequence that the kernel took, or may have taken
- * @batch: number of values in the next call; it is halved when the kernel refuses a call
- * @due: the next step has work at once
- * @paused: the kernel takes no more values at the moment
- * @look: completions do not show whether their values are applied, so look into the log
+ * @session: state of the session after the last value whose result was reported
+ * @values: ring buffer of the values that have no result yet. The oldest value has the sequence
+ *	@session.applied + 1.
+ * @first: index of the oldest value in @values
+ * @count: number of values in @values
+ * @numbered: how many of these values have been given a sequence
+ * @taken: highest sequence of a value that the kernel has queued, or may have queued
+ * @batch: maximum number of values in the next call on @channel; it is halved when the kernel
+ *	refuses a call
+ * @due: writer_step() has work to do, and should be called at once
+ * @paused: the writer submits nothing at the moment, because the kernel has no room or the node
+ *	waits for a snapshot
+ * @look: the writer must read the log, because the completions do not show whether the values are
+ *	applied
  * @over: no further completions will come
- * @error: why no more values are submitted, 0 = they are; values in flight are still awaited
+ * @error: negative errno that made the writer stop submitting, 0 = none. The writer still waits for
+ *	the values in flight, unless @over is set.
  * @refused: @error comes from the kernel or the group
- * @why: text for @error or @paused
+ * @why: text that explains @error or @paused
  */
 struct writer {
 	struct paxosnl *nl;

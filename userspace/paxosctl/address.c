@@ -75,8 +75,8 @@ const char *address_format(const struct paxosnl_address *address,
 
 /**
  * address_equal - compare two addresses with their ports
- * @a: an address; the port 0 is the default port
- * @b: another one
+ * @a: an address; port 0 stands for the default port
+ * @b: the address to compare it with
  *
  * Return: true if they are equal.
  */

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl log append: lines of standard input, each once, even if it takes several runs. A state
- * file names the session before the kernel gets its first line. The next run closes that session,
- * and the log then tells how many lines of that session are applied.
+ * paxosctl log append: append each line of standard input to the log exactly once, even if the
+ * command is interrupted and has to be run again.
+ *
+ * Before the kernel gets the first line of a session, the command writes the session to a state
+ * file. If the run is interrupted, the next run finds the session in that file and closes it. The
+ * log then shows how many lines of the session were applied.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -23,9 +26,10 @@
  * struct bulk_record - the numbers in the state file
  * @target: hash of the group's identity and the topic, 0 = the file is new
  * @applied: number of lines that are known to be applied
- * @read: number of lines that may have reached the kernel
- * @hash: hash of these lines
- * @session: the session after @applied lines; its client is 0 if no further line can be applied
+ * @read: number of lines that were read, and so may have reached the kernel
+ * @hash: hash of the first @read lines
+ * @session: state of the session after the first @applied lines. Its client is 0 if no line is in
+ *	flight that could still be applied.
  */
 struct bulk_record {
 	uint64_t target;
@@ -38,12 +42,12 @@ struct bulk_record {
 /**
  * struct bulk - a run of "log append"
  * @file: the state file; its path is empty if there is none
- * @record: its numbers
- * @target: as in @record, for this run
+ * @record: the numbers in the state file
+ * @target: hash of the group's identity and the topic of this run
  * @earlier: number of lines that earlier runs have appended
- * @applied: number of lines that are applied
+ * @applied: number of lines that are applied, including those of earlier runs
  * @read: number of lines that this run has read
- * @hash: hash of these lines
+ * @hash: hash of the first @read lines
  * @verified: the input begins with the lines of the earlier runs
  * @doubtful: the outcome of some lines is not known
  */
@@ -83,7 +87,10 @@ bool bulk_is_verified(const struct bulk *b)
 	return b->verified && b->read >= b->earlier;
 }
 
-/* Count a line of the input. Returns EXIT_DONE or BULK_DIFFERS. */
+/*
+ * Count a line of the input, and add it to the hash. Returns BULK_DIFFERS if this shows that the
+ * input differs from that of the earlier run, and EXIT_DONE otherwise.
+ */
 int bulk_line(struct bulk *b, const char *bytes, size_t length)
 {
 	b->hash = bulk_hash(b->hash, bytes, length);
@@ -100,8 +107,9 @@ void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt)
 }
 
 /*
- * The next run can count the applied lines from any record of a session, so only the session's
- * first record must be durable.
+ * Save the progress in the state file. Only the first write for a session must be durable. If a
+ * later write is lost, the next run still finds the session in the file, and the log tells it how
+ * many more lines were applied.
  */
 int bulk_save(struct bulk *b, const struct paxosnl_session *session)
 {
@@ -111,7 +119,10 @@ int bulk_save(struct bulk *b, const struct paxosnl_session *session)
 	return bulk_continues(b) ? position_write(&b->file, begins) : EXIT_DONE;
 }
 
-/* Find out how many of the lines that were in flight at the end of the last run are applied. */
+/*
+ * Some lines may have been in flight when the last run ended. Close the session of that run, and
+ * find out how many of these lines are applied.
+ */
 static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_order *order)
 {
 	struct bulk_record *r = &b->record;
@@ -139,9 +150,11 @@ static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_orde
 }
 
 /*
- * If standard input is a regular file, it can be read again. Then name a state file for it in the
- * directory of the node. An input with the same path but another first line gets another state
- * file.
+ * Choose a path for the state file, in the directory of the node. Do so only if standard input is a
+ * regular file, because only then can the next run read the same input again.
+ *
+ * The name of the state file is a hash of the topic and of the input's path, offset and first line.
+ * So a new input file at the same path gets its own state file if its first line differs.
  */
 static int bulk_name_file(struct store *st, struct bulk *b, const char *topic)
 {
@@ -160,7 +173,7 @@ static int bulk_name_file(struct store *st, struct bulk *b, const char *topic)
 		return fail("cannot read standard input: %s", strerror(errno));
 	snprintf(name, sizeof(name), "append.%016" PRIx64,
 		 bulk_hash(hash, first, strcspn(first, "\n")));
-	/* This makes the directory. */
+	/* Take the lock only because store_lock() creates the directory of the node. */
 	fd = store_lock(st, "append", LOCK_SH);
 	if (fd < 0)
 		return fail_kernel(st->nl, "cannot keep the position, so add \"state FILE\"");

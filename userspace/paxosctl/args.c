@@ -17,7 +17,7 @@
  * @max: the highest number allowed
  * @number: set to the number
  *
- * Return: false if @text is no such number.
+ * Return: false if @text is not a number from @min to @max.
  */
 bool number_parse(const char *text, uint64_t min, uint64_t max,
 		  uint64_t *number)
@@ -34,7 +34,7 @@ bool number_parse(const char *text, uint64_t min, uint64_t max,
 	return true;
 }
 
-/* Clients are printed in hexadecimal digits. No client has the number 0. */
+/* Parses a client id, which the tool prints in hexadecimal. No client has the id 0. */
 static bool hex_parse(const char *text, uint64_t *number)
 {
 	size_t length = strlen(text);
@@ -50,7 +50,7 @@ static bool hex_parse(const char *text, uint64_t *number)
  * name_valid - check the name of a group
  * @name: the name
  *
- * The kernel allows "help". The tool refuses it, because "paxosctl group show help"
+ * The kernel allows the name "help". The tool refuses that name, because "paxosctl group show help"
  * prints a help text.
  *
  * Return: true if a group can have this name.
@@ -67,7 +67,10 @@ bool name_valid(const char *name)
 	       strspn(name, allowed) == length;
 }
 
-/* Options are only parsed before the object word, such as "group", so tell the user that. */
+/*
+ * Options are only parsed before the object, such as "group". If the unexpected word looks like an
+ * option, tell the user where options belong.
+ */
 static int fail_unexpected(const char *word)
 {
 	if (word[0] == '-' && word[1])
@@ -77,7 +80,7 @@ static int fail_unexpected(const char *word)
 }
 
 /**
- * args_group - take the name of a group, the first argument
+ * args_group - parse the first argument, which is the name of a group
  * @argc: number of words, reduced by one
  * @argv: the words, moved to the next one
  * @name: set to the name
@@ -155,7 +158,10 @@ static int arg_bytes(const struct arg *arg, const char *text)
 	return EXIT_DONE;
 }
 
-/* Keeps symbolic links, because /dev/disk/by-id/NAME is the stable name of a disk. */
+/*
+ * Makes the path absolute. Does not resolve symbolic links, because a link such as
+ * /dev/disk/by-id/NAME is the stable name of a disk.
+ */
 static int arg_path(const struct arg *arg, const char *text)
 {
 	char here[PATH_MAX] = "";
@@ -167,7 +173,7 @@ static int arg_path(const struct arg *arg, const char *text)
 	return EXIT_DONE;
 }
 
-/* Takes the two numbers of a range. */
+/* Parses the two numbers of a range. */
 static int arg_range(const struct arg *arg, int argc, char **argv)
 {
 	uint32_t *to = arg->to;
@@ -286,11 +292,11 @@ static int args_missing(const struct arg *args, size_t count)
 }
 
 /**
- * args_parse - take all arguments that are left
+ * args_parse - parse all remaining arguments
  * @argc: number of words
  * @argv: the words
- * @args: the keywords that the command takes; for each one given, @seen is set, and its value
- *	is stored where @to points
+ * @args: the keywords that the command accepts. For each keyword in @argv, this function sets the
+ *	field @seen and stores the value where the field @to points.
  * @count: number of keywords
  *
  * Return: EXIT_DONE or EXIT_USAGE.
@@ -335,7 +341,7 @@ int args_parse(int argc, char **argv, struct arg *args, size_t count)
 }
 
 /**
- * args_path - take the arguments of a command whose first argument is a path
+ * args_path - parse the arguments of a command whose first argument is a path
  * @argc: number of words
  * @argv: the words, the path first
  * @args: see args_parse()

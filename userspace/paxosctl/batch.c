@@ -102,7 +102,7 @@ static ssize_t batch_line(FILE *file, char **line, size_t *size, unsigned long *
  * @path: the file, "-" = standard input
  * @run: gets the words of a command, and returns an exit code
  * @data: first argument of @run
- * @effect: tells the user the effect of a failure
+ * @effect: end of the error message if a command fails, for example "no group was changed"
  *
  * Return: an exit code.
  */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl leader run: a candidate for the lead of a group, until a signal ends it.
+ * paxosctl leader run: run a candidate, which tries to make this node the leader when the group has
+ * none. The command runs until a signal ends it.
  */
 #include <errno.h>
 #include <signal.h>
@@ -12,7 +13,10 @@
 /* With the highest priority a candidate adds no delay of its own. */
 #define PRIORITY	PAXOSNL_PRIORITY_MAX
 
-/* A signal may arrive just before the run sleeps, so wake up each second and check for it. */
+/*
+ * A signal that arrives just before the process sleeps does not end the sleep. So wake up each
+ * second and check whether a signal has arrived.
+ */
 #define WAKE_MS	1000
 
 static const char * const standings[] = {
@@ -40,7 +44,10 @@ struct candidate {
 	bool unwritten;
 };
 
-/* A full disk, or a reader that has ended, must not end the lead: print the error once. */
+/*
+ * Writing the output fails if the disk is full, or if the program that reads it has ended. The node
+ * must keep leading all the same, so only print the error, and print it once.
+ */
 static void candidate_flush(struct candidate *c)
 {
 	const char *why = ctl_unwritten(c->ctl);
@@ -83,7 +90,10 @@ static int candidate_cb(const struct paxosnl_standing *standing, void *data)
 	return 0;
 }
 
-/* The library reports changes only, so print the state of a node that cannot lead yet. */
+/*
+ * The library reports only changes of the state, so it reports nothing for a node that cannot lead
+ * yet. Print that such a node is idle, and why.
+ */
 static void candidate_idle(struct candidate *c, const char *name)
 {
 	struct paxosnl_group group;

@@ -6,7 +6,7 @@
 
 #include "paxosctl.h"
 
-/* Returns milliseconds of a clock that never jumps, because no program can set it. */
+/* Returns the time in milliseconds. This clock never jumps, because no program can set it. */
 uint64_t now_ms(void)
 {
 	return now_us() / 1000;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The objects of paxosctl, their commands, and the help for both.
+ * The objects of paxosctl, their commands, and the help for both. In "paxosctl group add", the word
+ * "group" is the object and "add" is the command.
  */
 #include <string.h>
 
@@ -66,11 +67,11 @@ static const struct {
 	{ "truncate", "trim" },
 };
 
-/* The object and the command that run, for error texts. */
+/* Names of the current object and the current command, for error texts. */
 static const char *running[2];
 
 /**
- * ctl_help - the command line that prints help for the command that runs
+ * ctl_help - get the command line that prints help for the current command
  *
  * Return: the command line, valid until the next call.
  */
@@ -83,7 +84,7 @@ const char *ctl_help(void)
 }
 
 /**
- * ctl_running - the object and the command that run, as words of a command line
+ * ctl_running - get the current object and command, as words of a command line
  *
  * Return: "paxosctl group add", for example, valid until the next call.
  */

@@ -59,7 +59,7 @@ int fail_open(int error)
 /**
  * fail_kernel - print why the last request on a handle failed
  * @nl: the handle
- * @format: what this tool wanted; the kernel's reason follows
+ * @format: text that says what the tool tried to do; the reason for the failure is appended
  *
  * Return: EXIT_REFUSED if the kernel refused the request, EXIT_USAGE otherwise.
  */
@@ -79,7 +79,7 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
  * warn_interrupted - warn if the output of the last dump may be inconsistent
  * @nl: the handle
  *
- * The kernel sends a dump in parts, and reports if the state changed between two of them.
+ * The kernel sends a dump in parts, and reports whether the state changed between two parts.
  */
 void warn_interrupted(const struct paxosnl *nl)
 {
@@ -105,7 +105,7 @@ int ctl_open(struct ctl *ctl)
 }
 
 /**
- * ctl_unwritten - write buffered results out
+ * ctl_unwritten - flush the output, and check whether all results were written
  * @ctl: the context
  *
  * Return: why results could not be written, or NULL if all are written.
@@ -119,7 +119,7 @@ const char *ctl_unwritten(struct ctl *ctl)
 }
 
 /**
- * ctl_flush - write buffered results out at the end of a command
+ * ctl_flush - flush the output at the end of a command
  * @ctl: the context
  * @rc: the exit code of the command
  *

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Bytes as text: escaped for a person, base64 for JSON.
- */
+/* Convert bytes to text: with backslash escapes for a person, or to base64 for JSON. */
 #include <stdlib.h>
 
 #include "paxosctl.h"

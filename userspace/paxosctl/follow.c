@@ -18,21 +18,21 @@
  * @group: name of the group
  * @next: the next instance to read
  * @from: the first instance to print, 0 = the first one that is available on this node
- * @explicit: trimmed instances must not be skipped
+ * @explicit: it is an error if @next is trimmed; false = skip the trimmed instances
  * @left: with @limited, number of values still to print
  * @limited: end after @left values
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
  * @more: the kernel announced new instances
  * @deleted: the group was deleted
- * @sessions: table of sessions for "once", NULL without it
+ * @sessions: table of sessions, which finds repeated values; NULL without the keyword "once"
  * @confused: @sessions refused an entry
- * @topic: topic of the values, NULL = none
+ * @topic: print the values with this topic, NULL = those without a topic
  * @numbered: print the instance before each value
  * @file: the state file, if it is open
  * @passed: the output has all values up to this instance, 0 = none
- * @hash: hash of the log at @passed
- * @kept: the value of @passed that was last saved in the state file
- * @printed: the output has grown since @kept was written
+ * @hash: running hash of the log at the instance @passed
+ * @kept: @passed as it was last saved in the state file
+ * @printed: a value was printed since the state file was last written
  * @foreign: the state file belongs to another log
  */
 struct follow {
@@ -87,7 +87,10 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 	return true;
 }
 
-/* The position must not get ahead of the output, even after a power cut. */
+/*
+ * Save the position in the state file. Flush the output to the disk first, so that even after a
+ * power cut the state file never covers a value that the output lacks.
+ */
 static int follow_keep_position(struct follow *follow)
 {
 	if (ctl_flush(follow->ctl, EXIT_DONE))
@@ -125,7 +128,7 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	follow->foreign = entry->instance == follow->passed && entry->hash != follow->hash;
 	if (follow->foreign || !follow_print(follow, entry))
 		return follow->foreign || follow->confused;
-	/* After a failed write, further lines would follow a gap. */
+	/* Stop after a failed write, because further lines would leave a gap in the output. */
 	return ferror(follow->ctl->print.file) || (follow->limited && !--follow->left);
 }
 
@@ -146,8 +149,9 @@ static int follow_event_cb(const struct paxosnl_event *event, void *data)
 }
 
 /*
- * The next instance is trimmed. With "once", continue after the snapshot, unless that skips an
- * instance that the user wants.
+ * The next instance to read is trimmed. Without "once", that is an error. With "once", load the
+ * sessions from the snapshot and continue after the snapshot, but fail if this would skip an
+ * instance that the user wants to see.
  */
 static int follow_trimmed(struct follow *follow)
 {
@@ -217,7 +221,7 @@ static int follow_wait(struct follow *follow, struct paxosnl *events)
 		if (stop_unread(follow->ctl))
 			return EXIT_DONE;
 		rc = paxosnl_event_read(events, 1000, follow_event_cb, follow);
-		/* Events were lost. They announced instances that can be read now. */
+		/* Lost events may have announced new instances, so read the log again. */
 		if (rc == -ENOBUFS)
 			follow->more = true;
 		else if (rc && rc != -EINTR)
@@ -262,7 +266,10 @@ static int follow_begin(struct follow *follow, bool once)
 	follow->kept = follow->passed;
 	if (follow->passed)
 		follow->from = follow->passed + 1;
-	/* "once" must also read earlier entries, because they may have copies of later values. */
+	/*
+	 * With "once", read from instance 1 even if the output starts later. The earlier entries
+	 * are needed to recognise a repeated value, which must be skipped.
+	 */
 	follow->next = follow->from && !once ? follow->from : 1;
 	follow->explicit = follow->from || once;
 	follow->limited = follow->left;

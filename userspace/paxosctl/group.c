@@ -13,7 +13,7 @@
 
 #define TIMING_MAX	(3600 * 1000)	/* milliseconds */
 #define INIT_TIMEOUT	5000u	/* milliseconds */
-#define MOVE_TIMEOUT	30000u	/* milliseconds until all members must know a new address */
+#define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */
 #define INIT_RETRY	100	/* milliseconds between two attempts */
 #define INIT_SETTLE	1500	/* milliseconds, longer than the interval between two HELLOs */
 #define ADDRESS_TRIES	50	/* each takes a tenth of a second */
@@ -23,7 +23,8 @@
  * group_filling - check whether an operator should trim the log
  * @group: the group
  *
- * Return: true if it is three quarters full, as for the kernel's alarm.
+ * Return: true if the log is more than three quarters full. The kernel raises its alarm at the same
+ * level.
  */
 bool group_filling(const struct paxosnl_group *group)
 {
@@ -31,8 +32,9 @@ bool group_filling(const struct paxosnl_group *group)
 }
 
 /*
- * Would this node lose votes if its group were deleted? If a volatile node is in state "voting" and
- * @why is set, its votes are useless: for example, the group can never decide anything again.
+ * Would this node lose useful votes if its group were deleted? Only a volatile node in the state
+ * "voting" can. If @group->why is set, the node's votes are useless anyway, for example because the
+ * group can never decide anything again.
  */
 static bool group_would_lose_votes(const struct paxosnl_group *group)
 {
@@ -109,7 +111,7 @@ static void group_print_fast(struct print *p, const struct paxosnl_group *group)
 }
 
 /**
- * group_print - print a group into the open object
+ * group_print - print the fields of a group, between print_begin() and print_end()
  * @ctl: the context
  * @group: the group
  * @missing: voters that do not vote now; NULL if not known
@@ -271,7 +273,10 @@ static int group_batch_member(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* Quote the path, because it may hold spaces. Wrap each double quote in single quotes. */
+/*
+ * Put the path in double quotes, because it may contain spaces. For a double quote within the path,
+ * end the quoted text, print the double quote between single quotes, and begin a new quoted text.
+ */
 static void group_batch_path(FILE *file, const char *keyword, const char *path)
 {
 	fprintf(file, " %s \"", keyword);
@@ -284,8 +289,9 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
 }
 
 /*
- * Prints the commands that add the group again. Leave out quorums that are majorities, so that
- * they stay majorities when a user adds members to the file.
+ * Prints the commands that add the group again, for use as a batch file. Quorum sizes are left out
+ * if they are the default, a majority. So they are still majorities after a user adds members to
+ * the file.
  */
 static int group_batch(struct ctl *ctl, const char *name)
 {
@@ -370,7 +376,7 @@ static int group_show_list(struct ctl *ctl, const char *name)
 	struct paxosnl_group group;
 	int rc = EXIT_DONE;
 
-	/* Read the members first, because a second dump cannot run inside the first one. */
+	/* Read all members first, because their dump cannot run inside the dump of the groups. */
 	if (paxosnl_member_dump(ctl->nl, name, group_member_cb, &list) ||
 	    (name ? paxosnl_group_get(ctl->nl, name, &group) :
 		    paxosnl_group_dump(ctl->nl, group_show_one, &list)))
@@ -432,7 +438,8 @@ static void group_take_key(struct paxosnl_group *group, const struct arg *arg)
 
 /*
  * When this host gets a new IPv6 address, Linux checks for about a second that no other host has
- * it. During that check the kernel refuses to bind the address, so try again.
+ * the same address. During that check the module cannot bind its socket to the address, so repeat
+ * the request.
  */
 static int group_try(struct ctl *ctl,
 		     int (*request)(struct paxosnl *nl, const struct paxosnl_group *group),
@@ -450,7 +457,7 @@ static int group_try(struct ctl *ctl,
  * group_parse - read the arguments of "group add"
  * @argc: number of words
  * @argv: the words
- * @spec: zeroed memory, filled in
+ * @spec: set to the arguments; the caller must zero it first
  *
  * Return: an exit code.
  */
@@ -534,7 +541,7 @@ int group_create(struct ctl *ctl, struct paxosnl_group *group)
  * group_wait - wait while a group is in a state that ends when its disk I/O is done
  * @ctl: the context
  * @name: name of the group
- * @state: PAXOS_STATE_READING, or PAXOS_STATE_STARTING for the only voter
+ * @state: PAXOS_STATE_READING, or PAXOS_STATE_STARTING if this node is the only voter
  * @group: set to the group
  *
  * Return: an exit code, EXIT_REFUSED if the journal has failed.
@@ -569,8 +576,11 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * Wait until the members know this node's new address. Until then this node also needs the old
- * address. With "force", the members ignore this node until their operator tells them the address.
+ * Announce this node's new address through the log, and wait until the members know it. Until then
+ * this node also needs its old address.
+ *
+ * With "force", the node uses the new address at once. The members then ignore the node until an
+ * operator gives them the address, so only print the command for that.
  */
 static int group_move(struct ctl *ctl, const char *name, bool force)
 {
@@ -662,19 +672,25 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* Delete a group, and wait until its journal is closed. @journal is its path, or NULL. */
+/*
+ * Delete a group, and wait until its journal is closed. @journal is the path of the journal, or
+ * NULL if the group has none.
+ */
 static int group_remove(struct ctl *ctl, const char *name, const char *journal)
 {
 	char path[PATH_MAX];
 
-	/* The next request overwrites the texts of the last reply. */
+	/* Copy the path, because it points into the last reply, which the next request replaces. */
 	snprintf(path, sizeof(path), "%s", journal ? : "");
 	if (paxosnl_group_del(ctl->nl, name))
 		return fail_kernel(ctl->nl, "cannot delete group \"%s\"", name);
 	return *path ? journal_wait_closed(path) : EXIT_DONE;
 }
 
-/* Delete a group only if that loses nothing. The systemd unit runs this when it stops. */
+/*
+ * Delete a group only if it has a journal, because a volatile group would lose its state. The
+ * systemd unit runs this command when it stops.
+ */
 static int group_stop(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group;
@@ -695,8 +711,9 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * A volatile voter loses its promises and votes. The group ends if too many voters lose them at the
- * same time, so ask for the word "force" at each of them.
+ * Deleting the group at a volatile voter destroys the voter's promises and votes. If too many
+ * voters lose them at the same time, the group can never decide again. So the command requires the
+ * word "force" at every volatile voter.
  */
 static int group_del(struct ctl *ctl, int argc, char **argv)
 {
@@ -722,8 +739,11 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * EAGAIN and ENOTCONN: a voter may still start. EEXIST and EINVAL: what a voter said in its last
- * HELLO may be outdated, so wait for the next one.
+ * Should "group init" repeat its request after this error?
+ *
+ * - EAGAIN, ENOTCONN: yes, because a missing voter may still start.
+ * - EEXIST, EINVAL: only until a new HELLO has had time to arrive, because the error may be based
+ *   on outdated information in a voter's last HELLO.
  */
 static bool group_init_again(int error, uint64_t waited)
 {
@@ -762,7 +782,7 @@ static void group_put_nodes(uint64_t nodes)
 			fprintf(stderr, " %u", node);
 }
 
-/* Returns the voters that sent nothing for SILENT_MS, or 0 if the kernel does not tell. */
+/* Returns the voters that sent nothing for SILENT_MS, or 0 if the request fails. */
 static uint64_t group_silent_voters(struct ctl *ctl, const char *name)
 {
 	struct group_list list = { .ctl = ctl };
@@ -775,8 +795,8 @@ static uint64_t group_silent_voters(struct ctl *ctl, const char *name)
 }
 
 /*
- * A voter is silent. Name every silent voter and the usual causes, because the kernel's error
- * names one voter and no cause.
+ * Report that "group init" failed because voters are silent. List all silent voters and the usual
+ * causes, because the kernel's error text mentions only one voter and no cause.
  */
 static int group_init_silent(const struct paxosnl_group *group, uint64_t silent)
 {
@@ -795,7 +815,7 @@ static int group_init_silent(const struct paxosnl_group *group, uint64_t silent)
 	return EXIT_REFUSED;
 }
 
-/* If the fast quorum is too small, name the smallest safe one. P14 */
+/* If the fast quorum is too small, print the smallest size that is safe. P14 */
 static void group_advise_fast_quorum(const struct paxosnl_group *group)
 {
 	const uint32_t least = (2 * group->voters - group->quorum_1) / 2 + 1;
@@ -834,7 +854,7 @@ static int group_print_voter(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* Shows the voters once more, because only the log changes them from now on. */
+/* Prints the voters so that the user can check them. From now on only a log entry changes them. */
 static int group_init_done(struct ctl *ctl, const struct paxosnl_group *group)
 {
 	struct print *p = &ctl->print;
@@ -858,8 +878,8 @@ static int group_init_done(struct ctl *ctl, const struct paxosnl_group *group)
 }
 
 /*
- * Ask until the kernel accepts the request, then wait until this node votes. Both end after
- * @timeout milliseconds, because a voter may be down.
+ * Repeat the init request until the kernel accepts it, then wait until this node votes. Give up
+ * after @timeout milliseconds in total, because a voter may be down.
  */
 static int group_init_wait(struct ctl *ctl, struct paxosnl *events,
 			   const char *name, uint32_t timeout)
@@ -889,7 +909,7 @@ static int group_init_wait(struct ctl *ctl, struct paxosnl *events,
 		}
 		if (now_ms() >= end)
 			break;
-		/* Any event may mean progress. Without one, look again after INIT_RETRY. */
+		/* Check again after any event, or after INIT_RETRY if no event arrives. */
 		paxosnl_event_read(events, INIT_RETRY, group_ignore, NULL);
 	}
 	fprintf(stderr,
@@ -905,8 +925,8 @@ static int group_init_wait(struct ctl *ctl, struct paxosnl *events,
 }
 
 /*
- * A user who forgets "member add" would get a separate group on each node. So a group with one
- * voter needs the word "alone".
+ * A user who forgets "member add" would get a separate group on each node. To catch this mistake,
+ * require the word "alone" if the group has only one voter.
  */
 static int group_init_check(struct ctl *ctl, const char *name, bool alone)
 {
@@ -954,7 +974,7 @@ static int group_init(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* The members get some seconds to answer. */
+/* The kernel returns EAGAIN while members may still answer, so repeat the request for a while. */
 static int group_recover(struct ctl *ctl, int argc, char **argv)
 {
 	const struct timespec pause = { 0, 200000000 };

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The guard: a process between "lock run" and its command. It ends the command and all of its
- * descendants when the time of the lock is nearly up, or when "lock run" has died. The guard does
- * so even while "lock run" is stopped. If the guard dies, "lock run" ends the command itself. Both
- * are subreapers, so that a daemon cannot escape by a double fork.
+ * The guard is a child process of "lock run", and the parent of the user's command. It ends the
+ * command and all of the command's descendants when the lock is about to expire, or when "lock run"
+ * has ended. This works even while "lock run" is stopped by a signal. If the guard is killed,
+ * "lock run" ends the command itself.
+ *
+ * Both the guard and "lock run" are subreapers, which means that they adopt their orphaned
+ * descendants. So a daemon cannot escape them by a double fork.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -26,7 +29,7 @@
 
 /**
  * struct guard_order - a message from "lock run"
- * @until: end of the lock's time by nl_uptime(), 0 = the lock is lost
+ * @until: time at which the lock expires, see nl_uptime(); 0 = the lock is lost
  * @terminate: pass SIGTERM to the command
  */
 struct guard_order {
@@ -38,7 +41,7 @@ struct guard_order {
  * struct watch - the state of the guard
  * @fds: the socket to "lock run", a signalfd for SIGCHLD, and a timer
  * @command: the command's process
- * @order: the latest order that was not ignored
+ * @order: the latest message from "lock run", not counting those that watch_read_orders() ignored
  * @ttl: time to live of the lock in ms
  * @late: the command was told to end, because the lock was not renewed
  */
@@ -50,7 +53,10 @@ struct watch {
 	bool late;
 };
 
-/* Kill all descendants of a process. A child is killed first, so that it starts no further ones. */
+/*
+ * Kill all descendants of a process. Kill each child before its own children, so that it cannot
+ * start new ones.
+ */
 static void kill_below(pid_t pid, unsigned int depth)
 {
 	struct dirent *task;
@@ -66,7 +72,7 @@ static void kill_below(pid_t pid, unsigned int depth)
 		children = *task->d_name == '.' ? NULL : fopen(path, "re");
 		while (children && fscanf(children, "%d", &child) == 1) {
 			kill(child, SIGKILL);
-			/* Deeper processes become orphans, and the next round finds them. */
+			/* Deeper processes become orphans, and a later call finds them. */
 			if (depth < 32)
 				kill_below(child, depth + 1);
 		}
@@ -100,13 +106,16 @@ static void run_command(char **argv, const sigset_t *mask, pid_t guard)
 	signal(SIGPIPE, SIG_DFL);
 	sigprocmask(SIG_SETMASK, mask, NULL);
 	execvp(*argv, argv);
-	/* These are the statuses of a shell. */
+	/* Use the same exit statuses as a shell that cannot run a command. */
 	status = errno == ENOENT ? 127 : 126;
 	fail("cannot run \"%s\": %s", *argv, strerror(errno));
 	_exit(status);
 }
 
-/* Signals sent to "lock run" by process group or by name must not reach the guard. */
+/*
+ * A signal for "lock run" may be sent to its whole process group, or to all processes with its
+ * name. Such a signal must not reach the guard, so give the guard its own process group and name.
+ */
 static void guard_step_aside(void)
 {
 	FILE *line = fopen("/proc/self/cmdline", "re");
@@ -126,7 +135,10 @@ static void guard_step_aside(void)
 	sched_setscheduler(0, SCHED_RR, &(struct sched_param){ .sched_priority = 1 });
 }
 
-/* Once the command has got SIGTERM because a renewal was late, no renewal gives it more time. */
+/*
+ * Read the messages from "lock run". Once the guard has sent SIGTERM to the command because the
+ * lock was not renewed in time, ignore later renewals. They must not give the command more time.
+ */
 static void watch_read_orders(struct watch *w)
 {
 	struct guard_order order;
@@ -232,7 +244,7 @@ int guard_check(void)
  * guard_start - start a command below a guard
  * @g: set to the guard
  * @argv: the command
- * @until: end of the lock's time by nl_uptime()
+ * @until: time at which the lock expires, see nl_uptime()
  * @ttl: time to live of the lock in ms
  *
  * Return: EXIT_DONE or EXIT_USAGE.
@@ -241,7 +253,10 @@ int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl)
 {
 	int fds[2], status;
 
-	/* If the parent has ignored this signal, children would be reaped without a status. */
+	/*
+	 * This process may have inherited SIG_IGN for SIGCHLD. The kernel would then reap its
+	 * children at once, and their exit statuses would be lost.
+	 */
 	signal(SIGCHLD, SIG_DFL);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1) ||
 	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds))
@@ -290,7 +305,7 @@ int guard_finish(struct guard *g)
 	ssize_t length;
 	int status;
 
-	/* The first call fails if the guard has left an order unread. */
+	/* The first recv() fails with ECONNRESET if the guard ended with a message unread. */
 	do
 		length = recv(g->fd, &status, sizeof(status), 0);
 	while (length < 0 && (errno == ECONNRESET || errno == EINTR));

@@ -5,8 +5,9 @@
 #include "paxosctl.h"
 
 /*
- * A leader or its quorum counts as lost after this time without a message, in ms, or after the
- * election timeout if that is longer.
+ * Report a fault if no message has come from the leader for this time, in ms. On the leader, report
+ * a fault if no quorum has answered for this time. If the election timeout is longer, it is used
+ * instead.
  */
 #define LOST_MS	1000
 
@@ -15,7 +16,7 @@
  * @ctl: the context
  * @faults: number of faults that were printed
  * @trim: trim point of this node
- * @window: the window; a voter that lacks more instances cannot vote
+ * @window: the group's window; a voter that is more than this many instances behind cannot vote
  */
 struct health {
 	struct ctl *ctl;
@@ -48,7 +49,7 @@ static int health_member(const struct paxosnl_member *member, void *data)
 {
 	struct health *h = data;
 
-	/* This is only a warning, because a replayed HELLO looks the same. */
+	/* Only warn about twins, because a replayed HELLO can look like a second host. */
 	if (member->twins)
 		note(h->ctl, "two hosts use the id of node %u: stop one of them", member->node);
 	if (member->stranger && !member_is_silent(member)) {

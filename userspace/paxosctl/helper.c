@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl snapshot run: the helper of a node. It gets a snapshot from a member when the node needs
- * one, trims the log by its policy, and ends idle sessions. A child process serves the members.
+ * one, trims the log according to the trim policy, and ends idle sessions. A child process sends
+ * this node's snapshot to members that ask for it.
+ *
+ * The helper does most of its work once a second, which this file calls a round. The log is called
+ * crowded if it is more than five eighths full. A crowded log is also trimmed between rounds.
  */
 #include <endian.h>
 #include <errno.h>
@@ -18,35 +22,40 @@
 #include "transfer.h"
 
 /* All times are in ms. */
-#define LOOK_BUSY	5	/* between two looks at a log that grows and has a policy */
-#define LOOK_IDLE	100	/* between two looks otherwise */
-#define ROUND		1000	/* between two rounds of all work */
+#define LOOK_BUSY	5	/* between two checks of a growing log that has a trim policy */
+#define LOOK_IDLE	100	/* between two checks of any other log */
+#define ROUND		1000	/* between two rounds */
 #define PAUSE_MAX	5000	/* longest pause in a transfer */
-#define IDLE_MIN	2000	/* clients rely on a session for a second without asking */
+/* Lowest value for "idle". A client assumes for a second that its session has not expired. */
+#define IDLE_MIN	2000
 #define IDLE_DEFAULT	600000
 
-#define STUCK_ROUNDS	10	/* rounds that a crowded log waits for the application's snapshot */
+/* If the log is crowded and the application saves no snapshot for this many rounds, fetch one. */
+#define STUCK_ROUNDS	10
 #define SHARE_DEFAULT	5	/* percent */
 
 /**
  * struct helper - a run of "snapshot run"
  * @ctl: the context
- * @st: the node
- * @idle: a session expires after this time without a value, at the earliest
- * @share: percent of the time that a transfer may take while the group decides values
- * @failed: sources that have failed since the last success, bit node - 1 for each
- * @errors: result of the last transfer from each node; the same error is printed once
+ * @st: the node's group, and the directory with its snapshot
+ * @idle: minimum time in ms that a session must be unused before it expires
+ * @share: while the group decides values, a transfer runs for this percentage of the time
+ * @failed: members from which a transfer has failed in this call of helper_fetch_any(), bit N - 1
+ *	for node N
+ * @errors: result of the last transfer from each node, kept so that a repeated error is printed
+ *	once
  * @fetching: instance of the last snapshot that was asked for, 0 = the node has caught up
- * @hurries: the members have trimmed past a transfer, so transfers do not pause
+ * @hurries: transfers do not pause, because the members have trimmed entries that follow the
+ *	snapshot at @fetching
  * @lacked: the node needed a snapshot in the last round
- * @stuck: rounds in which the log was crowded and the application saved no snapshot
+ * @stuck: number of consecutive rounds in which helper_is_stuck() was true
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
- * @limit: the policy allowed a trim up to this instance in the last round
+ * @limit: instance up to which the trim policy allowed trimming in the last round
  * @mark: decided prefix at @mark_at
  * @mark_at: time when sessions were last examined
  * @said: the last action that failed; the same error is not printed again for a minute
- * @said_at: time when it was printed
+ * @said_at: time when the error for @said was printed
  */
 struct helper {
 	struct ctl *ctl;
@@ -72,9 +81,10 @@ struct helper {
  * struct members - the members that are up
  * @h: the helper
  * @leader: id of the leader, 0 = none
- * @lowest: their lowest decided prefix, UINT64_MAX = none is up
- * @trim: lowest trim point of those that are ahead of this node, UINT64_MAX = none is
- * @source: the member to ask for a snapshot; its node is 0 if all have failed
+ * @lowest: lowest decided prefix of these members, UINT64_MAX = no member is up
+ * @trim: lowest trim point of the members that have a higher decided prefix than this node,
+ *	UINT64_MAX = there is no such member
+ * @source: the member to ask for a snapshot; its node id is 0 if no member is left to ask
  */
 struct members {
 	struct helper *h;
@@ -104,7 +114,10 @@ static struct print *helper_event(struct helper *h, const char *event, uint64_t 
 	return p;
 }
 
-/* A full disk, or a reader that has ended, must not stop the helper. */
+/*
+ * Ignore write errors. The helper must go on even if the disk is full, or if the program that reads
+ * its output has ended.
+ */
 static void helper_event_end(struct helper *h)
 {
 	print_end(&h->ctl->print);
@@ -149,8 +162,8 @@ static bool helper_is_crowded(const struct helper *h)
 }
 
 /*
- * Does the policy wait for an application? The application may have failed, or may not run on this
- * node.
+ * Is the log crowded, and impossible to trim until an application saves a newer snapshot? That
+ * snapshot may never come, because the application may have failed, or may not run on this node.
  */
 static bool helper_is_stuck(struct helper *h)
 {
@@ -166,8 +179,9 @@ static bool helper_is_stuck(struct helper *h)
 }
 
 /*
- * A snapshot is useless without the entries after it. If the members have trimmed them, stop
- * pausing, because catching up matters more than the group's speed.
+ * A snapshot is useless without the log entries that follow it. If the members have already trimmed
+ * some of these entries, the transfer is too slow. From then on do not pause transfers, because
+ * catching up matters more than the group's speed.
  */
 static void helper_check_overtaken(struct helper *h, const struct members *m)
 {
@@ -180,7 +194,7 @@ static void helper_check_overtaken(struct helper *h, const struct members *m)
 	helper_event_end(h);
 }
 
-/* The application may save a snapshot during a transfer. */
+/* Does the node still need a snapshot? The application may have saved one during the transfer. */
 static bool helper_still_lacks(struct helper *h)
 {
 	struct snapshot s;
@@ -195,8 +209,11 @@ static bool helper_still_lacks(struct helper *h)
 }
 
 /*
- * Pause a transfer. @took shows how long the last blocks occupied the bottleneck: a link, a disk or
- * a CPU. While the group decides values, leave the bottleneck to the group for most of the time.
+ * Pause a transfer. Returns true if the transfer should end.
+ *
+ * A transfer competes with the group for a link, a disk or a CPU. So while the group decides
+ * values, pause in proportion to @took, the time that the last blocks took. With the default share
+ * of 5 percent, the pause is 19 times @took.
  */
 static bool helper_pause(uint64_t took, void *data)
 {
@@ -274,7 +291,10 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	return !rc || rc == -EINTR;
 }
 
-/* Ask one member after the other for a snapshot that is recent enough to continue with the log. */
+/*
+ * Ask one member after another for a snapshot, until a transfer succeeds. If this node has fallen
+ * behind, the snapshot must be so recent that a member still has the entries that follow it.
+ */
 static void helper_fetch_any(struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
@@ -291,8 +311,12 @@ static void helper_fetch_any(struct helper *h)
 }
 
 /*
- * A volatile node keeps its snapshot through a reboot, so install that first. Wait one round before
- * a transfer, because a member that still has the instances may not have answered yet.
+ * Install or fetch a snapshot if the node needs one.
+ *
+ * After a reboot, a volatile node has lost its log, but still has its snapshot on the disk. So
+ * first install that snapshot if it is ahead of the log. Start a transfer only if the node also
+ * needed a snapshot in the previous round, because a member that still has the missing instances
+ * may not have answered yet.
  */
 static void helper_catch_up(struct helper *h)
 {
@@ -327,8 +351,9 @@ static int helper_entry_cb(const struct paxosnl_entry *entry, void *data)
 }
 
 /*
- * Get the first entry at or above @from, because a recovery leaves a gap in the instances. The
- * caller may only use the numbers in the entry, not its value.
+ * Get the first entry at or above the instance @from. The entry is above @from if @from is in the
+ * gap that a recovery has left. The caller may use the numbers in the entry, but not the bytes of
+ * its value.
  */
 static struct paxosnl_entry helper_entry(struct helper *h, uint64_t from)
 {
@@ -338,7 +363,7 @@ static struct paxosnl_entry helper_entry(struct helper *h, uint64_t from)
 	return entry;
 }
 
-/* Get the end of the oldest quarter of the log. */
+/* Get the last instance of the oldest quarter of the log, or 0 if the log is empty. */
 static uint64_t helper_oldest(struct helper *h)
 {
 	const uint64_t first = helper_entry(h, h->st.group.trim + 1).instance;
@@ -347,8 +372,9 @@ static uint64_t helper_oldest(struct helper *h)
 }
 
 /*
- * Get the highest instance that the policy does not keep. Instances in the gap of a recovery do not
- * count as kept.
+ * Get the highest instance that the trim policy allows to be trimmed. The policy "keep N" keeps the
+ * last N entries. Instances in the gap of a recovery have no entries, so they do not count towards
+ * N.
  */
 static uint64_t helper_unkept(struct helper *h)
 {
@@ -362,9 +388,17 @@ static uint64_t helper_unkept(struct helper *h)
 }
 
 /*
- * Trim as far as the policy allows. If an application makes the snapshots, never trim above its
- * snapshot. While the log has room, keep entries for one more round, and until all members that are
- * up have them. So slow readers miss nothing, and a member finds the entries after its snapshot.
+ * Trim the log, but never further than the policy allows. If an application makes the snapshots,
+ * also never trim above the instance of its snapshot.
+ *
+ * If the log is crowded, trim at most its oldest quarter. If it is not crowded, trim an entry only
+ * if both of these conditions hold:
+ *
+ * - The policy already allowed trimming the entry in the previous round. This gives slow readers
+ *   time to read it.
+ * - All members that are up have the entry. So a member that installs a snapshot still finds the
+ *   entries that follow it.
+ *
  * The kernel checks that a quorum has the entries that are trimmed. P22
  */
 static void helper_trim(struct helper *h, bool round)
@@ -407,7 +441,7 @@ static int helper_ignore(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
-/* Most of the time a busy node has no room for another value, so try for a while. */
+/* Submit an expire entry. A busy node often has no room for another value, so retry for a while. */
 static int helper_submit(struct helper *h, uint64_t horizon, const void *names, size_t length)
 {
 	const uint64_t end = now_ms() + ROUND;
@@ -426,7 +460,7 @@ static int helper_submit(struct helper *h, uint64_t horizon, const void *names, 
 	}
 }
 
-/* Submit entries that name all sessions which were last used below the horizon. P28 */
+/* Submit expire entries that list all sessions last used before the horizon. P28 */
 static int helper_end_sessions(struct helper *h, uint64_t horizon)
 {
 	static struct session_name names[PAXOS_VALUE_MAX / sizeof(struct session_name)];
@@ -450,8 +484,9 @@ static int helper_end_sessions(struct helper *h, uint64_t horizon)
 }
 
 /*
- * Only the leader's helper ends idle sessions, but every helper updates @mark, because the leader
- * may change. If an expire entry is lost, a later call submits another one.
+ * End the sessions that have not been used since the horizon, which is @h->mark rounded down. Only
+ * the helper on the leader's node ends sessions. But every helper updates @h->mark, because its
+ * node may become the leader. If an expire entry is lost, a later call submits another one.
  */
 static void helper_expire(struct helper *h)
 {
@@ -461,7 +496,7 @@ static void helper_expire(struct helper *h)
 		return;
 	h->mark = h->st.group.prefix;
 	h->mark_at = now_ms();
-	/* Drop the completions of earlier entries. */
+	/* Discard the kernel's notifications about earlier expire entries. */
 	paxosnl_event_read(h->st.nl, 0, helper_ignore, NULL);
 	if (horizon && horizon <= h->mark && leader_of(h->ctl, h->st.name) == h->st.group.node &&
 	    helper_end_sessions(h, horizon))
@@ -530,11 +565,11 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 }
 
 /**
- * helper_is_missing - check whether a group has a trim policy and no helper that follows it
+ * helper_is_missing - check whether a group has a trim policy, but no running helper
  * @ctl: the context
  * @name: name of the group
  *
- * Return: true if that is certain.
+ * Return: true if the helper is missing; false if it is not, or if the check fails.
  */
 bool helper_is_missing(struct ctl *ctl, const char *name)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl journal: make, show and check a journal that no group uses. The format comes from the
- * module's core.
+ * paxosctl journal: make, show and check a journal that no group uses. The code that reads and
+ * writes the format is shared with the module, see kmod/core/ring.h.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -24,17 +24,17 @@
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
 #define LOG_SIZE_MIN	(1024 * 1024)
-#define OPEN_MS		1000	/* time for a deleted group to close its journal */
-#define CLOSE_MS	60000	/* the same if this program has deleted the group */
+#define OPEN_MS		1000	/* time to wait for a deleted group to close its journal */
+#define CLOSE_MS	60000	/* the same wait, if this process has just deleted the group */
 
 /**
  * struct journal - an open journal
- * @disk: reads it; must be first
- * @reader: reads its ring
- * @ring: its ring
- * @path: its path
- * @fd: its file
- * @device: it is a block device
+ * @disk: lets the module's code read blocks; must be the first field, see journal_read()
+ * @reader: state for reading @ring
+ * @ring: the ring of batches in the journal
+ * @path: path of the journal
+ * @fd: descriptor of the journal
+ * @device: the journal is a block device
  */
 struct journal {
 	struct paxos_disk disk;
@@ -65,8 +65,9 @@ static int journal_write(const struct journal *j, uint64_t block, uint64_t n)
 }
 
 /*
- * Open and lock the journal, or return a negative errno. The lock belongs to the open file, so it
- * lasts until the kernel closes the journal.
+ * Open and lock the journal. Returns 0 or a negative errno. The lock belongs to the open file, not
+ * to this process. So if the descriptor is passed to the module, the lock lasts until the module
+ * closes the journal.
  */
 static int journal_try(struct journal *j, int flags)
 {
@@ -134,7 +135,7 @@ static int journal_begin(struct journal *j, const char *path, int flags)
 
 /**
  * journal_for_group - open the journal of a group that is to be added
- * @group: the group; its @journal_fd is set, which the caller closes
+ * @group: the group; this function sets its @journal_fd, and the caller closes that descriptor
  *
  * Return: an exit code.
  */
@@ -173,7 +174,7 @@ int journal_wait_closed(const char *path)
 	return EXIT_UNKNOWN;
 }
 
-/* After a power cut the directory must still have the file. */
+/* Flush the directory, so that the new file still exists after a power cut. */
 static int sync_directory(const char *path)
 {
 	char real[PATH_MAX];
@@ -190,8 +191,9 @@ static int sync_directory(const char *path)
 }
 
 /*
- * Write all blocks now, because the first write to a block also changes the file system's metadata.
- * The superblocks come last, so a journal that is not complete has none.
+ * The first write to a block of a file also changes the file system's metadata. So write all blocks
+ * now, and spare the module that cost. Write the superblocks last, so that an incomplete journal
+ * has none and cannot be used.
  */
 static int journal_format(struct journal *j, uint64_t blocks)
 {
@@ -201,7 +203,10 @@ static int journal_format(struct journal *j, uint64_t blocks)
 
 	if (getentropy(id, sizeof(id)) || (!j->device && ftruncate(j->fd, 0)))
 		return -errno;
-	/* Otherwise btrfs needs free space for each write. Other file systems refuse the flag. */
+	/*
+	 * Turn off copy-on-write, because with it btrfs needs free space for each write. Other file
+	 * systems refuse the flag, so ignore an error.
+	 */
 	if (!j->device && !ioctl(j->fd, FS_IOC_GETFLAGS, &flags)) {
 		flags |= FS_NOCOW_FL;
 		ioctl(j->fd, FS_IOC_SETFLAGS, &flags);
@@ -251,7 +256,10 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 	return fail("cannot write journal \"%s\": %s", j->path, strerror(-error));
 }
 
-/* Would the path be a new file on tmpfs? A mistyped device name would create one and fill /dev. */
+/*
+ * Would opening the path create a new file on tmpfs? That happens if the user mistypes the name of
+ * a device, and the journal would then fill /dev.
+ */
 static bool is_new_in_memory(const char *path)
 {
 	char copy[PATH_MAX];

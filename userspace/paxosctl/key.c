@@ -51,8 +51,8 @@ static bool key_parse(const char *text, uint8_t bytes[PAXOS_KEY_LEN])
  * @path: the path
  * @key: set to the key and the absolute path of the file
  *
- * The kernel keeps the path, and "group show NAME batch" prints it in a command. The path must be
- * absolute, because that command may be run in another directory.
+ * The kernel stores the path, and "group show NAME batch" prints it as part of a "group add"
+ * command. The path must be absolute, because that command may be run in another directory.
  *
  * Return: an exit code.
  */
@@ -67,7 +67,7 @@ int key_read(const char *path, struct key *key)
 	file = fopen(path, "re");
 	if (!file)
 		return fail("cannot open key file \"%s\": %s", path, strerror(errno));
-	/* A pipe has no path that can be read again. */
+	/* The key may come from a pipe, which has no path that could be used again. */
 	if (!realpath(path, key->path))
 		key->path[0] = '\0';
 	setvbuf(file, NULL, _IONBF, 0);

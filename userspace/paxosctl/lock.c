@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl lock and paxosctl election: run a command while this process holds a lock, and show the
- * queues. The library keeps the lock, and guard.c ends the command in time.
+ * queues of claims. The library renews the lock, and guard.c ends the command before the lock
+ * expires.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -20,19 +21,20 @@
 #define SILENCE		5000	/* tell the user if the group has not answered for this long */
 
 /**
- * struct claimant - a run of a command of "lock" or "election"
+ * struct claimant - state of one "paxosctl lock" or "paxosctl election" command
  * @ctl: the context
- * @election: the command belongs to "election", not to "lock"
+ * @election: true for "paxosctl election", false for "paxosctl lock"
  * @group: name of the group
  * @name: name of the lock or the election, NULL = all
- * @log: the handle
- * @ttl: time to live
+ * @log: the library's handle for the group's log
+ * @ttl: time to live of the lock: it expires if it is not renewed for this time
  * @timeout: longest wait for the lock, 0 = no limit
- * @tries: do not wait for another holder
- * @value: text of a candidate, or NULL
- * @command: the command
- * @before: for "watch", the token of each election at the last look
- * @now: the same at this look
+ * @tries: fail instead of waiting if another process holds the lock
+ * @value: for an election, the text that this process publishes with its claim, or NULL
+ * @command: the user's command, which runs while this process holds the lock
+ * @before: for "election watch", the token of each election's holder at the previous check. Each
+ *	new holder has a higher token.
+ * @now: these tokens at the current check
  */
 struct claimant {
 	struct ctl *ctl;
@@ -68,7 +70,7 @@ static int claimant_open(struct claimant *c)
 	return status ? claimant_fail(c, status) : rc;
 }
 
-/* Take GROUP and NAME. */
+/* Parse the arguments GROUP and NAME. NAME may be missing unless @required is set. */
 static int claimant_names(struct claimant *c, int *argc, char ***argv, bool required)
 {
 	const int rc = args_group(argc, argv, &c->group);
@@ -87,8 +89,8 @@ static int claimant_names(struct claimant *c, int *argc, char ***argv, bool requ
 }
 
 /*
- * Returns EXIT_DONE once this process holds the lock. A failure is never EXIT_UNKNOWN, because the
- * command has not run.
+ * Wait for the lock. Returns EXIT_DONE once this process holds it. Never returns EXIT_UNKNOWN,
+ * because after a failure it is certain that the user's command has not run.
  */
 static int claimant_wait(struct claimant *c, struct paxosnl_lock *lock)
 {
@@ -168,7 +170,10 @@ static int claimant_turn(struct claimant *c)
 	return rc;
 }
 
-/* Renewals fill the log, and a full log ends all locks. */
+/*
+ * Each renewal of a lock adds an entry to the log. Once the log is full, no lock can be renewed. So
+ * warn if the log is half full and has no automatic trim policy.
+ */
 static void claimant_warn_untrimmed(struct claimant *c)
 {
 	struct paxosnl_group group;
@@ -194,7 +199,7 @@ static int claimant_run(struct claimant *c, int argc, char **argv, struct arg *a
 		claimant_warn_untrimmed(c);
 		stop_on_signals();
 		signal(SIGPIPE, SIG_IGN);
-		/* A request is useless after the time to live. */
+		/* Do not wait long for a request, because it is useless after the time to live. */
 		paxosnl_log_set_timeout(c->log, c->tries && c->timeout ? c->timeout :
 									 MIN(c->ttl, SILENCE));
 		do
@@ -231,7 +236,7 @@ static int election_run(struct ctl *ctl, int argc, char **argv)
 	return claimant_run(&c, argc, argv, args, ARRAY_SIZE(args));
 }
 
-/* Names and values come from other hosts, so they must not control the terminal. */
+/* Names and values come from other hosts. Escape them, so that they cannot control the terminal. */
 static void claim_print_text(struct print *p, const char *key, const char *label, const char *text)
 {
 	char *escaped = p->json ? NULL : escape(text, strlen(text));
@@ -312,7 +317,7 @@ static void claimant_watch_cb(const struct paxosnl_claim *claim, void *data)
 	json_object_del(c->before, claim->name);
 }
 
-/* Print the elections whose holder has changed since the last look. */
+/* Print the elections whose holder has changed since the previous call. */
 static enum paxosnl_status claimant_look(struct claimant *c)
 {
 	const enum paxosnl_status status = paxosnl_log_claims(c->log, claimant_watch_cb, c);

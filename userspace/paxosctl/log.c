@@ -78,7 +78,7 @@ void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
 /**
  * struct log_show - a run of "log show"
  * @ctl: the context
- * @explicit: the user named instances
+ * @explicit: the user gave "from" or "to"
  * @next: the next instance expected, 0 before the first entry
  * @hole: instances were trimmed while the log was read
  * @shown: at least one entry or one error was printed

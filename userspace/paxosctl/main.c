@@ -10,9 +10,10 @@
 #include "paxosctl.h"
 
 /*
- * A program may start with standard input, output or error closed. The first file that the
- * tool opens would get the free number, and results would go into that file. So open /dev/null
- * there first: input for writing only and output for reading only, so that using them fails.
+ * A program may start with standard input, output or error closed. The first file that the tool
+ * opens would get the free descriptor, and results could be written into that file. So open
+ * /dev/null on each closed descriptor first. Standard input is opened write-only and standard
+ * output read-only, so that using them still fails.
  */
 static void keep_standard_files(void)
 {

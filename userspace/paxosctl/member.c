@@ -19,7 +19,7 @@ bool member_is_silent(const struct paxosnl_member *member)
 }
 
 /**
- * member_print - print a member into the open object
+ * member_print - print the fields of a member, between print_begin() and print_end()
  * @ctl: the context
  * @member: the member
  */
@@ -51,7 +51,7 @@ void member_print(struct ctl *ctl, const struct paxosnl_member *member)
 	}
 	print_bool(p, "stranger", ", IN ANOTHER GROUP WITH THIS ID", member->stranger);
 	print_bool(p, "twins", ", TWO HOSTS USE THIS ID", member->twins);
-	/* Four bytes are enough to see that a member has lost its state. */
+	/* Four bytes of the incarnation are enough to see that it has changed. */
 	if (member->has_incarnation)
 		print_hex(p, "incarnation", ", incarnation", member->incarnation,
 			  p->json || ctl->statistics ? sizeof(member->incarnation) : 4);
@@ -113,7 +113,7 @@ static bool member_runs(struct ctl *ctl, const struct paxosnl_member *member,
 	       !paxosnl_member_get(ctl->nl, member->group, member->node, now);
 }
 
-/* Is the node a member of a running group, in another role than the requested one? */
+/* Is the node a member of a running group, with a role other than the requested one? */
 static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *member)
 {
 	struct paxosnl_member now;
@@ -122,8 +122,9 @@ static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *me
 }
 
 /*
- * Has the log already made the node a member, with this role and address? That is no error: after a
- * reboot a file adds all members again, and the log may add them first.
+ * Has the log already made the node a member, with this role and address? If so, "member add"
+ * succeeds. After a reboot a batch file adds all members again, and the node may have learned some
+ * of them from the log before their lines run.
  */
 static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member)
 {
@@ -134,9 +135,12 @@ static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member
 }
 
 /*
- * Add a member on a node that lost its state. The log says whether the member votes, and this node
- * may not have the log yet, so do not ask the group to change the role. If the log has added the
- * member already, keep the address from the log, because the address in the boot file may be old.
+ * Add a member on this host only, typically after this node has restarted and lost its state.
+ *
+ * Only the log says whether the member is a voter, and this node may not have the log yet. So add
+ * the member as a learner, and do not ask the group to change its role. If the node has already
+ * learned the member from the log, keep the address from the log, because the address in the batch
+ * file may be old.
  */
 static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *member)
 {
@@ -150,9 +154,12 @@ static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *memb
 }
 
 /*
- * Does this command only configure this host? That is so in a batch that also adds the group,
- * because the batch file may be older than the last change of the voters. It is also so while this
- * node has no vote.
+ * Should "member add" only configure this host, and leave the voters of the running group alone? It
+ * should in two cases:
+ *
+ * - The command is part of a batch file that also adds the group. That file may be older than the
+ *   last change of the voters.
+ * - This node cannot vote at the moment.
  */
 static bool member_is_local(struct ctl *ctl, const char *name)
 {
@@ -168,7 +175,7 @@ static bool member_is_local(struct ctl *ctl, const char *name)
 	return true;
 }
 
-/* Does the command name this node itself, in a running group? */
+/* Is @member this node itself, in a running group? */
 static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
 {
 	struct paxosnl_group group;
@@ -179,8 +186,9 @@ static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
 }
 
 /*
- * Make a node a voter of a running group. First a change makes the node known to all others as a
- * learner, because a voter that they do not reach could stop the group.
+ * Make a node a voter of a running group. This takes two log entries. The first makes the node
+ * known to all members as a learner, and the second makes it a voter. The first entry is needed
+ * because a voter that the members cannot reach could stop the group.
  */
 static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
 {
@@ -226,7 +234,7 @@ int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
 		return EXIT_DONE;
 	if ((rc == -EBUSY || rc == -EEXIST) && member_is_local(ctl, member->group))
 		return member_add_after_restart(ctl, member);
-	/* The kernel adds voters only before init. Later a change in the log does it. */
+	/* After "group init" the kernel refuses to add a voter, and a log entry must do it. */
 	if (!learner && (rc == -EBUSY || (rc == -EEXIST && member_changes_role(ctl, member))))
 		return member_grow(ctl, member, timeout);
 	if (learner && rc == -EEXIST && member_changes_role(ctl, member))
@@ -284,7 +292,7 @@ static int member_named(struct ctl *ctl, int argc, char **argv, const char **gro
 	return ctl_begin(ctl, argc, argv, group, args, ARRAY_SIZE(args));
 }
 
-/* Let a voter that lost its state vote again now. */
+/* A voter has lost its state. Let it vote again at once. */
 static int member_replace(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t node = 0, timeout = CHANGE_TIMEOUT;
@@ -314,7 +322,7 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 }
 
 /**
- * member_remove - remove a member: a voter through the log, any other one on this host only
+ * member_remove - remove a voter through the log, or any other member on this host only
  * @ctl: the context
  * @group: name of the group
  * @node: the member

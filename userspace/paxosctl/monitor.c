@@ -57,7 +57,7 @@ void event_begin(struct ctl *ctl, const char *event)
 	print_string(p, "event", NULL, event);
 }
 
-/* Leave out the end "-ntf" of the netlink names, because it tells a user nothing. */
+/* Leave out the suffix "-ntf" of the event's netlink name, because it tells a user nothing. */
 static void monitor_begin(struct ctl *ctl, const struct paxosnl_event *event)
 {
 	char name[32];
@@ -164,7 +164,7 @@ static int monitor_run(struct monitor *monitor, struct paxosnl *nl)
 	while (!stop_asked() && !stop_unread(ctl)) {
 		rc = paxosnl_event_read(nl, 1000, monitor_cb, monitor);
 		if (rc == -ENOBUFS) {
-			/* The reader has to read the state again, because it may have changed. */
+			/* Tell the reader of the output that it may have missed changes. */
 			event_begin(ctl, "overrun");
 			print_text(&ctl->print, "(events were lost)");
 			print_end(&ctl->print);

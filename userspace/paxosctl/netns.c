@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Network namespaces: a namespace by its name, or all namespaces of the machine.
- */
+/* Network namespaces: enter one namespace by its name, or visit all namespaces of the machine. */
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
@@ -127,8 +125,8 @@ static void netns_visit_all(struct netns_walk *walk, const char *parent, const c
 
 /**
  * netns_each - call a function in each network namespace of the machine
- * @ctl: the context; before each call of @run, its members nl and netns are set for the namespace
- * @run: the function; the walk ends when it returns another code than EXIT_DONE
+ * @ctl: the context; before each call of @run, its fields nl and netns are set for the namespace
+ * @run: the function; the walk ends when it returns a code other than EXIT_DONE
  *
  * Afterwards this process may be in another namespace than before.
  *

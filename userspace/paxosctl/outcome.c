@@ -22,7 +22,7 @@
  * struct outcome - a run of "log outcome"
  * @ctl: the context
  * @group: name of the group
- * @fate: the value
+ * @fate: client and sequence of the value, and what the log says about it
  * @why: why the outcome is not known
  */
 struct outcome {
@@ -63,14 +63,15 @@ static bool outcome_close_basic(const char *group, const struct fate *fate, uint
 }
 
 /**
- * outcome_find - read the log until it shows the fate of a value
+ * outcome_find - read the log until it shows whether a value is applied
  * @ctl: the context
  * @group: name of the group
- * @fate: the value, updated
- * @close: close its session unless the answer is known
+ * @fate: identifies the value; updated with the information from the log
+ * @close: if the log has no answer yet, close the value's session to get a definite answer
  * @timeout: longest wait in ms
  *
- * Return: EXIT_DONE, also if the time is up; or EXIT_UNKNOWN after an error.
+ * Return: EXIT_UNKNOWN after an error. Otherwise EXIT_DONE, even if the time ran out without an
+ * answer.
  */
 int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool close,
 		 uint32_t timeout)
@@ -160,8 +161,8 @@ static int outcome_result(struct outcome *o)
  * @first: sequence of the first value
  * @last: sequence of the last value
  *
- * A user who proposes the value again as a new one may get it twice, so the text ends with the
- * command that prevents this.
+ * If the user proposes such a value again as a new value, it may be applied twice. So the text ends
+ * with the command that the user must run first.
  *
  * Return: EXIT_UNKNOWN.
  */
@@ -193,7 +194,7 @@ int log_outcome(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = ctl_begin(ctl, argc, argv, &o.group, args, ARRAY_SIZE(args));
-	/* EXIT_REFUSED is an answer here, so an error must not return it. */
+	/* Here EXIT_REFUSED means "the value is not applied", so do not return it for an error. */
 	if (rc)
 		return rc == EXIT_REFUSED ? EXIT_UNKNOWN : rc;
 	if (close && !args[3].seen)

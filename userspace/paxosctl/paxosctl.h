@@ -24,8 +24,8 @@
 #define EXIT_UNKNOWN	3	/* outcome unknown: the request may still take effect */
 
 /*
- * A member sends a HELLO each second. Show it as silent after this time without a message, in ms.
- * The kernel treats it as down after the same time.
+ * A member sends a HELLO each second. The tool shows a member as silent if no HELLO has arrived for
+ * this time, in ms. The kernel treats the member as down after the same time.
  */
 #define SILENT_MS	3500
 
@@ -111,7 +111,8 @@ const char *address_format(const struct paxosnl_address *address,
  * @print: output of results
  * @statistics: option -s: print more
  * @timestamp: option -t: print the time of events
- * @added: its keys are the groups that a batch has added and not initialized; NULL = no batch
+ * @added: JSON object used as a set: its keys are the names of the groups that the running batch
+ *	file has added and not initialized; NULL = no batch file is running
  * @stdin_taken: commands come from standard input
  * @all: option -a: show the groups of all network namespaces
  * @netns: name of the network namespace of @nl if -n or -a is given, empty otherwise
@@ -178,7 +179,7 @@ enum arg_type {
 	ARG_HEX64,	/* uint64_t *: hexadecimal digits, not 0 */
 	ARG_RANGE,	/* uint32_t [2]: two numbers, the lower one first */
 	ARG_ADDRESS,	/* struct paxosnl_address * */
-	ARG_WORD,	/* uint32_t *: 1 for the first of @words, 2 for the second ... */
+	ARG_WORD,	/* uint32_t *: position of the word in @words, counted from 1 */
 	ARG_KEY,	/* struct key *: path of a file that holds a key */
 	ARG_TEXT,	/* const char **: @min and @max limit its length */
 	ARG_PATH,	/* char [PATH_MAX]: set to the absolute path */
@@ -187,7 +188,7 @@ enum arg_type {
 
 /**
  * struct arg - a keyword that a command takes
- * @name: the keyword, or two keywords with a space between them
+ * @name: the keyword; it may consist of two words, as in "quorum 1"
  * @type: type of its value
  * @to: where the value is stored
  * @required: the command fails without it
@@ -261,7 +262,7 @@ bool stop_unread(const struct ctl *ctl);
 /**
  * struct group_missing - voters that do not vote now, bit N - 1 for node N
  * @silent: they sent nothing for SILENT_MS
- * @lost: they lost their state, and have not got their votes back
+ * @lost: they lost their state, and do not vote again yet
  */
 struct group_missing {
 	uint64_t silent;
@@ -270,7 +271,7 @@ struct group_missing {
 
 /**
  * struct group_spec - the arguments of "group add"
- * @group: the group, which points to the other fields
+ * @group: the group; its pointers point to the other fields of this structure
  * @name: its name
  * @key: its key
  * @journal: absolute path of its journal
@@ -348,7 +349,7 @@ struct position_field {
  * struct position - a state file
  * @path: its path
  * @fd: its descriptor, -1 = it is not open
- * @fields: its numbers
+ * @fields: name and address of each number that the file stores
  * @count: number of @fields
  */
 struct position {
@@ -386,8 +387,8 @@ int log_append(struct ctl *ctl, int argc, char **argv);
  * struct guard - the process that watches a command
  * @pid: its id
  * @fd: becomes readable when the command has ended
- * @until: as it was last told by guard_tell()
- * @terminate: as it was last told by guard_tell()
+ * @until: the lock's expiry time, as it was last sent to the guard
+ * @terminate: guard_tell() has told the guard to end the command
  */
 struct guard {
 	pid_t pid;
@@ -412,16 +413,16 @@ int do_election(struct ctl *ctl, int argc, char **argv);
 /**
  * struct submit_order - the values that submit_values() submits
  * @group: name of the group
- * @timeout: milliseconds for each value
+ * @timeout: longest wait for each value in ms
  * @value: the first value, NULL for none
  * @length: length of @value in bytes
  * @lines: further values are lines of standard input
  * @line: number of the input line that @value comes from, 0 for none
- * @session: the session before the first value; its client is 0 for a new one
+ * @session: state of the session before the first value; its client is 0 to begin a new session
  * @sent: the first value was proposed before, so it may be in the log or get there later
  * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
  * @topic: topic of the values, NULL = none
- * @bulk: gets the results instead of the output, or NULL
+ * @bulk: for "log append", counts the results, which are then not printed; NULL otherwise
  */
 struct submit_order {
 	const char *group;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Files in which "log follow" and "log append" keep their position. Each has one line of a fixed
- * length that fits into a sector. So it is overwritten in place, and a crash leaves a whole line.
+ * State files, in which "log follow" and "log append" keep their position. A state file has one
+ * line of a fixed length, which fits into one disk sector. So the line can be overwritten in place,
+ * and a crash leaves either the old line or the new one.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -33,7 +34,10 @@ static size_t position_format(const struct position *p, char text[POSITION_MAX])
 	return (size_t)at;
 }
 
-/* Accept only a line that this code writes, so that no other file is overwritten. */
+/*
+ * Accept only the exact format that position_format() writes. So if the user gives the path of some
+ * other file by mistake, that file is not overwritten.
+ */
 static bool position_parse(const struct position *p, const char *text, size_t length)
 {
 	size_t at = strlen("paxosctl"), i;
@@ -64,7 +68,7 @@ static int position_sync_name(const struct position *p)
 
 /**
  * position_open - open or make a file, lock it, and read its numbers
- * @p: its path and its fields; the numbers stay as they are if the file is new
+ * @p: the file, with its path and fields set; the numbers keep their values if the file is new
  *
  * Return: EXIT_DONE or EXIT_USAGE. The caller runs position_close() in both cases.
  */

@@ -90,8 +90,8 @@ void print_end(struct print *p)
 		return;
 	}
 	/*
-	 * Print the comma before the item and the newline after it, so that a program which reads
-	 * the items one by one does not have to wait for the next.
+	 * Print the comma before the item and the newline after it. A program that reads line by
+	 * line then gets each item at once, without waiting for the next item.
 	 */
 	if (p->list)
 		putc(p->items++ ? ',' : '\n', p->file);
@@ -167,7 +167,7 @@ void print_text(struct print *p, const char *text)
 	fputs(text, p->file);
 }
 
-/* JSON allows only UTF-8. A kernel that sends other bytes must not break the document. */
+/* JSON allows only UTF-8. If the kernel sends text that is not UTF-8, escape it. */
 static json_t *print_text_json(const char *value)
 {
 	json_t *json = json_string(value);
@@ -211,7 +211,7 @@ void print_number(struct print *p, const char *key, const char *label,
 	}
 }
 
-/* Prints "LABEL 493 ms ago", in seconds from 10 s on. JSON has milliseconds. */
+/* Prints "LABEL 493 ms ago". Text uses seconds for 10 s or more. JSON always has milliseconds. */
 void print_ago(struct print *p, const char *key, const char *label, uint64_t ms)
 {
 	if (p->json || ms < 10000) {
@@ -223,7 +223,7 @@ void print_ago(struct print *p, const char *key, const char *label, uint64_t ms)
 	}
 }
 
-/* Prints an identifier. It is a string in JSON, because many readers round large numbers. */
+/* Prints an identifier. It is a string in JSON, because many JSON parsers round large numbers. */
 void print_hex64(struct print *p, const char *key, const char *label,
 		 uint64_t value)
 {
@@ -282,7 +282,10 @@ void print_address(struct print *p, const char *key, const char *label,
 	print_string(p, key, label, address_format(address, text));
 }
 
-/* Prints counter and node, "5.1", in text and JSON. JSON leaves out a ballot that is 0. */
+/*
+ * Prints a ballot as its counter and its node, for example "5.1", in text and in JSON. JSON leaves
+ * out a ballot that is 0.
+ */
 void print_ballot(struct print *p, const char *key, const char *label,
 		  uint64_t ballot)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl propose: put values into the log. With a leader the values go through it, see
- * submit.c. Without one this file proposes them by Basic Paxos, one after another.
+ * paxosctl propose: put values into the log. If the group has a leader, submit.c sends the values
+ * to the leader. If it has none, this file proposes them by Basic Paxos, one after another.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -21,10 +21,13 @@
 #define CHOSEN_TIMEOUT	1000u
 #define CHOSEN_RETRY	20u
 
-/* Bytes of a value that an error quotes. */
+/* An error message quotes at most this many bytes of a value. */
 #define QUOTE_MAX	200u
 
-/* Not an exit code: a leader appeared, and @order has the values that go through it. */
+/*
+ * Not an exit code: a leader has appeared. The caller must pass the remaining values, which are in
+ * the field @order of struct propose, to submit_values().
+ */
 #define PROPOSE_LED	(-1)
 
 /**
@@ -33,7 +36,7 @@
  * @proposer: proposer for Basic Paxos
  * @group: name of the group
  * @instance: propose for this instance only, 0 = for any instance
- * @timeout: milliseconds for each value
+ * @timeout: longest wait for each value in ms
  * @client: client of a value that was proposed before, 0 = the value is new
  * @sequence: sequence of that value
  * @fate: what the log says about that value
@@ -105,7 +108,7 @@ static void propose_print_begin(struct propose *propose, const char *outcome,
 	}
 }
 
-/* Gets the bytes of the chosen value. The node may know the decision before it has them. */
+/* Gets the bytes of the chosen value. Retries, because the bytes may arrive after the decision. */
 static bool propose_fetch(struct propose *propose,
 			  const struct paxosnl_vote *chosen,
 			  struct paxosnl_entry *entry)
@@ -207,9 +210,9 @@ static int propose_result(struct propose *propose,
 }
 
 /**
- * fail_unwritten - print that values are chosen and their instances could not be written
+ * fail_unwritten - report that values are chosen, but printing their instances has failed
  * @ctl: the context
- * @why: why they could not be written
+ * @why: why the output could not be written
  * @group: name of the group
  * @client: client of the values
  * @first: sequence of the first value
@@ -243,7 +246,10 @@ static int propose_tell(struct propose *propose, const struct paxosnl_outcome *o
 				    o->sequence) : EXIT_DONE;
 }
 
-/* Leaves this value and all lines that follow to the leader, as values of a new client. */
+/*
+ * Prepares to send the current value and all later lines to the leader. They get a new client,
+ * unless the caller sets a session.
+ */
 static struct submit_order *propose_order(struct propose *propose)
 {
 	propose->order = (struct submit_order){
@@ -257,7 +263,10 @@ static struct submit_order *propose_order(struct propose *propose)
 	return &propose->order;
 }
 
-/* All previous lines are applied, so their session continues through the leader. */
+/*
+ * A leader has appeared before the current value was proposed. All previous lines are applied, so
+ * send the remaining values to the leader in the same session.
+ */
 static int propose_lead_on(struct propose *propose)
 {
 	struct submit_order *order = propose_order(propose);
@@ -267,8 +276,9 @@ static int propose_lead_on(struct propose *propose)
 }
 
 /*
- * Basic Paxos stopped proposing the value because a leader appeared. The value may still be chosen,
- * so the leader gets it with the same client and sequence, and it is applied once.
+ * Basic Paxos stopped proposing the value because a leader appeared. The value may still be chosen
+ * from that attempt. So send it to the leader with the same client and sequence. Even if both
+ * copies are chosen, the value is then applied only once.
  */
 static int propose_hand_over(struct propose *propose,
 			     const struct paxosnl_outcome *o, uint64_t deadline)
@@ -308,7 +318,10 @@ static int propose_one(struct propose *propose)
 	return propose_tell(propose, &outcome);
 }
 
-/* The value was proposed before, so a failure now does not mean that it is not in the log. */
+/*
+ * Reports the outcome as unknown. This attempt has failed, but the value was proposed before, and
+ * the earlier attempt may still succeed.
+ */
 static int propose_in_doubt(struct propose *propose, const char *why)
 {
 	const struct paxosnl_outcome o = {
@@ -434,7 +447,7 @@ static int propose_lines(struct propose *propose)
 	return EXIT_DONE;
 }
 
-/* Takes the bytes of a file as the value. */
+/* Reads a file, and uses its content as the value. */
 static int propose_file(struct propose *propose, const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -458,7 +471,7 @@ static int propose_file(struct propose *propose, const char *path)
 	return rc;
 }
 
-/* Takes VALUE, "file PATH", or "-" for lines. */
+/* Parses the argument that gives the values: VALUE, "file PATH", or "-" for standard input. */
 static int propose_what(struct propose *propose, int *argc, char ***argv,
 			bool *lines)
 {
@@ -491,7 +504,10 @@ static int propose_what(struct propose *propose, int *argc, char ***argv,
 	return EXIT_DONE;
 }
 
-/* A ballot for Basic Paxos outbids the leader, which ends its lead. Ask for "force" first. */
+/*
+ * Basic Paxos would use a higher ballot than the leader's, and the leader would stop leading. So
+ * refuse, and tell the user to add "force".
+ */
 static int propose_depose(struct propose *propose, const char *word,
 			  uint32_t leader)
 {
@@ -531,9 +547,12 @@ static int propose_submit(struct propose *propose)
 }
 
 /*
- * Proposes a value that was proposed before. First look into the log, because the value may be
- * applied already, or its session may be closed. An earlier value of its client may also be
- * missing. Then every node would skip this value.
+ * Proposes a value that was proposed before. First read the log, because proposing is pointless in
+ * these cases:
+ *
+ * - The value is applied already.
+ * - Its session is closed.
+ * - An earlier value of the same client is not applied. Every node would then skip this value.
  */
 static int propose_again(struct propose *propose, bool by_leader)
 {
@@ -632,7 +651,7 @@ static int propose_run(struct propose *propose, int argc, char **argv)
 	rc = ctl_open(propose->ctl);
 	if (rc)
 		return rc;
-	/* If the output is a closed pipe, print an error that names client and sequence. */
+	/* Ignore SIGPIPE, so that a closed pipe leads to an error with the client and sequence. */
 	signal(SIGPIPE, SIG_IGN);
 	print_list_begin(&propose->ctl->print);
 	leader = leader_of(propose->ctl, propose->group);
@@ -667,7 +686,7 @@ int do_propose(struct ctl *ctl, int argc, char **argv)
 		fputs(usage, stdout);
 		return EXIT_DONE;
 	}
-	/* One byte more than the limit shows that a file is too long. */
+	/* The extra byte lets propose_file() detect a file that is too long. */
 	propose.value = malloc(PAXOS_VALUE_MAX + 1);
 	if (!propose.value)
 		return fail("out of memory");

@@ -13,7 +13,7 @@
 #include "paxosctl.h"
 #include "snapshot.h"
 
-/* These errors are refusals. The others are faults of the host. */
+/* Print the error, and return its exit code. The errors listed here are always refusals. */
 static int snapshot_fail(struct store *st, int error, const char *verb)
 {
 	const int rc = fail_kernel(st->nl, "cannot %s a snapshot of \"%s\"", verb, st->name);
@@ -45,7 +45,7 @@ static int snapshot_own(struct store *st, struct snapshot *s, const char *verb)
 	return rc ? snapshot_fail(st, rc, verb) : EXIT_DONE;
 }
 
-/* The same for a copy in another place. */
+/* Open the snapshot file at @path, and check all of it. Returns an exit code. */
 static int snapshot_other(const char *path, struct snapshot *s)
 {
 	const int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -106,9 +106,9 @@ static int snapshot_show(struct ctl *ctl, int argc, char **argv)
 }
 
 /**
- * struct copy - the state of an application in a file of the user
+ * struct copy - progress in copying an application's state from or to a file
  * @file: the file
- * @size: expected number of bytes when the state is saved
+ * @size: for "snapshot save", the number of bytes that the state must have
  * @done: bytes that were copied
  */
 struct copy {
@@ -140,7 +140,10 @@ static int snapshot_to_cb(FILE *to, void *data)
 	return snapshot_pass(c, c->file, to) || c->done != c->size;
 }
 
-/* A pipe also ends when its writer fails, so only the size shows that the state is complete. */
+/*
+ * Open the file with the application's state. If the file is a pipe, the user must give the size. A
+ * pipe also ends when its writer fails, so only the size shows that the state is complete.
+ */
 static int snapshot_open_state(struct copy *c, const char *path, bool has_size)
 {
 	struct stat file;
@@ -180,7 +183,10 @@ static int snapshot_read(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* The log was trimmed without a snapshot, so its sessions are lost. Begin again without any. */
+/*
+ * The log was trimmed, and no snapshot has the sessions of the trimmed entries. Save a snapshot
+ * with an empty table of sessions.
+ */
 static int snapshot_forget(struct store *st, uint64_t instance, struct copy *state)
 {
 	struct paxosnl_sessions *table;
@@ -282,7 +288,7 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 
 	if (store_init(&st, ctl->nl, name))
 		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
-	/* The kernel would refuse it too, unless the instance is decided in between. */
+	/* The kernel would refuse this trim too, unless @to is decided in the meantime. */
 	if (to > st.group.prefix) {
 		fail("cannot trim the log of \"%s\": the last decided instance is lower: instance %"
 		     PRIu64, name, st.group.prefix);
@@ -310,7 +316,7 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
  * @ctl: the context
  * @name: name of the group
  *
- * Return: true if that is certain.
+ * Return: true if the snapshot is missing; false if it is not, or if the check fails.
  */
 bool snapshot_is_missing(struct ctl *ctl, const char *name)
 {

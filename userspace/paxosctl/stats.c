@@ -9,7 +9,7 @@
 /**
  * struct stats - a run of "stats show"
  * @ctl: the context
- * @begun: an object is open for the counters of @group
+ * @begun: the output for @group has begun, and stats_end() must end it
  * @group: name of the group, empty for the counters of the network namespace
  */
 struct stats {
@@ -48,7 +48,7 @@ static int stats_cb(const struct paxosnl_counter *counter, void *data)
 			print_text(p, "this network namespace");
 		print_object_begin(p, "counters");
 	}
-	/* Hide counters that are 0, because most are and a person looks for the others. */
+	/* Most counters are 0. Hide those, so that a person finds the others. */
 	if (!counter->value && !p->json && !stats->ctl->statistics)
 		return 0;
 	print_break(p);

@@ -12,8 +12,9 @@ static volatile sig_atomic_t stopped;
 static volatile uint64_t stopped_at;
 
 /*
- * timeout(1) sends each signal twice, to the process and to its process group. So only a second
- * signal that comes at least half a second later ends the process at once.
+ * The first signal asks for an orderly end, and a second signal ends the process at once. But
+ * timeout(1) sends each signal twice, to the process and to its process group. So ignore a second
+ * signal that comes within half a second of the first.
  */
 static void stop_handler(int number)
 {
@@ -39,7 +40,10 @@ void stop_on_signals(void)
 	sigaction(SIGTERM, &action, NULL);
 }
 
-/* Lets a write to a full pipe go on after these signals, because stdio would drop its buffer. */
+/*
+ * Like stop_on_signals(), but a write that is blocked on a full pipe continues after the signal. If
+ * the write failed with EINTR, stdio would drop the output in its buffer.
+ */
 void stop_after_writes(void)
 {
 	const struct sigaction action = { .sa_handler = stop_handler, .sa_flags = SA_RESTART };

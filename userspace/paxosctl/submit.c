@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submit values through the leader, for "propose" and "log append". A writer of the library does
- * the work. This file reads lines, and prints the results in the order of the input.
+ * Submit values through the leader, for "propose" and "log append". The library's writer
+ * (lib/writer.c) does the submitting. This file reads lines, and prints the results in the order of
+ * the input.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -17,20 +18,20 @@
 /**
  * struct submit - state of submit_values()
  * @ctl: the context
- * @order: the values
- * @writer: submits them
+ * @order: describes the values to submit
+ * @writer: submits the values
  * @input: bytes that were read and do not form a line yet
  * @used: number of bytes in @input
  * @line: number of lines that were read
  * @told: number of the last line that has a result
  * @ended: there is no more input
- * @unwritten: first result that is not written out yet; its client is 0 if there is none
+ * @unwritten: first result that is printed but not flushed yet; its client is 0 if there is none
  * @printed: sequence of the last result that was printed
  * @failure: result of the first value that is not applied
- * @why: its text
+ * @why: reason for @failure, as text
  * @where: "line 7: " for that value, or an empty text
  * @doubtful: highest sequence whose outcome is not known
- * @rc: exit code of an error of the input, EXIT_DONE = none
+ * @rc: exit code after an error in the input, EXIT_DONE = no such error
  */
 struct submit {
 	struct ctl *ctl;
@@ -149,7 +150,7 @@ static void submit_lines(struct submit *s)
 		submit_end_input(s, rc);
 }
 
-/* Waits for input or for work of the writer. */
+/* Waits until input arrives or the writer has work to do, and reads the input. */
 static void submit_wait(struct submit *s, bool writes)
 {
 	const bool wants = !s->ended && s->writer.count < PAXOSNL_IN_FLIGHT &&
@@ -200,7 +201,10 @@ static int submit_fail(struct submit *s)
 	return (int)f->status;
 }
 
-/* "log append" waits for the values in flight, so that it knows where to continue. */
+/*
+ * Handles SIGINT or SIGTERM. "propose" gives up on the values in flight. "log append" waits for
+ * their results, so that its next run knows where to continue.
+ */
 static void submit_interrupt(struct submit *s)
 {
 	if (!s->order->bulk)
@@ -223,7 +227,7 @@ static int submit_loop(struct submit *s)
 			submit_interrupt(s);
 		if (!s->failure.status)
 			submit_lines(s);
-		/* Submit nothing before the input is known to be that of the earlier run. */
+		/* Submit nothing until the input is known to begin with the earlier run's lines. */
 		writes = !bulk || bulk_is_verified(bulk);
 		if (!writes && s->ended && !s->used)
 			return s->rc ? : BULK_DIFFERS;
@@ -267,7 +271,7 @@ static int submit_first(struct submit *s)
 /**
  * submit_values - put values into the log through the leader
  * @ctl: the context
- * @order: the values: one value, lines of standard input, or both
+ * @order: describes what to submit: one value, lines of standard input, or both
  *
  * Return: an exit code, or BULK_DIFFERS.
  */

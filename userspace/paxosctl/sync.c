@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl group sync: make groups equal to a file of "group add" and "member add" commands. The
- * whole file is read first, so a wrong line changes nothing.
+ * paxosctl group sync: change the groups on this host so that they match a file of "group add" and
+ * "member add" commands. The whole file is parsed first, so nothing is changed if any line is
+ * wrong.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -12,8 +13,9 @@
 /**
  * struct wanted - a group in the file
  * @next: the next group
- * @spec: its "group add"
- * @member: its "member add" commands by node id - 1; the node is 0 if there is none
+ * @spec: arguments of its "group add" command
+ * @member: arguments of its "member add" commands, at index N - 1 for node N; the node id is 0 in
+ *	unused entries
  * @timeout: time for the change of each of these members in ms
  */
 struct wanted {
@@ -23,7 +25,7 @@ struct wanted {
 	uint32_t timeout[PAXOS_NODE_MAX];
 };
 
-/* Find the link to a group, or the end of the list. */
+/* Find the pointer to the group with this name, or else the NULL pointer that ends the list. */
 static struct wanted **wanted_find(struct wanted **list, const char *name)
 {
 	while (*list && strcmp((*list)->spec.name, name))
@@ -69,7 +71,10 @@ static int sync_read_line(void *list, int argc, char **argv)
 	return fail("unexpected command \"%s\": expected \"group add\" or \"member add\"", *argv);
 }
 
-/* Get the first setting that differs and that no running group can change, or NULL. */
+/*
+ * Find a setting that cannot be changed while the group runs, but differs between @want and @have.
+ * Returns its name, or NULL if there is none.
+ */
 static const char *sync_find_fixed(const struct paxosnl_group *want,
 				   const struct paxosnl_group *have)
 {
@@ -90,7 +95,7 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	    (want->quorum_2 && want->quorum_2 != have->quorum_2) ||
 	    (want->quorum_fast && want->quorum_fast != have->quorum_fast))
 		return "quorum";
-	/* After init a change in the log can set this option, and also the roles. */
+	/* After "group init", a log entry can change the option "fast" and the roles. */
 	if (want->fast != have->fast && !have->has_identity)
 		return "fast";
 	if (want->role != have->role && !have->has_identity)
@@ -120,8 +125,13 @@ static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
 }
 
 /*
- * Add or change one member. With @keep the member keeps its role. In a volatile group it also keeps
- * its address, which the running members have just sent. An address in a journal may be older.
+ * Add or change one member. With @keep, an existing member keeps its role, and its address is
+ * treated as follows:
+ *
+ * - In a volatile group the member keeps its address, because the running members have just sent
+ *   that address to this node.
+ * - In a group with a journal the member gets the address from the file, because the address in the
+ *   journal may be older.
  */
 static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t timeout, bool keep,
 		       const struct paxosnl_group *group)
@@ -196,7 +206,7 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
 	int rc = EXIT_DONE;
 
 	if (paxosnl_group_get(ctl->nl, want->name, &have) == -ENOENT) {
-		/* The file may be older than the last change of the voters. */
+		/* Leave the voters alone, because the file may be older than their last change. */
 		keep = true;
 		rc = group_create(ctl, want);
 	}

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The TCP sockets of a snapshot helper. Each helper listens at the address and port of its group.
- * Several groups can share an address and port. Then the helper that gets the port serves all these
- * groups, and the other helpers try again later.
+ * The TCP sockets of a snapshot helper. In a transfer, the source is the helper that has the
+ * snapshot, and the receiver is the helper that asks for it.
+ *
+ * Each helper listens at the address and port of its group. Several groups can share an address and
+ * port. In that case the helper that gets the port serves all these groups, and the other helpers
+ * try again later.
  */
 #include <endian.h>
 #include <errno.h>
@@ -17,10 +20,14 @@
 #include "transfer.h"
 
 #define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
-#define TCP_PAUSE_S	600	/* seconds that a source waits; the receiver may check old blocks */
+/*
+ * Seconds that a source waits for a request. The receiver may be busy checking the blocks that it
+ * already has.
+ */
+#define TCP_PAUSE_S	600
 #define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
-#define TCP_HELLO_MS	100	/* ms to wait for a valid hello if all connections are in use */
-#define TCP_SERVERS	64	/* most connections at once; each has a process */
+#define TCP_HELLO_MS	100	/* ms to wait for a valid hello, see tcp_make_room() */
+#define TCP_SERVERS	64	/* maximum number of connections; each has its own process */
 
 union tcp_address {
 	struct sockaddr any;
@@ -180,8 +187,11 @@ static void tcp_accept(struct paxosnl *nl, int listener, struct tcp_servers *ser
 }
 
 /*
- * Returns true if there is room for another connection. Any user on the host of a member can open
- * silent connections. So if there is no room, end the servers that still wait for a valid hello.
+ * Returns true if there is room for another connection.
+ *
+ * Any user on a member's host can open connections and send nothing on them, which would block real
+ * transfers. So if there is no room, end the server processes that have waited longer than
+ * TCP_HELLO_MS for a valid first message (struct transfer_hello).
  */
 static bool tcp_make_room(struct tcp_servers *servers)
 {
@@ -197,7 +207,10 @@ static bool tcp_make_room(struct tcp_servers *servers)
 	return left < TCP_SERVERS;
 }
 
-/* Open the socket. @before is the result of the last attempt, so that an error is printed once. */
+/*
+ * Open the listening socket. @before is the result of the previous attempt. An error is printed
+ * only if it differs from @before.
+ */
 static int tcp_open_listener(const struct paxosnl_address *local, int before)
 {
 	int fd = tcp_bind(local, local->port);
@@ -221,7 +234,7 @@ static int tcp_run_listener(const char *name)
 	struct paxosnl *nl;
 	sigset_t none;
 
-	/* These signals must end a server, whatever the parent of the helper did with them. */
+	/* These signals must end a server, even if the helper inherited them ignored or blocked. */
 	signal(SIGALRM, SIG_DFL);
 	signal(TRANSFER_EVICT, SIG_DFL);
 	sigemptyset(&none);

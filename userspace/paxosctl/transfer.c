@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The messages of a transfer. The source sends the index of its snapshot. The receiver then asks
- * for the blocks that it lacks. So a transfer goes on where an earlier one ended, even from another
- * source. Messages have tags, and the checksums in the index protect the blocks.
+ * The messages of a snapshot transfer. The source sends the index of its snapshot, which has a
+ * checksum for each block. The receiver then asks only for the blocks that it lacks. So a transfer
+ * continues where an earlier one ended, even if that one had another source.
+ *
+ * Each message has an authentication tag. The blocks need no tags, because the checksums in the
+ * index protect them.
  */
 #include <endian.h>
 #include <errno.h>
@@ -20,7 +23,7 @@
 
 #define TRANSFER_TAG	16		/* bytes */
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
-#define REQUEST_MAX	64u		/* most blocks of one request */
+#define REQUEST_MAX	64u		/* maximum number of blocks in one request */
 
 /*
  * The receiver asks for a snapshot of instance @least or a later one. If @state is not 0, the
@@ -68,7 +71,10 @@ static int transfer_write(struct transfer *t, const void *bytes, size_t length, 
 	return 0;
 }
 
-/* The tag covers the number and the direction of a message, so no message can replace another. */
+/*
+ * The tag is also computed over the message's number and direction. So an attacker cannot use one
+ * message of the connection in place of another.
+ */
 static void transfer_tag(struct transfer *t, bool from_source, const void *bytes, size_t length,
 			 uint8_t tag[TRANSFER_TAG])
 {
@@ -106,8 +112,9 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 }
 
 /*
- * Make a snapshot of the sessions at the decided prefix. The snapshot on the disk is at the trim
- * point, so the entries after it would be trimmed before the receiver gets them.
+ * Make a new snapshot in memory, with the sessions as they are at the decided prefix. The snapshot
+ * on the disk is too old for a transfer. It is at the trim point, so the entries that follow it
+ * would be trimmed before the receiver gets them.
  */
 static int transfer_make(struct store *st, struct snapshot *s)
 {
@@ -126,7 +133,7 @@ static int transfer_make(struct store *st, struct snapshot *s)
 	return rc;
 }
 
-/* Open the snapshot for a receiver. It is closed if this node has none that fits. */
+/* Open a snapshot for a receiver. @s is left closed if no snapshot of this node meets @want. */
 static void transfer_choose(struct store *st, const struct transfer_want *want, struct snapshot *s)
 {
 	int rc = store_find(st, s);
@@ -162,9 +169,11 @@ static int transfer_send_blocks(struct transfer *t, struct store *st, struct sna
 }
 
 /*
- * Answer a receiver. The caller has read the hello, but not its tag. The key for that tag is
- * derived from the group's key and the receiver's nonce, so a host without the group's key gets no
- * answer. A replayed hello gets only this node's nonce.
+ * Answer a receiver. The caller has read the receiver's first message, @hello, but not its tag.
+ *
+ * The key for that tag is derived from the group's key and the receiver's nonce. So a host without
+ * the group's key cannot make a valid tag, and gets no answer. A host that replays a recorded hello
+ * gets this node's nonce, but nothing more.
  */
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello)
 {
@@ -189,7 +198,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	     transfer_get(t, &want, sizeof(want));
 	if (rc)
 		return rc;
-	/* The receiver has the key, so end the time limit that tcp.c has set. */
+	/* The receiver has proved that it has the key, so cancel the alarm from tcp_serve(). */
 	alarm(0);
 	transfer_choose(st, &want, &s);
 	length = htobe64(s.index_length);
@@ -252,7 +261,7 @@ static uint64_t transfer_round_trip(const struct transfer *t)
 	return info.tcpi_min_rtt;
 }
 
-/* Get these blocks from the source. */
+/* Get @count blocks from the source, beginning with block @first. @bytes is room for one block. */
 static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first, uint64_t count,
 			  void *bytes)
 {
@@ -272,7 +281,10 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 	return rc;
 }
 
-/* Has an earlier transfer left this block, or can it be copied from the node's old snapshot? */
+/*
+ * Is block @i available without asking the source? An earlier transfer may have left it in the
+ * file. If the node's old snapshot has the same block, copy it from there.
+ */
 static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, uint64_t i,
 			       void *bytes)
 {
@@ -286,8 +298,8 @@ static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, u
 }
 
 /*
- * Flush now, so that the time for the disk counts towards the next pause. After a failed flush any
- * block of the file may be lost, so empty the file.
+ * Flush the blocks now, so that the time for writing them is included when the next pause is
+ * computed. After a failed flush any block of the file may be lost, so empty the file.
  */
 static int transfer_flush(struct snapshot *s)
 {
@@ -296,7 +308,10 @@ static int transfer_flush(struct snapshot *s)
 	return rc && ftruncate(s->fd, 0) ? -errno : rc;
 }
 
-/* Each request waits for a round trip, so ask for one more block per ms of round trip. */
+/*
+ * Fetch all missing blocks. Each request costs a round trip, so ask for more blocks at once if the
+ * round trip is long: one block, plus one for each ms of the round trip.
+ */
 static int transfer_fill(struct transfer *t, struct snapshot *s, const struct snapshot *old)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
@@ -319,7 +334,7 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 	return rc;
 }
 
-/* Complete the file "partial" as the snapshot @s from transfer_ask(). */
+/* Receive the snapshot @s into the file "partial". transfer_ask() has set the index of @s. */
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	char path[PATH_MAX];

@@ -22,12 +22,13 @@ struct transfer_hello {
 /**
  * struct transfer - one end of a connection
  * @fd: the socket
- * @source: this end has the snapshot
- * @key: key for the tags of messages
+ * @source: this end is the source, which sends the snapshot; the other end is the receiver
+ * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
  * @received: bytes of blocks that came over this connection
- * @pause: called with the time that some blocks took, in microseconds; returns true to give up
- * @data: for @pause
+ * @pause: called after each request for blocks, with the time that the blocks took in microseconds;
+ *	it may sleep, and returns true to abort the transfer
+ * @data: passed to @pause
  */
 struct transfer {
 	int fd;
@@ -42,7 +43,7 @@ struct transfer {
 /* transfer.c */
 
 int transfer_read(struct transfer *t, void *bytes, size_t length);
-/* This signal ends transfer_serve(), unless the hello was valid. */
+/* This signal ends a server process, unless transfer_serve() has already got a valid hello. */
 #define TRANSFER_EVICT	SIGUSR1
 
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);

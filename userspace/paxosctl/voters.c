@@ -12,20 +12,21 @@
 #define CHANGE_NAME	16	/* bytes for "node" and any id */
 
 /**
- * struct change - a change of a node's role, or of the option fast
+ * struct change - a change of a node's role, or of the option "fast"
  * @ctl: the context
- * @events: handle that submits the change and hears when it is decided
+ * @events: handle that submits the change, and gets the notification when it is decided
  * @group: name of the group
  * @node: the node, 0 = the change sets @fast
- * @fast: the new option fast
- * @role: enum paxos_role, 0 = it leaves the group
- * @introduces: the change only makes the node known, so it must not turn a voter into a learner
+ * @fast: new value of the option "fast"
+ * @role: new role of @node, enum paxos_role; 0 = the node leaves the group
+ * @introduces: the change only makes @node known to the members as a learner, and is skipped if
+ *	@node is a voter already
  * @end: time to give up, see now_ms()
- * @base: instance that decided the membership that this change replaces
- * @last: last instance of that membership
+ * @base: instance at which the old membership (the one before this change) was decided
+ * @last: last instance for which the old membership is in force
  * @know: number of voters that know the new membership
- * @submitted: the change may still be decided
- * @instance: instance that decided it, 0 = none yet
+ * @submitted: the change is submitted, and the kernel has not reported its result yet
+ * @instance: instance at which the change was decided, 0 = none yet
  */
 struct change {
 	struct ctl *ctl;
@@ -55,7 +56,7 @@ enum change_state {
  * @name: name of the group
  * @node: id of the node, which may be this one
  *
- * Return: true if it is. Then only a change in the log can remove it.
+ * Return: true if the node is a voter. Only a change in the log can remove such a node.
  */
 bool voters_include(struct ctl *ctl, const char *name, uint32_t node)
 {
@@ -82,15 +83,18 @@ static int change_decided(const struct paxosnl_event *event, void *data)
 }
 
 /*
- * The new voter is not heard yet, another change is under way, or the kernel has no memory. Each of
- * these may be temporary.
+ * These errors may be temporary. They mean that no HELLO has come from the new voter yet, that
+ * another change is under way, or that the kernel has no memory.
  */
 static bool change_may_retry(int error)
 {
 	return error == -ENOTCONN || error == -EBUSY || error == -EAGAIN;
 }
 
-/* The change was refused after an earlier attempt. Does the node have the new role all the same? */
+/*
+ * The kernel has refused the change. Has the change taken effect all the same, for example through
+ * an earlier attempt?
+ */
 static bool change_is_done(const struct change *c, const struct paxosnl_group *group)
 {
 	struct paxosnl_member member = { .node = 0 };
@@ -119,8 +123,9 @@ static int change_count(const struct paxosnl_member *member, void *data)
 }
 
 /*
- * Does a quorum of the new voters know the change? Otherwise the group could stop if the operator
- * now turns off a removed node.
+ * Does a quorum of the new voters know the change? The command must wait for that, because the
+ * operator may turn off a removed node as soon as the command ends. If too few voters knew the
+ * change by then, the group could stop.
  */
 static bool change_is_known(struct change *c, const struct paxosnl_group *group)
 {
@@ -141,7 +146,7 @@ static enum change_state change_look(struct change *c, const struct paxosnl_grou
 		return CHANGE_VOID;
 	if (group->prefix < c->instance || group->next_membership)
 		return CHANGE_WAITS;
-	/* A change that only makes a learner known keeps the voters. */
+	/* The membership is unchanged, as expected if the change only introduces a learner. */
 	return c->role == PAXOS_ROLE_LEARNER && group->membership == c->base ? CHANGE_DONE :
 									       CHANGE_VOID;
 }
@@ -264,7 +269,7 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
  * voters_set_fast - turn the fast rounds of a running group on or off, and wait for it
  * @ctl: the context
  * @group: name of the group
- * @fast: the new option
+ * @fast: true to turn fast rounds on
  * @timeout: longest time in ms
  *
  * Return: an exit code.

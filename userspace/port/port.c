@@ -35,7 +35,10 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len)
 		abort();
 }
 
-/* A program that has to continue after a violation defines its own function. */
+/*
+ * The core calls this function when one of its invariants is violated. The symbol is weak, so that
+ * a program that has to continue after a violation can define its own version.
+ */
 __attribute__((weak)) bool paxos_violated(const char *what, const char *file, int line)
 {
 	fprintf(stderr, "%s:%d: violated: %s\n", file, line, what);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Arguments: numbers, names, addresses, keywords, lines of a batch.
+ * Tests of how paxosctl parses numbers, names, addresses, keywords and the lines of a batch file.
  */
 #include <arpa/inet.h>
 #include <errno.h>

@@ -147,7 +147,10 @@ static void candidate_asks_until_a_quorum_has_no_leader(void)
 		member(2, true, 0, 0);
 	}
 	check(election_wake(&e) == now + 1000 * MS);
-	/* Member 4 has no leader either, but counts only after an answer to this node. */
+	/*
+	 * Member 4 has no leader either. But the candidate counts it only after it has answered a
+	 * question of this node.
+	 */
 	now += MS;
 	member(4, false, 0, 0);
 	check(e.phase == ELECTION_ASKING && did(ELECTION_ASK));
@@ -165,7 +168,7 @@ static void candidate_follows_a_leader(void)
 	check(e.phase == ELECTION_FOLLOWING && election_wake(&e) == UINT64_MAX);
 	leader(0);
 	check(did(ELECTION_ASK));
-	/* The answers from before are too old. */
+	/* After ten seconds, the earlier answers of the members are too old to count. */
 	now += 10000 * MS;
 	timer();
 	check(e.phase == ELECTION_ASKING || did(ELECTION_LOOK_GROUP));
@@ -197,7 +200,10 @@ static void looked(uint64_t promised, bool prepares, uint64_t since)
 	});
 }
 
-/* With many open instances phase 1 of another candidate lasts longer than a back-off. */
+/*
+ * If many instances are undecided, phase 1 of another candidate can last longer than the back-off
+ * of this candidate. This candidate must keep waiting while the other one makes progress.
+ */
 static void progress_of_another_candidate_extends_back_off(void)
 {
 	int i;
@@ -227,8 +233,8 @@ static void member_with_prefix(uint32_t node, bool answered, uint64_t prefix)
 }
 
 /*
- * Node 2 has decided @ahead more instances than node 1. Let node 1 back off and then look at its
- * group.
+ * Start node 1 with a decided prefix that is @ahead instances behind that of node 2. @answers says
+ * whether node 2 answers. Let the candidate finish its back-off and get the state of its group.
  */
 static void begin_behind(uint64_t ahead, bool answers)
 {
@@ -242,7 +248,7 @@ static void begin_behind(uint64_t ahead, bool answers)
 	group_with_prefix(0, 4);
 }
 
-/* A window has ROOM / 2 instances. */
+/* In these tests the group's window is ROOM / 2 instances. */
 static void candidate_a_window_behind_a_member_learns_first(void)
 {
 	int i;
@@ -301,7 +307,10 @@ static void refused_grant(int error)
 	failed(0, error);
 }
 
-/* P13: a reported value is proposed again, and a no-op where no vote was reported. */
+/*
+ * P13: the candidate proposes each reported value again. At an instance without a reported vote, it
+ * proposes a no-op.
+ */
 static void open_instances_get_reported_values_and_no_ops(void)
 {
 	struct paxosnl_vote votes[3] = {
@@ -323,7 +332,10 @@ static void open_instances_get_reported_values_and_no_ops(void)
 	check(out.count == 4);
 	check(is_adopted(0, 5, 50) && is_adopted(2, 7, 71) && is_adopted(3, 8, 80));
 	check(out.actions[1].type == ELECTION_NO_OP && out.actions[1].instance == 6);
-	/* The kernel refused the value at instance 7. Only this one is proposed again, and soon. */
+	/*
+	 * The kernel refuses the value at instance 7. The candidate soon proposes this value again,
+	 * and no other.
+	 */
 	failed(7, -EAGAIN);
 	check(!out.count && election_wake(&e) <= now + 10 * MS);
 	timer();
@@ -341,7 +353,10 @@ static void open_instances_get_reported_values_and_no_ops(void)
 
 static uint64_t reported;	/* instance of the only vote */
 
-/* Get a grant above @open instances. The only vote was reported for the last of them. */
+/*
+ * Get a grant that begins after @open undecided instances. The promises report only one vote, which
+ * is for the last of these instances.
+ */
 static void granted_above(unsigned int open)
 {
 	struct paxosnl_vote last = vote(4 + open, BALLOT(1, 2), 70, false);
@@ -357,8 +372,9 @@ static void granted_above(unsigned int open)
 }
 
 /*
- * Count the values that are proposed in this step and in the steps that follow at once.
- * P13: the reported value is always proposed where it was reported, and no-ops elsewhere.
+ * Count the values that the candidate proposes in this step and in the steps that follow at once.
+ * Also check P13: the instance with the reported vote must get the value of that vote, and all
+ * other instances must get no-ops.
  */
 static unsigned int finishes(void)
 {
@@ -435,8 +451,8 @@ static void refused_instances_are_proposed_again_soon(void)
 }
 
 /*
- * A candidate continues while it makes slow progress. Without progress it gives up, because another
- * candidate may reach more voters.
+ * A candidate keeps its ballot as long as instances get decided, however slowly. If none gets
+ * decided, it gives up, because another candidate may reach more voters.
  */
 static void candidate_without_progress_gives_up(void)
 {
@@ -459,8 +475,8 @@ static void candidate_without_progress_gives_up(void)
 }
 
 /*
- * P13: if the value that a voter reported does not arrive, the candidate may ignore this voter,
- * provided that the other voters are a quorum.
+ * P13: a voter has reported a vote, but the bytes of the value do not arrive. The candidate may
+ * then ignore this voter's promise, provided that the other voters are a quorum.
  */
 static void voter_with_an_unavailable_value_is_ignored(void)
 {
@@ -495,7 +511,7 @@ static void voter_with_an_unavailable_value_is_ignored(void)
 	check(did(ELECTION_NO_OP) && did(ELECTION_NO_OP)->instance == 5);
 }
 
-/* Return how long the candidate leads while no instance is completed. */
+/* Give the candidate a grant, but let no instance be decided. Return the time until it gives up. */
 static uint64_t time_without_progress(uint64_t timeout_max)
 {
 	uint64_t since = now;
@@ -513,20 +529,21 @@ static uint64_t time_without_progress(uint64_t timeout_max)
 }
 
 /*
- * On slow links and disks a candidate needs more time. With a fixed limit the leader would change
- * each second, and no value would be decided.
+ * On slow links and disks, a new leader needs more time to get the undecided instances decided. So
+ * the time limit for this grows with each lost election. With a fixed limit, the leader would
+ * change each second, and no value would be decided.
  */
 static void lost_election_extends_time_to_finish(void)
 {
 	granted_above(1);
 	check(time_without_progress(100 * MS) < 1300 * MS);
-	/* The candidate's grant ends, and the next leader fails soon. */
+	/* The candidate's grant ends. Another node leads but soon fails, so the limit grows. */
 	leader(0);
 	leader(BALLOT(3, 2));
 	now += 1000 * MS;
 	leader(0);
 	check(time_without_progress(100 * MS) >= 2000 * MS);
-	/* The next leader is stable. */
+	/* Another node leads for a long time, so the limit returns to its first value. */
 	leader(0);
 	leader(BALLOT(4, 2));
 	now += 60000 * MS;
@@ -534,7 +551,10 @@ static void lost_election_extends_time_to_finish(void)
 	check(time_without_progress(100 * MS) < 1300 * MS);
 }
 
-/* The time is limited, because no new value is decided until the candidate finishes. */
+/*
+ * The time limit has a maximum, because the decided prefix cannot rise while the candidate waits
+ * for an undecided instance.
+ */
 static void time_to_finish_has_a_maximum(void)
 {
 	unsigned int i;
@@ -570,7 +590,10 @@ static void incomplete_promise_does_not_count(void)
 	check(did(ELECTION_GRANT));
 }
 
-/* After lost elections phase 1 may take longer, because disks and links may be slow. */
+/*
+ * After lost elections, the time limit of phase 1 is longer, because disks and links may be slow.
+ * The first page of a promise must not shorten this limit again.
+ */
 static void first_page_does_not_shorten_phase_1(void)
 {
 	uint64_t until;
@@ -589,7 +612,10 @@ static void first_page_does_not_shorten_phase_1(void)
 	check(election_wake(&e) == now + 100 * MS);
 }
 
-/* Lose an election by a higher ballot, @time after phase 1 began. */
+/*
+ * Let a candidate that has already lost @losses elections lose another one: @time after phase 1
+ * began, a voter refuses its ballot. Do this 100 times, and return the longest back-off.
+ */
 static uint64_t back_off_after(uint64_t time, unsigned int losses)
 {
 	uint64_t longest = 0;
@@ -615,9 +641,10 @@ static uint64_t back_off_after(uint64_t time, unsigned int losses)
 }
 
 /*
- * A candidate that lost many elections during a disturbance must not wait long after the
- * disturbance ends. Long waits are needed only if phase 1 takes long, because with short waits the
- * candidates would then keep outbidding each other.
+ * A candidate may lose many elections during a disturbance. Its back-off must stay short
+ * nevertheless, so that there is a leader soon after the disturbance. A long back-off is needed
+ * only if phase 1 takes long. In that case, candidates with short back-offs would keep outbidding
+ * each other.
  */
 static void long_back_off_needs_a_long_phase_1(void)
 {
@@ -630,7 +657,10 @@ static void long_back_off_needs_a_long_phase_1(void)
 	check(back_off > 1000 * MS && back_off <= 2000 * MS);
 }
 
-/* The kernel knows of votes whose pages have not reached the candidate yet. */
+/*
+ * The kernel refuses a grant with -EINVAL if it knows of a vote at or above the grant's first
+ * instance. The page of the promise with that vote may not have reached the candidate yet.
+ */
 static void refused_grant_is_repeated_until_votes_arrive(void)
 {
 	struct paxosnl_vote late = vote(30, BALLOT(1, 2), 50, false);
@@ -650,8 +680,8 @@ static void refused_grant_is_repeated_until_votes_arrive(void)
 	page(4, 27, UINT64_MAX, &late, 1);
 	check(did(ELECTION_GRANT) && did(ELECTION_GRANT)->instance == 31);
 	/*
-	 * After -EINVAL the candidate repeats the grant until phase 1 times out. After other errors
-	 * it gives up earlier.
+	 * After -EINVAL, the candidate repeats its request for the grant until phase 1 times out.
+	 * After other errors it gives up earlier.
 	 */
 	for (i = 0; i < 100 && e.phase == ELECTION_PREPARING; i++) {
 		refused_grant(-EINVAL);
@@ -670,7 +700,9 @@ static void refused_grant_is_repeated_until_votes_arrive(void)
 	check(e.phase != ELECTION_PREPARING);
 }
 
-/* A candidate in phase 1 gives way to a leader with a higher ballot, not to one with a lower. */
+/*
+ * A candidate in phase 1 gives way to a leader only if the leader's ballot is higher than its own.
+ */
 static void leader_with_a_higher_ballot_ends_election(void)
 {
 	prepares();
@@ -733,7 +765,7 @@ static void outbid_leader_backs_off(void)
 		if (election_wake(&e) - now > longest)
 			longest = election_wake(&e) - now;
 	}
-	/* The wait doubles with each loss, up to four timeouts. */
+	/* The back-off doubles with each lost election, up to four election timeouts. */
 	check(longest > 200 * MS && longest <= 400 * MS);
 }
 
@@ -764,7 +796,7 @@ static void stalled_leader_waits(void)
 	check(e.phase == ELECTION_RESIGNED && election_wake(&e) == now + 1000 * MS);
 }
 
-/* The candidate has room for the votes of two windows, which are ROOM instances. */
+/* The candidate can store the reported votes of ROOM instances, which is twice the window. */
 static void vote_above_two_windows_ends_election(void)
 {
 	struct paxosnl_vote last = vote(4 + ROOM, BALLOT(1, 2), 50, false);
@@ -793,8 +825,9 @@ static void lost_events_cause_a_new_look(void)
 }
 
 /*
- * P13: two of the three promises report the same value. The two voters that did not promise may
- * have voted for it, too. These four votes would be a fast quorum, so the value may be chosen.
+ * P13: there are five voters, and three of them promise. Two of the three report a fast vote for
+ * the same value. The two voters that did not promise may have voted for that value, too. These
+ * four votes would be a fast quorum, so the value may be chosen, and the candidate must propose it.
  */
 static void majority_of_fast_votes_is_proposed(void)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The handle for applications: values, barriers, locks and their expiry. The linker replaces the
- * kernel and the clocks by a group of three nodes in memory. Snapshots are real files.
+ * Tests of the library's handle for applications (struct paxosnl_log): values, barriers, locks and
+ * the expiry of locks. The linker replaces the calls to the kernel and to the clocks by functions
+ * of this file, which simulate a group of three nodes in memory. Snapshots are real files.
  */
 #include <errno.h>
 #include <poll.h>
@@ -29,7 +30,7 @@
  * @stood: its clocks have stood still for this many ms
  * @rate: its clocks run this many percent too fast
  * @log: the handle of its program
- * @expirer: its candidate
+ * @expirer: the part of its candidate that ends expired claims
  */
 static struct node {
 	uint64_t prefix;
@@ -41,7 +42,7 @@ static struct node {
 	struct expirer expirer;
 } nodes[NODES], *here;
 
-/* A socket. @nl comes first. */
+/* A simulated netlink socket. @nl must come first, because pointers to it are cast to this type. */
 struct socket {
 	struct paxosnl nl;
 	struct node *node;
@@ -50,8 +51,8 @@ struct socket {
 };
 
 /*
- * @values were submitted and are not decided yet. Completions are reported up to the instance
- * @reported.
+ * A simulated channel. @values holds the values that were submitted and are not decided yet. The
+ * channel has reported the decided values up to the instance @reported.
  */
 struct paxosnl_channel {
 	struct node *node;
@@ -187,7 +188,10 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 	return 0;
 }
 
-/* The linker cannot replace the call of paxosnl_group_get() inside of its own file. */
+/*
+ * group_explain() calls paxosnl_group_get(). Both are in the same source file, so the linker cannot
+ * replace that call. So replace group_explain() as a whole.
+ */
 void __wrap_group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size)
 {
 }
@@ -300,7 +304,7 @@ int __wrap_paxosnl_channel_enter(struct paxosnl_channel *ch, struct paxos_channe
 	return 0;
 }
 
-/* Let the following calls run at a node, and get its handle. */
+/* Make @node the node at which the following calls run, and return the handle of its program. */
 static struct paxosnl_log *at(int node)
 {
 	here = &nodes[node];
@@ -343,7 +347,10 @@ static void begin(void)
 	}
 }
 
-/* Let time pass. Bit N of @programs runs node N's program, bit N of @candidates its candidate. */
+/*
+ * Let @time ms pass. Meanwhile the program of node N runs if bit N of @programs is set, and its
+ * candidate runs if bit N of @candidates is set.
+ */
 static void pass(int64_t time, unsigned int programs, unsigned int candidates)
 {
 	const int64_t until = ms + time;
@@ -891,7 +898,10 @@ static void candidate_reads_no_log_without_locks(void)
 	check(decided == 3 && !dumped);
 }
 
-/* P27, with clocks that drift by 8 % against each other, cuts, and programs that pause. */
+/*
+ * P27: two programs never hold the lock at once. In this test the rates of the clocks differ by up
+ * to 8 %, nodes are cut off, and programs pause.
+ */
 static void holders_never_overlap(void)
 {
 	struct paxosnl_lock *lock[NODES];

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Output: escapes, base64, and the same calls as text and as JSON. */
+/*
+ * Tests of the output of paxosctl: escapes, base64, and printing the same item as text and as JSON.
+ */
 #include <stdlib.h>
 #include <string.h>
 

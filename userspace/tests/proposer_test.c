@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The proposer: scripts of events and expected actions, and random runs of many proposers
- * against acceptors, with lost and delayed datagrams and lost events.
+ * There are two kinds of tests of the proposer. Scripts list events and the actions that the
+ * proposer must return. Random runs let several proposers work with simulated acceptors, while
+ * datagrams are lost or delayed, and events are lost.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -231,7 +232,7 @@ static void script_line(char *line)
 		script_action(words + 1);
 		return;
 	}
-	/* The script has listed all actions of the step before. */
+	/* Before the next event, the script must have listed all actions of the previous step. */
 	check(outbox_next == outbox.count);
 	outbox.count = 0;
 	outbox_next = 0;
@@ -252,7 +253,7 @@ static void script_begin(const char *name)
 	proposer_init(&machine, 42);
 }
 
-/* The path of proposer.script, which explains its lines. */
+/* The path of proposer.script. The comment at the top of that file explains its format. */
 static const char *script_path;
 
 static void scripts_get_expected_actions(void)
@@ -327,9 +328,9 @@ static void lost_rounds_extend_random_back_off(void)
 }
 
 /*
- * A cluster: acceptors, each with a simple kernel, proposers on some of the nodes, and a
- * network between them that delays and loses messages. At the end the log is compared with
- * the outcomes that the proposers returned.
+ * A simulated cluster. Each node has an acceptor and a simple model of the kernel, and some nodes
+ * have proposers. The network between the nodes delays and loses messages. At the end, the log is
+ * compared with the outcomes that the proposers returned.
  */
 #define SIM_NODES	5
 #define SIM_INSTANCES	4096
@@ -453,7 +454,7 @@ static bool sim_same(const struct sim_value *a, const struct sim_value *b)
 	return a->proposer == b->proposer && a->sequence == b->sequence;
 }
 
-/* A node learns the chosen value of an instance. It is the same on all nodes. */
+/* A node learns the chosen value of an instance. Check that all nodes learn the same value. */
 static void sim_learn(struct sim *sim, uint32_t node, uint64_t instance,
 		      const struct sim_value *value)
 {
@@ -726,7 +727,10 @@ static void sim_proposer_run(struct sim *sim, uint32_t proposer)
 	sim_perform(sim, proposer);
 }
 
-/* Send a chosen value from one random node to another, if the other lacks it. */
+/*
+ * Pick two nodes at random. If the sender knows the next chosen value that the receiver lacks, send
+ * that value.
+ */
 static void sim_gossip(struct sim *sim)
 {
 	uint32_t from = (uint32_t)sim_random(sim, sim->nodes);

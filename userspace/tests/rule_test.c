@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The value rule: a table of cases, and a comparison with all possible votes at a fast ballot. */
+/*
+ * Tests of the value rule: a table of cases, and a check of all possible votes at a fast ballot. In
+ * the comments, n is the number of voters, Q1 the size of a quorum for promises, and F the size of
+ * a fast quorum.
+ */
 #include <stdint.h>
 #include <string.h>
 
 #include "rule.h"
 #include "tap.h"
 
-/* Ballots of node 1 with a counter: fast and classic. */
+/* The fast and the classic ballot of node 1 for a given counter. */
 #define FAST(counter)		((uint64_t)(counter) << 17 | 1 << 1)
 #define CLASSIC(counter)	(FAST(counter) | 1)
 
@@ -57,8 +61,8 @@ static const struct rule_case cases[] = {
 	{ "two values at a fast ballot without fast rounds: alarm", 3, 0, 2,
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 2) }, RULE_ALARM },
 	/*
-	 * n = 4, F = 3, Q1 = 3: a value with two of three replies may have three of four
-	 * votes.
+	 * n = 4, F = 3, Q1 = 3. Two of the three replies report a value. If the fourth voter has
+	 * voted for that value, too, the value has a fast quorum.
 	 */
 	{ "fast: one value may have a quorum: that value", 4, 3, 3,
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 1), VOTE(FAST(2), 2) },
@@ -66,7 +70,10 @@ static const struct rule_case cases[] = {
 	{ "fast: no value can have a quorum: any value", 4, 3, 3,
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 3), VOTE(FAST(2), 2) },
 	  RULE_FREE },
-	/* n = 5, F = 4, Q1 = 3: 3 + 4 - 5 = 2. */
+	/*
+	 * n = 5, F = 4, Q1 = 3. Two reported votes and the votes of the two voters that did not
+	 * reply would be a fast quorum.
+	 */
 	{ "fast: two of three replies are enough: that value", 5, 4, 3,
 	  { VOTE(FAST(2), 2), VOTE(FAST(2), 1), VOTE(FAST(2), 2) },
 	  RULE_VALUE, 2 },
@@ -74,8 +81,8 @@ static const struct rule_case cases[] = {
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 1), VOTE(FAST(2), 2),
 	    VOTE(FAST(2), 2) }, RULE_FREE },
 	/*
-	 * The votes are too few for a fast quorum, but the only value must be proposed. This is
-	 * case (ii) in rule.c.
+	 * The votes are too few for a fast quorum. But they are all for one value, so this value
+	 * must be proposed. This is case (ii) in rule.c.
 	 */
 	{ "fast: one value with one vote: that value", 5, 4, 4,
 	  { VOTE(FAST(2), 1), NONE, NONE, NONE }, RULE_VALUE, 1 },
@@ -123,7 +130,7 @@ static void other_digest_or_kind_is_another_value(void)
 	struct rule_value value;
 	uint64_t highest;
 
-	/* The same client and sequence with other bytes is another value. */
+	/* Two values differ if their bytes differ, even if client and sequence are equal. */
 	replies[1].value.digest++;
 	check(rule_apply(replies, 2, 3, 0, CLASSIC(3), &value, &highest) ==
 	      RULE_ALARM);

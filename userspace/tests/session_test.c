@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sessions: logs with a known result, and random logs that are compared with a second
- * algorithm, which reads the whole log at once.
+ * Tests of sessions. Some tests use logs with a known result. Others use random logs, and compare
+ * the result with that of a second algorithm, which reads the whole log at once.
  */
 #include <endian.h>
 #include <errno.h>
@@ -153,7 +153,7 @@ static void values_after_a_close_are_skipped(void)
 		{ 7, 9, CLOSE, PAXOSNL_SKIP_CLOSE, 3, 1 },
 		{ 7, 2, VALUE, PAXOSNL_SKIP_CLOSED, 3, 1 },
 		{ 7, 9, VALUE, PAXOSNL_SKIP_CLOSED, 3, 1 },
-		/* Values applied before the close are still repeats. */
+		/* A copy of a value that was applied before the close is still a repeat. */
 		{ 7, 1, VALUE, PAXOSNL_SKIP_REPEAT, 1, 1 },
 		/* Only the first close counts. */
 		{ 7, 9, CLOSE, PAXOSNL_SKIP_CLOSE, 3, 1 },
@@ -270,8 +270,8 @@ static void fill(struct paxosnl_sessions *t, uint64_t upto)
 }
 
 /*
- * Feed an expire entry that names an unknown session and the session of @client. Returns true if
- * the table has forgotten the session of @client.
+ * Feed an expire entry that lists two sessions: an unknown one, and the session of @client. Returns
+ * true if the table has forgotten the session of @client.
  */
 static bool expire(struct paxosnl_sessions *t, uint64_t horizon, uint64_t client, uint64_t applied)
 {
@@ -296,7 +296,11 @@ static void forgotten_session_never_begins_again(void)
 	check(append(t, VALUE, 7, 1) == PAXOSNL_DELIVER);
 	check(append(t, VALUE, 7, 2) == PAXOSNL_DELIVER);
 	append(t, CLOSE, 8, 1);
-	/* A sequence above its own instance is refused, because no horizon would cover it. */
+	/*
+	 * A value cannot begin a session if its sequence is higher than its instance. Such a
+	 * session could expire while the horizon is still below that sequence, and a copy of the
+	 * value would then begin the session again.
+	 */
 	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_SKIP_UNKNOWN);
 	fill(t, STEP + 5);
 	check(expire(t, STEP + 5, 7, 2) && expire(t, 1, 8, 0));
@@ -398,9 +402,9 @@ static void make_log(struct line *log)
 }
 
 /*
- * Find the entries to apply: the first entry with sequence 1, then the first with 2 after
- * it, and so on until the session is closed. Set @at to the instance of each sequence, and
- * return the last sequence.
+ * Find the entries of @client that must be applied: the first entry with sequence 1, then the first
+ * later entry with sequence 2, and so on until the session is closed. Set @at to the instance of
+ * each sequence, and return the last sequence.
  */
 static uint64_t expected(const struct line *log, uint64_t client,
 			 unsigned int at[LOG_LENGTH + 1])
@@ -463,7 +467,7 @@ static void check_log(const struct line *log)
 		check(again.instance == said[i].instance ||
 		      (!again.instance &&
 		       said[i].verdict == PAXOSNL_SKIP_REPEAT));
-		/* A repeat names the instance where the value was applied. */
+		/* For a repeat, the result must give the instance where the value was applied. */
 		if (said[i].verdict == PAXOSNL_SKIP_REPEAT)
 			check(said[said[i].instance].verdict ==
 			      PAXOSNL_DELIVER &&

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Snapshots, readers, sessions at their clients, and transfers. The linker replaces the requests to
- * the kernel by functions on a log in memory. Files and sockets are real.
+ * Tests of snapshots, of readers of the log, of the client's side of sessions, and of transfers of
+ * snapshots. The linker replaces the requests to the kernel by functions that work on a log in
+ * memory. Files and sockets are real.
  */
 #include <endian.h>
 #include <errno.h>
@@ -31,7 +32,10 @@ static uint8_t secret;
 static unsigned int syncs;
 static int sync_error;
 
-/* The state of the application: the number of values, and bytes that only fill it up. */
+/*
+ * The state of the application: the number of applied values, and padding that makes the snapshot
+ * several blocks long.
+ */
 static struct {
 	uint64_t count;
 	uint8_t bytes[LENGTH];
@@ -159,7 +163,9 @@ static int catch_up(struct reader *r)
 	return rc;
 }
 
-/* Run a new process of an application once. */
+/*
+ * Act like a new process of an application: start with an empty state, and catch up with the log.
+ */
 static int restart(const struct paxosnl_application *app)
 {
 	struct reader *r;
@@ -449,7 +455,10 @@ static void session_that_was_closed_in_a_pause_is_replaced(void)
 	check(!paxosnl_session_begin(nl, "g", 0, &s) && s.client != client);
 }
 
-/* The value was applied. A later close must not suggest that the value was never applied. */
+/*
+ * The value of client 7 was applied, and then its session expired. A later close of that session
+ * must not make it look as if the value was never applied.
+ */
 static void outcome_in_a_forgotten_session_is_not_known(void)
 {
 	struct paxosnl_session s = { .client = 7 };
@@ -466,12 +475,12 @@ static void outcome_in_a_forgotten_session_is_not_known(void)
 }
 
 /**
- * struct line - the faults of a connection
+ * struct line - the faults and the results of a transfer from a source to a receiver
  * @other_key: the source has another key
- * @flip: the byte from the source with this number is changed, counted from 1; 0 = none
+ * @flip: position of a byte that is damaged on its way from the source, counted from 1; 0 = none
  * @blocks: the receiver gives up after this number of blocks, 0 = never
- * @least: lowest instance that the receiver takes
- * @received: set to the bytes of the blocks that were sent
+ * @least: the receiver takes only a snapshot of this instance or a later one
+ * @received: set to the total size in bytes of the blocks that the receiver got
  * @nonce: set to the first bytes of the nonce of the source
  */
 struct line {
@@ -541,7 +550,7 @@ static void transfer_sends_only_missing_and_damaged_blocks(void)
 	trim(save);
 	check(transfer(&line) == -EINTR && !saved());
 	flip("partial", SNAPSHOT_BLOCK);
-	/* An earlier transfer was of a longer snapshot. */
+	/* Make the file longer, as if an earlier transfer had been of a longer snapshot. */
 	check(!ftruncate(open_file("partial"), 2 * LENGTH));
 	check(!transfer(&line) && line.received / SNAPSHOT_BLOCK == 1);
 	check(!restart(&application) && state.count == 1);
@@ -582,7 +591,10 @@ static void transfer_needs_the_key_and_finds_each_change(void)
 	check(transfer(&(struct line){ .least = 2 }) == -ENODATA && !saved());
 }
 
-/* With a constant nonce, a host without the key could replay a receiver and get the snapshot. */
+/*
+ * If the source always used the same nonce, a host without the key could replay the recorded
+ * messages of a receiver and so get the snapshot.
+ */
 static void each_transfer_gets_another_nonce_from_the_source(void)
 {
 	struct line first = { .blocks = 0 }, second = first;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submitters: single steps, and random runs against a simulated network and leader, whose
- * log is checked with a table of sessions.
+ * Tests of submitters: single steps, and random runs with a simulated network and leader. In the
+ * random runs, a table of sessions checks the leader's log. A "completion" is the kernel's report
+ * that a submitted value is chosen, together with the value's instance.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -136,7 +137,10 @@ static void unapplied_values_are_submitted_again(void)
 	for (i = 2; i <= 3; i++)
 		check(paxosnl_submitter_next(s) == i);
 	check(!paxosnl_submitter_next(s));
-	/* Value 2 is due after the timeout, but is chosen before it is submitted again. */
+	/*
+	 * After the timeout, value 2 is to be submitted again. But it is chosen before that
+	 * happens.
+	 */
 	paxosnl_submitter_again(s);
 	check(!complete(s, 2, 3));
 	check(paxosnl_submitter_next(s) == 3);
@@ -144,7 +148,7 @@ static void unapplied_values_are_submitted_again(void)
 	paxosnl_submitter_close(s);
 }
 
-/* The completion of value 2 was lost, and that of value 3 was not. The log has both. */
+/* Values 2 and 3 are both in the log, but only the completion of value 3 has arrived. */
 static void lost_completion_is_found_in_the_log(void)
 {
 	struct paxosnl_submitter *s = submitted(3);
@@ -164,8 +168,9 @@ static void lost_completion_is_found_in_the_log(void)
 }
 
 /*
- * A value may be in the log twice. A channel may report only the second instance, but all nodes
- * apply the value at the first.
+ * A value that was submitted twice may be in the log twice. All nodes apply it at the first of the
+ * two instances, but a channel may report only the second. So the submitter must not trust the
+ * completion of such a value.
  */
 static void completion_of_a_resubmitted_value_is_stale(void)
 {
@@ -195,8 +200,10 @@ static void completion_of_a_resubmitted_value_is_stale(void)
 }
 
 /*
- * If a slot kept the number of submissions of its old value, the client would read the log for each
- * new value.
+ * The submitter counts in a slot how often it has submitted the slot's value. If a value was
+ * submitted more than once, the client must read the log to find its instance. So the count must
+ * restart at 0 when the slot is reused. If it did not, the client would read the log for each new
+ * value.
  */
 static void reused_slot_counts_submissions_from_0(void)
 {
@@ -266,7 +273,7 @@ static void resumed_session_continues(void)
 	check(paxosnl_submitter_add(s, &sequence) == -EAGAIN);
 	check(paxosnl_submitter_next(s) == 7);
 	check(paxosnl_submitter_next(s) == 8);
-	/* The log is read from an instance before the new values. */
+	/* The client reads the log from an earlier instance, so it sees the old value 6, too. */
 	check(!paxosnl_submitter_completed(s, PAXOS_KIND_VALUE, 6, 20, &delivery));
 	check(delivery.verdict == PAXOSNL_SKIP_REPEAT && !delivery.instance);
 	check(!paxosnl_submitter_completed(s, PAXOS_KIND_VALUE, 7, 21, &delivery));
@@ -344,7 +351,7 @@ static void world_submit(struct world *w, uint64_t sequence)
 {
 	unsigned int i;
 
-	/* The kernel does not take a value again while it is on the way. */
+	/* Like the kernel, ignore a value if an earlier copy of it is still on the way. */
 	for (i = 0; w->completion_loss && i < w->count; i++)
 		if (w->way[i] == sequence)
 			return;
@@ -451,7 +458,10 @@ static void random_faults_apply_each_value_once(void)
 		w.twice = random_below(30);
 		w.disorder = random_below(60);
 		w.completion_loss = random_below(2) * random_below(30);
-		/* The kernel takes a value once, and reports its first instance or none. */
+		/*
+		 * Runs with lost completions follow the real kernel, which takes a value only once
+		 * and reports either its first instance or no instance. So they have no duplicates.
+		 */
 		if (w.completion_loss)
 			w.twice = 0;
 		world_run(&w, 1 + random_below(64));

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Error texts for an extended ACK. In Linux 6.12 it has a buffer for a formatted text. In Linux 6.1
- * it only has a pointer, so the text must be a constant string.
+ * Error texts for an extended ACK. In Linux 6.12, struct netlink_ext_ack has a buffer for a
+ * formatted text. In Linux 6.1 the struct only has a pointer, so the text must be a constant
+ * string.
  */
 #ifndef _PAXOS_COMPAT_LINUX_NETLINK_H
 #define _PAXOS_COMPAT_LINUX_NETLINK_H
@@ -16,7 +17,10 @@ static inline void paxos_extack_text(struct netlink_ext_ack *extack, const char 
 		extack->_msg = text;
 }
 
-/* Formats a text with @fmt. Uses the constant @text if there is no buffer or if it is too short. */
+/*
+ * Sets the error text from @fmt. Falls back to the constant @text if @extack has no buffer, or if
+ * the formatted text does not fit into the buffer.
+ */
 static inline __printf(3, 4)
 void paxos_extack_format(struct netlink_ext_ack *extack, const char *text, const char *fmt, ...)
 {

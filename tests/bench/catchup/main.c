@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * catchup COUNT BYTES [LOSS]: measures the instructions that a learner and a voter need until the
- * learner has COUNT instances that were decided before it joined. Node 1 in the namespace n1 is the
- * only voter, so that it fills its log quickly. Node 2 in n2 is the learner. LOSS is the packet
- * loss in per cent that the caller has configured for n2. The program only copies it into the
- * result.
+ * catchup COUNT BYTES [LOSS]: measures how many instructions it takes for a learner to catch up.
+ *
+ * Node 1 in the namespace n1 first decides COUNT values of BYTES bytes. It is the only voter, so
+ * this is quick. Then node 2 in n2 joins as a learner. The result includes the instructions of both
+ * nodes until the learner has all values.
+ *
+ * LOSS is the packet loss in per cent that the caller has configured for n2. The program only
+ * copies this number into the result.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -18,7 +21,7 @@
 
 #define GROUP		"catchup"
 #define POLL_NS		5000000		/* rare enough not to affect the result */
-#define POLLS_MAX	100000		/* polls without progress */
+#define POLLS_MAX	100000		/* give up after this many polls without progress */
 #define VALUE_COST	1024		/* overhead of a value in the log, in bytes */
 
 static void die(const char *what, struct paxosnl *nl)

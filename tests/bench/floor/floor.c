@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Sends the datagrams of a commit between kernel sockets, without protocol, state or locks. This
- * is the least that a commit can cost. Any cost above that is the work of paxos.ko itself. Sockets
- * and sending work as in kmod/.
+ * is the least that a commit can cost, hence the name "floor". Any cost above that is the work of
+ * paxos.ko itself. This module creates its sockets and sends its datagrams in the same way as
+ * paxos.ko.
  *
  * Each open file is a node, in the network namespace of the process that opened it.
  */
@@ -22,10 +23,13 @@
 
 #include "floor.h"
 
-/* The module's largest datagram. */
+/* Size of the largest datagram that paxos.ko sends. */
 #define BYTES_MAX	1232
 
-/* With more datagrams at once, softirqs would exceed their budget and continue in a thread. */
+/*
+ * Send at most this many datagrams at once. With more, the softirq would exceed its budget and
+ * leave the rest to ksoftirqd.
+ */
 #define TOGETHER	64
 
 /**
@@ -47,7 +51,7 @@ struct way {
  * @answer: size of an answer in bytes
  * @ways: number of peers, 0 for a node that only answers
  * @heard: number of answers received
- * @way: paths to the peers; an answering node uses the first for the leader
+ * @way: paths to the peers; a node that only answers keeps its path to the leader in @way[0]
  * @bytes: payload of all datagrams
  */
 struct end {
@@ -199,7 +203,7 @@ static int burst(struct end *end, u32 rounds, u32 ask)
 		rounds -= some;
 	}
 	while (!err && READ_ONCE(end->heard) < want) {
-		/* Let ksoftirqd run, because it may have the rest of the datagrams. */
+		/* Let ksoftirqd run, because the remaining datagrams may be waiting for it. */
 		cond_resched();
 		if (signal_pending(current))
 			err = -EINTR;

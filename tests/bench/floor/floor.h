@@ -28,7 +28,7 @@ struct floor_end {
  * struct floor_run - run rounds: send a datagram to each peer and wait for all answers
  * @rounds: number of rounds
  * @burst: number of rounds that start together
- * @ask: size of a datagram in bytes
+ * @ask: size in bytes of the datagram that is sent to each peer
  * @pad: zero
  * @took: address of an array of __u64, which gets the time of each burst in nanoseconds, from the
  *	first datagram to the last answer

@@ -117,7 +117,7 @@ int main(int argc, char **argv)
 	if (!took)
 		die("calloc");
 	run.took = (uintptr_t)took;
-	/* The first run fills caches and finds the routes. Only the second run counts. */
+	/* The first run fills caches and finds the routes. Only the second run is measured. */
 	if (ioctl(leader, FLOOR_RUN, &run))
 		die("FLOOR_RUN");
 	span_begin(&span);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * idle NODES GROUPS SECONDS [LEAD]: measures the instructions that the idle groups g1, g2 and so
- * on take. With LEAD the node in this network namespace leads all groups, and the renewal of the
- * grants counts too.
+ * idle NODES GROUPS SECONDS [LEAD]: measures the cost of idle groups, in instructions per second.
+ * The groups must exist, with the names g1, g2 and so on. With LEAD, the node in this network
+ * namespace leads all groups, and the result includes the cost of renewing the grants.
  */
 #include <stdbool.h>
 #include <stdint.h>
@@ -50,7 +50,7 @@ static void lead(unsigned int groups)
 		exit(1);
 	}
 	for (i = 0; i < groups; i++) {
-		/* Renew the first grants, so that they do not expire before the last one starts. */
+		/* Taking all grants is slow, so renew the earlier ones before they expire. */
 		if (i % 100 == 99)
 			renew(i);
 		name(group, sizeof(group), i);
@@ -58,7 +58,7 @@ static void lead(unsigned int groups)
 	}
 }
 
-/* Sleep until absolute times, because the renewals take time too. */
+/* Compute each sleep from an absolute deadline, so that the time for renewals does not add up. */
 static void wait(unsigned int groups, unsigned int seconds, bool leads)
 {
 	uint64_t now = clock_now(), end = now + seconds * 1000 * MS, next = now + RENEW;

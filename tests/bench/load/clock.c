@@ -35,7 +35,7 @@ static void die(const char *what)
 /**
  * clock_idle - idle time of all CPUs since the start, in nanoseconds
  *
- * /proc/timer_list has nanoseconds, while /proc/stat has only ticks.
+ * Reads /proc/timer_list, which gives the time in nanoseconds. /proc/stat gives it only in ticks.
  */
 uint64_t clock_idle(void)
 {
@@ -63,7 +63,8 @@ uint64_t clock_idle(void)
 /**
  * clock_check - exit unless an instruction takes one nanosecond
  *
- * Takes the best of several tries, because interrupts and other processes add instructions.
+ * Times a loop of known length. Uses the shortest of several tries, because interrupts and other
+ * processes add instructions.
  */
 void clock_check(void)
 {
@@ -95,7 +96,7 @@ void span_begin(struct span *span)
 /**
  * span_end - number of instructions since span_begin()
  * @span: the measurement
- * @elapsed: set to the nanoseconds since then, with idle time; may be NULL
+ * @elapsed: set to the nanoseconds since span_begin(), including idle time; may be NULL
  */
 uint64_t span_end(const struct span *span, uint64_t *elapsed)
 {

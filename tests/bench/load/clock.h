@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Counts instructions in QEMU with -icount, where each takes one nanosecond. */
+/* Counts instructions in QEMU with -icount, where each instruction takes one nanosecond. */
 #ifndef _PAXOS_BENCH_CLOCK_H
 #define _PAXOS_BENCH_CLOCK_H
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The target etcd: sends a Put for each value, with gRPC over one HTTP/2 connection. The client is
- * as cheap as possible, so that its own instructions matter little. After the first Put it sends
- * headers as table indexes, and it reads only the frame headers of the answers. If an
- * answer has no data, the Put has failed, and the program ends.
+ * The target "etcd" (see target.h): sends a Put request for each value, with gRPC over one HTTP/2
+ * connection.
+ *
+ * This client is as cheap as possible, so that its own instructions add little to the result. After
+ * the first Put, it sends each HTTP header as an index into HPACK's tables. It does not parse the
+ * content of an answer, but only the frame headers. An answer without a DATA frame means that the
+ * Put has failed, and the program then ends.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -135,8 +138,9 @@ static uint8_t *text(uint8_t *to, const char *t)
 }
 
 /*
- * HPACK's static table has POST and http. The first request adds path, authority, content-type and
- * te to the dynamic table, where later requests find them at the indexes 65 to 62.
+ * Write the HTTP headers of a request. The method POST and the scheme http are in HPACK's static
+ * table. The first request adds the headers path, authority, content-type and te to the dynamic
+ * table. Later requests refer to these four by the indexes 65, 64, 63 and 62.
  */
 static uint8_t *headers(uint8_t *to)
 {
@@ -209,7 +213,7 @@ static void echo(const uint8_t *frame_head, uint32_t length)
 	send_all(ack, FRAME_HEAD + length);
 }
 
-/* Handle a frame. Returns true if it completes the Put of *stream. */
+/* Handle a frame, and set *stream to its stream. Returns true if the frame completes a Put. */
 static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 {
 	const uint8_t *body = head + FRAME_HEAD;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Adds a learner to the voters' members during a run. The learner cannot catch up until it is
- * added, so it is still far behind when the measurement starts.
+ * Lets a learner catch up during a run. The learner gets no instances until the voters add it as a
+ * member. They do so just before the measurement, so the learner is still far behind when the
+ * measurement starts.
  */
 #include "learner.h"
 #include "node.h"
@@ -16,7 +17,7 @@ static unsigned int learner_node;
 
 /**
  * learner_open - open handles of the learner and the voters
- * @group: name of the group; the learner must already have it, with all voters as members
+ * @group: name of the group; it must already exist at the learner, with all voters as members
  * @voters: number of voters; they are the nodes 1 to @voters, and node 1 leads
  * @node: id of the learner
  */
@@ -57,11 +58,14 @@ void learner_begin(struct lag *lag)
 }
 
 /**
- * learner_end - set the learner's progress since learner_begin()
+ * learner_end - store in @lag how far the learner has got since learner_begin()
  */
 void learner_end(struct lag *lag)
 {
-	/* Read the voter first. In the other order the learner would seem too far behind. */
+	/*
+	 * The learner's prefix rises between the two reads. Read it last, or else the learner would
+	 * seem further behind than it is.
+	 */
 	const uint64_t all = node_prefix(voter[0], name), got = node_prefix(learner, name);
 
 	lag->behind = all > got ? all - got : 0;

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * load SYSTEM NODES BYTES OUTSTANDING COUNT WHERE [LEARNER]: keeps OUTSTANDING values in flight and
- * reports the cost of COUNT values. Before that, up to 200 values plus two times OUTSTANDING fill
- * the caches. WHERE names the leader: an address for etcd, the path of a socket for twin, and a
- * group for paxos-volatile. LEARNER is a node that is not a member of the voters' group yet. It is
- * added when the caches are full, and the measurement starts when the learner begins to receive
- * instances.
+ * reports the cost of COUNT values. Before the measurement, the program warms up the caches with
+ * 2 * OUTSTANDING + min(COUNT, 200) values.
+ *
+ * WHERE tells the program how to reach the leader. It is an address for the system etcd, the path
+ * of a socket for twin, and the name of a group for paxos-volatile.
+ *
+ * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
+ * node after the warm-up, and starts the measurement when the node begins to receive instances.
  */
 #include <errno.h>
 #include <stdbool.h>
@@ -20,7 +23,7 @@
 #include "target.h"
 
 #define NODES_MAX	15
-#define ADMIT_MAX	100000	/* the learner must have an instance after so many values */
+#define ADMIT_MAX	100000	/* fail if the learner has received nothing after so many values */
 
 /**
  * struct load - a run
@@ -31,7 +34,7 @@
  * @count: number of values to measure
  * @sent: number of values submitted
  * @done: number of values completed
- * @begun: for each value the time of its submission, 0 = not in flight
+ * @begun: time at which each value was submitted, indexed by its number; 0 = not in flight
  */
 struct load {
 	const struct target *target;
@@ -59,7 +62,7 @@ void die(const char *what)
 }
 
 /**
- * value_bytes - the bytes of a value; every number gives different ones
+ * value_bytes - get the content of the value with this number; no two values are equal
  */
 const uint8_t *value_bytes(uint64_t number)
 {
@@ -142,7 +145,7 @@ static void warm(struct load *load)
 	}
 }
 
-/* Add the learner. Go on submitting values, so that it has to catch up during commits. */
+/* Add the learner. Keep submitting values, because the learner is meant to catch up under load. */
 static void admit(struct load *load)
 {
 	const uint64_t most = load->done + ADMIT_MAX;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Configures nodes in other network namespaces. Node I is 10.0.0.I in nI, see tests/bench/net.sh.
+ * Configures nodes in other network namespaces. Node I has the address 10.0.0.I and is in the
+ * namespace nI, see tests/bench/net.sh.
  */
 #include <arpa/inet.h>
 #include <errno.h>

@@ -24,7 +24,7 @@ struct lag {
  * @bytes: size of a value
  * @outstanding: number of values in flight
  * @commits: number of values measured
- * @instructions: instructions of the whole machine
+ * @instructions: number of instructions that the whole machine ran during the measurement
  * @elapsed: time of the run in nanoseconds, with idle time
  * @latency: latency of each value in nanoseconds; report_print() sorts it
  * @n_latency: number of elements in @latency

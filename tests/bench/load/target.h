@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The systems that can be measured. */
+/* The targets, which are the systems that the program "load" can measure. */
 #ifndef _PAXOS_BENCH_TARGET_H
 #define _PAXOS_BENCH_TARGET_H
 
 #include <stdint.h>
 
-/* Most values that one call submits or returns. */
+/* Maximum number of values that one call submits or returns. */
 #define TARGET_MANY	48
 
 #define TARGET_BYTES	32768	/* longest value of any system */
@@ -15,9 +15,9 @@
  * @system: name of the system
  * @bytes_max: longest value that the system accepts
  * @open: connect to the address, path or group from the command line
- * @submit: submit @count values of @bytes bytes, numbered from @first on; returns how many were
- *	accepted, 0 = retry after a completion
- * @reap: wait for completions and store the numbers of these values in @done; returns how many
+ * @submit: submit @count values of @bytes bytes, numbered from @first on. Returns how many the
+ *	system accepted. If that is 0, try again after a value has completed.
+ * @reap: wait until values complete, and store their numbers in @done. Returns how many completed.
  */
 struct target {
 	const char *system;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The target twin: submits values to the leader's process over a Unix socket. */
+/*
+ * The target "twin" (see target.h), which runs the protocol in userspace (see ../twin/twin.h).
+ * Submits values to the leader's process over a Unix socket.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A QEMU plugin that counts how often each block of instructions runs between the marks of mark.h.
- * At the end it writes a line for each block to the file out=FILE: the number of instructions that
- * ran, and the address of the block.
+ * A QEMU plugin that counts how often each block of instructions runs during a measurement. The
+ * guest marks the beginning and the end of a measurement with the instructions in mark.h.
+ *
+ * The plugin's argument is out=FILE. When QEMU exits, the plugin writes a line for each block to
+ * FILE. The line has the number of instructions that ran in the block, and the block's address.
  */
 #include <stdbool.h>
 #include <stdio.h>
@@ -22,8 +24,8 @@ __attribute__((visibility("default"))) int qemu_plugin_version = 4;
  * @next: next block in the same bucket
  * @at: address
  * @runs: number of runs since the guest started
- * @before: @runs at the last begin mark
- * @counted: number of runs between marks
+ * @before: value of @runs when the last measurement began
+ * @counted: number of runs during measurements
  * @length: number of instructions
  */
 struct block {
@@ -87,7 +89,7 @@ static void end(unsigned int cpu, void *data)
 			b->counted += b->runs - b->before;
 }
 
-/* A block that is translated between marks has @before = 0, so all its runs count. */
+/* A block that first appears during a measurement has @before = 0, so all its runs are counted. */
 static void translated(qemu_plugin_id_t id, struct qemu_plugin_tb *tb)
 {
 	size_t n = qemu_plugin_tb_n_insns(tb), i;

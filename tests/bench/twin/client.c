@@ -44,7 +44,7 @@ static void watch(int fd)
 /**
  * client_open - listen for a client
  * @path: path of the socket
- * @epoll: epoll descriptor that gets the sockets
+ * @epoll: epoll descriptor to which this file adds its sockets
  */
 void client_open(const char *path, int epoll)
 {
@@ -106,7 +106,7 @@ void client_ready(struct twin *twin, int fd)
 	watch(client);
 }
 
-/* Free completed submissions. client_decided() reports them, as one range. */
+/* Only free the completed submissions. client_decided() reports them to the client as one range. */
 void client_done(struct paxos_outbox *ob)
 {
 	while (ob->done) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Makes node 1 the leader: initializes the group, runs phase 1, and gets and renews the grant. */
+/*
+ * Makes node 1 the leader: initializes the group, prepares a ballot, grants the ballot to the core,
+ * and keeps renewing the grant.
+ */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -91,7 +94,9 @@ static void begin(struct twin *twin)
 }
 
 /**
- * lead_go_on - do the next step; call it after events and at lead_deadline()
+ * lead_go_on - take the next step towards leading, or renew the grant
+ *
+ * Call this function after each event, and at the time that lead_deadline() returns.
  *
  * Return: true if this node leads.
  */

@@ -120,7 +120,7 @@ void network_queue(struct twin *twin, const struct paxos_header *header,
 		if (n_messages < OUT)
 			continue;
 		network_flush(twin);
-		/* Keep the buffer if the message has more receivers. */
+		/* The flush freed all buffers. Keep this one if the message has more receivers. */
 		if (to & (to - 1))
 			n_buffers = (unsigned int)(buffer - out) + 1;
 	}

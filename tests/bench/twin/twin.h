@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The userspace twin: runs the module's core in one process for each node, with epoll and UDP
- * sockets.
+ * The userspace twin of the module: runs the code of kmod/core in one process for each node, with
+ * epoll and UDP sockets. It has nothing to do with the "twins" of overview.rst.
  */
 #ifndef _PAXOS_BENCH_TWIN_H
 #define _PAXOS_BENCH_TWIN_H

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P17: the votes that were sent choose at most one value for an instance. P18, P18a: a node stores
- * a value as chosen, sends it as chosen, or reports it to a proposer only if a quorum voted for it.
+ * This checker watches these rules:
+ *
+ * - P17: among the votes that the nodes have sent for an instance, at most one value has a quorum.
+ * - P18, P18a: a node treats a value as chosen only if a quorum has voted for it. This applies when
+ *   the node stores the value, sends it, or reports it to a proposer.
  */
 #include "ballot.h"
 #include "check.h"
@@ -71,8 +74,8 @@ static void state(struct sim *sim, struct sim_node *node)
 	uint64_t s;
 
 	/*
-	 * A node that learns a value makes a record, so without a new record it has learned
-	 * nothing.
+	 * A node makes a record whenever it learns a value. So if this step made no record, there
+	 * is nothing new to check.
 	 */
 	if (node->core.record == history_witness(sim, node)->record)
 		return;
@@ -93,7 +96,10 @@ static void note(struct sim *sim, struct sim_node *node, const struct paxos_note
 {
 	if (note->type != PAXOS_NOTE_CHOSEN)
 		return;
-	/* A note with @upto covers many instances, which state() has checked. */
+	/*
+	 * A note with @upto reports a range of instances. state() has already checked their values,
+	 * so only check that the range ends within the decided prefix.
+	 */
 	if (note->upto ? note->upto > node->core.log.prefix :
 			 !is_chosen(sim, node, note->instance, &note->id))
 		sim_fail(sim, "agreement: node %u reports an unchosen value, instance %llu",

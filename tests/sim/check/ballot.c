@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P10: only a voter hands out ballots. It hands out each ballot once, and the ballot is above all
- * ballots that the voter has seen. The ballot belongs to one attempt of one owner. The node's own
- * acceptor promises the ballot before PREPARE leaves. P11: only the owner may use a ballot, and
- * only until the owner drops it. The node votes before it sends ACCEPT. P16: a ballot is not used
- * after a higher one was received. A leader stops as soon as its own acceptor has promised a higher
- * ballot, even for another instance.
+ * This checker watches these rules:
+ *
+ * - P10: only a voter hands out ballots. It hands out each ballot once, and the ballot is above all
+ *   ballots that the voter has seen. The program that gets the ballot is its owner, and prepares
+ *   the ballot only once. The node's own acceptor promises the ballot before PREPARE leaves.
+ * - P11: only the owner may use a ballot, and only until the owner drops it. The node votes before
+ *   it sends ACCEPT.
+ * - P16: a node stops using a ballot when it has received a higher one. A leader stops as soon as
+ *   its own acceptor has promised a higher ballot, even if that promise is for another instance.
  */
 #include "ballot.h"
 #include "check.h"
@@ -16,8 +19,10 @@ static void check_hand_out(struct sim *sim, struct sim_node *node, const struct 
 	const struct attempt *a = history_attempt(w->group, ev->ballot);
 
 	/*
-	 * A new incarnation may reuse a ballot that no present voter has seen. The incarnation
-	 * becomes a voter through a change of the membership, and that change voids the old ballot.
+	 * Report a repeated ballot only if the node has not restarted in between. A new incarnation
+	 * may reuse a ballot of an old one, provided that no present voter has seen the ballot.
+	 * This is safe because the new incarnation became a voter through a change of the
+	 * membership, and that change made the earlier use of the ballot void.
 	 */
 	if (a && a->number == node->starts)
 		sim_fail(sim, "ballot: node %u hands %s out twice", node->id,

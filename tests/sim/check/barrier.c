@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P26: the point of a barrier is the instance that the reading node must reach. The point covers
- * all instances that were chosen before the read began, and all for which the leader had sent
- * ACCEPT by then. When the read ends, three more conditions must hold. Enough voters have answered
- * a heartbeat that the leader sent after the read began. A value was chosen at the leader's ballot.
- * The reading node has decided all instances up to the point.
+ * P26: a read through a barrier waits until the decided prefix of its node reaches an instance
+ * called the point. The point must be at least as high as every instance that was chosen before the
+ * read began. It must also be at least as high as every instance for which the leader had sent
+ * ACCEPT by then. When the read ends, three more conditions must hold:
  *
- * A value with only a fast quorum counts as chosen once a node has learned the value, because no
- * client can have the result any earlier.
+ * - Enough voters have answered a heartbeat that the leader sent after the read began.
+ * - A value was chosen at the leader's ballot.
+ * - The decided prefix of the reading node has reached the point.
  *
- * The leader's own acceptor counts as an answer to the heartbeat if it had not promised a higher
- * ballot when the read began.
+ * A value may have a fast quorum, but no quorum at a classic ballot. This checker treats such a
+ * value as chosen only once a node has learned it, because no client can get the result any
+ * earlier.
+ *
+ * The leader's own acceptor is treated as a voter that has answered the heartbeat, unless it had
+ * already promised a higher ballot when the read began.
  */
 #include <stdlib.h>
 
@@ -84,7 +88,10 @@ static bool is_confirmed(const struct reading *r, const struct attempt *a)
 				min(quorum->phase_1, quorum->phase_2));
 }
 
-/* Returns NULL if a leader may have given this point, or else the reason why no leader may. */
+/*
+ * Look for a leader that was allowed to answer the read with this point. Returns NULL if there is
+ * such a leader, or else a text that says which condition is not met.
+ */
 static const char *fault_of(const struct reading *r)
 {
 	const char *why = "not enough voters answered a leader since the read began";
@@ -133,7 +140,7 @@ void seen_point(struct sim *sim, struct sim_node *node, uint64_t number, uint64_
 			 (unsigned long long)point, why);
 }
 
-/* Record the event that made each heartbeat of a ballot. */
+/* Record during which event of the simulation a leader makes each of its heartbeats. */
 static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {
 	struct attempt *a;
@@ -154,8 +161,8 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 	if (!a->beat)
 		abort();
 	/*
-	 * The outbox had no room for the missing heartbeats. They were due no later than this one,
-	 * so give them the same event.
+	 * Heartbeat numbers are skipped if the outbox had no room for those heartbeats. The skipped
+	 * heartbeats were due no later than this one, so record the present event for them, too.
 	 */
 	while (a->n_beats < msg->heartbeat.number)
 		a->beat[a->n_beats++] = sim->events;

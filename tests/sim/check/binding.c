@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A node must ignore some messages. Such messages must not change the node's state, and the node
- * must not answer them as a voter. P24: these are messages with another identity or another version
- * of the membership, messages with the node's own id as the sender, and messages of a voter with an
- * unknown incarnation. P10: the same holds if the ballot belongs to a node other than the sender,
- * and for ACCEPT with a fast ballot.
+ * A node must ignore the following messages. They must not change the node's state, and the node
+ * must not answer them as a voter.
+ *
+ * - P24: a message with another identity, or with another version of the membership.
+ * - P24: a message that has the node's own id as the sender.
+ * - P24: a message from a voter with an unknown incarnation.
+ * - P10: a PREPARE, ACCEPT or leader's HEARTBEAT whose ballot does not belong to the sender.
+ * - P10: an ACCEPT with a fast ballot.
  */
 #include "ballot.h"
 #include "check.h"
@@ -107,10 +110,16 @@ static void event(struct sim *sim, struct sim_node *node, const struct paxos_eve
 	if (!foreign && !wrong_ballot)
 		return;
 	after = take_snapshot(node);
-	/* A node may learn of the ballot. That only makes its own next ballot higher. */
+	/*
+	 * If only the ballot is wrong, the node may still remember it as the highest ballot seen.
+	 * The only effect is that the node's own next ballot is higher.
+	 */
 	if (!foreign)
 		after.highest = before.highest;
-	/* A node may stop looking for instances that no member has. */
+	/*
+	 * The target for catching up may fall in any step, because a node may stop asking for
+	 * instances that no member has.
+	 */
 	if (after.target < before.target)
 		after.target = before.target;
 	if (memcmp(&before, &after, sizeof(before)))

@@ -6,8 +6,8 @@
 #include "check.h"
 
 /*
- * Only the first checker that fails is reported. So checkers that find a cause stand before those
- * that find its effects.
+ * Only the first checker that fails is reported. So a checker that finds the cause of a failure
+ * comes before the checkers that find only its effects.
  */
 static const struct checker *const checkers[] = {
 	&checker_binding,
@@ -85,7 +85,10 @@ void check_make(struct sim *sim, struct sim_node *node, const struct paxos_msg *
 	history_make(sim, node, msg);
 }
 
-/* Check a vote as if its ACCEPTED were sent, although that is delayed. */
+/*
+ * The node has voted, but has not made the ACCEPTED yet. Show the checkers an ACCEPTED for the vote
+ * now.
+ */
 static void check_early(struct sim *sim, struct sim_node *node, uint64_t instance)
 {
 	const struct paxos_slot *slot = paxos_log_find(&node->core.log, instance);
@@ -105,7 +108,8 @@ static void check_early(struct sim *sim, struct sim_node *node, uint64_t instanc
 }
 
 /*
- * An ACCEPTED may be sent later, or wait until the votes are on the disk. But the votes count now.
+ * A node may delay an ACCEPTED, or hold it back until the votes are on the disk. Check and record
+ * such votes now, because the rules apply at the moment when the node votes.
  */
 void check_delayed(struct sim *sim, struct sim_node *node)
 {
@@ -125,7 +129,10 @@ void check_delayed(struct sim *sim, struct sim_node *node)
 	}
 }
 
-/* @heard: the node handles its own message */
+/*
+ * Called when a message leaves its node. If @heard is set, the node has sent the message only to
+ * itself, and has already handled it.
+ */
 void check_leave(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg, bool heard)
 {
 	size_t i;
@@ -145,7 +152,7 @@ void check_saved(struct sim *sim, struct sim_node *node, const uint8_t *batch)
 	durable_saved(sim, node, batch);
 }
 
-/* Called when a node starts. @keeps: it has read its journal */
+/* Called when a node starts. @keeps is set if the node has read its state from its journal. */
 void check_restart(struct sim *sim, struct sim_node *node, bool keeps)
 {
 	if (keeps)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A checker watches some rules of the protocol. To add one, write tests/sim/check/NAME.c with a
- * const struct checker, and add it here and to the table in check.c. Its messages begin with
- * "NAME: ".
+ * A checker watches some rules of the protocol. To add a checker, define a const struct checker in
+ * tests/sim/check/NAME.c, declare it here, and add it to the table in check.c. Begin the checker's
+ * failure texts with "NAME: ".
  */
 #ifndef SIM_CHECK_CHECK_H
 #define SIM_CHECK_CHECK_H
@@ -14,7 +14,8 @@
  * @name: name of the checker
  * @receive: called before a node handles a message of another node
  * @event: called after a node has handled an event, before @make is called for its messages
- * @make: called for each message that a node makes, even if it must wait for the disk
+ * @make: called for each message that a node makes. If the ACCEPTED for a vote is delayed or waits
+ *	for the disk, @make is also called with an ACCEPTED in the step in which the node votes.
  * @leave: called when a message leaves the node, or when the node handles its own message
  * @state: called after each step, once @make was called for the step's messages
  * @note: called for each note of a node

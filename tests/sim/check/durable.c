@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P7, P33: the disk of a node has each promise and vote before the node sends that promise or vote,
- * or counts it toward a quorum. The same holds for the node's own promise before a PREPARE (P10).
- * The checker reads each batch as soon as the batch is on the disk, and does not rely on the core.
+ * P7, P33: a promise or vote must be on the node's disk before the node sends it, or counts it
+ * toward a quorum. Likewise, the node's own promise must be on the disk before the node sends
+ * PREPARE (P10). To know what is on the disk, the checker parses each batch as soon as the batch is
+ * written. It does not rely on what the core says about the disk.
  */
 #include <stdlib.h>
 
@@ -71,7 +72,10 @@ void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *
 	}
 }
 
-/* Get the highest batch of @member that @node has seen, according to the disk of @node. */
+/*
+ * Members report their batch numbers to each other. Get the highest batch number of @member that is
+ * stored on the disk of @node.
+ */
 uint64_t durable_seen(const struct sim *sim, const struct sim_node *node,
 		      const struct sim_node *member)
 {
@@ -92,7 +96,10 @@ static void check_vote(struct sim *sim, const struct sim_node *node, const struc
 		 node->id, (unsigned long long)e->instance);
 }
 
-/* @from: the instance, or the first one if @single is not set */
+/*
+ * If @single is set, the promise is for the instance @from alone. Otherwise it is for all
+ * instances, and @from is the first one that the PREPARE asked for.
+ */
 static void check_promise(struct sim *sim, const struct sim_node *node, const struct saved *saved,
 			  uint64_t ballot, uint64_t from, bool single)
 {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * ANY is the message that opens a span of instances for fast rounds. P3: a voter votes at a fast
- * ballot only if it has received ANY for the instance since the voter started, or if the owner of
- * the ballot asks for the vote. P14: the owner sends ANY only for instances where the promises
- * allow any value. P15: the owner sends ACCEPT for such an instance only after it has received the
- * fast votes of a quorum, and with a value that these votes allow. P28: the spans of one leader
- * bring a value into the log once.
+ * ANY is the message that opens a span of instances for fast rounds. The owner of a ballot is the
+ * node that made the ballot. This checker watches these rules:
+ *
+ * - P3: a voter votes at a fast ballot only if it has received ANY for the instance since its last
+ *   start, or if the owner of the ballot asks for the vote.
+ * - P14: the owner sends ANY only for instances where the promises allow any value.
+ * - P15: the owner sends ACCEPT for an instance of a span only after it has received the fast votes
+ *   of a quorum. The value in the ACCEPT must be one that these votes allow.
+ * - P28: within the spans of one leader, a value is chosen at most once.
  */
 #include "ballot.h"
 #include "check.h"
@@ -50,7 +53,10 @@ static void check_votes(struct sim *sim, struct sim_node *node, const struct pax
 
 		if (!in || history_vote(&in->voter[node->id - 1], ballot))
 			continue;
-		/* The owner may vote earlier in the step that sends the ANY. */
+		/*
+		 * The owner may open a span and vote in it in a single step. The checker may then
+		 * see the vote before the ANY.
+		 */
 		if (owner == node->id && s <= node->core.fast.span.upto)
 			continue;
 		if (history_is_opened(in, ballot) &&
@@ -71,7 +77,10 @@ static const struct vote *heard_vote(const struct instance *in, uint32_t index, 
 	return v && (index + 1 == leader ? v->out : v->heard & paxos_node_bit(leader)) ? v : NULL;
 }
 
-/* Count the fast votes that the leader has received: for one value, or all if @id is NULL. */
+/*
+ * Count the fast votes for the value @id that the leader has received. If @id is NULL, count the
+ * votes for all values.
+ */
 static uint32_t count_heard(const struct instance *in, uint64_t ballot, const struct paxos_vid *id)
 {
 	uint32_t i, n = 0;
@@ -131,8 +140,12 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 }
 
 /*
- * Skip clients with ids below SIM_CANDIDATES, and clients that used a relay, because both such
- * clients and relays submit values again by themselves.
+ * P28: check that the value of instance @s was not already chosen under the same leader, in or
+ * after that leader's first span. Two kinds of values may be chosen twice, so skip them:
+ *
+ * - Values of the clients in client.c, whose ids are below SIM_CANDIDATES. These clients submit
+ *   values again by themselves.
+ * - Values of clients whose node has used a relay, because a relay also submits values again.
  */
 static void check_once(struct sim *sim, const struct group *group, uint64_t s)
 {

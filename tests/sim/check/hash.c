@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* P21: the running hash covers the log up to its instance, so it is equal on all nodes. */
+/*
+ * P21: the running hash at an instance depends only on the log up to that instance, so all nodes
+ * must have the same hash there.
+ */
 
 #include "check.h"
 

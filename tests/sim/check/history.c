@@ -86,7 +86,7 @@ bool history_names(const struct paxos_membership *m, uint8_t node,
 	return false;
 }
 
-/* Returns the membership that holds at an instance. P23 */
+/* Returns the membership that is in force at an instance. P23 */
 const struct paxos_membership *history_membership(const struct group *group, uint64_t instance)
 {
 	const struct change *c;
@@ -196,7 +196,10 @@ static struct group *find_group(struct sim *sim, const uint8_t identity[PAXOS_ID
 	return NULL;
 }
 
-/* Forget votes that the node lost before it sent their ACCEPTED. */
+/*
+ * A crash may destroy votes for which the node has not sent ACCEPTED yet. Remove these votes from
+ * the history.
+ */
 static void forget_lost_votes(struct voter *v, const struct paxos_slot *slot)
 {
 	while (v->n && !v->vote[v->n - 1].out &&
@@ -205,7 +208,10 @@ static void forget_lost_votes(struct voter *v, const struct paxos_slot *slot)
 	v->promised = max(v->single, v->n ? v->vote[v->n - 1].ballot : 0);
 }
 
-/* The node has read its journal. The promises and votes that it has sent still hold. P33 */
+/*
+ * Called when a node has restarted with its journal. The node is still bound by the promises and
+ * votes that it sent before the restart. P33
+ */
 void history_restart(struct sim *sim, struct sim_node *node)
 {
 	struct witness *w = history_witness(sim, node);
@@ -221,15 +227,18 @@ void history_restart(struct sim *sim, struct sim_node *node)
 	w->highest = node->core.highest_seen;
 	if (w->group)
 		w->group->bound[node->id - 1] = node->core.highest_promised;
-	/* The node may have crashed before its journal had the identity. */
+	/*
+	 * Look at all groups, because w->group is NULL if the node crashed before its journal had
+	 * stored the identity.
+	 */
 	for (group = sim->history->groups; group; group = group->next) {
 		for (s = 1; s <= group->top; s++) {
 			struct voter *v = &group->instance[s].voter[node->id - 1];
 
 			forget_lost_votes(v, paxos_log_find(&node->core.log, s));
 			/*
-			 * For a decided instance, the node names only the chosen value, whatever
-			 * the ballot.
+			 * P33: the node may forget its promises for a decided instance, because it
+			 * reports and accepts only the chosen value there, at any ballot.
 			 */
 			if (s <= w->prefix)
 				v->promised = 0;
@@ -245,9 +254,9 @@ static bool is_none(const uint8_t identity[PAXOS_ID_BYTES])
 }
 
 /*
- * A node has decided a change that no other node knew before. The history takes the change from
- * this first node, and checker_voter compares the other nodes with the history. P23: the change
- * must not be decided before the previous change is in force.
+ * Record a change of the membership, unless the history has it already. So the history gets each
+ * change from the first node that learns of it, and checker_voter compares the other nodes with the
+ * history. P23: the change must not be decided before the previous change is in force.
  */
 static void record_change(struct sim *sim, struct group *group, const struct paxos_membership *m)
 {
@@ -305,8 +314,8 @@ void history_adopt(struct sim *sim, struct sim_node *node)
 }
 
 /*
- * A page of a promise counts if no earlier page is missing, and if the page reports no vote at the
- * ballot or above. P6, P13
+ * Record a page of a promise. Ignore the page if an earlier page is missing, or if the page reports
+ * a vote at or above the ballot of the attempt. P6, P13
  */
 static void record_promise(struct attempt *a, uint8_t from, const struct paxos_msg *msg)
 {
@@ -449,8 +458,9 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 }
 
 /*
- * The reports of a member count only for the incarnation that the member's last HELLO names.
- * Returns false for a late message of another incarnation.
+ * Members report their decided prefixes. Such a report is valid only if it comes from the
+ * incarnation in the member's last HELLO, so a HELLO with a new incarnation voids the earlier
+ * reports. Returns false if the message is a late one from another incarnation.
  */
 static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t type)
 {
@@ -466,9 +476,10 @@ static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t
 }
 
 /*
- * Does a message count? Heartbeats and the messages of phases 1 and 2 count only if they are from a
- * voter with the same membership. Other messages may come from any member whose incarnation is
- * known. P24
+ * P24: may the node act on this message? Heartbeats and the messages of phases 1 and 2 must come
+ * from a voter that uses the same membership as the node. Other messages may come from any member
+ * with a known incarnation. @known is set if the message has the same incarnation as the sender's
+ * last HELLO.
  */
 static bool is_of_version(struct sim *sim, const struct sim_node *node,
 			  const struct paxos_header *h, uint8_t type, bool known)
@@ -485,9 +496,10 @@ static bool is_of_version(struct sim *sim, const struct sim_node *node,
 }
 
 /*
- * Does the node accept the message as new? A HELLO of an unknown incarnation, or with a used
- * sequence number, must echo a nonce of this node. If the group has a key, the sender's other
- * messages are dropped until such a HELLO has arrived. P34
+ * P34: does the node accept the message as new, rather than drop it as a possible replay? If a
+ * HELLO has an unknown incarnation or a sequence number that was used before, the HELLO must echo a
+ * nonce of this node. If the group has a key, the node drops all other messages of a sender until
+ * that sender has echoed a nonce.
  */
 static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 		   const struct paxos_msg *msg)
@@ -526,7 +538,7 @@ void history_receive(struct sim *sim, struct sim_node *node, const struct paxos_
 	reports = is_reporter(w, header, msg->type);
 	if (!group)
 		return;
-	/* A HELLO counts even before this node has adopted the identity. */
+	/* Record the prefix in a HELLO even if this node has not adopted the identity yet. */
 	if (msg->type == PAXOS_WIRE_HELLO)
 		w->reported[header->sender - 1] = max(w->reported[header->sender - 1],
 						      msg->hello.prefix);
@@ -571,7 +583,10 @@ static void drop_owner(struct group *group, const struct sim_node *node, uint64_
 				a->dropped = true;
 }
 
-/* Called after each step. Records the request if it succeeded. */
+/*
+ * Called after each step. If the step has handled a program's request without an error, records
+ * that request.
+ */
 void history_event(struct sim *sim, struct sim_node *node, const struct paxos_event *ev)
 {
 	struct witness *w = history_witness(sim, node);
@@ -705,7 +720,7 @@ static void make_any(struct sim *sim, struct sim_node *node, const struct paxos_
 		add_request(sim, group, s, any->ballot, &(struct paxos_vid){ 0 });
 }
 
-/* Called when the checkers have seen a new message. */
+/* Record a message that a node has made. Called after the checkers have checked the message. */
 void history_make(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {
 	if (!history_group(sim, node))
@@ -725,8 +740,8 @@ void history_make(struct sim *sim, struct sim_node *node, const struct paxos_msg
 }
 
 /*
- * Called when a message leaves its node, or when the node handles its own message. From now on the
- * votes in the message count.
+ * Called when a message leaves its node, or when the node handles its own message. From now on, the
+ * votes in the message count toward a quorum.
  */
 void history_leave(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {

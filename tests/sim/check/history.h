@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The history of a run, in which the checkers look for violations. It is recorded from the messages
- * that nodes send and receive and from the requests to them, because the state of a node may be
- * wrong.
+ * The history of a run, in which the checkers look for violations. The history is built from the
+ * messages that the nodes send and receive, and from the requests of programs. It is not built from
+ * the state of the nodes, because a bug may have made that state wrong.
  */
 #ifndef SIM_CHECK_HISTORY_H
 #define SIM_CHECK_HISTORY_H
@@ -13,12 +13,12 @@
 #define SIM_ATTEMPTS	256	/* buckets of the hash table of ballots */
 
 /**
- * struct vote - a vote of a voter, as in its first ACCEPTED
+ * struct vote - a vote of a voter, taken from the first ACCEPTED that contains it
  * @ballot: the ballot
  * @id: id of the value
- * @out: the ACCEPTED has left the node, or the node has handled it itself; from then on the vote
- *	counts
- * @heard: at a fast ballot: nodes that have received the ACCEPTED, bit node - 1 for each
+ * @out: the ACCEPTED has left the node, or the node has sent it to itself. Only then does the vote
+ *	count toward a quorum.
+ * @heard: only for fast ballots: mask of the nodes that have received the ACCEPTED; bit 0 is node 1
  */
 struct vote {
 	uint64_t ballot;
@@ -32,7 +32,7 @@ struct vote {
  * @vote: its votes, by rising ballot
  * @n: number of votes
  * @size: allocated length of @vote
- * @promised: highest ballot of a promise for this instance alone, or of a vote
+ * @promised: highest ballot that the voter has promised for this instance alone, or has voted at
  * @single: ballot of the last promise for this instance alone
  * @nonce: nonce of that promise
  */
@@ -46,11 +46,11 @@ struct voter {
 };
 
 /**
- * struct request - the first ACCEPT or ANY with a ballot at one instance
+ * struct request - a request for votes: the first ACCEPT or ANY for a given instance and ballot
  * @ballot: the ballot
  * @id: id of the value, zero for an ANY
- * @heard: voters whose ACCEPTED the proposer has received, bit node - 1 for each
- * @event: number of the event that made the ACCEPT
+ * @heard: mask of the voters whose ACCEPTED the proposer has received; bit 0 is node 1
+ * @event: number of the event during which the message was made
  */
 struct request {
 	uint64_t ballot;
@@ -60,8 +60,9 @@ struct request {
 };
 
 /*
- * @known: the value has a classic quorum, or a node has stored it. @ballot: the ballot of the
- * value's first quorum.
+ * The history of one instance. @chosen is set once a quorum has voted for a value. @id is that
+ * value, and @ballot is the ballot of the first such quorum. @known is set once the value has a
+ * quorum at a classic ballot, or a node has stored the value as chosen.
  */
 struct instance {
 	struct voter voter[SIM_NODES];
@@ -105,20 +106,20 @@ struct heard {
  * @owner: owner id of the process that got it
  * @node: node that handed it out
  * @number: &sim_node.starts of @node when it handed out the ballot
- * @prepared: the node accepted a PREPARE request
+ * @prepared: the owner has asked the node to prepare the ballot, and the request has succeeded
  * @nonce: nonce of that PREPARE
  * @from: first instance of that PREPARE
  * @single: that PREPARE asks for @from alone
  * @promised: the node's own acceptor has promised the ballot
  * @outbid: the node has received a higher ballot in an answer
  * @dropped: the owner has dropped the ballot
- * @opened: first instance of its first ANY, 0 = none
+ * @opened: first instance of the first span that the node opened with this ballot, 0 = none
  * @membership: the membership that it was prepared for
  * @heard: promises that the node has received, by node id - 1
  * @beat: for each heartbeat, the number of the event that made it; heartbeat n is at index n - 1
  * @n_beats: number of heartbeats
- * @beat_answered: for each voter, by node id - 1: number of the event that made the last heartbeat
- *	which the voter answered without naming a higher ballot
+ * @beat_answered: for each voter, by node id - 1: the entry of @beat for the latest heartbeat that
+ *	the voter has answered. Answers that report a higher ballot are ignored.
  */
 struct attempt {
 	struct attempt *next;
@@ -142,8 +143,8 @@ struct attempt {
 };
 
 /*
- * A voter's promise for all instances. @made is the ballot of the last promise that waited for the
- * disk.
+ * A voter's promise for all instances. @ballot, @nonce and @from are those of its last PROMISE
+ * message. @made is the ballot of the last promise whose message had to wait for the disk.
  */
 struct promise {
 	uint64_t made;
@@ -168,8 +169,9 @@ struct change {
  * @identity: identity of the group
  * @first: the first membership
  * @change: the last change of the membership, NULL = none
- * @proven: the identity was compared with the one that follows from the membership
- * @adopted: voters that have adopted the identity, bit node - 1 for each
+ * @proven: checker_voter has computed the identity from the first membership and compared it with
+ *	@identity
+ * @adopted: mask of the voters that have adopted the identity; bit 0 is node 1
  * @promise: promises for all instances, by node id - 1
  * @bound: highest ballot that each voter has promised or voted at, for any instance, by node id - 1
  * @attempt: hash table of ballots
@@ -201,9 +203,10 @@ struct group {
  * @highest: highest ballot that it has received or handed out
  * @reported: highest decided prefix that each member has reported to it, by node id - 1
  * @reporter: for each member, the incarnation that @reported comes from
- * @any: for each leader, by node id - 1: the range of instances that its ANYs have opened at its
- *	last ballot
- * @asked: fast ballot whose owner asks for votes in this step, 0 = none
+ * @any: for each leader, by node id - 1: the range of instances in the ANYs that this node has
+ *	received from that leader. Only the ANYs with the leader's highest ballot are included.
+ * @asked: the ballot of the FAST_ACCEPT that this step handles, if the sender owns that ballot;
+ *	0 in all other steps
  */
 struct witness {
 	uint32_t number;
@@ -226,7 +229,7 @@ struct witness {
  * @event: number of the event that began the read
  * @begun: time when the read began, by the clock of seen_now()
  * @ended: time when the read ended, by the same clock; 0 = it has not ended
- * @floor: highest chosen instance when the read began
+ * @floor: highest instance for which &instance.known was set when the read began
  * @bound: &group.bound when the read began
  * @point: instance up to which the node must know the log before the read ends
  */
@@ -241,6 +244,8 @@ struct reading {
 	uint64_t point;
 };
 
+struct saved;
+
 /**
  * struct history - all that the checkers know of a run
  * @groups: the groups, last one first
@@ -251,8 +256,6 @@ struct reading {
  * @saved: the disks of the nodes by node id - 1, see durable.c
  * @relayed: for each client id: the node of this client has used a relay
  */
-struct saved;
-
 struct history {
 	struct group *groups;
 	struct witness witness[SIM_NODES];

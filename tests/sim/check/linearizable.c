@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P29: the results that clients got are linearizable. Each instance is a register that is written
- * once: all clients get the same value for it, and some process had proposed this value for the
- * instance before. The group is a log to which clients append. A value is in the log once. If a
- * client proposes a value after another one was reported as chosen, the new one comes later in the
- * log, because all instances below a reported one are chosen.
+ * P29: the results that clients got are linearizable. The checker compares the results with two
+ * models:
  *
- * A read through a barrier returns the log up to the barrier's point, which covers all values
- * that were reported as chosen before the read began. Reads without a barrier may return an old
- * prefix, so they are not checked. The results that a client gets through its node need only be
- * true, not recent. At the end the whole log is read from the votes of quorums.
+ * - Each instance is a register that is written once. All clients get the same value for an
+ *   instance, and some process must have proposed that value for the instance before.
+ * - The group is a log to which clients append values. Each value is appended once. If value A was
+ *   reported as chosen before a client proposes value B, then B comes later in the log than A. The
+ *   reason is that all earlier instances were already chosen when A was reported.
  *
- * The result of an operation is "maybe" if the client does not know the result or was killed. It is
- * also "maybe" for values of all other processes, because their results are not recorded.
+ * A read through a barrier returns the log up to an instance, the barrier's point. That part of the
+ * log must contain all values that were reported as chosen before the read began. Reads without a
+ * barrier may return an old prefix, so they are not checked. Likewise, the results that a client
+ * gets from its node must be true, but need not be recent. At the end of the run, the checker adds
+ * one read of the whole log. It takes the values for that read from the votes in the history.
+ *
+ * The result of an operation is "maybe" if the client does not know the result or was killed. Only
+ * the results of the clients in client.c are recorded, so the result is also "maybe" for the values
+ * of all other processes.
  */
 #include <stdlib.h>
 
@@ -35,7 +40,10 @@ struct call {
 	bool led;		/* the value was submitted to the leader */
 };
 
-/* Operations that a client has in progress, as index in &seen.call plus one. */
+/*
+ * The operations that a client has in progress: @append adds the value to the log, and @attempt
+ * proposes it at one instance. Each is an index in &seen.call plus one, 0 = none.
+ */
 struct pending {
 	size_t append;
 	size_t attempt;
@@ -114,7 +122,10 @@ void seen_begin(struct sim *sim, struct sim_client *client)
 	pending_of(sim, client)->append = begin(sim, client, 0);
 }
 
-/* The client leaves the instance. Its value cannot be chosen there if no ACCEPT was sent. */
+/*
+ * The client stops trying its present instance. If no ACCEPT was sent with the client's value, that
+ * value cannot be chosen there.
+ */
 static void give_up(struct sim *sim, struct pending *pending)
 {
 	if (pending->attempt)
@@ -123,7 +134,10 @@ static void give_up(struct sim *sim, struct pending *pending)
 	pending->sent = false;
 }
 
-/* The client tries its value at an instance, which may be the same as before. */
+/*
+ * The client tries to get its value chosen at an instance. It may have tried the same instance
+ * before.
+ */
 void seen_try(struct sim *sim, struct sim_client *client, uint64_t instance)
 {
 	struct pending *pending = pending_of(sim, client);
@@ -177,7 +191,10 @@ void seen_learned(struct sim *sim, struct sim_client *client, uint64_t instance,
 	end(sim, number, LIN_OK, id);
 }
 
-/* The client gets the result of its value: chosen at @instance, or 0 if that is unknown. */
+/*
+ * The client gets the result for its value. @instance is where the value was chosen, or 0 if the
+ * client does not know of such an instance.
+ */
 void seen_end(struct sim *sim, struct sim_client *client, uint64_t instance, bool proposed)
 {
 	struct pending *pending = pending_of(sim, client);
@@ -267,7 +284,8 @@ static void check_history(struct sim *sim, const struct lin_model *model,
 		break;
 	case LIN_GAVE_UP:
 		/*
-		 * The search may take too long for some histories. The simulator counts such runs.
+		 * For some histories the search is too expensive. Such a run does not fail, but
+		 * main.c limits the number of these runs.
 		 */
 		sim_note(sim, "linearizable: gave up on %s", h->name[report.key]);
 		sim->given_up = true;
@@ -344,7 +362,10 @@ static bool is_again(const struct group *group, uint64_t s)
 	return false;
 }
 
-/* Read the values that quorums voted for, from the first instance to the first open one. */
+/*
+ * Add a final read of the whole log. It returns the values that quorums have voted for, from
+ * instance 1 until the first instance that is not chosen.
+ */
 static void read_log(struct sim *sim, struct lin_history *h, struct group *group)
 {
 	enum { APPEND, READ, PREFIX };

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P38: some time after the faults have stopped, all nodes have the same log, unless the memory of a
- * node is full. A client has the result of each value if its node is a voter with working links in
- * both directions to a quorum. If the client has submitted the value to the leader, its node also
- * needs such links to the leader. Clients that use Basic Paxos while candidates run might never
- * succeed.
+ * P38: some time after the faults have stopped, the following must hold, unless the memory of a
+ * node is full:
+ *
+ * - All nodes have the same log.
+ * - A client has the result of each of its values, provided that its node is a voter and has
+ *   working links in both directions to a quorum. If the client has submitted the value to the
+ *   leader, its node also needs such links to the leader.
+ *
+ * Clients that use Basic Paxos while candidates run are exempt, because these clients and the
+ * candidates may outbid each other for ever.
  */
 
 #include "check.h"
@@ -17,7 +22,10 @@ static void end(struct sim *sim)
 
 	if (sim_is_stuck(sim))
 		return;
-	/* A node may need instances that only a full node has. */
+	/*
+	 * If the memory of any node is full, other nodes may lag, too, because they may need
+	 * instances that only the full node has.
+	 */
 	for (i = 0; i < sim->n_nodes; i++) {
 		prefix = max(prefix, sim->node[i].core.log.prefix);
 		full = full || (sim_may_fill(sim) && node_is_full(&sim->node[i]));

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P28: a proposer that does not know the result of its value proposes it again only at the same
- * instance, so the log has the value once. A submitted value may be in the log more often: once for
- * each leader, and once more if it was proposed before it was submitted. See single.c.
+ * P28: if a proposer does not know whether its value was chosen, it proposes the value again only
+ * at the same instance. So such a value is in the log at most once.
+ *
+ * This checker skips values that were submitted to a leader; see single.c for those. Each leader
+ * may put such a value into the log once. There may be one more copy if the client had proposed the
+ * value by Basic Paxos before it submitted the value.
  */
 #include "check.h"
 

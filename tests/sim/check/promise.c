@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P1: the promise of a voter never falls, and a ballot is promised to one attempt only. P2: a
- * voter votes at its promise or above. P4, P6: a promise reports the last vote at each instance.
- * A voter sends no further page after it has promised a higher ballot.
+ * This checker watches these rules:
+ *
+ * - P1: the promised ballot of a voter never falls. A voter promises a ballot to only one attempt,
+ *   which is identified by the nonce in its PREPARE.
+ * - P2: a voter votes only at or above the ballot that it has promised.
+ * - P4, P6: a promise reports the voter's last vote at each instance. A long promise is sent in
+ *   pages, and the voter sends no further page after it has promised a higher ballot.
  */
 #include "ballot.h"
 #include "check.h"
@@ -63,7 +67,8 @@ static void check_single(struct sim *sim, struct sim_node *node, const struct pa
 }
 
 /*
- * The first promise of a ballot must be above all promises and votes from its first instance on.
+ * A voter promises @ballot for all instances, and has not promised this ballot before. The ballot
+ * must be above all of the voter's promises and votes at instance @from and higher.
  */
 static void check_first(struct sim *sim, struct sim_node *node, uint64_t ballot, uint64_t from)
 {
@@ -102,8 +107,8 @@ static void check_page(struct sim *sim, struct sim_node *node, const struct paxo
 }
 
 /*
- * After a promise, a voter may still vote at the fast ballot of the same hand-out. After a vote at
- * the classic ballot, it may not.
+ * A voter that has promised the classic ballot of a hand-out may still vote at the fast ballot of
+ * that hand-out. It may no longer do so once it has voted at the classic ballot.
  */
 static bool is_too_low(const struct group *group, const struct instance *in, uint8_t node,
 		       uint64_t ballot)

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P12: a node sends ACCEPT only after it has received whole promises for this ballot and nonce from
- * a phase 1 quorum of voters. P12: the node uses the ballot only for the membership that the ballot
- * was prepared for. P18: the node announces an instance as decided only after it has received votes
- * at this ballot from a phase 2 quorum.
+ * This checker watches these rules:
+ *
+ * - P12: a node sends ACCEPT only after it has received complete promises from a phase 1 quorum of
+ *   voters. The promises must be for the ballot and the nonce of the node's PREPARE.
+ * - P12: the node uses a ballot only under the membership that the ballot was prepared for.
+ * - P18: the node announces an instance as decided only after it has received votes at the
+ *   announced ballot from a phase 2 quorum.
  */
 #include "check.h"
 
@@ -29,14 +32,20 @@ static void check_accept(struct sim *sim, struct sim_node *node, const struct pa
 			 node->id, trace_ballot_text(msg->accept.ballot));
 }
 
-/* Returns the voters whose votes a proposer has received, itself included. */
+/*
+ * Returns the voters whose votes the proposing node has received. This includes the node's own
+ * vote.
+ */
 uint64_t quorum_votes(const struct instance *in, uint8_t node, uint64_t ballot)
 {
 	const struct request *r = history_request(in, ballot);
 	const struct vote *own = history_vote(&in->voter[node - 1], ballot);
 	uint64_t votes = r ? r->heard : 0;
 
-	/* Count the node's own vote even without an ACCEPT, because a single voter sends none. */
+	/*
+	 * Count the node's own vote even if the node has sent no ACCEPT. A node that is the only
+	 * voter never sends one.
+	 */
 	if (own && own->out && (!r || paxos_vid_equal(&own->id, &r->id)))
 		votes |= paxos_node_bit(node);
 	return votes;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* P13, P16: the promises that a proposer has received allow the value of its ACCEPT. */
+/*
+ * P13, P16: the value in an ACCEPT must follow from the promises that the proposer has received, by
+ * the value rule.
+ */
 
 #include "ballot.h"
 #include "check.h"
@@ -14,7 +17,10 @@ static const struct report *report_of(const struct heard *h, uint64_t instance)
 	return NULL;
 }
 
-/* Has a quorum sent whole promises without a vote above @limit? 0 allows no vote at all. */
+/*
+ * Have at least @need voters sent complete promises that report neither a chosen value nor a vote
+ * above the ballot @limit? If @limit is 0, the promises must report no vote at all.
+ */
 static bool is_highest(const struct attempt *a, uint64_t instance, uint64_t limit, uint32_t need)
 {
 	uint32_t i, n = 0;
@@ -27,7 +33,10 @@ static bool is_highest(const struct attempt *a, uint64_t instance, uint64_t limi
 	return n >= need;
 }
 
-/* Count the voters that have reported neither a vote for this value at @k, nor a higher one. */
+/*
+ * Count the voters whose promises show that they did not vote for the value @id at the ballot @k.
+ * Such a promise reports no vote, a vote below @k, or a vote for another value at @k.
+ */
 static uint32_t count_against(const struct attempt *a, uint64_t instance, uint64_t k,
 			      const struct paxos_vid *id)
 {
@@ -64,9 +73,16 @@ static bool fast_allows(const struct attempt *a, uint64_t instance, uint64_t k,
 }
 
 /*
- * Do the received promises allow this value? They do if a quorum of whole promises has no vote
- * above the vote for the value. The vote itself may come from any page, even of an incomplete
- * promise. If the highest votes are fast ones, no other value may have a fast quorum.
+ * Do the received promises allow this value? They do in each of these cases:
+ *
+ * - A quorum of complete promises reports no vote.
+ * - A promise reports the value as chosen.
+ * - A promise reports a vote for the value at a classic ballot, and a quorum of complete promises
+ *   reports no higher vote.
+ * - A promise reports a vote at a fast ballot, and a quorum of complete promises reports no higher
+ *   vote. In addition, the promises rule out that another value has a fast quorum at that ballot.
+ *
+ * In the last three cases, the report may come from a page of an incomplete promise.
  */
 bool rule_allows(const struct attempt *a, uint64_t instance, const struct paxos_vid *id)
 {
@@ -110,7 +126,7 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 		const struct paxos_entry *e = &msg->entry[i];
 		struct instance *in = history_at(sim, group, e->instance);
 
-		/* checker_fast has the rule for the instances of a span. */
+		/* checker_fast checks the values for the instances of a span. */
 		if (!in || history_request(in, msg->accept.ballot) ||
 		    history_is_opened(in, msg->accept.ballot))
 			continue;

@@ -4,18 +4,19 @@
  * only one instance to each value, even if datagrams are lost, duplicated or reordered. Only
  * another leader may assign a second instance to a value.
  *
- * A relay may lose values, and a node may change its relay. Then the leader receives values again
- * and assigns further instances to them. But a value must not get its first instance after a
- * younger value of the same client, because programs would skip the older value. The only exception
- * is a relayed value that its own node no longer waits for.
+ * Relays weaken this rule. A relay may lose values, and a node may change its relay. In both cases
+ * the leader receives some values again, and assigns further instances to them. Even so, the first
+ * instance of a value must be lower than the instances of the client's younger values, because
+ * otherwise programs would skip the older value. The only exception is a relayed value for which
+ * the submitting node no longer waits.
  */
 #include "ballot.h"
 #include "check.h"
 
 /*
- * Remember clients whose node uses a relay, because a relay can lose values. The relay may also
- * follow an earlier leader. In that case the node renumbers its values, even if it sends none of
- * them to the relay.
+ * If this node uses a relay, mark the clients of its waiting values as relayed, because the relay
+ * can lose values. Do so even if the node has sent no value to the relay. The relay may follow an
+ * earlier leader, and choosing such a relay already makes the node renumber its values.
  */
 static void state(struct sim *sim, struct sim_node *node)
 {
@@ -82,8 +83,8 @@ static void check_order(struct sim *sim, struct sim_node *node, struct group *gr
 			return;
 		own = history_vote(&in->voter[node->id - 1], g->ballot);
 		/*
-		 * In a span, a value can lose its instance while the client's next value wins an
-		 * instance.
+		 * Ignore the instances of a span. There a value can lose its instance to another
+		 * value, while the client's next value is chosen at its first try.
 		 */
 		if (history_is_opened(in, g->ballot))
 			continue;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P19: a node votes for a value, or learns it, only if it was proposed with exactly these bytes or
- * is a no-op. checker_voter compares the changes of the membership. A flipped bit in a node's
- * memory may change the value on that node, but on no other.
+ * P19: a node votes for a value, or learns it, only if a program has proposed the value with
+ * exactly these bytes. No-ops are exempt. So are changes of the membership, which checker_voter
+ * checks. If a bit flips in a node's memory, the value may have wrong bytes on that node, but not
+ * on any other node.
  */
 
 #include "check.h"
@@ -30,7 +31,10 @@ static void check_value(struct sim *sim, struct sim_node *node, struct paxos_val
 			 does);
 }
 
-/* The slot has the value of the vote, unless the node voted again in the same step. */
+/*
+ * An ACCEPTED does not contain the bytes of the value, so take them from the slot. If the node has
+ * voted again in the same step, the slot may have another value. Skip the check in that case.
+ */
 static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {
 	uint16_t i;

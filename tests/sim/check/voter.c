@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P8: a node promises and votes only if the membership of the instance names the node and its
- * incarnation, and only after every voter has adopted the group's identity. P23: a node uses the
- * membership of its next instance, and all nodes have the same membership for that instance. The
- * operator removes voters only through the log.
+ * This checker watches these rules:
+ *
+ * - P8: a node promises and votes at an instance only if the membership in force there lists the
+ *   node with its incarnation. It does so only after every voter has adopted the group's identity.
+ * - P23: a node uses the membership that is in force at the instance after its decided prefix. All
+ *   nodes agree on the membership for that instance. The operator removes voters only through the
+ *   log.
  */
 #include "check.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P5: a node votes only inside the window. It keeps decided instances until they are trimmed, and
- * no two instances share a slot. The bytes that count against the window's limit are those of
- * open instances.
+ * no two instances share a slot. A node also limits the bytes in its window. Its count of these
+ * bytes must equal the total length of the values above its decided prefix.
  */
 #include "check.h"
 
@@ -30,7 +30,10 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 	}
 }
 
-/* Add up the values of open instances, each value once. */
+/*
+ * Add up the lengths of the values above the decided prefix. If a slot refers to a value several
+ * times, count the value once.
+ */
 static void check_bytes(struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_log *log = &node->core.log;

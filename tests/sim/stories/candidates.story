@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Two candidates try to lead at once. The PREPARE of one is late, and the one with the lower ballot
-# gives up.
+# Two candidates try to lead at once, because the PREPARE of the first candidate is delayed. The
+# candidate with the lower ballot gives up.
 nodes 3
 seed 4
 set candidates=1

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 1 receives a damaged HELLO, which names a ballot near the end of the counter. It must ignore
-# this ballot, because otherwise the next elections would use up the counter.
+# Node 1 receives a damaged HELLO with a ballot whose counter is near its maximum. Node 1 must
+# ignore this ballot. If it did not, the next elections would need still higher ballots, and would
+# soon run out of them.
 nodes 3
 seed 4
 set candidates=1

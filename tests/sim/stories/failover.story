@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# A failover: the leader is cut off while values are in flight. Another node leads, and the old
-# leader follows it.
+# A failover: the leader is cut off while values are in flight. Another node becomes the leader.
+# When the links work again, the old leader follows the new one.
 nodes 3
 seed 4
 set candidates=1

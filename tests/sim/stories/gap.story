@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 3 misses instance 1, learns of instance 2, and asks for the missing one.
+# Node 3 misses instance 1. When it learns that instance 2 is decided, it asks for instance 1.
 nodes 3
 tell none
 at 10 init 1

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# Only node 2, the centre of a star, reaches a quorum. It has more votes of its own than fit into
-# the pages of one step.
+# The links form a star with node 2 at its centre, so only node 2 reaches a quorum. Node 2 has so
+# many votes that its own promise does not fit into the outbox of one step. It must become the
+# leader nevertheless.
 nodes 5
 seed 14
 set candidates=1

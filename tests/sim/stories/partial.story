@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 4 reaches only node 2, and node 5 reaches only node 3, the leader. The leader remains, and
-# all values and reads end.
+# Node 3 is the leader. Node 4 reaches only node 2, and node 5 reaches only node 3. Node 3 must
+# remain the leader. Nodes 4 and 5 must get their values decided and complete their reads.
 nodes 5
 seed 4
 set candidates=1

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# The links from the leader lose long datagrams, but not its heartbeats. Another node must become
-# leader, because this one cannot get a long value decided.
+# The links from the leader lose long datagrams, but the short heartbeats still arrive. This leader
+# cannot get a long value decided, so another node must become the leader.
 nodes 3
 seed 4
 set candidates=1

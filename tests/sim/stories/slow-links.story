@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# A round trip takes 110 ms, which is longer than the timeouts. The first leader must remain.
+# A round trip takes 110 ms, which is longer than the election timeout. The first leader must keep
+# the lead nevertheless.
 nodes 3
 seed 6
 set candidates=1

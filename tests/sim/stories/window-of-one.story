@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# The window is one instance. The leader is cut off when only it knows the last decided instance.
-# Another node must lead.
+# The window is one instance. The leader is cut off at a moment when no other node knows that the
+# last instance is decided. Another node must become the leader.
 nodes 3
 seed 4
 set candidates=1

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * KUnit's interface in userspace. A suite that includes no other kernel header runs in the
- * kernel and here. This file has only what the suites use of KUnit in Linux 6.12. runner.c
- * implements it.
+ * KUnit's interface in userspace. If this is the only kernel header that a suite includes, the
+ * suite can run both in the kernel and in userspace. This file has only those parts of the KUnit of
+ * Linux 6.12 that the suites use. runner.c implements them.
  */
 #ifndef _PAXOS_UNIT_KUNIT_TEST_H
 #define _PAXOS_UNIT_KUNIT_TEST_H
@@ -71,7 +71,10 @@ struct kunit_suite {
 #define KUNIT_CASE_PARAM(f, gen) \
 	{ .run_case = f, .name = #f, .generate_params = gen }
 
-/* The names are those of the kernel, so that conflicts of names show up here, too. */
+/*
+ * These macros use the same identifiers as the kernel's macros. So if an identifier of a suite
+ * conflicts with one of them, the conflict shows up in userspace, too.
+ */
 #define KUNIT_ARRAY_PARAM(name, array, get_desc)			\
 	static const void *name##_gen_params(const void *prev, char *desc) \
 	{								\
@@ -153,13 +156,13 @@ void kunit_skip_here(struct kunit *test, bool leave, const char *fmt, ...)
 #define kunit_skip(test, ...)		kunit_skip_here(test, true, __VA_ARGS__)
 
 /**
- * struct kunit_where - an expectation, as a failure prints it
+ * struct kunit_where - the description of an expectation, which is printed if the expectation fails
  * @file: source file
  * @line: line in @file
- * @fatal: it is an assertion, which ends the case
- * @left: source text of its left side, or of all of it
+ * @fatal: the expectation is an assertion, so its failure ends the case
+ * @left: source text of the left side, or of the whole condition if there is no right side
  * @op: the operator, NULL = there is no right side
- * @right: source text of its right side
+ * @right: source text of the right side
  */
 struct kunit_where {
 	const char *file;
@@ -247,7 +250,10 @@ do {									\
 			       __left, __right, __size, __VA_ARGS__);	\
 } while (0)
 
-/* "%s", "" means no message. The compiler checks it like any other format. */
+/*
+ * The macros without a message pass "%s", "" as their message. The compiler checks this format like
+ * any other.
+ */
 #define KUNIT_SUCCEED(test)		((void)(test))
 #define KUNIT_FAIL(test, ...) \
 	kunit_fail(test, __KUNIT_WHERE(false, NULL, NULL, NULL), __VA_ARGS__)
