@@ -3,6 +3,9 @@
  * again GROUP CLIENT SEQUENCE VALUE: propose a value under this client and sequence until
  * it is chosen, even if the log already has it. Prints the instance.
  *
+ * again GROUP CLIENT SEQUENCE VALUE TIMEOUT: the same, but give up after TIMEOUT ms. Prints the
+ * result (enum paxosnl_result).
+ *
  * again GROUP: propose each line of standard input. All lines use the same proposer, even after a
  * line has failed. For each line, the program prints the result (enum paxosnl_result), the client
  * and the sequence.
@@ -25,11 +28,14 @@ static int say(const struct paxosnl_proposer *p, const char *why)
 
 static int one(struct paxosnl_proposer *p, char **argv)
 {
+	const unsigned int timeout = argv[5] ? (unsigned int)strtoul(argv[5], NULL, 10) : TIMEOUT;
 	struct paxosnl_outcome outcome;
 
 	if (paxosnl_propose_again(p, strtoull(argv[2], NULL, 16), strtoull(argv[3], NULL, 10),
-				  argv[4], strlen(argv[4]), TIMEOUT, &outcome))
+				  argv[4], strlen(argv[4]), timeout, &outcome))
 		return say(p, NULL);
+	if (argv[5])
+		return printf("%d\n", outcome.result) < 0;
 	if (outcome.result != PAXOSNL_CHOSEN)
 		return say(p, outcome.why);
 	printf("%llu\n", (unsigned long long)outcome.instance);
@@ -56,9 +62,9 @@ int main(int argc, char **argv)
 	struct paxosnl_proposer *p;
 	int rc;
 
-	if ((argc != 2 && argc != 5) || paxosnl_proposer_open(&p, argv[1]))
+	if ((argc != 2 && argc != 5 && argc != 6) || paxosnl_proposer_open(&p, argv[1]))
 		return 1;
-	rc = argc == 5 ? one(p, argv) : lines(p);
+	rc = argc > 2 ? one(p, argv) : lines(p);
 	paxosnl_proposer_close(p);
 	return rc;
 }

@@ -989,8 +989,9 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
  * entry. The outcome PAXOSNL_CHOSEN does not prove that the value is applied, because its session
  * may have ended earlier. Call paxosnl_session_read() afterwards to find out.
  *
- * The outcome PAXOSNL_NOT_PROPOSED refers only to this call. The first proposal may still be
- * chosen.
+ * If this call does not get the value chosen, the outcome is PAXOSNL_UNKNOWN, because the first
+ * proposal may still be chosen. The same is true after an error, so an error does not prove that
+ * the value has failed.
  *
  * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and makes a leader stop
  * leading.

@@ -594,7 +594,11 @@ int paxosnl_propose_again(struct paxosnl_proposer *p, uint64_t client,
 	p->length = length;
 	proposer_start(&p->machine, now, client, sequence, 0,
 		       now + (uint64_t)timeout * 1000, &p->out);
-	return propose_finish(p, timeout, outcome);
+	rc = propose_finish(p, timeout, outcome);
+	/* Even if this call has proposed nothing, the first proposal may still be chosen. */
+	if (!rc && outcome->result == PAXOSNL_NOT_PROPOSED)
+		outcome->result = PAXOSNL_UNKNOWN;
+	return rc;
 }
 
 int paxosnl_propose_close(struct paxosnl_proposer *p, uint64_t client,
