@@ -773,9 +773,11 @@ static void several_wrong_bytes_are_decoded_safely(struct kunit *test)
 
 static void random_bytes_are_decoded_safely(struct kunit *test)
 {
+	const size_t type_at = offsetof(struct paxos_wire_header, type);
 	struct bed *bed = new_bed(test);
 	u8 *bytes = kunit_kmalloc(test, PAXOS_WIRE_MAX, GFP_KERNEL);
 	u32 seed = 815, i, round;
+	u64 types = 0;
 
 	KUNIT_ASSERT_NOT_NULL(test, bytes);
 	encode(test, bed, &samples[0]);
@@ -790,11 +792,15 @@ static void random_bytes_are_decoded_safely(struct kunit *test)
 			bytes[i] = cluster_random(&seed) % 4 ? 0 : (u8)cluster_random(&seed);
 		if (from) {
 			memcpy(bytes, bed->bytes, HEADER);
-			bytes[1] = (u8)(1 + cluster_random(&seed) % (__PAXOS_WIRE_MAX - 1));
+			bytes[type_at] = (u8)(1 + cluster_random(&seed) % (__PAXOS_WIRE_MAX - 1));
 			set_length(bytes, length);
 		}
 		expect_safe_decode(test, bed, bytes, length);
+		if (decode(bed, bytes, length) == PAXOS_REASON_OK)
+			types |= 1ULL << bytes[type_at];
 	}
+	/* Check that the random bytes have reached the decoders of several message types. */
+	KUNIT_EXPECT_GE(test, hweight64(types), 3);
 }
 
 static void peek_agrees_with_decode(struct kunit *test)
