@@ -253,14 +253,14 @@ paxos-journal_begin() {
 }
 
 # values_per_flush is the number of decided instances divided by the number of journal writes. The
-# nodes may differ in their number of writes, so use the highest number among the nodes 1 to 3.
+# nodes may differ in their number of writes, so use the highest number.
 paxos-journal_row() {
 	local rc=0
 
 	journalled "$1" 16 &&
 		ip netns exec n1 timeout 600 load paxos-volatile "$1" "$2" "$3" \
 			$((100 + 24 * $3)) g1 >/tmp/run &&
-		jq -c --argjson counters "$(counters)" --argjson disk_ms $disk_ms \
+		jq -c --argjson counters "$(counters "$1")" --argjson disk_ms $disk_ms \
 			--argjson group "$(paxosctl -j -n n1 group show g1)" '. + {
 			system: "paxos-journal", $disk_ms, values_per_flush: ($group[0].prefix * 10 /
 				($counters | map(.["journal-writes"]) | max) | round / 10) }' /tmp/run || rc=1
@@ -360,11 +360,11 @@ pace-256_run() {
 # Run five clusters with default options, one after the other. The slowest run shows stalls, which
 # the number of instructions per commit does not show.
 
-# Print the nonzero counters of the nodes 1 to 3, because they may explain a stall.
+# counters NODES: print the nonzero counters of each node, because they may explain a stall
 counters() {
 	local i
 
-	for i in 1 2 3; do
+	for ((i = 1; i <= $1; i++)); do
 		paxosctl -j -n "n$i" stats show g1
 	done | jq -sc 'map(.[0].counters | with_entries(select(.value > 0)))'
 }
@@ -379,7 +379,7 @@ steady_run() {
 		groups 3 1 "$@" &&
 			ip netns exec n1 timeout 600 load paxos-volatile 3 "$bytes" "$outstanding" \
 				"$count" g1 >/tmp/run &&
-			jq -c --argjson counters "$(counters)" '. + { $counters }' /tmp/run \
+			jq -c --argjson counters "$(counters 3)" '. + { $counters }' /tmp/run \
 				>>/tmp/runs || rc=1
 		groups_end 3 1
 	done
