@@ -37,7 +37,9 @@ child() {
 
 # claims NODE OBJECT COUNT: "lock show" or "election show" lists COUNT claims
 claims() {
-	[ "$(ctl "$1" "$2" show "$group" | wc -l)" = "$3" ]
+	local listed
+
+	listed=$(ctl "$1" "$2" show "$group" | wc -l) && [ "$listed" = "$3" ]
 }
 
 # has_lines FILE COUNT [PATTERN]: the file has at least COUNT lines that match
