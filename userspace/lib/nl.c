@@ -414,12 +414,20 @@ int nl_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh)
  */
 static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 {
-	int timeout = dump ? NL_DUMP_TIMEOUT : NL_REPLY_TIMEOUT;
+	const uint64_t limit = 1000ull * (dump ? NL_DUMP_TIMEOUT : NL_REPLY_TIMEOUT);
+	uint64_t deadline = nl_now() + limit;
 	const struct nlmsghdr *nlh;
 	int length, rc = 0;
 
 	for (;;) {
-		length = nl_receive(nl, timeout);
+		const uint64_t now = nl_now();
+
+		/*
+		 * Events and signals do not extend the deadline, because the reply may be lost.
+		 * After the deadline, still read until the queue is empty, because the reply may
+		 * be queued behind many events.
+		 */
+		length = nl_receive(nl, now < deadline ? (int)((deadline - now + 999) / 1000) : 0);
 		if (!length)
 			return nl_error(nl, -ETIMEDOUT,
 					"no answer from the kernel");
@@ -459,6 +467,7 @@ static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 			/* A request with a callback has one reply and no ACK. */
 			if (cb && !dump)
 				return rc;
+			deadline = nl_now() + limit;
 		}
 	}
 }
