@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * elect GROUP NAME ADDRESS: stand in an election for ever, and print when this process is elected.
+ * elect GROUP NAME ADDRESS: run as a candidate in the election NAME until the process is killed.
+ * Print a line each time it is elected or deposed.
  *
  * Build: cc elect.c -o elect $(pkg-config --cflags --libs libpaxosnl)
  */

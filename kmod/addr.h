@@ -41,8 +41,8 @@ struct paxos_addr {
  * @cache: route to the member, one for each CPU
  * @remote: the receiver of LIVENESS messages at @addr, shared by all groups that use the same
  *	socket and key; NULL if the group is dead, or if the member gets no LIVENESS messages
- * @twin: if a HELLO came with the member's node id but from another address, the first bytes of the
- *	incarnation in the last such HELLO
+ * @twin: first bytes of the incarnation of a possible twin; they come from the last HELLO that had
+ *	the member's node id but another source address
  * @twin_at: time of that HELLO in ms, 0 = none
  * @foreign: the authentication tag of the last datagram from @addr matched no key of the group
  * @rcu: frees the link

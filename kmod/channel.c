@@ -28,15 +28,18 @@
 #include "submit.h"
 
 /*
- * Limit for the sum of a channel's values in flight and its unread completions, because each of
- * them may occupy memory.
+ * Each value in flight and each unread completion may occupy memory. So a channel may have at most
+ * this many of both together.
  */
 #define PENDING_MAX	(2 * PAXOS_WINDOW_MAX)
 
-/* Most values that one step submits. The limit keeps the group's lock from being held for long. */
+/* One step submits at most this many values, so that it does not hold the group's lock for long. */
 #define VALUES_AT_ONCE	256
 
-/* Most runs in one copy to userspace. A run is a series of results with consecutive sequences. */
+/*
+ * One copy to userspace has at most this many runs. A run is a series of results with consecutive
+ * sequences.
+ */
 #define RUNS_AT_ONCE	16
 
 static struct paxos_group *get_group(struct paxos_channel *ch)

@@ -61,8 +61,9 @@ static bool channel_add(struct paxos_channel *ch, struct paxos_submission *s)
 
 /*
  * Adds @s and the following submissions of the same owner to @ch as completions, and wakes the
- * readers of @ch. Submissions that the caller must free are appended to the list that ends at
- * **@end. Returns the first submission of another owner.
+ * readers of @ch. If no completion reuses the memory of a submission, the submission is appended to
+ * a list, which the caller must free. *@end points to the last link of that list. Returns the first
+ * submission of another owner.
  */
 static struct paxos_submission *complete_channel(struct paxos_channel *ch,
 						 struct paxos_submission *s,
@@ -116,7 +117,10 @@ static struct paxos_submission *complete_channels(struct paxos_group *group,
 	return rest;
 }
 
-/* Most reports that are built at the same time. Each report is for one socket and one client. */
+/*
+ * At most this many reports are built at the same time. Each report is for one socket and one
+ * client.
+ */
 #define REPORTS		4
 /* A new report reserves room for up to RUNS_MAX runs of RUN_SIZE bytes. More runs may fit. */
 #define RUNS_MAX	32

@@ -503,7 +503,10 @@ int paxos_group_set(struct paxos_group *group, const struct paxos_group_change *
 	mutex_lock(&group->home->mutex);
 	err = change_group(group, change, extack);
 	mutex_unlock(&group->home->mutex);
-	/* Refill even after an error, because a failed shrink may have taken chunks of the pool. */
+	/*
+	 * An attempt to shrink the log may free chunks of the pool before it fails. So refill the
+	 * pool even after an error.
+	 */
 	paxos_memory_refill(group, __GFP_RETRY_MAYFAIL);
 	return err;
 }
@@ -532,7 +535,7 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	list_add(&group->ending, ending);
 }
 
-/* Ends a group that has been dead for a grace period, so no step is running. */
+/* Ends a group. The group has been dead for an RCU grace period, so no step is running. */
 static void remove_dead(struct paxos_group *group)
 {
 	list_del(&group->ending);
@@ -544,7 +547,10 @@ static void remove_dead(struct paxos_group *group)
 		paxos_socket_release(group->socket);
 	group->socket = NULL;
 	paxos_group_put(group);
-	/* The request or the namespace operation that called this still holds the module. */
+	/*
+	 * This may drop the last reference to the module. That is safe, because an unload waits for
+	 * the netlink request or the removal of the namespace that called this function.
+	 */
 	module_put(THIS_MODULE);
 }
 

@@ -49,16 +49,16 @@ struct paxos_trimming {
  * @offline: a group is offline while it has not loaded its state from its journal. An offline group
  *	has no members and runs no steps. This field is a constant text with the reason; NULL = the
  *	group has loaded its state, or is volatile.
- * @write_at: time in ms for which the work @write is queued; U64_MAX = it is not queued; 0 = it is
- *	due or running, or no journal is open
+ * @write_at: time in ms at which the work @write is to run; U64_MAX = the work is not queued;
+ *	0 = the work is due or running, or no journal is open
  * @journal_size: length of the journal in bytes, 0 = no journal has been read
  * @trimming: when the log is to be trimmed
  * @sequence: sequence number of the last datagram that this node sent
  * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
  *	mutex. It stays valid for one grace period after the group becomes dead.
  * @other_socket: while this node moves to a new address, it receives at both the old and the new
- *	address. This is the socket for the address that is not @local; NULL = the node is not
- *	moving. The rules for @socket apply here, too.
+ *	address. One of the two is @local, and this socket is bound to the other one. NULL = the
+ *	node is not moving. The rules for using @socket apply here, too.
  * @last: the group was the last user of @socket and must release it
  * @peer: links to the members, by node id - 1; read under RCU, written under the namespace's
  *	mutex
@@ -130,8 +130,8 @@ static inline const char *paxos_group_why_offline(const struct paxos_group *grou
 /*
  * Convert an instance to the number that programs see for it. The two are equal until the group is
  * recovered. At each recovery the numbers jump ahead, while the kernel's instances continue without
- * a gap. The descent lists these jumps. Reading the descent needs no lock, because a jump is added
- * before any instance after that jump is used.
+ * a gap. The descent lists these jumps. Reading the descent needs no lock, because jumps are only
+ * appended, and a new jump is stored before the count of jumps rises.
  */
 static inline u64 paxos_group_number(const struct paxos_group *group, u64 instance)
 {

@@ -17,9 +17,9 @@ struct net;
 struct paxos_stats;
 
 /**
- * struct paxos_remotes - remote nodes of a namespace, see remote.c
- * @table: hash table of the remote nodes; read under RCU, written under &paxos_net.mutex
- * @list: the same nodes; read under RCU, written under &paxos_net.mutex
+ * struct paxos_remotes - the destinations of a namespace's LIVENESS messages, see remote.c
+ * @table: hash table of the remotes; read under RCU, written under &paxos_net.mutex
+ * @list: the same remotes; read under RCU, written under &paxos_net.mutex
  * @run_id: random number, drawn when this struct is set up; LIVENESS messages contain it, so that
  *	their receivers notice a restart
  * @epoch: liveness epoch, see &struct paxos_epoch
@@ -63,7 +63,7 @@ struct paxos_timer {
  * @names: groups by name; read under RCU, written under @mutex
  * @generation: changes when groups or members are added or deleted, which interrupts dumps
  * @sockets: open sockets; under @mutex
- * @remotes: remote nodes, and this node's liveness epoch
+ * @remotes: destinations of LIVENESS messages, and the liveness epoch of the namespace
  * @owner_mutex: guards @owners and &paxos_group.owners
  * @owners: owners of ballots, barriers and submissions, by netlink port; see owner.c
  * @stats: counters for datagrams that belong to no group

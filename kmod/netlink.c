@@ -160,7 +160,7 @@ static void end_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 }
 
 /**
- * paxos_nl_result - set the reason for a request whose event was refused
+ * paxos_nl_result - if a step has refused a request, set the error text for the reply
  * @info: the request
  * @event: the event after its step
  * @error: result of the step
@@ -409,8 +409,8 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb,
 			break;
 		}
 		/*
-		 * The group at the cursor does not exist, so this is a later group. Begin with its
-		 * first member.
+		 * The cursor may point into the members of a group that has been deleted since. The
+		 * dump then continues with a later group, and must begin at its first member.
 		 */
 		if (c->group != wanted)
 			c->node = 0;

@@ -164,9 +164,9 @@ static int new_close(struct paxos_group *group, struct genl_info *info, struct p
 }
 
 /*
- * The request proposes a value that a promise reported, and gives only the id of that value. Read
- * this id. This node either has the bytes of the value already, or fetches them from the voter that
- * reported it.
+ * Read the id of a value that a promise has reported. A request that proposes such a value gives
+ * only the id, and not the bytes. This node either has the bytes already, or fetches them from the
+ * voter that reported the value.
  */
 static int reported_value(struct genl_info *info, struct paxos_event *event)
 {

@@ -98,7 +98,7 @@ static int reply_entry(struct paxos_group *group, u64 number, struct genl_info *
 
 	/*
 	 * Hold the lock, so that both conversions use the same descent. The descent changes when
-	 * this node adopts the identity of a recovered group.
+	 * this node recovers the group, or adopts the identity of a recovered group.
 	 */
 	spin_lock_bh(&group->lock);
 	instance = paxos_group_instance(group, number, false);
@@ -165,7 +165,8 @@ int paxos_nl_entry_get_start(struct netlink_callback *cb)
 }
 
 /*
- * Gets the last instance of a dump for which a program requested the numbers @from to @upto.
+ * A program has requested a dump of the entries @from to @upto. These are the numbers that programs
+ * see. Returns the kernel's instance at which the dump ends.
  *
  * A program that follows the log sets @from to the number of its last entry plus 1. A recovery may
  * have skipped that number. In that case the range is moved so that it begins at the first entry

@@ -14,8 +14,9 @@
 #include "nlmsg.h"
 
 /*
- * Allocate a buffer for the base. The event cannot use the base within a netlink attribute, because
- * an attribute is aligned to only 4 bytes.
+ * Read the instance from the request into @event, and allocate a buffer for the base. The step
+ * needs this buffer even if the request contains a base. A base has 64-bit fields, but a netlink
+ * attribute is aligned to only 4 bytes.
  */
 static int base_event(struct genl_info *info, struct paxos_event *event)
 {

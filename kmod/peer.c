@@ -159,8 +159,8 @@ static int peer_set(struct paxos_group *group, u8 node, const struct paxos_addr 
 	before = rcu_replace_pointer(group->peer[node - 1], link,
 				     lockdep_is_held(&group->home->mutex));
 	/*
-	 * This step makes the core send a HELLO to the new address. If necessary, the step also
-	 * ends the liveness epoch.
+	 * This step makes the core send a HELLO to the new address. If this node leads, or has
+	 * answered a heartbeat in the present liveness epoch, the step also ends that epoch.
 	 */
 	err = step_member(group, &event, extack);
 	if (err) {
@@ -303,9 +303,10 @@ static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
  * @group: the group
  *
  * Replaces the link to each member. A member that does not have the new key yet drops this host's
- * LIVENESS messages, so leaders send it heartbeats instead. If there is no memory for a new link,
- * the member keeps its old link without a remote. Such a member also gets heartbeats instead of
- * LIVENESS messages.
+ * LIVENESS messages, so leaders send it heartbeats instead.
+ *
+ * If there is no memory for a new link, this function keeps the old link, but removes the remote
+ * from it. That member then gets heartbeats instead of LIVENESS messages, too.
  *
  * Context: process, under the namespace's mutex.
  */
@@ -419,8 +420,8 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
 	finish_move(group);
 	paxos_addr_to_place(addr, &event.member.place);
 	/*
-	 * The node already uses @addr, so no new socket is needed. The operator is cancelling a
-	 * move, or repeating a forced move.
+	 * If the node already uses @addr, no new socket is needed. This happens, for example, when
+	 * the operator cancels a move, or repeats a forced move.
 	 */
 	if (paxos_addr_equal(addr, &group->local))
 		return step_member(group, &event, extack);
@@ -453,8 +454,9 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
  * @force: use @addr at once, although the members do not know it
  * @extack: set to the reason on failure
  *
- * The node receives at both addresses. It sends from the old address until all members that are up
- * have learned the new address from the log, see paxos_submit_change().
+ * During the move, the node receives at both addresses. Without @force, it sends from the old
+ * address until all members that are up have learned the new address from the log. A separate
+ * request writes the new address to the log, see paxos_submit_change().
  *
  * Context: process; the caller has a reference to @group.
  * Return: 0 or a negative errno.

@@ -77,8 +77,8 @@ static enum paxos_reason linearize(struct arrival *a)
 {
 	/*
 	 * A traffic control rule can redirect an outgoing datagram back to this node while this CPU
-	 * still processes a bundle. Drop the datagram, because copying it could overwrite the
-	 * bundle in the scratch buffer.
+	 * collects heartbeats. The CPU may then be in the middle of a received bundle, which may be
+	 * in the scratch buffer. Drop the datagram, because copying it could overwrite that bundle.
 	 */
 	if (paxos_coalesce_is_active())
 		return PAXOS_REASON_NO_MEMORY;

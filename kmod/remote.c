@@ -180,7 +180,7 @@ static struct paxos_epoch current_epoch(struct paxos_net *home)
 }
 
 /**
- * paxos_remote_epoch - get this node's liveness epoch
+ * paxos_remote_epoch - get the liveness epoch of a namespace
  * @home: the namespace's state
  *
  * Context: any.

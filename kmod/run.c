@@ -233,8 +233,8 @@ void paxos_run_refill(struct work_struct *work)
 
 	paxos_memory_refill(group, __GFP_NORETRY);
 	/*
-	 * While this node was catching up, the pool had no memory for some values. Run a tick, so
-	 * that the node requests these values now instead of after a timeout.
+	 * A node that catches up may have lacked memory for some values. In that case run a tick,
+	 * so that the node requests these values now instead of after a timeout.
 	 */
 	if (READ_ONCE(group->core.catchup.no_memory))
 		paxos_group_step(group, &tick);

@@ -125,8 +125,10 @@ static int store_read(struct journal_store *store)
 }
 
 /*
- * Tells programs the result of reading the journal. This needs the group's namespace, which stays
- * valid only until a grace period after the group is dead. So test @group->dead under RCU.
+ * Tells programs the result of reading the journal. The events go through the group's namespace,
+ * and the worker has no reference to that namespace. So send them under RCU, and only if the group
+ * is not dead. That is enough, because the removal of a namespace first makes its groups dead, and
+ * then waits for a grace period.
  */
 static void store_report_read(struct paxos_group *group, int err)
 {
@@ -180,8 +182,8 @@ static int store_write(struct journal_store *store)
 }
 
 /*
- * The group is dead. Write its last decisions, and then an empty batch. Without a later batch,
- * damage to these decisions would look like an interrupted write. P32
+ * The group is dead. Write its last decisions, and then an empty batch. Without the empty batch,
+ * the next start would mistake damage to these decisions for an interrupted write. P32
  */
 static void store_write_last(struct journal_store *store)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Submissions: values that userspace submits, by netlink or through a channel. The core keeps a
- * submission until it is done. Then complete.c reports the result to the submission's owner, which
- * is the socket or channel that submitted the value.
+ * submission until it is done, which means decided or dropped. Then complete.c reports the result
+ * to the submission's owner, which is the socket or channel that submitted the value.
  */
 
 #include <linux/netlink.h>

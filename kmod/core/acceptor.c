@@ -12,10 +12,10 @@
  */
 #define MAX_PAGES	6
 
-/* Most instances that one step looks at after a write to the journal. */
+/* After a write to the journal, one step looks at no more than this many instances. */
 #define DURABLE_SCAN	1024
 
-/* Most instances that one page covers, and most votes that it reports. */
+/* One page covers at most PAGE_SCAN instances, and reports at most PAGE_ENTRIES votes. */
 #define PAGE_SCAN	256
 #define PAGE_ENTRIES	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME - \
 			  sizeof(struct paxos_wire_promise)) / sizeof(struct paxos_wire_entry))
@@ -298,8 +298,9 @@ static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 }
 
 /*
- * Record how far another node has come with its PREPARE. A candidate on this node waits as long as
- * the other node keeps asking for higher pages.
+ * Another node is collecting this node's promise page by page. Record the highest page that it has
+ * asked for. A candidate on this node waits as long as the other node keeps asking for higher
+ * pages.
  */
 static void note_progress(struct paxos_core *core, u8 from, u64 page)
 {
@@ -660,7 +661,7 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 				delay_answer(core, ballot, entry->instance, ob);
 			continue;
 		}
-		/* Fragments are on the way, so this is no refusal. */
+		/* The vote only waits for fragments, so do not refuse the value. */
 		if (reason == PAXOS_REASON_STALE || reason == PAXOS_REASON_DUPLICATE)
 			continue;
 		/* The proposer needs only one refusal for each message. */
@@ -735,11 +736,18 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 	for (d->next = max(d->next, done + 1); d->next <= core->log.top; d->next++) {
 		struct paxos_slot *slot = paxos_log_find(&core->log, d->next);
 
-		/* Leave room for the messages that this node's own votes cause. */
+		/*
+		 * If this node is the proposer, it receives its own ACCEPTED in this step, and may
+		 * then send further messages. Leave room in the outbox for those.
+		 */
 		if (!n-- || ob->n_out > PAXOS_OUTBOX_MESSAGES / 4 ||
 		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
 			return false;
-		/* record_slot() gives no further record to slots up to core->saved. */
+		/*
+		 * Other steps may run before this scan is complete. Raise core->saved now, so that
+		 * record_slot() gives this slot no new record. An answer would wait for that record
+		 * for ever, because later scans skip the slot.
+		 */
 		if (d->next <= d->prefix)
 			core->saved = d->next;
 		if (slot && slot->record && (slot->record <= core->durable || d->next <= d->prefix))

@@ -6,7 +6,7 @@
 /**
  * paxos_announce_next - take the next range of instances to announce
  * @core: the group, which this node leads
- * @d: set to the range; if there is none, only its ballot is set, to 0
+ * @d: set to the range; @d->ballot is 0 if there is no range
  *
  * The next call continues after this range.
  *

@@ -107,14 +107,14 @@ void paxos_barrier_drop(struct paxos_core *core, struct paxos_event *ev, bool ow
 }
 
 /*
- * Did enough voters answer heartbeat number @beat or a later one? This node counts as one of them
- * without an answer. If it had promised a higher ballot, it would no longer lead, see
+ * Did enough voters answer heartbeat number @beat or a later one? If this node votes, it counts as
+ * one of them and needs no answer. If it had promised a higher ballot, it would no longer lead, see
  * paxos_leader_yield().
  *
- * A quorum of the smaller of the two sizes is enough. The two sizes add up to more than the number
- * of voters, so the voters that answered overlap with every quorum of the larger size. A decision
- * at a higher ballot needs a quorum of each size, so one of these voters would have taken part in
- * that decision.
+ * Quorum 1 and quorum 2 may differ in size, and the smaller size is enough here. The two sizes add
+ * up to more than the number of voters, so the voters that answered overlap with every quorum of
+ * the larger size. A decision at a higher ballot needs both a quorum 1 and a quorum 2. So if there
+ * were such a decision, one of the voters that answered would have taken part in it.
  */
 static bool is_confirmed(const struct paxos_core *core, u64 beat)
 {
@@ -306,9 +306,9 @@ static u64 find_ballot(const struct paxos_core *core)
 }
 
 /*
- * Should this node ask a relay? It must if it follows no leader. It also does after some
- * retransmissions, because its datagrams might not reach the leader, even though the leader's
- * heartbeats arrive here.
+ * Should this node ask a relay? Yes, if it follows no leader. It also asks a relay if the leader
+ * has not answered after some retransmissions. The datagrams of this node might not reach the
+ * leader, even though the leader's heartbeats arrive here.
  */
 static bool needs_relay(const struct paxos_core *core)
 {

@@ -227,7 +227,7 @@ static enum paxos_reason base_read_change(struct paxos_core *core,
 		.bytes = w->bytes,
 	};
 
-	/* Ignore a change from before the last recovery, which has replaced the membership. */
+	/* A recovery replaces the membership, so ignore a change from before the last recovery. */
 	if (be64_to_cpu(w->instance) <= core->first.version)
 		return PAXOS_REASON_OK;
 	if (entry.length > sizeof(w->bytes))

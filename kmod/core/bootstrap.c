@@ -35,7 +35,7 @@ static void set_state(struct paxos_core *core, u8 state, struct paxos_outbox *ob
 }
 
 /**
- * paxos_bootstrap_reset_peers - forget the progress of members with another identity
+ * paxos_bootstrap_reset_peers - forget the progress of members that have another identity
  * @core: the group, which has just got its identity
  *
  * The decided prefix, trim point and leader that a member has reported are only meaningful if the
@@ -228,8 +228,8 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
  * @core: the group
  *
  * Unlike paxos_bootstrap_why_not(), this function ignores conditions that may be temporary. Voters
- * that do not answer may come back. Even if too few voters are left for quorum 1, the group may
- * still have a leader whose heartbeats do not reach this node.
+ * that do not answer may come back. A lack of voters for quorum 1 is ignored, too, because a leader
+ * needs only quorum 2. The group may have a leader whose heartbeats do not reach this node.
  *
  * Context: any, under the group's lock; O(members).
  * Return: a constant text, or NULL if the group may go on.
@@ -558,7 +558,7 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 /*
  * A member without an identity sent HELLO. Answer with INIT, except in these cases:
  *
- * - The group is dead. A member with its identity would prevent a new init.
+ * - The group is dead. If the member adopted the dead group's identity, a new init would fail.
  * - The group has no quorum, and another node has recovered a new group from it. The member should
  *   join the new group.
  * - Not all voters have adopted the identity yet, and the member is not one of the voters.

@@ -21,7 +21,7 @@ static bool is_unit(const u8 *at)
  * paxos_bundle_split - find the length of each message in a datagram
  * @buf: the datagram
  * @len: its length in bytes
- * @unit: set to the length of each message in a bundle, or to @len if the datagram is no bundle
+ * @unit: set to the length of each message in a bundle, or to @len if the datagram is not a bundle
  *
  * P34: all headers are checked before any message is used. So a malformed bundle costs only a look
  * at its headers.

@@ -13,8 +13,8 @@
 
 /*
  * If the pool has memory for fewer values than this, wait for a refill instead of sending a small
- * request. For short values the minimum is PAXOS_LEARN_MAX, because one answer has room for that
- * many.
+ * request. If the values are short, wait until there is memory for PAXOS_LEARN_MAX values, because
+ * one answer has room for that many short values.
  */
 #define LEARN_LEAST	(PAXOS_LEARN_MAX / 4)
 
@@ -274,9 +274,10 @@ static int find_request(const struct paxos_core *core, u8 from, const struct pax
  * @msg: the message
  * @progress: this node learned something new from it
  *
- * If values are still missing after the last datagram of an answer, they were lost. This node asks
- * for them again at once, but only if the answer brought progress. Without that condition, it would
- * request the same useless answer as fast as the network allows.
+ * Values may still be missing after the last datagram of an answer. Either a datagram was lost, or
+ * the source did not send them all. This node asks for them again at once, but only if the answer
+ * brought progress. Without that condition, it would request the same useless answer as fast as the
+ * network allows.
  */
 void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			    bool progress)
@@ -309,7 +310,7 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 }
 
 /**
- * paxos_catchup_needs_snapshot - is the next instance trimmed at all members that answer?
+ * paxos_catchup_needs_snapshot - has every member that answers trimmed the next instance?
  * @core: the group
  *
  * The result is only advice for programs. So a member that reports a false trim point cannot do
@@ -339,7 +340,9 @@ bool paxos_catchup_needs_snapshot(const struct paxos_core *core)
  * @core: the group
  * @from: the member that sent @msg
  * @msg: VALUES, whose trim point is above this node's decided prefix
- * @ob: the outbox; if no member has the instance, it gets an alarm, once for each instance. P20
+ * @ob: the outbox
+ *
+ * If no member has the instance, raise an alarm, but only once for that instance. P20
  *
  * Context: any, under the group's lock; O(members).
  * Return: PAXOS_REASON_TRIMMED, or UNWANTED if this node did not ask.
@@ -472,7 +475,7 @@ static void continue_request(struct paxos_core *core, struct paxos_learn_request
 		send_learn(core, req, missing, ob);
 }
 
-/* Get the number of further values that the pool has memory for, after the values in flight. */
+/* For how many more values does the pool have memory once the values in flight have come? */
 static u64 free_room(const struct paxos_core *core, u64 in_flight)
 {
 	const u64 free = core->log.pool->n_free[core->catchup.class];
@@ -562,7 +565,7 @@ static void notice_silence(struct paxos_core *core)
 	c->target = min(c->target, paxos_claim_highest(core));
 	c->cwnd = 1;
 	c->retry_ms = min_t(u32, 2 * c->retry_ms, PAXOS_RETRY_MAX_MS);
-	/* A source that has answered is up, so a datagram was lost. */
+	/* Keep a source that has answered. It is up, so probably only a datagram was lost. */
 	if (!c->answered) {
 		c->silent |= c->source ? paxos_node_bit(c->source) : 0;
 		c->source = next_source(core);
@@ -573,8 +576,8 @@ static void notice_silence(struct paxos_core *core)
 /*
  * If there was no memory for some values, request them again once the pool has gained free chunks.
  * Chunks that were free all along are no reason to try again, because they are too few or have the
- * wrong size. This node would only request the same values over and over, as fast as the network
- * allows.
+ * wrong size. If this node tried again with those chunks, it would request the same values over and
+ * over, as fast as the network allows.
  */
 static void notice_refill(struct paxos_core *core)
 {
@@ -636,8 +639,8 @@ u64 paxos_catchup_deadline(const struct paxos_core *core)
 		if (c->request[i].from)
 			deadline = min(deadline, c->request[i].retry_at);
 	/*
-	 * No request is in flight. Either memory is short, or this node waits for the repair of a
-	 * change of the membership that is damaged in its memory.
+	 * No request is in flight. There are two possible causes. Either memory is short, or a
+	 * change of the membership was damaged in this node's memory and is not repaired yet.
 	 */
 	if (deadline == U64_MAX)
 		deadline = max(c->no_memory_at + PAXOS_RETRY_MS, core->repair_at);

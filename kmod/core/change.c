@@ -69,7 +69,7 @@ static bool read_change(const struct paxos_core *core, struct paxos_value *value
 /**
  * paxos_change_add_peer - make a node a configured member
  * @core: the group
- * @node: the node, which is no member yet
+ * @node: the node, which is not a member yet
  *
  * Context: any, under the group's lock.
  */
@@ -89,7 +89,7 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 /**
  * paxos_change_drop_peer - forget a member
  * @core: the group
- * @node: the member, which is no voter
+ * @node: the member, which is not a voter
  *
  * Context: any, under the group's lock.
  */
@@ -121,8 +121,9 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 	if (!peer->present || peer->logged)
 		return true;
 	/*
-	 * The change moves this member. The member switches to the new membership while it still
-	 * uses its old address. So only a later membership shows that the change is out of date.
+	 * The change gives this member a new address. Take that address, unless the member already
+	 * uses a membership from a later change. The member may well use the membership of this
+	 * change and still be at its old address, because it switches first and moves later.
 	 */
 	if (moved)
 		return !is_beyond(core, peer, instance + 1);
@@ -437,7 +438,7 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
  * paxos_change_at - find the change in force and the pending change at an instance
  * @core: the group
  * @instance: the instance, from the trim point to the decided prefix
- * @change: PAXOS_BASE_CHANGES entries, filled in without new references
+ * @change: PAXOS_BASE_CHANGES entries, set to the changes; the caller gets no references
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(changes above @instance).
@@ -597,9 +598,9 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 
 /*
  * May this node forget a removed voter? Not at once, for two reasons. Other nodes may still need
- * values from the removed voter. And the removed voter's operator waits until that voter has
- * learned two things: that it was removed, and that a quorum of the new voters knows of the
- * removal.
+ * values from the removed voter. Also, the removed voter still needs messages from the members. Its
+ * operator waits until the voter has learned of its removal, and until a quorum of the new voters
+ * is known to have the change.
  */
 static bool has_left(const struct paxos_core *core, const struct paxos_peer *peer)
 {

@@ -5,7 +5,7 @@
 
 #include "state.h"
 
-/* Most nodes in a change. Its bytes must fit into one datagram. */
+/* A change lists at most this many nodes, because it must fit into one datagram. */
 #define PAXOS_SEATS_MAX	((PAXOS_INLINE_MAX - sizeof(struct paxos_wire_change)) / \
 			 sizeof(struct paxos_wire_seat))
 

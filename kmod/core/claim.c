@@ -32,7 +32,7 @@ static u64 named_by(struct paxos_core *core, u64 ballot)
  * @core: the group
  * @ballot: the ballot, 0 = none
  *
- * The rise of the counter is limited as by a token bucket. The counter may rise by
+ * A token bucket limits how fast the ballot counter may rise. The counter may rise by
  * PAXOS_BALLOT_LEAP at once, and this allowance is refilled by PAXOS_BALLOT_RISE each millisecond.
  * So one datagram uses up only a small part of the counter's range, and a member that keeps sending
  * higher ballots needs 34 years to use up all of it.

@@ -49,9 +49,9 @@ static void count_from(struct paxos_core *core, u64 number)
 }
 
 /*
- * Send all submissions to another leader or relay, which has none of them yet. If the leader stays
- * the same and only the relay changes, the submissions keep their numbers. The leader can then
- * recognise values that it already has, when this node later sends to it directly again.
+ * The leader or the relay has changed, so prepare to send all submissions again. If the leader is
+ * still the same, the submissions keep their numbers. This node may later send to that leader
+ * directly again, and the leader then uses the numbers to recognise values that it already has.
  */
 static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 {
@@ -338,7 +338,7 @@ static void leave_relay(struct paxos_core *core)
 
 /*
  * Nothing was acknowledged in time. Perhaps the network loses this node's datagrams to the leader,
- * or only the long ones, so try another way.
+ * or only the long ones. So look for a relay, or leave the present relay.
  */
 static void change_route(struct paxos_core *core)
 {

@@ -23,7 +23,8 @@
  * raises the penalty, and so does a timeout.
  *
  * With these numbers, the span closes after four collisions in a row, or after two timeouts in a
- * row. It also closes soon if more than a quarter of the instances have a collision.
+ * row. If more than a quarter of the instances have a collision, the penalty rises faster than it
+ * falls, so the span closes in that case, too.
  */
 #define PENALTY_COLLISION	3
 #define PENALTY_TIMEOUT		6

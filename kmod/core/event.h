@@ -20,7 +20,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_DROP_OWNER,	/* a program has ended: drop all that it owns */
 	PAXOS_EVENT_TRIM,
 	PAXOS_EVENT_DURABLE,	/* records up to a number are durable */
-	PAXOS_EVENT_GRANT,	/* lead by a prepared ballot */
+	PAXOS_EVENT_GRANT,	/* begin to lead with a prepared ballot */
 	PAXOS_EVENT_RENEW,	/* the owner of the grant renews it */
 	PAXOS_EVENT_RESIGN,	/* stop leading, whichever program granted the ballot */
 	PAXOS_EVENT_TIMING,	/* change heartbeat interval and election timeouts */
@@ -34,7 +34,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_HOLD,	/* the node must not rely on its journal any more */
 	PAXOS_EVENT_GET_BASE,	/* a program makes a snapshot */
 	PAXOS_EVENT_CHECK_BASE,	/* a program asks whether a snapshot is from this log */
-	PAXOS_EVENT_SET_BASE,	/* a program lets the log continue after a snapshot */
+	PAXOS_EVENT_SET_BASE,	/* a program installs a snapshot */
 };
 
 /**
@@ -59,7 +59,7 @@ enum paxos_event_type {
  *	@number is the instance of that base, as programs see it.
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
- * @grant: GRANT: lead by @ballot, beginning at instance @first; RENEW: owner and ballot
+ * @grant: GRANT: lead with @ballot, beginning at instance @first; RENEW: owner and ballot
  * @timing: TIMING: the new times in ms, each above 0
  * @submit: SUBMIT: a list of @count submissions, linked by their field @younger. The caller has set
  *	the owner and the value of each. The core either takes all of them, or takes none and sets

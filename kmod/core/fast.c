@@ -133,8 +133,9 @@ static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 
 	if (!slot || slot->vbal == ballot)
 		return slot;
 	/*
-	 * P3: do not vote in a decided instance. After a restart, its slot may contain only the
-	 * chosen value, although this node had voted for another value at this ballot.
+	 * P3: do not vote in a decided instance. This node may have voted there for another value
+	 * before a restart. The journal keeps only the chosen value, so the slot does not show that
+	 * vote. A vote now could therefore be a second vote at the same ballot.
 	 */
 	if (slot->chosen)
 		*reason = PAXOS_REASON_SETTLED;

@@ -5,7 +5,10 @@
 
 #include "state.h"
 
-/* Most values in one call of paxos_fast_propose(). The arrays for them are on the stack. */
+/*
+ * Maximum number of values in one call of paxos_fast_propose(). It is small, because the callers
+ * keep arrays of this length on the stack.
+ */
 #define PAXOS_FAST_BATCH	16U
 
 /**

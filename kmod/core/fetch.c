@@ -164,7 +164,8 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 	reassembly->missing &= ~(1U << index);
 	if (reassembly->missing) {
 		/*
-		 * This is the value's last fragment, so assume that the missing ones are lost.
+		 * Fragments are sent in order. So if the final fragment has arrived, assume that
+		 * the missing ones are lost.
 		 */
 		if (reassembly->flags && index + 1 == paxos_value_fragments(entry->length))
 			paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);

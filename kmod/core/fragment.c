@@ -251,9 +251,10 @@ void paxos_fragment_fetch_elsewhere(struct paxos_core *core, struct paxos_slot *
  * A bit may have flipped in the memory of @from, which would then send the same damaged bytes
  * again. So ask the other members.
  *
- * One message may contain many damaged values. Fetch only one of them, so that one received
- * datagram cannot make this node send a thousand datagrams. This node fetches the next damaged
- * value when the message is repeated. P35
+ * One message may contain many damaged values. If this node asked many members for each of them,
+ * one received datagram could make it send a thousand datagrams. So do nothing if the outbox
+ * already has a FETCH to more than one member. This node fetches the skipped value when the message
+ * is repeated. P35
  *
  * Context: any, under the group's lock; O(messages in the outbox).
  */
@@ -276,7 +277,7 @@ void paxos_fragment_fetch_others(struct paxos_core *core, struct paxos_slot *slo
  * paxos_fragment_send - send fragments of a value
  * @core: the group
  * @instance: instance of the value, 0 for a submitted value
- * @ballot: ballot of the ACCEPT or FETCH that the fragments belong to
+ * @ballot: ballot of the ACCEPT, SUBMIT or FETCH that the fragments belong to
  * @value: the value
  * @fragments: the fragments, bit n for fragment n
  * @to: members that get them, bit node - 1 for each

@@ -14,8 +14,8 @@
 #include "submission.h"
 
 /*
- * If more values than this are waiting, classic rounds are better, because they are not limited to
- * the PAXOS_SPAN_MAX instances of a span.
+ * If more values than this are waiting, this node uses classic rounds. Fast rounds would be slower,
+ * because a span allows only PAXOS_SPAN_MAX values in flight.
  */
 #define MOST_VALUES	(PAXOS_SPAN_MAX / 2)
 

@@ -34,8 +34,9 @@ void paxos_hold_begin(struct paxos_core *core, u8 hold, u8 witness, struct paxos
 	if (core->state == PAXOS_STATE_VOTING)
 		core->state = PAXOS_STATE_NON_VOTING;
 	/*
-	 * Cause a write, which marks the journal if it is an old copy. The mark must be on the
-	 * disk, because the witness may be down when this node starts the next time.
+	 * Make the journal write a batch. If the journal is an old copy, that batch marks it as
+	 * old. The mark must be on the disk, because the witness may be down when this node starts
+	 * the next time.
 	 */
 	paxos_core_await(core);
 	core->hello_at = core->now;
@@ -99,11 +100,13 @@ static bool is_recovered_since(const struct paxos_core *core, const struct paxos
  * An answer contains the highest batch number that the member has seen from this node. If that
  * number is above this node's own, the journal is an old copy.
  *
- * After this node restarts, a member records no new numbers until this node's HELLOs say that it
- * hears the member. This node says so only after the member's first answer has arrived. So the
- * first answer always contains a number from before the restart, even if the answer comes late.
- * This node therefore compares the first answer with the last batch that its journal had at the
- * start.
+ * This node may have written more batches since it started. So it compares a member's first answer
+ * with the last batch that the journal had at the start, and not with the latest batch.
+ *
+ * That comparison is valid because the first answer always contains a number from before the start,
+ * even if the answer comes late. Each HELLO lists the members from which its sender has received
+ * HELLOs lately. A member records the batch number of a HELLO only if the member is on that list.
+ * And this node lists a member only after the member's first answer has arrived.
  *
  * Context: any, under the group's lock; O(members).
  */
@@ -148,7 +151,7 @@ u64 paxos_hold_strangers(const struct paxos_core *core)
 
 /*
  * Get the voters that have not lost their memory, and that have answered since this node started.
- * The result may include this node.
+ * Leave out members that are silenced or have another identity. The result may include this node.
  */
 static u64 find_witnesses(const struct paxos_core *core)
 {

@@ -210,7 +210,10 @@ enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from
 	in->missing &= ~(1U << index);
 	if (!in->missing)
 		return take_whole(core, from, ob);
-	/* This is the value's last fragment, so assume that the missing ones are lost. */
+	/*
+	 * Fragments are sent in order. So if the final fragment has arrived, assume that the
+	 * missing ones are lost.
+	 */
 	if (index + 1 == paxos_value_fragments(entry->length))
 		intake_fetch(core, from, ob);
 	return PAXOS_REASON_OK;

@@ -146,8 +146,9 @@ static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 }
 
 /*
- * P23a: store the first membership, and the changes of the membership that matter at the trim
- * point. Later changes are entries of the log, so they are stored with the slots.
+ * P23a: store the first membership. Also store the change of the membership that is in force at the
+ * trim point, and the change that is pending there. Later changes are entries of the log, so they
+ * are stored with the slots.
  */
 static void put_memberships(struct paxos_journal *j, const struct paxos_core *core,
 			    struct paxos_journal_node *node)
@@ -270,9 +271,10 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 			break;
 	}
 	/*
-	 * Copy from the highest instance down. The log may be trimmed meanwhile, but the copy ends
-	 * as soon as the trim point reaches the copied slots. So all copied slots were in the log
-	 * at the same time, and a copy is never longer than the log.
+	 * Copy from the highest instance down. A copy may take many batches, and the log may be
+	 * trimmed meanwhile. The copy moves down while the trim point moves up, and the copy ends
+	 * when they meet. So all copied slots were in the log at the same time, and a copy is never
+	 * longer than the log.
 	 */
 	for (; copy->next > log->trim; copy->next--) {
 		if (!n-- || j->length > slice)
@@ -348,7 +350,7 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 }
 
 /**
- * paxos_journal_settle - record the end of a write in a group that takes no more steps
+ * paxos_journal_settle - record the end of a write, after the group has been stopped
  * @j: the journal; its last write is durable
  * @core: the group
  *

@@ -10,7 +10,10 @@
 #include "event.h"
 #include "ring.h"
 
-/* If no answer waits for the next batch, write it only this long after the last write. P32 */
+/*
+ * If no answer waits for the next batch, delay the batch until this much time has passed since the
+ * last write. P32
+ */
 #define PAXOS_JOURNAL_IDLE_MS	100
 
 /**

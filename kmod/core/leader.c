@@ -17,7 +17,7 @@
 /* New values leave this many messages and entries of the outbox free for the rest of the step. */
 #define STEP_RESERVE	10
 
-/* After a member's value had to wait for room, limit this node's own values for this time. */
+/* Duration of the back-pressure on this node's own values, see has_backpressure(). */
 #define BACKPRESSURE_MS	1000
 
 /*
@@ -35,7 +35,7 @@
 #define PAUSE_MAX_MS	6400
 #define GAINS_MIN	12
 
-/* Most ACCEPTs that one tick retransmits. The next tick sends the others. */
+/* One tick retransmits at most this many ACCEPTs. The next tick sends the others. */
 #define TICK_MESSAGES	8
 
 static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxos_outbox *ob)
@@ -161,7 +161,8 @@ static enum paxos_reason leader_vote(struct paxos_core *core, struct paxos_value
 
 /*
  * Does the outbox have room for one more value: for its ACCEPT, its fragments and this node's own
- * vote? @messages and @entries add up the room that the caller's values need.
+ * vote? The caller checks several values before it puts any of them into the outbox. So this
+ * function keeps running totals in @messages and @entries, and adds the needs of @value to them.
  */
 static bool leader_has_room(const struct paxos_outbox *ob, const struct paxos_value *value,
 			    unsigned int *messages, unsigned int *entries)
@@ -254,7 +255,8 @@ void paxos_leader_close_span(struct paxos_core *core)
 		      min_t(u32, 2 * c->pause_ms, PAUSE_MAX_MS);
 	/*
 	 * While no-ops fill the span, the leader may have no room for a value. The member sends
-	 * that value again a round trip later, so the pause must be long enough for that.
+	 * that value again a round trip later. The pause must last until then. Otherwise the next
+	 * span could already be open, and the value would close that span, too.
 	 */
 	c->pause_ms = max(c->pause_ms, max_t(u32, PAUSE_MIN_MS, 3 * c->wait_ms));
 	c->changed_at = core->now;

@@ -6,7 +6,9 @@
 #include "ballot.h"
 #include "event.h"
 
-/* Most values in one call of paxos_leader_assign(). A step may call it more than once. */
+/*
+ * Maximum number of values in one call of paxos_leader_assign(). A step may call it more than once.
+ */
 #define PAXOS_LEADER_VALUES	48
 
 /**

@@ -140,9 +140,9 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 	coming = slot->reassembly.flags & PAXOS_REASSEMBLY_CHOSEN;
 	/*
 	 * This node is fetching one value as the chosen one, and now a member reports another. One
-	 * of the two reports is false. If it is about a value that does not exist, no member can
-	 * send the bytes, and the fetch never ends. So always switch to the value that was reported
-	 * last, until one of the values is complete.
+	 * of the two reports is false. The false report may name a value that does not exist. No
+	 * member could send the bytes of that value, so a fetch of it would never end. So always
+	 * switch to the value that was reported last, until one of the values is complete.
 	 */
 	if (coming && !paxos_vid_equal(&slot->reassembly.value->id, &entry->id)) {
 		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, entry->instance, ob);

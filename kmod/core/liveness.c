@@ -5,6 +5,9 @@
  * everything that it has said in the present epoch, in heartbeats and in answers to heartbeats. The
  * sender begins a new epoch as soon as one of these statements is no longer true.
  *
+ * The messages belong to a host and not to a group. So in this file and in liveness.h, "node" means
+ * a host.
+ *
  * A LIVENESS message only extends timeouts. It is not a vote, a promise or an answer to a read.
  * P26, P38
  */
@@ -189,9 +192,10 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
  * @msg: the message
  * @now: the time
  *
- * A new run id means that the sender has restarted, unless the message is replayed or damaged. So
- * this node trusts a new run id only if the message answers a message of this node, which a
- * replayed or damaged message cannot do.
+ * This node trusts the first run id that it receives. If a later message has a different run id,
+ * the sender may have restarted. But the message may also be a replay from an earlier run. So this
+ * node trusts the different run id only if the message is a new answer to a message of this node. A
+ * replay is never a new answer.
  *
  * Even if this node does not trust the message, it echoes the run id and the number in its own next
  * message. If the sender has really restarted, it answers that next message, and this node trusts
@@ -207,9 +211,10 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
 	const bool answers = liveness_answers(liveness, own, msg);
 
 	/*
-	 * Drop a message that seems to be old, unless it is a new answer. Each message echoes the
-	 * number of the last message that its sender received. So a new answer is newer than all
-	 * messages that arrived before it, even if one of those was forged and had a higher number.
+	 * Drop a message if its number or its epoch shows that it is old. But skip this check for a
+	 * new answer, see liveness_answers(). Such a message cannot be old, because it echoes a
+	 * later message of this node than all earlier answers did. Without this exception, one
+	 * forged message with a high number would block all genuine messages.
 	 */
 	if (msg->run_id == liveness->run_id && !answers) {
 		if (msg->number <= liveness->number)

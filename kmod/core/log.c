@@ -116,8 +116,8 @@ struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 }
 
 /*
- * Is @value the only value that the slot has, if it has any? A reassembly always counts as another
- * value.
+ * Check that the slot has no value other than @value. A slot without any value passes the check. A
+ * slot with a reassembly never passes.
  */
 static bool has_no_other(const struct paxos_slot *slot, const struct paxos_value *value)
 {
@@ -229,8 +229,8 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 
 /*
  * Record the latest entry that closes a session, the latest request for a lock, and the highest
- * horizon of an expire entry. From these fields a program can see that no session or lock has
- * ended, and it need not read the log for that.
+ * horizon of an expire entry. A program can then skip reading the log if these fields show that no
+ * session has ended and no lock was requested since it last read.
  */
 static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 {
@@ -408,7 +408,7 @@ void paxos_log_forget(struct paxos_log *log)
 
 /**
  * paxos_log_clear - free all pages
- * @log: the log; afterwards the caller may use only the memory of the ring
+ * @log: the log, which must not be used afterwards; the caller frees the memory of the ring
  *
  * Context: process, or under the group's lock; O(pages in use).
  */

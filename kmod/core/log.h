@@ -95,9 +95,13 @@ struct paxos_slot {
  * @prefix: decided prefix: the values of all instances up to here are chosen and known
  * @hash: running hash at @prefix
  * @top: highest instance that has a slot
- * @closed: the last entry up to @prefix that closes a session is at or below this instance. P28
- * @locked: the last request for a lock up to @prefix is at or below this instance. P27
- * @horizon: upper limit for the horizons of all expire entries up to @prefix. P28
+ * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. P28
+ * @locked: instance of the last request for a lock up to @prefix, 0 = none. P27
+ * @horizon: highest horizon that this node knows; no expire entry up to @prefix has a higher one.
+ *	P28
+ *
+ * After paxos_log_skip(), this node does not know which entries the skipped instances contain. So
+ * that function sets @closed and @locked to the last skipped instance.
  */
 struct paxos_log {
 	struct paxos_pool *pool;

@@ -105,14 +105,14 @@ struct paxos_barrier {
  * @n_out: number of messages
  * @n_entries: number of entries of messages and notes
  * @n_notes: number of notes
- * @lost: number of messages and notes that did not fit into the outbox; for the other nodes, such a
- *	message is like a lost datagram
+ * @lost: number of messages, entries and notes that did not fit into the outbox; for the other
+ *	nodes, such a message is like a lost datagram
  * @barriers: barriers that have ended; the caller notifies the owner of each barrier that has
  *	&paxos_barrier.done set, and frees all barriers
  * @done: submissions that have ended, in the order of the log; the caller notifies their owners and
  *	frees the submissions
  * @last_done: last submission in @done
- * @decided: the PAXOS_NOTE_DECIDED in @note, NULL = the decided prefix has not risen yet
+ * @decided: the PAXOS_NOTE_DECIDED in @note, NULL = the decided prefix has not risen in this step
  * @out: the messages
  * @entry: entries of messages and notes
  * @note: the notes
@@ -166,8 +166,9 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 
 	/*
 	 * An ACCEPTED has a shorter encoding, called a run, if its votes are for successive values
-	 * of one client. The size so far shows whether the message is still a run. With only one
-	 * vote, both encodings have the same size, so the second vote can always begin a run.
+	 * of one client. The message has no flag for this, so compare its size with the size of a
+	 * run. A message with one vote counts as a run, because both encodings then have the same
+	 * size.
 	 */
 	if (n) {
 		const struct paxos_vid *last = &msg->entry[n - 1].id;

@@ -7,10 +7,11 @@
  * The reserve: chunks of each class that are kept free, because a burst of values may need them
  * before the owner's worker can add more.
  *
- * @part: the reserve in bytes is the pool's limit divided by @part, within the next two bounds
+ * @part: the normal reserve in bytes is the pool's limit divided by @part; @least and @most put
+ *	bounds on the result
  * @least: smallest reserve in chunks; the worker starts only when half of the reserve is used, so
  *	the other half must be enough for the longest value
- * @most: largest reserve in chunks; one run of softirq cannot use more chunks than this
+ * @most: largest normal reserve in chunks, meant to be enough for one run of softirq
  */
 static const struct {
 	u32 part;
@@ -22,7 +23,10 @@ static const struct {
 	[PAXOS_CHUNK_PAGE]	= { 128, 16, 512 },
 };
 
-/* A large window or a burst can raise the reserve of a class to 1/MOST_PART of the limit. */
+/*
+ * A large window or a burst can raise the reserve of a class above its normal size, up to the
+ * pool's limit divided by MOST_PART.
+ */
 #define MOST_PART	16
 
 /* Assumed size of a burst of values in bytes. It equals the default of window-bytes. */
@@ -144,7 +148,10 @@ u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class
  */
 u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
-	/* The pool may be above its limit after a log was restored from a journal. */
+	/*
+	 * After a log was restored from a journal, the pool may be above its limit. In that case it
+	 * keeps no free chunks.
+	 */
 	u32 keep = pool->given > pool->limit ? 0 : 2 * pool->reserve[class];
 
 	return pool->n_free[class] > keep ? pool->n_free[class] - keep : 0;
@@ -231,7 +238,8 @@ bool paxos_pool_is_steady(const struct paxos_pool *pool)
  * @class: class of the chunk
  *
  * Context: any, under the group's lock.
- * Return: true if the log is full; false if the worker will add chunks soon.
+ * Return: true if it would. For a caller that found no free chunk, true means that the log is full,
+ * and false means that the worker will add chunks soon.
  */
 bool paxos_pool_is_full(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Proposals: runs phase 1 (PREPARE, PROMISE) and phase 2 (ACCEPT) for the ballots that programs on
- * this node hold. The program that holds a ballot is its "owner". For pages and whole promises, see
- * &struct paxos_proposal. Enforces P10 to P12.
+ * this node hold. The program that holds a ballot is its "owner". The terms "page" and "whole
+ * promise" are explained at &struct paxos_proposal. This file enforces P10 to P12.
  */
 
 #include "acceptor.h"
@@ -179,9 +179,11 @@ void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 }
 
 /*
- * P6, P13: a promise is void in two cases, and must then not be taken to mean "no vote":
+ * P6, P13: does this page make the voter's promise void? A void promise must not count towards the
+ * quorum. There are two cases:
  *
- * - The voter has trimmed the first instance that the PREPARE asks for.
+ * - The voter has trimmed the first instance that the PREPARE asks for. So it cannot report its
+ *   vote there, and the owner would wrongly conclude that there is none.
  * - The voter reports a vote at the proposal's ballot or at a higher one.
  */
 static bool voids_promise(const struct paxos_proposal *p, const struct paxos_msg *msg)
@@ -325,9 +327,9 @@ enum paxos_reason paxos_proposal_refused(struct paxos_core *core, u8 from,
 	if (!paxos_claim_ballot(core, from, msg->refused.highest, ob))
 		return PAXOS_REASON_LEAP;
 	/*
-	 * Ignore this refusal, because the voter knows no higher ballot. The ACCEPT of this ballot
-	 * has overtaken the PREPARE. The voter then refused the PREPARE only because it never
-	 * promises a ballot at which it has already voted.
+	 * The ACCEPT of this ballot may reach a voter before the PREPARE does. The voter then
+	 * refuses the PREPARE, because it never promises a ballot at which it has already voted.
+	 * Ignore such a refusal, because the voter knows no higher ballot.
 	 */
 	if (msg->refused.reason == PAXOS_REFUSAL_BALLOT && msg->refused.highest == p->ballot &&
 	    p->phase != PAXOS_PHASE_PREPARING)
@@ -435,8 +437,8 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 /*
  * Ask for the bytes of a value that a promise has reported as a vote. The first request goes only
  * to p->reporter, the voter that most likely has the value. If that voter does not answer, ask all
- * voters. Ask even voters whose promise is incomplete, because the owner may have taken the vote
- * from one of the pages that they did send.
+ * voters. This includes voters whose promise is incomplete. Such a voter may have sent the page in
+ * which the owner found the vote.
  */
 static void fetch_value(struct paxos_core *core, const struct paxos_proposal *p, bool again,
 			struct paxos_outbox *ob)
@@ -770,8 +772,8 @@ static void proposal_accept_again(struct paxos_core *core, struct paxos_proposal
 
 /*
  * Are pages of this node's own promise missing? The outbox of one step may be too small for all
- * pages. Even if other voters already form a quorum, a grant needs these pages, because the grant
- * must begin above all instances in which this node has voted.
+ * pages. The owner needs these pages even if other voters already form a quorum. A grant must begin
+ * above all instances in which this node has voted, and the pages tell the owner these instances.
  */
 static bool lacks_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {

@@ -7,8 +7,9 @@
  * host show that the leader is up. Those from the voters' hosts show that the voters still follow
  * the leader. A LIVENESS message "confirms" a heartbeat or an answer if both have the same epoch.
  *
- * The leader still sends one in every PAXOS_QUIESCE_BEATS heartbeats, for members that missed the
- * earlier ones. The heartbeats of a quiesced leader are called "rare" here. P38
+ * A member may have missed the last heartbeats before the leader quiesced. So a quiesced leader
+ * still sends a heartbeat once in PAXOS_QUIESCE_BEATS intervals. These heartbeats are called "rare"
+ * here. P38
  */
 #include "ballot.h"
 #include "quiesce.h"
@@ -89,6 +90,8 @@ void paxos_quiesce_wake(struct paxos_core *core)
  * This host may go on sending LIVENESS messages to the member's old address on behalf of other
  * groups. These messages must no longer confirm heartbeats of this group, so end the epoch.
  *
+ * This function is also called when a new membership takes effect, and when this node is silenced.
+ *
  * Context: any, under the group's lock.
  */
 void paxos_quiesce_member_changed(struct paxos_core *core)
@@ -140,7 +143,10 @@ static u64 answered_at(const struct paxos_core *core, int i, const struct paxos_
 	       min(h->answered_at, core->now) : 0;
 }
 
-/* Get the voters that were known to follow this leader at time @at or later, and this node. */
+/*
+ * Get the voters for which a LIVENESS message at time @at or later has shown that they follow this
+ * leader. This node is always included.
+ */
 static u64 known_since(const struct paxos_core *core, u64 at, const struct paxos_node_status *heard)
 {
 	u64 voters = paxos_core_self(core);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The reasons for dropping a datagram: X(constant, name, description). Counters, tracepoints and
- * documentation use the same names. Most of the reasons listed above NO_IDENTITY are detected
+ * documentation use the same names. Most of the reasons listed before NO_IDENTITY are detected
  * without the group's lock, before the step begins.
  */
 #ifndef _PAXOS_CORE_REASON_H

@@ -15,13 +15,13 @@
 #include "quorum.h"
 #include "recover.h"
 
-/* Programs see a multiple of this as the number of the first instance after a recovery. */
+/* After a recovery, the instance numbers that programs see continue at a multiple of JUMP. */
 #define JUMP	BIT_ULL(32)
 
 /*
  * Find a member that is up and has a longer log than this node. A log is longer if its decided
- * prefix is higher. If the prefixes are equal, the longer log is the one that has a vote or a value
- * in a higher instance. Returns 0 if there is no such member.
+ * prefix is higher. If the prefixes are equal, the longer log is the one that has a slot for a
+ * higher instance. Returns 0 if there is no such member.
  */
 static u8 find_longer(const struct paxos_core *core)
 {
@@ -74,7 +74,10 @@ static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
 	return false;
 }
 
-/* The old voters stay members, so that this node can tell them what has happened. */
+/*
+ * Make the new group, in which this node is the only voter. The old voters stay members, so that
+ * this node can tell them of the recovery.
+ */
 static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox *ob)
 {
 	struct paxos_descent *descent = &core->descent;
@@ -106,7 +109,7 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
 }
 
 /**
- * paxos_recover - run group recover
+ * paxos_recover - run the command "group recover"
  * @core: the group
  * @ev: PAXOS_EVENT_RECOVER; its @recovered is set
  * @ob: the outbox
@@ -123,7 +126,10 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 
 	if (!paxos_core_has_identity(core) || core->state == PAXOS_STATE_ADOPTED)
 		return paxos_refuse(ev, -EPERM, "the group has not started, so there is no log to keep");
-	/* The remaining members go on without a removed node, and do not answer it. */
+	/*
+	 * If this node was removed, the members no longer answer it, although the group goes on. A
+	 * recovery here would make a second live group.
+	 */
 	if (core->removed)
 		return paxos_refuse(ev, -EPERM, PAXOS_WHY_REMOVED);
 	if (core->hold == PAXOS_HOLD_FAILED || core->hold == PAXOS_HOLD_CLONED)

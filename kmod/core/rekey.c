@@ -110,7 +110,7 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 
 	paxos_rekey_go_on(core);
 	bit = (u8)(1 << next_place(ring));
-	/* A key may only be replaced if no member sends with it. */
+	/* Refuse to replace a key that a member still sends with, unless the operator forces it. */
 	for (members = awaited_members(core); ring->accepts & bit && !ev->key.force && members;
 	     members &= members - 1) {
 		const u8 node = (u8)(__ffs64(members) + 1);
@@ -125,10 +125,11 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 	if (ring->newest != ring->sends) {
 		ring->newest = ring->sends;
 		/*
-		 * This node withdraws a key that it has already reported in its HELLOs, so tell the
-		 * members at once. Without this HELLO, the last member to get that key would
-		 * conclude that all members have it, and would begin to send with it. This node
-		 * would then drop all datagrams of that member.
+		 * This node has reported a key in its HELLOs, and now gives that key up without
+		 * having used it. Tell the members at once, because they still count this node
+		 * among those that have the key. A member begins to send with the key as soon as
+		 * all members seem to have it. This node would then drop all datagrams of that
+		 * member.
 		 */
 		core->hello_at = core->now;
 	}

@@ -3,7 +3,8 @@
  * Restoring reads a journal twice. The first reading finds the journal's end and the trim point.
  * The second reading puts all slots above the trim point into the log. If the journal has several
  * slots for one instance, the last one wins. Finally the node advances its decided prefix to the
- * prefix that the journal has stored, with the same code as before the restart. P33
+ * prefix that the journal has stored. For this it calls paxos_step_advance(), just as a running
+ * node does. P33
  */
 
 #include "ballot.h"
@@ -198,7 +199,10 @@ static int restore_changes(struct paxos_restore *r, struct paxos_core *core, u32
 	return paxos_change_fits(core, trim, change) ? 0 : restore_refuse(r, WHY_INVALID);
 }
 
-/* Make the log begin at the trim point, with the memberships in force and pending there. P23a */
+/*
+ * Make the log begin at the trim point. Also restore the membership that was in force there, and
+ * the change that was pending there, if any. P23a
+ */
 static int restore_trim(struct paxos_restore *r, struct paxos_core *core, u32 length)
 {
 	struct paxos_change change[PAXOS_BASE_CHANGES] = { { .value = NULL } };
@@ -224,8 +228,8 @@ static void make_chosen(struct paxos_log *log, struct paxos_slot *slot)
 
 /*
  * Mark the instances as decided, in order, up to the prefix that the journal has stored. The order
- * matters, because a change of the membership must take effect before this node goes on to the
- * instances in which the new membership is in force.
+ * matters, because the log may contain changes of the membership. Each change must take effect
+ * before this node goes on to the instances that the new voters have decided.
  */
 static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
 {
@@ -255,8 +259,9 @@ static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
 }
 
 /*
- * Above the decided prefix, a value with a ballot may be just a vote. A value with the ballot 0 is
- * known to be chosen, because the journal has no other reason to store it.
+ * Mark the chosen values above the decided prefix. The journal stores a value only if this node
+ * voted for it or if it is chosen. A value with the ballot 0 is no vote, so it is chosen. A value
+ * with any other ballot stays a vote, because the journal does not say whether it is chosen.
  */
 static void restore_open(struct paxos_log *log)
 {
@@ -366,9 +371,9 @@ static int open_journal(struct paxos_restore *r, const struct paxos_core *core,
 }
 
 /*
- * P33: the last batch may exist only in the cache of the disk, so flush the disk first. Then write
- * both superblocks, because one of them may be old or damaged. Finally write a batch that contains
- * the new boot counter.
+ * P33: the last batch may still be in the cache of the disk and not durable, so flush the disk
+ * first. Then write both superblocks, because one of them may be old or damaged. Finally write a
+ * batch that contains the new boot counter.
  */
 static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
 {

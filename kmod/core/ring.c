@@ -27,8 +27,9 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  * - When half of the ring is used, the node copies its whole log to the head of the ring. Once the
  *   copy is complete, the older batches may be overwritten.
  * - The copy must fit into the other half of the ring, which is the reserve of P33a.
- * - A slot is shorter on the disk than in memory, so the copied slots need less than log-size.
- *   Their batches also contain slots that change meanwhile, but stay below twice log-size in total.
+ * - The copy needs less than twice the log-size. The copied slots need less than log-size, because
+ *   a slot is shorter on the disk than in memory. Slots that change during the copy are written in
+ *   the same batches, but may fill only a quarter of each batch.
  *
  * So the log becomes full before the ring does.
  *
@@ -125,7 +126,7 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 /**
  * paxos_ring_append - finish a batch for the head of the ring, and move the head past it
  * @ring: the ring
- * @batch: the batch; its header is filled in, and the rest of its last block is cleared
+ * @batch: the batch; this function fills in its header, and clears the rest of its last block
  * @node: offset of its &struct paxos_journal_node
  * @length: its length in bytes
  *
@@ -347,8 +348,8 @@ static int check_end(const struct paxos_ring *ring, struct paxos_ring_reader *re
  * paxos_ring_check - read the whole journal, and find its end
  * @ring: the ring after paxos_ring_open(); its head is moved past the last valid batch
  * @reader: provides the disk
- * @node: buffer of PAXOS_BATCH_NODE_MAX bytes; gets the end of the last valid batch, from its
- *	&struct paxos_journal_node on
+ * @node: buffer of PAXOS_BATCH_NODE_MAX bytes; gets the &struct paxos_journal_node of the last
+ *	valid batch, and all bytes that follow it in that batch
  *
  * Context: process; sleeps if the disk does; O(length of the ring).
  * Return: number of bytes in @node, 0 if there is no batch, -EBADMSG, or the errno of the disk.

@@ -12,7 +12,7 @@
 /* Length of the longest batch in bytes. */
 #define PAXOS_BATCH_BYTES	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
 
-/* Maximum length in bytes of the last part of a batch, from &struct paxos_journal_node on. */
+/* Maximum length in bytes of a &struct paxos_journal_node and all that follows it in its batch. */
 #define PAXOS_BATCH_NODE_MAX	8192
 
 /**
@@ -52,7 +52,7 @@ struct paxos_ring_mark {
  * @blocks: length of the ring in blocks, without the superblocks
  * @tail: oldest batch that is still needed
  * @head: next batch to read or to write
- * @reached: according to the superblock, the journal has all batches below this number
+ * @reached: all batches below this number were durable when the superblock was written
  * @before: checksum of the batch before @head
  */
 struct paxos_ring {

@@ -9,8 +9,8 @@
 #include "stall.h"
 
 /*
- * A leader steps down if it decides nothing for STALL_MS, or for STALL_TIMEOUTS election timeouts
- * if that is longer.
+ * A leader is stalled if it has work but decides nothing for some time. This time is STALL_MS or
+ * STALL_TIMEOUTS election timeouts, whichever is longer.
  */
 #define STALL_MS	3000
 #define STALL_TIMEOUTS	10

@@ -85,21 +85,20 @@
  * @spent: bytes that this node sent in that second to answer requests of the member
  * @heard_at: time of its last HELLO that proved to be new
  * @answered_at: time of its last answer to a HELLO of this node, 0 = never
- * @proved: nonce of the last question that the member answered; from now on, only an echo of a
- *	higher nonce counts as an answer
+ * @proved: a HELLO of the member counts as an answer only if it echoes a nonce higher than this
+ *	one; every answer raises this limit, see below
  * @greeted_at: time of its last HELLO, even if that HELLO did not prove to be new, 0 = never
  * @hears: members whose HELLOs it receives, bit node - 1 for each
  * @changed_at: time when this node first learned of the member's present incarnation
- * @replaced_at: time when its present incarnation became a voter, 0 = it has been a voter since the
- *	first membership
+ * @replaced_at: time when it last got its vote back after it had lost its state, 0 = never
  * @replacements: how often in quick succession it lost its state and got its vote back, see
  *	PAXOS_REPLACED_MS
  * @lag: number of instances by which its decided prefix was below this node's, at its last HELLO
- * @above: the member has no value in any instance higher than @prefix + @above
+ * @above: distance from its decided prefix to the highest instance in which it may have a value
  * @logged: @place comes from a change in the log, and not from this node's operator
- * @leaves: 0 unless a change has removed the member. This node forgets a removed member when the
- *	member's decided prefix reaches this instance, or when its HELLOs have stopped. With
- *	U64_MAX, only the second condition applies.
+ * @leaves: if a change has removed the member, the last instance that the member has to learn;
+ *	0 = it is not removed. This node forgets a removed member when the member has learned this
+ *	instance, or when its HELLOs have stopped. U64_MAX = wait until its HELLOs have stopped.
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
  * @newest: id of the newest key that the member accepts, as of its last HELLO
@@ -321,7 +320,8 @@ struct paxos_durable {
  * @manual: if this node loses its state, the leader must not give it its vote back automatically
  * @place: address of this node
  * @incarnation: incarnation of this node
- * @key: the key for authentication tags, all zero for "auth none"
+ * @key: the first key for authentication tags, all zero for "auth none"; the keys that are in use
+ *	now are in &paxos_core.keys
  */
 struct paxos_config {
 	u32 group;
@@ -399,8 +399,8 @@ struct paxos_queued_learn {
  * struct paxos_transfer - the rate limit for answers to members that catch up
  * @voted_at: time of this node's last vote, 0 = never
  * @paid: time from which the rate limit allows the next answer, in half milliseconds
- * @grown: each rise of the decided prefix allows some answers in addition to the rate limit; the
- *	rise up to this instance has already been spent on such answers
+ * @grown: newly decided instances allow extra answers beyond the rate limit; only the instances
+ *	above this one still count for that, see transfer.c
  * @head: index of the oldest LEARN in @waiting
  * @n: number of LEARNs in @waiting
  * @waiting: ring of LEARNs
@@ -500,10 +500,11 @@ struct paxos_read {
 
 /**
  * struct paxos_announcements - which decided instances the leader has announced
- * @upto: nothing is left to announce up to this instance; the leader skips instances for which it
- *	has not counted a quorum of votes itself
+ * @upto: all instances up to this one are announced or skipped; the leader skips an instance if it
+ *	has not counted a quorum of votes for it
  * @due_at: time to send a DECIDED for decisions that no ACCEPT has announced, 0 = none is due
- * @learners_at: time of the last DECIDED to learners, which get no ACCEPT
+ * @learners_at: learners get no ACCEPTs, so they get the announcement of an ACCEPT in a separate
+ *	DECIDED; this is the time of the last such DECIDED
  * @pending: instances that are announced to the voters, but not yet to the learners
  */
 struct paxos_announcements {
@@ -596,8 +597,8 @@ struct paxos_stall {
 /**
  * struct paxos_pace - how this leader slows the group down, so that a voter can catch up
  * @at: time when @limit was last reconsidered
- * @lag: lag in instances of the late voter that is furthest behind, as the lowest value measured so
- *	far; 0 = no voter is late
+ * @lag: in each period, the leader measures how many instances the slowest late voter lacks; this
+ *	is the lowest result so far, 0 = no voter is late
  * @open: highest number of undecided instances since @at
  * @limit: number of instances that may be undecided, 0 = only the window limits them
  * @failed: number of periods in which the lag did not shrink although @limit was at its minimum
@@ -659,8 +660,8 @@ struct paxos_coordination {
  * @first: first instance that the kernel assigns; the owner proposes the values for lower instances
  * @next: instance of the next value
  * @finishing: highest instance below @first for which the owner has proposed a value
- * @finished: the owner was told that all instances up to this one are decided; it is not told about
- *	instances from @first on
+ * @finished: the owner was told that all instances up to this one are decided; this stops at
+ *	@first - 1, because the owner waits only for the instances below @first
  * @renewed_at: time of the last renewal
  * @proved: a value has been decided at this ballot, so reads may be answered. P26
  * @change: instance of this leader's last change that gives a voter its vote back, 0 = none
@@ -760,13 +761,14 @@ struct paxos_submission {
  * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
  * @avoid: relays through which no value was decided in time, bit node - 1 for each; other relays
  *	are tried first
- * @unreached: this node follows the leader with this ballot, but that leader has acknowledged no
- *	value in time, so this node looks for a relay; 0 = none
+ * @unreached: ballot of a leader that has acknowledged no value in time, 0 = none; while this node
+ *	follows that leader, it prefers to send through a relay
  * @ballot: ballot of the leader that the values are sent to
  * @number: number of the next value that is sent to that leader for the first time
  * @acked: the number that the leader expects next, according to its last acknowledgment
- * @rewound_to: number from which this node last began to send values again because of an
- *	acknowledgment; repeats of that acknowledgment are ignored; 0 = none
+ * @rewound_to: an acknowledgment makes this node send its values again, beginning at the expected
+ *	number. This is the number in the last such acknowledgment, 0 = none. Further
+ *	acknowledgments with the same number do not cause another retransmission.
  * @after: send nothing before the decided prefix reaches this instance
  * @full: the leader has no room now
  * @held: because of fast rounds, @next_to_send must not be sent until earlier values are decided
@@ -824,7 +826,8 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
  * @ballot: ballot of the leader that is asked
  * @relay: member that forwards the question to the leader, 0 = none
  * @waiting: members that wait for this node to relay their question, bit node - 1 for each
- * @relayed: members to which this node passes on the answer to the question in flight
+ * @relayed: members on behalf of which this node has asked the question in flight; it forwards the
+ *	leader's answer to them
  * @number: number of the question in flight, 0 = none
  * @retry_at: time of its next retransmission
  * @retry_ms: interval between retransmissions
@@ -871,9 +874,10 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
 #define PAXOS_SPAN_MAX		64U
 
 /*
- * In one instance of a fast round, votes are counted for at most this many different values. No
- * further value can be chosen: the counted values already have the votes of more than half of the
- * voters, and every fast quorum is a majority. P14
+ * In one instance of a fast round, votes are counted for at most this many different values. Votes
+ * for further values can be ignored. Each counted value has at least one vote, so more than half of
+ * the voters have already voted. The other voters are too few for a fast quorum, because a fast
+ * quorum is always a majority. P14
  */
 #define PAXOS_FAST_VALUES	((PAXOS_VOTERS_MAX + 1) / 2)
 
@@ -919,8 +923,8 @@ enum paxos_fast_counter {
  *	node tries a second instance, which is stored here; 0 = none
  * @drains: submit no further value until those in flight are decided, so that a span can open
  * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
- * @submitter: member that asked for this node's vote, and gets the answer in addition to the
- *	leader; by instance modulo PAXOS_SPAN_MAX, 0 = none
+ * @submitter: member that asked for this node's vote, by instance modulo PAXOS_SPAN_MAX, 0 = none;
+ *	this node sends its ACCEPTED both to that member and to the leader
  * @counter: by enum paxos_fast_counter
  */
 struct paxos_fast {
@@ -953,8 +957,8 @@ struct paxos_fast {
  *	an identity
  * @next: membership that is decided but not yet in force; its version is 0 if there is none
  * @leaving: voters that leave the group when @next takes effect, bit node - 1 for each
- * @kept: the change that is in force at the trim point, and the change that is pending there; they
- *	are kept although their instances are trimmed. P23a
+ * @kept: two changes that this node keeps although their instances are trimmed: the change that was
+ *	in force at the trim point, and the change that was pending at that point. P23a
  * @repair_at: if a change was damaged in memory, earliest time of the next request for its bytes
  * @changes: number of changes of the membership that this node has made
  * @removed: a change has removed this voter from the group
@@ -987,8 +991,8 @@ struct paxos_fast {
  *	completing, 0 = no answer waits
  * @restored: value of @batch when this node started
  * @answered: members that have answered a HELLO since this node started, bit node - 1 for each
- * @hold_until: after a start, this node stays on hold until a quorum has answered, and then waits
- *	until this time for the remaining voters; 0 = no quorum has answered yet
+ * @hold_until: after a start, this node is on hold. Once a quorum has answered, it waits for the
+ *	remaining voters until this time. 0 = no quorum has answered yet.
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up
@@ -1146,7 +1150,7 @@ static inline bool paxos_core_hears(const struct paxos_core *core, const struct 
 	return peer->heard && core->now - peer->heard_at < PAXOS_SILENT_MS;
 }
 
-/* Do two hosts still take turns at the address of a member? */
+/* Do two hosts use the node id of this member? Then its incarnation keeps alternating. */
 static inline bool paxos_core_has_twins(const struct paxos_core *core,
 					const struct paxos_peer *peer)
 {

@@ -414,8 +414,8 @@ static void remove_member(struct paxos_core *core, struct paxos_event *ev)
 }
 
 /*
- * Is this voter known to have all instances up to @to? The answer is no for a voter that lost its
- * state. It may have learned the instances again, but it no longer votes.
+ * Is this voter known to have all instances up to @to? A voter that has lost its state does not
+ * count, because it no longer votes. That holds even if it has learned the instances again.
  */
 static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u64 to)
 {
@@ -565,8 +565,8 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 
 /*
  * Deliver this node's messages to itself, in the same way as those of other nodes. Answers are
- * appended to the outbox, and this loop delivers them too. The loop cannot run for ever, because
- * each answer belongs to a later phase of Paxos than the message that caused it.
+ * appended to the outbox, and this loop delivers them too. The loop cannot run for ever, because it
+ * handles each message once and the outbox has a fixed size.
  */
 static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *ob)
 {
@@ -646,7 +646,7 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  * 1. Reclaim values released since the last step, so that the event finds memory.
  * 2. Handle the event.
  * 3. Stop leading if this node's acceptor promised a higher ballot. P16: after such a promise the
- *    node must not send anything as the leader, so this phase comes before all phases that send.
+ *    node must send no further ACCEPT as the leader, and the later phases could send one.
  * 4. If programs wait for barriers, ask the leader which instance they have to wait for. If this
  *    node is the leader, it may have to propose a no-op before it can answer. This phase comes
  *    before phase 5, so that phase 5 also handles the no-op.
@@ -658,9 +658,9 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *    work comes last, because the new values and no-ops may have made the leader close its span. If
  *    this phase produced messages, repeat phases 5 and 6, so that a leader votes for its own
  *    proposals at once.
- * 8. A grant begins at some instance. Tell the candidate how far the log below that instance is
- *    decided. Also finish the barriers that the decided prefix has reached. Both need the final
- *    decided prefix of this step.
+ * 8. The candidate of a new leader waits until the instances below &paxos_grant.first are decided,
+ *    so tell it how far they are decided. Also finish the barriers that the decided prefix has
+ *    reached. Both need the final decided prefix of this step.
  * 9. Ask members for decided instances that are still missing.
  * 10. Free some pages of trimmed instances.
  * 11. Check whether the liveness epoch ends. It ends if this node has stopped leading or has
@@ -700,10 +700,9 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	 * Skip phase 7 if the event was a message that this node dropped, because such a message
 	 * rarely makes room for submissions.
 	 *
-	 * There is an exception: a group with fast rounds runs phase 7 whenever the decided prefix
-	 * rose. The prefix can rise after a "dropped" message, because a VALUES message is reported
-	 * as dropped if this node already knew one of its decisions, even if the other decisions
-	 * were new.
+	 * But a VALUES message counts as dropped as soon as this node already knew one of its
+	 * decisions. Its other decisions may be new, and may raise the decided prefix. A group with
+	 * fast rounds runs phase 7 in this case, too.
 	 */
 	if (ev->reason == PAXOS_REASON_OK || (core->membership.options.fast && ob->decided)) {
 		paxos_client_push(core, ob);

@@ -5,10 +5,10 @@
  * lost.
  *
  * This node numbers the values in order of arrival, and the leader takes them only in that order.
- * So one leader never takes a value twice, and values rarely overtake each other. But a new leader
- * may take a value that the old leader took too, and then the log has the value twice. Both copies
- * have the same client and sequence, so the program that applies the log recognises the second copy
- * and skips it. P28
+ * So the leader recognises a retransmitted value, and values rarely overtake each other. But the
+ * log may still get a value twice: from an old and a new leader, or because the value reached one
+ * leader both directly and through a relay. Both copies have the same client and sequence, so the
+ * program that applies the log recognises the second copy and skips it. P28
  *
  * A node that cannot reach the leader sends its values to a relay: a member that follows the
  * leader. The relay adds them to its own submissions. The relay may lose these values when it
@@ -190,8 +190,8 @@ void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
 		next = s->younger;
 		/*
 		 * This node already relays the same value for another member, so the client must
-		 * have moved from that member to this node. Replace the relayed copy with the
-		 * client's own submission.
+		 * have moved from that member to this node. The client's own submission replaces
+		 * the relayed copy. Relayed values can only be dropped all at once.
 		 */
 		if (same && same->owner == PAXOS_OWNER_RELAYED) {
 			paxos_submission_drop_relayed(core);
@@ -285,8 +285,8 @@ struct paxos_value *paxos_submission_value(struct paxos_core *core, const struct
 }
 
 /*
- * Can this member pass messages on to the leader? The leader itself cannot be the relay, because
- * this node's datagrams might not reach the leader.
+ * Can this member pass messages on to the leader? The leader itself does not count, because this
+ * node needs a relay only when it may be unable to reach the leader.
  */
 static bool may_relay(const struct paxos_core *core, u8 node)
 {

@@ -3,9 +3,9 @@
  * Keys and tags. The tag is a SipHash-2-4, which was designed to authenticate short messages
  * between hosts (Aumasson and Bernstein, 2012).
  *
- * The header makes up two thirds of a short datagram, and most bytes of the header are the same in
- * all datagrams of a sender. To avoid hashing these constant bytes every time, the tag is made in
- * two steps:
+ * The header makes up two thirds of a short datagram, and the first 48 bytes of a sender's header
+ * rarely change. They are called the constant bytes here. To avoid hashing them every time, the tag
+ * is made in two steps:
  *
  * 1. The constant bytes are hashed twice, once with each half of the group's key. The two results
  *    form the key of the sender, which is cached.
@@ -191,7 +191,7 @@ enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 	return reason;
 }
 
-/* Most bytes of a LIVENESS message change each time, so a cached key would save nothing. */
+/* A LIVENESS message lacks the usual header with its constant bytes, so hash it in one step. */
 static u64 liveness_tag(const struct paxos_key *key, const u8 *buf)
 {
 	return paxos_siphash(key->half[0], buf, offsetof(struct paxos_wire_liveness, tag));

@@ -27,7 +27,7 @@ struct paxos_key {
 
 /**
  * struct paxos_subkey - the keys for the datagrams of one sender
- * @sender: first bytes of the sender's headers, which are the same in all of its datagrams
+ * @sender: first bytes of the sender's headers, which rarely change
  * @mark: &paxos_key.mark of the group's key that @key was derived from
  * @key: SipHash-2-4 key, derived from the group's key and @sender
  * @body: SipHash-1-3 key for long bodies, derived from @key

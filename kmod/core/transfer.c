@@ -21,8 +21,8 @@
 #define PER_MS		2
 
 /*
- * Most answers that one tick sends. One answer would be too few, because in the millisecond between
- * two ticks a busy log may grow by more instances than an answer holds.
+ * Maximum number of answers that one tick sends. One answer would be too few, because in the
+ * millisecond between two ticks a busy log may grow by more instances than an answer holds.
  */
 #define ANSWERS_A_TICK	4
 
@@ -102,8 +102,8 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 		return;
 	if (has_grown(core))
 		/*
-		 * Ignore unused growth beyond PAXOS_LEARN_MAX instances, so that a burst has at
-		 * most two full answers.
+		 * The log may have grown a lot while no member asked. Count only the last
+		 * PAXOS_LEARN_MAX instances, so that a burst has at most two full answers.
 		 */
 		t->grown = max(t->grown, prefix - min(prefix, PAXOS_LEARN_MAX)) +
 			   DIV_ROUND_UP(instances, 2);
@@ -112,8 +112,8 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 }
 
 /*
- * Most bytes of answers that a member gets in a second, in multiples of the log size. A member that
- * catches up needs far less, because it cannot lack more than one whole log.
+ * Limit on the bytes of answers that a member gets in a second, in multiples of the log size. A
+ * member that catches up needs far less, because it cannot lack more than one whole log.
  */
 #define LOGS_A_SECOND	4
 
@@ -172,7 +172,7 @@ void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *
 	}
 }
 
-/* Most FRAGMENTs that count towards the rate limit for one answer. */
+/* Maximum number of FRAGMENTs that count towards the rate limit for one answer. */
 #define LEARN_FRAGMENTS	(PAXOS_FETCH_MAX * (PAXOS_VALUE_MAX / PAXOS_WIRE_FRAGMENT_SIZE))
 
 static struct paxos_out *new_values(struct paxos_core *core, u8 to, u64 asked,

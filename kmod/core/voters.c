@@ -367,7 +367,7 @@ static void set_pace(struct paxos_core *core)
 	if (!lag)
 		pace->failed = 0;
 	if (!lag || pace->failed == PACE_TRIES) {
-		/* A limit as high as the window would have no effect. */
+		/* Double the limit. Remove it when it reaches the size of the window. */
 		pace->limit = pace->limit < core->log.window / 2 ? 2 * pace->limit : 0;
 	} else if (pace->lag && lag >= pace->lag) {
 		if (pace->limit == PACE_LEAST)

@@ -188,8 +188,8 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 }
 
 /*
- * The jumps must be in ascending order of instances. Each jump must also increase the distance
- * between an instance and the number that programs see for it.
+ * The jumps must be in ascending order of instances. After a jump, programs see each instance under
+ * a higher number. This offset must grow with each jump.
  */
 static void decode_descent(struct reader *r, struct paxos_descent *d, u8 jumps)
 {
@@ -294,7 +294,7 @@ static const struct entry_rule values_rule = {
 	.must = PAXOS_WIRE_ENTRY_CHOSEN,
 };
 
-/* A no-op and a close have no bytes. A change of the membership is never sent in fragments. */
+/* A no-op and a close have no bytes. A change of the membership always fits into one message. */
 static void check_kind(struct reader *r, const struct paxos_entry *e)
 {
 	reader_check(r, e->kind >= PAXOS_KIND_VALUE && e->kind <= PAXOS_KIND_LOCK);
@@ -335,8 +335,9 @@ static void decode_entry(struct reader *r, struct paxos_entry *e,
 		e->id.client = be64_to_cpu(p->w.client);
 		e->id.sequence = be64_to_cpu(p->w.sequence);
 		/*
-		 * An entry that can have the short form must have it, so that each message has only
-		 * one encoding.
+		 * This entry has the long form. Refuse it if its instance, ballot, client and
+		 * sequence follow from the entry before it. The sender must then use the short
+		 * form, so that each message has only one encoding.
 		 */
 		reader_check(r, !before || !paxos_wire_is_next(e, before));
 	}

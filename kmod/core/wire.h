@@ -86,7 +86,7 @@ struct paxos_options {
  * @length: length of the value in bytes
  * @kind: enum paxos_kind
  * @chosen: the value is known to be chosen
- * @carried: the message carries the bytes
+ * @carried: the message carries the bytes of the value
  * @bytes: in a received message, points to the bytes of the value within the datagram
  * @value: in a message to send, the value; the entry holds a reference to it
  */
@@ -103,8 +103,8 @@ struct paxos_entry {
 };
 
 /*
- * Make an entry for a vote. Such an entry has only the instance and the id of the value. Every
- * field is written, so the entry need not be cleared first.
+ * Make an entry for a vote in an ACCEPTED. Such an entry has only the instance and the id of the
+ * value. Every field is written, so the entry need not be cleared first.
  */
 static inline void paxos_entry_vote(struct paxos_entry *e, u64 instance, u64 client,
 				    u64 sequence, u64 digest)
@@ -134,8 +134,8 @@ struct paxos_decided {
  * @from: first instance
  * @upto: last instance
  * @closed: the leader fills the rest of the span with no-ops, and takes values in SUBMITs again
- * @drain: set in an ANY message that opens no span yet, because the leader first waits until no
- *	value is in flight
+ * @drain: this ANY message opens no span. It asks the members to hold back new values, because the
+ *	leader can open a span only when no value is in flight.
  */
 struct paxos_span {
 	u64 ballot;

@@ -357,8 +357,8 @@ pace-256_run() {
 	pace_run 256 50000
 }
 
-# Run five clusters with default options, one after the other. The slowest run shows stalls, which
-# the number of instructions per commit does not show.
+# Run the same load on five new clusters, one after the other, to find stalls. A stall makes a run
+# slow. It does not show in the instructions per commit, because idle time is not counted there.
 
 # counters NODES: print the nonzero counters of each node, because they may explain a stall
 counters() {

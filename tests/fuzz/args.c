@@ -36,8 +36,8 @@ static const char * const vocabulary[] = {
 int paxosctl_main(int argc, char **argv);
 
 /*
- * These functions replace stop.c, which waits for a signal. Here the signal seems to arrive when
- * the input is used up.
+ * These functions replace stop.c, which tells paxosctl whether a signal has asked it to stop. Here
+ * they report such a signal when the input is used up.
  */
 void stop_on_signals(void)
 {

@@ -25,7 +25,10 @@ enum what {
 
 enum many { MANY_VALUES, MANY_BALLOTS, MANY_MEMBERS, MANY_CHUNKS, N_MANY };
 
-/* An instruction whose field "what" is LEAD to MANY - 1 is for a leader or its followers. */
+/*
+ * If the field "what" is at least LEAD and below MANY, the instruction is for a leader or its
+ * followers.
+ */
 #define LEAD	192
 
 enum lead {
@@ -117,7 +120,7 @@ static struct paxos_event init(struct cluster *c, struct host *host)
 	return ev;
 }
 
-/* P10: a ballot is handed out once, and is above all that the node has seen. */
+/* P10: a ballot is handed out only once, and is above all ballots that the node has seen. */
 static struct round *hand_out(struct cluster *c, struct host *host, uint64_t owner, uint64_t above)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_HAND_OUT };
@@ -284,8 +287,8 @@ static void trim(struct cluster *c, struct host *host, uint64_t to, bool force)
 }
 
 /*
- * Install the base of another node, with one byte possibly damaged. The damage must not cause an
- * invalid memory access in @host.
+ * Get the base of a node, perhaps damage one byte of it, and install it at @host. A damaged base
+ * must not cause an invalid memory access.
  */
 static void install(struct cluster *c, struct host *host, const struct program_op *op)
 {
@@ -373,8 +376,8 @@ static void accept_by_name(struct cluster *c, struct host *host, const struct ro
 }
 
 /*
- * Prepare many ballots for one instance. One step then has no room to report on all of these
- * ballots, or to retransmit all of their messages.
+ * Prepare many ballots for one instance, in order to test a full outbox. With so many ballots, the
+ * outbox of one step is too small for all their notes, or for all their retransmissions.
  */
 static void many_ballots(struct cluster *c, struct host *host, const struct program_op *op)
 {
@@ -406,7 +409,7 @@ static void run_many(struct cluster *c, struct host *host, const struct program_
 
 	switch ((op->what - MANY) % N_MANY) {
 	case MANY_VALUES:
-		/* Send consecutive instances, or leave gaps between them. */
+		/* Each message begins just above the receiver's decided prefix, or after a gap. */
 		values.a = op->a & 1 ? 0 : (uint8_t)(op->a << 4 | 3);
 		for (i = 0; i <= op->e % 24 && c->steps < STEPS; i++)
 			hostile_send(c, &values, op->a & 2 ? PAXOS_WIRE_ACCEPT : PAXOS_WIRE_VALUES);

@@ -86,7 +86,7 @@ struct report {
  * @ballot: the ballot
  * @owner: owner id of the proposer
  * @node: node that handed the ballot out
- * @starts: &host.starts of that node when it handed the ballot out
+ * @starts: how often that node had started when it handed the ballot out
  * @from: first instance of the ballot's PREPARE
  * @single: the PREPARE asks for @from alone
  * @prepared: the node accepted a PREPARE request
@@ -144,12 +144,14 @@ struct host {
 };
 
 /**
- * struct vote - the votes for one value at one ballot; in &cluster.sent, an entry of an ACCEPT
+ * struct vote - the votes for one value at one ballot
  * @group: first bytes of the group's identity
  * @instance: the instance
  * @ballot: the ballot
  * @id: id of the value
  * @voters: set of voters that have sent ACCEPTED for the value; bit 0 stands for node 1
+ *
+ * &cluster.sent uses this struct too, to remember the entries of the ACCEPTs that were sent.
  */
 struct vote {
 	uint64_t group;
@@ -165,8 +167,8 @@ struct vote {
  * @n_voters: number of voters, which have the lowest ids
  * @journal: the nodes act as if they had journals: a record becomes durable only when an
  *	instruction of the input says so
- * @hostile: a voter has sent false messages, or a proposer has broken the value rule. From then on,
- *	the fuzzer does not check that the nodes agree.
+ * @hostile: a node has received a false message, or a proposer has broken the value rule. From then
+ *	on, the fuzzer does not check that the nodes agree.
  * @now: time in ms
  * @steps: number of steps so far
  * @config: configuration of all nodes

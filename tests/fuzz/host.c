@@ -17,7 +17,7 @@ static void give(struct host *host, enum paxos_chunk_class class)
 	paxos_pool_give(&host->pool, class, chunk);
 }
 
-/* Give the pool up to @times as much memory as it asks for. */
+/* Give the pool the chunks that it asks for, multiplied by @times. Stop when the pool is full. */
 void host_feed(struct host *host, uint8_t times)
 {
 	enum paxos_chunk_class class;

@@ -30,7 +30,7 @@ static struct paxos_core core;
 
 /**
  * struct run - the history of the disk
- * @dirty: for each block, true if it has been written and so may not be zero
+ * @dirty: for each block, true if it has been written; the next run must then clear it
  * @last: first block of the last write
  * @bad: number of a block that cannot be read, 0 = none
  * @harmed: the disk was damaged, so the node may refuse to start from it, or may lose the last
@@ -229,7 +229,7 @@ static void propose(const struct program_op *op)
 /* Returns false if the node has to restart. */
 static bool run_op(const struct program_op *op)
 {
-	/* Half of the instructions can only be PROPOSE or WRITE, so that the log grows. */
+	/* Turn half of all instructions into PROPOSE or WRITE, so that the log grows. */
 	const enum what what = op->what & 128 ? op->what % 2 : op->what % N_WHAT;
 	const uint64_t block = (run.last + BLOCKS - op->a % 16) % BLOCKS;
 

@@ -169,9 +169,10 @@ static void put_number(struct writer *w, uint16_t type, uint8_t kind, uint8_t se
 	else if (sel >= 230)
 		number = UINT64_MAX - (sel - 230);
 	/*
-	 * The program may read this attribute as a string, and an honest kernel sends only ASCII
-	 * strings. So keep a small number within ASCII. End a large number with the byte 0xff, so
-	 * that it does not look like a terminated string.
+	 * The type of this attribute comes from the input, so it may be a type for which the
+	 * program expects a string. An honest kernel must not send strings that are not ASCII. So
+	 * keep a small number within ASCII. End a large number with the byte 0xff, so that it does
+	 * not look like a terminated string.
 	 */
 	if (kernel.honest && sel < 230)
 		number &= 0x7f;
@@ -265,7 +266,10 @@ static void put_error(struct writer *w, uint16_t flags, uint8_t sel)
 	};
 	struct nlmsgerr err = { .error = -errors[sel & 15] };
 
-	/* The error has the whole header of the request, or only a part of it, or none. */
+	/*
+	 * An error includes the header of the request. Sometimes put a false length into this
+	 * header, and sometimes leave the header out.
+	 */
 	err.msg.nlmsg_len = sel & 64 ? kernel_byte() : sizeof(err.msg);
 	if (sel & 128) {
 		uint8_t *at = room(w, sizeof(err.error));
@@ -591,7 +595,10 @@ int open(const char *path, int flags, ...)
 	int fd;
 
 	errno = ENOENT;
-	/* A journal could fill the memory. The fuzzer "journal" tests the content of journals. */
+	/*
+	 * The tool opens journals with O_DIRECT. Refuse that, because the file is in memory, and a
+	 * large journal could use up the memory. The fuzzer "journal" tests journals instead.
+	 */
 	if (!is_file(path) || flags & O_DIRECT)
 		return -1;
 	fd = memfd_create("f", MFD_CLOEXEC);
@@ -606,9 +613,9 @@ int open(const char *path, int flags, ...)
 }
 
 /*
- * Really close only the descriptors that open() has returned, and just count the others, which
- * belong to channels. A channel's descriptor is a number from the input, so it may happen to equal
- * the descriptor of an open file.
+ * The program closes files and channels. A file has a real descriptor from open(), so really close
+ * it. A channel's descriptor is just a number from the input, so only count the call. If that
+ * number happens to equal the descriptor of a file from open(), this function closes the file.
  */
 int close(int fd)
 {
@@ -651,7 +658,10 @@ static void read_values(const struct paxos_channel_enter *enter)
 	}
 }
 
-/* Report the pending values as one run of instances. A dishonest kernel reports other values. */
+/*
+ * Report the pending values as one run of instances. If the fake kernel is not honest, it may
+ * falsify the client, the sequence and the count of the run.
+ */
 static void report_run(struct paxos_channel_enter *enter)
 {
 	struct paxos_channel_run *run = (void *)(uintptr_t)enter->runs;

@@ -10,9 +10,10 @@
 #include "kernel.h"
 #include "paxosnl.h"
 
-/* Reads every byte of an argument, so that ASan finds invalid memory. */
+/* This variable is volatile, so that the compiler does not remove the reads below. */
 static volatile uint8_t checksum;
 
+/* Read every byte of an argument, so that ASan finds invalid memory. */
 static void read_bytes(const void *bytes, size_t length)
 {
 	const uint8_t *p = bytes;

@@ -8,7 +8,7 @@
 
 #include "wire.h"
 
-#define KEEP	3	/* files for each type and length */
+#define KEEP	3	/* files for each type and each 64-byte range of lengths */
 
 size_t __real_paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header *header,
 				const struct paxos_msg *msg);

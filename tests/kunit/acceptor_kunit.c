@@ -442,7 +442,10 @@ static void value_with_a_wrong_digest_gets_no_vote(struct kunit *test)
 	cluster_entry(&bed->entry[0], 1, v, bed->bytes[0]);
 	bed->bytes[0][49] ^= 1;
 	KUNIT_EXPECT_EQ(test, accept_n(bed, ballot(4, 2), 1), PAXOS_REASON_DIGEST);
-	/* The leader would only repeat the damaged bytes, so the acceptor asks another voter. */
+	/*
+	 * The leader would send the same damaged bytes again, so the acceptor asks the other
+	 * members for the value.
+	 */
 	KUNIT_EXPECT_EQ(test, bed->node->ob->n_out, 1);
 	KUNIT_ASSERT_NOT_NULL(test, cluster_out(bed->node, PAXOS_WIRE_FETCH, 0));
 	KUNIT_EXPECT_EQ(test, cluster_out(bed->node, PAXOS_WIRE_FETCH, 0)->to, paxos_node_bit(3));
@@ -518,7 +521,10 @@ static void trimmed_instance_is_refused(struct kunit *test)
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_TRIMMED, 0);
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 3), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, only_message(test, bed, PAXOS_WIRE_PROMISE, 2)->promise.trim, 2);
-	/* The trim point has reached the first instance of the promise, so the promise is void. */
+	/*
+	 * The promise begins at instance 3, which is trimmed now. The acceptor can no longer report
+	 * its vote there, so it refuses a repeated PREPARE.
+	 */
 	trim(test, bed, 3);
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 3), PAXOS_REASON_TRIMMED);
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_TRIMMED, ballot(4, 2));
@@ -914,8 +920,8 @@ static const struct non_voter non_voters[] = {
 	{ "non-voting", PAXOS_STATE_NON_VOTING, true },
 	{ "a learner", PAXOS_STATE_LEARNING, true },
 	/*
-	 * This node sends no refusal, because it does not know yet whether all voters have
-	 * adopted the identity.
+	 * This node is a voter, but does not know yet whether all voters have adopted the identity.
+	 * Until it knows, it neither votes nor sends a refusal.
 	 */
 	{ "identity adopted", PAXOS_STATE_ADOPTED, false },
 	{ "without identity", PAXOS_STATE_CONFIGURED, false },
@@ -1046,7 +1052,10 @@ static void answer_is_sent_in_time_without_another_accept(struct kunit *test)
 	expect_answer(test, bed, 0, ballot(4, 2), 1, 5);
 }
 
-/* An ACCEPTED has room for a limited number of votes, and is sent as soon as it is full. */
+/*
+ * The acceptor delays its answer for at most PAXOS_ENTRIES_MAX votes. When it casts one more vote,
+ * it sends the delayed answer, even if further ACCEPTs follow.
+ */
 static void full_answer_is_sent_while_more_accepts_follow(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);

@@ -90,7 +90,10 @@ static void barrier_covers_all_acknowledged_values(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The leader has sent ACCEPT, so a node may report the value as decided at any time. */
+/*
+ * The leader has sent ACCEPT for a value, but has no quorum of votes yet. The barrier must cover
+ * this value, because the value may be decided at any moment.
+ */
 static void barrier_covers_values_without_a_quorum(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -346,7 +349,10 @@ static void outbid_leader_does_not_confirm_a_barrier(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The leader's own acceptor is a voter like the others. */
+/*
+ * The leader is a voter, too. If it has promised a higher ballot itself, it must not confirm a
+ * barrier, even though the other voters answer its heartbeat.
+ */
 static void higher_own_promise_prevents_a_confirmation(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 1);
@@ -546,8 +552,8 @@ static void lost_messages_are_sent_again(struct kunit *test)
 }
 
 /*
- * The old leader has answered with a point, but now the instances up to that point may never be
- * decided.
+ * The leader answers a question with point 2, and fails before instance 2 is decided. The new
+ * leader may never propose a value there. So the node must ask the new leader for a new point.
  */
 static void new_leader_is_asked_again(struct kunit *test)
 {

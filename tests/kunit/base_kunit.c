@@ -84,8 +84,9 @@ static void base_is_not_installed_over_newer_state(struct kunit *test)
 }
 
 /*
- * P23a: a change of membership takes effect one window of instances after its own instance. Try
- * bases at the beginning and at the end of the range in between.
+ * P23a: a change of membership takes effect one window of instances after its own instance. Until
+ * then, the change is pending. Try the first and the last base in which the change is pending, and
+ * the first base in which it is in force.
  */
 static void base_between_a_change_and_its_effect_has_both_memberships(struct kunit *test)
 {
@@ -136,7 +137,10 @@ static void damaged_base_changes_nothing(struct kunit *test)
 	}
 	KUNIT_EXPECT_EQ(test, cluster_install(c, 5, base, at + 1), -EBADMSG);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 5)->log.prefix, 0);
-	/* The node knows a change that this base lacks. */
+	/*
+	 * Node 5 learns the first change from an earlier base. Then it must refuse a later base
+	 * that contains no change.
+	 */
 	KUNIT_EXPECT_EQ(test, cluster_install(c, 5, cluster_base(c, 1, first, 0), first), 0);
 	memset(base->change, 0, sizeof(base->change));
 	KUNIT_EXPECT_EQ(test, cluster_install(c, 5, base, at), -EBADMSG);

@@ -660,7 +660,10 @@ static void hello_is_sent_once_a_second(struct kunit *test)
 	cluster_pass(c, 3000);
 	before = c->delivered[PAXOS_WIRE_HELLO];
 	cluster_pass(c, 10 * PAXOS_HELLO_MS);
-	/* Each node sends one HELLO a second, and no longer asks for answers. */
+	/*
+	 * Each of the two nodes sends one HELLO a second. These HELLOs no longer ask for an answer,
+	 * so ten seconds have about 20 of them.
+	 */
 	KUNIT_EXPECT_GE(test, c->delivered[PAXOS_WIRE_HELLO] - before, 18);
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_HELLO] - before, 22);
 }
@@ -821,8 +824,8 @@ static void late_answer_does_not_bring_back_an_old_incarnation(struct kunit *tes
 }
 
 /*
- * Node 2 sends an answer. Before the answer arrives at node 1, the operator deletes member 2 there
- * and adds it again.
+ * Node 2 answers a HELLO of node 1. Before the answer arrives at node 1, the operator deletes
+ * member 2 there and adds it again.
  */
 static void answer_from_before_a_member_was_added_is_dropped(struct kunit *test)
 {
@@ -886,9 +889,10 @@ static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters,
 }
 
 /*
- * Too few voters have kept their state for a quorum of promises, but enough for a quorum of votes.
- * The group may still have a leader that this node does not hear. Such a leader needs no new
- * promises and can still decide values, so this node must not refuse submitted values.
+ * Only two of five voters have kept their state. These two are a quorum of votes, but they are not
+ * a quorum of promises. The group may still have a leader that this node does not hear. Such a
+ * leader needs no new promises and can still decide values, so this node must not refuse submitted
+ * values.
  */
 static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *test)
 {
@@ -903,8 +907,9 @@ static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *t
 }
 
 /*
- * This node has missed a change of membership. That change may have given the voters with new
- * incarnations their votes back.
+ * Nodes 2 and 3 have lost their state. But node 2 uses a later membership, so this node has missed
+ * a change. That change may have made node 2 a voter again, so this node must not refuse submitted
+ * values.
  */
 static void values_wait_while_a_member_uses_a_later_membership(struct kunit *test)
 {

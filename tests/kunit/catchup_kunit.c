@@ -267,7 +267,11 @@ static void values_for_a_full_log_are_not_requested_again_at_once(struct kunit *
 	KUNIT_EXPECT_EQ(test, n_learns(node), 1);
 }
 
-/* The second answer has nothing new, because the first value is already being fetched. P34 */
+/*
+ * The second answer names two long values. The node is already fetching the first one, and has no
+ * memory for the other. So the answer brings no progress, and the node must not repeat its LEARN at
+ * once. P34
+ */
 static void value_that_is_being_fetched_is_not_requested_again(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, 2);

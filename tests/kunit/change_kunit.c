@@ -779,8 +779,9 @@ static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 }
 
 /*
- * Node 4 must learn the change that it has missed even if its log is full. The node is about to
- * replace that log with a snapshot, which frees memory.
+ * Node 4 has missed a change, and gets this change in the base of a snapshot. But its log is full,
+ * so there is no memory for the change. The first attempt to install the base fails, and trims the
+ * log to make room. The second attempt succeeds.
  */
 static void late_node_with_a_full_log_learns_it(struct kunit *test)
 {
@@ -792,7 +793,7 @@ static void late_node_with_a_full_log_learns_it(struct kunit *test)
 	u64 trim;
 	u8 id;
 
-	/* This value is about as long as the change. */
+	/* This value is about as long as the change, so trimming it frees enough memory. */
 	cluster_values(c, 1, &value, 1, 208);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);
 	cluster_pass(c, PAXOS_HELLO_MS);
@@ -850,8 +851,8 @@ static void late_node_keeps_a_former_voter(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[2].present);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[3].present);
 	/*
-	 * A node that was removed soon stops sending. So if a former voter is silent, node 5
-	 * assumes that it was removed, and drops it.
+	 * Node 3 now goes down. If a former voter is silent for a minute, node 5 assumes that this
+	 * voter was removed from the group, and drops it.
 	 */
 	c->node[2]->down = true;
 	cluster_pass(c, 60000 + 2 * PAXOS_HELLO_MS);
@@ -859,15 +860,18 @@ static void late_node_keeps_a_former_voter(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[3].present);
 }
 
-/* A removed voter stays a member until it knows of its removal, but for at most a minute. */
+/*
+ * A removed voter stays a member until it knows of its removal, or until it has been silent for a
+ * minute.
+ */
 static void removed_voter_leaves_once_it_knows(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
 
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, 0), 0);
 	/*
-	 * Node 4 stays a member for a moment longer, so that it can learn that the others know of
-	 * its removal.
+	 * Node 4 stays a member for a few more seconds. It still needs messages from the other
+	 * nodes, because its operator waits until these nodes have the change.
 	 */
 	cluster_pass(c, PAXOS_SILENT_MS - PAXOS_HELLO_MS);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[3].present);
@@ -957,8 +961,8 @@ static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 }
 
 /*
- * Node 3 left the group and came back as a learner. Node 4 then loses its state, and continues at a
- * trim point. Node 4 must not drop node 3, because the operator configured node 3 as a learner.
+ * Node 3 left the group and came back as a learner. Node 4 then loses its state, and installs a
+ * snapshot. Node 4 must not drop node 3, because the operator configured node 3 as a learner.
  */
 static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
 {
@@ -1298,7 +1302,10 @@ static void recovery_cancels_a_removal(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->members, 3);
 }
 
-/* The node's old address may no longer work, so that the node cannot reach a leader. */
+/*
+ * A move normally needs a leader. But if the node's old address no longer works, the node cannot
+ * reach a leader. So the operator can force the move.
+ */
 static void node_without_a_leader_moves_at_once_by_force(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1391,7 +1398,7 @@ static void last_move_in_the_log_counts(struct kunit *test)
 	cluster_add_members(c, 3, 0);
 	KUNIT_EXPECT_EQ(test, move(c, 3, 2, 9, false), 0);
 	c->cut[1] = paxos_node_bit(3);
-	/* Node 3 has applied the first change, and now hears node 2. */
+	/* Pretend that node 3 has applied the old change. Then let it hear node 2. */
 	c->losing = BIT_ULL(PAXOS_WIRE_VALUES);
 	cluster_pass(c, 2 * PAXOS_HELLO_MS);
 	cluster_core(c, 3)->peer[1].place.addr[3] = 1;
@@ -1451,8 +1458,9 @@ static void other_changes_name_the_old_address(struct kunit *test)
 }
 
 /*
- * P38: the change that moves a node also contains the node's incarnation. So for a voter that has
- * lost its state, this change would also give the vote back, even if the voter is still far behind.
+ * P38: the change that moves a node also contains the node's incarnation. If the node has lost its
+ * state, this change would also make it a voter again. So the change is refused while the node is
+ * far behind.
  */
 static void late_voter_gets_no_vote_by_a_move(struct kunit *test)
 {

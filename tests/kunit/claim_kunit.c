@@ -138,8 +138,9 @@ static void election_after_a_leap_of_the_majority_succeeds(struct kunit *test)
 }
 
 /*
- * The allowed leap of the ballot counter must not grow while a node is idle, because nodes that
- * were started at different times must refuse the same ballots.
+ * The ballot counter may rise by at most PAXOS_BALLOT_LEAP at once. Such a rise is a "leap". This
+ * limit must not grow while a node is idle, because nodes that were started at different times must
+ * refuse the same ballots.
  */
 static void idle_group_allows_no_longer_leap(struct kunit *test)
 {
@@ -349,7 +350,7 @@ static enum paxos_reason receive_learn(struct cluster_node *node, u8 from)
 	return cluster_receive(node, from, &msg);
 }
 
-/* A FETCH of 120 bytes can cause an answer 288 times as long. P35 */
+/* A FETCH of 120 bytes can cause an answer 305 times as long. P35 */
 static void bytes_of_answers_are_limited(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -391,7 +392,7 @@ static void bytes_of_answers_are_limited(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), 1);
 }
 
-/* A PREPARE of 104 bytes can cause promises with all votes of this node. */
+/* A PREPARE of 112 bytes can cause six long PROMISE messages. */
 static void promises_count_towards_the_limit(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

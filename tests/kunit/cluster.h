@@ -2,7 +2,7 @@
 /*
  * Helpers for the test suites of kmod/core/. They make single nodes in memory, and clusters of such
  * nodes with a simulated network. Datagrams are encoded and decoded in the wire format. Each step
- * is checked against the rules of the protocol, and cluster_exit() checks each node for leaks.
+ * is checked against some rules of the protocol, and cluster_exit() checks each node for leaks.
  */
 #ifndef _PAXOS_KUNIT_CLUSTER_H
 #define _PAXOS_KUNIT_CLUSTER_H
@@ -73,7 +73,7 @@ struct cluster_proposer {
  * @down: the node gets no datagrams and no ticks
  * @alarms: number of alarms that it raised
  * @alarm: kind of the last alarm
- * @promised: the node's promise for all instances after the last step; it must never fall
+ * @promised: ballot of the promise for all instances, noted after each step; it must never fall
  * @sequence: sequence number of its last datagram
  * @proposer: state of the simulated program that proposes at this node
  * @done: completed submissions, in order
@@ -135,7 +135,7 @@ struct cluster_datagram {
  * @epoch_id: liveness epoch of each node
  * @number: number of each node's last LIVENESS message
  * @liveness: [a][b] is what node a + 1 knows of node b + 1 from LIVENESS messages
- * @heard: buffer that passes a node its row of @liveness in a tick
+ * @heard: what the running node knows of the others; copied from @liveness, and passed in a tick
  * @chosen: ids of the chosen values, by instance
  * @hash: running hash, by instance
  * @subkeys: cache of keys for tags

@@ -657,7 +657,10 @@ static void leader_fills_a_gap_with_a_no_op(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, FIRST + 1);
 }
 
-/* A value takes four milliseconds in a classic round, so the values of this load overlap. */
+/*
+ * Submit one value each millisecond. A classic round takes up to four milliseconds, so a new value
+ * comes before the previous one is decided.
+ */
 static void stream_values(struct cluster *c, u8 id, u32 ms)
 {
 	struct cluster_node *node = c->node[id - 1];

@@ -274,7 +274,10 @@ static void proposal_from_before_the_grant_continues(struct kunit *test)
 	expect_all(c);
 }
 
-/* Missing values are fetched one after the other. */
+/*
+ * The leader fetches only one missing value at a time. Meanwhile, the owner can still propose
+ * values that the leader already has.
+ */
 static void value_in_memory_does_not_wait_for_a_missing_one(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 3);
@@ -338,7 +341,10 @@ static void voter_that_had_the_last_value_is_asked_first(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Later instances have no room until the lowest one is decided. */
+/*
+ * The values of instances 3 to 6 use up window_bytes, so the value of instance 2 has no room. But
+ * the lowest open instance always has room. So instance 1 is decided first, and then instance 2.
+ */
 static void lowest_instance_does_not_wait_for_later_ones(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 3);

@@ -398,7 +398,10 @@ static const struct stray strays[] = {
 
 KUNIT_ARRAY_PARAM_DESC(strays, strays, desc);
 
-/* The node allocates memory for a fragment only if it could vote for the value. P36 */
+/*
+ * The node allocates memory for a fragment only if it could vote for the value, or if it knows that
+ * the value is chosen. P36
+ */
 static void useless_fragment_takes_no_memory(struct kunit *test)
 {
 	const struct stray *param = test->param_value;

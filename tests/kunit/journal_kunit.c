@@ -139,7 +139,7 @@ static struct bed *new_bed(struct kunit *test)
 	return b;
 }
 
-/* The node loses its memory, and reads its journal. */
+/* Clear the node's state, as a crash does. Then restore the state from the journal. */
 static int crash(struct bed *b)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_MEMBER, .member.role = PAXOS_ROLE_VOTER };

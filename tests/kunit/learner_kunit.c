@@ -185,7 +185,7 @@ static void vote_for_another_value_does_not_count(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, ballot, 2, v), PAXOS_REASON_STALE);
 	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, ballot + (2ULL << PAXOS_BALLOT_COUNTER_SHIFT),
 					   1, v), PAXOS_REASON_STALE);
-	/* A node counts only votes at its own ballots. */
+	/* In a classic round, a node counts only votes at its own ballots. */
 	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, paxos_ballot_make(9, 2, true), 1, v),
 			PAXOS_REASON_NOT_OWNER);
 	KUNIT_EXPECT_TRUE(test, is_open(node, 1));
@@ -778,7 +778,7 @@ static void trimmed_instances_raise_an_alarm(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 2);
 }
 
-/* The node already has all instances up to that trim point. */
+/* Node 2 has trimmed its log up to instance 5, but this node already has those instances. */
 static void trim_point_within_the_prefix_skips_nothing(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

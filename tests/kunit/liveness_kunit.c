@@ -155,7 +155,10 @@ static void messages_are_sent_as_often_as_requested(struct kunit *test)
 	paxos_liveness_want(&p, 100, 1236, 9500);
 	paxos_liveness_write(&p, &own, 1, 1240, false, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1240), 1250);
-	/* An answer replaces the next regular message, so this node next sends later than 1260. */
+	/*
+	 * An answer contains the same information as a regular message. So the next regular message
+	 * is postponed until one and a half periods after the answer.
+	 */
 	paxos_liveness_write(&p, &own, 2, 1248, true, bytes);
 	KUNIT_EXPECT_EQ(test, paxos_liveness_due(&p, 1248), 1263);
 	/*

@@ -213,8 +213,8 @@ static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 }
 
 /*
- * The longest value must fit even in the worst case: half of the reserve is used, which is just too
- * little to wake the worker.
+ * The worker adds chunks only when more than half of the reserve is used. So the longest value must
+ * fit into the other half.
  */
 static void longest_value_always_fits(struct kunit *test)
 {

@@ -87,7 +87,10 @@ static void leader_without_liveness_messages_sends_heartbeats(struct kunit *test
 	expect_leader(c, ballot);
 }
 
-/* Without LIVENESS messages, a quiescent leader would not notice the loss of its quorum. */
+/*
+ * If LIVENESS messages are lost, a quiescent leader cannot tell that a quorum still follows it. So
+ * it must send heartbeats again.
+ */
 static void leader_with_lost_liveness_messages_sends_heartbeats(struct kunit *test)
 {
 	u64 ballot;
@@ -255,8 +258,9 @@ static void liveness_messages_of_a_restarted_node_do_not_count(struct kunit *tes
 }
 
 /*
- * A leader learns of a higher ballot only from answers to heartbeats. So a voter that promises a
- * higher ballot ends its liveness epoch, which makes the leader send heartbeats again.
+ * A LIVENESS message contains no ballot, so it cannot tell a quiescent leader that a voter has
+ * promised a higher ballot. Instead, the voter ends its liveness epoch. The leader then sends
+ * heartbeats again, and the voter's answer reports the higher ballot.
  */
 static void higher_promise_ends_the_liveness_epoch(struct kunit *test)
 {

@@ -55,7 +55,7 @@ static struct cluster *new_ruin(struct kunit *test)
 	struct paxos_value *value;
 
 	decide(c, 1, 3);
-	/* Node 3 gets the ACCEPT, and nothing after it. */
+	/* All ACCEPTEDs are lost, so node 3 votes, but no node learns of a decision. */
 	c->losing = 1ULL << PAXOS_WIRE_ACCEPTED;
 	cluster_values(c, 1, &value, 1, 10);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);
@@ -127,7 +127,7 @@ static void longer_log_of_a_member_wins(struct kunit *test)
 	for (i = 0; i < 3; i++)
 		c->node[i]->down = true;
 	c->node[4]->down = false;
-	/* Node 5 must not learn the log of node 4. */
+	/* Drop all VALUES messages, so that node 5 cannot catch up with node 4. */
 	c->losing = 1ULL << PAXOS_WIRE_VALUES;
 	cluster_pass(c, 2 * PAXOS_SILENT_MS);
 	KUNIT_EXPECT_EQ(test, recover(c, 5, &node), -EBUSY);
@@ -136,8 +136,9 @@ static void longer_log_of_a_member_wins(struct kunit *test)
 }
 
 /*
- * Nodes 1 and 2 decide values that node 3 does not get. Then nodes 1 and 2 restart and lose their
- * logs.
+ * Nodes 1 and 2 decide values that node 3 does not get. Node 3 only learns how long their logs are.
+ * Then nodes 1 and 2 restart and lose their logs. The recovery at node 3 must still report the
+ * highest instance of the lost logs.
  */
 static void highest_instance_of_a_restarted_member_is_reported(struct kunit *test)
 {
@@ -313,7 +314,10 @@ static void longer_log_of_a_lost_member_is_given_up(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->log.prefix, prefix + 1);
 }
 
-/* Two voters are a quorum for phase 2 but not for phase 1, so they can elect no leader. */
+/*
+ * Only two of five voters are left. They are a quorum for phase 2, but not for phase 1. So they can
+ * elect no leader, and the recovery must be allowed.
+ */
 static void group_without_a_quorum_for_phase_1_is_recovered(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 5);
@@ -406,7 +410,7 @@ static void numbers_jump_where_the_group_was_recovered(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_descent_instance(&descent, 11, true), 11);
 	KUNIT_EXPECT_EQ(test, paxos_descent_instance(&descent, 2 * NUMBER, false), 15);
 	KUNIT_EXPECT_EQ(test, paxos_descent_instance(&descent, 2 * NUMBER, true), 16);
-	/* A PROMISE for all further instances ends at U64_MAX. */
+	/* A PROMISE for all further instances ends at U64_MAX, so no jump may shift that number. */
 	KUNIT_EXPECT_EQ(test, paxos_descent_number(&descent, U64_MAX), U64_MAX);
 }
 
@@ -575,7 +579,10 @@ static void old_change_has_no_effect_in_the_new_group(struct kunit *test)
 	struct paxos_slot *slot;
 
 	cluster_lead(c, 1);
-	/* Node 3 misses instance 1, and gets nothing after the ACCEPT of instance 2. */
+	/*
+	 * Node 3 misses instance 1, and then votes in instance 2. It cannot catch up, because all
+	 * VALUES messages are lost.
+	 */
 	c->cut[0] = paxos_node_bit(3);
 	cluster_values(c, 1, &value, 1, 10);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);

@@ -237,7 +237,8 @@ static void second_change_during_the_first_is_refused(struct kunit *test)
  * Nodes 1 and 2 have got key 1, but do not send with it yet, because node 3 lacks it. Now the
  * operator replaces key 1 with key 2 at node 1. This takes two steps: the node first stops
  * accepting key 1, and later stores key 2. In between, the module waits until no CPU uses key 1 any
- * more. During this wait, node 3 gets key 1 after all, and reports that key in a HELLO.
+ * more. During this wait, node 3 gets key 1 after all, and reports that key in a HELLO. This HELLO
+ * must not make node 1 use key 1.
  */
 static void hello_between_the_two_steps_changes_no_key(struct kunit *test)
 {

@@ -169,7 +169,8 @@ static void numbers_begin_again_with_each_boot(struct kunit *test)
 
 /*
  * A node knows the incarnation of each voter from the membership. But it can detect replays only
- * after the voter's first HELLO, which shows the voter's present sequence number.
+ * after the voter's first HELLO, which shows the voter's present boot and sequence number. So if
+ * the group has a key, the node drops the voter's other messages until then.
  */
 static void message_with_a_key_before_the_first_hello_is_dropped(struct kunit *test)
 {
@@ -262,8 +263,8 @@ static void replay_of_a_whole_run_changes_nothing(struct kunit *test)
 	decide(test, c, 1, 21);
 
 	/*
-	 * Let all nodes lose their state. Replay the datagrams before the next init, and once more
-	 * after it.
+	 * Let all nodes lose their state. Then replay the recorded datagrams twice: once before the
+	 * group is initialized again, and once afterwards.
 	 */
 	memset(c->chosen, 0, sizeof(c->chosen));
 	memset(c->hash, 0, sizeof(c->hash));

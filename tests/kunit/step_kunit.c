@@ -206,8 +206,9 @@ static void message_with_another_identity_is_dropped(struct kunit *test)
 
 /*
  * A message of phase 1 or 2 must come from a voter, with the incarnation that the membership lists
- * for this voter. Any other message must come from a member whose incarnation the receiver knows.
- * P8, P24
+ * for this voter. The other types in kinds[] may come from any member whose incarnation the
+ * receiver knows. This test skips HELLO and INIT, because their handlers check the incarnation
+ * themselves. P8, P24
  */
 static void message_of_an_unknown_incarnation_is_dropped(struct kunit *test)
 {
@@ -255,7 +256,7 @@ static void phase_1_and_2_messages_of_a_learner_are_dropped(struct kunit *test)
 /*
  * For a message between voters, sender and receiver must have the same membership. If the
  * memberships differ, the receiver drops the message, and answers a PREPARE or an ACCEPT with
- * REFUSED. Other messages are not affected. P24
+ * REFUSED. The other types in kinds[] are not affected. P24
  */
 static void message_of_voters_under_another_membership_is_dropped(struct kunit *test)
 {
@@ -341,7 +342,7 @@ static void voters_cannot_change_after_init(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_core_members(&node->core), 6);
 }
 
-/* Sizes are safe if each phase 1 quorum shares a voter with each phase 2 quorum. P14 */
+/* Quorum sizes are safe if each phase 1 quorum shares a voter with each phase 2 quorum. P14 */
 static void every_safe_choice_of_quorums_is_valid(struct kunit *test)
 {
 	struct cluster_node *node = cluster_node(test, 1);

@@ -179,8 +179,8 @@ static void values_wait_while_the_leader_is_full(struct kunit *test)
 }
 
 /*
- * After the leader had no room for a member's value, it lets its own values fill at most three
- * quarters of the window.
+ * The leader has just had no room for a member's value. For a while, its own values may then fill
+ * only three quarters of the window, so that the rest stays free for the members.
  */
 static void leader_leaves_room_for_values_of_members(struct kunit *test)
 {
@@ -289,8 +289,9 @@ static void values_of_an_ended_owner_are_dropped(struct kunit *test)
 }
 
 /*
- * A node numbers the values that it sends to the leader. Here a SUBMIT is lost, and two of its
- * values are withdrawn before it is sent again. The leader must not wait for their numbers.
+ * A node numbers the values that it sends to the leader. Here the SUBMITs of six values are lost.
+ * Before the node sends them again, the owner of two values ends, so the node withdraws these two.
+ * The leader must not wait for their numbers.
  */
 static void leader_skips_numbers_of_withdrawn_values(struct kunit *test)
 {
@@ -577,7 +578,8 @@ static void submit_from_before_a_restart_is_dropped(struct kunit *test)
 
 /*
  * The leader acknowledges values by their number. The submitting node drops an acknowledgement if:
- * - it does not come from the leader and the ballot that the values were sent to,
+ * - its sender is not the leader that the values were sent to,
+ * - its ballot is not the ballot of that leader,
  * - its number is lower than that of the previous acknowledgement, or
  * - its number is so high that no node could have counted that far.
  */
@@ -804,8 +806,8 @@ static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 }
 
 /*
- * A false acknowledgement makes node 3 number its values from an absurdly high number on. When the
- * leader changes, node 3 must go back to lower numbers. P39
+ * Node 3 gets a false acknowledgement with an absurdly high number, and gives its values even
+ * higher numbers from then on. When the leader changes, node 3 must go back to lower numbers. P39
  */
 static void false_number_is_dropped_with_the_next_leader(struct kunit *test)
 {
@@ -875,7 +877,10 @@ static void unreachable_relay_is_replaced(struct kunit *test)
 	expect_relay_is_replaced(test, 2);
 }
 
-/* The search for a relay reaches the member with the highest id last. */
+/*
+ * The search for a relay compares the members in the order of their ids. Here the unreachable relay
+ * is the last one in that order, and it must not win again.
+ */
 static void unreachable_relay_with_the_highest_id_is_replaced(struct kunit *test)
 {
 	expect_relay_is_replaced(test, 4);

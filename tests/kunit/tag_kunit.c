@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of keys and authentication tags. They check which datagrams are accepted, and the example
- * datagrams that the documentation gives for other implementations. P34
+ * Tests of keys and authentication tags. Some tests check which datagrams are accepted. Others
+ * check the example datagrams that the documentation gives for other implementations. P34
  */
 
 #include "cluster.h"
@@ -156,7 +156,10 @@ static void encoded_examples_match_the_documentation(struct kunit *test)
 	expect_bytes(test, bed, &key, accept_example, sizeof(accept_example));
 }
 
-/* scripts/doc-check computes the same tag from the description in Documentation/wire.rst. */
+/*
+ * The expected tag comes from tag_of() in scripts/doc-check, which follows the description in
+ * Documentation/wire.rst. The script itself does not check this message.
+ */
 static void tag_of_a_long_message_matches_the_documentation(struct kunit *test)
 {
 	static const u8 tag[PAXOS_WIRE_TAG] = {

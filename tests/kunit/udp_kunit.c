@@ -341,7 +341,7 @@ static void random_datagrams_are_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->group->pool.given, given);
 	/*
 	 * The datagrams must get no answers. But the group sends a HELLO each second anyway, so
-	 * allow a few bytes.
+	 * only check that it sent less than one HELLO for every ten datagrams.
 	 */
 	KUNIT_EXPECT_LT(test, count(bed, "out-bytes").value, sent + n / 10 * whole);
 }
@@ -374,9 +374,8 @@ static void sequence_numbers_of_datagrams_rise(struct kunit *test)
 }
 
 /*
- * When a member gets a new address, this node must send a HELLO there at once. Transfers have to
- * continue at the new address, and the LIVENESS messages that went to the old address are no longer
- * valid.
+ * When a member gets a new address, this node must send a HELLO there at once. The test checks that
+ * the change of the address makes a HELLO due, and that a datagram arrives at the new address.
  */
 static void member_with_a_new_address_gets_a_hello(struct kunit *test)
 {
@@ -547,8 +546,8 @@ static struct kunit_case udp_cases[] = {
 	KUNIT_CASE(truncated_datagram_is_dropped),
 	KUNIT_CASE(truncated_datagram_over_ipv6_is_dropped),
 	/*
-	 * This case runs after the IPv6 case, because it sets an MTU so small that the device loses
-	 * its IPv6 address.
+	 * The next case sets an MTU so small that the device loses its IPv6 address. So the IPv6
+	 * case must run first.
 	 */
 	KUNIT_CASE(truncated_datagram_in_ip_fragments_is_dropped),
 	KUNIT_CASE(datagram_without_a_checksum_is_dropped),

@@ -1226,7 +1226,7 @@ static void recovery_with_wrong_jumps_is_refused(struct kunit *test)
 
 /*
  * An ACCEPTED normally lists the id of each value. If the values are successive values of one
- * client, it must use the shorter encoding as a run instead.
+ * client, they are called a run, and the message must use a shorter encoding for them.
  */
 static void run_encoded_as_a_list_is_refused(struct kunit *test)
 {
@@ -1272,8 +1272,8 @@ static void last_page_that_announces_more_is_refused(struct kunit *test)
 }
 
 /*
- * Can paxos_outbox_vote() or paxos_outbox_append() build this message? These functions include the
- * bytes of each short value, but never those of a long one.
+ * Can paxos_outbox_vote() or paxos_outbox_append() build this message? The first builds any
+ * ACCEPTED. The second always includes the bytes of a short value, and never those of a long one.
  */
 static bool can_append(const struct paxos_msg *msg)
 {

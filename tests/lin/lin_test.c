@@ -40,8 +40,9 @@ static void print(const struct lin_model *model, const struct lin_history *histo
 }
 
 /*
- * Is the report of a violation right? The reported order must be possible, and no order may get
- * past the operation that is reported as stuck.
+ * Is the report of a violation right? The reported order must be possible. And the operation that
+ * is reported as stuck must really be stuck: no possible order may contain both this operation and
+ * all successful operations that returned before it.
  */
 static bool is_right(const struct lin_model *model, const struct lin_history *history,
 		     const struct lin_report *report)

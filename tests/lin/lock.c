@@ -15,8 +15,10 @@
  * first operation that shows it: a "holder" that returns it, or a "release" or "expire" that
  * succeeds with it.
  *
- * A result of stale can show that a certain token is not the holder's token. The model does not
- * remember this fact, because clients only pass tokens that they have received.
+ * While the holder's token is unknown, a "release" or "expire" may return stale. This can show that
+ * the token in its argument is not the holder's token. The model does not store that fact, because
+ * it knows it already. A client only passes a token that an earlier result has shown, and the
+ * unknown token is higher than all such tokens.
  */
 #include <inttypes.h>
 

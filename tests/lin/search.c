@@ -80,8 +80,8 @@ struct frame {
  * @depth: number of placed operations
  * @memo: visited states
  * @key: buffer for a key of @memo
- * @best: how far the search has got: index in @event of the latest return at which it had to go
- *	back
+ * @best: how far the search has got. The search is stuck when it reaches the return event of an
+ *	operation that it cannot place. This is the highest index in @event of such an event.
  * @steps: number of operations that were tried
  * @report: result for the caller
  */
@@ -455,8 +455,8 @@ static void link_twins(struct search *s)
 }
 
 /*
- * Prepare the model with the operations that returned no later than @horizon, or with all
- * operations if @horizon is NULL. find_stuck() explains why a horizon is needed.
+ * Prepare the model. If the operation @horizon is given, hide from the model all operations that
+ * returned after it. find_stuck() explains why.
  */
 static void *prepare(const struct lin_model *model, const struct lin_op *const *op, size_t n,
 		     const struct lin_op *horizon)

@@ -147,7 +147,7 @@ class Machine:
         self.check_kernel()
 
     def begin_group(self, first='true'):
-        """Do the work of the systemd units."""
+        """Add the group and start a candidate, as the systemd units would do."""
         n = self.node
         conf = f'group add g id 7 node {n} local 10.0.0.{n} {GROUP}\n' + \
             ''.join(f'member add g node {i} addr 10.0.0.{i}\n' for i in NODES if i != n)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The canonical form of the current node's memory. This form contains everything that determines
- * the node's behaviour, and nothing else. For example, it leaves out the addresses of chunks, the
- * numbers of records, and all times.
+ * The canonical form of the current node's memory, which is in the variable mem. This form contains
+ * everything that determines the node's behaviour, and nothing else. For example, it leaves out the
+ * addresses of chunks, the numbers of records, and all times.
  *
  * The search treats two memories with the same form as the same state. With the option twins=1, it
  * checks that such memories really behave in the same way.
@@ -117,7 +117,10 @@ static void put_peers(const struct paxos_core *core)
 	}
 }
 
-/* In such a small cluster, it makes no difference in which order the LEARN requests were sent. */
+/*
+ * Leave out the serial numbers of the LEARN requests. In such a small cluster, it makes no
+ * difference in which order the requests were sent.
+ */
 static void put_catchup(const struct paxos_catchup *l)
 {
 	unsigned int i;

@@ -110,8 +110,9 @@ static void take_answer(const struct move *m, const struct paxos_msg *msg)
 	u64 ballot;
 
 	/*
-	 * Store a promise only during phase 1 of its hand-out. An acceptor may repeat a promise
-	 * with different content, but only after phase 1, when the owner needs no more promises.
+	 * Store a promise only during phase 1 of its hand-out. After phase 1 an acceptor may vote,
+	 * and may then repeat its promise with different content. The owner needs no more promises
+	 * by then.
 	 */
 	if (msg->type == PAXOS_WIRE_PROMISE && !h->open && !h->value) {
 		ballot = 2 * paxos_ballot_counter(e->ballot) + paxos_ballot_is_classic(e->ballot);

@@ -5,9 +5,9 @@
  * search copies a saved memory into mem. The address of mem never changes, so the pointers in the
  * saved copy remain valid.
  *
- * Time does not advance. Timers for retransmissions are not needed, because a sent message may
- * arrive at any time. Some timers change the behaviour of a node, such as the timeout of a
- * proposer. The expiry of such a timer is an event that may happen at any time.
+ * Time does not advance. A node need not retransmit a message to the same receiver, because a sent
+ * message may arrive at any time. Some timers change the behaviour of a node, such as the timeout
+ * of a proposer. The expiry of such a timer is an event that may happen at any time.
  */
 #include <stdlib.h>
 
@@ -83,7 +83,7 @@ static void send_out(const struct paxos_out *out, u8 to)
 	struct paxos_msg msg = out->msg;
 	struct paxos_header header;
 
-	/* Leave out the nonces, because receive_message() treats each HELLO as an answer anyway. */
+	/* The model does not use the nonces of a HELLO, see receive_message(). */
 	if (msg.type == PAXOS_WIRE_HELLO) {
 		msg.hello.nonce = 0;
 		msg.hello.echo = 0;
@@ -106,9 +106,9 @@ static void take_message(const struct paxos_out *out)
 		return;
 	/*
 	 * Once the group is initialized, record only the HELLOs of a node that has restarted
-	 * without its memory. The HELLOs from the time before may still arrive at any time. Further
-	 * HELLOs of the other nodes would only add states: they differ only in the highest ballot,
-	 * and other messages report that ballot, too.
+	 * without its memory. The HELLOs that were sent during the initialization may still arrive
+	 * at any time. Further HELLOs of the other nodes would only add states: they differ only in
+	 * the highest ballot, and other messages report that ballot, too.
 	 */
 	if (out->msg.type == PAXOS_WIRE_HELLO && mem.core.state != PAXOS_STATE_CONFIGURED &&
 	    mem.initialized)
@@ -642,8 +642,9 @@ u32 memory_specials(void)
 	if (core->volatile_store ? core->state == PAXOS_STATE_CONFIGURED : wants_own_promise())
 		events |= 1U << EVENT_TICK;
 	/*
-	 * A learner lacks a decided value, and needs a tick to ask for it. A voter needs no such
-	 * tick, because it already has the value.
+	 * A learner that lacks a decided value asks a member for it. The tick lets this request
+	 * time out, so that the learner can ask another member. Voters get no such tick in the
+	 * model.
 	 */
 	if (core->state == PAXOS_STATE_LEARNING && core->catchup.target > core->log.prefix)
 		events |= 1U << EVENT_TICK;

@@ -306,8 +306,8 @@ static void try_event(u32 state, u32 event)
  * May the search skip the delivery of this message to a node in this state? It skips two kinds of
  * messages:
  *
- * - The messages that were sent before the search began, if node 1 was made the leader. The
- *   exception is ANY, the message that opens a span.
+ * - With fast rounds, the messages that were sent before the search began, when node 1 was made the
+ *   leader. But the search does deliver ANY, the message that opens a span.
  * - HELLO and INIT, unless the sender or the receiver has restarted. A HELLO also contains the
  *   sender's decided prefix, but the prefix has no effect on votes.
  */

@@ -5,8 +5,8 @@
  *
  * The proposers are separate nodes, 4 to 6, so that each ballot reaches the acceptors in a
  * datagram. Only a voter may send such datagrams, so the proposers are configured as voters, too.
- * But they receive no datagrams, and so they never vote. This file counts quorums itself, and does
- * not leave that to the core. Two of the three acceptors are a quorum.
+ * But they receive no PREPARE and no ACCEPT, and so they never vote. This file counts quorums
+ * itself, and does not leave that to the core. Two of the three acceptors are a quorum.
  *
  * Like explore.c, this file uses node.c, which gives each memory of an acceptor a number and stores
  * the result of each step. So spin only has to keep the number in its state, and need not copy the
@@ -26,7 +26,7 @@ struct setup setup = {
 
 struct world world;
 
-/* The last message that an acceptor has sent. */
+/* The last message that an acceptor has sent in the latest step, or NO_ANSWER. */
 #define NO_ANSWER	UINT32_MAX
 static u32 answer = NO_ANSWER;
 
@@ -175,7 +175,11 @@ const char *acceptor_told(int acceptor, int ballot, bool accept)
 	return text;
 }
 
-/* Returns the lowest or the highest vote that the acceptor has reported for the ballot. */
+/*
+ * The acceptor may have sent several promises for @ballot, and each of them may report a different
+ * vote. Returns the ballot of one of these votes: the highest if the acceptor is in @pick, and the
+ * lowest if not. A promise without a vote counts as ballot 0.
+ */
 static int report(int acceptor, int ballot, int pick)
 {
 	unsigned int reports = world.promise[acceptor][ballot];

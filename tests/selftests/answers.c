@@ -56,8 +56,9 @@ static void keep_prepare(const struct frame *f, size_t length)
 }
 
 /*
- * Send the oldest PREPARE first. Skip the newest PREPARE, because a node that has lost its promise
- * would make the same promise again, and that would hide the loss.
+ * Send the saved PREPAREs again, the oldest first. Skip the newest one. A node that has lost its
+ * promise would answer that PREPARE, and would then have the same promise as before. It would
+ * refuse all older ballots again, so the test could not see the loss.
  */
 static void send_prepares(int fd)
 {

@@ -7,7 +7,7 @@ A failed call must leave nothing behind. This needs a kernel with FAULT_INJECTIO
 and FAILSLAB. Prints each error, and exits with 1 if there was one.
 
     faults.py load PAXOS.KO    load the module; it is not loaded at the end
-    faults.py requests         all netlink requests; the module must be loaded
+    faults.py requests         many netlink requests; the module must be loaded
     faults.py junk ROUNDS      requests of random bytes, without faults
 """
 import ctypes

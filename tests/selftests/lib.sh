@@ -2,9 +2,9 @@
 # shellcheck shell=bash
 #
 # Functions for the cluster tests: they build a cluster of network namespaces in one machine, inject
-# faults, and compare logs. A test is an executable file in this directory without a dot in its
-# name. tests/selftests/run starts each test in a virtual machine, the guest. A test looks like
-# this:
+# faults, and compare logs. Each executable file in this directory without a dot in its name is a
+# test, except for "run" and "guest". tests/selftests/run starts each test in a virtual machine, the
+# guest. A test looks like this:
 #
 #	. "$(dirname "$0")/lib.sh"
 #	some_case() { ... }
@@ -316,8 +316,8 @@ has_subscribed() {
 }
 
 # value KEY TEXT: print the first number or word that has this key in the JSON text. For frequent
-# queries, use this function instead of jq. jq needs 170 million instructions to start, which is a
-# second of emulated time.
+# queries, use this function instead of jq, because it starts no program. Starting a program is slow
+# in an emulated guest.
 value() {
 	[[ $2 =~ \"$1\":\ *\"?([^,\"}]*) ]] && echo "${BASH_REMATCH[1]}"
 }

@@ -120,8 +120,9 @@ static int run(struct paxosnl *nl, struct submit *s, uint64_t outstanding, size_
 	while (s->done < s->count && !s->failed) {
 		refused = s->refused;
 		/*
-		 * If a request was refused, send no other, because later values would be
-		 * decided before the refused ones.
+		 * A refusal means that the node has no room. handle_event() has then set @next back
+		 * to the first refused value. Leave this loop and wait for a result, because the
+		 * node would probably refuse the same values again now.
 		 */
 		while (s->next <= s->count && s->waiting + batch <= outstanding &&
 		       s->refused == refused) {

@@ -9,7 +9,7 @@
 #include "sim.h"
 
 #define VALUE_TIMEOUT	20000000	/* microseconds until a client gives up on a value */
-#define OPEN_BEFORE	100		/* this many instances may use up VALUE_TIMEOUT */
+#define OPEN_BEFORE	100		/* deciding this many instances may take VALUE_TIMEOUT */
 
 /* The bytes of a value follow from its client and sequence, so every checker can compute them. */
 uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
@@ -25,9 +25,9 @@ uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
 	if (rng_chance(&rng, 250))
 		length = lengths[rng_below(&rng, ARRAY_SIZE(lengths))];
 	/*
-	 * Programs with ids from SIM_OTHERS on are meant to fill logs and windows, so half of their
-	 * values are long. With the knob "rush" there are many more values, so only a few need to
-	 * be long.
+	 * The programs in ranger.c, rogue.c and submitter.c have ids of SIM_OTHERS or higher. They
+	 * are meant to fill logs and windows, so half of their values are long. With the knob
+	 * "rush" there are many more values, so only a few need to be long.
 	 */
 	if (client >= SIM_OTHERS && rng_chance(&rng, sim->plan.rush ? 5 : 500))
 		length = longer[rng_below(&rng, ARRAY_SIZE(longer))];

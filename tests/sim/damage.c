@@ -165,9 +165,9 @@ static bool is_within_reach(const struct sim *sim, uint8_t from, const struct si
 }
 
 /*
- * Is the node unable to decide its next instance, because the value for that instance is damaged at
- * all nodes that it can reach? The value in question is the chosen one if any of these nodes knows
- * it. Otherwise it is the value of the vote with the highest ballot.
+ * Is the node unable to decide its next instance, because no node that it can reach has an intact
+ * copy of the value? If one of these nodes knows the chosen value, that value is needed. Otherwise
+ * the value of the vote with the highest ballot is needed.
  */
 static bool is_stuck(const struct sim *sim, const struct sim_node *node)
 {
@@ -208,10 +208,10 @@ static bool keeps_damaged_change(const struct paxos_core *core)
 }
 
 /*
- * Does the node need a snapshot that no member can make? A snapshot contains the changes of the
- * membership that a member keeps for its trim point, so it cannot be made if such a change is
- * damaged. Returns true if some reachable members have trimmed the node's next instance, and each
- * of them keeps a damaged change.
+ * Does the node need a snapshot that no member can make? When a member trims its log, it keeps the
+ * last changes of the membership, because a snapshot must contain them. If one of these changes is
+ * damaged, the member cannot make a snapshot. Returns true if some reachable members have trimmed
+ * the node's next instance, and each of them keeps a damaged change.
  */
 static bool lacks_change(const struct sim *sim, const struct sim_node *node)
 {

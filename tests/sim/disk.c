@@ -347,7 +347,10 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 			return false;
 		node->old = true;
 	}
-	/* The last batch may be on the disk although the node crashed before the write ended. */
+	/*
+	 * Show the checkers all batches on the disk. They may not know the last one yet, because it
+	 * can reach the disk although the node crashes before the write ends.
+	 */
 	paxos_ring_open(&ring, &r.reader);
 	while (paxos_ring_read(&ring, &r.reader, &batch) > 0)
 		check_saved(sim, node, batch);
@@ -387,8 +390,9 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 		return;
 	d->harmed = true;
 	/*
-	 * The newest batch may be one that was still in flight at the crash. So the last durable
-	 * batch is either the newest one or the one before it.
+	 * If the harm strikes the last durable batch, the node may mistake the damage for a write
+	 * that the crash has interrupted. The last durable batch is the newest one, or the one
+	 * before it if the newest was still in flight.
 	 */
 	d->lost_tail = back <= 1;
 	switch (rng_below(&rng, 4)) {

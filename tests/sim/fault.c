@@ -119,8 +119,8 @@ static void crashes(struct sim *sim)
 }
 
 /*
- * Pause a node. The pause ends at the latest when the faults stop, so that it postpones no event
- * beyond that time.
+ * Pause a node. Events for a paused node are postponed until the pause ends. No event may be
+ * postponed beyond the time when the faults stop, so the pause ends then at the latest.
  */
 static void pause_until(struct sim *sim, struct sim_node *node, uint64_t until, const char *fault)
 {

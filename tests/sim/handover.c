@@ -2,8 +2,8 @@
 /*
  * Handover: once a client's node knows of a leader, the client stops using Basic Paxos and submits
  * its value to the leader, as paxosctl does. The value may then be chosen twice: at the instance
- * where the client proposed it, and at the instance that the leader assigns. So the value keeps its
- * id, which lets programs recognise the second copy. P28
+ * where the client proposed it, and at the instance that the leader assigns. The client submits the
+ * value with the same id, so that programs can recognise the second copy. P28
  */
 #include "sim.h"
 #include "submission.h"

@@ -283,8 +283,8 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 }
 
 /*
- * P5: is the node unable to store more values until its log is trimmed? Such a node has raised an
- * alarm.
+ * P5: a full node cannot store more values until its log is trimmed. Treat a node as full as soon
+ * as more than three quarters of its pool are in use, because it raises an alarm at that point.
  */
 bool node_is_full(const struct sim_node *node)
 {
@@ -297,7 +297,10 @@ bool node_is_full(const struct sim_node *node)
 	return node->pool.used > node->pool.limit / 4 * 3;
 }
 
-/* The node loses its memory. Datagrams on their way to it are dropped when they arrive. */
+/*
+ * The node loses its memory. Datagrams that are on their way to it stay in the network, and reach
+ * the node if it has started again by then.
+ */
 void node_stop(struct sim *sim, struct sim_node *node)
 {
 	struct sim_client *client;

@@ -12,10 +12,10 @@ static bool is_up(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * If a node is configured as the only voter, "group init" needs the option "alone". The operator
- * gives this option only while no node has the identity of a group. An existing group may have
- * gained voters since this node was configured, and the node would then start a second group.
- * Returns true if the operator must skip @node for this reason.
+ * Must the operator skip "group init" at @node? A node may be configured as the only voter,
+ * although its group has gained more voters since. "group init" at this node would start a second
+ * group, so the command needs the option "alone". The operator gives this option only while no node
+ * has the identity of a group.
  */
 static bool is_alone(const struct sim *sim, const struct sim_node *node)
 {
@@ -89,7 +89,7 @@ static bool must_be_added_again(struct sim *sim, const struct sim_node *node,
 /*
  * Delete each node that cannot start voting, and add it again. These are the cases:
  *
- * - The node has adopted the identity of another group than the one that decides values.
+ * - Another node already votes, and this node has adopted a different group identity.
  * - No node votes yet, and a voter of the node's membership has lost its memory.
  * - The node's journal is an old copy.
  * - The node reports that its group is dead.

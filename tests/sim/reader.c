@@ -174,10 +174,10 @@ void readers_start(struct sim *sim)
 }
 
 /*
- * May a read at this node still be unfinished, because the node needs a snapshot? That is allowed
- * if another node has trimmed instances that this node lacks, and only for 10 s after the last
- * disturbance. The node needs this time because it first asks the members that may still have the
- * instances, and backs off between the attempts.
+ * May a read at this node still be unfinished? If another node has trimmed instances that this node
+ * lacks, this node may need a snapshot. But it first asks the members that may still have the
+ * instances, and backs off between these attempts. So in this case the read may take up to 10 s
+ * after the last disturbance.
  */
 bool readers_may_skip(const struct sim *sim, const struct sim_node *node)
 {

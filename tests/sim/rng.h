@@ -26,7 +26,7 @@ enum rng_stream {
 	STREAM_FLAP,	/* by tick: which links are down */
 	STREAM_DISK,	/* by node: duration of its writes */
 	STREAM_LIVENESS,	/* by node: its liveness epochs */
-	STREAM_FAULT,	/* by tick: whether a fault strikes; add the number of the fault's knob */
+	STREAM_FAULT,	/* by tick: whether a fault strikes; knob K uses STREAM_FAULT + K */
 };
 
 static inline uint64_t rng_next(struct rng *rng)

@@ -171,8 +171,8 @@ static void submit(struct sim *sim, struct sim_rogue *r)
 }
 
 /*
- * Do the promises for this ballot report a vote, so that the value rule prescribes the value of the
- * lowest undecided instance?
+ * Does the value rule prescribe a value for the lowest undecided instance? It does if the promises
+ * for @ballot report a vote there.
  */
 static bool is_reported(struct sim *sim, struct sim_rogue *r, uint64_t ballot)
 {

@@ -3,7 +3,7 @@
  * Shrinking takes a failing run and finds a smaller run in which the same checker fails. It has
  * three stages:
  *
- * 1. Lower the knobs of the plan.
+ * 1. Lower the knobs of the plan, and try the smaller plan with other seeds.
  * 2. Try to leave out half of the faults, then a quarter, and so on down to single faults (delta
  *    debugging, Zeller and Hildebrandt, 2002).
  * 3. Lower the knobs again.

@@ -31,8 +31,8 @@ static void wake(struct sim *sim, struct sim_submitter *m)
 	uint64_t at = sim->now + 1000 + rng_below(&m->rng, 200000);
 
 	/*
-	 * If the seed is odd, all submitters submit at the same times, so that their values collide
-	 * in fast rounds.
+	 * In half of the runs with fast rounds, all submitters submit at the same times, so that
+	 * their values collide.
 	 */
 	if (sim->plan.fast && sim->order->seed % 2)
 		at += TOGETHER - at % TOGETHER;
@@ -137,7 +137,10 @@ void submitter_timer(struct sim *sim, uint8_t index)
 	if (!node->up || rng_chance(&m->rng, 300))
 		return;
 	n = (uint32_t)rng_between(&m->rng, 1, min_t(uint64_t, BATCH, TOTAL - m->sequence));
-	/* Smaller requests cause more collisions before the TOTAL values are used up. */
+	/*
+	 * A submitter has only TOTAL values. With smaller requests it submits more often, so more
+	 * of its values collide in fast rounds.
+	 */
 	if (sim->plan.fast && rng_chance(&m->rng, 800))
 		n = min(n, 2U);
 	m->sequence += submitter_submit(sim, m->node, m->id, m->sequence + 1, n);

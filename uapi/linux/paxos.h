@@ -89,8 +89,8 @@ enum paxos_state {
  *   paxos_wire_change.
  * @PAXOS_KIND_EXPIRE: End of idle sessions. The bytes of the entry list the
  *   client and the last sequence of each session. The entry's own sequence
- *   attribute holds the horizon, an instance before which all listed sessions
- *   were last used.
+ *   attribute holds an instance, called the horizon. Each listed session was
+ *   last used before the horizon.
  * @PAXOS_KIND_TOPIC: A value with a topic. The bytes of the entry are one byte
  *   with the length of the topic's name, then the name, then the value.
  * @PAXOS_KIND_LOCK: A request for a lock or an election. The kernel does not
@@ -147,8 +147,9 @@ enum paxos_refusal {
  * @PAXOS_ALARM_DIVERGENCE: A member and this node have different running
  *   hashes for the same decided prefix.
  * @PAXOS_ALARM_LOG_FILLING: The log is three quarters full.
- * @PAXOS_ALARM_TRIMMED_AWAY: All members trimmed instances that this node
- *   still needs.
+ * @PAXOS_ALARM_TRIMMED_AWAY: This node needs a snapshot to catch up. The
+ *   reachable members that are ahead have all trimmed the next instance that
+ *   this node needs.
  * @PAXOS_ALARM_BALLOT_LEAP: A member sent a ballot that is too high to be
  *   valid.
  * @PAXOS_ALARM_STALLED: Values are pending, but the leader has decided none

@@ -59,8 +59,8 @@ struct paxos_channel_run {
  * @kind: PAXOS_KIND_VALUE, PAXOS_KIND_TOPIC or PAXOS_KIND_LOCK; or PAXOS_KIND_CLOSE, with
  *	@n_values 1
  * @max_runs: number of elements of @runs
- * @min_done: wait until the unread completions cover at least this many values; values that were
- *	done before the call count, too
+ * @min_done: wait until the outcomes of at least this many values are ready to be read; these may
+ *	include values from earlier calls
  * @text_length: size of @text in bytes
  * @flags: must be 0
  * @taken: set to the number of values that were taken

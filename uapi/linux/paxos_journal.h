@@ -117,7 +117,7 @@ struct paxos_journal_slot {
  * @hash: running hash at @prefix
  * @trim: trim point
  * @trim_hash: running hash at @trim
- * @horizon: upper bound for the horizons in all expire entries (PAXOS_KIND_EXPIRE) up to @trim
+ * @horizon: no expire entry (PAXOS_KIND_EXPIRE) up to @trim has a higher horizon than this
  * @ballot: ballot that is promised for all instances, 0 = none
  * @nonce: nonce of the PREPARE for that promise
  * @from: first instance that this PREPARE asked for
@@ -132,8 +132,8 @@ struct paxos_journal_slot {
  * instance. The three copy fields record the progress of this copy.
  *
  * After the jumps, the batch ends with up to two slots that contain changes of the membership. The
- * first has the change that is in force at @trim. The second has the change that is decided but not
- * yet in force at @trim. Either slot may be missing.
+ * first has the change that is in force at the instance after @trim. The second has a change that
+ * was decided at or before @trim, but takes effect later. Either slot may be missing.
  */
 struct paxos_journal_node {
 	__u8	incarnation[16];

@@ -43,8 +43,8 @@ enum paxos_wire_type {
 #define PAXOS_WIRE_LIVENESS	64
 
 /*
- * Length of the first part of a header, up to @boot. This part is the same in all messages of a
- * sender, until the group's identity, membership or key changes.
+ * Length of the part of a header that comes before @boot. This part is the same in all messages of
+ * a sender, until the group's identity, membership or key changes.
  */
 #define PAXOS_WIRE_SENDER	48
 
@@ -56,7 +56,8 @@ enum paxos_wire_type {
  * @group: id of the group
  * @incarnation: random number that identifies the sender's state
  * @identity: identity of the group, 0 before init
- * @membership: instance at which the sender's membership was decided, 0 = first membership
+ * @membership: instance at which the sender's membership was decided. It is 0 for the membership
+ *	from init. For the membership from a recovery, it is the last instance before that recovery.
  * @boot: how often the sender started with this incarnation, from 1
  * @type: enum paxos_wire_type
  * @pad: zero
@@ -127,8 +128,8 @@ struct paxos_wire_options {
  * @state: enum paxos_state
  * @flags: PAXOS_WIRE_HELLO_*
  * @key: id of the newest key that the sender accepts, 0 for "auth none"
- * @above: distance from @prefix to the highest instance in which the sender has voted or knows a
- *	value
+ * @above: the sender's highest instance with a vote or a value is @prefix + @above; 0 = it has no
+ *	such instance above @prefix
  */
 struct paxos_wire_hello {
 	struct paxos_wire_options options;
@@ -181,7 +182,8 @@ struct paxos_wire_seat {
 
 /**
  * struct paxos_wire_change - the value of a log entry of the kind PAXOS_KIND_MEMBERSHIP
- * @base: instance at which the replaced membership was decided, 0 = first membership
+ * @base: the change replaces the membership that was decided at this instance; the number is the
+ *	same as in &paxos_wire_header.membership
  * @highest: highest ballot that the proposer had seen; afterwards, nodes hand out only higher
  *	ballots
  * @options: options of the new membership
@@ -191,8 +193,12 @@ struct paxos_wire_seat {
  * @jumps: number of recoveries of the group before this change, see &struct paxos_wire_init
  * @pad: zero
  *
- * The change takes effect @options.alpha instances after the instance that decides it. It has no
- * effect if another change was decided since @base.
+ * A change normally makes a new membership, which is in force @options.alpha instances after the
+ * instance that decides the change. A change that only adds learners makes no new membership, and
+ * takes effect at once.
+ *
+ * A change has no effect if another change has made a new membership since @base. It also has no
+ * effect if the group was recovered after the change was proposed.
  */
 struct paxos_wire_change {
 	__be64	base;
@@ -269,13 +275,15 @@ struct paxos_wire_prepare {
  * @flags: PAXOS_WIRE_ENTRY_*
  * @pad: zero
  * @instance: the instance
- * @ballot: in a PROMISE: ballot of the vote; in an ACCEPT: ballot of the message; else 0
+ * @ballot: in a PROMISE: ballot of the vote; in an ACCEPT or FAST_ACCEPT: ballot of the message;
+ *	else 0
  * @client: client that made the value
  * @sequence: number that the client gave the value
  *
  * An entry with PAXOS_WIRE_ENTRY_NEXT has a short form, which omits @instance and all later fields.
- * Its ballot and client are the same as in the previous entry. Its instance and sequence are each
- * one higher than in the previous entry. In a SUBMIT, @instance is 0 in all entries.
+ * Its ballot and client are those of the previous entry. Its sequence is the previous entry's
+ * sequence plus 1, and its instance is the previous entry's instance plus 1. In a SUBMIT, however,
+ * all entries have the instance 0.
  */
 struct paxos_wire_entry {
 	__be64	digest;
@@ -326,7 +334,7 @@ struct paxos_wire_decided {
 };
 
 #define PAXOS_WIRE_ACCEPT_MORE	1	/* another ACCEPT follows at once: answer them together */
-#define PAXOS_WIRE_ACCEPT_KEPT	2	/* the values waited in memory, so check their digests */
+#define PAXOS_WIRE_ACCEPT_KEPT	2	/* check the digests: the values may be damaged */
 #define PAXOS_WIRE_ACCEPT_AGAIN	4	/* a retransmission, so no FRAGMENTs follow */
 
 /**
@@ -361,8 +369,9 @@ struct paxos_wire_vid {
 };
 
 /*
- * All values have the same client and consecutive sequences. So the message contains the complete
- * id only for the first value, and just the digest for each further value.
+ * This flag is set if an ACCEPTED has votes for several values, and all these values have the same
+ * client and consecutive sequences. The message then contains the complete id only for the first
+ * value, and just the digest for each further value.
  */
 #define PAXOS_WIRE_ACCEPTED_RUN	1
 
@@ -482,8 +491,8 @@ struct paxos_wire_fragment {
  *	else 0
  * @prefix: decided prefix of the sender
  * @decided: decided instances that the leader announces; zero in an answer
- * @epoch_id: sum of run_id and epoch in the sender's LIVENESS messages; 0 = no LIVENESS confirms
- *	this message
+ * @epoch_id: sum of run_id and epoch in the sender's LIVENESS messages; 0 = LIVENESS messages
+ *	cannot replace this heartbeat
  * @flags: PAXOS_WIRE_HEARTBEAT_*
  * @pad: zero
  */
@@ -544,9 +553,9 @@ struct paxos_wire_liveness {
 #define PAXOS_WIRE_BARRIER_ANSWER	1	/* an answer to the member that asked */
 
 /**
- * struct paxos_wire_barrier - a question or answer: which instance must a read wait for?
+ * struct paxos_wire_barrier - asks the leader which instance a read must wait for, or answers that
  * @ballot: ballot of the leader that is asked
- * @number: number that the member gave the question; the answer repeats it
+ * @number: number that the member gave the request; the answer repeats it
  * @point: in an answer: instance that the read has to wait for; else 0
  * @flags: PAXOS_WIRE_BARRIER_ANSWER
  * @pad: zero

@@ -152,8 +152,9 @@ definitions:
         name: expire
         doc: >-
           End of idle sessions. The bytes of the entry list the client and the last
-          sequence of each session. The entry's own sequence attribute holds the
-          horizon, an instance before which all listed sessions were last used.
+          sequence of each session. The entry's own sequence attribute holds an
+          instance, called the horizon. Each listed session was last used before the
+          horizon.
       -
         name: topic
         doc: >-
@@ -226,7 +227,9 @@ definitions:
         doc: The log is three quarters full.
       -
         name: trimmed-away
-        doc: All members trimmed instances that this node still needs.
+        doc: >-
+          This node needs a snapshot to catch up. The reachable members that are ahead
+          have all trimmed the next instance that this node needs.
       -
         name: ballot-leap
         doc: A member sent a ballot that is too high to be valid.
@@ -309,7 +312,8 @@ attribute-sets:
         checks:
           min: 1
           max: node-max
-        doc: This node's id.
+        doc: >-
+          This node's id. In alarm-ntf, the id of the node that the alarm is about.
       -
         name: ipv4
         type: u32
@@ -370,7 +374,9 @@ attribute-sets:
         type: binary
         checks:
           exact-len: 16
-        doc: Identity that group-init gave the group; absent until this node knows it.
+        doc: >-
+          Identity that group-init or the last group-recover gave the group; absent
+          until this node knows it.
       -
         name: incarnation
         type: binary
@@ -383,8 +389,9 @@ attribute-sets:
         name: membership
         type: u64
         doc: >-
-          Instance at which the present membership was decided, 0 for the first
-          membership.
+          Instance at which the present membership was decided, 0 for the membership
+          from group-init. For the membership from group-recover, the last instance that
+          the recovery kept.
       -
         name: prefix
         type: u64
@@ -465,14 +472,16 @@ attribute-sets:
       -
         name: key-missing
         type: u64
-        doc: Bit N - 1 is set if member N is not known to have the newest key.
+        doc: >-
+          Bit N - 1 is set if the messages of member N show that it lacks this node's
+          newest key.
       -
         name: preparing
         type: u32
         doc: >-
-          Time in ms since another node last requested a new page of this node's
-          promise; absent if there was no such request. A page is the part of a promise
-          that reports the votes for one range of instances.
+          This node sends its promise in pages, each with the votes for one range of
+          instances. The attribute is the time in ms since another node last requested a
+          new page. It is absent if there was no such request.
       -
         name: next-membership
         type: u64
@@ -541,20 +550,25 @@ attribute-sets:
         name: closed
         type: u64
         doc: >-
-          Between this instance (excluded) and the decided prefix, the log has no entry
-          of the kind close.
+          Instance of the last entry of the kind close up to the decided prefix, 0 if
+          there is none. If this node has installed a snapshot or started from a trimmed
+          journal, it has not seen the older entries. The attribute is then at least the
+          last instance that the node has not seen.
       -
         name: horizon
         type: u64
         doc: >-
-          Upper limit for the horizons of all expire entries up to the decided prefix.
-          An expire entry stores its horizon in its sequence attribute.
+          Highest horizon that this node knows. A horizon is the instance that an expire
+          entry stores in its sequence attribute. Up to the decided prefix, no expire
+          entry has a higher horizon.
       -
         name: locked
         type: u64
         doc: >-
-          Between this instance (excluded) and the decided prefix, the log has no entry
-          of the kind lock.
+          Instance of the last entry of the kind lock up to the decided prefix, 0 if
+          there is none. If this node has installed a snapshot or started from a trimmed
+          journal, it has not seen the older entries. The attribute is then at least the
+          last instance that the node has not seen.
       -
         name: fast
         type: flag
@@ -627,15 +641,15 @@ attribute-sets:
         name: heard
         type: u64
         doc: >-
-          Time in ms since the last message from the member; absent if there was
+          Time in ms since the last HELLO message from the member; absent if there was
           none.
       -
         name: follows
         type: u64
         doc: >-
           Ballot of the leader that the member follows, or the member's own ballot if it
-          leads. 0 if the member has no leader. Absent if there was no message from the
-          member.
+          leads. 0 if the member has no leader. Absent if there was no HELLO message
+          from the member.
       -
         name: answered
         type: u64
@@ -658,8 +672,9 @@ attribute-sets:
         name: counts
         type: flag
         doc: >-
-          The member's votes count towards a quorum, because the membership lists the
-          member with its present incarnation.
+          The member's votes count towards a quorum. The flag is set if the membership
+          lists the member with its present incarnation, unless the member is a stranger
+          or reports that it cannot use its journal.
       -
         name: twins
         type: flag
@@ -821,9 +836,9 @@ attribute-sets:
         type: u64
         doc: >-
           In promise-ntf, the last instance of the page, or 2^64 - 1 if the page covers
-          all later instances. In chosen-ntf for a granted ballot, the instance up to
-          which all values are chosen. That instance is always below the first instance
-          of the grant, and the event contains no value.
+          all later instances. For a granted ballot, chosen-ntf does not report single
+          values. It reports in this attribute how far the log is decided, but considers
+          only the instances below the first instance of the grant.
       -
         name: trim
         type: u64
@@ -849,7 +864,10 @@ attribute-sets:
       -
         name: highest
         type: u64
-        doc: The higher ballot that caused the refusal or the end of the grant.
+        doc: >-
+          In refused-ntf, the highest ballot that the member has promised, 0 if there is
+          none. In grant-ntf, the higher ballot that ended the grant; absent if the
+          grant ended for another reason.
       -
         name: client
         type: u64
@@ -898,7 +916,9 @@ attribute-sets:
       -
         name: heard
         type: u64
-        doc: Time in ms since the last message from the leader; absent if there is none.
+        doc: >-
+          Time in ms since the leader's last heartbeat, or since the last LIVENESS
+          message that replaced a heartbeat. Absent if there is no leader.
       -
         name: first
         type: u64
@@ -921,8 +941,8 @@ attribute-sets:
         name: followed
         type: u32
         doc: >-
-          If this node has no leader but another member follows one, the id of that
-          leader; absent otherwise.
+          Id of a leader that another member follows. Only present if this node itself
+          follows no leader.
       -
         name: relay
         type: u32
@@ -1207,10 +1227,11 @@ operations:
       name: group-set
       doc: >-
         Change the log size, the trim policy, the timing, the key or the local address
-        of a running group. After a change of the address, tell the members by sending
-        member-role with this node's id and its present role. The node sends from the
-        old address until the members know the new one, unless the request has the flag
-        force.
+        of a running group. After a change of the address, send the request member-role
+        with this node's id and its present role. That request writes the new address to
+        the log, where the members find it. The node sends from the old address until
+        the members know the new one. If group-set has the flag force, the node uses the
+        new address at once.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1327,8 +1348,9 @@ operations:
     -
       name: member-new
       doc: >-
-        Add a member. After group-init, a member can only be added as a learner. Use
-        member-role to make it a voter.
+        Add a member. After group-init, the role must match the membership. So add a
+        node that is not yet a voter as a learner, and then use member-role to make it a
+        voter.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1531,8 +1553,8 @@ operations:
     -
       name: chosen-ntf
       doc: >-
-        A value is chosen for the instance that a ballot works on. Only for the owner of
-        the ballot.
+        A value is chosen for an instance in which the owner of a ballot is proposing.
+        Only for the owner of the ballot.
       attribute-set: ballot
       event:
         attributes:
@@ -1699,9 +1721,9 @@ operations:
       doc: >-
         Submit values. The kernel sends them to the leader as soon as there is a leader.
         It accepts either all values of the request or none. When this node learns that
-        values are decided, it sends submitted-ntf to this socket. The request needs no
-        netlink ACK. After EAGAIN, wait until some of the values in flight are complete,
-        and try again.
+        values are decided, it sends submitted-ntf to this socket. The caller does not
+        have to ask for a netlink ACK. After EAGAIN, wait until some of the values in
+        flight are complete, and try again.
       attribute-set: submit
       flags: [uns-admin-perm]
       do:
@@ -1716,8 +1738,8 @@ operations:
     -
       name: submitted-ntf
       doc: >-
-        Values of a client are complete, which means decided or with an unknown outcome.
-        Only for the socket that submitted them.
+        Values of a client are complete. Either they are decided, or this node can no
+        longer find out whether they will be. Only for the socket that submitted them.
       attribute-set: submit
       event:
         attributes:
@@ -1764,10 +1786,11 @@ operations:
       name: group-recover
       doc: >-
         Make a new group out of this node's log, after too many voters have lost their
-        promises and votes. The first request only contacts the members, and requests
-        fail with EAGAIN until the members have had time to answer. In the reply, prefix
-        is this node's decided prefix, and instance is the highest instance that this
-        node or a member is known to have used.
+        promises and votes. The first request only contacts the members, and fails with
+        EAGAIN. Repeat the request. It keeps failing with EAGAIN until the members have
+        had time to answer. In the reply, prefix is this node's decided prefix, and
+        instance is the highest instance that this node or a member is known to have
+        used.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1818,8 +1841,8 @@ operations:
         instance. Store the snapshot first, because the node will never deliver the
         instances that the snapshot covers. Fails with EEXIST if the node has already
         decided these instances. A node without an identity adopts the identity in the
-        base. It keeps that identity even if the request then fails because of a change
-        of the membership that the base contains.
+        base. The request may still fail after this step, if the node cannot install the
+        membership from the base. The node then keeps the identity.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:

@@ -34,9 +34,12 @@ struct trace {
 };
 
 /*
- * Get the highest horizon that is harmless for this session. If the session has an applied value,
- * it can expire only when the horizon is above the instance of its last applied value. If it has
- * none yet, it can begin only while its first sequence, @s->applied + 1, is above the horizon.
+ * Get the highest horizon at which this session is certain to be still usable. There are two cases:
+ *
+ * - A value of the session has been applied. The session can expire only when the horizon is above
+ *   the instance of its last applied value.
+ * - No value has been applied yet. The session can begin only while its first sequence,
+ *   @s->applied + 1, is above the horizon.
  */
 static uint64_t session_outlasts(const struct paxosnl_session *s)
 {

@@ -7,8 +7,8 @@
  *
  * ASKING: this node follows no leader, but other voters may still follow one. So the candidate asks
  * the voters. It goes on to the next phase when a quorum, including this node, follows no leader.
- * Only recent answers are counted (P38). Without such a quorum the candidate gets no ballot. So if
- * only this node misses the heartbeats, it cannot disturb the leader.
+ * Only recent answers are counted (P38). The candidate gets no ballot while it is in this phase. So
+ * if only this node misses the heartbeats, it cannot disturb the leader.
  *
  * WAITING: the candidate backs off for a random time. The time is longer if the candidate has a low
  * priority, or has lost elections. The candidate also keeps waiting while another candidate makes
@@ -162,8 +162,8 @@ static void election_ask_members(struct election *e, uint64_t now,
 }
 
 /*
- * A member's answer is ignored if it is older than this, because the member may have sent it before
- * the leader was lost.
+ * A member's answer is ignored if it is older than this. In the meantime, the member may have found
+ * a leader, or the link to the member may have failed.
  */
 static uint64_t election_max_age(const struct election *e)
 {
@@ -315,7 +315,7 @@ static void election_restart(struct election *e, uint64_t now,
 
 /*
  * Is another candidate in phase 1, and has it lately fetched a page of this node's promise? If so,
- * that candidate's node will soon lead, unless a higher ballot forces the candidate to begin again.
+ * its node will soon lead. A higher ballot would only force that candidate to begin again.
  */
 static bool election_other_progresses(const struct election *e)
 {
@@ -476,8 +476,9 @@ static uint64_t election_bit(uint32_t node)
  * At a fast ballot, voters may have voted for different values. If one of these values may have
  * reached a fast quorum, the candidate must propose that value (P13). Such a value always has more
  * than half of the votes that a quorum reports, because Q1 + 2F > 2n (see rule.c). If there is no
- * such value, the candidate may propose any value. So it is enough to find the value with a
- * majority of the reported votes. The algorithm is from Boyer and Moore, "MJRTY", 1991.
+ * such value, the candidate may propose any of the values that were reported at this ballot. So it
+ * is enough to search for a value with a majority of the reported votes. The algorithm is from
+ * Boyer and Moore, "MJRTY", 1991.
  */
 static void election_merge_fast(struct election_report *report, uint32_t node,
 				const struct rule_value *value)
@@ -854,10 +855,11 @@ static bool election_can_ignore(const struct election *e, uint64_t ignored)
 }
 
 /*
- * No instance was completed in time. The kernel may be unable to fetch the bytes of the reported
- * value, because long datagrams from the voters that reported it get lost. If the remaining voters
- * form a quorum, their promises are enough for the value rule (P13). In that case prepare a new
- * ballot, and ignore the voters that reported the value.
+ * No instance was completed in time. Some voters may have reported a value for the lowest open
+ * instance. The kernel has to fetch the bytes of that value, and cannot do so if long datagrams
+ * from these voters get lost. If the remaining voters form a quorum, their promises are enough for
+ * the value rule (P13). In that case prepare a new ballot, and ignore the voters that reported the
+ * value.
  */
 static void election_handle_stall(struct election *e, uint64_t now,
 				  struct election_outbox *out)
@@ -1024,8 +1026,8 @@ void election_step(struct election *e, uint64_t now,
 		break;
 	}
 	/*
-	 * Check the timers after every event, because a steady stream of events may leave no time
-	 * for ELECTION_TIMER.
+	 * A steady stream of events may leave no time for ELECTION_TIMER. So check the timers after
+	 * every event that has produced no action.
 	 */
 	if (!out->count)
 		election_handle_timer(e, now, out);

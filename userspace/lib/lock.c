@@ -30,10 +30,11 @@
  * @token: fencing token, 0 = the claim has never held the lock
  * @until: time until which this process holds the lock without a further renewal
  * @pending: number of requests without a result
- * @applied: the handle's view of the claims shows the effect of the last request once the view has
- *	reached this instance
- * @logs: value of &view.logs when the last request got its result; if that counter has changed
- *	since, @applied is an instance of another log
+ * @applied: an instance at or after the last successful request. The handle's view of the claims
+ *	must reach this instance before it is used, or it might not show that request.
+ * @logs: value of &view.logs when the last request got its result. That counter rises when the
+ *	group is replaced by a new group with the same name. @applied is then ignored, because it
+ *	is an instance of the old group.
  * @asked: the last request was a CLAIM_ACQUIRE or a CLAIM_TRY, and has not failed
  * @next_at: time of the next request
  * @deadline: for CLAIM_TRY, time to give up the attempt

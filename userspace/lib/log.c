@@ -118,9 +118,9 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 	const struct log_barrier *b;
 
 	/*
-	 * A request reads events from the socket while it waits for its reply, so poll() no longer
-	 * reports them. If there are such events, or if events were lost, the next step is due at
-	 * once.
+	 * While a request waits for its reply, it may read events from the socket and queue them in
+	 * @log->nl. poll() does not report these events. So the next step is due at once if there
+	 * are such events, or if events were lost.
 	 */
 	if (log->nl->events || log->nl->overrun)
 		return 0;
@@ -141,7 +141,7 @@ void log_arm(struct paxosnl_log *log)
 	if (wake == log->armed)
 		return;
 	log->armed = wake;
-	/* A time of 0 would stop the timer. */
+	/* Add 1 ns, because a time of 0 would stop the timer. */
 	if (wake != UINT64_MAX)
 		at.it_value = (struct timespec){ (time_t)(wake / 1000000),
 						 (long)(wake % 1000000) * 1000 + 1 };

@@ -19,8 +19,8 @@
 #include "nl.h"
 
 /*
- * Longest wait for a reply, in ms. The reply is normally there at once, but a process that is not
- * scheduled may get it later. The wait is short, because a proposer has to meet its own deadline.
+ * Longest wait for a reply, in ms. If the reply is not there at once, the kernel has probably
+ * dropped it. The wait is short, because a proposer has to meet its own deadline.
  */
 #define NL_REPLY_TIMEOUT	500
 
@@ -232,9 +232,9 @@ static ssize_t nl_read(struct paxosnl *nl, int flags)
 }
 
 /*
- * Read one datagram into the buffer. Wait for at most timeout ms, or without limit if it is
- * negative. Return its length, 0 if none came, or an error: -ENOBUFS if the kernel dropped
- * datagrams because the queue was full.
+ * Read one datagram into the buffer. Wait for at most @timeout ms, negative = no limit. Return the
+ * length of the datagram, 0 if none came, or a negative errno. -ENOBUFS means that the kernel has
+ * dropped datagrams because the queue was full.
  */
 int nl_receive(struct paxosnl *nl, int timeout)
 {
@@ -382,7 +382,7 @@ static int nl_send_as(struct paxosnl *nl, struct nlmsghdr *nlh,
 
 static int nl_send(struct paxosnl *nl, struct nlmsghdr *nlh)
 {
-	/* Sequence 0 is used by events. */
+	/* Events use sequence 0, and nl_send_only() uses those from NL_UNAWAITED on. */
 	if (++nl->sequence == NL_UNAWAITED)
 		nl->sequence = 1;
 	return nl_send_as(nl, nlh, nl->sequence);

@@ -93,7 +93,7 @@ struct paxosnl {
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*
-	 * @buffer points to one of the two @buffers, and datagrams are read into it. The second
+	 * @buffer points to one of the two @buffers, and datagrams are read into it. The other
 	 * buffer holds the events that are being delivered. So if a callback makes a request, the
 	 * reply does not overwrite these events.
 	 */

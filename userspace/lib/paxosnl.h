@@ -116,7 +116,8 @@ const char *paxosnl_log_error(const struct paxosnl_log *log);
  * @log: the handle
  * @timeout: longest wait for each value or barrier in ms; the default is 10,000
  *
- * Values get their results in the order in which they were submitted.
+ * Values get their results in the order in which they were submitted. So the handle checks only the
+ * timeout of the oldest value in flight. When that value times out, all later values fail with it.
  */
 void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
 
@@ -254,9 +255,9 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log);
  * Return:
  * * PAXOSNL_OK if the value is applied.
  * * PAXOSNL_REFUSED if the value will never be applied, so the program may append it again.
- * * PAXOSNL_NOT_KNOWN if the group has not answered.
+ * * PAXOSNL_NOT_KNOWN if the group has not answered, or if another error prevents an answer.
  * * PAXOSNL_NOT_KNOWN with ESTALE if the group has forgotten the client.
- * * PAXOSNL_FAILED for any other error.
+ * * PAXOSNL_FAILED if the client or the sequence in @receipt is 0, or if the caller is a callback.
  */
 enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_receipt *receipt);
 
@@ -312,8 +313,9 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  * struct paxosnl_application - the functions of an application; each returns 0 on success
  * @apply: apply one value; this must have the same effect on all nodes. The entry is valid until
  *	the function returns.
- * @save: write the state into a snapshot; NULL = this process makes no snapshots. If different
- *	kinds of applications follow one group, only one kind may make snapshots.
+ * @save: write the state into a snapshot; NULL = this process makes no snapshots. A node has only
+ *	one snapshot. So if several applications with different states follow one group, only one of
+ *	them may set @save. An application that sets @save must also set @load.
  * @load: replace the state with one that @save wrote, on this node or on another node. The handle
  *	may call @load at any time. NULL = the application has no state.
  * @topic: @apply gets only the values with this topic; NULL = only the values without a topic;
@@ -369,12 +371,13 @@ const char *paxosnl_log_stalled(const struct paxosnl_log *log);
  * paxosnl_log_sync - block until the application has the latest state
  * @log: the handle
  *
- * When this function returns PAXOSNL_OK, the application has every value that any program on any
- * node had read, or had appended with the result PAXOSNL_OK, before the call. So a read of the
+ * When this function returns PAXOSNL_OK, the application has every value that was appended with the
+ * result PAXOSNL_OK before the call. It also has every value that a program had read before the
+ * call. This includes the values that programs on other nodes appended or read. So a read of the
  * application's state is then linearizable.
  *
- * Return: PAXOSNL_OK; PAXOSNL_NOT_KNOWN if no leader has answered in time; or an error of
- * paxosnl_log_run().
+ * Return: PAXOSNL_OK; PAXOSNL_NOT_KNOWN if no leader has answered in time, or if the application
+ * has not caught up in time; or an error of paxosnl_log_run().
  */
 enum paxosnl_status paxosnl_log_sync(struct paxosnl_log *log);
 
@@ -605,8 +608,8 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
  * - Pointers to strings and bytes in a result point into the handle's buffer. If the result is
  *   passed to a callback, they are valid until the callback returns. Otherwise they are valid until
  *   the next call on the handle.
- * - The callback of a "_get" or "_dump" function must not call functions on the same handle. Such
- *   calls fail with -EBUSY.
+ * - The callback of a "_get" or "_dump" function must not make requests or read events on the same
+ *   handle. Such a request fails with -EBUSY.
  */
 
 /*
@@ -826,8 +829,9 @@ struct paxosnl_vote {
 /**
  * struct paxosnl_session - state of a client in the log
  * @client: client id
- * @applied: sequence of the last value that is applied. If no value is applied yet, this is 0,
- *	except that paxosnl_session_begin() sets it to 1 less than the session's first sequence.
+ * @applied: sequence of the last value that is applied, 0 = none. In a new session from
+ *	paxosnl_session_begin(), no value is applied yet, but the field may be above 0. The first
+ *	value of that session gets the sequence @applied + 1.
  * @instance: instance at which the value with the sequence @applied was applied, 0 = none
  * @closed: instance of the entry that ended the session, 0 = the session is open
  * @read: the other fields reflect the log up to this instance
@@ -965,9 +969,8 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
  * Blocks until the outcome is known or the time is up. If the group has a leader, this call makes
  * that node stop leading, because the proposer uses a higher ballot than the leader.
  *
- * If @instance is not 0, the value gets a session of its own. The reason is that the values of a
- * session must be in the log in order, but the proposer's next values may be chosen below
- * @instance.
+ * If @instance is not 0, the proposer's next values may be chosen below @instance. But the values
+ * of one session must be in the log in order. So in this case the value gets a session of its own.
  *
  * Return: as paxosnl_propose().
  */
@@ -1028,10 +1031,11 @@ int paxosnl_propose_close(struct paxosnl_proposer *p, uint64_t client,
  * @p: the proposer
  * @yields: whether Basic Paxos gives up; the default is false
  *
- * This setting affects the functions that run Basic Paxos. When a leader appears, they return an
- * outcome in which the field "led" is set. The caller should then submit the value through the
- * leader, with the client and the sequence from the outcome. This may put the value into the log a
- * second time, but only one of the two entries is applied.
+ * This setting affects paxosnl_propose_basic(), paxosnl_propose_again() and
+ * paxosnl_propose_close(). When a leader appears, they return an outcome in which the field "led"
+ * is set. The caller should then submit the value through the leader, with the client and the
+ * sequence from the outcome. This may put the value into the log a second time, but only one of the
+ * two entries is applied.
  */
 void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
 
@@ -1182,8 +1186,9 @@ int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_
  * @nl: the handle
  * @group: name of the group
  * @timeout: if this node needs a snapshot, wait at most this many ms for it
- * @s: all zero in the first call; in later calls the present session, whose values must all be
- *	applied. If that session may expire soon, the function replaces it with a new session.
+ * @s: the session. Fill it with zeros before the first call. In later calls, pass the present
+ *	session, but only after all its values are applied. If that session may expire soon, the
+ *	function replaces it with a new session.
  *
  * Call this function before the first value, and again whenever no value is in flight. Give the
  * next value the client id @s->client and the sequence @s->applied + 1. Whenever a value is
@@ -1406,9 +1411,10 @@ void paxosnl_submitter_returned(struct paxosnl_submitter *s, uint64_t sequence);
  * Call this function after a timeout, a change of the leader, or a loss of completions. The log may
  * then hold a value twice, but the value is applied only once.
  *
- * The function also rewinds the submitter to the instance of the last applied value, so that the
- * caller may report the entries after that instance again. If completions were lost, read the log
- * after that instance, and pass each entry of the client to paxosnl_submitter_completed().
+ * Normally paxosnl_submitter_completed() refuses an entry unless its instance is above all
+ * instances that were reported before. After this call, it again accepts entries from the instance
+ * after the last applied value. So if completions were lost, read the log from there, and pass each
+ * entry of the client to paxosnl_submitter_completed().
  */
 void paxosnl_submitter_again(struct paxosnl_submitter *s);
 
@@ -1424,9 +1430,10 @@ void paxosnl_submitter_again(struct paxosnl_submitter *s);
  * PAXOSNL_SKIP_GAP or PAXOSNL_SKIP_UNKNOWN, paxosnl_submitter_next() will return the sequence
  * again. After the verdict PAXOSNL_SKIP_CLOSE, no further value is applied.
  *
- * If the completion of a value is lost, the value is submitted again, which does no harm. But the
- * submitter may also miss the entry that ends the session, so check the session with
- * paxosnl_session_is_open().
+ * The caller may miss entries, for example because completions are lost. If it misses a value, it
+ * will submit that value again, which does no harm. But if it misses the entry that ends the
+ * session, the submitter reports later values as applied although nodes skip them. So check the
+ * session with paxosnl_session_is_open().
  *
  * Return:
  * * 0 on success.
@@ -1576,10 +1583,10 @@ struct paxosnl_address {
  * @auth: enum paxos_auth
  * @key: if @auth is PAXOS_AUTH_KEY, the 32 bytes of the key; the kernel never returns it
  * @key_file: path of the file that @key was read from, or NULL
- * @key_missing: bit N - 1 is set if member N is not known to have the newest key
- * @force: for paxosnl_group_set() only: do not wait for the members. With a new key, refuse
- *	datagrams with the old key at once, even if some members lack the new key. With a new
- *	address, use that address at once.
+ * @key_missing: bit N - 1 is set if the messages of member N show that it lacks the newest key
+ * @force: for paxosnl_group_set() only. If the call changes the key, this node refuses the old key
+ *	at once, even if some members lack the new key. If the call changes the address, this node
+ *	uses the new address at once, even if the members do not know it yet.
  * @role: enum paxos_role
  * @window: number of instances above the decided prefix that may be in progress
  * @window_bytes: limit in bytes for the total length of the values that are in progress
@@ -1600,7 +1607,8 @@ struct paxosnl_address {
  * @has_incarnation: the caller has CAP_NET_ADMIN, and @incarnation is valid
  * @incarnation: 128 random bits that identify this node's promises, votes and log; a node that
  *	loses them gets a new incarnation
- * @membership: instance at which the present membership was decided, 0 = it is the first membership
+ * @membership: instance at which the present membership was decided, 0 = it is the first
+ *	membership. If a recovery made the membership, this is the last instance that it kept.
  * @next_membership: if a new membership is decided but not yet in force, the instance at which it
  *	was decided; otherwise 0
  * @manual_return: if this node loses its promises and votes, the leader does not automatically let
@@ -1610,9 +1618,10 @@ struct paxosnl_address {
  * @trim: trim point: this node has deleted all instances up to this one
  * @hash: running hash of the log at @prefix
  * @promised: ballot that this node has promised for all instances, 0 = none
- * @is_preparing: another node is preparing the ballot @promised, and fetches this node's promise in
- *	parts called pages, see struct paxosnl_promise
- * @preparing: if @is_preparing is set, time in ms since that node last asked for a new page
+ * @is_preparing: another node has asked this node to promise the ballot @promised. The field stays
+ *	set after that node has finished preparing.
+ * @preparing: a promise is sent in parts called pages, see struct paxosnl_promise. If @is_preparing
+ *	is set, this is the time in ms since the other node last asked for a new page.
  * @highest: highest ballot that this node has seen
  * @fast_ballot: ballot that the leader uses for fast rounds, 0 = it runs no fast rounds now
  * @log_used: bytes of the log that are in use
@@ -1622,18 +1631,23 @@ struct paxosnl_address {
  * @boot: number of times that this node has started with this journal
  * @needs_snapshot: this node can catch up only with a snapshot, because the reachable members that
  *	are ahead of it have all trimmed the instance after @prefix
- * @closed: between this instance (excluded) and @prefix, the log has no entry that closes a session
- * @locked: between this instance (excluded) and @prefix, the log has no request for a lock
+ * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. If this node
+ *	has skipped a part of the log, for example with a snapshot, that part may have such an
+ *	entry. The field is then at least the last skipped instance.
+ * @locked: like @closed, but for the last entry that is a request for a lock
  * @horizon: sessions that were used at this instance or later have not expired
  * @why: reason why this node may not propose, NULL = it may
  *
- * paxosnl_group_new() reads the fields from @id to @timeout_max, and also @manual_return. It
- * requires @id, @name, @node, @local, @store and @auth. For the other settings, 0 selects the
- * kernel's default.
+ * paxosnl_group_new() reads the fields from @id to @timeout_max, except @key_missing and @force. It
+ * also reads @manual_return. It requires @id, @name, @node, @local, @store and @auth. For the other
+ * settings, 0 selects the kernel's default.
  *
  * paxosnl_group_set() finds the group by @name. It can change @local, @log_size, @heartbeat,
  * @timeout_min, @timeout_max, @trim_policy, @keep, @key and @key_file, and it also reads @force. A
  * field that is 0 leaves its setting unchanged.
+ *
+ * Both functions read @keep only if @trim_policy is PAXOS_TRIM_KEEP. They then pass @keep to the
+ * kernel even if it is 0.
  */
 struct paxosnl_group {
 	uint32_t id;
@@ -1832,8 +1846,9 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
  * @saved: the member's journal has the chosen values up to this instance; equal to @prefix if the
  *	member has no journal
  * @stranger: the member belongs to another group with the same id
- * @counts: the member's votes count towards a quorum, because the membership lists the member with
- *	its present incarnation
+ * @counts: the member's votes count towards a quorum. For that, the membership must list the member
+ *	with its present incarnation. Also, the member must not be a stranger, and must not have
+ *	reported that it cannot use its journal.
  * @twins: two hosts use this node id
  * @lag: number of instances by which the member's decided prefix was behind this node's, when the
  *	member's last HELLO arrived
@@ -1894,10 +1909,11 @@ int paxosnl_member_dump(struct paxosnl *nl, const char *group,
  * @nl: the handle
  * @member: group, node, address and role
  *
- * Once the group is initialised, a member can only be added as a learner. Use paxosnl_member_role()
- * to make it a voter.
+ * Once the group is initialised, the role must match the membership. So add a node as a voter only
+ * if it already is a voter of the group. Add any other node as a learner. To make that node a
+ * voter, call paxosnl_member_role() afterwards.
  *
- * Return: 0; -EBUSY if the role is voter and the group is initialised; or another negative errno.
+ * Return: 0; -EBUSY if the role does not match the membership; or another negative errno.
  */
 int paxosnl_member_new(struct paxosnl *nl, const struct paxosnl_member *member);
 
@@ -1915,7 +1931,7 @@ int paxosnl_member_set(struct paxosnl *nl, const struct paxosnl_member *member);
  * @nl: the handle, which gets PAXOS_CMD_SUBMITTED_NTF when the change is decided
  * @group: name of the group
  * @node: id of the node, which must be a member or this node
- * @role: enum paxos_role, 0 = the node leaves the group
+ * @role: enum paxos_role; 0 = the node leaves the group, which is allowed only for a voter
  *
  * The change takes effect some instances after it is decided, see &paxosnl_group.next_membership.
  * It has no effect if a competing change is decided first.
@@ -2168,8 +2184,9 @@ const char *paxosnl_candidate_error(const struct paxosnl_candidate *c);
 bool paxosnl_candidate_refused(const struct paxosnl_candidate *c);
 
 /*
- * Called with a claim that is about to expire. If an error keeps the candidate from letting claims
- * expire, the callback is called with @claim NULL instead, and @why explains the error.
+ * The callback of paxosnl_candidate_on_expiry(). Normally @claim is a claim that is about to
+ * expire. If the candidate cannot read the claims, it cannot end them either. In that case @claim
+ * is NULL, and @why explains the error.
  */
 typedef void (*paxosnl_expiry_cb)(const struct paxosnl_claim *claim, const char *why, void *data);
 
@@ -2432,18 +2449,22 @@ struct paxosnl_refused {
 };
 
 /**
- * struct paxosnl_chosen - event: a value is chosen at an instance that a ballot was used for
+ * struct paxosnl_chosen - event: an instance is decided for which this handle is proposing
  * @group: name of the group
  * @ballot: the ballot
- * @upto: 0 = the event reports one instance, and the fields below describe that instance. Any other
- *	number occurs only after paxosnl_ballot_grant(), and means that all instances up to @upto
- *	are chosen. In that case @upto is below the first instance of the grant, and the fields
- *	below are 0.
+ * @upto: last instance of a range that is chosen, 0 = the event reports a single instance
  * @instance: the instance
  * @client: client of the chosen value; this value may come from another proposer
  * @sequence: sequence of the chosen value
  * @digest: digest of the chosen value
  * @kind: enum paxos_kind
+ *
+ * The event has two forms. Normally it reports a single instance. Then @upto is 0, and the fields
+ * from @instance to @kind describe that instance.
+ *
+ * After paxosnl_ballot_grant(), the program still has to complete the instances below the first
+ * instance of the grant. The event then reports how far this has got: all instances up to @upto are
+ * chosen. In this form, the fields from @instance to @kind are 0.
  */
 struct paxosnl_chosen {
 	const char *group;
@@ -2497,7 +2518,7 @@ struct paxosnl_submitted {
 };
 
 /**
- * struct paxosnl_refusal - event: the kernel refused a request whose caller did not wait
+ * struct paxosnl_refusal - event: the kernel refused a request that was sent without waiting
  * @request: number of the request, from paxosnl_submit()
  * @error: negative errno
  * @why: text with the reason
@@ -2573,15 +2594,17 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp);
  * * 0 if events were read, or if none came in time.
  * * -ENOBUFS if events were lost.
  * * -EINTR if a signal came.
- * * -ENODEV if the module was unloaded. The function notices this after a second without events.
+ * * -ENODEV if the module was unloaded. The function checks this only if the handle has subscribed
+ *   to events, and a @timeout of 1,000 ms or more has passed without an event.
  * * Another negative errno, or the value that @cb returned.
  */
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data);
 
 /*
- * These functions return the name of an enum value, spelled as in the netlink specification, or
- * "unknown" for a number without a name. The strings are constant.
+ * These functions return the name of an enum value, or "unknown" for a number without a name. If
+ * the netlink specification has the enum, the name is spelled as it is there. The strings are
+ * constant.
  */
 
 const char *paxosnl_store_name(uint32_t store);

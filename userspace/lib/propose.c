@@ -571,8 +571,9 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
 		propose_confirm(p, led.twice, outcome);
 	outcome->session = p->session;
 	/*
-	 * Unless the value is known to be chosen, use a new session for the next value. If this
-	 * value never gets into the log, nodes would skip all later values of its session.
+	 * If this value is not known to be chosen, it may still get into the log later. In the same
+	 * session, the next value would get the same sequence, and nodes would apply only one of
+	 * the two values. So use a new session for the next value.
 	 */
 	if (rc || outcome->result != PAXOSNL_CHOSEN)
 		p->session.client = 0;

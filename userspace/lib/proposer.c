@@ -480,7 +480,10 @@ static void proposer_handle_timer(struct proposer *p, uint64_t now,
 	case PROPOSER_GETTING:
 	case PROPOSER_PREPARING:
 	case PROPOSER_ACCEPTING:
-		/* A voter has refused, and the others did not accept the value in time. */
+		/*
+		 * If a voter has refused in phase 2 and the others did not accept the value in
+		 * time, the round is lost, so back off.
+		 */
 		if (p->phase == PROPOSER_ACCEPTING && p->refused) {
 			proposer_back_off(p, now, out);
 			break;

@@ -57,7 +57,10 @@ struct proposer_event {
 	};
 };
 
-/* A proposer that gives way to a leader checks for a leader at this interval, in microseconds. */
+/*
+ * A proposer may be told to give up as soon as the group has a leader. It then checks for a leader
+ * at this interval, in microseconds.
+ */
 #define PROPOSER_LOOK_AGAIN	20000u
 
 /**
@@ -151,7 +154,7 @@ enum proposer_phase {
  * @highest: highest ballot seen
  * @since: time when the phase began
  * @rtt: average time until a quorum has promised
- * @losses: number of rounds lost to other proposers; halved whenever @own is chosen
+ * @losses: number of back-offs, at most BACKOFF_SHIFT; halved whenever @own is chosen
  * @timeouts: number of consecutive rounds that exceeded a time limit
  * @replies: promises of this round, one for each voter
  * @whole: whether each of @replies is complete

@@ -45,7 +45,10 @@ static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
 	if (entry->trimmed >= paxosnl_sessions_next(f->t))
 		return nl_errorf(f->nl, -ERANGE, "the log begins at instance %" PRIu64,
 				 entry->trimmed + 1);
-	/* A dump that begins in the jump of a recovery may go beyond the requested end. */
+	/*
+	 * If the dump begins in the jump of a recovery, the kernel sends the first entry after the
+	 * jump. That entry may be above @f->upto. In that case ignore it.
+	 */
 	if (f->upto && entry->instance > f->upto)
 		return 0;
 	rc = paxosnl_sessions_feed(f->t, entry, &delivery);
@@ -193,7 +196,12 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 	if (!rc && paxosnl_sessions_next(t) - 1 > instance)
 		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
 			       paxosnl_sessions_next(t) - 1);
-	/* The file "sessions" is not needed if the helper trims up to this snapshot at once. */
+	/*
+	 * The helper saves a snapshot without a state just before it trims the log up to that
+	 * snapshot. No values then remain below the snapshot, so the file "sessions" is not needed.
+	 * Assume this case if @save is NULL and the policy "keep N" allows trimming up to
+	 * @instance.
+	 */
 	if (!rc && (save || instance + st.group.keep > st.group.prefix || !st.group.keep))
 		reader_keep_sessions(&st, st.group.trim);
 	rc = rc ? : store_save(&st, t, save, data);
@@ -202,9 +210,12 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 }
 
 /*
- * Is @entry a value with the topic @topic? If @topic is NULL, is it a value without a topic? If so,
- * set @value to the entry as a program gets it, with the topic separated from the value's bytes.
- * The topic is stored in the buffer @name.
+ * Check whether @entry is a value with the topic @topic. If @topic is NULL, only values without a
+ * topic match. If it is PAXOSNL_ALL_TOPICS, all values match.
+ *
+ * In the log, a value's topic is stored in front of its bytes, but a program gets the two
+ * separately. So if @entry matches, set @value to a copy of @entry in which they are separated. The
+ * buffer @name then holds the topic.
  */
 bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
 		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1])
@@ -277,8 +288,9 @@ static int reader_look(struct reader *r)
 }
 
 /*
- * An application without a state cannot load a snapshot in place of values. Would such an
- * application miss a value that it wants if the reader skipped the log up to @instance?
+ * Would the application miss values if the reader skipped the log up to @instance? An application
+ * that loads snapshots misses nothing, because the snapshot replaces the values. Any other
+ * application misses values if it has asked to start at or below @instance.
  */
 static bool reader_misses(const struct reader *r, uint64_t instance)
 {
@@ -406,9 +418,9 @@ int reader_step(struct reader *r)
 		return rc ? : 1;
 	reader_check_file(r);
 	/*
-	 * Report a failed save only if it has set @r->unsaved. reader_save() does not set that
-	 * field if the helper has got a later snapshot or has trimmed the instance, or if the
-	 * kernel asks to try again.
+	 * A save can fail for harmless reasons: the node already has a later snapshot, the instance
+	 * is trimmed, or the kernel asks to try again. reader_save() leaves @r->unsaved at 0 in
+	 * these cases, so they are not reported.
 	 */
 	if (reader_is_due(r) && reader_save(r) && r->unsaved)
 		return r->unsaved;

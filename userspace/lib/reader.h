@@ -9,8 +9,8 @@
 #include "snapshot.h"
 
 /*
- * Interval in ms at which a reader is run even without an event. Polling is necessary because the
- * helper sends no event when it replaces a missing snapshot.
+ * Interval in ms at which a reader is run even without an event. A reader may be waiting for the
+ * helper to fetch a snapshot. No event reports that the file has arrived, so the reader must poll.
  */
 #define READER_LOOK	1000
 

@@ -15,12 +15,13 @@
  * (ii) All votes at k are for one value. This value may have been chosen, at k or below, so it is
  *      the only value allowed. That is true even if k is a fast ballot and the votes are too few
  *      for a fast quorum, because the value may have been chosen at a classic ballot below k.
- * (iii) k is a fast ballot, and the votes at k are for several values. One of these values would
- *       have a fast quorum if all voters outside the quorum had voted for it, too. Only this value
- *       is allowed. Q1 + 2F > 2n ensures that there is at most one such value.
- * (iv) As in (iii), but none of the values can have reached a fast quorum. So no value is chosen at
- *      k. No value is chosen below k either, because in that case all votes at k would be for the
- *      chosen value. Any value is allowed.
+ * (iii) k is a fast ballot, the votes at k are for several values, and one of these values may have
+ *       reached a fast quorum. To test a value, add the number of voters outside the quorum to its
+ *       votes at k. The value passes if the sum is at least F. Q1 + 2F > 2n ensures that at most
+ *       one value passes. Only this value is allowed.
+ * (iv) As in (iii), but no value passes the test. So no value is chosen at k. No value is chosen
+ *      below k either, because in that case all votes at k would be for the chosen value. Any value
+ *      is allowed.
  *
  * If k is a classic ballot, all votes at k are for one value, because the proposer of a classic
  * ballot sends only one value for each instance (P11).
@@ -79,7 +80,7 @@ static unsigned int rule_votes(const struct rule_reply *replies,
  * @replies: complete promises of different voters, at least Q1 of them
  * @count: number of @replies
  * @voters: number of voters n
- * @fast: size of a fast quorum F, 0 = the group has no fast rounds
+ * @fast: size of a fast quorum F; if it is 0, several values at the highest ballot give RULE_ALARM
  * @ballot: the promised ballot
  * @value: set to the value for RULE_VALUE and RULE_CHOSEN
  * @highest: set to the highest ballot of a vote, 0 = no votes
@@ -124,8 +125,8 @@ enum rule_verdict rule_apply(const struct rule_reply *replies,
 		return RULE_VALUE;
 	}
 	/*
-	 * Two values at a classic ballot break P11. A group without fast rounds uses only classic
-	 * ballots, so in such a group two values at the same ballot are always an error.
+	 * The votes at k are for several values. If k is a classic ballot, this breaks P11. If k is
+	 * a fast ballot and @fast is 0, the rule cannot tell which value may have been chosen.
 	 */
 	if (rule_classic(k) || !fast)
 		return RULE_ALARM;

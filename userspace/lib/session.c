@@ -33,8 +33,8 @@
  * @client: client id
  * @applied: last sequence that is applied, 0 = none
  * @closed: instance that closed the session, 0 = it is open
- * @size: number of its last values for which the session remembers the instance; a power of two, or
- *	0 before the first value
+ * @size: the session remembers the instances of its last @size values; a power of two, or 0 before
+ *	the first value
  * @one: if @size is 1: the instance where @applied was applied
  * @ring: if @size is above 1: the instances of the last @size values; the index of a value is its
  *	sequence modulo @size
@@ -363,7 +363,7 @@ int paxosnl_sessions_open(struct paxosnl_sessions **tp, unsigned int keep)
 	return 0;
 }
 
-/* Empty a table, and let it continue after an instance. */
+/* Empty a table, and set its horizon. The table then expects the entry after @instance. */
 void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t horizon)
 {
 	size_t i;

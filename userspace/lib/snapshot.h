@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Internal functions for snapshots, used by the library and by paxosctl. The functions return 0 or
- * a negative errno. If a function takes a handle or a store, it also leaves an error text in the
- * handle. See Documentation/snapshots.rst.
+ * Internal functions for snapshots, used by the library and by paxosctl. A function of type int
+ * returns a negative errno if it fails. If the function takes a handle or a store, it also leaves
+ * an error text in the handle. The exception is store_find_sessions(), which may leave no text. See
+ * Documentation/snapshots.rst.
  */
 #ifndef PAXOSNL_SNAPSHOT_H
 #define PAXOSNL_SNAPSHOT_H
@@ -60,7 +61,7 @@ struct snapshot_trailer {
  * @has_state: the snapshot contains the state of an application
  * @body: length of the body in bytes
  * @blocks: number of blocks of the body
- * @error: why a block could not be read: -EBADMSG for damage, or the errno of the disk
+ * @error: negative errno from reading or writing a block, 0 = none; -EBADMSG means damage
  */
 struct snapshot {
 	int fd;

@@ -112,7 +112,8 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 	if (error != -EBADMSG && error != -EIO)
 		return store_error(st, error, "read", "snapshot");
 	/*
-	 * If another program has the lock, it is replacing the snapshot, so do not rename the file.
+	 * If the store is already locked, the holder of the lock may be replacing the snapshot
+	 * right now. In that case do not rename the file.
 	 */
 	lock = store_lock(st, "lock", LOCK_EX | LOCK_NB);
 	if (lock < 0)
@@ -314,8 +315,8 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state
 }
 
 /*
- * Replace the file "sessions". Errors are ignored, because the log may be trimmed without this
- * file.
+ * Replace the file "sessions". Errors are ignored, because it is safe to trim the log without this
+ * file. A reader that needs trimmed entries then has to continue after the snapshot.
  */
 void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 {

@@ -151,8 +151,9 @@ uint64_t paxosnl_submitter_next(struct paxosnl_submitter *s)
 			return 0;
 		/*
 		 * A value whose sequence is 1 more than a multiple of PAXOSNL_SESSION_STEP can
-		 * begin a session. If it began the session ahead of the client's earlier values,
-		 * the nodes would skip those values. So submit it only after they are applied.
+		 * begin a session. Suppose that such a value overtakes the client's first value.
+		 * It then begins the session, and the nodes skip all values with lower sequences.
+		 * So submit it only after those values are applied.
 		 */
 		if (s->cursor % PAXOSNL_SESSION_STEP == 1 && s->cursor != s->applied + 1)
 			return 0;
@@ -216,8 +217,9 @@ int paxosnl_submitter_completed(struct paxosnl_submitter *s, uint32_t kind,
 		delivery->instance = instance;
 	} else {
 		/*
-		 * An earlier value is missing, so the nodes skip this value. If a timeout has
-		 * already made it SUBMITTER_DUE, leave it in that state.
+		 * An earlier value is missing, so the nodes skip this value. The value may already
+		 * be SUBMITTER_DUE again, for example after paxosnl_submitter_again(). In that case
+		 * leave its state unchanged.
 		 */
 		if (submitter_slot(s, sequence)->state == SUBMITTER_SENT)
 			submitter_mark(s, sequence, SUBMITTER_SKIPPED);

@@ -4,10 +4,10 @@
  * submitting values. It never waits. Each value gets one result, and the results come in the order
  * of the values.
  *
- * If a value fails, all later values in flight fail too, and the writer begins a new session.
- * Within a session, nodes apply a value only after all earlier values (P28). So if a value is
- * applied although an earlier value is missing, the writer has reported the failure of that earlier
- * value.
+ * Within a session, nodes apply a value only after all earlier values (P28). So if a value fails,
+ * the writer also gives up all later values that it has. It reports these failures, and begins a
+ * new session for the next value. This means that a value is never left out silently: the program
+ * learns of the failure before any value of the new session is applied.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -21,7 +21,7 @@
 #include "writer.h"
 
 #define WRITER_BATCH	256u	/* most values in one call */
-#define WRITER_RUNS	64u	/* most runs of completions that one call reads */
+#define WRITER_RUNS	64u	/* most completions that one call reads */
 #define WRITER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
 
 static struct writer_value *writer_at(struct writer *w, uint64_t place)
@@ -84,7 +84,10 @@ uint64_t writer_wake(const struct writer *w)
 	return MIN(w->values[w->first].deadline, w->paused ? nl_now() + WRITER_PAUSE : UINT64_MAX);
 }
 
-/* Closing the channel withdraws the values that have not left this node. */
+/*
+ * End the session and close the channel. The kernel then stops sending the values in flight. A
+ * value that it has already sent may still be decided.
+ */
 static void writer_end_session(struct writer *w)
 {
 	/*
@@ -198,7 +201,8 @@ static int writer_resume(struct writer *w)
 /*
  * Prepare to submit a value that was proposed before. The log may already contain it. The value
  * must be the writer's only value. The caller must have set @w->session to the session of the
- * earlier attempt, in which the value has the next sequence.
+ * earlier attempt. The value gets the sequence @w->session.applied + 1, which must be the sequence
+ * that it had in that attempt.
  *
  * Tell the submitter that the value was already submitted once. The value's next completion then
  * makes the writer search the log for an earlier copy.
@@ -268,8 +272,11 @@ static void writer_prepare(struct writer *w)
 
 /*
  * Report the values up to @sequence as applied. @instance is the instance of the value with
- * @sequence. If earlier values are still unreported, their entries are trimmed, and the snapshot
- * does not have their instances. They are reported with instance 0.
+ * @sequence.
+ *
+ * Usually this reports one value. But if the entries of several values are trimmed, the writer
+ * learns from a snapshot that they are applied. The snapshot has only the instance of the last
+ * value, so the earlier values are reported with instance 0.
  */
 static void writer_applied(struct writer *w, uint64_t sequence, uint64_t instance)
 {
@@ -330,7 +337,10 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 	if (error == -EEXIST || (error == -EMSGSIZE && count > 1))
 		return;
 	writer_stop(w, error, true, paxosnl_channel_error(w->channel));
-	/* If a policy trims the log, the helper will make room. */
+	/*
+	 * If the kernel has no room at the moment, pause and try again. If the log is full, do so
+	 * only if the group has a trim policy, because only then will the helper make room.
+	 */
 	w->paused = error == -EAGAIN || error == -ENOMEM ||
 		    (error == -ENOSPC && !paxosnl_group_get(w->nl, w->group, &group) &&
 		     group.trim_policy != PAXOS_TRIM_MANUAL);

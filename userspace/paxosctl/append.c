@@ -28,8 +28,8 @@
  * @applied: number of lines that are known to be applied
  * @read: number of lines that were read, and so may have reached the kernel
  * @hash: hash of the first @read lines
- * @session: state of the session after the first @applied lines. Its client is 0 if no line is in
- *	flight that could still be applied.
+ * @session: state of the session after the first @applied lines. Its client is 0 if no further
+ *	line of the session can be applied.
  */
 struct bulk_record {
 	uint64_t target;
@@ -133,7 +133,10 @@ static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_orde
 		rc = outcome_find(ctl, order->group, &fate, true, order->timeout);
 		if (rc || !fate.applied)
 			break;
-		/* Skip all values that are applied, and ask for the next one. */
+		/*
+		 * This line is applied, and later lines may be, too. Read the log to find the last
+		 * applied line, and then ask for the outcome of the line after it.
+		 */
 		paxosnl_session_read(ctl->nl, order->group, &fate.session, fate.sequence, NULL,
 				     NULL);
 		fate.sequence = fate.session.applied + 1;

@@ -68,8 +68,8 @@ bool name_valid(const char *name)
 }
 
 /*
- * Options are only parsed before the object, such as "group". If the unexpected word looks like an
- * option, tell the user where options belong.
+ * A command begins with its object, such as "group" in "paxosctl group show". Options must come
+ * before the object. If the unexpected word looks like an option, tell the user so.
  */
 static int fail_unexpected(const char *word)
 {

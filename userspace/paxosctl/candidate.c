@@ -10,7 +10,7 @@
 
 #include "paxosctl.h"
 
-/* With the highest priority a candidate adds no delay of its own. */
+/* The default priority. A candidate with a lower priority waits longer before it tries to lead. */
 #define PRIORITY	PAXOSNL_PRIORITY_MAX
 
 /*

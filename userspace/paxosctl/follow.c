@@ -18,7 +18,8 @@
  * @group: name of the group
  * @next: the next instance to read
  * @from: the first instance to print, 0 = the first one that is available on this node
- * @explicit: it is an error if @next is trimmed; false = skip the trimmed instances
+ * @explicit: if @next is trimmed, let follow_trimmed() decide what to do; false = silently skip the
+ *	trimmed instances
  * @left: with @limited, number of values still to print
  * @limited: end after @left values
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
@@ -88,8 +89,8 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 }
 
 /*
- * Save the position in the state file. Flush the output to the disk first, so that even after a
- * power cut the state file never covers a value that the output lacks.
+ * Save the position in the state file. Flush the output to the disk first. Otherwise, after a power
+ * cut, the state file could say that a value was printed although the output lacks it.
  */
 static int follow_keep_position(struct follow *follow)
 {
@@ -117,7 +118,7 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	}
 	if (!entry->instance)
 		return 0;
-	/* Instances are missing only if they were trimmed. */
+	/* If the dump has left out entries before this one, they were trimmed. */
 	if (entry->previous + 1 != follow->next) {
 		follow->trimmed = entry->instance - 1;
 		return 1;
@@ -139,7 +140,7 @@ static int follow_event_cb(const struct paxosnl_event *event, void *data)
 	if (event->type == PAXOS_CMD_DECIDED_NTF &&
 	    !strcmp(event->decided.group, follow->group))
 		follow->more = true;
-	/* The node may have installed a snapshot. */
+	/* The node may have installed a snapshot, so read the log again. */
 	else if (event->type == PAXOS_CMD_GROUP_NTF && !strcmp(event->group.name, follow->group))
 		follow->more = true;
 	else if (event->type == PAXOS_CMD_GROUP_DEL_NTF &&

@@ -538,11 +538,15 @@ int group_create(struct ctl *ctl, struct paxosnl_group *group)
 }
 
 /**
- * group_wait - wait while a group is in a state that ends when its disk I/O is done
+ * group_wait - wait until a group has left a state
  * @ctl: the context
  * @name: name of the group
- * @state: PAXOS_STATE_READING, or PAXOS_STATE_STARTING if this node is the only voter
+ * @state: the state
  * @group: set to the group
+ *
+ * There is no timeout, so @state must be a state in which the node waits only for its own disk.
+ * That is true of PAXOS_STATE_READING. It is also true of PAXOS_STATE_STARTING if this node is the
+ * only voter.
  *
  * Return: an exit code, EXIT_REFUSED if the journal has failed.
  */
@@ -741,9 +745,10 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 /*
  * Should "group init" repeat its request after this error?
  *
- * - EAGAIN, ENOTCONN: yes, because a missing voter may still start.
- * - EEXIST, EINVAL: only until a new HELLO has had time to arrive, because the error may be based
- *   on outdated information in a voter's last HELLO.
+ * - EAGAIN: yes, because this error always means a temporary problem.
+ * - ENOTCONN: yes. A voter does not answer, but it may still start.
+ * - EEXIST, EINVAL: only during the first INIT_SETTLE ms. The kernel may have based the error on a
+ *   voter's last HELLO, which may be out of date. A new HELLO arrives within that time.
  */
 static bool group_init_again(int error, uint64_t waited)
 {
@@ -804,7 +809,7 @@ static int group_init_silent(const struct paxosnl_group *group, uint64_t silent)
 
 	fprintf(stderr, "paxosctl: cannot init group \"%s\": no message from node", group->name);
 	group_put_nodes(silent);
-	/* Datagrams with another key are dropped, so such a voter seems silent. */
+	/* A voter that has another key seems silent, because its datagrams are dropped. */
 	if (group->key_missing) {
 		fputs("; another key at node", stderr);
 		group_put_nodes(group->key_missing);
@@ -974,7 +979,10 @@ static int group_init(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* The kernel returns EAGAIN while members may still answer, so repeat the request for a while. */
+/*
+ * Before a recovery, the kernel asks the members whether they are up. It returns EAGAIN until they
+ * have had time to answer, so repeat the request for a while.
+ */
 static int group_recover(struct ctl *ctl, int argc, char **argv)
 {
 	const struct timespec pause = { 0, 200000000 };

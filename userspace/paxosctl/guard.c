@@ -54,8 +54,8 @@ struct watch {
 };
 
 /*
- * Kill all descendants of a process. Kill each child before its own children, so that it cannot
- * start new ones.
+ * Kill all descendants of a process. Kill a parent before its children, so that the parent cannot
+ * start new children in the meantime.
  */
 static void kill_below(pid_t pid, unsigned int depth)
 {
@@ -209,7 +209,10 @@ static int guard_main(int fd, char **argv, uint64_t until, uint32_t ttl)
 	w.fds[0] = (struct pollfd){ fd, POLLIN };
 	w.fds[1] = (struct pollfd){ signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC), POLLIN };
 	w.fds[2] = (struct pollfd){ timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC), POLLIN };
-	/* "lock run" may have been stopped since it got the lock. */
+	/*
+	 * A signal may have stopped "lock run" after it got the lock. Do not start the command if
+	 * the lock is about to expire.
+	 */
 	if (nl_uptime() + ttl / 4 >= until)
 		return GUARD_LOST;
 	w.command = w.fds[1].fd < 0 || w.fds[2].fd < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) ? -1 :

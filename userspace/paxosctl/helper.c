@@ -26,7 +26,10 @@
 #define LOOK_IDLE	100	/* between two checks of any other log */
 #define ROUND		1000	/* between two rounds */
 #define PAUSE_MAX	5000	/* longest pause in a transfer */
-/* Lowest value for "idle". A client assumes for a second that its session has not expired. */
+/*
+ * Lowest value for "idle". For one second after a client has used its session, the client assumes
+ * that the session has not expired. So "idle" must be longer than that.
+ */
 #define IDLE_MIN	2000
 #define IDLE_DEFAULT	600000
 
@@ -314,9 +317,13 @@ static void helper_fetch_any(struct helper *h)
  * Install or fetch a snapshot if the node needs one.
  *
  * After a reboot, a volatile node has lost its log, but still has its snapshot on the disk. So
- * first install that snapshot if it is ahead of the log. Start a transfer only if the node also
- * needed a snapshot in the previous round, because a member that still has the missing instances
- * may not have answered yet.
+ * first install that snapshot if it is ahead of the log.
+ *
+ * If the node still needs a snapshot, wait one round before fetching one. A member may still have
+ * the missing instances, and may just not have answered yet.
+ *
+ * Also fetch a snapshot after every STUCK_ROUNDS rounds in which helper_is_stuck() was true. With a
+ * newer snapshot from a member, this node can trim its log again.
  */
 static void helper_catch_up(struct helper *h)
 {
@@ -484,9 +491,12 @@ static int helper_end_sessions(struct helper *h, uint64_t horizon)
 }
 
 /*
- * End the sessions that have not been used since the horizon, which is @h->mark rounded down. Only
- * the helper on the leader's node ends sessions. But every helper updates @h->mark, because its
- * node may become the leader. If an expire entry is lost, a later call submits another one.
+ * End idle sessions. This is done every @h->idle ms. Each time, the helper notes the decided
+ * prefix in @h->mark. The previous mark, rounded down, is the horizon. So a session that was last
+ * used before the horizon has been idle for at least @h->idle ms.
+ *
+ * Only the helper on the leader's node ends sessions. But every helper updates @h->mark, because
+ * its node may become the leader. If an expire entry is lost, a later call submits another one.
  */
 static void helper_expire(struct helper *h)
 {

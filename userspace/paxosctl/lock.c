@@ -199,7 +199,12 @@ static int claimant_run(struct claimant *c, int argc, char **argv, struct arg *a
 		claimant_warn_untrimmed(c);
 		stop_on_signals();
 		signal(SIGPIPE, SIG_IGN);
-		/* Do not wait long for a request, because it is useless after the time to live. */
+		/*
+		 * Limit the time for which the library waits until a request for the lock is
+		 * decided. Unless the user has given "try" with a timeout, wait no longer than the
+		 * time to live. That time counts from the moment of the request, so a request that
+		 * is decided later is useless.
+		 */
 		paxosnl_log_set_timeout(c->log, c->tries && c->timeout ? c->timeout :
 									 MIN(c->ttl, SILENCE));
 		do

@@ -103,7 +103,10 @@ static int member_show(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* Get a member as it is now. Returns false if the group does not run, or lacks the member. */
+/*
+ * Get the present settings of a member. Returns false if the group has not been initialised, or has
+ * no such member.
+ */
 static bool member_runs(struct ctl *ctl, const struct paxosnl_member *member,
 			struct paxosnl_member *now)
 {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl log outcome: find out whether a value is applied, after "propose" ended with exit
- * status 3. The answer comes from this node's snapshot and its log.
+ * paxosctl log outcome: find out whether a value is applied, after "propose" ended with
+ * exit status 3. The answer comes from this node's snapshot and its log.
  *
- * Exit status 2 has one meaning here: the value is not applied and never will be. A caller may
- * then propose it again as a new value. If anything prevents an answer, the status is 3.
+ * Exit status 2 has one meaning here: the value is not applied and never will be. A caller may then
+ * propose it again as a new value. If the log has no answer yet, or cannot be read, the
+ * exit status is 3.
  */
 #include <inttypes.h>
 #include <poll.h>

@@ -365,7 +365,10 @@ void position_close(struct position *p);
 
 /* append.c */
 
-/* Not an exit code: the input does not begin with the lines of the earlier run. */
+/*
+ * Not an exit code: "log append" should continue an earlier run, but the input does not begin with
+ * the lines of that run.
+ */
 #define BULK_DIFFERS	(-1)
 
 struct bulk;

@@ -247,8 +247,9 @@ static int propose_tell(struct propose *propose, const struct paxosnl_outcome *o
 }
 
 /*
- * Prepares to send the current value and all later lines to the leader. They get a new client,
- * unless the caller sets a session.
+ * Prepares to send the current value and all later lines to the leader. By default these values
+ * begin a new session. To continue a session instead, the caller sets the field @session of the
+ * result.
  */
 static struct submit_order *propose_order(struct propose *propose)
 {
@@ -601,7 +602,10 @@ static int propose_check(const struct propose *propose, bool basic, bool force)
 	return EXIT_DONE;
 }
 
-/* Looks for the instance in the log. If it is decided, Basic Paxos could not change it. */
+/*
+ * Returns true if the log already has the instance that the user asked for, and sets @outcome to
+ * its value. Proposing is then pointless, because a decision never changes.
+ */
 static bool propose_find(struct propose *propose, struct paxosnl_outcome *outcome)
 {
 	struct paxosnl_entry entry;
@@ -651,7 +655,11 @@ static int propose_run(struct propose *propose, int argc, char **argv)
 	rc = ctl_open(propose->ctl);
 	if (rc)
 		return rc;
-	/* Ignore SIGPIPE, so that a closed pipe leads to an error with the client and sequence. */
+	/*
+	 * If the output is a closed pipe, SIGPIPE would end the process without a message. Ignore
+	 * the signal, so that the tool can print an error that names the value's client and
+	 * sequence.
+	 */
 	signal(SIGPIPE, SIG_IGN);
 	print_list_begin(&propose->ctl->print);
 	leader = leader_of(propose->ctl, propose->group);

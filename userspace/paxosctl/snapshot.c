@@ -13,7 +13,10 @@
 #include "paxosctl.h"
 #include "snapshot.h"
 
-/* Print the error, and return its exit code. The errors listed here are always refusals. */
+/*
+ * Print the error, and return its exit code. The errors listed here give EXIT_REFUSED even if they
+ * come from the library and not from the kernel.
+ */
 static int snapshot_fail(struct store *st, int error, const char *verb)
 {
 	const int rc = fail_kernel(st->nl, "cannot %s a snapshot of \"%s\"", verb, st->name);
@@ -288,7 +291,11 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 
 	if (store_init(&st, ctl->nl, name))
 		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
-	/* The kernel would refuse this trim too, unless @to is decided in the meantime. */
+	/*
+	 * No snapshot can cover an instance that is not decided yet. The kernel refuses such a trim
+	 * too, but do not rely on that. If @to were decided in the meantime, the kernel would trim
+	 * it without a snapshot.
+	 */
 	if (to > st.group.prefix) {
 		fail("cannot trim the log of \"%s\": the last decided instance is lower: instance %"
 		     PRIu64, name, st.group.prefix);
@@ -312,9 +319,11 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 }
 
 /**
- * snapshot_is_missing - check whether a policy has trimmed instances that no snapshot replaces
+ * snapshot_is_missing - check whether this node lacks a snapshot for its trimmed instances
  * @ctl: the context
  * @name: name of the group
+ *
+ * A group with the trim policy "manual" is not checked.
  *
  * Return: true if the snapshot is missing; false if it is not, or if the check fails.
  */

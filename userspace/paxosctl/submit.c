@@ -227,7 +227,10 @@ static int submit_loop(struct submit *s)
 			submit_interrupt(s);
 		if (!s->failure.status)
 			submit_lines(s);
-		/* Submit nothing until the input is known to begin with the earlier run's lines. */
+		/*
+		 * When "log append" continues an earlier run, the input must begin with the lines
+		 * of that run. Submit nothing until this is verified.
+		 */
 		writes = !bulk || bulk_is_verified(bulk);
 		if (!writes && s->ended && !s->used)
 			return s->rc ? : BULK_DIFFERS;

@@ -95,7 +95,10 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	    (want->quorum_2 && want->quorum_2 != have->quorum_2) ||
 	    (want->quorum_fast && want->quorum_fast != have->quorum_fast))
 		return "quorum";
-	/* After "group init", a log entry can change the option "fast" and the roles. */
+	/*
+	 * The option "fast" and the role are fixed only until "group init". After that, a log entry
+	 * can change them.
+	 */
 	if (want->fast != have->fast && !have->has_identity)
 		return "fast";
 	if (want->role != have->role && !have->has_identity)
@@ -125,13 +128,13 @@ static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
 }
 
 /*
- * Add or change one member. With @keep, an existing member keeps its role, and its address is
- * treated as follows:
+ * Add or change one member. @keep is typically set when this node has just started. With @keep, an
+ * existing member keeps its role. Its address is treated as follows:
  *
- * - In a volatile group the member keeps its address, because the running members have just sent
- *   that address to this node.
- * - In a group with a journal the member gets the address from the file, because the address in the
- *   journal may be older.
+ * - A volatile node has just learned the address from the running members. So that address is up to
+ *   date, and the member keeps it.
+ * - A node with a journal has read the address from the journal, which may be older than the file.
+ *   So the member gets the address from the file.
  */
 static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t timeout, bool keep,
 		       const struct paxosnl_group *group)

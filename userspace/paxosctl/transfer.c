@@ -112,9 +112,12 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 }
 
 /*
- * Make a new snapshot in memory, with the sessions as they are at the decided prefix. The snapshot
- * on the disk is too old for a transfer. It is at the trim point, so the entries that follow it
- * would be trimmed before the receiver gets them.
+ * Make a new snapshot in memory, with the sessions as they are at the decided prefix. This is for a
+ * node where no application makes the snapshots.
+ *
+ * The snapshot on the disk of such a node is at the trim point, which is too old for a transfer.
+ * The receiver also needs the log entries that follow the snapshot, and this node would trim them
+ * before the receiver gets them.
  */
 static int transfer_make(struct store *st, struct snapshot *s)
 {

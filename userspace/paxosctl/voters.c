@@ -83,8 +83,11 @@ static int change_decided(const struct paxosnl_event *event, void *data)
 }
 
 /*
- * These errors may be temporary. They mean that no HELLO has come from the new voter yet, that
- * another change is under way, or that the kernel has no memory.
+ * Should the change be tried again after this error? These errors may be temporary:
+ *
+ * - ENOTCONN: the new voter has no contact with a quorum yet, or is still learning the log.
+ * - EBUSY: there is no leader, another change is under way, or too few voters are up.
+ * - EAGAIN: the kernel has no room for the change at the moment.
  */
 static bool change_may_retry(int error)
 {
@@ -200,7 +203,7 @@ static int change_run(struct change *c)
 		c->submitted = true;
 		while (c->submitted && now_ms() < c->end)
 			paxosnl_event_read(c->events, RETRY, change_decided, c);
-		/* Without an instance the kernel does not know whether the change is decided. */
+		/* Instance 0 means that the kernel does not know whether the change is decided. */
 		if (c->submitted || !c->instance)
 			return change_unknown(c);
 		do {

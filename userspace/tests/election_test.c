@@ -293,7 +293,10 @@ static bool is_adopted(unsigned int i, uint64_t instance, uint64_t digest)
 	       out.actions[i].value.digest == digest;
 }
 
-/* The kernel refused a grant, or its renewal. */
+/*
+ * The kernel refused the value at @instance. If @instance is 0, it refused a grant or the renewal
+ * of a grant.
+ */
 static void failed(uint64_t instance, int error)
 {
 	step((struct election_event){
@@ -537,7 +540,10 @@ static void lost_election_extends_time_to_finish(void)
 {
 	granted_above(1);
 	check(time_without_progress(100 * MS) < 1300 * MS);
-	/* The candidate's grant ends. Another node leads but soon fails, so the limit grows. */
+	/*
+	 * The candidate has lost that election, so the limit has doubled. Another node now leads,
+	 * but only for a short time. So the limit is not reset.
+	 */
 	leader(0);
 	leader(BALLOT(3, 2));
 	now += 1000 * MS;

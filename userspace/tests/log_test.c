@@ -812,7 +812,11 @@ static void holder_whose_clock_stood_still_learns_of_its_expiry(void)
 	check(claims_are(2, only));
 }
 
-/* A request from an earlier session of the owner is decided after the expiry. */
+/*
+ * The claim of the holder expires. After that, a late request for the same lock is decided, which
+ * the holder sent in an earlier session. This request makes a new claim with another token. The
+ * holder must notice that it has lost the lock.
+ */
 static void holder_whose_claim_has_another_token_loses_the_lock(void)
 {
 	struct paxosnl_entry late;

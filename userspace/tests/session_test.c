@@ -297,9 +297,11 @@ static void forgotten_session_never_begins_again(void)
 	check(append(t, VALUE, 7, 2) == PAXOSNL_DELIVER);
 	append(t, CLOSE, 8, 1);
 	/*
-	 * A value cannot begin a session if its sequence is higher than its instance. Such a
-	 * session could expire while the horizon is still below that sequence, and a copy of the
-	 * value would then begin the session again.
+	 * A value begins a session only if its sequence is above the horizon. This keeps a late
+	 * copy of the value from beginning an expired session again. But that works only if the
+	 * sequence is not higher than the value's instance, because otherwise the session could
+	 * expire before the horizon has passed the sequence. So a value with such a high sequence
+	 * begins no session.
 	 */
 	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_SKIP_UNKNOWN);
 	fill(t, STEP + 5);

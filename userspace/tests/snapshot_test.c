@@ -433,8 +433,9 @@ static void client_learns_that_its_session_has_ended(void)
 	first_value(&unborn);
 	check(unborn.applied == STEP + 1);
 	/*
-	 * After a pause, a session that may expire is replaced. A session that cannot expire yet is
-	 * kept.
+	 * Let two clients be idle for 2 s. The session of @spared may have expired meanwhile, so
+	 * that client gets a new session. The session of @unborn cannot expire yet, so that client
+	 * keeps it.
 	 */
 	spared.used -= 2000000;
 	unborn.used -= 2000000;
@@ -509,7 +510,7 @@ static bool give_up(uint64_t took, void *data)
 	return !--((struct line *)data)->blocks;
 }
 
-/* Node 2 gets the snapshot of node 1, which has no trim policy. */
+/* Node 2 gets the snapshot of node 1. The trim policy of node 1 is "manual". */
 static int transfer(struct line *line)
 {
 	struct transfer t = { .pause = give_up, .data = line };

@@ -200,10 +200,10 @@ static void completion_of_a_resubmitted_value_is_stale(void)
 }
 
 /*
- * The submitter counts in a slot how often it has submitted the slot's value. If a value was
- * submitted more than once, the client must read the log to find its instance. So the count must
- * restart at 0 when the slot is reused. If it did not, the client would read the log for each new
- * value.
+ * The submitter keeps each value's state in a slot, and counts there how often it has submitted the
+ * value. If a value was submitted more than once, the client must read the log to find its
+ * instance. So the count must restart at 0 when the slot is reused. If it did not, the client would
+ * read the log for each new value.
  */
 static void reused_slot_counts_submissions_from_0(void)
 {
@@ -351,7 +351,10 @@ static void world_submit(struct world *w, uint64_t sequence)
 {
 	unsigned int i;
 
-	/* Like the kernel, ignore a value if an earlier copy of it is still on the way. */
+	/*
+	 * The real kernel refuses a value while an earlier copy of it is still on the way. Runs
+	 * with lost completions simulate this.
+	 */
 	for (i = 0; w->completion_loss && i < w->count; i++)
 		if (w->way[i] == sequence)
 			return;
@@ -459,8 +462,9 @@ static void random_faults_apply_each_value_once(void)
 		w.disorder = random_below(60);
 		w.completion_loss = random_below(2) * random_below(30);
 		/*
-		 * Runs with lost completions follow the real kernel, which takes a value only once
-		 * and reports either its first instance or no instance. So they have no duplicates.
+		 * Runs with lost completions simulate the real kernel. For each submission, the
+		 * kernel reports only the first instance of the value, or no instance. It never
+		 * reports a duplicate, so turn duplicates off in these runs.
 		 */
 		if (w.completion_loss)
 			w.twice = 0;

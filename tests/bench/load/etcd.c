@@ -24,7 +24,7 @@
 #define FRAME_HEAD	9
 #define WINDOW		65535
 #define KEYS		4096
-#define PUT_MAX		1200	/* size of a Put with a value of 1024 bytes, frames included */
+#define PUT_MAX		1200	/* room for a Put with a value of 1024 bytes, frames included */
 
 enum frame_type {
 	FRAME_DATA = 0,

@@ -63,8 +63,8 @@ void learner_begin(struct lag *lag)
 void learner_end(struct lag *lag)
 {
 	/*
-	 * The learner's prefix rises between the two reads. Read it last, or else the learner would
-	 * seem further behind than it is.
+	 * The learner goes on catching up between the two reads. Read the learner's prefix last, or
+	 * else the learner would seem further behind than it is.
 	 */
 	const uint64_t all = node_prefix(voter[0], name), got = node_prefix(learner, name);
 

@@ -106,7 +106,10 @@ void client_ready(struct twin *twin, int fd)
 	watch(client);
 }
 
-/* Only free the completed submissions. client_decided() reports them to the client as one range. */
+/*
+ * Free the completed submissions. Do not report them to the client here, because client_decided()
+ * reports them all as one range.
+ */
 void client_done(struct paxos_outbox *ob)
 {
 	while (ob->done) {

@@ -19,10 +19,10 @@ static void check_hand_out(struct sim *sim, struct sim_node *node, const struct 
 	const struct attempt *a = history_attempt(w->group, ev->ballot);
 
 	/*
-	 * Report a repeated ballot only if the node has not restarted in between. A new incarnation
-	 * may reuse a ballot of an old one, provided that no present voter has seen the ballot.
-	 * This is safe because the new incarnation became a voter through a change of the
-	 * membership, and that change made the earlier use of the ballot void.
+	 * Report a repeated ballot only if the node has not restarted in between. A node that has
+	 * lost its memory gets a new incarnation, and may then hand out a ballot that it has used
+	 * before. This is safe, because the new incarnation votes only after a change of the
+	 * membership. That change makes all ballots void that were prepared before it (P12).
 	 */
 	if (a && a->number == node->starts)
 		sim_fail(sim, "ballot: node %u hands %s out twice", node->id,

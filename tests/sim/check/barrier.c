@@ -9,12 +9,13 @@
  * - A value was chosen at the leader's ballot.
  * - The decided prefix of the reading node has reached the point.
  *
- * A value may have a fast quorum, but no quorum at a classic ballot. This checker treats such a
- * value as chosen only once a node has learned it, because no client can get the result any
- * earlier.
+ * A value can also be chosen in a fast round, without any votes at a classic ballot. This checker
+ * treats such a value as chosen only once a node has learned it, because no client can get the
+ * result any earlier.
  *
- * The leader's own acceptor is treated as a voter that has answered the heartbeat, unless it had
- * already promised a higher ballot when the read began.
+ * A leader sends no heartbeat to itself, but the checker counts the leader among the voters that
+ * have answered. The exception is a leader that had already promised a ballot above its own when
+ * the read began.
  */
 #include <stdlib.h>
 

@@ -256,7 +256,7 @@ static bool is_none(const uint8_t identity[PAXOS_ID_BYTES])
 /*
  * Record a change of the membership, unless the history has it already. So the history gets each
  * change from the first node that learns of it, and checker_voter compares the other nodes with the
- * history. P23: the change must not be decided before the previous change is in force.
+ * history. Fail if the change is decided before the previous change is in force (P23).
  */
 static void record_change(struct sim *sim, struct group *group, const struct paxos_membership *m)
 {
@@ -496,10 +496,11 @@ static bool is_of_version(struct sim *sim, const struct sim_node *node,
 }
 
 /*
- * P34: does the node accept the message as new, rather than drop it as a possible replay? If a
- * HELLO has an unknown incarnation or a sequence number that was used before, the HELLO must echo a
- * nonce of this node. If the group has a key, the node drops all other messages of a sender until
- * that sender has echoed a nonce.
+ * P34: does the node accept the message as new, rather than drop it as a possible replay? A sender
+ * proves that its HELLO is new by echoing a recent nonce of this node. The node requires this proof
+ * if the HELLO has an unknown incarnation. If the group has a key, two more rules apply. The node
+ * also requires the proof if the HELLO has a sequence number that was used before. And it accepts
+ * other types of messages only from a sender that has given the proof.
  */
 static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 		   const struct paxos_msg *msg)

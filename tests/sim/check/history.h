@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The history of a run, in which the checkers look for violations. The history is built from the
- * messages that the nodes send and receive, and from the requests of programs. It is not built from
- * the state of the nodes, because a bug may have made that state wrong.
+ * messages that the nodes send and receive, and from the requests of programs. It relies on the
+ * state of the nodes as little as possible, because a bug may have made that state wrong. A few
+ * things, such as the memberships, still have to come from that state.
  */
 #ifndef SIM_CHECK_HISTORY_H
 #define SIM_CHECK_HISTORY_H
@@ -144,7 +145,8 @@ struct attempt {
 
 /*
  * A voter's promise for all instances. @ballot, @nonce and @from are those of its last PROMISE
- * message. @made is the ballot of the last promise whose message had to wait for the disk.
+ * message. A PROMISE may have to wait for the disk. promise.c then checks the promise before the
+ * message exists, and stores its ballot in @made.
  */
 struct promise {
 	uint64_t made;

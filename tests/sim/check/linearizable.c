@@ -135,8 +135,8 @@ static void give_up(struct sim *sim, struct pending *pending)
 }
 
 /*
- * The client tries to get its value chosen at an instance. It may have tried the same instance
- * before.
+ * The client tries to get its value chosen at an instance. If its last try was at the same
+ * instance, both tries count as one operation.
  */
 void seen_try(struct sim *sim, struct sim_client *client, uint64_t instance)
 {

@@ -3,9 +3,9 @@
  * P28: if a proposer does not know whether its value was chosen, it proposes the value again only
  * at the same instance. So such a value is in the log at most once.
  *
- * This checker skips values that were submitted to a leader; see single.c for those. Each leader
- * may put such a value into the log once. There may be one more copy if the client had proposed the
- * value by Basic Paxos before it submitted the value.
+ * This checker skips values that were submitted to a leader (see single.c), because these values
+ * may be in the log several times. Each leader may put such a value into the log once. There may be
+ * one more copy if the client had proposed the value by Basic Paxos before it submitted the value.
  */
 #include "check.h"
 

@@ -5,18 +5,20 @@
  * another leader may assign a second instance to a value.
  *
  * Relays weaken this rule. A relay may lose values, and a node may change its relay. In both cases
- * the leader receives some values again, and assigns further instances to them. Even so, the first
- * instance of a value must be lower than the instances of the client's younger values, because
- * otherwise programs would skip the older value. The only exception is a relayed value for which
- * the submitting node no longer waits.
+ * the leader receives some values again, and assigns further instances to them. These further
+ * instances may be in any order. But when a value gets its first instance, the leader must not have
+ * assigned one to a later value of the same client yet, because programs skip values that are out
+ * of order. The checker does not require this for a relayed value if the submitting node no longer
+ * waits for that value.
  */
 #include "ballot.h"
 #include "check.h"
 
 /*
  * If this node uses a relay, mark the clients of its waiting values as relayed, because the relay
- * can lose values. Do so even if the node has sent no value to the relay. The relay may follow an
- * earlier leader, and choosing such a relay already makes the node renumber its values.
+ * can lose values. Do so even if the node has sent no value to the relay. The reason is that the
+ * relay may report an earlier leader. The node then gives new numbers to its waiting values, so the
+ * present leader no longer recognises the values that it already has.
  */
 static void state(struct sim *sim, struct sim_node *node)
 {
@@ -83,8 +85,8 @@ static void check_order(struct sim *sim, struct sim_node *node, struct group *gr
 			return;
 		own = history_vote(&in->voter[node->id - 1], g->ballot);
 		/*
-		 * Ignore the instances of a span. There a value can lose its instance to another
-		 * value, while the client's next value is chosen at its first try.
+		 * Ignore the instances of a span. In a fast round, a value can collide with another
+		 * one and get a later instance. The client's next value may be chosen before that.
 		 */
 		if (history_is_opened(in, g->ballot))
 			continue;

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 1 receives a damaged HELLO with a ballot whose counter is near its maximum. Node 1 must
-# ignore this ballot. If it did not, the next elections would need still higher ballots, and would
-# soon run out of them.
+# Node 1 receives a damaged HELLO, which contains a ballot with the highest possible counter. Node 1
+# must ignore this ballot. Otherwise the next election would need a still higher counter, and there
+# is none.
 nodes 3
 seed 4
 set candidates=1

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# A vote arrives twice, and the votes of three other acceptors are lost. The duplicate must not
-# count, because two votes of five are no quorum.
+# Node 1 has its own vote, and the vote of node 2 arrives twice. The votes of the other three nodes
+# are lost. So node 1 has two votes of five, which are no quorum. It must not count the duplicate as
+# a third vote.
 nodes 5
 tell none
 at 10 init 1
