@@ -29,7 +29,7 @@
 	X(SEND_LARGE, "send-large", "messages not sent, because they exceed a datagram") \
 	X(LOST, "lost", "messages and events dropped for lack of space")	\
 	X(JOURNAL_WRITES, "journal-writes", "writes to the journal, each with one flush") \
-	X(REFILLS, "refills", "changes of the pool's memory")		\
+	X(REFILLS, "refills", "times that the pool grew or shrank")	\
 	X(REFILL_FAILED, "refill-failed", "failed allocations for the pool")
 
 enum paxos_counter {

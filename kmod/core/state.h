@@ -903,7 +903,7 @@ struct paxos_fast_tally {
 /* Counters of fast rounds: X(constant, name, description). */
 #define PAXOS_FAST_COUNTERS(X)								\
 	X(DECIDED, "fast-decided", "values for which this node counted a fast quorum")	\
-	X(LOST, "fast-lost", "values of this node that lost their instance")		\
+	X(LOST, "fast-lost", "own values whose instance went to another value")	\
 	X(COLLISIONS, "fast-collisions", "instances where no value could reach a fast quorum") \
 	X(RECOVERIES, "fast-recoveries", "fast instances that needed a classic round")	\
 	X(RETURNS, "fast-returns", "returns from fast to classic rounds")
