@@ -167,11 +167,12 @@ static void candidate_follows_a_leader(void)
 	leader(BALLOT(3, 2));
 	check(e.phase == ELECTION_FOLLOWING && election_wake(&e) == UINT64_MAX);
 	leader(0);
-	check(did(ELECTION_ASK));
+	check(e.phase == ELECTION_WAITING && did(ELECTION_ASK));
 	/* After ten seconds, the earlier answers of the members are too old to count. */
+	leader(BALLOT(4, 2));
 	now += 10000 * MS;
-	timer();
-	check(e.phase == ELECTION_ASKING || did(ELECTION_LOOK_GROUP));
+	leader(0);
+	check(e.phase == ELECTION_ASKING && did(ELECTION_ASK));
 }
 
 static void promise_to_another_candidate_extends_back_off(void)
