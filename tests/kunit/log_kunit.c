@@ -365,7 +365,8 @@ static void open_bytes_count_the_values_of_open_instances(struct kunit *test)
 static void window_limits_the_open_bytes(struct kunit *test)
 {
 	struct bed *bed = test->priv;
-	struct paxos_slot *first = slot_of(test, 1), *second = slot_of(test, 2);
+	/* Do not use instance 1, because the lowest open instance always has room. */
+	struct paxos_slot *first = slot_of(test, 2), *second = slot_of(test, 3);
 
 	bed->w.window_bytes = 100;
 	/* If no other value is open, a value of any length fits. */
@@ -375,6 +376,8 @@ static void window_limits_the_open_bytes(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_log_has_room(&bed->w, second, 41));
 	/* A value of any length may also replace the only open value. */
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, PAXOS_VALUE_MAX));
+	paxos_log_set_chosen(&bed->w, slot_of(test, 1), value_of(test, 1, 10));
+	paxos_log_advance(&bed->w, identity, 0);
 	paxos_log_set_chosen(&bed->w, first, value_of(test, 0, 60));
 	paxos_log_advance(&bed->w, identity, 0);
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, second, 101));
