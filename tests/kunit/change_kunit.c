@@ -64,19 +64,16 @@ static void change_is_in_force_a_window_later(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
 	struct paxos_core *core = cluster_core(c, 2);
-	struct paxos_note *note;
 
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 2, 3, PAXOS_ROLE_LEARNER), 0);
 	cluster_settle(c);
-	note = cluster_note(c->node[0], PAXOS_NOTE_GRANT, 0);
 	cluster_pass(c, 100);
 	expect_voters(c, 3);
 	KUNIT_EXPECT_GT(test, core->membership.version, 0);
 	KUNIT_EXPECT_EQ(test, core->log.prefix, core->membership.version + CLUSTER_WINDOW - 1);
 	KUNIT_EXPECT_EQ(test, core->membership.options.quorum.phase_1, 2);
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->grant.ballot);
-	if (note)
-		KUNIT_EXPECT_EQ(test, note->reason, PAXOS_GRANT_MEMBERSHIP);
+	KUNIT_EXPECT_EQ(test, c->node[0]->grant_end, PAXOS_GRANT_MEMBERSHIP);
 	KUNIT_ASSERT_EQ(test, c->node[1]->n_done, 1);
 	KUNIT_EXPECT_EQ(test, c->node[1]->done[0]->instance, core->membership.version);
 	expect_progress(c, 2);

@@ -73,6 +73,7 @@ struct cluster_proposer {
  * @down: the node gets no datagrams and no ticks
  * @alarms: number of alarms that it raised
  * @alarm: kind of the last alarm
+ * @grant_end: reason in the last note about the end of a grant, 0 = no such note
  * @promised: ballot of the promise for all instances, noted after each step; it must never fall
  * @sequence: sequence number of its last datagram
  * @proposer: state of the simulated program that proposes at this node
@@ -93,6 +94,7 @@ struct cluster_node {
 	bool down;
 	u32 alarms;
 	u8 alarm;
+	u8 grant_end;
 	u64 promised;
 	u64 sequence;
 	struct cluster_proposer proposer;

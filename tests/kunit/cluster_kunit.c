@@ -250,6 +250,8 @@ u32 cluster_step(struct cluster_node *node, struct paxos_event *ev)
 	/* The test owns the memory of the barriers. */
 	node->ob->barriers = NULL;
 	for (i = 0; i < node->ob->n_notes; i++) {
+		if (node->ob->note[i].type == PAXOS_NOTE_GRANT)
+			node->grant_end = node->ob->note[i].reason;
 		if (node->ob->note[i].type != PAXOS_NOTE_ALARM)
 			continue;
 		node->alarms++;
