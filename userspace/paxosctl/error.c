@@ -76,6 +76,20 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 }
 
 /**
+ * fail_unwatched - report that a change has begun, but its group can no longer be read
+ * @nl: the handle whose last request has failed
+ * @group: name of the group
+ *
+ * Return: EXIT_UNKNOWN, because the other nodes may still complete the change.
+ */
+int fail_unwatched(const struct paxosnl *nl, const char *group)
+{
+	fail_kernel(nl, "outcome unknown: the change may still take effect on other nodes, but cannot read group \"%s\" here",
+		    group);
+	return EXIT_UNKNOWN;
+}
+
+/**
  * warn_interrupted - warn if the output of the last dump may be inconsistent
  * @nl: the handle
  *

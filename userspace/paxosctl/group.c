@@ -613,7 +613,7 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 		}
 		nanosleep(&pause, NULL);
 		if (paxosnl_group_get(ctl->nl, name, &group))
-			return fail_kernel(ctl->nl, "group \"%s\"", name);
+			return fail_unwatched(ctl->nl, name);
 	}
 	return rc;
 }
@@ -903,7 +903,8 @@ static int group_init_wait(struct ctl *ctl, struct paxosnl *events,
 			accepted = !rc;
 		}
 		if (paxosnl_group_get(ctl->nl, name, &group))
-			return fail_kernel(ctl->nl, "group \"%s\"", name);
+			return accepted ? fail_unwatched(ctl->nl, name) :
+					  fail_kernel(ctl->nl, "group \"%s\"", name);
 		if (group_is_up(&group))
 			return group_init_done(ctl, &group);
 		if (accepted && group.state == PAXOS_STATE_NON_VOTING) {

@@ -164,6 +164,7 @@ void note(const struct ctl *ctl, const char *format, ...)
 int fail_open(int error);
 int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+int fail_unwatched(const struct paxosnl *nl, const char *group);
 void warn_interrupted(const struct paxosnl *nl);
 int ctl_open(struct ctl *ctl);
 const char *ctl_unwritten(struct ctl *ctl);

@@ -387,10 +387,8 @@ static int propose_doubtful(struct propose *propose)
 
 	if (paxosnl_propose_again(propose->proposer, propose->client,
 				  propose->sequence, propose->value,
-				  propose->length, propose->timeout, &outcome)) {
-		propose_error(propose);
-		return EXIT_UNKNOWN;
-	}
+				  propose->length, propose->timeout, &outcome))
+		return propose_in_doubt(propose, paxosnl_proposer_error(propose->proposer));
 	if (outcome.led) {
 		propose_hand_over(propose, &outcome, deadline);
 		propose->order.sent = true;

@@ -211,7 +211,7 @@ static int change_run(struct change *c)
 				return change_unknown(c);
 			paxosnl_event_read(c->events, RETRY / 10, change_decided, c);
 			if (paxosnl_group_get(c->ctl->nl, c->group, &group))
-				return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
+				return fail_unwatched(c->ctl->nl, c->group);
 			state = change_look(c, &group);
 		} while (state == CHANGE_WAITS);
 	}
