@@ -61,9 +61,11 @@ static bool channel_add(struct paxos_channel *ch, struct paxos_submission *s)
 
 /*
  * Adds @s and the following submissions of the same owner to @ch as completions, and wakes the
- * readers of @ch. If no completion reuses the memory of a submission, the submission is appended to
- * a list, which the caller must free. *@end points to the last link of that list. Returns the first
- * submission of another owner.
+ * readers of @ch. Returns the first submission of another owner.
+ *
+ * A submission that begins a new run stays in the channel, because the run reuses its memory. This
+ * function appends the other submissions to a list that the caller must free. *@end points to the
+ * last link of that list.
  */
 static struct paxos_submission *complete_channel(struct paxos_channel *ch,
 						 struct paxos_submission *s,

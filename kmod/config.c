@@ -286,9 +286,9 @@ static void fill_timing(struct paxos_timing *t, u32 heartbeat, u32 timeout_min, 
 }
 
 /*
- * Each change of the voters uses a whole window of instances. Such a change is also needed to give
- * a voter its vote back after it has lost its memory. By default the log has room for the slots of
- * this many changes.
+ * Each change of the voters uses a whole window of instances. A voter that has lost its memory also
+ * needs such a change to get its vote back. By default the log has room for the slots of this many
+ * changes.
  */
 #define CHANGES	8
 
@@ -548,8 +548,9 @@ static void remove_dead(struct paxos_group *group)
 	group->socket = NULL;
 	paxos_group_put(group);
 	/*
-	 * This may drop the last reference to the module. That is safe, because an unload waits for
-	 * the netlink request or the removal of the namespace that called this function.
+	 * This may drop the last reference to the module. That is safe, because this function runs
+	 * only in a netlink request or during the removal of a namespace. An unload of the module
+	 * waits for both.
 	 */
 	module_put(THIS_MODULE);
 }
@@ -585,7 +586,8 @@ int paxos_group_del(struct paxos_group *group, struct netlink_ext_ack *extack)
  * paxos_group_end - delete all groups of a namespace that is being removed
  * @home: the namespace's state
  *
- * Waits for one grace period for all groups together.
+ * All groups share one wait for an RCU grace period. A group that is changing its address may add a
+ * wait of its own, before its second socket is closed.
  *
  * Context: process.
  */

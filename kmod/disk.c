@@ -55,7 +55,10 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 {
 	const struct inode *inode = file_inode(container_of(disk, struct paxos_file, disk)->file);
 
-	/* A write to a deleted or truncated file succeeds, but the next start finds no journal. */
+	/*
+	 * If the file was deleted or truncated, the write would succeed, but the next start would
+	 * find no journal. So report an error now.
+	 */
 	if (S_ISREG(inode->i_mode) &&
 	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
 		return -ESTALE;

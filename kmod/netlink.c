@@ -337,7 +337,7 @@ int paxos_nl_reply(struct genl_info *info, size_t size, u8 cmd,
 }
 
 /**
- * paxos_nl_dump_begin - begin a message of a dump
+ * paxos_nl_dump_begin - let netlink detect changes of groups or members during a dump
  * @home: the namespace's state
  * @cb: the dump; marked as interrupted if groups or members change before it ends
  */

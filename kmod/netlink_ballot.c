@@ -94,7 +94,7 @@ int paxos_nl_ballot_prepare_doit(struct sk_buff *skb, struct genl_info *info)
 	       paxos_nl_step(info, &event);
 }
 
-/* Makes a value. Its digest is keyed with the identity of the group. */
+/* Makes a value. Its digest is keyed with the identity that the group had before any recovery. */
 static int make_value(struct paxos_group *group, struct genl_info *info,
 		      struct paxos_event *event, u8 kind, const u8 *bytes, u32 length)
 {

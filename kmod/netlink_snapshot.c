@@ -14,9 +14,9 @@
 #include "nlmsg.h"
 
 /*
- * Read the instance from the request into @event, and allocate a buffer for the base. The step
- * needs this buffer even if the request contains a base. A base has 64-bit fields, but a netlink
- * attribute is aligned to only 4 bytes.
+ * Read the instance from the request into @event, and allocate a buffer for the base. If the
+ * request contains a base, the caller copies it into this buffer. The step cannot use the base in
+ * place, because a base has 64-bit fields and a netlink attribute is aligned to only 4 bytes.
  */
 static int base_event(struct genl_info *info, struct paxos_event *event)
 {

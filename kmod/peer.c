@@ -305,8 +305,8 @@ static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
  * Replaces the link to each member. A member that does not have the new key yet drops this host's
  * LIVENESS messages, so leaders send it heartbeats instead.
  *
- * If there is no memory for a new link, this function keeps the old link, but removes the remote
- * from it. That member then gets heartbeats instead of LIVENESS messages, too.
+ * If there is no memory for a new link, this function keeps the old link and clears its pointer to
+ * the remote. The group then uses no LIVENESS messages for that member, and relies on heartbeats.
  *
  * Context: process, under the namespace's mutex.
  */
@@ -379,8 +379,10 @@ static void finish_move(struct paxos_group *group)
 	spin_lock_bh(&group->lock);
 	moves_at = group->core.moves_at;
 	/*
-	 * If @moves_at is an instance, the move is decided, but some members may not have learned
-	 * it yet. Keep sending from the old address, because those members accept no other address.
+	 * @moves_at is PAXOS_MOVES until the move is decided. In that time, config.place is the new
+	 * address only if the move was forced. After the decision, @moves_at is the instance of the
+	 * change. Some members may not have learned the change yet, and they accept only the old
+	 * address. So keep sending from the old address until the core sets @moves_at to 0.
 	 */
 	use = (!moves_at || moves_at == PAXOS_MOVES) &&
 	      paxos_addr_from_place(&group->core.config.place, &place) &&
@@ -545,8 +547,8 @@ void paxos_peer_update(struct work_struct *work)
  * paxos_peer_detach - stop a dead group's LIVENESS messages and any change of its address
  * @group: the group
  *
- * After this call, a grace period must pass before the group's socket closes, because
- * &struct paxos_remote refers to the socket.
+ * The caller must wait for a grace period before it closes the group's socket. Until then, a
+ * softirq may still use that socket to send a LIVENESS message.
  *
  * Context: process, under the namespace's mutex.
  */

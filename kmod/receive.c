@@ -76,9 +76,10 @@ static enum paxos_reason check_length(struct arrival *a)
 static enum paxos_reason linearize(struct arrival *a)
 {
 	/*
-	 * A traffic control rule can redirect an outgoing datagram back to this node while this CPU
-	 * collects heartbeats. The CPU may then be in the middle of a received bundle, which may be
-	 * in the scratch buffer. Drop the datagram, because copying it could overwrite that bundle.
+	 * A CPU collects outgoing heartbeats while it runs the timer or processes a received
+	 * bundle. If a traffic control rule redirects an outgoing datagram back to this node, the
+	 * datagram can arrive during that time. Drop it, because copying it to the scratch buffer
+	 * could overwrite the rest of the received bundle.
 	 */
 	if (paxos_coalesce_is_active())
 		return PAXOS_REASON_NO_MEMORY;
@@ -282,8 +283,8 @@ void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
 	paxos_scratch_unlock();
 	if (reason == PAXOS_REASON_OK) {
 		/*
-		 * With a NAPI budget above 0, the skb goes into this CPU's cache, where the next
-		 * make_skb() can reuse it.
+		 * The 1 is a NAPI budget. Any budget above 0 puts the skb into this CPU's cache,
+		 * where the next make_skb() can reuse it.
 		 */
 		napi_consume_skb(skb, 1);
 		return;

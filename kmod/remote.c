@@ -117,9 +117,9 @@ static void remote_free_rcu(struct rcu_head *rcu)
  * @addr: address of the member
  * @key: newest key of the group
  *
- * Groups share a remote only if they have the same key. A LIVENESS message replaces the heartbeats
- * of all groups that share the remote, and a group must not trust a message that was made without
- * its own key.
+ * Groups share a remote only if they have the same key. The reason is that a LIVENESS message
+ * replaces the heartbeats of all groups that share the remote. Each of these groups may trust the
+ * message only if it was made with that group's key.
  *
  * Context: process, under the namespace's mutex.
  * Return: the remote, with its count of users raised by one; ERR_PTR(-ENOMEM); or NULL. NULL means
@@ -227,8 +227,8 @@ static struct paxos_remote *remote_of(struct paxos_group *group, int i)
  * paxos_remote_want_liveness - start or keep sending LIVENESS messages to a group's members
  * @group: the group
  *
- * The messages stop at the time that paxos_quiesce_until() returns, unless this function is called
- * again before then.
+ * The group asks for these messages only for a limited time, see paxos_quiesce_until(). To keep
+ * them going, call this function again before that time is over.
  *
  * Context: under the group's lock, RCU read side.
  */

@@ -244,8 +244,8 @@ void paxos_run_refill(struct work_struct *work)
  * paxos_run_init - create the workqueue that refills pools
  *
  * Its workers have a high priority. Incoming values can use up a pool's free memory within a few
- * milliseconds, and further values are then dropped. A worker of normal priority might have to wait
- * just as long for the time slice of a busy program to end.
+ * milliseconds, and further values are then dropped. A worker of normal priority could come too
+ * late, because a busy program can keep the CPU for several milliseconds.
  *
  * The workers allocate with __GFP_NORETRY, because trying harder to get memory would slow down
  * other programs.

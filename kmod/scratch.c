@@ -34,9 +34,10 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
  * With PREEMPT_RT another task may run on this CPU while bottom halves are off. On all other
  * kernels this cannot happen, and this function is empty.
  *
- * The lock is recursive, for two reasons. The timer holds it while it calls
- * paxos_group_step(), which takes it again. And a datagram that is redirected to this
- * host can arrive while its sender holds the lock. Take this lock before a group's lock.
+ * The lock is recursive, for two reasons. The timer holds it while it calls paxos_group_step(),
+ * which takes it again. Also, a task holds the lock while it sends a datagram. If that datagram is
+ * redirected back to this host, the same task may receive it and take the lock again. Take this
+ * lock before a group's lock.
  *
  * Context: bottom halves off.
  */

@@ -182,8 +182,11 @@ static int store_write(struct journal_store *store)
 }
 
 /*
- * The group is dead. Write its last decisions, and then an empty batch. Without the empty batch,
- * the next start would mistake damage to these decisions for an interrupted write. P32
+ * The group is dead. Write its last decisions, and then an empty batch.
+ *
+ * If the last batch of a journal is damaged, a starting node assumes that the write was
+ * interrupted, and ignores the batch. The empty batch ensures that the decisions are not in the
+ * last batch, so the node notices if they are damaged. P32
  */
 static void store_write_last(struct journal_store *store)
 {
@@ -349,8 +352,9 @@ void paxos_store_start(struct paxos_group *group)
 }
 
 /*
- * P33b: stop voting, because a cloned or restored machine may lack promises and votes that this
- * node has made. The notification may come too late, after the clone has voted.
+ * P33b: the virtual machine was cloned, or restored from a saved image. The original machine may
+ * have made promises and votes that this copy does not know, so stop voting. The notification may
+ * come too late, after this copy has voted.
  */
 static int machine_cloned(struct notifier_block *nb, unsigned long action, void *data)
 {

@@ -247,7 +247,7 @@ int paxos_submit(struct paxos_group *group, const struct paxos_submit *submit,
 	err = fill_all(group, submit, event.submit.first, extack);
 	if (!err) {
 		err = paxos_group_step(group, &event);
-		/* Do not touch the submissions any more: they may already be done and freed. */
+		/* After a successful step, the submissions may already be done and freed. */
 		if (!err)
 			return 0;
 		if (event.why)
@@ -278,7 +278,7 @@ int paxos_submit_change(struct paxos_group *group, u64 owner, struct paxos_event
 		return -ENOMEM;
 	}
 	err = paxos_group_step(group, event);
-	/* Do not touch the submission any more: it may already be done and freed. */
+	/* After a successful step, the submission may already be done and freed. */
 	if (!err)
 		return 0;
 	free_made(event->change.submission);

@@ -299,8 +299,8 @@ static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 
 /*
  * Another node is collecting this node's promise page by page. Record the highest page that it has
- * asked for. A candidate on this node waits as long as the other node keeps asking for higher
- * pages.
+ * asked for, and the time. A candidate on this node does not begin its own election as long as the
+ * other node keeps asking for higher pages.
  */
 static void note_progress(struct paxos_core *core, u8 from, u64 page)
 {
@@ -413,7 +413,10 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 	 */
 	if (m->version != core->first.version && slot->instance < m->version + m->options.alpha)
 		return PAXOS_REASON_NON_VOTING;
-	/* P3: a vote stands, whatever this node has promised since. */
+	/*
+	 * P3: this node has already cast the same vote. That vote stays valid, even if this node
+	 * has promised a higher ballot in the meantime.
+	 */
 	if (ballot == slot->vbal && paxos_vid_equal(&slot->vval->id, &value->id))
 		return PAXOS_REASON_OK;
 	if (is_too_low(core, slot, ballot))
@@ -440,8 +443,8 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 }
 
 /*
- * Append a vote to the last ACCEPTED if it is for the next instance and the message has room. If
- * not, begin a new ACCEPTED.
+ * Add a vote to the last ACCEPTED, if that message ends with the previous instance and has room.
+ * Otherwise begin a new ACCEPTED.
  *
  * P7: do nothing while the vote's record is not durable. paxos_acceptor_durable() answers later.
  */
@@ -744,9 +747,10 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
 			return false;
 		/*
-		 * Other steps may run before this scan is complete. Raise core->saved now, so that
-		 * record_slot() gives this slot no new record. An answer would wait for that record
-		 * for ever, because later scans skip the slot.
+		 * The journal has the chosen values up to d->prefix. Raise core->saved slot by
+		 * slot, because other steps may run before this scan is complete. Otherwise such a
+		 * step could give this slot a new record in record_slot(). Later scans skip the
+		 * slot, so the answer that waits for the new record would never be sent.
 		 */
 		if (d->next <= d->prefix)
 			core->saved = d->next;

@@ -82,8 +82,9 @@ void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob)
  * @d: filled in: the range for the ACCEPT; its ballot is 0 if there is none
  * @ob: the outbox
  *
- * Learners get no ACCEPT, so they need a separate DECIDED. They get at most one DECIDED each
- * millisecond, because a DECIDED for every commit would make commits 10 % more expensive.
+ * Learners get no ACCEPT, so they need a separate DECIDED. This function sends at most one such
+ * DECIDED each millisecond, because a DECIDED for every commit would make commits 10 % more
+ * expensive.
  *
  * Context: any, under the group's lock.
  */

@@ -57,7 +57,7 @@ static inline u64 paxos_ballot_classic(u64 ballot)
  * @other: the other ballot
  *
  * P15: the two ballots of a hand-out have the same owner, so neither outbids the other. If @other
- * is classic, this is the same as @ballot > @other.
+ * is a classic ballot, the function simply tests @ballot > @other.
  *
  * Context: any.
  * Return: true if @ballot belongs to a higher hand-out than @other.

@@ -2,8 +2,9 @@
 /*
  * Barriers make linearizable reads possible at any node. P26
  *
- * 1. The node sends the leader a question, in a BARRIER message. It asks for a point: an instance
- *    at or above all values that were acknowledged before the question.
+ * 1. The node sends the leader a question, in a BARRIER message. The question asks for an instance,
+ *    called the point. The log up to the point contains all values that were acknowledged before
+ *    the question.
  * 2. The leader sends a heartbeat, to check that it still leads.
  * 3. When enough voters have answered that heartbeat, and none of them has promised a higher
  *    ballot, the leader answers the question.

@@ -280,7 +280,7 @@ void paxos_base_install(struct paxos_core *core, struct paxos_event *ev, struct 
 	for (i = 0; i < PAXOS_BASE_CHANGES && reason == PAXOS_REASON_OK; i++)
 		reason = base_read_change(core, &base->change[i], &change[i]);
 	/*
-	 * The log has no room for the changes of the membership that the base contains. Trim the
+	 * The base contains changes of the membership, and the log has no room for them. Trim the
 	 * log to make room. The snapshot replaces the whole log anyway.
 	 */
 	if (reason == PAXOS_REASON_FULL) {

@@ -178,7 +178,8 @@ static bool is_outdated(const struct paxos_core *core)
  * quorum 2 is enough, because the leader already has its promises.
  *
  * Context: any, under the group's lock; O(voters).
- * Return: true if this is certain.
+ * Return: true if the group is dead as far as this node knows. If only quorum 1 is lacking, the
+ * result may be wrong, because the group may have a leader that this node does not know of.
  */
 bool paxos_bootstrap_is_dead(const struct paxos_core *core)
 {
@@ -228,8 +229,9 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
  * @core: the group
  *
  * Unlike paxos_bootstrap_why_not(), this function ignores conditions that may be temporary. Voters
- * that do not answer may come back. A lack of voters for quorum 1 is ignored, too, because a leader
- * needs only quorum 2. The group may have a leader whose heartbeats do not reach this node.
+ * that do not answer may come back. The function also ignores a lack of voters for quorum 1. The
+ * group may still have a leader whose heartbeats do not reach this node, and a leader needs only
+ * quorum 2.
  *
  * Context: any, under the group's lock; O(members).
  * Return: a constant text, or NULL if the group may go on.
@@ -575,10 +577,10 @@ static void hello_none(struct paxos_core *core, u8 from, const struct paxos_head
 }
 
 /*
- * The member has answered a question with another incarnation than before. If two incarnations keep
- * taking turns, two hosts use the same node id. Delayed datagrams can also make an old incarnation
- * reappear, but only shortly after a restart. So raise the alarm only if the turns go on for some
- * time.
+ * The member's answer to a question shows that its incarnation has changed. If two incarnations
+ * keep taking turns, two hosts use the same node id. Delayed datagrams can also make an old
+ * incarnation reappear, but only shortly after a restart. So raise the alarm only if the turns go
+ * on for some time.
  */
 static void incarnation_changed(struct paxos_core *core, u8 from,
 				const u8 incarnation[PAXOS_ID_BYTES], struct paxos_outbox *ob)
@@ -657,9 +659,10 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (known && !paxos_peer_is_new(peer, header))
 		return PAXOS_REASON_REPLAY;
 	/*
-	 * Record the member's keys even if its HELLO has not yet proved to be new. During a change
-	 * of the key, a member may restart with only the new key. It cannot give that proof as long
-	 * as this node tags its questions with the old key.
+	 * Record the member's keys even if this HELLO may be a replay. During a change of the key,
+	 * a member may restart with only the new key. The member then drops all questions that are
+	 * tagged with the old key, so it cannot prove that its HELLO is new. This node sends with
+	 * the new key only after it has recorded that the member has that key.
 	 */
 	peer->greeted_at = max(core->now, 1ULL);
 	peer->newest = msg->hello.key;
@@ -681,14 +684,16 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		peer->answered_at = core->now;
 		/*
 		 * If the member has just restarted, an answer from before the restart may still
-		 * arrive, and may echo a higher nonce than this one. So in that case, accept only
-		 * answers to questions that this node asks from now on.
+		 * arrive. That old answer may echo a higher nonce than the present answer does. So
+		 * after a restart, accept only answers to questions that this node asks from now
+		 * on.
 		 */
 		peer->proved = known ? msg->hello.echo : core->nonce;
 	}
 	/*
-	 * If this node leads and the member does not follow it, the member missed the heartbeats.
-	 * Send them again, because LIVENESS messages do not name the leader.
+	 * If this node leads and the member does not follow it, the member has missed the
+	 * heartbeats. A quiesced leader must then send heartbeats again, because LIVENESS messages
+	 * do not name the leader.
 	 */
 	if (same && msg->hello.follows != core->grant.ballot)
 		paxos_quiesce_wake(core);

@@ -141,7 +141,7 @@ static void catchup_begin(struct paxos_core *core, u8 source)
  * paxos_catchup_set_target - record that an instance is decided
  * @core: the group
  * @source: a member that knows that @target is decided
- * @target: the instance; those below it may be decided too
+ * @target: the instance; this node will ask for all instances that it lacks up to this one
  */
 void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
 {
@@ -310,8 +310,11 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 }
 
 /**
- * paxos_catchup_needs_snapshot - has every member that answers trimmed the next instance?
+ * paxos_catchup_needs_snapshot - does this node need a snapshot to catch up?
  * @core: the group
+ *
+ * This node needs a snapshot if the members that are ahead of it have all trimmed the next instance
+ * that it lacks. A member that still has the instance but does not answer LEARNs is ignored.
  *
  * The result is only advice for programs. So a member that reports a false trim point cannot do
  * harm. P39
@@ -475,7 +478,10 @@ static void continue_request(struct paxos_core *core, struct paxos_learn_request
 		send_learn(core, req, missing, ob);
 }
 
-/* For how many more values does the pool have memory once the values in flight have come? */
+/*
+ * Get the number of further values that the pool has memory for. The @in_flight values that are
+ * already requested will need memory, too, so subtract them.
+ */
 static u64 free_room(const struct paxos_core *core, u64 in_flight)
 {
 	const u64 free = core->log.pool->n_free[core->catchup.class];

@@ -78,7 +78,10 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 	struct paxos_peer *peer = paxos_core_peer(core, node);
 
 	memset(peer, 0, sizeof(*peer));
-	/* Ignore answers to earlier questions, because the new member never got them. */
+	/*
+	 * The new member never got this node's earlier HELLOs. So a HELLO that echoes one of their
+	 * nonces must not count as its answer.
+	 */
 	peer->proved = core->nonce;
 	peer->present = true;
 	peer->role = core->membership.options.voters & paxos_node_bit(node) ? PAXOS_ROLE_VOTER :
@@ -122,8 +125,9 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 		return true;
 	/*
 	 * The change gives this member a new address. Take that address, unless the member already
-	 * uses a membership from a later change. The member may well use the membership of this
-	 * change and still be at its old address, because it switches first and moves later.
+	 * uses the membership of a later change. If the member only uses the membership of this
+	 * change, it may still be at its old address, because a member first switches to the new
+	 * membership and then moves. So this node still needs the new address in that case.
 	 */
 	if (moved)
 		return !is_beyond(core, peer, instance + 1);
@@ -186,8 +190,8 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
 }
 
 /*
- * Apply a decided change. Ignore the change if it is out of date: since it was proposed, another
- * change was decided or the group was recovered.
+ * Apply a decided change. Ignore the change if it is out of date. It is out of date if another
+ * membership was decided after the change was proposed, or if the group was recovered in that time.
  *
  * A change that keeps the voters and their addresses only adds learners. It needs no new
  * membership, so it takes effect at once.
@@ -329,8 +333,9 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 		if (!peer->present)
 			continue;
 		/*
-		 * A removed voter stays if it is configured as a learner here. If this node lags
-		 * behind, its operator may already have added the former voter again in that role.
+		 * If this node lags behind, its operator may already have added a removed voter
+		 * again, as a learner. Such a member must stay. So mark a member as leaving only if
+		 * it is still configured as a voter here.
 		 */
 		if (core->leaving & paxos_node_bit(node) && peer->role == PAXOS_ROLE_VOTER) {
 			peer->leaves = core->log.prefix;
@@ -392,7 +397,7 @@ void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struc
 		note->reason = refusal;
 	}
 	core->delayed_answer.ballot = 0;
-	/* A promise that still waits for its record is void, so do not answer it. */
+	/* A promise that still waits for its record is void, so never send its PROMISE. */
 	if (core->promise.record)
 		core->promise.record = U64_MAX;
 }
@@ -597,10 +602,13 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 }
 
 /*
- * May this node forget a removed voter? Not at once, for two reasons. Other nodes may still need
- * values from the removed voter. Also, the removed voter still needs messages from the members. Its
- * operator waits until the voter has learned of its removal, and until a quorum of the new voters
- * is known to have the change.
+ * May this node forget a removed voter? Not at once, for two reasons.
+ *
+ * First, other nodes may still need values from the removed voter.
+ *
+ * Second, the operator may have run "member del" on the removed voter itself. That command waits
+ * until the voter has learned that it is removed, and that a quorum of the new voters has the
+ * change. The voter learns both from the messages of the members.
  */
 static bool has_left(const struct paxos_core *core, const struct paxos_peer *peer)
 {

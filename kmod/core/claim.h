@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Plausibility checks for the ballots and instances that a member reports. A false number could
- * stop this node for good, so each number is compared with those from the other members. P39
+ * stop this node for good. So this node compares a suspicious number with the numbers from the
+ * other members. P39
  */
 #ifndef _PAXOS_CORE_CLAIM_H
 #define _PAXOS_CORE_CLAIM_H

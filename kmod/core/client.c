@@ -49,9 +49,10 @@ static void count_from(struct paxos_core *core, u64 number)
 }
 
 /*
- * The leader or the relay has changed, so prepare to send all submissions again. If the leader is
- * still the same, the submissions keep their numbers. This node may later send to that leader
- * directly again, and the leader then uses the numbers to recognise values that it already has.
+ * The leader or the relay has changed, so prepare to send all submissions again. If only the relay
+ * has changed, the submissions keep their numbers, because this node may later send them straight
+ * to the same leader again. The leader then uses the numbers to recognise values that it already
+ * has.
  */
 static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 {
@@ -74,17 +75,18 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->acked = 0;
 	all->rewound_to = 0;
 	/*
-	 * Continue the numbering, because this node may later return to an earlier leader, and that
-	 * leader drops numbers that it has already seen. Begin at a random number only if this node
-	 * has used no number yet, or if the last number is absurdly high. Only a false answer from
-	 * a member can cause such a number. P39
+	 * For another leader, the submissions get new numbers. These continue after the last number
+	 * used, because this node may later return to an earlier leader, and that leader drops
+	 * numbers that it has already seen. Begin at a random number only if this node has used no
+	 * number yet, or if the last number is absurdly high. Only a false answer from a member can
+	 * cause such a number. P39
 	 */
 	if (ballot != before)
 		count_from(core, all->number && all->number < U64_MAX / 4 ? all->number :
 									    random_number(core, 0));
 	/*
-	 * Do not restart the timeout if the relay stays the same. A faulty relay could postpone the
-	 * timeout for ever, by reporting a new leader's ballot again and again.
+	 * Do not restart the timeout if the relay stays the same. Otherwise a faulty relay could
+	 * postpone the timeout for ever, by reporting a new leader's ballot again and again.
 	 */
 	if (same)
 		return;

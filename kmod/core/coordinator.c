@@ -482,8 +482,9 @@ void paxos_coordinator_step(struct paxos_core *core, struct paxos_outbox *ob)
 			return paxos_leader_end(core, PAXOS_GRANT_ALONE, 0, ob);
 		done &= recover_instances(core, ob);
 		/*
-		 * If the prefix has reached g->next, an instance was decided although this leader
-		 * has never seen it in use. Only a higher ballot can have decided that instance.
+		 * If the decided prefix has reached g->next, an instance was decided although this
+		 * leader has never seen it in use. Only a higher ballot can have decided that
+		 * instance, so close the span in that case, too.
 		 */
 		if (c->penalty >= PENALTY_MAX || needs_classic(core) || core->log.prefix >= g->next)
 			paxos_leader_close_span(core);

@@ -2,7 +2,8 @@
 /*
  * The digest of a value: SipHash-1-3 with all 64 bits of its result. The kernel's hsiphash()
  * returns only 32 bits, and its siphash() is SipHash-2-4, which runs two rounds for each word
- * instead of one. Speed matters, because every node hashes every value.
+ * instead of one. Speed matters, because this hash is computed for every value, for the tag of
+ * every long message, and for every batch of the journal.
  */
 
 #include "digest.h"

@@ -70,8 +70,8 @@ enum paxos_event_type {
  *	outbox.
  * @barrier: BARRIER: memory from the caller, with owner and cookie filled in. The core keeps that
  *	memory and later returns it in an outbox.
- * @key: KEY: the new key, or NULL = only make room for a new key. With @force, do not wait for the
- *	members.
+ * @key: KEY: the new key. NULL = prepare for a new key, see paxos_rekey_prepare(). With @force, do
+ *	not wait for the members.
  * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has
  *	reported; both are numbered as programs see them
  * @reason: result of MESSAGE: why the message was dropped

@@ -117,8 +117,9 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 }
 
 /*
- * Get the slot for a fast vote. This succeeds if this node has already voted at @ballot, or may do
- * so now. Otherwise it returns NULL and sets @reason.
+ * Get the slot for a fast vote. Returns NULL and sets @reason if this node is not voting, or cannot
+ * get a slot. Unless this node has already voted at @ballot, the instance must also be undecided
+ * and have room for the value. paxos_acceptor_vote() checks the promises later.
  */
 static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 instance,
 				       u32 length, enum paxos_reason *reason)
@@ -173,8 +174,9 @@ static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
 			return reason;
 	}
 	/*
-	 * Besides the leader, only one member gets the answer. If the vote is durable, the answer
-	 * is sent now, and goes to @from. Otherwise it is sent later, and must go to the member
+	 * The ACCEPTED goes to the leader and to one other member, which is recorded here. If the
+	 * vote is durable, the ACCEPTED is sent now, so record @from. Otherwise the ACCEPTED waits
+	 * for the journal, and more members may send values meanwhile. Then record only the member
 	 * whose value got the vote.
 	 */
 	if (slot->record <= core->durable || paxos_vid_equal(&slot->vval->id, &entry->id))
@@ -295,8 +297,8 @@ static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 in
 
 /*
  * P26: has the leader seen this instance in use? A barrier waits only for the instances that the
- * leader has seen. So another member may treat a fast quorum as a decision only if it has also
- * received the leader's vote.
+ * leader has seen. So a node that does not lead must wait for the leader's vote before it treats a
+ * fast quorum as a decision.
  */
 static bool leader_knows(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {

@@ -93,10 +93,10 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 }
 
 /*
- * The value is complete, but its digest is wrong. If this node still needs the value, ask all
- * members except the sender for it. If their bytes are damaged too, do not ask again, because each
- * answer would then cause another request to every member. This node tries again when the message
- * that needs the value is retransmitted.
+ * The value is complete, but its digest is wrong. Drop the value, unless it is chosen or an ACCEPT
+ * or a proposal waits for it. In those cases, ask all members except the sender for it. If their
+ * bytes are damaged too, do not ask again, because each answer would then cause another request to
+ * every member. This node tries again when the message that needs the value is retransmitted.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)

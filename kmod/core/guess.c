@@ -164,8 +164,9 @@ bool paxos_guess_push(struct paxos_core *core, struct paxos_outbox *ob)
 			return all->held;
 		}
 		/*
-		 * This node's values have drained. If this node leads, it can try to open the span
-		 * now.
+		 * No value of this node is in flight. The leader may have asked the nodes to hold
+		 * back new values, so that it can open a span. If this node is that leader, try to
+		 * open the span now.
 		 */
 		if (core->fast.drains)
 			paxos_coordinator_step(core, ob);

@@ -74,7 +74,8 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
  * @ob: the outbox
  *
  * Two nodes may both think that they lead. This node follows the one with the higher ballot. A
- * heartbeat only shows that its sender is up, and which instances the sender knows to be decided.
+ * heartbeat does not ask for a promise or a vote. It shows that the leader is up, and tells this
+ * node which instances are decided.
  *
  * Context: any, under the group's lock; O(instances announced as decided), at most the window.
  * Return: PAXOS_REASON_OK, or why it was dropped.

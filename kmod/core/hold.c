@@ -65,10 +65,10 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 	const u64 before = paxos_hold_seen(core, header);
 
 	/*
-	 * This node stores one batch number for each member. If the stored number belongs to the
-	 * incarnation that is in the membership, do not replace it with a number from another
-	 * incarnation. The incarnation in the membership may come back later, and ask for its
-	 * number.
+	 * This node stores one batch number for each member. The member may now run with a new
+	 * incarnation, while the membership still contains its old one. In that case, keep the
+	 * number of the old incarnation, because the member may start again with its old journal
+	 * and ask for that number.
 	 */
 	if (batch <= before ||
 	    (!before && paxos_membership_names(&core->membership, header->sender,
@@ -103,10 +103,10 @@ static bool is_recovered_since(const struct paxos_core *core, const struct paxos
  * This node may have written more batches since it started. So it compares a member's first answer
  * with the last batch that the journal had at the start, and not with the latest batch.
  *
- * That comparison is valid because the first answer always contains a number from before the start,
- * even if the answer comes late. Each HELLO lists the members from which its sender has received
- * HELLOs lately. A member records the batch number of a HELLO only if the member is on that list.
- * And this node lists a member only after the member's first answer has arrived.
+ * For this to work, a member must not record a newer number before it has given its first answer.
+ * So this node's HELLOs list the members that it has heard, and after a start a member gets onto
+ * this list only with its first answer. Until the member finds itself on the list, it ignores the
+ * batch numbers in this node's HELLOs.
  *
  * Context: any, under the group's lock; O(members).
  */

@@ -272,9 +272,9 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 	}
 	/*
 	 * Copy from the highest instance down. A copy may take many batches, and the log may be
-	 * trimmed meanwhile. The copy moves down while the trim point moves up, and the copy ends
-	 * when they meet. So all copied slots were in the log at the same time, and a copy is never
-	 * longer than the log.
+	 * trimmed meanwhile. A trim deletes the lowest instances, and the copy ends when it reaches
+	 * the trim point. So whenever a slot is copied, all slots that were copied before it are
+	 * still in the log. The copy therefore never needs more room than a full log.
 	 */
 	for (; copy->next > log->trim; copy->next--) {
 		if (!n-- || j->length > slice)

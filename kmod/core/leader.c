@@ -21,15 +21,15 @@
 #define BACKPRESSURE_MS	1000
 
 /*
- * A new leader allows the election timeout plus some extra time for the first answers to its
- * heartbeats. This is the limit for the extra time.
+ * A leader steps down if no quorum answers its heartbeats within the election timeout. A new leader
+ * waits longer for the first answers, but at most this much longer.
  */
 #define FIRST_ANSWER_MS	1000
 
 /*
- * Limits for the pause between closing a span of fast rounds and opening the next span. The pause
- * doubles if the span was closed soon after it opened, or if it had fewer than GAINS_MIN fast
- * decisions. That many fast decisions save about as much time as it costs to close a span.
+ * Limits for the pause between closing a span of fast rounds and opening the next span. Closing a
+ * span costs about as much time as GAINS_MIN fast decisions save. So the pause doubles if the span
+ * had fewer fast decisions than that. It also doubles if the span was closed soon after it opened.
  */
 #define PAUSE_MIN_MS	100
 #define PAUSE_MAX_MS	6400
@@ -216,8 +216,9 @@ static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *o
 
 /*
  * Must a value wait before it gets an instance? P23: a change of the membership waits until a value
- * has been decided at this leader's own ballot. But back-pressure and the pace do not delay a
- * change, because the change may give a voter its vote back.
+ * has been decided at this leader's own ballot. Back-pressure and the pace delay only other values.
+ * They must not delay a change, because a voter that has lost its memory needs a change before it
+ * can vote again.
  */
 static bool has_to_wait(const struct paxos_core *core, u8 from, const struct paxos_value *value)
 {
@@ -309,8 +310,8 @@ void paxos_leader_recover(struct paxos_core *core, struct paxos_slot **slot,
  * @taken: set to the number of values at the start of @value that got an instance
  * @ob: the outbox
  *
- * P11: this node's acceptor votes first, and an instance gets only one value. P16: no value is
- * proposed after a higher ballot was seen.
+ * P11: this node's acceptor votes first, and an instance gets only one value. P16: this node
+ * proposes no value once it knows that a voter has promised a higher ballot.
  *
  * No value is proposed until all instances below the grant are decided, because one of those
  * instances may already contain the same value.
@@ -520,7 +521,7 @@ void paxos_leader_end(struct paxos_core *core, u8 why, u64 highest, struct paxos
  * @core: the group
  * @ob: the outbox
  *
- * P16: nothing more is sent with the ballot.
+ * P16: this node sends no further ACCEPT with the granted ballot.
  *
  * Context: any, under the group's lock. The step calls this right after the event, before it
  * sends anything else.

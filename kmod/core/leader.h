@@ -12,10 +12,10 @@
 #define PAXOS_LEADER_VALUES	48
 
 /**
- * paxos_leader_has_finished - must the owner be told of decided instances below the grant?
+ * paxos_leader_has_finished - has the decided prefix risen further towards &paxos_grant.first?
  * @core: the group
  *
- * Return: true if the step has to call paxos_leader_finished().
+ * Return: true if the step has to call paxos_leader_finished(), which tells the owner of the grant.
  */
 static inline bool paxos_leader_has_finished(const struct paxos_core *core)
 {

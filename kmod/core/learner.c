@@ -10,7 +10,10 @@ static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct
 {
 	const u64 record = paxos_core_record(core);
 
-	/* The journal has the value already if this node has voted for it. */
+	/*
+	 * If this node has voted for the chosen value, the journal stores the value with that vote.
+	 * Otherwise mark the slot, so that the journal writes the chosen value.
+	 */
 	if (!slot->vval || !paxos_vid_equal(&slot->vval->id, &slot->chosen->id))
 		slot->record = record;
 	if (core->proposals)

@@ -175,8 +175,9 @@ enum paxos_reason paxos_liveness_read(const u8 *buf, struct paxos_liveness_msg *
 }
 
 /*
- * Is the message a new answer to this node? It is if it echoes the number of a message that this
- * node has sent, and that number is higher than all numbers echoed before.
+ * Each message echoes the number of the last message that its sender has received. A message is a
+ * "new answer" if it echoes a message of this node, with a higher number than all earlier echoes.
+ * The flag PAXOS_WIRE_LIVENESS_ANSWER does not matter here.
  */
 static bool liveness_answers(const struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			     const struct paxos_liveness_msg *msg)
@@ -198,8 +199,8 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
  * replay is never a new answer.
  *
  * Even if this node does not trust the message, it echoes the run id and the number in its own next
- * message. If the sender has really restarted, it answers that next message, and this node trusts
- * the answer.
+ * message. If the sender has really restarted, it echoes that message of this node in turn. This
+ * echo is a new answer, so this node then trusts the run id.
  *
  * Return: PAXOS_REASON_OK, or why the message is dropped.
  */

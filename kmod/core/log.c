@@ -229,8 +229,8 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 
 /*
  * Record the latest entry that closes a session, the latest request for a lock, and the highest
- * horizon of an expire entry. A program can then skip reading the log if these fields show that no
- * session has ended and no lock was requested since it last read.
+ * horizon of an expire entry. A program can ask for these three numbers. If they have not changed,
+ * no session has ended and no lock was requested, so the program need not read the log to find out.
  */
 static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 {

@@ -54,8 +54,8 @@ struct paxos_reassembly {
  * @vval: value of the last vote
  * @chosen: the chosen value, NULL = not known; separate from the vote
  * @hash: running hash at this instance, valid up to the decided prefix
- * @record: number of the record that stores the slot's last promise, vote or chosen value; answers
- *	wait until that record is durable; 0 = no answer has to wait; see paxos_core_record()
+ * @record: number of the record for the slot's last promise, vote or chosen value, see
+ *	paxos_core_record(). Answers wait until that record is durable. 0 = no answer has to wait.
  * @tally: votes that this node counts
  * @reassembly: a value that is being received
  */

@@ -26,7 +26,7 @@ int paxos_membership_index(const struct paxos_membership *m, u8 node)
  * @node: node id
  * @incarnation: incarnation of the node
  *
- * P8: a voter that lost its state has another incarnation, so it is no longer a voter.
+ * P8: a voter that has lost its state has a new incarnation, so it fails this check.
  *
  * Return: true if it is.
  */

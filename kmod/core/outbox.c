@@ -72,7 +72,8 @@ struct paxos_entry *paxos_outbox_entry(struct paxos_outbox *ob, struct paxos_msg
 /**
  * paxos_outbox_append - append a value to the last message if it fits
  * @ob: the outbox
- * @out: the last message of the outbox; if it has entries, this function must have appended them
+ * @out: the last message of the outbox; it must have no entries from paxos_outbox_entry(), because
+ *	that function does not update @out->size
  * @instance: instance of the value, 0 in a SUBMIT
  * @ballot: ballot of the value, 0 = none
  * @value: the value; if it is short, the message carries its bytes and takes a reference

@@ -166,9 +166,9 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 
 	/*
 	 * An ACCEPTED has a shorter encoding, called a run, if its votes are for successive values
-	 * of one client. The message has no flag for this, so compare its size with the size of a
-	 * run. A message with one vote counts as a run, because both encodings then have the same
-	 * size.
+	 * of one client. @out has no flag that says whether the votes so far form a run. So find
+	 * that out by comparing out->size with the size of a run. A message with one vote counts as
+	 * a run, because both encodings then have the same size.
 	 */
 	if (n) {
 		const struct paxos_vid *last = &msg->entry[n - 1].id;

@@ -25,8 +25,8 @@
 #include <crypto/blake2s.h>
 
 /*
- * __flatten inlines all calls in a function. With KASAN, the inlined functions do not share stack
- * space, so the function would need too much stack.
+ * __flatten inlines all calls in a function. Turn it off with KASAN, because the inlined functions
+ * would not share stack space, and the function would need too much stack.
  */
 #ifdef CONFIG_KASAN
 #undef __flatten

@@ -435,10 +435,10 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 }
 
 /*
- * Ask for the bytes of a value that a promise has reported as a vote. The first request goes only
- * to p->reporter, the voter that most likely has the value. If that voter does not answer, ask all
- * voters. This includes voters whose promise is incomplete. Such a voter may have sent the page in
- * which the owner found the vote.
+ * A promise has reported a vote, and this node lacks the bytes of that vote's value. Ask for them.
+ * The first request goes only to p->reporter, the voter that most likely has the value. If that
+ * voter does not answer, ask all voters. Ask even the voters whose promise is incomplete, because
+ * the owner may have found the vote in one of their pages.
  */
 static void fetch_value(struct paxos_core *core, const struct paxos_proposal *p, bool again,
 			struct paxos_outbox *ob)

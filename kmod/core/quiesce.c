@@ -5,7 +5,8 @@
  *
  * LIVENESS messages then replace both the heartbeats and their answers. Those from the leader's
  * host show that the leader is up. Those from the voters' hosts show that the voters still follow
- * the leader. A LIVENESS message "confirms" a heartbeat or an answer if both have the same epoch.
+ * the leader. A LIVENESS message "confirms" an earlier heartbeat if it has the same epoch as that
+ * heartbeat. In the same way, it confirms an earlier answer.
  *
  * A member may have missed the last heartbeats before the leader quiesced. So a quiesced leader
  * still sends a heartbeat once in PAXOS_QUIESCE_BEATS intervals. These heartbeats are called "rare"
@@ -241,9 +242,9 @@ void paxos_quiesce_begin(struct paxos_core *core, const struct paxos_node_status
  * @core: the group, which this node leads
  * @heard: what LIVENESS messages say of each node, by node id - 1, or NULL
  *
- * If the leader stays quiesced, the check renews the request for LIVENESS messages. Each request
- * lasts only for a limited time. So when a node is cut off and stops leading, its LIVENESS messages
- * stop by themselves.
+ * The host sends LIVENESS messages at the leader's request, and each request lasts only for a
+ * limited time. If the leader stays quiesced, this function renews the request. A node that is cut
+ * off and stops leading no longer renews it, so its LIVENESS messages stop by themselves.
  *
  * Context: any, under the group's lock.
  */
@@ -284,8 +285,8 @@ void paxos_quiesce_extend_leader(struct paxos_core *core, const struct paxos_nod
  * @core: the group, at the end of a step
  *
  * A heartbeat is no longer true if this node sent it and has stopped leading since. An answer to a
- * heartbeat is no longer true if this node has since promised or voted at a higher ballot than the
- * heartbeat's. See also paxos_quiesce_member_changed().
+ * heartbeat is no longer true if this node has since promised a higher ballot than the heartbeat's,
+ * or has voted at such a ballot. See also paxos_quiesce_member_changed().
  *
  * Return: true if the caller has to begin a new epoch before it sends anything.
  */

@@ -15,7 +15,7 @@
 	X(LENGTH, "length", "its length differs from the length in its header")		\
 	X(PADDING, "padding", "its padding is not zero")				\
 	X(FIELD, "field", "a field is out of range")					\
-	X(AUTH, "auth", "the group does not accept the key of its tag")			\
+	X(AUTH, "auth", "its tag was made with a key that is not accepted")		\
 	X(TAG, "tag", "its tag is wrong, so it is damaged or forged")			\
 	X(NO_GROUP, "no-group", "this node has no such group")				\
 	X(NO_MEMBER, "no-member", "its sender is not a configured member")		\
@@ -40,8 +40,8 @@
 	X(LEAP, "leap", "its ballot is far above all known ballots")			\
 	X(RATE, "rate", "its sender has exceeded a rate limit")				\
 	X(STALE, "stale", "its ballot or request has already ended")			\
-	X(SETTLED, "settled", "it asks for a vote, but another value is chosen")	\
-	X(NONCE, "nonce", "it answers another PREPARE")					\
+	X(SETTLED, "settled", "it asks for a vote in a decided instance")		\
+	X(NONCE, "nonce", "it answers a PREPARE with another nonce")			\
 	X(WINDOW, "window", "its instance is above the window")				\
 	X(TRIMMED, "trimmed", "its instance is already trimmed")			\
 	X(FULL, "full", "the log is full")						\

@@ -126,10 +126,9 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 		ring->newest = ring->sends;
 		/*
 		 * This node has reported a key in its HELLOs, and now gives that key up without
-		 * having used it. Tell the members at once, because they still count this node
-		 * among those that have the key. A member begins to send with the key as soon as
-		 * all members seem to have it. This node would then drop all datagrams of that
-		 * member.
+		 * having used it. Tell the members at once. Otherwise a member could conclude that
+		 * all nodes have the key, and begin to send with it. This node would then drop all
+		 * datagrams of that member.
 		 */
 		core->hello_at = core->now;
 	}
@@ -150,8 +149,8 @@ void paxos_rekey_begin(struct paxos_core *core, struct paxos_event *ev)
 	const u8 place = next_place(ring);
 
 	/*
-	 * The new key differs from the present key but has the same id. HELLOs report only the id,
-	 * so all members would seem to have the new key already.
+	 * Refuse a new key that differs from the present key but has the same id. HELLOs report
+	 * only the id, so all members would seem to have the new key already.
 	 */
 	if (ev->key.key->id == old->id && ev->key.key->mark != old->mark) {
 		ev->error = -EEXIST;

@@ -290,9 +290,10 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	paxos_bootstrap_restore(core, &r->first, &r->descent, r->node.flags & PAXOS_JOURNAL_LIVE,
 				&r->ob);
 	/*
-	 * Double the pool's limit for now, because restoring a full log can need more memory than
-	 * the log had before. The pool's chunks may be divided differently among the classes. And
-	 * old votes occupy memory until later slots replace them.
+	 * Double the pool's limit while the slots are read. Restoring a full log can need more
+	 * memory than the log had before, for two reasons. The pool's memory may now be divided
+	 * differently among the three sizes of chunks. Also, the journal contains outdated votes,
+	 * and each of them occupies memory until a later slot for its instance is read.
 	 */
 	log->pool->limit = 2 * limit;
 	log->window += (u32)(prefix - trim);

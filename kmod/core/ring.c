@@ -26,12 +26,13 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  *
  * - When half of the ring is used, the node copies its whole log to the head of the ring. Once the
  *   copy is complete, the older batches may be overwritten.
- * - The copy must fit into the other half of the ring, which is the reserve of P33a.
- * - The copy needs less than twice the log-size. The copied slots need less than log-size, because
- *   a slot is shorter on the disk than in memory. Slots that change during the copy are written in
- *   the same batches, but may fill only a quarter of each batch.
+ * - So the copy must fit into the free half of the ring. P33a calls this space the reserve.
+ * - The copied slots need less than the log-size, because a slot is shorter on the disk than in
+ *   memory.
+ * - The batches of the copy also store the slots that change in the meantime. These slots may fill
+ *   only a quarter of each batch. So all these batches together need less than twice the log-size.
  *
- * So the log becomes full before the ring does.
+ * Half of the ring is therefore enough for the copy, even if the log is full.
  *
  * Return: length in bytes.
  */

@@ -86,7 +86,7 @@ void paxos_core_clear(struct paxos_core *core)
 /**
  * paxos_core_header - fill in the header of this node's messages
  * @core: the group
- * @header: filled in except for type and sequence
+ * @header: filled in; its type, key and sequence are set to 0
  */
 void paxos_core_header(const struct paxos_core *core, struct paxos_header *header)
 {

@@ -85,8 +85,8 @@
  * @spent: bytes that this node sent in that second to answer requests of the member
  * @heard_at: time of its last HELLO that proved to be new
  * @answered_at: time of its last answer to a HELLO of this node, 0 = never
- * @proved: a HELLO of the member counts as an answer only if it echoes a nonce higher than this
- *	one; every answer raises this limit, see below
+ * @proved: highest nonce that is used up. A HELLO of the member counts as an answer only if it
+ *	echoes a higher nonce. Each answer raises @proved, so a replayed answer does not count.
  * @greeted_at: time of its last HELLO, even if that HELLO did not prove to be new, 0 = never
  * @hears: members whose HELLOs it receives, bit node - 1 for each
  * @changed_at: time when this node first learned of the member's present incarnation
@@ -96,9 +96,10 @@
  * @lag: number of instances by which its decided prefix was below this node's, at its last HELLO
  * @above: distance from its decided prefix to the highest instance in which it may have a value
  * @logged: @place comes from a change in the log, and not from this node's operator
- * @leaves: if a change has removed the member, the last instance that the member has to learn;
- *	0 = it is not removed. This node forgets a removed member when the member has learned this
- *	instance, or when its HELLOs have stopped. U64_MAX = wait until its HELLOs have stopped.
+ * @leaves: if a change has removed the member, the last instance that the member has to learn. This
+ *	node forgets the member when the member has learned this instance, or when its HELLOs have
+ *	stopped. 0 = the member is not removed. U64_MAX = forget the member only when its HELLOs
+ *	have stopped.
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
  * @newest: id of the newest key that the member accepts, as of its last HELLO
@@ -108,8 +109,8 @@
  * @manual: if the member loses its state, the leader must not give it its vote back automatically
  * @journal: it has a journal
  * @silenced: it does not vote, because it is silenced or because its disk hangs
- * @twins: how often in a row its previous incarnation came back after a short time, which is a sign
- *	that two hosts use its node id
+ * @twins: if two hosts use the member's node id, its HELLOs alternate between two incarnations.
+ *	This field counts how many times in a row the incarnation has quickly switched back.
  * @place: its address
  * @incarnation: its present incarnation
  * @before: its incarnation before @incarnation
@@ -117,7 +118,8 @@
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
  * which is a HELLO with a nonce. The member answers with a HELLO that echoes the nonce, and this
- * answer "proves to be new". Later HELLOs with the same incarnation and boot need no echo.
+ * answer "proves to be new". Later HELLOs with the same incarnation and boot count as new even
+ * without an echo.
  */
 struct paxos_peer {
 	bool present;
@@ -210,8 +212,8 @@ enum paxos_phase {
  * @retry_ms: time between two retransmissions
  * @waits: the first PREPARE waits until this node's own promise is durable
  * @reported: highest ballot among the votes that the promises report for the instance @from
- * @reporter: voter that this node asks first when it has to fetch a value; this is the voter that
- *	reported the vote at @reported, or the member that sent the last fetched value
+ * @reporter: node to ask first when a value has to be fetched. At first this is the voter that
+ *	reported the vote at @reported. After a fetch, it is the member that sent the value.
  * @phase: enum paxos_phase
  * @single: the PREPARE asks for the instance @from alone, and not for all higher instances too
  * @granted: the owner has granted the ballot to the kernel; stays set after the grant has ended
@@ -399,8 +401,8 @@ struct paxos_queued_learn {
  * struct paxos_transfer - the rate limit for answers to members that catch up
  * @voted_at: time of this node's last vote, 0 = never
  * @paid: time from which the rate limit allows the next answer, in half milliseconds
- * @grown: newly decided instances allow extra answers beyond the rate limit; only the instances
- *	above this one still count for that, see transfer.c
+ * @grown: each newly decided instance lets this node send two instances beyond the rate limit. This
+ *	allowance is used up for all instances up to @grown. See transfer.c.
  * @head: index of the oldest LEARN in @waiting
  * @n: number of LEARNs in @waiting
  * @waiting: ring of LEARNs
@@ -416,7 +418,7 @@ struct paxos_transfer {
 
 /**
  * struct paxos_learn_request - a range of instances that this node asks a member for
- * @from: lowest instance of the range that is missing here, 0 = this entry is unused
+ * @from: lowest instance in the range that this node still lacks, 0 = this entry is unused
  * @upto: highest instance of the range
  * @asked: first instance of the last LEARN
  * @asked_at: time of the first LEARN that began with @asked
@@ -459,7 +461,8 @@ struct paxos_learn_request {
  * @cwnd: congestion window: how many requests may be in flight; it grows by one with each complete
  *	answer, is halved by a loss, and falls to 1 after a timeout
  * @class: size class of the pool chunks that the latest values needed, enum paxos_chunk_class
- * @source_chosen: in this catch-up, this node has already looked for a source other than the leader
+ * @source_chosen: this node has already tried to find a @source that is not the leader; it tries
+ *	only once in each catch-up
  * @answered: the source has answered since it was chosen, and since the last timeout
  * @no_memory: the pool had no memory for a value, or for a further request
  * @no_memory_at: time when a request first had to wait for memory
@@ -491,6 +494,9 @@ struct paxos_catchup {
  * @point: the answer: highest instance that this leader had used when the question arrived
  * @beat: number of the first heartbeat after the question arrived; the leader answers when a quorum
  *	has answered this heartbeat or a later one
+ *
+ * A BARRIER message is also called a "question". A node that only relays the question to the leader
+ * stores just @number.
  */
 struct paxos_read {
 	u64 number;
@@ -503,9 +509,11 @@ struct paxos_read {
  * @upto: all instances up to this one are announced or skipped; the leader skips an instance if it
  *	has not counted a quorum of votes for it
  * @due_at: time to send a DECIDED for decisions that no ACCEPT has announced, 0 = none is due
- * @learners_at: learners get no ACCEPTs, so they get the announcement of an ACCEPT in a separate
- *	DECIDED; this is the time of the last such DECIDED
+ * @learners_at: time when an ACCEPT last caused a separate DECIDED to the learners, see below
  * @pending: instances that are announced to the voters, but not yet to the learners
+ *
+ * An ACCEPT can also announce that earlier instances are decided. Learners get no ACCEPTs, so the
+ * leader sends them the same announcement in a separate DECIDED.
  */
 struct paxos_announcements {
 	u64 upto;
@@ -597,14 +605,15 @@ struct paxos_stall {
 /**
  * struct paxos_pace - how this leader slows the group down, so that a voter can catch up
  * @at: time when @limit was last reconsidered
- * @lag: in each period, the leader measures how many instances the slowest late voter lacks; this
- *	is the lowest result so far, 0 = no voter is late
+ * @lag: smallest lag that the leader has measured so far, see below; 0 = no voter is late
  * @open: highest number of undecided instances since @at
  * @limit: number of instances that may be undecided, 0 = only the window limits them
  * @failed: number of periods in which the lag did not shrink although @limit was at its minimum
  *
  * A voter that has lost its state must learn the log again before it gets its vote back. Such a
- * voter is "late" while it is more than a window behind. See voters.c.
+ * voter is "late" while it is more than a window behind. Once in each period of PACE_MS, the leader
+ * measures the "lag", which is the number of instances that the slowest late voter lacks. If the
+ * lag has not shrunk, the leader lowers @limit. See voters.c.
  */
 struct paxos_pace {
 	u64 at;
@@ -660,8 +669,8 @@ struct paxos_coordination {
  * @first: first instance that the kernel assigns; the owner proposes the values for lower instances
  * @next: instance of the next value
  * @finishing: highest instance below @first for which the owner has proposed a value
- * @finished: the owner was told that all instances up to this one are decided; this stops at
- *	@first - 1, because the owner waits only for the instances below @first
+ * @finished: the owner was told that all instances up to this one are decided. The field rises only
+ *	to @first - 1, because the owner waits only for the instances below @first.
  * @renewed_at: time of the last renewal
  * @proved: a value has been decided at this ballot, so reads may be answered. P26
  * @change: instance of this leader's last change that gives a voter its vote back, 0 = none
@@ -766,9 +775,9 @@ struct paxos_submission {
  * @ballot: ballot of the leader that the values are sent to
  * @number: number of the next value that is sent to that leader for the first time
  * @acked: the number that the leader expects next, according to its last acknowledgment
- * @rewound_to: an acknowledgment makes this node send its values again, beginning at the expected
- *	number. This is the number in the last such acknowledgment, 0 = none. Further
- *	acknowledgments with the same number do not cause another retransmission.
+ * @rewound_to: number from which this node last sent its values again, 0 = none. After a SUBMIT is
+ *	lost, the leader answers every later SUBMIT with the same expected number. This node uses
+ *	the field to retransmit only for the first of these answers.
  * @after: send nothing before the decided prefix reaches this instance
  * @full: the leader has no room now
  * @held: because of fast rounds, @next_to_send must not be sent until earlier values are decided
@@ -868,16 +877,16 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
 
 /*
  * A span reaches at most this many instances above the decided prefix. The limit is low, because
- * the leader has to fill all unused instances with no-ops when it closes the span. If more values
- * than this are in flight at once, the group uses classic rounds.
+ * the leader has to fill all unused instances with no-ops when it closes the span. A node with many
+ * waiting values uses classic rounds instead, see MOST_VALUES in guess.c.
  */
 #define PAXOS_SPAN_MAX		64U
 
 /*
- * In one instance of a fast round, votes are counted for at most this many different values. Votes
- * for further values can be ignored. Each counted value has at least one vote, so more than half of
- * the voters have already voted. The other voters are too few for a fast quorum, because a fast
- * quorum is always a majority. P14
+ * In one instance of a fast round, votes are counted for at most this many different values.
+ * Suppose that a vote for yet another value arrives. By then, more than half of the voters have
+ * voted for the counted values. So the new value cannot get a majority, and a fast quorum is always
+ * a majority. The vote can therefore be ignored. P14
  */
 #define PAXOS_FAST_VALUES	((PAXOS_VOTERS_MAX + 1) / 2)
 
@@ -919,8 +928,8 @@ enum paxos_fast_counter {
  * struct paxos_fast - a node's state for fast rounds; the journal does not store it. P3
  * @span: the latest span that this node knows of
  * @next: instance after the highest one of @span that this node has seen in use
- * @retried: if another value wins the instance that this node picked for its oldest value, this
- *	node tries a second instance, which is stored here; 0 = none
+ * @retried: instance of the second attempt for this node's oldest value, 0 = none. This node makes
+ *	a second attempt if another value has won the instance of the first attempt.
  * @drains: submit no further value until those in flight are decided, so that a span can open
  * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
  * @submitter: member that asked for this node's vote, by instance modulo PAXOS_SPAN_MAX, 0 = none;
@@ -960,7 +969,7 @@ struct paxos_fast {
  * @kept: two changes that this node keeps although their instances are trimmed: the change that was
  *	in force at the trim point, and the change that was pending at that point. P23a
  * @repair_at: if a change was damaged in memory, earliest time of the next request for its bytes
- * @changes: number of changes of the membership that this node has made
+ * @changes: number of changes that this node has created; used to give each of them its own id
  * @removed: a change has removed this voter from the group
  * @next_place: address that this node moves to; valid if @moves_at is not 0
  * @moves_at: instance of the change that announces @next_place; this node keeps its old address
@@ -991,8 +1000,9 @@ struct paxos_fast {
  *	completing, 0 = no answer waits
  * @restored: value of @batch when this node started
  * @answered: members that have answered a HELLO since this node started, bit node - 1 for each
- * @hold_until: after a start, this node is on hold. Once a quorum has answered, it waits for the
- *	remaining voters until this time. 0 = no quorum has answered yet.
+ * @hold_until: after a start, this node is on hold until a quorum has answered. It then waits for
+ *	the answers of the remaining voters, but only until this time. 0 = no quorum has answered
+ *	yet.
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up

@@ -157,10 +157,12 @@ static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_h
 	struct paxos_peer *peer = paxos_core_peer(core, h->sender);
 
 	/*
-	 * A HELLO or INIT may arrive before this node has proof of the sender's current boot, so
-	 * the handlers of these two types check the boot themselves. They do not detect a replayed
-	 * INIT from the current boot. Such a replay is harmless, because a node adopts an identity
-	 * only once.
+	 * This node learns the current boot of a member from an exchange of HELLOs. So a HELLO or
+	 * an INIT may arrive while the boot is still unknown. Let these two types pass here,
+	 * because their handlers check the boot themselves.
+	 *
+	 * An INIT from the current boot can be replayed without being detected. That is harmless,
+	 * because a node adopts an identity only once.
 	 */
 	if (!h->key || msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
 		return PAXOS_REASON_OK;
@@ -319,10 +321,10 @@ static void add_member(struct paxos_core *core, struct paxos_event *ev)
 	paxos_core_options(core, &options);
 	if (paxos_core_has_identity(core)) {
 		/*
-		 * After "group init", only an entry of the log can change the voters, so the
-		 * requested role must match the membership. A request to add an existing voter is
-		 * allowed, because a node that lost its state needs its members to be configured
-		 * again.
+		 * After "group init", only an entry of the log can change the voters. So a member
+		 * can be added as a voter only if the membership already lists it as one. The
+		 * operator makes such requests when this node has lost its state and has to be
+		 * configured again.
 		 */
 		if (votes && !(options.voters & bit))
 			return paxos_refuse(ev, -EBUSY, WHY_FIXED);
@@ -389,8 +391,8 @@ static void move_member(struct paxos_core *core, struct paxos_event *ev)
 		peer->place = ev->member.place;
 		peer->logged = false;
 		/*
-		 * If the member was about to be forgotten, keep it, because the operator has just
-		 * set its address.
+		 * If a change has removed the member, this node would soon forget it. But the
+		 * operator has just set its address, so keep it.
 		 */
 		peer->leaves = 0;
 	}
@@ -654,17 +656,19 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  * 6. Move the decided prefix over instances that these votes decided.
  * 7. Send submissions to the leader, because the decisions of phase 6 may have made room for them.
  *    If a change of the membership is pending, the leader fills the log with no-ops up to the
- *    instance where the change takes effect. Then the leader does its work for fast rounds. That
- *    work comes last, because the new values and no-ops may have made the leader close its span. If
- *    this phase produced messages, repeat phases 5 and 6, so that a leader votes for its own
- *    proposals at once.
- * 8. The candidate of a new leader waits until the instances below &paxos_grant.first are decided,
- *    so tell it how far they are decided. Also finish the barriers that the decided prefix has
- *    reached. Both need the final decided prefix of this step.
+ *    instance where the change takes effect. The new values and no-ops may make the leader close
+ *    its span, and the members must be told of that. So the leader does its work for fast rounds
+ *    after them. If this phase produced messages, repeat phases 5 and 6, so that a leader votes for
+ *    its own proposals at once.
+ * 8. When this node has just become the leader, its candidate proposes values for the instances
+ *    that earlier leaders left open. These are the instances below &paxos_grant.first. Tell the
+ *    candidate up to which instance they are decided. Also finish the barriers that the decided
+ *    prefix has reached. Both tasks need the final decided prefix of this step.
  * 9. Ask members for decided instances that are still missing.
  * 10. Free some pages of trimmed instances.
- * 11. Check whether the liveness epoch ends. It ends if this node has stopped leading or has
- *     promised a higher ballot. Earlier phases may cause either, so this check comes late.
+ * 11. Check whether the liveness epoch ends. It ends if this node has stopped leading. It also ends
+ *     if this node has answered a leader's heartbeat, and has since promised a higher ballot than
+ *     that leader's. Earlier phases may cause either, so this check comes late.
  * 12. Reclaim values released in this step, and count the bytes of answers towards each member's
  *     limit. The outbox is now complete, and the return value tells the caller what to do.
  *
@@ -700,9 +704,10 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	 * Skip phase 7 if the event was a message that this node dropped, because such a message
 	 * rarely makes room for submissions.
 	 *
-	 * But a VALUES message counts as dropped as soon as this node already knew one of its
-	 * decisions. Its other decisions may be new, and may raise the decided prefix. A group with
-	 * fast rounds runs phase 7 in this case, too.
+	 * Fast rounds need an exception. There, the leader announces decisions in VALUES messages,
+	 * and this node often knows one of the decisions already. The whole message then counts as
+	 * dropped, although its other decisions may be new. So a group with fast rounds runs phase
+	 * 7 whenever the decided prefix has risen.
 	 */
 	if (ev->reason == PAXOS_REASON_OK || (core->membership.options.fast && ob->decided)) {
 		paxos_client_push(core, ob);

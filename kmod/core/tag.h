@@ -67,8 +67,8 @@ struct paxos_keyring {
  * struct paxos_subkeys - a cache of keys for senders
  * @subkey: the cache entries; the index is computed from the ids of the group and the sender
  *
- * After a cache miss the key is derived again, which doubles the cost of the tag for a short
- * message.
+ * After a cache miss, the sender's keys are derived again. That takes four hashes, while the tag of
+ * a short message takes only one.
  */
 struct paxos_subkeys {
 	struct paxos_subkey subkey[PAXOS_SUBKEYS];

@@ -9,8 +9,9 @@
  * - in addition, two instances for each instance that is newly decided. Without this allowance, the
  *   members could never catch up with a log that grows fast.
  *
- * A LEARN that exceeds the allowances waits in a queue, in order of arrival. There is no limit
- * while this node is not voting, and no limit for a member that is less than a window behind. P34
+ * A LEARN that exceeds the allowances waits in a queue, in order of arrival. The limit applies only
+ * if this node has voted in the last BUSY_MS. It never applies to a member that is less than a
+ * window behind. P34
  */
 #include "transfer.h"
 

@@ -31,9 +31,10 @@
  * that may be undecided, down to PACE_LEAST. PACE_MS is long enough for two HELLOs, which report
  * the voter's progress.
  *
- * A voter with a bad link or a small log may never catch up. So the leader gives up after
- * PACE_TRIES periods without progress at PACE_LEAST. It does not slow the group down again until
- * there has been a moment when no voter was late.
+ * A voter with a bad link or a small log may never catch up. So once the limit is down to
+ * PACE_LEAST, the leader counts the periods in which the voter makes no progress. After PACE_TRIES
+ * such periods, the leader gives up and raises the limit again. It does not slow the group down
+ * again until there has been a moment when no voter was late.
  */
 #define PACE_MS		(2 * PAXOS_HELLO_MS)
 #define PACE_LEAST	8
@@ -104,9 +105,12 @@ static bool keeps_quorum(const struct paxos_core *core, const struct paxos_optio
 }
 
 /*
- * Compute the quorum sizes for a new number of voters. Sizes that had their default value get the
- * default for the new number. Sizes that the operator has chosen are kept, except that the fast
- * quorum is adjusted to stay safe and reachable.
+ * Compute the quorum sizes for a new number of voters. If quorum 1 and quorum 2 both had their
+ * default size, they get the default for the new number. Otherwise both keep their size.
+ *
+ * The fast quorum gets the new default unless the operator has chosen its size. A chosen size is
+ * kept, but is limited to the number of voters. In both cases, the fast quorum is then raised if
+ * safety requires it.
  */
 static void resize_quorums(const struct paxos_quorum *before, struct paxos_quorum *q,
 			   unsigned int voters)
@@ -260,7 +264,7 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 }
 
 /**
- * paxos_voters_change - change the role of a node, or the option fast
+ * paxos_voters_change - change the role of a node, or the option "fast"
  * @core: the group
  * @ev: PAXOS_EVENT_CHANGE
  *

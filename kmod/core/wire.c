@@ -188,8 +188,8 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 }
 
 /*
- * The jumps must be in ascending order of instances. After a jump, programs see each instance under
- * a higher number. This offset must grow with each jump.
+ * The jumps must be in ascending order of instances. After a jump, the number that programs see for
+ * an instance is the instance plus an offset. Each jump must make this offset larger.
  */
 static void decode_descent(struct reader *r, struct paxos_descent *d, u8 jumps)
 {
@@ -396,8 +396,9 @@ static void decode_promise(struct reader *r, struct paxos_msg *m)
 		reader_check(r, m->promise.page == m->promise.from &&
 			     m->promise.upto == m->promise.from);
 	/*
-	 * A PROMISE must not announce a further page if it is about a single instance, or if its
-	 * page already includes all remaining instances.
+	 * A long promise is sent in several PROMISE messages, called pages. The flag "more" says
+	 * that another page follows. No page can follow if the promise is about a single instance,
+	 * or if this page already includes all remaining instances.
 	 */
 	reader_check(r, !m->promise.more || (!m->promise.single && m->promise.upto != U64_MAX));
 	reader_check(r, !(w.flags & ~(PAXOS_WIRE_SINGLE | PAXOS_WIRE_MORE)));

@@ -87,12 +87,13 @@ enum paxos_state {
  * @PAXOS_KIND_CLOSE: End of the client's session.
  * @PAXOS_KIND_MEMBERSHIP: A change of the membership, in the format of struct
  *   paxos_wire_change.
- * @PAXOS_KIND_EXPIRE: End of idle sessions. The bytes of the entry list the
- *   client and the last sequence of each session. The entry's own sequence
- *   attribute holds an instance, called the horizon. Each listed session was
+ * @PAXOS_KIND_EXPIRE: End of idle sessions. The entry contains a list of these
+ *   sessions, with the client and the last sequence of each. The attribute
+ *   sequence has a special meaning in this kind of entry. It holds the number
+ *   of an old instance, which is called the horizon. Each listed session was
  *   last used before the horizon.
- * @PAXOS_KIND_TOPIC: A value with a topic. The bytes of the entry are one byte
- *   with the length of the topic's name, then the name, then the value.
+ * @PAXOS_KIND_TOPIC: A value with a topic. The first byte of the entry is the
+ *   length of the topic's name. The name follows, and then the value.
  * @PAXOS_KIND_LOCK: A request for a lock or an election. The kernel does not
  *   interpret the bytes of the entry.
  */

@@ -71,8 +71,9 @@ struct paxos_channel_run {
  * completions. If it refuses a later portion, the call takes no more values, but still waits and
  * reads completions, and @text contains the reason.
  *
- * Once the kernel has taken a portion, the only possible error is EFAULT, for a bad address in
- * @runs. Even after this error, @taken is valid and no completion is lost.
+ * Once the kernel has taken a portion, the call can fail only with EFAULT. If the cause is a bad
+ * address in @runs, @taken is still valid and no completion is lost. The other possible cause is
+ * that this struct is not writable.
  *
  * A signal or the deletion of the group ends the wait. The call still succeeds if it has taken
  * values or can read completions. If it has neither taken a value nor found a completion, it fails

@@ -79,8 +79,8 @@ struct paxos_journal_batch {
  * @instance: the instance
  * @promised: ballot of a promise for this instance alone, 0 = none
  * @nonce: nonce of the PREPARE for that promise
- * @ballot: ballot at which the node voted for the value; 0 = the node did not vote for it. If the
- *	slot has a value and @ballot is 0, the value is chosen.
+ * @ballot: ballot at which the node voted for the value; 0 = the node did not vote for it. A node
+ *	stores a value that it did not vote for only if that value is chosen.
  * @value: id of the value
  * @length: length of the value; its bytes follow, padded to a multiple of 8
  * @kind: enum paxos_kind, 0 = there is no value
@@ -117,7 +117,7 @@ struct paxos_journal_slot {
  * @hash: running hash at @prefix
  * @trim: trim point
  * @trim_hash: running hash at @trim
- * @horizon: no expire entry (PAXOS_KIND_EXPIRE) up to @trim has a higher horizon than this
+ * @horizon: upper bound for the horizons of all expire entries (PAXOS_KIND_EXPIRE) up to @trim
  * @ballot: ballot that is promised for all instances, 0 = none
  * @nonce: nonce of the PREPARE for that promise
  * @from: first instance that this PREPARE asked for

@@ -40,7 +40,7 @@ struct paxos_base_change {
  * @instance: the instance, numbered as in datagrams; after a recovery, programs see a different
  *	number for the same instance
  * @hash: running hash at @instance
- * @horizon: no expire entry (PAXOS_KIND_EXPIRE) up to @instance has a higher horizon than this
+ * @horizon: upper bound for the horizons of all expire entries (PAXOS_KIND_EXPIRE) up to @instance
  * @identity: identity of the group
  * @origin: identity of the group before any recovery
  * @options: options of the first membership

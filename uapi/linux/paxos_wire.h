@@ -6,8 +6,8 @@
  * refuses a message whose length is not the one in its header.
  *
  * A datagram fits the IPv6 minimum MTU of 1,280 bytes. So IP never fragments it, and there is no
- * need for path MTU discovery. If a value is too long for one datagram, its bytes are sent in
- * several FRAGMENTs.
+ * need for path MTU discovery. If a value has more than 1,024 bytes, its bytes are sent in several
+ * FRAGMENTs.
  */
 #ifndef _UAPI_LINUX_PAXOS_WIRE_H
 #define _UAPI_LINUX_PAXOS_WIRE_H
@@ -56,13 +56,15 @@ enum paxos_wire_type {
  * @group: id of the group
  * @incarnation: random number that identifies the sender's state
  * @identity: identity of the group, 0 before init
- * @membership: instance at which the sender's membership was decided. It is 0 for the membership
- *	from init. For the membership from a recovery, it is the last instance before that recovery.
+ * @membership: names the membership that the sender uses, by the instance at which it was decided.
+ *	If "group init" made the membership, this is 0. If a recovery made it, this is the last
+ *	instance before that recovery.
  * @boot: how often the sender started with this incarnation, from 1
  * @type: enum paxos_wire_type
  * @pad: zero
  * @length: length of the message in bytes, with header and tag
- * @sequence: number of the message; within one boot, it rises by one with each message
+ * @sequence: number of the message; within one boot it rises with each message, but may skip
+ *	numbers
  */
 struct paxos_wire_header {
 	__u8	version;
@@ -86,10 +88,10 @@ struct paxos_wire_header {
 
 /**
  * struct paxos_wire_options - options that must be equal on all voters of a group
- * @voters: the voters, bit node - 1 for each
+ * @voters: bit mask of the voters; bit 0 stands for node 1
  * @window: how many instances above the decided prefix may be in progress
  * @window_bytes: limit for the total bytes of the values in these instances
- * @alpha: a membership is in force this many instances after it was decided
+ * @alpha: a membership that is decided at instance s is in force from instance s + @alpha on
  * @quorum_1: promises that make a quorum
  * @quorum_2: votes that make a quorum
  * @quorum_fast: votes that make a fast quorum
@@ -121,15 +123,15 @@ struct paxos_wire_options {
  * @nonce: if not 0, this HELLO is a question: the receiver answers at once, with this number in
  *	@echo
  * @echo: @nonce of the question that this HELLO answers, 0 = none
- * @hears: members whose HELLOs the sender receives, bit node - 1 for each
+ * @hears: bit mask of the members from which the sender has recently accepted a HELLO
  * @saved: the sender's journal has the chosen values up to here
  * @batch: number of the last batch with records in the sender's journal, 0 = none
  * @seen: in an answer: highest @batch that the sender has seen from the receiver, 0 = none
  * @state: enum paxos_state
  * @flags: PAXOS_WIRE_HELLO_*
  * @key: id of the newest key that the sender accepts, 0 for "auth none"
- * @above: the sender's highest instance with a vote or a value is @prefix + @above; 0 = it has no
- *	such instance above @prefix
+ * @above: distance from @prefix to the highest instance in which the sender has a vote or a value;
+ *	0 = the sender has neither above @prefix
  */
 struct paxos_wire_hello {
 	struct paxos_wire_options options;
@@ -182,8 +184,8 @@ struct paxos_wire_seat {
 
 /**
  * struct paxos_wire_change - the value of a log entry of the kind PAXOS_KIND_MEMBERSHIP
- * @base: the change replaces the membership that was decided at this instance; the number is the
- *	same as in &paxos_wire_header.membership
+ * @base: names the membership that the change replaces, in the same way as
+ *	&paxos_wire_header.membership
  * @highest: highest ballot that the proposer had seen; afterwards, nodes hand out only higher
  *	ballots
  * @options: options of the new membership
@@ -232,9 +234,9 @@ struct paxos_wire_init {
 #define PAXOS_WIRE_JUMPS	4	/* maximum number of jumps in an INIT */
 
 /**
- * struct paxos_wire_jump - a gap that "group recover" has left in the instance numbers
+ * struct paxos_wire_jump - a gap that "group recover" left in the instance numbers for programs
  * @last: last instance that was decided before the recovery
- * @next: number that programs see for the instance after @last
+ * @next: programs see the instance @last + 1 under this number
  */
 struct paxos_wire_jump {
 	__be64	last;
@@ -303,7 +305,7 @@ struct paxos_wire_entry {
  * @nonce: as in the PREPARE
  * @from: as in the PREPARE
  * @page: first instance of this page
- * @upto: last instance of this page; all bits are set in the last page
+ * @upto: last instance of this page; all bits set = the page covers all remaining instances
  * @trim: trim point of the sender
  * @entries: number of &struct paxos_wire_entry that follow
  * @flags: PAXOS_WIRE_SINGLE or PAXOS_WIRE_MORE
@@ -394,8 +396,9 @@ struct paxos_wire_accepted {
 /**
  * struct paxos_wire_refused - refuses a promise or a vote
  * @ballot: ballot of the refused message
- * @highest: highest ballot that the sender has promised for the instance, 0 = none
- * @instance: instance of the refused message
+ * @highest: highest ballot that the sender has promised for @instance, 0 = none. If a PREPARE for
+ *	all instances is refused for its ballot, this is the highest promise in any instance.
+ * @instance: first instance of the refused PREPARE, or instance of the refused entry of an ACCEPT
  * @trim: trim point of the sender
  * @upto: highest instance in the sender's window
  * @reason: enum paxos_refusal
@@ -516,7 +519,7 @@ struct paxos_wire_heartbeat {
  * @key: id of the key that the tag is made with, 0 for "auth none"
  * @group: zero
  * @run_id: random number that the sender drew when it started, not 0
- * @epoch: number that rises when something in a HEARTBEAT of the sender is no longer true
+ * @epoch: the sender raises this number when one of its earlier HEARTBEATs is no longer true
  * @number: number of the message, rising, from 1
  * @echo_run_id: @run_id of the last LIVENESS that came in the opposite direction, 0 = none
  * @echo_number: @number of that LIVENESS

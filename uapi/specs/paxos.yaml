@@ -151,15 +151,15 @@ definitions:
       -
         name: expire
         doc: >-
-          End of idle sessions. The bytes of the entry list the client and the last
-          sequence of each session. The entry's own sequence attribute holds an
-          instance, called the horizon. Each listed session was last used before the
-          horizon.
+          End of idle sessions. The entry contains a list of these sessions, with the
+          client and the last sequence of each. The attribute sequence has a special
+          meaning in this kind of entry. It holds the number of an old instance, which
+          is called the horizon. Each listed session was last used before the horizon.
       -
         name: topic
         doc: >-
-          A value with a topic. The bytes of the entry are one byte with the length of
-          the topic's name, then the name, then the value.
+          A value with a topic. The first byte of the entry is the length of the topic's
+          name. The name follows, and then the value.
       -
         name: lock
         doc: >-
@@ -313,7 +313,8 @@ attribute-sets:
           min: 1
           max: node-max
         doc: >-
-          This node's id. In alarm-ntf, the id of the node that the alarm is about.
+          This node's id. In alarm-ntf, the id of a node that is involved, if there is
+          one. Usually this is the member whose message raised the alarm.
       -
         name: ipv4
         type: u32
@@ -389,9 +390,9 @@ attribute-sets:
         name: membership
         type: u64
         doc: >-
-          Instance at which the present membership was decided, 0 for the membership
-          from group-init. For the membership from group-recover, the last instance that
-          the recovery kept.
+          Instance at which the present membership was decided. If group-init made the
+          membership, this is 0. If group-recover made it, this is the last instance
+          that the recovery kept.
       -
         name: prefix
         type: u64
@@ -462,7 +463,9 @@ attribute-sets:
         type: binary
         checks:
           exact-len: key-len
-        doc: Key of the group if auth is key. Never in replies.
+        doc: >-
+          Key of the group. Required in group-new if the attribute auth has the value
+          key. Never in replies.
       -
         name: key-file
         type: string
@@ -480,8 +483,9 @@ attribute-sets:
         type: u32
         doc: >-
           This node sends its promise in pages, each with the votes for one range of
-          instances. The attribute is the time in ms since another node last requested a
-          new page. It is absent if there was no such request.
+          instances. Another node that prepares a ballot requests these pages in order.
+          The attribute is the time in ms since that node last requested a further page.
+          It is absent if no other node has requested a page of the present promise.
       -
         name: next-membership
         type: u64
@@ -504,9 +508,9 @@ attribute-sets:
         name: journal-fd
         type: u32
         doc: >-
-          File descriptor of the journal, if the attribute store is journal. Open the
-          file with O_RDWR, O_DIRECT and O_DSYNC. The caller needs CAP_SYS_ADMIN. Never
-          in replies.
+          File descriptor of the journal. Required if the attribute store has the value
+          journal. Open the file with O_RDWR, O_DIRECT and O_DSYNC. The caller needs
+          CAP_SYS_ADMIN. Never in replies.
       -
         name: journal-file
         type: string
@@ -550,25 +554,28 @@ attribute-sets:
         name: closed
         type: u64
         doc: >-
-          Instance of the last entry of the kind close up to the decided prefix, 0 if
-          there is none. If this node has installed a snapshot or started from a trimmed
-          journal, it has not seen the older entries. The attribute is then at least the
-          last instance that the node has not seen.
+          Instance of the last entry whose kind is close, 0 if there is none. Entries
+          above the decided prefix do not count. If this node has installed a snapshot
+          or started from a trimmed journal, it has not seen the older entries. Any of
+          them may be of this kind. So the node reports the last of these unseen
+          instances, until it sees a later entry of this kind.
       -
         name: horizon
         type: u64
         doc: >-
-          Highest horizon that this node knows. A horizon is the instance that an expire
-          entry stores in its sequence attribute. Up to the decided prefix, no expire
-          entry has a higher horizon.
+          Highest horizon that this node knows. Each expire entry names an old instance,
+          its horizon, and ends only sessions that were last used before that instance.
+          No expire entry at or below the decided prefix has a higher horizon than this
+          attribute.
       -
         name: locked
         type: u64
         doc: >-
-          Instance of the last entry of the kind lock up to the decided prefix, 0 if
-          there is none. If this node has installed a snapshot or started from a trimmed
-          journal, it has not seen the older entries. The attribute is then at least the
-          last instance that the node has not seen.
+          Instance of the last entry whose kind is lock, 0 if there is none. Entries
+          above the decided prefix do not count. If this node has installed a snapshot
+          or started from a trimmed journal, it has not seen the older entries. Any of
+          them may be of this kind. So the node reports the last of these unseen
+          instances, until it sees a later entry of this kind.
       -
         name: fast
         type: flag
@@ -666,19 +673,20 @@ attribute-sets:
         name: lag
         type: u64
         doc: >-
-          Number of instances by which the member's decided prefix was behind this
-          node's, when the member's last HELLO message arrived.
+          Number of decided instances that this node had and the member lacked. This
+          node computes it each time a HELLO message arrives from the member.
       -
         name: counts
         type: flag
         doc: >-
-          The member's votes count towards a quorum. The flag is set if the membership
-          lists the member with its present incarnation, unless the member is a stranger
-          or reports that it cannot use its journal.
+          The member's votes count towards a quorum. For that, the membership must list
+          the member with its present incarnation. The flag is absent if the member is a
+          stranger, or if it reports that it cannot use its journal.
       -
         name: twins
         type: flag
-        doc: Two hosts have sent HELLOs with this node id in the last 3.5 seconds.
+        doc: >-
+          Two hosts have used the member's node id in the last 3.5 seconds.
       -
         name: saved
         type: u64
@@ -743,8 +751,9 @@ attribute-sets:
         name: previous
         type: u64
         doc: >-
-          Number of the previous entry in the log. Only present if a recovery of the
-          group left a gap between that number and the number of this entry.
+          Instance of the previous entry in the log. A recovery of the group leaves a
+          gap in the instance numbers. Only the first entry after such a gap has this
+          attribute.
   -
     name: vote
     name-prefix: paxos-a-vote-
@@ -837,8 +846,9 @@ attribute-sets:
         doc: >-
           In promise-ntf, the last instance of the page, or 2^64 - 1 if the page covers
           all later instances. For a granted ballot, chosen-ntf does not report single
-          values. It reports in this attribute how far the log is decided, but considers
-          only the instances below the first instance of the grant.
+          values. Instead, this attribute says that the log is decided up to this
+          instance. It is always below the first instance of the grant, because the
+          owner of the ballot proposes only there.
       -
         name: trim
         type: u64
@@ -970,9 +980,9 @@ attribute-sets:
         name: instance
         type: u64
         doc: >-
-          The reader must read the log up to this instance. This node has decided the
-          log that far. If any node reported a value as decided before the request, that
-          value is at or below this instance.
+          The reader must read the log up to this instance. This node's decided prefix
+          has already reached it. If any node reported a value as decided before the
+          request, that value is at or below this instance.
   -
     name: submit
     name-prefix: paxos-a-submit-
@@ -1012,8 +1022,9 @@ attribute-sets:
         type: u32
         enum: kind
         doc: >-
-          Kind of all values in the request. One of value (the default), topic, lock,
-          expire and close. A request of the kind close has no value attribute.
+          Kind of all values in the request. The allowed kinds are value, topic, lock,
+          expire and close. The default is value. If the kind is close, leave out the
+          attribute value.
   -
     name: run
     name-prefix: paxos-a-run-
@@ -1253,7 +1264,9 @@ operations:
             - keep
     -
       name: group-del
-      doc: Delete a group and its state.
+      doc: >-
+        Delete a group at this node, and free its memory. If the group has a journal,
+        the node's state stays in that journal.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1348,9 +1361,10 @@ operations:
     -
       name: member-new
       doc: >-
-        Add a member. After group-init, the role must match the membership. So add a
-        node that is not yet a voter as a learner, and then use member-role to make it a
-        voter.
+        Add a member. After group-init, the log determines which nodes are voters, and
+        this request cannot change that. The role must be voter if the node is one of
+        these voters, and learner otherwise. To get a new voter, first add the node as a
+        learner. Then make it a voter with member-role.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1553,8 +1567,9 @@ operations:
     -
       name: chosen-ntf
       doc: >-
-        A value is chosen for an instance in which the owner of a ballot is proposing.
-        Only for the owner of the ballot.
+        The owner of a ballot is proposing for an instance, and a value is now chosen
+        for that instance. It may be the value of another proposer. Only for the owner
+        of the ballot.
       attribute-set: ballot
       event:
         attributes:
@@ -1592,7 +1607,7 @@ operations:
         Let this node lead with a prepared ballot. The kernel assigns new values to the
         given instance and to those above it. A quorum must have sent complete promises
         for all these instances. The grant ends when the ballot is dropped, or when
-        ballot-renew does not come in time.
+        ballot-renew does not come in time. The enum grant-end lists the other reasons.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1720,10 +1735,11 @@ operations:
       name: submit
       doc: >-
         Submit values. The kernel sends them to the leader as soon as there is a leader.
-        It accepts either all values of the request or none. When this node learns that
-        values are decided, it sends submitted-ntf to this socket. The caller does not
-        have to ask for a netlink ACK. After EAGAIN, wait until some of the values in
-        flight are complete, and try again.
+        The kernel takes either all values of the request or none. When this node learns
+        that values are decided, it sends submitted-ntf to this socket. The caller does
+        not have to ask for a netlink ACK. EAGAIN means that this node has too many
+        values in flight, or has no free memory at the moment. Wait for a completion or
+        for a short time, and try again.
       attribute-set: submit
       flags: [uns-admin-perm]
       do:
@@ -1768,11 +1784,11 @@ operations:
     -
       name: member-role
       doc: >-
-        Change the role of a node in a running group, through an entry in the log. If
-        the request has no role, the node leaves the group. submitted-ntf reports to
-        this socket when the change is decided. The change takes effect some instances
-        later, see next-membership. It has no effect if a competing change was decided
-        first.
+        Change the role of a node in a running group, through an entry in the log. To
+        remove a voter from the group, send the request without a role. submitted-ntf
+        reports to this socket when the change is decided. The change takes effect some
+        instances later, see next-membership. It has no effect if a competing change was
+        decided first.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1840,9 +1856,10 @@ operations:
         Install the base of a snapshot, so that the log continues after the base's
         instance. Store the snapshot first, because the node will never deliver the
         instances that the snapshot covers. Fails with EEXIST if the node has already
-        decided these instances. A node without an identity adopts the identity in the
-        base. The request may still fail after this step, if the node cannot install the
-        membership from the base. The node then keeps the identity.
+        decided these instances. A node that does not know the group's identity yet
+        takes it from the base. It does so before it installs the membership from the
+        base. If that installation fails, the request fails, but the node keeps the
+        identity.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:

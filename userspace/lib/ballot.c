@@ -34,8 +34,8 @@ static int ballot_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	ballot->quorum_2 = nl_u32(tb[PAXOS_A_BALLOT_QUORUM_2]);
 	ballot->quorum_fast = nl_u32(tb[PAXOS_A_BALLOT_QUORUM_FAST]);
 	/*
-	 * Refuse a reply in which one of these numbers is 0. With a quorum of 0, for example, a
-	 * proposer would decide without any voter.
+	 * Of these numbers, only the fast quorum may be 0. Refuse a reply in which another one is
+	 * 0. With a quorum of 0, for example, a proposer would decide without any voter.
 	 */
 	if (!ballot->ballot || !ballot->next || !ballot->voters ||
 	    !ballot->quorum_1 || !ballot->quorum_2)

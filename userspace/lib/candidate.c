@@ -97,8 +97,8 @@ static void candidate_step(struct paxosnl_candidate *c,
 	election_step(&c->machine, nl_now(), event, &out);
 	for (i = 0; i < out.count; i++) {
 		/*
-		 * Drop actions that do not fit. The state machine recovers as it does from a lost
-		 * event.
+		 * Drop actions that do not fit. If the state machine waits for the result of such
+		 * an action, it will time out, and then try again or start over.
 		 */
 		if (c->end - c->begin == CANDIDATE_ACTIONS)
 			break;
@@ -195,7 +195,10 @@ static int candidate_propose(struct paxosnl_candidate *c,
 		.digest = action->value.digest,
 	};
 
-	/* For a no-op, the request needs an empty value. With NULL it would carry a digest. */
+	/*
+	 * If proposal.value is NULL, the request names a reported value by its digest. A no-op is a
+	 * new value, so pass an empty string instead.
+	 */
 	if (action->type == ELECTION_NO_OP)
 		proposal.value = "";
 	return paxosnl_ballot_accept(c->nl, c->group, action->ballot,

@@ -16,9 +16,9 @@ enum claim_verb {
 /**
  * struct claim_head - the start of an entry of the kind PAXOS_KIND_LOCK; numbers are big-endian
  * @owner: random number that identifies the claim
- * @mark: for CLAIM_EXPIRE, the instance at which the claim was last renewed, as far as the expirer
- *	knows. For all other verbs, the time in ms on the owner's clock. The owner reads its clock
- *	before it submits the entry.
+ * @mark: for CLAIM_EXPIRE, the instance of the claim's last renewal that the expirer (see
+ *	expirer.c) has read. For all other verbs, the time in ms on the owner's clock. The owner
+ *	reads its clock before it submits the entry.
  * @ttl: time to live in ms
  * @node: node of the owner
  * @pid: process of the owner

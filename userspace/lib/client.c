@@ -34,7 +34,8 @@ struct trace {
 };
 
 /*
- * Get the highest horizon at which this session is certain to be still usable. There are two cases:
+ * The horizon rises over time, and may make a session unusable. This session is certain to be
+ * usable while the horizon is at or below the returned number. There are two cases:
  *
  * - A value of the session has been applied. The session can expire only when the horizon is above
  *   the instance of its last applied value.

@@ -13,7 +13,10 @@ uint64_t nl_now(void)
 	return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 
-/* Time in ms for the holder of a lock. This clock also runs while the machine is suspended. */
+/*
+ * Time in ms. The holder of a lock measures the lock's time to live with this clock, because the
+ * clock also runs while the machine is suspended.
+ */
 uint64_t nl_uptime(void)
 {
 	struct timespec now;

@@ -55,8 +55,8 @@
 /*
  * The random part of a back-off is normally limited to four election timeouts. But on slow disks
  * and links, phase 1 can take longer than an election timeout, and candidates would often outbid
- * each other. So if the last phase 1 took that long, the limit is four times its duration instead.
- * This higher limit is at most BACK_OFF_MAX.
+ * each other. So the candidate also computes a second limit: four times the duration of its last
+ * phase 1, but at most BACK_OFF_MAX. It uses the higher of the two limits.
  */
 #define BACK_OFF_MAX	(2000 * MS)
 
@@ -281,7 +281,7 @@ static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 		  rank * (e->group.timeout_min / 2);
 }
 
-/* A member has answered. If a quorum now follows no leader, stop asking. */
+/* Stop asking if the answers so far show that a quorum follows no leader. */
 static void election_check_answers(struct election *e, uint64_t now)
 {
 	if (!election_quorum_has_no_leader(e, now))
@@ -475,10 +475,11 @@ static uint64_t election_bit(uint32_t node)
  *
  * At a fast ballot, voters may have voted for different values. If one of these values may have
  * reached a fast quorum, the candidate must propose that value (P13). Such a value always has more
- * than half of the votes that a quorum reports, because Q1 + 2F > 2n (see rule.c). If there is no
- * such value, the candidate may propose any of the values that were reported at this ballot. So it
- * is enough to search for a value with a majority of the reported votes. The algorithm is from
- * Boyer and Moore, "MJRTY", 1991.
+ * than half of the votes that a quorum reports, because Q1 + 2F > 2n (Q1 is quorum 1, F is the fast
+ * quorum, and n is the number of voters; see rule.c). If there is no such value, the candidate may
+ * propose any of the values that were reported at this ballot. So it is enough to search for a
+ * value with a majority of the reported votes. The algorithm is from Boyer and Moore, "MJRTY",
+ * 1991.
  */
 static void election_merge_fast(struct election_report *report, uint32_t node,
 				const struct rule_value *value)

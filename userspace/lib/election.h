@@ -26,7 +26,7 @@
  * @ELECTION_TIMER: the time of election_wake() has come
  * @ELECTION_LOST: events were lost, and the caller does not know which ones
  * @ELECTION_FAILED: an action failed
- * @ELECTION_RESIGN: the caller wants to end the lead for good
+ * @ELECTION_RESIGN: the candidate must stop leading, and must never lead again
  */
 enum election_event_type {
 	ELECTION_GROUP = 1,
@@ -53,8 +53,8 @@ enum election_event_type {
  * @timeout_max: longest election timeout
  * @prefix: decided prefix of this node
  * @promised: ballot that this node's acceptor promised for all instances, 0 = none
- * @prepares: another node is preparing the ballot @promised, and is fetching this node's promise
- *	page by page
+ * @prepares: another node has asked for a page (one part) of this node's promise for the ballot
+ *	@promised. The field stays set after that node has finished preparing.
  * @since: if @prepares is set, time since the other node last asked for a page
  * @write_time: time that the last write to this node's journal took
  * @votes: this node is a voter that may lead
@@ -76,7 +76,7 @@ struct election_group {
 /**
  * struct election_member - the state of a member, from its HELLOs
  * @node: id of the member
- * @voter: the member is a voter, and has not lost its state
+ * @voter: the member is a voter, and has reported that it votes
  * @answered: the member has answered a HELLO of this node, and @since is valid
  * @since: time since that answer
  * @follows: ballot of the leader that the member follows, 0 = none
@@ -170,8 +170,8 @@ struct election_action {
 };
 
 /*
- * Maximum number of actions in one step. Only a step that proposes values for open instances
- * returns this many.
+ * Maximum number of actions in one step. A step returns this many only when it proposes values for
+ * the undecided instances below the first instance of the grant.
  */
 #define ELECTION_ACTIONS	16
 
@@ -219,7 +219,7 @@ struct election_report {
 
 /**
  * struct election_peer - a member, and its promise
- * @voter: the member is a voter, and has not lost its state
+ * @voter: the member is a voter, and has reported that it votes
  * @answered: the member has answered a HELLO of this node
  * @answered_at: time of that answer
  * @follows: ballot of the leader that it follows, 0 = none
@@ -250,9 +250,10 @@ struct election_peer {
  * @leader: ballot of the leader that this node follows, 0 = none
  * @wake: time of the next timer
  * @ask_at: time to ask the members again
- * @ask_wait: length of the pause that will follow the question at @ask_at
- * @waited: the candidate has finished a back-off, but had to ask the members again; if they answer
- *	in time, it does not back off a second time
+ * @ask_wait: how long the candidate will wait for answers when it next asks the members
+ * @waited: the candidate has already backed off. Afterwards the members' answers no longer showed a
+ *	quorum without a leader, so it asks them again. If they answer in time, it does not back off
+ *	a second time.
  * @looks: the back-off is over, and the candidate waits for ELECTION_GROUP to see whether
  *	another candidate was faster
  * @losses: number of elections that the candidate has lost since the group last had a stable leader

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* An expirer ends the claims that their owners no longer renew. Each candidate has an expirer. */
+/* An expirer ends a claim if its owner no longer renews it. Each candidate has an expirer. */
 #ifndef PAXOSNL_EXPIRER_H
 #define PAXOSNL_EXPIRER_H
 

@@ -30,8 +30,9 @@
  * @token: fencing token, 0 = the claim has never held the lock
  * @until: time until which this process holds the lock without a further renewal
  * @pending: number of requests without a result
- * @applied: an instance at or after the last successful request. The handle's view of the claims
- *	must reach this instance before it is used, or it might not show that request.
+ * @applied: the log up to this instance contains the last successful request of this lock. The lock
+ *	ignores the handle's view of the claims until the view has reached this instance, because an
+ *	older view might not show the request.
  * @logs: value of &view.logs when the last request got its result. That counter rises when the
  *	group is replaced by a new group with the same name. @applied is then ignored, because it
  *	is an instance of the old group.

@@ -382,7 +382,7 @@ static int nl_send_as(struct paxosnl *nl, struct nlmsghdr *nlh,
 
 static int nl_send(struct paxosnl *nl, struct nlmsghdr *nlh)
 {
-	/* Events use sequence 0, and nl_send_only() uses those from NL_UNAWAITED on. */
+	/* Skip 0, which events use, and the numbers from NL_UNAWAITED on, see nl_send_only(). */
 	if (++nl->sequence == NL_UNAWAITED)
 		nl->sequence = 1;
 	return nl_send_as(nl, nlh, nl->sequence);
@@ -464,7 +464,7 @@ static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 				rc = cb(nl, nlh, data);
 				nl->busy = false;
 			}
-			/* A request with a callback has one reply and no ACK. */
+			/* Except for a dump, a request with @cb has one reply and no ACK. */
 			if (cb && !dump)
 				return rc;
 			deadline = nl_now() + limit;

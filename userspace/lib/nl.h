@@ -76,7 +76,7 @@ struct paxosnl {
 	struct mnl_socket *socket;
 	uint16_t family;
 	uint32_t sequence;
-	bool busy;		/* a callback runs */
+	bool busy;		/* the callback for a reply is running */
 	bool refused;		/* the kernel refused the last request that failed */
 	bool interrupted;	/* groups or members changed during the last dump */
 	bool overrun;		/* events were lost, and the caller does not know it yet */

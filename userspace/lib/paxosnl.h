@@ -142,7 +142,7 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  *
  * - ECANCELED: a callback of the application has failed.
  * - EBADMSG: the snapshot is damaged.
- * - ESTALE: the name now belongs to another group.
+ * - ESTALE: the group was replaced by another group with the same name.
  * - ERANGE: values were trimmed before the application got them, and the application has no
  *   callback that could load a snapshot instead.
  *
@@ -178,9 +178,9 @@ int paxosnl_log_fd(struct paxosnl_log *log);
  * @error: the cause as a positive errno, for example ETIMEDOUT or ENOSPC; 0 for PAXOSNL_OK
  * @instance: position of the value in the log; 0 if no position is known, for example because that
  *	part of the log is already trimmed
- * @client: id of the client that made the value; 0 if @status is PAXOSNL_REFUSED or PAXOSNL_FAILED.
- *	Together, @client and @sequence identify the value, both in the log and for
- *	paxosnl_log_resolve().
+ * @client: id of the client that made the value; 0 if appending the value ended with
+ *	PAXOSNL_REFUSED or PAXOSNL_FAILED. Together, @client and @sequence identify the value, both
+ *	in the log and for paxosnl_log_resolve().
  * @sequence: the client's number of the value
  * @why: text for @error; valid until the callback returns, or until the next call on the handle
  */
@@ -363,7 +363,7 @@ uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
  * The application gets no values while the node waits for a snapshot, or has not joined its group
  * yet. paxosnl_log_run() does not report these conditions as errors.
  *
- * Return: a text for the operator, or NULL if nothing keeps this node from delivering its values.
+ * Return: a text for the operator, or NULL if nothing keeps the application from getting values.
  */
 const char *paxosnl_log_stalled(const struct paxosnl_log *log);
 
@@ -598,8 +598,9 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
  *
  * Rules for all functions of part 2:
  *
- * - Functions that return int return 0, or a negative errno. Each kind of object has a function
- *   whose name ends in "_error", and which returns a text that explains the error.
+ * - Functions that return int return 0 or a negative errno, unless their comment says otherwise. To
+ *   get a text that explains the error, call the object's "_error" function, for example
+ *   paxosnl_error(). Only a submitter has no such function.
  * - Without CAP_NET_ADMIN, a process can only get groups, members, leaders and counters.
  * - A request waits only for the kernel's reply, not for other nodes. The reply normally arrives at
  *   once. If it has not arrived after 500 ms, the function fails with -ETIMEDOUT, although the
@@ -969,8 +970,9 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
  * Blocks until the outcome is known or the time is up. If the group has a leader, this call makes
  * that node stop leading, because the proposer uses a higher ballot than the leader.
  *
- * If @instance is not 0, the proposer's next values may be chosen below @instance. But the values
- * of one session must be in the log in order. So in this case the value gets a session of its own.
+ * If @instance is not 0, the value gets a session of its own. The values of one session must be in
+ * the log in order, and the proposer's later values might end up at lower instances than this
+ * value.
  *
  * Return: as paxosnl_propose().
  */
@@ -993,8 +995,8 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
  * may have ended earlier. Call paxosnl_session_read() afterwards to find out.
  *
  * If this call does not get the value chosen, the outcome is PAXOSNL_UNKNOWN, because the first
- * proposal may still be chosen. The same is true after an error, so an error does not prove that
- * the value has failed.
+ * proposal may still be chosen. The first proposal may also still be chosen if this call returns an
+ * error.
  *
  * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and makes a leader stop
  * leading.
@@ -1255,9 +1257,9 @@ int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_s
  * A child process or a thread can call this function with a copy of the state, while the
  * application goes on applying values. The snapshot is durable when the function returns.
  *
- * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL although the node's
- * snapshots must contain an application's state; -ECANCELED if @save failed; or another negative
- * errno.
+ * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL, but the group has
+ * the option "trim after-snapshot" or the node's present snapshot contains an application's state;
+ * -ECANCELED if @save failed; or another negative errno.
  */
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data);
@@ -1412,9 +1414,9 @@ void paxosnl_submitter_returned(struct paxosnl_submitter *s, uint64_t sequence);
  * then hold a value twice, but the value is applied only once.
  *
  * Normally paxosnl_submitter_completed() refuses an entry unless its instance is above all
- * instances that were reported before. After this call, it again accepts entries from the instance
- * after the last applied value. So if completions were lost, read the log from there, and pass each
- * entry of the client to paxosnl_submitter_completed().
+ * instances that were reported before. This call lowers that limit to the instance of the last
+ * applied value. So if completions were lost, read the log after that instance, and pass each entry
+ * of the client to paxosnl_submitter_completed().
  */
 void paxosnl_submitter_again(struct paxosnl_submitter *s);
 
@@ -1608,7 +1610,8 @@ struct paxosnl_address {
  * @incarnation: 128 random bits that identify this node's promises, votes and log; a node that
  *	loses them gets a new incarnation
  * @membership: instance at which the present membership was decided, 0 = it is the first
- *	membership. If a recovery made the membership, this is the last instance that it kept.
+ *	membership. If the membership comes from a recovery, this is the last instance that the
+ *	recovery kept.
  * @next_membership: if a new membership is decided but not yet in force, the instance at which it
  *	was decided; otherwise 0
  * @manual_return: if this node loses its promises and votes, the leader does not automatically let
@@ -1620,8 +1623,8 @@ struct paxosnl_address {
  * @promised: ballot that this node has promised for all instances, 0 = none
  * @is_preparing: another node has asked this node to promise the ballot @promised. The field stays
  *	set after that node has finished preparing.
- * @preparing: a promise is sent in parts called pages, see struct paxosnl_promise. If @is_preparing
- *	is set, this is the time in ms since the other node last asked for a new page.
+ * @preparing: if @is_preparing is set, the time in ms since the other node last asked for a new
+ *	page. A page is one part of a promise, see struct paxosnl_promise.
  * @highest: highest ballot that this node has seen
  * @fast_ballot: ballot that the leader uses for fast rounds, 0 = it runs no fast rounds now
  * @log_used: bytes of the log that are in use
@@ -1631,9 +1634,10 @@ struct paxosnl_address {
  * @boot: number of times that this node has started with this journal
  * @needs_snapshot: this node can catch up only with a snapshot, because the reachable members that
  *	are ahead of it have all trimmed the instance after @prefix
- * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. If this node
- *	has skipped a part of the log, for example with a snapshot, that part may have such an
- *	entry. The field is then at least the last skipped instance.
+ * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. A node may
+ *	skip a part of the log, for example when it installs a snapshot. It cannot tell whether the
+ *	skipped entries close a session. So it reports the last skipped instance here, until it sees
+ *	a later entry that closes a session.
  * @locked: like @closed, but for the last entry that is a request for a lock
  * @horizon: sessions that were used at this instance or later have not expired
  * @why: reason why this node may not propose, NULL = it may
@@ -1766,9 +1770,12 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
 int paxosnl_group_fast(struct paxosnl *nl, const char *name, bool fast);
 
 /**
- * paxosnl_group_del - delete a group from this host, with its log
+ * paxosnl_group_del - delete a group from this host, and free its memory
  * @nl: the handle
  * @name: name of the group
+ *
+ * Without a journal, this node's log is lost. With a journal, the node's state stays in the
+ * journal.
  *
  * Return: 0 or a negative errno.
  */
@@ -1810,13 +1817,13 @@ int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix
  * @nl: the handle
  * @name: name of the group
  * @to: last instance to delete
- * @force: delete the instances even if too few members are known to have decided them
+ * @force: delete the instances even if no quorum of the voters is known to have them
  *
  * Save a snapshot first. Without a snapshot, a program that starts later lacks the sessions that it
  * needs to apply each value once. Also, a node that lacks the trimmed instances cannot catch up.
  *
- * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if too few members have decided @to and
- * @force is false; or another negative errno.
+ * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if @force is false and no quorum of the
+ * voters is known to have the log up to @to; or another negative errno.
  */
 int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
 		       bool force);
@@ -2126,8 +2133,8 @@ enum paxosnl_standing_type {
  * @open: if this node leads, the number of instances below @first that it still has to complete
  * @ended: if this node has stopped leading since the last call of the callback, the reason as an
  *	enum paxos_grant_end; otherwise 0
- * @alarm: voters reported two different values for an instance that can have only one, so agreement
- *	is broken
+ * @alarm: agreement is broken: voters have reported two different values for one instance, although
+ *	the protocol rules that out
  */
 struct paxosnl_standing {
 	uint32_t type;
@@ -2147,8 +2154,9 @@ struct paxosnl_candidate;
 
 /**
  * paxosnl_candidate_open - open a candidate for a group
- * @cp: set to the candidate, or to NULL after some errors. If the call fails and @cp is not set to
- *	NULL, get the reason from paxosnl_candidate_error(), and then close the candidate.
+ * @cp: set to the candidate. After an error it may be set to NULL, or still to a candidate. If you
+ *	get a candidate despite an error, get the reason from paxosnl_candidate_error(), and then
+ *	close the candidate.
  * @group: name of the group
  * @priority: 1 to PAXOSNL_PRIORITY_MAX; a candidate with a lower priority waits longer before it
  *	tries to lead
@@ -2191,7 +2199,7 @@ bool paxosnl_candidate_refused(const struct paxosnl_candidate *c);
 typedef void (*paxosnl_expiry_cb)(const struct paxosnl_claim *claim, const char *why, void *data);
 
 /**
- * paxosnl_candidate_on_expiry - report the locks that this candidate lets expire
+ * paxosnl_candidate_on_expiry - set a callback for the expired claims that this candidate ends
  * @c: the candidate
  * @cb: called before the candidate submits the entry that makes a claim expire, or NULL
  * @data: passed to @cb
@@ -2449,7 +2457,7 @@ struct paxosnl_refused {
 };
 
 /**
- * struct paxosnl_chosen - event: an instance is decided for which this handle is proposing
+ * struct paxosnl_chosen - event: an instance that this handle proposes for is now decided
  * @group: name of the group
  * @ballot: the ballot
  * @upto: last instance of a range that is chosen, 0 = the event reports a single instance

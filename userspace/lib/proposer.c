@@ -29,7 +29,7 @@
 
 #include "proposer.h"
 
-/* Assumed duration of phase 1 in microseconds, until the first round has measured it. */
+/* Initial value of the average duration of phase 1, in microseconds. */
 #define RTT_START	5000ull
 
 /*
@@ -313,8 +313,9 @@ static void proposer_count_refusal(struct proposer *p, uint64_t now, uint32_t no
 		return;
 	if (p->trimmed && preparing) {
 		/*
-		 * A value is chosen at this instance, but the voters that knew the value have
-		 * trimmed it. Give up if the proposer cannot move to another instance.
+		 * A voter has trimmed this instance. So a value is chosen there, but the voter can
+		 * no longer report which one. Give up if the proposer cannot move to another
+		 * instance.
 		 */
 		if (p->open || p->pinned) {
 			proposer_give_up(p, PROPOSER_WHY_TRIMMED, out);
@@ -668,10 +669,14 @@ static bool proposer_is_permanent(const struct proposer *p,
 		return !proposer_is_transient(error);
 	case PROPOSER_PREPARE:
 		/*
-		 * ERANGE means that the instance is trimmed, and ENOBUFS that it is above the
-		 * window. Normally the next round simply uses another instance. So these errors are
-		 * permanent only if the caller asked for this very instance (@pinned). ERANGE is
-		 * also permanent if the proposer's value may be chosen at the instance (@open).
+		 * ERANGE means that the instance is trimmed. The next round normally uses a higher
+		 * instance. But the proposer cannot move on if the caller asked for this very
+		 * instance (@pinned), or if its own value may be chosen there (@open). The error is
+		 * then permanent.
+		 *
+		 * ENOBUFS means that the instance is above the window. The window moves up as this
+		 * node learns more of the log, so a later round may succeed. But if the caller
+		 * asked for this instance, treat the error as permanent.
 		 */
 		return (error == -ERANGE && (p->pinned || p->open)) ||
 		       (error == -ENOBUFS && p->pinned);

@@ -14,7 +14,10 @@
 #include "nl.h"
 #include "reader.h"
 
-/* A snapshot is due when the entries since the last snapshot fill this fraction of the log. */
+/*
+ * A snapshot is due when the entries since the last snapshot take up this fraction of the log's
+ * memory (the option log-size).
+ */
 #define SNAPSHOT_DUE	0.25
 
 /* A step reads at most this many entries, so that its caller can renew locks in between. */
@@ -46,8 +49,9 @@ static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
 		return nl_errorf(f->nl, -ERANGE, "the log begins at instance %" PRIu64,
 				 entry->trimmed + 1);
 	/*
-	 * If the dump begins in the jump of a recovery, the kernel sends the first entry after the
-	 * jump. That entry may be above @f->upto. In that case ignore it.
+	 * A recovery leaves a gap in the instance numbers. If the requested range begins in such a
+	 * gap, the kernel sends the first entry after the gap. Ignore this entry if it is above
+	 * @f->upto.
 	 */
 	if (f->upto && entry->instance > f->upto)
 		return 0;
@@ -86,8 +90,8 @@ static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxos
 }
 
 /*
- * Open the node's snapshot. Fail unless its instance is at least the trim point, and at least the
- * instance that @t needs next.
+ * Open the node's snapshot. Returns -ENODATA if there is none, or if it is too old. It is too old
+ * if its instance is below the trim point, or below the instance that @t needs next.
  */
 static int reader_find(struct store *st, const struct paxosnl_sessions *t, struct snapshot *s)
 {
@@ -163,7 +167,8 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
  * the snapshot has only the sessions at its own instance. So call this function before saving a
  * snapshot above the trim point, and before trimming to an instance below the snapshot.
  *
- * The policy "after-snapshot" does not keep these values, so it needs no such file.
+ * With the policy "after-snapshot", the helper may trim the log up to the snapshot at any time.
+ * A reader cannot rely on the values below the snapshot then, so this function saves nothing.
  */
 void reader_keep_sessions(struct store *st, uint64_t trim)
 {
@@ -197,10 +202,12 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
 			       paxosnl_sessions_next(t) - 1);
 	/*
-	 * The helper saves a snapshot without a state just before it trims the log up to that
-	 * snapshot. No values then remain below the snapshot, so the file "sessions" is not needed.
-	 * Assume this case if @save is NULL and the policy "keep N" allows trimming up to
-	 * @instance.
+	 * Save the file "sessions" first, so that readers can still deliver the values below the
+	 * new snapshot.
+	 *
+	 * There is one exception. If @save is NULL and the policy "keep N" allows trimming up to
+	 * @instance, the caller is probably the helper, which is about to trim that far. No values
+	 * will remain below the snapshot, so the file is not needed.
 	 */
 	if (!rc && (save || instance + st.group.keep > st.group.prefix || !st.group.keep))
 		reader_keep_sessions(&st, st.group.trim);
@@ -297,7 +304,11 @@ static bool reader_misses(const struct reader *r, uint64_t instance)
 	return !r->app.load && r->app.from && r->app.from <= instance;
 }
 
-/* Load the node's snapshot, so that the reader continues after the snapshot's instance. */
+/*
+ * Load the node's snapshot, so that the reader continues after the snapshot's instance. If the
+ * application does not load snapshots, only the sessions are needed. They may then come from the
+ * file "sessions" instead, and the reader continues after that file's instance.
+ */
 static int reader_load(struct reader *r)
 {
 	struct snapshot s;
@@ -360,9 +371,9 @@ int reader_save(struct reader *r)
 }
 
 /*
- * Let the reader save again if the last save failed, or if the snapshot file is gone. Do not wait
- * for the helper to fetch a snapshot from a member, because the members may have no suitable
- * snapshot.
+ * Let the reader save again if the last save failed, or if the snapshot file is gone. The helper
+ * could replace a missing file with the snapshot of a member. But the members may have no suitable
+ * snapshot, so the reader does not wait for that.
  */
 static void reader_check_file(struct reader *r)
 {

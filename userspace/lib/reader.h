@@ -37,7 +37,7 @@ struct origin {
  * @saved: instance of the last snapshot with the application's state, 0 = none
  * @checked_at: time in microseconds of the last check for the snapshot file, or of a failed save
  * @unsaved: error of the last attempt to save, 0 = none
- * @origin: the log
+ * @origin: identifies the log that the reader has read
  */
 struct reader {
 	struct store st;
@@ -62,7 +62,7 @@ struct reader {
  * @upto: the claims in @sessions are up to date as of this instance
  * @logs: how often the view has started over because its group was replaced by another group with
  *	the same name
- * @origin: the log
+ * @origin: identifies the log that the view has read
  */
 struct view {
 	struct paxosnl_sessions *sessions;

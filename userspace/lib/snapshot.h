@@ -29,7 +29,7 @@
  * @horizon: a value can begin a session only if its sequence is above this number
  * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
  * @magic: SNAPSHOT_MAGIC
- * @checksum: checksum of the index, without this field
+ * @checksum: checksum of all bytes of the index that come before this field
  *
  * A snapshot consists of a body and an index. The body contains the application's state, the
  * sessions and the claims. It is divided into blocks of SNAPSHOT_BLOCK bytes. The index contains a

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The store: the directory with the snapshot of a node. A new snapshot gets the file name
- * "snapshot" only when it is complete and durable. So a program that finds this file may trim the
- * log up to the snapshot's instance.
+ * "snapshot" only when its contents are complete and durable. So a program that finds this file may
+ * trim the log up to the snapshot's instance. The program must call store_flush() first, to make
+ * the file's name durable too.
  */
 #include <endian.h>
 #include <errno.h>

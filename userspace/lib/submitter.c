@@ -9,8 +9,9 @@
  * might otherwise skip value 6 again.
  *
  * A completion is the kernel's report of the instance at which a submitted value was chosen. The
- * submitter needs only the completions of its own client, in the order of the log, because entries
- * of other clients do not affect the session.
+ * submitter needs only the completions of its own client, in the order of the log, because values
+ * of other clients do not affect the session. But completions do not show whether the session has
+ * expired, so the caller must check that with paxosnl_session_is_open().
  */
 #include <errno.h>
 #include <stdlib.h>

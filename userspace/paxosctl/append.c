@@ -28,8 +28,8 @@
  * @applied: number of lines that are known to be applied
  * @read: number of lines that were read, and so may have reached the kernel
  * @hash: hash of the first @read lines
- * @session: state of the session after the first @applied lines. Its client is 0 if no further
- *	line of the session can be applied.
+ * @session: state of the session after the first @applied lines. Its client is 0 if there is no
+ *	session with lines in flight, so that the next run has no session to close.
  */
 struct bulk_record {
 	uint64_t target;
@@ -153,8 +153,9 @@ static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_orde
 }
 
 /*
- * Choose a path for the state file, in the directory of the node. Do so only if standard input is a
- * regular file, because only then can the next run read the same input again.
+ * The user has named no state file, so choose a path in the directory where this node keeps its
+ * snapshot. Do so only if standard input is a regular file, because only then can the next run read
+ * the same input again.
  *
  * The name of the state file is a hash of the topic and of the input's path, offset and first line.
  * So a new input file at the same path gets its own state file if its first line differs.

@@ -274,8 +274,8 @@ static int group_batch_member(const struct paxosnl_member *member, void *data)
 }
 
 /*
- * Put the path in double quotes, because it may contain spaces. For a double quote within the path,
- * end the quoted text, print the double quote between single quotes, and begin a new quoted text.
+ * Put the path in double quotes, because it may contain spaces. A batch file has no escape for a
+ * double quote, so put that character in single quotes. The path a"b becomes "a"'"'"b".
  */
 static void group_batch_path(FILE *file, const char *keyword, const char *path)
 {
@@ -289,9 +289,10 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
 }
 
 /*
- * Prints the commands that add the group again, for use as a batch file. Quorum sizes are left out
- * if they are the default, a majority. So they are still majorities after a user adds members to
- * the file.
+ * Prints the commands that add the group again, for use as a batch file.
+ *
+ * Quorum sizes that have their default value are left out. A user may add voters to the file later,
+ * and the group then gets the default sizes for the new number of voters.
  */
 static int group_batch(struct ctl *ctl, const char *name)
 {
@@ -717,7 +718,7 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 /*
  * Deleting the group at a volatile voter destroys the voter's promises and votes. If too many
  * voters lose them at the same time, the group can never decide again. So the command requires the
- * word "force" at every volatile voter.
+ * word "force" if group_would_lose_votes() is true.
  */
 static int group_del(struct ctl *ctl, int argc, char **argv)
 {
@@ -787,7 +788,7 @@ static void group_put_nodes(uint64_t nodes)
 			fprintf(stderr, " %u", node);
 }
 
-/* Returns the voters that sent nothing for SILENT_MS, or 0 if the request fails. */
+/* Returns the voters that have sent no HELLO for SILENT_MS, or 0 if the request fails. */
 static uint64_t group_silent_voters(struct ctl *ctl, const char *name)
 {
 	struct group_list list = { .ctl = ctl };

@@ -49,7 +49,10 @@ static int health_member(const struct paxosnl_member *member, void *data)
 {
 	struct health *h = data;
 
-	/* Only warn about twins, because a replayed HELLO can look like a second host. */
+	/*
+	 * A replayed HELLO can look like a second host with the member's id. So print a warning for
+	 * twins, but do not count them as a fault.
+	 */
 	if (member->twins)
 		note(h->ctl, "two hosts use the id of node %u: stop one of them", member->node);
 	if (member->stranger && !member_is_silent(member)) {

@@ -4,8 +4,8 @@
  * one, trims the log according to the trim policy, and ends idle sessions. A child process sends
  * this node's snapshot to members that ask for it.
  *
- * The helper does most of its work once a second, which this file calls a round. The log is called
- * crowded if it is more than five eighths full. A crowded log is also trimmed between rounds.
+ * The helper does most of its work in rounds, one round each second. The log is called crowded if
+ * it is more than five eighths full. A crowded log is also trimmed between rounds.
  */
 #include <endian.h>
 #include <errno.h>
@@ -165,8 +165,9 @@ static bool helper_is_crowded(const struct helper *h)
 }
 
 /*
- * Is the log crowded, and impossible to trim until an application saves a newer snapshot? That
- * snapshot may never come, because the application may have failed, or may not run on this node.
+ * If an application makes the snapshots, the log can be trimmed only up to the last of them. Return
+ * true if the log is trimmed that far and is still crowded. A newer snapshot may never come,
+ * because the application may have failed, or may not run on this node.
  */
 static bool helper_is_stuck(struct helper *h)
 {

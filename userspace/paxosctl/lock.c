@@ -200,10 +200,10 @@ static int claimant_run(struct claimant *c, int argc, char **argv, struct arg *a
 		stop_on_signals();
 		signal(SIGPIPE, SIG_IGN);
 		/*
-		 * Limit the time for which the library waits until a request for the lock is
-		 * decided. Unless the user has given "try" with a timeout, wait no longer than the
-		 * time to live. That time counts from the moment of the request, so a request that
-		 * is decided later is useless.
+		 * Set how long the library waits for the group to decide a request for the lock.
+		 * With "try" and "timeout", use the user's timeout. Otherwise wait at most @c->ttl.
+		 * The time to live starts when the request is made, so a request that takes longer
+		 * cannot give this process the lock.
 		 */
 		paxosnl_log_set_timeout(c->log, c->tries && c->timeout ? c->timeout :
 									 MIN(c->ttl, SILENCE));

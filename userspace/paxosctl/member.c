@@ -11,7 +11,7 @@
  * member_is_silent - check whether a member seems to be down
  * @member: the member
  *
- * Return: true if it sent nothing for SILENT_MS.
+ * Return: true if no HELLO has come from it for SILENT_MS.
  */
 bool member_is_silent(const struct paxosnl_member *member)
 {
@@ -125,9 +125,10 @@ static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *me
 }
 
 /*
- * Has the log already made the node a member, with this role and address? If so, "member add"
- * succeeds. After a reboot a batch file adds all members again, and the node may have learned some
- * of them from the log before their lines run.
+ * Does the running group already have @member, with the same role and address?
+ *
+ * After a reboot, a batch file adds all members again. While the file runs, this node may learn a
+ * member from the log. The "member add" for that member must still succeed.
  */
 static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member)
 {
@@ -141,7 +142,7 @@ static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member
  * Add a member on this host only, typically after this node has restarted and lost its state.
  *
  * Only the log says whether the member is a voter, and this node may not have the log yet. So add
- * the member as a learner, and do not ask the group to change its role. If the node has already
+ * the member as a learner, and do not ask the group to change its role. If this node has already
  * learned the member from the log, keep the address from the log, because the address in the batch
  * file may be old.
  */
@@ -162,7 +163,7 @@ static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *memb
  *
  * - The command is part of a batch file that also adds the group. That file may be older than the
  *   last change of the voters.
- * - This node cannot vote at the moment.
+ * - This node has no vote at the moment, although it is not configured as a learner.
  */
 static bool member_is_local(struct ctl *ctl, const char *name)
 {
@@ -190,8 +191,11 @@ static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
 
 /*
  * Make a node a voter of a running group. This takes two log entries. The first makes the node
- * known to all members as a learner, and the second makes it a voter. The first entry is needed
- * because a voter that the members cannot reach could stop the group.
+ * known to all members as a learner, and the second makes it a voter.
+ *
+ * A new voter that has no contact with the other voters could stop the group. So the kernel refuses
+ * the second entry until a quorum receives HELLOs from the node. For that, the voters must already
+ * know the node as a member.
  */
 static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
 {

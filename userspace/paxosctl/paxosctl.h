@@ -111,8 +111,8 @@ const char *address_format(const struct paxosnl_address *address,
  * @print: output of results
  * @statistics: option -s: print more
  * @timestamp: option -t: print the time of events
- * @added: JSON object used as a set: its keys are the names of the groups that the running batch
- *	file has added and not initialized; NULL = no batch file is running
+ * @added: names of the groups that the current batch file has added, as the keys of a JSON object.
+ *	"group init" removes the name of its group. NULL = no batch file or "group sync" is running.
  * @stdin_taken: commands come from standard input
  * @all: option -a: show the groups of all network namespaces
  * @netns: name of the network namespace of @nl if -n or -a is given, empty otherwise
@@ -262,8 +262,8 @@ bool stop_unread(const struct ctl *ctl);
 
 /**
  * struct group_missing - voters that do not vote now, bit N - 1 for node N
- * @silent: they sent nothing for SILENT_MS
- * @lost: they lost their state, and do not vote again yet
+ * @silent: no HELLO has come from them for SILENT_MS
+ * @lost: they are up but cannot vote, for example because they have lost their state
  */
 struct group_missing {
 	uint64_t silent;
@@ -367,8 +367,8 @@ void position_close(struct position *p);
 /* append.c */
 
 /*
- * Not an exit code: "log append" should continue an earlier run, but the input does not begin with
- * the lines of that run.
+ * Not an exit code: "log append" cannot continue the earlier run that its state file describes.
+ * Either the input does not begin with the lines of that run, or the group or the topic differs.
  */
 #define BULK_DIFFERS	(-1)
 
@@ -426,7 +426,8 @@ int do_election(struct ctl *ctl, int argc, char **argv);
  * @sent: the first value was proposed before, so it may be in the log or get there later
  * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
  * @topic: topic of the values, NULL = none
- * @bulk: for "log append", counts the results, which are then not printed; NULL otherwise
+ * @bulk: state of "log append", NULL for "propose". If it is set, the results are counted in it
+ *	instead of being printed.
  */
 struct submit_order {
 	const char *group;

@@ -129,12 +129,12 @@ static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
 
 /*
  * Add or change one member. @keep is typically set when this node has just started. With @keep, an
- * existing member keeps its role. Its address is treated as follows:
+ * existing member keeps its role. Whether it also keeps its address depends on this node:
  *
- * - A volatile node has just learned the address from the running members. So that address is up to
- *   date, and the member keeps it.
- * - A node with a journal has read the address from the journal, which may be older than the file.
- *   So the member gets the address from the file.
+ * - If this node is volatile, it has just learned the member's address from the running group. That
+ *   address is up to date, so do not change it.
+ * - If this node has a journal, it has read the member's address from the journal. The journal may
+ *   be older than the file, so use the address from the file.
  */
 static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t timeout, bool keep,
 		       const struct paxosnl_group *group)

@@ -301,8 +301,9 @@ static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, u
 }
 
 /*
- * Flush the blocks now, so that the time for writing them is included when the next pause is
- * computed. After a failed flush any block of the file may be lost, so empty the file.
+ * The next pause of the transfer depends on how long the last blocks took. Flush them now, so that
+ * this includes the time for the disk. After a failed flush any block of the file may be lost, so
+ * empty the file.
  */
 static int transfer_flush(struct snapshot *s)
 {
