@@ -250,7 +250,10 @@ static void accept(struct cluster *c, struct host *host, struct round *r, uint64
 	ev.accept.ballot = r->ballot;
 	ev.accept.instance = instance;
 	slot = paxos_log_find(&host->core.log, instance);
-	/* The kernel trusts proposers to follow P13, so agreement may fail from here on. */
+	/*
+	 * A wrong ACCEPT ignores the value rule (P13), and the kernel does not enforce that rule.
+	 * So the nodes may disagree from here on.
+	 */
 	if (wrong && !(slot && slot->chosen))
 		c->hostile = true;
 	host_step(c, host, &ev);

@@ -118,7 +118,7 @@ struct round {
  * @starved: its pool gets no memory
  * @starts: how often the node has started; the node's incarnation is made from this number
  * @core: state of the group
- * @before: parts of @core after the last step
+ * @before: copy of some fields of @core, to find out what the next step changes
  * @pool: memory of the group
  * @dir: memory for the ring that holds the log's pages
  * @seen: slots after the last step, indexed by instance modulo CLUSTER_SLOTS

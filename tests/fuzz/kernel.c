@@ -171,8 +171,8 @@ static void put_number(struct writer *w, uint16_t type, uint8_t kind, uint8_t se
 	/*
 	 * The type of this attribute comes from the input, so it may be a type for which the
 	 * program expects a string. An honest kernel must not send strings that are not ASCII. So
-	 * keep a small number within ASCII. End a large number with the byte 0xff, so that it does
-	 * not look like a terminated string.
+	 * keep a small number within ASCII. Give a large number the last byte 0xff. It then has no
+	 * terminating zero, and cannot be mistaken for a string.
 	 */
 	if (kernel.honest && sel < 230)
 		number &= 0x7f;

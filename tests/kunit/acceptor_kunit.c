@@ -434,9 +434,10 @@ static void value_with_a_wrong_digest_gets_no_vote(struct kunit *test)
 	struct paxos_value *v = value(bed, 1);
 
 	/*
-	 * The acceptor checks the digest only if the ACCEPT says that the value has waited in the
-	 * leader's memory, where a bit may have flipped. For all other values, the authentication
-	 * tag of the datagram is enough to protect the bytes.
+	 * This value is short, so the ACCEPT itself carries its bytes. The tag of the datagram
+	 * protects these bytes, and the acceptor usually does not check the digest. But a bit may
+	 * flip while a value waits in the leader's memory. The leader marks such an ACCEPT as
+	 * "kept", and the acceptor then checks the digest.
 	 */
 	bed->kept = true;
 	cluster_entry(&bed->entry[0], 1, v, bed->bytes[0]);

@@ -796,7 +796,8 @@ static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 /*
  * Node 1 sends two questions (HELLOs with a nonce), and they arrive in reverse order. Node 2
  * answers the second question, restarts, and then answers the first question. The answers arrive in
- * reverse order, too, so the answer with the old incarnation comes last.
+ * reverse order, too. So the last answer that node 1 gets has the newest nonce, but the old
+ * incarnation.
  */
 static void late_answer_does_not_bring_back_an_old_incarnation(struct kunit *test)
 {

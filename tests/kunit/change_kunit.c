@@ -494,7 +494,8 @@ static void leader_takes_fewer_values_for_a_late_voter(struct kunit *test)
 	c->node[1]->down = false;
 	c->losing = 0;
 	/*
-	 * Node 3 catches up, but it has got its vote back so often that it must now wait a minute.
+	 * Pretend that node 3 has often got its vote back recently. It then has to wait a minute
+	 * for its vote, even after it has caught up.
 	 */
 	core->peer[2].replacements = 5;
 	core->peer[2].replaced_at = core->now;
@@ -867,8 +868,9 @@ static void removed_voter_leaves_once_it_knows(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, 0), 0);
 	/*
-	 * Node 4 stays a member for a few more seconds. It still needs messages from the other
-	 * nodes, because its operator waits until these nodes have the change.
+	 * Node 4 stays a member for a few more seconds. Its operator may have run "member del" on
+	 * node 4 itself. That command waits until node 4 has learned that a quorum of the new
+	 * voters has the change. Node 4 learns this from the messages of the other nodes.
 	 */
 	cluster_pass(c, PAXOS_SILENT_MS - PAXOS_HELLO_MS);
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[3].present);
@@ -1089,8 +1091,9 @@ static void change_names_the_addresses_of_its_nodes(struct kunit *test)
 }
 
 /*
- * The operator gives node 3 a new address. A leader that does not know this yet must not restore
- * the old address when it changes another node.
+ * The operator gives node 3 a new address. Only node 2 is told, so the leader still has the old
+ * address. The leader then changes the role of node 4. This change must not bring back the old
+ * address at node 2.
  */
 static void change_of_another_node_keeps_an_address(struct kunit *test)
 {
@@ -1344,8 +1347,9 @@ static void move_is_taken_back_by_another_move(struct kunit *test)
 }
 
 /*
- * A host that restarts learns all changes from the log again. So even after a forced move, the last
- * change must contain the present address.
+ * A host that restarts without its state learns all changes from the log again, including the
+ * addresses in them. So a forced move must get into the log, too. Otherwise this host would end up
+ * with the address from before the move.
  */
 static void forced_move_is_in_the_log_too(struct kunit *test)
 {

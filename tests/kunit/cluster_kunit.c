@@ -1421,8 +1421,8 @@ static void value_is_decided_after_loss_of_any_message_type(struct kunit *test)
 }
 
 /*
- * Node 1 proposes a value and fails when only node 2 has voted for it. Node 3 proposes next, and
- * must propose the same value. P13
+ * Node 1 proposes a value. Nodes 1 and 2 vote for it, but node 1 fails before it gets the vote of
+ * node 2. Node 3 proposes next, and must propose the same value. P13
  */
 static void vote_of_a_failed_proposer_is_adopted(struct kunit *test)
 {
@@ -1656,7 +1656,10 @@ static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* Only node 2 still has the instances. It is down until node 3 has raised an alarm. P20 */
+/*
+ * Only node 2 still has the instances. It is down at first, so node 3 cannot get them. When node 2
+ * is back, node 3 must learn them without a snapshot. P20
+ */
 static void trimmed_instances_are_learnt_after_an_outage(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_late_node(test, 3);

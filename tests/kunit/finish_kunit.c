@@ -250,8 +250,9 @@ static void proposal_above_or_after_the_grant_is_refused(struct kunit *test)
 }
 
 /*
- * The owner has proposed a value before the grant. That proposal must not prevent the owner from
- * proposing at other instances.
+ * Before the grant, the owner can propose only one value at a time. One such proposal is still
+ * undecided when the grant begins. From then on, it must not prevent the owner from proposing at
+ * other instances.
  */
 static void proposal_from_before_the_grant_continues(struct kunit *test)
 {

@@ -592,9 +592,9 @@ static void copy_has_its_last_vote(struct kunit *test)
 }
 
 /*
- * P33a: while the journal copies the log, the node keeps learning values for instances below its
- * highest slot, and trims its log to make room for them. The copy must not keep growing with these
- * values.
+ * P33a: the log has a gap below its highest instance. While the journal copies the log, the node
+ * keeps learning values for this gap. It trims the log to make room for them. The copy must stay
+ * short, and must not grow with each of these values.
  */
 static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 {
@@ -623,8 +623,8 @@ static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 }
 
 /*
- * P33b: a virtual machine that was restored from an image may have a disk that is newer than its
- * memory.
+ * P33b: a virtual machine was restored from an image. Its disk may be newer than its memory, so the
+ * node must not write to the journal.
  */
 static void restored_machine_writes_nothing(struct kunit *test)
 {
@@ -875,8 +875,9 @@ static void highest_batch_of_a_member_survives(struct kunit *test)
 	hello(b, 2, 5, 0);
 	write_all(b);
 	/*
-	 * The member has restarted, and has no answer from this node yet. So this node must not
-	 * store the batch number in the member's HELLO.
+	 * The member has restarted, and has no answer from this node yet. That answer must report
+	 * the highest batch number from before the restart, so that the member can detect an old
+	 * journal. So this node must ignore the new batch number that the HELLO contains.
 	 */
 	b->msg.hello.batch = 78;
 	b->msg.hello.hears = 0;

@@ -84,7 +84,7 @@ static enum paxos_reason receive_values(struct kunit *test, struct cluster_node 
 	};
 	u16 i;
 
-	/* If the node has sent a LEARN, this answers it. */
+	/* If the node has sent a LEARN, mark this message as the answer to that LEARN. */
 	msg.values.asked = (u32)node->core.catchup.request[PAXOS_LEARN_REQUESTS - 1].asked;
 
 	KUNIT_ASSERT_NOT_NULL(test, entry);
@@ -700,7 +700,10 @@ static void number_of_waiting_learns_is_limited(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, n, PAXOS_LEARNS_QUEUED);
 }
 
-/* The limit also holds for the shortest values. P35 */
+/*
+ * Many empty values would fit into an answer, but an answer has at most PAXOS_LEARN_MAX instances.
+ * P35
+ */
 static void number_of_instances_in_an_answer_is_limited(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

@@ -84,7 +84,10 @@ static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_liveness_receive(&p, &own, &msg, 120), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.epoch_id, 81);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 120);
-	/* Messages of the peer's previous run are now ignored, even if they are answers. */
+	/*
+	 * This message is from the peer's previous run. It echoes a number that was echoed before,
+	 * so it is no new answer, and this node ignores it.
+	 */
 	msg.run_id = 50;
 	msg.number = 1001;
 	KUNIT_EXPECT_EQ(test, paxos_liveness_receive(&p, &own, &msg, 130), PAXOS_REASON_OK);

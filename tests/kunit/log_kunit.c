@@ -182,7 +182,10 @@ static void directory_is_reused_after_trims(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, paxos_log_find(&bed->w, bed->w.trim));
 }
 
-/* Without a trim the log must refuse further instances. */
+/*
+ * All entries of the directory are in use. The log must refuse further instances until a trim frees
+ * a page.
+ */
 static void full_log_refuses_and_evicts_nothing(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -365,16 +368,19 @@ static void open_bytes_count_the_values_of_open_instances(struct kunit *test)
 static void window_limits_the_open_bytes(struct kunit *test)
 {
 	struct bed *bed = test->priv;
-	/* Do not use instance 1, because the lowest open instance always has room. */
+	/*
+	 * An instance is open if it is above the decided prefix. The lowest open instance always
+	 * has room, so do not use instance 1.
+	 */
 	struct paxos_slot *first = slot_of(test, 2), *second = slot_of(test, 3);
 
 	bed->w.window_bytes = 100;
-	/* If no other value is open, a value of any length fits. */
+	/* If no other open instance has a value, a value of any length fits. */
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, PAXOS_VALUE_MAX));
 	paxos_log_set_vote(&bed->w, first, 1, value_of(test, 0, 60));
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, second, 40));
 	KUNIT_EXPECT_FALSE(test, paxos_log_has_room(&bed->w, second, 41));
-	/* A value of any length may also replace the only open value. */
+	/* Only this instance has a value, so a value of any length may replace it. */
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, PAXOS_VALUE_MAX));
 	paxos_log_set_chosen(&bed->w, slot_of(test, 1), value_of(test, 1, 10));
 	paxos_log_advance(&bed->w, identity, 0);
@@ -473,7 +479,10 @@ static void trimmed_pages_block_new_instances_until_reaped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->pool.used, 2 * SPAN * 256 + PAXOS_CHUNK_PAGE_SIZE);
 }
 
-/* The log has decided and open instances, and a gap. */
+/*
+ * The test forgets a log that contains some decided instances, then a gap, and then a slot of an
+ * undecided instance.
+ */
 static void forgotten_log_is_freed_page_by_page(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -609,7 +618,10 @@ static void directory_is_long_enough_for_the_pool(struct kunit *test)
 			u32 size = paxos_log_dir_size(logs[i], windows[k]);
 
 			KUNIT_EXPECT_EQ(test, size & (size - 1), 0);
-			/* Decided instances may use the whole pool, with a window above them. */
+			/*
+			 * Decided instances may use all pages of the pool. The directory must also
+			 * have entries for a window of instances above them.
+			 */
 			KUNIT_EXPECT_GE(test, size, logs[i] / PAXOS_CHUNK_PAGE_SIZE +
 					windows[k] / PAXOS_SLOTS_PER_PAGE + 2);
 		}

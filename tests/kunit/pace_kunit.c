@@ -202,7 +202,8 @@ static void voter_returns_while_another_is_late(struct kunit *test)
 	cluster_restart(c, 4);
 	cluster_add_members(c, 4, 0);
 	/*
-	 * The change that gives node 4 its vote back ends the ballot of node 1, so run() returns.
+	 * A change of the membership gives node 4 its vote back. This change also ends the ballot
+	 * of node 1, so run() returns early.
 	 */
 	run(c, 6000);
 	KUNIT_EXPECT_TRUE(test, paxos_membership_names(&core->membership, 4,

@@ -181,8 +181,9 @@ static void receive_prepare(struct cluster_node *node, u64 ballot, u64 page, u64
 }
 
 /*
- * Other candidates wait for a candidate only while it makes progress in collecting the pages of a
- * promise.
+ * A candidate may need some time to collect all pages of a promise. Other candidates wait for it,
+ * but only while it makes progress. So the voter records when the candidate last asked for a new
+ * page.
  */
 static void only_a_request_for_a_further_page_is_progress(struct kunit *test)
 {

@@ -194,7 +194,11 @@ static void reserve_grows_once_the_pool_was_empty(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, pool->reserve[PAXOS_CHUNK_PAGE], 2048);
 }
 
-/* The log is meant for decided values, so at most a quarter of its memory may be idle. */
+/*
+ * The pool keeps up to twice its reserve free. But the log's memory is meant for decided values. So
+ * with the normal reserve, before a burst or a large window raises it, these free chunks must be at
+ * most a quarter of that memory.
+ */
 static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 {
 	enum paxos_chunk_class c;
@@ -207,7 +211,7 @@ static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 		for (c = 0; c < PAXOS_CHUNK_CLASSES; c++)
 			idle += 2 * pool->reserve[c] * paxos_pool_chunk_size(c);
 		KUNIT_EXPECT_LE(test, idle, limit / 4);
-		/* Large logs have at most 16 MiB idle. */
+		/* However large the log is, these free chunks must not exceed 16 MiB. */
 		KUNIT_EXPECT_LE(test, idle, 16 << 20);
 	}
 }

@@ -179,8 +179,9 @@ static void values_wait_while_the_leader_is_full(struct kunit *test)
 }
 
 /*
- * The leader has just had no room for a member's value. For a while, its own values may then fill
- * only three quarters of the window, so that the rest stays free for the members.
+ * Pretend that a value of a member has just had to wait for room at the leader. For a while after
+ * that, the leader's own values may fill only three quarters of the window, so that the rest stays
+ * free for the members.
  */
 static void leader_leaves_room_for_values_of_members(struct kunit *test)
 {
@@ -617,7 +618,7 @@ static void wrong_acknowledgement_is_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, all->acked, held + 2);
 }
 
-/* A bit of the second value flips while the values wait for a leader. */
+/* Three values wait for a leader. Meanwhile, one bit flips in the second value. */
 static void expect_damaged_value_is_returned(struct kunit *test, u8 leader)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -743,7 +744,7 @@ static void leader_is_tried_again_after_a_failed_relay(struct kunit *test)
 	expect_in_order(c, 3, value, MANY, 1);
 }
 
-/* The relay must keep memory for votes. */
+/* A relay needs memory for its own votes, so relayed values may use only a part of its memory. */
 static void relay_limits_the_number_of_relayed_values(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 3);
@@ -781,9 +782,9 @@ static void restarted_relay_gets_the_values_again(struct kunit *test)
 }
 
 /*
- * Member @relay seems to follow the leader with the highest ballot, so node 5 first chooses this
- * member as its relay. But no datagram from node 5 reaches this member, so node 5 must try another
- * relay.
+ * Node 5 prefers the relay that follows the highest ballot. The test pretends that member @relay
+ * does so, and node 5 chooses this member first. But no datagram from node 5 reaches this member,
+ * so node 5 must try another relay.
  */
 static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 {
@@ -887,9 +888,11 @@ static void unreachable_relay_with_the_highest_id_is_replaced(struct kunit *test
 }
 
 /*
- * Node 3 sends two values to the leader. It sends further values to a relay that reports an older
- * ballot, and then to the same leader again. The leader remembers the numbers of the first two
- * values, so node 3 must not use these numbers again. P28
+ * Node 3 sends two values to the leader, and is then cut off from it. Node 3 sends further values
+ * to a relay. This relay seems to follow an older ballot, so node 3 acts as if the leader had
+ * changed. Finally the link works again, and node 3 sends the values to the same leader as at
+ * first. The leader remembers the numbers of the first two values, so node 3 must not use these
+ * numbers again. P28
  */
 static void numbers_for_a_leader_are_not_reused(struct kunit *test)
 {

@@ -708,7 +708,10 @@ static void expect_safe_decode(struct kunit *test, struct bed *bed, const u8 *by
 		expect_canonical(test, bed, bytes, length);
 }
 
-/* The tag detects damage that the UDP checksum misses, and forgery without the key. P34 */
+/*
+ * The tag detects damage that the UDP checksum misses. It also detects a datagram that was forged
+ * by a sender without the key. P34
+ */
 static void message_with_a_flipped_bit_fails_the_tag_check(struct kunit *test)
 {
 	struct paxos_subkeys *subkeys = kunit_kzalloc(test, sizeof(*subkeys), GFP_KERNEL);
@@ -1311,7 +1314,10 @@ static struct paxos_value *value_of(struct kunit *test, const struct paxos_entry
 	return value;
 }
 
-/* The size in the outbox must be right after each entry, not only for the whole message. */
+/*
+ * The outbox keeps track of the size of a message while entries are appended. This size must be
+ * correct at each step, and not only when the message is complete.
+ */
 static void appended_entries_give_the_same_datagram(struct kunit *test)
 {
 	const struct sample *sample = test->param_value;

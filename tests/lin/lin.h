@@ -158,8 +158,8 @@ struct lin_model {
  * @key: for LIN_VIOLATED, the object that is not linearizable; for LIN_GAVE_UP, the first object on
  *	which the search gave up
  * @stuck: for LIN_VIOLATED, the first operation, by time of return, whose result does not fit
- * @stuck_at: position of the return of @stuck, if the invocations and returns of all successful
- *	operations on the key are sorted by time
+ * @stuck_at: how far the search has got. The search sorts the invocations and returns of the key's
+ *	successful operations by time. This is the position of the return of @stuck in that list.
  * @placed: for LIN_VIOLATED, a possible order of the operations before @stuck
  * @n_placed: length of @placed
  * @state: for LIN_VIOLATED, the state of the object after the operations in @placed, as text

@@ -91,7 +91,10 @@ static void try_small(const struct lin_model *model, uint64_t seed, unsigned int
 	result(good > n / 10 && good < n - n / 10, "both verdicts occur", model->name);
 }
 
-/* Check a long correct history that has a few timeouts. Then check it with one false result. */
+/*
+ * Check five long correct histories that have a few timeouts. Then falsify one result in each
+ * history, and check it again.
+ */
 static void try_large(const struct lin_model *model, uint64_t seed)
 {
 	const struct random_shape shape = {

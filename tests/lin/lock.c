@@ -16,9 +16,9 @@
  * succeeds with it.
  *
  * While the holder's token is unknown, a "release" or "expire" may return stale. This can show that
- * the token in its argument is not the holder's token. The model does not store that fact, because
- * it knows it already. A client only passes a token that an earlier result has shown, and the
- * unknown token is higher than all such tokens.
+ * the token in its argument is not the holder's token. The model does not store that fact. It
+ * assumes that a client only passes a token that an earlier result has shown. The unknown token is
+ * higher than all such tokens, so the stale result tells the model nothing new.
  */
 #include <inttypes.h>
 

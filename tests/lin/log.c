@@ -210,7 +210,8 @@ static bool step(void *model, const struct lin_op *op, struct lin_state *state)
 
 /*
  * Does the result of any operation show a different value at the index that this append would get?
- * Without this check the search would try every value of a long log at every index.
+ * An append with an unknown result has no index that step() could compare. Without this check, the
+ * search would try each such append at every index of a long log.
  */
 static bool ruled_out(const void *model, const struct lin_op *op, const struct lin_state *state)
 {

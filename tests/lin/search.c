@@ -342,8 +342,9 @@ static enum lin_verdict search(struct search *s, const struct lin_history *histo
 			continue;
 		}
 		/*
-		 * Event @at is a return. No operation with a known result that was invoked before
-		 * it can be placed, so try the maybes.
+		 * Event @at is a return. Only operations that were invoked before this return may
+		 * come next. The search has tried all such operations with known results, so now
+		 * try the maybes.
 		 */
 		if (maybe && s->maybe[maybe - 1]->invoke <= s->sure[s->event[at].op]->ret) {
 			if (put(s, maybe - 1, true)) {

@@ -9,6 +9,10 @@ it has opened its disk. Every later start of a machine loads this saved memory.
 Both programs take the same arguments:
 
     PROGRAM DIRECTORY QEMU KERNEL SWITCH-PORT DISKS SEED COUNT
+
+DIRECTORY contains the initramfs, and the program creates the disks there. QEMU and KERNEL are the
+paths of the emulator and of the kernel image. SWITCH-PORT is the UDP port of the switch (switch.c).
+The script tests/machines/powercut explains DISKS, SEED and COUNT.
 """
 import json
 import os

@@ -163,8 +163,8 @@ static void put_fast(const struct paxos_core *core)
 	put(core->fast.span.ballot << 1 | core->fast.span.closed);
 	put(core->fast.next << 1 | mem.guesses);
 	/*
-	 * The node that asked for a fast vote matters only while that vote waits for its record to
-	 * become durable.
+	 * The core remembers which node asked for a fast vote, so that it can answer that node when
+	 * the vote is durable. After that, it makes no difference which node asked.
 	 */
 	put(slot && slot->record > core->durable ? core->fast.submitter[FAST_INSTANCE] : 0);
 	put(core->leader.ballot);

@@ -27,8 +27,9 @@ struct setup setup = {
 };
 
 /*
- * A state of the cluster is stored as one number for the state of each node, followed by the number
- * of the cluster state from which the search first reached it.
+ * A state of the cluster is stored as STRIDE numbers. First comes one number for each node, which
+ * identifies the state of that node. The last number identifies the parent: the state of the
+ * cluster from which the search first reached this one.
  */
 #define STRIDE	(setup.nodes + 1)
 

@@ -4,8 +4,9 @@
  * core. The first and the last hand-out use only their classic ballots. The second hand-out uses
  * its fast ballot, and may use its classic ballot to recover from a collision.
  *
- * Three hand-outs are needed to cover this case: a value is chosen in the first hand-out, only a
- * few acceptors cast fast votes in the second, and the third must still propose the chosen value.
+ * The model has three hand-outs so that it covers the following case. A value is chosen in the
+ * first hand-out. In the second hand-out, only a few acceptors cast fast votes. The proposer of the
+ * third hand-out must still propose the chosen value.
  *
  * A move is one step of an acceptor or of a proposer. fast_world.c defines and numbers the moves.
  */

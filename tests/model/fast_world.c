@@ -4,10 +4,10 @@
  * proposer of all ballots. The owner applies the library's value rule to promises. To recover from
  * a collision in the fast round, it also applies the rule to the fast votes.
  *
- * If the promises force a value, the owner may send that value at the fast ballot. The coordinator
- * in Lamport's Fast Paxos does this, but the module's leader does not. The model allows it so that
- * the search reaches every case of the value rule. The program "explore" checks the behaviour of
- * the module's own leader.
+ * If the value rule demands a certain value, the owner may ask for votes for that value at the fast
+ * ballot. The coordinator in Lamport's Fast Paxos does this, but the module's leader does not. The
+ * model allows it so that the search reaches every case of the value rule. The program "explore"
+ * checks the behaviour of the module's own leader.
  */
 #include "ballot.h"
 #include "fast_world.h"
@@ -110,9 +110,8 @@ static void take_answer(const struct move *m, const struct paxos_msg *msg)
 	u64 ballot;
 
 	/*
-	 * Store a promise only during phase 1 of its hand-out. After phase 1 an acceptor may vote,
-	 * and may then repeat its promise with different content. The owner needs no more promises
-	 * by then.
+	 * Store a promise only until the owner has applied the value rule for this hand-out. The
+	 * owner never reads a later promise, so storing it would only add states to the search.
 	 */
 	if (msg->type == PAXOS_WIRE_PROMISE && !h->open && !h->value) {
 		ballot = 2 * paxos_ballot_counter(e->ballot) + paxos_ballot_is_classic(e->ballot);
@@ -201,8 +200,9 @@ static void make_move(const struct move *m)
 
 /*
  * Find the moves that spin may make next. These are the moves that change @world, and the moves
- * that cause a violation without changing it. The second kind is needed so that spin's
- * counterexample, its trail, ends with the move that causes the violation.
+ * that cause a violation without changing it. After a violation, spin prints the moves that led to
+ * it (the "trail"). Without the second kind, the trail would lack the move that causes the
+ * violation.
  */
 static void find_enabled(void)
 {

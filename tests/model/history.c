@@ -353,8 +353,8 @@ static bool allows(const struct history *h, const struct vote *v, u64 limit)
 }
 
 /*
- * Look at this voter's promises for the ballot and the instance of @v. If they report a vote for
- * the value of @v, return the highest ballot of such a vote. If not, return 0.
+ * Look at the promises that this voter has sent for the ballot and the instance of @v. If they
+ * report a vote for the value of @v, return the highest ballot of such a vote. If not, return 0.
  */
 static u64 reported(const struct history *h, const struct vote *v)
 {
@@ -391,8 +391,8 @@ static unsigned int majority(u64 voters)
 }
 
 /*
- * P23: is the change of the voters in force at @instance? It is in force if the original voters
- * have decided the change in an instance that is at least one window below @instance.
+ * P23: is the change of the voters in force at @instance? The original voters must have decided the
+ * change in an earlier instance, and that instance must be at least one window below @instance.
  */
 static bool is_changed(const u32 *history, u64 instance)
 {

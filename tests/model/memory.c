@@ -5,9 +5,9 @@
  * search copies a saved memory into mem. The address of mem never changes, so the pointers in the
  * saved copy remain valid.
  *
- * Time does not advance. A node need not retransmit a message to the same receiver, because a sent
- * message may arrive at any time. Some timers change the behaviour of a node, such as the timeout
- * of a proposer. The expiry of such a timer is an event that may happen at any time.
+ * Time does not advance. The model needs no timer that only sends the same message again, because a
+ * sent message may arrive at any time. Other timers, such as the timeout of a proposer, change the
+ * behaviour of a node. The expiry of such a timer is an event that may happen at any time.
  */
 #include <stdlib.h>
 
@@ -107,8 +107,9 @@ static void take_message(const struct paxos_out *out)
 	/*
 	 * Once the group is initialized, record only the HELLOs of a node that has restarted
 	 * without its memory. The HELLOs that were sent during the initialization may still arrive
-	 * at any time. Further HELLOs of the other nodes would only add states: they differ only in
-	 * the highest ballot, and other messages report that ballot, too.
+	 * at any time. Further HELLOs of the other nodes would only add states. Such a HELLO would
+	 * report a newer highest ballot or decided prefix. But other messages report the ballot,
+	 * too, and the prefix has no effect on votes.
 	 */
 	if (out->msg.type == PAXOS_WIRE_HELLO && mem.core.state != PAXOS_STATE_CONFIGURED &&
 	    mem.initialized)
@@ -338,9 +339,9 @@ static void perform(const struct proposer_outbox *todo)
 		const struct proposer_action *action = &todo->actions[i];
 
 		/*
-		 * A step of the proposer asks for at most a drop and one more action, so return
-		 * after that action. The action may cause further steps of the proposer, whose
-		 * actions run in a nested call of this function.
+		 * One step of the proposer may ask to drop a ballot, and then for at most one other
+		 * action. So return after that other action. It may cause further steps of the
+		 * proposer. Their actions run in a nested call of this function.
 		 */
 		switch (action->type) {
 		case PROPOSER_DROP:
@@ -453,9 +454,9 @@ static void submit_value(void)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_SUBMIT, .submit = { &mem.submission, 1 } };
 	/*
-	 * The node's proposer uses sequence 1, so the submitted value gets sequence 2. Node
-	 * PROPOSERS_MAX is an exception and uses sequence 1, because in value_index() its sequence
-	 * 2 would get the same index as the no-op.
+	 * The node's proposer uses sequence 1, so the submitted value gets sequence 2. The
+	 * exception is the node whose id is PROPOSERS_MAX. With sequence 2, value_index() would
+	 * give its value the index of the no-op. So its value gets sequence 1.
 	 */
 	const u64 sequence = mem.core.config.node < PROPOSERS_MAX ? 2 : 1;
 

@@ -20,10 +20,10 @@ bool wrong = false;
  * A proposer sends ACCEPT after the promises of a quorum. Both parameters are bit masks of
  * acceptors.
  *
- * An acceptor may have sent several promises for the same ballot, and each of them may report a
- * different vote. If the acceptor is in @pick, the proposer uses the promise that reports the vote
- * with the highest ballot. If not, it uses the promise that reports the vote with the lowest
- * ballot.
+ * A correct acceptor reports the same vote each time it repeats a promise (P1). A faulty one may
+ * send promises for the same ballot that report different votes. If the acceptor is in @pick, the
+ * proposer uses the promise that reports the vote with the highest ballot. If not, it uses the
+ * promise that reports the vote with the lowest ballot.
  */
 #define ASK(quorum, pick)						\
 	:: atomic {							\

@@ -176,9 +176,10 @@ const char *acceptor_told(int acceptor, int ballot, bool accept)
 }
 
 /*
- * The acceptor may have sent several promises for @ballot, and each of them may report a different
- * vote. Returns the ballot of one of these votes: the highest if the acceptor is in @pick, and the
- * lowest if not. A promise without a vote counts as ballot 0.
+ * Find the vote that the acceptor has reported in its promise for @ballot. A faulty acceptor may
+ * have sent several promises that report different votes. Returns the ballot of one of these votes:
+ * the highest if the acceptor is in @pick, and the lowest if not. A promise without a vote counts
+ * as ballot 0.
  */
 static int report(int acceptor, int ballot, int pick)
 {
@@ -191,10 +192,9 @@ static int report(int acceptor, int ballot, int pick)
  * Can the proposer send ACCEPT after the promises of @quorum? @quorum and @pick have one bit for
  * each acceptor.
  *
- * An acceptor may have sent several promises for the ballot. If the acceptor is in @pick, the
- * proposer uses the promise with the highest vote. If not, it uses the promise with the lowest
- * vote. If a @pick other than 0 selects the same promises as a @pick of 0, this function returns
- * false, so that spin does not try the same case twice.
+ * @pick selects among the promises of an acceptor, see report(). spin tries each quorum twice: with
+ * @pick = 0, and with @pick = @quorum. If both tries would use the same promises, return false for
+ * the second try, because it would only repeat the first.
  */
 bool proposer_can_ask(int ballot, int quorum, int pick)
 {

@@ -26,8 +26,8 @@
 #pragma pack(push, 1)
 
 /*
- * The checksum of a captured frame may not be computed yet. The virtio header records this fact, so
- * that the frame is still valid when it is sent again.
+ * The kernel may not have computed the checksum of a captured frame yet. The virtio header then
+ * says so. Keep this header with the frame, so that the frame is still valid when it is sent again.
  */
 struct frame {
 	struct virtio_net_hdr virtio;
@@ -56,9 +56,9 @@ static void keep_prepare(const struct frame *f, size_t length)
 }
 
 /*
- * Send the saved PREPAREs again, the oldest first. Skip the newest one. A node that has lost its
- * promise would answer that PREPARE, and would then have the same promise as before. It would
- * refuse all older ballots again, so the test could not see the loss.
+ * Send the saved PREPAREs again, the oldest first. Skip the newest one, because it could hide a
+ * lost promise. Suppose that the node has lost its promise. The newest PREPARE would make it give
+ * the same promise again. The node would then refuse all older ballots, as if it had lost nothing.
  */
 static void send_prepares(int fd)
 {

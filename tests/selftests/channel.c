@@ -411,7 +411,10 @@ static void waits(void)
 	refused(make_request(1, 1, 64), EEXIST, "is undecided");
 }
 
-/* Submits values and waits for ever. The test kills this process meanwhile. */
+/*
+ * The group must have no leader. Submits values and waits for ever. The test kills this process
+ * meanwhile.
+ */
 static void wait_for_ever(void)
 {
 	struct paxos_channel_enter enter = make_request(1, 10, 64);

@@ -11,7 +11,7 @@
 /**
  * struct sim_damage - a flipped bit
  * @node: node whose memory was damaged
- * @starts: &sim_node.born at that time
+ * @starts: value of &sim_node.born when the bit flipped
  * @client: client of the damaged value
  * @sequence: sequence of the damaged value
  * @offset: offset of the damaged byte
@@ -90,9 +90,9 @@ static bool holds(const struct paxos_slot *slot, const struct paxos_value *value
 }
 
 /*
- * May a bit of this value flip? If the value is in a slot, it may be chosen. In that case another
- * node must have an intact copy, because without one nothing more could be decided. Runs with the
- * knob "doom" check only safety, so they need no intact copy.
+ * May a bit of this value flip? A value in a slot might be the chosen one, and nothing more could
+ * be decided if no intact copy of it were left. So flip a bit of such a value only if another node
+ * has an intact copy. Runs with the knob "doom" check only safety, so they need no intact copy.
  */
 static bool may_strike(const struct sim *sim, const struct sim_node *node,
 		       const struct paxos_value *value)

@@ -39,8 +39,8 @@ struct extent {
  * @lost_tail: that fault may have taken the last batch away
  * @boot: boot of the node when it crashed
  * @batch: number of the last batch that contained records and became durable
- * @low: blocks from this one up to @high were never written
- * @high: see @low
+ * @low: first block of a range that was never written
+ * @high: first block after that range
  * @bytes: content of the disk
  * @buf: the bytes of the write in flight
  */

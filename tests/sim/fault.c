@@ -174,8 +174,8 @@ static void strike(struct sim *sim, enum sim_knob knob, uint8_t victim, uint8_t 
 		break;
 	default:
 		/*
-		 * The other faults strike datagrams, notes or writes. fault_strikes() finds them in
-		 * the list.
+		 * The other faults need no action here. On each occasion for such a fault,
+		 * fault_strikes() looks it up in the list.
 		 */
 		break;
 	}

@@ -164,8 +164,9 @@ bool links_cut(const struct sim *sim, uint8_t from, uint8_t to)
 
 /*
  * Does a node have working links in both directions to enough voters for both phases of Paxos? If
- * the node is a voter, it counts as one of them. Do not count a voter that needs a snapshot,
- * because that voter may refuse to promise until it has the snapshot.
+ * the node is a voter, it counts as one of them. A voter that needs a snapshot may refuse to
+ * promise until it has the snapshot. So do not count such a voter during the first 10 s after the
+ * last disturbance.
  */
 bool links_quorum(const struct sim *sim, uint8_t node)
 {

@@ -298,8 +298,8 @@ bool node_is_full(const struct sim_node *node)
 }
 
 /*
- * The node loses its memory. Datagrams that are on their way to it stay in the network, and reach
- * the node if it has started again by then.
+ * Stop the node as in a crash. Only its journal survives, if it has one. Datagrams that are on
+ * their way to the node stay in the network, and reach it if it has started again by then.
  */
 void node_stop(struct sim *sim, struct sim_node *node)
 {

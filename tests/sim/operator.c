@@ -12,10 +12,11 @@ static bool is_up(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * Must the operator skip "group init" at @node? A node may be configured as the only voter,
- * although its group has gained more voters since. "group init" at this node would start a second
- * group, so the command needs the option "alone". The operator gives this option only while no node
- * has the identity of a group.
+ * Must the operator skip "group init" at @node? A group may begin with one voter and gain more
+ * voters later. If the first voter then loses its memory, its configuration still names it as the
+ * only voter, and "group init" there would start a second group. To prevent this, the command
+ * requires the option "alone" at a node that is the only voter. The operator gives this option only
+ * while no node has the identity of a group.
  */
 static bool is_alone(const struct sim *sim, const struct sim_node *node)
 {

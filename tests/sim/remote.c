@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * LIVENESS messages between the nodes. In the module, all groups of a network namespace share the
- * state of these messages, which is kept for each address. So any of these groups can end the
- * liveness epoch for all of them. The simulator has only one group, and its fault "raise" ends a
- * node's epoch as another group would.
+ * LIVENESS messages between the nodes. In the module, all groups of a network namespace share one
+ * liveness epoch. So any of these groups can end the epoch for all of them. The simulator has only
+ * one group, and its fault "raise" ends a node's epoch as another group would.
  */
 #include "sim.h"
 

@@ -417,8 +417,9 @@ static void report(const struct shrink *s, const struct sim_order *from, uint64_
 }
 
 /*
- * A run ends with a long period without faults, whose length is the knob "calm". If the bug is a
- * lack of progress, the run fails only at the end of this period. So try to shorten the period.
+ * A run ends with a long period without faults. The knob "calm" limits the length of this period.
+ * If the bug is a lack of progress, the run fails only at the end of the period. So try to shorten
+ * the period.
  */
 static void shorten_calm(struct shrink *s)
 {

@@ -273,8 +273,8 @@ bool sim_is_reachable(const struct sim *sim, const struct sim_client *client)
 }
 
 /*
- * Can a log become full in this run? If only the clients propose values, it cannot, because their
- * values fit into every log size that is drawn.
+ * Can a log become full in this run? It cannot if only the clients propose values, because even the
+ * smallest log of a random plan has room for their values.
  */
 bool sim_may_fill(const struct sim *sim)
 {

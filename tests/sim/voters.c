@@ -9,8 +9,8 @@
 #include "sim.h"
 
 /*
- * Does the node vote? Also returns true for a voter that is only on hold, unless its journal is an
- * old copy.
+ * Does the node vote? A voter on hold counts as voting, because it has kept its memory. But it does
+ * not count if its journal is an old copy.
  */
 bool voters_has_vote(const struct sim_node *node)
 {

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Builds the core, a runner, and the suites that need no kernel into one program
-# with ASan and UBSan. scripts/unit calls this for each compiler, with O=DIRECTORY.
+# with ASan and UBSan. scripts/unit calls this Makefile with CC=COMPILER and O=DIRECTORY.
 
 top := ../..
 O ?= $(top)/build/unit/$(CC)
 libs := libsodium libb2
 
 core := $(wildcard $(top)/kmod/core/*.c)
-# Suites that include other kernel headers run only in the kernel.
+# A suite can run here only if it includes no kernel headers except kunit/test.h and linux/paxos*.
 suites := $(sort $(shell grep -LP '^\#include <(?!kunit/test\.h|linux/paxos)' \
 	$(wildcard $(top)/tests/kunit/*_kunit.c) /dev/null | grep -v /dev/null))
 own := runner.c port.c

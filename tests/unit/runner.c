@@ -243,7 +243,7 @@ void kunit_fail_mem(struct kunit *test, const struct kunit_where *where,
 	size_t skip = 0;
 
 	fail_begin(test, where);
-	/* Print only the part of a long buffer that differs. */
+	/* Print at most 64 bytes. Begin with the row of 16 bytes that has the first difference. */
 	while (l && r && skip < size && l[skip] == r[skip])
 		skip++;
 	skip = skip >= size ? 0 : skip - skip % 16;

@@ -855,8 +855,8 @@ struct paxosnl_session {
  * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be. There are three possible
  *	reasons. No voter was asked to accept the value. Or another value is chosen at every
  *	instance for which voters were asked. Or the value's session had already ended.
- * @PAXOSNL_UNKNOWN: voters were asked to accept the value, and it may be chosen now or
- *	later
+ * @PAXOSNL_UNKNOWN: the value may be chosen now or later, because voters may have been asked to
+ *	accept it
  */
 enum paxosnl_result {
 	PAXOSNL_CHOSEN = 1,
@@ -1001,7 +1001,7 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
  * Like paxosnl_propose_basic(), this call blocks, runs Basic Paxos, and makes a leader stop
  * leading.
  *
- * Return: as paxosnl_propose().
+ * Return: 0, or a negative errno if this call could not propose the value.
  */
 int paxosnl_propose_again(struct paxosnl_proposer *p, uint64_t client,
 			  uint64_t sequence, const void *value, size_t length,

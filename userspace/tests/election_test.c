@@ -262,7 +262,7 @@ static void candidate_a_window_behind_a_member_learns_first(void)
 	begin_behind(ROOM / 2, true);
 	for (i = 0; i < 3; i++) {
 		check(e.phase == ELECTION_WAITING && !did(ELECTION_GET));
-		/* Node 1 has lost no election, so the pause does not grow. */
+		/* Node 1 has lost no election, so its back-off does not grow. */
 		check(election_wake(&e) - now <= 50 * MS);
 		timer();
 		group_with_prefix(0, 4);
@@ -542,8 +542,8 @@ static void lost_election_extends_time_to_finish(void)
 	granted_above(1);
 	check(time_without_progress(100 * MS) < 1300 * MS);
 	/*
-	 * The candidate has lost that election, so the limit has doubled. Another node now leads,
-	 * but only for a short time. So the limit is not reset.
+	 * The candidate gave up, which counts as a lost election. So the limit has doubled. Another
+	 * node now leads, but only for a short time, which does not reset the limit.
 	 */
 	leader(0);
 	leader(BALLOT(3, 2));
@@ -559,8 +559,8 @@ static void lost_election_extends_time_to_finish(void)
 }
 
 /*
- * The time limit has a maximum, because the decided prefix cannot rise while the candidate waits
- * for an undecided instance.
+ * While the candidate waits for an undecided instance, the decided prefix cannot rise. So the time
+ * limit for this wait must not grow for ever.
  */
 static void time_to_finish_has_a_maximum(void)
 {
@@ -620,8 +620,8 @@ static void first_page_does_not_shorten_phase_1(void)
 }
 
 /*
- * Let a candidate that has already lost @losses elections lose another one: @time after phase 1
- * began, a voter refuses its ballot. Do this 100 times, and return the longest back-off.
+ * The candidate has already lost @losses elections, and begins phase 1. When @time has passed, a
+ * voter refuses its ballot, so it loses again. Do this 100 times, and return the longest back-off.
  */
 static uint64_t back_off_after(uint64_t time, unsigned int losses)
 {
@@ -772,7 +772,7 @@ static void outbid_leader_backs_off(void)
 		if (election_wake(&e) - now > longest)
 			longest = election_wake(&e) - now;
 	}
-	/* The back-off doubles with each lost election, up to four election timeouts. */
+	/* The longest possible back-off doubles with each loss, up to four election timeouts. */
 	check(longest > 200 * MS && longest <= 400 * MS);
 }
 

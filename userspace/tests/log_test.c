@@ -813,9 +813,9 @@ static void holder_whose_clock_stood_still_learns_of_its_expiry(void)
 }
 
 /*
- * The claim of the holder expires. After that, a late request for the same lock is decided, which
- * the holder sent in an earlier session. This request makes a new claim with another token. The
- * holder must notice that it has lost the lock.
+ * The holder has sent its request for the lock in two sessions, and one of the two copies is
+ * delayed. The holder's claim expires, and then the delayed copy is decided. This copy makes a new
+ * claim with another token. The holder must notice that it has lost the lock.
  */
 static void holder_whose_claim_has_another_token_loses_the_lock(void)
 {

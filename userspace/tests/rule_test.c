@@ -61,8 +61,8 @@ static const struct rule_case cases[] = {
 	{ "two values at a fast ballot without fast rounds: alarm", 3, 0, 2,
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 2) }, RULE_ALARM },
 	/*
-	 * n = 4, F = 3, Q1 = 3. Two of the three replies report a value. If the fourth voter has
-	 * voted for that value, too, the value has a fast quorum.
+	 * n = 4, F = 3, Q1 = 3. Two of the three replies report the same value. If the fourth voter
+	 * has voted for that value, too, the value has a fast quorum.
 	 */
 	{ "fast: one value may have a quorum: that value", 4, 3, 3,
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 1), VOTE(FAST(2), 2) },

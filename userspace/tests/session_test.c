@@ -297,11 +297,11 @@ static void forgotten_session_never_begins_again(void)
 	check(append(t, VALUE, 7, 2) == PAXOSNL_DELIVER);
 	append(t, CLOSE, 8, 1);
 	/*
-	 * A value begins a session only if its sequence is above the horizon. This keeps a late
-	 * copy of the value from beginning an expired session again. But that works only if the
-	 * sequence is not higher than the value's instance, because otherwise the session could
-	 * expire before the horizon has passed the sequence. So a value with such a high sequence
-	 * begins no session.
+	 * The next value has a sequence that is higher than its instance. Such a value must not
+	 * begin a session. Suppose that it did. The session could expire as soon as the horizon is
+	 * above the value's instance. The value's sequence could then still be above the horizon,
+	 * and any first value above the horizon may begin a session. So a late copy of the value
+	 * would begin the session again, and the value would be applied twice.
 	 */
 	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_SKIP_UNKNOWN);
 	fill(t, STEP + 5);

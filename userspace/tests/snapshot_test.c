@@ -433,9 +433,9 @@ static void client_learns_that_its_session_has_ended(void)
 	first_value(&unborn);
 	check(unborn.applied == STEP + 1);
 	/*
-	 * Let two clients be idle for 2 s. The session of @spared may have expired meanwhile, so
-	 * that client gets a new session. The session of @unborn cannot expire yet, so that client
-	 * keeps it.
+	 * Let two clients be idle for 2 s. The last value of @spared is below instance STEP, so its
+	 * session may have expired meanwhile. That client gets a new session. The last value of
+	 * @unborn is above STEP, so its session cannot expire yet. That client keeps its session.
 	 */
 	spared.used -= 2000000;
 	unborn.used -= 2000000;
@@ -551,7 +551,7 @@ static void transfer_sends_only_missing_and_damaged_blocks(void)
 	trim(save);
 	check(transfer(&line) == -EINTR && !saved());
 	flip("partial", SNAPSHOT_BLOCK);
-	/* Make the file longer, as if an earlier transfer had been of a longer snapshot. */
+	/* Make the file too long, as if it were left over from a transfer of a longer snapshot. */
 	check(!ftruncate(open_file("partial"), 2 * LENGTH));
 	check(!transfer(&line) && line.received / SNAPSHOT_BLOCK == 1);
 	check(!restart(&application) && state.count == 1);

@@ -89,7 +89,10 @@ static void skipped_values_are_submitted_again(void)
 	check(!complete(s, 2, 1));
 	check(told.verdict == PAXOSNL_SKIP_UNKNOWN);
 	check(!complete(s, 3, 2));
-	/* Value 1 has no completion yet, so values 2 and 3 would be skipped again. */
+	/*
+	 * Value 1 has no completion yet. The submitter must not submit values 2 and 3 again now,
+	 * because they might be skipped again.
+	 */
 	check(!paxosnl_submitter_next(s));
 	check(!complete(s, 1, 3));
 	check(told.verdict == PAXOSNL_DELIVER);

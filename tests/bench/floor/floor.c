@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Sends the datagrams of a commit between kernel sockets, without protocol, state or locks. This
- * is the least that a commit can cost, hence the name "floor". Any cost above that is the work of
- * paxos.ko itself. This module creates its sockets and sends its datagrams in the same way as
- * paxos.ko.
+ * is roughly the least that a commit can cost, hence the name "floor".
+ *
+ * This module creates its sockets in the same way as paxos.ko, but it sends differently. It uses
+ * alloc_skb() and udp_tunnel_xmit_skb(), while paxos.ko avoids both for IPv4 in order to save work
+ * (see kmod/xmit.c). So the result is a baseline, and not an exact lower bound.
  *
  * Each open file is a node, in the network namespace of the process that opened it.
  */
@@ -176,7 +178,7 @@ static int open_end(struct end *end, const struct floor_end *how)
 	return bind(end);
 }
 
-/* Disable bottom halves while sending, so that the receivers process all datagrams in one run. */
+/* Disable bottom halves while sending, so that one softirq receives all datagrams afterwards. */
 static int ask_together(struct end *end, u32 rounds, u32 ask)
 {
 	int err = 0;

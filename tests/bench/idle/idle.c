@@ -58,7 +58,10 @@ static void lead(unsigned int groups)
 	}
 }
 
-/* Compute each sleep from an absolute deadline, so that the time for renewals does not add up. */
+/*
+ * Wait for @seconds. If this node leads, renew the grants once a second meanwhile. Each sleep ends
+ * at a fixed time, so that a slow renewal does not delay the later ones.
+ */
 static void wait(unsigned int groups, unsigned int seconds, bool leads)
 {
 	uint64_t now = clock_now(), end = now + seconds * 1000 * MS, next = now + RENEW;

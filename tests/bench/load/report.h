@@ -26,7 +26,7 @@ struct lag {
  * @commits: number of values measured
  * @instructions: number of instructions that the whole machine ran during the measurement
  * @elapsed: time of the run in nanoseconds, with idle time
- * @latency: latency of each value in nanoseconds; report_print() sorts it
+ * @latency: latency of each value (for "floor", of each burst) in ns; report_print() sorts it
  * @n_latency: number of elements in @latency
  * @learner: true if a learner catches up during the run
  * @lag: progress of the learner

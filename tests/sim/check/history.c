@@ -498,9 +498,9 @@ static bool is_of_version(struct sim *sim, const struct sim_node *node,
 /*
  * P34: does the node accept the message as new, rather than drop it as a possible replay? A sender
  * proves that its HELLO is new by echoing a recent nonce of this node. The node requires this proof
- * if the HELLO has an unknown incarnation. If the group has a key, two more rules apply. The node
- * also requires the proof if the HELLO has a sequence number that was used before. And it accepts
- * other types of messages only from a sender that has given the proof.
+ * if the HELLO has an unknown incarnation or boot. If the group has a key, two more rules apply.
+ * The node also requires the proof if the HELLO has a sequence number that was used before. And it
+ * accepts other types of messages only from a sender that has given the proof.
  */
 static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 		   const struct paxos_msg *msg)

@@ -8,8 +8,9 @@
  *   working links in both directions to a quorum. If the client has submitted the value to the
  *   leader, its node also needs such links to the leader.
  *
- * Clients that use Basic Paxos while candidates run are exempt, because these clients and the
- * candidates may outbid each other for ever.
+ * With the knob "depose", clients use Basic Paxos although there is a leader. If such a run has
+ * candidates, its clients need not get results, because they and the candidates may outbid each
+ * other for ever.
  */
 
 #include "check.h"

@@ -161,7 +161,7 @@ void kunit_skip_here(struct kunit *test, bool leave, const char *fmt, ...)
  * @line: line in @file
  * @fatal: the expectation is an assertion, so its failure ends the case
  * @left: source text of the left side, or of the whole condition if there is no right side
- * @op: the operator, NULL = there is no right side
+ * @op: the operator, or "to be true" or "to be false"; NULL = the failure has no condition
  * @right: source text of the right side
  */
 struct kunit_where {
