@@ -386,7 +386,7 @@ static void window_limits_the_open_bytes(struct kunit *test)
 	paxos_log_advance(&bed->w, identity, 0);
 	paxos_log_set_chosen(&bed->w, first, value_of(test, 0, 60));
 	paxos_log_advance(&bed->w, identity, 0);
-	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, second, 101));
+	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, slot_of(test, 4), 101));
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, 101));
 }
 
