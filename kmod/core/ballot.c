@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Ballots: makes new ones. */
+/* Makes new ballots. */
 
 #include "ballot.h"
 
@@ -23,8 +23,8 @@ u64 paxos_ballot_make(u64 counter, u32 node, bool classic)
  * @floor: the ballot to exceed, 0 = none
  * @node: node that will use the ballot
  *
- * P10: the counter is always raised. So the fast ballot that belongs to the result is above @floor,
- * too.
+ * P10: a hand-out also contains the fast ballot, which is the result minus one. The higher counter
+ * ensures that both ballots are above @floor.
  *
  * Context: any.
  * Return: the ballot, or 0 if there is no higher counter.

@@ -81,7 +81,7 @@ static u64 sip_end(struct sip *s, u64 last)
 /**
  * paxos_digest_bytes - compute the SipHash-1-3 of bytes
  * @identity: the key of the hash, read as two big-endian 64-bit numbers; for the digest of a value,
- *	this is the first identity of the group
+ *	this is the identity that the group had before any recovery
  * @data: the bytes, at any alignment
  * @len: number of bytes
  *

@@ -368,8 +368,8 @@ static void proposal_send_accept(struct paxos_core *core, u64 ballot, u64 instan
 }
 
 /*
- * If the ballot is granted, leave the ACCEPT in flight to the code in leader.c, which retransmits
- * it from now on. The proposal is then free for another instance.
+ * If the ballot is granted and the proposal has an ACCEPT in flight, let leader.c retransmit that
+ * ACCEPT from now on. The proposal is then free for another instance.
  */
 static void give_to_leader(struct paxos_core *core, struct paxos_proposal *p)
 {
@@ -411,7 +411,7 @@ static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_
 	return PAXOS_REASON_OK;
 }
 
-/* Make the proposal work on this instance. It repeats the ACCEPT until a value is chosen. */
+/* Send ACCEPT for this instance. The proposal repeats the ACCEPT until a value is chosen. */
 static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_proposal *p,
 				       struct paxos_slot *slot, struct paxos_value *value,
 				       struct paxos_outbox *ob)

@@ -29,8 +29,9 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  * - So the copy must fit into the free half of the ring. P33a calls this space the reserve.
  * - The copied slots need less than the log-size, because a slot is shorter on the disk than in
  *   memory.
- * - The batches of the copy also store the slots that change in the meantime. These slots may fill
- *   only a quarter of each batch. So all these batches together need less than twice the log-size.
+ * - The batches of the copy also store the slots that change in the meantime. The changed slots
+ *   take at most a quarter of each batch. So all batches of the copy together need less than twice
+ *   the log-size.
  *
  * Half of the ring is therefore enough for the copy, even if the log is full.
  *
@@ -128,8 +129,8 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
  * paxos_ring_append - finish a batch for the head of the ring, and move the head past it
  * @ring: the ring
  * @batch: the batch; this function fills in its header, and clears the rest of its last block
- * @node: offset of its &struct paxos_journal_node
- * @length: its length in bytes
+ * @node: offset of the &struct paxos_journal_node in @batch
+ * @length: length of @batch in bytes
  *
  * Return: number of blocks to write, or 0 if they would overwrite a batch that is needed. P33a
  */
@@ -246,8 +247,8 @@ static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *
 }
 
 /*
- * Is there an intact batch at this place that was not read yet? Returns 1 if so, 0 if not, or the
- * errno of the disk.
+ * Does an intact batch begin at @place? A batch with a lower number than the head is old and does
+ * not count. Returns 1 if there is a batch, 0 if there is none, or the errno of the disk.
  */
 static int find_batch(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		      const u8 **batch)

@@ -386,7 +386,10 @@ uint64_t sessions_horizon(const struct paxosnl_sessions *t)
 	return t->horizon;
 }
 
-/* Add a session to a table that was not fed since sessions_reset(). Returns 0 or -ENOMEM. */
+/*
+ * Add a session to a table. Call this after sessions_reset(), and before paxosnl_sessions_feed()
+ * gives the table its next entry. Returns 0 or -ENOMEM.
+ */
 int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *session)
 {
 	struct session *s;

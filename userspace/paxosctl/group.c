@@ -291,8 +291,9 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
 /*
  * Prints the commands that add the group again, for use as a batch file.
  *
- * Quorum sizes that have their default value are left out. A user may add voters to the file later,
- * and the group then gets the default sizes for the new number of voters.
+ * Quorum 1 and quorum 2 are left out if both have their default size. The fast quorum is left out
+ * if it has its default size. A user may add voters to the file later, and the group then gets the
+ * default sizes for the new number of voters.
  */
 static int group_batch(struct ctl *ctl, const char *name)
 {
@@ -585,7 +586,8 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
  * this node also needs its old address.
  *
  * With "force", the node uses the new address at once. The members then ignore the node until an
- * operator gives them the address, so only print the command for that.
+ * operator gives them the address. So do not announce the address in that case, but print the
+ * command that the operator must run.
  */
 static int group_move(struct ctl *ctl, const char *name, bool force)
 {

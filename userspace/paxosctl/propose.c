@@ -141,7 +141,7 @@ static void propose_print_chosen(struct print *p,
 	print_object_end(p);
 }
 
-/* Reports the value that the instance holds instead of the user's value. */
+/* The instance holds another value than the user's. Reports that other value. */
 static int propose_other(struct propose *propose,
 			 const struct paxosnl_outcome *o)
 {
@@ -515,7 +515,10 @@ static int propose_depose(struct propose *propose, const char *word,
 	return EXIT_REFUSED;
 }
 
-/* Proposes by Basic Paxos. If a leader appears, the values that are left go through it. */
+/*
+ * Proposes by Basic Paxos. If a leader appears, the remaining values go to the leader, unless the
+ * user has given "basic" or "instance".
+ */
 static int propose_basic(struct propose *propose)
 {
 	int rc = paxosnl_proposer_open(&propose->proposer, propose->group);

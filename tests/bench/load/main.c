@@ -4,8 +4,8 @@
  * reports the cost of COUNT values. Before the measurement, the program warms up the caches with
  * 2 * OUTSTANDING + min(COUNT, 200) values.
  *
- * WHERE tells the program how to reach the leader. It is an address for the system etcd, the path
- * of a socket for twin, and the name of a group for paxos-volatile.
+ * WHERE tells the program how to reach the leader. Its form depends on SYSTEM: an IPv4 address for
+ * "etcd", the path of a socket for "twin", and the name of a group for "paxos-volatile".
  *
  * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
  * node after the warm-up, and starts the measurement when the node begins to receive instances.

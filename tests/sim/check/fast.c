@@ -140,8 +140,9 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 }
 
 /*
- * P28: check that the value of instance @s was not already chosen under the same leader, in or
- * after that leader's first span. Two kinds of values may be chosen twice, so skip them:
+ * P28: check that the leader of instance @s did not get the same value chosen at a lower instance.
+ * The search begins at that leader's first span. Two kinds of values may be chosen twice, so skip
+ * them:
  *
  * - Values of the clients in client.c, whose ids are below SIM_CANDIDATES. These clients submit
  *   values again by themselves.

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P28: a leader assigns instances to the values of a client in the order of their submission, and
- * only one instance to each value, even if datagrams are lost, duplicated or reordered. Only
+ * P28: a leader assigns only one instance to each value, and keeps the values of a client in the
+ * order of their submission. This holds even if datagrams are lost, duplicated or reordered. Only
  * another leader may assign a second instance to a value.
  *
  * Relays weaken this rule. A relay may lose values, and a node may change its relay. In both cases
  * the leader receives some values again, and assigns further instances to them. These further
- * instances may be in any order. But when a value gets its first instance, the leader must not have
- * assigned one to a later value of the same client yet, because programs skip values that are out
- * of order. The checker does not require this for a relayed value if the submitting node no longer
+ * instances may be in any order. But a value must get its first instance before the leader assigns
+ * an instance to any later value of the same client, because programs skip values that are out of
+ * order. The checker does not require this for a relayed value if the submitting node no longer
  * waits for that value.
  */
 #include "ballot.h"
@@ -16,9 +16,12 @@
 
 /*
  * If this node uses a relay, mark the clients of its waiting values as relayed, because the relay
- * can lose values. Do so even if the node has sent no value to the relay. The reason is that the
- * relay may report an earlier leader. The node then gives new numbers to its waiting values, so the
- * present leader no longer recognises the values that it already has.
+ * can lose values.
+ *
+ * Mark them even if the node has sent no value to the relay, because choosing a relay can be enough
+ * to cause duplicates. A leader recognises a retransmitted value by its number in the SUBMIT. If
+ * the relay still follows an earlier leader, the node assumes that the leader has changed, and
+ * renumbers its waiting values. The present leader then treats these values as new.
  */
 static void state(struct sim *sim, struct sim_node *node)
 {
