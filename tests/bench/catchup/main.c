@@ -92,6 +92,7 @@ static void fill(struct paxosnl *nl, uint64_t count, size_t bytes)
 	};
 	struct paxosnl_ballot ballot;
 	uint64_t i;
+	int rc;
 
 	if (paxosnl_group_init(nl, GROUP))
 		die("init", nl);
@@ -101,9 +102,9 @@ static void fill(struct paxosnl *nl, uint64_t count, size_t bytes)
 	for (i = 1; i <= count; i++) {
 		proposal.sequence = i;
 		memcpy(value, &i, bytes < sizeof(i) ? bytes : sizeof(i));
-		while (paxosnl_ballot_accept(nl, GROUP, ballot.ballot, i, &proposal)) {
+		while ((rc = paxosnl_ballot_accept(nl, GROUP, ballot.ballot, i, &proposal))) {
 			/* Retry after the module's worker has allocated more memory. */
-			if (errno != EAGAIN)
+			if (rc != -EAGAIN)
 				die("accept", nl);
 			usleep(100);
 		}
