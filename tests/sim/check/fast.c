@@ -44,7 +44,7 @@ static void check_votes(struct sim *sim, struct sim_node *node, const struct pax
 	const struct paxos_span *any = &w->any[owner - 1];
 	uint16_t i;
 
-	/* A node without members sends no ANY. */
+	/* A node without members sends no ANY, so the checker cannot see its spans. */
 	if (!node->core.members)
 		return;
 	for (i = 0; i < msg->n_entries; i++) {
@@ -140,9 +140,9 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 }
 
 /*
- * P28: check that the leader of instance @s did not get the same value chosen at a lower instance.
- * The search begins at that leader's first span. Two kinds of values may be chosen twice, so skip
- * them:
+ * P28: a leader got a value chosen at instance @s. Check that this leader did not also get the
+ * value chosen at a lower instance. The search begins at the leader's first span. Two kinds of
+ * values may be chosen twice, so skip them:
  *
  * - Values of the clients in client.c, whose ids are below SIM_CANDIDATES. These clients submit
  *   values again by themselves.

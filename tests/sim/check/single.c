@@ -6,10 +6,10 @@
  *
  * Relays weaken this rule. A relay may lose values, and a node may change its relay. In both cases
  * the leader receives some values again, and assigns further instances to them. These further
- * instances may be in any order. But a value must get its first instance before the leader assigns
- * an instance to any later value of the same client, because programs skip values that are out of
- * order. The checker does not require this for a relayed value if the submitting node no longer
- * waits for that value.
+ * instances may be in any order. But the first instance of each value must still follow the order
+ * of submission, because programs skip values that are out of order. The checker makes one
+ * exception: a relayed value may be out of order if the node that submitted it no longer waits for
+ * it.
  */
 #include "ballot.h"
 #include "check.h"
@@ -20,8 +20,9 @@
  *
  * Mark them even if the node has sent no value to the relay, because choosing a relay can be enough
  * to cause duplicates. A leader recognises a retransmitted value by its number in the SUBMIT. If
- * the relay still follows an earlier leader, the node assumes that the leader has changed, and
- * renumbers its waiting values. The present leader then treats these values as new.
+ * the relay reports a different leader, the node renumbers its waiting values. But the report may
+ * be out of date. The node then returns to the same leader with new numbers, and that leader treats
+ * the values as new.
  */
 static void state(struct sim *sim, struct sim_node *node)
 {
