@@ -208,7 +208,7 @@ static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
  *
  * P6: refuse the page if one of its instances is promised to a higher ballot. Also refuse it if
  * this node has already voted in one of the instances at @ballot, or at the fast ballot of the same
- * hand-out.
+ * hand-out. Such a vote shows that the PREPARE is a late copy.
  */
 static enum paxos_reason page_end(const struct paxos_core *core, u64 ballot, u64 page, u64 *upto)
 {
@@ -267,9 +267,11 @@ static enum paxos_reason prepare_page(struct paxos_core *core, u8 from,
 
 /*
  * If the proposer is another node, send several pages at once, because each further PREPARE costs a
- * round trip. If this node is the proposer, send only one page in each step. That page needs twice
- * the room in the outbox, because this node receives it in the same step and copies its votes into
- * a note.
+ * round trip.
+ *
+ * If this node is the proposer, it receives its own PROMISE in the same step, and copies the votes
+ * into a note. The outbox then contains each vote twice. So send only one page in each step, and
+ * require room for two pages.
  */
 static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -374,8 +376,8 @@ enum paxos_reason paxos_acceptor_prepare(struct paxos_core *core, u8 from,
 
 /*
  * Is @ballot too low for a vote? P2, P3: a promise for the classic ballot of a hand-out still
- * allows a vote at the fast ballot of the same hand-out. The fast ballot only becomes too low once
- * this node has voted at the classic ballot.
+ * allows a vote at the fast ballot of the same hand-out. This exception ends when this node votes
+ * in the instance at the classic ballot.
  */
 static bool is_too_low(const struct paxos_core *core, const struct paxos_slot *slot, u64 ballot)
 {
@@ -496,10 +498,13 @@ void paxos_acceptor_answer(struct paxos_core *core, u8 to, u64 ballot, struct pa
  * paxos_acceptor_answer_vote - send ACCEPTED for the last vote in a slot, or wait for its record
  * @core: the group
  * @slot: the instance, which has a vote
- * @last: the last message of the outbox if it is an ACCEPTED, or NULL; it is updated
+ * @last: the ACCEPTED at the end of the outbox, NULL = none
  * @ob: the outbox
  *
  * The owner of the ballot gets the answer. A fast vote also goes to the member that asked for it.
+ *
+ * The function adds the vote to @last if possible, and otherwise begins a new ACCEPTED. It updates
+ * @last for the next call.
  *
  * Context: any, under the group's lock.
  */
@@ -747,10 +752,12 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
 			return false;
 		/*
-		 * The journal has the chosen values up to d->prefix. Raise core->saved slot by
-		 * slot, because other steps may run before this scan is complete. Otherwise such a
-		 * step could give this slot a new record in record_slot(). Later scans skip the
-		 * slot, so the answer that waits for the new record would never be sent.
+		 * The journal has the chosen values up to d->prefix. Raise core->saved now, and not
+		 * only at the end of the scan, because other steps may run in between.
+		 *
+		 * If such a step changes a slot above core->saved, record_slot() gives the slot a
+		 * new record, and the answer waits for that record. But no later scan visits a slot
+		 * up to d->prefix again, so that answer would never be sent.
 		 */
 		if (d->next <= d->prefix)
 			core->saved = d->next;

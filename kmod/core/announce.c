@@ -52,9 +52,10 @@ static u64 learner_nodes(const struct paxos_core *core)
  * @core: the group, which this node leads
  * @ob: the outbox
  *
- * If a range of decided instances has not been announced yet, all members get a DECIDED for it. If
- * there is no such range, only the learners get a DECIDED. It repeats the last range that the
- * voters got in an ACCEPT, because learners get no ACCEPT.
+ * If a range of decided instances has not been announced yet, all members get a DECIDED for it.
+ *
+ * If there is no such range, the learners may still lack the last range that the voters got in an
+ * ACCEPT, because learners get no ACCEPT. In that case, only the learners get a DECIDED.
  *
  * Context: any, under the group's lock.
  */

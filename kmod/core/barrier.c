@@ -7,7 +7,8 @@
  *    the question.
  * 2. The leader sends a heartbeat, to check that it still leads.
  * 3. When enough voters have answered that heartbeat, and none of them has promised a higher
- *    ballot, the leader answers the question.
+ *    ballot, the leader answers the question. A new leader also waits until a value is decided at
+ *    its own ballot.
  * 4. The read runs when the node has all instances up to the point.
  *
  * A node that does not receive the leader's heartbeats, or gets no answer, also asks a relay: a
@@ -46,10 +47,13 @@ static u64 fresh_number(struct paxos_core *core)
 /**
  * paxos_barrier_begin - begin to wait for a linearizable read
  * @core: the group
- * @ev: PAXOS_EVENT_BARRIER with the barrier; once the barrier is done or dropped, the step hands it
- *	back in its outbox
+ * @ev: PAXOS_EVENT_BARRIER with the barrier
  *
- * Without a leader the barrier waits until there is one, or until its owner drops it.
+ * The group keeps the barrier until it is done or dropped. The step in which that happens returns
+ * the barrier in the outbox.
+ *
+ * Without a leader the barrier waits until there is one, or until the program that asked for the
+ * barrier drops it.
  *
  * Context: any, under the group's lock.
  */
@@ -75,7 +79,7 @@ void paxos_barrier_begin(struct paxos_core *core, struct paxos_event *ev)
 }
 
 /**
- * paxos_barrier_drop - drop barriers that the owner no longer needs
+ * paxos_barrier_drop - drop barriers that their owner, a program, no longer needs
  * @core: the group
  * @ev: PAXOS_EVENT_DROP_BARRIER or DROP_OWNER
  * @owner: drop all barriers of the owner, not only one
@@ -115,7 +119,8 @@ void paxos_barrier_drop(struct paxos_core *core, struct paxos_event *ev, bool ow
  * Quorum 1 and quorum 2 may differ in size, and the smaller size is enough here. The two sizes add
  * up to more than the number of voters, so the voters that answered overlap with every quorum of
  * the larger size. A decision at a higher ballot needs both a quorum 1 and a quorum 2. So if there
- * were such a decision, one of the voters that answered would have taken part in it.
+ * were such a decision, one of the voters that answered would have taken part in it. But these
+ * voters had promised no higher ballot, so there was no such decision before the heartbeat.
  */
 static bool is_confirmed(const struct paxos_core *core, u64 beat)
 {
@@ -382,7 +387,10 @@ void paxos_barrier_ask(struct paxos_core *core, struct paxos_outbox *ob)
 	send_question(core, ob);
 }
 
-/* P26: answer each question once enough voters have answered a heartbeat that was sent after it. */
+/*
+ * P26: answer a question once enough voters have answered a heartbeat that was sent after the
+ * question arrived. Answer no question until a value is decided at this leader's own ballot.
+ */
 static void answer_confirmed(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;

@@ -9,16 +9,16 @@
 #include "event.h"
 
 /*
- * Does this node have a barrier, a member's question to forward, or a question of its own in
- * flight? A question is a BARRIER message that asks the leader which instance a read must wait for.
- * This check runs in each step, so it must be cheap.
+ * A question is a BARRIER message that asks the leader which instance a read must wait for. Return
+ * true if a read waits at this node, if this node has to forward a member's question, or if its own
+ * question is in flight. This check runs in each step, so it must be cheap.
  */
 static inline bool paxos_barrier_asks(const struct paxos_core *core)
 {
 	return core->barriers.first || core->barriers.waiting || core->barriers.number;
 }
 
-/* Does this node have a barrier, or a member's question that it has to forward or answer? */
+/* Does a read wait at this node, or does this node have to forward or answer a question? */
 static inline bool paxos_barrier_waits(const struct paxos_core *core)
 {
 	return core->barriers.first || core->barriers.waiting || core->grant.reads.members;

@@ -21,7 +21,7 @@ static_assert(PAXOS_INLINE_MAX == PAXOS_WIRE_FRAGMENT_SIZE, "a base has room for
 /**
  * paxos_base_write_first - encode the voters of the first membership, and the jumps
  * @core: the group, which has an identity
- * @to: buffer in a base or for the journal, with the size of &paxos_base.first
+ * @to: output buffer, at least as large as &paxos_base.first
  *
  * Context: any, under the group's lock.
  * Return: number of bytes.

@@ -178,8 +178,9 @@ static bool is_outdated(const struct paxos_core *core)
  * quorum 2 is enough, because the leader already has its promises.
  *
  * Context: any, under the group's lock; O(voters).
- * Return: true if the group is dead as far as this node knows. If only quorum 1 is lacking, the
- * result may be wrong, because the group may have a leader that this node does not know of.
+ * Return: true if the group is dead as far as this node knows. If enough voters are left for quorum
+ * 2 but not for quorum 1, the result may be wrong. The group may then still have a leader that this
+ * node does not know of.
  */
 bool paxos_bootstrap_is_dead(const struct paxos_core *core)
 {
@@ -228,10 +229,10 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
  * paxos_bootstrap_why_never - get the reason why no value of this node can be decided any more
  * @core: the group
  *
- * Unlike paxos_bootstrap_why_not(), this function ignores conditions that may be temporary. Voters
- * that do not answer may come back. The function also ignores a lack of voters for quorum 1. The
- * group may still have a leader whose heartbeats do not reach this node, and a leader needs only
- * quorum 2.
+ * Unlike paxos_bootstrap_why_not(), this function ignores conditions that may be temporary. For
+ * example, voters that do not answer may come back. The function also ignores a lack of voters for
+ * quorum 1. The group may still have a leader whose heartbeats do not reach this node, and a leader
+ * needs only quorum 2.
  *
  * Context: any, under the group's lock; O(members).
  * Return: a constant text, or NULL if the group may go on.
@@ -459,8 +460,8 @@ static void notice_successor(struct paxos_core *core, u8 from, const struct paxo
  * @header: its header
  * @ob: the outbox
  *
- * P8: this node becomes a voter only if the membership in the INIT names its incarnation. If the
- * membership names this node but has other options than this node, the INIT is refused. A node that
+ * P8: this node becomes a voter only if the membership in the INIT names its incarnation. Even
+ * then, this node refuses the INIT if its own options differ from those in the INIT. A node that
  * the membership does not name waits until all voters have adopted the identity, and then joins
  * without a vote.
  *
@@ -632,10 +633,10 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
  * @header: its header
  * @ob: the outbox
  *
- * The first HELLO of a member is accepted only if it answers a recent question of this node, which
- * a replayed HELLO cannot do. The same holds for the first HELLO after the member's incarnation or
- * boot has changed. If the group has a key, each sequence number in the header is accepted only
- * once.
+ * The first HELLO of a member is accepted only if it answers a question of this node. The same
+ * holds for the first HELLO after the member's incarnation or boot has changed. Each nonce counts
+ * only once, so a replayed HELLO is not an answer. If the group has a key, each sequence number in
+ * the header is accepted only once.
  *
  * Return: PAXOS_REASON_OK; IDENTITY if the member has another identity; INCARNATION if the
  * member still has to prove that its HELLO is new; REPLAY if the sequence number is not new.
@@ -659,10 +660,11 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	if (known && !paxos_peer_is_new(peer, header))
 		return PAXOS_REASON_REPLAY;
 	/*
-	 * Record the member's keys even if this HELLO may be a replay. During a change of the key,
-	 * a member may restart with only the new key. The member then drops all questions that are
-	 * tagged with the old key, so it cannot prove that its HELLO is new. This node sends with
-	 * the new key only after it has recorded that the member has that key.
+	 * Record the member's keys even if this HELLO may be a replay. Suppose that the group is
+	 * changing its key, and that the member restarts with only the new key. This node still
+	 * tags its questions with the old key. So the member drops them, and cannot prove that its
+	 * HELLO is new. This node switches to the new key only after it has recorded that the
+	 * member has that key. If it waited for the proof first, it would wait for ever.
 	 */
 	peer->greeted_at = max(core->now, 1ULL);
 	peer->newest = msg->hello.key;
@@ -684,9 +686,9 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		peer->answered_at = core->now;
 		/*
 		 * If the member has just restarted, an answer from before the restart may still
-		 * arrive. That old answer may echo a higher nonce than the present answer does. So
-		 * after a restart, accept only answers to questions that this node asks from now
-		 * on.
+		 * arrive. That old answer may echo a higher nonce than the present answer does, and
+		 * would then count as new. So after a restart, accept only answers to questions
+		 * that this node asks from now on.
 		 */
 		peer->proved = known ? msg->hello.echo : core->nonce;
 	}

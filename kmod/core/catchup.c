@@ -13,8 +13,8 @@
 
 /*
  * If the pool has memory for fewer values than this, wait for a refill instead of sending a small
- * request. If the values are short, wait until there is memory for PAXOS_LEARN_MAX values, because
- * one answer has room for that many short values.
+ * request. For short values the threshold is higher, PAXOS_LEARN_MAX, because one answer has room
+ * for that many of them.
  */
 #define LEARN_LEAST	(PAXOS_LEARN_MAX / 4)
 
@@ -160,8 +160,9 @@ void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
  * @instance: instance of the value
  *
  * For a long value, the answer to a LEARN has only the id, and this node fetches the bytes
- * separately. For each request, it fetches only the first PAXOS_FETCH_MAX missing values at a time,
- * because there may be no memory for all of them.
+ * separately. There may be no memory for all values of a request at once. So this node fetches
+ * values for at most PAXOS_FETCH_MAX instances, counted from the lowest instance that the request
+ * still lacks.
  *
  * Return: false if this node has to ask for the instance again later.
  */
@@ -490,9 +491,9 @@ static u64 free_room(const struct paxos_core *core, u64 in_flight)
 }
 
 /*
- * Should this node wait for more free memory before it sends a request? It waits while other
- * requests are in flight (@busy). Without such requests it waits only briefly, because the pool may
- * never get more memory.
+ * The pool has too little memory for the next request. Should this node wait for more? It waits
+ * while other requests are in flight (@busy). Without such requests it waits only briefly, because
+ * the pool may never get more memory.
  */
 static bool waits_for_memory(struct paxos_core *core, bool busy)
 {
@@ -503,7 +504,7 @@ static bool waits_for_memory(struct paxos_core *core, bool busy)
 			core->now - c->no_memory_at < PAXOS_RETRY_MS);
 }
 
-/* Begin a further request if the congestion window allows one. Returns false otherwise. */
+/* Begin a further request. Returns false if none is needed, or if none is allowed now. */
 static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_catchup *c = &core->catchup;
@@ -550,8 +551,8 @@ static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * If a LEARN has timed out, back off. Also change the source if it has not answered since it was
- * chosen or since the previous timeout.
+ * If a LEARN has timed out, back off. Keep the source only if one of its answers has brought
+ * progress since the previous timeout. Otherwise choose the next source.
  */
 static void notice_silence(struct paxos_core *core)
 {
@@ -606,8 +607,9 @@ static void notice_refill(struct paxos_core *core)
  * @core: the group
  * @ob: the outbox
  *
- * The next request follows at once after a complete answer. After a timeout the interval doubles.
- * If the member has answered nothing since the previous timeout, ask another member.
+ * The next request follows at once after a complete answer. After a timeout, this node waits twice
+ * as long for the next answer. It also asks another member, unless an answer of the source has
+ * brought progress since the previous timeout.
  *
  * Context: any, under the group's lock, at the end of each step.
  */
@@ -645,7 +647,7 @@ u64 paxos_catchup_deadline(const struct paxos_core *core)
 		if (c->request[i].from)
 			deadline = min(deadline, c->request[i].retry_at);
 	/*
-	 * No request is in flight. There are two possible causes. Either memory is short, or a
+	 * If no request is in flight, there are two possible causes. Either memory is short, or a
 	 * change of the membership was damaged in this node's memory and is not repaired yet.
 	 */
 	if (deadline == U64_MAX)

@@ -5,7 +5,7 @@
 
 #include "value.h"
 
-/* The primes of xxHash64, whose rounds the hash uses. */
+/* The running hash uses the mixing steps of xxHash64. These are the primes for those steps. */
 #define PAXOS_CHAIN_1		0x9e3779b185ebca87ULL
 #define PAXOS_CHAIN_2		0xc2b2ae3d27d4eb4fULL
 #define PAXOS_CHAIN_3		0x165667b19e3779f9ULL
@@ -30,8 +30,8 @@ static inline u64 paxos_chain_word(u64 hash, u64 word)
  *
  * The hash has these properties:
  *
- * - Two logs that differ in only one client, sequence or digest never have the same hash, because
- *   each operation below can be inverted.
+ * - Suppose that two logs differ only in one field of one id (client, sequence or digest). Then
+ *   their hashes always differ, because each operation below can be inverted.
  * - If one bit of such a field changes, each bit of the hash changes in half of all cases.
  * - The same values in another order give another hash, because each value is mixed into the hash
  *   of all values before it.

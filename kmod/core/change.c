@@ -79,8 +79,9 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 
 	memset(peer, 0, sizeof(*peer));
 	/*
-	 * The new member never got this node's earlier HELLOs. So a HELLO that echoes one of their
-	 * nonces must not count as its answer.
+	 * A member answers a HELLO by echoing the nonce in that HELLO. The new member never got
+	 * this node's earlier HELLOs. So accept only an echo of a nonce that this node sends from
+	 * now on.
 	 */
 	peer->proved = core->nonce;
 	peer->present = true;
@@ -133,7 +134,8 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 		return !is_beyond(core, peer, instance + 1);
 	/*
 	 * The operator has set the address, and the change may be older than that setting. So keep
-	 * the address if the member is ahead of this node, or if it is a voter already.
+	 * the address if the member is ahead of this node. Also keep it if the member is already a
+	 * voter with the incarnation from this seat.
 	 */
 	return !is_beyond(core, peer, instance) &&
 	       !paxos_membership_names(&core->membership, seat->node, seat->incarnation);
@@ -193,8 +195,8 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
  * Apply a decided change. Ignore the change if it is out of date. It is out of date if another
  * membership was decided after the change was proposed, or if the group was recovered in that time.
  *
- * A change that keeps the voters and their addresses only adds learners. It needs no new
- * membership, so it takes effect at once.
+ * A change may keep the voters and the quorum sizes, and move no node to a new address. Such a
+ * change only adds learners. It needs no new membership, so it takes effect at once.
  */
 static void change_decided(struct paxos_core *core, u64 instance, struct paxos_value *value,
 			   struct paxos_outbox *ob)
@@ -311,7 +313,10 @@ void paxos_change_forget_hellos(struct paxos_core *core)
 		if (!memcmp(peer->incarnation, m->voter[i].incarnation, PAXOS_ID_BYTES))
 			continue;
 		peer->heard = false;
-		/* An answer to an earlier question may be from before the restart, too. */
+		/*
+		 * A HELLO that is still in flight may be from before the restart, too. So a HELLO
+		 * counts as an answer only if it echoes a nonce that this node sends from now on.
+		 */
 		peer->proved = core->nonce;
 	}
 }
@@ -501,9 +506,9 @@ bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 	if (to <= core->log.trim)
 		return true;
 	/*
-	 * Look up the changes only if there may be a new one to keep. The lookup fails if a change
-	 * is damaged. Damage to a change that is already kept must not stop the trims, because the
-	 * log would fill up.
+	 * Skip the lookup if no change is pending and the change in force is already kept. There is
+	 * nothing new to keep in that case. The lookup would fail if the kept change were damaged,
+	 * and the log would then fill up for no reason.
 	 */
 	if (core->next.version ||
 	    core->membership.version > core->kept[PAXOS_BASE_IN_FORCE].instance) {
@@ -517,9 +522,9 @@ bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 }
 
 /**
- * paxos_change_fits - are these changes from a base or a journal plausible at @instance?
+ * paxos_change_fits - check the changes that were read from a base or a journal
  * @core: the group
- * @instance: the instance, above the decided prefix
+ * @instance: instance at which the changes are in force or pending; above the decided prefix
  * @change: PAXOS_BASE_CHANGES entries
  *
  * Context: any, under the group's lock.
@@ -612,7 +617,10 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
  */
 static bool has_left(const struct paxos_core *core, const struct paxos_peer *peer)
 {
-	/* If this node lags behind, the member may have joined again. */
+	/*
+	 * Keep a member that uses a later membership than this node does, because a later change
+	 * may have added that member again.
+	 */
 	if (!peer->leaves || core->now - peer->leaves_at < PAXOS_SILENT_MS ||
 	    is_beyond(core, peer, core->membership.version + 1))
 		return false;
@@ -630,7 +638,10 @@ static bool is_known(const struct paxos_core *core, u64 instance)
 	for (members = core->members; members; members &= members - 1) {
 		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
 
-		/* A member of another group never learns the change. */
+		/*
+		 * Ignore a member with another identity. It belongs to another group, so it never
+		 * learns the change.
+		 */
 		if (paxos_core_hears(core, peer) &&
 		    !memcmp(peer->identity, core->identity, PAXOS_ID_BYTES) &&
 		    peer->version < instance)

@@ -10,8 +10,8 @@
 			 sizeof(struct paxos_wire_seat))
 
 /*
- * Is a membership decided but not yet in force? While that is so, this node opens no instance above
- * core->log.limit.
+ * Is a membership decided but not yet in force? While that is so, this node does not begin to work
+ * on any instance above core->log.limit.
  */
 static inline bool paxos_change_is_pending(const struct paxos_core *core)
 {

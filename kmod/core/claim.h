@@ -16,7 +16,7 @@
  */
 #define PAXOS_BALLOT_LEAP	BIT_ULL(32)
 
-/* Over time, members can raise the counter by this much in each millisecond. */
+/* In the long run, members can raise the counter by at most this much per millisecond. */
 #define PAXOS_BALLOT_RISE	128
 
 bool paxos_claim_ballot(struct paxos_core *core, u8 from, u64 ballot, struct paxos_outbox *ob);

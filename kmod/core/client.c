@@ -142,9 +142,12 @@ static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
 	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST)
 		paxos_stall_refuse(core);
 	/*
-	 * With all->full set, this node tries again when an instance is decided, or after a
-	 * timeout. Do not set it if the pool only waits for a refill, because there may be no open
-	 * instance whose decision would trigger the retry. In that case the next tick tries again.
+	 * If there was no room, set all->full. This node then tries again when an instance is
+	 * decided, or after a timeout.
+	 *
+	 * A pool that only waits for a refill is an exception. The pool can be empty while no
+	 * instance is in progress, and then no decision will come. Leave all->full clear, so that
+	 * the next tick tries again.
 	 */
 	all->full = reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST &&
 		    reason != PAXOS_REASON_POOL_EMPTY;
@@ -193,7 +196,10 @@ static struct paxos_out *new_submit(struct paxos_core *core, const struct paxos_
 	return out;
 }
 
-/* Add a value to the last SUBMIT if it has the next number and fits, or else to a new one. */
+/*
+ * Append a value to the last SUBMIT, if the value fits and its number follows the last number in
+ * that SUBMIT. Otherwise begin a new SUBMIT.
+ */
 static struct paxos_out *send_submission(struct paxos_core *core, struct paxos_submission *s,
 					 struct paxos_out *out, struct paxos_outbox *ob)
 {
@@ -380,7 +386,7 @@ void paxos_client_tick(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /**
- * paxos_client_deadline - get the time of the next paxos_client_tick() or push
+ * paxos_client_deadline - get the time when this node must next send or retransmit submissions
  * @core: the group
  *
  * Return: time in ms, U64_MAX = never.

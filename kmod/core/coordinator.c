@@ -57,8 +57,9 @@ static bool has_fast_quorum(const struct paxos_core *core, u64 after)
  * Must the leader use classic rounds, because it has to slow the group down or because logs are
  * nearly full? Only in classic rounds can the leader delay or refuse values.
  *
- * The leader must not wait until the logs are completely full. After it has closed the span, it
- * fills the unused instances with no-ops. These no-ops need memory, and barriers wait for them.
+ * After the leader has closed the span, it fills the unused instances with no-ops, and barriers
+ * wait until these no-ops are decided. The no-ops need memory. So the leader must close the span
+ * before the logs are completely full.
  */
 static bool needs_classic(const struct paxos_core *core)
 {
@@ -125,8 +126,8 @@ static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 	if (paxos_core_has_span(core, g->ballot) && core->log.prefix < core->fast.span.upto)
 		c->changed_at = core->now;
 	/*
-	 * The last span may have been closed because a voter failed. So count only the voters that
-	 * have answered a heartbeat since c->changed_at.
+	 * The last span may have been closed because a voter failed. That span ended at
+	 * c->changed_at, so count only the voters that have answered a heartbeat since then.
 	 */
 	if (core->now - c->changed_at < c->pause_ms || paxos_change_is_pending(core) ||
 	    needs_classic(core) || !has_fast_quorum(core, c->changed_at))
@@ -152,7 +153,7 @@ static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 
 /*
  * Each extension of the span costs an ANY. So do not extend the span after every decision, but only
- * after a quarter of it has been used.
+ * when the decided prefix has risen by a quarter of the span's length.
  */
 static void extend_span(struct paxos_core *core)
 {
@@ -482,9 +483,9 @@ void paxos_coordinator_step(struct paxos_core *core, struct paxos_outbox *ob)
 			return paxos_leader_end(core, PAXOS_GRANT_ALONE, 0, ob);
 		done &= recover_instances(core, ob);
 		/*
-		 * If the decided prefix has reached g->next, an instance was decided although this
-		 * leader has never seen it in use. Only a higher ballot can have decided that
-		 * instance, so close the span in that case, too.
+		 * This leader has seen no instance in use at or above g->next. If the decided
+		 * prefix has reached g->next anyway, a higher ballot must have decided that
+		 * instance. Then the leader closes the span, too.
 		 */
 		if (c->penalty >= PENALTY_MAX || needs_classic(core) || core->log.prefix >= g->next)
 			paxos_leader_close_span(core);

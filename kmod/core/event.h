@@ -47,7 +47,8 @@ enum paxos_event_type {
  *	is node id - 1, and only the entries for members of the group are filled in.
  * @message: MESSAGE: header and body
  * @member: MEMBER: node, role and address. MEMBER_MOVED: the node, and its address if the address
- *	has changed. MEMBER_GONE: the node.
+ *	has changed. If this node itself moves, @force makes it use the new address at once.
+ *	MEMBER_GONE: the node.
  * @hand_out: HAND_OUT: the new ballot must be higher than @above. @proposal is zeroed memory from
  *	the caller. The core keeps that memory until DROP or DROP_OWNER returns it in @dropped.
  * @prepare: PREPARE: begin phase 1
@@ -56,7 +57,8 @@ enum paxos_event_type {
  * @drop: DROP: owner and ballot; DROP_BARRIER: owner and cookie; DROP_OWNER: owner
  * @trim: TRIM: trim up to instance @to; with @force, trim even if no quorum has these instances
  * @base: GET_BASE, CHECK_BASE, SET_BASE: @bytes is the base of a snapshot, which GET_BASE fills in.
- *	@number is the instance of that base, as programs see it.
+ *	@number is the instance of that base. It includes the jumps of all recoveries, see
+ *	paxos_descent_number().
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
  * @grant: GRANT: lead with @ballot, beginning at instance @first; RENEW: owner and ballot
@@ -73,11 +75,11 @@ enum paxos_event_type {
  * @key: KEY: the new key. NULL = prepare for a new key, see paxos_rekey_prepare(). With @force, do
  *	not wait for the members.
  * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has
- *	reported; both are numbered as programs see them
+ *	reported. Both include the jumps of earlier recoveries.
  * @reason: result of MESSAGE: why the message was dropped
  * @more: result of DURABLE: the outbox had no room for all answers, so the caller must repeat the
  *	event
- * @error: result of all other types of event: 0 or a negative errno
+ * @error: result of every event except MESSAGE and DURABLE: 0 or a negative errno
  * @why: if @error is set: a constant text for the operator
  * @node: if @error is set: the affected member, 0 = none
  * @instance: if @error is set: the affected instance, 0 = none. Also a result of HAND_OUT: the

@@ -118,8 +118,8 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 
 /*
  * Get the slot for a fast vote. Returns NULL and sets @reason if this node is not voting, or cannot
- * get a slot. Unless this node has already voted at @ballot, the instance must also be undecided
- * and have room for the value. paxos_acceptor_vote() checks the promises later.
+ * get a slot. A first vote at @ballot is also refused if the instance is decided, or if the log has
+ * no room for the value. paxos_acceptor_vote() checks the promises later.
  */
 static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 instance,
 				       u32 length, enum paxos_reason *reason)
@@ -174,10 +174,10 @@ static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
 			return reason;
 	}
 	/*
-	 * The ACCEPTED goes to the leader and to one other member, which is recorded here. If the
-	 * vote is durable, the ACCEPTED is sent now, so record @from. Otherwise the ACCEPTED waits
-	 * for the journal, and more members may send values meanwhile. Then record only the member
-	 * whose value got the vote.
+	 * The ACCEPTED goes to the leader and to one other member. Choose that member here. If the
+	 * vote is durable, the ACCEPTED is sent now, so it goes to @from. If the vote is not
+	 * durable yet, the ACCEPTED waits for the journal. Several members may send values during
+	 * that time, and the ACCEPTED goes to the member whose value got the vote.
 	 */
 	if (slot->record <= core->durable || paxos_vid_equal(&slot->vval->id, &entry->id))
 		core->fast.submitter[entry->instance % PAXOS_SPAN_MAX] = from;
@@ -297,8 +297,8 @@ static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 in
 
 /*
  * P26: has the leader seen this instance in use? A barrier waits only for the instances that the
- * leader has seen. So a node that does not lead must wait for the leader's vote before it treats a
- * fast quorum as a decision.
+ * leader has seen. So a node may treat a fast quorum as a decision only if the leader has seen the
+ * instance. A node that does not lead knows this once it has received the leader's vote.
  */
 static bool leader_knows(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The part of fast rounds that every member runs: ANY, voting, and counting votes. P3, P18 */
+/*
+ * The part of fast rounds that every member runs. A member receives the message ANY, in which the
+ * leader announces a span. It also proposes values, votes, and counts votes. P3, P18
+ */
 #ifndef _PAXOS_CORE_FAST_H
 #define _PAXOS_CORE_FAST_H
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Receives FETCH and FRAGMENT. This node answers a FETCH with the requested fragments. It stores
- * each FRAGMENT, and passes the value on when all of its fragments have arrived.
+ * each FRAGMENT. When all fragments of a value have arrived, it hands the value to the code that
+ * waits for it.
  */
 
 #include "acceptor.h"
@@ -93,10 +94,13 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 }
 
 /*
- * The value is complete, but its digest is wrong. Drop the value, unless it is chosen or an ACCEPT
- * or a proposal waits for it. In those cases, ask all members except the sender for it. If their
- * bytes are damaged too, do not ask again, because each answer would then cause another request to
- * every member. This node tries again when the message that needs the value is retransmitted.
+ * The value is complete, but its digest is wrong. This node still needs the value if the value is
+ * chosen, if an ACCEPT has asked for a vote on it, or if a proposal waits for it. In these cases,
+ * ask all members except the sender for the value. Otherwise drop it.
+ *
+ * If the bytes from the other members are damaged too, do not ask again, because each answer would
+ * then cause another request to every member. This node tries again when the message that needs the
+ * value is retransmitted.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)

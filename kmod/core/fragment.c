@@ -21,9 +21,12 @@ u32 paxos_fragment_mask(u32 length)
  * paxos_fragment_copy_inline - make a value from an entry that carries its bytes
  * @core: the group
  * @entry: the entry
- * @vouched: true = skip the check of the digest, because the message's tag is enough to show that
- *	the bytes are undamaged
+ * @vouched: true = do not check the digest
  * @reason: set to the cause if the result is NULL
+ *
+ * The authentication tag of a message reveals damage on the way. The digest also reveals damage
+ * that happened while the value was stored in the sender's memory. So the caller sets @vouched only
+ * for a leader's first ACCEPT of a value, and not for a value that the sender has kept for longer.
  *
  * Context: any, under the group's lock.
  * Return: the value, whose reference belongs to the caller, or NULL.
@@ -46,8 +49,8 @@ struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 		return value;
 	}
 	/*
-	 * An inline value, whose bytes are in the entry, has at most one fragment. So its bytes are
-	 * contiguous.
+	 * paxos_value_fill() works only for a value that is stored in one piece. That is so here,
+	 * because an entry carries at most as many bytes as one fragment.
 	 */
 	if (paxos_value_fill(value, entry->bytes, core->descent.origin) == entry->id.digest)
 		return value;

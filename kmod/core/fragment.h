@@ -31,6 +31,7 @@ bool paxos_fragment_check_change(struct paxos_core *core, u64 instance, struct p
 void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 to,
 			  struct paxos_outbox *ob);
 void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
-			 struct paxos_value *value, u32 units, u64 to, struct paxos_outbox *ob);
+			 struct paxos_value *value, u32 fragments, u64 to,
+			 struct paxos_outbox *ob);
 
 #endif

@@ -124,7 +124,7 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 
 /**
  * paxos_guess_push - send submissions in fast rounds, if that is possible
- * @core: the group; this node can send to a leader, directly or through a relay
+ * @core: the group; this node must be able to reach a leader, directly or through a relay
  * @ob: the outbox, which may have messages already
  *
  * If a value has lost two instances to other values, this node submits it to the leader, and the

@@ -86,10 +86,10 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 	struct paxos_leader *l = &core->leader;
 	const u64 ballot = msg->heartbeat.ballot;
 	/*
-	 * P39: this node ignores a heartbeat unless its number is higher than that of the previous
-	 * heartbeat. So one falsely high number could block all true heartbeats for ever. To
-	 * prevent that, accept any number once this node has accepted no heartbeat for
-	 * PAXOS_SILENT_MS.
+	 * P39: a heartbeat shows that its leader is still up only if its number is higher than that
+	 * of the previous heartbeat at the same ballot. So after one falsely high number, this node
+	 * might never follow that leader again. To prevent that, accept any number if this node
+	 * follows no leader and has accepted no heartbeat for PAXOS_SILENT_MS.
 	 */
 	const bool lost = !l->ballot && core->now - l->heard_at >= PAXOS_SILENT_MS;
 	bool plausible;

@@ -13,9 +13,9 @@
 #include "quiesce.h"
 
 /**
- * paxos_hold_begin - stop voting and leading for good
+ * paxos_hold_begin - stop voting and leading until an operator steps in
  * @core: the group
- * @hold: enum paxos_hold, above PAXOS_HOLD_STARTING
+ * @hold: the reason, an enum paxos_hold above PAXOS_HOLD_STARTING
  * @witness: member that has seen a batch which this node's journal lacks, 0 = the hold has another
  *	reason
  * @ob: the outbox
@@ -103,10 +103,10 @@ static bool is_recovered_since(const struct paxos_core *core, const struct paxos
  * This node may have written more batches since it started. So it compares a member's first answer
  * with the last batch that the journal had at the start, and not with the latest batch.
  *
- * For this to work, a member must not record a newer number before it has given its first answer.
- * So this node's HELLOs list the members that it has heard, and after a start a member gets onto
- * this list only with its first answer. Until the member finds itself on the list, it ignores the
- * batch numbers in this node's HELLOs.
+ * So the first answer must not contain the number of a batch that was written after the start. To
+ * ensure that, each HELLO lists the members that its sender has heard. A member records the batch
+ * number of a HELLO only if the list names that member. After a start, this node puts a member on
+ * the list only when that member's first answer has arrived.
  *
  * Context: any, under the group's lock; O(members).
  */

@@ -151,7 +151,8 @@ static enum paxos_reason take_long(struct paxos_core *core, u8 from,
  * expects a lower number, it stops waiting for that number and expects the base instead.
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK, or why not all values were taken.
+ * Return: PAXOS_REASON_OK, or why a value was refused. PAXOS_REASON_OK does not mean that all
+ * values were taken. For example, a long value may still lack fragments.
  */
 enum paxos_reason paxos_intake_receive(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -187,7 +188,8 @@ enum paxos_reason paxos_intake_receive(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
- * Return: PAXOS_REASON_OK, or why the fragment was dropped.
+ * Return: PAXOS_REASON_OK, or why the fragment was dropped, or why the value that it completed was
+ * refused.
  */
 enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from,
 						const struct paxos_msg *msg,

@@ -146,9 +146,10 @@ static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 }
 
 /*
- * P23a: store the first membership. Also store the change of the membership that is in force at the
- * trim point, and the change that is pending there. Later changes are entries of the log, so they
- * are stored with the slots.
+ * P23a: store the first membership. The node also keeps up to two trimmed log entries that changed
+ * the membership, so store these too. One entry contains the membership that is in force at the
+ * trim point. The other contains the next membership, if it was decided but not yet in force at
+ * that point. Later changes are still in the log, so they are stored with the slots.
  */
 static void put_memberships(struct paxos_journal *j, const struct paxos_core *core,
 			    struct paxos_journal_node *node)
@@ -190,11 +191,13 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 	 * P33b: d->batch is the batch number that this node will report in its HELLOs. It stays the
 	 * same in two cases:
 	 *
-	 * - The batch has no records. A node writes such a batch to store the number that a member
-	 *   has reported. If the node reported that batch in turn, two nodes would make each other
-	 *   write for ever.
-	 * - This node is on hold. Its journal may be an old copy. If new batches raised its number
-	 *   to the one that the members have seen, the old copy would go unnoticed.
+	 * - The batch has no records and no new decisions. When a member reports a new batch number
+	 *   of its own, this node writes such a batch to store that number. If this node then
+	 *   reported a new number too, the member would have to write again. The two nodes would
+	 *   make each other write for ever.
+	 * - This node is on hold, so its journal may be an old copy. The members detect an old copy
+	 *   because its batch number is lower than the one they have seen. If new batches raised
+	 *   the number, the old copy could go unnoticed.
 	 */
 	d->batch = j->fresh && !core->hold ? j->ring.head.number : core->batch;
 	if (pass->next <= pass->last)
@@ -204,8 +207,8 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 }
 
 /*
- * P33a: each batch ends with a base record, which contains all state of the node except for the
- * slots.
+ * P33a: each batch ends with all state of the node except for the slots. The protocol calls this
+ * part of the batch the base record.
  */
 static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 {

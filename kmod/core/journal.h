@@ -11,8 +11,8 @@
 #include "ring.h"
 
 /*
- * If no answer waits for the next batch, delay the batch until this much time has passed since the
- * last write. P32
+ * A batch is written at once if an answer to a message has to wait for it. A batch that is not
+ * urgent is delayed until this much time has passed since the last write. P32
  */
 #define PAXOS_JOURNAL_IDLE_MS	100
 
@@ -51,12 +51,13 @@ struct paxos_journal_copy {
  * @durable: progress of the journal once that batch is durable
  * @pass: progress in writing the slots that have changed
  * @copy: progress in copying the log, which frees old batches of the ring
- * @top: upper limit for the instances of the slots in the ring
+ * @top: no slot in the ring has an instance above this one
  * @sightings: value of &paxos_core.sightings when the last batch was filled
  * @supers: number of superblocks to write before the next batch
- * @fresh: the last batch has records, so another batch has to follow, even an empty one. P32
+ * @fresh: the last batch has records or new decisions, so another batch has to follow, even an
+ *	empty one. P32
  * @failed: a write has failed, so no further write follows. P31
- * @at: time when the last write began or ended
+ * @at: time in ms when the last write began or ended
  */
 struct paxos_journal {
 	struct paxos_ring ring;

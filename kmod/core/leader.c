@@ -14,7 +14,10 @@
 #include "quiesce.h"
 #include "stall.h"
 
-/* New values leave this many messages and entries of the outbox free for the rest of the step. */
+/*
+ * The leader stops adding new values to the outbox while it still has room for this many messages
+ * and this many entries. The rest of the step needs that room.
+ */
 #define STEP_RESERVE	10
 
 /* Duration of the back-pressure on this node's own values, see has_backpressure(). */
@@ -60,10 +63,11 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
  * ACCEPT. If @before goes to the same nodes but is full, set its flag "more", so that the voters
  * answer both ACCEPTs together.
  *
- * Set @again for a retransmission, and for the recovery of an instance of a fast round. In these
- * cases the value has waited in this node's memory, and may have been damaged since its digest was
- * checked. So ask the voters to check the digest again. The tag does not show such damage, because
- * this node computes the tag when it sends the datagram.
+ * Set @again for a retransmission, and when the leader proposes a value of a fast round again in a
+ * classic round. In these cases the value has waited in this node's memory, and may have been
+ * damaged since its digest was checked. So the ACCEPT asks the voters to check the digest again.
+ * The authentication tag does not show such damage, because this node computes the tag only when it
+ * sends the datagram.
  */
 static struct paxos_out *leader_send_accept(struct paxos_core *core, const struct paxos_slot *slot,
 					    struct paxos_out *before, bool again, u64 to,
@@ -185,9 +189,9 @@ static u32 most_open(const struct paxos_core *core)
 }
 
 /*
- * Must a value of this node wait, to leave room for the values of other members? For a while after
- * a member's value had to wait for room, this node's own values may fill only three quarters of the
- * window.
+ * Must a value of this node wait, to leave room for the values of other members? Back-pressure
+ * begins when a member's value has to wait, and lasts BACKPRESSURE_MS. In that time, this node's
+ * own values wait if three quarters of the instances that most_open() allows are in use.
  */
 static bool has_backpressure(const struct paxos_core *core, u8 from)
 {
@@ -215,10 +219,11 @@ static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *o
 }
 
 /*
- * Must a value wait before it gets an instance? P23: a change of the membership waits until a value
- * has been decided at this leader's own ballot. Back-pressure and the pace delay only other values.
- * They must not delay a change, because a voter that has lost its memory needs a change before it
- * can vote again.
+ * Must a value wait before it gets an instance? Back-pressure and the pace can make an ordinary
+ * value wait. They do not apply to a change of the membership, because a voter that has lost its
+ * memory needs such a change before it can vote again.
+ *
+ * P23: a change of the membership waits until a value has been decided at this leader's own ballot.
  */
 static bool has_to_wait(const struct paxos_core *core, u8 from, const struct paxos_value *value)
 {
@@ -255,9 +260,10 @@ void paxos_leader_close_span(struct paxos_core *core)
 	c->pause_ms = core->now - c->changed_at >= c->pause_ms && c->gains >= GAINS_MIN ? 0 :
 		      min_t(u32, 2 * c->pause_ms, PAUSE_MAX_MS);
 	/*
-	 * While no-ops fill the span, the leader may have no room for a value. The member sends
-	 * that value again a round trip later. The pause must last until then. Otherwise the next
-	 * span could already be open, and the value would close that span, too.
+	 * A value that a member submits to the leader closes the span. While no-ops fill the span,
+	 * the leader may have no room for that value. The member then sends the value again a round
+	 * trip later. The pause must last until the value arrives. Otherwise the next span could
+	 * already be open, and the same value would close that span, too.
 	 */
 	c->pause_ms = max(c->pause_ms, max_t(u32, PAUSE_MIN_MS, 3 * c->wait_ms));
 	c->changed_at = core->now;
@@ -438,8 +444,9 @@ void paxos_leader_grant(struct paxos_core *core, struct paxos_proposal *p,
 	g->renewed_at = core->now;
 	g->heartbeat.quorum_at = core->now;
 	/*
-	 * A round trip may take longer than the election timeout. Phase 1 took at least one round
-	 * trip, so its duration shows how long the first answer to a heartbeat may take.
+	 * A round trip may take longer than the election timeout. Preparing the ballot took at
+	 * least one round trip. So use that time as an estimate of how long the first answer to a
+	 * heartbeat may take.
 	 */
 	g->heartbeat.first_answer_ms = min_t(u64, core->now - p->began_at, FIRST_ANSWER_MS);
 	g->fast.wait_ms = paxos_core_retry_ms(core) +
@@ -574,8 +581,9 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
  * @core: the group
  * @instance: the instance; this node has voted, and the ACCEPT is in the outbox
  *
- * A proposal can retransmit the ACCEPT of only one instance at a time. So from now on the leader
- * retransmits this ACCEPT, and the owner may have any number of such ACCEPTs in flight.
+ * The owner proposes the values below the grant through its proposal. A proposal can retransmit the
+ * ACCEPT of only one instance at a time. So the leader takes over the retransmission of this
+ * ACCEPT. The owner can then go on to the next instance without waiting for the decision.
  *
  * Context: any, under the group's lock.
  */

@@ -12,10 +12,14 @@
 #define PAXOS_LEADER_VALUES	48
 
 /**
- * paxos_leader_has_finished - has the decided prefix risen further towards &paxos_grant.first?
+ * paxos_leader_has_finished - are more instances below the grant decided?
  * @core: the group
  *
- * Return: true if the step has to call paxos_leader_finished(), which tells the owner of the grant.
+ * The program that gave the grant is its owner. The owner proposes the values for the instances
+ * below &paxos_grant.first, and waits until they are decided. So the kernel tells the owner each
+ * time the decided prefix covers more of these instances.
+ *
+ * Return: true if the step has to call paxos_leader_finished(), which tells the owner.
  */
 static inline bool paxos_leader_has_finished(const struct paxos_core *core)
 {

@@ -97,6 +97,9 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
  * @entry: instance and value, with its bytes unless the value is long
  * @ob: the outbox
  *
+ * If the entry lacks the bytes and this node does not have them, this node begins to fetch them. It
+ * records the value as chosen only when all bytes have arrived.
+ *
  * Context: any, under the group's lock.
  * Return: PAXOS_REASON_OK, or why this node learned nothing new.
  */
@@ -169,8 +172,9 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(entries).
- * Return: PAXOS_REASON_OK if no entry was dropped. Otherwise the reason for the first dropped
- * entry.
+ * Return: the reason for the first entry that paxos_learner_claim() refused, or PAXOS_REASON_OK if
+ * it refused none. If the member has trimmed instances that this node still needs, no entry is
+ * read, and the result is that of paxos_catchup_trimmed().
  */
 __flatten
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,

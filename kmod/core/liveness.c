@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Node liveness. While leaders are quiesced, one LIVENESS message between two hosts replaces the
- * heartbeats of all groups that these hosts share. With this message, the sender confirms
- * everything that it has said in the present epoch, in heartbeats and in answers to heartbeats. The
- * sender begins a new epoch as soon as one of these statements is no longer true.
+ * heartbeats of many groups. It covers all groups that use the same two addresses and the same key.
+ *
+ * The message contains the sender's epoch. It confirms that all heartbeats and all answers to
+ * heartbeats that the sender has sent in this epoch are still true. As soon as one of them is no
+ * longer true, the sender begins a new epoch.
  *
  * The messages belong to a host and not to a group. So in this file and in liveness.h, "node" means
  * a host.
@@ -30,9 +32,10 @@ static void expire_period(struct paxos_liveness *liveness, u64 now)
 }
 
 /*
- * Remember a request for messages with a period that is longer than the present one. The longer
- * period applies after the present request has ended. There is room for only one such request, so
- * merge several requests: use the shortest of their periods, and the latest of their end times.
+ * Groups request regular messages with paxos_liveness_want(). Each request has a period and an end
+ * time, and the request with the shortest period applies first. Save a request with a longer period
+ * here, so that it can apply afterwards. There is room for only one saved request, so merge several
+ * requests: use the shortest of their periods, and the latest of their end times.
  */
 static void keep_period(struct paxos_liveness *liveness, u64 period, u64 until)
 {
@@ -65,7 +68,10 @@ void paxos_liveness_want(struct paxos_liveness *liveness, u64 period, u64 now, u
 		keep_period(liveness, liveness->period, liveness->until);
 		liveness->until = 0;
 	} else {
-		/* Leave due_at as it is, because an answer may have postponed the next message. */
+		/*
+		 * The period stays the same. Do not compute due_at again, because that would undo a
+		 * postponement by paxos_liveness_write().
+		 */
 		liveness->until = max(liveness->until, until);
 		return;
 	}
@@ -100,10 +106,10 @@ u64 paxos_liveness_due(struct paxos_liveness *liveness, u64 now)
  *
  * Neither the number nor the epoch may be lower than in the last message to the same node.
  *
- * An answer contains the same information as a regular message. So after an answer, this node
- * postpones its next regular message until one and a half periods from now. The other node normally
- * sends again within one period, and this node's answer postpones the regular message once more. So
- * only one of the two nodes has to send regular messages.
+ * An answer contains the same information as a regular message. So when this node sends an answer,
+ * it postpones its next regular message until one and a half periods from now. The next message of
+ * the other node normally arrives before that time. This node answers again, and postpones its
+ * regular message again. So only one of the two nodes has to send regular messages.
  */
 void paxos_liveness_write(struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			  u64 number, u64 now, bool answer, u8 *buf)
@@ -175,9 +181,10 @@ enum paxos_reason paxos_liveness_read(const u8 *buf, struct paxos_liveness_msg *
 }
 
 /*
- * Each message echoes the number of the last message that its sender has received. A message is a
- * "new answer" if it echoes a message of this node, with a higher number than all earlier echoes.
- * The flag PAXOS_WIRE_LIVENESS_ANSWER does not matter here.
+ * Is @msg a "new answer"? Each message echoes the run id and the number of the last message that
+ * its sender has received. @msg is a new answer if it echoes a message that this node has sent, and
+ * the echoed number is higher than in all earlier echoes. The flag PAXOS_WIRE_LIVENESS_ANSWER does
+ * not matter here, so a regular message can be a new answer, too.
  */
 static bool liveness_answers(const struct paxos_liveness *liveness, const struct paxos_epoch *own,
 			     const struct paxos_liveness_msg *msg)
@@ -195,8 +202,9 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
  *
  * This node trusts the first run id that it receives. If a later message has a different run id,
  * the sender may have restarted. But the message may also be a replay from an earlier run. So this
- * node trusts the different run id only if the message is a new answer to a message of this node. A
- * replay is never a new answer.
+ * node trusts the different run id only if the message is a "new answer", as defined at
+ * liveness_answers(). An earlier run can echo only messages that it received before it ended. So
+ * once this node has got a new answer from the present run, no such replay is a new answer.
  *
  * Even if this node does not trust the message, it echoes the run id and the number in its own next
  * message. If the sender has really restarted, it echoes that message of this node in turn. This
@@ -212,10 +220,10 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
 	const bool answers = liveness_answers(liveness, own, msg);
 
 	/*
-	 * Drop a message if its number or its epoch shows that it is old. But skip this check for a
-	 * new answer, see liveness_answers(). Such a message cannot be old, because it echoes a
-	 * later message of this node than all earlier answers did. Without this exception, one
-	 * forged message with a high number would block all genuine messages.
+	 * A message is old if its number has not risen, or if its epoch has fallen. Drop such a
+	 * message, unless it is a new answer. A new answer echoes a higher number than any message
+	 * before it, so it cannot be old. Without this exception, one forged message with a high
+	 * number would block all genuine messages.
 	 */
 	if (msg->run_id == liveness->run_id && !answers) {
 		if (msg->number <= liveness->number)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Node liveness: one message for each pair of hosts replaces the heartbeats of idle groups. */
+/* Node liveness: one message between two hosts replaces the heartbeats of many idle groups. */
 #ifndef _PAXOS_CORE_LIVENESS_H
 #define _PAXOS_CORE_LIVENESS_H
 
@@ -10,8 +10,8 @@
 /**
  * struct paxos_epoch - the present liveness epoch of a node
  * @run_id: random number, drawn when the node started
- * @epoch: number of the epoch; it rises when a heartbeat that the node has sent, or one of its
- *	answers to a heartbeat, is no longer true
+ * @epoch: number of the epoch. The node raises it when something that it has reported in a
+ *	heartbeat, or in an answer to a heartbeat, is no longer true.
  */
 struct paxos_epoch {
 	u64 run_id;
@@ -22,7 +22,7 @@ struct paxos_epoch {
  * struct paxos_node_status - the status of another node, according to its LIVENESS messages
  * @epoch_id: epoch id in its last message, see paxos_epoch_id(); 0 = no message has arrived
  * @heard_at: time of its last message
- * @answered_at: time of its last message that answered a message of this node, 0 = never
+ * @answered_at: time of its last message that was a new answer, see liveness_answers(); 0 = never
  */
 struct paxos_node_status {
 	u64 epoch_id;
@@ -60,7 +60,7 @@ struct paxos_liveness_msg {
 /**
  * struct paxos_liveness - the LIVENESS messages between this node and another
  * @heard: status of the other node, according to its messages
- * @run_id: run id of the other node
+ * @run_id: the trusted run id of the other node, see paxos_liveness_receive(); 0 = none yet
  * @epoch: epoch of the other node
  * @number: number of the last received message with @run_id
  * @last_run_id: run id of the last received message, even if this node did not trust that run id;

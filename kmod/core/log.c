@@ -145,7 +145,7 @@ static void swap_values(struct paxos_log *log, struct paxos_slot *slot,
 /**
  * paxos_log_set_vote - record a vote
  * @log: the log
- * @slot: the instance
+ * @slot: slot of the instance
  * @ballot: ballot of the vote, above that of the last vote
  * @value: the value; the slot takes a reference
  *
@@ -170,7 +170,7 @@ void paxos_log_set_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ball
 /**
  * paxos_log_set_reassembly - begin, replace or end a reassembly
  * @log: the log
- * @slot: the instance
+ * @slot: slot of the instance
  * @reassembly: the new reassembly, NULL = end the present one
  */
 void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
@@ -190,7 +190,7 @@ void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
 /**
  * paxos_log_set_chosen - record the chosen value
  * @log: the log
- * @slot: the instance, whose chosen value was not known yet
+ * @slot: slot of the instance; it must not have a chosen value yet
  * @value: the value; the slot takes a reference
  *
  * P17, P18a: the chosen value is written once, and separately from the vote.
@@ -216,7 +216,7 @@ void paxos_log_set_chosen(struct paxos_log *log, struct paxos_slot *slot,
 /**
  * paxos_log_restore - give a slot the vote that the journal has for it
  * @log: the log
- * @slot: the instance
+ * @slot: slot of the instance
  * @ballot: ballot of the vote, 0 = none
  * @value: the value, NULL = none; the slot takes a reference
  */
@@ -307,8 +307,8 @@ static void release_beside(struct paxos_log *log)
  * @log: the log
  * @to: last instance to delete, at most the decided prefix
  *
- * P22: paxos_log_find() does not find the instances any more. paxos_log_reap() frees their pages
- * later.
+ * Move the trim point to @to. From now on, paxos_log_find() returns NULL for all instances up to
+ * @to. Their pages stay allocated until paxos_log_reap() frees them. P22
  */
 void paxos_log_trim(struct paxos_log *log, u64 to)
 {
@@ -372,7 +372,7 @@ static void page_release(struct paxos_log *log, u64 page)
 /**
  * paxos_log_reap - free pages of trimmed instances
  * @log: the log
- * @budget: pages to look at, so that no step takes long
+ * @budget: maximum number of pages to handle in this call, so that no step takes long
  *
  * Context: any, under the group's lock; O(@budget).
  * Return: true if there is more to free.
@@ -449,7 +449,7 @@ struct paxos_slot **paxos_log_move(struct paxos_log *log, struct paxos_slot **di
 
 /**
  * paxos_log_value - find a complete value in a slot
- * @slot: the instance
+ * @slot: slot of the instance
  * @id: id of the value
  *
  * Return: the value without a new reference, or NULL.

@@ -24,15 +24,15 @@ struct paxos_tally {
 
 #define PAXOS_REASSEMBLY_ACCEPT	1	/* an ACCEPT needs the value */
 #define PAXOS_REASSEMBLY_CHOSEN	2	/* the value is known to be chosen */
-#define PAXOS_REASSEMBLY_DAMAGED 4 /* its digest was wrong, so other members were asked */
+#define PAXOS_REASSEMBLY_DAMAGED 4 /* the value arrived damaged; other members were asked for it */
 
 /**
  * struct paxos_reassembly - a value whose fragments arrive one at a time
  * @ballot: ballot that the value is proposed at, or PAXOS_BALLOT_CHOSEN
  * @value: the value, NULL = there is no reassembly
  * @missing: missing fragments, bit n for fragment n
- * @from: member that has the bytes; if this member sent an ACCEPT, it also gets the answer to that
- *	ACCEPT
+ * @from: member that has the bytes. If an ACCEPT needs the value, this is the sender of the ACCEPT,
+ *	and this node answers it when the value is complete.
  * @flags: PAXOS_REASSEMBLY_*
  *
  * The reassembly is separate from the vote, because a vote needs the whole value.
@@ -97,8 +97,8 @@ struct paxos_slot {
  * @top: highest instance that has a slot
  * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. P28
  * @locked: instance of the last request for a lock up to @prefix, 0 = none. P27
- * @horizon: highest horizon that this node knows; no expire entry up to @prefix has a higher one.
- *	P28
+ * @horizon: highest horizon that this node has seen in an expire entry up to @prefix, or has taken
+ *	from a snapshot or from the journal. P28
  *
  * After paxos_log_skip(), this node does not know which entries the skipped instances contain. So
  * that function sets @closed and @locked to the last skipped instance.
@@ -188,7 +188,7 @@ static inline u64 paxos_log_hash(const struct paxos_log *log, u64 instance)
 	return slot ? slot->hash : log->trim_hash;
 }
 
-/* Does the slot have no value? */
+/* Return true if the slot holds no voted value, no chosen value and no reassembly. */
 static inline bool paxos_log_is_bare(const struct paxos_slot *slot)
 {
 	return !slot->vval && !slot->chosen && !slot->reassembly.value;
@@ -215,7 +215,7 @@ static inline u64 paxos_log_slot_bytes(const struct paxos_slot *slot)
 /**
  * paxos_log_has_room - is there room for the bytes of a value?
  * @log: the log
- * @slot: the instance
+ * @slot: slot of the instance
  * @length: length of the value in bytes
  *
  * The values of all open instances together may have at most &paxos_log.window_bytes bytes. There
@@ -239,10 +239,10 @@ static inline bool paxos_log_has_room(const struct paxos_log *log, const struct 
 /**
  * paxos_log_fill - record the chosen value in a slot without values
  * @log: the log
- * @slot: the instance
+ * @slot: slot of the instance
  * @value: the value; the slot takes over the caller's reference
  *
- * P17, P18a: see paxos_log_set_chosen().
+ * This is a shortcut for paxos_log_set_chosen(), and the same rules apply. P17, P18a
  */
 static inline void paxos_log_fill(struct paxos_log *log, struct paxos_slot *slot,
 				  struct paxos_value *value)

@@ -8,7 +8,7 @@
  * @m: the membership
  * @node: node id
  *
- * Return: the index, or -1 if the node is no voter.
+ * Return: the index, or -1 if the node is not a voter.
  */
 int paxos_membership_index(const struct paxos_membership *m, u8 node)
 {
@@ -28,7 +28,7 @@ int paxos_membership_index(const struct paxos_membership *m, u8 node)
  *
  * P8: a voter that has lost its state has a new incarnation, so it fails this check.
  *
- * Return: true if it is.
+ * Return: true if @m lists @node as a voter with this incarnation.
  */
 bool paxos_membership_names(const struct paxos_membership *m, u8 node,
 			    const u8 incarnation[PAXOS_ID_BYTES])

@@ -27,15 +27,16 @@ struct paxos_out {
 	struct paxos_msg msg;
 };
 
+/* PROMISE, REFUSED, CHOSEN and GRANT notes go to the program that owns the ballot. */
 enum paxos_note_type {
 	PAXOS_NOTE_STATE,	/* the node's state or the membership changed */
 	PAXOS_NOTE_MEMBER,	/* a member's state changed */
 	PAXOS_NOTE_DECIDED,	/* the decided prefix rose */
-	PAXOS_NOTE_PROMISE,	/* a voter promised: for the owner of the ballot */
-	PAXOS_NOTE_REFUSED,	/* a voter refused: for the owner of the ballot */
-	PAXOS_NOTE_CHOSEN,	/* a value is chosen: for the owner of the ballot */
+	PAXOS_NOTE_PROMISE,	/* a voter promised */
+	PAXOS_NOTE_REFUSED,	/* a voter refused */
+	PAXOS_NOTE_CHOSEN,	/* a value is chosen */
 	PAXOS_NOTE_ALARM,	/* see enum paxos_alarm */
-	PAXOS_NOTE_GRANT,	/* a grant ended: for the owner of the ballot */
+	PAXOS_NOTE_GRANT,	/* a grant ended */
 	PAXOS_NOTE_LEADER,	/* this node follows another leader, or none */
 };
 
@@ -45,16 +46,18 @@ enum paxos_note_type {
  * @node: MEMBER, PROMISE, REFUSED, ALARM: the member; LEADER: the leader, 0 = none
  * @reason: REFUSED: enum paxos_refusal; ALARM: enum paxos_alarm; GRANT: enum paxos_grant_end
  * @kind: CHOSEN: enum paxos_kind
- * @whole: PROMISE: the voter has sent all pages of its promise
- * @quorum: PROMISE: a quorum of voters has sent all pages
+ * @whole: PROMISE: the voter has sent its whole promise. A long promise takes several messages,
+ *	which are called pages.
+ * @quorum: PROMISE: a quorum of voters has sent whole promises
  * @owner: owner of the ballot
  * @ballot: the ballot
  * @highest: REFUSED, GRANT: the higher ballot, 0 = none
  * @instance: REFUSED, CHOSEN, ALARM: the instance
  * @from: DECIDED, PROMISE: first instance of the range
- * @upto: DECIDED, PROMISE: last instance of the range. CHOSEN: for a granted ballot, all instances
- *	up to this one are decided, though not necessarily with the owner's values; 0 = the note is
- *	only about @instance.
+ * @upto: DECIDED, PROMISE: last instance of the range. CHOSEN: 0 if the note is about the single
+ *	instance @instance. For a granted ballot, one CHOSEN note covers many instances instead. It
+ *	says that all instances up to @upto are decided. Their values need not be the ones that the
+ *	owner proposed.
  * @trim: PROMISE: trim point of the voter
  * @id: CHOSEN: id of the value
  * @n_entries: PROMISE: number of reported votes
@@ -112,7 +115,8 @@ struct paxos_barrier {
  * @done: submissions that have ended, in the order of the log; the caller notifies their owners and
  *	frees the submissions
  * @last_done: last submission in @done
- * @decided: the PAXOS_NOTE_DECIDED in @note, NULL = the decided prefix has not risen in this step
+ * @decided: the PAXOS_NOTE_DECIDED in @note. NULL = the decided prefix has not risen in this step,
+ *	or there was no room for the note.
  * @out: the messages
  * @entry: entries of messages and notes
  * @note: the notes
@@ -131,7 +135,10 @@ struct paxos_outbox {
 	struct paxos_note note[PAXOS_OUTBOX_NOTES];
 };
 
-/* Get the place for the next entry of the last message, or NULL if there is no room. */
+/*
+ * Get the place for the next entry of @msg, which must be the last message. @size is the length
+ * that the datagram would have with this entry. Return NULL if there is no room.
+ */
 static inline struct paxos_entry *paxos_outbox_place(struct paxos_outbox *ob,
 						     const struct paxos_msg *msg, size_t size)
 {

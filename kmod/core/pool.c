@@ -5,13 +5,13 @@
 
 /*
  * The reserve: chunks of each class that are kept free, because a burst of values may need them
- * before the owner's worker can add more.
+ * before the owner's worker can add more. This table sets the normal size of the reserve.
  *
- * @part: the normal reserve in bytes is the pool's limit divided by @part; @least and @most put
- *	bounds on the result
+ * @part: the reserve gets 1/@part of the pool's limit, but no fewer than @least chunks and no more
+ *	than @most chunks
  * @least: smallest reserve in chunks; the worker starts only when half of the reserve is used, so
  *	the other half must be enough for the longest value
- * @most: largest normal reserve in chunks, meant to be enough for one run of softirq
+ * @most: largest normal reserve in chunks, meant to be enough for one softirq run
  */
 static const struct {
 	u32 part;
@@ -54,7 +54,10 @@ static u32 largest_reserve(const struct paxos_pool *pool, enum paxos_chunk_class
 	return (u32)(pool->limit / MOST_PART / paxos_pool_chunk_size(class));
 }
 
-/* A full window of short values needs a chunk for each value. */
+/*
+ * A whole window of short values may arrive at once, and each of them needs a small chunk. Get the
+ * number of chunks to keep free for this case.
+ */
 static u32 for_window(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
 	return class == PAXOS_CHUNK_SMALL ? min(pool->window, largest_reserve(pool, class)) : 0;
@@ -101,8 +104,10 @@ void paxos_pool_set_window(struct paxos_pool *pool, u32 window)
  * @class: class of the chunk
  *
  * A burst of long values needs more memory than an idle group should keep free. So the reserve
- * starts small, and this function raises it to make room for the next burst. If the log is full,
- * the function resets the reserves to their normal sizes instead.
+ * starts small, and this function raises it to make room for the next burst.
+ *
+ * If the pool has reached its limit, a larger reserve would not help, because the owner cannot add
+ * chunks. In this case the function resets the reserves of all classes to their normal sizes.
  *
  * Context: any, under the group's lock.
  */
@@ -176,7 +181,11 @@ bool paxos_pool_is_low(const struct paxos_pool *pool)
 	return false;
 }
 
-/* Does one class need chunks that the limit does not allow, while another has some to spare? */
+/*
+ * Returns true if the pool has reached its limit, one class has no free chunk, and another class
+ * has spare chunks. The worker can then take the spare chunks back, which makes room for chunks of
+ * the empty class.
+ */
 static bool is_lopsided(const struct paxos_pool *pool)
 {
 	bool lacking = false, spare = false;
@@ -224,7 +233,8 @@ static bool is_steady(const struct paxos_pool *pool, enum paxos_chunk_class clas
  * number of free chunks.
  *
  * Context: any, under the group's lock.
- * Return: true if the free chunks of each class are between half and twice its reserve.
+ * Return: true if, in each class, the number of free chunks is between half the reserve and twice
+ * the reserve.
  */
 bool paxos_pool_is_steady(const struct paxos_pool *pool)
 {

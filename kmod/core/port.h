@@ -25,8 +25,8 @@
 #include <crypto/blake2s.h>
 
 /*
- * __flatten inlines all calls in a function. Turn it off with KASAN, because the inlined functions
- * would not share stack space, and the function would need too much stack.
+ * __flatten inlines all calls in a function. In a kernel with KASAN, inlined functions do not share
+ * stack space, so a flattened function would need too much stack. Disable __flatten there.
  */
 #ifdef CONFIG_KASAN
 #undef __flatten
@@ -154,7 +154,7 @@ static inline int paxos_ref_read(const struct paxos_ref *ref)
 	return ref->count;
 }
 
-/* The core runs in a single thread here, so the lock-free list of the kernel can be a stack. */
+/* In userspace the core runs in one thread, so a plain list replaces the kernel's lock-free one. */
 struct llist_node {
 	struct llist_node *next;
 };

@@ -411,7 +411,10 @@ static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_
 	return PAXOS_REASON_OK;
 }
 
-/* Send ACCEPT for this instance. The proposal repeats the ACCEPT until a value is chosen. */
+/*
+ * Send ACCEPT for this instance. The proposal repeats the ACCEPT until a value is chosen. If the
+ * ballot is granted, leader.c repeats the ACCEPT instead.
+ */
 static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_proposal *p,
 				       struct paxos_slot *slot, struct paxos_value *value,
 				       struct paxos_outbox *ob)
@@ -461,9 +464,11 @@ static void begin_fetch(struct paxos_core *core, struct paxos_proposal *p, u64 i
 }
 
 /*
- * Propose the owner's value for an instance below the first instance of the grant. This node has
- * the bytes of the value. So it sends the ACCEPT at once, even if the proposal is busy fetching the
- * value for another instance.
+ * Propose the owner's value for an instance below the first instance of the grant. Send the ACCEPT
+ * at once, even if the proposal is busy fetching the value for another instance.
+ *
+ * If the instance is decided, or if this node has already voted there at this ballot, send nothing.
+ * @value may be NULL only in these two cases.
  */
 static enum paxos_reason finish_instance(struct paxos_core *core, struct paxos_proposal *p,
 					 struct paxos_slot *slot, const struct paxos_vid *id,
@@ -473,7 +478,7 @@ static enum paxos_reason finish_instance(struct paxos_core *core, struct paxos_p
 
 	if (slot->chosen)
 		return PAXOS_REASON_OK;
-	/* The leader already retransmits the ACCEPT. */
+	/* An ACCEPT at this ballot was sent before, and leader.c retransmits it. */
 	if (slot->vbal == p->ballot)
 		return paxos_vid_equal(&slot->vval->id, id) ? PAXOS_REASON_OK :
 							      PAXOS_REASON_EQUIVOCATION;
@@ -683,7 +688,7 @@ void paxos_proposal_grant(struct paxos_core *core, struct paxos_event *ev,
  * @core: the group
  * @ev: PAXOS_EVENT_DROP or DROP_OWNER; the dropped proposals are put on its list @dropped, for the
  *	caller to free
- * @owner: drop all ballots of the owner, not only one
+ * @owner: true = drop all ballots of the owner, false = drop only the ballot that @ev names
  * @ob: the outbox
  *
  * P11: this node sends nothing more with these ballots. It still counts votes that arrive for them,
@@ -772,8 +777,11 @@ static void proposal_accept_again(struct paxos_core *core, struct paxos_proposal
 
 /*
  * Are pages of this node's own promise missing? The outbox of one step may be too small for all
- * pages. The owner needs these pages even if other voters already form a quorum. A grant must begin
- * above all instances in which this node has voted, and the pages tell the owner these instances.
+ * pages.
+ *
+ * The owner needs these pages even if other voters already form a quorum. If the owner grants the
+ * ballot to the kernel, the grant must begin above all instances in which this node has voted. The
+ * owner learns from the pages which instances these are.
  */
 static bool lacks_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {
@@ -786,7 +794,10 @@ static u64 own_page(const struct paxos_core *core, const struct paxos_proposal *
 	return p->page[paxos_membership_index(&core->membership, core->config.node)];
 }
 
-/* Has the last requested page of this node's own promise arrived? Then the next one is due. */
+/*
+ * Is it time to ask this node's own acceptor for another page? It is if the page that was requested
+ * most recently has arrived, and the promise is not yet whole.
+ */
 static bool has_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {
 	return lacks_own_pages(core, p) && own_page(core, p) != p->asked;
@@ -803,8 +814,8 @@ static bool is_waiting(const struct paxos_core *core, const struct paxos_proposa
  * @core: the group
  * @ob: the outbox
  *
- * The interval doubles each time. The fragments of a long value are not repeated, because each
- * voter asks for the fragments that it lacks.
+ * The time between two retransmissions doubles each time, up to PAXOS_RETRY_MAX_MS. The fragments
+ * of a long value are not repeated, because each voter asks for the fragments that it lacks.
  *
  * Context: any, under the group's lock.
  */

@@ -43,8 +43,9 @@ static u64 next_beat(const struct paxos_core *core)
 }
 
 /*
- * Get the time of the next rare heartbeat. The offset within the period depends on the group id, so
- * that the rare heartbeats of many groups are spread over the period.
+ * Get the time of the next rare heartbeat. A group sends one in each period of PAXOS_QUIESCE_BEATS
+ * intervals. The group id determines in which of these intervals it does so. This keeps the groups
+ * of a host from all sending at once.
  */
 static u64 rare_beat(const struct paxos_core *core)
 {
@@ -97,7 +98,10 @@ void paxos_quiesce_wake(struct paxos_core *core)
  */
 void paxos_quiesce_member_changed(struct paxos_core *core)
 {
-	/* If this node sent no heartbeat and no answer in the epoch, the epoch may go on. */
+	/*
+	 * If this node does not lead and has answered no heartbeat in this epoch, its LIVENESS
+	 * messages confirm nothing for this group. The epoch may then go on.
+	 */
 	core->epoch_over |= core->grant.ballot || core->epoch_ballot;
 	paxos_quiesce_wake(core);
 }
@@ -224,7 +228,7 @@ static bool may_quiesce(const struct paxos_core *core, const struct paxos_node_s
 
 /**
  * paxos_quiesce_begin - stop the heartbeats, if they are not needed
- * @core: the group, whose leader is this node and has just sent a heartbeat
+ * @core: the group; this node leads it and has just sent a heartbeat
  * @heard: what LIVENESS messages say of each node, by node id - 1, or NULL
  *
  * Context: any, under the group's lock.
@@ -281,12 +285,16 @@ void paxos_quiesce_extend_leader(struct paxos_core *core, const struct paxos_nod
 }
 
 /**
- * paxos_quiesce_ends_epoch - is a heartbeat or an answer of this epoch no longer true?
+ * paxos_quiesce_ends_epoch - must the liveness epoch end?
  * @core: the group, at the end of a step
  *
- * A heartbeat is no longer true if this node sent it and has stopped leading since. An answer to a
- * heartbeat is no longer true if this node has since promised a higher ballot than the heartbeat's,
- * or has voted at such a ballot. See also paxos_quiesce_member_changed().
+ * LIVENESS messages confirm the heartbeats and answers that this node has sent in the present
+ * epoch. So the epoch must end when one of those messages is out of date:
+ *
+ * - This node has sent a heartbeat, and has stopped leading since.
+ * - This node has answered a heartbeat, and has since promised or voted at a higher ballot.
+ *
+ * The epoch also ends if paxos_quiesce_member_changed() has asked for that.
  *
  * Return: true if the caller has to begin a new epoch before it sends anything.
  */

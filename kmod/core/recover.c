@@ -54,9 +54,10 @@ static u64 highest_named(const struct paxos_core *core)
 }
 
 /*
- * Has this node sent a HELLO to all members, and have they had time to answer? If the HELLO is
- * still to be sent, send it. Without this wait, a member whose link has just come back would count
- * as down, and a member that has just failed would count as up.
+ * Before a recovery, this node must know which members are up. So the first call sends a HELLO to
+ * all members, and the function returns false until they have had time to answer. Without this
+ * wait, a member whose link has just come back would count as down, and a member that has just
+ * failed would count as up.
  */
 static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
 {

@@ -7,8 +7,8 @@
  * - When every member that is up has reported the new key, the node begins to send with it.
  * - When every member that is up sends with the new key, the node stops accepting the old key.
  *
- * So no member drops a datagram because of the change, and a host that is down does not delay the
- * change.
+ * So the members that are up can talk to each other throughout the change. A host that is down does
+ * not delay the change.
  */
 
 #include "rekey.h"
@@ -159,8 +159,8 @@ void paxos_rekey_begin(struct paxos_core *core, struct paxos_event *ev)
 	}
 
 	/*
-	 * The given key is the one that this node already sends with. Do not store it a second
-	 * time, because the copy would occupy the place that the next key needs.
+	 * If this node already sends with the given key, do not store the key a second time. The
+	 * copy would occupy the place that the next key needs.
 	 */
 	if (ev->key.key->mark == old->mark) {
 		if (ev->key.force)

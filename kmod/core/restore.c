@@ -300,9 +300,10 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	r->no_op = NULL;
 	err = restore_trim(r, core, length);
 	/*
-	 * A change of the membership that is pending at the trim point sets log->limit. The change
-	 * may have taken effect before the node stopped, so the journal may contain instances above
-	 * that limit. Lift the limit while the slots are read.
+	 * A change of the membership may be pending at the trim point. In that case restore_trim()
+	 * has set log->limit, and the log refuses all instances above it. But the change may have
+	 * taken effect before the node stopped, and then the journal may contain such instances. So
+	 * lift log->limit while the slots are read.
 	 */
 	pending = log->limit;
 	log->limit = PAXOS_LOG_NO_LIMIT;

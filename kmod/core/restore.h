@@ -11,7 +11,7 @@
  * @refill: give the group's pool the chunks that it wants, and let other tasks run; returns a
  *	negative errno or 0
  * @ob: collects the messages and notes that restoring produces; they are never sent
- * @no_op: the last no-op that was read, or NULL
+ * @no_op: the last no-op that was read, or NULL; later slots with the same no-op share this value
  * @first: the first membership
  * @descent: the recoveries of the group
  * @node: the node's state apart from its log, from the last batch

@@ -126,7 +126,7 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 }
 
 /**
- * paxos_ring_append - finish a batch for the head of the ring, and move the head past it
+ * paxos_ring_append - prepare a batch to be written at the head, and move the head past it
  * @ring: the ring
  * @batch: the batch; this function fills in its header, and clears the rest of its last block
  * @node: offset of the &struct paxos_journal_node in @batch
@@ -247,8 +247,9 @@ static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *
 }
 
 /*
- * Does an intact batch begin at @place? A batch with a lower number than the head is old and does
- * not count. Returns 1 if there is a batch, 0 if there is none, or the errno of the disk.
+ * Does an intact batch begin at @place? Ignore a batch whose number is below ring->head.number,
+ * because such a batch is left over from an earlier turn of the ring. Returns 1 if there is a
+ * batch, 0 if there is none, or the errno of the disk.
  */
 static int find_batch(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		      const u8 **batch)

@@ -16,8 +16,8 @@
 #define STALL_TIMEOUTS	10
 
 /*
- * If the leader refuses a value, the member submits the value again within this time. So if the
- * leader's last refusal is longer ago than this, no member is still waiting with a refused value.
+ * If the leader refuses a value, the member submits the value again within REFUSED_MS. So if the
+ * leader has refused nothing for that long, no member is still waiting with a refused value.
  */
 #define REFUSED_MS	(2 * PAXOS_RETRY_MAX_MS)
 
@@ -36,7 +36,7 @@ static bool has_work(const struct paxos_core *core)
  * @after: consider only answers that arrived after this time, 0 = no such limit
  *
  * Context: any, under the group's lock; O(voters).
- * Return: the voters except this node, bit node - 1 for each.
+ * Return: a mask of these voters, in which bit N - 1 stands for node N. This node is never in it.
  */
 u64 paxos_stall_with_room(const struct paxos_core *core, u64 after)
 {
@@ -55,8 +55,8 @@ u64 paxos_stall_with_room(const struct paxos_core *core, u64 after)
  * paxos_stall_refuse - record that this leader has no room for a value
  * @core: the group
  *
- * The leader must not stay quiesced, because the answers to its heartbeats tell it whether other
- * voters have room.
+ * If the leader is quiesced, make it send every heartbeat again. It needs the answers to its
+ * heartbeats, because they say whether the other voters have room.
  *
  * Context: any, under the group's lock.
  */
@@ -88,7 +88,7 @@ void paxos_stall_answered(struct paxos_core *core, u8 from, bool full)
  * @ob: the outbox, which gets one alarm for each stall
  *
  * Context: any, under the group's lock; O(voters).
- * Return: true if values have waited for too long and a quorum of the other voters has room.
+ * Return: true if this leader is stalled (see STALL_MS) and a quorum of the other voters has room.
  */
 bool paxos_stall_is_over(struct paxos_core *core, struct paxos_outbox *ob)
 {

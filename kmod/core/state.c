@@ -176,11 +176,12 @@ struct paxos_proposal *paxos_core_proposal(const struct paxos_core *core, u64 ba
 /**
  * paxos_core_tell_chosen - end phase 2 of the proposals for an instance whose value is chosen
  * @core: the group
- * @slot: the instance; its chosen value is known
+ * @slot: the slot of the instance; it contains the chosen value
  * @ob: the outbox
  *
- * The owner of each such proposal gets a note, unless the ballot was granted. For a granted ballot,
- * paxos_leader_finished() sends one note for all instances that a step has decided.
+ * Each proposal has an owner, the program that made it. The owner gets a note that the value is
+ * chosen, unless it has granted the ballot to the kernel. In that case, paxos_leader_finished()
+ * tells the owner how far the instances below &paxos_grant.first are decided.
  */
 void paxos_core_tell_chosen(struct paxos_core *core, const struct paxos_slot *slot,
 			    struct paxos_outbox *ob)
@@ -210,9 +211,10 @@ void paxos_core_tell_chosen(struct paxos_core *core, const struct paxos_slot *sl
 /**
  * paxos_core_end_proposal - stop sending messages with a ballot
  * @core: the group
- * @ballot: the ballot, which was granted
+ * @ballot: the ballot of a grant that is ending
  *
- * P11, P16: this also stops the ACCEPTs that the ballot's owner has requested.
+ * The program that granted the ballot may itself have requested ACCEPTs with this ballot. When the
+ * grant ends, this node must stop sending those ACCEPTs, too. P11, P16
  */
 void paxos_core_end_proposal(struct paxos_core *core, u64 ballot)
 {

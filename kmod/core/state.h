@@ -69,7 +69,7 @@
 /**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
- * @heard: at least one HELLO of the member has proved to be new, see below
+ * @heard: this node has accepted at least one HELLO of the member as new, see below
  * @role: enum paxos_role
  * @state: enum paxos_state
  * @boot: how often the member started with its incarnation
@@ -81,25 +81,25 @@
  * @follows: ballot of the leader that it follows, 0 = none
  * @named: last ballot that the member reported above &paxos_core.highest_seen, 0 = none; used by
  *	the plausibility check
- * @second: the second in which @spent was counted, as &paxos_core.now / 1000
+ * @second: the second for which @spent counts bytes, as &paxos_core.now / 1000
  * @spent: bytes that this node sent in that second to answer requests of the member
- * @heard_at: time of its last HELLO that proved to be new
+ * @heard_at: time of its last HELLO that this node accepted as new
  * @answered_at: time of its last answer to a HELLO of this node, 0 = never
- * @proved: highest nonce that is used up. A HELLO of the member counts as an answer only if it
- *	echoes a higher nonce. Each answer raises @proved, so a replayed answer does not count.
- * @greeted_at: time of its last HELLO, even if that HELLO did not prove to be new, 0 = never
+ * @proved: a HELLO of the member counts as an answer only if it echoes a nonce above this one. Each
+ *	answer raises @proved at least to the echoed nonce, so a replay of that answer does not
+ *	count.
+ * @greeted_at: time of its last HELLO, even if that HELLO may have been a replay, 0 = never
  * @hears: members whose HELLOs it receives, bit node - 1 for each
  * @changed_at: time when this node first learned of the member's present incarnation
  * @replaced_at: time when it last got its vote back after it had lost its state, 0 = never
- * @replacements: how often in quick succession it lost its state and got its vote back, see
- *	PAXOS_REPLACED_MS
+ * @replacements: how many times it has got its vote back after losing its state. The count starts
+ *	anew after a pause of PAXOS_REPLACED_MS.
  * @lag: number of instances by which its decided prefix was below this node's, at its last HELLO
  * @above: distance from its decided prefix to the highest instance in which it may have a value
- * @logged: @place comes from a change in the log, and not from this node's operator
- * @leaves: if a change has removed the member, the last instance that the member has to learn. This
- *	node forgets the member when the member has learned this instance, or when its HELLOs have
- *	stopped. 0 = the member is not removed. U64_MAX = forget the member only when its HELLOs
- *	have stopped.
+ * @logged: true if @place comes from a change in the log, false if this node's operator set it
+ * @leaves: 0 unless a change has removed the member. A removed member still has to learn the log up
+ *	to this instance. This node forgets the member when the member has done so, or when its
+ *	HELLOs have stopped. U64_MAX = forget the member only when its HELLOs have stopped.
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
  * @newest: id of the newest key that the member accepts, as of its last HELLO
@@ -108,7 +108,8 @@
  *	forged high number would make this node drop all genuine datagrams
  * @manual: if the member loses its state, the leader must not give it its vote back automatically
  * @journal: it has a journal
- * @silenced: it does not vote, because it is silenced or because its disk hangs
+ * @silenced: it does not vote, either because it is on a hold that does not end by itself, or
+ *	because its disk hangs
  * @twins: if two hosts use the member's node id, its HELLOs alternate between two incarnations.
  *	This field counts how many times in a row the incarnation has quickly switched back.
  * @place: its address
@@ -117,9 +118,9 @@
  * @identity: the group's identity as the member knows it, 0 = none
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
- * which is a HELLO with a nonce. The member answers with a HELLO that echoes the nonce, and this
- * answer "proves to be new". Later HELLOs with the same incarnation and boot count as new even
- * without an echo.
+ * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
+ * proves that the answer is new. After that, this node also accepts HELLOs without an echo as new,
+ * if they have the same incarnation and boot as the answer.
  */
 struct paxos_peer {
 	bool present;
@@ -162,7 +163,7 @@ struct paxos_peer {
 	u8 identity[PAXOS_ID_BYTES];
 };
 
-/* Are the incarnation and boot in @header those that the member has proved with a HELLO? */
+/* Does @header have the same incarnation and boot as the member's last answer to a question? */
 static inline bool paxos_peer_is_proved(const struct paxos_peer *peer,
 					const struct paxos_header *header)
 {
@@ -352,8 +353,8 @@ struct paxos_config {
  * @from: first instance that the PREPARE asked for; the promise itself holds for all instances
  * @record: number of the record that must be durable before the PROMISE is sent, 0 = the PROMISE
  *	does not wait; see paxos_core_record()
- * @page: first instance of the highest page of this promise that another node has asked for,
- *	0 = none
+ * @page: the proposer asks for the promise one page at a time. This is the first instance of the
+ *	highest page that it has asked for so far. 0 = none, or the proposer is on this node.
  * @page_at: time of the PREPARE that asked for this page
  */
 struct paxos_promise {
@@ -401,8 +402,9 @@ struct paxos_queued_learn {
  * struct paxos_transfer - the rate limit for answers to members that catch up
  * @voted_at: time of this node's last vote, 0 = never
  * @paid: time from which the rate limit allows the next answer, in half milliseconds
- * @grown: each newly decided instance lets this node send two instances beyond the rate limit. This
- *	allowance is used up for all instances up to @grown. See transfer.c.
+ * @grown: the decided prefix up to which the extra allowance is used up. Each instance that is
+ *	decided above @grown lets this node send two instances regardless of the rate limit. See
+ *	transfer.c.
  * @head: index of the oldest LEARN in @waiting
  * @n: number of LEARNs in @waiting
  * @waiting: ring of LEARNs
@@ -420,9 +422,9 @@ struct paxos_transfer {
  * struct paxos_learn_request - a range of instances that this node asks a member for
  * @from: lowest instance in the range that this node still lacks, 0 = this entry is unused
  * @upto: highest instance of the range
- * @asked: first instance of the last LEARN
- * @asked_at: time of the first LEARN that began with @asked
- * @last: last instance of the last LEARN
+ * @asked: first instance of the last LEARN for this range
+ * @asked_at: time when this node first sent a LEARN that began at the instance @asked
+ * @last: last instance of the last LEARN for this range
  * @sequence: serial number of that LEARN, see &paxos_catchup.sequence
  * @retry_at: time of the next retransmission
  * @source: the member that was asked
@@ -449,11 +451,11 @@ struct paxos_learn_request {
  * struct paxos_catchup - how this node gets decided instances that it lacks
  * @target: highest instance that a member has reported as decided
  * @next: lowest instance that this node has not asked for yet
- * @gone: instance for which this node last raised the alarm that all members have trimmed it,
- *	0 = none
+ * @gone: this node raises an alarm if it lacks an instance that all members have trimmed. This is
+ *	the instance of the last such alarm, 0 = none.
  * @sequence: serial number of the last LEARN that this node sent
- * @recover: LEARNs numbered below this were sent before @cwnd last shrank, so losing them does not
- *	shrink it again
+ * @recover: LEARNs with a serial number below this were sent before @cwnd was last halved. Losing
+ *	one of them does not halve @cwnd again.
  * @retry_ms: time until an answer counts as lost
  * @source: the member that is asked
  * @silent: members that have left a LEARN unanswered, bit node - 1 for each; cleared when any
@@ -461,8 +463,8 @@ struct paxos_learn_request {
  * @cwnd: congestion window: how many requests may be in flight; it grows by one with each complete
  *	answer, is halved by a loss, and falls to 1 after a timeout
  * @class: size class of the pool chunks that the latest values needed, enum paxos_chunk_class
- * @source_chosen: this node has already tried to find a @source that is not the leader; it tries
- *	only once in each catch-up
+ * @source_chosen: this node has already looked for a @source that is not the leader. It looks only
+ *	once in each catch-up.
  * @answered: the source has answered since it was chosen, and since the last timeout
  * @no_memory: the pool had no memory for a value, or for a further request
  * @no_memory_at: time when a request first had to wait for memory
@@ -509,7 +511,8 @@ struct paxos_read {
  * @upto: all instances up to this one are announced or skipped; the leader skips an instance if it
  *	has not counted a quorum of votes for it
  * @due_at: time to send a DECIDED for decisions that no ACCEPT has announced, 0 = none is due
- * @learners_at: time when an ACCEPT last caused a separate DECIDED to the learners, see below
+ * @learners_at: time when the leader last sent the learners a DECIDED in place of an ACCEPT, see
+ *	below
  * @pending: instances that are announced to the voters, but not yet to the learners
  *
  * An ACCEPT can also announce that earlier instances are decided. Learners get no ACCEPTs, so the
@@ -605,7 +608,8 @@ struct paxos_stall {
 /**
  * struct paxos_pace - how this leader slows the group down, so that a voter can catch up
  * @at: time when @limit was last reconsidered
- * @lag: smallest lag that the leader has measured so far, see below; 0 = no voter is late
+ * @lag: smallest lag that the leader has measured since a voter became late, see below; 0 = no
+ *	voter is late
  * @open: highest number of undecided instances since @at
  * @limit: number of instances that may be undecided, 0 = only the window limits them
  * @failed: number of periods in which the lag did not shrink although @limit was at its minimum
@@ -626,7 +630,8 @@ struct paxos_pace {
 /**
  * struct paxos_coordination - how this leader runs fast rounds
  * @wake_at: time of the next paxos_coordinator_step(), 0 = the next heartbeat is early enough
- * @announced: the leader has sent the members the decided values of the span up to this instance
+ * @announced: the leader sends the members the values that are decided in the span. It has done so
+ *	up to this instance.
  * @any_at: time of the last ANY, the message that announces the span; 0 = an ANY is due now
  * @any_beat: number of the last heartbeat before that ANY
  * @wait_ms: how long the leader waits for the votes of a fast quorum
@@ -641,8 +646,8 @@ struct paxos_pace {
  * @changed_at: while a span is open, time when it was opened; for a closed span, time when the last
  *	of its instances was decided
  * @pause_ms: time from @changed_at until the next span may be opened
- * @drain_at: time when the leader asks the members to hold back new values until those in flight
- *	are decided, so that a span can open; 0 = not set
+ * @drain_at: a span can open only when no value is in flight. If none has opened by this time, the
+ *	leader asks the members to hold back new values. 0 = not set.
  */
 struct paxos_coordination {
 	u64 wake_at;
@@ -669,11 +674,12 @@ struct paxos_coordination {
  * @first: first instance that the kernel assigns; the owner proposes the values for lower instances
  * @next: instance of the next value
  * @finishing: highest instance below @first for which the owner has proposed a value
- * @finished: the owner was told that all instances up to this one are decided. The field rises only
- *	to @first - 1, because the owner waits only for the instances below @first.
+ * @finished: the owner was told that all instances up to this one are decided. The field stops
+ *	rising at @first - 1, because the owner waits only for the instances below @first.
  * @renewed_at: time of the last renewal
  * @proved: a value has been decided at this ballot, so reads may be answered. P26
- * @change: instance of this leader's last change that gives a voter its vote back, 0 = none
+ * @change: the leader gives a voter its vote back by proposing a change. This is the instance of
+ *	its last such change, 0 = none.
  * @backpressure_at: time when a member last had to wait for room, 0 = never
  * @announce: announcements of decided instances
  * @heartbeat: heartbeats and their answers
@@ -768,17 +774,19 @@ struct paxos_submission {
  * @count: number of submissions from this node's programs
  * @relayed: number of submissions that this node relays for other members
  * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
- * @avoid: relays through which no value was decided in time, bit node - 1 for each; other relays
- *	are tried first
+ * @avoid: relays that have failed, bit node - 1 for each. A relay has failed if no value that this
+ *	node sent through it was decided in time. This node tries other relays first.
  * @unreached: ballot of a leader that has acknowledged no value in time, 0 = none; while this node
  *	follows that leader, it prefers to send through a relay
  * @ballot: ballot of the leader that the values are sent to
  * @number: number of the next value that is sent to that leader for the first time
  * @acked: the number that the leader expects next, according to its last acknowledgment
- * @rewound_to: number from which this node last sent its values again, 0 = none. After a SUBMIT is
- *	lost, the leader answers every later SUBMIT with the same expected number. This node uses
- *	the field to retransmit only for the first of these answers.
- * @after: send nothing before the decided prefix reaches this instance
+ * @rewound_to: number at which the last retransmission began, 0 = none. After a SUBMIT is lost, the
+ *	leader answers every later SUBMIT with the same expected number. This node retransmits after
+ *	the first such answer and stores the number here. It then ignores further answers with that
+ *	number.
+ * @after: this node sends no value until its decided prefix has reached this instance, because the
+ *	previous leader may have decided some of the values already
  * @full: the leader has no room now
  * @held: because of fast rounds, @next_to_send must not be sent until earlier values are decided
  * @retry_at: time when the unacknowledged values are sent again
@@ -835,8 +843,8 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
  * @ballot: ballot of the leader that is asked
  * @relay: member that forwards the question to the leader, 0 = none
  * @waiting: members that wait for this node to relay their question, bit node - 1 for each
- * @relayed: members on behalf of which this node has asked the question in flight; it forwards the
- *	leader's answer to them
+ * @relayed: members whose questions this node relays with its question in flight, bit node - 1 for
+ *	each. This node forwards the leader's answer to them.
  * @number: number of the question in flight, 0 = none
  * @retry_at: time of its next retransmission
  * @retry_ms: interval between retransmissions
@@ -928,8 +936,9 @@ enum paxos_fast_counter {
  * struct paxos_fast - a node's state for fast rounds; the journal does not store it. P3
  * @span: the latest span that this node knows of
  * @next: instance after the highest one of @span that this node has seen in use
- * @retried: instance of the second attempt for this node's oldest value, 0 = none. This node makes
- *	a second attempt if another value has won the instance of the first attempt.
+ * @retried: if another value wins the instance for which this node has sent its oldest value, this
+ *	node tries a second instance. This field is the instance of the last such second attempt, 0
+ *	= none.
  * @drains: submit no further value until those in flight are decided, so that a span can open
  * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
  * @submitter: member that asked for this node's vote, by instance modulo PAXOS_SPAN_MAX, 0 = none;
@@ -946,6 +955,7 @@ struct paxos_fast {
 	u64 counter[PAXOS_FAST_COUNTER_COUNT];
 };
 
+/* Value of &paxos_core.moves_at while the change with the new address is not decided. */
 #define PAXOS_MOVES	U64_MAX
 
 /**
@@ -955,12 +965,14 @@ struct paxos_fast {
  * @state: enum paxos_state
  * @identity: the group's identity, 0 = the group is not initialized on this node yet
  * @descent: the group's history of recoveries
- * @successor: member that has made a new group out of this group by a recovery, 0 = none
- * @successor_next: instance number at which such a new group began; the highest one if there were
- *	several
- * @recovers_at: time when paxos_recover() sent HELLOs to find out which members are up, 0 = its
- *	next call sends them
- * @highest_named: highest instance for which a member has ever reported having a value
+ * @successor: a recovery has made a new group out of this group, and this member was the first to
+ *	report that it belongs to the new group; 0 = none
+ * @successor_next: instance number at which the new group began. If members have reported several
+ *	recoveries, this is the highest such number.
+ * @recovers_at: before a recovery, paxos_recover() sends HELLOs to find out which members are up.
+ *	This is the time when it sent them, 0 = its next call has to send them.
+ * @highest_named: highest instance in which a member may have a value, according to the members'
+ *	reports; a recovery at this node resets it
  * @first: the first membership, which gave the group its identity
  * @membership: the voters in force for all instances above the decided prefix; valid once there is
  *	an identity
@@ -996,8 +1008,8 @@ struct paxos_fast {
  *	HELLOs. P33b
  * @write_ms: time that the last write to the journal took
  * @hold: enum paxos_hold
- * @waits_at: time since which answers have been waiting for the journal without any write
- *	completing, 0 = no answer waits
+ * @waits_at: time when answers began to wait for the journal, 0 = no answer waits. Each completed
+ *	write resets the field, so it shows how long the disk has made no progress.
  * @restored: value of @batch when this node started
  * @answered: members that have answered a HELLO since this node started, bit node - 1 for each
  * @hold_until: after a start, this node is on hold until a quorum has answered. It then waits for
@@ -1010,15 +1022,15 @@ struct paxos_fast {
  * @read: BARRIER questions of members by node id - 1; see &paxos_reads.members
  * @leader: the leader that this node follows
  * @barriers: barriers of programs at this node
- * @submissions: values of programs at this node
+ * @submissions: values of programs at this node, and values that this node relays
  * @intake: values of the members by node id - 1
  * @fast: fast rounds
  * @now: time of the step
  * @epoch_id: epoch id in this node's LIVENESS messages, 0 = it sends none
  * @epoch_ballot: lowest ballot among the heartbeats that this node has answered in the present
  *	epoch, 0 = none; the epoch ends if this node promises a higher ballot
- * @epoch_over: the epoch must end, because a heartbeat or an answer that this node sent in it is no
- *	longer true
+ * @epoch_over: the liveness epoch must end. This node has sent a heartbeat or an answer during the
+ *	epoch, and its role has changed since then.
  * @nonce: nonce of the last HELLO that asked a question
  * @hello_at: time of the next HELLO
  * @asked_at: time when a program last asked which leader the members follow, 0 = never

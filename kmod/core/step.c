@@ -67,8 +67,8 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 }
 
 /*
- * P8, P24: some messages, such as those of phases 1 and 2 of Paxos, are valid only between voters.
- * Check that the sender is a voter, and that it uses the same membership as this node.
+ * P8, P24: only a voter may send certain messages, such as those of phases 1 and 2 of Paxos. Check
+ * that the sender is a voter, and that it uses the same membership as this node.
  */
 static enum paxos_reason check_voter(struct paxos_core *core, const struct paxos_header *h,
 				     const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -103,8 +103,8 @@ static bool is_present(const struct paxos_peer *peer, const struct paxos_header 
  * Must the sender of this message be a voter?
  *
  * P3: a voter normally votes on a FAST_ACCEPT only after the leader has allowed that with an ANY
- * message. A FAST_ACCEPT from the leader itself needs no such permission. So its sender must pass
- * the same check as the sender of an ACCEPT.
+ * message. A FAST_ACCEPT from the leader itself needs no such permission. It can get a vote in any
+ * instance, as an ACCEPT can. So its sender must pass the same check as the sender of an ACCEPT.
  */
 static bool needs_voter(const struct paxos_header *h, const struct paxos_msg *msg)
 {
@@ -212,9 +212,9 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 	if (!plausible)
 		return PAXOS_REASON_LEAP;
 	/*
-	 * The decisions in this message have moved the leader's window forward, so the entries may
-	 * lie beyond this node's window. If so, advance the decided prefix now, which moves this
-	 * node's window, too.
+	 * The leader's window starts after the decisions that it has just announced. This node's
+	 * window has not moved yet, so the entries of the ACCEPT may lie beyond it. In that case,
+	 * advance the decided prefix before voting, because that moves the window.
 	 */
 	if (msg->entry[msg->n_entries - 1].instance > paxos_log_window_end(&core->log))
 		prefix_rose(core, paxos_log_advance(&core->log, core->descent.origin, 0), ob);
@@ -350,6 +350,9 @@ static void add_member(struct paxos_core *core, struct paxos_event *ev)
  * have learned the new one from the log. With "force", the node uses the new address at once,
  * because the old one may be gone. Even with "force", the new address must be written to the log,
  * because nodes that join later learn it from there.
+ *
+ * If this node has no members, or the group has no identity yet, the node uses the new address at
+ * once and writes nothing to the log.
  */
 static void move_self(struct paxos_core *core, struct paxos_event *ev)
 {
@@ -391,8 +394,9 @@ static void move_member(struct paxos_core *core, struct paxos_event *ev)
 		peer->place = ev->member.place;
 		peer->logged = false;
 		/*
-		 * If a change has removed the member, this node would soon forget it. But the
-		 * operator has just set its address, so keep it.
+		 * After a change has removed a member, this node keeps the member for a while and
+		 * then forgets it. If the operator sets the member's address during that time, keep
+		 * the member for good.
 		 */
 		peer->leaves = 0;
 	}
@@ -458,8 +462,9 @@ static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct pax
 }
 
 /*
- * While there is no leader, submitted values wait until a leader is elected. If no value of this
- * node can ever be decided again, they would wait for ever, so refuse them.
+ * While there is no leader, submitted values wait until a leader is elected. But this node may have
+ * been removed from the group, or too many voters may have lost their state. The values would then
+ * wait for ever, so refuse them.
  */
 static void submit_values(struct paxos_core *core, struct paxos_event *ev)
 {
@@ -653,24 +658,25 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *    node is the leader, it may have to propose a no-op before it can answer. This phase comes
  *    before phase 5, so that phase 5 also handles the no-op.
  * 5. Deliver this node's messages to itself, so that its own votes are counted.
- * 6. Move the decided prefix over instances that these votes decided.
+ * 6. Move the decided prefix over the instances that the event or these votes have decided.
  * 7. Send submissions to the leader, because the decisions of phase 6 may have made room for them.
  *    If a change of the membership is pending, the leader fills the log with no-ops up to the
- *    instance where the change takes effect. The new values and no-ops may make the leader close
- *    its span, and the members must be told of that. So the leader does its work for fast rounds
- *    after them. If this phase produced messages, repeat phases 5 and 6, so that a leader votes for
- *    its own proposals at once.
+ *    instance where the change takes effect. Then the leader does its work for fast rounds. This
+ *    work comes last because the leader may have closed its span in order to propose the values and
+ *    no-ops, and it must then tell the members. If this phase produced messages, repeat phases 5
+ *    and 6, so that a leader votes for its own proposals at once.
  * 8. When this node has just become the leader, its candidate proposes values for the instances
  *    that earlier leaders left open. These are the instances below &paxos_grant.first. Tell the
- *    candidate up to which instance they are decided. Also finish the barriers that the decided
- *    prefix has reached. Both tasks need the final decided prefix of this step.
+ *    candidate how far the decided prefix covers these instances. Also finish the barriers that the
+ *    decided prefix has reached. Both tasks need the final decided prefix of this step.
  * 9. Ask members for decided instances that are still missing.
  * 10. Free some pages of trimmed instances.
- * 11. Check whether the liveness epoch ends. It ends if this node has stopped leading. It also ends
- *     if this node has answered a leader's heartbeat, and has since promised a higher ballot than
- *     that leader's. Earlier phases may cause either, so this check comes late.
- * 12. Reclaim values released in this step, and count the bytes of answers towards each member's
- *     limit. The outbox is now complete, and the return value tells the caller what to do.
+ * 11. Check whether the liveness epoch ends. For example, it ends if this node has stopped leading.
+ *     It also ends if this node has answered a leader's heartbeat, and has since promised a higher
+ *     ballot than that leader's. Earlier phases may end the epoch, so this check comes late.
+ * 12. Reclaim values released in this step. A member may get only a limited number of bytes a
+ *     second in answer to its requests (P35), so count the bytes of the answers in the outbox. The
+ *     outbox is now complete, and the return value tells the caller what to do.
  *
  * Context: any, under the group's lock; does not sleep or allocate. The work is O(entries of the
  * message), and never more than O(window).

@@ -15,7 +15,7 @@
 #define PAXOS_STEP_REFILL	4	/* the pool runs low: refill it */
 #define PAXOS_STEP_MEMORY	8	/* the pool has too little or too much free memory */
 #define PAXOS_STEP_EPOCH_OVER	16	/* begin a new liveness epoch */
-#define PAXOS_STEP_LIVENESS	32	/* send LIVENESS messages to all members */
+#define PAXOS_STEP_LIVENESS	32	/* start or keep sending LIVENESS to all members */
 #define PAXOS_STEP_PEERS	64	/* the members or an address have changed */
 
 void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob);

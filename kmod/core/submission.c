@@ -191,7 +191,8 @@ void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
 		/*
 		 * This node already relays the same value for another member, so the client must
 		 * have moved from that member to this node. The client's own submission replaces
-		 * the relayed copy. Relayed values can only be dropped all at once.
+		 * the relayed copy. Drop all other relayed values with that copy, because dropping
+		 * only one could change their order. See paxos_submission_drop_relayed().
 		 */
 		if (same && same->owner == PAXOS_OWNER_RELAYED) {
 			paxos_submission_drop_relayed(core);
@@ -240,7 +241,7 @@ void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /**
- * paxos_submission_delivered - return submissions that are decided
+ * paxos_submission_delivered - remove decided submissions from the queue
  * @core: the group
  * @first: first instance that has just been added to the decided prefix
  * @upto: last such instance
@@ -364,9 +365,9 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 	if (is_relay_full(core))
 		return PAXOS_REASON_WINDOW;
 	/*
-	 * A program of this node may have submitted the same value. In that case, do not tell the
-	 * member that its value was taken. The program's submission is dropped when the program
-	 * ends, and then this node would no longer forward the value.
+	 * The value may be in the queue already, because a program of this node has submitted it.
+	 * Then refuse the value, so that the member that sent it tries again. The member cannot
+	 * rely on the program's submission, because this node drops it when the program ends.
 	 */
 	if (*submission_find(core, &value->id))
 		return PAXOS_REASON_DUPLICATE;
@@ -403,7 +404,7 @@ enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_v
 }
 
 /**
- * paxos_submission_give_up_damaged - return a value whose bytes have changed in memory
+ * paxos_submission_give_up_damaged - drop a submission whose bytes have changed in memory
  * @core: the group
  * @s: the submission
  * @ob: the outbox, which gets the submission

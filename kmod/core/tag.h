@@ -30,7 +30,7 @@ struct paxos_key {
  * @sender: first bytes of the sender's headers, which rarely change
  * @mark: &paxos_key.mark of the group's key that @key was derived from
  * @key: SipHash-2-4 key, derived from the group's key and @sender
- * @body: SipHash-1-3 key for long bodies, derived from @key
+ * @body: SipHash-1-3 key for long bodies, derived from the group's key and @key
  * @used: this cache entry has been filled in
  */
 struct paxos_subkey {
@@ -84,18 +84,18 @@ static inline const struct paxos_key *paxos_keyring_sends(const struct paxos_key
 /* Send with this key from now on. */
 static inline void paxos_keyring_send_with(struct paxos_keyring *ring, u8 index)
 {
-	/* The key is complete before another CPU reads it. */
+	/* Release, so that a CPU that sees the new index also sees the complete key. */
 	smp_store_release(&ring->sends, index);
 }
 
 /* Accept datagrams with these keys from now on, bit i for key i. */
 static inline void paxos_keyring_accept(struct paxos_keyring *ring, int keys)
 {
-	/* The keys are complete before another CPU reads them in paxos_keyring_check(). */
+	/* Release, so that paxos_keyring_check() sees the complete key when it sees its bit. */
 	smp_store_release(&ring->accepts, (u8)keys);
 }
 
-/* Get the newest key, which members may lack. */
+/* Get the newest key. Some members may not have it yet. */
 static inline const struct paxos_key *paxos_keyring_newest(const struct paxos_keyring *ring)
 {
 	return &ring->key[ring->newest];

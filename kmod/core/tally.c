@@ -71,7 +71,7 @@ static enum paxos_reason count_vote(struct paxos_core *core, u8 from, u64 ballot
 }
 
 /**
- * paxos_tally_accepted - receive ACCEPTED: count votes for values of this node
+ * paxos_tally_accepted - receive ACCEPTED: count votes for values that this node proposed
  * @core: the group
  * @from: the sender; the step has checked that it is a voter
  * @msg: the message

@@ -5,13 +5,13 @@
  *
  * While this node is busy voting, all members that are far behind share two allowances:
  *
- * - two datagrams each millisecond;
- * - in addition, two instances for each instance that is newly decided. Without this allowance, the
- *   members could never catch up with a log that grows fast.
+ * - This node may send them two datagrams each millisecond.
+ * - Each time its decided prefix grows by one instance, this node may send them two more values.
+ *   Without this allowance, the members could never catch up with a log that grows fast.
  *
  * A LEARN that exceeds the allowances waits in a queue, in order of arrival. The limit applies only
  * if this node has voted in the last BUSY_MS. It never applies to a member that is less than a
- * window behind. P34
+ * window behind. P35
  */
 #include "transfer.h"
 
@@ -35,8 +35,9 @@ static bool is_busy(const struct paxos_core *core)
 }
 
 /*
- * Has the log grown enough for an extra answer? For each newly decided instance, this node may send
- * two instances. So a full answer needs PAXOS_LEARN_MAX / 2 new instances.
+ * Has the log grown enough for an extra answer? Each newly decided instance allows this node to
+ * send two values. A full answer has PAXOS_LEARN_MAX values, so it needs half as many new
+ * instances.
  */
 static bool has_grown(const struct paxos_core *core)
 {
@@ -103,8 +104,9 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 		return;
 	if (has_grown(core))
 		/*
-		 * The log may have grown a lot while no member asked. Count only the last
-		 * PAXOS_LEARN_MAX instances, so that a burst has at most two full answers.
+		 * The log may have grown a lot while no member asked. Only the last PAXOS_LEARN_MAX
+		 * instances of that growth add to the allowance. So this node cannot save up the
+		 * allowance for more than two full answers.
 		 */
 		t->grown = max(t->grown, prefix - min(prefix, PAXOS_LEARN_MAX)) +
 			   DIV_ROUND_UP(instances, 2);
@@ -138,7 +140,7 @@ bool paxos_transfer_may_answer(struct paxos_core *core, u8 node)
 	       peer->spent < LOGS_A_SECOND * core->log.pool->limit;
 }
 
-/* Is this a long message that answers a short one? */
+/* Messages of these types answer a request, and can be much longer than the request. */
 static bool transfer_is_answer(u8 type)
 {
 	return type == PAXOS_WIRE_VALUES || type == PAXOS_WIRE_FRAGMENT ||

@@ -64,8 +64,8 @@ struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 ki
 	if (!value)
 		return no_value(pool, class, full);
 	/*
-	 * Do not clear the bytes and the page pointers, because they are written before they are
-	 * read.
+	 * Initialise single fields instead of clearing the whole chunk. The bytes and the page
+	 * pointers need no clearing, because they are written before they are read.
 	 */
 	memset(&value->id, 0, sizeof(value->id));
 	value->pool = pool;

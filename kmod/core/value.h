@@ -34,7 +34,7 @@ struct paxos_vid {
  * @class: size class of the chunk that holds this struct, enum paxos_chunk_class
  * @pages: number of pages that hold the bytes, 0 = the bytes are in @bytes
  * @head: kind and length, which are hashed together with the bytes
- * @bytes: the bytes of a short value
+ * @bytes: the bytes of a short value; they may continue past the end of this struct, in its chunk
  * @page: pages with the bytes of a long value
  */
 struct paxos_value {

@@ -26,15 +26,16 @@
 #define RETURN_MAX_MS	60000
 
 /*
- * A returning voter is late if it is more than a window behind. While a late voter does not catch
- * up, the leader slows the group down. Every PACE_MS, the leader halves the number of instances
- * that may be undecided, down to PACE_LEAST. PACE_MS is long enough for two HELLOs, which report
- * the voter's progress.
+ * A returning voter is late if it is more than a window behind. If the log grows too fast for a
+ * late voter to catch up, the leader slows the group down. Every PACE_MS, the leader checks whether
+ * the voter has caught up a little, which means that it lacks fewer instances than at every earlier
+ * check. If not, the leader halves the limit on undecided instances, down to PACE_LEAST. PACE_MS is
+ * long enough for two HELLOs, which report the voter's progress.
  *
  * A voter with a bad link or a small log may never catch up. So once the limit is down to
- * PACE_LEAST, the leader counts the periods in which the voter makes no progress. After PACE_TRIES
- * such periods, the leader gives up and raises the limit again. It does not slow the group down
- * again until there has been a moment when no voter was late.
+ * PACE_LEAST, the leader counts the checks that the voter fails. After PACE_TRIES failed checks,
+ * the leader gives up and raises the limit again. It can slow the group down again only after a
+ * check has found no late voter.
  */
 #define PACE_MS		(2 * PAXOS_HELLO_MS)
 #define PACE_LEAST	8
@@ -80,9 +81,11 @@ static bool is_late(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Will a quorum of the voters be up after the change? If not, the change would stop the group. A
- * node that the change makes a voter is assumed to be up, because why_no_voter() has checked that
- * node.
+ * Will a quorum of the voters be up after the change? If not, the change would stop the group.
+ *
+ * @node is the node that the change is about. If it is a voter after the change, it counts as up.
+ * Either why_no_voter() has already checked @node, or @node is this node and only gets a new
+ * address.
  */
 static bool keeps_quorum(const struct paxos_core *core, const struct paxos_options *options,
 			 u8 node)
@@ -228,15 +231,19 @@ static const char *why_no_voter(const struct paxos_core *core, u8 node, int *err
 	return NULL;
 }
 
-/* Get the options after a change of a node's role. Returns false if @ev is refused. */
+/*
+ * Check a request to change the role of a node. If the change is allowed, set @options to the
+ * options that the group has after the change. Otherwise refuse @ev and return false.
+ */
 static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 		       struct paxos_options *options)
 {
 	const u8 node = ev->change.node, role = ev->change.role;
 	/*
-	 * If the change only gives this node a new address, skip the checks for a new voter. But if
-	 * this node is a voter that has lost its state, the same change also lets it vote again, so
-	 * the checks are needed.
+	 * A node that moves to a new address announces the address in a change. Such a change
+	 * normally adds no voter, so skip the checks for a new voter. The exception is a voter that
+	 * has lost its state. Its change also contains its new incarnation, and lets it vote again.
+	 * So that voter must pass the checks.
 	 */
 	const bool moves = node == core->config.node && core->moves_at &&
 			   (role == PAXOS_ROLE_LEARNER ||

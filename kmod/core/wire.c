@@ -335,9 +335,10 @@ static void decode_entry(struct reader *r, struct paxos_entry *e,
 		e->id.client = be64_to_cpu(p->w.client);
 		e->id.sequence = be64_to_cpu(p->w.sequence);
 		/*
-		 * This entry has the long form. Refuse it if its instance, ballot, client and
-		 * sequence follow from the entry before it. The sender must then use the short
-		 * form, so that each message has only one encoding.
+		 * This entry has the long form, which includes instance, ballot, client and
+		 * sequence. If these four fields follow from the previous entry, a sender must use
+		 * the short form, which leaves them out. Refuse the long form in that case, so that
+		 * each message has only one encoding.
 		 */
 		reader_check(r, !before || !paxos_wire_is_next(e, before));
 	}
@@ -460,7 +461,10 @@ static void decode_vid(struct paxos_wire_vid w, struct paxos_vid *id)
 	id->digest = be64_to_cpu(w.digest);
 }
 
-/* Are these votes for successive values of one client? */
+/*
+ * Do the votes in an ACCEPTED form a run? A run is two or more votes for successive values of one
+ * client. On the wire, each vote of a run except the first consists only of a digest.
+ */
 static bool is_run(const struct paxos_msg *m)
 {
 	u16 i;
@@ -519,9 +523,10 @@ static void decode_accepted(struct reader *r, struct paxos_msg *m)
 	m->n_entries = n;
 	decode_votes(r, m, first, p->w.flags);
 	/*
-	 * Each message must have only one encoding, so the flag PAXOS_WIRE_ACCEPTED_RUN must be set
-	 * exactly if the votes form a run. If the flag is set, the votes were decoded as a run, so
-	 * it only remains to check that there are at least two.
+	 * Each message must have only one encoding. So a sender must set the flag
+	 * PAXOS_WIRE_ACCEPTED_RUN if the votes form a run, and must not set it otherwise. See
+	 * is_run(). With the flag, decode_votes() has itself numbered the values successively. The
+	 * votes then form a run unless there is only one vote.
 	 */
 	if (r->reason == PAXOS_REASON_OK)
 		reader_check(r, p->w.flags ? n > 1 : !is_run(m));
@@ -582,8 +587,9 @@ static void decode_values(struct reader *r, struct paxos_msg *m)
 }
 
 /*
- * Check the instance and the ballot in a FETCH or FRAGMENT. A submitted value has no instance yet.
- * A value that is known to be chosen has PAXOS_BALLOT_CHOSEN instead of a ballot.
+ * Check the instance and the ballot in a FETCH or FRAGMENT. The instance is 0 for a submitted
+ * value, because the leader has not assigned an instance yet. The ballot is PAXOS_BALLOT_CHOSEN for
+ * a value that is known to be chosen.
  */
 static void check_key(struct reader *r, const struct paxos_entry *e)
 {
@@ -727,7 +733,10 @@ static void decode_any(struct reader *r, struct paxos_msg *m)
 	reader_check_zero(r, w.pad, sizeof(w.pad));
 }
 
-/* P23: only the leader may propose a change of the membership, and only in a classic round. */
+/*
+ * P23: only the leader may propose a change of the membership, and only in a classic round. So a
+ * FAST_ACCEPT must not contain such a change.
+ */
 static void check_fast_accept(struct reader *r, const struct paxos_msg *m)
 {
 	u16 i;
@@ -801,8 +810,8 @@ void paxos_wire_write_options(struct paxos_wire_options *w, const struct paxos_o
 }
 
 /*
- * Each of these functions writes a part of a message, and returns where the next part begins. The
- * caller has checked that the buffer is large enough.
+ * put_bytes() writes a part of a message at @at, and returns where the next part begins. So does
+ * each function below that takes @at. The caller has checked that the buffer is large enough.
  */
 static u8 *put_bytes(u8 *at, const void *src, size_t n)
 {
@@ -1125,7 +1134,10 @@ static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 	case PAXOS_WIRE_FAST_ACCEPT:
 		return encode_accept(at, m);
 	case PAXOS_WIRE_ACCEPTED:
-		/* The length shows whether the votes are a run. A single vote is never a run. */
+		/*
+		 * A run of votes has a shorter encoding, see is_run(). So the length of the message
+		 * shows whether the votes form a run. A single vote is never a run.
+		 */
 		return encode_accepted(at, m, m->n_entries > 1 &&
 				       length == paxos_wire_accepted_size(m->n_entries, true));
 	case PAXOS_WIRE_REFUSED:

@@ -325,8 +325,9 @@ static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)
 }
 
 /*
- * P24: for a message of this type, must the sender and the receiver use the same version of the
- * membership? FAST_ACCEPT has that rule, too, but check_sender() handles it separately.
+ * P24: some types of messages are valid only if the sender and the receiver use the same version of
+ * the membership. Returns true for these types. The rule also applies to FAST_ACCEPT, but that type
+ * is not listed here, because check_sender() handles it separately.
  */
 static inline bool paxos_wire_is_versioned(u8 type)
 {

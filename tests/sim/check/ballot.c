@@ -22,7 +22,7 @@ static void check_hand_out(struct sim *sim, struct sim_node *node, const struct 
 	 * Report a repeated ballot only if the node has not restarted in between. A node that has
 	 * lost its memory gets a new incarnation, and may then hand out a ballot that it has used
 	 * before. This is safe, because the new incarnation votes only after a change of the
-	 * membership. That change makes all ballots void that were prepared before it (P12).
+	 * membership. After that change, no ballot that was prepared earlier can be used (P12).
 	 */
 	if (a && a->number == node->starts)
 		sim_fail(sim, "ballot: node %u hands %s out twice", node->id,

@@ -162,8 +162,9 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 	if (!a->beat)
 		abort();
 	/*
-	 * Heartbeat numbers are skipped if the outbox had no room for those heartbeats. The skipped
-	 * heartbeats were due no later than this one, so record the present event for them, too.
+	 * If the outbox has no room for a heartbeat, the leader skips that heartbeat's number.
+	 * Treat the skipped heartbeats as if the leader had made them together with this one,
+	 * because they were due no later than this one.
 	 */
 	while (a->n_beats < msg->heartbeat.number)
 		a->beat[a->n_beats++] = sim->events;

@@ -3,9 +3,11 @@
  * A node must ignore the following messages. They must not change the node's state, and the node
  * must not answer them as a voter.
  *
- * - P24: a message with another identity, or with another version of the membership.
  * - P24: a message that has the node's own id as the sender.
- * - P24: a message from a voter with an unknown incarnation.
+ * - P24: a message with the identity of another group, unless it is a HELLO or an INIT.
+ * - P24: a PREPARE, PROMISE, ACCEPT, ACCEPTED, HEARTBEAT or ANY whose sender uses another version
+ *   of the membership, or is not listed in the membership with its incarnation.
+ * - P24: a FAST_ACCEPT whose sender uses another version of the membership.
  * - P10: a PREPARE, ACCEPT or leader's HEARTBEAT whose ballot does not belong to the sender.
  * - P10: an ACCEPT with a fast ballot.
  */

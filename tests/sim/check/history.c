@@ -460,7 +460,7 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 /*
  * Members report their decided prefixes. Such a report is valid only if it comes from the
  * incarnation in the member's last HELLO, so a HELLO with a new incarnation voids the earlier
- * reports. Returns false if the message is a late one from another incarnation.
+ * reports. Returns true if the message is a HELLO, or has the same incarnation as the last HELLO.
  */
 static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t type)
 {

@@ -119,8 +119,8 @@ struct heard {
  * @heard: promises that the node has received, by node id - 1
  * @beat: for each heartbeat, the number of the event that made it; heartbeat n is at index n - 1
  * @n_beats: number of heartbeats
- * @beat_answered: for each voter, by node id - 1: number of the event that made the latest
- *	heartbeat that the voter has answered. Answers that report a higher ballot are ignored.
+ * @beat_answered: the latest heartbeat that each voter has answered, by node id - 1. The heartbeat
+ *	is given as its event number from @beat. Answers that report a higher ballot are ignored.
  */
 struct attempt {
 	struct attempt *next;

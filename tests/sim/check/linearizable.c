@@ -11,10 +11,13 @@
  *
  * A read through a barrier returns the log up to an instance, the barrier's point. That part of the
  * log must contain all values that were reported as chosen before the read began. Reads without a
- * barrier may return an old prefix, so they are not checked. A client's node may be behind the
- * others, too. So each value that a client learns from its node must be the chosen one, but the
- * client need not learn of the latest instances. At the end of the run, the checker adds one read
- * of the whole log. It takes the values for that read from the votes in the history.
+ * barrier may return an old prefix, so they are not checked.
+ *
+ * Each value that a client learns from its node must be the chosen one. The client need not learn
+ * the latest instances, because its node may be behind the others.
+ *
+ * At the end of the run, the checker adds one read of the whole log. It takes the values for that
+ * read from the votes in the history.
  *
  * The result of an operation is "maybe" if the client does not know the result or was killed. Only
  * the results of the clients in client.c are recorded, so the result is also "maybe" for the values

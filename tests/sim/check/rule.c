@@ -18,8 +18,9 @@ static const struct report *report_of(const struct heard *h, uint64_t instance)
 }
 
 /*
- * Have at least @need voters sent complete promises that report neither a chosen value nor a vote
- * above the ballot @limit? If @limit is 0, the promises must report no vote at all.
+ * Count the complete promises that report no chosen value for @instance, and no vote above the
+ * ballot @limit. If @limit is 0, they must report no vote at all. Returns true if there are at
+ * least @need such promises.
  */
 static bool is_highest(const struct attempt *a, uint64_t instance, uint64_t limit, uint32_t need)
 {
