@@ -9,7 +9,7 @@
 
 /*
  * Get the voters that have reported a ballot whose counter is at least that of @ballot. This node
- * is included if it has seen such a ballot.
+ * is never one of them, because the caller only asks about counters above core->highest_seen.
  */
 static u64 named_by(struct paxos_core *core, u64 ballot)
 {
