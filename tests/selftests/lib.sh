@@ -310,9 +310,10 @@ has_netlink() {
 	[ -n "$(netlink "$1")" ]
 }
 
-# has_subscribed PID: the process has subscribed to events, so it receives all later ones
+# has_subscribed PID: the process has subscribed to events, so it receives all later ones. The
+# bit 0x8000 does not count, because it stands for the events of generic netlink itself.
 has_subscribed() {
-	netlink "$1" | grep '[^0]'
+	netlink "$1" | grep -v '^0000[08]000$'
 }
 
 # value KEY TEXT: print the first number or word that has this key in the JSON text. For frequent

@@ -9,8 +9,7 @@
 
 #include "nl.h"
 
-/* After waiting for this time without an event, check that the module is still there. */
-#define CHECK_MS	1000
+#define WHY_UNLOADED	"the module was unloaded"
 
 static bool event_vote(struct paxosnl *nl, const struct nlattr *nest,
 		       size_t index)
@@ -287,17 +286,21 @@ static int event_deliver_kept(struct paxosnl *nl, struct nl_event *kept,
 int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 {
 	size_t i;
+	int rc;
 
 	for (i = 0; i < ARRAY_SIZE(nl->mcgrps); i++)
 		if (!strcmp(nl->mcgrps[i].name, mcgrp))
 			break;
 	if (i == ARRAY_SIZE(nl->mcgrps))
 		return nl_error(nl, -ENOENT, "no such multicast group");
+	rc = nl->subscribed ? 0 : nl_watch_family(nl);
+	if (rc)
+		return rc;
+	if (nl->unloaded)
+		return nl_error(nl, -ENODEV, WHY_UNLOADED);
 	if (!mnl_socket_setsockopt(nl->socket, NETLINK_ADD_MEMBERSHIP,
-				   &nl->mcgrps[i].id, sizeof(uint32_t))) {
-		nl->subscribed = true;
+				   &nl->mcgrps[i].id, sizeof(uint32_t)))
 		return 0;
-	}
 	if (errno != EPERM)
 		return nl_error(nl, -errno, NULL);
 	nl_error(nl, -EPERM, "no permission, CAP_NET_ADMIN is needed");
@@ -324,7 +327,7 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 			if (rc)
 				return rc;
 		}
-		length = nl_receive(nl, nl->overrun ? 0 : timeout);
+		length = nl_receive(nl, nl->overrun || nl->unloaded ? 0 : timeout);
 		if (length == -ENOBUFS && !nl->overrun) {
 			nl->overrun = true;
 			continue;
@@ -333,8 +336,8 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 			nl->overrun = false;
 			return nl_error(nl, -ENOBUFS, NULL);
 		}
-		if (!length && timeout >= CHECK_MS && nl->subscribed)
-			return nl_check_family(nl);
+		if (!length && nl->unloaded)
+			return nl_error(nl, -ENODEV, WHY_UNLOADED);
 		if (length <= 0)
 			return length;
 		timeout = 0;

@@ -149,7 +149,7 @@ struct nlmsghdr *nl_request(struct paxosnl *nl, uint8_t command,
 	nlh->nlmsg_flags = NLM_F_REQUEST | flags;
 	genl = mnl_nlmsg_put_extra_header(nlh, sizeof(*genl));
 	genl->cmd = command;
-	genl->version = nl->family == GENL_ID_CTRL ? 1 : PAXOS_GENL_VERSION;
+	genl->version = PAXOS_GENL_VERSION;
 	return nlh;
 }
 
@@ -232,6 +232,24 @@ static ssize_t nl_read(struct paxosnl *nl, int flags)
 }
 
 /*
+ * Does the datagram in the buffer report that the module's family was removed? The kernel sends
+ * such a datagram for every generic netlink family, see nl_watch_family().
+ */
+static bool nl_is_family_removal(const struct paxosnl *nl, int length)
+{
+	const struct nlmsghdr *nlh = (const struct nlmsghdr *)nl->buffer;
+	const struct genlmsghdr *genl = mnl_nlmsg_get_payload(nlh);
+	const struct nlattr *tb[CTRL_ATTR_FAMILY_ID + 1];
+	uint16_t family;
+
+	if (!mnl_nlmsg_ok(nlh, length) || nlh->nlmsg_type != GENL_ID_CTRL ||
+	    nlh->nlmsg_len < NLMSG_LENGTH(sizeof(*genl)) || genl->cmd != CTRL_CMD_DELFAMILY)
+		return false;
+	nl_parse(nlh, tb, CTRL_ATTR_FAMILY_ID);
+	return nl_bytes(tb[CTRL_ATTR_FAMILY_ID], &family, sizeof(family)) && family == nl->family;
+}
+
+/*
  * Read one datagram into the buffer. Wait for at most @timeout ms, negative = no limit. Return the
  * length of the datagram, 0 if none came, or a negative errno. -ENOBUFS means that the kernel has
  * dropped datagrams because the queue was full.
@@ -262,6 +280,8 @@ int nl_receive(struct paxosnl *nl, int timeout)
 		return nl_error(nl, -errno, NULL);
 	if (length > NL_BUFFER_SIZE)
 		return nl_error(nl, -EMSGSIZE, NULL);
+	if (nl->subscribed && nl_is_family_removal(nl, (int)length))
+		nl->unloaded = true;
 	return (int)length;
 }
 
@@ -271,8 +291,7 @@ bool nl_is_event(const struct paxosnl *nl, const struct nlmsghdr *nlh)
 
 	if (nlh->nlmsg_type == NLMSG_ERROR)
 		return nlh->nlmsg_seq & NL_UNAWAITED;
-	if (nlh->nlmsg_type != nl->family || nl->family == GENL_ID_CTRL ||
-	    mnl_nlmsg_get_payload_len(nlh) < sizeof(*genl))
+	if (nlh->nlmsg_type != nl->family || mnl_nlmsg_get_payload_len(nlh) < sizeof(*genl))
 		return false;
 	switch (genl->cmd) {
 	case PAXOS_CMD_GROUP_NTF:
@@ -528,33 +547,42 @@ static int nl_family_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	return 0;
 }
 
-static int nl_resolve_family(struct paxosnl *nl)
+/* Ask the kernel for the number that the module's family has now. */
+static int nl_resolve_family(struct paxosnl *nl, uint16_t *family)
 {
-	uint16_t family = 0;
-	struct nlmsghdr *nlh;
-	int rc;
+	struct nlmsghdr *nlh = nl_request(nl, CTRL_CMD_GETFAMILY, 0);
+	struct genlmsghdr *genl = mnl_nlmsg_get_payload(nlh);
 
-	nl->family = GENL_ID_CTRL;
-	nlh = nl_request(nl, CTRL_CMD_GETFAMILY, 0);
+	nlh->nlmsg_type = GENL_ID_CTRL;
+	genl->version = 1;
 	mnl_attr_put_strz(nlh, CTRL_ATTR_FAMILY_NAME, PAXOS_GENL_NAME);
-	rc = nl_talk(nl, nlh, nl_family_cb, &family);
-	nl->family = family;
-	return rc;
+	return nl_talk(nl, nlh, nl_family_cb, family);
 }
 
 /*
- * Is the module still the one that this handle was opened with? When the module is unloaded, the
- * kernel drops the subscriptions of all handles, and does not notify the handles.
+ * When the module is unloaded, the kernel drops all subscriptions to the module's events. A program
+ * would then wait for ever. So also subscribe to the events of the generic netlink controller,
+ * which reports the removal of each family. The controller's multicast group always has the number
+ * GENL_ID_CTRL.
+ *
+ * The module may have been unloaded before this call. Therefore check that the family still has the
+ * same number. If the module is loaded again, its family gets a new number.
  */
-int nl_check_family(struct paxosnl *nl)
+int nl_watch_family(struct paxosnl *nl)
 {
-	const uint16_t family = nl->family;
-	int rc = nl_resolve_family(nl);
+	uint32_t controller = GENL_ID_CTRL;
+	uint16_t family = 0;
+	int rc;
 
-	if (!rc && nl->family == family)
-		return 0;
-	nl->family = family;
-	return rc && rc != -ENOENT ? rc : nl_error(nl, -ENODEV, "the module was unloaded");
+	if (mnl_socket_setsockopt(nl->socket, NETLINK_ADD_MEMBERSHIP, &controller,
+				  sizeof(controller)))
+		return nl_error(nl, -errno, NULL);
+	nl->subscribed = true;
+	rc = nl_resolve_family(nl, &family);
+	if (rc && rc != -ENOENT)
+		return rc;
+	nl->unloaded |= family != nl->family;
+	return 0;
 }
 
 /* Connect to the kernel, so that no other process can send to this socket. */
@@ -623,7 +651,7 @@ int paxosnl_open(struct paxosnl **nlp)
 	/* Ask for errors with a text, and without a copy of the request. */
 	mnl_socket_setsockopt(nl->socket, NETLINK_EXT_ACK, &on, sizeof(on));
 	mnl_socket_setsockopt(nl->socket, NETLINK_CAP_ACK, &on, sizeof(on));
-	rc = nl_resolve_family(nl);
+	rc = nl_resolve_family(nl, &nl->family);
 	if (rc) {
 		paxosnl_close(nl);
 		return rc;

@@ -81,6 +81,7 @@ struct paxosnl {
 	bool interrupted;	/* groups or members changed during the last dump */
 	bool overrun;		/* events were lost, and the caller does not know it yet */
 	bool subscribed;	/* the socket has joined a multicast group */
+	bool unloaded;		/* the module was unloaded after the handle was opened */
 	struct nl_mcgrp mcgrps[2];
 	struct nl_event *events;	/* arrived while a request waited for its reply */
 	struct nl_event **events_end;
@@ -117,7 +118,7 @@ void nl_events_keep_first(struct paxosnl *nl, const struct nlmsghdr *nlh,
 bool nl_is_event(const struct paxosnl *nl, const struct nlmsghdr *nlh);
 const struct nlmsghdr *nl_swap(struct paxosnl *nl);
 struct nl_event *nl_event_take(struct paxosnl *nl);
-int nl_check_family(struct paxosnl *nl);
+int nl_watch_family(struct paxosnl *nl);
 int nl_error(struct paxosnl *nl, int error, const char *text);
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));

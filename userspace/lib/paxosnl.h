@@ -2582,7 +2582,8 @@ typedef int (*paxosnl_event_cb)(const struct paxosnl_event *event, void *data);
  * @mcgrp: PAXOS_MCGRP_DECIDED to get PAXOS_CMD_DECIDED_NTF; PAXOS_MCGRP_EVENTS to get alarms, and
  *	changes of groups, members and leaders
  *
- * Return: 0 or a negative errno.
+ * Return: 0; -ENODEV if the module was unloaded after the handle was opened; or another negative
+ * errno.
  */
 int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp);
 
@@ -2599,11 +2600,12 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp);
  * current state, for example with a dump, and continue to read events.
  *
  * Return:
- * * 0 if events were read, or if none came in time.
+ * * 0 if events were read, or if none came in time. In rare cases, the function returns 0 early
+ *   and without an event, because the kernel sent a message about another module.
  * * -ENOBUFS if events were lost.
  * * -EINTR if a signal came.
- * * -ENODEV if the module was unloaded. The function checks this only if the handle has subscribed
- *   to events, and a @timeout of 1,000 ms or more has passed without an event.
+ * * -ENODEV if the handle has subscribed to events, and the module was unloaded. Close the handle,
+ *   because it does not work with a newly loaded module.
  * * Another negative errno, or the value that @cb returned.
  */
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
