@@ -83,16 +83,15 @@ static bool is_late(const struct paxos_core *core, u8 node)
 /*
  * Will a quorum of the voters be up after the change? If not, the change would stop the group.
  *
- * @node is the node that the change is about. If it is a voter after the change, it counts as up.
- * Either why_no_voter() has already checked @node, or @node is this node and only gets a new
- * address.
+ * @up has the bit of the node that the change is about. If that node is a voter after the change,
+ * it counts as up, because why_no_voter() has already checked it. A node that only moves has not
+ * passed that check and may be on hold, so @up is 0 for a move.
  */
 static bool keeps_quorum(const struct paxos_core *core, const struct paxos_options *options,
-			 u8 node)
+			 u64 up)
 {
 	const u8 need = max(options->quorum.phase_1, options->quorum.phase_2);
 	const struct paxos_membership *m = &core->membership;
-	u64 up = options->voters & paxos_node_bit(node);
 	int i;
 
 	for (i = 0; i < m->options.quorum.voters; i++) {
@@ -261,7 +260,7 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 		why = paxos_quorum_check(&options->quorum);
 		error = -EINVAL;
 	}
-	if (!why && !keeps_quorum(core, options, node)) {
+	if (!why && !keeps_quorum(core, options, moves ? 0 : paxos_node_bit(node))) {
 		why = "too few of the remaining voters are up: the group would stop";
 		error = -EBUSY;
 	}

@@ -1481,6 +1481,41 @@ static void late_voter_gets_no_vote_by_a_move(struct kunit *test)
 }
 
 /*
+ * An election needs all three voters, but node 3 has a failed journal. The present leader can still
+ * get a move decided. The move would end its ballot, and no other leader could be elected.
+ */
+static void move_of_a_silenced_voter_needs_a_quorum_of_the_others(struct kunit *test)
+{
+	struct paxos_event fail = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_FAILED };
+	struct cluster *c = cluster_new(test, 3);
+	u8 id;
+
+	for (id = 1; id <= 3; id++)
+		cluster_core(c, id)->config.quorum_1 = 3;
+	start_group(c, 0);
+	cluster_do(c, 3, &fail);
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_EQ(test, move(c, 3, 3, 9, false), 0);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 3, 3, PAXOS_ROLE_VOTER), -EBUSY);
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.ballot, 0);
+}
+
+static void silenced_voter_moves_if_the_others_are_a_quorum(struct kunit *test)
+{
+	struct paxos_event fail = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_FAILED };
+	struct cluster *c = new_group(test, 3, 0);
+
+	cluster_do(c, 3, &fail);
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_EQ(test, move(c, 3, 3, 9, false), 0);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 3, 3, PAXOS_ROLE_VOTER), 0);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	expect_place(c, 3, 9);
+	expect_progress(c, 1);
+}
+
+/*
  * Node 5 is removed, but still learns of the next change. It must stay removed, and must not start
  * a second group by a recovery.
  */
@@ -1594,6 +1629,8 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(move_does_not_wait_for_a_host_outside_the_group),
 	KUNIT_CASE(other_changes_name_the_old_address),
 	KUNIT_CASE(late_voter_gets_no_vote_by_a_move),
+	KUNIT_CASE(move_of_a_silenced_voter_needs_a_quorum_of_the_others),
+	KUNIT_CASE(silenced_voter_moves_if_the_others_are_a_quorum),
 	KUNIT_CASE(removed_node_stays_removed),
 	KUNIT_CASE(values_wait_although_the_group_was_recovered),
 	{}
