@@ -444,6 +444,33 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 	paxos_quiesce_member_changed(core);
 }
 
+/*
+ * Like paxos_change_at(), but the change at instance @kept may be damaged, 0 = none. That change
+ * must be the one in force at the trim point, because the search never goes on beyond it.
+ */
+static bool find_changes(struct paxos_core *core, u64 instance, u64 kept,
+			 struct paxos_change *change, struct paxos_outbox *ob)
+{
+	u64 version = core->next.version ? core->next.version : core->membership.version;
+	struct paxos_wire_change w;
+
+	memset(change, 0, PAXOS_BASE_CHANGES * sizeof(*change));
+	while (version != core->first.version && !change[PAXOS_BASE_IN_FORCE].value) {
+		const struct paxos_slot *slot = paxos_log_find(&core->log, version);
+		struct paxos_value *value = slot ? slot->chosen : find_kept(core, version);
+
+		if (PAXOS_VIOLATED(!value) ||
+		    (!paxos_fragment_check_change(core, version, value, ob) && version != kept))
+			return false;
+		if (version <= instance)
+			change[paxos_change_stage(core, version, instance)] =
+				(struct paxos_change){ version, value };
+		paxos_value_read(value, 0, (u8 *)&w, sizeof(w));
+		version = be64_to_cpu(w.base);
+	}
+	return true;
+}
+
 /**
  * paxos_change_at - find the change in force and the pending change at an instance
  * @core: the group
@@ -457,24 +484,7 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 bool paxos_change_at(struct paxos_core *core, u64 instance, struct paxos_change *change,
 		     struct paxos_outbox *ob)
 {
-	u64 version = core->next.version ? core->next.version : core->membership.version;
-	struct paxos_wire_change w;
-
-	memset(change, 0, PAXOS_BASE_CHANGES * sizeof(*change));
-	while (version != core->first.version && !change[PAXOS_BASE_IN_FORCE].value) {
-		const struct paxos_slot *slot = paxos_log_find(&core->log, version);
-		struct paxos_value *value = slot ? slot->chosen : find_kept(core, version);
-
-		if (PAXOS_VIOLATED(!value) ||
-		    !paxos_fragment_check_change(core, version, value, ob))
-			return false;
-		if (version <= instance)
-			change[paxos_change_stage(core, version, instance)] =
-				(struct paxos_change){ version, value };
-		paxos_value_read(value, 0, (u8 *)&w, sizeof(w));
-		version = be64_to_cpu(w.base);
-	}
-	return true;
+	return find_changes(core, instance, 0, change, ob);
 }
 
 static void keep_changes(struct paxos_core *core, const struct paxos_change *change)
@@ -501,18 +511,20 @@ static void keep_changes(struct paxos_core *core, const struct paxos_change *cha
  */
 bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
+	const u64 kept = core->kept[PAXOS_BASE_IN_FORCE].instance;
 	struct paxos_change change[PAXOS_BASE_CHANGES];
 
 	if (to <= core->log.trim)
 		return true;
 	/*
 	 * Skip the lookup if no change is pending and the change in force is already kept. There is
-	 * nothing new to keep in that case. The lookup would fail if the kept change were damaged,
-	 * and the log would then fill up for no reason.
+	 * nothing new to keep in that case.
+	 *
+	 * Trim even if the change in force at the old trim point is damaged. The members may have
+	 * dropped their copies of it, so a wait for its repair might never end.
 	 */
-	if (core->next.version ||
-	    core->membership.version > core->kept[PAXOS_BASE_IN_FORCE].instance) {
-		if (!paxos_change_at(core, to, change, ob))
+	if (core->next.version || core->membership.version > kept) {
+		if (!find_changes(core, to, kept, change, ob))
 			return false;
 		keep_changes(core, change);
 	}

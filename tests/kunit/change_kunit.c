@@ -1185,6 +1185,35 @@ static void trim_repairs_a_damaged_change(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->log.trim, version);
 }
 
+/*
+ * The change in force at node 1's trim point is damaged, and the other members have dropped their
+ * copies. Node 1 keeps this change anyway, so a trim does not need its bytes. A base needs them.
+ */
+static void damaged_change_that_is_already_kept_does_not_block_a_trim(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 4, 0);
+	struct paxos_core *core = cluster_core(c, 1);
+	u8 id;
+
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_LEARNER), 0);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	cluster_trim(c, 1, core->log.prefix, 0);
+	expect_progress(c, 1);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_LEARNER), 0);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	for (id = 2; id <= 4; id++)
+		cluster_trim(c, id, core->log.prefix, 0);
+	damage_base(test, core);
+	cluster_base(c, 1, core->membership.version, -EAGAIN);
+	cluster_pass(c, PAXOS_HELLO_MS);
+	cluster_trim(c, 1, core->membership.version, 0);
+	KUNIT_EXPECT_EQ(test, core->kept[PAXOS_BASE_PENDING].instance, core->membership.version);
+	cluster_base(c, 1, core->membership.version, -EAGAIN);
+	/* The second change is in force here, so it replaces the damaged one. */
+	cluster_trim(c, 1, core->log.prefix, 0);
+	cluster_base(c, 1, core->log.trim, 0);
+}
+
 /* If the operator sets the address of a removed voter, that node stays as a learner. */
 static void removed_voter_stays_if_it_is_added_again(struct kunit *test)
 {
@@ -1618,6 +1647,7 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(change_of_another_node_keeps_an_address),
 	KUNIT_CASE(damaged_change_is_fetched_again),
 	KUNIT_CASE(trim_repairs_a_damaged_change),
+	KUNIT_CASE(damaged_change_that_is_already_kept_does_not_block_a_trim),
 	KUNIT_CASE(removed_voter_stays_if_it_is_added_again),
 	KUNIT_CASE(node_moves_to_another_address),
 	KUNIT_CASE(recovery_cancels_a_removal),
