@@ -251,18 +251,19 @@ static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
 
 		if (!slot || !slot->chosen)
 			continue;
+		if (!out || !append_value(slot, out, ob)) {
+			if (n == PAXOS_LEARN_DATAGRAMS)
+				break;
+			next = new_values(core, to, msg->learn.from, ob);
+			if (!next)
+				break;
+			out = next;
+			n++;
+			if (!append_value(slot, out, ob))
+				break;
+		}
 		if (slot->chosen->length > PAXOS_INLINE_MAX && fragments < LEARN_FRAGMENTS)
 			fragments += paxos_value_fragments(slot->chosen->length);
-		if (out && append_value(slot, out, ob))
-			continue;
-		if (n++ == PAXOS_LEARN_DATAGRAMS)
-			break;
-		next = new_values(core, to, msg->learn.from, ob);
-		if (!next)
-			break;
-		out = next;
-		if (!append_value(slot, out, ob))
-			break;
 	}
 	if (!out)
 		return PAXOS_REASON_UNKNOWN;

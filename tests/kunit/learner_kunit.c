@@ -2,6 +2,7 @@
 /* Tests of the learner: counting votes, learning decided values, and answers to other nodes. */
 
 #include "cluster.h"
+#include "core/transfer.h"
 
 #define OWNER	CLUSTER_OWNER
 
@@ -544,6 +545,35 @@ static void answers_to_late_members_are_delayed_while_voting(struct kunit *test)
 }
 
 /*
+ * The member asks for more values than fit into an answer. The last two values need four FRAGMENTs
+ * each, and only the first of them fits. The other one must not delay the next answer.
+ */
+static void value_that_does_not_fit_is_not_charged(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_value *v = cluster_value(node, 1, PAXOS_INLINE_MAX);
+	struct paxos_value *large = cluster_value(node, 2, 4 * PAXOS_WIRE_FRAGMENT_SIZE);
+	const struct paxos_out *last;
+	enum paxos_reason reason;
+	u64 s;
+
+	for (s = 1; s <= PAXOS_LEARN_DATAGRAMS + 2; s++)
+		paxos_log_set_chosen(&node->core.log, paxos_log_slot(&node->core.log, s, &reason),
+				     s <= PAXOS_LEARN_DATAGRAMS ? v : large);
+	cluster_tick(node, 1000);
+	node->core.log.window = 4;
+	node->core.transfer.voted_at = node->core.now;
+	receive_learn(node, 3, 1, PAXOS_LEARN_MAX);
+	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), PAXOS_LEARN_DATAGRAMS);
+	last = cluster_out(node, PAXOS_WIRE_VALUES, PAXOS_LEARN_DATAGRAMS - 1);
+	KUNIT_ASSERT_EQ(test, last->msg.n_entries, 2);
+	receive_learn(node, 3, 1, 1);
+	/* The rate limit is two datagrams a millisecond. */
+	KUNIT_EXPECT_EQ(test, paxos_transfer_deadline(&node->core),
+			1000 + (PAXOS_LEARN_DATAGRAMS + 4) / 2);
+}
+
+/*
  * For each instance by which the log grows, a member that is behind may get two instances on top of
  * the rate limit. Without this rule, the member could never catch up while the log grows faster
  * than the rate limit allows.
@@ -815,6 +845,7 @@ static struct kunit_case learner_cases[] = {
 	KUNIT_CASE(decided_instances_are_reported_in_order),
 	KUNIT_CASE(learn_is_answered_with_chosen_values),
 	KUNIT_CASE(answers_to_late_members_are_delayed_while_voting),
+	KUNIT_CASE(value_that_does_not_fit_is_not_charged),
 	KUNIT_CASE(deleted_member_gets_no_delayed_answer),
 	KUNIT_CASE(late_members_get_twice_what_the_log_grows),
 	KUNIT_CASE(growth_of_long_ago_allows_two_answers),
