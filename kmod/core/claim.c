@@ -9,7 +9,8 @@
 
 /*
  * Get the voters that have reported a ballot whose counter is at least that of @ballot. This node
- * is never one of them, because the caller only asks about counters above core->highest_seen.
+ * is never one of them, because paxos_claim_ballot() records only the ballots of other members. If
+ * this node counted, one faulty voter of three could confirm its own ballot.
  */
 static u64 named_by(struct paxos_core *core, u64 ballot)
 {
@@ -18,8 +19,7 @@ static u64 named_by(struct paxos_core *core, u64 ballot)
 
 	for (i = 0; i < core->membership.options.quorum.voters; i++) {
 		const u8 node = core->membership.voter[i].node;
-		const u64 named = node == core->config.node ? core->highest_seen :
-				  paxos_core_peer(core, node)->named;
+		const u64 named = paxos_core_peer(core, node)->named;
 
 		if (paxos_ballot_counter(named) >= paxos_ballot_counter(ballot))
 			voters |= paxos_node_bit(node);
