@@ -204,7 +204,9 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
  * the sender may have restarted. But the message may also be a replay from an earlier run. So this
  * node trusts the different run id only if the message is a "new answer", as defined at
  * liveness_answers(). An earlier run can echo only messages that it received before it ended. So
- * once this node has got a new answer from the present run, no such replay is a new answer.
+ * once the present run has echoed a later message, no such replay is a new answer. Until then, a
+ * message of the earlier run that never arrived here can count once, like any delayed message. It
+ * can only extend a timeout, and the next new answer restores the present run id.
  *
  * Even if this node does not trust the message, it echoes the run id and the number in its own next
  * message. If the sender has really restarted, it echoes that message of this node in turn. This
