@@ -543,7 +543,7 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 {
 	bool votes = paxos_membership_names(&core->membership, from, header->incarnation);
 
-	paxos_claim_ballot(core, from, msg->hello.highest, ob);
+	paxos_claim_hello(core, from, msg->hello.highest, ob);
 	paxos_learner_prefix_seen(core, from, msg->hello.prefix);
 	core->highest_named = max(core->highest_named, msg->hello.prefix + msg->hello.above);
 	compare_hash(core, from, msg, ob);

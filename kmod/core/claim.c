@@ -7,6 +7,9 @@
 #include "ballot.h"
 #include "claim.h"
 
+/* Longest time in which this node catches up with a member's counter, see paxos_claim_hello(). */
+#define CATCH_UP_MS	60000
+
 /*
  * Get the voters that have reported a ballot whose counter is at least that of @ballot. This node
  * is never one of them, because paxos_claim_ballot() records only the ballots of other members. If
@@ -86,6 +89,37 @@ bool paxos_claim_ballot(struct paxos_core *core, u8 from, u64 ballot, struct pax
 		return true;
 	paxos_core_alarm(core, PAXOS_ALARM_BALLOT_LEAP, from, 0, ob);
 	return false;
+}
+
+/**
+ * paxos_claim_hello - check the highest ballot that a member reports in a HELLO
+ * @core: the group
+ * @from: the member
+ * @ballot: the ballot, 0 = none
+ * @ob: the outbox
+ *
+ * A correct voter can get more than PAXOS_BALLOT_LEAP ahead of this node, because the voter has its
+ * own allowance. The two nodes would then refuse each other's ballots for good. So if a member
+ * reports too high a ballot a second time, this node raises its counter as far as its allowance
+ * permits. After enough HELLOs, the member's ballot is within the limit.
+ *
+ * While a node catches up in this way, its allowance stays used up. The node may then refuse the
+ * ballots of other voters, too. So it catches up only if that takes at most CATCH_UP_MS.
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_claim_hello(struct paxos_core *core, u8 from, u64 ballot, struct paxos_outbox *ob)
+{
+	const bool refused_before = paxos_core_peer(core, from)->named > core->highest_seen;
+	const u64 now = core->now * PAXOS_BALLOT_RISE;
+	const u64 allowance = now + PAXOS_BALLOT_LEAP - max(core->risen, now);
+	const u64 reachable = paxos_ballot_counter(core->highest_seen) + allowance;
+
+	if (paxos_claim_ballot(core, from, ballot, ob))
+		return;
+	if (refused_before &&
+	    paxos_ballot_counter(ballot) <= reachable + CATCH_UP_MS * PAXOS_BALLOT_RISE)
+		paxos_claim_take(core, paxos_ballot_make(reachable, from, true));
 }
 
 /**

@@ -115,6 +115,7 @@ static void ballot_that_a_majority_names_is_accepted(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.highest_seen, near);
 	node->core.highest_seen = 0;
 	node->core.risen = 0;
+	paxos_core_peer(&node->core, 2)->named = 0;
 	receive_hello(node, 2, far, 0);
 	KUNIT_EXPECT_EQ(test, node->core.highest_seen, 0);
 	receive_hello(node, 3, far, 0);
@@ -180,6 +181,52 @@ static void repeated_leaps_of_a_member_are_refused(struct kunit *test)
 	cluster_tick(node, node->core.now + 1);
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, paxos_ballot_make(counter + 1, 3, true)),
 			PAXOS_REASON_OK);
+}
+
+/*
+ * False HELLOs of node 2 have raised the counter of node 1 by more than a leap. Then node 2 goes
+ * down. Nodes 1 and 3 are now the only quorum, so node 3 must come to accept the ballots of node 1.
+ */
+static void voter_that_is_more_than_a_leap_ahead_can_lead_again(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster_node *ahead = c->node[0];
+
+	c->cut[0] = ~0ULL;
+	c->cut[1] = ~0ULL;
+	c->cut[2] = paxos_node_bit(2);
+	KUNIT_ASSERT_TRUE(test, paxos_claim_take(&ahead->core,
+						 paxos_ballot_make(PAXOS_BALLOT_LEAP, 2, true)));
+	cluster_pass(c, 3000);
+	KUNIT_ASSERT_TRUE(test, paxos_claim_take(&ahead->core,
+						 paxos_ballot_make(PAXOS_BALLOT_LEAP + 300000, 2,
+								   true)));
+	c->cut[0] = paxos_node_bit(2);
+	cluster_decide(c, 1, 1, cluster_value(ahead, 1, 50));
+	cluster_decide(c, 3, 2, cluster_value(c->node[2], 2, 50));
+}
+
+static void repeated_hellos_raise_the_counter_within_the_limits(struct kunit *test)
+{
+	const u64 limit = PAXOS_BALLOT_LEAP + 60000 * PAXOS_BALLOT_RISE;
+	const u64 near = paxos_ballot_make(limit, 2, true);
+	const u64 far = paxos_ballot_make(limit + 1, 3, true);
+	struct cluster_node *node = cluster_voter(test, 1, 5);
+	const u64 *highest = &node->core.highest_seen;
+
+	receive_hello(node, 3, far, 0);
+	receive_hello(node, 3, far, 0);
+	receive_hello(node, 2, near, 0);
+	KUNIT_EXPECT_EQ(test, *highest, 0);
+	receive_hello(node, 2, near, 0);
+	KUNIT_EXPECT_EQ(test, paxos_ballot_counter(*highest), PAXOS_BALLOT_LEAP);
+	receive_hello(node, 2, near, 0);
+	KUNIT_EXPECT_EQ(test, paxos_ballot_counter(*highest), PAXOS_BALLOT_LEAP);
+	cluster_tick(node, node->core.now + 10);
+	receive_hello(node, 2, near, 0);
+	KUNIT_EXPECT_EQ(test, paxos_ballot_counter(*highest),
+			PAXOS_BALLOT_LEAP + 10 * PAXOS_BALLOT_RISE);
+	KUNIT_EXPECT_EQ(test, node->core.highest_promised, 0);
 }
 
 static void ballot_that_half_of_the_voters_name_is_refused(struct kunit *test)
@@ -451,6 +498,8 @@ static struct kunit_case claim_cases[] = {
 	KUNIT_CASE(election_after_a_leap_of_the_majority_succeeds),
 	KUNIT_CASE(idle_group_allows_no_longer_leap),
 	KUNIT_CASE(repeated_leaps_of_a_member_are_refused),
+	KUNIT_CASE(voter_that_is_more_than_a_leap_ahead_can_lead_again),
+	KUNIT_CASE(repeated_hellos_raise_the_counter_within_the_limits),
 	KUNIT_CASE(ballot_that_half_of_the_voters_name_is_refused),
 	KUNIT_CASE(hand_out_far_above_the_ballots_in_use_fails),
 	KUNIT_CASE(heartbeat_answer_with_too_high_a_ballot_does_not_end_a_grant),
