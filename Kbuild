@@ -3,7 +3,7 @@
 # Objects and flags of the module. This file also works inside a kernel tree, where
 # CONFIG_PAXOS selects the module. The targets for developers are in Makefile.
 #
-# The object of every .c file in kmod/ must be in one of the two lists below. Each list is
+# For every .c file in kmod/, one of the two lists below must name the object file. Each list is
 # sorted and has one object on each line. scripts/tidy checks this.
 
 paxos-core := \
@@ -102,8 +102,8 @@ paxos-objs-all := $(call paxos-here,$(paxos-core) $(paxos-kernel))
 
 # The KUnit suites call functions that paxos.ko does not export. So with PAXOS_KUNIT, the
 # module's objects and the suites are linked into one module, paxos_kunit.ko.
-# "scripts/module --kunit" builds it in a separate directory. paxos.ko and paxos_kunit.ko
-# cannot be loaded at the same time.
+# "scripts/module --kunit" builds that module in a separate directory. paxos.ko and
+# paxos_kunit.ko cannot be loaded at the same time.
 ifdef PAXOS_KUNIT
   ifndef CONFIG_KUNIT
     $(error PAXOS_KUNIT needs a kernel with CONFIG_KUNIT)
@@ -120,8 +120,8 @@ ccflags-y += -I$(src)/kmod -I$(src)/uapi
 ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 
 # Put kmod/compat first in the include path. A header there replaces the kernel's header of the
-# same name, and includes the kernel's header with #include_next. Code that depends on the kernel's
-# version belongs only in kmod/compat.
+# same name. The replacement includes the original with #include_next. If code depends on the
+# kernel's version, it must be in kmod/compat.
 LINUXINCLUDE := -I$(src)/kmod/compat $(LINUXINCLUDE)
 include $(dir $(lastword $(MAKEFILE_LIST)))kmod/compat/Kbuild
 

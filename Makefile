@@ -4,8 +4,8 @@
 
 .DEFAULT_GOAL := module
 .SUFFIXES:
-# The targets share build/, so run them one after the other. The scripts that they call run
-# parallel jobs themselves.
+# The targets share build/, so run them one after the other. Where jobs can run in parallel,
+# the scripts arrange that themselves.
 .NOTPARALLEL:
 
 # Headers or build directory of one kernel. If KDIR is empty, build for all supported kernels.
@@ -19,12 +19,13 @@ SHELL := /bin/bash
 help:
 	@sed -n 's/^#: //p' $(firstword $(MAKEFILE_LIST))
 
-#: make module    build paxos.ko for all supported kernels, or with KDIR=DIR for one
+#: make module    build paxos.ko for all supported kernels; KDIR=DIR builds it for one kernel
 .PHONY: module
 module:
 	@$(call ktap,scripts/module $(KDIR))
 
-#: make demo      show five nodes in a virtual machine that survive failures and a power cut
+#: make demo      run five nodes in a virtual machine, and show that they survive failures and a
+#:                power cut
 .PHONY: demo
 demo:
 	@scripts/demo
@@ -41,7 +42,8 @@ check:
 unit:
 	@$(call ktap,scripts/unit $(T))
 
-#: make kunit     run unit tests and clusters in a kernel with sanitizers; T=PREFIX selects some
+#: make kunit     run unit tests and clusters in a kernel that has sanitizers; T=PREFIX selects
+#:                some tests
 .PHONY: kunit
 kunit:
 	@$(call ktap,scripts/kunit $(T))
@@ -52,7 +54,7 @@ selftest:
 	@$(call ktap,tests/selftests/run $(T))
 
 #: make machines  run a group on three virtual machines, and reset one of them COUNT=3 times;
-#:                SEED determines which one
+#:                SEED determines which machine is reset
 .PHONY: machines
 machines:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/attrition)
@@ -63,7 +65,7 @@ machines:
 powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut)
 
-#: make readme    follow the README's five-minute start on a bare Debian, with its kernel
+#: make readme    follow the README's five-minute start on a bare Debian that runs Debian's kernel
 .PHONY: readme
 readme:
 	@$(call ktap,tests/readme/run)
@@ -89,12 +91,12 @@ userspace:
 
 #: make sim       simulate clusters with random faults, for SEEDS=20000 seeds from FROM=1 on;
 #:                SEED=N runs one seed and prints its events; SEED=N SHRINK=1 prints a smaller run
-#:                with the same failure; SET="nodes=3 loss=0" replaces random settings
+#:                that has the same failure; SET="nodes=3 loss=0" replaces random settings
 .PHONY: sim
 sim:
 	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) scripts/sim
 
-#: make fuzz      fuzz the code with sanitizers, for SECONDS=60 in all; T=PREFIX selects some
+#: make fuzz      run the fuzzers under sanitizers, for SECONDS=60 in all; T=PREFIX selects some
 #:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
 .PHONY: fuzz
 fuzz:
@@ -104,7 +106,7 @@ fuzz:
 #:                T=flood, T=attrition (COUNT=100 resets), T=powercut (COUNT=100 cuts), T=bitrot
 #:                (COUNT=1000 bits), T=away (a store of COUNT=100 MiB), T=endless
 #:                (COUNT=10000000 values), T=locks (COUNT=100 faults), T=histories (COUNT=10
-#:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values a rate),
+#:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values per rate),
 #:                T=kernels (every cluster test on every kernel), or
 #:                T=debian (make demo and make check on a bare Debian 12 and 13)
 .PHONY: soak
@@ -128,12 +130,12 @@ explore:
 stories:
 	@$(call ktap,WRITE=$(WRITE) scripts/stories)
 
-#: make spin      model-check the core's acceptors with three ballots in spin
+#: make spin      use the model checker spin to check the core's acceptors, with three ballots
 .PHONY: spin
 spin:
 	@$(call ktap,scripts/spin)
 
-#: make mutants   put bugs into copies of the core, and check that the tests find each of them;
+#: make mutants   put bugs into copies of the core, and check that the tests find each bug;
 #:                T="PREFIX ..." selects some bugs, T=FILE.patch tests the bug in that file,
 #:                CONTROL=no skips the tests of the unchanged tree
 .PHONY: mutants
@@ -151,8 +153,8 @@ coverage:
 style:
 	@$(call ktap,scripts/style)
 
-#: make install   install the library, the tool, and the module for KDIR or the running kernel;
-#:                DESTDIR=DIR installs below DIR
+#: make install   install the library, the tool and the module; the module is for the kernel in
+#:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR
 .PHONY: install
 install:
 	@scripts/install "$(KDIR)" "$(DESTDIR)"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * append GROUP VALUE: append a value exactly once, however long the group is down.
+ * append GROUP VALUE: append a value exactly once, even if the group is down for a long time.
  *
  * Build: cc append.c -o append $(pkg-config --cflags --libs libpaxosnl)
  */

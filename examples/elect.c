@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * elect GROUP NAME ADDRESS: run as a candidate in the election NAME until the process is killed.
- * Print a line each time it is elected or deposed.
+ * Print a line each time the process is elected or deposed.
  *
  * Build: cc elect.c -o elect $(pkg-config --cflags --libs libpaxosnl)
  */

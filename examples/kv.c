@@ -20,8 +20,8 @@
 
 /*
  * A sorted tree of strings "KEY VALUE". Because it is sorted, all nodes write the pairs to their
- * snapshots in the same order. So an interrupted transfer of a snapshot can continue from another
- * node.
+ * snapshots in the same order. So if the transfer of a snapshot is interrupted, the receiver can
+ * get the remaining bytes from another node.
  */
 static void *store;
 static bool must_save;
@@ -56,7 +56,7 @@ static int put(const char *pair)
 	return copy && tsearch(copy, &store, compare_keys) ? 0 : -1;
 }
 
-/* FNV-1a over all pairs, each with its final zero. */
+/* Add one pair, including its final zero byte, to an FNV-1a hash. */
 static void hash_pair(const void *node, VISIT visit, void *data)
 {
 	const unsigned char *at = *(void * const *)node;

@@ -11,7 +11,7 @@
 static long applied;
 static enum paxosnl_status failure;
 
-/* Results come in order. Once a value has failed, the values submitted after it fail too. */
+/* Results come in order. Once a value has failed, all later values fail too. */
 static void done(const struct paxosnl_receipt *receipt, void *data)
 {
 	(void)data;

@@ -26,8 +26,8 @@ int main(int argc, char **argv)
 		if (!status)
 			status = paxosnl_lock_wait(lock, -1);
 		/*
-		 * The lock is held for the time that paxosnl_lock_left() returns. If the work takes
-		 * longer, call paxosnl_log_run() within that time to renew the lock.
+		 * paxosnl_lock_left() returns how much longer this process holds the lock. If the
+		 * work takes longer, call paxosnl_log_run() within that time to renew the lock.
 		 */
 		if (!status) {
 			printf("%" PRIu64 "\n", paxosnl_lock_token(lock));

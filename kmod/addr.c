@@ -104,7 +104,7 @@ void paxos_addr_to_place(const struct paxos_addr *addr, struct paxos_place *plac
  * @place: the address
  * @addr: set to the address
  *
- * Return: false if @place has no address, that is if its family is neither 4 nor 6.
+ * Return: false if @place has no address, which means that its family is neither 4 nor 6.
  */
 bool paxos_addr_from_place(const struct paxos_place *place, struct paxos_addr *addr)
 {
@@ -123,7 +123,7 @@ bool paxos_addr_from_place(const struct paxos_place *place, struct paxos_addr *a
 /**
  * paxos_addr_is_source - check whether a datagram came from an address
  * @addr: the address
- * @skb: the datagram, beginning with its UDP header, with the IP header set
+ * @skb: the datagram; its data begins at the UDP header, and ip_hdr() must be valid
  *
  * Return: true if the source address and port of @skb are @addr. False if @addr is empty.
  */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Addresses of nodes, and links. A link holds the address of a node and the routes to it. */
+/* Node addresses and links. A link holds the address of a node and the routes to it. */
 #ifndef _PAXOS_ADDR_H
 #define _PAXOS_ADDR_H
 
@@ -37,14 +37,16 @@ struct paxos_addr {
 /**
  * struct paxos_peer_link - address of a member and the routes to it
  * @addr: address of the member; it never changes, because a member that moves gets a new link
- * @before: address that the member may still send from while it moves to @addr; family 0 = none
+ * @before: old address of a member that is moving to @addr; the member may still send from the
+ *	old address; family 0 = none
  * @cache: route to the member, one for each CPU
- * @remote: the receiver of LIVENESS messages at @addr, shared by all groups that use the same
- *	socket and key; NULL if the group is dead, or if the member gets no LIVENESS messages
+ * @remote: the receiver of LIVENESS messages at @addr; all groups that use the same socket and
+ *	key share it; NULL if the group is being deleted, or if the member gets no LIVENESS messages
  * @twin: first bytes of the incarnation of a possible twin; they come from the last HELLO that had
  *	the member's node id but another source address
  * @twin_at: time of that HELLO in ms, 0 = none
- * @foreign: the authentication tag of the last datagram from @addr matched no key of the group
+ * @foreign: true if the last datagram from @addr had an authentication tag that matched no key
+ *	of the group
  * @rcu: frees the link
  */
 struct paxos_peer_link {

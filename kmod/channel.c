@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Channels: a process submits values to one group through a file descriptor. One system call both
- * submits values and reads completions, which are the results of earlier submissions.
+ * Channels: a channel is a file descriptor through which a process submits values to one group. One
+ * system call both submits values and reads completions, which are the results of earlier
+ * submissions.
  *
  * No completion is lost for lack of memory, because a completion reuses the memory of the
  * submission that has finished.
@@ -28,8 +29,8 @@
 #include "submit.h"
 
 /*
- * Each value in flight and each unread completion may occupy memory. So a channel may have at most
- * this many of both together.
+ * Each value in flight and each unread completion may occupy memory. So this constant limits the
+ * sum of the two counts for each channel.
  */
 #define PENDING_MAX	(2 * PAXOS_WINDOW_MAX)
 
@@ -37,8 +38,8 @@
 #define VALUES_AT_ONCE	256
 
 /*
- * One copy to userspace has at most this many runs. A run is a series of results with consecutive
- * sequences.
+ * One call of copy_to_user() copies at most this many runs. A run is a series of results with
+ * consecutive sequences.
  */
 #define RUNS_AT_ONCE	16
 
@@ -68,7 +69,7 @@ static u32 submit_room(const struct paxos_group *group, u32 n)
 
 /*
  * Lowers *@n to the number of values that can be submitted next, and reserves room for them in @ch.
- * Returns the group with a reference.
+ * Takes a reference to the group and returns the group.
  */
 static struct paxos_group *begin_submit(struct paxos_channel *ch, u32 *n,
 					struct netlink_ext_ack *extack)
@@ -340,8 +341,8 @@ static __poll_t channel_poll(struct file *file, poll_table *table)
 }
 
 /*
- * Drops the channel's submissions that are in flight. The same happens to the submissions of a
- * netlink socket when it is closed. The values may still be decided.
+ * Drops the channel's submissions that are in flight. Closing a netlink socket drops its
+ * submissions in the same way. The values may still be decided.
  */
 static void leave_group(struct paxos_channel *ch)
 {
@@ -440,8 +441,8 @@ struct file *paxos_channel_open(struct paxos_group *group, struct netlink_ext_ac
 		return ERR_PTR(-ENOMEM);
 	file = anon_inode_getfile("[paxos]", &operations, ch, O_RDWR);
 	/*
-	 * The channel is already in group->channels. So if the group dies after this check, it
-	 * finds the channel and detaches it.
+	 * The channel is already in group->channels. So if the group is deleted after this check,
+	 * the deletion finds the channel and detaches it.
 	 */
 	if (!IS_ERR(file) && !is_dead(group))
 		return file;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Coalescing: heartbeats of several groups to one node share a datagram. */
+/* Coalescing: if several groups send heartbeats to one address, the heartbeats share a datagram. */
 
 #include "addr.h"
 #include "coalesce.h"
@@ -60,7 +60,8 @@ static struct paxos_bundle *find_bundle(struct paxos_coalesce *c, struct paxos_s
 /**
  * paxos_coalesce_begin - collect the heartbeats that this CPU sends from now on
  *
- * Context: bottom halves off, RCU read side, both until paxos_coalesce_end().
+ * Context: bottom halves off, RCU read side. The caller must stay in this context until
+ * paxos_coalesce_end().
  */
 void paxos_coalesce_begin(void)
 {
@@ -115,7 +116,7 @@ bool paxos_coalesce_add(struct paxos_group *group, u8 node, struct paxos_peer_li
 /**
  * paxos_coalesce_end - send all bundles and stop collecting
  *
- * Context: as paxos_coalesce_begin().
+ * Context: the same as for paxos_coalesce_begin().
  */
 void paxos_coalesce_end(void)
 {

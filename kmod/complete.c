@@ -29,8 +29,8 @@ static bool run_continues(const struct paxos_channel_run *run, const struct paxo
 
 /*
  * Adds the result of @s to the channel's last run, or begins a new run. A run is a series of
- * results with consecutive sequences. Returns true if a new run reuses the memory of @s, so the
- * caller must not free @s.
+ * results with consecutive sequences. Returns true if a new run reuses the memory of @s. In that
+ * case the caller must not free @s.
  */
 static bool channel_add(struct paxos_channel *ch, struct paxos_submission *s)
 {
@@ -60,8 +60,9 @@ static bool channel_add(struct paxos_channel *ch, struct paxos_submission *s)
 }
 
 /*
- * Adds @s and the following submissions of the same owner to @ch as completions, and wakes the
- * readers of @ch. Returns the first submission of another owner.
+ * Adds @s to @ch as a completion, and does the same with the following submissions as long as they
+ * have the same owner. Wakes the readers of @ch. Returns the first submission that has another
+ * owner.
  *
  * A submission that begins a new run stays in the channel, because the run reuses its memory. This
  * function appends the other submissions to a list that the caller must free. *@end points to the
@@ -129,14 +130,14 @@ static struct paxos_submission *complete_channels(struct paxos_group *group,
 #define RUN_SIZE	64
 
 /**
- * struct report - a SUBMITTED event for one socket and client, while it is built
+ * struct report - an unfinished SUBMITTED event for one socket and one client
  * @skb: the message, NULL = none
  * @head: its generic netlink header
  * @owner: netlink port of the socket
  * @client: the client
- * @sequence: first sequence of the current run, which is not in @skb yet
+ * @sequence: first sequence of the current run; that run is not in @skb yet
  * @instance: first instance of that run, 0 = unknown
- * @count: values in that run
+ * @count: number of values in that run
  */
 struct report {
 	struct sk_buff *skb;
@@ -285,9 +286,9 @@ static void complete_sockets(struct paxos_group *group, const struct paxos_submi
 }
 
 /**
- * paxos_complete - report finished submissions to their owners, and free them
+ * paxos_complete - report finished submissions to their owners, and free the submissions
  * @group: the group
- * @first: list of submissions, linked by next, in log order; may be NULL
+ * @first: list of submissions, in log order and linked by their field "next"; may be NULL
  *
  * Context: bottom halves off, RCU read side; not under the group's lock.
  */
@@ -296,8 +297,8 @@ void paxos_complete(struct paxos_group *group, struct paxos_submission *first)
 	struct paxos_submission *rest, *s;
 
 	/*
-	 * After a recovery, the numbers that programs see for instances differ from the kernel's
-	 * own. See paxos_descent_number().
+	 * After a recovery, programs and the kernel use different numbers for the same instance.
+	 * See paxos_descent_number().
 	 */
 	for (s = group->core.descent.jumps ? first : NULL; s; s = s->next)
 		s->instance = paxos_group_number(group, s->instance);
@@ -309,7 +310,7 @@ void paxos_complete(struct paxos_group *group, struct paxos_submission *first)
 }
 
 /**
- * paxos_complete_detach - separate a channel from its group, and wake its readers
+ * paxos_complete_detach - separate a channel from its group, and wake the channel's readers
  * @ch: the channel
  *
  * Context: process, or RCU read side; not under the group's lock.
@@ -324,9 +325,9 @@ void paxos_complete_detach(struct paxos_channel *ch)
 
 /**
  * paxos_complete_detach_all - separate all channels from a group
- * @group: the group, dead, with all completions reported
+ * @group: the group; it is being deleted, and all its completions have been reported
  *
- * Afterwards no channel refers to the group or, through it, to the namespace.
+ * Afterwards no channel refers to the group, so no channel can reach the group's namespace.
  *
  * Context: process.
  */

@@ -13,13 +13,13 @@ struct paxos_group;
 struct paxos_submission;
 
 /*
- * This bit is set in the owner of a submission if the owner is a channel. A netlink port has only
- * 32 bits, so it never has this bit.
+ * If a submission belongs to a channel, this bit is set in its field "owner". Otherwise the field
+ * holds a netlink port or 0. A port has only 32 bits, so it never has this bit.
  */
 #define PAXOS_CHANNEL_OWNER		BIT_ULL(63)
 
 /**
- * struct paxos_completion - unread results of values with consecutive sequences (a run)
+ * struct paxos_completion - a run: unread results for values whose sequences are consecutive
  * @next: the next run
  * @run: the run, as the process reads it
  */
@@ -32,15 +32,15 @@ struct paxos_completion {
  * struct paxos_channel - a file descriptor for submitting values
  * @lock: guards all fields but @number; taken with bottom halves off, not under the group's
  *	lock
- * @group: the group; NULL once it is dead
+ * @group: the group; NULL after the group has been deleted
  * @number: index in &paxos_group.channels
- * @closed: the descriptor is closed, so completions are dropped
+ * @closed: true if the descriptor is closed; completions are then dropped
  * @first: oldest run that was not read, NULL = none
  * @last: newest run; valid if @first is set
  * @done: number of values in all unread runs
  * @pending: number of values that are in flight or have an unread result
  * @wait: processes that wait for completions
- * @rcu: frees the channel after a grace period, because steps look it up without a lock
+ * @rcu: frees the channel after a grace period, because steps look up the channel without a lock
  */
 struct paxos_channel {
 	spinlock_t lock;	/* guards the fields below, but not number */

@@ -286,9 +286,9 @@ static void fill_timing(struct paxos_timing *t, u32 heartbeat, u32 timeout_min, 
 }
 
 /*
- * Each change of the voters uses a whole window of instances. A voter that has lost its memory also
- * needs such a change to get its vote back. By default the log has room for the slots of this many
- * changes.
+ * Each change of the voters uses a whole window of instances. Such a change is also needed before a
+ * voter that has lost its memory can vote again. By default the log has room for the slots of this
+ * many changes.
  */
 #define CHANGES	8
 
@@ -392,7 +392,7 @@ static int step_key(struct paxos_group *group, struct paxos_event *event,
 
 	/*
 	 * "group sync" may set the newest key again while the members are still changing to that
-	 * key. This must succeed and change nothing.
+	 * key. Such a request must succeed and change nothing.
 	 */
 	if (!event->key.force && key->mark == ring->key[ring->newest].mark)
 		return 0;
@@ -401,8 +401,8 @@ static int step_key(struct paxos_group *group, struct paxos_event *event,
 		return err;
 	/*
 	 * A group has room for two keys, and sends with one of them. The step above has disabled
-	 * the other key, and the step below overwrites it. Datagrams are checked without the lock,
-	 * so wait until no CPU still reads the disabled key.
+	 * the key that is not used for sending, and the step below overwrites that key. Datagrams
+	 * are checked without the lock, so wait until no CPU still reads the disabled key.
 	 */
 	synchronize_net();
 	event->key.key = key;
@@ -450,7 +450,7 @@ static int set_key(struct paxos_group *group, const struct paxos_group_change *c
 static int change_group(struct paxos_group *group, const struct paxos_group_change *change,
 			struct netlink_ext_ack *extack)
 {
-	/* Only the holder of the namespace's mutex changes these fields. */
+	/* These fields change only while the namespace's mutex is held. */
 	const struct paxos_config *c = &group->core.config;
 	struct paxos_timing t = change->timing;
 	struct paxos_event event = { .type = PAXOS_EVENT_TIMING };
@@ -511,7 +511,7 @@ int paxos_group_set(struct paxos_group *group, const struct paxos_group_change *
 	return err;
 }
 
-/* Prevents further steps of a group and adds it to the list @ending. */
+/* Marks a group as dead, so that no further step runs. Adds the group to the list @ending. */
 static void make_dead(struct paxos_group *group, struct list_head *ending)
 {
 	struct paxos_net *home = group->home;
@@ -530,7 +530,7 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	spin_unlock_bh(&group->lock);
 	paxos_timer_end(group);
 	paxos_peer_detach(group);
-	/* Running steps still send through the socket, so only remove_dead() releases it. */
+	/* Steps that are running still use the socket, so leave its release to remove_dead(). */
 	group->last = paxos_socket_put(group->socket);
 	list_add(&group->ending, ending);
 }
@@ -549,8 +549,8 @@ static void remove_dead(struct paxos_group *group)
 	paxos_group_put(group);
 	/*
 	 * This may drop the last reference to the module. That is safe, because this function runs
-	 * only in a netlink request or during the removal of a namespace. An unload of the module
-	 * waits for both.
+	 * only in a netlink request or during the removal of a namespace. Unloading the module
+	 * waits until the request or the removal has finished.
 	 */
 	module_put(THIS_MODULE);
 }
@@ -586,8 +586,8 @@ int paxos_group_del(struct paxos_group *group, struct netlink_ext_ack *extack)
  * paxos_group_end - delete all groups of a namespace that is being removed
  * @home: the namespace's state
  *
- * All groups share one wait for an RCU grace period. A group that is changing its address may add a
- * wait of its own, before its second socket is closed.
+ * All groups share one wait for an RCU grace period. A group that is changing its address has a
+ * second socket. Closing that socket may need one more grace period.
  *
  * Context: process.
  */

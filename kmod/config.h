@@ -45,19 +45,20 @@ struct paxos_timing {
  * @node: id of this node
  * @local: address at which this node sends and receives
  * @role: enum paxos_role
- * @window: instances that may be in progress above the decided prefix, 0 = the default
+ * @window: how many instances above the decided prefix may be in progress, 0 = the default
  * @window_bytes: limit for the total bytes of the values in the window, 0 = the default
  * @log_size: bytes of memory for the log, 0 = the default
  * @quorum_1: size of a phase 1 quorum, 0 = a majority
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
  * @quorum_fast: size of a fast quorum, 0 = the default
- * @fast: leaders open fast rounds
+ * @fast: true if leaders are to start fast rounds
  * @timing: heartbeats and election timeouts
  * @trimming: when the log is to be trimmed; policy 0 = manually
- * @manual_return: if the node loses its state, it does not get its vote back automatically
+ * @manual_return: true if the node is not to get its vote back automatically after it has lost
+ *	its memory
  * @key: the key, PAXOS_KEY_LEN bytes; NULL = datagrams are not authenticated ("auth none")
  * @key_file: path that the key was read from, NULL = unknown
- * @journal: the group has a journal
+ * @journal: true if the group has a journal
  * @journal_fd: file descriptor of the journal in the calling process
  * @journal_file: path of the journal, NULL = unknown
  */
@@ -91,7 +92,7 @@ struct paxos_group_params {
  * @trimming: when the log is to be trimmed; policy 0 = no change
  * @key: PAXOS_KEY_LEN bytes of a new key, NULL = no change
  * @key_file: path that the key was read from, NULL = unknown
- * @force: refuse datagrams with the old key at once, even if some members lack the new one
+ * @force: immediately refuse datagrams that use the old key, even if some members lack the new key
  */
 struct paxos_group_change {
 	u64 log_size;

@@ -36,7 +36,7 @@ static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 bl
 		done = vfs_iter_read(f->file, &iter, &pos, 0);
 	invalidate_kernel_vmap_range(f->buf, bytes);
 	revert_creds(old);
-	/* Let other tasks run, because I/O on a RAM disk never sleeps. */
+	/* I/O on a RAM disk never sleeps, so without this call the worker would keep the CPU. */
 	cond_resched();
 	if (done < 0)
 		return done;
@@ -77,7 +77,7 @@ static int disk_flush(struct paxos_disk *disk)
 
 /*
  * The file system must be on a local disk. On other file systems a write may not be durable, or a
- * program (such as a FUSE server) can delay it for ever.
+ * program (such as a FUSE server) can delay the write for ever.
  */
 static bool is_on_disk(const struct super_block *sb)
 {
@@ -157,7 +157,7 @@ void paxos_disk_close(struct paxos_file *f)
 
 /**
  * paxos_disk_queue - run work that may wait for a disk
- * @work: the work; if it is queued already, @at replaces its time
+ * @work: the work; if it is queued already, it is rescheduled to run at @at
  * @now: current time in ms
  * @at: time in ms at which the work is to run
  *
@@ -173,9 +173,9 @@ void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
  *
  * The memory pools use another workqueue, so that a hung disk does not block their refills.
  *
- * The workqueue of the journals is frozen during hibernation. If it kept running, it could write
- * votes to a journal after the hibernation image was taken, and the resumed node would not know
- * these votes.
+ * The workqueue of the journals is frozen during hibernation. If the workqueue kept running, it
+ * could write votes to a journal after the hibernation image was taken, and the resumed node would
+ * not know these votes.
  *
  * Return: 0 or -ENOMEM.
  */

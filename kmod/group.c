@@ -11,7 +11,7 @@
 #include "net.h"
 #include "stats.h"
 
-/* Pages of the log that are freed between two calls of cond_resched(). */
+/* Number of log pages to free between two calls of cond_resched(). */
 #define CLEAR_PAGES	16
 
 static const struct rhashtable_params names_params = {
@@ -81,7 +81,7 @@ struct paxos_group *paxos_group_find_name(struct paxos_net *home, const char *na
 /**
  * paxos_group_next - find the group with the lowest id that is not below @id
  * @home: the namespace's state
- * @id: lowest id to return; set to the id of the group
+ * @id: id at which the search begins; set to the id of the group that is found
  *
  * Context: any.
  * Return: the group with a reference, or NULL.
@@ -144,10 +144,11 @@ static void group_free(struct paxos_group *group)
 
 /**
  * paxos_group_put - drop a reference to a group
- * @group: the group, freed with its last reference
+ * @group: the group; it is freed when its last reference is dropped
  *
- * When a group is deleted, the namespace removes it from its tables, waits for a grace period, and
- * then drops its own reference. So an RCU reader never finds a freed group.
+ * When a group is deleted, it is first removed from the namespace's tables. The namespace then
+ * waits for a grace period before it drops its reference to the group. So an RCU reader never finds
+ * a freed group.
  *
  * Context: process.
  */
@@ -158,7 +159,7 @@ void paxos_group_put(struct paxos_group *group)
 }
 
 /**
- * paxos_group_identity - read the original identity of a group, the key for value digests
+ * paxos_group_identity - read a group's original identity, which is the key for value digests
  * @group: the group
  * @identity: buffer of PAXOS_ID_BYTES
  *
@@ -261,7 +262,7 @@ int paxos_group_open(struct paxos_net *home)
 
 /**
  * paxos_group_close - undo paxos_group_open()
- * @home: the namespace's state, without groups
+ * @home: the namespace's state; it must have no groups left
  */
 void paxos_group_close(struct paxos_net *home)
 {

@@ -38,17 +38,18 @@ struct paxos_trimming {
  * @home: the namespace's state; valid until the group is dead
  * @by_name: entry in &paxos_net.names
  * @refs: references; the namespace holds one until the group is deleted
- * @lock: guards the fields from @core to @sequence; taken with bottom halves off, and released
- *	before datagrams and events are sent
+ * @lock: guards the fields from @core to @sequence; the lock is taken with bottom halves off, and
+ *	is released before datagrams and events are sent
  * @core: the protocol's state
  * @pool: memory for the log
  * @log_size: limit of @pool in bytes, as the operator has set it; the pool has a higher limit
  *	while the journal is read
- * @dead: the group is being deleted; it runs no more steps, and nothing arms its timer
+ * @dead: true if the group is being deleted; a dead group runs no more steps, and nothing arms its
+ *	timer
  * @armed: time of the next tick in ms, 0 = none
  * @offline: a group is offline while it has not loaded its state from its journal. An offline group
- *	has no members and runs no steps. This field is a constant text with the reason; NULL = the
- *	group has loaded its state, or is volatile.
+ *	has no members and runs no steps. This field is a constant text that says why the group is
+ *	offline; NULL = the group has loaded its state, or is volatile.
  * @write_at: time in ms at which the work @write is to run; U64_MAX = the work is not queued;
  *	0 = the work is due or running, or no journal is open
  * @journal_size: length of the journal in bytes, 0 = no journal has been read
@@ -57,9 +58,9 @@ struct paxos_trimming {
  * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
  *	mutex. It stays valid for one grace period after the group becomes dead.
  * @other_socket: while this node moves to a new address, it receives at both the old and the new
- *	address. One of the two is @local, and this socket is bound to the other one. NULL = the
- *	node is not moving. The rules for using @socket apply here, too.
- * @last: the group was the last user of @socket and must release it
+ *	address. One of these addresses is @local, and @other_socket is bound to the other address.
+ *	NULL = the node is not moving. The rules for using @socket apply here, too.
+ * @last: true if the deleted group was the last user of @socket and must release the socket
  * @peer: links to the members, by node id - 1; read under RCU, written under the namespace's
  *	mutex
  * @due: entry in &paxos_timer.due, while @armed is set
@@ -70,7 +71,7 @@ struct paxos_trimming {
  *	@write, and steps must not use it
  * @journal_file: path of the journal, NULL = unknown
  * @memcg: memory cgroup that is charged for @pool
- * @key_file: path that the newest key was read from, NULL = unknown; under @lock
+ * @key_file: path of the file with the newest key, NULL = unknown; guarded by @lock
  * @owners: sockets that hold ballots, wait for barriers or submit values; see owner.c
  * @channels: descriptors for submitting values, by channel number; see channel.c
  * @next_channel: where the search for the next channel number begins
@@ -129,9 +130,9 @@ static inline const char *paxos_group_why_offline(const struct paxos_group *grou
 
 /*
  * Convert an instance to the number that programs see for it. The two are equal until the group is
- * recovered. At each recovery the numbers jump ahead, while the kernel's instances continue without
- * a gap. The descent lists these jumps. Reading the descent needs no lock, because jumps are only
- * appended, and a new jump is stored before the count of jumps rises.
+ * recovered. At each recovery the numbers that programs see jump ahead, while the kernel's
+ * instances continue without a gap. The descent lists these jumps. Reading the descent needs no
+ * lock, because jumps are only appended, and a new jump is stored before the count of jumps rises.
  */
 static inline u64 paxos_group_number(const struct paxos_group *group, u64 instance)
 {

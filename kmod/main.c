@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The module and its state in each network namespace, from set-up to removal. */
+/* Sets up and removes the module, and the module's state in each network namespace. */
 
 #include <linux/module.h>
 #include <linux/rcupdate.h>
@@ -46,7 +46,7 @@ free_stats:
 	return err;
 }
 
-/* Runs before the rest of the teardown, so no datagram finds the namespace half removed. */
+/* Runs before the rest of the teardown, so that no datagram reaches a half-removed namespace. */
 static void __net_exit leave_net(struct net *net)
 {
 	paxos_group_end(paxos_net(net));

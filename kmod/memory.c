@@ -16,7 +16,7 @@
 #include "slab.h"
 #include "stats.h"
 
-/* Most chunks that are added to or taken from a pool in one go, under the group's lock. */
+/* Maximum number of chunks to add to or take from a pool in one go, under the group's lock. */
 #define CHUNKS_AT_ONCE		256
 
 static struct paxos_chunk *take_spares(struct paxos_pool *pool)
@@ -102,7 +102,7 @@ static int refill_once(struct paxos_group *group, gfp_t effort, bool *again)
 }
 
 /**
- * paxos_memory_refill - allocate chunks that the pool needs, and free spare ones
+ * paxos_memory_refill - allocate the chunks that the pool needs, and free its spare chunks
  * @group: the group
  * @effort: see paxos_slab_alloc_chunks()
  *
@@ -187,7 +187,7 @@ int paxos_group_values(struct paxos_group *group, u8 kind, const u32 *length, u3
 }
 
 /**
- * paxos_group_value - allocate a value and copy its bytes
+ * paxos_group_value - allocate a value and copy @bytes into it
  * @group: the group
  * @kind: enum paxos_kind
  * @bytes: the bytes
@@ -210,7 +210,7 @@ struct paxos_value *paxos_group_value(struct paxos_group *group, u8 kind, const 
 }
 
 /**
- * paxos_memory_alloc_dir - allocate a log's directory, which points to its pages of slots
+ * paxos_memory_alloc_dir - allocate the directory that points to a log's pages of slots
  * @size: number of entries
  *
  * Context: process.
@@ -221,7 +221,7 @@ struct paxos_slot **paxos_memory_alloc_dir(u32 size)
 	return kvcalloc(size, sizeof(struct paxos_slot *), GFP_KERNEL_ACCOUNT | __GFP_NOWARN);
 }
 
-/* Takes free chunks from the pool as long as the pool has more than @log_size bytes. */
+/* Removes unused chunks from the pool while the pool has more than @log_size bytes. */
 static struct paxos_chunk *take_excess(struct paxos_pool *pool, u64 log_size)
 {
 	struct paxos_chunk *chunks = NULL;

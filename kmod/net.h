@@ -20,8 +20,8 @@ struct paxos_stats;
  * struct paxos_remotes - the destinations of a namespace's LIVENESS messages, see remote.c
  * @table: hash table of the remotes; read under RCU, written under &paxos_net.mutex
  * @list: the same remotes; read under RCU, written under &paxos_net.mutex
- * @run_id: random number, drawn when this struct is set up; LIVENESS messages contain it, so that
- *	their receivers notice a restart
+ * @run_id: random number, drawn when this struct is set up; LIVENESS messages contain the number,
+ *	so that their receivers notice a restart
  * @epoch: liveness epoch, see &struct paxos_epoch
  * @number: number of the last LIVENESS message
  */
@@ -40,10 +40,10 @@ struct paxos_remotes {
  * @armed: expiry time of @timer; KTIME_MAX = not armed; 0 = the timer's handler is running or due,
  *	and will arm the timer itself
  * @liveness_at: time of the next LIVENESS message, KTIME_MAX = none
- * @wake_passes: when the liveness epoch ends, the timer makes passes over all groups to wake their
- *	quiesced leaders; this is the number of passes that remain, 0 = none
+ * @wake_passes: number of wake-up passes that remain, 0 = none. When the liveness epoch ends, the
+ *	timer walks through all groups to wake their quiesced leaders. Each walk is one pass.
  * @wake_next: id of the group at which the current pass continues
- * @timer: expires when the first tick, LIVENESS message or pass is due
+ * @timer: expires as soon as a tick, a LIVENESS message or a wake-up pass is due
  */
 struct paxos_timer {
 	spinlock_t lock;	/* guards all fields */
@@ -61,13 +61,14 @@ struct paxos_timer {
  * @mutex: held while groups, members and sockets are added, changed or deleted
  * @groups: groups by id; read under RCU, written under @mutex
  * @names: groups by name; read under RCU, written under @mutex
- * @generation: changes when groups or members are added or deleted, which interrupts dumps
- * @sockets: open sockets; under @mutex
+ * @generation: counter that rises when groups or members are added or deleted. Netlink marks a dump
+ *	as interrupted if the counter rises during the dump.
+ * @sockets: list of the open sockets; guarded by @mutex
  * @remotes: destinations of LIVENESS messages, and the liveness epoch of the namespace
  * @owner_mutex: guards @owners and &paxos_group.owners
  * @owners: owners of ballots, barriers and submissions, by netlink port; see owner.c
  * @stats: counters for datagrams that belong to no group
- * @timer: ticks of all groups
+ * @timer: the timer that runs the ticks of all groups
  *
  * Lock order: @mutex, @owner_mutex, &paxos_group.lock, then &paxos_remote.lock or
  * &paxos_timer.lock.

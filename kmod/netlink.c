@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The generic netlink family, and functions that the handlers in netlink_*.c share. Requests
- * run in parallel. Policies and operations are generated from the spec, see netlink_gen.c.
+ * This file defines the generic netlink family, and common functions for the handlers in
+ * netlink_*.c. Requests run in parallel. Policies and operations are generated from the spec, see
+ * netlink_gen.c.
  */
 
 #include <linux/module.h>
@@ -58,8 +59,8 @@ int paxos_nl_refuse(struct netlink_ext_ack *extack, int error, const struct nlat
  * paxos_nl_missing - refuse a request that lacks an attribute
  * @extack: set to the reason; may be NULL
  * @attr: number of the missing attribute
- * @text: the reason, a constant string; it must name the attribute, because old tools ignore the
- *	number in @attr
+ * @text: the reason, a constant string; the string must name the attribute, because old tools
+ *	ignore the number in @attr
  *
  * Return: -EINVAL.
  */
@@ -114,8 +115,9 @@ struct paxos_group *paxos_nl_find_group(struct paxos_net *home, struct nlattr **
 }
 
 /*
- * A group is offline until it has read its journal. Such a group can only be shown and deleted,
- * because the worker that reads the journal uses the pool without the group's lock.
+ * A group is offline until it has read its journal. The worker that reads the journal uses the pool
+ * without the group's lock, so no request may use the pool meanwhile. An offline group can
+ * therefore only be shown and deleted.
  */
 static const char *why_not_now(const struct paxos_group *group, u8 cmd)
 {
@@ -162,7 +164,7 @@ static void end_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 /**
  * paxos_nl_result - if a step has refused a request, set the error text for the reply
  * @info: the request
- * @event: the event after its step
+ * @event: the event that the step has processed
  * @error: result of the step
  *
  * Return: @error.
@@ -223,7 +225,7 @@ int paxos_nl_get_u64(struct genl_info *info, int attr, const char *text, u64 *va
  * @info: the request
  * @ipv4: attribute with an IPv4 address
  * @ipv6: attribute with an IPv6 address
- * @port: attribute with the port; PAXOS_DEFAULT_PORT if missing
+ * @port: attribute with the port; if the attribute is missing, the port is PAXOS_DEFAULT_PORT
  * @addr: set to the address
  *
  * Return: 0 or -EINVAL.
@@ -337,7 +339,7 @@ int paxos_nl_reply(struct genl_info *info, size_t size, u8 cmd,
 }
 
 /**
- * paxos_nl_dump_begin - let netlink detect changes of groups or members during a dump
+ * paxos_nl_dump_begin - let netlink detect whether groups or members change during a dump
  * @home: the namespace's state
  * @cb: the dump; marked as interrupted if groups or members change before it ends
  */
@@ -366,7 +368,7 @@ void *paxos_nl_dump_message(struct sk_buff *skb, struct netlink_callback *cb, u8
 }
 
 /**
- * paxos_nl_check_dump - refuse a group id or name in a request to dump all groups
+ * paxos_nl_check_dump - refuse a request for all groups if the request has a group id or name
  * @cb: the dump
  *
  * Return: 0 or -EINVAL.
@@ -409,8 +411,8 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb,
 			break;
 		}
 		/*
-		 * The cursor may point into the members of a group that has been deleted since. The
-		 * dump then continues with a later group, and must begin at its first member.
+		 * The cursor may point to a member of a group that no longer exists. The dump then
+		 * continues with a later group, and must begin at the first member of that group.
 		 */
 		if (c->group != wanted)
 			c->node = 0;
@@ -482,8 +484,9 @@ int __init paxos_netlink_init(void)
 /**
  * paxos_netlink_uninit - unregister the netlink family
  *
- * Each group holds a reference to the module, so no group exists when the module is unloaded, and
- * no event can be sent. No request is running when this function returns.
+ * Each group holds a reference to the module, so no group exists when the module is unloaded. Only
+ * groups cause events, so no event can be sent either. No request is running when this function
+ * returns.
  */
 void paxos_netlink_uninit(void)
 {

@@ -94,7 +94,7 @@ int paxos_nl_ballot_prepare_doit(struct sk_buff *skb, struct genl_info *info)
 	       paxos_nl_step(info, &event);
 }
 
-/* Makes a value. Its digest is keyed with the identity that the group had before any recovery. */
+/* Makes a value. The key for its digest is the identity that the group had before any recovery. */
 static int make_value(struct paxos_group *group, struct genl_info *info,
 		      struct paxos_event *event, u8 kind, const u8 *bytes, u32 length)
 {
@@ -164,9 +164,9 @@ static int new_close(struct paxos_group *group, struct genl_info *info, struct p
 }
 
 /*
- * Read the id of a value that a promise has reported. A request that proposes such a value gives
- * only the id, and not the bytes. This node either has the bytes already, or fetches them from the
- * voter that reported the value.
+ * To propose a value that a promise has reported, a request gives only the value's id, and not its
+ * bytes. This function reads that id. This node either has the bytes already, or fetches them from
+ * the voter that reported the value.
  */
 static int reported_value(struct genl_info *info, struct paxos_event *event)
 {

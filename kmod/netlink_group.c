@@ -52,8 +52,9 @@ int paxos_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 }
 
 /*
- * Reads an optional number from 1 to @max. Inside the module, 0 stands for "use the default". So an
- * explicit 0 from userspace must be refused here, or it would silently select the default.
+ * Reads an optional number, which must be between 1 and @max. Inside the module, 0 stands for "use
+ * the default". So an explicit 0 from userspace must be refused here, or it would silently select
+ * the default.
  */
 static int get_limited(struct genl_info *info, int attr, u32 max, const char *text, u32 *value)
 {
@@ -110,7 +111,7 @@ static int get_trimming(struct genl_info *info, struct paxos_trimming *trimming)
 	return 0;
 }
 
-/* Reads the key and the path that it was read from. */
+/* Gets the key and the path of the key file from the request. */
 static int get_key(struct genl_info *info, const u8 **key, const char **file)
 {
 	struct nlattr **attrs = info->attrs;

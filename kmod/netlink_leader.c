@@ -29,7 +29,10 @@ static int put_lead(struct sk_buff *skb, const struct paxos_group *group,
 	return 0;
 }
 
-/* For a node without a leader: report its relay, if any, and the leader that the relay follows. */
+/*
+ * Called if this node has no leader. If the node has a relay, reports the relay and the leader that
+ * the relay follows.
+ */
 static int put_followed(struct sk_buff *skb, u64 ballot, u8 relay)
 {
 	if (!relay)

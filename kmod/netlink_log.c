@@ -11,7 +11,7 @@
 #include "netlink_gen.h"
 #include "nlmsg.h"
 
-/* An entry, copied under the group's lock. It holds a reference to @value. */
+/* A copy of an entry, made under the group's lock. The copy holds a reference to @value. */
 struct entry {
 	u64 instance;
 	u64 hash;
@@ -51,9 +51,10 @@ static int put_value(struct sk_buff *skb, struct paxos_value *value)
 }
 
 /*
- * After a recovery, the instance numbers that programs see jump to a higher multiple of 2^32, while
- * the kernel's own instances continue without a gap. A program could mistake such a jump for
- * missing entries. So the first entry after a jump also carries the number of the entry before it.
+ * After a recovery, programs see instance numbers that jump to a higher multiple of 2^32, while the
+ * kernel's own instances continue without a gap. A program could mistake such a jump for missing
+ * entries. So the first entry after a jump also carries the number of the last entry before the
+ * jump.
  */
 static int put_previous(struct sk_buff *skb, const struct paxos_group *group, u64 instance)
 {
@@ -165,12 +166,12 @@ int paxos_nl_entry_get_start(struct netlink_callback *cb)
 }
 
 /*
- * A program has requested a dump of the entries @from to @upto. These are the numbers that programs
- * see. Returns the kernel's instance at which the dump ends.
+ * Returns the kernel's instance at which a dump of the entries @from to @upto ends. @from and @upto
+ * are instance numbers as programs see them.
  *
  * A program that follows the log sets @from to the number of its last entry plus 1. A recovery may
  * have skipped that number. In that case the range is moved so that it begins at the first entry
- * after the jump, and it keeps its length.
+ * after the jump. The range keeps its length.
  */
 static u64 find_last(const struct paxos_group *group, u64 from, u64 upto)
 {
@@ -201,7 +202,10 @@ static int dump_entries_begin(struct netlink_callback *cb, struct paxos_net *hom
 	}
 	c->group = group->id;
 	c->incarnation = incarnation_of(group);
-	/* Stop at the present prefix. It may rise faster than the dump proceeds. */
+	/*
+	 * Stop at the present prefix. The prefix may rise faster than the dump proceeds, so a dump
+	 * that followed it might never end.
+	 */
 	find_entry(group, 0, &last);
 	c->upto = last.prefix;
 	if (attrs[PAXOS_A_ENTRY_INSTANCE])
@@ -217,8 +221,8 @@ static int dump_entries_begin(struct netlink_callback *cb, struct paxos_net *hom
 
 /*
  * Adds one message with the next entry. The log may have been trimmed past the cursor, before or
- * during the dump. In that case the message has the trim point and the first entry above it. If all
- * remaining entries of the range are trimmed, the message has only the trim point.
+ * during the dump. In that case the message has the trim point and the first entry above that
+ * point. If all remaining entries of the range are trimmed, the message has only the trim point.
  */
 static int dump_entry(struct sk_buff *skb, struct netlink_callback *cb, struct paxos_group *group)
 {
@@ -270,7 +274,9 @@ int paxos_nl_entry_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 			paxos_group_put(group);
 		return paxos_nl_refuse(cb->extack, -ENOENT, NULL, "the group was deleted");
 	}
-	/* If all requested entries are trimmed, this runs once, to report the trim point. */
+	/*
+	 * If all requested entries are trimmed, the loop runs one time, to report the trim point.
+	 */
 	while (c->instance <= c->upto && !error)
 		error = dump_entry(skb, cb, group);
 	paxos_group_put(group);

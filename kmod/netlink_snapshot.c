@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Netlink requests for snapshots: their bases, and the keys for their transfer. */
+/* Netlink requests for the bases of snapshots, and for the keys that protect snapshot transfers. */
 
 #include <linux/slab.h>
 #include <net/genetlink.h>
@@ -15,8 +15,9 @@
 
 /*
  * Read the instance from the request into @event, and allocate a buffer for the base. If the
- * request contains a base, the caller copies it into this buffer. The step cannot use the base in
- * place, because a base has 64-bit fields and a netlink attribute is aligned to only 4 bytes.
+ * request contains a base, the caller copies the base into this buffer. The step cannot read the
+ * base directly from the request, because a base has 64-bit fields and a netlink attribute is
+ * aligned to only 4 bytes.
  */
 static int base_event(struct genl_info *info, struct paxos_event *event)
 {

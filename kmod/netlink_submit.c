@@ -16,7 +16,7 @@
 
 /*
  * A request may have several value attributes, but info->attrs keeps only the last one. So walk the
- * message to count them.
+ * message to count the values.
  */
 static int count_values(struct genl_info *info, struct paxos_submit *submit)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Parts of netlink messages that replies and events share. */
+/* Builds the parts of netlink messages that occur in both replies and events. */
 
 #include <linux/netdevice.h>
 #include <linux/netlink.h>
@@ -53,7 +53,7 @@ int paxos_nlmsg_put_u64(struct sk_buff *skb, int attr, u64 value)
 }
 
 /**
- * paxos_nlmsg_put_instance - add an instance, as the number that programs see for it
+ * paxos_nlmsg_put_instance - add the number that programs see for an instance
  * @skb: the message
  * @group: the group
  * @attr: the attribute
@@ -146,8 +146,9 @@ static int put_config(struct sk_buff *skb, const struct paxos_core *core)
 }
 
 /*
- * Get the state that the operator sees. It is more detailed than the state that the members get:
- * they only learn that this node does not vote, while the operator also learns why.
+ * Get the state that the operator sees. It is more detailed than the state that the members get. If
+ * this node does not vote, the members learn only that fact, but the operator also learns the
+ * reason.
  */
 static u32 shown_state(const struct paxos_group *group)
 {
@@ -237,7 +238,7 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
-/* Returns the members whose HELLOs or tags show that they lack the newest key. */
+/* Returns the members that lack the newest key, judging by their HELLOs or authentication tags. */
 static u64 key_missing(const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
@@ -286,8 +287,8 @@ static int put_secrets(struct sk_buff *skb, const struct paxos_group *group)
  * paxos_nlmsg_fill_group - add the attributes of a group
  * @skb: the message
  * @group: the group
- * @admin: the receiver has CAP_NET_ADMIN, so add the identity, the incarnation, and the paths of
- *	the key and the journal
+ * @admin: true if the receiver has CAP_NET_ADMIN. The message then also gets the identity, the
+ *	incarnation, and the paths of the key and the journal.
  *
  * Context: any, not under the group's lock.
  * Return: 0, -ENODEV if the group is being deleted, or -EMSGSIZE.
@@ -317,8 +318,8 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 }
 
 /*
- * Does a second host use this member's node id? That is the case if the member is up, and datagrams
- * with its node id but a different incarnation arrive from another address.
+ * Does a second host use this member's node id? That is the case if the member is up while another
+ * address sends HELLOs with the same node id and a different incarnation.
  */
 static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct paxos_peer *peer)
 {
@@ -342,7 +343,7 @@ static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct 
  * @skb: the message
  * @group: the group
  * @node: id of the member
- * @admin: the receiver has CAP_NET_ADMIN, so add the incarnation, too
+ * @admin: true if the receiver has CAP_NET_ADMIN. The message then also gets the incarnation.
  *
  * Context: any, not under the group's lock.
  * Return: 0, -ENOENT if the group has no such member, or -EMSGSIZE.

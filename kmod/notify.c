@@ -19,12 +19,12 @@
 #include "notify.h"
 #include "stats.h"
 
-/* Space in bytes that each vote of a promise adds to an event. */
+/* An event that reports a promise needs this many bytes for each vote. */
 #define VOTE_SIZE	96
 
 /*
- * Sends the message, or frees it if @error is set. Ignores a failure to send, because events may be
- * lost.
+ * Sends the message, or frees it if @error is set. Ignores a failure to send, because programs must
+ * cope with lost events anyway.
  */
 static void send_multicast(struct net *net, unsigned int mcgrp, struct sk_buff *skb, void *head,
 			   int error)
@@ -64,7 +64,8 @@ void paxos_notify_group(struct paxos_group *group)
 
 /**
  * paxos_notify_group_del - report that a group was deleted
- * @net: the group's namespace; a parameter, because a dead group has no valid pointer to it
+ * @net: the group's namespace; the caller must pass it, because &paxos_group.home is not valid in a
+ *	dead group
  * @group: the group
  *
  * Context: any.
@@ -380,7 +381,8 @@ void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
  * If the socket has no room, the event is lost, and the owner must ask again after a timeout.
  *
  * Context: bottom halves off and RCU read side; not under the group's lock. If @b comes from a
- * step, the caller must have stayed in this context since the step, as for paxos_notify().
+ * step, the caller must have stayed in this context ever since that step. paxos_notify() has the
+ * same rule.
  */
 void paxos_notify_barriers(struct paxos_group *group, struct paxos_barrier *b)
 {

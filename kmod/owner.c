@@ -23,8 +23,8 @@
 #define BALLOTS_MAX	1024
 
 /*
- * When a group is deleted, at most this many of its submissions are completed in one go, with
- * bottom halves off.
+ * When a group is deleted, its submissions are completed with bottom halves off. This is the
+ * maximum number of submissions to complete in one go.
  */
 #define COMPLETE_MAX	256
 
@@ -32,11 +32,12 @@
  * struct paxos_owner - a netlink socket that uses one group
  * @by_port: entry in &paxos_net.owners
  * @by_group: entry in &paxos_group.owners
- * @group: the group, which removes its owners before it is freed
+ * @group: the group; the pointer stays valid, because a group is freed only after its owners are
+ *	removed
  * @port: netlink port of the socket
  * @ballots: number of ballots that the socket holds
- * @reads: the socket has asked for a barrier; stays set until the socket closes
- * @submits: the socket has submitted values; stays set until the socket closes
+ * @reads: true if the socket has asked for a barrier; stays set until the socket closes
+ * @submits: true if the socket has submitted values; stays set until the socket closes
  * @rcu: frees the owner after a grace period, because is_submitter() finds owners without a lock
  */
 struct paxos_owner {
@@ -273,7 +274,7 @@ static int add_submitter(struct paxos_group *group, u64 port, struct netlink_ext
  * The registration makes sure that the socket's submissions are dropped when the socket closes.
  * Only the first call for a socket takes the owner mutex.
  *
- * Context: process, in a request of the socket; the caller has a reference to @group.
+ * Context: process, during a request from the socket; the caller has a reference to @group.
  * Return: 0 or a negative errno.
  */
 int paxos_owner_submits(struct paxos_group *group, u64 port, struct netlink_ext_ack *extack)
@@ -294,9 +295,9 @@ int paxos_owner_submits(struct paxos_group *group, u64 port, struct netlink_ext_
  * @home: the namespace's state
  * @port: netlink port of the socket
  *
- * Returns at once if the hash bucket of @port is empty. That check is safe without the mutex. Only
- * a request of the socket can add an owner with this port, and a closed socket has finished all its
- * requests.
+ * Returns at once if the hash bucket of @port is empty. That check needs no mutex, because no owner
+ * with this port can be added any more. Only a request from the socket could add such an owner, and
+ * a closed socket has finished all its requests.
  *
  * Context: process.
  */
@@ -336,8 +337,8 @@ static struct paxos_submission *drop_submissions(struct paxos_core *core)
 }
 
 /*
- * A group may have tens of thousands of submissions. So complete only COMPLETE_MAX of them at a
- * time, and let other softirqs run in between.
+ * A group may have tens of thousands of submissions. So complete at most COMPLETE_MAX submissions
+ * at a time, and let other softirqs run in between.
  */
 static void complete_in_parts(struct paxos_group *group, struct paxos_submission *first)
 {

@@ -159,8 +159,9 @@ static int peer_set(struct paxos_group *group, u8 node, const struct paxos_addr 
 	before = rcu_replace_pointer(group->peer[node - 1], link,
 				     lockdep_is_held(&group->home->mutex));
 	/*
-	 * This step makes the core send a HELLO to the new address. If this node leads, or has
-	 * answered a heartbeat in the present liveness epoch, the step also ends that epoch.
+	 * This step makes the core send a HELLO to the new address. The step also ends the present
+	 * liveness epoch if this node leads, or if this node has answered a heartbeat in that
+	 * epoch.
 	 */
 	err = step_member(group, &event, extack);
 	if (err) {
@@ -299,11 +300,11 @@ static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
 }
 
 /**
- * paxos_peer_relink - use the new key or the new socket of a group for LIVENESS messages
+ * paxos_peer_relink - make LIVENESS messages use a group's new key or new socket
  * @group: the group
  *
  * Replaces the link to each member. A member that does not have the new key yet drops this host's
- * LIVENESS messages, so leaders send it heartbeats instead.
+ * LIVENESS messages, so the leaders on this host send heartbeats to that member instead.
  *
  * If there is no memory for a new link, this function keeps the old link and clears its pointer to
  * the remote. The group then uses no LIVENESS messages for that member, and relies on heartbeats.
@@ -363,9 +364,9 @@ static void release_socket(struct paxos_socket *socket)
 
 /*
  * Continues a move of this node to another address. During the move, the node has two sockets and
- * receives on both. It begins to send from the new address when the members know that address, or
- * at once if the operator has forced the move. When the move is over, this function releases the
- * socket that is no longer needed.
+ * receives on both. The node begins to send from the new address when the members know that
+ * address, or at once if the operator has forced the move. When the move is over, this function
+ * releases the socket that is no longer needed.
  */
 static void finish_move(struct paxos_group *group)
 {
@@ -380,9 +381,10 @@ static void finish_move(struct paxos_group *group)
 	moves_at = group->core.moves_at;
 	/*
 	 * @moves_at is PAXOS_MOVES until the move is decided. In that time, config.place is the new
-	 * address only if the move was forced. After the decision, @moves_at is the instance of the
-	 * change. Some members may not have learned the change yet, and they accept only the old
-	 * address. So keep sending from the old address until the core sets @moves_at to 0.
+	 * address only if the move was forced. After the decision, @moves_at is the instance at
+	 * which the change was decided. Some members may not have learned the change yet, and they
+	 * accept only the old address. So keep sending from the old address until the core sets
+	 * @moves_at to 0.
 	 */
 	use = (!moves_at || moves_at == PAXOS_MOVES) &&
 	      paxos_addr_from_place(&group->core.config.place, &place) &&
@@ -453,7 +455,7 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
  * paxos_peer_move - move this node to another local address
  * @group: the group
  * @addr: the new address
- * @force: use @addr at once, although the members do not know it
+ * @force: if true, use @addr at once, although the members do not know the address yet
  * @extack: set to the reason on failure
  *
  * During the move, the node receives at both addresses. Without @force, it sends from the old
@@ -474,7 +476,7 @@ int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, bo
 	return err;
 }
 
-/* Time until paxos_peer_update() tries again if the mutex is busy or memory is short. */
+/* If the mutex is busy or memory is short, paxos_peer_update() tries again after this time. */
 #define UPDATE_MS	10
 
 /*
@@ -547,8 +549,8 @@ void paxos_peer_update(struct work_struct *work)
  * paxos_peer_detach - stop a dead group's LIVENESS messages and any change of its address
  * @group: the group
  *
- * The caller must wait for a grace period before it closes the group's socket. Until then, a
- * softirq may still use that socket to send a LIVENESS message.
+ * The caller must wait for a grace period before it closes the group's socket. During the grace
+ * period, a softirq may still use that socket to send a LIVENESS message.
  *
  * Context: process, under the namespace's mutex.
  */

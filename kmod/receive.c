@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Receive datagrams: check each one, find its group, and let the core of the group process it. */
+/* This file checks each received datagram, finds its group, and passes it to the core. */
 
 #include <linux/skbuff.h>
 #include <linux/udp.h>
@@ -27,7 +27,7 @@
  * @id: group id in the header, 0 = not read yet
  * @sender: node id in the header, 0 = not read yet
  * @group: the group, NULL = not found yet
- * @stats: counters of @group, or of the namespace until the group is found
+ * @stats: counters of @group; until the group is found, the namespace's counters
  */
 struct arrival {
 	struct sk_buff *skb;
@@ -70,16 +70,16 @@ static enum paxos_reason check_length(struct arrival *a)
  * copies it to scratch memory.
  *
  * Later code must read only @a->data, and never the pages of the skb. A sender on this host can
- * still write to pages that it has passed to its socket, so it could change the bytes between the
- * check of the tag and the decoding.
+ * still write to pages that it has passed to its socket, so the sender could change the bytes after
+ * this node has checked the tag.
  */
 static enum paxos_reason linearize(struct arrival *a)
 {
 	/*
 	 * A CPU collects outgoing heartbeats while it runs the timer or processes a received
 	 * bundle. If a traffic control rule redirects an outgoing datagram back to this node, the
-	 * datagram can arrive during that time. Drop it, because copying it to the scratch buffer
-	 * could overwrite the rest of the received bundle.
+	 * datagram can arrive during that time. Drop the datagram, because copying it to the
+	 * scratch buffer could overwrite the rest of the received bundle.
 	 */
 	if (paxos_coalesce_is_active())
 		return PAXOS_REASON_NO_MEMORY;
@@ -96,8 +96,8 @@ static enum paxos_reason check_tag(const struct arrival *a)
 
 /*
  * The datagram has the node id of a member, but does not come from that member's address. If it is
- * a HELLO with a valid tag, a second host may be using the same node id. Record this so that the
- * operator can see it. Take no other action, because the datagram may be just a replay.
+ * a HELLO with a valid tag, a second host may be using the same node id. Record the possible twin,
+ * so that the operator can see it. Take no other action, because the datagram may be just a replay.
  */
 static void note_twin(const struct arrival *a, struct paxos_peer_link *link)
 {
@@ -114,7 +114,7 @@ static void note_twin(const struct arrival *a, struct paxos_peer_link *link)
 
 /*
  * Finds the group and the sender. Accepts a datagram only if it comes from the address of a
- * configured member and its authentication tag was made with a key of the group. P34, P35
+ * configured member, and if its authentication tag was made with a key of the group. P34, P35
  */
 static enum paxos_reason authenticate(struct arrival *a, const struct paxos_socket *socket)
 {
@@ -137,7 +137,10 @@ static enum paxos_reason authenticate(struct arrival *a, const struct paxos_sock
 	link = rcu_dereference(group->peer[a->sender - 1]);
 	if (!link)
 		return PAXOS_REASON_NO_MEMBER;
-	/* A member that moves sends from its old address until all members know the new one. */
+	/*
+	 * While a member changes its address, it sends from the old address until all members know
+	 * the new one.
+	 */
 	moves = !paxos_addr_is_source(&link->addr, a->skb);
 	if (moves && !paxos_addr_is_source(&link->before, a->skb)) {
 		note_twin(a, link);
@@ -145,7 +148,7 @@ static enum paxos_reason authenticate(struct arrival *a, const struct paxos_sock
 	}
 	reason = check_tag(a);
 	foreign = reason == PAXOS_REASON_AUTH;
-	/* "group show" lists the members that use another key. */
+	/* Record whether the member uses another key, so that "group show" can report it. */
 	if (READ_ONCE(link->foreign) != foreign)
 		WRITE_ONCE(link->foreign, foreign);
 	/*
@@ -166,8 +169,8 @@ static enum paxos_reason decode_and_step(struct arrival *a)
 
 	/*
 	 * A traffic control rule can redirect an outgoing datagram back to this node while a step
-	 * on this CPU still uses the scratch memory. Drop the datagram, as if the network had lost
-	 * it.
+	 * on this CPU still uses the scratch memory. In that case, drop the datagram as if the
+	 * network had lost it.
 	 */
 	if (scratch->busy)
 		return PAXOS_REASON_NO_MEMORY;
@@ -261,7 +264,7 @@ static enum paxos_reason split_bundle(struct arrival *a, const struct paxos_sock
 /**
  * paxos_receive - process a datagram
  * @socket: socket that received the datagram
- * @skb: the datagram, beginning with its UDP header, linear or not; freed
+ * @skb: the datagram, beginning with its UDP header, linear or not; this function frees it
  *
  * Checks the source address and the tag before it decodes, allocates or answers anything.
  *
@@ -297,7 +300,7 @@ void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
  * paxos_receive_udp - receive a datagram from UDP
  * @sk: socket that received the datagram
  * @skb: the datagram, beginning with its UDP header and trimmed to its UDP length, linear or not;
- *	its checksum is correct or missing; freed
+ *	its checksum is correct or missing; this function frees it
  *
  * Context: bottom halves off, RCU read side; @sk is not locked.
  * Return: 0, which tells UDP that @skb is consumed.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Remotes: the destinations of LIVENESS messages. These messages replace the heartbeats of quiesced
- * leaders. Groups that have a member at the same address share one remote, and so one series of
- * messages, if they also use the same socket and key. All groups of a namespace share one liveness
- * epoch.
+ * leaders. Groups share one remote if they have a member at the same address, and if they use the
+ * same socket and key. One series of LIVENESS messages then serves all these groups. All groups of
+ * a namespace share one liveness epoch.
  */
 
 #include <linux/ip.h>
@@ -118,8 +118,8 @@ static void remote_free_rcu(struct rcu_head *rcu)
  * @key: newest key of the group
  *
  * Groups share a remote only if they have the same key. The reason is that a LIVENESS message
- * replaces the heartbeats of all groups that share the remote. Each of these groups may trust the
- * message only if it was made with that group's key.
+ * replaces the heartbeats of all groups that share the remote. A group may trust the message only
+ * if the message is authenticated with the group's own key.
  *
  * Context: process, under the namespace's mutex.
  * Return: the remote, with its count of users raised by one; ERR_PTR(-ENOMEM); or NULL. NULL means
@@ -197,10 +197,10 @@ u64 paxos_remote_epoch(struct paxos_net *home)
  * paxos_remote_end_epoch - begin the next liveness epoch
  * @home: the namespace's state
  *
- * A LIVENESS message confirms the heartbeats, and the answers to heartbeats, that this host has
- * sent in the present epoch. So the epoch must end as soon as one of these messages is no longer
- * true. This function also wakes the quiesced leaders of the namespace, so that they send
- * heartbeats in the new epoch.
+ * In each epoch, this host sends heartbeats and answers the heartbeats of other hosts. A LIVENESS
+ * message confirms that all these heartbeats and answers are still true. So the epoch must end as
+ * soon as one of them is no longer true. This function also wakes the quiesced leaders of the
+ * namespace, so that they send heartbeats in the new epoch.
  *
  * Context: bottom halves off; call it before sending any message that contradicts a heartbeat or an
  * answer of the present epoch.
@@ -227,8 +227,8 @@ static struct paxos_remote *remote_of(struct paxos_group *group, int i)
  * paxos_remote_want_liveness - start or keep sending LIVENESS messages to a group's members
  * @group: the group
  *
- * The group asks for these messages only for a limited time, see paxos_quiesce_until(). To keep
- * them going, call this function again before that time is over.
+ * The group asks for these messages only for a limited time, see paxos_quiesce_until(). To keep the
+ * messages going, call this function again before that time is over.
  *
  * Context: under the group's lock, RCU read side.
  */
@@ -367,9 +367,9 @@ static struct paxos_remote *remote_find(struct paxos_socket *socket, const struc
  * @skb: the datagram, beginning with its UDP header, with the IP header set
  * @bytes: the message, PAXOS_LIVENESS_SIZE bytes
  *
- * Accepts the message only if it comes from a member of a group that uses @socket, and its tag was
- * made with that group's key. If this function sends an answer, the answer is never longer than the
- * received message. P34, P35
+ * Accepts the message only if the sender is a member of one of the groups on @socket, and if the
+ * tag was made with that group's key. If this function sends an answer, the answer is never longer
+ * than the received message. P34, P35
  *
  * Context: bottom halves off, RCU read side.
  * Return: PAXOS_REASON_OK, or the reason why the message is dropped.

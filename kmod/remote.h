@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Remotes: the destinations of LIVENESS messages. Groups that have a member at the same address
- * share one remote, if they also use the same socket and key.
+ * Remotes: the destinations of LIVENESS messages. Groups share one remote if they have a member at
+ * the same address, and if they use the same socket and key.
  */
 #ifndef _PAXOS_REMOTE_H
 #define _PAXOS_REMOTE_H
@@ -41,7 +41,7 @@ struct paxos_remote_key {
  * @key: hash key
  * @secret: key that authenticates the LIVENESS messages
  * @link: address of the other host and the routes to it
- * @users: number of links to members that use this remote; under &paxos_net.mutex
+ * @users: how many links to members point to this remote; under &paxos_net.mutex
  * @lock: guards @liveness; no other lock is taken under it
  * @liveness: state of the LIVENESS messages in both directions
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Running steps. A step runs under the group's lock. The messages and notifications that it
+ * This file runs steps. A step runs under the group's lock. The messages and notifications that it
  * produces are sent after the lock is released.
  */
 
@@ -36,10 +36,10 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
 }
 
 /**
- * struct step_result - results of a step that are used after the lock is released
+ * struct step_result - a step's results, for use after the group's lock is released
  * @header: header of the messages; valid if the outbox has messages
  * @refill: the pool needs more chunks of memory, or has spare chunks to free
- * @peers: the log has changed the members
+ * @peers: a log entry has changed the list of members
  */
 struct step_result {
 	struct paxos_header header;
@@ -51,8 +51,8 @@ struct step_result {
  * Returns the time of the next tick.
  *
  * When the liveness epoch ends, the timer goes through all groups and wakes the quiesced leaders.
- * If this leader was just quiescing at that time, the timer may have missed it. So a quiesced
- * leader ticks at once if the epoch has changed since the step began.
+ * If this leader was just quiescing at that time, the timer may have missed this leader. So a
+ * quiesced leader ticks at once if the epoch has changed since the step began.
  */
 static u64 next_tick(const struct paxos_group *group, const struct paxos_event *event)
 {
@@ -106,8 +106,8 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	}
 	bits = paxos_step(core, event, ob);
 	/*
-	 * End the epoch before the messages of this step are sent, because they contradict the
-	 * heartbeats or answers that this node has sent in the epoch.
+	 * End the epoch before the messages of this step are sent, because these messages
+	 * contradict heartbeats or answers that this node has sent in the epoch.
 	 */
 	if (bits & PAXOS_STEP_EPOCH_OVER)
 		paxos_remote_end_epoch(group->home);
@@ -243,9 +243,9 @@ void paxos_run_refill(struct work_struct *work)
 /**
  * paxos_run_init - create the workqueue that refills pools
  *
- * Its workers have a high priority. Incoming values can use up a pool's free memory within a few
- * milliseconds, and further values are then dropped. A worker of normal priority could come too
- * late, because a busy program can keep the CPU for several milliseconds.
+ * The workqueue's workers have a high priority. Incoming values can use up a pool's free memory
+ * within a few milliseconds, and further values are then dropped. A worker of normal priority could
+ * come too late, because a busy program can keep the CPU for several milliseconds.
  *
  * The workers allocate with __GFP_NORETRY, because trying harder to get memory would slow down
  * other programs.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Scratch memory: each CPU has the buffers for one step. They are too large for the stack. */
+/* Scratch memory: each CPU has buffers for one step, because the stack is too small for them. */
 
 #include <linux/cpumask.h>
 #include <linux/local_lock.h>
@@ -31,13 +31,13 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
 /**
  * paxos_scratch_lock - keep other tasks off this CPU's scratch memory
  *
- * With PREEMPT_RT another task may run on this CPU while bottom halves are off. On all other
- * kernels this cannot happen, and this function is empty.
+ * With PREEMPT_RT another task may run on this CPU while bottom halves are off. Without PREEMPT_RT
+ * that cannot happen, so this function is then empty.
  *
- * The lock is recursive, for two reasons. The timer holds it while it calls paxos_group_step(),
- * which takes it again. Also, a task holds the lock while it sends a datagram. If that datagram is
- * redirected back to this host, the same task may receive it and take the lock again. Take this
- * lock before a group's lock.
+ * The lock is recursive, for two reasons. First, the timer holds the lock while it calls
+ * paxos_group_step(), and that function takes the lock again. Second, a task holds the lock while
+ * it sends a datagram. If that datagram is redirected back to this host, the same task may receive
+ * it and take the lock again. Take this lock before a group's lock.
  *
  * Context: bottom halves off.
  */
@@ -59,7 +59,7 @@ void paxos_scratch_lock(void)
 /**
  * paxos_scratch_unlock - let other tasks use this CPU's scratch memory
  *
- * Context: as paxos_scratch_lock().
+ * Context: the same as for paxos_scratch_lock().
  */
 void paxos_scratch_unlock(void)
 	__releases(&locks)

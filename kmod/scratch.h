@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Scratch memory: each CPU has the buffers for one step. They are too large for the stack. */
+/* Scratch memory: each CPU has buffers for one step, because the stack is too small for them. */
 #ifndef _PAXOS_SCRATCH_H
 #define _PAXOS_SCRATCH_H
 
@@ -42,7 +42,7 @@ struct paxos_bundle {
  * struct paxos_coalesce - bundles of one CPU, see coalesce.c
  * @active: the CPU is collecting heartbeats in bundles, instead of sending them at once
  * @n_bundles: entries of @bundle in use
- * @next: when all bundles are in use, this counter selects the one that is sent to make room
+ * @next: when all bundles are in use, this counter selects which bundle is sent to make room
  * @bundle: the bundles
  *
  * The groups and links in the bundles stay valid, because the RCU read side lasts until all bundles
@@ -58,7 +58,7 @@ struct paxos_coalesce {
 /**
  * struct paxos_scratch - scratch memory of one CPU, used with bottom halves off
  * @busy: a step is running or sending, so @outbox and @out are in use
- * @outbox: messages, events and completions of the step
+ * @outbox: the step's messages, notes and finished submissions
  * @out: the datagram that is sent
  * @header: header of the received message
  * @msg: the received message
@@ -66,8 +66,7 @@ struct paxos_coalesce {
  * @in: the received datagram, if it was not linear
  * @heard: liveness of the group's members, by node id - 1
  * @coalesce: collects heartbeats, so that heartbeats to the same address share a datagram
- * @subkeys: cache of the keys that were derived from a group's key for recent senders, see
- *	core/tag.c
+ * @subkeys: cache of the keys of recent senders; core/tag.c derives each key from a group's key
  */
 struct paxos_scratch {
 	bool busy;

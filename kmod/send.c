@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Sending: encodes the messages of an outbox, adds their tags, and sends them. */
+/* This file encodes the messages of an outbox, adds their authentication tags, and sends them. */
 
 #include "coalesce.h"
 #include "group.h"
@@ -50,7 +50,7 @@ void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch,
 		const struct paxos_out *out = &ob->out[i];
 		size_t length;
 
-		/* Skip messages to this node, because the step has handled them. */
+		/* Skip messages that go only to this node, because the step has handled them. */
 		if (!out->to)
 			continue;
 		length = paxos_outbox_encode(out, scratch->out, sizeof(scratch->out), header);

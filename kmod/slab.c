@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Slab caches for the chunks of pools and for submissions. */
+/* Slab caches for submissions and for chunks. A chunk is a piece of memory in a pool. */
 
 #include <linux/slab.h>
 #include <linux/stddef.h>
@@ -8,7 +8,7 @@
 #include "core/value.h"
 #include "slab.h"
 
-/* Caches for chunks, by class. */
+/* One cache for each size class of chunks. */
 static struct kmem_cache *chunk_caches[PAXOS_CHUNK_CLASSES];
 
 static struct kmem_cache *submission_cache;
@@ -40,7 +40,8 @@ static int create_chunk_caches(void)
 
 		/*
 		 * With hardened usercopy, the first @head bytes of a chunk cannot be copied from or
-		 * to userspace. This protects the fields of a value that come before its bytes.
+		 * to userspace. In a chunk that holds a value, these bytes are the header of the
+		 * value.
 		 */
 		if (c != PAXOS_CHUNK_PAGE)
 			head = offsetof(struct paxos_value, bytes);
@@ -120,8 +121,8 @@ void paxos_slab_free_bulk(void **memory, u32 n)
 }
 
 /**
- * paxos_slab_free_submissions - free submissions and drop their values
- * @first: list of submissions, linked by next, or NULL
+ * paxos_slab_free_submissions - free submissions and drop the references to their values
+ * @first: list of submissions, linked by their field @next, or NULL
  *
  * Context: any, not under the group's lock; the caller keeps the group valid, because the values
  * are in the group's pool.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* UDP sockets. Groups with the same local address and port share one. */
+/* UDP sockets. Groups with the same local address and port share one socket. */
 
 #include <linux/net.h>
 #include <linux/netlink.h>
@@ -96,7 +96,7 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 	/*
 	 * Ignore the path MTU. A datagram has at most 1,280 bytes with its headers, and every usual
 	 * path can carry that much. An ICMP error that reports a smaller MTU is probably forged. If
-	 * the host accepted that MTU, it would drop our larger datagrams.
+	 * this host accepted that MTU, it would drop each outgoing datagram above that size.
 	 */
 	if (socket->addr.family == AF_INET)
 		ip_sock_set_mtu_discover(socket->sock->sk, IP_PMTUDISC_INTERFACE);
@@ -168,8 +168,8 @@ bool paxos_socket_put(struct paxos_socket *socket)
  * paxos_socket_release - close a socket
  * @socket: the socket, which has had no users for a grace period; this function frees it
  *
- * Does not use udp_tunnel_sock_release(), because that function would wait for a grace period for
- * each socket.
+ * Does not use udp_tunnel_sock_release(), because that function waits for a grace period every time
+ * it closes a socket.
  *
  * Context: process.
  */

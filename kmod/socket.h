@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* UDP sockets. Groups with the same local address and port share one. */
+/* UDP sockets. Groups with the same local address and port share one socket. */
 #ifndef _PAXOS_SOCKET_H
 #define _PAXOS_SOCKET_H
 
@@ -13,7 +13,7 @@ struct sk_buff;
 struct sock;
 struct socket;
 
-/* Callback of UDP for each datagram; see encap_rcv in &struct udp_tunnel_sock_cfg. */
+/* UDP calls this function for each datagram; see encap_rcv in &struct udp_tunnel_sock_cfg. */
 typedef int (*paxos_socket_receive_t)(struct sock *sk, struct sk_buff *skb);
 
 /**

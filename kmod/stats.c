@@ -113,7 +113,7 @@ void paxos_stats_add(struct paxos_stats __percpu *stats, enum paxos_counter coun
 	u64_stats_update_end(&here->sync);
 }
 
-/* Adds up the counter at @offset in struct paxos_stats over all CPUs. */
+/* Returns one counter's sum over all CPUs. @offset is its offset in struct paxos_stats. */
 static u64 sum_counter(struct paxos_stats __percpu *stats, size_t offset)
 {
 	unsigned int cpu;

@@ -40,7 +40,8 @@ struct journal_store {
 /**
  * struct paxos_reading - memory that is needed while a journal is read
  * @restore: working state of paxos_restore()
- * @core: receives the restored state, so that requests never see a partial state
+ * @core: temporary core that receives the restored state, so that requests never see a partly
+ *	restored state
  */
 struct paxos_reading {
 	struct paxos_restore restore;
@@ -75,7 +76,7 @@ static void store_go_online(struct paxos_group *group)
 	 * A node that starts from an old copy of its journal reuses a boot number. If it reused its
 	 * sequence numbers, too, the members would drop its datagrams as replays. The node would
 	 * then never get the answers that tell it that its journal is old. So begin the sequence
-	 * numbers at the wall-clock time.
+	 * numbers at the wall-clock time in ns, which is higher than the numbers of earlier starts.
 	 */
 	group->sequence = ktime_get_real_ns();
 	/* Pairs with paxos_group_why_offline(). */
@@ -94,7 +95,7 @@ static void store_stay_offline(struct paxos_group *group, const char *why, int e
 		pr_err("group %s: %s (%pe)\n", group->name, why, ERR_PTR(err));
 }
 
-/* The group is offline, so no other task changes its core or its pool. */
+/* While this function runs, the group is offline, so no other task changes its core or pool. */
 static int store_read(struct journal_store *store)
 {
 	struct paxos_reading *r = kvzalloc(sizeof(*r), GFP_KERNEL | __GFP_NOWARN);
@@ -126,9 +127,9 @@ static int store_read(struct journal_store *store)
 
 /*
  * Tells programs the result of reading the journal. The events go through the group's namespace,
- * and the worker has no reference to that namespace. So send them under RCU, and only if the group
- * is not dead. That is enough, because the removal of a namespace first makes its groups dead, and
- * then waits for a grace period.
+ * and the worker has no reference to that namespace. So send the events under RCU, and only if the
+ * group is not dead (a group is dead from the moment its deletion begins). That is enough, because
+ * the removal of a namespace first makes its groups dead, and then waits for a grace period.
  */
 static void store_report_read(struct paxos_group *group, int err)
 {
@@ -182,11 +183,12 @@ static int store_write(struct journal_store *store)
 }
 
 /*
- * The group is dead. Write its last decisions, and then an empty batch.
+ * Called when the group is dead. Writes the group's last decisions, and then an empty batch.
  *
  * If the last batch of a journal is damaged, a starting node assumes that the write was
  * interrupted, and ignores the batch. The empty batch ensures that the decisions are not in the
- * last batch, so the node notices if they are damaged. P32
+ * last batch. So if they are damaged, the node notices the damage and does not just ignore them.
+ * P32
  */
 static void store_write_last(struct journal_store *store)
 {
@@ -216,7 +218,7 @@ static bool store_begin_work(struct paxos_group *group)
 	return due;
 }
 
-/* Queue the worker for the next write. Returns false instead if the group is dead. */
+/* Queues the worker for the next write. If the group is dead, queues nothing and returns false. */
 static bool store_end_work(struct paxos_group *group)
 {
 	bool dead;
@@ -252,8 +254,8 @@ static void store_work(struct work_struct *work)
 	paxos_store_close(group);
 	paxos_group_put(group);
 	/*
-	 * This may be the last reference to the module. That is safe, because unloading waits until
-	 * this work has ended.
+	 * This may be the last reference to the module. That is safe, because the module's exit
+	 * function waits until this work has ended.
 	 */
 	module_put(THIS_MODULE);
 }
@@ -352,9 +354,9 @@ void paxos_store_start(struct paxos_group *group)
 }
 
 /*
- * P33b: the virtual machine was cloned, or restored from a saved image. The original machine may
- * have made promises and votes that this copy does not know, so stop voting. The notification may
- * come too late, after this copy has voted.
+ * P33b: called if the virtual machine was cloned, or was restored from a saved image. The original
+ * machine may have made promises and votes that this copy does not know about, so stop voting. The
+ * notification may come too late, after this copy has voted.
  */
 static int machine_cloned(struct notifier_block *nb, unsigned long action, void *data)
 {

@@ -62,7 +62,7 @@ static struct paxos_submission *submission_alloc(u64 owner, u32 count)
 
 /**
  * struct source - position of the next value in a request
- * @attr: for netlink: the next attribute, which does not always hold a value
+ * @attr: for netlink: the next attribute; it may be of another type than the values
  * @left: for netlink: bytes from @attr to the end of the request
  * @from: for a channel: the location of the next value, in userspace
  */
@@ -84,7 +84,7 @@ static void find_in_request(const struct paxos_submit *submit, struct source *so
 	u32 i;
 
 	for (i = 0; i < n; i++) {
-		/* Always finds a value, because the caller has counted them. */
+		/* This loop always finds a value, because the caller has counted the values. */
 		while (nla_type(source->attr) != submit->type)
 			source->attr = nla_next(source->attr, &source->left);
 		place->attr[i] = source->attr;
@@ -183,7 +183,7 @@ static int fill_batch(struct paxos_group *group, const struct paxos_submit *subm
 	      paxos_group_values(group, submit->kind, length, n, value, extack);
 	if (err)
 		return err;
-	/* Attach all values first, so that free_made() frees them if one cannot be read. */
+	/* Attach all values first, so that free_made() frees them all if reading a value fails. */
 	for (i = 0, one = *s; i < n; i++, one = one->younger)
 		one->value = value[i];
 	*s = one;

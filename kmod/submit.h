@@ -16,11 +16,11 @@ struct paxos_group;
  * @owner: netlink port of the socket; for a channel, the channel's number ORed with
  *	PAXOS_CHANNEL_OWNER
  * @client: id of the client that made the values
- * @sequence: sequence number that the client gave the first value
+ * @sequence: sequence number of the first value, chosen by the client
  * @kind: enum paxos_kind, the same for all values
  * @count: number of values
  * @values: values of a channel; used if @attrs is NULL
- * @type: type of the attributes in @attrs that hold a value
+ * @type: attribute type that marks a value in @attrs
  * @attrs: attributes of a netlink request; NULL for a channel, or if entries of this @kind have no
  *	bytes. The attributes contain @count values, each of at most PAXOS_VALUE_MAX bytes.
  * @length: length of @attrs in bytes

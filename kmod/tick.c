@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Ticks: one hrtimer serves all groups of a namespace. Groups that are due at the same time tick in
- * the same run of the timer, so their heartbeats to the same host can share a datagram.
+ * Ticks: one hrtimer serves all groups of a namespace. If several groups are due at the same time,
+ * one run of the timer ticks them all. So their heartbeats to the same host can share a datagram.
  */
 
 #include <linux/hrtimer.h>
@@ -56,8 +56,9 @@ static void send_liveness(struct paxos_timer *timer, ktime_t now)
 }
 
 /*
- * A pass over all groups wakes the quiesced leaders, and may take several runs of the timer.
- * Returns the group id at which the pass continues. Sets *@wanted to false if no pass is pending.
+ * The timer wakes the quiesced leaders in a pass over all groups. One pass may take several runs of
+ * the timer. This function returns the group id at which the pass continues. Sets *@wanted to false
+ * if no pass is pending.
  */
 static unsigned long wake_from(struct paxos_timer *timer, bool *wanted)
 {
@@ -105,8 +106,9 @@ static void wake_leaders(struct paxos_timer *timer)
 }
 
 /*
- * The handler of the timer. It needs no references to the groups that it ticks. A request that
- * deletes a group removes the group from the timer's queue, and then waits for a grace period.
+ * The handler of the timer. It needs no references to the groups that it ticks, because it runs
+ * under RCU. When a group is deleted, it is removed from the timer's queue, and is freed only after
+ * a grace period.
  */
 static enum hrtimer_restart timer_tick(struct hrtimer *hrtimer)
 {

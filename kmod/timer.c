@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Arming the timer that all groups of a namespace share. The timer's handler is in tick.c.
+ * This file arms the timer that all groups of a namespace share. The timer's handler is in tick.c.
  */
 
 #include <linux/hrtimer.h>
@@ -27,7 +27,7 @@ u64 paxos_timer_now(void)
 }
 
 /**
- * paxos_timer_elapsed - compute the time since a past time
+ * paxos_timer_elapsed - compute how much time has passed since @then
  * @then: the past time in ms
  *
  * Return: the elapsed time in ms, 0 if @then is in the future.
@@ -136,9 +136,10 @@ void paxos_timer_set_liveness(struct paxos_timer *timer, u64 due)
  * @timer: the timer
  *
  * The timer's handler finds these leaders in a pass over all groups, in the order of their ids. A
- * pass may already be under way, and may have gone past some groups. So this function requests two
- * passes: the rest of the present one, and a complete one. It does not restart the present pass,
- * because with frequent restarts the handler might never reach the groups with high ids.
+ * pass may already be under way, and may have gone past some groups. So this function makes the
+ * handler finish the present pass, and then run another complete pass. This function does not
+ * restart the present pass, because with frequent restarts the handler might never reach the groups
+ * with high ids.
  *
  * Context: bottom halves off.
  */
@@ -155,7 +156,7 @@ void paxos_timer_wake_leaders(struct paxos_timer *timer)
  * paxos_timer_end - stop the ticks of a group
  * @group: the group; it must be dead, so that no step arms its tick again
  *
- * A tick that is running ends within a grace period.
+ * If a tick is running now, it ends within a grace period.
  *
  * Context: process.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Transmission of a datagram to a node, by a cached route. */
+/* This file sends a datagram to a node, and caches the route to that node. */
 
 #include <linux/ip.h>
 #include <linux/ipv6.h>
@@ -66,8 +66,8 @@ static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
 	if (IS_ERR(rt))
 		return rt;
 	/*
-	 * Refuse broadcast and multicast routes. One answer of this node would reach many hosts, so
-	 * an attacker could use the node to amplify traffic.
+	 * Refuse broadcast and multicast routes. On such a route, one answer from this node would
+	 * reach many hosts, so an attacker could use the node to amplify traffic.
 	 */
 	if (rt->rt_flags & (RTCF_BROADCAST | RTCF_MULTICAST)) {
 		ip_rt_put(rt);
@@ -80,8 +80,8 @@ static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
 /*
  * Adds the UDP and IPv4 headers, and sends the skb. Does not use udp_tunnel_xmit_skb(), because
  * that function also does work that only tunnels need: it scrubs the encapsulated packet and
- * updates the counters of a tunnel device. The IP id is 0, because a datagram that must not be
- * fragmented needs none (see RFC 6864).
+ * updates the counters of a tunnel device. The IP id is 0, because the datagram must not be
+ * fragmented, and only fragments need an id (see RFC 6864).
  */
 static void emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
 		  const struct paxos_addr *from, const struct paxos_addr *to)

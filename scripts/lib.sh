@@ -16,8 +16,8 @@ jobs=${JOBS:-$(nproc)}
 export CCACHE_DIR=$cache/ccache CCACHE_BASEDIR=$top CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
 export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 
-# The kernels that the tests use, as series from the list of tests/vm/kernel. Most tests run only on
-# the first kernel. Tests whose result depends on the kernel also run on the others.
+# The kernels that the tests use. Each word names a series that tests/vm/kernel lists. Most tests
+# run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
 results=0
@@ -61,9 +61,9 @@ together_end() {
 	rm -r "$build/together.$$"
 }
 
-# Print the plan, which is the line "1..N" with the number of results. It comes last, because that
-# number is not known earlier. If the plan is missing, scripts/ktap knows that the script did not
-# finish.
+# Print the plan, which is the line "1..N" with the number of results. The plan comes last, because
+# that number is not known earlier. If the plan is missing, scripts/ktap knows that the script did
+# not finish.
 results_end() {
 	printf '1..%d\n' "$results"
 }

@@ -70,7 +70,7 @@ $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(top)/kmod/core -c -o $@ $<
 
-# The tool reads journals with the code of the module.
+# The tool uses the code of the module to read journals.
 $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) -c -o $@ $<
@@ -95,7 +95,7 @@ $(build)/libpaxosnl.pc: $(here)lib/libpaxosnl.pc.in force
 	    -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
 	    $< >$@
 
-# Link the tool with the static library, so that it runs when it is copied to another host.
+# Link the static library into the tool, so that the tool also runs on a host without libpaxosnl.
 $(build)/paxosctl: $(ctl_objects) $(static)
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
@@ -108,8 +108,9 @@ $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 # Keep the objects of the tests.
 .SECONDARY:
 
-# In snapshot_test and log_test, the linker replaces the functions that talk to the kernel by
-# functions of the test. In log_test it also replaces the clocks.
+# The tests snapshot_test and log_test have their own versions of the functions that talk to the
+# kernel. The linker redirects the calls to these versions. In log_test, the linker also redirects
+# the calls that read a clock.
 replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
 wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
 comma := ,

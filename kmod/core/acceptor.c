@@ -12,7 +12,7 @@
  */
 #define MAX_PAGES	6
 
-/* After a write to the journal, one step looks at no more than this many instances. */
+/* After a write to the journal, one step examines at most this many instances. */
 #define DURABLE_SCAN	1024
 
 /* One page covers at most PAGE_SCAN instances, and reports at most PAGE_ENTRIES votes. */
@@ -112,7 +112,7 @@ static void record_slot(struct paxos_core *core, struct paxos_slot *slot)
  * Add this node's vote for an instance to a PROMISE. P5: if the chosen value is known, report that
  * value instead of the vote.
  *
- * P7: the vote is durable by now, because a PROMISE is only sent once its own record is durable,
+ * P7: the vote is durable by now. A PROMISE is not sent until the record of the promise is durable,
  * and that record is later than the record of the vote.
  *
  * Returns false if the outbox has no room. The caller must then not send the PROMISE, because the
@@ -158,8 +158,8 @@ static struct paxos_out *new_promise(struct paxos_core *core, u8 to, const struc
 }
 
 /*
- * Promise a single instance, for Basic Paxos or to recover that instance. The promise for all
- * instances does not change. P1
+ * Make a promise for a single instance. A proposer asks for such a promise to run Basic Paxos or to
+ * recover that instance. The promise for all instances does not change. P1
  */
 static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -185,8 +185,8 @@ static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_BALLOT;
 	} else if (ballot == slot->vbal) {
 		/*
-		 * This node has voted at the ballot since it promised it, so the PREPARE is a
-		 * late copy.
+		 * This node has promised the ballot and has then voted at that ballot, so the
+		 * PREPARE is a late copy.
 		 */
 		return PAXOS_REASON_STALE;
 	}
@@ -206,9 +206,9 @@ static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
  * Find the last instance of the page that begins at instance @page. A page ends after PAGE_ENTRIES
  * votes or PAGE_SCAN instances. The last page has no upper end.
  *
- * P6: refuse the page if one of its instances is promised to a higher ballot. Also refuse it if
- * this node has already voted in one of the instances at @ballot, or at the fast ballot of the same
- * hand-out. Such a vote shows that the PREPARE is a late copy.
+ * P6: refuse the page if this node has promised a higher ballot for one of the instances in the
+ * page. Also refuse the page if this node has already voted in one of the instances at @ballot, or
+ * at the fast ballot of the same hand-out. Such a vote shows that the PREPARE is a late copy.
  */
 static enum paxos_reason page_end(const struct paxos_core *core, u64 ballot, u64 page, u64 *upto)
 {
@@ -300,9 +300,9 @@ static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 }
 
 /*
- * Another node is collecting this node's promise page by page. Record the highest page that it has
- * asked for, and the time. A candidate on this node does not begin its own election as long as the
- * other node keeps asking for higher pages.
+ * If another node is collecting this node's promise page by page, store the highest page that the
+ * other node has asked for, and the time of that request. A candidate on this node does not begin
+ * its own election as long as the other node keeps asking for higher pages.
  */
 static void note_progress(struct paxos_core *core, u8 from, u64 page)
 {
@@ -375,9 +375,9 @@ enum paxos_reason paxos_acceptor_prepare(struct paxos_core *core, u8 from,
 }
 
 /*
- * Is @ballot too low for a vote? P2, P3: a promise for the classic ballot of a hand-out still
- * allows a vote at the fast ballot of the same hand-out. This exception ends when this node votes
- * in the instance at the classic ballot.
+ * Is @ballot too low for a vote? P2, P3: if this node has promised the classic ballot of a
+ * hand-out, it may still vote at the fast ballot of the same hand-out. This exception ends when
+ * this node votes in the instance at the classic ballot.
  */
 static bool is_too_low(const struct paxos_core *core, const struct paxos_slot *slot, u64 ballot)
 {
@@ -395,8 +395,8 @@ static bool is_too_low(const struct paxos_core *core, const struct paxos_slot *s
  * @value: the value, complete; the slot takes a reference
  * @ob: the outbox
  *
- * P2: the vote sets ballot and value in one step. P3: a ballot has one value for each instance.
- * The caller sends the answer, see paxos_acceptor_answer().
+ * P2: the function stores the ballot and the value of the vote together. P3: a ballot has one value
+ * for each instance. The caller sends the answer; see paxos_acceptor_answer().
  *
  * Context: any, under the group's lock.
  * Return: PAXOS_REASON_OK if this node has voted for the value at this ballot, now or before.
@@ -438,7 +438,7 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 	record_slot(core, slot);
 	core->highest_promised = max(core->highest_promised, ballot);
 	core->transfer.voted_at = core->now;
-	/* After this vote, fragments of a value at this ballot or a lower one are useless. */
+	/* After this vote, fragments are useless unless they belong to a higher ballot. */
 	if (slot->reassembly.value && slot->reassembly.ballot <= ballot)
 		paxos_log_set_reassembly(&core->log, slot, NULL);
 	return PAXOS_REASON_OK;
@@ -501,7 +501,8 @@ void paxos_acceptor_answer(struct paxos_core *core, u8 to, u64 ballot, struct pa
  * @last: the ACCEPTED at the end of the outbox, NULL = none
  * @ob: the outbox
  *
- * The owner of the ballot gets the answer. A fast vote also goes to the member that asked for it.
+ * The owner of the ballot gets the answer. In a fast round, the member that asked for the vote gets
+ * the answer, too.
  *
  * The function adds the vote to @last if possible, and otherwise begins a new ACCEPTED. It updates
  * @last for the next call.
@@ -572,7 +573,7 @@ static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob
 
 /*
  * Delay the answer to a vote, so that votes in consecutive instances share one ACCEPTED. The votes
- * may be for one ACCEPT, or for several ACCEPTs that arrive together.
+ * may answer one ACCEPT, or they may answer several ACCEPTs that arrive together.
  */
 static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance, struct paxos_outbox *ob)
 {
@@ -669,7 +670,7 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 				delay_answer(core, ballot, entry->instance, ob);
 			continue;
 		}
-		/* The vote only waits for fragments, so do not refuse the value. */
+		/* The vote is merely waiting for fragments, so do not refuse the value. */
 		if (reason == PAXOS_REASON_STALE || reason == PAXOS_REASON_DUPLICATE)
 			continue;
 		/* The proposer needs only one refusal for each message. */
@@ -686,8 +687,8 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 }
 
 /*
- * The record of a promise is durable now. Handle its PREPARE again, as if the owner of the ballot
- * had repeated it, so that the PROMISE is sent.
+ * Called when the record of a promise has become durable. To send the PROMISE, handle the PREPARE
+ * again, as if the owner of the ballot had repeated that message.
  */
 static void prepare_durable(struct paxos_core *core, u64 ballot, u64 nonce, u64 from, bool single,
 			    struct paxos_outbox *ob)
@@ -704,8 +705,8 @@ static void prepare_durable(struct paxos_core *core, u64 ballot, u64 nonce, u64 
 }
 
 /*
- * The record of a slot is durable now, so send the ACCEPTED and the PROMISE that waited for it. No
- * ACCEPTED is needed if a value is already chosen.
+ * Called when the record of a slot has become durable. Send the ACCEPTED and the PROMISE that
+ * waited for the record. No ACCEPTED is needed if a value is already chosen.
  */
 static void slot_durable(struct paxos_core *core, struct paxos_slot *slot, struct paxos_out **last,
 			 struct paxos_outbox *ob)
@@ -731,7 +732,8 @@ static void slot_durable(struct paxos_core *core, struct paxos_slot *slot, struc
  * answers, but builds them here from its promises and votes.
  *
  * Context: any, under the group's lock; O(1).
- * Return: false if answers are left, so the caller has to call this again with the same @d.
+ * Return: false if answers are left. The caller must then call this function again with the same
+ * @d.
  */
 bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 			    struct paxos_outbox *ob)
@@ -752,8 +754,8 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
 			return false;
 		/*
-		 * The journal has the chosen values up to d->prefix. Raise core->saved now, and not
-		 * only at the end of the scan, because other steps may run in between.
+		 * The journal has the chosen values up to d->prefix. Raise core->saved for each
+		 * slot, because other steps may run before the scan ends.
 		 *
 		 * If such a step changes a slot above core->saved, record_slot() gives the slot a
 		 * new record, and the answer waits for that record. But no later scan visits a slot
@@ -765,7 +767,10 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 			slot_durable(core, slot, &last, ob);
 	}
 	core->saved = max(core->saved, d->prefix);
-	/* Send the PROMISE for all instances last, because it reports the votes in the slots. */
+	/*
+	 * The PROMISE that covers all instances comes last, because it reports the votes in the
+	 * slots.
+	 */
 	if (p->record && p->record <= core->durable) {
 		p->record = 0;
 		prepare_durable(core, p->ballot, p->nonce, p->from, false, ob);

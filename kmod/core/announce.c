@@ -11,7 +11,7 @@
  * The next call continues after this range.
  *
  * P18a: announce only instances where this leader counted a quorum of votes at its own ballot. Skip
- * instances whose value it learned in another way.
+ * an instance if this leader learned its value in another way.
  *
  * Context: any, under the group's lock; O(range).
  * Return: true if there is a range.
@@ -54,8 +54,8 @@ static u64 learner_nodes(const struct paxos_core *core)
  *
  * If a range of decided instances has not been announced yet, all members get a DECIDED for it.
  *
- * If there is no such range, the learners may still lack the last range that the voters got in an
- * ACCEPT, because learners get no ACCEPT. In that case, only the learners get a DECIDED.
+ * Otherwise the last range may have been announced only in an ACCEPT, which learners do not get. In
+ * that case, only the learners get a DECIDED.
  *
  * Context: any, under the group's lock.
  */
@@ -80,7 +80,7 @@ void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob)
 /**
  * paxos_announce_with_accept - let an ACCEPT announce decided instances
  * @core: the group, which this node leads
- * @d: filled in: the range for the ACCEPT; its ballot is 0 if there is none
+ * @d: set to the range for the ACCEPT; @d->ballot is 0 if there is no range
  * @ob: the outbox
  *
  * Learners get no ACCEPT, so they need a separate DECIDED. This function sends at most one such

@@ -52,7 +52,7 @@ static inline u64 paxos_ballot_classic(u64 ballot)
 }
 
 /**
- * paxos_ballot_outbids - does a ballot end the use of another one?
+ * paxos_ballot_outbids - does one ballot supersede another ballot?
  * @ballot: the ballot
  * @other: the other ballot
  *

@@ -3,17 +3,17 @@
  * Barriers make linearizable reads possible at any node. P26
  *
  * 1. The node sends the leader a question, in a BARRIER message. The question asks for an instance,
- *    called the point. The log up to the point contains all values that were acknowledged before
- *    the question.
+ *    called the point. The log up to the point contains all values that were reported as decided
+ *    before the question.
  * 2. The leader sends a heartbeat, to check that it still leads.
  * 3. When enough voters have answered that heartbeat, and none of them has promised a higher
  *    ballot, the leader answers the question. A new leader also waits until a value is decided at
  *    its own ballot.
  * 4. The read runs when the node has all instances up to the point.
  *
- * A node that does not receive the leader's heartbeats, or gets no answer, also asks a relay: a
- * member that follows the leader. The relay then asks a question of its own, and forwards the
- * point.
+ * If a node does not receive the leader's heartbeats, or gets no answer, the node also asks a
+ * relay. A relay is a member that follows the leader. The relay sends the leader a question of its
+ * own, and forwards the point to the node.
  */
 #include "ballot.h"
 #include "barrier.h"
@@ -30,8 +30,8 @@
 enum { WAITING, ASKED, POINTED };
 
 /*
- * Number a new question. A number is very unlikely to repeat, even after a restart, so the answer
- * to an old question does not match a new question.
+ * Choose the number of a new question. A number is very unlikely to repeat, even after a restart,
+ * so the answer to an old question does not match a new question.
  */
 static u64 fresh_number(struct paxos_core *core)
 {
@@ -49,11 +49,11 @@ static u64 fresh_number(struct paxos_core *core)
  * @core: the group
  * @ev: PAXOS_EVENT_BARRIER with the barrier
  *
- * The group keeps the barrier until it is done or dropped. The step in which that happens returns
- * the barrier in the outbox.
+ * The group keeps the barrier until the barrier is done or dropped. The step in which that happens
+ * returns the barrier in the outbox.
  *
- * Without a leader the barrier waits until there is one, or until the program that asked for the
- * barrier drops it.
+ * If the group has no leader, the barrier waits for a leader. The program that asked for the
+ * barrier can drop it at any time.
  *
  * Context: any, under the group's lock.
  */
@@ -82,7 +82,7 @@ void paxos_barrier_begin(struct paxos_core *core, struct paxos_event *ev)
  * paxos_barrier_drop - drop barriers that their owner, a program, no longer needs
  * @core: the group
  * @ev: PAXOS_EVENT_DROP_BARRIER or DROP_OWNER
- * @owner: drop all barriers of the owner, not only one
+ * @owner: true = drop all barriers of the owner; false = drop the barrier that @ev names
  * @ob: the outbox, which gets the dropped barriers
  *
  * Context: any, under the group's lock; O(barriers).
@@ -113,8 +113,8 @@ void paxos_barrier_drop(struct paxos_core *core, struct paxos_event *ev, bool ow
 
 /*
  * Did enough voters answer heartbeat number @beat or a later one? If this node votes, it counts as
- * one of them and needs no answer. If it had promised a higher ballot, it would no longer lead, see
- * paxos_leader_yield().
+ * one of them and needs no answer. This node cannot have promised a higher ballot, because it would
+ * then no longer lead; see paxos_leader_yield().
  *
  * Quorum 1 and quorum 2 may differ in size, and the smaller size is enough here. The two sizes add
  * up to more than the number of voters, so the voters that answered overlap with every quorum of
@@ -188,9 +188,10 @@ static void barrier_answer(struct paxos_core *core, u8 node, u64 ballot, u64 poi
 }
 
 /*
- * The leader changed, so ask for all points again. A point from the old leader might never be
- * reached, because the new leader need not decide all instances that the old leader opened. Forget
- * the questions that this node relays for other members, because those members repeat them.
+ * Called when the leader has changed. Ask for all points again. A point from the old leader might
+ * never be reached, because the new leader need not decide all instances that the old leader
+ * opened. Forget the questions that this node relays for other members, because those members
+ * repeat them.
  */
 static void start_over(struct paxos_core *core, u64 ballot)
 {
@@ -208,8 +209,8 @@ static void start_over(struct paxos_core *core, u64 ballot)
 
 /*
  * Forward a member's question to the leader. P26: this node cannot reuse a question that it already
- * has in flight. The answer to that question would not cover values that were acknowledged between
- * the two questions. So the member waits for this node's next question.
+ * has in flight. The answer to that question would not cover values that were reported as decided
+ * between the two questions. So the member waits for this node's next question.
  */
 static enum paxos_reason relay_question(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg)
@@ -230,7 +231,10 @@ static enum paxos_reason relay_question(struct paxos_core *core, u8 from,
 	return PAXOS_REASON_OK;
 }
 
-/* A member asks this node for a point. A repeated question changes nothing. */
+/*
+ * Handle a question, in which a member asks this node for a point. A repeated question changes
+ * nothing.
+ */
 static enum paxos_reason receive_question(struct paxos_core *core, u8 from,
 					  const struct paxos_msg *msg,
 					  struct paxos_outbox *ob)
@@ -256,7 +260,7 @@ static enum paxos_reason receive_question(struct paxos_core *core, u8 from,
 	return PAXOS_REASON_OK;
 }
 
-/* The leader or the relay answers the question in flight. */
+/* Handle the answer to this node's question. The answer comes from the leader or the relay. */
 static enum paxos_reason barrier_receive_answer(struct paxos_core *core, u8 from,
 						const struct paxos_msg *msg,
 						struct paxos_outbox *ob)
@@ -291,7 +295,7 @@ static enum paxos_reason barrier_receive_answer(struct paxos_core *core, u8 from
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(members + barriers).
- * Return: PAXOS_REASON_OK, or why it was dropped.
+ * Return: PAXOS_REASON_OK, or why the message was dropped.
  */
 enum paxos_reason paxos_barrier_receive(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -301,8 +305,8 @@ enum paxos_reason paxos_barrier_receive(struct paxos_core *core, u8 from,
 }
 
 /*
- * Get the ballot of the leader to ask. If this node follows no leader, take the leader that a relay
- * follows.
+ * Get the ballot of the leader to ask. If this node follows no leader, use the ballot of a relay's
+ * leader.
  */
 static u64 find_ballot(const struct paxos_core *core)
 {
@@ -323,7 +327,10 @@ static bool needs_relay(const struct paxos_core *core)
 		!core->grant.ballot);
 }
 
-/* This is a separate function because the message takes much stack, and few steps need it. */
+/*
+ * This is a separate function because the message is large for the stack, and few steps need the
+ * message.
+ */
 static void send_question(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_barriers *all = &core->barriers;
@@ -388,8 +395,9 @@ void paxos_barrier_ask(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * P26: answer a question once enough voters have answered a heartbeat that was sent after the
- * question arrived. Answer no question until a value is decided at this leader's own ballot.
+ * P26: a question needs a heartbeat that was sent after the question arrived. When enough voters
+ * have answered such a heartbeat, answer the question. Answer no question until a value is decided
+ * at this leader's own ballot.
  */
 static void answer_confirmed(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -414,7 +422,7 @@ static bool barrier_is_over(const struct paxos_core *core, const struct paxos_ba
 	return b && b->phase == POINTED && core->log.prefix >= b->point;
 }
 
-/* Finish barriers in order of arrival, because a later one never has a lower point. */
+/* Finish barriers in order of arrival, because a later barrier never has a lower point. */
 static void finish_barriers(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_barriers *all = &core->barriers;

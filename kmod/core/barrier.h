@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Barriers for linearizable reads: a read waits until this node has every value that was
- * acknowledged before the read began. P26
+ * Barriers for linearizable reads: a read waits until this node has every value that was reported
+ * as decided before the read began. P26
  */
 #ifndef _PAXOS_CORE_BARRIER_H
 #define _PAXOS_CORE_BARRIER_H
@@ -9,16 +9,17 @@
 #include "event.h"
 
 /*
- * A question is a BARRIER message that asks the leader which instance a read must wait for. Return
- * true if a read waits at this node, if this node has to forward a member's question, or if its own
- * question is in flight. This check runs in each step, so it must be cheap.
+ * A read must wait for a certain instance. A question is a BARRIER message that asks the leader for
+ * this instance. Return true in three cases: a read is waiting at this node, this node has to
+ * forward a member's question, or this node's own question is in flight. This check runs in each
+ * step, so it must be cheap.
  */
 static inline bool paxos_barrier_asks(const struct paxos_core *core)
 {
 	return core->barriers.first || core->barriers.waiting || core->barriers.number;
 }
 
-/* Does a read wait at this node, or does this node have to forward or answer a question? */
+/* Is a read waiting at this node, or does this node have to forward or answer a question? */
 static inline bool paxos_barrier_waits(const struct paxos_core *core)
 {
 	return core->barriers.first || core->barriers.waiting || core->grant.reads.members;

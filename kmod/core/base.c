@@ -2,8 +2,8 @@
 /*
  * Bases: the kernel's part of a snapshot. A node never skips instances by itself, because its
  * programs would miss the values in those instances. Instead, a program first stores a snapshot
- * that replaces these values. Then it installs the base of that snapshot, and the node continues
- * its log after the base. P20, P23a
+ * that replaces these values. Then the program installs the base of that snapshot, and the node
+ * continues its log after the base. P20, P23a
  */
 
 #include "base.h"
@@ -19,7 +19,7 @@ static_assert(PAXOS_INLINE_MAX == PAXOS_WIRE_FRAGMENT_SIZE, "a base has room for
 #define WHY_NO_IDENTITY	"the group has no identity yet: run group init"
 
 /**
- * paxos_base_write_first - encode the voters of the first membership, and the jumps
+ * paxos_base_write_first - encode the first membership's voters and the group's jumps
  * @core: the group, which has an identity
  * @to: output buffer, at least as large as &paxos_base.first
  *
@@ -144,7 +144,7 @@ void paxos_base_get(struct paxos_core *core, struct paxos_event *ev, struct paxo
 }
 
 /*
- * Is the base from the log of this node's group? A base that was made before a recovery is
+ * Does the base come from the log of this node's group? A base that was made before a recovery is
  * accepted, too, if the recovery kept the log at least up to the base's instance.
  */
 static bool base_is_ours(const struct paxos_core *core, const struct paxos_base *base,
@@ -260,7 +260,7 @@ static void base_continue(struct paxos_core *core, const struct paxos_base *base
  * @ev: PAXOS_EVENT_SET_BASE
  * @ob: the outbox
  *
- * Promises and votes for later instances stay. P20
+ * This node keeps its promises and votes for later instances. P20
  *
  * Context: any, under the group's lock; O(window).
  */
@@ -280,8 +280,8 @@ void paxos_base_install(struct paxos_core *core, struct paxos_event *ev, struct 
 	for (i = 0; i < PAXOS_BASE_CHANGES && reason == PAXOS_REASON_OK; i++)
 		reason = base_read_change(core, &base->change[i], &change[i]);
 	/*
-	 * The base contains changes of the membership, and the log has no room for them. Trim the
-	 * log to make room. The snapshot replaces the whole log anyway.
+	 * If the log has no room for the membership changes that the base contains, trim the log to
+	 * make room. The snapshot replaces the whole log anyway.
 	 */
 	if (reason == PAXOS_REASON_FULL) {
 		paxos_submission_drop_all(core, ob);

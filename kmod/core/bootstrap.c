@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Bootstrap: gives a new group its identity, and exchanges HELLOs with the members.
+ * Bootstrap. The code in this file gives a new group its identity, and exchanges HELLOs with the
+ * members.
  *
- * A HELLO that carries a nonce is a question. The answer is a HELLO that echoes the nonce, which
+ * A HELLO that carries a nonce is a question. The answer is a HELLO that echoes the nonce. The echo
  * proves that the answer is new and not a replay.
  */
 
@@ -38,8 +39,8 @@ static void set_state(struct paxos_core *core, u8 state, struct paxos_outbox *ob
  * paxos_bootstrap_reset_peers - forget the progress of members that have another identity
  * @core: the group, which has just got its identity
  *
- * The decided prefix, trim point and leader that a member has reported are only meaningful if the
- * member has the same identity as this node.
+ * A member reports its decided prefix, its trim point and its leader. These reports are only
+ * meaningful if the member has the same identity as this node.
  *
  * Context: any, under the group's lock.
  */
@@ -90,7 +91,7 @@ static void set_identity(struct paxos_core *core, const struct paxos_membership 
  * @core: the group, without an identity
  * @m: the first membership
  * @descent: the recoveries of the group
- * @live: all voters of the first membership have adopted the identity
+ * @live: true if all voters of the first membership have adopted the identity
  * @ob: the outbox
  */
 void paxos_bootstrap_restore(struct paxos_core *core, const struct paxos_membership *m,
@@ -134,7 +135,7 @@ static u64 not_adopted(struct paxos_core *core)
 
 /*
  * Get the voters that may still have their state. A voter is known to have lost its state if its
- * incarnation differs from the one in the membership.
+ * incarnation differs from the incarnation that the membership lists for it.
  */
 static u64 voters_with_state(const struct paxos_core *core)
 {
@@ -156,8 +157,8 @@ static u64 voters_with_state(const struct paxos_core *core)
 }
 
 /*
- * Does a member use a later membership? Then this node cannot tell from its own membership whether
- * too many voters have lost their state.
+ * Does a member use a later membership? If so, the voters may have changed, and this node cannot
+ * tell from its own membership whether too many voters have lost their state.
  */
 static bool is_outdated(const struct paxos_core *core)
 {
@@ -178,9 +179,9 @@ static bool is_outdated(const struct paxos_core *core)
  * quorum 2 is enough, because the leader already has its promises.
  *
  * Context: any, under the group's lock; O(voters).
- * Return: true if the group is dead as far as this node knows. If enough voters are left for quorum
- * 2 but not for quorum 1, the result may be wrong. The group may then still have a leader that this
- * node does not know of.
+ * Return: true if the group is dead as far as this node knows. The result may be wrong if the
+ * remaining voters are enough for quorum 2 but not for quorum 1. The group may then still have a
+ * leader that this node does not know of.
  */
 bool paxos_bootstrap_is_dead(const struct paxos_core *core)
 {
@@ -230,9 +231,9 @@ bool paxos_bootstrap_has_quorum(const struct paxos_core *core)
  * @core: the group
  *
  * Unlike paxos_bootstrap_why_not(), this function ignores conditions that may be temporary. For
- * example, voters that do not answer may come back. The function also ignores a lack of voters for
- * quorum 1. The group may still have a leader whose heartbeats do not reach this node, and a leader
- * needs only quorum 2.
+ * example, voters that do not answer may come back. The function also gives no reason if the
+ * remaining voters are enough for quorum 2 but not for quorum 1. A leader needs only quorum 2, and
+ * the group may still have a leader whose heartbeats do not reach this node.
  *
  * Context: any, under the group's lock; O(members).
  * Return: a constant text, or NULL if the group may go on.
@@ -251,7 +252,7 @@ const char *paxos_bootstrap_why_never(const struct paxos_core *core)
  * paxos_bootstrap_why_not - get the reason why this node may not propose
  * @core: the group
  *
- * Return: a constant text, or NULL if it may.
+ * Return: a constant text, or NULL if this node may propose.
  */
 const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 {
@@ -305,8 +306,8 @@ static void send_init(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
  * @core: the group
  * @ob: the outbox
  *
- * During the next second, each answer causes a note, even if the member reports nothing new. An
- * answer also shows that datagrams pass in both directions.
+ * During the next second, each answer causes a note for programs, even if the member reports
+ * nothing new. An answer also shows that datagrams pass in both directions.
  */
 void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -316,8 +317,8 @@ void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *o
 
 /*
  * Send a HELLO that echoes the member's @nonce, if the member sent one. The caller sets @ask if the
- * member's message may be a replay. The HELLO then also carries a nonce of this node. Echo and
- * nonce share one datagram, so that each received HELLO causes at most one HELLO in return.
+ * member's message may be a replay. The HELLO then also carries a nonce of this node. The echo and
+ * the new nonce share one datagram, so that each received HELLO causes at most one HELLO in return.
  */
 static void answer_hello(struct paxos_core *core, const struct paxos_header *header, u64 nonce,
 			 bool ask, struct paxos_outbox *ob)
@@ -374,8 +375,8 @@ static bool collect_voters(struct paxos_core *core, struct paxos_event *ev,
  * @ob: the outbox
  *
  * The identity is computed from the voters and their incarnations. So a repeated init gives the
- * same identity, even at another voter. Init is complete when every voter has adopted the identity.
- * A note then tells the program.
+ * same identity, even if it runs at another voter. Init is complete when every voter has adopted
+ * the identity. A note then tells the program.
  */
 void paxos_bootstrap_init(struct paxos_core *core, struct paxos_event *ev,
 			  struct paxos_outbox *ob)
@@ -426,7 +427,8 @@ static void vote_if_all_adopted(struct paxos_core *core, struct paxos_outbox *ob
 
 /*
  * If the member's group was recovered from this node's group, record the member as the successor.
- * If both groups were recovered separately from the same group, raise the alarm.
+ * If the member's group and this node's group were recovered separately from one older group, raise
+ * the alarm.
  */
 static void notice_successor(struct paxos_core *core, u8 from, const struct paxos_descent *other,
 			     struct paxos_outbox *ob)
@@ -460,12 +462,12 @@ static void notice_successor(struct paxos_core *core, u8 from, const struct paxo
  * @header: its header
  * @ob: the outbox
  *
- * P8: this node becomes a voter only if the membership in the INIT names its incarnation. Even
- * then, this node refuses the INIT if its own options differ from those in the INIT. A node that
- * the membership does not name waits until all voters have adopted the identity, and then joins
- * without a vote.
+ * P8: this node becomes a voter only if the membership in the INIT names this node's incarnation.
+ * Even then, this node refuses the INIT if this node's options differ from the options in the INIT.
+ * If the membership does not name this node, this node waits until all voters have adopted the
+ * identity, and then joins without a vote.
  *
- * Return: PAXOS_REASON_OK, or why not.
+ * Return: PAXOS_REASON_OK, or the reason why the INIT was refused.
  */
 enum paxos_reason paxos_bootstrap_receive_init(struct paxos_core *core, u8 from,
 					       const struct paxos_msg *msg,
@@ -537,7 +539,7 @@ static void compare_hash(struct paxos_core *core, u8 from, const struct paxos_ms
 		paxos_core_alarm(core, PAXOS_ALARM_DIVERGENCE, from, prefix, ob);
 }
 
-/* A member with the same identity sent HELLO. */
+/* Handle a HELLO from a member that has this node's identity. */
 static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 		       const struct paxos_header *header, struct paxos_outbox *ob)
 {
@@ -548,7 +550,10 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 	core->highest_named = max(core->highest_named, msg->hello.prefix + msg->hello.above);
 	compare_hash(core, from, msg, ob);
 	if (core->state == PAXOS_STATE_ADOPTED) {
-		/* The member votes, so it knows that all voters have adopted the identity. */
+		/*
+		 * A voter begins to vote only after all voters have adopted the identity. So if the
+		 * member votes, this node may vote, too.
+		 */
 		if (votes && msg->hello.state == PAXOS_STATE_VOTING)
 			set_state(core, PAXOS_STATE_VOTING, ob);
 		else
@@ -559,7 +564,7 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 }
 
 /*
- * A member without an identity sent HELLO. Answer with INIT, except in these cases:
+ * Handle a HELLO from a member that has no identity. Answer with INIT, except in these cases:
  *
  * - The group is dead. If the member adopted the dead group's identity, a new init would fail.
  * - The group has no quorum, and another node has recovered a new group from it. The member should
@@ -578,10 +583,10 @@ static void hello_none(struct paxos_core *core, u8 from, const struct paxos_head
 }
 
 /*
- * The member's answer to a question shows that its incarnation has changed. If two incarnations
- * keep taking turns, two hosts use the same node id. Delayed datagrams can also make an old
- * incarnation reappear, but only shortly after a restart. So raise the alarm only if the turns go
- * on for some time.
+ * Called when a member's answer to a question shows that the member has a different incarnation. If
+ * two incarnations keep taking turns, two hosts use the same node id. Delayed datagrams can also
+ * make an old incarnation reappear, but only shortly after a restart. So raise the alarm only if
+ * the turns go on for some time.
  */
 static void incarnation_changed(struct paxos_core *core, u8 from,
 				const u8 incarnation[PAXOS_ID_BYTES], struct paxos_outbox *ob)
@@ -599,7 +604,9 @@ static void incarnation_changed(struct paxos_core *core, u8 from,
 	peer->changed_at = core->now;
 }
 
-/* Record what a member reports in its HELLO. @same is true if it has this node's identity. */
+/*
+ * Record what a member reports in its HELLO. @same is true if the member has this node's identity.
+ */
 static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
 			 const struct paxos_header *header, bool same)
 {
@@ -633,10 +640,10 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
  * @header: its header
  * @ob: the outbox
  *
- * The first HELLO of a member is accepted only if it answers a question of this node. The same
- * holds for the first HELLO after the member's incarnation or boot has changed. Each nonce counts
- * only once, so a replayed HELLO is not an answer. If the group has a key, each sequence number in
- * the header is accepted only once.
+ * The first HELLO of a member is accepted only if it answers a question of this node. If the
+ * member's incarnation or boot changes, its next HELLO must be such an answer, too. A nonce never
+ * counts twice, so a replayed HELLO is not an answer. If the group has a key, this node also never
+ * accepts the same sequence number twice in the member's headers.
  *
  * Return: PAXOS_REASON_OK; IDENTITY if the member has another identity; INCARNATION if the
  * member still has to prove that its HELLO is new; REPLAY if the sequence number is not new.
@@ -662,9 +669,10 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	/*
 	 * Record the member's keys even if this HELLO may be a replay. Suppose that the group is
 	 * changing its key, and that the member restarts with only the new key. This node still
-	 * tags its questions with the old key. So the member drops them, and cannot prove that its
-	 * HELLO is new. This node switches to the new key only after it has recorded that the
-	 * member has that key. If it waited for the proof first, it would wait for ever.
+	 * tags its questions with the old key. So the member drops the questions, and cannot prove
+	 * that its HELLO is new. This node switches to the new key only after it has recorded that
+	 * the member has that key. If this node waited for the proof before it recorded the key, it
+	 * would wait for ever.
 	 */
 	peer->greeted_at = max(core->now, 1ULL);
 	peer->newest = msg->hello.key;
@@ -687,13 +695,13 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		/*
 		 * If the member has just restarted, an answer from before the restart may still
 		 * arrive. That old answer may echo a higher nonce than the present answer does, and
-		 * would then count as new. So after a restart, accept only answers to questions
-		 * that this node asks from now on.
+		 * would then count as new. So after the member's restart, accept only answers to
+		 * questions that this node asks from now on.
 		 */
 		peer->proved = known ? msg->hello.echo : core->nonce;
 	}
 	/*
-	 * If this node leads and the member does not follow it, the member has missed the
+	 * If this node leads and the member does not follow this node, the member has missed the
 	 * heartbeats. A quiesced leader must then send heartbeats again, because LIVENESS messages
 	 * do not name the leader.
 	 */
@@ -713,8 +721,8 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		else
 			reason = PAXOS_REASON_IDENTITY;
 		/*
-		 * This group was recovered from an older group, and the member may still be in the
-		 * older one. The INIT tells the member about the recovery.
+		 * If this group was recovered from an older group, the member may still be in the
+		 * older group. The INIT tells the member about the recovery.
 		 */
 		if (reason == PAXOS_REASON_IDENTITY && core->descent.jumps)
 			send_init(core, paxos_node_bit(from), ob);
@@ -757,7 +765,7 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 		paxos_change_tick(core);
 		/*
 		 * A restarted voter does not vote until its questions are answered. So it repeats
-		 * them sooner, in case one was lost.
+		 * its questions sooner than usual, in case a question was lost.
 		 */
 		core->hello_at = core->now + (core->hold == PAXOS_HOLD_STARTING ? PAXOS_INIT_MS :
 										  PAXOS_HELLO_MS);

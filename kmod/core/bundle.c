@@ -23,12 +23,12 @@ static bool is_unit(const u8 *at)
  * @len: its length in bytes
  * @unit: set to the length of each message in a bundle, or to @len if the datagram is not a bundle
  *
- * P34: all headers are checked before any message is used. So a malformed bundle costs only a look
- * at its headers.
+ * P34: all headers are checked before any message is used. So this node drops a malformed bundle
+ * after it has read only the headers.
  *
  * Context: any.
- * Return: PAXOS_REASON_OK, or PAXOS_REASON_BUNDLE if the datagram begins with a heartbeat, and the
- * rest does not consist of whole heartbeats.
+ * Return: PAXOS_REASON_BUNDLE if the datagram begins with a heartbeat but the rest does not consist
+ * of whole heartbeats; otherwise PAXOS_REASON_OK.
  */
 enum paxos_reason paxos_bundle_split(const u8 *buf, size_t len, size_t *unit)
 {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Catching up: this node asks a member, the source, for decided instances that it lacks. It sends
- * LEARN, and the source answers with VALUES. A few requests are in flight at a time, each for a
- * different range of instances. So the next answer is on its way while this node handles the
- * current one. P20, P34, P36
+ * Catching up: if this node lacks decided instances, it asks a member for them. That member is the
+ * source. This node sends LEARN, and the source answers with VALUES. A few requests are in flight
+ * at a time, each for a different range of instances. So the next answer is on its way while this
+ * node handles the current one. P20, P34, P36
  */
 
 #include "ballot.h"
@@ -14,7 +14,7 @@
 /*
  * If the pool has memory for fewer values than this, wait for a refill instead of sending a small
  * request. For short values the threshold is higher, PAXOS_LEARN_MAX, because one answer has room
- * for that many of them.
+ * for that many short values.
  */
 #define LEARN_LEAST	(PAXOS_LEARN_MAX / 4)
 
@@ -48,7 +48,7 @@ static u64 end_of_gap(const struct paxos_core *core, u64 from, u64 upto)
 	return s < core->log.top ? s : upto;
 }
 
-/* Is a member up, and does it have a higher decided prefix? */
+/* Is a member up, and is its decided prefix higher than this node's? */
 static bool is_ahead(const struct paxos_core *core, u8 node)
 {
 	const struct paxos_peer *peer;
@@ -59,16 +59,16 @@ static bool is_ahead(const struct paxos_core *core, u8 node)
 	return peer->present && paxos_core_hears(core, peer) && peer->prefix > core->log.prefix;
 }
 
-/* Is a member ahead, and has it not trimmed the next instance that this node needs? */
+/* Is a member ahead, and does its log still have the next instance that this node needs? */
 static bool has_next(const struct paxos_core *core, u8 node)
 {
 	return is_ahead(core, node) && core->peer[node - 1].trim <= core->log.prefix;
 }
 
 /*
- * Choose the next source. Prefer a member that has not left a LEARN unanswered, and that has the
- * instance after this node's decided prefix. If there is no such member, take any member that is
- * ahead, because its answer tells this node where that member's log begins.
+ * Choose the next source. Prefer a member that has the next instance that this node needs, unless
+ * that member has failed to answer a LEARN. If there is no such member, take any member that is
+ * ahead. Its answer at least tells this node where that member's log begins.
  */
 static u8 next_source(struct paxos_core *core)
 {
@@ -110,8 +110,8 @@ static void choose_source(struct paxos_core *core)
 	u8 source;
 
 	/*
-	 * Choose only once for each catch-up. If the source stops answering, notice_silence()
-	 * replaces it.
+	 * Choose a source only one time in each catch-up. If the source stops answering,
+	 * notice_silence() replaces it.
 	 */
 	if (c->source_chosen || c->target - core->log.prefix <= PAXOS_LEARN_MAX)
 		return;
@@ -159,10 +159,10 @@ void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
  * @core: the group
  * @instance: instance of the value
  *
- * For a long value, the answer to a LEARN has only the id, and this node fetches the bytes
- * separately. There may be no memory for all values of a request at once. So this node fetches
- * values for at most PAXOS_FETCH_MAX instances, counted from the lowest instance that the request
- * still lacks.
+ * The answer to a LEARN contains only the id of a long value, and this node fetches the bytes
+ * separately. The pool may be too small to hold all values of a request at once. So this node
+ * fetches values for at most PAXOS_FETCH_MAX instances, counted from the lowest instance that the
+ * request still lacks.
  *
  * Return: false if this node has to ask for the instance again later.
  */
@@ -179,7 +179,9 @@ bool paxos_catchup_takes(const struct paxos_core *core, u64 instance)
 	return true;
 }
 
-/* A datagram was lost. Halve the congestion window, but only once for each burst of losses. */
+/*
+ * Called when a datagram was lost. Halve the congestion window, at most once per burst of losses.
+ */
 static void shrink_cwnd(struct paxos_catchup *c, const struct paxos_learn_request *req)
 {
 	if (req->sequence < c->recover)
@@ -188,7 +190,7 @@ static void shrink_cwnd(struct paxos_catchup *c, const struct paxos_learn_reques
 	c->cwnd = max_t(u8, c->cwnd / 2, 1);
 }
 
-/* Get the first instance of the range that is neither known nor being fetched, 0 = none. */
+/* Get the first instance in @req whose value this node neither has nor is fetching, 0 = none. */
 static u64 first_missing(const struct paxos_core *core, const struct paxos_learn_request *req)
 {
 	u64 s;
@@ -220,9 +222,9 @@ static u64 expect_alike(struct paxos_core *core, struct paxos_learn_request *req
 }
 
 /*
- * The source has answered the request @by. If earlier requests to the same source are still
- * unanswered, treat their answers as lost. That is the likely cause, although a busy source may
- * only have queued those requests.
+ * Called when the source has answered the request @by. If earlier requests to the same source are
+ * still unanswered, treat their answers as lost. A loss is the likely cause, although those
+ * requests may just be waiting in the queue of a busy source.
  */
 static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_request *by)
 {
@@ -242,9 +244,10 @@ static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_r
 }
 
 /*
- * Get the time after which the next answer counts as lost. It is twice the time that the answer to
- * @req took, within limits. The source may be slow because it limits its rate, and then more
- * frequent requests would only make it slower.
+ * Get the time after which the next answer counts as lost. This timeout is twice the time that the
+ * answer to @req took, but it has a lower and an upper limit. The source may be slow because it
+ * limits its rate. With a short timeout, this node would repeat its requests more often, and that
+ * would only make the source slower.
  */
 static u32 answer_time(const struct paxos_core *core, const struct paxos_learn_request *req)
 {
@@ -273,12 +276,12 @@ static int find_request(const struct paxos_core *core, u8 from, const struct pax
  * @core: the group
  * @from: the member that sent @msg
  * @msg: the message
- * @progress: this node learned something new from it
+ * @progress: true if this node learned something new from @msg
  *
  * Values may still be missing after the last datagram of an answer. Either a datagram was lost, or
- * the source did not send them all. This node asks for them again at once, but only if the answer
- * brought progress. Without that condition, it would request the same useless answer as fast as the
- * network allows.
+ * the source did not send all values. This node asks for the missing values again at once, but only
+ * if the answer brought progress. Without that condition, this node would request the same useless
+ * answer as fast as the network allows.
  */
 void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			    bool progress)
@@ -314,8 +317,9 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
  * paxos_catchup_needs_snapshot - does this node need a snapshot to catch up?
  * @core: the group
  *
- * This node needs a snapshot if the members that are ahead of it have all trimmed the next instance
- * that it lacks. A member that still has the instance but does not answer LEARNs is ignored.
+ * This node needs a snapshot if all members that are ahead have trimmed the next instance that this
+ * node lacks. This function ignores a member that still has the instance but does not answer
+ * LEARNs.
  *
  * The result is only advice for programs. So a member that reports a false trim point cannot do
  * harm. P39
@@ -346,7 +350,8 @@ bool paxos_catchup_needs_snapshot(const struct paxos_core *core)
  * @msg: VALUES, whose trim point is above this node's decided prefix
  * @ob: the outbox
  *
- * If no member has the instance, raise an alarm, but only once for that instance. P20
+ * If no member has the instance, raise an alarm, but do not repeat the alarm for the same instance.
+ * P20
  *
  * Context: any, under the group's lock; O(members).
  * Return: PAXOS_REASON_TRIMMED, or UNWANTED if this node did not ask.
@@ -395,7 +400,7 @@ static u32 n_free(const struct paxos_core *core)
  * paxos_catchup_no_memory - record that there was no memory for a value
  * @core: the group
  *
- * The value is requested again once the pool has more free chunks.
+ * This node requests the value again when the pool has more free chunks of memory.
  */
 void paxos_catchup_no_memory(struct paxos_core *core)
 {
@@ -437,7 +442,7 @@ static void send_learn(struct paxos_core *core, struct paxos_learn_request *req,
 	out->msg.learn.upto = req->last;
 }
 
-/* Repeat a request that has timed out, because its answer was lost or useless. */
+/* Repeat a request that has timed out. A request times out if its answer is lost or useless. */
 static void request_again(struct paxos_core *core, struct paxos_learn_request *req,
 			  struct paxos_outbox *ob)
 {
@@ -480,8 +485,8 @@ static void continue_request(struct paxos_core *core, struct paxos_learn_request
 }
 
 /*
- * Get the number of further values that the pool has memory for. The @in_flight values that are
- * already requested will need memory, too, so subtract them.
+ * Get the number of values that still fit into the pool. This node has already requested @in_flight
+ * values. They will need memory, too, so subtract them.
  */
 static u64 free_room(const struct paxos_core *core, u64 in_flight)
 {
@@ -491,9 +496,9 @@ static u64 free_room(const struct paxos_core *core, u64 in_flight)
 }
 
 /*
- * The pool has too little memory for the next request. Should this node wait for more? It waits
- * while other requests are in flight (@busy). Without such requests it waits only briefly, because
- * the pool may never get more memory.
+ * Called if the pool has too little memory for the next request. Should this node wait for more
+ * memory? This node waits while other requests are in flight (@busy). Without such requests it
+ * waits only briefly, because the pool may never get more memory.
  */
 static bool waits_for_memory(struct paxos_core *core, bool busy)
 {
@@ -504,7 +509,7 @@ static bool waits_for_memory(struct paxos_core *core, bool busy)
 			core->now - c->no_memory_at < PAXOS_RETRY_MS);
 }
 
-/* Begin a further request. Returns false if none is needed, or if none is allowed now. */
+/* Begin another request. Returns false if none is needed, or if none is allowed now. */
 static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_catchup *c = &core->catchup;
@@ -567,7 +572,8 @@ static void notice_silence(struct paxos_core *core)
 		return;
 	/*
 	 * P39: a faulty member may have set the target to an instance that is not decided. Lower
-	 * the target to what the members report now, so that this node does not ask for ever.
+	 * the target to the highest decided prefix that the members report now. Otherwise this node
+	 * would keep asking forever.
 	 */
 	c->target = min(c->target, paxos_claim_highest(core));
 	c->cwnd = 1;
@@ -581,10 +587,10 @@ static void notice_silence(struct paxos_core *core)
 }
 
 /*
- * If there was no memory for some values, request them again once the pool has gained free chunks.
- * Chunks that were free all along are no reason to try again, because they are too few or have the
- * wrong size. If this node tried again with those chunks, it would request the same values over and
- * over, as fast as the network allows.
+ * If there was no memory for some values, request them again after the pool has gained free chunks.
+ * Chunks that were free all along do not count, because they are too few or have the wrong size. If
+ * this node tried again with those chunks, it would request the same values over and over, as fast
+ * as the network allows.
  */
 static void notice_refill(struct paxos_core *core)
 {
@@ -608,8 +614,8 @@ static void notice_refill(struct paxos_core *core)
  * @ob: the outbox
  *
  * The next request follows at once after a complete answer. After a timeout, this node waits twice
- * as long for the next answer. It also asks another member, unless an answer of the source has
- * brought progress since the previous timeout.
+ * as long for the next answer. This node then also switches to another member, unless an answer
+ * from the source has brought progress since the previous timeout.
  *
  * Context: any, under the group's lock, at the end of each step.
  */
@@ -648,7 +654,8 @@ u64 paxos_catchup_deadline(const struct paxos_core *core)
 			deadline = min(deadline, c->request[i].retry_at);
 	/*
 	 * If no request is in flight, there are two possible causes. Either memory is short, or a
-	 * change of the membership was damaged in this node's memory and is not repaired yet.
+	 * log entry that changes the membership was damaged in this node's memory and is not
+	 * repaired yet.
 	 */
 	if (deadline == U64_MAX)
 		deadline = max(c->no_memory_at + PAXOS_RETRY_MS, core->repair_at);

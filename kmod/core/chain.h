@@ -22,19 +22,19 @@ static inline u64 paxos_chain_word(u64 hash, u64 word)
  * @hash: running hash at the previous instance, 0 if @instance is the first one
  * @key: key of the group, see paxos_digest_key()
  * @instance: the instance
- * @id: id of the value that is chosen there
+ * @id: id of the value that is chosen at @instance
  *
- * The hash finds bugs, not attacks. A cryptographic hash would take five times as long and gain
- * nothing. Members trust each other about which values are chosen, and the digest in @id already
- * protects the bytes of a value.
+ * The hash is meant to detect bugs. It is not meant to detect attacks. A cryptographic hash would
+ * take five times as long and gain nothing. Members trust each other to report the chosen values
+ * correctly, and the digest in @id already protects the bytes of a value.
  *
  * The hash has these properties:
  *
  * - Suppose that two logs differ only in one field of one id (client, sequence or digest). Then
  *   their hashes always differ, because each operation below can be inverted.
  * - If one bit of such a field changes, each bit of the hash changes in half of all cases.
- * - The same values in another order give another hash, because each value is mixed into the hash
- *   of all values before it.
+ * - The hash depends on the order of the values, because each value is mixed into the hash of all
+ *   values before it.
  *
  * Return: the hash.
  */

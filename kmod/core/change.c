@@ -4,13 +4,13 @@
  * effect at instance s + alpha, where alpha is the size of the window. Until then the change is
  * pending.
  *
- * A node opens instance i (begins to work on it) only if it has all instances up to i - alpha.
- * Any change that affects i is among those instances, so the node always knows which
- * membership holds for i. P23
+ * A node opens an instance when it begins to work on that instance. The node opens instance i only
+ * if it has all instances up to i - alpha. Any change that affects i is among those instances, so
+ * the node always knows which membership is in force at i. P23
  *
- * While a change at s is pending, a node opens no instance from s + alpha on. Once the node has all
- * instances below s + alpha, it switches to the new membership. So all open instances always have
- * the same membership. The switch voids all ballots that were prepared before it. P12
+ * While a change at s is pending, a node opens no instance at or above s + alpha. When the node has
+ * all instances below s + alpha, it switches to the new membership. So all open instances always
+ * have the same membership. All ballots that were prepared before the switch become void. P12
  */
 #include "announce.h"
 #include "ballot.h"
@@ -22,7 +22,7 @@
 #include "quiesce.h"
 #include "rekey.h"
 
-/* Drop a removed node after this long without a HELLO, even if it is unaware of its removal. */
+/* Drop a removed node if it sends no HELLO for this long, even if it is unaware of its removal. */
 #define LEAVE_MS	60000
 
 static void read_seat(struct paxos_value *value, u32 i, struct paxos_wire_seat *seat)
@@ -31,7 +31,7 @@ static void read_seat(struct paxos_value *value, u32 i, struct paxos_wire_seat *
 			 (u8 *)seat, sizeof(*seat));
 }
 
-/* Decode a change. Returns false for an invalid change, which has no effect at any node. */
+/* Decode a change. Returns false if the change is invalid. Every node ignores such a change. */
 static bool read_change(const struct paxos_core *core, struct paxos_value *value,
 			struct paxos_wire_change *w, struct paxos_membership *m)
 {
@@ -80,8 +80,8 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 	memset(peer, 0, sizeof(*peer));
 	/*
 	 * A member answers a HELLO by echoing the nonce in that HELLO. The new member never got
-	 * this node's earlier HELLOs. So accept only an echo of a nonce that this node sends from
-	 * now on.
+	 * this node's earlier HELLOs. So accept an echo only if this node sends the nonce after
+	 * this point.
 	 */
 	peer->proved = core->nonce;
 	peer->present = true;
@@ -107,8 +107,9 @@ void paxos_change_drop_peer(struct paxos_core *core, u8 node)
 }
 
 /*
- * Is a member up, and does it use the membership that was decided at @instance, or a later one? If
- * so, the member is ahead of this node, and what older changes say about it may be out of date.
+ * Is a member up, and does it use the membership that was decided at @instance, or a later
+ * membership? If so, the member is ahead of this node, and older changes may contain outdated
+ * information about the member.
  */
 static bool is_beyond(const struct paxos_core *core, const struct paxos_peer *peer, u64 instance)
 {
@@ -125,25 +126,27 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 	if (!peer->present || peer->logged)
 		return true;
 	/*
-	 * The change gives this member a new address. Take that address, unless the member already
-	 * uses the membership of a later change. If the member only uses the membership of this
-	 * change, it may still be at its old address, because a member first switches to the new
-	 * membership and then moves. So this node still needs the new address in that case.
+	 * If the change gives this member a new address, take that address, unless the member
+	 * already uses the membership of a later change. If the member has got no further than the
+	 * membership of this change, it may still be at its old address, because a member first
+	 * switches to the new membership and then moves. So this node still needs the new address
+	 * in that case.
 	 */
 	if (moved)
 		return !is_beyond(core, peer, instance + 1);
 	/*
-	 * The operator has set the address, and the change may be older than that setting. So keep
-	 * the address if the member is ahead of this node. Also keep it if the member is already a
-	 * voter with the incarnation from this seat.
+	 * In the remaining case, the operator has set the address, and the change may be older than
+	 * that setting. So keep the address if the member is ahead of this node. Also keep the
+	 * address if the member is already a voter and has the incarnation that this seat names.
 	 */
 	return !is_beyond(core, peer, instance) &&
 	       !paxos_membership_names(&core->membership, seat->node, seat->incarnation);
 }
 
 /*
- * Make every node that has a seat in the change a member, with the address from its seat. A voter
- * that has no seat in the change leaves the group once the change is in force.
+ * For each seat in the change, make the seat's node a member, and give the member the seat's
+ * address. If a voter has no seat in the change, the voter leaves the group when the change takes
+ * effect.
  */
 static void seat_members(struct paxos_core *core, struct paxos_value *value,
 			 const struct paxos_wire_change *w, u64 instance)
@@ -195,7 +198,7 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
  * Apply a decided change. Ignore the change if it is out of date. It is out of date if another
  * membership was decided after the change was proposed, or if the group was recovered in that time.
  *
- * A change may keep the voters and the quorum sizes, and move no node to a new address. Such a
+ * If a change keeps the voters and the quorum sizes, and moves no node to a new address, then the
  * change only adds learners. It needs no new membership, so it takes effect at once.
  */
 static void change_decided(struct paxos_core *core, u64 instance, struct paxos_value *value,
@@ -225,10 +228,10 @@ static void change_decided(struct paxos_core *core, u64 instance, struct paxos_v
  * @core: the group
  * @ob: the outbox
  *
- * P34: all nodes must apply the same change, so check first that its bytes were not damaged in
- * memory.
+ * P34: all nodes must apply the same change, so check first that the bytes of the change were not
+ * damaged in memory.
  *
- * Context: any, under the group's lock; O(instances that it moves over).
+ * Context: any, under the group's lock; O(instances by which the prefix rises).
  * Return: number of instances by which the decided prefix rose; 0 if the next instance holds no
  * decided change, or if that change is damaged.
  */
@@ -260,7 +263,8 @@ static struct paxos_value *find_kept(const struct paxos_core *core, u64 instance
  * @core: the group
  * @entry: the instance of the change and the id of its value
  *
- * The log has no slot for such a change any more, but other members may need its bytes.
+ * The log has no slot for such a change any more, but other members may need the bytes of the
+ * change.
  *
  * Context: any, under the group's lock.
  * Return: the value, which belongs to the group; NULL if the entry names no such change.
@@ -296,9 +300,9 @@ bool paxos_change_repair(struct paxos_core *core, struct paxos_value *value,
  * paxos_change_forget_hellos - forget voters' HELLOs that contradict the new membership
  * @core: the group, whose membership has just changed
  *
- * A voter's last HELLO may have another incarnation than the new membership has for that voter.
- * This does not show that the voter has lost its state, because the HELLO may be from before the
- * restart that gave the voter its present incarnation.
+ * A voter's last HELLO and the new membership may name different incarnations for that voter. The
+ * difference does not show that the voter has lost its state. The voter may have sent the HELLO
+ * before the restart that gave the voter its present incarnation.
  *
  * Context: any, under the group's lock.
  */
@@ -322,8 +326,8 @@ void paxos_change_forget_hellos(struct paxos_core *core)
 }
 
 /*
- * Give the members their roles, and count how often voters lose their state. Voters that leave the
- * group stay members until they know of their removal.
+ * Give the members their roles, and count how often voters lose their state. A removed voter
+ * remains a member until it knows of its removal.
  */
 static void assign_roles(struct paxos_core *core, const struct paxos_membership *before)
 {
@@ -338,9 +342,9 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 		if (!peer->present)
 			continue;
 		/*
-		 * If this node lags behind, its operator may already have added a removed voter
-		 * again, as a learner. Such a member must stay. So mark a member as leaving only if
-		 * it is still configured as a voter here.
+		 * If this node lags behind, the operator of this node may already have re-added a
+		 * removed voter as a learner. Such a member must stay. So mark a member as leaving
+		 * only if it is still configured as a voter here.
 		 */
 		if (core->leaving & paxos_node_bit(node) && peer->role == PAXOS_ROLE_VOTER) {
 			peer->leaves = core->log.prefix;
@@ -351,7 +355,7 @@ static void assign_roles(struct paxos_core *core, const struct paxos_membership 
 						  m->voter[new].incarnation, PAXOS_ID_BYTES))
 			continue;
 		/*
-		 * The voter has a new incarnation, so it had lost its state. Count that only if
+		 * The voter has a new incarnation, so it had lost its state. Count the loss only if
 		 * this node votes. A node that is learning the log again cannot tell how long ago
 		 * the loss was.
 		 */
@@ -402,7 +406,7 @@ void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struc
 		note->reason = refusal;
 	}
 	core->delayed_answer.ballot = 0;
-	/* A promise that still waits for its record is void, so never send its PROMISE. */
+	/* A promise is void if its record is not durable yet, so never send its PROMISE. */
 	if (core->promise.record)
 		core->promise.record = U64_MAX;
 }
@@ -472,14 +476,15 @@ static bool find_changes(struct paxos_core *core, u64 instance, u64 kept,
 }
 
 /**
- * paxos_change_at - find the change in force and the pending change at an instance
+ * paxos_change_at - find the changes that are in force or pending at an instance
  * @core: the group
  * @instance: the instance, from the trim point to the decided prefix
  * @change: PAXOS_BASE_CHANGES entries, set to the changes; the caller gets no references
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(changes above @instance).
- * Return: false if a bit of a change has flipped in memory. This node then fetches the change.
+ * Return: false if a bit of a change has flipped in memory. This node then fetches the change from
+ * a member.
  */
 bool paxos_change_at(struct paxos_core *core, u64 instance, struct paxos_change *change,
 		     struct paxos_outbox *ob)
@@ -503,11 +508,11 @@ static void keep_changes(struct paxos_core *core, const struct paxos_change *cha
  * @to: last instance to trim, at most the decided prefix
  * @ob: the outbox
  *
- * The change in force and the pending change at the new trim point are kept, because the journal
- * and later snapshots need them. P23a
+ * At the new trim point, one change may be in force and another may be pending. This function keeps
+ * both changes, because the journal and later snapshots need them. P23a
  *
  * Context: any, under the group's lock; O(changes above @to).
- * Return: false if nothing was trimmed, because a change is damaged.
+ * Return: false if a change is damaged. Nothing is trimmed in that case.
  */
 bool paxos_change_trim(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
@@ -571,8 +576,8 @@ bool paxos_change_fits(const struct paxos_core *core, u64 instance,
 }
 
 /*
- * This node has skipped changes, and one of them may have added a removed voter again as a learner.
- * So keep each removed voter as a member until it stops sending HELLOs.
+ * Called if this node has skipped changes. One of those changes may have re-added a removed voter
+ * as a learner. So keep each removed voter as a member until it stops sending HELLOs.
  */
 static void keep_former_voters(struct paxos_core *core)
 {
@@ -605,7 +610,7 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 	keep_changes(core, change);
 	/*
 	 * w.base names the membership that the change replaces. This node may have skipped that
-	 * membership, so accept the change whatever its w.base is.
+	 * membership, so accept the change without checking w.base.
 	 */
 	if (in_force->instance > before && read_change(core, in_force->value, &w, &core->next)) {
 		core->next.version = in_force->instance;
@@ -624,14 +629,14 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
  * First, other nodes may still need values from the removed voter.
  *
  * Second, the operator may have run "member del" on the removed voter itself. That command waits
- * until the voter has learned that it is removed, and that a quorum of the new voters has the
- * change. The voter learns both from the messages of the members.
+ * until the voter has learned two facts: the voter is removed, and a quorum of the new voters has
+ * the change. The voter learns both facts from the messages of the members.
  */
 static bool has_left(const struct paxos_core *core, const struct paxos_peer *peer)
 {
 	/*
-	 * Keep a member that uses a later membership than this node does, because a later change
-	 * may have added that member again.
+	 * Keep a member if its membership is later than this node's membership, because a later
+	 * change may have added that member again.
 	 */
 	if (!peer->leaves || core->now - peer->leaves_at < PAXOS_SILENT_MS ||
 	    is_beyond(core, peer, core->membership.version + 1))
@@ -640,7 +645,10 @@ static bool has_left(const struct paxos_core *core, const struct paxos_peer *pee
 	       core->now - max(peer->leaves_at, peer->heard_at) >= LEAVE_MS;
 }
 
-/* Do all members that are up use the membership that was decided at @instance, or a later one? */
+/*
+ * Has every member that is up switched to the membership decided at @instance, or to a later
+ * membership?
+ */
 static bool is_known(const struct paxos_core *core, u64 instance)
 {
 	u64 members;

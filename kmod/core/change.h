@@ -5,7 +5,7 @@
 
 #include "state.h"
 
-/* A change lists at most this many nodes, because it must fit into one datagram. */
+/* A change lists at most this many nodes, because the change must fit into one datagram. */
 #define PAXOS_SEATS_MAX	((PAXOS_INLINE_MAX - sizeof(struct paxos_wire_change)) / \
 			 sizeof(struct paxos_wire_seat))
 
@@ -19,8 +19,8 @@ static inline bool paxos_change_is_pending(const struct paxos_core *core)
 }
 
 /*
- * A change was decided at instance @version. Is it in force or still pending when the log has
- * reached @instance? Returns PAXOS_BASE_*. P23
+ * Suppose that a change was decided at instance @version. Is the change in force or still pending
+ * when the log has reached @instance? Returns PAXOS_BASE_*. P23
  */
 static inline int paxos_change_stage(const struct paxos_core *core, u64 version, u64 instance)
 {

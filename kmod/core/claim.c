@@ -37,8 +37,8 @@ static u64 named_by(struct paxos_core *core, u64 ballot)
  *
  * A token bucket limits how fast the ballot counter may rise. The counter may rise by
  * PAXOS_BALLOT_LEAP at once, and this allowance is refilled by PAXOS_BALLOT_RISE each millisecond.
- * So one datagram uses up only a small part of the counter's range, and a member that keeps sending
- * higher ballots needs 34 years to use up all of it.
+ * So one datagram uses up only a small part of the counter's range, and even if a member keeps
+ * sending higher ballots, the whole range lasts for 34 years.
  *
  * Context: any, under the group's lock; O(voters).
  * Return: false if the ballot is too high. A ballot above the limit is still accepted if a majority
@@ -58,8 +58,9 @@ bool paxos_claim_take(struct paxos_core *core, u64 ballot)
 		if (hweight64(named_by(core, ballot)) <= voters / 2U)
 			return false;
 		/*
-		 * A majority reported such a ballot, so it is genuine. Leave an allowance of one
-		 * second's rise, so that the ballots of the next elections are not refused.
+		 * A majority has reported such a ballot, so the ballot is genuine. Set the
+		 * allowance to the amount that is refilled in one second, so that the ballots of
+		 * the next elections are not refused.
 		 */
 		risen = now + PAXOS_BALLOT_LEAP - 1000 * PAXOS_BALLOT_RISE;
 	}
@@ -76,7 +77,8 @@ bool paxos_claim_take(struct paxos_core *core, u64 ballot)
  * @ob: the outbox
  *
  * If the ballot is too high, this function raises an alarm. The caller must then not promise the
- * ballot, vote at it or follow its leader. The caller may still apply a DECIDED with that ballot.
+ * ballot, not vote at the ballot, and not follow the ballot's leader. The caller may still apply a
+ * DECIDED with that ballot.
  *
  * Context: any, under the group's lock.
  * Return: false if the ballot is too high, see paxos_claim_take().
@@ -126,7 +128,7 @@ void paxos_claim_hello(struct paxos_core *core, u8 from, u64 ballot, struct paxo
  * paxos_claim_highest - get the highest decided prefix that a member has reported
  * @core: the group
  *
- * Return: the highest decided prefix, at least this node's own.
+ * Return: the highest reported prefix, or this node's decided prefix if that is higher.
  */
 u64 paxos_claim_highest(const struct paxos_core *core)
 {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Sends the values that were submitted at this node to the leader, directly or through a relay. */
+/*
+ * Programs submit values at this node. The code in this file sends these values to the leader,
+ * directly or through a relay.
+ */
 
 #include "ballot.h"
 #include "client.h"
@@ -13,14 +16,15 @@
 #define STEP_SUBMISSIONS	48
 
 /*
- * A node numbers its submissions, beginning at a random number up to FIRST_NUMBERS. The range is so
- * large that two boots of a node hardly ever use the same numbers.
+ * A node gives each of its submissions a number. The first number is random, and is at most
+ * FIRST_NUMBERS. The range is so large that two boots of a node hardly ever use the same numbers.
  */
 #define FIRST_NUMBERS		BIT_ULL(40)
 
 /*
- * Get a random number above @number. The numbers of this boot must differ from those of earlier
- * boots, because the leader may remember old numbers or receive old datagrams late.
+ * Get a random number above @number. The submission numbers of this boot must differ from the
+ * numbers of earlier boots, because the leader may remember old numbers or receive old datagrams
+ * late.
  */
 static u64 random_number(const struct paxos_core *core, u64 number)
 {
@@ -32,8 +36,8 @@ static u64 random_number(const struct paxos_core *core, u64 number)
 }
 
 /*
- * Forget the numbers of all unacknowledged submissions, and send them again with new numbers that
- * begin at @number.
+ * Forget the numbers of all unacknowledged submissions, and send these submissions again with new
+ * numbers that begin at @number.
  */
 static void count_from(struct paxos_core *core, u64 number)
 {
@@ -49,10 +53,10 @@ static void count_from(struct paxos_core *core, u64 number)
 }
 
 /*
- * The leader or the relay has changed, so prepare to send all submissions again. If only the relay
- * has changed, the submissions keep their numbers, because this node may later send them straight
- * to the same leader again. The leader then uses the numbers to recognise values that it already
- * has.
+ * Called when the leader or the relay has changed. Prepare to send all submissions again. If only
+ * the relay has changed, the submissions keep their numbers, because this node may later send them
+ * straight to the same leader again. The leader then uses the numbers to recognise values that it
+ * already has.
  */
 static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 {
@@ -64,8 +68,9 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->ballot = ballot;
 	all->relay = relay;
 	/*
-	 * The previous leader may have decided some of the values in instances that this node
-	 * lacks. Send nothing until this node has these instances, see waits_for_log().
+	 * The previous leader may have decided some of the submitted values, and this node may
+	 * still lack their instances. Send nothing until this node has these instances, see
+	 * waits_for_log().
 	 */
 	all->after = core->catchup.target;
 	all->full = false;
@@ -75,18 +80,18 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->acked = 0;
 	all->rewound_to = 0;
 	/*
-	 * For another leader, the submissions get new numbers. These continue after the last number
-	 * used, because this node may later return to an earlier leader, and that leader drops
-	 * numbers that it has already seen. Begin at a random number only if this node has used no
-	 * number yet, or if the last number is absurdly high. Only a false answer from a member can
-	 * cause such a number. P39
+	 * If the leader has changed, the submissions get new numbers. The new numbers continue
+	 * after the last number used, because this node may later return to an earlier leader, and
+	 * that leader drops numbers that it has already seen. Begin at a random number only if this
+	 * node has used no number yet, or if the last number is absurdly high. Only a false answer
+	 * from a member can cause such a number. P39
 	 */
 	if (ballot != before)
 		count_from(core, all->number && all->number < U64_MAX / 4 ? all->number :
 									    random_number(core, 0));
 	/*
 	 * Do not restart the timeout if the relay stays the same. Otherwise a faulty relay could
-	 * postpone the timeout for ever, by reporting a new leader's ballot again and again.
+	 * report one new leader's ballot after another, and the timeout would never expire.
 	 */
 	if (same)
 		return;
@@ -122,7 +127,10 @@ static bool find_route(struct paxos_core *core)
 	return true;
 }
 
-/* This node leads, so it proposes the values itself. If there is no room for some, they wait. */
+/*
+ * Called if this node leads. This node then proposes the values itself. If there is no room for
+ * some values, those values wait.
+ */
 static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_submissions *all = &core->submissions;
@@ -136,8 +144,8 @@ static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
 	reason = paxos_leader_assign(core, core->config.node, value, n,
 				     all->next_to_send != all->fresh, &taken, ob);
 	/*
-	 * Record that there was no room. If that lasts while other voters have room, this leader
-	 * steps down.
+	 * If there was no room, record that. If the lack of room lasts while other voters have
+	 * room, this leader steps down.
 	 */
 	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST)
 		paxos_stall_refuse(core);
@@ -145,9 +153,9 @@ static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
 	 * If there was no room, set all->full. This node then tries again when an instance is
 	 * decided, or after a timeout.
 	 *
-	 * A pool that only waits for a refill is an exception. The pool can be empty while no
-	 * instance is in progress, and then no decision will come. Leave all->full clear, so that
-	 * the next tick tries again.
+	 * Make an exception if the pool is only waiting for a refill. The pool can be empty while
+	 * no instance is in progress, and then no decision will come. Leave all->full clear, so
+	 * that the next tick tries again.
 	 */
 	all->full = reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST &&
 		    reason != PAXOS_REASON_POOL_EMPTY;
@@ -188,8 +196,8 @@ static struct paxos_out *new_submit(struct paxos_core *core, const struct paxos_
 	out->msg.submit.ballot = all->ballot;
 	out->msg.submit.number = s->number;
 	/*
-	 * Tell the receiver not to wait for lower numbers. Those values have an instance or were
-	 * dropped.
+	 * Tell the receiver not to wait for lower numbers. The values with those numbers already
+	 * have an instance or were dropped.
 	 */
 	out->msg.submit.base = all->first_unacked->number;
 	out->msg.submit.again = again;
@@ -232,8 +240,9 @@ static struct paxos_out *send_submission(struct paxos_core *core, struct paxos_s
 
 /*
  * Must this node catch up before it sends submissions? An earlier leader may have decided the
- * values in instances that this node lacks. Sending them again would put them into the log twice.
- * If no member has these instances, the catch-up lowers its target, which ends the wait.
+ * submitted values, and this node may still lack their instances. If this node sent the values
+ * again, they would be in the log twice. If no member has these instances, the catch-up lowers its
+ * target, which ends the wait.
  */
 static bool waits_for_log(const struct paxos_core *core)
 {
@@ -272,10 +281,10 @@ void paxos_client_push(struct paxos_core *core, struct paxos_outbox *ob)
  * paxos_client_receive_answer - receive the answer to a SUBMIT
  * @core: the group
  * @from: the member that sent it
- * @msg: the message, also a SUBMIT, with the number that the leader or relay expects next
+ * @msg: the answer, which is a SUBMIT, too; it has the number that the leader or relay expects next
  *
  * Context: any, under the group's lock; O(submissions acknowledged).
- * Return: PAXOS_REASON_OK, or why it was dropped.
+ * Return: PAXOS_REASON_OK, or the reason why the answer was dropped.
  */
 enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 					      const struct paxos_msg *msg)
@@ -317,7 +326,8 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 		all->first_unacked = s;
 	/*
 	 * After one SUBMIT is lost, the receiver answers every later SUBMIT with the same expected
-	 * number. Retransmit from that number only once.
+	 * number. Retransmit from that number after the first such answer, and ignore the later
+	 * answers.
 	 */
 	if (all->rewound_to == number && !msg->submit.full)
 		return PAXOS_REASON_DUPLICATE;
@@ -328,8 +338,8 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 }
 
 /*
- * Try another relay. Once all relays were tried, try the leader again, because this node's
- * datagrams may reach it by now.
+ * Try another relay. When this node has tried all relays, try the leader again, because this node's
+ * datagrams may reach the leader by now.
  */
 static void leave_relay(struct paxos_core *core)
 {
@@ -345,8 +355,8 @@ static void leave_relay(struct paxos_core *core)
 }
 
 /*
- * Nothing was acknowledged in time. Perhaps the network loses this node's datagrams to the leader,
- * or only the long ones. So look for a relay, or leave the present relay.
+ * Called if nothing was acknowledged in time. Perhaps this node's datagrams do not reach the
+ * leader, or perhaps only the short datagrams do. So look for a relay, or leave the present relay.
  */
 static void change_route(struct paxos_core *core)
 {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The coordinator: the leader's part in fast rounds. The leader opens a span, extends the span as
- * the decided prefix rises, and announces the values decided in the span. If no value gets a fast
- * quorum in an instance, the leader "recovers" the instance: it proposes a value there in a classic
- * round. If many instances need that, the leader closes the span. See Lamport, "Fast Paxos", 2006,
- * section 3.2. P14, P15
+ * the decided prefix rises, and announces the values that are decided in the span. If no value gets
+ * a fast quorum in an instance, the leader "recovers" the instance: it proposes a value there in a
+ * classic round. If many instances need a classic round, the leader closes the span. See Lamport,
+ * "Fast Paxos", 2006, section 3.2. P14, P15
  */
 #include "ballot.h"
 #include "change.h"
@@ -19,7 +19,7 @@
  * save. It closes the span when the penalty reaches PENALTY_MAX.
  *
  * A fast decision saves two message delays, and lowers the penalty by one. In a collision, two
- * values compete for one instance, and each of them loses about three message delays. A collision
+ * values compete for one instance, and each value loses about three message delays. A collision
  * raises the penalty, and so does a timeout.
  *
  * With these numbers, the span closes after four collisions in a row, or after two timeouts in a
@@ -33,19 +33,19 @@
 /* The timeout for fast votes doubles at most this many times. */
 #define TIMEOUTS_MAX		5
 
-/* After this many timeouts in a row, the leader checks that it reaches enough voters. */
+/* After this many timeouts in a row, the leader checks whether it reaches enough voters. */
 #define TIMEOUTS_ALONE		3
 
 /*
  * The leader can open a span only when no value is in flight, and under steady load that may never
- * be the case. So at this interval the leader asks the members to drain: to hold back new values
- * until the values in flight are decided.
+ * be the case. So at this interval the leader asks the members to drain. A member that drains holds
+ * back new values until the values in flight are decided.
  */
 #define DRAIN_MS		1000
 
 /*
- * Are enough voters for a fast quorum up, with room in their logs? Another voter counts as up only
- * if its last answer to a heartbeat is recent, and arrived after the time @after.
+ * Is there a fast quorum of voters that are up and have room in their logs? Another voter counts as
+ * up only if its last answer to a heartbeat is recent, and arrived after the time @after.
  */
 static bool has_fast_quorum(const struct paxos_core *core, u64 after)
 {
@@ -54,8 +54,8 @@ static bool has_fast_quorum(const struct paxos_core *core, u64 after)
 }
 
 /*
- * Must the leader use classic rounds, because it has to slow the group down or because logs are
- * nearly full? Only in classic rounds can the leader delay or refuse values.
+ * Must the leader use classic rounds? It must if it has to slow the group down, or if logs are
+ * nearly full. The reason is that the leader can delay or refuse values only in classic rounds.
  *
  * After the leader has closed the span, it fills the unused instances with no-ops, and barriers
  * wait until these no-ops are decided. The no-ops need memory. So the leader must close the span
@@ -79,7 +79,7 @@ static u64 lowest_in_span(const struct paxos_core *core)
 	return max(core->fast.span.from, core->log.prefix + 1);
 }
 
-/* Get the instance after the highest one that is in use in the span. */
+/* Get the instance that follows the highest used instance of the span. */
 static u64 above_used(const struct paxos_core *core)
 {
 	return min(core->grant.next, core->fast.span.upto + 1);
@@ -87,8 +87,8 @@ static u64 above_used(const struct paxos_core *core)
 
 /*
  * Ask the members to drain, once every DRAIN_MS. This helps if only one node submits values. Such a
- * node causes no collisions, so fast rounds suit it. But it may have values in flight all the time,
- * and then the leader could never open a span.
+ * node causes no collisions, so fast rounds suit it. But that node may have values in flight all
+ * the time, and then the leader could never open a span.
  */
 static void ask_to_drain(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -113,8 +113,8 @@ static void ask_to_drain(struct paxos_core *core, struct paxos_outbox *ob)
  * Open a span at g->next, if the conditions for a span are met.
  *
  * P14: g->next and all higher instances are free, because no promise reported a vote in them, and
- * this leader has proposed nothing in them. All instances below g->next must be decided. This
- * includes the instances of the previous span, so a node has to remember only one span.
+ * this leader has proposed nothing in them. All instances below g->next must be decided. Among them
+ * are the instances of the previous span, so a node has to remember only one span.
  *
  * P23: the leader opens no span while a change of the membership is pending.
  */
@@ -152,8 +152,9 @@ static void open_span(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Each extension of the span costs an ANY. So do not extend the span after every decision, but only
- * when the decided prefix has risen by a quarter of the span's length.
+ * Each extension of the span costs an ANY, the message that tells the members about the span. So do
+ * not extend the span after every decision, but only when the decided prefix has risen by a quarter
+ * of the span's length.
  */
 static void extend_span(struct paxos_core *core)
 {
@@ -239,9 +240,9 @@ static bool is_undecided(const struct paxos_core *core, u64 instance)
  * P13: find a value that a fast quorum may have voted for. Returns its index in @tally, or -1 if
  * there is no such value.
  *
- * Some votes may not have arrived here. So a value qualifies if its known votes and all unknown
- * votes together are a fast quorum. Once the votes of a phase 1 quorum are known, at most one value
- * qualifies. P14
+ * Some votes may not have arrived here, and each of these unknown votes could be for any value. So
+ * a value qualifies if its known votes and all unknown votes together are a fast quorum. When the
+ * votes of a phase 1 quorum are known, at most one value qualifies. P14
  */
 static int possible_value(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {
@@ -297,13 +298,14 @@ static struct paxos_value *new_no_op(struct paxos_core *core)
 }
 
 /*
- * Get the value that the leader must propose to recover an instance. The caller gets a reference to
- * the value. Returns NULL if the leader still has to wait, for example for votes or for the bytes
- * of the value.
+ * Get the value that the leader must propose in order to recover an instance. The caller gets a
+ * reference to the value. Returns NULL if the leader still has to wait, for example for votes or
+ * for the bytes of the value.
  *
  * P15: the leader needs no PREPARE for this classic round, because the fast votes of a phase 1
- * quorum serve as promises for the classic ballot. That is safe for two reasons: a voter votes only
- * once at the fast ballot, and no ballot lies between the fast and the classic ballot.
+ * quorum serve as promises for the classic ballot. That is safe for two reasons: a voter never
+ * votes twice in one instance at the fast ballot, and no ballot lies between the fast and the
+ * classic ballot.
  */
 static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_slot *slot,
 					  struct paxos_fast_tally *tally, struct paxos_outbox *ob)
@@ -316,7 +318,7 @@ static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_
 	if (!chosen && !paxos_quorum_has(tally->voted, quorum->phase_1))
 		return NULL;
 	/*
-	 * No value can have a fast quorum, so any value is allowed. Prefer the value that this
+	 * If no value can have a fast quorum, any value is allowed. Prefer the value that this
 	 * leader voted for, because this node has its bytes.
 	 */
 	if (i < 0)
@@ -331,8 +333,8 @@ static struct paxos_value *recovery_value(struct paxos_core *core, struct paxos_
 }
 
 /*
- * Update the counters and the penalty for a recovered instance. Do not count the no-ops that fill a
- * closed span, because they say nothing about the load.
+ * Update the counters and the penalty when the leader recovers an instance. Do not count the no-ops
+ * that fill a closed span, because they say nothing about the load.
  */
 static void count_recovery(struct paxos_core *core, const struct paxos_fast_tally *tally,
 			   const struct paxos_value *value)
@@ -373,10 +375,10 @@ static bool recover_instances(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Ask for the missing votes in overdue instances, where the leader no longer waits for a fast
- * quorum. To ask, the leader proposes a no-op at the fast ballot. A voter that has already voted
- * repeats its vote, and any other voter votes for the no-op. Returns false if the outbox had no
- * room.
+ * Ask for the missing votes in overdue instances. An instance is overdue if the leader no longer
+ * waits for a fast quorum in it. To ask, the leader proposes a no-op at the fast ballot. A voter
+ * that has already voted repeats its vote, and any other voter votes for the no-op. Returns false
+ * if the outbox had no room.
  */
 static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -389,7 +391,7 @@ static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 	if (c->remind >= c->overdue)
 		return true;
 	no_op = new_no_op(core);
-	/* There is no memory. The leader tries again after the next timeout. */
+	/* If there is no memory, the leader tries again after the next timeout. */
 	if (!no_op)
 		return true;
 	while (c->remind < c->overdue && (room = paxos_fast_room(ob))) {
@@ -402,7 +404,9 @@ static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 	return c->remind >= c->overdue;
 }
 
-/* The timer has expired, so stop waiting for a fast quorum in instances below c->marked. */
+/*
+ * Called when the timer has expired. Stop waiting for a fast quorum in instances below c->marked.
+ */
 static void time_out(struct paxos_core *core)
 {
 	struct paxos_coordination *c = &core->grant.fast;
@@ -426,8 +430,9 @@ static void time_out(struct paxos_core *core)
 
 /*
  * All instances share one timer. When the timer starts, c->marked records which instances are in
- * use, and only these become overdue when it expires. An instance that comes into use meanwhile
- * waits for the next run of the timer. So an instance becomes overdue after one to two timeouts.
+ * use, and only these instances become overdue when the timer expires. An instance that comes into
+ * use meanwhile waits for the next run of the timer. So an instance becomes overdue after one to
+ * two timeouts.
  */
 static void run_timer(struct paxos_core *core)
 {
@@ -485,7 +490,7 @@ void paxos_coordinator_step(struct paxos_core *core, struct paxos_outbox *ob)
 		/*
 		 * This leader has seen no instance in use at or above g->next. If the decided
 		 * prefix has reached g->next anyway, a higher ballot must have decided that
-		 * instance. Then the leader closes the span, too.
+		 * instance. The leader closes the span in that case, too.
 		 */
 		if (c->penalty >= PENALTY_MAX || needs_classic(core) || core->log.prefix >= g->next)
 			paxos_leader_close_span(core);

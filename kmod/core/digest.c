@@ -2,8 +2,8 @@
 /*
  * The digest of a value: SipHash-1-3 with all 64 bits of its result. The kernel's hsiphash()
  * returns only 32 bits, and its siphash() is SipHash-2-4, which runs two rounds for each word
- * instead of one. Speed matters, because this hash is computed for every value, for the tag of
- * every long message, and for every batch of the journal.
+ * instead of one. Speed matters, because this hash is computed often: for every value, for the
+ * authentication tag of every long message, and for every batch of the journal.
  */
 
 #include "digest.h"
@@ -17,8 +17,8 @@ static u64 read_le64(const u8 *at)
 }
 
 /*
- * Build the last word of the input. It contains the bytes that follow the last whole 8-byte word.
- * Its highest byte is the length of the input, modulo 256.
+ * Build the last word of the input. This word contains the bytes that follow the last whole 8-byte
+ * word. Its highest byte is the length of the input, modulo 256.
  */
 static u64 last_word(const u8 *at, size_t len)
 {
@@ -102,7 +102,7 @@ u64 paxos_digest_bytes(const u8 identity[16], const void *data, size_t len)
 }
 
 /**
- * paxos_digest_copy - copy bytes, and compute the SipHash-1-3 of a word and these bytes
+ * paxos_digest_copy - copy bytes, and hash a word followed by these bytes with SipHash-1-3
  * @identity: as for paxos_digest_bytes()
  * @head: the word, hashed before the bytes
  * @to: destination of the bytes

@@ -10,7 +10,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_MESSAGE,	/* a member sent a message */
 	PAXOS_EVENT_TICK,	/* time passed */
 	PAXOS_EVENT_MEMBER,	/* a member is added, or its role changes */
-	PAXOS_EVENT_MEMBER_MOVED,	/* the link to a member, or a node's address, changed */
+	PAXOS_EVENT_MEMBER_MOVED,	/* a member's link or a node's address has changed */
 	PAXOS_EVENT_MEMBER_GONE,
 	PAXOS_EVENT_INIT,	/* the operator runs group init */
 	PAXOS_EVENT_HAND_OUT,	/* a program asks for a ballot */
@@ -43,12 +43,12 @@ enum paxos_event_type {
  *	event uses the field
  * @now: time in ms
  * @epoch_id: id of this node's liveness epoch, 0 = this node sends no LIVENESS messages
- * @heard: TICK: status of the other nodes according to their LIVENESS messages, or NULL. The index
- *	is node id - 1, and only the entries for members of the group are filled in.
+ * @heard: TICK: status of the other nodes, as their LIVENESS messages show it; may be NULL. The
+ *	index is node id - 1, and only the entries for members of the group are filled in.
  * @message: MESSAGE: header and body
- * @member: MEMBER: node, role and address. MEMBER_MOVED: the node, and its address if the address
- *	has changed. If this node itself moves, @force makes it use the new address at once.
- *	MEMBER_GONE: the node.
+ * @member: MEMBER: node, role and address. MEMBER_MOVED: the node. If the node's address has
+ *	changed, the event also contains the new address. If this node itself moves, @force makes it
+ *	use the new address at once. MEMBER_GONE: the node.
  * @hand_out: HAND_OUT: the new ballot must be higher than @above. @proposal is zeroed memory from
  *	the caller. The core keeps that memory until DROP or DROP_OWNER returns it in @dropped.
  * @prepare: PREPARE: begin phase 1
@@ -57,7 +57,7 @@ enum paxos_event_type {
  * @drop: DROP: owner and ballot; DROP_BARRIER: owner and cookie; DROP_OWNER: owner
  * @trim: TRIM: trim up to instance @to; with @force, trim even if no quorum has these instances
  * @base: GET_BASE, CHECK_BASE, SET_BASE: @bytes is the base of a snapshot, which GET_BASE fills in.
- *	@number is the instance of that base. It includes the jumps of all recoveries, see
+ *	@number is the instance of that base. This number includes the jumps of all recoveries, see
  *	paxos_descent_number().
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
@@ -67,11 +67,11 @@ enum paxos_event_type {
  *	the owner and the value of each. The core either takes all of them, or takes none and sets
  *	@error.
  * @change: CHANGE: @node gets the new @role; role 0 = the node leaves the group. If @node is 0, the
- *	event sets the option @fast instead. @submission is memory from the caller, with the owner
- *	filled in. Unless the core sets @error, it keeps that memory and later returns it in an
- *	outbox.
- * @barrier: BARRIER: memory from the caller, with owner and cookie filled in. The core keeps that
- *	memory and later returns it in an outbox.
+ *	event sets the option @fast instead. @submission is memory from the caller, and the caller
+ *	has filled in its owner. Unless the core sets @error, the core keeps that memory and later
+ *	returns it in an outbox.
+ * @barrier: BARRIER: memory from the caller, which has filled in the owner and the cookie. The core
+ *	keeps that memory and later returns it in an outbox.
  * @key: KEY: the new key. NULL = prepare for a new key, see paxos_rekey_prepare(). With @force, do
  *	not wait for the members.
  * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has

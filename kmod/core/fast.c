@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The part of fast rounds that every member runs. The leader opens a span of instances with the
+ * Fast rounds: the part that every member runs. The leader opens a span of instances with the
  * message ANY. For these instances, any member may send its values straight to the voters. A voter
- * votes for the first value that it receives for an instance. It sends its vote to the leader and
- * to the member that sent the value. Both of them count the votes, separately for each value. See
- * Lamport, "Fast Paxos", 2006. P3, P18
+ * votes for the first value that it receives for an instance. The voter sends its vote to the
+ * leader and to the member that sent the value. The leader and that member both count the votes,
+ * separately for each value. See Lamport, "Fast Paxos", 2006. P3, P18
  */
 #include "acceptor.h"
 #include "ballot.h"
@@ -15,7 +15,10 @@
 #include "quiesce.h"
 #include "submission.h"
 
-/* Fast rounds leave this many messages and entries of the outbox free for the rest of the step. */
+/*
+ * Fast rounds leave room for this many messages and this many entries in the outbox. The rest of
+ * the step needs that room.
+ */
 #define STEP_RESERVE	10
 
 static_assert(sizeof(struct paxos_fast_tally) <= 256, "a tally fits into a small chunk");
@@ -25,8 +28,8 @@ static_assert(PAXOS_VOTERS_MAX <= 16, "a tally has a bit for each voter");
  * paxos_fast_room - get the number of values that a step can still propose at once
  * @ob: the outbox
  *
- * Each value may need two messages in the outbox: a FAST_ACCEPT to the voters, and an ACCEPTED with
- * this node's own vote.
+ * Each value may need two messages in the outbox. One is a FAST_ACCEPT to the voters. The other is
+ * an ACCEPTED that contains this node's own vote.
  *
  * Context: any.
  * Return: the number, at most PAXOS_FAST_BATCH.
@@ -98,8 +101,9 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 	if (paxos_ballot_node(any->ballot) != from)
 		return PAXOS_REASON_NOT_OWNER;
 	/*
-	 * P39: accept an ANY only from the leader that this node follows, because the ballot of
-	 * that leader has passed the plausibility check.
+	 * P39: this function does no plausibility check of the ballot. So accept an ANY only from
+	 * the leader that this node follows. The ballot of that leader has already passed the
+	 * check.
 	 */
 	if (paxos_ballot_classic(any->ballot) != core->leader.ballot)
 		return PAXOS_REASON_STALE;
@@ -117,9 +121,10 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 }
 
 /*
- * Get the slot for a fast vote. Returns NULL and sets @reason if this node is not voting, or cannot
- * get a slot. A first vote at @ballot is also refused if the instance is decided, or if the log has
- * no room for the value. paxos_acceptor_vote() checks the promises later.
+ * Get the slot for a fast vote. Returns NULL and sets @reason if this node is not voting, or if it
+ * cannot get a slot. If this node has not yet voted in the instance at @ballot, the function also
+ * fails in two more cases: the instance is decided, or the log has no room for the value.
+ * paxos_acceptor_vote() checks the promises later.
  */
 static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 instance,
 				       u32 length, enum paxos_reason *reason)
@@ -134,9 +139,9 @@ static struct paxos_slot *votable_slot(struct paxos_core *core, u64 ballot, u64 
 	if (!slot || slot->vbal == ballot)
 		return slot;
 	/*
-	 * P3: do not vote in a decided instance. This node may have voted there for another value
-	 * before a restart. The journal keeps only the chosen value, so the slot does not show that
-	 * vote. A vote now could therefore be a second vote at the same ballot.
+	 * P3: do not vote in a decided instance. Before a restart, this node may have voted there
+	 * for a value that was not chosen. The journal keeps only the chosen value, so the slot
+	 * does not show that vote. A vote now could therefore be a second vote at the same ballot.
 	 */
 	if (slot->chosen)
 		*reason = PAXOS_REASON_SETTLED;
@@ -177,7 +182,7 @@ static enum paxos_reason vote_fast(struct paxos_core *core, u8 from, u64 ballot,
 	 * The ACCEPTED goes to the leader and to one other member. Choose that member here. If the
 	 * vote is durable, the ACCEPTED is sent now, so it goes to @from. If the vote is not
 	 * durable yet, the ACCEPTED waits for the journal. Several members may send values during
-	 * that time, and the ACCEPTED goes to the member whose value got the vote.
+	 * that time. In that case, the ACCEPTED goes to the member whose value got the vote.
 	 */
 	if (slot->record <= core->durable || paxos_vid_equal(&slot->vval->id, &entry->id))
 		core->fast.submitter[entry->instance % PAXOS_SPAN_MAX] = from;
@@ -297,8 +302,10 @@ static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 in
 
 /*
  * P26: has the leader seen this instance in use? A barrier waits only for the instances that the
- * leader has seen. So a node may treat a fast quorum as a decision only if the leader has seen the
- * instance. A node that does not lead knows this once it has received the leader's vote.
+ * leader has seen. If a value were reported as decided in any other instance, a later read could
+ * miss that value. So a node may treat a fast quorum as a decision only if the leader has seen the
+ * instance. For the other nodes, the leader's vote is the proof that the leader has seen the
+ * instance.
  */
 static bool leader_knows(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The part of fast rounds that every member runs. A member receives the message ANY, in which the
- * leader announces a span. It also proposes values, votes, and counts votes. P3, P18
+ * Fast rounds: the part that every member runs. A member receives the message ANY, in which the
+ * leader announces a span. The member also proposes values, casts votes and counts votes.
+ * P3, P18
  */
 #ifndef _PAXOS_CORE_FAST_H
 #define _PAXOS_CORE_FAST_H
@@ -9,8 +10,8 @@
 #include "state.h"
 
 /*
- * Maximum number of values in one call of paxos_fast_propose(). It is small, because the callers
- * keep arrays of this length on the stack.
+ * Maximum number of values in one call of paxos_fast_propose(). The number is small, because the
+ * callers keep arrays of this length on the stack.
  */
 #define PAXOS_FAST_BATCH	16U
 

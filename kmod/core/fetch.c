@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Receives FETCH and FRAGMENT. This node answers a FETCH with the requested fragments. It stores
- * each FRAGMENT. When all fragments of a value have arrived, it hands the value to the code that
- * waits for it.
+ * each FRAGMENT. When all fragments of a value have arrived, this node hands the value to the code
+ * that needs it.
  */
 
 #include "acceptor.h"
@@ -48,8 +48,8 @@ enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 }
 
 /*
- * A fragment has arrived for a value that this node is not reassembling. May this node begin a
- * reassembly? It may if the instance is undecided, and one of these is true:
+ * Called when a fragment arrives and this node is not reassembling the fragment's value. May this
+ * node begin a reassembly? It may if the instance is undecided and one of the following is true:
  *
  * - A proposal of this node needs the value.
  * - This node leads, and needs the value to recover an instance of a fast round.
@@ -69,7 +69,7 @@ static bool may_begin(const struct paxos_core *core, u8 from, const struct paxos
 	       !paxos_ballot_outbids(paxos_acceptor_promised(core, slot), entry->ballot);
 }
 
-/* The value is complete and undamaged: record it as chosen, or vote for it, or propose it. */
+/* Handle a complete, undamaged value: record it as chosen, or vote for it, or propose it. */
 static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_slot *slot,
 					struct paxos_outbox *ob)
 {
@@ -94,13 +94,13 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
 }
 
 /*
- * The value is complete, but its digest is wrong. This node still needs the value if the value is
- * chosen, if an ACCEPT has asked for a vote on it, or if a proposal waits for it. In these cases,
- * ask all members except the sender for the value. Otherwise drop it.
+ * Called if a value is complete but its digest is wrong. This node still needs the value if the
+ * value is chosen, if an ACCEPT has asked for a vote on it, or if a proposal waits for it. In these
+ * cases, request the value from all members except the sender. Otherwise drop the value.
  *
  * If the bytes from the other members are damaged too, do not ask again, because each answer would
- * then cause another request to every member. This node tries again when the message that needs the
- * value is retransmitted.
+ * then cause another request to every member. Some message made this node fetch the value, and this
+ * node tries again when that message is retransmitted.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)

@@ -6,8 +6,9 @@
 #include "quiesce.h"
 
 /*
- * Tell userspace which leader this node follows, and tell the members in a HELLO. A member that has
- * no leader uses these HELLOs to find out whether a quorum has no leader either.
+ * Tell userspace which leader this node follows. Also send the members a HELLO that names this
+ * leader. A member that has no leader uses these HELLOs to find out whether a quorum has no leader
+ * either.
  */
 static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox *ob)
 {
@@ -23,8 +24,8 @@ static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox
 
 /*
  * Compute a pseudo-random election timeout from this node's id and incarnation and from the
- * leader's ballot. The timeout differs between nodes, so that they do not all become candidates at
- * once.
+ * leader's ballot. The timeout differs between nodes, so that the nodes do not all try to become
+ * the leader at the same time.
  */
 static u64 election_timeout(const struct paxos_core *core, u64 ballot)
 {
@@ -38,7 +39,7 @@ static u64 election_timeout(const struct paxos_core *core, u64 ballot)
 }
 
 /**
- * paxos_follow_leader - record a heartbeat, and follow its leader
+ * paxos_follow_leader - record a heartbeat, and follow the leader that sent it
  * @core: the group
  * @ballot: the leader's ballot; it must not be lower than the ballot of the previous leader
  * @number: number of the heartbeat

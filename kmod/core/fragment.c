@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Long values: sends fragments, keeps the received ones, and asks for the missing ones. */
+/*
+ * This file sends the fragments of long values, keeps received fragments, and asks for missing
+ * fragments.
+ */
 
 #include "ballot.h"
 #include "fragment.h"
@@ -24,9 +27,10 @@ u32 paxos_fragment_mask(u32 length)
  * @vouched: true = do not check the digest
  * @reason: set to the cause if the result is NULL
  *
- * The authentication tag of a message reveals damage on the way. The digest also reveals damage
- * that happened while the value was stored in the sender's memory. So the caller sets @vouched only
- * for a leader's first ACCEPT of a value, and not for a value that the sender has kept for longer.
+ * The authentication tag of a message reveals damage that happened in the network. The digest also
+ * reveals damage that happened while the value was stored in the sender's memory. Such damage is
+ * unlikely if the sender has stored the value only briefly. So the caller sets @vouched only if the
+ * entry is from a leader's first ACCEPT of the value.
  *
  * Context: any, under the group's lock.
  * Return: the value, whose reference belongs to the caller, or NULL.
@@ -49,8 +53,8 @@ struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 		return value;
 	}
 	/*
-	 * paxos_value_fill() works only for a value that is stored in one piece. That is so here,
-	 * because an entry carries at most as many bytes as one fragment.
+	 * paxos_value_fill() works only for a value that is stored in one piece. This value is in
+	 * one piece, because an entry carries at most as many bytes as one fragment.
 	 */
 	if (paxos_value_fill(value, entry->bytes, core->descent.origin) == entry->id.digest)
 		return value;
@@ -84,9 +88,10 @@ struct paxos_value *paxos_fragment_find_value(struct paxos_core *core, struct pa
 }
 
 /*
- * Another message needs a value that this node is already reassembling. Record what to do once the
- * value is complete. If any message said that the value is chosen, store it as chosen. Otherwise
- * vote for it, at the highest ballot among the ACCEPTs that asked for a vote.
+ * Called if another message needs a value that this node is already reassembling. Record what to do
+ * once the value is complete. If any message said that the value is chosen, this node will store
+ * the value as chosen. Otherwise, if ACCEPTs have asked for a vote, this node will vote for the
+ * value at the highest of their ballots.
  */
 static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u8 from)
 {
@@ -108,7 +113,7 @@ static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u
 }
 
 /**
- * paxos_fragment_begin - begin the reassembly of a value, or update it if it is under way
+ * paxos_fragment_begin - begin to reassemble a value, or update the value's reassembly
  * @core: the group
  * @slot: the instance
  * @entry: gives the id, the length and the kind of the value
@@ -228,7 +233,7 @@ void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 
 }
 
 /**
- * paxos_fragment_fetch_elsewhere - ask all other members after one sent damaged bytes
+ * paxos_fragment_fetch_elsewhere - fetch a damaged value from all members except its sender
  * @core: the group
  * @slot: the instance
  * @from: the member that sent the damaged bytes
@@ -251,13 +256,13 @@ void paxos_fragment_fetch_elsewhere(struct paxos_core *core, struct paxos_slot *
  * @from: the member that sent bytes which do not match the digest
  * @ob: the outbox
  *
- * A bit may have flipped in the memory of @from, which would then send the same damaged bytes
+ * A bit may have flipped in the memory of @from. That member would then send the same damaged bytes
  * again. So ask the other members.
  *
- * One message may contain many damaged values. If this node asked many members for each of them,
- * one received datagram could make it send a thousand datagrams. So do nothing if the outbox
- * already has a FETCH to more than one member. This node fetches the skipped value when the message
- * is repeated. P35
+ * One message may contain many damaged values. If this node requested each of these values from
+ * many members, one received datagram could make this node send a thousand datagrams. So do nothing
+ * if the outbox already has a FETCH to more than one member. This node fetches the skipped value
+ * when the sender retransmits its message. P35
  *
  * Context: any, under the group's lock; O(messages in the outbox).
  */

@@ -2,7 +2,7 @@
 /*
  * A value that is longer than PAXOS_INLINE_MAX is sent in fragments. Each slot can collect the
  * fragments of one value for one ballot. FETCH asks for missing fragments. An incomplete value is
- * kept apart from the vote of the slot, because this node must not vote for it yet.
+ * not stored as the slot's vote, because this node must not vote for the value yet.
  */
 #ifndef _PAXOS_CORE_FRAGMENT_H
 #define _PAXOS_CORE_FRAGMENT_H

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sends the submissions of this node straight to the voters, while the leader runs fast rounds.
- * This node guesses a free instance for each value. It tries no other instance for the value until
- * the guessed instance is decided, so the value gets into the log only once.
+ * While the leader runs fast rounds, this file sends the submissions of this node straight to the
+ * voters. This node guesses a free instance for each value. The node tries no other instance for
+ * the value until the guessed instance is decided. So the value cannot get into the log twice.
  *
  * A node never has values in flight in fast rounds and in classic rounds at the same time, because
  * such values could overtake each other. P28
@@ -44,7 +44,7 @@ static bool may_guess(const struct paxos_core *core, const struct paxos_value *v
 	       instance - core->log.prefix <= PAXOS_SPAN_MAX;
 }
 
-/* Has another value won the instance that this node guessed for its oldest submission? */
+/* This node guesses an instance for its oldest submission. Has another value won that instance? */
 static bool has_lost(const struct paxos_core *core)
 {
 	const struct paxos_submissions *all = &core->submissions;
@@ -53,9 +53,9 @@ static bool has_lost(const struct paxos_core *core)
 }
 
 /*
- * If every value in flight has lost its instance to another value, queue these values to be sent
- * again. Returns false, and changes nothing, if one of the guessed instances is still above the
- * decided prefix.
+ * If every value in flight has lost its instance to another value, queue the values that lost, so
+ * that they are sent again. Returns false, and changes nothing, if one of the guessed instances is
+ * still above the decided prefix.
  */
 static bool take_back(struct paxos_core *core)
 {
@@ -127,9 +127,9 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
  * @core: the group; this node must be able to reach a leader, directly or through a relay
  * @ob: the outbox, which may have messages already
  *
- * If a value has lost two instances to other values, this node submits it to the leader, and the
- * leader returns to classic rounds. Without this rule, a node that is far from the voters could
- * lose to a nearer node for ever. P38
+ * If a value has lost two instances to other values, this node submits the losing value to the
+ * leader, and the leader returns to classic rounds. Without this rule, a node that is far from the
+ * voters could lose to a nearer node for ever. P38
  *
  * Context: any, under the group's lock; bounded by the outbox.
  * Return: false if the caller has to send the waiting submissions to the leader.
@@ -154,9 +154,10 @@ bool paxos_guess_push(struct paxos_core *core, struct paxos_outbox *ob)
 		if (s->ballot == all->ballot)
 			return false;
 		/*
-		 * Older values of this node are in flight in classic rounds. If the next value
-		 * suits a fast round, hold it back until they are decided. Sending it to the leader
-		 * would close the span, or keep a span from opening.
+		 * At this point, older values of this node are in flight in classic rounds. If the
+		 * next value suits a fast round, hold it back until the older values are decided.
+		 * If the next value went to the leader, it would close the span or keep a span from
+		 * opening.
 		 */
 		if (s != all->oldest) {
 			all->held = may_guess(core, s->value) ||
@@ -164,9 +165,9 @@ bool paxos_guess_push(struct paxos_core *core, struct paxos_outbox *ob)
 			return all->held;
 		}
 		/*
-		 * No value of this node is in flight. The leader may have asked the nodes to hold
-		 * back new values, so that it can open a span. If this node is that leader, try to
-		 * open the span now.
+		 * At this point, no value of this node is in flight. The leader may have asked the
+		 * nodes to hold back new values, so that a span can open. If this node is that
+		 * leader, try to open the span now.
 		 */
 		if (core->fast.drains)
 			paxos_coordinator_step(core, ob);

@@ -86,16 +86,17 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 	struct paxos_leader *l = &core->leader;
 	const u64 ballot = msg->heartbeat.ballot;
 	/*
-	 * P39: a heartbeat shows that its leader is still up only if its number is higher than that
-	 * of the previous heartbeat at the same ballot. So after one falsely high number, this node
-	 * might never follow that leader again. To prevent that, accept any number if this node
-	 * follows no leader and has accepted no heartbeat for PAXOS_SILENT_MS.
+	 * P39: this node normally drops a heartbeat unless its number is higher than the number of
+	 * the previous heartbeat at the same ballot. So after one falsely high number, this node
+	 * would drop the real heartbeats, and might never follow that leader again. To prevent
+	 * that, accept any number if this node follows no leader and has accepted no heartbeat for
+	 * PAXOS_SILENT_MS.
 	 */
 	const bool lost = !l->ballot && core->now - l->heard_at >= PAXOS_SILENT_MS;
 	bool plausible;
 
 	if (msg->heartbeat.answer) {
-		/* If the voter has instances that this leader lacks, the leader asks for them. */
+		/* If the voter knows decisions that this leader lacks, the leader asks for them. */
 		paxos_learner_prefix_seen(core, from, msg->heartbeat.prefix);
 		return heartbeat_receive_answer(core, from, msg, ob);
 	}
@@ -109,7 +110,10 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_LEAP;
 	/* Answer even a leader that is outbid, because the answer tells it the higher ballot. */
 	answer_heartbeat(core, from, msg, ob);
-	/* A quorum has promised the ballot of the last leader, so ignore lower ballots. */
+	/*
+	 * A quorum has promised the ballot of the last leader. A leader with a lower ballot can get
+	 * no new value decided, so ignore that leader.
+	 */
 	if (paxos_ballot_outbids(l->last_ballot, ballot) ||
 	    (ballot == l->last_ballot && msg->heartbeat.number <= l->number && !lost))
 		return PAXOS_REASON_STALE;

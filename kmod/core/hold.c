@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Holds keep a node from voting while it cannot rely on its journal.
+ * A hold keeps a node from voting while the node cannot rely on its journal.
  *
  * A node cannot tell from its journal alone whether the journal is an old copy. So each node
  * reports the number of its last batch in its HELLOs, and the members remember the highest number
  * that the node has reported. After a start, the node asks the members for that number, and
- * compares it with its journal. P33b
+ * compares the number with the last batch in its journal. P33b
  */
 
 #include "change.h"
@@ -20,7 +20,8 @@
  *	reason
  * @ob: the outbox
  *
- * Answers that wait for the journal are never sent. The node goes on learning. P31
+ * If answers are still waiting for the journal, this node never sends them. The node goes on
+ * learning. P31
  *
  * Context: any, under the group's lock.
  */
@@ -34,9 +35,9 @@ void paxos_hold_begin(struct paxos_core *core, u8 hold, u8 witness, struct paxos
 	if (core->state == PAXOS_STATE_VOTING)
 		core->state = PAXOS_STATE_NON_VOTING;
 	/*
-	 * Make the journal write a batch. If the journal is an old copy, that batch marks it as
-	 * old. The mark must be on the disk, because the witness may be down when this node starts
-	 * the next time.
+	 * Make the journal write a batch. If the journal is an old copy, that batch marks the
+	 * journal as old. The mark must be on the disk, because the witness may be down when this
+	 * node starts the next time.
 	 */
 	paxos_core_await(core);
 	core->hello_at = core->now;
@@ -66,9 +67,9 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 
 	/*
 	 * This node stores one batch number for each member. The member may now run with a new
-	 * incarnation, while the membership still contains its old one. In that case, keep the
-	 * number of the old incarnation, because the member may start again with its old journal
-	 * and ask for that number.
+	 * incarnation, although the membership still contains the member's old incarnation. In that
+	 * case, keep the number of the old incarnation, because the member may start again with its
+	 * old journal and ask for that number.
 	 */
 	if (batch <= before ||
 	    (!before && paxos_membership_names(&core->membership, header->sender,
@@ -81,8 +82,8 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 
 /*
  * Is this node's group a recovered one, and does the sender have another identity? An operator may
- * recover a group from an old journal. So a member of the old group must not put this node on hold,
- * even if it has seen later batches.
+ * recover a group from an old journal. That is intended, so a member of the old group must not put
+ * this node on hold, even if the member has seen later batches.
  */
 static bool is_recovered_since(const struct paxos_core *core, const struct paxos_header *header)
 {
@@ -90,23 +91,25 @@ static bool is_recovered_since(const struct paxos_core *core, const struct paxos
 }
 
 /**
- * paxos_hold_hello - compare the batch numbers in a HELLO with those that this node knows
+ * paxos_hold_hello - compare a HELLO's batch numbers with the numbers that this node knows
  * @core: the group
  * @header: header of the HELLO; the caller has checked that the HELLO is new
  * @msg: the HELLO
- * @answers: the HELLO answers a HELLO that this node has sent since it started
+ * @answers: true = the HELLO answers one of the HELLOs that this node has sent after its start
  * @ob: the outbox
  *
  * An answer contains the highest batch number that the member has seen from this node. If that
- * number is above this node's own, the journal is an old copy.
+ * number is above this node's own batch number, this node's journal is an old copy.
  *
- * This node may have written more batches since it started. So it compares a member's first answer
- * with the last batch that the journal had at the start, and not with the latest batch.
+ * This node may have written more batches after its start, and these batches could hide that the
+ * journal is an old copy. So the node compares a member's first answer with the last batch that the
+ * journal had at the start, and not with the latest batch.
  *
- * So the first answer must not contain the number of a batch that was written after the start. To
- * ensure that, each HELLO lists the members that its sender has heard. A member records the batch
- * number of a HELLO only if the list names that member. After a start, this node puts a member on
- * the list only when that member's first answer has arrived.
+ * If the first answer contained the number of a batch that was written after the start, a good
+ * journal would look like an old copy. To prevent that, each HELLO lists the members that its
+ * sender has heard. A member records the batch number of a HELLO only if the list names that
+ * member. After a start, this node puts a member on the list only when that member's first answer
+ * has arrived.
  *
  * Context: any, under the group's lock; O(members).
  */
@@ -150,8 +153,8 @@ u64 paxos_hold_strangers(const struct paxos_core *core)
 }
 
 /*
- * Get the voters that have not lost their memory, and that have answered since this node started.
- * Leave out members that are silenced or have another identity. The result may include this node.
+ * Get the voters that still have their memory and have answered this node after its start. Leave
+ * out members that are silenced or have another identity. The result may include this node.
  */
 static u64 find_witnesses(const struct paxos_core *core)
 {
@@ -173,7 +176,7 @@ static u64 find_witnesses(const struct paxos_core *core)
 }
 
 /**
- * paxos_hold_check - let a node vote after its start, once a quorum has answered
+ * paxos_hold_check - let a starting node vote when a quorum has answered it
  * @core: the group
  * @ob: the outbox
  *

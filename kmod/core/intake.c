@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Intake: receives the values that other members submit. Each member numbers its values, and this
- * node takes them in that order. For each member, this node stores only the number that it expects
- * next, and the fragments of one long value. So a member cannot make the intake use more memory by
- * sending more. P36
+ * node takes them in that order. For each member, this node stores only two things: the number that
+ * it expects next, and the fragments of one long value. So a member cannot make the intake use more
+ * memory by sending more. P36
  *
- * The leader proposes the values that it takes. A node that follows the leader takes the values of
- * members that cannot reach the leader, and relays these values.
+ * The leader proposes the values that it takes. If a member cannot reach the leader, a node that
+ * follows the leader takes the member's values and relays them.
  */
 #include "fragment.h"
 #include "intake.h"
@@ -43,8 +43,8 @@ static void intake_fetch(struct paxos_core *core, u8 from, struct paxos_outbox *
 }
 
 /*
- * Propose the values if this node leads, and otherwise relay them. If there is room for only some
- * of them, or for none, tell the member which number to send next.
+ * Propose the values if this node leads, and otherwise relay them. If some of the values do not
+ * fit, or none of them fits, tell the member which number to send next.
  */
 static enum paxos_reason intake_assign(struct paxos_core *core, u8 from, struct paxos_value **value,
 				       u32 n, struct paxos_outbox *ob)
@@ -93,7 +93,10 @@ static enum paxos_reason take_short(struct paxos_core *core, u8 from, const stru
 	return reason;
 }
 
-/* All fragments are here. If the digest is wrong, the member has to send the value again. */
+/*
+ * Called when all fragments of a value have arrived. If the digest is wrong, the member has to send
+ * the value again.
+ */
 static enum paxos_reason take_whole(struct paxos_core *core, u8 from, struct paxos_outbox *ob)
 {
 	struct paxos_intake *in = &core->intake[from - 1];
@@ -144,8 +147,8 @@ static enum paxos_reason take_long(struct paxos_core *core, u8 from,
  * @msg: the message
  * @ob: the outbox
  *
- * If the message contains no value with the number that this node expects next, this node answers
- * with the expected number.
+ * This node expects a certain number next. If no value in the message has that number, this node
+ * answers with the expected number.
  *
  * The field "base" of the message is the lowest number that the member may still send. If this node
  * expects a lower number, it stops waiting for that number and expects the base instead.
@@ -188,8 +191,8 @@ enum paxos_reason paxos_intake_receive(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
- * Return: PAXOS_REASON_OK, or why the fragment was dropped, or why the value that it completed was
- * refused.
+ * Return: PAXOS_REASON_OK, or why the fragment was dropped. If the fragment completed a value that
+ * was then refused, the result is the reason for that refusal.
  */
 enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from,
 						const struct paxos_msg *msg,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The journal. A step writes nothing itself, and only marks the slots that it changes. One write is
- * in flight at a time. The next write contains all slots that were marked in the meantime. So all
- * answers that wait for these slots share one flush of the disk. P7, P30 to P33a
+ * The journal. A step does not write to the disk. The step only marks the slots that it changes.
+ * One write is in flight at a time. The next write contains all slots that were marked in the
+ * meantime. So all answers that wait for these slots share one flush of the disk. P7, P30 to P33a
  */
 
 #include "base.h"
@@ -25,15 +25,15 @@ static_assert(sizeof(struct paxos_journal_node) +
 
 /*
  * The slots in a batch may take ROOM bytes. While the log is being copied (see struct
- * paxos_journal_copy), the changed slots may take only ROOM_NEW of these bytes, and the rest is for
- * the copy. See paxos_ring_least().
+ * paxos_journal_copy), the changed slots may take only ROOM_NEW of these bytes, and the remaining
+ * bytes are for the copied slots. See paxos_ring_least().
  */
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
 #define ROOM_NEW	(ROOM / 4)
 
 /*
  * A virtual machine that was cloned or restored must not write. Its disk may contain batches that
- * are newer than its memory, and a write could overwrite them.
+ * are newer than the state in its memory, and a write could overwrite these batches.
  */
 static bool may_write(const struct paxos_journal *j, const struct paxos_core *core)
 {
@@ -117,9 +117,9 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	if (!j->copy.from.number && ring->head.place - ring->tail.place > j->copy_above) {
 		j->copy.from = ring->head;
 		/*
-		 * Slots above j->top are not in the ring yet. Do not copy them, because they may be
-		 * more than a window above the decided prefix that this batch stores. A starting
-		 * node would refuse such a slot.
+		 * Slots above j->top are not in the ring yet. Do not copy them, because their
+		 * distance from the decided prefix in this batch may be larger than the window. A
+		 * starting node would refuse such a slot.
 		 */
 		j->copy.next = j->top;
 	}
@@ -146,10 +146,11 @@ static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 }
 
 /*
- * P23a: store the first membership. The node also keeps up to two trimmed log entries that changed
- * the membership, so store these too. One entry contains the membership that is in force at the
- * trim point. The other contains the next membership, if it was decided but not yet in force at
- * that point. Later changes are still in the log, so they are stored with the slots.
+ * P23a: store the first membership. After a trim, the node also keeps up to two of the trimmed log
+ * entries, because they changed the membership. Store these entries too. One entry contains the
+ * membership that is in force at the trim point. The other entry contains the next membership, if
+ * that membership was decided but was not yet in force at the trim point. Later changes are still
+ * in the log, so they are stored with the slots.
  */
 static void put_memberships(struct paxos_journal *j, const struct paxos_core *core,
 			    struct paxos_journal_node *node)
@@ -177,7 +178,7 @@ static void put_memberships(struct paxos_journal *j, const struct paxos_core *co
 }
 
 /*
- * Fill in j->durable with the progress that the journal will have made once this batch is durable.
+ * Fill in j->durable. It says how far the journal will be when this batch is durable.
  */
 static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 {
@@ -188,16 +189,16 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 	d->prefix = max(min(pass->next - 1, pass->prefix), core->log.trim);
 	j->fresh = pass->record > core->durable || d->prefix > core->saved;
 	/*
-	 * P33b: d->batch is the batch number that this node will report in its HELLOs. It stays the
-	 * same in two cases:
+	 * P33b: d->batch is the batch number that this node will report in its HELLOs. The number
+	 * stays the same in two cases:
 	 *
-	 * - The batch has no records and no new decisions. When a member reports a new batch number
-	 *   of its own, this node writes such a batch to store that number. If this node then
-	 *   reported a new number too, the member would have to write again. The two nodes would
-	 *   make each other write for ever.
-	 * - This node is on hold, so its journal may be an old copy. The members detect an old copy
-	 *   because its batch number is lower than the one they have seen. If new batches raised
-	 *   the number, the old copy could go unnoticed.
+	 * - The batch has no records and no new decisions. This node writes such a batch when it
+	 *   only has to store a member's new batch number. If this node then reported a new number
+	 *   too, the member would have to write again. The two nodes would make each other write
+	 *   for ever.
+	 * - This node is on hold, so its journal may be an old copy. An old copy is detected
+	 *   because its batch number is lower than the number that the members have seen. If new
+	 *   batches raised the number, the old copy could go unnoticed.
 	 */
 	d->batch = j->fresh && !core->hold ? j->ring.head.number : core->batch;
 	if (pass->next <= pass->last)
@@ -207,8 +208,8 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 }
 
 /*
- * P33a: each batch ends with all state of the node except for the slots. The protocol calls this
- * part of the batch the base record.
+ * P33a: the last part of each batch contains the whole state of the node, except for the slots. The
+ * protocol calls this part of the batch the base record.
  */
 static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 {
@@ -250,7 +251,7 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
  * between the calls.
  *
  * Context: any, under the group's lock; O(1).
- * Return: true once the buffer contains the whole write.
+ * Return: true if the buffer now contains the whole write.
  */
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 {
@@ -274,10 +275,10 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 			break;
 	}
 	/*
-	 * Copy from the highest instance down. A copy may take many batches, and the log may be
-	 * trimmed meanwhile. A trim deletes the lowest instances, and the copy ends when it reaches
-	 * the trim point. So whenever a slot is copied, all slots that were copied before it are
-	 * still in the log. The copy therefore never needs more room than a full log.
+	 * Copy the slots in descending order of their instances. A copy may take many batches, and
+	 * the log may be trimmed meanwhile. A trim deletes the lowest instances, and the copy ends
+	 * when it reaches the trim point. So whenever a slot is copied, all slots that were copied
+	 * before it are still in the log. The copy therefore never needs more room than a full log.
 	 */
 	for (; copy->next > log->trim; copy->next--) {
 		if (!n-- || j->length > slice)
@@ -301,8 +302,8 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
  * @n: set to the number of blocks
  *
  * Context: any, without the group's lock; O(bytes of the write).
- * Return: 0, or -ENOSPC if the ring has no room. A ring that is at least as long as
- * paxos_ring_least() always has room.
+ * Return: 0, or -ENOSPC if the ring has no room. The ring always has room if it has at least the
+ * size that paxos_ring_least() returns.
  */
 int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
 {
@@ -322,10 +323,11 @@ int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
  * @j: the journal
  * @error: 0 if the write is durable, or a negative errno
  * @now: time in ms
- * @ev: filled in with an event; the caller passes it to paxos_step(), and does so again as long as
- *	&paxos_event.more is set
+ * @ev: filled in with an event. The caller passes the event to paxos_step(), and repeats that call
+ *	while &paxos_event.more is set.
  *
- * P31: a failed write is never repeated, because the disk may have lost earlier writes, too.
+ * P31: a failed write is never repeated, because the disk may have lost earlier writes, too. A
+ * repetition would not bring those writes back.
  *
  * Context: any, without the group's lock.
  */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The journal: prepares the writes that keep a node's state on a disk. When the time from
- * paxos_journal_deadline() has come, the caller runs paxos_journal_fill() and paxos_journal_seal().
- * Then it writes the buffer to the disk, and runs paxos_journal_done().
+ * This file prepares the writes to the journal, which keeps a node's state on a disk.
+ * paxos_journal_deadline() returns the time of the next write. At that time, the caller runs
+ * paxos_journal_fill() and paxos_journal_seal(). Then it writes the buffer to the disk, and runs
+ * paxos_journal_done().
  */
 #ifndef _PAXOS_CORE_JOURNAL_H
 #define _PAXOS_CORE_JOURNAL_H
@@ -17,7 +18,7 @@
 #define PAXOS_JOURNAL_IDLE_MS	100
 
 /**
- * struct paxos_journal_pass - a pass, which writes all changed slots in one batch or several
+ * struct paxos_journal_pass - a pass, which writes all changed slots in one or more batches
  * @record: the pass makes the records up to this one durable
  * @prefix: decided prefix when the pass began
  * @next: next instance to look at, 0 = no pass is under way
@@ -31,8 +32,8 @@ struct paxos_journal_pass {
 };
 
 /**
- * struct paxos_journal_copy - a copy of the whole log into new batches, which frees the older
- *	batches. P33a
+ * struct paxos_journal_copy - state of copying the whole log into new batches. When the copy is
+ *	complete, the older batches are free. P33a
  * @from: first batch that contains copied slots; its number is 0 if no copy is under way
  * @next: highest instance that is not copied yet, 0 = none
  */
@@ -43,20 +44,20 @@ struct paxos_journal_copy {
 
 /**
  * struct paxos_journal - a journal, and its next write
- * @ring: the batches
+ * @ring: the circular area of the disk that contains the batches
  * @copy_above: a copy of the log begins when more than this many blocks of the ring are in use
  * @buf: memory of PAXOS_BATCH_BYTES for the write; belongs to the caller
  * @length: length of the batch in @buf in bytes, 0 = none was begun
  * @node: offset of &struct paxos_journal_node in that batch
- * @durable: progress of the journal once that batch is durable
+ * @durable: how far the journal will be when that batch is durable
  * @pass: progress in writing the slots that have changed
- * @copy: progress in copying the log, which frees old batches of the ring
+ * @copy: progress in copying the log; a complete copy frees old batches of the ring
  * @top: no slot in the ring has an instance above this one
  * @sightings: value of &paxos_core.sightings when the last batch was filled
  * @supers: number of superblocks to write before the next batch
- * @fresh: the last batch has records or new decisions, so another batch has to follow, even an
- *	empty one. P32
- * @failed: a write has failed, so no further write follows. P31
+ * @fresh: true = the last batch has records or new decisions. Another batch then has to follow,
+ *	even an empty one, because damage to the last batch looks like an interrupted write. P32
+ * @failed: true = a write has failed, so no further write follows. P31
  * @at: time in ms when the last write began or ended
  */
 struct paxos_journal {

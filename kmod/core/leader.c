@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The leader: proposes values with a ballot that a program prepared for all instances and then
- * granted to the kernel. That program is the owner of the grant. The grant covers all instances
- * from a first instance on. The owner itself proposes the values for the undecided instances below
- * the grant. P10 to P12, P16, P38
+ * The leader. A program prepares a ballot for all instances, and then grants the ballot to the
+ * kernel. The leader proposes values with this ballot. The program is the owner of the grant. The
+ * grant begins at a given instance, and also covers all higher instances. The owner itself proposes
+ * the values for the undecided instances below the grant. P10 to P12, P16, P38
  */
 #include "acceptor.h"
 #include "announce.h"
@@ -15,24 +15,25 @@
 #include "stall.h"
 
 /*
- * The leader stops adding new values to the outbox while it still has room for this many messages
- * and this many entries. The rest of the step needs that room.
+ * When the leader adds new values to the outbox, it leaves room for this many messages and this
+ * many entries. The rest of the step needs that room.
  */
 #define STEP_RESERVE	10
 
-/* Duration of the back-pressure on this node's own values, see has_backpressure(). */
+/* How long back-pressure slows down this node's own values, see has_backpressure(). */
 #define BACKPRESSURE_MS	1000
 
 /*
  * A leader steps down if no quorum answers its heartbeats within the election timeout. A new leader
- * waits longer for the first answers, but at most this much longer.
+ * allows extra time for the first answers. This is the limit for that extra time.
  */
 #define FIRST_ANSWER_MS	1000
 
 /*
- * Limits for the pause between closing a span of fast rounds and opening the next span. Closing a
- * span costs about as much time as GAINS_MIN fast decisions save. So the pause doubles if the span
- * had fewer fast decisions than that. It also doubles if the span was closed soon after it opened.
+ * Limits for the pause between closing a span of fast rounds and opening the next span. Each fast
+ * decision saves time, but closing a span costs time. A span needs about GAINS_MIN fast decisions
+ * to make up for that cost. So the pause doubles if the span had fewer fast decisions. The pause
+ * also doubles if the span was closed soon after it opened.
  */
 #define PAUSE_MIN_MS	100
 #define PAUSE_MAX_MS	6400
@@ -45,7 +46,7 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
 {
 	struct paxos_note *note;
 
-	/* The program that owned the grant has ended, so there is no program to tell. */
+	/* If the program that owned the grant has ended, there is no program to tell. */
 	if (!core->grant.owner)
 		return;
 	note = paxos_outbox_note(ob, PAXOS_NOTE_GRANT);
@@ -58,16 +59,16 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
 }
 
 /*
- * Send ACCEPT for a slot to the nodes @to. @before is the previous ACCEPT in the outbox, or NULL.
+ * Send a slot's ACCEPT to the nodes in @to. @before is the previous ACCEPT in the outbox, or NULL.
  * If @before goes to the same nodes and has room, add the value to it. Otherwise begin a new
  * ACCEPT. If @before goes to the same nodes but is full, set its flag "more", so that the voters
  * answer both ACCEPTs together.
  *
- * Set @again for a retransmission, and when the leader proposes a value of a fast round again in a
- * classic round. In these cases the value has waited in this node's memory, and may have been
- * damaged since its digest was checked. So the ACCEPT asks the voters to check the digest again.
- * The authentication tag does not show such damage, because this node computes the tag only when it
- * sends the datagram.
+ * The caller sets @again for a retransmission. It also sets @again if the leader takes a value from
+ * a fast round and proposes that value in a classic round. In these cases the value has waited in
+ * this node's memory, and may have been damaged after its digest was checked. So the ACCEPT asks
+ * the voters to check the digest again. The authentication tag does not show such damage, because
+ * this node computes the tag only when it sends the datagram.
  */
 static struct paxos_out *leader_send_accept(struct paxos_core *core, const struct paxos_slot *slot,
 					    struct paxos_out *before, bool again, u64 to,
@@ -143,7 +144,10 @@ static enum paxos_reason leader_vote(struct paxos_core *core, struct paxos_value
 	slot = paxos_log_slot(&core->log, g->next, &reason);
 	if (!slot)
 		return reason;
-	/* This leader has not used the instance, so a value in it is from a higher ballot. */
+	/*
+	 * This leader has not used the instance, and no promise reported a vote in it. So any value
+	 * in the instance must be from a higher ballot.
+	 */
 	if (slot->chosen || slot->vval)
 		return PAXOS_REASON_BALLOT;
 	if (!paxos_log_has_room(&core->log, slot, value->length))
@@ -164,9 +168,10 @@ static enum paxos_reason leader_vote(struct paxos_core *core, struct paxos_value
 }
 
 /*
- * Does the outbox have room for one more value: for its ACCEPT, its fragments and this node's own
- * vote? The caller checks several values before it puts any of them into the outbox. So this
- * function keeps running totals in @messages and @entries, and adds the needs of @value to them.
+ * Does the outbox have room for one more value? A value needs room for its ACCEPT, its fragments
+ * and this node's own vote. The caller checks several values before it puts any of them into the
+ * outbox. So this function keeps running totals in @messages and @entries, and adds the needs of
+ * @value to them.
  */
 static bool leader_has_room(const struct paxos_outbox *ob, const struct paxos_value *value,
 			    unsigned int *messages, unsigned int *entries)
@@ -180,7 +185,7 @@ static bool leader_has_room(const struct paxos_outbox *ob, const struct paxos_va
 	       ob->n_entries + *entries + STEP_RESERVE <= PAXOS_OUTBOX_ENTRIES;
 }
 
-/* The number of instances that may be undecided, see set_pace() in voters.c. */
+/* Get the maximum number of undecided instances, see set_pace() in voters.c. */
 static u32 most_open(const struct paxos_core *core)
 {
 	const u32 limit = core->grant.pace.limit;
@@ -191,7 +196,7 @@ static u32 most_open(const struct paxos_core *core)
 /*
  * Must a value of this node wait, to leave room for the values of other members? Back-pressure
  * begins when a member's value has to wait, and lasts BACKPRESSURE_MS. In that time, this node's
- * own values wait if three quarters of the instances that most_open() allows are in use.
+ * own values wait if the number of undecided instances has reached three quarters of most_open().
  */
 static bool has_backpressure(const struct paxos_core *core, u8 from)
 {
@@ -209,7 +214,7 @@ static void leader_retry_soon(struct paxos_core *core)
 	core->grant.retry.at = core->now + core->grant.retry.ms;
 }
 
-/* Send the new values from instance @first on. */
+/* Send the new values, beginning at instance @first. */
 static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *ob)
 {
 	paxos_quiesce_wake(core);
@@ -220,8 +225,8 @@ static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *o
 
 /*
  * Must a value wait before it gets an instance? Back-pressure and the pace can make an ordinary
- * value wait. They do not apply to a change of the membership, because a voter that has lost its
- * memory needs such a change before it can vote again.
+ * value wait. These two limits do not apply to a change of the membership, because a voter that has
+ * lost its memory needs such a change before it can vote again.
  *
  * P23: a change of the membership waits until a value has been decided at this leader's own ballot.
  */
@@ -234,7 +239,7 @@ static bool has_to_wait(const struct paxos_core *core, u8 from, const struct pax
 }
 
 /**
- * paxos_leader_close_span - return to classic rounds, if this leader runs fast ones
+ * paxos_leader_close_span - return to classic rounds, if this leader runs fast rounds
  * @core: the group, which this node leads
  *
  * P14: the leader cannot take back an ANY, so the voters may still cast fast votes anywhere in the
@@ -260,7 +265,7 @@ void paxos_leader_close_span(struct paxos_core *core)
 	c->pause_ms = core->now - c->changed_at >= c->pause_ms && c->gains >= GAINS_MIN ? 0 :
 		      min_t(u32, 2 * c->pause_ms, PAUSE_MAX_MS);
 	/*
-	 * A value that a member submits to the leader closes the span. While no-ops fill the span,
+	 * The span closes when a member submits a value to the leader. While no-ops fill the span,
 	 * the leader may have no room for that value. The member then sends the value again a round
 	 * trip later. The pause must last until the value arrives. Otherwise the next span could
 	 * already be open, and the same value would close that span, too.
@@ -271,10 +276,11 @@ void paxos_leader_close_span(struct paxos_core *core)
 }
 
 /**
- * paxos_leader_recover - propose values at instances of the span, in a classic round
+ * paxos_leader_recover - use a classic round to propose values at instances of the span
  * @core: the group, which this node leads
  * @slot: the slots, lowest instance first
- * @value: for each slot, a short value that P15 allows there; the slot takes a reference
+ * @value: for each slot, a value of at most PAXOS_INLINE_MAX bytes; P15 must allow the value in
+ *	that slot; the slot takes a reference
  * @n: number of slots; the outbox must have room for two messages and two entries for each slot
  * @ob: the outbox
  *
@@ -311,21 +317,21 @@ void paxos_leader_recover(struct paxos_core *core, struct paxos_slot **slot,
  * @from: the member that submitted the values, or this node
  * @value: the values; the caller keeps its references
  * @n: number of values
- * @kept: the values have waited in memory since their digests were checked, so check the digests
- *	again
- * @taken: set to the number of values at the start of @value that got an instance
+ * @kept: true = the values have waited in memory after their digests were checked, so check the
+ *	digests again
+ * @taken: set to the number of values that got an instance; these are the first values in @value
  * @ob: the outbox
  *
- * P11: this node's acceptor votes first, and an instance gets only one value. P16: this node
- * proposes no value once it knows that a voter has promised a higher ballot.
+ * P11: this node's acceptor votes first, and an instance gets only one value. P16: when this node
+ * learns that a voter has promised a higher ballot, it stops proposing values.
  *
- * No value is proposed until all instances below the grant are decided, because one of those
- * instances may already contain the same value.
+ * This function proposes no value until all instances below the grant are decided. One of those
+ * instances may already contain the same value, which would then be in the log twice.
  *
  * Context: any, under the group's lock; O(values taken).
  * Return: PAXOS_REASON_OK if all values got an instance. Also PAXOS_REASON_OK if the outbox is
- * full, so that the remaining values only have to wait for the next step. Otherwise the reason why
- * the remaining values have to wait.
+ * full, because the remaining values then only have to wait for the next step. Otherwise the reason
+ * why the remaining values have to wait.
  */
 enum paxos_reason paxos_leader_assign(struct paxos_core *core, u8 from,
 				      struct paxos_value **value, u32 n, bool kept, u32 *taken,
@@ -423,7 +429,8 @@ void paxos_leader_grant(struct paxos_core *core, struct paxos_proposal *p,
 		return paxos_refuse(ev, -EPERM, "no quorum of promises yet");
 	least = max(p->highest, highest_used(core, core->log.prefix + 1)) + 1;
 	/*
-	 * The owner is about to propose a value at p->instance, so the grant must begin above it.
+	 * The owner is about to propose a value at p->instance, so the grant must begin above that
+	 * instance.
 	 */
 	if (p->phase == PAXOS_PHASE_FETCHING)
 		least = max(least, p->instance + 1);
@@ -445,8 +452,8 @@ void paxos_leader_grant(struct paxos_core *core, struct paxos_proposal *p,
 	g->heartbeat.quorum_at = core->now;
 	/*
 	 * A round trip may take longer than the election timeout. Preparing the ballot took at
-	 * least one round trip. So use that time as an estimate of how long the first answer to a
-	 * heartbeat may take.
+	 * least one round trip. So use the duration of the preparation as an estimate of how long
+	 * the first answer to a heartbeat may take.
 	 */
 	g->heartbeat.first_answer_ms = min_t(u64, core->now - p->began_at, FIRST_ANSWER_MS);
 	g->fast.wait_ms = paxos_core_retry_ms(core) +
@@ -501,9 +508,9 @@ static void send_heartbeat(struct paxos_core *core, bool resign, struct paxos_ou
  * @highest: the higher ballot that was seen, 0 = none
  * @ob: the outbox
  *
- * P11, P16: this node proposes nothing more with the ballot, and retransmits nothing. It still
- * counts votes that arrive, because they may complete a quorum. A last heartbeat tells the members
- * that this node resigns, so that they need not wait for their election timeout.
+ * P11, P16: this node proposes nothing more with the ballot, and retransmits nothing. The node
+ * still counts votes that arrive, because they may complete a quorum. A last heartbeat tells the
+ * members that this node resigns, so that they need not wait for their election timeout.
  *
  * Context: any, under the group's lock.
  */
@@ -581,9 +588,10 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
  * @core: the group
  * @instance: the instance; this node has voted, and the ACCEPT is in the outbox
  *
- * The owner proposes the values below the grant through its proposal. A proposal can retransmit the
- * ACCEPT of only one instance at a time. So the leader takes over the retransmission of this
- * ACCEPT. The owner can then go on to the next instance without waiting for the decision.
+ * The owner uses its struct paxos_proposal to propose values for the instances below the grant. A
+ * proposal can retransmit the ACCEPT of only one instance at a time. So the leader takes over the
+ * retransmission of this ACCEPT. The owner can then go on to the next instance without waiting for
+ * the decision.
  *
  * Context: any, under the group's lock.
  */
@@ -603,8 +611,8 @@ void paxos_leader_finishes(struct paxos_core *core, u64 instance)
  * @core: the group
  * @ob: the outbox
  *
- * Send one note for the whole step, and not one for each instance, because one message may decide a
- * hundred instances.
+ * Send one note for the whole step. A note for each instance would be too many, because one message
+ * may decide a hundred instances.
  *
  * Context: any, under the group's lock.
  */
@@ -647,9 +655,9 @@ void paxos_leader_counted(struct paxos_core *core, u64 instance)
 }
 
 /*
- * Propose no-ops up to instance @upto, or fewer if the outbox has no room for all. The no-ops share
- * one struct paxos_value to save memory. P16 allows no-ops here, because no promise reported a vote
- * in an instance of the grant.
+ * Propose no-ops up to instance @upto. Stop earlier if the outbox has no room for all of them. The
+ * no-ops share one struct paxos_value to save memory. P16 allows no-ops here, because no promise
+ * reported a vote in an instance of the grant.
  */
 static void propose_no_ops(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
 {
@@ -675,12 +683,12 @@ static void propose_no_ops(struct paxos_core *core, u64 upto, struct paxos_outbo
 
 /**
  * paxos_leader_fill - fill the log up to the instance where the next membership takes effect
- * @core: the group, for which a change is pending
+ * @core: the group; a change of its membership is pending
  * @ob: the outbox
  *
  * P23: the next membership takes effect at a fixed instance, and only when all lower instances are
  * decided. Clients may submit too few values to fill these instances, so the leader proposes
- * no-ops. If the outbox has no room for all no-ops, the next step sends more.
+ * no-ops. If only some of the no-ops fit into the outbox, the next step sends more.
  *
  * Context: any, under the group's lock; bounded by the outbox.
  */
@@ -689,8 +697,8 @@ void paxos_leader_fill(struct paxos_core *core, struct paxos_outbox *ob)
 	const struct paxos_grant *g = &core->grant;
 
 	/*
-	 * A leader closes its span before it proposes a change. So the span can still be open here
-	 * only if another leader, with a higher ballot, got the change decided.
+	 * A leader closes its span before it proposes a change. So if the span is still open here,
+	 * another leader with a higher ballot must have proposed the change.
 	 */
 	paxos_leader_close_span(core);
 	if (g->ballot && g->next <= core->log.limit && core->log.prefix + 1 >= g->first)
@@ -729,7 +737,7 @@ void paxos_leader_beat(struct paxos_core *core, struct paxos_outbox *ob)
 			    core->epoch_id, ob);
 }
 
-/* Send ACCEPTs again to voters that have not voted yet. */
+/* Retransmit ACCEPTs to the voters that have not voted yet. */
 static void leader_accept_again(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
@@ -794,7 +802,7 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 }
 
 /**
- * paxos_leader_tick - do the timed work of a leader, or check that the followed leader is up
+ * paxos_leader_tick - do the timed work of a leader, or check that this node's leader is up
  * @core: the group
  * @heard: status of the other nodes according to their LIVENESS messages, indexed by node id - 1;
  *	may be NULL
@@ -833,8 +841,8 @@ u64 paxos_leader_deadline(const struct paxos_core *core)
 	if (paxos_core_is_proposing(core))
 		deadline = min(deadline, g->retry.at);
 	/*
-	 * paxos_leader_fill() has more no-ops to propose. In the last step it had no room or no
-	 * memory for them.
+	 * If paxos_leader_fill() had no room or no memory for some no-ops in the last step, it
+	 * needs a tick to propose them.
 	 */
 	if (core->next.version && g->next <= core->log.limit && core->log.prefix + 1 >= g->first)
 		deadline = min(deadline, core->now + paxos_core_retry_ms(core));

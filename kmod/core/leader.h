@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The leader: proposes values with the ballot that a program granted to the kernel. */
+/* The leader proposes values. It uses the ballot that a program granted to the kernel. */
 #ifndef _PAXOS_CORE_LEADER_H
 #define _PAXOS_CORE_LEADER_H
 
@@ -7,17 +7,18 @@
 #include "event.h"
 
 /*
- * Maximum number of values in one call of paxos_leader_assign(). A step may call it more than once.
+ * Maximum number of values in one call of paxos_leader_assign(). A step may call that function more
+ * than once.
  */
 #define PAXOS_LEADER_VALUES	48
 
 /**
- * paxos_leader_has_finished - are more instances below the grant decided?
+ * paxos_leader_has_finished - does the grant's owner need news of decided instances?
  * @core: the group
  *
- * The program that gave the grant is its owner. The owner proposes the values for the instances
- * below &paxos_grant.first, and waits until they are decided. So the kernel tells the owner each
- * time the decided prefix covers more of these instances.
+ * The owner of a grant is the program that gave the grant. The owner proposes the values for the
+ * instances below &paxos_grant.first, and waits until these instances are decided. So the kernel
+ * tells the owner each time the decided prefix covers more of these instances.
  *
  * Return: true if the step has to call paxos_leader_finished(), which tells the owner.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The learner: records chosen values, and learns them from other members. P17 to P22 */
+/* The learner records chosen values. It also learns them from other members. P17 to P22 */
 
 #include "ballot.h"
 #include "catchup.h"
@@ -30,7 +30,8 @@ static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct
  * The caller knows that the value is chosen for one of these reasons:
  *
  * - This node has counted a quorum of votes for the value. P18
- * - A member announced a decision at the ballot at which this node voted for the value. P18a
+ * - This node voted for the value at some ballot, and a member announced a decision at the same
+ *   ballot. P18a
  * - A member sent the value as a chosen one.
  *
  * The decided prefix rises at the end of the step.
@@ -62,8 +63,8 @@ enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slo
  * @d: ballot and range of instances
  * @ob: the outbox
  *
- * P18a: DECIDED contains a ballot, and does not say which values are chosen. If this node voted at
- * exactly that ballot in an instance, it knows that the value of its vote is chosen. For all other
+ * P18a: DECIDED contains a ballot, and does not say which values are chosen. If this node's vote in
+ * an instance of the range has exactly that ballot, the value of the vote is chosen. For all other
  * instances of the range, this node has to ask a member for the value.
  *
  * Context: any, under the group's lock; O(range), at most the window.
@@ -94,11 +95,11 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
  * paxos_learner_claim - learn a chosen value from a member
  * @core: the group
  * @from: the member
- * @entry: instance and value, with its bytes unless the value is long
+ * @entry: the instance and the value's id; it also has the value's bytes unless the value is long
  * @ob: the outbox
  *
- * If the entry lacks the bytes and this node does not have them, this node begins to fetch them. It
- * records the value as chosen only when all bytes have arrived.
+ * If the entry lacks the bytes and this node does not have them, this node begins to fetch them.
+ * This node records the value as chosen only when all bytes have arrived.
  *
  * Context: any, under the group's lock.
  * Return: PAXOS_REASON_OK, or why this node learned nothing new.
@@ -122,7 +123,7 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, entry->instance, ob);
 		return PAXOS_REASON_DISAGREEMENT;
 	}
-	/* The usual case when this node catches up: the slot is empty and the value is inline. */
+	/* When this node catches up, the slot is usually empty and the entry has the bytes. */
 	if (entry->carried && paxos_log_is_bare(slot)) {
 		value = paxos_fragment_copy_inline(core, entry, false, &reason);
 		if (value) {
@@ -145,10 +146,11 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 		return reason;
 	coming = slot->reassembly.flags & PAXOS_REASSEMBLY_CHOSEN;
 	/*
-	 * This node is fetching one value as the chosen one, and now a member reports another. One
-	 * of the two reports is false. The false report may name a value that does not exist. No
-	 * member could send the bytes of that value, so a fetch of it would never end. So always
-	 * switch to the value that was reported last, until one of the values is complete.
+	 * This node is fetching one value as the chosen one, and now a member reports another value
+	 * as chosen. One of the two reports is false. The false report may name a value that does
+	 * not exist. No member could send the bytes of that value, so a fetch of it would never
+	 * end. So always switch to the value that was reported last, until one of the values is
+	 * complete.
 	 */
 	if (coming && !paxos_vid_equal(&slot->reassembly.value->id, &entry->id)) {
 		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, entry->instance, ob);
@@ -172,9 +174,9 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(entries).
- * Return: the reason for the first entry that paxos_learner_claim() refused, or PAXOS_REASON_OK if
- * it refused none. If the member has trimmed instances that this node still needs, no entry is
- * read, and the result is that of paxos_catchup_trimmed().
+ * Return: the first result of paxos_learner_claim() that is not PAXOS_REASON_OK, or PAXOS_REASON_OK
+ * if there is no such result. If the member has trimmed instances that this node still needs, no
+ * entry is read, and the result is that of paxos_catchup_trimmed().
  */
 __flatten
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,

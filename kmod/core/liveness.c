@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Node liveness. While leaders are quiesced, one LIVENESS message between two hosts replaces the
- * heartbeats of many groups. It covers all groups that use the same two addresses and the same key.
+ * heartbeats of many groups. The message covers all groups that use the same two addresses and the
+ * same key.
  *
- * The message contains the sender's epoch. It confirms that all heartbeats and all answers to
- * heartbeats that the sender has sent in this epoch are still true. As soon as one of them is no
- * longer true, the sender begins a new epoch.
+ * The message contains the sender's epoch. During an epoch, the sender sends heartbeats and answers
+ * the heartbeats of other hosts. The LIVENESS message confirms that everything the sender reported
+ * in this way is still true. As soon as one of these reports is no longer true, the sender begins a
+ * new epoch.
  *
- * The messages belong to a host and not to a group. So in this file and in liveness.h, "node" means
- * a host.
+ * LIVENESS messages belong to a host and not to a group. So in this file and in liveness.h, "node"
+ * means a host.
  *
  * A LIVENESS message only extends timeouts. It is not a vote, a promise or an answer to a read.
  * P26, P38
@@ -33,9 +35,10 @@ static void expire_period(struct paxos_liveness *liveness, u64 now)
 
 /*
  * Groups request regular messages with paxos_liveness_want(). Each request has a period and an end
- * time, and the request with the shortest period applies first. Save a request with a longer period
- * here, so that it can apply afterwards. There is room for only one saved request, so merge several
- * requests: use the shortest of their periods, and the latest of their end times.
+ * time, and the request with the shortest period applies first. This function saves a request that
+ * has a longer period, so that this request can apply afterwards. There is room for only one saved
+ * request, so merge several requests: use the shortest of their periods, and the latest of their
+ * end times.
  */
 static void keep_period(struct paxos_liveness *liveness, u64 period, u64 until)
 {
@@ -48,7 +51,7 @@ static void keep_period(struct paxos_liveness *liveness, u64 period, u64 until)
  * @liveness: state of the messages between this node and the other node
  * @period: time between two messages in ms
  * @now: the time
- * @until: time when the messages end, unless this is called again
+ * @until: time when the messages end, unless this function is called again
  *
  * Groups may ask for different periods. The shortest period applies, because it does no harm if
  * messages come more often than a group needs. When the request for the shortest period has ended,
@@ -101,8 +104,8 @@ u64 paxos_liveness_due(struct paxos_liveness *liveness, u64 now)
  * @number: number of the message; this node uses one counter for its messages to all nodes
  * @now: the time
  * @answer: the message is the answer to a received message
- * @buf: PAXOS_LIVENESS_SIZE bytes for the message; this function fills in all but the key and the
- *	tag, which paxos_tag_seal_liveness() writes
+ * @buf: PAXOS_LIVENESS_SIZE bytes for the message; this function fills in everything except the key
+ *	and the authentication tag. paxos_tag_seal_liveness() writes those two fields.
  *
  * Neither the number nor the epoch may be lower than in the last message to the same node.
  *
@@ -208,9 +211,9 @@ static bool liveness_answers(const struct paxos_liveness *liveness, const struct
  * message of the earlier run that never arrived here can count once, like any delayed message. It
  * can only extend a timeout, and the next new answer restores the present run id.
  *
- * Even if this node does not trust the message, it echoes the run id and the number in its own next
- * message. If the sender has really restarted, it echoes that message of this node in turn. This
- * echo is a new answer, so this node then trusts the run id.
+ * Even if this node does not trust the message, this node's next message echoes the received run id
+ * and number. If the sender has really restarted, the sender in turn echoes this node's message.
+ * This echo is a new answer, so this node then trusts the run id.
  *
  * Return: PAXOS_REASON_OK, or why the message is dropped.
  */
@@ -223,8 +226,8 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
 
 	/*
 	 * A message is old if its number has not risen, or if its epoch has fallen. Drop such a
-	 * message, unless it is a new answer. A new answer echoes a higher number than any message
-	 * before it, so it cannot be old. Without this exception, one forged message with a high
+	 * message, unless it is a new answer. A new answer cannot be old, because its echo is
+	 * higher than all earlier echoes. Without this exception, one forged message with a high
 	 * number would block all genuine messages.
 	 */
 	if (msg->run_id == liveness->run_id && !answers) {
@@ -253,7 +256,7 @@ enum paxos_reason paxos_liveness_receive(struct paxos_liveness *liveness,
 }
 
 /**
- * paxos_liveness_needs_answer - does a message that was received need an answer?
+ * paxos_liveness_needs_answer - does this node have to answer a received message?
  * @liveness: state of the messages between this node and the sender
  * @msg: the message
  * @now: the time

@@ -10,8 +10,8 @@
 /**
  * struct paxos_epoch - the present liveness epoch of a node
  * @run_id: random number, drawn when the node started
- * @epoch: number of the epoch. The node raises it when something that it has reported in a
- *	heartbeat, or in an answer to a heartbeat, is no longer true.
+ * @epoch: number of the epoch. The node reports facts in its heartbeats and in its answers to
+ *	heartbeats. It raises the number when one of these facts is no longer true.
  */
 struct paxos_epoch {
 	u64 run_id;
@@ -22,7 +22,7 @@ struct paxos_epoch {
  * struct paxos_node_status - the status of another node, according to its LIVENESS messages
  * @epoch_id: epoch id in its last message, see paxos_epoch_id(); 0 = no message has arrived
  * @heard_at: time of its last message
- * @answered_at: time of its last message that was a new answer, see liveness_answers(); 0 = never
+ * @answered_at: time when its last "new answer" arrived, see liveness_answers(); 0 = never
  */
 struct paxos_node_status {
 	u64 epoch_id;
@@ -62,13 +62,13 @@ struct paxos_liveness_msg {
  * @heard: status of the other node, according to its messages
  * @run_id: the trusted run id of the other node, see paxos_liveness_receive(); 0 = none yet
  * @epoch: epoch of the other node
- * @number: number of the last received message with @run_id
+ * @number: number of the last message that arrived from the run @run_id
  * @last_run_id: run id of the last received message, even if this node did not trust that run id;
  *	this node's next message echoes @last_run_id and @last_number
  * @last_number: number of that message
  * @sent: number of the last message to the other node
- * @echoed: highest number of a message of this node that the other node has echoed
- * @told_at: time of the last answer to the other node
+ * @echoed: highest message number that the other node has echoed back to this node
+ * @told_at: time when this node last answered the other node
  * @period: time between two regular messages to the other node in ms
  * @until: time until which @period applies, 0 = no regular messages are sent
  * @later: the period that applies after @until, in ms

@@ -17,8 +17,8 @@ static_assert(sizeof(struct paxos_slot) * PAXOS_SLOTS_PER_PAGE <= PAXOS_CHUNK_PA
  * @window: number of instances above the decided prefix that may be in progress
  *
  * The ring needs an entry for each page of slots. The pages up to the decided prefix are all
- * allocated from the pool, so @log_size limits their number. @window limits the number of pages
- * above the decided prefix.
+ * allocated from the pool, so @log_size limits their number. Above the decided prefix, @window
+ * limits the number of pages.
  *
  * Return: number of pages, a power of two.
  */
@@ -51,7 +51,7 @@ void paxos_log_init(struct paxos_log *log, struct paxos_pool *pool,
 	log->limit = PAXOS_LOG_NO_LIMIT;
 }
 
-/* Take a page from the pool, and get the slot of the instance in it. */
+/* Take a page from the pool, and return the slot that @instance has in this page. */
 static struct paxos_slot *slot_of_new_page(struct paxos_log *log, u64 instance,
 					   enum paxos_reason *reason)
 {
@@ -95,8 +95,8 @@ struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 		return NULL;
 	}
 	/*
-	 * Trimmed pages are freed only a few at a time. So a trimmed page may still occupy the
-	 * entry of the ring that this instance needs.
+	 * Trimmed pages are freed only a few at a time. So this instance may need a ring entry that
+	 * a trimmed page still occupies.
 	 */
 	if (paxos_log_page(instance) - log->tail >= log->dir_size) {
 		*reason = PAXOS_REASON_POOL_EMPTY;
@@ -146,7 +146,7 @@ static void swap_values(struct paxos_log *log, struct paxos_slot *slot,
  * paxos_log_set_vote - record a vote
  * @log: the log
  * @slot: slot of the instance
- * @ballot: ballot of the vote, above that of the last vote
+ * @ballot: ballot of the vote; it must be higher than the ballot of the last vote
  * @value: the value; the slot takes a reference
  *
  * P2, P4: ballot and value change together, and the ballot never falls.
@@ -193,7 +193,7 @@ void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
  * @slot: slot of the instance; it must not have a chosen value yet
  * @value: the value; the slot takes a reference
  *
- * P17, P18a: the chosen value is written once, and separately from the vote.
+ * P17, P18a: the chosen value is written a single time. It is stored separately from the vote.
  */
 void paxos_log_set_chosen(struct paxos_log *log, struct paxos_slot *slot,
 			  struct paxos_value *value)
@@ -214,7 +214,7 @@ void paxos_log_set_chosen(struct paxos_log *log, struct paxos_slot *slot,
 }
 
 /**
- * paxos_log_restore - give a slot the vote that the journal has for it
+ * paxos_log_restore - put a vote from the journal back into its slot
  * @log: the log
  * @slot: slot of the instance
  * @ballot: ballot of the vote, 0 = none
@@ -228,9 +228,10 @@ void paxos_log_restore(struct paxos_log *log, struct paxos_slot *slot, u64 ballo
 }
 
 /*
- * Record the latest entry that closes a session, the latest request for a lock, and the highest
- * horizon of an expire entry. A program can ask for these three numbers. If they have not changed,
- * no session has ended and no lock was requested, so the program need not read the log to find out.
+ * Keep three numbers up to date: the instance of the latest close, the instance of the latest lock
+ * request, and the highest horizon of an expire entry. A program can ask for these numbers. If they
+ * have not changed, the program knows without reading the log that no session has ended and no lock
+ * was requested.
  */
 static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 {
@@ -246,16 +247,16 @@ static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
  * paxos_log_advance - move the decided prefix over chosen instances
  * @log: the log
  * @identity: first identity of the group, see &paxos_descent.origin
- * @change: instance of a change of the membership that the caller has checked, 0 = none
+ * @change: if the caller has checked a membership change, the instance of that change; 0 = none
  *
  * P20: the prefix moves in order, and stops at the first instance whose chosen value is unknown.
- * P21: each instance that it passes gets its running hash.
+ * P21: each instance that the prefix passes gets its running hash.
  *
- * The caller has to check each change of the membership before the prefix may pass it. So the
- * prefix also stops before any such change, except for the one at instance @change.
+ * The caller has to check each change of the membership before the prefix may pass that change. So
+ * the prefix also stops before any such change, except for the one at instance @change.
  *
- * Context: any, under the group's lock; O(instances that it moves over).
- * Return: number of instances that it moved over.
+ * Context: any, under the group's lock; O(instances that the prefix passes).
+ * Return: number of instances that the prefix has passed.
  */
 u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], u64 change)
 {
@@ -288,9 +289,9 @@ static void slot_release(struct paxos_slot *slot)
 }
 
 /*
- * The page at the trim point may contain both trimmed and remaining slots, and then it cannot be
- * freed. Release the values of its trimmed slots now. The page may stay for a long time, and a full
- * log needs the memory of these values.
+ * The page at the trim point cannot be freed if some of its slots are above the trim point. Release
+ * the values of its trimmed slots now, because the page may stay for a long time, and a full log
+ * needs the memory of these values.
  */
 static void release_beside(struct paxos_log *log)
 {
@@ -395,7 +396,7 @@ bool paxos_log_reap(struct paxos_log *log, unsigned int budget)
 
 /**
  * paxos_log_forget - mark the whole log as trimmed, so that paxos_log_reap() frees all of it
- * @log: the log; afterwards only paxos_log_reap() and paxos_log_clear() may use it
+ * @log: the log; afterwards only paxos_log_reap() and paxos_log_clear() may use the log
  *
  * The caller can then free the pages a few at a time.
  */

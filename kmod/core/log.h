@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The log: what this node knows of each instance above its trim point. A slot is never evicted to
- * make room, and two instances never share one. P5
+ * make room, and two instances never share a slot. P5
  */
 #ifndef _PAXOS_CORE_LOG_H
 #define _PAXOS_CORE_LOG_H
@@ -14,7 +14,7 @@
  * struct paxos_tally - votes that this node counts for one value at one ballot
  * @ballot: the ballot, 0 = this node counts no votes for the instance
  * @id: id of the value
- * @voters: voters that voted, bit node - 1 for each
+ * @voters: voters that voted, as a mask in which bit n - 1 stands for node n
  */
 struct paxos_tally {
 	u64 ballot;
@@ -30,9 +30,9 @@ struct paxos_tally {
  * struct paxos_reassembly - a value whose fragments arrive one at a time
  * @ballot: ballot that the value is proposed at, or PAXOS_BALLOT_CHOSEN
  * @value: the value, NULL = there is no reassembly
- * @missing: missing fragments, bit n for fragment n
- * @from: member that has the bytes. If an ACCEPT needs the value, this is the sender of the ACCEPT,
- *	and this node answers it when the value is complete.
+ * @missing: mask of the missing fragments; bit n stands for fragment n
+ * @from: member that has the bytes. If an ACCEPT needs the value, this member is the sender of the
+ *	ACCEPT, and this node answers the ACCEPT when the value is complete.
  * @flags: PAXOS_REASSEMBLY_*
  *
  * The reassembly is separate from the vote, because a vote needs the whole value.
@@ -49,13 +49,14 @@ struct paxos_reassembly {
  * struct paxos_slot - what this node knows of one instance
  * @instance: the instance, 0 = nothing is known
  * @promised: ballot of a promise for this instance alone, 0 = none
- * @nonce: nonce of the PREPARE for that promise
+ * @nonce: random number from the PREPARE that asked for that promise
  * @vbal: ballot of the last vote, 0 = none
  * @vval: value of the last vote
  * @chosen: the chosen value, NULL = not known; separate from the vote
  * @hash: running hash at this instance, valid up to the decided prefix
- * @record: number of the record for the slot's last promise, vote or chosen value, see
- *	paxos_core_record(). Answers wait until that record is durable. 0 = no answer has to wait.
+ * @record: record number of the slot's last change (a promise, a vote or a chosen value), see
+ *	paxos_core_record(). This node's answers wait until that record is durable. 0 = no answer
+ *	has to wait.
  * @tally: votes that this node counts
  * @reassembly: a value that is being received
  */
@@ -73,21 +74,22 @@ struct paxos_slot {
 };
 
 /*
- * This must be a power of two, so that 32-bit machines need no 64-bit division to find the page of
- * an instance.
+ * This must be a power of two. Otherwise 32-bit machines would need a 64-bit division to find the
+ * page of an instance.
  */
 #define PAXOS_SLOTS_PER_PAGE	32U
 
 /**
  * struct paxos_log - the slots above the trim point
  * @pool: pool for pages and values
- * @dir: ring of pages; the caller of the core owns its memory
+ * @dir: ring of pointers to the pages; the caller of the core owns the ring's memory
  * @dir_size: length of the ring, a power of two
- * @window: number of instances above @prefix that may be open, which means in progress
+ * @window: how many instances above @prefix may be open; an open instance is one that is in
+ *	progress
  * @limit: highest instance that may be open, even if @window allows more; PAXOS_LOG_NO_LIMIT unless
  *	a change of the membership is pending
- * @window_bytes: most bytes that the values of all open instances may have together
- * @open_bytes: bytes that these values have now
+ * @window_bytes: limit on the total size of the values in all open instances, in bytes
+ * @open_bytes: present total size of these values in bytes
  * @tail: lowest page that may still be in the ring
  * @head: one above the highest page that ever was in the ring
  * @trim: trim point: instances up to here are deleted
@@ -95,10 +97,11 @@ struct paxos_slot {
  * @prefix: decided prefix: the values of all instances up to here are chosen and known
  * @hash: running hash at @prefix
  * @top: highest instance that has a slot
- * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. P28
- * @locked: instance of the last request for a lock up to @prefix, 0 = none. P27
- * @horizon: highest horizon that this node has seen in an expire entry up to @prefix, or has taken
- *	from a snapshot or from the journal. P28
+ * @closed: instance of the last close (an entry that ends a session) at or below @prefix, 0 = none.
+ *	P28
+ * @locked: instance of the last lock request at or below @prefix, 0 = none. P27
+ * @horizon: highest horizon that this node knows. It comes from an expire entry at or below
+ *	@prefix, from a snapshot, or from the journal. P28
  *
  * After paxos_log_skip(), this node does not know which entries the skipped instances contain. So
  * that function sets @closed and @locked to the last skipped instance.
@@ -178,8 +181,8 @@ static inline struct paxos_slot *paxos_log_find(const struct paxos_log *log, u64
 }
 
 /*
- * Get the running hash at an instance, which must be between the trim point and the decided prefix,
- * both included.
+ * Get the running hash at @instance. The instance must be at least the trim point and at most the
+ * decided prefix.
  */
 static inline u64 paxos_log_hash(const struct paxos_log *log, u64 instance)
 {
@@ -237,7 +240,7 @@ static inline bool paxos_log_has_room(const struct paxos_log *log, const struct 
 }
 
 /**
- * paxos_log_fill - record the chosen value in a slot without values
+ * paxos_log_fill - record the chosen value in a slot that has no value yet
  * @log: the log
  * @slot: slot of the instance
  * @value: the value; the slot takes over the caller's reference

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Memberships: finds voters, and computes the identity of a group. */
+/* This file finds voters in a membership, and computes the identity of a group. */
 
 #include "membership.h"
 
@@ -43,8 +43,8 @@ bool paxos_membership_names(const struct paxos_membership *m, u8 node,
  * @a: options of this node
  * @b: options of another voter
  *
- * Return: NULL if the voters agree on all options that they must share. Otherwise an error text
- * that names the first option that differs.
+ * Return: NULL if the voters agree on all options that they must share. Otherwise the function
+ * returns an error text, which names the first differing option.
  */
 const char *paxos_options_difference(const struct paxos_options *a, const struct paxos_options *b)
 {
@@ -75,8 +75,9 @@ const char *paxos_options_difference(const struct paxos_options *a, const struct
  * @identity: filled in
  *
  * The identity is a BLAKE2s hash, cut to 128 bits. The hash covers the group's id, the options, the
- * node id and incarnation of each voter in the order of the node ids, and the descent. So a
- * repeated init with the same voters gives the same identity.
+ * voters and the descent. The voters are hashed in the order of their node ids, each with its node
+ * id and incarnation. The hash has no other input, so a repeated "paxosctl group init" with the
+ * same voters gives the same identity.
  */
 void paxos_membership_identity(const struct paxos_membership *m, u32 group,
 			       const struct paxos_descent *descent, u8 identity[PAXOS_ID_BYTES])
@@ -131,11 +132,12 @@ void paxos_membership_identity(const struct paxos_membership *m, u32 group,
  * @instance: the instance
  *
  * When a group is recovered, a lost voter may have decided instances that the recovered group does
- * not know of. Programs must never see the same number for two different entries. So the numbers
- * that programs see jump ahead at each recovery, while the instances continue without a gap.
+ * not know of. The recovered group uses these instances again, for other entries. But programs must
+ * never see the same number for two different entries. So the numbers that programs see jump ahead
+ * at each recovery, while the instances continue without a gap.
  *
  * Context: any. This needs no lock, because a new jump is stored before the count of jumps rises.
- * Return: the number; the instance itself if the group was never recovered.
+ * Return: the number. It equals @instance if the group was never recovered.
  */
 u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
 {
@@ -154,7 +156,7 @@ u64 paxos_descent_number(const struct paxos_descent *descent, u64 instance)
 }
 
 /**
- * paxos_descent_instance - get the instance that a program means by a number
+ * paxos_descent_instance - convert a number that programs see into an instance
  * @descent: the descent of the group
  * @number: the number
  * @next: matters only if a jump skipped @number: true = return the first instance after the jump,

@@ -7,10 +7,10 @@
 
 /**
  * struct paxos_membership - the voters in force
- * @version: instance that decided the membership; for the first membership of a group, see
+ * @version: instance at which the membership was decided; for the first membership of a group, see
  *	paxos_descent_version()
  * @options: options that are equal on all voters
- * @voter: the voters by rising node id
+ * @voter: the voters, sorted by ascending node id
  */
 struct paxos_membership {
 	u64 version;
@@ -19,7 +19,7 @@ struct paxos_membership {
 };
 
 /**
- * struct paxos_place - where a node can be reached; the core only passes it on
+ * struct paxos_place - the address of a node; the core only passes the address on
  * @family: IP version, 4 or 6; 0 = not known
  * @pad: zero
  * @port: UDP port
@@ -41,12 +41,12 @@ static inline u64 paxos_node_bit(u32 node)
 #define paxos_options_equal(a, b)	(!paxos_options_difference(a, b))
 
 /*
- * Get the version of the group's first membership. It is 0 if the group was never recovered. After
- * a recovery, it is the last instance that was kept from the old group.
+ * Get the version of the group's first membership. The version is 0 if the group was never
+ * recovered. After a recovery, the version is the last instance that was kept from the old group.
  *
  * The log of a recovered group still contains the old group's changes of the membership. A change
  * takes effect only if it is based on the current version. The old changes are based on lower
- * versions, so a node that learns them ignores them.
+ * versions, so a node ignores these changes when it learns them.
  */
 static inline u64 paxos_descent_version(const struct paxos_descent *descent)
 {

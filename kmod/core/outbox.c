@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The outbox: messages and notes of a step, for its caller to send and deliver. */
+/* The outbox collects the messages and notes of a step. The step's caller sends them. */
 
 #include "outbox.h"
 
@@ -23,9 +23,9 @@ void paxos_outbox_init(struct paxos_outbox *ob)
  * paxos_outbox_message - append a message
  * @ob: the outbox
  * @type: enum paxos_wire_type
- * @to: nodes that it goes to, bit node - 1 for each
+ * @to: receivers of the message, as a mask in which bit n - 1 stands for node n
  *
- * Return: the message, zeroed, or NULL if @to is 0 or the outbox is full. In a full outbox the
+ * Return: the zeroed message, or NULL if @to is 0 or the outbox is full. If the outbox is full, the
  * message is lost, just as any datagram may be lost.
  */
 struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
@@ -70,14 +70,15 @@ struct paxos_entry *paxos_outbox_entry(struct paxos_outbox *ob, struct paxos_msg
 }
 
 /**
- * paxos_outbox_append - append a value to the last message if it fits
+ * paxos_outbox_append - append a value to the last message if there is room
  * @ob: the outbox
  * @out: the last message of the outbox; it must have no entries from paxos_outbox_entry(), because
  *	that function does not update @out->size
  * @instance: instance of the value, 0 in a SUBMIT
  * @ballot: ballot of the value, 0 = none
- * @value: the value; if it is short, the message carries its bytes and takes a reference
- * @chosen: the value is known to be chosen
+ * @value: the value; if it is short, the message carries the value's bytes and takes a reference to
+ *	the value
+ * @chosen: true if the value is known to be chosen
  *
  * Return: false if the datagram or the outbox has no room.
  */
@@ -95,7 +96,7 @@ bool paxos_outbox_append(struct paxos_outbox *ob, struct paxos_out *out, u64 ins
  * @header: header of the sender; the type is taken from the message
  *
  * Context: any; the message has references to its values, so this needs no lock.
- * Return: length in bytes, 0 if the message is longer than @size or than a datagram.
+ * Return: length in bytes, or 0 if the message does not fit into @size bytes or into a datagram.
  */
 size_t paxos_outbox_encode(const struct paxos_out *out, u8 *buf, size_t size,
 			   const struct paxos_header *header)
@@ -129,7 +130,7 @@ struct paxos_note *paxos_outbox_note(struct paxos_outbox *ob, u8 type)
 }
 
 /**
- * paxos_outbox_note_entries - attach a copy of the entries of a message to a note
+ * paxos_outbox_note_entries - copy a message's entries and attach the copies to a note
  * @ob: the outbox
  * @note: the last note
  * @msg: the message; the bytes of its values are not copied
@@ -159,7 +160,7 @@ bool paxos_outbox_note_entries(struct paxos_outbox *ob, struct paxos_note *note,
 }
 
 /**
- * paxos_outbox_release - release the values of an outbox after all was sent and delivered
+ * paxos_outbox_release - release an outbox's values after its messages and notes were sent
  * @ob: the outbox, which is empty afterwards; the caller must already have taken the barriers and
  *	the finished submissions out of it
  *

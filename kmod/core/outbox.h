@@ -16,8 +16,8 @@ struct paxos_submission;
 
 /**
  * struct paxos_out - a message to send
- * @to: nodes that it goes to, bit node - 1 for each
- * @size: length of the datagram in bytes, 0 = it is computed when the message is encoded;
+ * @to: receivers of the message, as a mask in which bit n - 1 stands for node n
+ * @size: length of the datagram in bytes, 0 = the length is computed when the message is encoded;
  *	paxos_outbox_append() and paxos_outbox_vote() keep this field up to date
  * @msg: the message
  */
@@ -49,15 +49,15 @@ enum paxos_note_type {
  * @whole: PROMISE: the voter has sent its whole promise. A long promise takes several messages,
  *	which are called pages.
  * @quorum: PROMISE: a quorum of voters has sent whole promises
- * @owner: owner of the ballot
+ * @owner: program that owns the ballot
  * @ballot: the ballot
  * @highest: REFUSED, GRANT: the higher ballot, 0 = none
  * @instance: REFUSED, CHOSEN, ALARM: the instance
  * @from: DECIDED, PROMISE: first instance of the range
  * @upto: DECIDED, PROMISE: last instance of the range. CHOSEN: 0 if the note is about the single
- *	instance @instance. For a granted ballot, one CHOSEN note covers many instances instead. It
- *	says that all instances up to @upto are decided. Their values need not be the ones that the
- *	owner proposed.
+ *	instance @instance. If the ballot was granted to the kernel, one CHOSEN note covers many
+ *	instances instead. Such a note says that all instances up to @upto are decided. Their values
+ *	need not be the ones that the owner proposed.
  * @trim: PROMISE: trim point of the voter
  * @id: CHOSEN: id of the value
  * @n_entries: PROMISE: number of reported votes
@@ -88,11 +88,12 @@ struct paxos_note {
 /**
  * struct paxos_barrier - a linearizable read that waits; the caller of paxos_step() allocates it
  * @next: next barrier of the group or of an outbox
- * @owner: program that asked for it
- * @cookie: number that the owner gave it
- * @point: every value that was acknowledged before the read began is at or below this instance
+ * @owner: program that asked for the barrier
+ * @cookie: number that the owner gave to the barrier
+ * @point: an instance. If a value was acknowledged before the read began, the value is at or below
+ *	this instance.
  * @phase: what the barrier waits for, see barrier.c
- * @done: this node has all instances up to @point; false = the barrier was dropped
+ * @done: true = this node has all instances up to @point; false = the barrier was dropped
  */
 struct paxos_barrier {
 	struct paxos_barrier *next;
@@ -154,10 +155,10 @@ static inline struct paxos_entry *paxos_outbox_place(struct paxos_outbox *ob,
 }
 
 /**
- * paxos_outbox_vote - append a vote to the last message if it fits
+ * paxos_outbox_vote - append a vote to the last message if there is room
  * @ob: the outbox
- * @out: an ACCEPTED, whose votes were all appended by this function
- * @instance: instance of the vote, one above that of the last vote
+ * @out: an ACCEPTED message; all votes in it must have been appended by this function
+ * @instance: instance of the vote; it must directly follow the instance of the last vote
  * @id: id of the value
  *
  * Return: false if the datagram or the outbox has no room.
@@ -173,7 +174,7 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 
 	/*
 	 * An ACCEPTED has a shorter encoding, called a run, if its votes are for successive values
-	 * of one client. @out has no flag that says whether the votes so far form a run. So find
+	 * of one client. @out has no flag that says whether its present votes form a run. So find
 	 * that out by comparing out->size with the size of a run. A message with one vote counts as
 	 * a run, because both encodings then have the same size.
 	 */

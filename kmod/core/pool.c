@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The pool: chunks of three sizes. The pool's owner adds them, and the core takes them. */
+/* The pool has chunks of three sizes. Its owner adds chunks, and the core takes them. */
 
 #include "pool.h"
 
 /*
- * The reserve: chunks of each class that are kept free, because a burst of values may need them
- * before the owner's worker can add more. This table sets the normal size of the reserve.
+ * The pool keeps some chunks of each class free, because a burst of values may need them before the
+ * owner's worker can add more. These chunks are the reserve. This table sets the normal size of the
+ * reserve.
  *
  * @part: the reserve gets 1/@part of the pool's limit, but no fewer than @least chunks and no more
  *	than @most chunks
  * @least: smallest reserve in chunks; the worker starts only when half of the reserve is used, so
  *	the other half must be enough for the longest value
- * @most: largest normal reserve in chunks, meant to be enough for one softirq run
+ * @most: upper bound of the normal reserve in chunks; this many should be enough for one run of the
+ *	softirq
  */
 static const struct {
 	u32 part;
@@ -29,10 +31,10 @@ static const struct {
  */
 #define MOST_PART	16
 
-/* Assumed size of a burst of values in bytes. It equals the default of window-bytes. */
+/* The assumed size, in bytes, of a burst of values. It equals the default of window-bytes. */
 #define BURST		(8U << 20)
 
-/* With this many spare chunks in one class, it is worth running the worker to take them back. */
+/* If one class has this many spare chunks, the worker runs and takes them back. */
 #define MANY_SPARES	256
 
 static_assert(PAXOS_VALUE_MAX / PAXOS_CHUNK_PAGE_SIZE <= 16 / 2,
@@ -99,7 +101,7 @@ void paxos_pool_set_window(struct paxos_pool *pool, u32 window)
 }
 
 /**
- * paxos_pool_ran_dry - react to a request for a chunk when none is free
+ * paxos_pool_ran_dry - react when the core needs a chunk and no chunk is free
  * @pool: the pool
  * @class: class of the chunk
  *
@@ -145,8 +147,8 @@ u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class
  * @pool: the pool
  * @class: class of the chunks
  *
- * The pool keeps up to twice its reserve of free chunks. This margin prevents the worker from
- * adding and taking back the same chunks all the time.
+ * The pool keeps up to twice as many free chunks as the reserve requires. Without this margin, the
+ * worker would add and take back the same chunks all the time.
  *
  * Context: any, under the group's lock.
  * Return: number of chunks.
@@ -154,8 +156,8 @@ u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class
 u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
 	/*
-	 * After a log was restored from a journal, the pool may be above its limit. In that case it
-	 * keeps no free chunks.
+	 * After a log was restored from a journal, the pool may be above its limit. In that case
+	 * the pool keeps no free chunks.
 	 */
 	u32 keep = pool->given > pool->limit ? 0 : 2 * pool->reserve[class];
 
@@ -167,7 +169,7 @@ u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class clas
  * @pool: the pool
  *
  * Context: any, under the group's lock.
- * Return: true if less than half of the reserve of some class is free, and the limit allows the
+ * Return: true if some class has fewer free chunks than half its reserve, and the limit allows the
  * owner to add chunks of that class.
  */
 bool paxos_pool_is_low(const struct paxos_pool *pool)
@@ -248,8 +250,8 @@ bool paxos_pool_is_steady(const struct paxos_pool *pool)
  * @class: class of the chunk
  *
  * Context: any, under the group's lock.
- * Return: true if it would. For a caller that found no free chunk, true means that the log is full,
- * and false means that the worker will add chunks soon.
+ * Return: true if it would. Suppose that the caller has found no free chunk. Then true means that
+ * the log is full, and false means that the worker will add chunks soon.
  */
 bool paxos_pool_is_full(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {

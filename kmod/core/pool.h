@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The pool: the memory of a group, in chunks of three sizes, called classes. The core takes chunks
- * from the pool and never allocates memory itself. The pool's owner (kmod/memory.c in the module)
- * has a worker that may sleep. This worker adds chunks before they are needed, up to a limit on
- * their total size. P36
+ * The pool is the memory of a group. It consists of chunks of three sizes. Each size is called a
+ * class. The core takes chunks from the pool and never allocates memory itself. The pool's owner
+ * (kmod/memory.c in the module) has a worker that may sleep. This worker adds chunks before they
+ * are needed, up to a limit on their total size. P36
  */
 #ifndef _PAXOS_CORE_POOL_H
 #define _PAXOS_CORE_POOL_H
@@ -27,9 +27,9 @@ struct paxos_chunk {
  * struct paxos_pool - the memory of a group
  * @free: list of free chunks, by class
  * @n_free: number of free chunks, by class
- * @reserve: number of chunks that should be kept free, by class; depends on @limit and @window, and
- *	rises when the core needs a chunk of the class and finds none
- * @returned: values whose last reference was released; paxos_pool_drain() frees their chunks
+ * @reserve: number of chunks that should be kept free, by class; the number depends on @limit and
+ *	@window. It rises when the core needs a chunk of the class and finds none.
+ * @returned: list of values that have no references left; paxos_pool_drain() frees their chunks
  * @given: bytes that the owner has added and not taken back
  * @used: bytes of chunks that are in use
  * @limit: the option log-size in bytes; the owner adds no chunk that would raise @given above this

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The kernel interfaces that the core uses, and userspace versions of them, so that the module, the
- * tests and the simulator run the same code. Keep this file short. If code needs further kernel
- * interfaces, put that code into the callers of the core.
+ * This file includes the kernel interfaces that the core (kmod/core/) uses. It also defines
+ * userspace versions of them, so that the module, the tests and the simulator run the same code.
+ * Keep this file short. If code needs further kernel interfaces, put that code into the callers of
+ * the core.
  */
 #ifndef _PAXOS_CORE_PORT_H
 #define _PAXOS_CORE_PORT_H
@@ -39,7 +40,7 @@
 #define paxos_ref_put		refcount_dec_and_test
 #define paxos_ref_read		refcount_read
 
-/* A violated invariant is a bug in this module: report it once, and continue in a safe way. */
+/* A violated invariant is a bug in this module: report it a single time, and continue safely. */
 #define PAXOS_VIOLATED(cond)	WARN_ON_ONCE(cond)
 
 static inline u64 paxos_siphash(const u64 key[2], const void *data, size_t len)
@@ -49,7 +50,9 @@ static inline u64 paxos_siphash(const u64 key[2], const void *data, size_t len)
 	return siphash(data, len, &k);
 }
 
-/* Gives the same result as paxos_siphash() over the four numbers in little-endian byte order. */
+/*
+ * The result is the same as if paxos_siphash() hashed the four numbers in little-endian byte order.
+ */
 static inline u64 paxos_siphash_4u64(const u64 key[2], u64 a, u64 b, u64 c, u64 d)
 {
 	const siphash_key_t k = { { key[0], key[1] } };
@@ -87,7 +90,10 @@ typedef uint64_t u64;
 #define ARRAY_SIZE(a)		(sizeof(a) / sizeof((a)[0]))
 #endif
 #define READ_ONCE(x)		(*(const volatile __typeof__(x) *)&(x))
-/* As in the kernel: a reader that sees a released value also sees all writes before the release. */
+/*
+ * As in the kernel: if a reader sees the value that smp_store_release() wrote, the reader also sees
+ * all writes that came before that store.
+ */
 #define smp_load_acquire(p)	__atomic_load_n(p, __ATOMIC_ACQUIRE)
 /* Pairs with smp_load_acquire(). */
 #define smp_store_release(p, v)	__atomic_store_n(p, v, __ATOMIC_RELEASE)
@@ -204,8 +210,9 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len);
 #endif /* __KERNEL__ */
 
 /*
- * Marks a large local variable that is always written before it is read. Many kernels are built to
- * clear all local variables first, which is too slow in a function that runs for every datagram.
+ * __uninitialized marks a large local variable that is always written before it is read. Many
+ * kernels are built to clear all local variables that lack this mark. The clearing is too slow in a
+ * function that runs for every datagram.
  */
 #ifndef __uninitialized
 #ifndef __has_attribute
@@ -217,7 +224,7 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len);
 #endif
 #endif
 
-/* For a pointer to memory that may have been written with another type. */
+/* Use this for a pointer if the memory may have been written as another type. */
 #define __may_alias		__attribute__((__may_alias__))
 
 #include <linux/paxos.h>

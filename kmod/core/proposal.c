@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Proposals: runs phase 1 (PREPARE, PROMISE) and phase 2 (ACCEPT) for the ballots that programs on
- * this node hold. The program that holds a ballot is its "owner". The terms "page" and "whole
- * promise" are explained at &struct paxos_proposal. This file enforces P10 to P12.
+ * Proposals: this file runs phase 1 (PREPARE, PROMISE) and phase 2 (ACCEPT) for the ballots that
+ * programs on this node hold. The program that holds a ballot is its "owner". The terms "page" and
+ * "whole promise" are explained at &struct paxos_proposal. The code here enforces P10 to P12.
  */
 
 #include "acceptor.h"
@@ -127,7 +127,7 @@ static enum paxos_reason prepare_own(struct paxos_core *core, const struct paxos
  * @ob: the outbox
  *
  * P10: this node's acceptor promises first, and PREPARE is sent only when that promise is durable.
- * The owner is told of this promise in the same way as of the promises of other voters.
+ * The kernel reports this promise to the owner, just as it reports the promises of other voters.
  */
 void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob)
@@ -182,8 +182,8 @@ void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
  * P6, P13: does this page make the voter's promise void? A void promise must not count towards the
  * quorum. There are two cases:
  *
- * - The voter has trimmed the first instance that the PREPARE asks for. So it cannot report its
- *   vote there, and the owner would wrongly conclude that there is none.
+ * - The voter has trimmed the first instance that the PREPARE asks for. So the voter cannot report
+ *   its vote for that instance, and the owner would wrongly conclude that the voter has not voted.
  * - The voter reports a vote at the proposal's ballot or at a higher one.
  */
 static bool voids_promise(const struct paxos_proposal *p, const struct paxos_msg *msg)
@@ -380,8 +380,8 @@ static void give_to_leader(struct paxos_core *core, struct paxos_proposal *p)
 }
 
 /*
- * Send ACCEPT, and the value. P11: this node's acceptor votes first, and never for two values
- * at one ballot.
+ * Send the ACCEPT and the value. P11: this node's acceptor votes first. In one instance, it never
+ * votes for two values at one ballot.
  */
 static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_proposal *p,
 				    struct paxos_slot *slot, struct paxos_value *value,
@@ -438,10 +438,10 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 }
 
 /*
- * A promise has reported a vote, and this node lacks the bytes of that vote's value. Ask for them.
- * The first request goes only to p->reporter, the voter that most likely has the value. If that
- * voter does not answer, ask all voters. Ask even the voters whose promise is incomplete, because
- * the owner may have found the vote in one of their pages.
+ * A promise has reported a vote, and this node lacks the bytes of that vote's value. Ask for the
+ * bytes. The first request goes only to p->reporter, the voter that most likely has the value. If
+ * that voter does not answer, ask all voters. Ask even the voters whose promise is incomplete,
+ * because the owner may have found the vote in one of their pages.
  */
 static void fetch_value(struct paxos_core *core, const struct paxos_proposal *p, bool again,
 			struct paxos_outbox *ob)
@@ -518,8 +518,8 @@ static const char *why_no_accept(const struct paxos_proposal *p, const struct pa
 }
 
 /*
- * P11: after a grant, the owner may propose only below the first instance of the grant, and only as
- * long as this node leads with the ballot.
+ * P11: an owner that has granted its ballot may propose only below the first instance of the grant.
+ * It may do so only while this node leads with the ballot.
  */
 static bool is_granted_away(const struct paxos_core *core, const struct paxos_proposal *p,
 			    u64 instance)
@@ -742,8 +742,8 @@ static void prepare_again(struct paxos_core *core, struct paxos_proposal *p,
 	int i;
 
 	/*
-	 * The proposal still waits for this node's own promise. The outbox may have had no room for
-	 * that promise when it became durable, so ask for it again.
+	 * The proposal still waits for this node's own promise. When the promise became durable,
+	 * the outbox may have had no room for it. So ask for the promise again.
 	 */
 	if (p->waits) {
 		prepare_own(core, p, ob);
@@ -795,8 +795,8 @@ static u64 own_page(const struct paxos_core *core, const struct paxos_proposal *
 }
 
 /*
- * Is it time to ask this node's own acceptor for another page? It is if the page that was requested
- * most recently has arrived, and the promise is not yet whole.
+ * Is it time to ask this node's own acceptor for another page? Returns true if the last requested
+ * page has arrived and the promise is not yet whole.
  */
 static bool has_own_pages(const struct paxos_core *core, const struct paxos_proposal *p)
 {

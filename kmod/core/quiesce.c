@@ -3,10 +3,10 @@
  * Quiescence: a leader without news stops its regular heartbeats. News is anything that the members
  * need a heartbeat for, such as a higher decided prefix or a new liveness epoch.
  *
- * LIVENESS messages then replace both the heartbeats and their answers. Those from the leader's
- * host show that the leader is up. Those from the voters' hosts show that the voters still follow
- * the leader. A LIVENESS message "confirms" an earlier heartbeat if it has the same epoch as that
- * heartbeat. In the same way, it confirms an earlier answer.
+ * LIVENESS messages then replace both the heartbeats and their answers. LIVENESS messages from the
+ * leader's host show that the leader is up. LIVENESS messages from the voters' hosts show that the
+ * voters still follow the leader. A LIVENESS message "confirms" an earlier heartbeat if it has the
+ * same epoch as that heartbeat. In the same way, a LIVENESS message can confirm an earlier answer.
  *
  * A member may have missed the last heartbeats before the leader quiesced. So a quiesced leader
  * still sends a heartbeat once in PAXOS_QUIESCE_BEATS intervals. These heartbeats are called "rare"
@@ -24,12 +24,15 @@
 
 /*
  * At first, the leader quiesces only if every member has answered. After this many heartbeats
- * without news, every member that is up should have received at least one of them. From then on,
+ * without news, every member that is up should have received at least one heartbeat. From then on,
  * the answers of a quorum are enough.
  */
 #define HEARD_AFTER	8
 
-/* This many groups with successive ids send their rare heartbeats together, in one datagram. */
+/*
+ * Groups with successive ids send their rare heartbeats together. This many groups share one
+ * datagram.
+ */
 #define TOGETHER	8
 
 /*
@@ -43,9 +46,9 @@ static u64 next_beat(const struct paxos_core *core)
 }
 
 /*
- * Get the time of the next rare heartbeat. A group sends one in each period of PAXOS_QUIESCE_BEATS
- * intervals. The group id determines in which of these intervals it does so. This keeps the groups
- * of a host from all sending at once.
+ * Get the time of the next rare heartbeat. A group sends one rare heartbeat in each period of
+ * PAXOS_QUIESCE_BEATS intervals. The group id determines in which of these intervals it does so.
+ * This keeps the groups of a host from all sending at once.
  */
 static u64 rare_beat(const struct paxos_core *core)
 {
@@ -56,7 +59,7 @@ static u64 rare_beat(const struct paxos_core *core)
 	return paxos_next_multiple(core->now + period - turn, period) - period + turn;
 }
 
-/* There is news, so restart the count of heartbeats at heartbeat @number. */
+/* Called when there is news. Restart the count of heartbeats at heartbeat @number. */
 static void count_anew(struct paxos_core *core, u64 number)
 {
 	struct paxos_grant *g = &core->grant;
@@ -149,8 +152,8 @@ static u64 answered_at(const struct paxos_core *core, int i, const struct paxos_
 }
 
 /*
- * Get the voters for which a LIVENESS message at time @at or later has shown that they follow this
- * leader. This node is always included.
+ * Get the voters that have shown at time @at or later that they follow this leader. Only LIVENESS
+ * messages count as proof. This node is always included.
  */
 static u64 known_since(const struct paxos_core *core, u64 at, const struct paxos_node_status *heard)
 {
@@ -186,9 +189,9 @@ void paxos_quiesce_update_quorum(struct paxos_core *core, const struct paxos_nod
 }
 
 /*
- * Get the voters that need no further heartbeat. Such a voter has answered a heartbeat with the
- * latest news, and a recent LIVENESS message has confirmed the answer. This node is always
- * included.
+ * Get the voters that need no further heartbeat. Such a voter has answered a heartbeat that
+ * contained the latest news, and a recent LIVENESS message has confirmed the answer. This node is
+ * always included.
  */
 static u64 covered_voters(const struct paxos_core *core, const struct paxos_node_status *heard)
 {
@@ -204,7 +207,10 @@ static u64 covered_voters(const struct paxos_core *core, const struct paxos_node
 	return voters;
 }
 
-/* The leader must not quiesce while reads wait (P26), values are undecided or the key changes. */
+/*
+ * The leader must not quiesce while a read is waiting (P26), while a value is undecided, or while
+ * the key is being changed.
+ */
 static bool may_quiesce(const struct paxos_core *core, const struct paxos_node_status *heard)
 {
 	const struct paxos_grant *g = &core->grant;
@@ -217,8 +223,9 @@ static bool may_quiesce(const struct paxos_core *core, const struct paxos_node_s
 		return false;
 	known = covered_voters(core, heard);
 	/*
-	 * A member that is down never answers, and neither does a learner. So after HEARD_AFTER
-	 * heartbeats, the answers of a quorum are enough.
+	 * The leader cannot wait for all members, because learners never answer, and neither do
+	 * members that are down. So after HEARD_AFTER heartbeats, the answers of a quorum are
+	 * enough.
 	 */
 	if (known == (core->members | paxos_core_self(core)))
 		return true;
@@ -247,8 +254,9 @@ void paxos_quiesce_begin(struct paxos_core *core, const struct paxos_node_status
  * @heard: what LIVENESS messages say of each node, by node id - 1, or NULL
  *
  * The host sends LIVENESS messages at the leader's request, and each request lasts only for a
- * limited time. If the leader stays quiesced, this function renews the request. A node that is cut
- * off and stops leading no longer renews it, so its LIVENESS messages stop by themselves.
+ * limited time. If the leader stays quiesced, this function renews the request. If this node is cut
+ * off, it stops leading and no longer renews the request. Its LIVENESS messages then stop by
+ * themselves.
  *
  * Context: any, under the group's lock.
  */
@@ -289,10 +297,10 @@ void paxos_quiesce_extend_leader(struct paxos_core *core, const struct paxos_nod
  * @core: the group, at the end of a step
  *
  * LIVENESS messages confirm the heartbeats and answers that this node has sent in the present
- * epoch. So the epoch must end when one of those messages is out of date:
+ * epoch. So the epoch must end when such a heartbeat or answer is out of date. There are two cases:
  *
- * - This node has sent a heartbeat, and has stopped leading since.
- * - This node has answered a heartbeat, and has since promised or voted at a higher ballot.
+ * - This node has sent a heartbeat, and has later stopped leading.
+ * - This node has answered a heartbeat, and has later promised or voted at a higher ballot.
  *
  * The epoch also ends if paxos_quiesce_member_changed() has asked for that.
  *
@@ -312,7 +320,7 @@ bool paxos_quiesce_ends_epoch(struct paxos_core *core)
 }
 
 /**
- * paxos_quiesce_wants_liveness - does the leader need LIVENESS messages to all members?
+ * paxos_quiesce_wants_liveness - must the host send LIVENESS messages to all members?
  * @core: the group, at the end of a step
  *
  * Return: true if the caller has to send LIVENESS messages at the heartbeat interval, until the

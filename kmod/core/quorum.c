@@ -8,10 +8,10 @@
  * @q: filled in
  * @voters: number of voters n, 1 to PAXOS_VOTERS_MAX
  *
- * By default, the quorums of phase 1 (Q1) and phase 2 are majorities, and the fast quorum is
- * F = ceil(3n/4). Safety requires Q1 + 2F > 2n, and this F is the smallest number that meets the
- * condition. For example, 5 voters have Q1 = 3 and F = 4. P14; Lamport, Fast Paxos, 2006, section
- * 2.2.
+ * By default, the quorum of phase 1 (Q1) and the quorum of phase 2 are majorities, and the fast
+ * quorum is F = ceil(3n/4). Safety requires Q1 + 2F > 2n, and this F is the smallest number that
+ * meets the condition. For example, 5 voters have Q1 = 3 and F = 4. P14; Lamport, Fast Paxos, 2006,
+ * section 2.2.
  *
  * Context: any.
  */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Recovery: too many voters have lost their state for good, so the group can decide nothing. An
- * operator makes a new group out of the log of one node. That node becomes the only voter. It keeps
- * all values that it knew to be decided, and also its votes in undecided instances. The next leader
- * proposes the values of those votes again.
+ * Recovery: if too many voters have lost their state for good, the group can decide nothing. An
+ * operator then makes a new group out of the log of one node. That node becomes the only voter. It
+ * keeps all values that it knew to be decided, and it also keeps its votes in undecided instances.
+ * The next leader proposes the values of those votes again.
  *
  * The lost voters may have decided further instances that this node does not know of. So the new
  * group gets another identity. And the instance numbers that programs see jump ahead, so that the
@@ -128,15 +128,15 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 	if (!paxos_core_has_identity(core) || core->state == PAXOS_STATE_ADOPTED)
 		return paxos_refuse(ev, -EPERM, "the group has not started, so there is no log to keep");
 	/*
-	 * If this node was removed, the members no longer answer it, although the group goes on. A
-	 * recovery here would make a second live group.
+	 * If this node was removed, the members no longer answer it. They then seem to be down,
+	 * although the group goes on. A recovery here would make a second live group.
 	 */
 	if (core->removed)
 		return paxos_refuse(ev, -EPERM, PAXOS_WHY_REMOVED);
 	if (core->hold == PAXOS_HOLD_FAILED || core->hold == PAXOS_HOLD_CLONED)
 		return paxos_refuse(ev, -EPERM, paxos_hold_why(core));
 	/*
-	 * The journal must contain the whole decided prefix. If it did not, a crash would lose
+	 * The journal must contain the whole decided prefix. Otherwise a crash would lose
 	 * instances of the old group, and the new group would decide them a second time.
 	 */
 	if (!core->volatile_store && core->saved < core->log.prefix)
@@ -158,7 +158,10 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 				    "the group was recovered too often: make a new one from its values");
 	ev->recovered.prefix = paxos_descent_number(&core->descent, core->log.prefix);
 	ev->recovered.highest = paxos_descent_number(&core->descent, highest);
-	/* The lost voters may have used instances up to a window above the highest known one. */
+	/*
+	 * The lost voters may have used instances above the highest known instance, but only within
+	 * one window of it.
+	 */
 	used = max(paxos_descent_number(&core->descent, highest + core->log.window),
 		   core->successor_next);
 	make_group(core, (used / JUMP + 1) * JUMP, ob);

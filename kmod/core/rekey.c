@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Changes the key of a running group. Each node goes through three stages:
+ * This file changes the key of a running group. Each node goes through three stages:
  *
  * - As soon as the node has the new key, it accepts datagrams with either key. Its HELLOs report
  *   the id of the new key.
@@ -34,9 +34,9 @@ bool paxos_rekey_lacks(const struct paxos_core *core, u8 node)
 }
 
 /*
- * Get the members that a change of the key has to wait for, which are the members that are up.
+ * Get the members that are up. A change of the key waits only for these members.
  * Waiting for a host that is down would keep the old key in use. The operator has to set the new
- * key on such a host before it can rejoin.
+ * key on such a host before the host can rejoin.
  */
 static u64 awaited_members(const struct paxos_core *core)
 {
@@ -83,8 +83,8 @@ bool paxos_rekey_is_over(const struct paxos_core *core)
 }
 
 /*
- * The key ring has two places. One holds the key that this node sends with. Get the index of the
- * other place, which takes the next key.
+ * The key ring has two places. One place holds the key that this node sends with. Get the index of
+ * the other place, which takes the next key.
  */
 static u8 next_place(const struct paxos_keyring *ring)
 {
@@ -125,7 +125,7 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 	if (ring->newest != ring->sends) {
 		ring->newest = ring->sends;
 		/*
-		 * This node has reported a key in its HELLOs, and now gives that key up without
+		 * This node has reported a key in its HELLOs, and now discards that key without
 		 * having used it. Tell the members at once. Otherwise a member could conclude that
 		 * all nodes have the key, and begin to send with it. This node would then drop all
 		 * datagrams of that member.
@@ -136,7 +136,7 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 }
 
 /**
- * paxos_rekey_begin - accept another key, and send with it as soon as all members have it
+ * paxos_rekey_begin - accept another key, and send with it when all members have it
  * @core: the group
  * @ev: PAXOS_EVENT_KEY, after paxos_rekey_prepare()
  *
@@ -203,7 +203,7 @@ void paxos_rekey_go_on(struct paxos_core *core)
 /**
  * paxos_rekey_derive - derive the key for one transfer of a snapshot
  * @core: the group
- * @id: id of the group's key to derive it from
+ * @id: id of the group's key from which the new key is derived
  * @nonces: random bytes from the two programs that send and receive the snapshot
  * @key: set to the derived key; it does not reveal the group's key, so a program cannot use it to
  *	forge datagrams

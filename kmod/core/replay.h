@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Replay protection: remembers a sender's latest sequence numbers, so that a repeated datagram is
- * dropped. P34
+ * Replay protection: a node remembers a sender's latest sequence numbers, so that a repeated
+ * datagram is dropped. P34
  */
 #ifndef _PAXOS_CORE_REPLAY_H
 #define _PAXOS_CORE_REPLAY_H

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Restoring reads a journal twice. The first reading finds the journal's end and the trim point.
- * The second reading puts all slots above the trim point into the log. If the journal has several
- * slots for one instance, the last one wins. Finally the node advances its decided prefix to the
- * prefix that the journal has stored. For this it calls paxos_step_advance(), just as a running
- * node does. P33
+ * To restore its state, a node reads its journal twice. The first reading finds the journal's end
+ * and the trim point. The second reading puts all slots above the trim point into the log. If the
+ * journal has several slots for one instance, the last one wins. Finally the node advances its
+ * decided prefix to the prefix that the journal has stored. For this it calls paxos_step_advance(),
+ * just as a running node does. P33
  */
 
 #include "ballot.h"
@@ -37,7 +37,7 @@ static int refill_pool(struct paxos_restore *r, struct paxos_core *core)
 	return err;
 }
 
-/* Build a value in the pool from a slot that was read from the journal. */
+/* Take a slot that was read from the journal, and build the slot's value in the pool. */
 static int read_value(struct paxos_restore *r, struct paxos_core *core,
 		      const struct paxos_journal_slot *w, const u8 *bytes,
 		      struct paxos_value **value)
@@ -81,9 +81,9 @@ static bool is_ballot(__be64 ballot)
 }
 
 /*
- * Put a slot from the journal into the log. For now, its value is stored as a vote. A chosen value
- * that this node did not vote for becomes a vote with the ballot 0. After the last batch is read,
- * make_chosen() marks the values that are chosen.
+ * Put a slot from the journal into the log. For now, the slot's value is stored as a vote. A chosen
+ * value that this node did not vote for becomes a vote with the ballot 0. After the last batch is
+ * read, make_chosen() marks the values that are chosen.
  */
 static int restore_slot(struct paxos_restore *r, struct paxos_core *core,
 			const struct paxos_journal_slot *w, const u8 *bytes)
@@ -172,8 +172,8 @@ static bool read_first(struct paxos_restore *r)
 }
 
 /*
- * Read the change of the membership that is in force at the trim point, and the change that is
- * pending there. The caller releases both, even after an error.
+ * Read two changes of the membership: the change that is in force at the trim point, and the change
+ * that is pending there. The caller releases both changes, even after an error.
  */
 static int restore_changes(struct paxos_restore *r, struct paxos_core *core, u32 length,
 			   struct paxos_change *change)
@@ -229,7 +229,7 @@ static void make_chosen(struct paxos_log *log, struct paxos_slot *slot)
 /*
  * Mark the instances as decided, in order, up to the prefix that the journal has stored. The order
  * matters, because the log may contain changes of the membership. Each change must take effect
- * before this node goes on to the instances that the new voters have decided.
+ * before this node marks the instances that the new voters have decided.
  */
 static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
 {
@@ -260,8 +260,9 @@ static int restore_prefix(struct paxos_restore *r, struct paxos_core *core)
 
 /*
  * Mark the chosen values above the decided prefix. The journal stores a value only if this node
- * voted for it or if it is chosen. A value with the ballot 0 is no vote, so it is chosen. A value
- * with any other ballot stays a vote, because the journal does not say whether it is chosen.
+ * voted for it or if it is chosen. This node did not vote for a value with the ballot 0, so such a
+ * value must be chosen. A value with any other ballot stays a vote, because the journal does not
+ * say whether it is chosen.
  */
 static void restore_open(struct paxos_log *log)
 {
@@ -301,9 +302,9 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	err = restore_trim(r, core, length);
 	/*
 	 * A change of the membership may be pending at the trim point. In that case restore_trim()
-	 * has set log->limit, and the log refuses all instances above it. But the change may have
-	 * taken effect before the node stopped, and then the journal may contain such instances. So
-	 * lift log->limit while the slots are read.
+	 * has set log->limit, and the log refuses all instances above that limit. But the change
+	 * may have taken effect before the node stopped, and then the journal may contain such
+	 * instances. So lift log->limit while the slots are read.
 	 */
 	pending = log->limit;
 	log->limit = PAXOS_LOG_NO_LIMIT;
@@ -373,9 +374,9 @@ static int open_journal(struct paxos_restore *r, const struct paxos_core *core,
 }
 
 /*
- * P33: the last batch may still be in the cache of the disk and not durable, so flush the disk
- * first. Then write both superblocks, because one of them may be old or damaged. Finally write a
- * batch that contains the new boot counter.
+ * P33: the last batch may not be durable, because it may still be in the cache of the disk. So
+ * flush the disk first. Then write both superblocks, because one of them may be old or damaged.
+ * Finally write a batch that contains the new boot counter.
  */
 static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
 {

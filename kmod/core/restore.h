@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Restoring: loads the state of a node from its journal. */
+/* Restoring: how a node loads its state from its journal. */
 #ifndef _PAXOS_CORE_RESTORE_H
 #define _PAXOS_CORE_RESTORE_H
 
 #include "journal.h"
 
 /**
- * struct paxos_restore - memory and functions to read a journal into a group
+ * struct paxos_restore - memory and functions for restoring a group from its journal
  * @reader: reads the disk; after a failure, it contains the reason
- * @refill: give the group's pool the chunks that it wants, and let other tasks run; returns a
+ * @refill: gives the group's pool the chunks that it wants, and lets other tasks run; returns a
  *	negative errno or 0
  * @ob: collects the messages and notes that restoring produces; they are never sent
  * @no_op: the last no-op that was read, or NULL; later slots with the same no-op share this value
  * @first: the first membership
  * @descent: the recoveries of the group
- * @node: the node's state apart from its log, from the last batch
+ * @node: the node's state as the last batch stores it, without the log
  * @bytes: @node and all bytes that follow it in the batch
  *
  * The caller sets &paxos_ring_reader.disk and @refill.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The ring: writes, finds and checks superblocks and batches. P30, P32 */
+/* This file writes, finds and checks the superblocks and batches of a journal. P30, P32 */
 
 #include "digest.h"
 #include "ring.h"
@@ -30,8 +30,8 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  * - The copied slots need less than the log-size, because a slot is shorter on the disk than in
  *   memory.
  * - The batches of the copy also store the slots that change in the meantime. The changed slots
- *   take at most a quarter of each batch. So all batches of the copy together need less than twice
- *   the log-size.
+ *   take at most a quarter of each batch. The copied slots fill the rest. So all batches of the
+ *   copy together need less than twice the log-size.
  *
  * Half of the ring is therefore enough for the copy, even if the log is full.
  *
@@ -226,8 +226,8 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 }
 
 /*
- * Get the bytes of @n blocks, which must not cross the end of the ring. Most batches are short, so
- * read ahead, and serve the following calls from the same buffer.
+ * Get the bytes of @n blocks. The blocks must not cross the end of the ring. Most batches are
+ * short, so read ahead, and serve the following calls from the same buffer.
  */
 static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		       u32 n, const u8 **bytes)
@@ -290,8 +290,8 @@ static bool has_slots(const u8 *batch, u32 at, u32 end)
 }
 
 /*
- * Check all lengths in a batch. A correct checksum does not make them safe, because any program
- * that can write the file can also compute the checksum.
+ * Check all lengths in a batch. A correct checksum does not make the lengths safe, because any
+ * program that can write the file can also compute the checksum.
  */
 static bool is_well_formed(const u8 *batch, const struct paxos_journal_batch *w)
 {
@@ -331,10 +331,11 @@ int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, c
 }
 
 /*
- * P32: there is no valid batch at the head. The journal is damaged if the superblock says that this
- * batch was durable, or if a later batch is anywhere in the ring. If neither is the case, the
- * journal ends here: the write of this batch was interrupted or never began, so no answer relies on
- * it.
+ * Called if there is no valid batch at the head. P32: the journal is damaged if the superblock says
+ * that the missing batch was durable. It is also damaged if a later batch is anywhere in the ring.
+ * Otherwise the journal ends here, because the write of the missing batch was interrupted or never
+ * began. A node sends an answer only after the write has completed, so no answer relies on that
+ * batch.
  */
 static int check_end(const struct paxos_ring *ring, struct paxos_ring_reader *reader)
 {

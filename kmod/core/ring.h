@@ -12,7 +12,9 @@
 /* Length of the longest batch in bytes. */
 #define PAXOS_BATCH_BYTES	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
 
-/* Maximum length in bytes of a &struct paxos_journal_node and all that follows it in its batch. */
+/*
+ * Maximum number of bytes from the start of a &struct paxos_journal_node to the end of its batch.
+ */
 #define PAXOS_BATCH_NODE_MAX	8192
 
 /**
@@ -97,7 +99,10 @@ static inline u64 paxos_ring_bytes(const struct paxos_ring *ring)
 	return (PAXOS_JOURNAL_SUPERS + ring->blocks) * PAXOS_JOURNAL_BLOCK;
 }
 
-/* Get the size in bytes that a slot has in a batch, if its value has @length bytes. */
+/*
+ * Get the number of bytes that a slot occupies in a batch. @length is the length of the slot's
+ * value.
+ */
 static inline u32 paxos_ring_slot_size(u32 length)
 {
 	return (u32)sizeof(struct paxos_journal_slot) + (length + 7) / 8 * 8;

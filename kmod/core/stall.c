@@ -31,7 +31,7 @@ static bool has_work(const struct paxos_core *core)
 }
 
 /**
- * paxos_stall_with_room - get the voters that answered a heartbeat lately and have room
+ * paxos_stall_with_room - get the voters that have lately reported room in their logs
  * @core: the group, which this node leads
  * @after: consider only answers that arrived after this time, 0 = no such limit
  *
@@ -55,8 +55,8 @@ u64 paxos_stall_with_room(const struct paxos_core *core, u64 after)
  * paxos_stall_refuse - record that this leader has no room for a value
  * @core: the group
  *
- * If the leader is quiesced, make it send every heartbeat again. It needs the answers to its
- * heartbeats, because they say whether the other voters have room.
+ * If the leader is quiesced, make it resume its regular heartbeats. The leader needs the answers to
+ * its heartbeats, because they say whether the other voters have room.
  *
  * Context: any, under the group's lock.
  */

@@ -4,8 +4,8 @@
 #include "state.h"
 
 /*
- * In each boot, nonces count up from a different number. So a late answer to a HELLO from an
- * earlier boot does not match any nonce of this boot.
+ * In each boot, nonces count up from a different number. A member may be late in answering a HELLO
+ * that this node sent in an earlier boot. That answer then matches no nonce of this boot.
  */
 static u64 first_nonce(const struct paxos_config *config)
 {
@@ -174,14 +174,15 @@ struct paxos_proposal *paxos_core_proposal(const struct paxos_core *core, u64 ba
 }
 
 /**
- * paxos_core_tell_chosen - end phase 2 of the proposals for an instance whose value is chosen
+ * paxos_core_tell_chosen - end phase 2 of all proposals that are for a decided instance
  * @core: the group
  * @slot: the slot of the instance; it contains the chosen value
  * @ob: the outbox
  *
- * Each proposal has an owner, the program that made it. The owner gets a note that the value is
- * chosen, unless it has granted the ballot to the kernel. In that case, paxos_leader_finished()
- * tells the owner how far the instances below &paxos_grant.first are decided.
+ * Each proposal has an owner, the program that made it. The owner normally gets a note that the
+ * value is chosen. If the owner has granted the ballot to the kernel, it gets no such note.
+ * Instead, paxos_leader_finished() tells the owner how far the instances below &paxos_grant.first
+ * are decided.
  */
 void paxos_core_tell_chosen(struct paxos_core *core, const struct paxos_slot *slot,
 			    struct paxos_outbox *ob)

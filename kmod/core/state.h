@@ -48,7 +48,7 @@
 /*
  * A node asks a member for decided values with the message LEARN. These are the maximum number of
  * instances in one LEARN, and the maximum number of datagrams in the answer. Eight datagrams have
- * room for 104 values of 64 bytes each, if all are from one client. P35
+ * room for 104 values of 64 bytes each, if all the values are from one client. P35
  */
 #define PAXOS_LEARN_MAX		104
 #define PAXOS_LEARN_DATAGRAMS	8
@@ -59,7 +59,10 @@
  */
 #define PAXOS_REPLACEMENTS_MAX	5
 
-/* The waiting time doubles only for a loss within this time after the voter got its vote back. */
+/*
+ * The waiting time doubles only if the voter loses its state again soon after it got its vote back.
+ * "Soon" means within this many ms.
+ */
 #define PAXOS_REPLACED_MS	600000
 
 #define PAXOS_TWINS		4	/* alarm when &paxos_peer.twins reaches this count */
@@ -69,7 +72,7 @@
 /**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
- * @heard: this node has accepted at least one HELLO of the member as new, see below
+ * @heard: this node has accepted at least one of the member's HELLOs as new, see below
  * @role: enum paxos_role
  * @state: enum paxos_state
  * @boot: how often the member started with its incarnation
@@ -79,11 +82,12 @@
  * @saved: instance up to which its journal contains the chosen values; valid if @journal is set
  * @trim: its trim point
  * @follows: ballot of the leader that it follows, 0 = none
- * @named: last ballot that the member reported above &paxos_core.highest_seen, 0 = none; used by
- *	the plausibility check
- * @second: the second for which @spent counts bytes, as &paxos_core.now / 1000
+ * @named: if the member reports a ballot above &paxos_core.highest_seen, this field stores that
+ *	ballot for the plausibility check; 0 = none
+ * @second: @spent counts the bytes of one second. This field identifies that second; its value is
+ *	&paxos_core.now / 1000.
  * @spent: bytes that this node sent in that second to answer requests of the member
- * @heard_at: time of its last HELLO that this node accepted as new
+ * @heard_at: time when this node last accepted one of the member's HELLOs as new
  * @answered_at: time of its last answer to a HELLO of this node, 0 = never
  * @proved: a HELLO of the member counts as an answer only if it echoes a nonce above this one. Each
  *	answer raises @proved at least to the echoed nonce, so a replay of that answer does not
@@ -94,19 +98,20 @@
  * @replaced_at: time when it last got its vote back after it had lost its state, 0 = never
  * @replacements: how many times it has got its vote back after losing its state. The count starts
  *	anew after a pause of PAXOS_REPLACED_MS.
- * @lag: number of instances by which its decided prefix was below this node's, at its last HELLO
+ * @lag: at the member's last HELLO, its decided prefix was this many instances below the decided
+ *	prefix of this node
  * @above: distance from its decided prefix to the highest instance in which it may have a value
- * @logged: true if @place comes from a change in the log, false if this node's operator set it
+ * @logged: true if @place comes from a change in the log, false if this node's operator set @place
  * @leaves: 0 unless a change has removed the member. A removed member still has to learn the log up
- *	to this instance. This node forgets the member when the member has done so, or when its
- *	HELLOs have stopped. U64_MAX = forget the member only when its HELLOs have stopped.
+ *	to this instance. This node forgets the member when the member has done so, or when the
+ *	member's HELLOs have stopped. U64_MAX = forget the member only when its HELLOs have stopped.
  * @leaves_at: time when it was removed
  * @version: version of the membership that it uses
  * @newest: id of the newest key that the member accepts, as of its last HELLO
- * @sends: id of the key with which it made the authentication tag of its last HELLO
+ * @sends: id of the key that authenticated the member's last HELLO
  * @replay: sequence numbers of the datagrams received from it; unused with "auth none", because one
  *	forged high number would make this node drop all genuine datagrams
- * @manual: if the member loses its state, the leader must not give it its vote back automatically
+ * @manual: if the member loses its state, the leader must not automatically let it vote again
  * @journal: it has a journal
  * @silenced: it does not vote, either because it is on a hold that does not end by itself, or
  *	because its disk hangs
@@ -193,7 +198,7 @@ enum paxos_phase {
 };
 
 /**
- * struct paxos_proposal - a ballot that a program of this node got, and its progress
+ * struct paxos_proposal - the progress of a ballot that a local program holds
  * @next: next proposal of the group
  * @owner: netlink port of the program
  * @ballot: the ballot
@@ -202,7 +207,7 @@ enum paxos_phase {
  * @instance: instance of its ACCEPT, 0 = none yet
  * @began_at: time of the first PREPARE
  * @whole: voters that have sent all pages of their promise, bit node - 1 for each
- * @highest: highest instance for which any page received so far reports a value
+ * @highest: highest instance that has a value in any of the received pages
  * @page: for each voter, the instance at which the next page of its promise must begin; by index of
  *	the voter
  * @id: id of the value in the ACCEPT
@@ -216,7 +221,8 @@ enum paxos_phase {
  * @reporter: node to ask first when a value has to be fetched. At first this is the voter that
  *	reported the vote at @reported. After a fetch, it is the member that sent the value.
  * @phase: enum paxos_phase
- * @single: the PREPARE asks for the instance @from alone, and not for all higher instances too
+ * @single: true = the PREPARE asks only for the instance @from, false = it also asks for all higher
+ *	instances
  * @granted: the owner has granted the ballot to the kernel; stays set after the grant has ended
  *
  * A promise may report more votes than fit into one datagram. So a voter sends its promise in
@@ -279,7 +285,10 @@ struct paxos_seen {
 	u64 batch;
 };
 
-/* Reasons why a node with a journal must not vote. If several apply, the highest one is kept. */
+/*
+ * Reasons why a node with a journal must not vote. If several apply, the node keeps the reason with
+ * the highest number.
+ */
 enum paxos_hold {
 	PAXOS_HOLD_NONE,
 	PAXOS_HOLD_STARTING,	/* no quorum has answered since the node read its journal */
@@ -320,7 +329,7 @@ struct paxos_durable {
  * @heartbeat: ms between two heartbeats of a leader
  * @timeout_min: shortest election timeout in ms
  * @timeout_max: longest election timeout in ms
- * @manual: if this node loses its state, the leader must not give it its vote back automatically
+ * @manual: if this node loses its state, the leader must not automatically let it vote again
  * @place: address of this node
  * @incarnation: incarnation of this node
  * @key: the first key for authentication tags, all zero for "auth none"; the keys that are in use
@@ -429,9 +438,9 @@ struct paxos_transfer {
  * @retry_at: time of the next retransmission
  * @source: the member that was asked
  * @pending: the last datagram of the answer has not come
- * @again: the member answered, so ask for the missing instances at once
- * @named: the values are long, so the answer contains only their ids; this node fetches their bytes
- *	separately
+ * @again: the member has answered, and this node must ask for the missing instances at once
+ * @named: the answer contains only the ids of the values, because the values are long; this node
+ *	fetches their bytes separately
  */
 struct paxos_learn_request {
 	u64 from;
@@ -464,8 +473,8 @@ struct paxos_learn_request {
  *	answer, is halved by a loss, and falls to 1 after a timeout
  * @class: size class of the pool chunks that the latest values needed, enum paxos_chunk_class
  * @source_chosen: this node has already looked for a @source that is not the leader. It looks only
- *	once in each catch-up.
- * @answered: the source has answered since it was chosen, and since the last timeout
+ *	one time in each catch-up.
+ * @answered: the source has answered; cleared after a timeout, and when a source is chosen
  * @no_memory: the pool had no memory for a value, or for a further request
  * @no_memory_at: time when a request first had to wait for memory
  * @free_chunks: lowest number of free chunks in the pool since @no_memory was set
@@ -492,9 +501,9 @@ struct paxos_catchup {
 
 /**
  * struct paxos_read - a member's BARRIER message, which asks this leader for a barrier
- * @number: number that the member gave this question
- * @point: the answer: highest instance that this leader had used when the question arrived
- * @beat: number of the first heartbeat after the question arrived; the leader answers when a quorum
+ * @number: number that the member gave to this message
+ * @point: the answer: highest instance that this leader had used when the message arrived
+ * @beat: number of the first heartbeat after the message arrived; the leader answers when a quorum
  *	has answered this heartbeat or a later one
  *
  * A BARRIER message is also called a "question". A node that only relays the question to the leader
@@ -510,7 +519,8 @@ struct paxos_read {
  * struct paxos_announcements - which decided instances the leader has announced
  * @upto: all instances up to this one are announced or skipped; the leader skips an instance if it
  *	has not counted a quorum of votes for it
- * @due_at: time to send a DECIDED for decisions that no ACCEPT has announced, 0 = none is due
+ * @due_at: if no ACCEPT has announced a decision by this time, the leader sends a DECIDED; 0 = no
+ *	DECIDED is due
  * @learners_at: time when the leader last sent the learners a DECIDED in place of an ACCEPT, see
  *	below
  * @pending: instances that are announced to the voters, but not yet to the learners
@@ -533,7 +543,7 @@ struct paxos_announcements {
  * @answered_at: time of each voter's last answer, 0 = never
  * @quorum_at: time when a quorum last showed that it follows this leader
  * @first_answer_ms: a new leader waits this much longer than the election timeout for the first
- *	answers of a quorum; 0 once a quorum has answered
+ *	answers of a quorum; 0 after a quorum has answered
  */
 struct paxos_heartbeats {
 	u64 number;
@@ -567,7 +577,7 @@ struct paxos_quiescence {
 };
 
 /**
- * struct paxos_retransmission - when ACCEPTs without a quorum of votes are sent again
+ * struct paxos_retransmission - when the leader repeats ACCEPTs that lack a quorum of votes
  * @at: time of the next retransmission
  * @ms: interval between retransmissions
  * @from: one step retransmits only a few ACCEPTs, and the next step continues at this instance;
@@ -630,8 +640,8 @@ struct paxos_pace {
 /**
  * struct paxos_coordination - how this leader runs fast rounds
  * @wake_at: time of the next paxos_coordinator_step(), 0 = the next heartbeat is early enough
- * @announced: the leader sends the members the values that are decided in the span. It has done so
- *	up to this instance.
+ * @announced: when a value is decided in the span, the leader sends it to the members. The leader
+ *	has done so up to this instance.
  * @any_at: time of the last ANY, the message that announces the span; 0 = an ANY is due now
  * @any_beat: number of the last heartbeat before that ANY
  * @wait_ms: how long the leader waits for the votes of a fast quorum
@@ -640,14 +650,15 @@ struct paxos_pace {
  * @overdue: the leader no longer waits for a fast quorum in the instances below this one
  * @remind: next overdue instance for which the leader has to ask the voters for their votes
  * @timeouts: how many times in a row the timer @due_at has expired
- * @penalty: rises with timeouts and with collisions (values that compete for one instance), and
- *	falls with fast decisions; the leader closes the span if the penalty gets too high
+ * @penalty: a score that rises with timeouts and with collisions (values that compete for one
+ *	instance), and falls with fast decisions; the leader closes the span if the penalty gets too
+ *	high
  * @gains: number of values that a fast quorum has decided in the span
- * @changed_at: while a span is open, time when it was opened; for a closed span, time when the last
- *	of its instances was decided
+ * @changed_at: if the span is open, this is the time when it was opened. If the span is closed,
+ *	this is the time when the last of its instances was decided.
  * @pause_ms: time from @changed_at until the next span may be opened
- * @drain_at: a span can open only when no value is in flight. If none has opened by this time, the
- *	leader asks the members to hold back new values. 0 = not set.
+ * @drain_at: a span can open only when no value is in flight. If no span has opened by this time,
+ *	the leader asks the members to hold back new values. 0 = not set.
  */
 struct paxos_coordination {
 	u64 wake_at;
@@ -714,8 +725,9 @@ struct paxos_grant {
 /**
  * struct paxos_leader - the leader that this node follows
  * @ballot: the leader's ballot, 0 = none
- * @last_ballot: ballot of the last leader; it never falls, because a quorum has promised it
- * @number: number of the last heartbeat by @last_ballot
+ * @last_ballot: ballot of the last leader. A quorum has promised this ballot, so a leader with a
+ *	lower ballot is out of date. The field therefore never falls.
+ * @number: number of the last heartbeat that had the ballot @last_ballot
  * @epoch_id: epoch id in that heartbeat, 0 = none
  * @heard_at: time of that heartbeat, or of a LIVENESS message that confirms it
  * @deadline: time when this node stops following the leader
@@ -733,20 +745,21 @@ struct paxos_leader {
 
 #define PAXOS_SUBMISSION_BUCKETS	64
 
-/* Owner of a value that another member submits through this node. */
+/* If another member submits a value through this node, the submission has this owner. */
 #define PAXOS_OWNER_RELAYED	U64_MAX
 
 /**
  * struct paxos_submission - a value that waits to be decided
- * @next: next submission in the hash bucket; once the value is decided, next in &paxos_outbox.done
+ * @next: next submission in the hash bucket. After the value is decided, this field links the list
+ *	&paxos_outbox.done instead.
  * @older: the submission before it
  * @younger: the submission after it
  * @owner: program that is told the result, 0 = the program is gone; or PAXOS_OWNER_RELAYED
  * @value: the value; the submission holds a reference to it
- * @ballot: ballot of the leader that the value was sent to; if the value was sent straight to the
- *	voters in a fast round, that leader's fast ballot
- * @number: position of the value among the values sent to that leader; in a fast round, the
- *	instance for which the value was sent
+ * @ballot: ballot of the leader that the value was sent to. If the value was sent straight to the
+ *	voters in a fast round, this is the leader's fast ballot.
+ * @number: position of the value among the values sent to that leader. In a fast round, this is the
+ *	instance for which the value was sent.
  * @instance: instance where the value was decided, 0 = unknown
  *
  * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
@@ -768,14 +781,14 @@ struct paxos_submission {
  * @bucket: hash table by client and sequence
  * @oldest: first of the queue
  * @youngest: last of the queue
- * @next_to_send: first submission that was not sent, NULL = all were
+ * @next_to_send: first submission that was not sent, NULL = all were sent
  * @first_unacked: first submission that the leader has not acknowledged
  * @fresh: first submission that came in this step, NULL = none
  * @count: number of submissions from this node's programs
  * @relayed: number of submissions that this node relays for other members
  * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
- * @avoid: relays that have failed, bit node - 1 for each. A relay has failed if no value that this
- *	node sent through it was decided in time. This node tries other relays first.
+ * @avoid: relays that have failed, bit node - 1 for each. A relay has failed if this node sent
+ *	values through it and none of them was decided in time. This node tries other relays first.
  * @unreached: ballot of a leader that has acknowledged no value in time, 0 = none; while this node
  *	follows that leader, it prefers to send through a relay
  * @ballot: ballot of the leader that the values are sent to
@@ -835,7 +848,7 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
 }
 
 /**
- * struct paxos_barriers - barriers that wait at this node, and its BARRIER question to the leader
+ * struct paxos_barriers - the waiting barriers, and this node's BARRIER question to the leader
  * @first: the oldest barrier
  * @last: the newest barrier
  * @count: number of barriers
@@ -843,8 +856,8 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
  * @ballot: ballot of the leader that is asked
  * @relay: member that forwards the question to the leader, 0 = none
  * @waiting: members that wait for this node to relay their question, bit node - 1 for each
- * @relayed: members whose questions this node relays with its question in flight, bit node - 1 for
- *	each. This node forwards the leader's answer to them.
+ * @relayed: this node's question in flight also stands for the questions of these members, bit
+ *	node - 1 for each. When the leader answers, this node forwards the answer to these members.
  * @number: number of the question in flight, 0 = none
  * @retry_at: time of its next retransmission
  * @retry_ms: interval between retransmissions
@@ -885,8 +898,8 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
 
 /*
  * A span reaches at most this many instances above the decided prefix. The limit is low, because
- * the leader has to fill all unused instances with no-ops when it closes the span. A node with many
- * waiting values uses classic rounds instead, see MOST_VALUES in guess.c.
+ * the leader has to fill all unused instances with no-ops when it closes the span. A node that has
+ * many values in its queue uses classic rounds instead, see MOST_VALUES in guess.c.
  */
 #define PAXOS_SPAN_MAX		64U
 
@@ -936,13 +949,15 @@ enum paxos_fast_counter {
  * struct paxos_fast - a node's state for fast rounds; the journal does not store it. P3
  * @span: the latest span that this node knows of
  * @next: instance after the highest one of @span that this node has seen in use
- * @retried: if another value wins the instance for which this node has sent its oldest value, this
- *	node tries a second instance. This field is the instance of the last such second attempt, 0
- *	= none.
- * @drains: submit no further value until those in flight are decided, so that a span can open
- * @tally: counted votes by instance modulo PAXOS_SPAN_MAX, in chunks of the pool; NULL = none yet
- * @submitter: member that asked for this node's vote, by instance modulo PAXOS_SPAN_MAX, 0 = none;
- *	this node sends its ACCEPTED both to that member and to the leader
+ * @retried: this node sends its oldest value for a certain instance. If another value wins that
+ *	instance, this node tries a second instance. This field is the instance of the last such
+ *	second attempt, 0 = none.
+ * @drains: this node submits no further value until the values in flight are decided, so that a
+ *	span can open
+ * @tally: the counted votes, indexed by instance modulo PAXOS_SPAN_MAX. Each entry points to a
+ *	chunk of the pool, NULL = no vote was counted yet.
+ * @submitter: member that asked for this node's vote, indexed by instance modulo PAXOS_SPAN_MAX,
+ *	0 = none; this node sends its ACCEPTED both to that member and to the leader
  * @counter: by enum paxos_fast_counter
  */
 struct paxos_fast {
@@ -955,7 +970,7 @@ struct paxos_fast {
 	u64 counter[PAXOS_FAST_COUNTER_COUNT];
 };
 
-/* Value of &paxos_core.moves_at while the change with the new address is not decided. */
+/* &paxos_core.moves_at has this value until the change with the new address is decided. */
 #define PAXOS_MOVES	U64_MAX
 
 /**
@@ -965,14 +980,14 @@ struct paxos_fast {
  * @state: enum paxos_state
  * @identity: the group's identity, 0 = the group is not initialized on this node yet
  * @descent: the group's history of recoveries
- * @successor: a recovery has made a new group out of this group, and this member was the first to
- *	report that it belongs to the new group; 0 = none
+ * @successor: if a recovery has made a new group out of this group, this is the first member that
+ *	reported itself as part of the new group; 0 = none
  * @successor_next: instance number at which the new group began. If members have reported several
  *	recoveries, this is the highest such number.
  * @recovers_at: before a recovery, paxos_recover() sends HELLOs to find out which members are up.
- *	This is the time when it sent them, 0 = its next call has to send them.
+ *	This is the time when it sent the HELLOs, 0 = its next call has to send the HELLOs.
  * @highest_named: highest instance in which a member may have a value, according to the members'
- *	reports; a recovery at this node resets it
+ *	reports; a recovery at this node resets this field
  * @first: the first membership, which gave the group its identity
  * @membership: the voters in force for all instances above the decided prefix; valid once there is
  *	an identity
@@ -980,18 +995,19 @@ struct paxos_fast {
  * @leaving: voters that leave the group when @next takes effect, bit node - 1 for each
  * @kept: two changes that this node keeps although their instances are trimmed: the change that was
  *	in force at the trim point, and the change that was pending at that point. P23a
- * @repair_at: if a change was damaged in memory, earliest time of the next request for its bytes
+ * @repair_at: if a change was damaged in memory, this node asks for its bytes again. This is the
+ *	earliest time of the next such request.
  * @changes: number of changes that this node has created; used to give each of them its own id
  * @removed: a change has removed this voter from the group
  * @next_place: address that this node moves to; valid if @moves_at is not 0
  * @moves_at: instance of the change that announces @next_place; this node keeps its old address
- *	until the members know the new one. 0 = this node is not moving, PAXOS_MOVES = the change is
- *	not decided yet.
- * @peer: the members by node id - 1
+ *	until the members know the new address. 0 = this node is not moving, PAXOS_MOVES = the
+ *	change is not decided yet.
+ * @peer: the members, indexed by node id - 1
  * @members: configured members except this node, bit node - 1 for each
- * @peers_changed: a change of the membership has added, moved or removed members, or this node has
- *	another address
- * @seen: the journals of the members by node id - 1. P33b
+ * @peers_changed: a change of the membership has added, moved or removed members, or this node's
+ *	address has changed
+ * @seen: the journals of the members, indexed by node id - 1. P33b
  * @sightings: how often @seen was updated; the journal uses this count to notice updates
  * @log: the instances
  * @promise: this acceptor's promise for all instances
@@ -1004,8 +1020,8 @@ struct paxos_fast {
  * @awaited: number of the last record for which an answer has had to wait, 0 = none so far
  * @durable: number of the last durable record
  * @saved: the journal contains the chosen values up to this instance; unused without a journal
- * @batch: number of the journal's last batch with records, 0 = none; this node reports it in its
- *	HELLOs. P33b
+ * @batch: number of the journal's last batch with records, 0 = none; this node reports the number
+ *	in its HELLOs. P33b
  * @write_ms: time that the last write to the journal took
  * @hold: enum paxos_hold
  * @waits_at: time when answers began to wait for the journal, 0 = no answer waits. Each completed
@@ -1019,11 +1035,11 @@ struct paxos_fast {
  * @catchup: decided instances that this node lacks
  * @transfer: answers to members that catch up
  * @grant: the state of this node as the leader
- * @read: BARRIER questions of members by node id - 1; see &paxos_reads.members
+ * @read: BARRIER questions of members, indexed by node id - 1; see &paxos_reads.members
  * @leader: the leader that this node follows
  * @barriers: barriers of programs at this node
  * @submissions: values of programs at this node, and values that this node relays
- * @intake: values of the members by node id - 1
+ * @intake: values that the members submit, indexed by node id - 1
  * @fast: fast rounds
  * @now: time of the step
  * @epoch_id: epoch id in this node's LIVENESS messages, 0 = it sends none
@@ -1034,7 +1050,8 @@ struct paxos_fast {
  * @nonce: nonce of the last HELLO that asked a question
  * @hello_at: time of the next HELLO
  * @asked_at: time when a program last asked which leader the members follow, 0 = never
- * @init_at: time of the next INIT while a voter has not adopted the identity
+ * @init_at: this node repeats the message INIT until all voters have adopted the identity. This is
+ *	the time of the next INIT.
  * @volatile_store: there is no journal, so a record counts as durable as soon as it is made
  * @warned_full: this node has raised the alarm that its log is filling up
  * @warned_dead: this node has raised the alarm that too many voters have lost their state
@@ -1129,8 +1146,9 @@ static inline u64 paxos_core_await(struct paxos_core *core)
 }
 
 /*
- * Get the time until the first retransmission in ms. An operator sets a short election timeout only
- * on a fast network, so this time is never longer than the shortest election timeout.
+ * Get the time until the first retransmission in ms. This time is never longer than the shortest
+ * election timeout. An operator sets a short election timeout only on a fast network, and on such a
+ * network early retransmissions are appropriate.
  */
 static inline u32 paxos_core_retry_ms(const struct paxos_core *core)
 {
@@ -1159,7 +1177,7 @@ static inline bool paxos_core_is_silenced(const struct paxos_core *core)
 	return core->hold > PAXOS_HOLD_STARTING;
 }
 
-/* Does the disk of this voter hang? Then members and operators must not count on its vote. */
+/* Does the disk of this voter hang? If so, members and operators must not expect it to vote. */
 static inline bool paxos_core_hangs(const struct paxos_core *core)
 {
 	return core->waits_at && core->now - core->waits_at >= PAXOS_SILENT_MS &&
@@ -1230,7 +1248,7 @@ static inline bool paxos_core_is_fast(const struct paxos_core *core, u64 ballot)
 }
 
 /**
- * paxos_core_lowest_open - get the lowest instance of the grant that is not decided
+ * paxos_core_lowest_open - get the grant's lowest undecided instance
  * @core: the group
  *
  * Return: the instance.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxos_step(), through which all events enter the core. The step passes each event to the handler
- * for its type. If the event is a message, the step checks the sender first. After the handler, the
- * step does the work that the event has made possible, such as advancing the decided prefix.
+ * All events enter the core through paxos_step(). The step passes each event to the handler for its
+ * type. If the event is a message, the step checks the sender first. After the handler, the step
+ * does the work that the event has made possible, such as advancing the decided prefix.
  */
 
 #include "acceptor.h"
@@ -67,8 +67,8 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 }
 
 /*
- * P8, P24: only a voter may send certain messages, such as those of phases 1 and 2 of Paxos. Check
- * that the sender is a voter, and that it uses the same membership as this node.
+ * P8, P24: some messages may come only from a voter, for example PREPARE and ACCEPT. Check that the
+ * sender is a voter, and that it uses the same membership as this node.
  */
 static enum paxos_reason check_voter(struct paxos_core *core, const struct paxos_header *h,
 				     const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -103,8 +103,9 @@ static bool is_present(const struct paxos_peer *peer, const struct paxos_header 
  * Must the sender of this message be a voter?
  *
  * P3: a voter normally votes on a FAST_ACCEPT only after the leader has allowed that with an ANY
- * message. A FAST_ACCEPT from the leader itself needs no such permission. It can get a vote in any
- * instance, as an ACCEPT can. So its sender must pass the same check as the sender of an ACCEPT.
+ * message. A FAST_ACCEPT from the leader itself needs no such permission. Like an ACCEPT, such a
+ * FAST_ACCEPT can get a vote in any instance. So its sender must pass the same check as the sender
+ * of an ACCEPT.
  */
 static bool needs_voter(const struct paxos_header *h, const struct paxos_msg *msg)
 {
@@ -148,8 +149,8 @@ static enum paxos_reason check_sender(struct paxos_core *core, const struct paxo
 }
 
 /*
- * P34: if the group has a key, drop datagrams that were received before, or that the sender sent
- * before its last restart.
+ * P34: if the group has a key, drop datagrams that this node has already received. Also drop
+ * datagrams that the sender sent before its last restart.
  */
 static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_header *h,
 				   const struct paxos_msg *msg)
@@ -206,7 +207,8 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 	if (msg->accept.decided.ballot)
 		paxos_learner_decided(core, from, &msg->accept.decided, ob);
 	/*
-	 * A vote at a ballot is also a promise for that ballot, so the ballot must have passed the
+	 * A vote at a ballot is also a promise for that ballot, and a promise for a falsely high
+	 * ballot could stop this node for good. So vote only if the ballot has passed the
 	 * plausibility check.
 	 */
 	if (!plausible)
@@ -221,7 +223,7 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 	return paxos_acceptor_accept(core, from, msg, ob);
 }
 
-/* Handles a message whose sender was checked, or a message of this node to itself. */
+/* Handle a message. Either the step has checked the sender, or the sender is this node. */
 static enum paxos_reason dispatch_message(struct paxos_core *core, u8 from,
 					  const struct paxos_msg *msg, struct paxos_outbox *ob)
 {
@@ -347,9 +349,9 @@ static void add_member(struct paxos_core *core, struct paxos_event *ev)
 
 /*
  * Give this node a new address. Normally the node keeps using the old address until the members
- * have learned the new one from the log. With "force", the node uses the new address at once,
- * because the old one may be gone. Even with "force", the new address must be written to the log,
- * because nodes that join later learn it from there.
+ * have learned the new address from the log. With "force", the node uses the new address at once,
+ * because the old address may be gone. Even with "force", the new address must be written to the
+ * log, because nodes that join later learn it from there.
  *
  * If this node has no members, or the group has no identity yet, the node uses the new address at
  * once and writes nothing to the log.
@@ -396,7 +398,7 @@ static void move_member(struct paxos_core *core, struct paxos_event *ev)
 		/*
 		 * After a change has removed a member, this node keeps the member for a while and
 		 * then forgets it. If the operator sets the member's address during that time, keep
-		 * the member for good.
+		 * the member permanently.
 		 */
 		peer->leaves = 0;
 	}
@@ -421,7 +423,8 @@ static void remove_member(struct paxos_core *core, struct paxos_event *ev)
 
 /*
  * Is this voter known to have all instances up to @to? A voter that has lost its state does not
- * count, because it no longer votes. That holds even if it has learned the instances again.
+ * count, because it no longer votes. Such a voter does not count even if it has learned the
+ * instances again.
  */
 static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u64 to)
 {
@@ -434,7 +437,9 @@ static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u
 	       !memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES);
 }
 
-/* P22: trim instances only if a quorum is known to have them, or if the operator forces it. */
+/*
+ * P22: trim instances only if a quorum is known to have them, or if the operator forces the trim.
+ */
 static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	u64 to = ev->trim.to, have = 0;
@@ -463,8 +468,8 @@ static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct pax
 
 /*
  * While there is no leader, submitted values wait until a leader is elected. But this node may have
- * been removed from the group, or too many voters may have lost their state. The values would then
- * wait for ever, so refuse them.
+ * been removed from the group, or too many voters may have lost their state. In these cases the
+ * values would wait for ever, so refuse them.
  */
 static void submit_values(struct paxos_core *core, struct paxos_event *ev)
 {
@@ -571,9 +576,10 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 }
 
 /*
- * Deliver this node's messages to itself, in the same way as those of other nodes. Answers are
- * appended to the outbox, and this loop delivers them too. The loop cannot run for ever, because it
- * handles each message once and the outbox has a fixed size.
+ * Deliver the messages that this node has addressed to itself. They go to the same handlers as
+ * messages from other nodes. Answers are appended to the outbox, and this loop delivers them too.
+ * The loop cannot run for ever, because it handles each message once and the outbox has a fixed
+ * size.
  */
 static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *ob)
 {
@@ -650,38 +656,43 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *
  * A step has these phases. Their order matters:
  *
- * 1. Reclaim values released since the last step, so that the event finds memory.
+ * 1. Free the values that were released after the last step, so that the event can use their
+ *    memory.
  * 2. Handle the event.
- * 3. Stop leading if this node's acceptor promised a higher ballot. P16: after such a promise the
- *    node must send no further ACCEPT as the leader, and the later phases could send one.
+ * 3. Stop leading if this node's acceptor has promised a higher ballot. P16: after such a promise
+ *    the node must send no further ACCEPT as the leader. This phase comes early because the later
+ *    phases could send an ACCEPT.
  * 4. If programs wait for barriers, ask the leader which instance they have to wait for. If this
  *    node is the leader, it may have to propose a no-op before it can answer. This phase comes
  *    before phase 5, so that phase 5 also handles the no-op.
- * 5. Deliver this node's messages to itself, so that its own votes are counted.
+ * 5. Deliver the messages that this node has addressed to itself, so that its own votes are
+ *    counted.
  * 6. Move the decided prefix over the instances that the event or these votes have decided.
  * 7. Send submissions to the leader, because the decisions of phase 6 may have made room for them.
  *    If a change of the membership is pending, the leader fills the log with no-ops up to the
  *    instance where the change takes effect. Then the leader does its work for fast rounds. This
- *    work comes last because the leader may have closed its span in order to propose the values and
- *    no-ops, and it must then tell the members. If this phase produced messages, repeat phases 5
- *    and 6, so that a leader votes for its own proposals at once.
+ *    work comes last for the following reason. The leader may have closed its span in order to
+ *    propose the values and no-ops, and the work for fast rounds tells the members that the span is
+ *    closed. If this phase produced messages, repeat phases 5 and 6, so that a leader votes for its
+ *    own proposals at once.
  * 8. When this node has just become the leader, its candidate proposes values for the instances
  *    that earlier leaders left open. These are the instances below &paxos_grant.first. Tell the
- *    candidate how far the decided prefix covers these instances. Also finish the barriers that the
- *    decided prefix has reached. Both tasks need the final decided prefix of this step.
- * 9. Ask members for decided instances that are still missing.
+ *    candidate the highest of these instances that is in the decided prefix. Also finish the
+ *    barriers that the decided prefix has reached. Both tasks need the final decided prefix of this
+ *    step.
+ * 9. Ask members for decided instances that this node still lacks.
  * 10. Free some pages of trimmed instances.
  * 11. Check whether the liveness epoch ends. For example, it ends if this node has stopped leading.
- *     It also ends if this node has answered a leader's heartbeat, and has since promised a higher
- *     ballot than that leader's. Earlier phases may end the epoch, so this check comes late.
- * 12. Reclaim values released in this step. A member may get only a limited number of bytes a
- *     second in answer to its requests (P35), so count the bytes of the answers in the outbox. The
- *     outbox is now complete, and the return value tells the caller what to do.
+ *     It also ends if this node has answered a leader's heartbeat, and has then promised a ballot
+ *     above that leader's ballot. Earlier phases may end the epoch, so this check comes late.
+ * 12. Free the values that were released in this step. Then count the bytes of the answers in the
+ *     outbox, because this node limits how many bytes of answers it sends to each member per second
+ *     (P35). The outbox is now complete, and the return value tells the caller what to do.
  *
  * Context: any, under the group's lock; does not sleep or allocate. The work is O(entries of the
  * message), and never more than O(window).
- * Return: PAXOS_STEP_* bits. The caller releases the lock, then sends the messages and delivers
- * the notes of the outbox, and calls paxos_outbox_release().
+ * Return: PAXOS_STEP_* bits. The caller releases the lock. Then it sends the outbox's messages,
+ * delivers the outbox's notes, and calls paxos_outbox_release().
  */
 u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {

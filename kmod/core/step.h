@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The step: takes one event, changes the state, and fills an outbox. The caller holds the group's
- * lock during the step. After releasing the lock, the caller sends the messages, delivers the notes
- * and frees memory.
+ * A step takes one event, changes the state, and fills an outbox. The caller holds the group's lock
+ * during the step. After releasing the lock, the caller sends the messages, delivers the notes and
+ * frees memory.
  */
 #ifndef _PAXOS_CORE_STEP_H
 #define _PAXOS_CORE_STEP_H

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Submissions: values that this node's programs want to put into the log. This node keeps each
- * value until it learns that the value is decided, even if the leader changes or datagrams are
- * lost.
+ * value until it learns that the value is decided. So the value survives a change of the leader and
+ * the loss of datagrams.
  *
  * This node numbers the values in order of arrival, and the leader takes them only in that order.
- * So the leader recognises a retransmitted value, and values rarely overtake each other. But the
- * log may still get a value twice: from an old and a new leader, or because the value reached one
- * leader both directly and through a relay. Both copies have the same client and sequence, so the
- * program that applies the log recognises the second copy and skips it. P28
+ * So the leader recognises a retransmitted value by its number, and values rarely overtake each
+ * other. But the log may still get a value twice. An old leader and a new leader may each propose
+ * the value, or the value may reach one leader both directly and through a relay. Both copies have
+ * the same client and sequence, so the program that applies the log recognises the second copy and
+ * skips it. P28
  *
  * A node that cannot reach the leader sends its values to a relay: a member that follows the
- * leader. The relay adds them to its own submissions. The relay may lose these values when it
+ * leader. The relay adds the values to its own submissions. The relay may lose these values when it
  * restarts or stops following the leader. So the submitting node keeps resending its oldest values
  * until they are decided.
  */
@@ -132,7 +133,7 @@ void paxos_submission_drop_relayed(struct paxos_core *core)
 	paxos_core_clear_intake(core);
 }
 
-/* Remove submissions that were just appended, from @first to the one before @end. */
+/* Remove the newly appended submissions, from @first up to but not including @end. */
 static void submission_give_back(struct paxos_core *core, struct paxos_submission *first,
 				 struct paxos_submission *end)
 {
@@ -189,10 +190,11 @@ void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
 
 		next = s->younger;
 		/*
-		 * This node already relays the same value for another member, so the client must
-		 * have moved from that member to this node. The client's own submission replaces
-		 * the relayed copy. Drop all other relayed values with that copy, because dropping
-		 * only one could change their order. See paxos_submission_drop_relayed().
+		 * If this node already relays the same value for another member, the client must
+		 * have moved from that member to this node. The client's own submission then
+		 * replaces the relayed copy. Drop that copy and all other relayed values, because
+		 * dropping only one value could change the order of the values. See
+		 * paxos_submission_drop_relayed().
 		 */
 		if (same && same->owner == PAXOS_OWNER_RELAYED) {
 			paxos_submission_drop_relayed(core);
@@ -229,7 +231,7 @@ void paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outb
 
 /**
  * paxos_submission_drop_all - drop all submissions, because their results will not be known
- * @core: the group, which is deleted or has skipped a part of its log
+ * @core: the group; either it is being deleted, or this node is skipping a part of the log
  * @ob: the outbox, which gets the dropped submissions, each without an instance
  */
 void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
@@ -297,8 +299,8 @@ static bool may_relay(const struct paxos_core *core, u8 node)
 	/*
 	 * The member's last HELLO says which leader it follows, but that HELLO may be out of date:
 	 * if this node has lost its leader, the member may have lost the same leader. So trust the
-	 * HELLO only if it arrived after this node lost its leader, or if it names the leader that
-	 * this node still follows.
+	 * HELLO only if it arrived after this node lost its leader, or if the HELLO names the
+	 * leader that this node still follows.
 	 */
 	return peer->follows && leader != node && leader != core->config.node &&
 	       (peer->heard_at > core->leader.deadline || peer->follows == core->leader.ballot) &&
@@ -332,7 +334,7 @@ static bool is_better(const struct paxos_core *core, u8 node, u8 than)
 
 /**
  * paxos_submission_find_relay - find a member that forwards messages to the leader
- * @core: the group, in which this node follows no leader, or cannot reach its leader
+ * @core: the group; this node either follows no leader or cannot reach its leader
  *
  * Context: any, under the group's lock; O(members).
  * Return: node id of the member, 0 = none. The member's &paxos_peer.follows is the leader's ballot.
@@ -367,7 +369,8 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 	/*
 	 * The value may be in the queue already, because a program of this node has submitted it.
 	 * Then refuse the value, so that the member that sent it tries again. The member cannot
-	 * rely on the program's submission, because this node drops it when the program ends.
+	 * rely on the program's submission, because this node drops that submission when the
+	 * program ends.
 	 */
 	if (*submission_find(core, &value->id))
 		return PAXOS_REASON_DUPLICATE;
@@ -381,7 +384,7 @@ static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *
 }
 
 /**
- * paxos_submission_relay - add values of a member to this node's submissions
+ * paxos_submission_relay - add a member's values to this node's submissions
  * @core: the group, in which this node follows a leader
  * @value: the values; the caller keeps its references
  * @n: number of values

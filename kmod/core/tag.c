@@ -4,16 +4,17 @@
  * between hosts (Aumasson and Bernstein, 2012).
  *
  * The header makes up two thirds of a short datagram, and the first 48 bytes of a sender's header
- * rarely change. They are called the constant bytes here. To avoid hashing them every time, the tag
- * is made in two steps:
+ * rarely change. This file calls these 48 bytes the constant bytes. To avoid hashing them every
+ * time, the tag is made in two steps:
  *
  * 1. The constant bytes are hashed twice, once with each half of the group's key. The two results
- *    form the key of the sender, which is cached.
+ *    form the key of the sender. This key is cached.
  * 2. All other bytes are hashed with the key of the sender. The result is the tag.
  *
- * The body of a long message is first hashed to 8 bytes with SipHash-1-3, which takes little more
- * than half as long as SipHash-2-4. That is safe, because the SipHash-1-3 key is used for nothing
- * else, and because the 8 bytes are never sent. They are only input for SipHash-2-4.
+ * The body of a long message is first hashed to 8 bytes with SipHash-1-3, which needs only slightly
+ * more than half the time of SipHash-2-4. Using this weaker hash is safe, because the SipHash-1-3
+ * key is used for nothing else, and because the 8 bytes are never sent. They are only input for
+ * SipHash-2-4.
  */
 
 #include "digest.h"
@@ -159,15 +160,16 @@ void paxos_keyring_init(struct paxos_keyring *ring, const struct paxos_key *key)
 }
 
 /**
- * paxos_keyring_check - does a message have the tag of a key that the group accepts?
+ * paxos_keyring_check - was the tag of a message made with a key that the group accepts?
  * @ring: the keys of the group
  * @subkeys: a cache that no other CPU uses at the same time
  * @buf: the message, which paxos_wire_peek() has accepted
  * @len: its length in bytes
  *
  * Context: any, without the group's lock.
- * Return: PAXOS_REASON_OK; PAXOS_REASON_AUTH if the group accepts no key with the id in the
- * message; PAXOS_REASON_TAG if the message was changed, or if its tag was not made with that key.
+ * Return: PAXOS_REASON_OK; PAXOS_REASON_AUTH if the key id in the message matches none of the
+ * accepted keys; PAXOS_REASON_TAG if the message was changed, or if its tag was not made with the
+ * matching key.
  */
 enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 				      struct paxos_subkeys *subkeys, const u8 *buf, size_t len)
@@ -191,7 +193,7 @@ enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 	return reason;
 }
 
-/* A LIVENESS message lacks the usual header with its constant bytes, so hash it in one step. */
+/* A LIVENESS message lacks the usual header, and so has no constant bytes. Hash it in one step. */
 static u64 liveness_tag(const struct paxos_key *key, const u8 *buf)
 {
 	return paxos_siphash(key->half[0], buf, offsetof(struct paxos_wire_liveness, tag));
@@ -218,7 +220,7 @@ void paxos_tag_seal_liveness(const struct paxos_key *key, u8 *buf)
  * @buf: the message, which paxos_liveness_is_message() has accepted
  *
  * Context: any.
- * Return: as paxos_keyring_check().
+ * Return: the same as paxos_keyring_check().
  */
 enum paxos_reason paxos_tag_check_liveness(const struct paxos_key *key, const u8 *buf)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Keys and tags. Every datagram ends with a tag, which is a keyed hash of all bytes before it. With
+ * Keys and tags. Every datagram ends with a tag, which is a keyed hash of all preceding bytes. With
  * a secret key, the tag keeps forged datagrams out. A group with the option "auth none" uses a
  * constant key. In such a group, the tag only detects damage that the UDP checksum misses. P34
  */
@@ -13,7 +13,7 @@
 /**
  * struct paxos_key - a key for tags
  * @half: two SipHash keys; all zero for "auth none"
- * @mark: hash of the key, to compare keys; it is never sent; 0 for "auth none"
+ * @mark: hash of the key, used to compare keys; the hash is never sent; 0 for "auth none"
  * @id: number that identifies the key in the header of a datagram, 0 for "auth none"
  */
 struct paxos_key {
@@ -46,7 +46,7 @@ struct paxos_subkey {
 /**
  * struct paxos_keyring - the keys of a group
  * @key: the keys
- * @accepts: keys whose datagrams are accepted, bit i for @key[i]
+ * @accepts: keys that a received datagram may use, bit i for @key[i]
  * @sends: index of the key that this node sends with
  * @newest: index of the newest key; it differs from @sends while a member may still lack the newest
  *	key
@@ -67,8 +67,8 @@ struct paxos_keyring {
  * struct paxos_subkeys - a cache of keys for senders
  * @subkey: the cache entries; the index is computed from the ids of the group and the sender
  *
- * After a cache miss, the sender's keys are derived again. That takes four hashes, while the tag of
- * a short message takes only one.
+ * After a cache miss, the sender's keys are derived again. That takes four hashes, whereas the tag
+ * of a short message takes only one.
  */
 struct paxos_subkeys {
 	struct paxos_subkey subkey[PAXOS_SUBKEYS];
@@ -88,10 +88,10 @@ static inline void paxos_keyring_send_with(struct paxos_keyring *ring, u8 index)
 	smp_store_release(&ring->sends, index);
 }
 
-/* Accept datagrams with these keys from now on, bit i for key i. */
+/* From now on, accept datagrams that use one of @keys. Bit i stands for key i. */
 static inline void paxos_keyring_accept(struct paxos_keyring *ring, int keys)
 {
-	/* Release, so that paxos_keyring_check() sees the complete key when it sees its bit. */
+	/* Release, so that paxos_keyring_check() sees the complete key if it sees the key's bit. */
 	smp_store_release(&ring->accepts, (u8)keys);
 }
 

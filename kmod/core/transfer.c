@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Transfer: a member that lacks decided values asks for them with LEARN messages. This file sends
- * the answers. It limits their rate, so that they do not delay this node's votes.
+ * the answers. It limits the rate of the answers, so that they do not delay this node's votes.
  *
  * While this node is busy voting, all members that are far behind share two allowances:
  *
@@ -9,8 +9,8 @@
  * - Each time its decided prefix grows by one instance, this node may send them two more values.
  *   Without this allowance, the members could never catch up with a log that grows fast.
  *
- * A LEARN that exceeds the allowances waits in a queue, in order of arrival. The limit applies only
- * if this node has voted in the last BUSY_MS. It never applies to a member that is less than a
+ * A LEARN that exceeds the allowances waits in a queue, in order of arrival. The allowances apply
+ * only if this node has voted in the last BUSY_MS. They never apply to a member that is less than a
  * window behind. P35
  */
 #include "transfer.h"
@@ -22,8 +22,8 @@
 #define PER_MS		2
 
 /*
- * Maximum number of answers that one tick sends. One answer would be too few, because in the
- * millisecond between two ticks a busy log may grow by more instances than an answer holds.
+ * Maximum number of answers that one tick sends. One answer would be too few. Two ticks are a
+ * millisecond apart, and in that time a busy log may grow by more instances than an answer holds.
  */
 #define ANSWERS_A_TICK	4
 
@@ -36,7 +36,7 @@ static bool is_busy(const struct paxos_core *core)
 
 /*
  * Has the log grown enough for an extra answer? Each newly decided instance allows this node to
- * send two values. A full answer has PAXOS_LEARN_MAX values, so it needs half as many new
+ * send two values. A full answer has PAXOS_LEARN_MAX values, so it needs PAXOS_LEARN_MAX / 2 new
  * instances.
  */
 static bool has_grown(const struct paxos_core *core)
@@ -58,7 +58,7 @@ static bool is_near(const struct paxos_core *core, const struct paxos_msg *msg)
 	return msg->learn.from > log->prefix || log->prefix - msg->learn.from < log->window;
 }
 
-/* A repeated LEARN replaces the one that waits. */
+/* If the member repeats a LEARN that is still in the queue, the new copy replaces the old one. */
 static void queue_learn(struct paxos_core *core, u8 node, const struct paxos_msg *msg)
 {
 	struct paxos_transfer *t = &core->transfer;
@@ -70,7 +70,7 @@ static void queue_learn(struct paxos_core *core, u8 node, const struct paxos_msg
 		if (w->node == node && w->from == msg->learn.from)
 			break;
 	}
-	/* The queue is full. The member repeats the LEARN. */
+	/* If the queue is full, drop the LEARN. The member will send it again. */
 	if (i == PAXOS_LEARNS_QUEUED)
 		return;
 	w = &t->waiting[(t->head + i) % PAXOS_LEARNS_QUEUED];
@@ -91,8 +91,8 @@ static bool admit_learn(struct paxos_core *core, u8 node, const struct paxos_msg
 }
 
 /*
- * Count an answer towards the rate limit. @datagrams includes the FRAGMENTs of long values, which
- * the member requests after the answer.
+ * Count an answer towards the rate limit. @datagrams includes the FRAGMENTs of long values. The
+ * member requests these FRAGMENTs after it has received the answer.
  */
 static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, u64 instances,
 			  u32 datagrams)
@@ -115,8 +115,8 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
 }
 
 /*
- * Limit on the bytes of answers that a member gets in a second, in multiples of the log size. A
- * member that catches up needs far less, because it cannot lack more than one whole log.
+ * In one second, a member gets at most this many times the log size in answers. A member that
+ * catches up needs far less, because it cannot lack more than one whole log.
  */
 #define LOGS_A_SECOND	4
 
@@ -126,8 +126,8 @@ static void charge_answer(struct paxos_core *core, const struct paxos_msg *msg, 
  * @node: the member, or this node
  *
  * P35: an answer is up to 305 times as long as its request. So limit the bytes of answers that each
- * member gets in a second. The limit also holds if an attacker sends the requests with the member's
- * address.
+ * member gets in a second. The limit also holds if the requests come from an attacker that forges
+ * the member's address.
  *
  * Context: any, under the group's lock; O(1).
  * Return: false if the member has reached its limit for this second.
@@ -163,7 +163,7 @@ void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *
 		const struct paxos_out *out = &ob->out[i];
 		struct paxos_peer *peer;
 
-		/* An answer goes to one member, so skip messages to several members. */
+		/* An answer goes to one member, so skip messages that go to several members. */
 		if (!transfer_is_answer(out->msg.type) || hweight64(out->to) != 1)
 			continue;
 		peer = &core->peer[__ffs64(out->to)];
@@ -201,7 +201,7 @@ static bool append_value(const struct paxos_slot *slot, struct paxos_out *out,
 /**
  * paxos_transfer_tell - send VALUES for one instance
  * @core: the group
- * @to: member that gets it
+ * @to: member that gets the message
  * @slot: the instance; its chosen value is known
  * @ob: the outbox
  */
@@ -218,10 +218,10 @@ void paxos_transfer_tell(struct paxos_core *core, u8 to, const struct paxos_slot
 }
 
 /*
- * P35: answer a LEARN with at most PAXOS_LEARN_MAX instances in PAXOS_LEARN_DATAGRAMS messages. The
- * messages contain the bytes of short values only, and the member fetches the bytes of long values
- * later. The last message has the flag "last". When that message arrives, the member treats the
- * messages that are still missing as lost.
+ * P35: answer a LEARN. The answer has at most PAXOS_LEARN_MAX instances, and consists of at most
+ * PAXOS_LEARN_DATAGRAMS messages. The messages contain the bytes of short values only, and the
+ * member fetches the bytes of long values later. The last message has the flag "last". When that
+ * message arrives, the member assumes that any missing messages are lost.
  */
 __flatten
 static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
@@ -236,8 +236,8 @@ static enum paxos_reason answer_learn(struct paxos_core *core, u8 to,
 	if (msg->learn.from <= core->log.trim) {
 		/*
 		 * The answer has no values. It contains this node's trim point, which tells the
-		 * member that the values were trimmed. Without it, the member might conclude that
-		 * no value is chosen there. P6, P22
+		 * member that the values were trimmed. Without the trim point, the member might
+		 * conclude that no value is chosen for these instances. P6, P22
 		 */
 		out = new_values(core, to, msg->learn.from, ob);
 		if (out)

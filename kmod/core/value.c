@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Values: bytes in chunks of a pool, with a reference count. */
+/* Values. A value has a reference count, and keeps its bytes in chunks from a pool. */
 
 #include "digest.h"
 #include "value.h"
@@ -42,7 +42,7 @@ static struct paxos_value *with_pages(struct paxos_value *value, u32 pages, bool
  * @pool: pool for its chunks
  * @length: length in bytes, 0 to PAXOS_VALUE_MAX
  * @kind: enum paxos_kind
- * @full: on failure, set to whether the pool is at its limit; may be NULL
+ * @full: after a failure, tells the caller whether the pool is at its limit; may be NULL
  *
  * Context: any, under the group's lock.
  * Return: the value with one reference and no id yet, or NULL.
@@ -64,7 +64,7 @@ struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 ki
 	if (!value)
 		return no_value(pool, class, full);
 	/*
-	 * Initialise single fields instead of clearing the whole chunk. The bytes and the page
+	 * Initialise individual fields instead of clearing the whole chunk. The bytes and the page
 	 * pointers need no clearing, because they are written before they are read.
 	 */
 	memset(&value->id, 0, sizeof(value->id));
@@ -221,7 +221,7 @@ u64 paxos_value_digest(struct paxos_value *value, const u8 identity[16])
  * paxos_value_fill - copy the bytes into a short value, and compute its digest
  * @value: the value
  * @bytes: all bytes of the value; they must fit into one fragment
- * @identity: as for paxos_value_digest()
+ * @identity: the same as in paxos_value_digest()
  *
  * Return: the same as paxos_value_digest().
  */

@@ -10,8 +10,8 @@
 
 /**
  * struct paxos_vid - the id of a value
- * @client: client that made the value, 0 = it is a no-op
- * @sequence: number that the client gave the value
+ * @client: client that made the value, 0 = the value is a no-op
+ * @sequence: number that the client assigned to the value
  * @digest: SipHash-1-3 of kind, length and bytes, keyed with the identity that the group had before
  *	any recovery
  */
@@ -25,7 +25,7 @@ struct paxos_vid {
 
 /**
  * struct paxos_value - a value and its bytes
- * @pool: pool that its chunks belong to
+ * @pool: pool that the value's chunks belong to
  * @node: entry in the pool's list of released values
  * @id: id of the value
  * @ref: number of references
@@ -34,7 +34,8 @@ struct paxos_vid {
  * @class: size class of the chunk that holds this struct, enum paxos_chunk_class
  * @pages: number of pages that hold the bytes, 0 = the bytes are in @bytes
  * @head: kind and length, which are hashed together with the bytes
- * @bytes: the bytes of a short value; they may continue past the end of this struct, in its chunk
+ * @bytes: the bytes of a short value; they may continue past the end of this struct, into the rest
+ *	of the chunk
  * @page: pages with the bytes of a long value
  */
 struct paxos_value {

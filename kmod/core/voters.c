@@ -5,9 +5,9 @@
  *
  * - An operator changes the role of a node, or an option. The operator may do so at any member, and
  *   the change reaches the log like any other submission.
- * - A voter has lost its state, and therefore no longer votes. The leader proposes a change with
- *   the voter's new incarnation, which lets the voter vote again. Until then, the voter is called a
- *   returning voter.
+ * - A voter has lost its state, and therefore no longer votes. The leader proposes a change that
+ *   contains the voter's new incarnation. This change lets the voter vote again. Until the change
+ *   takes effect, the voter is called a returning voter.
  *
  * P8, P23
  */
@@ -29,13 +29,14 @@
  * A returning voter is late if it is more than a window behind. If the log grows too fast for a
  * late voter to catch up, the leader slows the group down. Every PACE_MS, the leader checks whether
  * the voter has caught up a little, which means that it lacks fewer instances than at every earlier
- * check. If not, the leader halves the limit on undecided instances, down to PACE_LEAST. PACE_MS is
- * long enough for two HELLOs, which report the voter's progress.
+ * check. If the voter has not caught up a little, the leader halves the limit on undecided
+ * instances, down to PACE_LEAST. PACE_MS is long enough for two HELLOs, which report the voter's
+ * progress.
  *
  * A voter with a bad link or a small log may never catch up. So once the limit is down to
  * PACE_LEAST, the leader counts the checks that the voter fails. After PACE_TRIES failed checks,
- * the leader gives up and raises the limit again. It can slow the group down again only after a
- * check has found no late voter.
+ * the leader gives up and raises the limit again. The leader can slow the group down again only
+ * after a check has found that no voter is late.
  */
 #define PACE_MS		(2 * PAXOS_HELLO_MS)
 #define PACE_LEAST	8
@@ -108,11 +109,12 @@ static bool keeps_quorum(const struct paxos_core *core, const struct paxos_optio
 
 /*
  * Compute the quorum sizes for a new number of voters. If quorum 1 and quorum 2 both had their
- * default size, they get the default for the new number. Otherwise both keep their size.
+ * default size, they get the default size for the new number of voters. Otherwise both quorums keep
+ * their size.
  *
- * The fast quorum gets the new default unless the operator has chosen its size. A chosen size is
- * kept, but is limited to the number of voters. In both cases, the fast quorum is then raised if
- * safety requires it.
+ * The fast quorum gets the new default unless the operator has chosen its size. The operator's size
+ * is kept, but it is limited to the number of voters. In both cases, the fast quorum is then raised
+ * if safety requires it.
  */
 static void resize_quorums(const struct paxos_quorum *before, struct paxos_quorum *q,
 			   unsigned int voters)
@@ -148,7 +150,7 @@ static void write_seat(struct paxos_value *value, u32 i, u8 node, const struct p
 			  (const u8 *)&seat, sizeof(seat));
 }
 
-/* Get the address of @node to write into a change. @moved is the node that moves, 0 = none. */
+/* Get the address that a change must list for @node. @moved is the node that moves, 0 = none. */
 static const struct paxos_place *place_of(const struct paxos_core *core, u8 node, u8 moved)
 {
 	if (node != core->config.node)
@@ -157,8 +159,9 @@ static const struct paxos_place *place_of(const struct paxos_core *core, u8 node
 }
 
 /*
- * Make the change that gives @role to @node. If @role is 0, the change removes the node from the
- * group. If @node is 0, the change only sets the options. Returns NULL if there is no memory.
+ * Create the log entry for a change that gives @role to @node. If @role is 0, the change removes
+ * the node from the group. If @node is 0, the change only sets the options. Returns NULL if there
+ * is no memory.
  */
 static struct paxos_value *make_change(struct paxos_core *core, const struct paxos_options *options,
 				       u8 node, u8 role)
@@ -191,7 +194,7 @@ static struct paxos_value *make_change(struct paxos_core *core, const struct pax
 	}
 	if (role == PAXOS_ROLE_LEARNER)
 		write_seat(value, i, node, place_of(core, node, w.moved), NULL);
-	/* A random client id, which no program uses. */
+	/* Give the change a random client id that no program uses. */
 	memcpy(key, core->config.incarnation, sizeof(key));
 	value->id.client = paxos_siphash_4u64(key, core->config.boot, ++core->changes, 0, 0) | 1;
 	value->id.sequence = 1;
@@ -241,8 +244,8 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 	/*
 	 * A node that moves to a new address announces the address in a change. Such a change
 	 * normally adds no voter, so skip the checks for a new voter. The exception is a voter that
-	 * has lost its state. Its change also contains its new incarnation, and lets it vote again.
-	 * So that voter must pass the checks.
+	 * has lost its state. The change for such a voter also contains the voter's new
+	 * incarnation, and so lets the voter vote again. So that voter must pass the checks.
 	 */
 	const bool moves = node == core->config.node && core->moves_at &&
 			   (role == PAXOS_ROLE_LEARNER ||
@@ -270,7 +273,7 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 }
 
 /**
- * paxos_voters_change - change the role of a node, or the option "fast"
+ * paxos_voters_change - change a node's role, or change the option "fast"
  * @core: the group
  * @ev: PAXOS_EVENT_CHANGE
  *
@@ -377,7 +380,7 @@ static void set_pace(struct paxos_core *core)
 	if (!lag)
 		pace->failed = 0;
 	if (!lag || pace->failed == PACE_TRIES) {
-		/* Double the limit. Remove it when it reaches the size of the window. */
+		/* Double the limit. If it reaches the window size, remove the limit. */
 		pace->limit = pace->limit < core->log.window / 2 ? 2 * pace->limit : 0;
 	} else if (pace->lag && lag >= pace->lag) {
 		if (pace->limit == PACE_LEAST)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The wire format: decodes and encodes messages. */
+/* This file decodes and encodes the wire format of messages. */
 
 #include "ballot.h"
 #include "wire.h"
@@ -188,8 +188,8 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 }
 
 /*
- * The jumps must be in ascending order of instances. After a jump, the number that programs see for
- * an instance is the instance plus an offset. Each jump must make this offset larger.
+ * The jumps must be in ascending order of instances. After a jump, programs see each instance
+ * number with an offset added. Each jump must make this offset larger.
  */
 static void decode_descent(struct reader *r, struct paxos_descent *d, u8 jumps)
 {
@@ -294,7 +294,9 @@ static const struct entry_rule values_rule = {
 	.must = PAXOS_WIRE_ENTRY_CHOSEN,
 };
 
-/* A no-op and a close have no bytes. A change of the membership always fits into one message. */
+/*
+ * No-ops and close entries have no bytes. A change of the membership always fits into one message.
+ */
 static void check_kind(struct reader *r, const struct paxos_entry *e)
 {
 	reader_check(r, e->kind >= PAXOS_KIND_VALUE && e->kind <= PAXOS_KIND_LOCK);
@@ -336,9 +338,9 @@ static void decode_entry(struct reader *r, struct paxos_entry *e,
 		e->id.sequence = be64_to_cpu(p->w.sequence);
 		/*
 		 * This entry has the long form, which includes instance, ballot, client and
-		 * sequence. If these four fields follow from the previous entry, a sender must use
-		 * the short form, which leaves them out. Refuse the long form in that case, so that
-		 * each message has only one encoding.
+		 * sequence. If these four fields can be derived from the previous entry, a sender
+		 * must use the short form, which leaves them out. Refuse the long form in that
+		 * case, so that each message has only one encoding.
 		 */
 		reader_check(r, !before || !paxos_wire_is_next(e, before));
 	}
@@ -409,8 +411,8 @@ static void decode_promise(struct reader *r, struct paxos_msg *m)
 		reader_check(r, m->entry[i].instance >= m->promise.page);
 		reader_check(r, m->entry[i].instance <= m->promise.upto);
 		/*
-		 * A vote needs a ballot. A chosen value needs none, because the sender may have
-		 * learned the value without voting for it.
+		 * A vote needs a ballot. A chosen value needs no ballot, because the sender may
+		 * have learned the value without voting for it.
 		 */
 		reader_check(r, m->entry[i].chosen || paxos_ballot_is_valid(m->entry[i].ballot));
 	}
@@ -525,8 +527,8 @@ static void decode_accepted(struct reader *r, struct paxos_msg *m)
 	/*
 	 * Each message must have only one encoding. So a sender must set the flag
 	 * PAXOS_WIRE_ACCEPTED_RUN if the votes form a run, and must not set it otherwise. See
-	 * is_run(). With the flag, decode_votes() has itself numbered the values successively. The
-	 * votes then form a run unless there is only one vote.
+	 * is_run(). If the flag is set, decode_votes() has given the values successive numbers. So
+	 * in that case the votes form a run unless there is only one vote.
 	 */
 	if (r->reason == PAXOS_REASON_OK)
 		reader_check(r, p->w.flags ? n > 1 : !is_run(m));
@@ -810,8 +812,9 @@ void paxos_wire_write_options(struct paxos_wire_options *w, const struct paxos_o
 }
 
 /*
- * put_bytes() writes a part of a message at @at, and returns where the next part begins. So does
- * each function below that takes @at. The caller has checked that the buffer is large enough.
+ * put_bytes() writes a part of a message at @at, and returns where the next part begins. All
+ * functions below that take @at do the same. The caller has checked that the buffer is large
+ * enough.
  */
 static u8 *put_bytes(u8 *at, const void *src, size_t n)
 {
@@ -1299,11 +1302,11 @@ void paxos_wire_write(u8 *buf, size_t length, const struct paxos_header *header,
  * paxos_wire_encode - write a message into a buffer
  * @buf: the buffer
  * @size: size of the buffer in bytes
- * @header: as for paxos_wire_write()
- * @msg: as for paxos_wire_write()
+ * @header: the same as in paxos_wire_write()
+ * @msg: the same as in paxos_wire_write()
  *
- * Context: as for paxos_wire_write().
- * Return: length in bytes, 0 if the message is longer than @size or than a datagram.
+ * Context: the same as for paxos_wire_write().
+ * Return: length in bytes, 0 if the message is longer than @size or does not fit into a datagram.
  */
 size_t paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header *header,
 			 const struct paxos_msg *msg)
@@ -1352,11 +1355,11 @@ enum paxos_reason paxos_wire_peek(const u8 *buf, size_t len, u32 *group, u8 *sen
  * @buf: the datagram
  * @len: its length in bytes
  * @header: filled in
- * @msg: filled in; its entries are in @entry, and their bytes in @buf
+ * @msg: filled in; its entries are stored in @entry, and the bytes of the entries stay in @buf
  * @entry: room for PAXOS_ENTRIES_MAX entries
  *
- * This checks every field that can be checked without the group's state. It does not check the
- * tag, so call paxos_keyring_check() first.
+ * This function checks every field that can be checked without the group's state. It does not check
+ * the tag, so call paxos_keyring_check() first.
  *
  * Context: any.
  * Return: PAXOS_REASON_OK, or why the datagram is refused. After a refusal, @header and @msg are

@@ -26,13 +26,13 @@
 /* Length of the header and the tag. */
 #define PAXOS_WIRE_FRAME	(sizeof(struct paxos_wire_header) + PAXOS_WIRE_TAG)
 
-/* Most entries that a message of any type can have. */
+/* Maximum number of entries in a message of any type. */
 #define PAXOS_ENTRIES_MAX	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME) / PAXOS_ENTRY_NEXT_SIZE)
 
-/* Longest value whose bytes are sent in the message itself. Longer ones need FRAGMENTs. */
+/* A value up to this length is sent in the message itself. Longer values need FRAGMENTs. */
 #define PAXOS_INLINE_MAX	PAXOS_WIRE_FRAGMENT_SIZE
 
-/* Most instances that a DECIDED announces. */
+/* Maximum number of instances that one DECIDED announces. */
 #define PAXOS_DECIDED_MAX	4096
 
 /**
@@ -42,10 +42,10 @@
  * @group: id of the group
  * @boot: how often the sender started with its incarnation
  * @sequence: number of the datagram
- * @membership: instance that decided the membership which the sender uses
+ * @membership: instance at which the sender's current membership was decided
  * @incarnation: incarnation of the sender
  * @identity: identity of the group, zero before init
- * @key: in a received message, id of the key that its tag was made with; unused for sending,
+ * @key: id of the key that made the tag of a received message. The field is unused for sending,
  *	because paxos_tag_seal() writes the id
  */
 struct paxos_header {
@@ -64,10 +64,10 @@ struct paxos_header {
  * struct paxos_options - options that are equal on all voters of a group
  * @voters: the voters, bit node - 1 for each
  * @window: how many instances above the decided prefix may be open (in progress)
- * @window_bytes: most bytes that the values of all open instances may have together
+ * @window_bytes: limit in bytes for the total length of the values in all open instances
  * @alpha: a membership takes effect this many instances after the instance that decided it
  * @quorum: sizes of the quorums
- * @fast: leaders open fast rounds
+ * @fast: true if leaders open fast rounds
  */
 struct paxos_options {
 	u64 voters;
@@ -85,8 +85,8 @@ struct paxos_options {
  * @id: id of the value
  * @length: length of the value in bytes
  * @kind: enum paxos_kind
- * @chosen: the value is known to be chosen
- * @carried: the message carries the bytes of the value
+ * @chosen: true if the value is known to be chosen
+ * @carried: true if the message carries the bytes of the value
  * @bytes: in a received message, points to the bytes of the value within the datagram
  * @value: in a message to send, the value; the entry holds a reference to it
  */
@@ -133,9 +133,10 @@ struct paxos_decided {
  * @ballot: the fast ballot, 0 = there is no span
  * @from: first instance
  * @upto: last instance
- * @closed: the leader fills the rest of the span with no-ops, and takes values in SUBMITs again
- * @drain: this ANY message opens no span. It asks the members to hold back new values, because the
- *	leader can open a span only when no value is in flight.
+ * @closed: if true, the leader fills the rest of the span with no-ops, and takes values in SUBMITs
+ *	again
+ * @drain: if true, this ANY message opens no span. It asks the members to hold back new values,
+ *	because the leader can open a span only when no value is in flight.
  */
 struct paxos_span {
 	u64 ballot;
@@ -308,15 +309,16 @@ struct paxos_msg {
 };
 
 /*
- * Clear a message, except for the voters and the descent in an INIT. Clearing these two fields
- * would cost more than clearing all others. It is also needless, because the code that builds an
- * INIT overwrites both.
+ * Clear a message, except for the voters and the descent in an INIT. These two fields need no
+ * clearing, because the code that builds an INIT overwrites them. Clearing them would also cost
+ * more than clearing all other fields.
  */
 static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)
 {
 	/*
-	 * The second memset() clears as many bytes as a HEARTBEAT has, which is enough for the
-	 * other types. A HELLO is much longer but rare, so it is cleared separately.
+	 * The second memset() clears as many bytes as a HEARTBEAT has, which is enough for every
+	 * type except HELLO. A HELLO is much longer but rare, so the first memset() clears it
+	 * separately.
 	 */
 	if (type == PAXOS_WIRE_HELLO)
 		memset(&msg->hello, 0, sizeof(msg->hello));
@@ -344,15 +346,15 @@ static inline bool paxos_wire_is_versioned(u8 type)
 	}
 }
 
-/* Get the length of a value's bytes in a message. They are padded to a multiple of eight. */
+/* Get the space that a value of @n bytes takes in a message: @n, padded to a multiple of eight. */
 static inline size_t paxos_wire_padded(size_t n)
 {
 	return (n + 7) & ~(size_t)7;
 }
 
 /*
- * Can an entry with these fields use the short form if it follows the entry @before? It must have
- * the same ballot and client as @before, the next sequence, and the next instance. In a SUBMIT,
+ * Can an entry with these fields use the short form if it follows the entry @before? It can if it
+ * has the same ballot and client as @before, the next sequence, and the next instance. In a SUBMIT,
  * entries have no instance yet, so both instances are 0.
  */
 static inline bool paxos_wire_goes_on(const struct paxos_entry *before, u64 instance, u64 ballot,
@@ -368,7 +370,7 @@ static inline bool paxos_wire_is_next(const struct paxos_entry *e, const struct 
 	return paxos_wire_goes_on(before, e->instance, e->ballot, &e->id);
 }
 
-/* Get the length of an entry. @before is the entry before it, or NULL. */
+/* Get the length of entry @e. The parameter @before is the previous entry, or NULL. */
 static inline size_t paxos_wire_entry_size(const struct paxos_entry *e,
 					   const struct paxos_entry *before)
 {

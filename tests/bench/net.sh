@@ -2,8 +2,8 @@
 # shellcheck shell=bash
 #
 # The network on which all systems are measured. Node I has the address 10.0.0.I in the namespace
-# nI, and is connected to each other node by a pair of veth devices. There is no bridge, because its
-# work would add to the results. Neighbour entries are permanent, so no node sends ARP requests.
+# nI, and is connected to every other node by a pair of veth devices. There is no bridge, because
+# its work would add to the results. Neighbour entries are permanent, so no node sends ARP requests.
 
 mac() {
 	printf '02:00:00:00:%02x:%02x' "$1" "$2"

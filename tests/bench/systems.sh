@@ -7,7 +7,7 @@
 #   SYSTEM_row NODES BYTES OUTSTANDING   take one measurement, and print it as a row of JSON
 #   SYSTEM_end                           clean up
 #
-# A measurement with one fixed size has only the function NAME_run.
+# Some measurements have fixed parameters. Each of these has only one function, NAME_run.
 
 pids=()
 
@@ -24,7 +24,7 @@ at() {
 	pids+=($!)
 }
 
-# floor: datagrams between kernel sockets, without a protocol.
+# floor: kernel sockets exchange datagrams, without a protocol.
 
 floor_begin() {
 	:
@@ -38,7 +38,8 @@ floor_end() {
 	:
 }
 
-# twin: the core in userspace, one process for each node. Each row has a new cluster.
+# twin: the code of kmod/core runs in userspace, in one process for each node. Each row is measured
+# on a new cluster.
 
 twin_begin() {
 	:
@@ -164,7 +165,7 @@ groups_end() {
 	done
 }
 
-# Node 1 leads. Each row has a new cluster.
+# paxos-volatile: node 1 leads. Each row is measured on a new cluster.
 
 paxos-volatile_begin() {
 	:
@@ -238,7 +239,7 @@ etcd-disk_end() {
 	disks_end
 }
 
-# journalled NODES MIB: make the group g1 with new journals, and with a log of this size
+# journalled NODES MIB: make the group g1 with new journals, and with a log of MIB MiB
 journalled() {
 	local store='journal /tmp/disk.NODE/journal' i
 
@@ -252,8 +253,8 @@ paxos-journal_begin() {
 	disks_begin "$1"
 }
 
-# values_per_flush is the number of decided instances divided by the number of journal writes. The
-# nodes may differ in their number of writes, so use the highest number.
+# values_per_flush is the number of decided instances divided by the number of journal writes. Each
+# node counts its own writes, and the division uses the highest of these counts.
 paxos-journal_row() {
 	local rc=0
 
@@ -310,15 +311,15 @@ idle-led_run() {
 	return $rc
 }
 
-# A learner that catches up from one member.
+# Measure how fast a learner fetches the log from one member.
 
 catchup_run() {
 	catchup 20000 64
 }
 
-# Compare the cost of a commit with and without a learner that catches up. The log is so long that
-# the learner is still behind at the end of the run. "load" adds the learner to the voters' members
-# just before the measurement starts.
+# Measure the cost of a commit twice: first without a learner, and then while a learner catches up.
+# The log is so long that the learner is still behind at the end of the run. Just before the second
+# measurement, the program "load" adds the learner as a member at each voter.
 
 # pace_load OUTSTANDING COUNT [LEARNER]: print a row of JSON
 pace_load() {
@@ -358,9 +359,10 @@ pace-256_run() {
 }
 
 # Run the same load on five new clusters, one after the other, to find stalls. A stall makes a run
-# slow. It does not show in the instructions per commit, because idle time is not counted there.
+# slow. But a stall does not raise the number of instructions per commit, because that number leaves
+# out idle time.
 
-# counters NODES: print the nonzero counters of each node, because they may explain a stall
+# counters NODES: print the nonzero counters of each node, because a counter may explain a stall
 counters() {
 	local i
 

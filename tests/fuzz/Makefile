@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make -C tests/fuzz O=DIR builds the fuzzers with libFuzzer, ASan and UBSan. CORE=DIR, LIB=DIR
-# and CTL=DIR use other copies of the core, the library and the tool, such as copies with a
-# planted bug. COVERAGE=1 records which code runs.
+# make -C tests/fuzz O=DIR builds the fuzzers with libFuzzer, ASan and UBSan. CORE=DIR, LIB=DIR and
+# CTL=DIR select other copies of the core, the library and the tool, such as copies with a planted
+# bug. With COVERAGE=1, the fuzzers record which code runs.
 
 top := ../..
 O := $(top)/build/fuzz
@@ -37,7 +37,7 @@ args := args.c kernel.c $(wildcard $(LIB)/*.c) \
 
 all: $(fuzzers:%=$(O)/%)
 
-# The library and the tool call the stand-ins in kernel.c instead of these functions.
+# Rename the functions below, so that the library and the tool call the stand-ins in kernel.c.
 asked := connect sendto recvfrom recvmsg poll clock_gettime nanosleep getrandom setsockopt \
 	open close mkdir ioctl fopen setns mnl_socket_open2 mnl_socket_bind mnl_socket_setsockopt \
 	mnl_socket_get_fd mnl_socket_close

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the whole of paxosctl. The input determines the arguments, the text that paxosctl reads
- * from a file or from standard input, and the answers of the kernel. The exit status must be 0 to
- * 3. If it is not 0, there must be a message on standard error. With --json the output must be
- * valid JSON.
+ * Fuzzes the whole of paxosctl. The input determines the arguments and the answers of the kernel.
+ * The input also supplies the text that paxosctl reads from a file or from standard input. The exit
+ * status must be 0 to 3. If it is not 0, there must be a message on standard error. With --json the
+ * output must be valid JSON.
  */
 #include <getopt.h>
 #include <stdbool.h>
@@ -17,7 +17,7 @@
 #define WORDS		32	/* maximum number of words on the command line */
 #define TEXT_MAX	6000
 
-/* A byte of the input that is below NUMBER selects one of these words. The byte 0 ends a list. */
+/* An input byte below NUMBER selects one of these words. The byte 0 ends a list. */
 static const char * const vocabulary[] = {
 	"", "group", "member", "propose", "log", "stats", "monitor", "help", "show", "add", "set",
 	"del", "init", "follow", "trim", "file", "f", "-", "g1", "id", "node", "local", "volatile",
@@ -36,8 +36,8 @@ static const char * const vocabulary[] = {
 int paxosctl_main(int argc, char **argv);
 
 /*
- * These functions replace stop.c, which tells paxosctl whether a signal has asked it to stop. Here
- * they report such a signal when the input is used up.
+ * These functions replace stop.c, which tells paxosctl whether a signal has asked it to stop. The
+ * replacements report such a signal when the input is used up.
  */
 void stop_on_signals(void)
 {
@@ -52,7 +52,7 @@ bool stop_asked(void)
 	return kernel_is_used_up();
 }
 
-/* The reader of standard output never closes it. */
+/* Pretend that standard output always has a reader. */
 bool stop_unread(const struct ctl *ctl)
 {
 	(void)ctl;

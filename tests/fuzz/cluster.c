@@ -20,7 +20,7 @@ enum what {
 	N_WHAT = HOSTILE + PAXOS_WIRE_FRAGMENT,
 };
 
-/* An instruction whose field "what" is MANY or higher repeats one action many times. */
+/* If the field "what" is MANY or higher, the instruction repeats one action many times. */
 #define MANY	224
 
 enum many { MANY_VALUES, MANY_BALLOTS, MANY_MEMBERS, MANY_CHUNKS, N_MANY };
@@ -51,7 +51,10 @@ static void deliver(struct cluster *c, uint32_t index, bool keep)
 	index %= c->n_mail;
 	mail = c->mail[index];
 	if (keep) {
-		/* Copy the datagram, because new ones may push it out of the list. */
+		/*
+		 * Copy the datagram, because delivering it causes new datagrams, which may push the
+		 * original out of the list.
+		 */
 		copy = mail;
 		copy.bytes = malloc(mail.length);
 		if (!copy.bytes)
@@ -66,7 +69,7 @@ static void deliver(struct cluster *c, uint32_t index, bool keep)
 	free(mail.bytes);
 }
 
-/* Deliver a datagram to one of its receivers, or lose it on the way there. */
+/* Deliver a datagram to one of its receivers, or lose the datagram for this receiver only. */
 static void deliver_one(struct cluster *c, uint32_t index, uint8_t to, bool lose)
 {
 	struct mail *mail, copy;
@@ -120,7 +123,10 @@ static struct paxos_event init(struct cluster *c, struct host *host)
 	return ev;
 }
 
-/* P10: a ballot is handed out only once, and is above all ballots that the node has seen. */
+/*
+ * P10: a node never hands out a ballot twice. Each new ballot is above all ballots that the node
+ * has seen.
+ */
 static struct round *hand_out(struct cluster *c, struct host *host, uint64_t owner, uint64_t above)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_HAND_OUT };
@@ -153,7 +159,7 @@ static struct round *hand_out(struct cluster *c, struct host *host, uint64_t own
 	return r;
 }
 
-/* Returns a recent ballot of the node. If @sel is above 250, the ballot may be of any node. */
+/* Returns a recent ballot of the node. If @sel is above 250, the ballot may belong to any node. */
 static struct round *pick_round(struct cluster *c, const struct host *host, uint8_t sel)
 {
 	uint32_t i, n = sel % 4;
@@ -183,7 +189,10 @@ static void prepare(struct cluster *c, struct host *host, struct round *r, uint6
 		r->prepared = true;
 }
 
-/* P13: apply the value rule like a correct proposer. Returns false if reports are missing. */
+/*
+ * P13: apply the value rule like a correct proposer. Returns false if some reported votes did not
+ * fit into r->report.
+ */
 static bool apply_rule(const struct cluster *c, const struct round *r, uint64_t instance,
 		       struct paxos_vid *id)
 {
@@ -251,8 +260,8 @@ static void accept(struct cluster *c, struct host *host, struct round *r, uint64
 	ev.accept.instance = instance;
 	slot = paxos_log_find(&host->core.log, instance);
 	/*
-	 * A wrong ACCEPT ignores the value rule (P13), and the kernel does not enforce that rule.
-	 * So the nodes may disagree from here on.
+	 * If @wrong is set, this proposer ignores the value rule (P13). The kernel does not enforce
+	 * that rule. So the nodes may disagree from here on.
 	 */
 	if (wrong && !(slot && slot->chosen))
 		c->hostile = true;
@@ -290,8 +299,8 @@ static void trim(struct cluster *c, struct host *host, uint64_t to, bool force)
 }
 
 /*
- * Get the base of a node, perhaps damage one byte of it, and install it at @host. A damaged base
- * must not cause an invalid memory access.
+ * Get a base from a node, perhaps damage one byte of the base, and install the base at @host. A
+ * damaged base must not cause an invalid memory access.
  */
 static void install(struct cluster *c, struct host *host, const struct program_op *op)
 {
@@ -364,7 +373,10 @@ static void propose(struct cluster *c, struct host *host, const struct program_o
 		drop(c, host, PAXOS_EVENT_DROP, r->owner, r->ballot);
 }
 
-/* Send ACCEPT for a value whose bytes no voter has. The bytes may arrive later. */
+/*
+ * Send ACCEPT with only the id of a value. No voter has the value's bytes yet. The bytes may arrive
+ * later.
+ */
 static void accept_by_name(struct cluster *c, struct host *host, const struct round *r,
 			   uint64_t instance, const struct made *made)
 {
@@ -469,7 +481,7 @@ static void run_lead(struct cluster *c, struct host *host, const struct program_
 
 	switch ((op->what - LEAD) % N_LEAD) {
 	case LEAD_GRANT:
-		/* Sometimes let the grant begin at an instance for which a vote was reported. */
+		/* Sometimes make the grant begin at an instance for which a vote was reported. */
 		if (r)
 			lead_grant(c, host, r, op->b & 2 && r->n ?
 				   r->report[op->c % r->n].instance :
@@ -615,8 +627,8 @@ static void run_op(struct cluster *c, const struct program_op *op)
 }
 
 /*
- * The head of the program, which is its first eight bytes, chooses the kind of cluster. It also
- * chooses whether this function initializes the group.
+ * @head is the first eight bytes of the program. These bytes determine the kind of cluster. They
+ * also determine whether this function initializes the group.
  */
 static void begin(struct cluster *c, const struct program_op *head)
 {

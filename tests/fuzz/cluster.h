@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A cluster of nodes that run the code of kmod/core, and the datagrams between them. Everything is
- * in the memory of one process. The input of the fuzzer decides what happens next.
+ * Describes a cluster: its nodes, which run the code of kmod/core, and the datagrams between these
+ * nodes. Everything is in the memory of one process. The input of the fuzzer decides what happens
+ * next.
  */
 #ifndef FUZZ_CLUSTER_H
 #define FUZZ_CLUSTER_H
@@ -13,11 +14,11 @@
 #define CLUSTER_NODES	6	/* at most five voters and a learner */
 #define CLUSTER_MAIL	96	/* datagrams in flight; one more pushes out the oldest */
 #define CLUSTER_ROUNDS	48	/* ballots of proposers */
-#define CLUSTER_REPORTS	48	/* votes and chosen values that the promises for a ballot report */
+#define CLUSTER_REPORTS	48	/* reported votes and chosen values, for each ballot */
 #define CLUSTER_VALUES	64	/* values that one run can make */
 #define CLUSTER_SLOTS	512	/* instances remembered for each node */
 #define CLUSTER_VOTES	512	/* votes remembered for all nodes */
-#define CLUSTER_SENT	128	/* entries of sent ACCEPTs that are remembered */
+#define CLUSTER_SENT	128	/* entries remembered from the sent ACCEPTs */
 
 /**
  * struct made - a value that the fuzzer has made; value_of() computes its bytes from its id
@@ -84,11 +85,11 @@ struct report {
 /**
  * struct round - a ballot of a proposer
  * @ballot: the ballot
- * @owner: owner id of the proposer
+ * @owner: number by which the core identifies the proposer
  * @node: node that handed the ballot out
  * @starts: how often that node had started when it handed the ballot out
- * @from: first instance of the ballot's PREPARE
- * @single: the PREPARE asks for @from alone
+ * @from: first instance that the ballot's PREPARE asks for
+ * @single: the PREPARE asks only for the instance @from
  * @prepared: the node accepted a PREPARE request
  * @granted: the ballot was granted to the node
  * @whole: set of voters that have sent their complete promise; bit 0 stands for node 1
@@ -115,7 +116,7 @@ struct round {
  * struct host - a node
  * @id: node id
  * @voter: the node is configured as a voter
- * @starved: its pool gets no memory
+ * @starved: the node's pool gets no more memory
  * @starts: how often the node has started; the node's incarnation is made from this number
  * @core: state of the group
  * @before: copy of some fields of @core, to find out what the next step changes
@@ -151,7 +152,7 @@ struct host {
  * @id: id of the value
  * @voters: set of voters that have sent ACCEPTED for the value; bit 0 stands for node 1
  *
- * &cluster.sent uses this struct too, to remember the entries of the ACCEPTs that were sent.
+ * The array &cluster.sent uses this struct, too. There, each element is one entry of a sent ACCEPT.
  */
 struct vote {
 	uint64_t group;
@@ -164,7 +165,7 @@ struct vote {
 /**
  * struct cluster - a run
  * @n: number of nodes
- * @n_voters: number of voters, which have the lowest ids
+ * @n_voters: number of voters; the voters are the nodes with the lowest ids
  * @journal: the nodes act as if they had journals: a record becomes durable only when an
  *	instruction of the input says so
  * @hostile: a node has received a false message, or a proposer has broken the value rule. From then
@@ -183,7 +184,7 @@ struct vote {
  * @vote: votes that were sent
  * @n_votes: number of elements in @vote
  * @votes_full: some votes did not fit into @vote, so a missing vote proves nothing
- * @sent: instance, ballot and value of each entry of the ACCEPTs that were sent
+ * @sent: the entries of all sent ACCEPTs, each with its instance, ballot and value
  * @n_sent: number of elements in @sent
  * @chosen: chosen values, indexed by instance modulo CLUSTER_SLOTS
  */

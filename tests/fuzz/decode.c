@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the decoder. For any input the decoder must return a message, or the reason for refusing
- * the input. It must not read beyond the input. A decoded message must give the same bytes when it
- * is encoded again.
+ * Fuzzes the decoder. For any input the decoder must return either a message or the reason for
+ * refusing the input. The decoder must not read beyond the input. A decoded message must give the
+ * same bytes when it is encoded again.
  */
 #include "bundle.h"
 #include "fuzz.h"
@@ -49,7 +49,8 @@ static void take_bytes(struct paxos_msg *msg, struct paxos_entry *entry, const u
 
 /*
  * The encoded message must equal the input. The comparison skips the key id and the tag, because
- * the encoder does not write them. Only paxos_tag_seal() and paxos_tag_seal_liveness() do.
+ * the encoder does not write these fields. Only paxos_tag_seal() and paxos_tag_seal_liveness()
+ * write them.
  */
 static void check_bytes(uint8_t *again, const uint8_t *data, size_t size)
 {
@@ -102,8 +103,8 @@ static void check_split(const uint8_t *data, size_t size)
 }
 
 /*
- * A valid LIVENESS message must give the same bytes when it is written again, and must be
- * accepted only once.
+ * A valid LIVENESS message must give the same bytes when it is written again. The receiver must
+ * accept the message the first time, and must refuse a second copy.
  */
 static void check_liveness(const uint8_t *data, size_t size)
 {
@@ -143,7 +144,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	fill_pool();
 	/*
-	 * Copy the input to a buffer of exactly its length, so that ASan finds a read beyond it.
+	 * Copy the input to a buffer of exactly the same length, so that ASan detects any read
+	 * beyond the end of the input.
 	 */
 	copy = malloc(size);
 	if (!copy && size)
@@ -170,8 +172,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 }
 
 /*
- * Turn the input into a bundle. If the input has room for two or more messages, cut it after the
- * last whole one. If it has room for only one, append copies of that message.
+ * Turn the input into a bundle. If the input has room for two or more messages, cut the input after
+ * the last whole message. If the input has room for only one message, append copies of that
+ * message.
  */
 static size_t make_bundle(uint8_t *data, size_t size, size_t max_size,
 			  struct paxos_wire_header *w)

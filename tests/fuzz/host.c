@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A node: the core with its memory, and the datagrams that it sends and receives. */
+/* Runs one node: gives memory to the node's core, and sends and receives the node's datagrams. */
 
 #include "cluster.h"
 
@@ -17,7 +17,10 @@ static void give(struct host *host, enum paxos_chunk_class class)
 	paxos_pool_give(&host->pool, class, chunk);
 }
 
-/* Give the pool the chunks that it asks for, multiplied by @times. Stop when the pool is full. */
+/*
+ * Give the pool n * @times chunks, where n is the number that it asks for. Stop when the pool is
+ * full.
+ */
 void host_feed(struct host *host, uint8_t times)
 {
 	enum paxos_chunk_class class;
@@ -94,7 +97,9 @@ void host_start(struct cluster *c, struct host *host)
 	tell_members(c, host);
 }
 
-/* The node loses its memory. Check that the core returns every chunk to the pool. */
+/*
+ * Stop the node, so that it loses its memory. Check that the core returns every chunk to the pool.
+ */
 void host_stop(struct cluster *c, struct host *host)
 {
 	enum paxos_chunk_class class;
@@ -172,7 +177,10 @@ static struct round *find_round(struct cluster *c, uint64_t ballot)
 	return NULL;
 }
 
-/* A promise may arrive in several pages. Give one page to the proposer, as netlink does. */
+/*
+ * A promise may arrive in several parts, called pages. Give one page to the proposer, as netlink
+ * does.
+ */
 static void take_promise(struct cluster *c, struct host *host, const struct paxos_note *note)
 {
 	struct round *r = find_round(c, note->ballot);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Makes false messages that seem to come from a member. Most of them are well formed and have a
- * valid sender. Their instances and ballots are close to the numbers that the receiver compares
- * them with, such as its decided prefix or its promise.
+ * valid sender. The receiver compares instances and ballots with its own numbers, such as its
+ * decided prefix or its promise. So the false messages use instances and ballots that are close to
+ * those numbers.
  */
 #include "ballot.h"
 #include "cluster.h"
@@ -208,7 +209,7 @@ static void fill_hello(struct cluster *c, struct host *host, struct paxos_msg *m
 	m->hello.echo = op->d % 8 ? ++host->core.nonce : op->e;
 }
 
-/* Fill an INIT with the membership of the present group, or with that of a possible new group. */
+/* Fill an INIT with the present group's membership, or with a membership for a new group. */
 static void fill_init(struct cluster *c, struct host *host, struct paxos_msg *m,
 		      struct paxos_header *header, const struct program_op *op)
 {
@@ -246,7 +247,10 @@ static void fill_range(struct cluster *c, struct host *host, struct paxos_decide
 	d->upto = d->first + span % 64 * (span >> 6) * (span >> 6);
 }
 
-/* Fill one page of a promise. It may or may not match a PREPARE that the receiver has sent. */
+/*
+ * Fill one page (one part) of a promise. The page may or may not match a PREPARE that the receiver
+ * has sent.
+ */
 static void fill_promise(struct cluster *c, struct host *host, struct paxos_msg *m, uint8_t from,
 			 const struct program_op *op)
 {
@@ -286,7 +290,7 @@ static void fill_refused(struct cluster *c, struct host *host, struct paxos_msg 
 	m->refused.reason = (uint8_t)(PAXOS_REFUSAL_BALLOT + op->e % PAXOS_REFUSAL_MEMBERSHIP);
 }
 
-/* A heartbeat of a leader, or an answer to one. */
+/* Fill a leader's heartbeat, or an answer to a heartbeat. */
 static void fill_heartbeat(struct cluster *c, struct host *host, struct paxos_msg *m,
 			   uint8_t from, const struct program_op *op)
 {
@@ -368,7 +372,7 @@ static void fill_body(struct cluster *c, struct host *host, struct paxos_msg *m,
 	case PAXOS_WIRE_VALUES:
 		m->values.prefix = hostile_instance(host, op->e);
 		m->values.trim = op->f & 64 ? hostile_instance(host, op->b) : 0;
-		/* The message may look like an answer to a LEARN of the receiver. */
+		/* The message may seem to answer a LEARN that the receiver has sent. */
 		m->values.asked =
 			(u32)host->core.catchup.request[op->c % PAXOS_LEARN_REQUESTS].asked;
 		m->values.last = op->f & 32;
@@ -415,7 +419,10 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 	uint16_t i, n = count_entries(m->type, op);
 
 	if (m->type == PAXOS_WIRE_PROMISE) {
-		/* Begin the entries inside the page, and choose a separate ballot for them. */
+		/*
+		 * The entries must not begin below the page's first instance. They get a ballot of
+		 * their own.
+		 */
 		instance = max(instance, m->promise.page);
 		ballot = hostile_ballot(c, host, from, op->c);
 	}
@@ -447,7 +454,10 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 		m->fragment.index = (uint8_t)(op->e % paxos_value_fragments(m->entry[0].length));
 }
 
-/* Turn a message into its counterpart in a fast round. Only for groups with fast rounds. */
+/*
+ * Turn a message into its counterpart in a fast round. Call this function only if the group uses
+ * fast rounds.
+ */
 static void make_fast(struct host *host, struct paxos_msg *m, const struct program_op *op)
 {
 	const u64 ballot = paxos_ballot_fast(op->c & 64 ? m->accept.ballot :
@@ -508,7 +518,7 @@ void hostile_send(struct cluster *c, const struct program_op *op, uint8_t type)
 	if (!exact)
 		abort();
 	memcpy(exact, bytes, length);
-	/* Flip a bit, like damage that the checksums miss. */
+	/* Flip a bit, to imitate damage that the checksums do not detect. */
 	if (op->node >> 4 == 15)
 		exact[op->e % length] ^= (uint8_t)(1 << (op->d & 7));
 	c->hostile = true;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the journal of a single voter. The input is a program (see program.h) whose instructions
+ * Fuzzes the journal of a single voter. The input is a program (see program.h). Its instructions
  * propose values, trim the log, restart the node and damage the disk. They also decide whether a
- * write completes, fails, or is torn, which means that only some of its sectors reach the disk.
+ * write completes, fails, or is torn. A write is torn if only some of its sectors reach the disk.
  *
  * If the disk is not damaged, the node must still have each chosen value after a restart. A batch
  * with false content and a correct checksum must not crash the node.
@@ -155,7 +155,7 @@ static bool start(uint8_t copy_above)
 	return true;
 }
 
-/* Change a byte of the batch before it gets its checksum. */
+/* Change a byte of the batch before the batch gets its checksum. */
 static void forge(const struct program_op *op)
 {
 	const uint32_t at = (op->a & 1 ? journal.node : 0) + (op->a & 2) * 128 + op->b;

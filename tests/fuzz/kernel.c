@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A fake kernel for the library and the tool. The fuzzer's input determines its answers. */
+/*
+ * A fake kernel for the library and the tool. The fuzzer's input determines this kernel's answers.
+ * If the fake kernel is "honest", its answers are more like those of the real module (see
+ * kernel.h).
+ */
 
 #include <errno.h>
 #include <fcntl.h>
@@ -48,7 +52,7 @@ static struct {
 	int files[FILES_MAX];	/* descriptors that are open */
 	unsigned int n_files;
 	unsigned int closed;	/* number of closed descriptors that are not in @files */
-	struct paxos_channel_run pending;	/* submitted values whose result is not reported */
+	struct paxos_channel_run pending;	/* submitted values without a reported result */
 	void *poisoned;
 	size_t poisoned_size;
 } kernel;
@@ -109,7 +113,7 @@ void kernel_end(void)
 
 /* Messages */
 
-/* A datagram in progress. Attributes that do not fit are left out. */
+/* A datagram that is being written. Attributes that do not fit are left out. */
 struct writer {
 	uint8_t bytes[DATAGRAM_MAX] __attribute__((aligned(8)));
 	size_t length;
@@ -169,10 +173,10 @@ static void put_number(struct writer *w, uint16_t type, uint8_t kind, uint8_t se
 	else if (sel >= 230)
 		number = UINT64_MAX - (sel - 230);
 	/*
-	 * The type of this attribute comes from the input, so it may be a type for which the
-	 * program expects a string. An honest kernel must not send strings that are not ASCII. So
-	 * keep a small number within ASCII. Give a large number the last byte 0xff. It then has no
-	 * terminating zero, and cannot be mistaken for a string.
+	 * The type of this attribute comes from the input, so the program may read this number as a
+	 * string. An honest kernel must send only ASCII strings. So if the number is small, make it
+	 * an ASCII character. If the number is large, set its last byte to 0xff. The attribute then
+	 * has no terminating zero, so the program cannot mistake it for a string.
 	 */
 	if (kernel.honest && sel < 230)
 		number &= 0x7f;
@@ -267,8 +271,8 @@ static void put_error(struct writer *w, uint16_t flags, uint8_t sel)
 	struct nlmsgerr err = { .error = -errors[sel & 15] };
 
 	/*
-	 * An error includes the header of the request. Sometimes put a false length into this
-	 * header, and sometimes leave the header out.
+	 * An error message includes the header of the request. Sometimes put a false length into
+	 * this header, and sometimes leave the header out.
 	 */
 	err.msg.nlmsg_len = sel & 64 ? kernel_byte() : sizeof(err.msg);
 	if (sel & 128) {
@@ -346,7 +350,7 @@ static void put_message(struct writer *w, struct mnl_socket *s, uint8_t what)
 			put_genl(w, notice(kernel_byte()));
 		break;
 	case 6:
-		/* A very short message, or one for another request. */
+		/* Make a very short message, or an answer to another request. */
 		nlh = begin(w, what & 128 ? FAMILY : GENL_ID_CTRL, flag,
 			    s->sequence + (what >> 6 & 1));
 		if (nlh && kernel_byte() & 1)
@@ -361,8 +365,8 @@ static void put_message(struct writer *w, struct mnl_socket *s, uint8_t what)
 }
 
 /*
- * Answer a request for the netlink family as the real kernel does. If the fake kernel is not
- * honest, next() may skip this function and make an answer from the input.
+ * The program has asked for the number of the netlink family. Answer as the real kernel does. If
+ * the fake kernel is not honest, next() may skip this function and make an answer from the input.
  */
 static void put_family(struct writer *w, struct mnl_socket *s)
 {
@@ -513,7 +517,8 @@ ssize_t recvfrom(int fd, void *buf, size_t size, int flags, struct sockaddr *add
 	fuzz_check(w.length <= size);
 	memcpy(to, w.bytes, w.length);
 	/*
-	 * The rest of the buffer does not belong to the datagram, so let ASan find a read of it.
+	 * The rest of the buffer does not belong to the datagram, so make ASan report any read from
+	 * that part.
 	 */
 	kernel.poisoned = to + w.length;
 	kernel.poisoned_size = size - w.length;
@@ -534,7 +539,7 @@ int poll(struct pollfd *fds, nfds_t n, int timeout)
 	(void)n;
 	fuzz_check(timeout >= 0);
 	/*
-	 * Once the input is used up, each wait takes longer, so that the program reaches its
+	 * After the input is used up, each wait takes longer, so that the program reaches its
 	 * timeouts.
 	 */
 	kernel.now += (uint64_t)timeout * 1000000 <<
@@ -596,8 +601,9 @@ int open(const char *path, int flags, ...)
 
 	errno = ENOENT;
 	/*
-	 * The tool opens journals with O_DIRECT. Refuse that, because the file is in memory, and a
-	 * large journal could use up the memory. The fuzzer "journal" tests journals instead.
+	 * The tool opens journals with O_DIRECT. Refuse such a call, because the fake file is in
+	 * memory, and a large journal could use up the memory. A separate fuzzer, journal.c, tests
+	 * journals.
 	 */
 	if (!is_file(path) || flags & O_DIRECT)
 		return -1;
@@ -613,9 +619,10 @@ int open(const char *path, int flags, ...)
 }
 
 /*
- * The program closes files and channels. A file has a real descriptor from open(), so really close
- * it. A channel's descriptor is just a number from the input, so only count the call. If that
- * number happens to equal the descriptor of a file from open(), this function closes the file.
+ * The program calls close() for files and for channels. (A channel is a descriptor for submitting
+ * many values.) A file has a real descriptor from open(), so this function really closes the file.
+ * A channel's descriptor is just a number from the input, so this function only counts the call. If
+ * that number happens to equal the descriptor of a file from open(), this function closes the file.
  */
 int close(int fd)
 {
@@ -660,7 +667,7 @@ static void read_values(const struct paxos_channel_enter *enter)
 
 /*
  * Report the pending values as one run of instances. If the fake kernel is not honest, it may
- * falsify the client, the sequence and the count of the run.
+ * falsify the run's client, sequence and count.
  */
 static void report_run(struct paxos_channel_enter *enter)
 {

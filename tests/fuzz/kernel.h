@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The system that the library and the tool see: a netlink socket whose answers come from the input,
- * a clock that advances when the program waits, and one file. The Makefile renames the system calls
- * of the library and the tool to the functions of kernel.c.
+ * The library and the tool run on a fake system that has a netlink socket, a clock and one file.
+ * The answers on the socket come from the fuzzer's input. The clock advances when the program
+ * waits. The Makefile renames the system calls, so that the library and the tool call the functions
+ * of kernel.c instead.
  */
 #ifndef FUZZ_KERNEL_H
 #define FUZZ_KERNEL_H
@@ -18,7 +19,7 @@
  */
 void kernel_begin(const uint8_t *data, size_t size, bool honest);
 
-/* Returns the next byte of the input, 0 at its end. */
+/* Returns the next byte of the input, or 0 if the input is used up. */
 uint8_t kernel_byte(void);
 size_t kernel_left(void);
 

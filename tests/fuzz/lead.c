@@ -7,7 +7,10 @@
 #include "cluster.h"
 #include "submission.h"
 
-/* A linearizable read. @floor is the highest instance known to be chosen when the read began. */
+/*
+ * A linearizable read. @floor is the highest instance that was known to be chosen at the start of
+ * the read.
+ */
 struct reading {
 	struct paxos_barrier barrier;
 	uint64_t group;
@@ -176,7 +179,9 @@ void lead_barrier(struct cluster *c, struct host *host, uint64_t owner, uint64_t
 		free(r);
 }
 
-/* P26: a read covers all values that were known to be chosen when it began. */
+/*
+ * P26: if a value was known to be chosen at the start of a read, the read must include that value.
+ */
 static void take_barriers(const struct cluster *c, const struct host *host,
 			  struct paxos_barrier *b)
 {
@@ -197,7 +202,7 @@ void lead_take(struct cluster *c, struct host *host, struct paxos_outbox *ob)
 {
 	fuzz_check(host->core.submissions.count <= host->core.log.window);
 	fuzz_check(host->core.barriers.count <= PAXOS_BARRIERS_MAX);
-	/* A node never follows a leader with a lower ballot than before. */
+	/* A node never switches to a leader with a lower ballot. */
 	fuzz_check(host->core.leader.last_ballot >= host->before.followed);
 	/* P16: a leader stops as soon as its own acceptor has promised a higher ballot. */
 	fuzz_check(!host->core.grant.ballot ||

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the library with a fake kernel that may give any answer. The library must read only bytes
- * that it has received, must free all memory, and must pass only valid memory to callbacks.
+ * Fuzzes the library. The library talks to a fake kernel, which may give any answer. The library
+ * must not read beyond the bytes that it has received, must free all memory, and must pass only
+ * valid memory to callbacks.
  */
 #include <errno.h>
 #include <string.h>
@@ -278,7 +279,10 @@ static int ask_submit(struct paxosnl *nl, uint8_t what)
 	return paxosnl_submit(nl, "g1", 5, 1, values, 2, kernel_byte() & 1 ? &request : NULL);
 }
 
-/* Closing a channel must close exactly one descriptor. A failed open must return no channel. */
+/*
+ * Closing a channel must close exactly one descriptor. If opening fails, the library must return no
+ * channel.
+ */
 static int ask_channel(struct paxosnl *nl)
 {
 	static const char value[PAXOS_VALUE_MAX];
@@ -346,7 +350,7 @@ static int ask(struct paxosnl *nl, uint8_t what)
 /*
  * P28: the values of a session must have consecutive sequence numbers, because programs that read
  * the log would skip the values after a gap. Returns the sequence number that the next value must
- * have, which is 1 if that value begins a new session.
+ * have. This number is 1 if the next value begins a new session.
  */
 static uint64_t check_session(const struct paxosnl_outcome *outcome, uint64_t instance,
 			      uint64_t next)

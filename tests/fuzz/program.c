@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Mutations of a program (see program.h). They change whole instructions, or bytes within one
- * instruction.
+ * Mutates a program (see program.h). A mutation changes either whole instructions or bytes within
+ * one instruction.
  */
 
 #include <string.h>
@@ -92,8 +92,8 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 			data[fuzz_random(&random) % (n * OP)] = (uint8_t)fuzz_random(&random);
 		else
 			/*
-			 * Let libFuzzer change one instruction, because libFuzzer tries the numbers
-			 * that occur in the code's comparisons.
+			 * Let libFuzzer change one instruction, because libFuzzer sees which
+			 * numbers the tested code compares, and tries those numbers.
 			 */
 			LLVMFuzzerMutate(data + fuzz_random(&random) % n * OP, OP, OP);
 	}

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Fuzzes the proposer's state machine with random events. Whenever the proposer proposes a value
- * (P11, P12, P13) or reports a result, the checks verify that the events so far allow this.
+ * (P11, P12, P13) or reports a result, the fuzzer checks that the earlier events justify this
+ * action.
  */
 #include <string.h>
 
@@ -20,12 +21,12 @@ enum what {
 };
 
 /*
- * An instruction whose field @what is LED_FROM or higher causes the event LED, "there is a leader".
- * This event must be rare, because it ends the proposal.
+ * If the field @what is LED_FROM or higher, the instruction causes the event LED, which means
+ * "there is a leader". This event must be rare, because it ends the proposal.
  */
 #define LED_FROM	(256 / N_WHAT * N_WHAT)
 
-/* The promise of a voter for the present ballot. */
+/* A voter's promise for the present ballot. */
 struct heard {
 	uint32_t node;
 	bool whole;
@@ -86,7 +87,10 @@ static struct rule_value value_of(uint8_t n)
 	return value;
 }
 
-/* P12: a quorum of different voters has sent whole promises. P13: the promises allow the value. */
+/*
+ * Check that a quorum of different voters has sent complete promises (P12), and that these promises
+ * allow the proposed value (P13).
+ */
 static void check_rule(const struct proposer_action *action)
 {
 	const struct heard *best = NULL;
@@ -253,7 +257,7 @@ static void note_chosen(uint64_t instance, const struct rule_value *value)
 		run.chosen_other[instance] = true;
 }
 
-/* Remember a promise in the same way as the state machine should. */
+/* Remember a promise, as a correct state machine would remember it. */
 static void note_promise(const struct paxosnl_promise *promise)
 {
 	struct heard *h = NULL;
@@ -353,7 +357,7 @@ static void send_chosen(const struct program_op *op, bool own)
 
 	/*
 	 * Skip an event that would report a second, different chosen value for an instance. Paxos
-	 * guarantees that this never happens.
+	 * guarantees that an instance never has two chosen values.
 	 */
 	if (instance < INSTANCES && (run.chosen_own[instance] || run.chosen_other[instance]) &&
 	    run.chosen_own[instance] != is_own(&value))
@@ -369,8 +373,8 @@ static void send_chosen(const struct program_op *op, bool own)
 }
 
 /*
- * Report that the last action failed. Such an action had no effect, except after the event
- * PROPOSER_DOUBTFUL, which means that the result is unknown.
+ * Report that the last action failed. If @type is PROPOSER_DOUBTFUL, the effect of the action is
+ * unknown. Otherwise the action had no effect.
  */
 static void send_failed(enum proposer_event_type type)
 {
@@ -412,7 +416,10 @@ static void run_op(const struct program_op *op)
 		return step(&lost);
 	case LED:
 		step(&led);
-		/* In any state, the proposer must end and leave the value to the leader. */
+		/*
+		 * The proposer must now stop, whatever its state was. It leaves the value to the
+		 * leader.
+		 */
 		fuzz_check(run.done);
 		return;
 	case FAILED:

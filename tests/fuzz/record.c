@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * This file is linked into the simulator, and writes some messages of each type to files in
- * RECORD_DIR. The fuzzer of the decoder uses those files as its first inputs.
+ * This file is linked into the simulator, and saves some messages of each type as files in
+ * RECORD_DIR. The fuzzer in decode.c uses those files as its first inputs.
  */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Conditions that must hold after every step. A node's own state must be valid whatever messages
- * it receives. Agreement must hold unless a member has sent false messages.
+ * Checks the conditions that must hold after every step. A node's own state must stay valid, no
+ * matter which messages the node receives. Agreement must hold unless a member has sent false
+ * messages.
  */
 #include "ballot.h"
 #include "bootstrap.h"
@@ -195,7 +196,7 @@ static void check_accepted(struct cluster *c, struct host *host, const struct pa
 	}
 }
 
-/* P13: has a quorum sent whole promises without a vote for this instance? */
+/* P13: returns true if a quorum has sent complete promises that report no vote for @instance. */
 static bool is_free(const struct host *host, const struct round *r, uint64_t instance)
 {
 	uint64_t free = r->whole;
@@ -208,8 +209,9 @@ static bool is_free(const struct host *host, const struct round *r, uint64_t ins
 }
 
 /*
- * P11, P12: the kernel picks the value for an instance by itself only if it has a grant for the
- * ballot, and only if the value rule (P13) allows any value at that instance.
+ * P11, P12: the kernel may pick a value without asking a program, but only under two conditions.
+ * The kernel must have a grant for the ballot, and the value rule (P13) must leave the choice free
+ * at that instance.
  */
 static void check_grant(const struct cluster *c, const struct host *host, uint64_t ballot,
 			uint64_t instance)
@@ -228,8 +230,8 @@ static void check_grant(const struct cluster *c, const struct host *host, uint64
 }
 
 /*
- * P11: only the node that handed out a ballot may use it, and that node may propose only one value
- * for each instance with this ballot.
+ * P11: only the node that handed out a ballot may use it, and with this ballot the node may propose
+ * only one value for each instance.
  */
 static void check_accept(struct cluster *c, struct host *host, uint64_t ballot,
 			 const struct paxos_entry *e)
@@ -334,7 +336,10 @@ void watch_step(struct cluster *c, struct host *host, const struct paxos_outbox 
 	fuzz_check(core->record >= host->before.record && core->durable <= core->record);
 	fuzz_check(core->state == PAXOS_STATE_VOTING || paxos_bootstrap_why_not(core));
 	fuzz_check(paxos_core_deadline(core));
-	/* Check the messages first, because they are compared with the state before the step. */
+	/*
+	 * Check the messages first. They are compared with the slots as they were before the step,
+	 * and check_window() overwrites that copy of the slots.
+	 */
 	for (i = 0; i < ob->n_out; i++)
 		check_message(c, host, &ob->out[i].msg);
 	check_window(c, host);

@@ -114,8 +114,8 @@ static const struct paxos_msg *only_message(struct kunit *test, struct bed *bed,
 }
 
 /*
- * Check that the PROMISEs in the outbox cover all instances from @page on without a gap.
- * Return the last instance that they cover.
+ * Check that the PROMISEs in the outbox cover a range of instances that begins at @page and has no
+ * gap. Return the last instance that they cover.
  */
 static u64 last_covered_instance(struct kunit *test, struct bed *bed, u64 page)
 {
@@ -373,7 +373,10 @@ static void vote_raises_the_promise(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, accept(bed, ballot(6, 2), 1, w), PAXOS_REASON_BALLOT);
 }
 
-/* A vote stays valid, so the acceptor confirms it again after a higher promise. P3 */
+/*
+ * A vote stays valid after a higher promise, so the acceptor still confirms the vote when the
+ * ACCEPT is repeated. P3
+ */
 static void vote_is_confirmed_again_after_a_higher_promise(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -436,8 +439,8 @@ static void value_with_a_wrong_digest_gets_no_vote(struct kunit *test)
 	/*
 	 * This value is short, so the ACCEPT itself carries its bytes. The tag of the datagram
 	 * protects these bytes, and the acceptor usually does not check the digest. But a bit may
-	 * flip while a value waits in the leader's memory. The leader marks such an ACCEPT as
-	 * "kept", and the acceptor then checks the digest.
+	 * flip while a value waits in the leader's memory. So if a value has waited there, the
+	 * leader marks the ACCEPT as "kept", and the acceptor then checks the digest.
 	 */
 	bed->kept = true;
 	cluster_entry(&bed->entry[0], 1, v, bed->bytes[0]);
@@ -503,7 +506,10 @@ static void trim(struct kunit *test, struct bed *bed, u64 to)
 	KUNIT_ASSERT_EQ(test, ev.error, 0);
 }
 
-/* The acceptor answers that the instance is trimmed, and never that it has no vote. P5, P6 */
+/*
+ * The acceptor must answer that the instance is trimmed. It must never answer that the instance has
+ * no vote. P5, P6
+ */
 static void trimmed_instance_is_refused(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -523,15 +529,18 @@ static void trimmed_instance_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 3), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, only_message(test, bed, PAXOS_WIRE_PROMISE, 2)->promise.trim, 2);
 	/*
-	 * The promise begins at instance 3, which is trimmed now. The acceptor can no longer report
-	 * its vote there, so it refuses a repeated PREPARE.
+	 * The promise begins at instance 3, and the next line trims that instance. The acceptor can
+	 * no longer report its vote there, so it refuses a repeated PREPARE.
 	 */
 	trim(test, bed, 3);
 	KUNIT_EXPECT_EQ(test, prepare(bed, ballot(4, 2), 3), PAXOS_REASON_TRIMMED);
 	expect_refused(test, bed, ballot(4, 2), PAXOS_REFUSAL_TRIMMED, ballot(4, 2));
 }
 
-/* The acceptor may vote for a value that is already chosen, because this changes nothing. P5 */
+/*
+ * The acceptor may vote for a value that is already chosen, because such a vote cannot change the
+ * decision. P5
+ */
 static void chosen_value_gets_a_vote(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -542,7 +551,10 @@ static void chosen_value_gets_a_vote(struct kunit *test)
 	expect_accepted(test, bed, ballot(4, 2), 1, v);
 }
 
-/* A late ACCEPT for a value that was not chosen is no error, so there is no alarm. P17 */
+/*
+ * An ACCEPT may arrive after another value was chosen. That is not an error, so the node raises no
+ * alarm. P17
+ */
 static void other_value_than_the_chosen_gets_no_vote(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -692,7 +704,10 @@ static void pages_join_without_a_hole(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->node->core.promise.ballot, ballot(4, 2));
 }
 
-/* A page is sent only while all its instances are promised to this ballot. P6 */
+/*
+ * The acceptor sends a page only if it has promised no higher ballot for any instance of the page.
+ * P6
+ */
 static void no_page_after_a_higher_promise(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -889,8 +904,8 @@ static void many_votes_are_answered_in_several_steps(struct kunit *test)
 }
 
 /*
- * Once this node has the chosen value of an instance on its disk, later promises and votes for that
- * instance need no record. P7
+ * After this node has saved the chosen value of an instance on its disk, later promises and votes
+ * for that instance need no record. P7
  */
 static void saved_instance_needs_no_record(struct kunit *test)
 {
@@ -1002,7 +1017,7 @@ static void accept_of_several_values_gets_one_answer(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, msg->entry[i].instance, 1 + i);
 }
 
-/* Deliver an ACCEPT with @n values and with the flag that says that another ACCEPT follows. */
+/* Deliver an ACCEPT with @n values. Its flag "more" says that another ACCEPT follows. */
 static void accept_more(struct kunit *test, struct bed *bed, u64 b, u64 first, u16 n)
 {
 	struct paxos_value *v = value(bed, 1);
@@ -1054,7 +1069,7 @@ static void answer_is_sent_in_time_without_another_accept(struct kunit *test)
 }
 
 /*
- * The acceptor delays its answer for at most PAXOS_ENTRIES_MAX votes. When it casts one more vote,
+ * A delayed answer can hold at most PAXOS_ENTRIES_MAX votes. When the acceptor casts one more vote,
  * it sends the delayed answer, even if further ACCEPTs follow.
  */
 static void full_answer_is_sent_while_more_accepts_follow(struct kunit *test)
@@ -1074,9 +1089,9 @@ static void full_answer_is_sent_while_more_accepts_follow(struct kunit *test)
 }
 
 /*
- * The acceptor has delayed its answer for instances 1 to 3. An ACCEPT at another ballot makes it
- * send this answer. The new ACCEPT also replaces the vote for instance 2, so the delayed answer
- * omits instance 2.
+ * The acceptor has delayed its answer for instances 1 to 3. An ACCEPT at another ballot makes the
+ * acceptor send this answer. The new ACCEPT also replaces the vote for instance 2, so the delayed
+ * answer omits instance 2.
  */
 static void delayed_answer_is_sent_before_a_vote_at_another_ballot(struct kunit *test)
 {

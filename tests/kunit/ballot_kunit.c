@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of ballots: their parts, their order, and the end of the counter. */
+/* Tests of ballots: their parts, their order, and the highest value of their counter. */
 
 #include <kunit/test.h>
 
@@ -57,7 +57,7 @@ static void invalid_ballot_is_detected(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_ballot_is_valid(param->ballot));
 }
 
-/* The ballot that the new one must exceed may belong to any node. P10 */
+/* The new ballot must be above the given ballot, no matter which node made the given ballot. P10 */
 static void next_ballot_is_above_the_given_one(struct kunit *test)
 {
 	u64 floor = 0;
@@ -67,7 +67,9 @@ static void next_ballot_is_above_the_given_one(struct kunit *test)
 		u64 ballot = paxos_ballot_above(floor, node);
 
 		KUNIT_EXPECT_GT(test, ballot, floor);
-		/* The new ballot's fast ballot, which is one lower, is also above @floor. */
+		/*
+		 * The fast ballot of the same hand-out is ballot - 1. It must be above @floor, too.
+		 */
 		KUNIT_EXPECT_GT(test, ballot - 1, floor);
 		KUNIT_EXPECT_EQ(test, paxos_ballot_node(ballot), node);
 		KUNIT_EXPECT_TRUE(test, paxos_ballot_is_classic(ballot));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of barriers. The "point" of a barrier is the instance that it waits for. A node asks the
- * leader for the point in a BARRIER message, called a "question". Before the leader answers, it
- * confirms with heartbeats that it still leads. P26
+ * Tests of barriers. The "point" of a barrier is the instance that the decided prefix must reach. A
+ * node asks the leader for the point in a BARRIER message, called a "question". Before the leader
+ * answers, it confirms with heartbeats that it still leads. P26
  */
 
 #include "cluster.h"
@@ -147,8 +147,8 @@ static void barrier_waits_for_a_leader(struct kunit *test)
 }
 
 /*
- * At first only the datagrams from node 3 to the leader are lost, later also those from the
- * leader to node 3. P38
+ * At first, only the datagrams from node 3 to the leader are lost. Later, the datagrams from the
+ * leader to node 3 are lost, too. P38
  */
 static void question_to_an_unreachable_leader_is_relayed(struct kunit *test)
 {
@@ -178,8 +178,8 @@ static void question_to_an_unreachable_leader_is_relayed(struct kunit *test)
 
 /*
  * Node 2 is the relay for node 3. When the question of node 3 arrives, node 2 is still waiting for
- * the answer to a question of its own. That answer may not cover values that were decided after
- * node 2 asked, so node 2 must send a new question for node 3. P26
+ * the answer to a question of its own. That answer might miss values that were decided after node 2
+ * asked. So node 2 must send a new question on behalf of node 3. P26
  */
 static void relay_sends_a_new_question_for_a_member(struct kunit *test)
 {
@@ -245,7 +245,9 @@ static void leader_with_an_open_value_proposes_no_no_op(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, 2);
 }
 
-/* Only heartbeats that are sent after the barrier began can confirm it. */
+/*
+ * A heartbeat can confirm a barrier only if the leader sent the heartbeat after the barrier began.
+ */
 static void earlier_heartbeat_does_not_confirm_a_barrier(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -290,8 +292,9 @@ static void barrier_needs_answers_of_a_quorum(struct kunit *test)
 }
 
 /*
- * Each quorum of promises shares a voter with each quorum of votes. So heartbeat answers from
- * either kind of quorum are enough.
+ * Each quorum of promises shares a voter with each quorum of votes. A new leader needs both kinds
+ * of quorum to decide a value. So if a quorum of either kind answers the heartbeat, at least one
+ * answer would reveal such a leader.
  */
 static void smaller_of_two_quorums_can_confirm_a_barrier(struct kunit *test)
 {
@@ -491,7 +494,7 @@ static void restarted_node_uses_new_question_numbers(struct kunit *test)
 	KUNIT_EXPECT_NE(test, cluster_core(c, 3)->barriers.number, number);
 }
 
-/* Another leader has got values decided at the instances that this leader would use next. */
+/* This leader learns that its next instance is already decided, with another leader's value. */
 static void leader_whose_next_instance_is_decided_ends(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -553,7 +556,8 @@ static void lost_messages_are_sent_again(struct kunit *test)
 
 /*
  * The leader answers a question with point 2, and fails before instance 2 is decided. The new
- * leader may never propose a value there. So the node must ask the new leader for a new point.
+ * leader might never propose a value for instance 2. So the node must ask the new leader for a new
+ * point.
  */
 static void new_leader_is_asked_again(struct kunit *test)
 {

@@ -4,7 +4,7 @@
 #include "cluster.h"
 #include "core/rekey.h"
 
-/* Get one log entry decided. Node 1 must be the leader. */
+/* Submit one log entry, and wait until it is decided. Node 1 must be the leader. */
 static void decide(struct cluster *c, u8 kind, u64 sequence)
 {
 	struct cluster_node *node = c->node[0];
@@ -84,9 +84,9 @@ static void base_is_not_installed_over_newer_state(struct kunit *test)
 }
 
 /*
- * P23a: a change of membership takes effect one window of instances after its own instance. Until
- * then, the change is pending. Try the first and the last base in which the change is pending, and
- * the first base in which it is in force.
+ * P23a: a change of membership that is decided at instance i takes effect at instance i + window.
+ * Until then, the change is pending. Try the first and the last base in which the change is
+ * pending. Also try the first base in which the change is in force.
  */
 static void base_between_a_change_and_its_effect_has_both_memberships(struct kunit *test)
 {
@@ -148,8 +148,7 @@ static void damaged_base_changes_nothing(struct kunit *test)
 
 /*
  * The base contains the pending change, but lacks the earlier change that is in force. If node 5
- * installed this base, it would count quorums among the voters of the group's first
- * membership. P23a
+ * installed this base, it would wrongly use the group's first membership to count quorums. P23a
  */
 static void pending_change_without_the_change_before_it_is_refused(struct kunit *test)
 {
@@ -179,9 +178,9 @@ static void base_of_another_log_is_refused(struct kunit *test)
 }
 
 /*
- * All nodes lose their state. Node 1 installs a base and recovers the group from it. The instances
- * that the old group decided after this base are not part of the recovered group, so a base for one
- * of those instances must be refused.
+ * All nodes lose their state. Node 1 installs a base and recovers the group from it. The old group
+ * had decided further instances after this base, and the recovered group does not have them. So a
+ * node must refuse a base for any of those instances.
  */
 static void recovery_from_a_base_refuses_later_bases_of_the_old_group(struct kunit *test)
 {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of bootstrap ("group init"). A group begins only once, and all its voters must take part.
+ * Tests of bootstrap ("group init"). A group is never initialized twice, and all its voters must
+ * take part.
  */
 
 #include "cluster.h"
@@ -219,7 +220,7 @@ static void init_with_different_options_is_refused(struct kunit *test)
 	snprintf(why, sizeof(why), "a voter has another %s", param->desc);
 	KUNIT_EXPECT_STREQ(test, ev.why, why);
 	KUNIT_EXPECT_EQ(test, init_error(c, 2, &node), -EINVAL);
-	/* Once all voters have the new option, init succeeds, and the option takes effect. */
+	/* After all voters have got the new option, init succeeds, and the option takes effect. */
 	param->make(&cluster_core(c, 1)->config);
 	param->make(&cluster_core(c, 3)->config);
 	cluster_pass(c, 3000);
@@ -340,7 +341,7 @@ static void init_succeeds_despite_losses(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* The voter comes back with a new incarnation and only learns. P8 */
+/* The voter restarts with a new incarnation, and then acts only as a learner. P8 */
 static void voter_that_lost_its_state_does_not_vote(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -389,7 +390,7 @@ static void restart_node(struct cluster *c, u8 id)
 }
 
 /*
- * The hosts restart one after the other, and each loses its state. Once too many voters have lost
+ * The hosts restart one after the other, and each loses its state. When too many voters have lost
  * their state, the remaining voter raises an alarm. From then on it does not give the old identity
  * to any restarted host.
  */
@@ -409,7 +410,7 @@ static void group_whose_majority_lost_its_state_raises_an_alarm(struct kunit *te
 	KUNIT_EXPECT_EQ(test, c->node[2]->alarms, 1);
 	KUNIT_EXPECT_EQ(test, c->node[2]->alarm, PAXOS_ALARM_DEAD);
 	KUNIT_EXPECT_EQ(test, init_error(c, 3, &node), -ENOTRECOVERABLE);
-	/* A submitted value would wait for ever for a leader, so the node refuses it. */
+	/* The group can never get a leader again, so the node refuses a submitted value. */
 	value = cluster_value(c->node[2], 2, 100);
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 3, 1, &value, 1), -ENOTRECOVERABLE);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 1);
@@ -481,8 +482,8 @@ static void init_with_a_voter_of_another_identity_is_refused(struct kunit *test)
 }
 
 /*
- * Make an INIT from node 2. If @live is set, the INIT is for a group that already runs. If not, it
- * is for a group that is just beginning.
+ * Make an INIT from node 2. If @live is set, the INIT is for a group that already runs. Otherwise
+ * the INIT is for a group that is just beginning.
  */
 static struct paxos_msg *init_of(struct cluster *c, struct paxos_header *header, bool live)
 {
@@ -555,7 +556,10 @@ static void forged_init_is_refused(struct kunit *test)
 	expect_state(test, c, 1, PAXOS_STATE_ADOPTED);
 }
 
-/* A voter adopts an identity only with the options that its own operator has configured. */
+/*
+ * A voter adopts an identity only if the options in the INIT equal the options that the voter's
+ * operator has configured.
+ */
 static void voter_refuses_options_that_differ_from_its_own(struct kunit *test)
 {
 	struct cluster *c = new_configured_cluster(test, 3, 0);
@@ -661,8 +665,8 @@ static void hello_is_sent_once_a_second(struct kunit *test)
 	before = c->delivered[PAXOS_WIRE_HELLO];
 	cluster_pass(c, 10 * PAXOS_HELLO_MS);
 	/*
-	 * Each of the two nodes sends one HELLO a second. These HELLOs no longer ask for an answer,
-	 * so ten seconds have about 20 of them.
+	 * Each of the two nodes sends one HELLO a second. By now these HELLOs do not ask for an
+	 * answer, so no further HELLOs are sent. That makes about 20 HELLOs in ten seconds.
 	 */
 	KUNIT_EXPECT_GE(test, c->delivered[PAXOS_WIRE_HELLO] - before, 18);
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_HELLO] - before, 22);
@@ -699,7 +703,7 @@ static void different_hash_of_the_same_prefix_raises_an_alarm(struct kunit *test
 }
 
 /*
- * Node 2 agrees with node 1 on a group of two voters. Then node 1 adds a third voter, and must no
+ * Nodes 1 and 2 agree that the group has two voters. Then node 1 adds a third voter, and must no
  * longer assume that node 2 agrees.
  */
 static void agreement_ends_when_a_voter_is_added(struct kunit *test)
@@ -708,7 +712,7 @@ static void agreement_ends_when_a_voter_is_added(struct kunit *test)
 	struct paxos_event ev = { .type = PAXOS_EVENT_MEMBER };
 	u8 id;
 
-	/* Nodes 1 and 2 know only each other. Node 3 knows both. */
+	/* Nodes 1 and 2 know only each other. Node 3 knows nodes 1 and 2. */
 	for (id = 1; id <= 2; id++) {
 		ev.member.node = 3 - id;
 		ev.member.role = PAXOS_ROLE_VOTER;
@@ -724,7 +728,7 @@ static void agreement_ends_when_a_voter_is_added(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->state, PAXOS_STATE_CONFIGURED);
 }
 
-/* An INIT is recorded, all voters lose their state, and then the INIT is replayed. */
+/* An INIT is captured, all voters lose their state, and then the INIT is replayed. */
 static void recorded_init_of_an_old_identity_is_not_adopted(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -754,7 +758,7 @@ static void recorded_init_of_an_old_identity_is_not_adopted(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->state, PAXOS_STATE_VOTING);
 }
 
-/* Node 1 gets a replay of a HELLO that node 2 sent with another incarnation. */
+/* Node 2 sent a HELLO when it had another incarnation. Node 1 now gets a replay of this HELLO. */
 static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -778,8 +782,9 @@ static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ev.reason, PAXOS_REASON_INCARNATION);
 	KUNIT_EXPECT_MEMEQ(test, peer->incarnation, before, PAXOS_ID_BYTES);
 	/*
-	 * Node 1 sends a HELLO with a nonce. A HELLO that echoes this nonce is no replay, so node 1
-	 * accepts the incarnation in it. But the same nonce works only once.
+	 * Node 1 sends a HELLO with a nonce. A HELLO that echoes this nonce cannot be a replay, so
+	 * node 1 accepts the incarnation in that HELLO. But the same nonce does not work a second
+	 * time.
 	 */
 	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_HELLO), 1);
 	nonce = cluster_out(node, PAXOS_WIRE_HELLO, 0)->msg.hello.nonce;
@@ -794,10 +799,10 @@ static void recorded_hello_of_an_old_incarnation_is_dropped(struct kunit *test)
 }
 
 /*
- * Node 1 sends two questions (HELLOs with a nonce), and they arrive in reverse order. Node 2
- * answers the second question, restarts, and then answers the first question. The answers arrive in
- * reverse order, too. So the last answer that node 1 gets has the newest nonce, but the old
- * incarnation.
+ * Node 1 sends two questions (HELLOs with a nonce), and the questions arrive at node 2 in reverse
+ * order. Node 2 answers the second question, restarts, and then answers the first question. The
+ * answers arrive in reverse order, too. So the last answer that node 1 gets has the newest nonce,
+ * but the old incarnation.
  */
 static void late_answer_does_not_bring_back_an_old_incarnation(struct kunit *test)
 {
@@ -855,7 +860,7 @@ static void answer_from_before_a_member_was_added_is_dropped(struct kunit *test)
 
 /*
  * Nodes 3 to 5 restarted before init, and node 2 knows only their old incarnations. Node 2 must not
- * mistake them for voters that lost their state after init. P8
+ * mistake these nodes for voters that lost their state after init. P8
  */
 static void restart_before_init_loses_no_vote(struct kunit *test)
 {
@@ -877,8 +882,8 @@ static void restart_before_init_loses_no_vote(struct kunit *test)
 }
 
 /*
- * Make node 1 of a group with @voters voters. The voters from id @first on have lost their state,
- * so they have new incarnations.
+ * Make node 1 of a group with @voters voters. The voters with id @first or higher have lost their
+ * state, so they have new incarnations.
  */
 static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters, u8 first)
 {
@@ -891,9 +896,9 @@ static struct cluster_node *node_with_lost_voters(struct kunit *test, u8 voters,
 
 /*
  * Only two of five voters have kept their state. These two are a quorum of votes, but they are not
- * a quorum of promises. The group may still have a leader that this node does not hear. Such a
- * leader needs no new promises and can still decide values, so this node must not refuse submitted
- * values.
+ * a quorum of promises. The group may still have a leader whose heartbeats do not reach this node.
+ * Such a leader needs no new promises and can still decide values, so this node must not refuse
+ * submitted values.
  */
 static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *test)
 {
@@ -908,9 +913,9 @@ static void values_wait_while_a_quorum_for_phase_2_has_its_state(struct kunit *t
 }
 
 /*
- * Nodes 2 and 3 have lost their state. But node 2 uses a later membership, so this node has missed
- * a change. That change may have made node 2 a voter again, so this node must not refuse submitted
- * values.
+ * Nodes 2 and 3 have lost their state. But node 2 uses a later membership, so node 1 has missed a
+ * change of membership. That change may have made node 2 a voter again, so node 1 must not refuse
+ * submitted values.
  */
 static void values_wait_while_a_member_uses_a_later_membership(struct kunit *test)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of bundles: which datagrams are bundles, single messages, or invalid. */
+/* Tests of bundles: whether a datagram is a bundle, is a single message, or is invalid. */
 
 #include <kunit/test.h>
 
@@ -73,7 +73,10 @@ static void truncated_bundle_is_refused(struct kunit *test)
 			expect(test, len, PAXOS_REASON_BUNDLE, 0);
 }
 
-/* If one message is wrong, the whole bundle is dropped, even the messages before it. P34 */
+/*
+ * If one message is wrong, the whole bundle is dropped, including the messages before the wrong
+ * one. P34
+ */
 static void bundle_with_a_wrong_message_is_refused(struct kunit *test)
 {
 	const size_t len = PAXOS_BUNDLE_MAX * PAXOS_BUNDLE_UNIT;
@@ -106,7 +109,10 @@ static void only_heartbeats_are_bundled(struct kunit *test)
 	size_t one = put_message(bed->bytes, 1, PAXOS_WIRE_LEARN);
 
 	put_message(bed->bytes + one, 2, PAXOS_WIRE_LEARN);
-	/* The two LEARNs are passed on as one message, which the decoder refuses as too long. */
+	/*
+	 * The two LEARNs are passed on as one message. The decoder refuses this message, because it
+	 * is too long.
+	 */
 	expect(test, 2 * one, PAXOS_REASON_OK, 2 * one);
 	expect(test, one, PAXOS_REASON_OK, one);
 }

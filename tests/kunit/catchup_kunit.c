@@ -9,7 +9,10 @@
 #define MANY	1000	/* more instances than all LEARNs in flight can ask for */
 #define MANY_OPEN	1024	/* a window with room for MANY instances */
 
-/* The nth LEARN of the last step. */
+/*
+ * Return the nth LEARN that the node sent in its last step. A LEARN asks a member for the decided
+ * values of a range of instances.
+ */
 static struct paxos_out *learn(struct cluster_node *node, unsigned int nth)
 {
 	return cluster_out(node, PAXOS_WIRE_LEARN, nth);
@@ -43,7 +46,7 @@ static void receive_hello(struct cluster_node *node, u8 from, u64 prefix, u64 tr
 	cluster_receive(node, from, &msg);
 }
 
-/* One datagram of the answer to the LEARN that began at instance @asked. */
+/* One datagram of the answer to a LEARN. @asked is the first instance that the LEARN asked for. */
 struct answer {
 	u8 from;
 	u64 asked;
@@ -97,7 +100,7 @@ static enum paxos_reason receive_whole_answer(struct kunit *test, struct cluster
 	return receive_answer(test, node, value, a);
 }
 
-/* Make a node with a large window and memory for many values. */
+/* Make a node that has a large window, and has enough memory for many values. */
 static struct cluster_node *new_node_with_memory(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -129,7 +132,7 @@ static void long_gap_is_requested_in_ranges(struct kunit *test)
 	expect_learn(test, node, 0, 2, 1, PAXOS_LEARN_MAX);
 	receive_answer(test, node, v, (struct answer){ .asked = 1, .first = 1, .n = half });
 	KUNIT_EXPECT_EQ(test, n_learns(node), 0);
-	/* These values answer no LEARN, but they complete the range all the same. */
+	/* These values are not the answer to any LEARN, but they still complete the range. */
 	receive_answer(test, node, v, (struct answer){ .first = half + 1, .n = half });
 	KUNIT_EXPECT_EQ(test, n_learns(node), 1);
 	expect_learn(test, node, 0, 2, PAXOS_LEARN_MAX + 1, 2 * PAXOS_LEARN_MAX);
@@ -226,8 +229,8 @@ static void useless_answer_is_not_requested_again_at_once(struct kunit *test)
 	KUNIT_EXPECT_GE(test, paxos_catchup_deadline(&node->core), deadline);
 	cluster_tick(node, paxos_catchup_deadline(&node->core));
 	/*
-	 * The LEARN asks only for instance 1, because the node is already fetching the other
-	 * damaged values from node 3.
+	 * The LEARN asks only for instance 1, because the node has already asked node 3 for the
+	 * other damaged values.
 	 */
 	expect_learn(test, node, 0, 2, 1, 1);
 }
@@ -268,9 +271,9 @@ static void values_for_a_full_log_are_not_requested_again_at_once(struct kunit *
 }
 
 /*
- * The second answer names two long values. The node is already fetching the first one, and has no
- * memory for the other. So the answer brings no progress, and the node must not repeat its LEARN at
- * once. P34
+ * The second answer names two long values. The node is already fetching the first value, and has no
+ * memory for the second value. So the answer brings no progress, and the node must not repeat its
+ * LEARN at once. P34
  */
 static void value_that_is_being_fetched_is_not_requested_again(struct kunit *test)
 {
@@ -374,7 +377,10 @@ static void node_waits_for_memory_after_a_value_found_none(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_catchup_deadline(&node->core), 1000 + PAXOS_RETRY_MS);
 }
 
-/* At most PAXOS_FETCH_MAX long values are fetched at the same time, the lowest first. */
+/*
+ * At most PAXOS_FETCH_MAX long values are fetched at the same time. The node fetches the values of
+ * the lowest instances first.
+ */
 static void few_long_values_are_fetched_at_once(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, 40);
@@ -426,8 +432,8 @@ static void set_short_timeouts(struct kunit *test, struct cluster_node *node)
 }
 
 /*
- * An operator sets a short election timeout only on a fast network, where the node can also repeat
- * a request sooner.
+ * An operator sets a short election timeout only if the network is fast. On such a network, the
+ * node can also repeat a request sooner.
  */
 static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test)
 {
@@ -478,7 +484,7 @@ static void retry_time_follows_the_time_of_the_last_answer(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_catchup_deadline(&node->core), 2000 + PAXOS_RETRY_MAX_MS);
 }
 
-/* The time between two requests grows up to a limit. P38 */
+/* The time between two requests grows until it reaches a limit. P38 */
 static void silent_member_is_replaced_by_another(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -548,7 +554,7 @@ static void long_gap_is_not_requested_from_the_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, learn(node, 0)->to, paxos_node_bit(2));
 }
 
-/* The node sends no LEARN to the deleted member, and asks another one. */
+/* The node sends no LEARN to the deleted member. It asks another member instead. */
 static void deleted_member_is_not_asked(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -576,8 +582,8 @@ static void deleted_member_is_not_asked(struct kunit *test)
 }
 
 /*
- * Node 2 is the only member that has the instances, and it is down. Node 3 has trimmed them. The
- * node asks node 3 anyway, because node 3 can answer with its trim point.
+ * Only node 2 has the instances, but node 2 is down. Node 3 has trimmed them. The node asks node 3
+ * anyway, because node 3 can answer with its trim point.
  */
 static void member_that_trimmed_is_asked_if_no_other_has_the_instances(struct kunit *test)
 {

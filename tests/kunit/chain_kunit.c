@@ -16,7 +16,9 @@ static u64 next_hash(const u64 w[WORDS])
 	return paxos_chain_next(w[0], key, w[1], &id);
 }
 
-/* Another program computed these hashes from the description in Documentation/wire.rst. */
+/*
+ * These hashes come from another program, which follows the description in Documentation/wire.rst.
+ */
 static void hash_matches_the_documentation(struct kunit *test)
 {
 	static const struct {
@@ -85,7 +87,9 @@ static void each_input_bit_changes_each_output_bit_half_the_time(struct kunit *t
 	}
 }
 
-/* First swap two inputs of the hash of one instance. Then swap the values of two instances. */
+/*
+ * First hash a single instance, and swap two of the inputs. Then swap the values of two instances.
+ */
 static void hash_depends_on_the_order(struct kunit *test)
 {
 	const struct paxos_vid a = { 3, 4, 5 }, b = { 6, 7, 8 };

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of changes of the membership: by an operator, and after a voter lost its state. */
+/*
+ * Tests of membership changes. Some changes come from an operator. Others give the vote back to a
+ * voter that has lost its state.
+ */
 
 #include "cluster.h"
 #include "core/change.h"
@@ -118,8 +121,8 @@ static void ballot_is_void_after_a_change(struct kunit *test)
 
 /*
  * P12: in Basic Paxos, too, a change makes earlier promises void. Node 2 learns the leader's
- * decisions, but never promises the leader's higher ballot. So only the change can be the reason
- * why the ballot of node 2 is refused.
+ * decisions, but never promises the leader's higher ballot. So if the ballot of node 2 is refused,
+ * the change must be the reason.
  */
 static void promises_are_void_after_a_change(struct kunit *test)
 {
@@ -140,7 +143,7 @@ static void promises_are_void_after_a_change(struct kunit *test)
 					     cluster_value(node, 9, 10)), -ESTALE);
 }
 
-/* A program got a ballot before the change, and uses it afterwards. */
+/* A program got a ballot before the change, and uses the ballot after the change. */
 static void ballot_is_handed_out_for_one_membership(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -256,7 +259,10 @@ static void change_that_cannot_work_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), 0);
 }
 
-/* Without node 3, a quorum would need both remaining voters, but node 2 is down. */
+/*
+ * If node 3 became a learner, a quorum would need both remaining voters. But one of these voters,
+ * node 2, is down.
+ */
 static void change_that_would_stop_the_group_is_refused(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -391,8 +397,8 @@ static void new_voter_hands_out_ballots_above_that_of_the_change(struct kunit *t
 }
 
 /*
- * The other nodes learn all decisions of the leader, and learn of its resignation, before any
- * election timeout expires.
+ * The other nodes learn all decisions of the leader, and they learn that the leader has resigned.
+ * Both happen before any election timeout expires.
  */
 static void leader_that_removes_itself_hands_over(struct kunit *test)
 {
@@ -432,9 +438,9 @@ static void last_voter_is_not_removed(struct kunit *test)
 }
 
 /*
- * Node 3 has lost its state, and gets its vote back through a change. Then a late ACCEPT arrives
- * for an instance at which the change is not yet in force. At that instance the old incarnation of
- * node 3 is the voter, so the new incarnation must not vote. P8
+ * Node 3 has lost its state, and gets its vote back through a change. Then a late ACCEPT arrives.
+ * It is for an instance at which the change is not yet in force. At that instance the old
+ * incarnation of node 3 is the voter, so the new incarnation must not vote. P8
  */
 static void new_incarnation_does_not_vote_below_the_change(struct kunit *test)
 {
@@ -508,7 +514,7 @@ static void leader_takes_fewer_values_for_a_late_voter(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* P8: node 5 gets its vote back, while node 4 still has to wait. */
+/* P8: node 5 gets its vote back, but node 4 still has to wait. */
 static void one_voter_at_a_time_gets_its_vote_back(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 5, 0);
@@ -525,7 +531,8 @@ static void one_voter_at_a_time_gets_its_vote_back(struct kunit *test)
 /*
  * Node 3 restarts without its state, and later gets its vote back. Node 2 receives no datagram from
  * the restarted node 3, and learns the new incarnation only from the log. Then node 1 loses its
- * state. Node 2 must see that node 3 is a voter again, so that the group still has a quorum.
+ * state. Node 2 must recognize that node 3 is a voter again, and that the group therefore still has
+ * a quorum.
  *
  * If @late is set, node 2 also gets a delayed HELLO that node 3 sent before its restart.
  */
@@ -677,8 +684,9 @@ static void damage_base(struct kunit *test, struct paxos_core *core)
 }
 
 /*
- * P34: the change that belongs in the base is damaged. However often programs ask for the base,
- * this node sends at most one FETCH for the change in each retry interval.
+ * P34: the base must contain a change, but this node's copy of the change is damaged. In each retry
+ * interval, the node sends at most one FETCH for the change, even if programs ask for the base many
+ * times.
  */
 static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 {
@@ -700,7 +708,7 @@ static void damaged_change_is_fetched_now_and_then(struct kunit *test)
 
 /*
  * P23a: node 4 misses a change, and all other members trim the change from their logs. Each of them
- * keeps a copy of the change. @flip has a bit for each node whose copy is damaged, bit 0 for
+ * keeps a copy of the change. @flip has a bit for each node whose copy is damaged. Bit 0 stands for
  * node 1.
  */
 static void join_late(struct kunit *test, u64 flip)
@@ -744,9 +752,9 @@ static void late_node_learns_it_from_a_member_with_intact_memory(struct kunit *t
 }
 
 /*
- * All members that have trimmed the change from their logs have a damaged copy of it. Node 4 is
- * behind the others, but still has the intact change. The others repair their copies from node 4,
- * and can then make a snapshot for node 4.
+ * Nodes 1 to 3 have trimmed the change from their logs, and their copies of the change are all
+ * damaged. Node 4 is behind the others, but still has the intact change. Nodes 1 to 3 fetch the
+ * change from node 4 to repair their copies, and can then make a snapshot for node 4.
  */
 static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 {
@@ -778,8 +786,8 @@ static void members_repair_the_change_at_the_trim_point(struct kunit *test)
 
 /*
  * Node 4 has missed a change, and gets this change in the base of a snapshot. But its log is full,
- * so there is no memory for the change. The first attempt to install the base fails, and trims the
- * log to make room. The second attempt succeeds.
+ * so there is no memory for the change. The first attempt to install the base fails, but this
+ * attempt trims the log to make room. The second attempt succeeds.
  */
 static void late_node_with_a_full_log_learns_it(struct kunit *test)
 {
@@ -850,7 +858,7 @@ static void late_node_keeps_a_former_voter(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 5)->peer[3].present);
 	/*
 	 * Node 3 now goes down. If a former voter is silent for a minute, node 5 assumes that this
-	 * voter was removed from the group, and drops it.
+	 * voter was removed from the group. Node 5 then drops the voter from its members.
 	 */
 	c->node[2]->down = true;
 	cluster_pass(c, 60000 + 2 * PAXOS_HELLO_MS);
@@ -918,8 +926,8 @@ static void change_by_3(struct cluster *c, u8 node, u8 role, u64 expected)
 
 /*
  * Nodes 1 and 2 left the group, moved to new addresses and joined again. Node 3 then loses its
- * state, and learns these changes from the log one by one. On the way it must neither drop nodes 1
- * and 2 nor use their old addresses.
+ * state, and learns these changes from the log one by one. While it catches up, node 3 must neither
+ * drop nodes 1 and 2 nor use their old addresses.
  */
 static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 {
@@ -1053,8 +1061,8 @@ static void learner_far_behind_does_not_become_a_voter(struct kunit *test)
 }
 
 /*
- * At first only node 2 knows node 4. A change that node 2 submits carries the address of node 4, so
- * node 4 becomes a member at all nodes.
+ * At first only node 2 knows node 4. Node 2 submits a change. This change carries the address of
+ * node 4, so all nodes add node 4 as a member.
  */
 static void change_names_the_addresses_of_its_nodes(struct kunit *test)
 {
@@ -1092,8 +1100,8 @@ static void change_names_the_addresses_of_its_nodes(struct kunit *test)
 
 /*
  * The operator gives node 3 a new address. Only node 2 is told, so the leader still has the old
- * address. The leader then changes the role of node 4. This change must not bring back the old
- * address at node 2.
+ * address. The leader then changes the role of node 4. This change must not make node 2 use the old
+ * address again.
  */
 static void change_of_another_node_keeps_an_address(struct kunit *test)
 {
@@ -1121,7 +1129,7 @@ static void change_of_another_node_keeps_an_address(struct kunit *test)
 }
 
 /*
- * P34: a bit of a decided change flips in the memory of node 3, which then fetches the change from
+ * P34: a bit of a decided change flips in the memory of node 3. Node 3 then fetches the change from
  * another node.
  */
 static void damaged_change_is_fetched_again(struct kunit *test)
@@ -1214,7 +1222,9 @@ static void damaged_change_that_is_already_kept_does_not_block_a_trim(struct kun
 	cluster_base(c, 1, core->log.trim, 0);
 }
 
-/* If the operator sets the address of a removed voter, that node stays as a learner. */
+/*
+ * If the operator sets the address of a removed voter, that node stays in the group as a learner.
+ */
 static void removed_voter_stays_if_it_is_added_again(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 4, 0);
@@ -1255,7 +1265,7 @@ static int move(struct cluster *c, u8 at, u8 node, u8 last, bool force)
 	return ev.error;
 }
 
-/* Check that all other nodes that are up have an address for @node that ends in @last. */
+/* At each other node that is up, check that the address of @node ends in @last. */
 static void expect_place(struct cluster *c, u8 node, u8 last)
 {
 	u8 id;
@@ -1267,8 +1277,8 @@ static void expect_place(struct cluster *c, u8 node, u8 last)
 }
 
 /*
- * Node 2 gets a new address. The other nodes learn this address from the log, and node 2 starts to
- * use it once all of them know it.
+ * Node 2 gets a new address. The other nodes learn this address from the log. Node 2 starts to use
+ * the address after all other nodes have learned it.
  */
 static void node_moves_to_another_address(struct kunit *test)
 {
@@ -1303,7 +1313,7 @@ static void node_moves_to_another_address(struct kunit *test)
 /*
  * Node 3 has learned of a change that removes node 2. Before the change is in force, nodes 1 and 2
  * are destroyed, and node 3 recovers the group. Node 2 must stay a member of the recovered group,
- * so that it can learn of the recovery.
+ * so that node 2 can learn of the recovery.
  */
 static void recovery_cancels_a_removal(struct kunit *test)
 {
@@ -1405,8 +1415,8 @@ static void forced_move_is_in_the_log_too(struct kunit *test)
 
 /*
  * Node 3 restarts and is configured with the present address of node 2, but does not hear node 2 at
- * first. Node 3 then learns an old change from the log, which sets the old address of node 2. The
- * later change that moved node 2 must set the present address again.
+ * first. Node 3 then learns an old change from the log. This change sets the old address of node 2.
+ * A later change in the log has moved node 2, and that change must set the present address again.
  */
 static void last_move_in_the_log_counts(struct kunit *test)
 {
@@ -1441,7 +1451,10 @@ static void last_move_in_the_log_counts(struct kunit *test)
 	expect_place(c, 2, 9);
 }
 
-/* The others do not answer a removed node. That node must not conclude that they are gone. */
+/*
+ * The other nodes do not answer a removed node. The removed node must not conclude that they are
+ * gone.
+ */
 static void removed_node_does_not_recover_the_group(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3, 0);
@@ -1545,8 +1558,8 @@ static void silenced_voter_moves_if_the_others_are_a_quorum(struct kunit *test)
 }
 
 /*
- * Node 5 is removed, but still learns of the next change. It must stay removed, and must not start
- * a second group by a recovery.
+ * Node 5 is removed, but still learns of the next change. It must stay removed, and must not use a
+ * recovery to start a second group.
  */
 static void removed_node_stays_removed(struct kunit *test)
 {
@@ -1571,8 +1584,8 @@ static void removed_node_stays_removed(struct kunit *test)
 
 /*
  * Node 3 was cut off and recovered the group, while nodes 1 and 2 went on with the old group. Now
- * node 2 is down, so the old group has no quorum. Node 1 must still queue submitted values, because
- * the old group goes on when node 2 is back.
+ * node 2 is down, so the old group has no quorum. Node 1 must still queue the values that programs
+ * submit, because the old group goes on when node 2 is back.
  */
 static void values_wait_although_the_group_was_recovered(struct kunit *test)
 {

@@ -63,7 +63,9 @@ static enum paxos_reason receive_accept(struct kunit *test, struct cluster_node 
 	return receive_accept_of(test, node, ballot, cluster_value(node, 1, 50));
 }
 
-/* Such a ballot would use up the ballot counter, at this node and at all nodes that see it. */
+/*
+ * Such a ballot would use up the ballot counter, at this node and at all nodes that see the ballot.
+ */
 static void ballot_near_the_end_of_the_counter_is_refused(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -91,8 +93,8 @@ static void refusal_with_too_high_a_ballot_does_not_end_a_proposal(struct kunit 
 	u64 ballot = cluster_hand_out(node, OWNER, 0);
 
 	/*
-	 * The refusal is for a ballot that this node never handed out, so the node also ignores the
-	 * higher ballot that the refusal reports.
+	 * The refusal is for a ballot that this node never handed out. So the node ignores the
+	 * whole refusal, including the higher ballot in it.
 	 */
 	KUNIT_EXPECT_EQ(test, cluster_refuse(node, 2, paxos_ballot_make(9, 1, true),
 					     PAXOS_REFUSAL_BALLOT, paxos_ballot_make(99, 2, true)),
@@ -170,8 +172,8 @@ static void repeated_leaps_of_a_member_are_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, paxos_ballot_make(2 * counter, 2, true)),
 			PAXOS_REASON_LEAP);
 	/*
-	 * After a leap, the counter may rise by PAXOS_BALLOT_RISE each millisecond. That is more
-	 * than hosts need even if they hold elections all the time.
+	 * After a leap, the counter may rise by PAXOS_BALLOT_RISE each millisecond. This rate is
+	 * enough even for hosts that hold elections all the time.
 	 */
 	counter += hour * PAXOS_BALLOT_RISE;
 	KUNIT_EXPECT_EQ(test, receive_prepare(node, paxos_ballot_make(counter, 2, true)),
@@ -240,7 +242,7 @@ static void ballot_that_half_of_the_voters_name_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.highest_seen, HIGHEST);
 }
 
-/* The other nodes would refuse so high a ballot. */
+/* The other nodes would refuse such a high ballot. */
 static void hand_out_far_above_the_ballots_in_use_fails(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -334,8 +336,8 @@ static void instances_decided_at_too_high_a_ballot_are_learnt(struct kunit *test
 }
 
 /*
- * Node 2 falsely reports a very high instance as decided. A value submitted at node 3 must not wait
- * for node 3 to catch up to that instance.
+ * Node 2 falsely reports a very high instance as decided. A program then submits a value at node 3.
+ * This value must not wait until node 3 has caught up to that instance.
  */
 static void high_instance_of_one_member_does_not_delay_submissions(struct kunit *test)
 {
@@ -397,7 +399,7 @@ static enum paxos_reason receive_learn(struct cluster_node *node, u8 from)
 	return cluster_receive(node, from, &msg);
 }
 
-/* A FETCH of 120 bytes can cause an answer 305 times as long. P35 */
+/* A FETCH of 120 bytes can cause an answer that is 305 times as long as the FETCH. P35 */
 static void bytes_of_answers_are_limited(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

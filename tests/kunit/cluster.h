@@ -71,11 +71,11 @@ struct cluster_proposer {
  * @n_values: number of values in @value
  * @starved: do not refill the pool
  * @down: the node gets no datagrams and no ticks
- * @alarms: number of alarms that it raised
+ * @alarms: number of alarms that the node raised
  * @alarm: kind of the last alarm
- * @grant_end: reason in the last note about the end of a grant, 0 = no such note
- * @promised: ballot of the promise for all instances, noted after each step; it must never fall
- * @sequence: sequence number of its last datagram
+ * @grant_end: why the last grant ended, as reported in a note, 0 = no such note
+ * @promised: ballot that the node has promised for all instances; no step may lower it
+ * @sequence: sequence number of the node's last datagram
  * @proposer: state of the simulated program that proposes at this node
  * @done: completed submissions, in order
  * @n_done: number of submissions in @done
@@ -122,7 +122,7 @@ struct cluster_datagram {
  * @recorded: copies of all datagrams sent while @recording was set, in random order
  * @n_recorded: number of copies
  * @recording: copy each datagram that is sent
- * @foreign: the nodes have different keys, so a datagram with an unknown key does not fail the test
+ * @foreign: set if the nodes have different keys; an unknown key then does not fail the test
  * @cut: broken links: if bit b of cut[a] is set, datagrams from node a + 1 to node b + 1 are lost
  * @losing: message types that are lost, bit t for type t
  * @drop_every: on average, one datagram in @drop_every is lost, 0 = none
@@ -137,7 +137,7 @@ struct cluster_datagram {
  * @epoch_id: liveness epoch of each node
  * @number: number of each node's last LIVENESS message
  * @liveness: [a][b] is what node a + 1 knows of node b + 1 from LIVENESS messages
- * @heard: what the running node knows of the others; copied from @liveness, and passed in a tick
+ * @heard: copy of the running node's entries in @liveness; each tick event gets this copy
  * @chosen: ids of the chosen values, by instance
  * @hash: running hash, by instance
  * @subkeys: cache of keys for tags
@@ -202,8 +202,8 @@ unsigned int cluster_outs(const struct cluster_node *node, u8 type);
 struct paxos_note *cluster_note(const struct cluster_node *node, u8 type, unsigned int nth);
 
 /*
- * Requests of a program to one node. cluster_hand_out() returns the ballot, and the functions of
- * type int return 0 or a negative errno.
+ * Requests of a program to one node. cluster_hand_out() returns the ballot. The functions of type
+ * int return 0 or a negative errno.
  */
 u64 cluster_hand_out(struct cluster_node *node, u64 owner, u64 above);
 int cluster_prepare(struct cluster_node *node, u64 owner, u64 ballot, u64 instance, bool single);

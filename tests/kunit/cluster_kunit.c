@@ -30,7 +30,9 @@ void cluster_give(struct kunit *test, struct paxos_pool *pool, enum paxos_chunk_
 	}
 }
 
-/* Add enough chunks for any step. More would slow down kernels that check memory accesses. */
+/*
+ * Add enough chunks for any step. More chunks would slow down kernels that check memory accesses.
+ */
 void cluster_refill(struct cluster_node *node)
 {
 	static const u32 enough[PAXOS_CHUNK_CLASSES] = {
@@ -98,7 +100,10 @@ static void release_node(struct cluster_node *node)
 			    node->core.config.node);
 }
 
-/* Exit function of each suite that makes nodes. Releases the nodes and checks them for leaks. */
+/*
+ * Release the nodes and check them for leaks. Each suite that makes nodes uses this as its exit
+ * function.
+ */
 void cluster_exit(struct kunit *test)
 {
 	struct cluster_node *node;
@@ -295,7 +300,7 @@ enum paxos_reason cluster_receive(struct cluster_node *node, u8 from, const stru
 
 /**
  * cluster_value - make a value with bytes and a digest
- * @node: the node whose pool has the memory
+ * @node: the node whose pool provides the memory for the value
  * @seed: id of the client; the bytes also depend on it
  * @length: length in bytes
  *
@@ -344,7 +349,10 @@ void cluster_entry(struct paxos_entry *entry, u64 instance, struct paxos_value *
 	entry->bytes = bytes;
 }
 
-/* The nth message of a type in the outbox of the last step, counted from 0, or NULL. */
+/*
+ * Return the nth message of @type in the outbox of the last step, or NULL if there is no such
+ * message. @nth counts from 0.
+ */
 struct paxos_out *cluster_out(const struct cluster_node *node, u8 type, unsigned int nth)
 {
 	u16 i;
@@ -543,10 +551,10 @@ struct cluster *cluster_new(struct kunit *test, unsigned int n)
 }
 
 /**
- * cluster_add_members - configure all other nodes as members at a node
+ * cluster_add_members - tell a node that all other nodes are its members
  * @c: the cluster
  * @id: the node
- * @learners: number of learners, which have the highest ids
+ * @learners: number of learners; the nodes with the highest ids are the learners
  */
 void cluster_add_members(struct cluster *c, u8 id, u8 learners)
 {
@@ -690,7 +698,7 @@ static void note_promise(struct cluster_proposer *p, const struct paxos_note *no
 	}
 }
 
-/* Process the notes of a step. Return true if a quorum has promised, so phase 2 can begin. P13 */
+/* Process the notes of a step. Return true if a quorum has promised and phase 2 can begin. P13 */
 static bool take_notes(struct cluster_node *node)
 {
 	struct cluster_proposer *p = &node->proposer;
@@ -798,7 +806,7 @@ static void update_liveness(struct cluster *c, unsigned int from, u32 bits)
 					    paxos_quiesce_until(core));
 }
 
-/* A quiescent leader must run at once when the liveness epoch of its node has ended. */
+/* When the liveness epoch of a node has ended, a quiesced leader at this node must run at once. */
 static u64 deadline(struct cluster *c, unsigned int i)
 {
 	const struct paxos_core *core = &c->node[i]->core;
@@ -815,7 +823,7 @@ static u64 deadline(struct cluster *c, unsigned int i)
  * @id: the node
  * @ev: the event
  *
- * Also begins phase 2 of the node's proposer if the event completed phase 1.
+ * If the event completes phase 1 of the node's proposer, this function also begins phase 2.
  */
 void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev)
 {
@@ -904,8 +912,8 @@ void cluster_replay(struct cluster *c)
 }
 
 /*
- * Give a node a new key, in which each of the 32 bytes is @seed. As in the module, this takes two
- * events: the first makes room for the key, and the second sets it.
+ * Give a node a new key. Each of the key's 32 bytes is @seed. This takes two events, as it does in
+ * the module. The first event makes room for the key, and the second event sets the key.
  */
 int cluster_rekey(struct cluster *c, u8 id, u8 seed, bool force)
 {
@@ -954,8 +962,8 @@ void cluster_pass(struct cluster *c, u32 ms)
 }
 
 /*
- * Advance the time on a network where each datagram takes a millisecond. Calls @load after each
- * datagram, so that programs can submit the next value as soon as one is decided.
+ * Advance the time on a network where each datagram takes a millisecond. Call @load after each
+ * datagram, so that programs can submit the next value as soon as the previous value is decided.
  */
 void cluster_run(struct cluster *c, u32 ms, void (*load)(struct cluster *c))
 {
@@ -1305,7 +1313,9 @@ static void no_value_is_decided_with_a_majority_down(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, cluster_has_chosen(c, 2, 1, NULL));
 }
 
-/* Five proposers compete for one instance, first at once and then one after another. */
+/*
+ * Five proposers compete for one instance, first all at the same time and then one after another.
+ */
 static void duelling_proposers_agree(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 5);
@@ -1571,8 +1581,9 @@ static void voter_that_lost_its_state_does_not_vote(struct kunit *test)
 }
 
 /*
- * Node 2 has learnt the instances again, but with its new incarnation it is no voter. So its copy
- * of the instances does not allow another node to trim them. P8, P22
+ * Node 2 has learnt the instances again, but with its new incarnation it is not a voter. Only the
+ * copies at voters count for a trim, so the copy at node 2 does not allow another node to trim the
+ * instances. P8, P22
  */
 static void voter_that_lost_its_state_does_not_permit_a_trim(struct kunit *test)
 {
@@ -1641,8 +1652,8 @@ static void silent_member_does_not_stop_catching_up(struct kunit *test)
 }
 
 /*
- * One member has trimmed the instances, another still has them, so node 3 must not skip
- * any. P20
+ * One member has trimmed the instances, but another member still has them. So node 3 must not skip
+ * any instance. P20
  */
 static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 {
@@ -1657,8 +1668,8 @@ static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 }
 
 /*
- * Only node 2 still has the instances. It is down at first, so node 3 cannot get them. When node 2
- * is back, node 3 must learn them without a snapshot. P20
+ * Only node 2 still has the instances. Node 2 is down at first, so node 3 cannot get the instances.
+ * When node 2 is back, node 3 must learn them without a snapshot. P20
  */
 static void trimmed_instances_are_learnt_after_an_outage(struct kunit *test)
 {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the digest's hash against the published values of SipHash-1-3. */
+/*
+ * Tests of the hash function for digests. They compare its results with the published values of
+ * SipHash-1-3.
+ */
 
 #include <kunit/test.h>
 

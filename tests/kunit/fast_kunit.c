@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of fast rounds: votes, collisions, recovery, and the return to classic rounds. In this
- * file, "recovery" means that the leader gets a value decided for an instance whose fast round has
- * failed. P3, P15
+ * file, "recovery" means that the fast round of an instance has failed, and the leader then gets a
+ * value decided for this instance. P3, P15
  */
 
 #include "cluster.h"
@@ -64,7 +64,10 @@ static void no_load(struct cluster *c)
 	(void)c;
 }
 
-/* Each datagram takes a millisecond. Returns the time until the node has no submission left. */
+/*
+ * Run the cluster until the node has no submission left, and return the time that this took. Each
+ * datagram takes a millisecond.
+ */
 static u32 time_to_decide(struct cluster *c, u8 id)
 {
 	u32 ms;
@@ -345,8 +348,8 @@ static void collision_is_recovered_without_a_timeout(struct kunit *test)
 }
 
 /*
- * The leader has voted for value a, and nodes 2 to 4 for value b. Node 5 is cut off, and may have
- * voted for b, too. So b may be chosen, and the leader must propose b.
+ * The leader has voted for value a, and nodes 2 to 4 have voted for value b. Node 5 is cut off, and
+ * may have voted for b, too. So b may already be chosen, and the leader must propose b.
  */
 static void recovery_fetches_the_value_that_may_be_chosen(struct kunit *test)
 {
@@ -367,7 +370,10 @@ static void recovery_fetches_the_value_that_may_be_chosen(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, count_copies(c, 1, b), 1);
 }
 
-/* Nodes 3 to 5 may have voted like node 1 or like node 2, so either value may be chosen. P15 */
+/*
+ * Nodes 3 to 5 may have voted like node 1 or like node 2, so either value may already be chosen.
+ * P15
+ */
 static void recovery_waits_for_a_quorum_of_phase_1(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 5);
@@ -497,9 +503,9 @@ static void leader_that_cannot_recover_steps_down(struct kunit *test)
 }
 
 /*
- * The link between nodes 2 and 3 is broken. The leader reaches all voters, so it can notice the
- * fault only because no fast round leads to a decision. It then doubles the pause before it opens
- * the next span.
+ * The link between nodes 2 and 3 is broken. The leader reaches all voters, so it sees only one sign
+ * of the fault: no fast round leads to a decision. The leader then doubles the pause before it
+ * opens the next span.
  */
 static void idle_span_without_fast_decisions_doubles_the_pause(struct kunit *test)
 {
@@ -538,8 +544,8 @@ static void span_with_fast_decisions_resets_the_pause(struct kunit *test)
 
 /*
  * Node 2 casts a fast vote after its promise, and then gets the PREPARE again. A PROMISE would now
- * report this vote. But a PROMISE waits only for the record of the promise, so the vote might not
- * be durable yet. P7
+ * report this vote. But a PROMISE waits only until the record of the promise is durable. So the
+ * PROMISE could report a vote that is not durable yet. P7
  */
 static void late_prepare_gets_no_page_with_a_fast_vote(struct kunit *test)
 {
@@ -606,8 +612,8 @@ static void value_that_lost_twice_goes_to_the_leader(struct kunit *test)
 }
 
 /*
- * Make a group in which node 4 has submitted two values. The first value has lost its instance to a
- * value of node 2. The instance of the second value is still undecided. P28
+ * Make a group in which node 4 has submitted two values. A value of node 2 has won the instance
+ * that node 4 tried for the first value. The instance of the second value is still undecided. P28
  */
 static struct cluster *new_group_with_lost_value(struct kunit *test)
 {
@@ -753,8 +759,8 @@ static void option_changes_through_the_log(struct kunit *test)
 }
 
 /*
- * A change is decided, but the leader has no memory for the no-ops that would bring it into force.
- * So the change stays pending, although no instance is open. P23
+ * A change is decided, but the leader has no memory for the no-ops that would bring the change into
+ * force. So the change stays pending, although no instance is open. P23
  */
 static void no_span_opens_while_a_change_is_pending(struct kunit *test)
 {

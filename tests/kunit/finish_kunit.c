@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of finishing. A new leader must "finish" the instances that the old leader left undecided
- * (open), by proposing their values again. It does so for all of them at the same time. The "owner"
- * is the program that prepared the new leader's ballot.
+ * Tests of finishing. An old leader may leave instances undecided (open). The new leader must
+ * "finish" these instances, which means that it proposes their values again. It finishes all of
+ * them at the same time. The "owner" is the program that prepared the new leader's ballot.
  */
 
 #include "cluster.h"
@@ -224,8 +224,9 @@ static void second_value_at_a_ballot_is_refused(struct kunit *test)
 }
 
 /*
- * From the first instance of the grant on, only the kernel may propose, and the owner may not. Once
- * the grant has ended, neither of them may propose with its ballot. P11, P16
+ * At the first instance of the grant and at all later instances, the kernel may propose, but the
+ * owner may not. After the grant has ended, neither of them may propose with the ballot of the
+ * grant. P11, P16
  */
 static void proposal_above_or_after_the_grant_is_refused(struct kunit *test)
 {
@@ -251,8 +252,8 @@ static void proposal_above_or_after_the_grant_is_refused(struct kunit *test)
 
 /*
  * Before the grant, the owner can propose only one value at a time. One such proposal is still
- * undecided when the grant begins. From then on, it must not prevent the owner from proposing at
- * other instances.
+ * undecided when the grant begins. From then on, this proposal must not prevent the owner from
+ * proposing at other instances.
  */
 static void proposal_from_before_the_grant_continues(struct kunit *test)
 {
@@ -306,8 +307,8 @@ static void value_in_memory_does_not_wait_for_a_missing_one(struct kunit *test)
 }
 
 /*
- * The first FETCH goes to all voters, including node 2, which is cut off. Node 4 answers it, so the
- * next FETCH goes only to node 4.
+ * The first FETCH goes to all voters, including node 2, which is cut off. Node 4 answers this
+ * FETCH, so the next FETCH goes only to node 4.
  */
 static void voter_that_had_the_last_value_is_asked_first(struct kunit *test)
 {
@@ -372,8 +373,8 @@ static void lowest_instance_does_not_wait_for_later_ones(struct kunit *test)
 
 /*
  * The ACCEPTs for instances 2 and above have been lost for a long time, so their retry time has
- * grown. Then the owner proposes for instance 1. All other instances wait for this one, so its
- * ACCEPT must be repeated after a short time.
+ * grown. Then the owner proposes for instance 1. All other instances wait for instance 1, so the
+ * ACCEPT for instance 1 must be repeated after a short time.
  */
 static void lowest_instance_is_repeated_soon(struct kunit *test)
 {

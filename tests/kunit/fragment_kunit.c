@@ -106,7 +106,7 @@ static void expect_no_vote(struct kunit *test, struct bed *bed, u64 instance)
 	KUNIT_EXPECT_EQ(test, cluster_outs(bed->node, PAXOS_WIRE_ACCEPTED), 0);
 }
 
-/* Check that FETCH goes to node @to. Return the fragments that it asks for, a bit for each. */
+/* Check that FETCH goes to node @to. Return a bit for each fragment that the FETCH asks for. */
 static u32 expect_fetch(struct kunit *test, struct bed *bed, u8 to)
 {
 	struct paxos_out *out = cluster_out(bed->node, PAXOS_WIRE_FETCH, 0);
@@ -223,7 +223,7 @@ static void fragments_without_an_accept_get_no_vote(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->node->core.highest_promised, 0);
 }
 
-/* The node sends FETCH after the last fragment, and after a repeated ACCEPT. */
+/* The node sends FETCH when the last fragment arrives, and also when a repeated ACCEPT arrives. */
 static void missing_fragments_are_fetched(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -243,7 +243,7 @@ static void missing_fragments_are_fetched(struct kunit *test)
 	expect_vote(test, bed, ballot(4, 2), 1, v);
 }
 
-/* The node has missed the first ACCEPT, and the fragments that were sent with it. */
+/* The node has missed both the first ACCEPT and the fragments that were sent with it. */
 static void all_fragments_are_fetched_after_a_retransmission(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -438,8 +438,8 @@ static void fragment_beyond_the_window_bytes_is_refused(struct kunit *test)
 }
 
 /*
- * When a member sends a damaged value, the node asks the other members for the value once. If it
- * gets a damaged copy again, the node waits before it sends another request. P34
+ * When a member sends a damaged value, the node sends one request for the value to the other
+ * members. If the node gets a damaged copy again, it waits before it sends another request. P34
  */
 static void damaged_copies_cause_one_request(struct kunit *test)
 {
@@ -503,7 +503,9 @@ static void fragments_of_an_accept_count_for_the_chosen_value(struct kunit *test
 	KUNIT_EXPECT_NOT_NULL(test, slot_of(bed, 1)->chosen);
 }
 
-/* A chosen value replaces an incomplete value, however high the ballot of that value is. */
+/*
+ * A chosen value replaces an incomplete value, even if the incomplete value has a very high ballot.
+ */
 static void chosen_value_replaces_any_reassembly(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);

@@ -281,8 +281,8 @@ static void log_size_can_change(struct kunit *test)
 }
 
 /*
- * One request sets a new key and a new log size. The key is refused, because it would replace a key
- * that member 2 still sends with.
+ * One request sets a new key and a new log size. The key is refused, because member 2 still sends
+ * with the key that would be replaced.
  */
 static void refused_key_does_not_change_the_log_size(struct kunit *test)
 {
@@ -330,8 +330,8 @@ static void values_can_use_the_whole_log(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, PTR_ERR_OR_ZERO(last), -ENOSPC);
 	KUNIT_EXPECT_GT(test, n, most * 3 / 4);
 	/*
-	 * The values do not fit into the smaller log size. So the request to shrink the log fails,
-	 * and must change neither the limit nor the free memory.
+	 * The values do not fit into the smaller log size. So the request to shrink the log fails.
+	 * The failed request must change neither the limit nor the free memory.
 	 */
 	KUNIT_EXPECT_EQ(test, set_log_size(group, SZ_32M), 0);
 	given = group->pool.given;
@@ -415,7 +415,10 @@ static void deleted_group_drops_its_ballots(struct kunit *test)
 	paxos_group_put(group);
 }
 
-/* The groups send HELLOs to members that do not exist, and are all deleted at once. P37 */
+/*
+ * The groups send HELLOs to members that do not exist. Then all groups are deleted at the same
+ * time. P37
+ */
 static void groups_can_be_deleted_while_their_timers_run(struct kunit *test)
 {
 	struct paxos_net *home = home_of_test();

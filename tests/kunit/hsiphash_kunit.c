@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Compares the lower 32 bits of the digest's hash with the result of the kernel's hsiphash(). On
- * 64-bit machines, both use SipHash with the same number of rounds.
+ * 64-bit machines, both hash functions use SipHash with the same number of rounds.
  */
 
 #include <kunit/test.h>

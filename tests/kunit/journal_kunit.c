@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the journal: writes, starts after a crash, damage, and holds. P7, P22, P30 to P33b */
+/*
+ * Tests of the journal: writing, starting after a crash, damaged journals, and nodes on hold. P7,
+ * P22, P30 to P33b
+ */
 
 #include "cluster.h"
 #include "core/hold.h"
@@ -10,8 +13,8 @@
 #define BLOCKS		2048	/* the shortest journal for LOG_SIZE */
 
 /*
- * Node 1 of three voters, with a disk in memory. The pointer of a block that was never written is
- * NULL. @last is the first block of the last batch. @bad is a block that cannot be read.
+ * Node 1 of three voters, with a disk in memory. If a block was never written, its pointer is NULL.
+ * @last is the first block of the last batch. @bad is a block that cannot be read.
  */
 struct bed {
 	struct paxos_disk disk;
@@ -83,8 +86,8 @@ static int restore(struct bed *b)
 }
 
 /*
- * Make one write to the journal, and count the votes that the node sends after it. If @error is not
- * 0, the write fails with this error.
+ * Make one write to the journal, and count the votes that the node sends after the write. If @error
+ * is not 0, the write fails with this error.
  */
 static void write_once(struct bed *b, int error)
 {
@@ -205,7 +208,10 @@ static enum paxos_reason prepare(struct bed *b, int n, u64 instance, bool single
 	return cluster_receive(b->node, 2, msg);
 }
 
-/* Make a value, and vote for it at the nth ballot. If @n is 0, learn it as chosen instead. */
+/*
+ * Make a value, and vote for it at the nth ballot. If @n is 0, do not vote, but let the node learn
+ * that the value is chosen.
+ */
 static void put(struct bed *b, u64 instance, int n, u8 client, u32 length)
 {
 	enum paxos_reason reason;
@@ -623,8 +629,8 @@ static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 }
 
 /*
- * P33b: a virtual machine was restored from an image. Its disk may be newer than its memory, so the
- * node must not write to the journal.
+ * P33b: a virtual machine was restored from an image. The machine's disk may be newer than the
+ * machine's RAM, so the node must not write to the journal.
  */
 static void restored_machine_writes_nothing(struct kunit *test)
 {
@@ -767,8 +773,8 @@ static void old_journal_never_votes(struct kunit *test)
 	seen = cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.batch;
 	b->block[b->last] = NULL;
 	/*
-	 * The node writes new batches for values that it learns. These batches must not hide that a
-	 * batch was lost.
+	 * The node learns values, and writes new batches for them. These batches must not hide that
+	 * a batch was lost.
 	 */
 	for (s = 1; s <= 3; s++) {
 		KUNIT_ASSERT_EQ(test, crash(b), 0);
@@ -875,9 +881,9 @@ static void highest_batch_of_a_member_survives(struct kunit *test)
 	hello(b, 2, 5, 0);
 	write_all(b);
 	/*
-	 * The member has restarted, and has no answer from this node yet. That answer must report
-	 * the highest batch number from before the restart, so that the member can detect an old
-	 * journal. So this node must ignore the new batch number that the HELLO contains.
+	 * The member has restarted, and this node has not answered it yet. The answer must report
+	 * the member's highest batch number from before the restart, so that the member can detect
+	 * an old journal. So this node must ignore the new batch number in the member's HELLO.
 	 */
 	b->msg.hello.batch = 78;
 	b->msg.hello.hears = 0;

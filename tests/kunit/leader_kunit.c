@@ -23,7 +23,10 @@ static int grant(struct cluster *c, u8 id, u64 ballot, u64 first)
 	return request_grant(c, id, PAXOS_EVENT_GRANT, OWNER, ballot, first);
 }
 
-/* Get a ballot for node @id and send PREPARE, for all instances or, if @single, only for @from. */
+/*
+ * Get a ballot for node @id and send PREPARE. The PREPARE covers instance @from and all later
+ * instances. If @single is set, it covers only @from.
+ */
 static u64 send_prepare(struct cluster *c, u8 id, u64 from, bool single)
 {
 	struct cluster_node *node = c->node[id - 1];
@@ -66,7 +69,7 @@ static bool is_leader(struct cluster *c, u8 id, u64 ballot)
 	return paxos_core_leads(cluster_core(c, id), ballot);
 }
 
-/* The reason why the last step ended a grant, -1 if it ended none. */
+/* Return the reason why the last step ended a grant, or -1 if the step ended no grant. */
 static int grant_end_reason(struct cluster *c, u8 id)
 {
 	struct paxos_note *note = cluster_note(c->node[id - 1], PAXOS_NOTE_GRANT, 0);
@@ -146,7 +149,10 @@ static void values_are_chosen_in_one_round_trip(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
-/* A leader that soon sends another ACCEPT needs no DECIDED. P18a */
+/*
+ * If the leader soon sends another ACCEPT, this ACCEPT announces the decision, and the leader sends
+ * no DECIDED. P18a
+ */
 static void next_accept_announces_decided_instances(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -316,7 +322,7 @@ static void higher_promise_of_the_own_acceptor_ends_the_grant(struct kunit *test
 
 /*
  * The leader's PREPARE reaches node 3 only after node 3 has voted at the same ballot, so node 3
- * refuses it. This refusal reports no higher ballot, so the leader goes on.
+ * refuses the PREPARE. This refusal reports no higher ballot, so the leader goes on.
  */
 static void refusal_with_the_own_ballot_does_not_end_the_grant(struct kunit *test)
 {
@@ -413,8 +419,8 @@ static void leader_without_a_quorum_stops(struct kunit *test)
 }
 
 /*
- * The promises took longer than the election timeout to arrive. So the leader must allow as much
- * time for the first answers to its heartbeats. P38
+ * The promises took longer than the election timeout to arrive. So the leader must wait just as
+ * long for the first answers to its heartbeats. P38
  */
 static void first_heartbeat_answers_may_take_as_long_as_promises(struct kunit *test)
 {
@@ -437,7 +443,10 @@ static void first_heartbeat_answers_may_take_as_long_as_promises(struct kunit *t
 	KUNIT_EXPECT_FALSE(test, is_leader(c, 1, ballot));
 }
 
-/* Node 1 follows a leader with a higher ballot, which a quorum has promised. P38 */
+/*
+ * Node 1 follows another leader. That leader has a higher ballot, and a quorum has promised this
+ * ballot. P38
+ */
 static void grant_below_the_ballot_of_another_leader_is_refused(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -533,7 +542,7 @@ static void promise_without_a_vote_does_not_prevent_a_grant(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, grant(c, 1, ballot, 1), 0);
 }
 
-/* The node's own timer was late, so it may just have missed heartbeats. */
+/* The node's own timer was late, so the node may simply have missed heartbeats. */
 static void late_tick_does_not_drop_the_leader(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -549,7 +558,10 @@ static void late_tick_does_not_drop_the_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, 0);
 }
 
-/* Members report their leader when it changes, and when a program asks. */
+/*
+ * A member reports which leader it follows. It does so when its leader changes, and when a program
+ * asks.
+ */
 static void members_report_which_leader_they_follow(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -571,7 +583,7 @@ static void members_report_which_leader_they_follow(struct kunit *test)
 	cluster_do(c, 2, &ask);
 	cluster_settle(c);
 	KUNIT_EXPECT_EQ(test, peer->answered_at, c->now);
-	/* Only node 3 loses the leader, and reports it. */
+	/* Only node 3 loses the leader. Node 3 reports this loss. */
 	c->cut[0] = paxos_node_bit(3);
 	cluster_pass(c, 120);
 	KUNIT_EXPECT_EQ(test, peer->follows, 0);
@@ -638,7 +650,7 @@ static void owner_is_notified_why_the_grant_ended(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, note->ballot, ballot);
 }
 
-/* An operator can end any grant, and its owner is notified. */
+/* An operator can end any grant, and the owner of the grant is notified. */
 static void resign_event_ends_the_grant(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -732,7 +744,10 @@ static void outbid_leader_is_not_followed_again(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, 0);
 }
 
-/* Heartbeats are due at multiples of the interval, so that many groups share datagrams. */
+/*
+ * Heartbeats are due at multiples of the interval. So the heartbeats of many groups are due at the
+ * same time, and can share a datagram.
+ */
 static void heartbeats_of_all_groups_are_due_together(struct kunit *test)
 {
 	struct cluster *a = cluster_new_group(test, 3), *b = cluster_new_group(test, 3);
@@ -808,8 +823,8 @@ static void leader_announces_only_instances_that_it_counted(struct kunit *test)
 }
 
 /*
- * An operator sets a short election timeout only on a fast network, where the node can also repeat
- * a request sooner.
+ * An operator sets a short election timeout only if the network is fast. On such a network, the
+ * node can also repeat a request sooner.
  */
 static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test)
 {

@@ -120,7 +120,10 @@ static const struct group groups[] = {
 
 KUNIT_ARRAY_PARAM_DESC(groups, groups, desc);
 
-/* A quorum of distinct voters, one of which is this node, decides the value. P18 */
+/*
+ * The value is decided when a quorum of distinct voters has voted for it. This node is one of these
+ * voters. P18
+ */
 static void quorum_of_votes_decides_a_value(struct kunit *test)
 {
 	const struct group *param = test->param_value;
@@ -326,7 +329,7 @@ static const struct mismatch mismatches[] = {
 KUNIT_ARRAY_PARAM_DESC(mismatches, mismatches, desc);
 
 /*
- * The node has voted at another ballot than the one in the DECIDED. DECIDED does not say which
+ * The ballot of the node's vote differs from the ballot in the DECIDED. DECIDED does not say which
  * value was chosen, so the node has to ask for the value. P18a
  */
 static void decided_does_not_apply_to_a_vote_at_another_ballot(struct kunit *test)
@@ -428,7 +431,7 @@ static void damaged_value_is_not_learnt(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
 }
 
-/* Instances above a gap are reported once the gap is closed. P20 */
+/* Instances above a gap are reported only after the gap is closed. P20 */
 static void decided_instances_are_reported_in_order(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -459,7 +462,10 @@ static enum paxos_reason receive_learn(struct cluster_node *node, u8 from, u64 f
 	return cluster_receive(node, from, &msg);
 }
 
-/* The answer has each chosen value once, in a limited number of datagrams. P18, P35 */
+/*
+ * The answer consists of a limited number of datagrams, and contains no chosen value twice. P18,
+ * P35
+ */
 static void learn_is_answered_with_chosen_values(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -501,7 +507,7 @@ static void learn_is_answered_with_chosen_values(struct kunit *test)
 
 /*
  * Make a node with 50 decided instances. The values are so long that a datagram has room for only
- * two. The node has just voted, and its window is 4.
+ * two of them. The node has just voted, and its window is 4.
  */
 static struct cluster_node *busy_node(struct kunit *test)
 {
@@ -574,9 +580,9 @@ static void value_that_does_not_fit_is_not_charged(struct kunit *test)
 }
 
 /*
- * For each instance by which the log grows, a member that is behind may get two instances on top of
- * the rate limit. Without this rule, the member could never catch up while the log grows faster
- * than the rate limit allows.
+ * A rate limit applies to the answers to a member that is behind. But each time the log grows by
+ * one instance, the member may get two extra instances. Without this rule, the member could never
+ * catch up while the log grows faster than the rate limit allows.
  */
 static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 {
@@ -633,8 +639,8 @@ static void growth_of_long_ago_allows_two_answers(struct kunit *test)
 }
 
 /*
- * Ticks are a millisecond apart. In that time a busy log may grow by more instances than one answer
- * carries, so one tick must be able to send several answers.
+ * Ticks are a millisecond apart. Between two ticks, a busy log may grow by more instances than one
+ * answer carries, so one tick must be able to send several answers.
  */
 static void tick_answers_several_late_members(struct kunit *test)
 {
@@ -645,7 +651,10 @@ static void tick_answers_several_late_members(struct kunit *test)
 	for (i = 0; i < 5; i++)
 		receive_learn(node, 3, 7 + 2 * i, 8 + 2 * i);
 	KUNIT_ASSERT_EQ(test, node->core.transfer.n, 5);
-	/* The rate limit applies only while the node is voting, so pretend that it has stopped. */
+	/*
+	 * The rate limit applies only while the node is voting, so pretend that the node has
+	 * stopped voting.
+	 */
 	node->core.transfer.voted_at = 0;
 	cluster_tick(node, node->core.now + 1);
 	KUNIT_EXPECT_EQ(test, node->core.transfer.n, 1);
@@ -770,7 +779,7 @@ static void answer_only_names_long_values(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, out->msg.values.last);
 }
 
-/* A trimmed instance must not look like one without a chosen value. P6, P22 */
+/* A trimmed instance must not look like an instance that has no chosen value. P6, P22 */
 static void answer_for_trimmed_instances_has_the_trim_point(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -791,7 +800,7 @@ static void answer_for_trimmed_instances_has_the_trim_point(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_out(node, PAXOS_WIRE_VALUES, 0)->msg.n_entries, 2);
 }
 
-/* No other member has the trimmed instances. P20 */
+/* Node 2 has trimmed instances that this node needs, and no other member has them. P20 */
 static void trimmed_instances_raise_an_alarm(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);

@@ -74,8 +74,8 @@ static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, p.heard.epoch_id, 59);
 	KUNIT_EXPECT_EQ(test, p.heard.heard_at, 100);
 	/*
-	 * This node's next message echoes the new run id, and carries the number that the peer has
-	 * to echo in its answer.
+	 * This node's next message echoes the new run id. The message also carries a number, and
+	 * the peer has to echo this number in its answer.
 	 */
 	paxos_liveness_write(&p, &own, 5, 110, true, bytes);
 	KUNIT_EXPECT_EQ(test, echoed_number(bytes, &run_id), 1);
@@ -86,7 +86,7 @@ static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 120);
 	/*
 	 * This message is from the peer's previous run. It echoes a number that was echoed before,
-	 * so it is no new answer, and this node ignores it.
+	 * so the message does not count as a new answer, and this node ignores the message.
 	 */
 	msg.run_id = 50;
 	msg.number = 1001;
@@ -111,8 +111,9 @@ static void answer_counts_only_if_its_number_was_sent(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 3, own.run_id, 5, 140), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 140);
 	/*
-	 * This answer echoes the same number as the one before. It shows that messages from the
-	 * peer reach this node. It does not show that messages from this node still reach the peer.
+	 * This answer echoes the same number as the previous answer. So it shows that messages from
+	 * the peer reach this node. It does not show that messages from this node still reach the
+	 * peer.
 	 */
 	KUNIT_EXPECT_EQ(test, receive_answer(&p, 4, own.run_id, 5, 150), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 140);
@@ -134,7 +135,8 @@ static void one_of_several_simultaneous_messages_is_answered(struct kunit *test)
 
 	KUNIT_EXPECT_TRUE(test, paxos_liveness_needs_answer(&p, &msg, 100));
 	/*
-	 * This node sends a regular message, which is no answer. So the peer still needs an answer.
+	 * This node sends a regular message, which is not an answer. So the peer still needs an
+	 * answer.
 	 */
 	paxos_liveness_write(&p, &own, 1, 100, false, bytes);
 	KUNIT_EXPECT_TRUE(test, paxos_liveness_needs_answer(&p, &msg, 100));
@@ -180,8 +182,8 @@ static void messages_are_sent_as_often_as_requested(struct kunit *test)
 }
 
 /*
- * Each group asks for LIVENESS messages with a certain period, until a certain time. The shortest
- * period applies among the requests that have not yet ended.
+ * Each group requests LIVENESS messages. A request has a period and an end time. The node looks at
+ * the requests that have not yet ended, and uses the shortest of their periods.
  */
 static void longer_period_applies_when_a_shorter_one_ends(struct kunit *test)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of the log. It refuses instances outside its window, evicts nothing, and gives each
+ * Tests of the log. The log refuses instances outside its window, evicts nothing, and gives each
  * instance a slot of its own. P5
  */
 
@@ -71,7 +71,10 @@ static void expect_refused(struct kunit *test, u64 instance, enum paxos_reason e
 	KUNIT_EXPECT_EQ(test, reason, expected);
 }
 
-/* Get the nth value of a test. The first call for each @n makes the value, with @length bytes. */
+/*
+ * Get the nth value of a test. The first call for each @n makes the value, which is @length bytes
+ * long.
+ */
 static struct paxos_value *value_of(struct kunit *test, unsigned int n, u32 length)
 {
 	struct bed *bed = test->priv;
@@ -314,7 +317,10 @@ static void hash_runs_over_the_whole_log(struct kunit *test)
 	int i;
 
 	for (i = 0; i < 3; i++) {
-		/* The second log has another first value. The third begins one instance later. */
+		/*
+		 * The second log has a different first value. The third log begins one instance
+		 * later.
+		 */
 		paxos_log_clear(&bed->w);
 		paxos_log_init(&bed->w, &bed->pool, bed->dir, ARRAY_SIZE(bed->dir));
 		bed->w.window = SPAN;
@@ -357,7 +363,7 @@ static void open_bytes_count_the_values_of_open_instances(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->w.open_bytes, 130);
 	paxos_log_advance(&bed->w, identity, 0);
 	KUNIT_EXPECT_EQ(test, bed->w.open_bytes, 100);
-	/* The instance is decided, so its values do not count. */
+	/* The instance is decided, so its values do not count towards open_bytes. */
 	paxos_log_set_vote(&bed->w, slot, 9, a);
 	KUNIT_EXPECT_EQ(test, bed->w.open_bytes, 100);
 	paxos_log_trim(&bed->w, 1);
@@ -380,7 +386,10 @@ static void window_limits_the_open_bytes(struct kunit *test)
 	paxos_log_set_vote(&bed->w, first, 1, value_of(test, 0, 60));
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, second, 40));
 	KUNIT_EXPECT_FALSE(test, paxos_log_has_room(&bed->w, second, 41));
-	/* Only this instance has a value, so a value of any length may replace it. */
+	/*
+	 * No other open instance has a value, so a value of any length may replace the value of
+	 * this instance.
+	 */
 	KUNIT_EXPECT_TRUE(test, paxos_log_has_room(&bed->w, first, PAXOS_VALUE_MAX));
 	paxos_log_set_chosen(&bed->w, slot_of(test, 1), value_of(test, 1, 10));
 	paxos_log_advance(&bed->w, identity, 0);
@@ -391,8 +400,8 @@ static void window_limits_the_open_bytes(struct kunit *test)
 }
 
 /*
- * Later instances cannot be delivered until the lowest open instance is decided, so this instance
- * must never be refused for lack of room. P38
+ * Later instances cannot be delivered until the lowest open instance is decided, so the lowest open
+ * instance must never be refused for lack of room. P38
  */
 static void lowest_open_instance_always_has_room(struct kunit *test)
 {
@@ -480,8 +489,8 @@ static void trimmed_pages_block_new_instances_until_reaped(struct kunit *test)
 }
 
 /*
- * The test forgets a log that contains some decided instances, then a gap, and then a slot of an
- * undecided instance.
+ * The test calls paxos_log_forget(). At that time, the log contains some decided instances, then a
+ * gap, and then a slot of an undecided instance.
  */
 static void forgotten_log_is_freed_page_by_page(struct kunit *test)
 {
@@ -521,7 +530,7 @@ static const struct jump jumps[] = {
 
 KUNIT_ARRAY_PARAM_DESC(jumps, jumps, desc);
 
-/* Votes above the new trim point stay. P20 */
+/* paxos_log_skip() keeps the votes above the new trim point. P20 */
 static void skip_continues_at_another_trim_point(struct kunit *test)
 {
 	const struct jump *param = test->param_value;
@@ -620,7 +629,7 @@ static void directory_is_long_enough_for_the_pool(struct kunit *test)
 			KUNIT_EXPECT_EQ(test, size & (size - 1), 0);
 			/*
 			 * Decided instances may use all pages of the pool. The directory must also
-			 * have entries for a window of instances above them.
+			 * have entries for a window of instances above the decided ones.
 			 */
 			KUNIT_EXPECT_GE(test, size, logs[i] / PAXOS_CHUNK_PAGE_SIZE +
 					windows[k] / PAXOS_SLOTS_PER_PAGE + 2);

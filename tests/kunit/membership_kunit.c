@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of memberships: their voters, and the identity that is computed from them. */
+/*
+ * Tests of memberships. They check the voters of a membership, and the identity that is computed
+ * from a membership.
+ */
 
 #include "cluster.h"
 
@@ -168,7 +171,10 @@ static const struct change changes[] = {
 
 KUNIT_ARRAY_PARAM_DESC(changes, changes, desc);
 
-/* The identity depends on all options and voters, so no node can change one of them alone. P14 */
+/*
+ * The identity depends on all options and voters. So a node that uses a different option or voter
+ * gets a different identity, and does not belong to the group. P14
+ */
 static void identity_depends_on_each_option_and_voter(struct kunit *test)
 {
 	const struct change *param = test->param_value;

@@ -121,7 +121,7 @@ static void note_has_entries_without_their_bytes(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_ref_read(&entry[1].value->ref), 1);
 }
 
-/* A note must not report only a part of the entries. */
+/* A note must report either all entries of a message or none of them. */
 static void note_without_room_for_all_entries_is_lost(struct kunit *test)
 {
 	struct paxos_outbox *ob = new_outbox(test);

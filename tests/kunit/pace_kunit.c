@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of a group under full load. Programs submit the next value as soon as one is decided, and
- * each datagram takes a millisecond.
+ * Tests of a group under full load. Programs submit the next value as soon as an earlier value is
+ * decided, and each datagram takes a millisecond.
  */
 
 #include "cluster.h"
@@ -76,8 +76,8 @@ static void submit_all(struct cluster *c)
 }
 
 /*
- * Give node @id a snapshot if it needs one, or if it has no memory to learn the log. The longer the
- * test runs, the further the snapshot lags behind the leader's decided prefix.
+ * Give node @id a snapshot if the node needs one, or if the node has no free memory for the log.
+ * The longer the test runs, the further the snapshot lags behind the leader's decided prefix.
  */
 static void help(struct cluster *c, u8 id)
 {
@@ -125,7 +125,10 @@ static struct cluster *new_group(struct kunit *test, unsigned int n, u32 open)
 	return c;
 }
 
-/* Restart a voter without its state, and leave it no free memory with which to learn the log. */
+/*
+ * Restart a voter without its state, and take away its free memory, so that it cannot learn the
+ * log.
+ */
 static void restart_without_memory(struct cluster *c, u8 id)
 {
 	struct cluster_node *node = c->node[id - 1];
@@ -139,7 +142,7 @@ static void restart_without_memory(struct cluster *c, u8 id)
 
 /*
  * A full window must not slow the group down. An ACCEPT announces decided instances, which makes
- * room in the voter's window, and the values of the same ACCEPT can already use this room.
+ * room in the voter's window. The values in the same ACCEPT can already use this room.
  */
 static void full_window_is_as_fast(struct kunit *test)
 {
@@ -178,8 +181,8 @@ static void members_get_their_turn_while_a_voter_is_late(struct kunit *test)
 	KUNIT_EXPECT_GT(test, load.submitted[1] - before, 100);
 	KUNIT_EXPECT_TRUE(test, core->grant.ballot);
 	/*
-	 * If the pace limit has not helped for a long time, the leader lifts it, because node 3 may
-	 * never catch up.
+	 * If the pace limit has not helped for a long time, the leader removes the limit, because
+	 * node 3 may never catch up.
 	 */
 	cluster_core(c, 1)->grant.pace.failed += 13;
 	run(c, 8000);
@@ -211,8 +214,8 @@ static void voter_returns_while_another_is_late(struct kunit *test)
 }
 
 /*
- * Voters that lost their state get instances faster than the log grows, so they catch up under
- * load.
+ * Two voters lose their state. They then receive instances faster than the log grows, so they catch
+ * up under load.
  */
 static void late_voters_catch_up_under_load(struct kunit *test)
 {

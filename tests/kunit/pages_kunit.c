@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of long promises, which are split into pages, each for a range of instances. P6, P12 */
+/*
+ * Tests of long promises. A long promise is split into pages, and each page covers a range of
+ * instances. P6, P12
+ */
 
 #include "cluster.h"
 
@@ -63,8 +66,9 @@ static void decide(struct kunit *test, struct cluster_node *node, u64 instance,
 }
 
 /*
- * Check that the notes of the last step report pages from instance @next on, without a gap.
- * Add the number of votes to @reports, and return the first instance that no page covers.
+ * Check the pages that are reported in the notes of the last step. These pages must begin at
+ * instance @next and leave no gap. Add the number of votes to @reports, and return the first
+ * instance that no page covers.
  */
 static u64 read_pages(struct kunit *test, struct cluster_node *node, u64 next,
 		      unsigned int *reports)
@@ -125,8 +129,8 @@ static enum paxos_reason receive_page(struct cluster_node *node, u64 ballot, u64
 }
 
 /*
- * The node must request a lost page without waiting for a timeout. But it must send only one
- * request, and not one for each page that arrives after the gap.
+ * The node must request a lost page without waiting for a timeout. But the node must send only one
+ * request, even if several pages arrive after the gap.
  */
 static void lost_page_is_requested_after_the_last_page_of_an_answer(struct kunit *test)
 {
@@ -149,8 +153,8 @@ static void lost_page_is_requested_after_the_last_page_of_an_answer(struct kunit
 
 /*
  * If a link loses all long datagrams, the same page is lost each time. So only the first loss of a
- * page causes an immediate request. If each loss did, every round trip would carry a request and
- * six pages.
+ * page causes an immediate request. If each loss caused a request, every round trip would carry a
+ * request and six pages.
  */
 static void page_that_is_always_lost_is_requested_again_once(struct kunit *test)
 {
@@ -162,7 +166,7 @@ static void page_that_is_always_lost_is_requested_again_once(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);
 	KUNIT_EXPECT_EQ(test, receive_page(node, ballot, 11, 20, false), PAXOS_REASON_DUPLICATE);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
-	/* If another page is lost, the node also asks for that one once. */
+	/* If another page is lost, the node also asks for that page, one time. */
 	KUNIT_EXPECT_EQ(test, receive_page(node, ballot, 1, 10, true), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, receive_page(node, ballot, 21, 30, false), PAXOS_REASON_DUPLICATE);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);
@@ -181,9 +185,9 @@ static void receive_prepare(struct cluster_node *node, u64 ballot, u64 page, u64
 }
 
 /*
- * A candidate may need some time to collect all pages of a promise. Other candidates wait for it,
- * but only while it makes progress. So the voter records when the candidate last asked for a new
- * page.
+ * A candidate may need some time to collect all pages of a promise. Other candidates wait for this
+ * candidate, but only while it makes progress. So the voter stores the time at which the candidate
+ * last asked for a new page.
  */
 static void only_a_request_for_a_further_page_is_progress(struct kunit *test)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of the pool: its limit, its reserve, and the count of chunks. The reserve is the number of
- * chunks that should be kept free. A worker adds chunks to the pool, and removes spare ones.
+ * Tests of the pool: its limit, its reserve, and the count of chunks. A chunk is a block of memory
+ * with a fixed size. The reserve is the number of chunks that should be kept free. A worker adds
+ * chunks to the pool, and removes spare ones.
  */
 
 #include "cluster.h"
@@ -112,8 +113,8 @@ static void pool_is_low_before_it_is_empty(struct kunit *test)
 }
 
 /*
- * If the pool gave up spare chunks sooner, the worker would add and remove the same chunks again
- * and again.
+ * The pool gives up free chunks only if it has more than twice its reserve. If it gave them up
+ * sooner, the worker would add and remove the same chunks again and again.
  */
 static void pool_keeps_twice_its_reserve(struct kunit *test)
 {
@@ -155,7 +156,10 @@ static void burst_of_values_finds_memory(struct kunit *test)
 	}
 }
 
-/* A follower that has no memory for a full window of values would have to wait for retries. */
+/*
+ * A follower needs memory for a full window of values. Otherwise it would have to wait for
+ * retransmissions.
+ */
 static void reserve_of_small_chunks_is_enough_for_a_window(struct kunit *test)
 {
 	struct paxos_pool *pool = kunit_kzalloc(test, sizeof(*pool), GFP_KERNEL);
@@ -195,9 +199,9 @@ static void reserve_grows_once_the_pool_was_empty(struct kunit *test)
 }
 
 /*
- * The pool keeps up to twice its reserve free. But the log's memory is meant for decided values. So
- * with the normal reserve, before a burst or a large window raises it, these free chunks must be at
- * most a quarter of that memory.
+ * The number of free chunks that the pool keeps can be twice its reserve. But the log's memory is
+ * meant for decided values. So the free chunks must take up at most a quarter of that memory. This
+ * rule holds for the normal reserve. A burst or a large window may raise the reserve further.
  */
 static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 {
@@ -211,7 +215,7 @@ static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 		for (c = 0; c < PAXOS_CHUNK_CLASSES; c++)
 			idle += 2 * pool->reserve[c] * paxos_pool_chunk_size(c);
 		KUNIT_EXPECT_LE(test, idle, limit / 4);
-		/* However large the log is, these free chunks must not exceed 16 MiB. */
+		/* Even in a very large log, the free chunks must not exceed 16 MiB. */
 		KUNIT_EXPECT_LE(test, idle, 16 << 20);
 	}
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of proposals. Node 1 is one of three or five voters, and proposes. The "owner" of a ballot
- * is the program that got the ballot from node 1.
+ * Tests of proposals. Node 1 is the proposer. In most tests, the group has three or five voters.
+ * The "owner" of a ballot is the program that got the ballot from node 1.
  */
 
 #include "cluster.h"
@@ -30,7 +30,7 @@ static u64 prepare_ballot(struct kunit *test, struct cluster_node *node, u64 ins
 	return ballot;
 }
 
-/* Get a ballot with a quorum of promises, of which one is the node's own. */
+/* Get a ballot, and collect a quorum of promises for it. One of the promises is the node's own. */
 static u64 prepare_with_quorum(struct kunit *test, struct cluster_node *node, u64 instance,
 			       bool single)
 {
@@ -57,7 +57,7 @@ static struct paxos_msg promise_page(u64 ballot, u64 from, u64 page, u64 upto)
 	};
 }
 
-/* Deliver a promise for one instance that reports a vote. */
+/* Deliver a promise that covers one instance and reports a vote. */
 static enum paxos_reason receive_report(struct cluster_node *node, u8 from, u64 ballot,
 					u64 instance, u64 vbal, struct paxos_value *value)
 {
@@ -393,8 +393,9 @@ static const struct wrong_promise wrong_promises[] = {
 	{ "that begins with a later page", second_page },
 	{ "of a voter that has trimmed some of it", trimmed_above },
 	/*
-	 * A promise with one of the following reports is void. The node must not just drop the
-	 * reported vote and count the rest as a promise without votes. P13
+	 * Each of the following promises reports an impossible vote, so the whole promise is void.
+	 * The node must not just drop the reported vote and count the rest as a promise without
+	 * votes. P13
 	 */
 	{ "that reports a vote at the ballot itself", voted_at_the_ballot },
 	{ "that reports a vote above the ballot", voted_above_the_ballot },
@@ -424,7 +425,10 @@ static void wrong_promise_does_not_count(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_accept(node, OWNER, ballot, 5, v), 0);
 }
 
-/* Deliver a page, from @page to @upto, of a promise of node 2 for instances 3 and above. */
+/*
+ * Deliver one page of a promise from node 2. The promise covers instances 3 and above. The page
+ * covers the instances from @page to @upto.
+ */
 static enum paxos_reason receive_page(struct cluster_node *node, u64 ballot, u64 page, u64 upto)
 {
 	const struct paxos_msg msg = promise_page(ballot, 3, page, upto);
@@ -447,7 +451,7 @@ static void promise_counts_when_all_its_pages_have_come(struct kunit *test)
 		struct paxos_out *out;
 
 		KUNIT_EXPECT_EQ(test, cluster_accept(node, OWNER, ballot, 3, v), -EPERM);
-		/* Pages after a gap and repeated pages are dropped. */
+		/* The node drops a page that comes after a gap. It also drops a repeated page. */
 		gap = end[i] == U64_MAX ? 99 : end[i] + 1;
 		KUNIT_EXPECT_EQ(test, receive_page(node, ballot, gap, U64_MAX),
 				PAXOS_REASON_DUPLICATE);
@@ -578,7 +582,10 @@ static void ballot_for_one_instance_ends_with_it(struct kunit *test)
 	cluster_vote(node, 2, ballot, 3, v);
 	KUNIT_EXPECT_NOT_NULL(test, cluster_note(node, PAXOS_NOTE_CHOSEN, 0));
 	KUNIT_EXPECT_NE(test, cluster_accept(node, OWNER, ballot, 4, v), 0);
-	/* A repeated request reports the chosen value or is refused. */
+	/*
+	 * If the owner repeats its request, the node either reports the chosen value or refuses the
+	 * request.
+	 */
 	if (!cluster_accept(node, OWNER, ballot, 3, v))
 		KUNIT_EXPECT_NOT_NULL(test, cluster_note(node, PAXOS_NOTE_CHOSEN, 0));
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPT), 0);
@@ -666,7 +673,7 @@ static void missing_adopted_value_is_fetched(struct kunit *test)
 
 /*
  * Voters 2 and 4 have reported the value, but may be down now. Voters 3 and 5 have sent no promise,
- * so they may have the value, too. So the node must ask them as well.
+ * so the node does not know whether they have the value. The node must ask voters 3 and 5 as well.
  */
 static void fetch_without_an_answer_goes_to_all_voters(struct kunit *test)
 {
@@ -690,7 +697,7 @@ static void fetch_without_an_answer_goes_to_all_voters(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, asked, paxos_core_others(&node->core));
 }
 
-/* The node promises a higher ballot before it has all fragments. P16 */
+/* The node promises a higher ballot before it has all fragments of the fetched value. P16 */
 static void fetched_value_of_an_outbid_ballot_is_not_sent(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -750,8 +757,8 @@ static void prepare_is_repeated_to_voters_without_an_answer(struct kunit *test)
 }
 
 /*
- * An operator sets a short election timeout only on a fast network, where the node can also repeat
- * a request sooner.
+ * An operator sets a short election timeout only on a fast network. On such a network, the node can
+ * also repeat a request sooner.
  */
 static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test)
 {
@@ -836,7 +843,7 @@ static void refused_ballot_sends_nothing_more(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_chosen(node, 1, v));
 }
 
-/* A higher promise of the node's own acceptor ends the ballot, too. P16 */
+/* The ballot also ends if the node's own acceptor promises a higher ballot. P16 */
 static void ballot_outbid_at_the_own_acceptor_sends_nothing_more(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -909,7 +916,10 @@ static void unexpected_refusal_is_dropped(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, cluster_note(node, PAXOS_NOTE_REFUSED, 0));
 }
 
-/* The owner cannot use the ballot any more, and retransmissions end. P11 */
+/*
+ * After a ballot is dropped, the owner cannot use it any more, and the node stops retransmitting.
+ * P11
+ */
 static void dropped_ballot_sends_nothing_more(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -987,7 +997,10 @@ static void two_owners_compete_for_an_instance(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_chosen(node, 1, w));
 }
 
-/* Let the node vote for a short value of node 2, so that the instance is open. */
+/*
+ * Let the node vote for a short value of node 2, so that this undecided instance uses room in the
+ * window.
+ */
 static void receive_accept(struct cluster_node *node, u64 instance, struct paxos_value *value)
 {
 	struct paxos_entry entry;
@@ -1032,7 +1045,10 @@ static void fetched_value_without_room_can_be_accepted_again(struct kunit *test)
 	u64 ballot = cluster_hand_out(node, OWNER, paxos_ballot_make(9, 1, true));
 	const u64 window_bytes = node->core.log.window_bytes;
 
-	/* Open another instance first, because window_bytes does not limit a single open value. */
+	/*
+	 * Vote in another instance first, because window_bytes does not apply if only one undecided
+	 * instance has a value.
+	 */
 	receive_accept(node, 1, w);
 	cluster_prepare(node, OWNER, ballot, 2, true);
 	receive_report(node, 2, ballot, 2, paxos_ballot_make(4, 3, true), v);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of quiescence, in which LIVENESS messages replace the heartbeats of an idle leader, and of
- * the events that end quiescence.
+ * Tests of quiescence and of the events that end it. During quiescence, LIVENESS messages replace
+ * the heartbeats of an idle leader.
  */
 
 #include "cluster.h"
@@ -67,9 +67,9 @@ static void idle_leader_becomes_quiescent(struct kunit *test)
 	before = c->liveness_sent;
 	n = count_heartbeats(c, 2 * PAXOS_QUIESCE_BEATS * 10);
 	/*
-	 * This time is 2 * PAXOS_QUIESCE_BEATS heartbeat intervals. Each of the two members gets
-	 * only two heartbeats, but one LIVENESS message in each interval. The members answer every
-	 * message, which doubles both counts.
+	 * The test has waited for 2 * PAXOS_QUIESCE_BEATS heartbeat intervals. Each of the two
+	 * members gets only two heartbeats in all, but it gets one LIVENESS message in each
+	 * interval. The members answer every message, which doubles both counts.
 	 */
 	KUNIT_EXPECT_EQ(test, n, 8);
 	KUNIT_EXPECT_LE(test, c->liveness_sent - before, 4 * (2 * PAXOS_QUIESCE_BEATS + 1));
@@ -121,8 +121,8 @@ static void member_that_is_down_does_not_prevent_quiescence(struct kunit *test)
 }
 
 /*
- * The election timeout runs from the arrival of the last LIVENESS message, and not from the later
- * tick in which the group looks at that message. P38
+ * The election timeout starts when the last LIVENESS message arrives. The group looks at that
+ * message only in a later tick, but this delay must not extend the timeout. P38
  */
 static void failure_of_a_quiescent_leader_is_noticed_in_time(struct kunit *test)
 {
@@ -158,7 +158,8 @@ static void leader_that_was_cut_off_stops_its_liveness_messages(struct kunit *te
 }
 
 /*
- * LIVENESS messages are authenticated with the new key, so node 3 drops them until it has this key.
+ * LIVENESS messages are authenticated with the new key, so node 3 drops them until it gets this
+ * key.
  */
 static void heartbeats_continue_while_a_member_lacks_the_key(struct kunit *test)
 {
@@ -241,7 +242,7 @@ static void new_liveness_epoch_ends_quiescence(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, 0);
 }
 
-/* The node of the leader has restarted, so its groups have lost their state. */
+/* The leader's host has restarted, so the groups on that host have lost their state. */
 static void liveness_messages_of_a_restarted_node_do_not_count(struct kunit *test)
 {
 	u64 ballot;
@@ -288,7 +289,10 @@ static void higher_promise_ends_the_liveness_epoch(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
-/* The links fail in one direction, and then in the other. P38 */
+/*
+ * In the first cluster, the datagrams to the leader are lost. In the second cluster, the datagrams
+ * from the leader are lost. P38
+ */
 static void quiescent_leader_with_a_one_way_link_ends(struct kunit *test)
 {
 	u64 ballot;
@@ -311,8 +315,8 @@ static void quiescent_leader_with_a_one_way_link_ends(struct kunit *test)
 }
 
 /*
- * A LIVENESS message can only stand in for a heartbeat if an earlier heartbeat had the same
- * liveness epoch. In this test, node 2 knows of no such heartbeat.
+ * A LIVENESS message can replace a heartbeat only if an earlier heartbeat had the same liveness
+ * epoch. In this test, node 2 does not remember such a heartbeat.
  */
 static void liveness_messages_without_a_heartbeat_do_not_count(struct kunit *test)
 {
@@ -327,7 +331,9 @@ static void liveness_messages_without_a_heartbeat_do_not_count(struct kunit *tes
 	cluster_do(c, 2, &ev);
 	KUNIT_EXPECT_EQ(test, core->leader.ballot, 0);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, ballot);
-	/* The HELLO of node 2 says that it follows no leader, so the leader sends heartbeats. */
+	/*
+	 * The HELLO of node 2 says that node 2 follows no leader, so the leader sends heartbeats.
+	 */
 	c->losing = 0;
 	cluster_pass(c, PAXOS_HELLO_MS);
 	expect_leader(c, ballot);

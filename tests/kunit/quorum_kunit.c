@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of quorum sizes. They check the default sizes, and that a choice of sizes is valid exactly
- * if P14 allows it.
+ * Tests of quorum sizes. They check the default sizes. They also check that a choice of sizes is
+ * valid exactly if P14 allows it.
  */
 
 #include <kunit/test.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the reasons for dropped datagrams. */
+/* Tests of enum paxos_reason, which says why a datagram was dropped. */
 
 #include <kunit/test.h>
 
@@ -17,7 +17,7 @@ static void every_reason_has_its_own_name(struct kunit *test)
 	}
 }
 
-/* A zeroed reason must not look like a dropped datagram. */
+/* A reason that is zero must not mean that the datagram was dropped. */
 static void reason_zero_is_ok(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, PAXOS_REASON_OK, 0);

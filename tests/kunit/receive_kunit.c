@@ -139,7 +139,7 @@ static void exit_bed(struct kunit *test)
 	paxos_group_put(bed->group);
 }
 
-/* Make the datagram as UDP delivers it, beginning with the UDP header. */
+/* Build the datagram in the form in which UDP delivers it. The data begins with the UDP header. */
 static struct sk_buff *make_skb(struct kunit *test, struct bed *bed)
 {
 	u32 paged = bed->length - bed->linear;
@@ -218,8 +218,8 @@ static struct wanted count(struct paxos_stats __percpu *stats, const char *name)
 
 /*
  * Receive the datagram. Check that the counter @name rises by one, and that the datagram is counted
- * under no other name. If @found is set, use the counters of the group. If not, use those of the
- * namespace.
+ * under no other name. If @found is set, use the counters of the group. Otherwise use the counters
+ * of the namespace.
  */
 static void expect(struct kunit *test, struct bed *bed, const char *name, bool found)
 {
@@ -551,8 +551,8 @@ static void liveness_message_is_answered_once(struct kunit *test)
 }
 
 /*
- * A node sends at most one answer each millisecond. Receiving the 500 messages may take several
- * milliseconds, so the expected limit depends on the time that has passed.
+ * A node sends at most one answer each millisecond. The node may need several milliseconds to
+ * receive the 500 messages, so the expected limit depends on the time that has passed.
  */
 static void liveness_answers_are_limited(struct kunit *test)
 {
@@ -640,7 +640,7 @@ static void unknown_source_gets_no_answer(struct kunit *test)
 	unsigned int i;
 	u64 before;
 
-	/* Stop the timer, because the messages that it causes would be counted, too. */
+	/* Stop the timer. Otherwise it would send messages, and the test would count them, too. */
 	hrtimer_cancel(&bed->home->timer.timer);
 	before = bytes_sent(bed);
 	for (i = 0; i < bed->length; i++) {

@@ -8,8 +8,8 @@
 #define NUMBER	BIT_ULL(32)
 
 /*
- * Ask a node to recover the group. The first request only makes the node find out which members are
- * up. So wait for their answers and then repeat the request, as paxosctl does.
+ * Ask a node to recover the group. After the first request, the node only asks which members are
+ * up. So wait for their answers and then repeat the request. paxosctl does the same.
  */
 static int recover(struct cluster *c, u8 id, u8 *node)
 {
@@ -24,8 +24,8 @@ static int recover(struct cluster *c, u8 id, u8 *node)
 	if (node)
 		*node = ev.node;
 	/*
-	 * Above the decided prefix, the new group may decide other values than the old group did.
-	 * So the test cluster must forget the old decisions.
+	 * Above the decided prefix, the new group may decide values that differ from the decisions
+	 * of the old group. So the test cluster must forget the old decisions.
 	 */
 	for (s = cluster_core(c, id)->log.prefix + 1; !ev.error && s < CLUSTER_LOGGED; s++) {
 		memset(&c->chosen[s], 0, sizeof(c->chosen[s]));
@@ -46,7 +46,7 @@ static void decide(struct cluster *c, u8 id, u32 n)
 }
 
 /*
- * Make a group whose nodes 1 and 2 are destroyed. Node 3 has voted for a value, but has not learned
+ * Make a group, and destroy its nodes 1 and 2. Node 3 has voted for a value, but has not learned
  * whether that value is decided.
  */
 static struct cluster *new_ruin(struct kunit *test)
@@ -136,9 +136,9 @@ static void longer_log_of_a_member_wins(struct kunit *test)
 }
 
 /*
- * Nodes 1 and 2 decide values that node 3 does not get. Node 3 only learns how long their logs are.
- * Then nodes 1 and 2 restart and lose their logs. The recovery at node 3 must still report the
- * highest instance of the lost logs.
+ * Nodes 1 and 2 decide values that node 3 does not get. Node 3 learns only the length of the logs
+ * of nodes 1 and 2. Then nodes 1 and 2 restart and lose their logs. The recovery at node 3 must
+ * still report the highest instance of the lost logs.
  */
 static void highest_instance_of_a_restarted_member_is_reported(struct kunit *test)
 {
@@ -167,8 +167,8 @@ static void highest_instance_of_a_restarted_member_is_reported(struct kunit *tes
 }
 
 /*
- * When a voter of the old group comes into contact with the new group, the voter reports the
- * recovery as the reason why it cannot decide values.
+ * When a voter of the old group comes into contact with the new group, the voter learns of the
+ * recovery. The voter then gives the recovery as the reason why the old group cannot decide values.
  */
 static void old_voter_learns_of_the_new_group(struct kunit *test)
 {
@@ -219,7 +219,8 @@ static void group_goes_on_after_too_many_restarts(struct kunit *test)
 
 /*
  * Nodes 1 and 2 restart without their memory, join the new group and learn its log. This log
- * contains a change of the voters from the old group, and that change must have no effect any more.
+ * contains a change of the voters. The old group decided that change, so the change must have no
+ * effect any more.
  */
 static void new_nodes_join_the_new_group(struct kunit *test)
 {
@@ -338,7 +339,7 @@ static void group_without_a_quorum_for_phase_1_is_recovered(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, recover(c, 5, NULL), 0);
 }
 
-/* Operators recovered the group on two nodes that did not reach each other. */
+/* Operators recover the group at two nodes while these nodes cannot reach each other. */
 static void group_that_was_recovered_twice_has_no_successor(struct kunit *test)
 {
 	struct cluster *c = new_ruin(test);
@@ -357,8 +358,8 @@ static void group_that_was_recovered_twice_has_no_successor(struct kunit *test)
 }
 
 /*
- * A trim normally keeps the log entry that contains the membership in force. The first membership
- * of a recovered group comes from no log entry, so here the trim keeps none.
+ * A trim normally keeps the log entry that contains the current membership. But the first
+ * membership of a recovered group does not come from a log entry, so here the trim keeps no entry.
  */
 static void log_of_a_recovered_group_is_trimmed(struct kunit *test)
 {
@@ -415,8 +416,8 @@ static void numbers_jump_where_the_group_was_recovered(struct kunit *test)
 }
 
 /*
- * The group was recovered at node 3, and node 3 is up. Node 2 must refuse to recover the group as
- * well, because both new groups would use the same instance numbers.
+ * The group was recovered at node 3, and node 3 is up. Node 2 must refuse a second recovery of the
+ * group, because both new groups would use the same instance numbers.
  */
 static void group_is_recovered_at_one_node_only(struct kunit *test)
 {
@@ -477,7 +478,7 @@ static struct cluster *new_ruin_of_5(struct kunit *test)
 
 /*
  * Node 4 is still in the old group when node 1 starts without an identity. Node 1 must join the new
- * group, so node 4 must not send it the old identity.
+ * group, so node 4 must not send the old identity to node 1.
  */
 static void old_voter_gives_the_old_identity_to_no_new_host(struct kunit *test)
 {
@@ -566,10 +567,10 @@ static void node_with_more_votes_wins(struct kunit *test)
 }
 
 /*
- * Node 3 has voted for a change of the voters at instance 2, but has learned no decision. A change
- * is based on one version of the membership, here on version 0 of the old group. The first
- * membership of the new group has version 0, too. Even so, the change must have no effect in the
- * new group, because it would bring back the lost voters.
+ * Node 3 has voted for a change of the voters at instance 2, but has learned no decision. Each
+ * change is based on one version of the membership. This change is based on version 0 of the old
+ * group. The first membership of the new group has version 0, too. Even so, the change must have no
+ * effect in the new group, because it would bring back the lost voters.
  */
 static void old_change_has_no_effect_in_the_new_group(struct kunit *test)
 {

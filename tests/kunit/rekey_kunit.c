@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of key changes: a group goes on while its key changes, and refuses nodes without
- * the key.
+ * Tests of key changes. A group keeps working while its key changes. The group refuses nodes that
+ * do not have the key.
  */
 
 #include "cluster.h"
@@ -16,7 +16,10 @@ static void make_key(struct paxos_key *key, u8 seed)
 	paxos_key_make(key, secret);
 }
 
-/* Does the node send with the key made from @seed? Seed 0 stands for sending without a key. */
+/*
+ * Does the node send with the key made from @seed? If @seed is 0, check that the node sends without
+ * a key.
+ */
 static bool sends_with_key(struct cluster *c, u8 id, u8 seed)
 {
 	struct paxos_key key = { };
@@ -145,7 +148,7 @@ static void small_groups_can_change_their_key(struct kunit *test)
 
 /*
  * The operator gives node 3 the key that the node already uses. The node must not store a second
- * copy, because it needs that place in its key ring for the next key.
+ * copy, because the copy would fill the place in the key ring that the next key needs.
  */
 static void present_key_again_does_not_block_a_change(struct kunit *test)
 {
@@ -169,8 +172,9 @@ static void present_key_again_does_not_block_a_change(struct kunit *test)
 }
 
 /*
- * HELLOs report only the id of a key. If the new key had the id of the present key, all members
- * would seem to have the new key already. But they would drop each datagram that is sent with it.
+ * A HELLO contains only the id of a key. If the new key had the id of the present key, all members
+ * would seem to have the new key already. But they would drop each datagram that is sent with the
+ * new key.
  */
 static void key_with_the_id_of_the_present_one_is_refused(struct kunit *test)
 {
@@ -190,7 +194,7 @@ static void key_with_the_id_of_the_present_one_is_refused(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, sends_with_key(c, 1, 1));
 }
 
-/* After a leak of the old key the node must not wait for other members. */
+/* If the old key has leaked, the node must not wait for other members. */
 static void forced_change_drops_the_old_key_at_once(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -215,8 +219,9 @@ static void second_change_during_the_first_is_refused(struct kunit *test)
 	u8 id;
 
 	/*
-	 * Node 3 gets the new key, but no datagrams from the other nodes. So node 3 does not learn
-	 * that they have the new key, and goes on sending with the old key.
+	 * Node 3 gets the new key, but it receives no datagrams from the other nodes. So node 3
+	 * does not learn that the other nodes have the new key. Node 3 therefore goes on sending
+	 * with the old key.
 	 */
 	for (id = 1; id <= 2; id++)
 		KUNIT_EXPECT_EQ(test, cluster_rekey(c, id, 1, false), 0);
@@ -235,7 +240,7 @@ static void second_change_during_the_first_is_refused(struct kunit *test)
 
 /*
  * Nodes 1 and 2 have got key 1, but do not send with it yet, because node 3 lacks it. Now the
- * operator replaces key 1 with key 2 at node 1. This takes two steps: the node first stops
+ * operator tells node 1 to replace key 1 with key 2. This takes two steps: the node first stops
  * accepting key 1, and later stores key 2. In between, the module waits until no CPU uses key 1 any
  * more. During this wait, node 3 gets key 1 after all, and reports that key in a HELLO. This HELLO
  * must not make node 1 use key 1.

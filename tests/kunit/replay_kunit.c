@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of replay protection. Some test the window in which a node remembers the sequence numbers
- * that it has seen. The last test records all datagrams of a run and sends them again. P34, P39
+ * Tests of replay protection. Some tests check the window in which a node remembers the sequence
+ * numbers that it has seen. The last test records all datagrams of a run and sends them again. P34,
+ * P39
  */
 
 #include "cluster.h"
@@ -78,8 +79,8 @@ static void jump_clears_the_whole_window(struct kunit *test)
 }
 
 /*
- * Deliver a message of node 2 with this key id, boot and sequence number. Key id 0 means that the
- * group has no key.
+ * Deliver a message from node 2. Its header gets the given key id, boot and sequence number. Key id
+ * 0 means that the group has no key.
  */
 static enum paxos_reason receive(struct cluster_node *node, u16 key, u32 boot, u64 sequence,
 				 struct paxos_msg *msg)
@@ -136,8 +137,8 @@ static void repeated_hello_with_a_key_is_refused(struct kunit *test)
 }
 
 /*
- * Without a key, any host can forge a high sequence number. So a node must not drop later messages
- * because their numbers are lower.
+ * Without a key, any host can forge a high sequence number. So a lower sequence number must not
+ * make a node drop a later message.
  */
 static void high_number_without_a_key_does_not_count(struct kunit *test)
 {
@@ -168,7 +169,7 @@ static void numbers_begin_again_with_each_boot(struct kunit *test)
 }
 
 /*
- * A node knows the incarnation of each voter from the membership. But it can detect replays only
+ * The membership tells a node the incarnation of each voter. But the node can detect replays only
  * after the voter's first HELLO, which shows the voter's present boot and sequence number. So if
  * the group has a key, the node drops the voter's other messages until then.
  */

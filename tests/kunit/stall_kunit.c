@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of stalls. A leader is stalled if it has work but decides nothing. It then gives up its
- * grant, but only if a quorum of the other voters has room in their logs. P38
+ * grant, but only if enough other voters for a quorum have room in their logs. P38
  */
 
 #include "cluster.h"
 
 #define OWNER	CLUSTER_OWNER
 
-/* Advance the time. Meanwhile renew the grant of node 1, as its candidate would do. */
+/* Advance the time. Meanwhile renew the grant of node 1, in place of its candidate. */
 static void pass_with_renewals(struct cluster *c, u32 ms)
 {
 	struct paxos_event renew = { .type = PAXOS_EVENT_RENEW, .grant.owner = OWNER };
@@ -21,8 +21,8 @@ static void pass_with_renewals(struct cluster *c, u32 ms)
 }
 
 /*
- * Make node 1 the leader, and let it decide ten values. Then submit one more value, and lose all
- * ACCEPTs from now on.
+ * Make node 1 the leader, and let it decide ten values. Then submit one more value, and drop all
+ * ACCEPTs from then on.
  */
 static struct cluster *new_stalled_cluster(struct kunit *test, unsigned int n)
 {
@@ -69,7 +69,9 @@ static void leader_that_decides_values_slowly_stays(struct kunit *test)
 	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
-/* A new leader would not help, because the full logs would stall it, too. */
+/*
+ * A new leader would not help, because the full logs of the voters would stall the new leader, too.
+ */
 static void leader_stays_with_an_alarm_if_the_others_are_full(struct kunit *test)
 {
 	struct cluster *c = new_stalled_cluster(test, 3);
@@ -87,8 +89,8 @@ static void leader_stays_with_an_alarm_if_the_others_are_full(struct kunit *test
 }
 
 /*
- * A new leader answers barriers only after it has decided a value, if necessary a no-op. This
- * leader cannot propose the no-op, because its log is full.
+ * A new leader answers barriers only after it has decided a value. If no value is waiting, the
+ * leader proposes a no-op. This leader cannot propose the no-op, because its log is full.
  */
 static void full_leader_gives_up_if_only_barriers_wait(struct kunit *test)
 {
@@ -180,7 +182,10 @@ static void fill_log(struct cluster_node *node)
 	node->pool.limit = node->pool.given;
 }
 
-/* Make node 1 the leader of an idle group. Its log has no room for a value of node 2. */
+/*
+ * Make node 1 the leader of an idle group. Node 2 submits a value, and the leader's log has no room
+ * for it.
+ */
 static struct cluster *new_cluster_with_a_full_leader(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -206,8 +211,8 @@ static void leader_with_a_full_log_gives_up(struct kunit *test)
 }
 
 /*
- * The waiting value is decided as soon as the log has room. After that the leader decides nothing
- * because it is idle, which is not a stall.
+ * The waiting value is decided as soon as the log has room. Afterwards the leader decides nothing,
+ * because it has no work. An idle leader is not stalled.
  */
 static void leader_stays_once_its_full_log_has_room_again(struct kunit *test)
 {
@@ -223,8 +228,8 @@ static void leader_stays_once_its_full_log_has_room_again(struct kunit *test)
 }
 
 /*
- * A client at the leader submits a value. The leader has memory for the value, but none for the
- * slot of its instance.
+ * A client at the leader submits a value. The leader has memory for the value, but it has no memory
+ * for the slot of the value's instance.
  */
 static void leader_without_room_for_its_own_client_gives_up(struct kunit *test)
 {

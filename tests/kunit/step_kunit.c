@@ -20,7 +20,9 @@ static struct bed *new_bed(struct kunit *test)
 	return bed;
 }
 
-/* Mark the incarnation of node 2 as known, as if node 2 had proved it with a HELLO. */
+/*
+ * Mark the incarnation of node 2 as known, as if node 2 had proved this incarnation with a HELLO.
+ */
 static void prove(struct bed *bed)
 {
 	struct paxos_peer *peer = paxos_core_peer(&bed->node->core, 2);
@@ -30,7 +32,7 @@ static void prove(struct bed *bed)
 	memcpy(peer->incarnation, bed->header.incarnation, PAXOS_ID_BYTES);
 }
 
-/* Make a message of node 2 that passes all checks. */
+/* Make a message that comes from node 2 and passes all checks. */
 static void make_message(struct bed *bed, u8 type)
 {
 	struct paxos_value *v = cluster_value(bed->node, 1, 50);
@@ -206,9 +208,9 @@ static void message_with_another_identity_is_dropped(struct kunit *test)
 
 /*
  * A message of phase 1 or 2 must come from a voter, with the incarnation that the membership lists
- * for this voter. The other types in kinds[] may come from any member whose incarnation the
- * receiver knows. This test skips HELLO and INIT, because their handlers check the incarnation
- * themselves. P8, P24
+ * for this voter. The other types in kinds[] may come from any member, if the receiver knows the
+ * member's incarnation. This test skips HELLO and INIT, because their handlers check the
+ * incarnation themselves. P8, P24
  */
 static void message_of_an_unknown_incarnation_is_dropped(struct kunit *test)
 {
@@ -335,7 +337,10 @@ static void voters_cannot_change_after_init(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, set_member(node, 4, PAXOS_ROLE_VOTER), -EBUSY);
 	KUNIT_EXPECT_EQ(test, set_member(node, 2, PAXOS_ROLE_LEARNER), -EBUSY);
 	KUNIT_EXPECT_EQ(test, delete_member(node, 2), -EBUSY);
-	/* Learners can still be added and deleted, and adding a voter again is no error. */
+	/*
+	 * Learners can still be added and deleted, and it is not an error to add an existing voter
+	 * again.
+	 */
 	KUNIT_EXPECT_EQ(test, set_member(node, 4, PAXOS_ROLE_LEARNER), 0);
 	KUNIT_EXPECT_EQ(test, set_member(node, 2, PAXOS_ROLE_VOTER), 0);
 	KUNIT_EXPECT_EQ(test, delete_member(node, 4), 0);
@@ -412,8 +417,8 @@ static void receive_hello(struct cluster_node *node, u8 from, u64 prefix)
 }
 
 /*
- * A trim without force needs a quorum of voters that have the log up to the new trim point. This
- * node is one of them. P22
+ * Unless a trim is forced, a quorum of voters must have the log up to the new trim point. This node
+ * counts towards the quorum. P22
  */
 static void trim_above_what_a_quorum_has_is_refused(struct kunit *test)
 {
@@ -429,7 +434,9 @@ static void trim_above_what_a_quorum_has_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, trim(node, 5, false), -EBUSY);
 	KUNIT_EXPECT_EQ(test, trim(node, 4, false), 0);
 	KUNIT_EXPECT_EQ(test, node->core.log.trim, 4);
-	/* A request to trim below the trim point is no error, but the trim point never falls. */
+	/*
+	 * A request to trim below the trim point is not an error, but the trim point never falls.
+	 */
 	KUNIT_EXPECT_EQ(test, trim(node, 3, false), 0);
 	KUNIT_EXPECT_EQ(test, node->core.log.trim, 4);
 	KUNIT_EXPECT_EQ(test, trim(node, 9, true), 0);
@@ -488,7 +495,9 @@ static void filling_log_raises_one_alarm(struct kunit *test)
 	}
 }
 
-/* A tick at the deadline must do all that is due, or the timer would fire without end. */
+/*
+ * A tick at the deadline must do all work that is due. Otherwise the timer would fire without end.
+ */
 static void tick_at_the_deadline_does_all_that_is_due(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -571,8 +580,8 @@ static void step_returns_what_its_caller_has_to_do(struct kunit *test)
 }
 
 /*
- * After a trim, each step frees only a few pages. The core asks for further ticks, through its
- * deadline, until all trimmed pages are free.
+ * After a trim, each step frees only a few pages. The core keeps setting an early deadline, so
+ * further ticks follow until all trimmed pages are free.
  */
 static void trimmed_pages_are_freed_in_several_steps(struct kunit *test)
 {

@@ -19,8 +19,8 @@ static struct paxos_submission *nth_done(struct cluster *c, u8 id, u32 nth)
 }
 
 /*
- * Check that the log has each value once, in order from @first on, and that the owner got
- * the results.
+ * Check that the log has each value exactly once, and that the values are in order, beginning at
+ * instance @first. Also check that the owner got the results.
  */
 static void expect_in_order(struct cluster *c, u8 id, struct paxos_value **value, u32 n, u64 first)
 {
@@ -50,7 +50,7 @@ static void follower_sends_its_values_in_one_datagram(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 1);
 	cluster_pass(c, PAXOS_TELL_MS);
 	expect_in_order(c, 2, value, 9, 1);
-	/* The values are in the log of node 2 now, so it does not send them again. */
+	/* The values are in the log of node 2 now, so node 2 does not send them again. */
 	cluster_pass(c, 100);
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 1);
 }
@@ -291,8 +291,9 @@ static void values_of_an_ended_owner_are_dropped(struct kunit *test)
 
 /*
  * A node numbers the values that it sends to the leader. Here the SUBMITs of six values are lost.
- * Before the node sends them again, the owner of two values ends, so the node withdraws these two.
- * The leader must not wait for their numbers.
+ * Before the node sends the SUBMITs again, the program that owns two of the values exits. So the
+ * node withdraws these two values. The leader must not wait for the numbers of the withdrawn
+ * values.
  */
 static void leader_skips_numbers_of_withdrawn_values(struct kunit *test)
 {
@@ -546,7 +547,7 @@ static void trim_ends_the_refusal_of_values(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);
 }
 
-/* The numbers that a member gives to its values are valid only within one boot of the member. */
+/* The numbers that a member gives to its values are valid only until the member restarts. */
 static void submit_from_before_a_restart_is_dropped(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -782,9 +783,9 @@ static void restarted_relay_gets_the_values_again(struct kunit *test)
 }
 
 /*
- * Node 5 prefers the relay that follows the highest ballot. The test pretends that member @relay
- * does so, and node 5 chooses this member first. But no datagram from node 5 reaches this member,
- * so node 5 must try another relay.
+ * Node 5 prefers the relay whose leader has the highest ballot. The test pretends that the leader
+ * of member @relay has this ballot, so node 5 chooses this member first. But no datagram from node
+ * 5 reaches this member, so node 5 must try another relay.
  */
 static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 {
@@ -807,8 +808,8 @@ static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 }
 
 /*
- * Node 3 gets a false acknowledgement with an absurdly high number, and gives its values even
- * higher numbers from then on. When the leader changes, node 3 must go back to lower numbers. P39
+ * Node 3 gets a false acknowledgement with an absurdly high number, and from then on it numbers its
+ * values above that number. When the leader changes, node 3 must go back to lower numbers. P39
  */
 static void false_number_is_dropped_with_the_next_leader(struct kunit *test)
 {
@@ -880,7 +881,7 @@ static void unreachable_relay_is_replaced(struct kunit *test)
 
 /*
  * The search for a relay compares the members in the order of their ids. Here the unreachable relay
- * is the last one in that order, and it must not win again.
+ * is the last one in that order, and the search must not choose it again.
  */
 static void unreachable_relay_with_the_highest_id_is_replaced(struct kunit *test)
 {
@@ -888,10 +889,10 @@ static void unreachable_relay_with_the_highest_id_is_replaced(struct kunit *test
 }
 
 /*
- * Node 3 sends two values to the leader, and is then cut off from it. Node 3 sends further values
- * to a relay. This relay seems to follow an older ballot, so node 3 acts as if the leader had
- * changed. Finally the link works again, and node 3 sends the values to the same leader as at
- * first. The leader remembers the numbers of the first two values, so node 3 must not use these
+ * Node 3 sends two values to the leader, and is then cut off from the leader. Node 3 sends further
+ * values to a relay. This relay seems to follow a leader with an older ballot, so node 3 acts as if
+ * the leader had changed. Finally the link works again, and node 3 sends the values to the original
+ * leader. The leader remembers the numbers of the first two values, so node 3 must not use these
  * numbers again. P28
  */
 static void numbers_for_a_leader_are_not_reused(struct kunit *test)
@@ -919,7 +920,7 @@ static void numbers_for_a_leader_are_not_reused(struct kunit *test)
 
 /*
  * The relay is cut off from the leader, too, and now needs a relay itself. It sends only its own
- * values there, and drops the values of node 5.
+ * values to the second relay, and drops the values of node 5.
  */
 static void relayed_values_do_not_go_to_a_second_relay(struct kunit *test)
 {
@@ -948,7 +949,10 @@ static void relayed_values_do_not_go_to_a_second_relay(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->node[relay - 1]->n_done, 1);
 }
 
-/* A client submits its value again at another node, which already relays this value. */
+/*
+ * A client submits its value at node 5, and then again at node 2. Node 2 is already the relay for
+ * this value.
+ */
 static void relay_takes_a_relayed_value_from_its_own_client(struct kunit *test)
 {
 	struct cluster *c = new_group_with_a_cut_link(test, 5);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of keys and authentication tags. Some tests check which datagrams are accepted. Others
- * check the example datagrams that the documentation gives for other implementations. P34
+ * Tests of keys and authentication tags. Some tests check which datagrams are accepted. Other tests
+ * check the example datagrams in the documentation. These examples are meant for authors of other
+ * implementations. P34
  */
 
 #include "cluster.h"
@@ -185,7 +186,7 @@ static size_t encode_hello(struct bed *bed)
 	return paxos_wire_encode(bed->bytes, sizeof(bed->bytes), &bed->header, &bed->msg);
 }
 
-/* Key ids have only 16 bits, so a node must not rely on them to tell two keys apart. */
+/* Key ids have only 16 bits, so two different keys may have the same id. */
 static void both_keys_with_the_same_id_are_tried(struct kunit *test)
 {
 	struct paxos_keyring ring = { .accepts = 3 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests with datagrams that pass through the kernel's UDP. The tests send truncated and random
- * datagrams, use IP fragments and IPv6, and let the allocation of an answer fail. The module must
- * count each datagram exactly once.
+ * These tests send datagrams through the kernel's UDP. They send truncated and random datagrams,
+ * use IP fragments and IPv6, and let the allocation of an answer fail. The module must count each
+ * datagram exactly once.
  */
 
 #include <kunit/test.h>
@@ -39,7 +39,7 @@
  * @non_member: a socket at an address that no member has
  * @mtu: MTU of the loopback device before the test
  * @length: length of @bytes
- * @bytes: a HELLO of the member that asks for an answer
+ * @bytes: a HELLO from the member; this HELLO asks for an answer
  * @wire: a copy of @bytes with the authentication tag filled in
  * @subkeys: cache of keys for tags
  */
@@ -218,7 +218,7 @@ static int match_counter(void *ctx, const char *name, u64 value)
 	return 0;
 }
 
-/* Add up the counters of this name in the group and in the namespace. */
+/* Add up the group's counter and the namespace's counter that are called @name. */
 static struct wanted count(const struct bed *bed, const char *name)
 {
 	struct wanted wanted = { .name = name };
@@ -244,7 +244,7 @@ static void expect_counted(struct kunit *test, const struct bed *bed, struct wan
 	KUNIT_EXPECT_EQ_MSG(test, after.sum, before.sum + more, "%s", name);
 }
 
-/* Send a datagram, and check that it is counted once, under this name. */
+/* Send a datagram, and check that it is counted exactly once, in the counter @name. */
 static void expect(struct kunit *test, struct bed *bed, u32 length, const char *name)
 {
 	struct wanted before = count(bed, name);
@@ -341,12 +341,12 @@ static void random_datagrams_are_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->group->pool.given, given);
 	/*
 	 * The datagrams must get no answers. But the group sends a HELLO each second anyway, so
-	 * only check that it sent less than one HELLO for every ten datagrams.
+	 * check only that the group sent less than one HELLO for every ten datagrams.
 	 */
 	KUNIT_EXPECT_LT(test, count(bed, "out-bytes").value, sent + n / 10 * whole);
 }
 
-/* Wait up to @ms milliseconds for a datagram of the group. */
+/* Wait up to @ms milliseconds for the group to send a datagram to the socket @at. */
 static bool receive_from_group(struct bed *bed, struct socket *at, u32 ms)
 {
 	struct kvec vec = { bed->wire, sizeof(bed->wire) };
@@ -356,7 +356,7 @@ static bool receive_from_group(struct bed *bed, struct socket *at, u32 ms)
 	return kernel_recvmsg(at, &msg, &vec, 1, vec.iov_len, 0) > 0;
 }
 
-/* The numbers must rise, because a receiver with a key accepts each number only once. P34 */
+/* The numbers must rise, because a receiver that has a key refuses a repeated number. P34 */
 static void sequence_numbers_of_datagrams_rise(struct kunit *test)
 {
 	const struct paxos_wire_header *head;
@@ -375,7 +375,8 @@ static void sequence_numbers_of_datagrams_rise(struct kunit *test)
 
 /*
  * When a member gets a new address, this node must send a HELLO there at once. The test checks that
- * the change of the address makes a HELLO due, and that a datagram arrives at the new address.
+ * a HELLO becomes due when the address changes. It also checks that a datagram arrives at the new
+ * address.
  */
 static void member_with_a_new_address_gets_a_hello(struct kunit *test)
 {
@@ -400,7 +401,7 @@ static void member_with_a_new_address_gets_a_hello(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, receive_from_group(bed, bed->non_member, 30000));
 }
 
-/* With a broadcast address, all hosts of the network would get the datagrams for one node. */
+/* If a node had a broadcast address, all hosts of the network would get its datagrams. */
 static void broadcast_address_is_refused(struct kunit *test)
 {
 	struct bed *bed = test->priv;
@@ -513,7 +514,7 @@ static u64 count_answers(const struct bed *bed)
 #endif
 
 /*
- * Receive a HELLO again and again, and in round k let the k-th allocation fail. The HELLO must
+ * Receive a HELLO again and again. In round k, the k-th allocation fails. The HELLO must
  * always be processed. Its answer may be lost, but then a counter must show the loss. The answer
  * may also be sent in spite of the failure, because the kernel can do without some of its
  * allocations.

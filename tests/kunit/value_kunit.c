@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of values: reading and writing bytes, digests, and allocation. A long value is stored in
- * several chunks of the pool, so many tests cross the border between two chunks.
+ * These tests check how values are read, written and allocated, and how their digests are computed.
+ * A long value is stored in several chunks of the pool, so many tests cross the border between two
+ * chunks.
  */
 
 #include "cluster.h"
@@ -14,8 +15,8 @@ struct size_of_value {
 };
 
 /*
- * The longest value that fits into one chunk. This length differs between architectures, because
- * struct paxos_value contains pointers.
+ * The length of the longest value that fits into one chunk. This length differs between
+ * architectures, because struct paxos_value contains pointers.
  */
 #define INLINE_MAX	(2048 - (u32)offsetof(struct paxos_value, bytes))
 
@@ -269,7 +270,7 @@ static void failed_allocation_leaks_nothing(struct kunit *test)
 }
 
 /*
- * A failed allocation reports a full log only if the pool has reached its limit. Below the limit
+ * A failed allocation reports a full log only if the pool has reached its limit. Below the limit,
  * the failure is temporary, because a worker will add memory.
  */
 static void failed_allocation_reports_a_full_log(struct kunit *test)

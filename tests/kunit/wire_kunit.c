@@ -232,7 +232,7 @@ static void accept_short(struct bed *bed)
 	add_entry(bed, 11, BALLOT)->kind = PAXOS_KIND_CLOSE;
 }
 
-/* Add entries of one client with successive sequences. */
+/* Add entries that have the same client and successive sequence numbers. */
 static void add_run(struct bed *bed, u64 first, u64 ballot, u16 n)
 {
 	struct paxos_entry *entry;
@@ -628,7 +628,7 @@ static void truncated_message_is_refused(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, decode(bed, bed->bytes, length), PAXOS_REASON_SHORT);
 	for (; length < bed->length; length++)
 		KUNIT_EXPECT_EQ(test, decode(bed, bed->bytes, length), PAXOS_REASON_LENGTH);
-	/* Repeat the check with a length field that fits the shorter datagram. */
+	/* Repeat the check, but set the length field to the shortened length. */
 	for (length = PAXOS_WIRE_FRAME; length < bed->length; length++) {
 		set_length(bed->bytes, length);
 		KUNIT_EXPECT_EQ_MSG(test, decode(bed, bed->bytes, length), PAXOS_REASON_LENGTH,
@@ -855,8 +855,8 @@ struct wrong_field {
 }
 
 /*
- * A field of the nth entry. @skip is the number of value bytes, with padding, that the earlier
- * entries carry.
+ * A field of the nth entry. @skip says how many bytes the values of the earlier entries take,
+ * including their padding.
  */
 #define E(body, n, skip, member) { \
 	.at = HEADER + sizeof(struct paxos_wire_##body) + \
@@ -1275,8 +1275,9 @@ static void last_page_that_announces_more_is_refused(struct kunit *test)
 }
 
 /*
- * Can paxos_outbox_vote() or paxos_outbox_append() build this message? The first builds any
- * ACCEPTED. The second always includes the bytes of a short value, and never those of a long one.
+ * Can paxos_outbox_vote() or paxos_outbox_append() build this message? paxos_outbox_vote() can
+ * build any ACCEPTED. paxos_outbox_append() always includes the bytes of a short value, and never
+ * includes the bytes of a long value.
  */
 static bool can_append(const struct paxos_msg *msg)
 {
@@ -1297,8 +1298,8 @@ static bool can_append(const struct paxos_msg *msg)
 }
 
 /*
- * Get the value of an entry. If the entry carries no bytes, make a value without memory for its
- * bytes, so that a sanitizer detects any code that reads them.
+ * Get the value of an entry. If the entry carries no bytes, make a value that has no memory for its
+ * bytes. A sanitizer then detects any code that reads those bytes.
  */
 static struct paxos_value *value_of(struct kunit *test, const struct paxos_entry *e)
 {
@@ -1316,7 +1317,7 @@ static struct paxos_value *value_of(struct kunit *test, const struct paxos_entry
 
 /*
  * The outbox keeps track of the size of a message while entries are appended. This size must be
- * correct at each step, and not only when the message is complete.
+ * correct after each entry, even if the message is not complete yet.
  */
 static void appended_entries_give_the_same_datagram(struct kunit *test)
 {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make -C tests/lin O=DIR builds the checker of linearizability and its tests.
+# make -C tests/lin O=DIR builds the linearizability checker and the checker's tests.
 
 top := ../..
 O := $(top)/build/lin

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A brute-force check that follows the definition of linearizability. It tries every order of every
- * subset of the operations that may have taken effect, so it is only fast enough for small
- * histories. lin_test.c compares the real search with this check.
+ * A brute-force check that follows the definition of linearizability. It takes the operations that
+ * may have taken effect, and tries every subset of them in every order. So it is too slow for all
+ * but small histories. lin_test.c compares the real search with this check.
  */
 #include <stdlib.h>
 
@@ -82,9 +82,10 @@ bool brute_check(const struct lin_model *model, const struct lin_history *histor
 }
 
 /*
- * Check the report of a violation. The report contains the stuck operation, which is the first one
- * whose result does not fit, and an order of earlier operations. That order must be possible. It
- * must also include all successful operations on the key that returned before the stuck one.
+ * Check that the report of a violation is right. The report names the stuck operation, which is the
+ * first one whose result does not fit. The report also contains an order of earlier operations.
+ * That order must be possible. It must also include each successful operation that has the same key
+ * as the stuck one and returned before it.
  */
 bool brute_replay(const struct lin_model *model, const struct lin_history *history,
 		  const struct lin_report *report)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Storage for a history: its operations, and the names of clients, keys and values. Each name is
- * stored once, and operations refer to it by a number, its symbol.
+ * This file stores the operations of a history, and the names of clients, keys and values. Each
+ * name is stored once, and operations refer to it by a number, its symbol.
  */
 
 #include <inttypes.h>
@@ -38,7 +38,7 @@ void lin_history_free(struct lin_history *history)
 	lin_history_init(history);
 }
 
-/* Returns the slot of a name, or the free slot for it. */
+/* Returns the slot that contains the name. For a new name, returns the free slot to use. */
 static size_t place(const struct lin_history *history, const char *name)
 {
 	uint64_t hash = 0xcbf29ce484222325ULL;
@@ -67,7 +67,7 @@ static void rehash(struct lin_history *history)
 		history->hash[place(history, history->name[i])] = (uint32_t)i + 1;
 }
 
-/* Returns the number of a name. A new name gets the next number. */
+/* Returns the symbol of a name. A new name gets the next unused symbol. */
 uint32_t lin_symbol(struct lin_history *history, const char *name)
 {
 	size_t i;
@@ -88,8 +88,8 @@ uint32_t lin_symbol(struct lin_history *history, const char *name)
 }
 
 /*
- * Add a copy of an operation to the history, with the arguments in @args and the results in
- * @results. Operations can be added in any order.
+ * Add a copy of an operation to the history. @args contains the operation's arguments, and @results
+ * contains its results. Operations can be added in any order.
  */
 struct lin_op *lin_add(struct lin_history *history, const struct lin_op *op,
 		       const uint64_t *args, const uint64_t *results)
@@ -112,7 +112,7 @@ struct lin_op *lin_add(struct lin_history *history, const struct lin_op *op,
 	return copy;
 }
 
-/* Returns a word as text. @type is n for a number or w for a symbol. */
+/* Returns a word as text. @type is 'n' if the word is a number, and 'w' if it is a symbol. */
 const char *lin_word(const struct lin_history *history, char type, uint64_t word, char text[32])
 {
 	static const char *const words[LIN_WORDS] = { "none", "busy", "stale", "yes", "no" };

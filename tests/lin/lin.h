@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A checker of linearizability (P29). Its input is a history: the operations that clients have run
- * on an object, each with its result and with the times of its invocation and its return.
+ * A checker of linearizability (P29). Its input is a history, which lists the operations that
+ * clients have run on an object. For each operation, the history gives the result, the time of the
+ * invocation, and the time of the return.
  *
  * The history is linearizable if a single object could have given the same results by executing one
  * operation after another. In that order, each operation must take effect between its invocation
@@ -18,7 +19,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Special words, which may be used in place of a number or a value. */
+/* These special words may be used in place of a number or a value. */
 #define LIN_NONE	0x8000000000000000ULL
 #define LIN_BUSY	(LIN_NONE + 1)
 #define LIN_STALE	(LIN_NONE + 2)
@@ -26,7 +27,7 @@
 #define LIN_NO		(LIN_NONE + 4)
 #define LIN_WORDS	5
 
-/* Return time of an operation with an unknown result. */
+/* If the result of an operation is unknown, this is the time of its return. */
 #define LIN_NEVER	UINT64_MAX
 
 /**
@@ -57,12 +58,12 @@ enum lin_verdict {
  * struct lin_op - an operation of a client
  * @invoke: time of the invocation; only the order of times matters
  * @ret: time of the return, LIN_NEVER for LIN_MAYBE
- * @client: name of the client as a symbol, which is an index in &lin_history.name
- * @key: name of the object as a symbol
+ * @client: symbol of the client's name; a symbol is an index in &lin_history.name
+ * @key: symbol of the object's name
  * @verb: index in &lin_model.verb
  * @outcome: enum lin_outcome
  * @n_args: number of arguments in @word
- * @n_results: number of results in @word, after the arguments
+ * @n_results: number of results in @word; the results follow the arguments
  * @line: line of the operation in the text file, 0 = not read from a file
  * @word: the arguments and results; each is a number, a symbol, or a special word like LIN_NONE
  */
@@ -125,7 +126,7 @@ struct lin_verb {
  * struct lin_model - a kind of object
  * @name: name of the model
  * @verb: operations of the object; the last element has no name
- * @by_client: the effect of an operation depends on its client
+ * @by_client: true if the effect of an operation depends on its client
  * @first: initial state
  * @prepare: allocate data for checking the operations on one key; the other functions get this data
  *	as @prepared. NULL = the model needs no such data.
@@ -157,9 +158,11 @@ struct lin_model {
  * @verdict: the verdict
  * @key: for LIN_VIOLATED, the object that is not linearizable; for LIN_GAVE_UP, the first object on
  *	which the search gave up
- * @stuck: for LIN_VIOLATED, the first operation, by time of return, whose result does not fit
+ * @stuck: for LIN_VIOLATED, the operation whose result does not fit. If there are several, @stuck
+ *	is the one that returned first.
  * @stuck_at: how far the search has got. The search sorts the invocations and returns of the key's
- *	successful operations by time. This is the position of the return of @stuck in that list.
+ *	successful operations by time. @stuck_at is the position in that list at which @stuck
+ *	returns.
  * @placed: for LIN_VIOLATED, a possible order of the operations before @stuck
  * @n_placed: length of @placed
  * @state: for LIN_VIOLATED, the state of the object after the operations in @placed, as text

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * lin-test [SEED [N]]: tests the checker and prints KTAP. For each model, the checker gets N small
- * random histories. Each verdict must equal that of brute.c, which tries all orders. The checker
- * also gets a few long histories, and must be done with them quickly.
+ * random histories. The checker must reach the same verdict as brute.c, which tries all orders. The
+ * checker also gets a few long histories, and must be done with them quickly.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -92,8 +92,8 @@ static void try_small(const struct lin_model *model, uint64_t seed, unsigned int
 }
 
 /*
- * Check five long correct histories that have a few timeouts. Then falsify one result in each
- * history, and check it again.
+ * Check five histories that are long and correct, and that have a few timeouts. Then falsify one
+ * result in each history, and check it again.
  */
 static void try_large(const struct lin_model *model, uint64_t seed)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A lock with tokens (P27). The lock has at most one holder. Each new holder gets a token, a number
- * that is higher than all earlier tokens. The lock never expires on its own, only by the operation
- * "expire".
+ * that is higher than all earlier tokens. The lock never expires on its own. Only the operation
+ * "expire" makes it expire.
  *
  *	acquire = ok TOKEN | ok busy
  *	release TOKEN = ok | ok stale	stale: the client does not hold the lock with this token
@@ -10,15 +10,16 @@
  *	holder = ok TOKEN | ok none
  *	cancel = ok			a release by a client that does not know its token
  *
- * An acquire with an unknown result may have taken the lock. In that case the model only knows that
+ * An acquire with an unknown result may have taken the lock. In that case the model knows only that
  * the holder's token is higher than all earlier tokens. The model learns the exact token from the
- * first operation that shows it: a "holder" that returns it, or a "release" or "expire" that
- * succeeds with it.
+ * first operation that shows the token. That operation is a "holder" that returns the token, or a
+ * "release" or "expire" that succeeds with the token.
  *
- * While the holder's token is unknown, a "release" or "expire" may return stale. This can show that
- * the token in its argument is not the holder's token. The model does not store that fact. It
- * assumes that a client only passes a token that an earlier result has shown. The unknown token is
- * higher than all such tokens, so the stale result tells the model nothing new.
+ * While the holder's token is unknown, a "release" or "expire" may return stale. This result can
+ * show that the token in the operation's argument is not the holder's token. The model does not
+ * store that fact. The model assumes that every token that a client passes has appeared in an
+ * earlier result. The unknown token is higher than all such tokens, so the stale result tells the
+ * model nothing new.
  */
 #include <inttypes.h>
 

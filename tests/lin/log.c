@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A log, which stores values from index 1 on, without gaps. A stored value never changes.
+ * A log, which stores values without gaps. The first index is 1. A stored value never changes.
  *
  *	append V = ok INDEX
  *	read INDEX = ok V | ok none	none: the log is shorter
  *	prefix N = ok V...		the first N values, or all if there are fewer
  *
  * The search tries many orders of the appends, and so builds many different logs. Each of these
- * logs is stored once, as a shorter log plus one more value, and gets a number. The state of the
- * object is the number of its log, so equal logs give equal states.
+ * logs is stored once and gets a number. A log is stored as a shorter log plus one more value. The
+ * state of the object is the number of its log, so equal logs give equal states.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -27,8 +27,8 @@ static const struct lin_verb verbs[] = {
 
 /*
  * A stored log. It consists of the shorter log whose number is @before, followed by @value. Number
- * 0 is the empty log. @jump is the number of another prefix of this log, chosen so that any prefix
- * can be reached by following only a few @jump and @before links (Myers, 1983).
+ * 0 is the empty log. @jump is the number of another prefix of this log. @jump is chosen so that
+ * any prefix can be reached by following only a few @jump and @before links (Myers, 1983).
  */
 struct stored_log {
 	uint64_t before;
@@ -99,7 +99,7 @@ static uint64_t appended(struct logs *logs, uint64_t before, uint64_t value)
 	return logs->n++;
 }
 
-/* Returns the prefix of @log with this length. */
+/* Returns the prefix of @log that has @length values. */
 static uint64_t cut(const struct logs *logs, uint64_t log, uint64_t length)
 {
 	while (logs->log[log].length > length) {
@@ -111,8 +111,8 @@ static uint64_t cut(const struct logs *logs, uint64_t log, uint64_t length)
 }
 
 /*
- * Record that a result shows @value at @index. If two results show different values, keep the first
- * value. The search will find the contradiction.
+ * Remember that a result shows @value at @index. If two results show different values, keep the
+ * first value. The search will find the contradiction.
  */
 static void store_known(struct logs *logs, uint64_t index, uint64_t value)
 {
@@ -172,7 +172,7 @@ static size_t bytes(const void *model)
 	       logs->n_known * sizeof(*logs->known);
 }
 
-/* Does the log begin with these @n values? The caller ensures that it has at least @n values. */
+/* Does the log begin with these @n values? The log must have at least @n values. */
 static bool begins(const struct logs *logs, uint64_t log, const uint64_t *value, uint64_t n)
 {
 	log = cut(logs, log, n);
@@ -209,9 +209,9 @@ static bool step(void *model, const struct lin_op *op, struct lin_state *state)
 }
 
 /*
- * Does the result of any operation show a different value at the index that this append would get?
- * An append with an unknown result has no index that step() could compare. Without this check, the
- * search would try each such append at every index of a long log.
+ * This append would put its value at the next index. Does the result of any operation show a
+ * different value at that index? An append with an unknown result has no index that step() could
+ * compare. Without this check, the search would try each such append at every index of a long log.
  */
 static bool ruled_out(const void *model, const struct lin_op *op, const struct lin_state *state)
 {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Remembers where the search has already been, so that it does no work twice. search.c explains the
- * terms "placed" and "maybe".
+ * This file remembers where the search has already been, so that the search does no work twice.
+ * search.c explains the terms "placed" and "maybe".
  *
  * A position of the search has two parts:
  * - The key says which operations with known results are placed, and what the state of the object
- *   is. It has nothing to do with the keys that identify objects in a history.
+ *   is. This key has nothing to do with the keys that identify objects in a history.
  * - The set says which maybes are placed.
  *
  * For each key, this file stores all sets with which the search has reached that key. Lowe (2017)
  * skips a position only if both its key and its set were seen before. This file also skips a
- * position if its key was seen with a subset of its set. The earlier visit had more maybes left to
- * place, so it could continue in every way that the new visit can.
+ * position if an earlier visit had the same key and a subset of the position's set. The earlier
+ * visit had more maybes left to place, so it could continue in every way that the new visit can.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -53,7 +53,7 @@ static uint64_t hash(const uint64_t *word, size_t n)
 	return h;
 }
 
-/* Returns the slot of a key, or the free slot for it. */
+/* Returns the slot that contains the key. For a new key, returns the free slot to use. */
 static size_t place(const struct lin_memo *memo, const uint64_t *word, size_t n)
 {
 	size_t i = hash(word, n) & (memo->n_slots - 1);
@@ -84,7 +84,7 @@ static void rehash(struct lin_memo *memo)
 	free(old);
 }
 
-/* Returns the offset of the new record plus one. */
+/* Returns a link to the new record, which is the record's offset plus one. */
 static size_t append(struct lin_memo *memo, uint64_t next, const uint64_t *word, size_t n)
 {
 	size_t at = memo->used;
@@ -113,7 +113,7 @@ static bool has_all(const uint64_t *set, size_t n, const uint64_t *of, size_t n_
 }
 
 /*
- * Record a visit. Returns false if the key was visited before, with this set or with a subset of
+ * Remember a visit. Returns false if the key was visited before, with this set or with a subset of
  * this set.
  */
 bool lin_memo_add(struct lin_memo *memo, const uint64_t *key, size_t n, const uint64_t *set,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A consensus object, which keeps the first proposed value for ever. Each instance of a group's log
- * is such an object.
+ * A consensus object, which permanently keeps the value that was proposed first. Each instance of a
+ * group's log is such an object.
  *
  *	propose V = ok CHOSEN	the first proposed value is chosen, and each client gets it
  *	read = ok CHOSEN | ok none

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Random histories that test the checker. The operations run on simple objects, whose code does
- * not share anything with the models of the checker. Afterwards some results are falsified, so
- * that some histories are not linearizable.
+ * This file makes random histories for the tests of the checker. The operations run on simple
+ * objects, whose code does not share anything with the models of the checker. Afterwards some
+ * results are falsified, so that some histories are not linearizable.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "lin_test.h"
 
-/* An operation. If @done is set, it takes effect at time @point. If not, it has no effect. */
+/* An operation. If @done is set, it takes effect at time @point. Otherwise it has no effect. */
 struct random_op {
 	struct lin_op op;
 	uint64_t point;
@@ -101,7 +101,8 @@ static void do_log(struct object *o, struct random_op *d, const char *verb, uint
 		add_result(d, d->arg[0] > o->length ? LIN_NONE : o->log[d->arg[0] - 1]);
 	} else {
 		/*
-		 * Read only short prefixes of long logs, because full ones would take too long.
+		 * Read only short prefixes of long logs, because reading a whole log would take too
+		 * long.
 		 */
 		d->arg[0] = random_below(random, 1 + o->length % 100);
 		for (i = 0; i < d->arg[0] && i < o->length; i++)
@@ -143,7 +144,7 @@ static int by_point(const void *a, const void *b)
 /*
  * Choose random operations for the clients. An operation normally takes effect between its
  * invocation and its return. An operation with the outcome LIN_MAYBE may also take effect later, or
- * never.
+ * may never take effect.
  */
 static void draw(const struct lin_model *model, const struct random_shape *shape,
 		 uint64_t *random, struct lin_history *history, struct random_op *random_op)

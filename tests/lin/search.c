@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The search for an order of the operations (Wing and Gong, 1993). It builds the order by appending
- * one operation after another, which is called placing the operation. An operation can be placed if
- * both of these hold:
+ * This file searches for an order of the operations (Wing and Gong, 1993). The search builds the
+ * order by appending one operation after another. Appending an operation is called placing it. An
+ * operation can be placed if both of these hold:
  * - No unplaced operation returned before this operation was invoked.
  * - The object, in its present state, gives the result that the operation has in the history.
  *
- * If no operation can be placed, the search takes back the last one and tries another. If it
- * reaches the same state with the same placed operations a second time, it does not search on from
- * there (Lowe, 2017). Each key is searched on its own (Herlihy and Wing, 1990).
+ * If no operation can be placed, the search takes back the operation that it placed last, and tries
+ * another. If the search reaches the same state with the same placed operations a second time, it
+ * does not continue from there (Lowe, 2017). Each key is searched on its own (Herlihy and Wing,
+ * 1990).
  *
  * An operation with an unknown result is called a maybe. It may be placed or left out, so maybes
  * make the search expensive. These rules reduce the cost, and exclude no solution:
@@ -62,7 +63,7 @@ struct frame {
  * @n_sure: length of @sure
  * @maybe: operations with unknown results, sorted by time of invocation
  * @n_maybe: length of @maybe
- * @twin: for each operation in @maybe, the index plus one of the next equal operation, 0 = none
+ * @twin: for each operation in @maybe, one plus the index of the next equal operation, 0 = none
  * @free: list of the maybes that may be placed next; element i + 1 stands for @maybe[i]. If several
  *	unplaced maybes are equal, only the first of them is in the list.
  * @event: invocations and returns of the unplaced operations of @sure, as a list in order of time
@@ -74,14 +75,15 @@ struct frame {
  * @used_top: index of the highest set bit in @used, plus one
  * @row: number of maybes that were placed since the last operation with a known result
  * @longest: highest @row that this run of the search allows
- * @cut: the search has skipped orders because of @longest
+ * @cut: true if the search has skipped orders because of @longest
  * @state: state after all placed operations
  * @frame: placed operations in order
  * @depth: number of placed operations
  * @memo: visited states
  * @key: buffer for a key of @memo
  * @best: how far the search has got. The search is stuck when it reaches the return event of an
- *	operation that it cannot place. This is the highest index in @event of such an event.
+ *	operation that it cannot place. @best is the highest index in @event at which the search was
+ *	stuck.
  * @steps: number of operations that were tried
  * @report: result for the caller
  */
@@ -150,9 +152,10 @@ static void restore_event(struct search *s, size_t number)
 }
 
 /*
- * Write the key for the memo, which consists of the placed operations and the state. Returns its
- * length. All operations before the first unplaced one are placed, so the key stores the index of
- * that first unplaced operation, and leaves out the words of the bitmap before it.
+ * Write the key for the memo, and return the key's length. The key consists of the placed
+ * operations and the state. To save space, the key stores the index of the first unplaced
+ * operation. All operations below this index are placed, so the key leaves out the words of the
+ * bitmap that cover only those operations.
  */
 static size_t write_key(struct search *s)
 {
@@ -251,7 +254,7 @@ static struct frame pop(struct search *s)
 	return f;
 }
 
-/* Would @op lead to the same @state without the maybe that was placed last? */
+/* Would @op still lead to @state if the maybe just before it were left out? */
 static bool is_useless(struct search *s, const struct lin_op *op, const struct lin_state *state)
 {
 	const struct frame *last = s->depth ? &s->frame[s->depth - 1] : NULL;
@@ -289,7 +292,7 @@ static bool put(struct search *s, size_t i, bool is_maybe)
 
 /*
  * The search has to go back, because it cannot place the operation whose return is event @number.
- * If the search has never got this far before, put that operation and the present order into the
+ * If the search has never got this far before, store that operation and the present order in the
  * report.
  */
 static void note_stuck(struct search *s, size_t number, const struct lin_history *history)
@@ -310,8 +313,8 @@ static void note_stuck(struct search *s, size_t number, const struct lin_history
 
 /*
  * Has the search reached its limit? Stop when half of the allowed memory is in use, because arrays
- * double when they grow. The number of steps has a limit, too, which is proportional to the allowed
- * memory.
+ * double when they grow. The number of steps has a limit, too. That limit is proportional to the
+ * allowed memory.
  */
 static bool is_full(struct search *s)
 {
@@ -388,7 +391,7 @@ static enum lin_verdict search_all(struct search *s, const struct lin_history *h
 	}
 }
 
-/* An event to sort. At equal times invocations come before returns. */
+/* An event to sort. If the times are equal, invocations come before returns. */
 struct moment {
 	uint64_t time;
 	size_t op;
@@ -529,8 +532,8 @@ static enum lin_verdict check_key(const struct lin_model *model,
  *
  * The model may have ruled out operations because of results that come much later in the history.
  * In that case the search got stuck too early, and has reported the wrong operation. So repeat the
- * search, and show the model only the results up to the reported operation. Do this until the
- * search gets no further. If a repetition gives up, keep the previous report.
+ * search, and hide from the model all operations that returned after the reported one. Do this
+ * until the search gets no further. If a repetition gives up, keep the previous report.
  */
 static void find_stuck(const struct lin_model *model, const struct lin_history *history,
 		       const struct lin_op *const *op, size_t n, size_t limit,
@@ -563,13 +566,13 @@ static int by_key(const void *a, const void *b)
 
 /**
  * lin_check - check whether a history is linearizable
- * @model: model of all its keys
+ * @model: the model, which is the same for all keys of the history
  * @history: the operations
  * @limit: limit of memory for one key, in bytes
  * @report: the result; the caller frees it with lin_report_free()
  *
- * If one key is not linearizable, neither is the history, even if the search gave up on another
- * key.
+ * If one key is not linearizable, the history is not linearizable. This verdict holds even if the
+ * search gave up on another key.
  *
  * Return: the verdict.
  */

@@ -17,10 +17,11 @@
  * - maybe: the outcome is unknown, as after a timeout. RETURNED is "-", or the time when the client
  *   gave up. The operation may still take effect after that time.
  *
- * A client has one operation in progress at a time, but after a maybe it may start the next one.
- * Each KEY identifies an object. A value may be any word, but the words none, busy, stale, yes and
- * no have a special meaning. The character # begins a comment. The source file of each model, such
- * as register.c, describes its verbs and results.
+ * A client has one operation in progress at a time. But an operation with the outcome "maybe" does
+ * not keep the client from starting the next operation. Each KEY identifies an object. A value may
+ * be any word, but the words none, busy, stale, yes and no have a special meaning. The character #
+ * begins a comment. Each kind of object, called a model, has a source file such as register.c. That
+ * file describes the model's verbs and results.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -81,7 +82,7 @@ static bool read_word(struct lin_history *history, char type, const char *text, 
 	return true;
 }
 
-/* Read words of the given types, see &lin_verb.args. */
+/* Read words of the given types. &lin_verb.args explains the types. */
 static bool read_words(struct reader *r, struct lin_history *history, const char *types,
 		       char *const *token, size_t n, uint64_t *word)
 {

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Sets up the network and loads the module in a virtual machine. The caller sets $node.
+# In a virtual machine, this file sets up the network and loads the module. The caller sets $node.
 # shellcheck disable=SC2154
 
 modprobe -a virtio_net udp_tunnel ip6_udp_tunnel || exit

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Functions that run several virtual machines with a network between them. Each machine has a disk
-# of its own, and the host captures all Ethernet frames. The caller sources scripts/lib.sh first,
-# and then uses these functions:
+# These functions run several virtual machines and connect the machines by a network. Each machine
+# has a disk of its own, and the host captures all Ethernet frames. The caller sources
+# scripts/lib.sh first, and then uses these functions:
 #
 #	machines_begin DIRECTORY
 #	machine_start 1 COMMAND...

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 """
-Virtual machines with journals, for powercut.py and pause.py. The environment variable MACHINES says
-how many machines there are.
+This module gives powercut.py and pause.py their virtual machines, each of which has a journal. The
+environment variable MACHINES says how many machines there are.
 
 A boot takes long under emulation. So only one machine really boots, and its memory is saved before
-it has opened its disk. Every later start of a machine loads this saved memory.
+the machine has opened its disk. Every later start of a machine loads this saved memory.
 
 Both programs take the same arguments:
 
@@ -50,7 +50,7 @@ class Port:
         self.socket.sendall(line.encode() + b'\n')
 
     def receive(self):
-        """Returns a line, or nothing once QEMU has ended."""
+        """Returns a line. Returns an empty string if QEMU has ended."""
         try:
             line = self.file.readline()
         except ConnectionError:

@@ -1,17 +1,18 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """
-One of the tests that tests/machines/powercut runs. It checks that a paused holder of a lock can do
-no harm (P27).
+One of the tests that tests/machines/powercut runs. It checks that the holder of a lock can do no
+harm after being paused (P27).
 
 Each machine runs "paxosctl election run". The winner, called the holder, gets a token that is
 higher than all earlier tokens, and runs a command. This command keeps sending the token to a
-resource outside the machines. The resource refuses a write if it has seen a higher token.
+resource outside the machines. Each such message counts as a write. The resource refuses a write if
+the resource has already seen a higher token.
 
-The test pauses the holder's machine for three times the lock's time to live. The clock of that
-machine stands still meanwhile. When the machine resumes, its command must end within one time to
-live, and the resource must accept no further write from it. In every second round, the machine
-resumes without a network.
+The test pauses the holder's machine for three times the TTL (time to live) of the lock. The clock
+of that machine stands still meanwhile. When the machine resumes, its command must end within one
+TTL, and the resource must accept no further write from that command. In every second round, the
+machine resumes without a network.
 
 machine.py explains the arguments.
 """

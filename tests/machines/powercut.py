@@ -3,9 +3,9 @@
 """
 The main test that tests/machines/powercut runs. This program is the client. It sends values to
 "paxosctl propose" in one machine, and keeps the acknowledgements outside of all machines. While
-values are in flight, it kills the QEMU processes of one machine, of a majority, or of all machines,
-and then starts them again. It exits with 1 if an acknowledged value is missing afterwards, or if
-the running hashes of the nodes differ. machine.py explains the arguments.
+values are in flight, this program kills the QEMU processes of one machine, of a majority, or of all
+machines. Then it starts those machines again. The program exits with 1 if an acknowledged value is
+missing afterwards, or if the running hashes of the nodes differ. machine.py explains the arguments.
 """
 import base64
 import os
@@ -20,7 +20,7 @@ KEPT = 400          # instances that a trim keeps; the running hash still checks
 
 
 def cut_under_load(draw, cut, victims):
-    """Returns the acknowledged values by instance."""
+    """Returns a dict that maps instances to their acknowledged values."""
     machine = victims[0]
     values = [f'cut {cut} value {i} ' + 'x' * draw.choice([0, 0, 0, 500, 5000])
               for i in range(draw.randrange(1, 100) + IN_FLIGHT)]
@@ -74,7 +74,7 @@ def check_log(machine, first):
 
 
 def check_failed_flush(machine):
-    """Writes to the disk of a machine succeed, but one flush fails while values are proposed."""
+    """Let one flush of the machine's disk fail while values are proposed. All writes succeed."""
     machine.power_off()
     machine.check_kernel()
     with open('faults', 'w') as file:

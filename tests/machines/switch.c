@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 
-/* Number of bytes to capture of each frame: enough for all headers and the ballot of a message. */
+/* Capture this many bytes of each frame. They cover all headers and the message's ballot. */
 #define SNAP_LENGTH	160
 
 static struct sockaddr_in machine[256];

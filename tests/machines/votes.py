@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """
-Checks in a capture of a group's datagrams that no old incarnation of a node has voted. A membership
-lists one incarnation of each voter. So all promises, votes and proposals that a node sends under
-one membership must come from the same incarnation. And once a new incarnation of a node has sent
-such a message, the older incarnations must send no more.
+Reads a capture of a group's datagrams, and checks that no old incarnation of a node has voted. A
+membership lists one incarnation of each voter. So as long as the membership stays the same, all
+promises, votes and proposals of a node must come from one incarnation. And after a new incarnation
+of a node has sent such a message, the older incarnations must not send any more such messages.
 
 Exits with 1 if one of these rules is broken, or if the number of incarnations that sent such
 messages is not INCARNATIONS.

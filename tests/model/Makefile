@@ -27,12 +27,14 @@ compile = mkdir -p $(@D) && cd $(CORE) && $(CC) $(flags) -c -o $(abspath $@ $<)
 $(O)/explore: $(O)/explore.o $(objects)
 	$(CC) -o $@ $^ $(libs)
 
-# The search by spin: in spin-one a promise is for one instance, and in spin-all for all instances.
+# These programs search with the model checker spin. In spin-one, a promise covers one instance. In
+# spin-all, a promise covers all instances.
 $(O)/spin-%: $(O)/%/pan.c world.c $(objects)
 	$(CC) $(filter-out -W%,$(flags)) -w -DSAFETY -DNOREDUCE -DMEMLIM=4096 -DSINGLE=$(if $(filter one,$*),1,0) \
 		-o $@ $^ $(libs)
 
-# The search by spin with fast ballots: spin-fast3 has three acceptors, and spin-fast4 has four.
+# These programs also search with spin, but they use fast ballots, too. spin-fast3 has three
+# acceptors, and spin-fast4 has four acceptors.
 $(O)/spin-fast%: $(O)/fast%/pan.c fast_world.c $(objects)
 	$(CC) $(filter-out -W%,$(flags)) -w -DSAFETY -DNOREDUCE -DMEMLIM=4096 -DACCEPTORS=$* \
 		-o $@ $^ $(libs)

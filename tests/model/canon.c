@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The canonical form of the current node's memory, which is in the variable mem. This form contains
- * everything that determines the node's behaviour, and nothing else. For example, it leaves out the
- * addresses of chunks, the numbers of records, and all times.
+ * This file computes the canonical form of a node's memory. It reads the memory from the variable
+ * mem. The canonical form contains everything that determines the node's behaviour, and nothing
+ * else. For example, it leaves out the addresses of chunks, the numbers of records, and all times.
  *
- * The search treats two memories with the same form as the same state. With the option twins=1, it
- * checks that such memories really behave in the same way.
+ * The search treats two memories with the same form as the same state. With the option twins=1, the
+ * search checks that such memories really behave in the same way.
  */
 #include "fast.h"
 #include "model.h"
@@ -35,8 +35,8 @@ static void put_value(const struct paxos_value *value)
 }
 
 /*
- * Leave out the number of a record. Store only whether the record is durable, is being written, or
- * still waits for a write.
+ * Leave out the number of a record. Store only the state of the record: durable, being written, or
+ * waiting for a write.
  */
 static void put_record(u64 record)
 {
@@ -141,7 +141,10 @@ static void put_catchup(const struct paxos_catchup *l)
 	put(0);
 }
 
-/* The order of the values in the tally makes no difference, so list the value of each voter. */
+/*
+ * The order of the values in the tally makes no difference, so list them in the order of their
+ * voters.
+ */
 static void put_fast_tally(const struct paxos_fast_tally *tally)
 {
 	unsigned int voter, i;
@@ -164,7 +167,7 @@ static void put_fast(const struct paxos_core *core)
 	put(core->fast.next << 1 | mem.guesses);
 	/*
 	 * The core remembers which node asked for a fast vote, so that it can answer that node when
-	 * the vote is durable. After that, it makes no difference which node asked.
+	 * the vote is durable. After the vote is durable, it makes no difference which node asked.
 	 */
 	put(slot && slot->record > core->durable ? core->fast.submitter[FAST_INSTANCE] : 0);
 	put(core->leader.ballot);
@@ -263,9 +266,9 @@ static void put_disk(void)
 }
 
 /*
- * Returns the values that the node knows to be chosen, as a mask with one byte for each instance.
- * Byte 0 is for instance 1. Within a byte, bit 0 is for the value whose value_index() is 1, bit 1
- * is for index 2, and so on.
+ * Returns a mask of the values that the node knows to be chosen. The mask has one byte for each
+ * instance. Byte 0 is for instance 1. Within a byte, bit 0 is for the value whose value_index() is
+ * 1, bit 1 is for index 2, and so on.
  */
 u32 canon_claims(void)
 {

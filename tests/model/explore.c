@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * explore [KEY=VALUE]...: visits every state that a tiny cluster can reach, breadth first. The
- * search ends when no state is left, or at the first violation of a rule. For a violation, it
- * prints the shortest sequence of events that leads there. The loss of a message needs no event of
- * its own, because each sent message may arrive at any later time, or never.
+ * explore [KEY=VALUE]...: this program searches breadth first through every state that a tiny
+ * cluster can reach. The search ends when no state is left, or at the first violation of a rule.
+ * If the program finds a violation, it prints the shortest sequence of events that leads to the
+ * violation. The loss of a message needs no event of its own, because each sent message may arrive
+ * at any later time, or never.
  *
  * The exit status is:
  *
@@ -140,7 +141,10 @@ static void check(const u32 *state, unsigned int node, u32 before)
 	history_check_all(history, claims, node, was->history);
 }
 
-/* Print the messages that an event has sent. Print a message with several receivers only once. */
+/*
+ * Print the messages that an event has sent. If a message has several receivers, print it only
+ * once.
+ */
 static void print_messages(u8 id, const u32 *list, u32 n)
 {
 	char text[512];
@@ -284,7 +288,9 @@ static u64 number(const char *text)
 	return n;
 }
 
-/* Parse a set of nodes with one digit for each node. For example, "13" means nodes 1 and 3. */
+/*
+ * Parse a set of nodes. @text has one digit for each node. For example, "13" means nodes 1 and 3.
+ */
 static u64 node_set(const char *text)
 {
 	u64 nodes = 0;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Fast Paxos for one instance, with two values and three hand-outs. The acceptors run the module's
- * core. The first and the last hand-out use only their classic ballots. The second hand-out uses
- * its fast ballot, and may use its classic ballot to recover from a collision.
+ * This file models Fast Paxos for one instance. The model has two values and three hand-outs. The
+ * acceptors run the module's core. The first and the last hand-out use only their classic ballots.
+ * The second hand-out uses its fast ballot, and may use its classic ballot to recover from a
+ * collision.
  *
  * The model has three hand-outs so that it covers the following case. A value is chosen in the
  * first hand-out. In the second hand-out, only a few acceptors cast fast votes. The proposer of the

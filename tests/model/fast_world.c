@@ -2,12 +2,12 @@
 /*
  * The C code of fast.pml. The acceptors run the module's core. One further node, the owner, is the
  * proposer of all ballots. The owner applies the library's value rule to promises. To recover from
- * a collision in the fast round, it also applies the rule to the fast votes.
+ * a collision in the fast round, the owner also applies the rule to the fast votes.
  *
- * If the value rule demands a certain value, the owner may ask for votes for that value at the fast
- * ballot. The coordinator in Lamport's Fast Paxos does this, but the module's leader does not. The
- * model allows it so that the search reaches every case of the value rule. The program "explore"
- * checks the behaviour of the module's own leader.
+ * If the value rule demands a certain value, the owner may propose that value at the fast ballot.
+ * The coordinator in Lamport's Fast Paxos does this, but the module's leader does not. The model
+ * allows such a proposal so that the search reaches every case of the value rule. The program
+ * "explore" checks the behaviour of the module's own leader.
  */
 #include "ballot.h"
 #include "fast_world.h"
@@ -43,10 +43,10 @@ enum action {
  * struct move - a step of an acceptor or of the owner
  * @action: the step
  * @hand_out: index of the hand-out
- * @nodes: for a step of an acceptor, the index of that acceptor; for a step of the owner, the
- *	acceptors whose answers it uses, a bit for each
- * @value: for a step of an acceptor, the value in the message; for a step of the owner, the value
- *	that it proposes if the value rule leaves the choice free
+ * @nodes: In a step of an acceptor, this is the index of that acceptor. In a step of the owner,
+ *	this is a bit mask of the acceptors whose answers the owner uses.
+ * @value: In a step of an acceptor, this is the value in the message. In a step of the owner, the
+ *	owner proposes this value if the value rule leaves the choice free.
  * @message: number of the message that the acceptor receives
  */
 static struct move {
@@ -110,8 +110,8 @@ static void take_answer(const struct move *m, const struct paxos_msg *msg)
 	u64 ballot;
 
 	/*
-	 * Store a promise only until the owner has applied the value rule for this hand-out. The
-	 * owner never reads a later promise, so storing it would only add states to the search.
+	 * Store a promise only if the owner has not yet applied the value rule for this hand-out.
+	 * The owner never reads a later promise, so storing it would only add states to the search.
 	 */
 	if (msg->type == PAXOS_WIRE_PROMISE && !h->open && !h->value) {
 		ballot = 2 * paxos_ballot_counter(e->ballot) + paxos_ballot_is_classic(e->ballot);
@@ -140,7 +140,10 @@ static void hear(const struct move *m)
 		take_answer(m, &message_get(list[i])->msg);
 }
 
-/* Get the answer of an acceptor as a reply for the value rule. Returns false if it sent none. */
+/*
+ * Convert the answer of an acceptor to @reply, which is input for the value rule. Returns false if
+ * the acceptor has sent no answer.
+ */
 static bool get_reply(const struct move *m, int acceptor, struct rule_reply *reply)
 {
 	const struct hand_out *h = &world.hand_out[m->hand_out];
@@ -161,7 +164,7 @@ static bool get_reply(const struct move *m, int acceptor, struct rule_reply *rep
 
 /*
  * P13, P15: apply the value rule to the promises or the fast votes of a quorum. The owner does this
- * only once for each ballot.
+ * at most one time for each ballot.
  */
 static void use_replies(const struct move *m)
 {
@@ -199,10 +202,10 @@ static void make_move(const struct move *m)
 }
 
 /*
- * Find the moves that spin may make next. These are the moves that change @world, and the moves
- * that cause a violation without changing it. After a violation, spin prints the moves that led to
- * it (the "trail"). Without the second kind, the trail would lack the move that causes the
- * violation.
+ * Find the moves that spin may make next. There are two kinds: moves that change @world, and moves
+ * that leave @world unchanged but cause a violation. After a violation, spin prints the "trail",
+ * which lists the moves that led to the violation. Without the second kind, the trail would lack
+ * the move that causes the violation.
  */
 static void find_enabled(void)
 {
@@ -253,7 +256,10 @@ void world_init(void)
 	find_enabled();
 }
 
-/* P17, P18: get the values for which a quorum has voted at some ballot, a bit for each. */
+/*
+ * P17, P18: returns a bit mask of the chosen values. A value is chosen if a quorum has voted for it
+ * at one ballot.
+ */
 static int chosen_values(void)
 {
 	int hand_out, value, i, votes, chosen = 0;
@@ -286,7 +292,7 @@ bool world_move(int move)
 	return true;
 }
 
-/* Get the last move as text, for a reader of a trail. */
+/* Describe the last move as text. spin prints this text in a trail, see find_enabled(). */
 const char *world_told(void)
 {
 	const struct hand_out *h = &world.hand_out[last->hand_out];

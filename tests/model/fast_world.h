@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The model for spin with fast ballots. The compiler's command line sets ACCEPTORS. */
+/*
+ * The model with fast ballots, for the model checker spin. The compiler's command line sets
+ * ACCEPTORS.
+ */
 #ifndef MODEL_FAST_WORLD_H
 #define MODEL_FAST_WORLD_H
 
@@ -9,7 +12,7 @@
 #define MOVES		120
 
 /**
- * struct hand_out - the messages that were sent with the two ballots of a hand-out
+ * struct hand_out - the sent messages that use one of the two ballots of a hand-out
  * @open: values that a FAST_ACCEPT may have, a bit for each
  * @value: value of the ACCEPT, 0 = none was sent
  * @promise: the promise of each acceptor: 0 = none, 1 = a promise without a vote. A promise that
@@ -28,7 +31,7 @@ struct hand_out {
 
 /**
  * struct world - the state that spin stores
- * @acceptor: number of each acceptor's state, which identifies its whole memory
+ * @acceptor: for each acceptor, a number that identifies the acceptor's whole memory
  * @hand_out: the messages, which are never removed
  */
 struct world {
@@ -39,8 +42,9 @@ struct world {
 extern struct world world;
 
 /*
- * For each move, whether it is possible now. The array is computed from @world. So spin restores
- * the array when it backtracks, but ignores it when it compares states.
+ * This array says for each move whether the move is possible now. spin restores the array when it
+ * backtracks. But spin ignores the array when it compares states, because the array is computed
+ * from @world.
  */
 extern bool can_move[MOVES];
 

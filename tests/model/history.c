@@ -14,8 +14,8 @@ static struct history *histories;
 static u32 room;
 
 /*
- * A vote, a request for votes, or a decision. Its index in the array is its bit in the masks of
- * struct history.
+ * A vote, a request for votes, or a decision. Bit i in the masks of struct history stands for
+ * element i of the array vote[].
  */
 struct vote {
 	u64 instance;
@@ -41,7 +41,7 @@ static unsigned __int128 vote_bit(u64 instance, u64 ballot, const struct paxos_v
 	return (unsigned __int128)1 << n_votes++;
 }
 
-/* Returns the first vote of a set that is not empty. */
+/* Returns the first vote in the set @votes. The set must not be empty. */
 static const struct vote *first_vote(unsigned __int128 votes)
 {
 	const u64 low = (u64)votes;
@@ -72,7 +72,7 @@ static const struct paxos_entry *entry_at(const struct message *m, u64 instance)
 	return NULL;
 }
 
-/* Report two messages of a node that contradict each other. */
+/* Report that two messages of one node contradict each other. */
 static void report_contradiction(const char *obligation, u8 node, const char *does, u64 now,
 				 const char *did, u64 before)
 {
@@ -126,8 +126,8 @@ static bool reports(const struct message *promise, const struct paxos_entry *vot
 }
 
 /*
- * Has the node sent the same fast vote before? It may have, because it sends its fast vote to each
- * member that asks.
+ * Has the node sent the same fast vote before? That can happen, because a node sends its fast vote
+ * to each member that asks.
  */
 static bool is_repeated(const struct history *h, const struct paxos_entry *vote, u64 ballot)
 {
@@ -177,7 +177,10 @@ static void check_vote(const struct history *h, const struct message *m,
 	}
 }
 
-/* P10, P11: a node uses only its own ballots, with one value at each ballot. */
+/*
+ * P10, P11: a node must use only its own ballots. At each ballot, it must propose only one value
+ * for an instance.
+ */
 static void check_accept(const struct history *h, const struct message *m)
 {
 	u64 ballot = m->msg.accept.ballot;
@@ -226,7 +229,7 @@ static void voted_again(struct history *h, u64 instance)
 		h->again = instance;
 }
 
-/* Collect the votes, requests and decisions of a message for history_check_all(). */
+/* Add the votes, requests and decisions of a message to @h. history_check_all() uses them. */
 static void summarize(struct history *h, u32 id)
 {
 	const struct message *m = message_get(id);
@@ -331,8 +334,9 @@ u32 history_add(u32 id, const u32 *messages, u32 n)
 }
 
 /*
- * Has this voter sent a promise for the ballot and the instance of @v? Consider only promises that
- * report no vote for this instance, or a vote at a ballot of at most @limit.
+ * Has this voter sent a promise for the ballot and the instance of @v? Ignore a promise if it
+ * reports a chosen value for this instance, or if it reports a vote for this instance at a ballot
+ * above @limit.
  */
 static bool allows(const struct history *h, const struct vote *v, u64 limit)
 {
@@ -392,7 +396,8 @@ static unsigned int majority(u64 voters)
 
 /*
  * P23: is the change of the voters in force at @instance? The original voters must have decided the
- * change in an earlier instance, and that instance must be at least one window below @instance.
+ * change in an earlier instance, and that earlier instance must be at least one window below
+ * @instance.
  */
 static bool is_changed(const u32 *history, u64 instance)
 {
@@ -438,9 +443,10 @@ static bool reported_fast(const struct history *h, const struct vote *v)
 }
 
 /*
- * P12, P13: check a request for votes. A quorum must have promised its ballot, and these promises
- * must allow its value. If a promise reports a fast vote, this function allows any value. A wrong
- * value is then only detected if it leads to two chosen values (P17).
+ * P12, P13: check a request for votes. A quorum must have promised the ballot of the request, and
+ * these promises must allow the value of the request. If a promise reports a fast vote, this
+ * function allows any value. A wrong value is then only detected if it leads to two chosen values
+ * (P17).
  */
 static void check_request(const u32 *history, const struct vote *v, unsigned int node)
 {

@@ -15,7 +15,7 @@
  * struct history - a set of sent messages
  * @votes: votes in these messages, one bit for each; see vote_bit() in history.c
  * @accepts: requests for votes in these messages
- * @decided: instances and ballots that DECIDED messages in the set announce, one bit for each pair
+ * @decided: the decisions in the DECIDED messages, one bit for each pair of instance and ballot
  * @message: numbers of the messages, in rising order
  * @n: number of messages
  * @to: for each receiver, a bitmap of the messages that were sent to it

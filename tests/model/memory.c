@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The current node, which is the node that runs the next event. It consists of a core, the memory
- * of that core, and a proposer, all in the variable mem. To run another node or another state, the
- * search copies a saved memory into mem. The address of mem never changes, so the pointers in the
- * saved copy remain valid.
+ * This file runs events on the current node. The current node is the node that is in the variable
+ * mem. It consists of a core, the memory of that core, and a proposer. To run another node or
+ * another state, the search copies a saved memory into mem. The address of mem never changes, so
+ * the pointers in the saved copy remain valid.
  *
- * Time does not advance. The model needs no timer that only sends the same message again, because a
- * sent message may arrive at any time. Other timers, such as the timeout of a proposer, change the
- * behaviour of a node. The expiry of such a timer is an event that may happen at any time.
+ * Time does not advance. Some timers only send the same message again. The model does not need
+ * these timers, because a sent message may arrive at any time, and any number of times. Other
+ * timers, such as the timeout of a proposer, change the behaviour of a node. The expiry of such a
+ * timer is an event that may happen at any time.
  */
 #include <stdlib.h>
 
@@ -93,9 +94,9 @@ static void send_out(const struct paxos_out *out, u8 to)
 }
 
 /*
- * Record a message from the outbox, once for each receiver. A message without receivers is one that
- * the core sent to its own node and handled in the same step. Record such a message too, so that
- * the checks see the promises and votes that a node gives to itself.
+ * Add a message from the outbox to sent[], one time for each receiver. If a message has no
+ * receivers, the core has sent it to its own node and has handled it in the same step. Add such a
+ * message too, so that the checks see the promises and votes that a node gives to itself.
  */
 static void take_message(const struct paxos_out *out)
 {
@@ -105,11 +106,11 @@ static void take_message(const struct paxos_out *out)
 	if (!(setup.types & 1U << out->msg.type))
 		return;
 	/*
-	 * Once the group is initialized, record only the HELLOs of a node that has restarted
-	 * without its memory. The HELLOs that were sent during the initialization may still arrive
-	 * at any time. Further HELLOs of the other nodes would only add states. Such a HELLO would
-	 * report a newer highest ballot or decided prefix. But other messages report the ballot,
-	 * too, and the prefix has no effect on votes.
+	 * After the group is initialized, keep a HELLO only if its sender has restarted without its
+	 * memory. The HELLOs that were sent during the initialization may still arrive at any time.
+	 * Further HELLOs of the other nodes would only add states. Such a HELLO would report a
+	 * newer highest ballot or decided prefix. But other messages report the ballot, too, and
+	 * the prefix has no effect on votes.
 	 */
 	if (out->msg.type == PAXOS_WIRE_HELLO && mem.core.state != PAXOS_STATE_CONFIGURED &&
 	    mem.initialized)
@@ -122,8 +123,8 @@ static void take_message(const struct paxos_out *out)
 }
 
 /*
- * The library's proposer does not know about changes of the membership. So if it has proposed such
- * a change, present the change to it as an ordinary value.
+ * The library's proposer does not know about changes of the membership. So if the proposer has
+ * proposed such a change, tell the proposer that the change is an ordinary value.
  */
 static u8 kind_for_proposer(u8 kind)
 {
@@ -142,7 +143,7 @@ static void take_note(const struct paxos_note *note)
 	if (note->type != PAXOS_NOTE_PROMISE && note->type != PAXOS_NOTE_REFUSED &&
 	    note->type != PAXOS_NOTE_CHOSEN)
 		return;
-	/* The proposer would ignore the note. */
+	/* Drop the note if the proposer would ignore it. */
 	if (p->phase == PROPOSER_IDLE ||
 	    (note->type != PAXOS_NOTE_CHOSEN && note->ballot != p->ballot.ballot))
 		return;
@@ -216,7 +217,7 @@ static void get(u64 above)
 	const struct paxos_quorum *q = &mem.core.membership.options.quorum;
 	unsigned int i;
 
-	/* The proposer has used up its ballots. Let it wait for an answer that never comes. */
+	/* If the proposer has used up its ballots, let it wait for an answer that never comes. */
 	if (!mem.rounds)
 		return;
 	mem.rounds--;
@@ -241,7 +242,7 @@ static void get(u64 above)
 	feed(0, &got);
 }
 
-/* Write the change of the voters. Returns its length. */
+/* Write to @bytes the log entry that changes the voters. Returns the length of the entry. */
 static u32 write_change(u8 *bytes)
 {
 	struct paxos_options options = mem.core.first.options;
@@ -339,9 +340,10 @@ static void perform(const struct proposer_outbox *todo)
 		const struct proposer_action *action = &todo->actions[i];
 
 		/*
-		 * One step of the proposer may ask to drop a ballot, and then for at most one other
-		 * action. So return after that other action. It may cause further steps of the
-		 * proposer. Their actions run in a nested call of this function.
+		 * In one step, the proposer may first ask to drop a ballot. Then it asks for at
+		 * most one other action. So return after that other action. That action may cause
+		 * further steps of the proposer. The actions of those steps run in a nested call of
+		 * this function.
 		 */
 		switch (action->type) {
 		case PROPOSER_DROP:
@@ -514,7 +516,7 @@ static void normalize_proposer(void)
 	struct proposer *p = &mem.proposer;
 
 	/*
-	 * A proposer that waits but has used up its ballots will do nothing more. Mark it as idle.
+	 * If a waiting proposer has used up its ballots, it will do nothing more. Mark it as idle.
 	 */
 	if (!mem.rounds && (p->phase == PROPOSER_WAITING || p->phase == PROPOSER_GETTING))
 		p->phase = PROPOSER_IDLE;
@@ -529,9 +531,9 @@ static void normalize_proposer(void)
 }
 
 /*
- * Stop the leader's timers, so that it keeps its grant until it sees a higher ballot. The leader
- * never closes its span of fast rounds, either. The search misses nothing by this, because the span
- * has only one instance, and closing such a span has the same effect as EVENT_OVERDUE.
+ * Stop the leader's timers, so that the leader keeps its grant until it sees a higher ballot. The
+ * leader never closes its span of fast rounds, either. The search misses nothing by this, because
+ * the span has only one instance, and closing such a span has the same effect as EVENT_OVERDUE.
  */
 static void normalize_leader(struct paxos_core *core)
 {
@@ -549,7 +551,10 @@ static void normalize_leader(struct paxos_core *core)
 	g->fast.penalty = 0;
 }
 
-/* Set all times to fixed values, because events decide when a timer expires. */
+/*
+ * Set all times to fixed values. The times make no difference, because the expiry of a timer is an
+ * event that the search chooses.
+ */
 void memory_normalize(void)
 {
 	struct paxos_core *core = &mem.core;
@@ -577,8 +582,7 @@ void memory_normalize(void)
 
 /*
  * Reduce the node to what a journal restores: its incarnation, promises, votes and chosen values.
- * The node loses the votes that it has counted, the values of which it has only some fragments, and
- * the ballots of its proposer.
+ * The node loses its counts of votes, its partly received values, and the ballots of its proposer.
  */
 void memory_scrub(void)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Messages: each datagram that was sent is stored once, and can be printed. */
+/* This file stores one copy of each datagram that was sent, and converts messages to text. */
 
 #include <stdlib.h>
 
@@ -10,7 +10,9 @@ static struct table messages;
 static struct message *decoded;
 static u32 room;
 
-/* Store the message as a datagram, so that it passes through the encoder and the decoder. */
+/*
+ * Store the message as a datagram, so that the message passes through the encoder and the decoder.
+ */
 u32 message_intern(const struct paxos_header *header, const struct paxos_msg *msg, u8 to)
 {
 	u8 key[1 + PAXOS_WIRE_MAX];
@@ -82,9 +84,10 @@ const char *ballot_text(u64 ballot)
 }
 
 /*
- * Returns the index of a value, counted from 1, or 0 if no node proposes this value. A node starts
- * at most twice, and proposes one value after each start. So node 1 has the indices 1 and 2, node 2
- * has 3 and 4, and so on. A leader's no-op gets the highest of all these indices.
+ * Returns the index of a value, counted from 1, or 0 if the value is not one that a node may
+ * propose. A node starts at most twice, and proposes one value after each start. So the values of
+ * node 1 have the indices 1 and 2, the values of node 2 have the indices 3 and 4, and so on. A
+ * leader's no-op gets the highest of all these indices.
  */
 unsigned int value_index(const struct paxos_vid *id)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The model checker. It runs every order of events in a tiny cluster, with the module's core and
- * the library's proposer. Two properties keep the search small enough to finish:
+ * The model checker. It runs the events of a tiny cluster in every possible order. The nodes use
+ * the module's core and the library's proposer. Two properties keep the search small enough to
+ * finish:
  *
  * - The result of a step depends only on the event and on the state of the node that runs it. So
  *   each such step runs only once, and its result is stored.
@@ -19,30 +20,31 @@
 #include "step.h"
 
 #define NODES_MAX	6
-#define PROPOSERS_MAX	4	/* only nodes with an id up to this may propose a value */
-#define PROPOSALS	4	/* ballots that a node may hold at once */
+#define PROPOSERS_MAX	4	/* highest id of a node that may propose a value */
+#define PROPOSALS	4	/* ballots that a node may hold at the same time */
 #define SMALLS		16	/* small chunks in a node's pool */
 #define LETTERS		12	/* notes that may wait for a proposer */
 #define VOTES		4	/* votes in a note, at most */
 
 #define FAST_INSTANCE	2	/* instance 1 holds the new leader's no-op */
 
-#define NOW		1000000	/* time of all clocks in ms, which never advances */
+#define NOW		1000000	/* time in ms that all clocks show; it never advances */
 
 /**
  * struct setup - the cluster and the events that are explored
  * @nodes: number of nodes
  * @voters: nodes that vote at first, bit node - 1 for each
- * @change: if not 0, node 1 proposes a change of the membership that makes these nodes the voters.
- *	If one of these nodes is to crash and lose its memory, the change contains the incarnation
+ * @change: if not 0, node 1 proposes to change the membership so that these nodes are the voters.
+ *	If one of these nodes may crash and lose its memory, the change contains the incarnation
  *	that the node has after the crash.
- * @window: number of instances that may be in progress; also the distance from a change to the
- *	first instance with the new voters
- * @rounds: number of ballots that the proposer of each node may get, by node id - 1
- * @pinned: instance in which all values are proposed, 0 = each in the first free instance
+ * @window: number of instances that may be in progress; a change of the membership takes effect
+ *	this many instances after its own instance
+ * @rounds: for each node, how many ballots its proposer may get; the index is node id - 1
+ * @pinned: instance in which all values are proposed, 0 = each value is proposed in the first free
+ *	instance
  * @all: nodes that prepare all instances at once, bit node - 1 for each
  * @types: types of messages that are sent, bit t for type t
- * @async: a note of the core reaches the proposer in an event of its own, and not at once
+ * @async: a note of the core does not reach the proposer at once, but in a separate event
  * @drops: a proposer may time out even after it has used up its ballots
  * @durable: nodes with a journal, bit node - 1 for each. Their records become durable in a later
  *	event. On the other nodes, records are treated as durable at once.
@@ -128,8 +130,8 @@ struct letter {
  * @crashes: number of crashes that the node may still have
  * @starts: number of starts of the node; part of its incarnation
  * @submitted: number of the last record that the journal has begun to write
- * @back: the memory with which the node would restart if it crashed now, as the number that node.c
- *	has given to that memory
+ * @back: number that identifies a saved memory, see node.c. If the node crashed now, it would
+ *	restart with that memory.
  * @back_submitted: the value that @back will have when the write in progress ends
  * @small: memory of the small chunks
  * @page: memory of a chunk for slots

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The states of nodes, and the steps that lead from one state to the next. The result of a step
- * depends only on the node's memory and on the event. So each step runs only once, and its result
- * is stored.
+ * This file stores the states of nodes, and the steps that lead from one state to the next. The
+ * result of a step depends only on the node's memory and on the event. So the search runs each step
+ * only one time, and stores the result.
  */
 #include <setjmp.h>
 #include <signal.h>
@@ -44,10 +44,10 @@ struct own {
 
 /*
  * struct move - the stored result of an event
- * @own: number of the memory before the event
+ * @own: number that identifies the memory before the event
  * @event: the event
- * @to: number of the memory after the event
- * @sent: number of the list of messages that the event sent
+ * @to: number that identifies the memory after the event
+ * @sent: number that identifies the list of the messages that the event sent
  */
 struct move {
 	u32 own;
@@ -69,8 +69,8 @@ static u32 moves_room;
 static struct table lists;
 
 /*
- * With fast rounds, node 1 is made the leader before the search begins. This is the number of
- * messages that were sent up to that point. It is 0 without fast rounds.
+ * With fast rounds, node 1 is made the leader before the search begins. This variable holds the
+ * number of messages that were sent up to that point. It is 0 without fast rounds.
  */
 static u32 prologue;
 
@@ -81,7 +81,7 @@ static struct table node_keys;
 static struct node *nodes;
 static u32 nodes_room;
 
-/* Save the current memory. Only the differences are stored, because there are many memories. */
+/* Save the current memory. There are many memories, so store only the differences from base[]. */
 static struct image *save(void)
 {
 	static struct image image;
@@ -169,7 +169,7 @@ static void handle_abort(int signal)
 
 /*
  * Treat a failed assertion of the core as a violation, so that the search prints the events that
- * led to it.
+ * led to the failure.
  */
 static void run_event(u32 event)
 {
@@ -199,7 +199,7 @@ static u32 intern_scrubbed(void)
 	return id;
 }
 
-/* Run an event from a saved memory. Returns the number of the memory after it. */
+/* Load a saved memory, and run an event on it. Returns the number of the resulting memory. */
 static u32 step_from(u8 node, const struct image *image, u32 event)
 {
 	load(node, image);
@@ -234,8 +234,9 @@ static const struct move *move_of(u32 own, u32 event)
 }
 
 /*
- * Check that memories with the same canonical form behave in the same way. For each stored step
- * whose memory has a twin, run the same event on the twin. Both results must be equal.
+ * Check that memories with the same canonical form behave in the same way. A twin of a memory is
+ * another memory with the same form. If a stored step starts from a memory that has a twin, run the
+ * event of that step on the twin, too. Both results must be equal.
  */
 u32 node_check_twins(void)
 {
@@ -303,8 +304,8 @@ static void try_event(u32 state, u32 event)
 }
 
 /*
- * May the search skip the delivery of this message to a node in this state? It skips two kinds of
- * messages:
+ * Returns true if the search need not deliver @message to a node that is in @state. The search
+ * skips two kinds of messages:
  *
  * - With fast rounds, the messages that were sent before the search began, when node 1 was made the
  *   leader. But the search does deliver ANY, the message that opens a span.
@@ -360,7 +361,10 @@ const u32 *node_sent(u32 state, u32 event, u32 *n)
 	return list;
 }
 
-/* Run an event from a memory. The messages that the node has sent before make no difference. */
+/*
+ * Run an event on the memory with the number @own. The result does not depend on the node's earlier
+ * messages.
+ */
 u32 node_step(u32 own, u32 event, const u32 **list, u32 *n)
 {
 	const struct move m = *move_of(own, event);
@@ -371,7 +375,7 @@ u32 node_step(u32 own, u32 event, const u32 **list, u32 *n)
 	return m.to;
 }
 
-/* Restore a node as it was when the group was initialized. */
+/* Restore a node to the state that it had when the group was initialized. */
 void node_take(u8 node)
 {
 	mem = base[node - 1];
@@ -423,8 +427,8 @@ static void queue_sent(void)
 }
 
 /*
- * Let node 1 lead, and open a span. The span ends at FAST_INSTANCE, because log.limit forbids the
- * use of higher instances.
+ * Make node 1 the leader, and let it open a span. The span ends at FAST_INSTANCE, because log.limit
+ * forbids the use of higher instances.
  */
 static void open_span(void)
 {
@@ -495,7 +499,10 @@ static void start_group(void)
 			die("node %u has not adopted the identity after the init", node);
 }
 
-/* Returns the first state of each node: the group is initialized, and nothing was proposed. */
+/*
+ * Store the first state of each node in @first. In these states, the group is initialized, and
+ * nothing has been proposed.
+ */
 void node_bootstrap(u32 first[NODES_MAX])
 {
 	u8 node;

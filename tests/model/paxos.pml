@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Basic Paxos for one instance, with three ballots and three acceptors that run the module's
- * core. Each proposer sends PREPARE, picks a quorum of the promises that were sent, applies the
- * library's value rule, and sends ACCEPT once.
+ * This file models Basic Paxos for one instance. The model has three ballots and three acceptors.
+ * The acceptors run the module's core. Each proposer sends PREPARE, picks a quorum of the promises
+ * that were sent, applies the library's value rule, and sends ACCEPT once.
  *
  * A message that was sent can be received at any later time, any number of times, or never. So the
  * model covers loss, delay, duplication and reordering. Only the number of ballots bounds the
@@ -17,13 +17,13 @@ c_track "&world" "sizeof(struct world)" "Matched"
 bool wrong = false;
 
 /*
- * A proposer sends ACCEPT after the promises of a quorum. Both parameters are bit masks of
- * acceptors.
+ * A proposer sends ACCEPT after the acceptors in @quorum have promised. Both parameters are bit
+ * masks of acceptors.
  *
- * A correct acceptor reports the same vote each time it repeats a promise (P1). A faulty one may
- * send promises for the same ballot that report different votes. If the acceptor is in @pick, the
- * proposer uses the promise that reports the vote with the highest ballot. If not, it uses the
- * promise that reports the vote with the lowest ballot.
+ * A correct acceptor reports the same vote each time it repeats a promise (P1). A faulty acceptor
+ * may promise the same ballot several times, and report a different vote each time. If the acceptor
+ * is in @pick, the proposer uses the reported vote that has the highest ballot. If not, the
+ * proposer uses the reported vote that has the lowest ballot.
  */
 #define ASK(quorum, pick)						\
 	:: atomic {							\
@@ -37,7 +37,10 @@ bool wrong = false;
 		assert(!wrong)						\
 	}
 
-/* An acceptor receives the PREPARE of a ballot, or its ACCEPT if @accept is 1. */
+/*
+ * An acceptor receives a message of @ballot. The message is ACCEPT if @accept is 1, and PREPARE if
+ * not.
+ */
 #define HEAR(ballot, accept)						\
 	:: atomic {							\
 		c_expr { CAN_HEAR_##ballot##_##accept } ->		\

@@ -3,14 +3,14 @@
  * The C code of paxos.pml. The acceptors are nodes 1 to 3 and run the module's core. The proposers
  * are processes of the model checker spin, and use the library's value rule.
  *
- * The proposers are separate nodes, 4 to 6, so that each ballot reaches the acceptors in a
- * datagram. Only a voter may send such datagrams, so the proposers are configured as voters, too.
- * But they receive no PREPARE and no ACCEPT, and so they never vote. This file counts quorums
- * itself, and does not leave that to the core. Two of the three acceptors are a quorum.
+ * The proposers are separate nodes, 4 to 6, so that each PREPARE and each ACCEPT reaches the
+ * acceptors in a datagram. Only a voter may send such datagrams, so the proposers are configured as
+ * voters, too. But they receive no PREPARE and no ACCEPT, and so they never vote. This file decides
+ * what is a quorum, and does not leave that to the core. Two of the three acceptors are a quorum.
  *
- * Like explore.c, this file uses node.c, which gives each memory of an acceptor a number and stores
- * the result of each step. So spin only has to keep the number in its state, and need not copy the
- * memory.
+ * Like explore.c, this file uses node.c. node.c saves each different memory of an acceptor under a
+ * number, and stores the result of each step. So the state in spin contains only this number, and
+ * spin need not copy the memory.
  */
 #include "ballot.h"
 #include "node.h"
@@ -163,7 +163,9 @@ void acceptor_hear(int acceptor, int ballot, bool accept)
 	take_answers(acceptor, list, n);
 }
 
-/* The last message that an acceptor received, and its answer, as text. */
+/*
+ * Returns a text that shows the last message that an acceptor received, and the acceptor's answer.
+ */
 const char *acceptor_told(int acceptor, int ballot, bool accept)
 {
 	static char text[512];
@@ -177,8 +179,8 @@ const char *acceptor_told(int acceptor, int ballot, bool accept)
 
 /*
  * Find the vote that the acceptor has reported in its promise for @ballot. A faulty acceptor may
- * have sent several promises that report different votes. Returns the ballot of one of these votes:
- * the highest if the acceptor is in @pick, and the lowest if not. A promise without a vote counts
+ * have sent several promises that report different votes. Returns the highest ballot of these votes
+ * if the acceptor is in @pick. If not, returns the lowest ballot. A promise without a vote counts
  * as ballot 0.
  */
 static int report(int acceptor, int ballot, int pick)
@@ -189,12 +191,12 @@ static int report(int acceptor, int ballot, int pick)
 }
 
 /*
- * Can the proposer send ACCEPT after the promises of @quorum? @quorum and @pick have one bit for
- * each acceptor.
+ * Can the proposer use the promises of the acceptors in @quorum to send ACCEPT? @quorum and @pick
+ * have one bit for each acceptor.
  *
  * @pick selects among the promises of an acceptor, see report(). spin tries each quorum twice: with
  * @pick = 0, and with @pick = @quorum. If both tries would use the same promises, return false for
- * the second try, because it would only repeat the first.
+ * the second try, because that try would only repeat the first.
  */
 bool proposer_can_ask(int ballot, int quorum, int pick)
 {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The model for spin: acceptors run the module's core, and each of their states has a number. */
+/*
+ * The model for the model checker spin. The acceptors run the module's core. Each state of an
+ * acceptor has a number.
+ */
 #ifndef MODEL_WORLD_H
 #define MODEL_WORLD_H
 
@@ -10,7 +13,7 @@
 
 /**
  * struct world - the state that spin stores, besides its own processes
- * @acceptor: number of each acceptor's state, which identifies its whole memory
+ * @acceptor: for each acceptor, a number that identifies the acceptor's whole memory
  * @prepared: for each ballot, whether its PREPARE was sent
  * @value: for each ballot, the value in its ACCEPT; 0 = no ACCEPT was sent
  * @promise: for each acceptor and ballot, the promises that the acceptor has sent. Bit k is set
@@ -36,13 +39,16 @@ bool proposer_can_ask(int ballot, int quorum, int pick);
 void proposer_ask(int ballot, int quorum, int pick);
 bool world_is_wrong(void);
 
-/* The last step as text. spin prints these texts when it replays the steps to an error. */
+/*
+ * These functions describe the last step as text. spin prints these texts when it replays the steps
+ * that led to an error.
+ */
 const char *acceptor_told(int acceptor, int ballot, bool accept);
 const char *proposer_told(int ballot);
 
 /*
  * The guards (c_expr) of paxos.pml must have no side effects, and spin assumes that every function
- * call has some. These macros hide the calls from spin.
+ * call has side effects. These macros hide the calls from spin.
  */
 #define CAN_HEAR_1_0	acceptor_can_hear(Pacceptor->id, 1, 0)
 #define CAN_HEAR_1_1	acceptor_can_hear(Pacceptor->id, 1, 1)

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# tests/readme/debian.sh: a bare Debian from debootstrap, plus git and make, in a chroot. Source
-# this file after scripts/lib.sh. The caller sets $codename to a Debian release, such as trixie, and
-# $root to the directory of the chroot.
+# tests/readme/debian.sh: functions that set up a chroot. The chroot contains a bare Debian from
+# debootstrap, plus git and make. Source this file after scripts/lib.sh. The caller sets $codename
+# to a Debian release, such as trixie. It also sets $root to the directory of the chroot.
 #
 # shellcheck disable=SC2154	# the caller sets codename, root, top and cache
 
-# inside COMMAND...: run a command in the chroot, with the cache of downloaded packages
+# inside COMMAND...: run a command in the chroot. The cache of downloaded packages is mounted there.
 inside() {
 	mkdir -p "$cache/archives-$codename/partial"
 	# The inner shell expands the variables.
@@ -15,7 +15,7 @@ inside() {
 	unshare --mount --pid --fork --kill-child bash -ec '
 		root=$1
 		shift
-		# unshare, which the tests use, works only if the root is a mount point.
+		# The tests run the program unshare, which works only if "/" is a mount point.
 		mount --bind "$root" "$root"
 		mount -t proc proc "$root/proc"
 		mount --rbind /dev "$root/dev"

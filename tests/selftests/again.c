@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * again GROUP CLIENT SEQUENCE VALUE: propose a value under this client and sequence until
- * it is chosen, even if the log already has it. Prints the instance.
+ * again GROUP CLIENT SEQUENCE VALUE: propose a value with this client and sequence until the value
+ * is chosen, even if the log already has the value. The program prints the instance.
  *
- * again GROUP CLIENT SEQUENCE VALUE TIMEOUT: the same, but give up after TIMEOUT ms. Prints the
- * result (enum paxosnl_result).
+ * again GROUP CLIENT SEQUENCE VALUE TIMEOUT: the same, but give up after TIMEOUT ms. The program
+ * prints the result (enum paxosnl_result).
  *
  * again GROUP: propose each line of standard input. All lines use the same proposer, even after a
  * line has failed. For each line, the program prints the result (enum paxosnl_result), the client

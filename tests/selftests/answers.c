@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * answers PORT: capture the promises and votes of the node behind a port of the bridge. For each
- * promise or vote, the program prints "answer BALLOT". If the node has promised a higher ballot
- * before, the program prints "BELOW BALLOT" instead.
+ * answers PORT: capture the promises and votes of one node. PORT is the bridge port that connects
+ * this node. For each promise or vote, the program prints "answer BALLOT". If the node has promised
+ * a higher ballot before, the program prints "BELOW BALLOT" instead.
  *
  * After each start of the node, the program sends old PREPAREs to the node again. A node that
- * remembers its promise refuses them, and the program prints "refusal BALLOT". A node that has lost
- * its promise answers them, which results in a line with "BELOW".
+ * remembers its promise refuses these PREPAREs, and the program prints "refusal BALLOT". A node
+ * that has lost its promise answers with a lower promise, and the program prints a line with
+ * "BELOW".
  */
 #include <arpa/inet.h>
 #include <err.h>
@@ -57,8 +58,9 @@ static void keep_prepare(const struct frame *f, size_t length)
 
 /*
  * Send the saved PREPAREs again, the oldest first. Skip the newest one, because it could hide a
- * lost promise. Suppose that the node has lost its promise. The newest PREPARE would make it give
- * the same promise again. The node would then refuse all older ballots, as if it had lost nothing.
+ * lost promise. Suppose that the node has lost its promise. The newest PREPARE would make the node
+ * give the same promise again. The node would then refuse all older ballots, as if it had lost
+ * nothing.
  */
 static void send_prepares(int fd)
 {

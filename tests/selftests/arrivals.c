@@ -25,8 +25,8 @@ static uint64_t now_us(void)
 }
 
 /*
- * Returns a random pause that is a multiple of 100 us. Its length has a geometric distribution, so
- * that the submissions are a Poisson process.
+ * Returns a random pause that is a multiple of 100 us. The pauses have a geometric distribution, so
+ * the submissions form a Poisson process.
  */
 static uint64_t draw_pause(uint64_t mean)
 {

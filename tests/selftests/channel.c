@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * channel GROUP CASE [COUNT]: run one case of the channel test. Prints each expectation that is not
- * met, and exits with 1 if any was not met. The comment above a case says whether the group must
- * have a leader.
+ * channel GROUP CASE [COUNT]: run one case of the channel test. The program prints each expectation
+ * that is not met. If there is such an expectation, the program exits with 1. The comment above a
+ * case says whether the group must have a leader.
  *
- * The kernel "takes" a value when it accepts the value for submission. Later it reports the result
- * in a "completion". One completion, also called a "run", is the result for one or more values with
- * consecutive sequences and instances.
+ * The kernel "takes" a value when it accepts the value for submission. Later the kernel reports the
+ * result in a "completion", also called a "run". One completion can cover several values, if these
+ * values have consecutive sequences and consecutive instances.
  */
 #include <errno.h>
 #include <poll.h>
@@ -52,7 +52,7 @@ static void expect(bool holds, const char *what)
 	wrong++;
 }
 
-/* A request with n values of this length; all of them have the same bytes. */
+/* Make a request with n values of this length. All values have the same bytes. */
 static struct paxos_channel_enter make_request(uint64_t sequence, uint32_t n, uint32_t length)
 {
 	static uint8_t bytes[PAXOS_VALUE_MAX];
@@ -110,7 +110,7 @@ static void refused(struct paxos_channel_enter enter, int error, const char *tex
 	refused(e, error, text);				\
 } while (0)
 
-/* The end of a mapped page; the page after it is not mapped. */
+/* Return the end of a mapped page. The next page is not mapped. */
 static uint8_t *edge(void)
 {
 	size_t page = (size_t)sysconf(_SC_PAGESIZE);
@@ -412,8 +412,8 @@ static void waits(void)
 }
 
 /*
- * The group must have no leader. Submits values and waits for ever. The test kills this process
- * meanwhile.
+ * The group must have no leader. This case submits values and waits for ever. The test kills this
+ * process meanwhile.
  */
 static void wait_for_ever(void)
 {
@@ -658,7 +658,10 @@ static void gone_idle(void)
 	}
 }
 
-/* Needs a leader. Submits without reading, until the channel takes no more values. */
+/*
+ * Needs a leader. This case submits values until the channel takes no more. Until then, it reads no
+ * completions.
+ */
 static void unread(void)
 {
 	uint64_t next = 1, done = 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * descriptor PATH FLAGS: open the file PATH, and add a group with this descriptor as its journal.
- * If the kernel refuses, print its error text. The letters in FLAGS select the flags for open():
- * "w" is O_RDWR, "d" is O_DIRECT and "s" is O_DSYNC.
+ * descriptor PATH FLAGS: open the file PATH, and add a group that uses the open file as its
+ * journal. If the kernel refuses, print its error text. The letters in FLAGS select the flags for
+ * open(): "w" is O_RDWR, "d" is O_DIRECT and "s" is O_DSYNC.
  */
 #include <fcntl.h>
 #include <stdio.h>

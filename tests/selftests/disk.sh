@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Disks for journals, for tests that source lib.sh first. Disk I is a device of the device mapper on
-# top of the ramdisk /dev/ramI. The device mapper lets a test make the disk slow or faulty.
+# This file provides disks for journals. A test must source lib.sh before this file. Disk I is a
+# device-mapper device that stores its data on the ramdisk /dev/ramI. The device mapper lets a test
+# make the disk slow or faulty.
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
@@ -10,7 +11,7 @@
 export DM_DISABLE_UDEV=1
 sectors=262144
 
-# Group options for a log that is small enough for a journal of the minimum size.
+# With these group options, the log fits into a journal of the minimum size.
 small=(window 64 window-bytes 131072 log-size 1048576)
 
 # disk I [TARGET WORD...]: create disk I with this target of the device mapper (default: linear). If
@@ -28,12 +29,12 @@ disk() {
 	fi
 }
 
-# new_journal I: create a journal of the minimum size for node I
+# new_journal I: create node I's journal, with the minimum size
 new_journal() {
 	paxosctl journal create "$journals$1" size 8M force
 }
 
-# durable_cluster: a new group of three voters, each with a journal on its disk
+# durable_cluster: create a new group of three voters. Each voter has a journal on its own disk.
 durable_cluster() {
 	local i
 

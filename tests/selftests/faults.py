@@ -1,10 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """
-Repeats a system call many times. The first time, the call's first allocation is
-made to fail, the next time its second allocation, and so on up to the last one.
-A failed call must leave nothing behind. This needs a kernel with FAULT_INJECTION
-and FAILSLAB. Prints each error, and exits with 1 if there was one.
+This script repeats a system call many times. The first time, it makes the call's
+first allocation fail. The next time, it makes the second allocation fail, and so
+on up to the last allocation.
+A failed call must leave nothing behind. The kernel must have FAULT_INJECTION and
+FAILSLAB. The script prints each error, and exits with 1 if there was an error.
 
     faults.py load PAXOS.KO    load the module; it is not loaded at the end
     faults.py requests         many netlink requests; the module must be loaded
@@ -48,7 +49,7 @@ def say(text):
 
 
 class Faults:
-    """Makes the k-th allocation of this thread fail, whether it may sleep or not."""
+    """Makes the k-th allocation of this thread fail, even if the allocation may sleep."""
 
     def __init__(self):
         for name in ('failslab', 'fail_page_alloc'):
@@ -75,8 +76,8 @@ class Faults:
 
     def disarm(self):
         """
-        Stop injecting faults. Return 0 if an allocation was made to fail. If none
-        was, return k minus the number of allocations since arm(k).
+        Stop injecting faults. Return 0 if an allocation was made to fail.
+        Otherwise, return k minus the number of allocations since arm(k).
         """
         left = int(os.pread(self.fd, 16, 0))
         os.pwrite(self.fd, b'0', 0)
@@ -131,7 +132,7 @@ class Netlink:
     def drain(self):
         """
         Return the error and the replies. There is no need to wait for them, because
-        the kernel has handled a request by the time sendmsg() returns.
+        the kernel handles a request before sendmsg() returns.
         """
         error, replies = None, []
         while True:

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * fence FILE [alone]: a command for "lock run". Each holder of a lock gets a token, a number that
- * is higher than the tokens of all earlier holders. FILE simulates a resource that checks tokens:
- * it stores the highest token so far, and a write with a lower token is refused. The command
- * ignores SIGTERM, and writes to FILE until a write is refused. It prints "taken TOKEN" after its
- * first write, and "refused TOKEN" at the end.
+ * is higher than the tokens of all earlier holders. FILE simulates a resource that checks tokens.
+ * The resource stores the highest token so far, and refuses any write that has a lower token. The
+ * command ignores SIGTERM, and writes to FILE until a write is refused. It prints "taken TOKEN"
+ * after its first write, and prints "refused TOKEN" at the end.
  *
  * With "alone", the command prints "overlap TOKEN" if a process of an earlier command still runs.
  * The command also starts a daemon. "lock run" must kill this daemon, too, or the next command

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * flip JOURNAL SEED: flip one bit in a block that is not empty, and print its position. A block may
- * end with zeros as padding, but most seeds select a bit in the data before the padding. With "at
- * POSITION" in place of SEED, flip the bit at that position.
+ * flip JOURNAL SEED: pick a block that is not empty, flip one bit in it, and print the bit's
+ * position. A block may end with zeros as padding, but most seeds select a bit in the data before
+ * the padding. With "at POSITION" in place of SEED, flip the bit at that position.
  */
 #include <err.h>
 #include <fcntl.h>

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * garbage KIND COUNT RATE SEED PORT...: send COUNT datagrams to the node behind each of these ports
- * of a bridge. The datagrams are random, or made from datagrams that members sent to the node. Each
- * node gets RATE datagrams per second, or as many as possible if RATE is 0.
+ * garbage KIND COUNT RATE SEED PORT...: each PORT is a bridge port that connects one node. Send
+ * COUNT datagrams to each of these nodes. Each datagram is either random, or is made from a
+ * datagram that a member has sent to the node. Each node gets RATE datagrams per second, or as many
+ * as possible if RATE is 0.
  *
  * KIND is one of:
  * - "stranger": datagrams from addresses that belong to no member.
  * - "member": datagrams from addresses of members. Most of them have a tag that is valid in a group
  *   without a key.
- * - "attack": datagrams that an attacker without the key can send from addresses of members:
- *   random, damaged, forged and recorded ones.
+ * - "attack": datagrams from addresses of members, made without the key. These datagrams are
+ *   random, damaged, forged or recorded.
  */
 #include <arpa/inet.h>
 #include <endian.h>
@@ -165,7 +166,7 @@ static uint64_t siphash(int rounds, const uint64_t key[2], const uint8_t *data, 
 	return v[0] ^ v[1] ^ v[2] ^ v[3];
 }
 
-/* The tag of "auth none", see Documentation/wire.rst. Every host can compute it. */
+/* Write the tag for "auth none", see Documentation/wire.rst. Every host can compute this tag. */
 static void tag(struct frame *f, size_t length)
 {
 	struct paxos_wire_header *header = (void *)f->bytes;
@@ -407,8 +408,8 @@ static void watch(struct port *p)
 }
 
 /*
- * A real attacker has its own CPU, but this one takes CPU time from the members. So skip the
- * queueing discipline, and record only a few frames in each round.
+ * A real attacker has its own CPU, but this one takes CPU time from the members. To take as little
+ * as possible, skip the queueing discipline, and record only a few frames in each round.
  */
 static void port_make_cheap(const struct port *p)
 {
@@ -523,7 +524,9 @@ int main(int argc, char **argv)
 			watch(&ports[i]);
 			more += count - sent[i];
 		}
-		/* Pause, because the CPU's backlog drops datagrams when it is full. */
+		/*
+		 * Pause, because the kernel drops datagrams when the CPU's backlog queue is full.
+		 */
 		usleep(pause);
 	} while (more);
 	printf("%lu datagrams to each of %d nodes in %llu us\n", count, n,

@@ -2,7 +2,7 @@
 /*
  * history GROUP CLIENT SEED COUNT: a client for the test "histories". It does COUNT random
  * operations on registers, a log and locks. It prints each operation in the format of tests/lin,
- * preceded by the name of the operation's model.
+ * preceded by the name of the operation's model (register, log or lock).
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -31,9 +31,9 @@ struct command {
 };
 
 /*
- * The state also has each client's last command (@last) and its result (@result). A client may load
- * a snapshot that already includes its command, and then never applies the command itself. Such a
- * client finds the result here.
+ * The state also has each client's last command (@last) and the result of that command (@result). A
+ * client may load a snapshot that already includes the client's command. In that case the client
+ * never applies the command itself. Such a client finds the result here.
  */
 static struct {
 	uint32_t registers[KEYS];
@@ -55,7 +55,10 @@ static uint64_t now(void)
 	return t.tv_sec * 1000000ull + t.tv_nsec / 1000;
 }
 
-/* Record each claim as a separate client, so that the model knows which claim a release ends. */
+/*
+ * Print an operation. Each claim gets its own client name, so that the model can match each release
+ * with its claim.
+ */
 static void record(const char *model, uint32_t claim, uint32_t key, const char *format, ...)
 {
 	va_list args;
@@ -106,7 +109,10 @@ static int load(FILE *file, void *data)
 	return !fread(data, sizeof(state), 1, file);
 }
 
-/* Wait for the group instead of recording many operations that fail at once. */
+/*
+ * Wait until the group works. Otherwise this client would record many operations that fail
+ * immediately.
+ */
 static void wait_for_group(void)
 {
 	while (paxosnl_log_sync(handle))

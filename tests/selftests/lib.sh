@@ -2,8 +2,8 @@
 # shellcheck shell=bash
 #
 # Functions for the cluster tests: they build a cluster of network namespaces in one machine, inject
-# faults, and compare logs. Each executable file in this directory without a dot in its name is a
-# test, except for "run" and "guest". tests/selftests/run starts each test in a virtual machine, the
+# faults, and compare logs. In this directory, each executable file whose name has no dot is a test,
+# except for "run" and "guest". tests/selftests/run starts each test in a virtual machine, the
 # guest. A test looks like this:
 #
 #	. "$(dirname "$0")/lib.sh"
@@ -41,8 +41,8 @@ pause() {
 # Results
 
 # check NAME FUNCTION [ARG...]: run one test case and print its result. The case fails at the first
-# command that fails, or after LIMIT seconds. Processes that it leaves running are killed. The
-# output of the case is shown only if the case fails. Text that the case passes to the function
+# command that fails, or after LIMIT seconds. If the case leaves processes running, they are killed.
+# The output of the case is shown only if the case fails. Text that the case passes to the function
 # "note" is always shown.
 check() {
 	local name=$1 limit=${LIMIT:-120} start=$SECONDS rc=0 pid dog
@@ -293,7 +293,7 @@ wait_for() {
 }
 
 # netlink PID: print one line for each generic netlink socket (protocol 16) of the process. The line
-# is the bit mask of the multicast groups that the socket has joined.
+# is a bit mask that shows which multicast groups the socket has joined.
 netlink() {
 	local fd inode
 
@@ -316,9 +316,9 @@ has_subscribed() {
 	netlink "$1" | grep -v '^0000[08]000$'
 }
 
-# value KEY TEXT: print the first number or word that has this key in the JSON text. For frequent
-# queries, use this function instead of jq, because it starts no program. Starting a program is slow
-# in an emulated guest.
+# value KEY TEXT: print the first number or word that has this key in the JSON text. This function
+# starts no program, so prefer it to jq for frequent queries. Starting a program is slow in an
+# emulated guest.
 value() {
 	[[ $2 =~ \"$1\":\ *\"?([^,\"}]*) ]] && echo "${BASH_REMATCH[1]}"
 }
@@ -398,8 +398,9 @@ kill_candidates() {
 }
 
 # force_leader NODE [GROUP]: make this node the leader without an election. The program hold.c does
-# this in the background. Its pid is put in $holder, and its output goes to $work/hold.NODE.GROUP.
-# That file is emptied first, because an earlier run of the program may have written "leads" to it.
+# this in the background. The program's pid is put in $holder, and its output goes to
+# $work/hold.NODE.GROUP. That file is emptied first, because an earlier run of the program may have
+# written "leads" to it.
 force_leader() {
 	local group=${2:-$group}
 	local said=$work/hold.$1.$group
@@ -426,7 +427,8 @@ leaderless() {
 	node=$(leader_at "$@") && [ -z "$node" ]
 }
 
-# one_leader NODE...: all these nodes follow the same leader. Its node id is put in $leader.
+# one_leader NODE...: all these nodes follow the same leader. The leader's node id is put in
+# $leader.
 one_leader() {
 	local i
 
@@ -493,7 +495,7 @@ drop_one_way() {
 		match ip dst "$(address "$2")/32" action drop
 }
 
-# end_drops: remove the drops of all drop_one_way calls
+# end_drops: remove all filters that drop_one_way has added
 end_drops() {
 	local i
 
@@ -536,8 +538,8 @@ prefix_equal() {
 }
 
 # save_logs COUNT NODE...: save the log of each node to $work/log.NODE, and fail if the decided
-# prefix changes meanwhile. The prefix can change even if no proposer is running, because a value of
-# a killed proposer may still be in flight. A log that is saved after the change would have one
+# prefix changes meanwhile. The prefix can change although no proposer is running, because a value
+# of a killed proposer may still be in flight. A log that is saved after the change would have one
 # entry more than the others.
 save_logs() {
 	local before i

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Clusters with candidates, for tests of locks and broadcasts that source lib.sh first.
+# Functions for the tests of locks and broadcasts, which need clusters with candidates. A test must
+# source lib.sh before this file.
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 

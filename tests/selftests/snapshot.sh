@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Functions that start and check snapshot helpers and applications. A test must source lib.sh before
-# this file.
+# These functions start snapshot helpers and applications, and check them. A test must source lib.sh
+# before this file.
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
@@ -57,8 +57,8 @@ trimmed() {
 	[ "$(field "$1" trim)" -ge "$2" ]
 }
 
-# same_state AT WORD NODE...: propose WORD at node AT. The applications at all NODEs must print the
-# same line for the instance of this value. Puts that line in $answer.
+# same_state AT WORD NODE...: propose WORD at node AT. The application at each NODE prints a line
+# for the instance of this value. All these lines must be equal. That line is put in $answer.
 same_state() {
 	local at i
 

@@ -4,7 +4,7 @@
  *
  * Submit COUNT values: "1 of TEXT", "2 of TEXT" and so on. Each request contains BATCH values, and
  * at most OUTSTANDING values wait for their results at a time. A value is submitted again only if
- * the node has refused it. Once all results have arrived, print how many values had each kind of
+ * the node has refused it. After all results have arrived, print how many values had each kind of
  * result, and exit.
  *
  * With MS, sleep MS milliseconds after each request, and read no results until all requests are
@@ -22,7 +22,7 @@
 #define BATCH_MAX	64
 #define TEXT_MAX	64
 
-/* How many of the last requests are remembered, to find the one that was refused. */
+/* The program remembers this many recent requests, so that it can find a refused request. */
 #define ASKED		65536
 
 struct submit {
@@ -38,7 +38,7 @@ struct submit {
 	uint64_t refused;
 	uint64_t waiting;
 	uint64_t asked[ASKED];	/* first sequence of each request */
-	uint64_t *instance;	/* by sequence */
+	uint64_t *instance;	/* instance of each value, indexed by sequence */
 	unsigned int pause;	/* ms after each request, 0 = none */
 	bool failed;
 };

@@ -2,8 +2,8 @@
 /*
  * tally GROUP: an application for the test "endless". It expects the numbers 1 to N as values, in
  * any order. When it gets the value "report", it prints how many numbers it has got, and whether it
- * got each number exactly once. Its state has a fixed size, so if its memory grows, the library is
- * the cause.
+ * got each number exactly once. The application's state has a fixed size. So if the process uses
+ * more and more memory, the library is the cause.
  *
  * tally GROUP FIRST LAST: propose the numbers from FIRST to LAST, with a new client for each
  * number.

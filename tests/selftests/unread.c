@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * unread GROUP: subscribe to the events of decided values, and let the socket's queue overflow.
- * Then send a request, whose reply the kernel has to drop. The request must time out, although more
- * events arrive. The caller must propose values all the time.
+ * Then send a request. The kernel has to drop the reply, because the queue is full. The request
+ * must time out, although more events arrive. The caller must propose values all the time.
  */
 #include <errno.h>
 #include <poll.h>

@@ -1,12 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """
-Tests that send requests with the library of the kernel's generic netlink tool.
-Prints each expectation that is not met, and exits with 1 if there was one.
+These tests use the library of the kernel's generic netlink tool to send requests.
+The script prints each expectation that is not met, and exits with 1 if there was one.
 
     ynl.py DIRECTORY SPEC refusals     all kinds of invalid requests
-    ynl.py DIRECTORY SPEC proposals    a proposer of the group "log", which uses one
-                                       socket for all its requests; then entries,
+    ynl.py DIRECTORY SPEC proposals    propose values in the group "log", with one
+                                       socket for all requests; then test entries,
                                        leading, trims and barriers
     ynl.py DIRECTORY SPEC races        dumps while other processes change everything
     ynl.py DIRECTORY SPEC serve        read a directory name from each line of the input, run
@@ -122,7 +122,7 @@ def leads(first):
     expect('the group has no leader', 'node' not in nl.do('leader-get', dict(GROUP)))
     nl.do('ballot-prepare', GROUP | grant)
     events()
-    # Open the second socket before the grant. Opening it reads the spec, which takes a while, and a
+    # Open the second socket before the grant. open_family() takes a while to read the spec, and a
     # grant ends if it is not renewed in time.
     other = open_family()
     refused(errno.EINVAL, 'ballot is missing', 'ballot-grant', instance=first)
@@ -192,7 +192,7 @@ def reads(first):
            [('barrier-ntf', 3, first)])
     nl.do('ballot-del', GROUP | {'ballot': number})
 
-    # Each socket has its own barriers, and at most 1,024 may wait in a group.
+    # Each socket has its own barriers. At most 1,024 barriers may wait in a group.
     other = open_family()
     for cookie in range(1024):
         other.do('barrier', GROUP | {'cookie': cookie})
@@ -375,8 +375,8 @@ def refusals():
     request(errno.EINVAL, 'learner', 'group-init', {'name': 'six'})
 
 
-# Work for other processes during the dumps. Each function runs until its process is
-# killed.
+# Other processes run the next three functions during the dumps. Each function runs until its
+# process is killed.
 
 def come_and_go():
     nl = open_family()

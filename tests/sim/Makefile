@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make -C tests/sim O=DIR builds the simulator twice: optimized, and with sanitizers. CORE=DIR and
-# LIB=DIR use other copies of the core and of the library, such as copies with a planted bug.
+# make -C tests/sim O=DIR builds the simulator twice: optimized, and with sanitizers. Set CORE=DIR
+# and LIB=DIR to use other copies of the core and of the library, such as copies with a planted bug.
 
 top := ../..
 O := $(top)/build/sim

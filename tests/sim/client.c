@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A client: a simulated program that proposes values at a node, with the proposer of libpaxosnl.
- * Notes reach the client late or not at all, like netlink messages.
+ * A client is a simulated program that proposes values at a node. It uses the proposer of
+ * libpaxosnl. Like a netlink message, a note reaches the client after a delay, and may be lost.
  */
 
 #include <stdlib.h>
@@ -35,7 +35,7 @@ uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
 	length = story_length(sim, client, sequence, length);
 	if (!bytes)
 		return length;
-	/* No two words are equal, so a fragment in the wrong place is found. */
+	/* All 8-byte words of a value differ, so that the checkers notice a misplaced fragment. */
 	word = rng_next(&rng);
 	for (i = 0; i + sizeof(word) <= length; i += sizeof(word), word += 0x9e3779b97f4a7c15)
 		memcpy(bytes + i, &word, sizeof(word));
@@ -210,22 +210,23 @@ static bool must_know(struct sim *sim, const struct sim_client *client)
 	uint32_t i;
 
 	/*
-	 * The client's value may have to wait for ever if the log is full at the leader or at the
-	 * client's node. Values that still wait for a leader use the memory of the log, too.
+	 * The client's value may have to wait for ever if the leader or the client's node has a
+	 * full log. Values that still wait for a leader can fill the log too, because they use the
+	 * same memory.
 	 */
 	for (i = 0; i < sim->n_nodes && sim_may_fill(sim); i++)
 		if (node_is_full(&sim->node[i]))
 			return false;
 	/*
-	 * Without a leader, a client must first decide the instances that an earlier leader left
-	 * open, one after the other. If there were many of them, the client's time may have run out
-	 * before it reached its own value.
+	 * An earlier leader may have left instances undecided. If there is no leader now, the
+	 * client must first get these instances decided, one after the other. If there were many of
+	 * them, the client's time may have run out before it reached its own value.
 	 */
 	if (sim_node(sim, client->node)->core.log.prefix >= client->prefix + OPEN_BEFORE)
 		return false;
 	/*
-	 * If the client began before the faults stopped, its node may have been paused until the
-	 * deadline.
+	 * Skip a value that the client began to propose before the faults stopped, because the
+	 * client's node may have been paused until the value's deadline.
 	 */
 	return !sim_is_duel(sim) && client->deadline >= sim->end + VALUE_TIMEOUT &&
 	       client->error != -ENOSPC && sim_is_reachable(sim, client);
@@ -483,7 +484,7 @@ void client_done(struct sim *sim, const struct sim_node *node, const struct paxo
 	queue_timer(sim, client);
 }
 
-/* Go on with a value that was submitted to the leader. */
+/* The client has submitted its value to the leader. Check for a result or a timeout. */
 static void await_leader(struct sim *sim, struct sim_client *client)
 {
 	struct paxosnl_outcome o = { .result = PAXOSNL_CHOSEN };
@@ -551,7 +552,9 @@ void client_propose(struct sim *sim, struct sim_client *client)
 	queue_timer(sim, client);
 }
 
-/* The client's process is killed, so its socket closes. A new process starts later. */
+/*
+ * Act as if the client's process were killed, which closes its socket. A new process starts later.
+ */
 void client_kill(struct sim *sim, struct sim_client *client)
 {
 	sim_note(sim, "client %llu at node %u is killed, and starts again",

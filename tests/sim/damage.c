@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Damage: a bit of a value flips in a node's memory. That node is allowed to go on using the
- * damaged bytes, because it does not check the digest each time it reads a value. But the damage
- * must not spread: no other node may store the damaged bytes.
+ * damaged bytes, because it does not check a value's digest each time it reads the value. But the
+ * damage must not spread: no other node may store the damaged bytes.
  */
 #include <stdlib.h>
 
@@ -27,8 +27,8 @@ struct sim_damage {
 };
 
 /*
- * A random choice among the values that are passed to offer(). The probability of each value is
- * proportional to its weight.
+ * This struct picks one value at random from the values that are passed to offer(). The probability
+ * of each value is proportional to its weight.
  */
 struct draw {
 	struct rng *rng;
@@ -46,8 +46,9 @@ static void offer(struct draw *draw, struct paxos_value *value, uint32_t weight)
 }
 
 /*
- * Pick a value in the node's memory. Give a higher weight to values in open instances and to
- * waiting values, because there are few of them and they would rarely be picked.
+ * Pick a value in the node's memory. Only a few values are above the decided prefix or still wait
+ * for an instance. Give these values a higher weight, because otherwise they would rarely be
+ * picked.
  */
 static struct paxos_value *draw_value(const struct sim_node *node, struct rng *rng)
 {
@@ -90,9 +91,10 @@ static bool holds(const struct paxos_slot *slot, const struct paxos_value *value
 }
 
 /*
- * May a bit of this value flip? A value in a slot might be the chosen one, and nothing more could
- * be decided if no intact copy of it were left. So flip a bit of such a value only if another node
- * has an intact copy. Runs with the knob "doom" check only safety, so they need no intact copy.
+ * May a bit of this value flip? A value in a slot might be the chosen value. If no intact copy of a
+ * chosen value were left, nothing more could be decided. So flip a bit of such a value only if
+ * another node has an intact copy. Runs with the knob "doom" check only safety, so they need no
+ * intact copy.
  */
 static bool may_strike(const struct sim *sim, const struct sim_node *node,
 		       const struct paxos_value *value)
@@ -165,9 +167,9 @@ static bool is_within_reach(const struct sim *sim, uint8_t from, const struct si
 }
 
 /*
- * Is the node unable to decide its next instance, because no node that it can reach has an intact
- * copy of the value? If one of these nodes knows the chosen value, that value is needed. Otherwise
- * the value of the vote with the highest ballot is needed.
+ * To decide its next instance, the node needs an intact copy of one particular value. If a
+ * reachable node knows the chosen value, that value is needed. Otherwise the needed value is the
+ * one in the vote with the highest ballot. Returns true if no reachable node has an intact copy.
  */
 static bool is_stuck(const struct sim *sim, const struct sim_node *node)
 {
@@ -211,7 +213,7 @@ static bool keeps_damaged_change(const struct paxos_core *core)
  * Does the node need a snapshot that no member can make? When a member trims its log, it keeps the
  * last changes of the membership, because a snapshot must contain them. If one of these changes is
  * damaged, the member cannot make a snapshot. Returns true if some reachable members have trimmed
- * the node's next instance, and each of them keeps a damaged change.
+ * the node's next instance, and each of these members keeps a damaged change.
  */
 static bool lacks_change(const struct sim *sim, const struct sim_node *node)
 {

@@ -27,7 +27,7 @@ struct extent {
  * @journal: the journal of the running node
  * @sim: the run
  * @node: the node
- * @write: the write in flight; it has no blocks if there is none
+ * @write: the write in flight; @write.n is 0 if no write is in flight
  * @done_at: time when that write ends
  * @writes: number of writes
  * @timer: time of the next write, 0 = none is queued
@@ -36,8 +36,8 @@ struct extent {
  * @bad_block: number of a block that cannot be read, 0 = none
  * @bad_flush: the next flush fails
  * @harmed: a fault has struck while the node was down
- * @lost_tail: that fault may have taken the last batch away
- * @boot: boot of the node when it crashed
+ * @lost_tail: that fault may have destroyed the last batch
+ * @boot: the node's boot counter at the time of the crash
  * @batch: number of the last batch that contained records and became durable
  * @low: first block of a range that was never written
  * @high: first block after that range
@@ -73,7 +73,7 @@ struct sim_disk {
  */
 static struct sim_disk disks[SIM_NODES];
 
-/* Get the address of blocks that the caller will change, and mark them as written. */
+/* The caller will change the blocks @e. Mark them as written, and return their address. */
 static uint8_t *touch(struct sim_disk *d, struct extent e)
 {
 	if (e.at < d->high)
@@ -110,9 +110,9 @@ static int flush(struct paxos_disk *disk)
 	struct sim_disk *d = (struct sim_disk *)disk;
 
 	/*
-	 * P31: a node must not retry a failed flush. Fail only once, as Linux does. If a node
-	 * retries anyway, the retry succeeds and the node starts, which disk_start() reports as a
-	 * bug.
+	 * P31: a node must not retry a failed flush. Report the error a single time, as Linux does.
+	 * If a node retries anyway, the retry succeeds and the node starts. disk_start() reports
+	 * such a start as a bug.
 	 */
 	if (d->bad_flush) {
 		d->bad_flush = false;
@@ -161,7 +161,7 @@ static void wake(struct sim *sim, struct sim_node *node, uint64_t at)
 	});
 }
 
-/* Begin the next write, unless one is in flight or none is due. */
+/* Begin the next write if it is due and no other write is in flight. */
 void disk_write(struct sim *sim, struct sim_node *node)
 {
 	struct sim_disk *d = node->disk;
@@ -233,7 +233,7 @@ void disk_written(struct sim *sim, const struct sim_event *event)
 
 	if (!node->up || node->starts != event->starts)
 		return;
-	/* A paused host handles the end of a write when it continues. */
+	/* If the host is paused, handle the end of the write after the pause. */
 	if (node->wake_at > sim->now)
 		return wake(sim, node, node->wake_at);
 	/* The event may also be a timer that was queued before the write began. */
@@ -278,7 +278,8 @@ static void format(struct sim *sim, struct sim_node *node)
 
 /*
  * P33b: a node finds out that its journal is an old copy only if a witness remembers a batch that
- * the journal lacks. Is every other node such a witness, with the batch number stored on its disk?
+ * the journal lacks. Returns true if every other node is such a witness and has stored the batch
+ * number on its own disk.
  */
 static bool is_witnessed(const struct sim *sim, const struct sim_node *node)
 {
@@ -299,8 +300,8 @@ static bool is_witnessed(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * Start a node. If @keeps is set, the node reads its existing journal. Otherwise it gets a new one.
- * Returns false if the operator has to replace the journal.
+ * Start a node. If @keeps is set, the node reads its existing journal. Otherwise the node gets a
+ * new journal. Returns false if the operator has to replace the journal.
  */
 bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 {
@@ -348,8 +349,9 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 		node->old = true;
 	}
 	/*
-	 * Show the checkers all batches on the disk. They may not know the last one yet, because it
-	 * can reach the disk although the node crashes before the write ends.
+	 * Pass all batches on the disk to the checkers. The checkers normally see a batch when its
+	 * write ends. But the last batch may have reached the disk although the node crashed before
+	 * the write ended.
 	 */
 	paxos_ring_open(&ring, &r.reader);
 	while (paxos_ring_read(&ring, &r.reader, &batch) > 0)
@@ -361,7 +363,7 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	return node->core.config.boot > d->boot;
 }
 
-/* The node crashes. */
+/* Called when the node crashes. */
 void disk_stop(struct sim_node *node)
 {
 	struct sim_disk *d = node->disk;
@@ -373,7 +375,7 @@ void disk_stop(struct sim_node *node)
 	d->boot = node->core.config.boot;
 }
 
-/* Maybe damage the journal of a node that is down, or put an older copy back. */
+/* Maybe damage the journal of a node that is down, or replace the journal by an older copy. */
 void disk_harm(struct sim *sim, struct sim_node *node)
 {
 	struct sim_disk *d = node->disk;
@@ -391,8 +393,8 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 	d->harmed = true;
 	/*
 	 * If the harm strikes the last durable batch, the node may mistake the damage for a write
-	 * that the crash has interrupted. The last durable batch is the newest one, or the one
-	 * before it if the newest was still in flight.
+	 * that the crash has interrupted. The last durable batch is normally the newest batch. If
+	 * the newest batch was still in flight, the last durable batch is the second newest.
 	 */
 	d->lost_tail = back <= 1;
 	switch (rng_below(&rng, 4)) {

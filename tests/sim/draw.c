@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The plan of a run: the value of each option, called a knob. The seed determines the values that
- * the command line does not set. Each run leaves out some kinds of faults, so that the remaining
- * kinds can show more bugs (swarm testing, Groce et al., 2012).
+ * The options of a run are called knobs, and the values of all knobs are the run's plan. The seed
+ * determines the values that the command line does not set. Each run leaves out some kinds of
+ * faults, so that the remaining kinds can show more bugs (swarm testing, Groce et al., 2012).
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -133,7 +133,7 @@ static void prefer(struct sim_plan *plan, const struct sim_order *order, enum si
 
 /*
  * Adjust the other knobs for fast rounds. Fast rounds need a leader, and they need submitters with
- * short values. With many submitters, values collide at the same instance.
+ * short values. Allow many submitters, so that their values collide at the same instance.
  */
 static void fit_fast(struct sim_plan *plan, const struct sim_order *order)
 {
@@ -151,8 +151,9 @@ static void fit_fast(struct sim_plan *plan, const struct sim_order *order)
 }
 
 /*
- * Make the knobs consistent with each other. Knobs that were drawn from the seed may be changed for
- * this. If knobs from the command line contradict each other, print an error and return false.
+ * Make the knobs consistent with each other. To do so, this function may change knobs that were
+ * drawn from the seed. If knobs from the command line contradict each other, print an error and
+ * return false.
  */
 static bool fit(struct sim_plan *plan, const struct sim_order *order)
 {
@@ -168,7 +169,8 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 		plan->error *= 10;
 	/*
 	 * With "renew", half of the nodes begin as learners and later replace the first voters.
-	 * Each change of the voters uses up a window of instances, so keep the window small.
+	 * Each change of the voters uses up as many instances as the window has, so keep the window
+	 * small.
 	 */
 	if (plan->renew && !(order->given & 1ULL << KNOB_learners))
 		plan->learners = plan->nodes / 2;
@@ -184,8 +186,8 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 	if (plan->log_size < least && !(order->given & 1ULL << KNOB_log_size))
 		plan->log_size = least;
 	/*
-	 * A quorum size other than a majority stays fixed when the voters change, so it might not
-	 * fit the new number of voters.
+	 * With "renew", use majorities. Any other quorum size stays fixed when the voters change,
+	 * so it might not fit the new number of voters.
 	 */
 	if ((plan->quorum_2 > n || plan->renew) && !(order->given & 1ULL << KNOB_quorum_2))
 		plan->quorum_2 = 0;
@@ -206,7 +208,7 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 	return true;
 }
 
-/* Print an error and return false if the options that were set contradict each other. */
+/* Draw the plan. If the user's options contradict each other, print an error and return false. */
 bool plan_draw(struct sim_plan *plan, const struct sim_order *order)
 {
 	const uint64_t edges = order->given & 1ULL << KNOB_edges ? order->value[KNOB_edges] : 0;
@@ -277,8 +279,8 @@ static int compare(const void *a, const void *b)
 /*
  * Parse the name of one fault, as fault_name() writes it: NAME:NUMBER, NAME:PLACE:NUMBER or
  * NAME:FROM-TO:NUMBER. PLACE is a node or a client, and FROM-TO is a link. NUMBER says at which
- * occasion the fault strikes. For example, loss:1-2:5 loses the fifth datagram from node 1 to node
- * 2.
+ * occasion the fault strikes. For example, loss:1-2:5 is the loss of the fifth datagram from node 1
+ * to node 2.
  */
 static bool parse_fault(char *text, uint64_t *fault)
 {
@@ -328,7 +330,7 @@ static bool parse_faults(struct sim_order *order, const char *text)
 	return valid || refuse("invalid faults=%s: expected FAULT:NUMBER,... or none", text);
 }
 
-/* Parse NAME=VALUE. Print an error and return false if it is invalid. */
+/* Parse NAME=VALUE. If the text is invalid, print an error and return false. */
 bool order_parse(struct sim_order *order, const char *text)
 {
 	size_t len = strcspn(text, "=");

@@ -42,7 +42,7 @@ bool fault_all_joined(const struct sim *sim)
 }
 
 /*
- * May the nodes in the mask @nodes lose their memory? Enough voters must keep theirs, because
+ * May the nodes in the mask @nodes lose their memory? Enough voters must keep their memory, because
  * otherwise nothing can be decided. There are two exceptions:
  *
  * - Runs with the knob "doom" check only safety.
@@ -120,7 +120,7 @@ static void crashes(struct sim *sim)
 
 /*
  * Pause a node. Events for a paused node are postponed until the pause ends. No event may be
- * postponed beyond the time when the faults stop, so the pause ends then at the latest.
+ * postponed beyond the time when the faults stop, so the pause ends at that time or earlier.
  */
 static void pause_until(struct sim *sim, struct sim_node *node, uint64_t until, const char *fault)
 {
@@ -145,7 +145,7 @@ static void pause_node(struct sim *sim)
 	pause_until(sim, node, sim->now + rng_between(&rng, 1000, most), "pause");
 }
 
-/* Strike a node, client or link that the list of faults names. */
+/* Inject a fault from the option "faults" into the node, client or link that the fault names. */
 static void strike(struct sim *sim, enum sim_knob knob, uint8_t victim, uint8_t to)
 {
 	const uint32_t most = knob == KNOB_kill ? sim->n_clients : sim->n_nodes;
@@ -174,8 +174,8 @@ static void strike(struct sim *sim, enum sim_knob knob, uint8_t victim, uint8_t 
 		break;
 	default:
 		/*
-		 * The other faults need no action here. On each occasion for such a fault,
-		 * fault_strikes() looks it up in the list.
+		 * The other faults need no action here. Each time such a fault could happen,
+		 * fault_strikes() looks the fault up in the list.
 		 */
 		break;
 	}
@@ -195,7 +195,7 @@ static void strike_listed(struct sim *sim)
 	}
 }
 
-/* For each kind of fault of hosts and links, decide at random whether it strikes at this tick. */
+/* Decide at random which faults strike hosts and links at this tick. */
 void fault_tick(struct sim *sim)
 {
 	struct rng rng;

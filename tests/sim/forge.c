@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Forge the datagrams of a faulty member. A forged datagram is a copy of a real one, with one field
- * changed and with a valid tag. The receiver must refuse it anyway, by the checks that bind a
- * message to its group, sender and attempt (P1, P24). The bytes of a value are changed only in
- * messages for which the receiver checks the value's digest.
+ * changed and with a valid tag. The receiver must refuse the copy anyway, because it checks that a
+ * message belongs to the right group, sender and attempt (P1, P24). This file changes the bytes of
+ * a value only if the receiver will check the value's digest.
  */
 #include <endian.h>
 
@@ -58,8 +58,8 @@ static bool forge_nonce(uint8_t *bytes, const struct paxos_msg *msg, struct rng 
 }
 
 /*
- * Each entry of an ACCEPT repeats the ballot of the message, so change the ballot there, too.
- * Entries in the short form (PAXOS_WIRE_ENTRY_NEXT) have no ballot.
+ * Each entry of an ACCEPT repeats the ballot of the message, so change the ballot in the entries,
+ * too. Entries in the short form (PAXOS_WIRE_ENTRY_NEXT) have no ballot.
  */
 static void forge_entries(uint8_t *bytes, const struct paxos_msg *msg, uint64_t ballot)
 {
@@ -80,7 +80,7 @@ static void forge_entries(uint8_t *bytes, const struct paxos_msg *msg, uint64_t 
 	}
 }
 
-/* Use the ballot of another node, or the fast ballot with the same counter. */
+/* Use the ballot of another node, or use the fast ballot of the same hand-out. */
 static bool forge_ballot(struct sim *sim, uint8_t *bytes, const struct paxos_msg *msg,
 			 struct rng *rng)
 {
@@ -141,7 +141,7 @@ static bool change(struct sim *sim, uint8_t *bytes, uint16_t len, uint8_t to, st
 	}
 }
 
-/* Change one field of a datagram. Returns false if it has none to change. */
+/* Change one field of a datagram. Returns false if the datagram has no suitable field. */
 bool forge(struct sim *sim, uint8_t from, uint8_t *bytes, uint16_t len, uint8_t to,
 	   struct rng *rng)
 {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Handover: once a client's node knows of a leader, the client stops using Basic Paxos and submits
- * its value to the leader, as paxosctl does. The value may then be chosen twice: at the instance
- * where the client proposed it, and at the instance that the leader assigns. The client submits the
- * value with the same id, so that programs can recognise the second copy. P28
+ * Handover: as soon as a client's node knows of a leader, the client stops using Basic Paxos and
+ * submits its value to the leader, as paxosctl does. The value may then be chosen twice: at the
+ * instance where the client proposed it, and at the instance that the leader assigns. The client
+ * submits the value with the same id as before, so that programs can recognise the second copy. P28
  */
 #include "sim.h"
 #include "submission.h"
@@ -11,9 +11,9 @@
 #define PAUSE	2000	/* microseconds until the next attempt if the node is full */
 
 /*
- * Should the client hand its value over? Like paxosctl, check whether the client's node or a member
- * follows a leader. In a run without candidates the answer is always no, because such a run does
- * not guarantee that there will be a leader.
+ * Should the client hand its value over? Like paxosctl, check whether the client's node follows a
+ * leader, or whether another member does. In a run without candidates the answer is always no,
+ * because such a run does not guarantee that there will be a leader.
  */
 bool handover_is_due(struct sim *sim, const struct sim_client *client)
 {
@@ -26,8 +26,8 @@ bool handover_is_due(struct sim *sim, const struct sim_client *client)
 static void submit(struct sim *sim, struct sim_client *client)
 {
 	/*
-	 * Set @try_at before submitting, because the node's step may already call handover_done(),
-	 * and the time that it sets must not be overwritten.
+	 * Set @try_at before submitting, because the node's step may already call handover_done().
+	 * That function also sets @try_at, and a later assignment would overwrite its time.
 	 */
 	client->handover.try_at = UINT64_MAX;
 	if (!submitter_submit(sim, client->node, client->id, client->sequence, 1))
@@ -43,8 +43,8 @@ void handover_begin(struct sim *sim, struct sim_client *client)
 }
 
 /*
- * The node has finished a submission. s->instance is the instance of the value, or 0 if the
- * instance is unknown.
+ * Called when the node has finished a submission. s->instance is the instance of the value, or 0 if
+ * the instance is unknown.
  */
 void handover_done(struct sim *sim, struct sim_client *client, const struct paxos_submission *s)
 {
@@ -54,7 +54,7 @@ void handover_done(struct sim *sim, struct sim_client *client, const struct paxo
 	client->handover.try_at = sim->now + 1 + rng_below(&client->rng, 200);
 }
 
-/* The value may be chosen at several instances. It is applied at the first. */
+/* The value may be chosen at several instances. Programs apply it at the first of them. */
 static uint64_t first(const struct paxos_core *core, const struct paxos_vid *id, uint64_t last)
 {
 	uint64_t s;
@@ -69,7 +69,7 @@ static uint64_t first(const struct paxos_core *core, const struct paxos_vid *id,
 	return last;
 }
 
-/* Returns the instance of the client's value, or 0 if it is not known yet. */
+/* Returns the instance of the client's value, or 0 if the instance is not known yet. */
 uint64_t handover_step(struct sim *sim, struct sim_client *client)
 {
 	const struct paxos_vid id = { .client = client->id, .sequence = client->sequence };

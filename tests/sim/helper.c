@@ -7,7 +7,7 @@
 #include "catchup.h"
 #include "sim.h"
 
-/* Get a base from the member @source, for a random instance of that member's log. */
+/* Pick a random instance in the log of the member @source, and get the base for that instance. */
 static void helper_fetch(struct sim *sim, struct sim_node *node, struct sim_node *source)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_GET_BASE, .base.bytes = &node->base };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Handle the assertions in the core. A failed assertion ends the run, just as a failed checker
- * does. With UNASSERTED=1 in the environment, failed assertions are ignored. Tests use this to show
- * that the checkers find a bug without the help of the assertions.
+ * does. With UNASSERTED=1 in the environment, failed assertions are ignored. Tests use this setting
+ * to show that the checkers find a bug without the help of the assertions.
  */
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
 /*
  * Links between hosts. A link can be cut, can flap (go up and down), or can be clogged. These
  * faults strike each direction of a link separately. A clogged link holds its datagrams back, and
- * delivers them all when it is free again.
+ * delivers them all when the clog ends.
  */
 #include "sim.h"
 
@@ -30,8 +30,8 @@ static bool is_gone(enum shape shape, uint32_t n, uint32_t i, uint32_t j, uint32
 /*
  * Cut links according to @shape:
  *
- * - HALVES separates two sets of nodes, and ALONE isolates a single node. Both shapes cut the links
- *   either in one direction or in both.
+ * - HALVES separates two sets of nodes, and ALONE isolates a single node. These two shapes may cut
+ *   the links in one direction or in both directions.
  * - RING, STAR and CHAIN cut all links except those that form a ring, a star or a chain.
  * - SOME decides at random for each link whether to cut it.
  */
@@ -128,7 +128,7 @@ void links_tick(struct sim *sim)
 }
 
 /*
- * The faults have stopped, so repair the links. With the knob "remains", some links are then cut
+ * Called when the faults stop. Repair all links. With the knob "remains", some links are then cut
  * for the rest of the run. P38 requires progress over the links that remain.
  */
 void links_calm(struct sim *sim)
@@ -141,9 +141,9 @@ void links_calm(struct sim *sim)
 	memset(sim->clogged, 0, sizeof(sim->clogged));
 	/*
 	 * Cut links only if every voter has joined and all nodes use the same membership, because
-	 * until then the group needs all links. For example, a node that has missed a change might
-	 * be left with links only to the nodes that this change added. It does not know these
-	 * nodes, so it could never catch up.
+	 * until then the group needs all links. For example, suppose that a node has missed a
+	 * change of the membership. Its remaining links might lead only to the nodes that this
+	 * change added. The node does not know these new nodes, so it could never catch up.
 	 */
 	if (sim->plan.remains && fault_all_joined(sim) && voters_all_agree(sim))
 		cut_in(sim, shapes[sim->plan.remains - 1], &rng, "for good");
@@ -163,10 +163,10 @@ bool links_cut(const struct sim *sim, uint8_t from, uint8_t to)
 }
 
 /*
- * Does a node have working links in both directions to enough voters for both phases of Paxos? If
- * the node is a voter, it counts as one of them. A voter that needs a snapshot may refuse to
- * promise until it has the snapshot. So do not count such a voter during the first 10 s after the
- * last disturbance.
+ * Can the node reach enough voters for both phases of Paxos? A voter is reachable if the link to it
+ * works in both directions. If the node is a voter, it counts itself. A voter that needs a snapshot
+ * may refuse to promise until it has the snapshot. So do not count such a voter during the first 10
+ * s after the last event that could prevent a stable leader.
  */
 bool links_quorum(const struct sim *sim, uint8_t node)
 {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * sim FROM SEEDS: makes SEEDS runs with the seeds FROM, FROM + 1 and so on, and prints a line for
- *	each run that fails.
+ * sim FROM SEEDS: runs the seeds FROM, FROM + 1 and so on, and prints a line for each run that
+ *	fails. SEEDS is the number of runs.
  * sim -t SEED: runs one seed and prints all its events.
  * sim -r SEED: the same, but does not print HELLO, INIT and LIVENESS messages.
  * sim -s SEED: looks for a smaller run that fails like this seed, and prints it.
- * sim -n FILE: runs a story, see story.c.
+ * sim -n FILE: runs a story, which is a script of a run. See story.c.
  * NAME=VALUE after the seed sets an option. Options that are not set are drawn from the seed.
  */
 #include <errno.h>
@@ -65,7 +65,7 @@ static int run_one(const struct sim_order *order, enum sim_trace trace)
 	return failed;
 }
 
-/* A run can crash the process. Report that as a failure of its seed, like any other. */
+/* A run can crash the process. Report the crash like any other failure, with the run's seed. */
 static void report_crash(void)
 {
 	char words[100];
@@ -171,15 +171,15 @@ static int run_many(struct sim_order *order, uint64_t seeds)
 
 	catch_crashes();
 	/*
-	 * Keep freed memory in the process, because the next run needs it again. But get large
-	 * blocks by mmap(). Then calloc() need not clear them, and the kernel clears only the pages
-	 * that a run uses.
+	 * Do not return freed memory to the kernel, because the next run needs that memory again.
+	 * But get large blocks by mmap(). Then calloc() need not clear them, and the kernel clears
+	 * only the pages that a run uses.
 	 */
 	mallopt(M_MMAP_THRESHOLD, 1 << 20);
 	mallopt(M_TRIM_THRESHOLD, 1 << 30);
 	clock_gettime(CLOCK_MONOTONIC, &start);
 	for (; order->seed - from < seeds; order->seed++) {
-		/* The options that were set may contradict what this seed draws. */
+		/* The user's options may contradict the values drawn from this seed. */
 		if (!plan_draw(&plan, order))
 			return 2;
 		running = order->seed;

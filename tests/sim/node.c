@@ -15,14 +15,14 @@ uint64_t node_ms(const struct sim *sim, const struct sim_node *node)
 	return node->origin + sim->now / 1000 + (uint64_t)drift;
 }
 
-/* Do the work of the module's worker: give the pool memory before the core needs it. */
+/* Do the work of the module's worker: add memory to the pool before the core needs that memory. */
 void node_give(struct sim *sim, struct sim_node *node)
 {
 	enum paxos_chunk_class class;
 
 	/*
-	 * The pool has several classes of chunks. Free the spare chunks of all classes first,
-	 * because one class may hold memory that another class needs.
+	 * The pool keeps its memory in chunks. The chunks of one size form a class. Free the spare
+	 * chunks of all classes first, because one class may hold memory that another class needs.
 	 */
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++)
 		while (paxos_pool_spares(&node->pool, class))
@@ -112,7 +112,7 @@ static void deliver_note(struct sim *sim, struct sim_node *node, const struct pa
 
 /*
  * Is this an alarm that a correct node may raise? The alarm about a damaged ballot is expected only
- * in stories, because only a story makes a member send such a ballot.
+ * in stories (scripted runs, see story.c), because only a story makes a member send such a ballot.
  */
 static bool is_expected(const struct sim *sim, const struct sim_node *node,
 			const struct paxos_note *note)
@@ -213,7 +213,7 @@ static void free_memory(struct sim *sim, struct sim_node *node)
 	free(node->dir);
 }
 
-/* Start a node. If it has a journal and @keeps is set, it keeps its state. */
+/* Start a node. If the node has a journal and @keeps is set, the node keeps its state. */
 void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 {
 	static const uint8_t secret[PAXOS_KEY_LEN] = "the key of the simulated group";
@@ -272,7 +272,7 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 		ev.member.role = sim_node(sim, id)->voter ? PAXOS_ROLE_VOTER : PAXOS_ROLE_LEARNER;
 		/*
 		 * If the node has restored its log, use the roles from the membership in that log.
-		 * The file that configures a real node at boot has these roles, too.
+		 * A real node would get the same roles from its configuration file at boot.
 		 */
 		if (paxos_core_has_identity(&node->core))
 			ev.member.role = node->core.membership.options.voters & paxos_node_bit(id) ?
@@ -284,13 +284,14 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 
 /*
  * P5: a full node cannot store more values until its log is trimmed. Treat a node as full as soon
- * as more than three quarters of its pool are in use, because it raises an alarm at that point.
+ * as more than three quarters of its pool are in use, because the node raises an alarm at that
+ * point.
  */
 bool node_is_full(const struct sim_node *node)
 {
 	enum paxos_chunk_class class;
 
-	/* One full class is enough, because it cannot use the chunks of another class. */
+	/* One full class makes the node full, because a class cannot use another class's chunks. */
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++)
 		if (paxos_pool_is_full(&node->pool, class))
 			return true;
@@ -298,8 +299,9 @@ bool node_is_full(const struct sim_node *node)
 }
 
 /*
- * Stop the node as in a crash. Only its journal survives, if it has one. Datagrams that are on
- * their way to the node stay in the network, and reach it if it has started again by then.
+ * Stop the node as in a crash. Only the node's journal survives, if there is a journal. Datagrams
+ * that are on their way to the node stay in the network. The node receives such a datagram if the
+ * node is up again when the datagram arrives.
  */
 void node_stop(struct sim *sim, struct sim_node *node)
 {

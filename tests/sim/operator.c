@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The operator: initializes the group and trims logs. If a node can no longer join the group, the
- * operator deletes the node and adds it again.
+ * The simulated operator initializes the group and trims logs. If a node can no longer join the
+ * group, the operator deletes the node and adds it again.
  */
 #include "bootstrap.h"
 #include "sim.h"
@@ -39,7 +39,7 @@ static void init(struct sim *sim)
 		node_step(sim, node, &(struct paxos_event){ .type = PAXOS_EVENT_INIT });
 }
 
-/* Count the voters of the node's membership that have kept their memory. */
+/* Count how many voters in the node's membership have kept their memory. */
 static uint32_t remaining_voters(struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_membership *m = &node->core.membership;
@@ -55,8 +55,8 @@ static uint32_t remaining_voters(struct sim *sim, const struct sim_node *node)
 }
 
 /*
- * Does the node report that its group is dead, which means that too many voters have lost their
- * memory? Fail the run if such a report is false. With the knob "doom" the operator ignores the
+ * A group is dead if too many voters have lost their memory. Does the node report that its group is
+ * dead? Fail the run if such a report is false. With the knob "doom" the operator ignores the
  * report, so the function returns false.
  */
 static bool reports_death(struct sim *sim, const struct sim_node *node)
@@ -114,7 +114,7 @@ static void readd_nodes(struct sim *sim)
 	}
 }
 
-/* Restart nodes whose disks have failed, on average after 200 ms. */
+/* If a node's disk has failed, restart the node. The restart comes after 200 ms on average. */
 static void restart_failed(struct sim *sim)
 {
 	uint32_t i;
@@ -157,8 +157,8 @@ static void trim_any(struct sim *sim)
 }
 
 /*
- * Trim each log that is at least half full, as far as the members allow. This is done only after
- * the faults have stopped.
+ * If a log is at least half full, trim it as far as the members allow. This is done only after the
+ * faults have stopped.
  */
 static void trim_full(struct sim *sim)
 {

@@ -35,10 +35,10 @@ struct story;
  * SELDOM	0 in four runs of five, otherwise like EVENLY
  * FAULT	0 in half of the runs, otherwise like EVENLY; becomes 0 when the faults stop
  *
- * Each knob is drawn with its own random numbers, which depend on its name. So a new knob does not
- * change the values that the other knobs get from a seed. But the random numbers that decide when a
- * fault happens depend on the position of the fault's knob in this list. So add a new knob at the
- * end.
+ * The random numbers for drawing a knob depend on the knob's name. So a new knob does not change
+ * the values that the other knobs get from a seed. Other random numbers decide when a fault
+ * happens. These numbers depend on the position of the fault's knob in this list. So add a new knob
+ * at the end, where it moves no other knob.
  */
 #define SIM_KNOBS(X)									\
 	X(nodes, 1, SIM_NODES, SIZES, 1, SIM_NODES, "nodes, learners included")		\
@@ -120,13 +120,13 @@ _Static_assert(SIM_KNOB_COUNT <= 64, "each knob needs a bit in sim_order.given")
 
 /**
  * struct sim_order - seed and options of a run
- * @seed: seed from which the knobs that the user did not set are drawn
+ * @seed: if the user did not set a knob, its value is drawn from this seed
  * @value: values that the user has set, by enum sim_knob
  * @given: bit K is set if the user has set knob K
  * @faults: sorted ids of faults; if @listed is set, these faults happen, and no others
  * @n_faults: number of @faults
  * @listed: the option "faults" was set
- * @story: script of the run, or NULL
+ * @story: script that the run follows (see story.c), or NULL
  */
 struct sim_order {
 	uint64_t seed;

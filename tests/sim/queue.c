@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The queue of future events, by time: a binary heap. */
+/* The queue of future events. It is a binary heap, ordered by time. */
 
 #include <stdlib.h>
 
@@ -34,7 +34,7 @@ static void datagram_free(uint8_t *bytes)
 	free(bytes);
 }
 #else
-/* A run sends millions of datagrams, so keep freed buffers for the next ones. */
+/* A run sends millions of datagrams, so keep freed buffers and reuse them. */
 union datagram {
 	union datagram *next;
 	uint8_t bytes[PAXOS_WIRE_MAX];

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A ranger is a proposer that prepares its ballot for a whole range of instances, like a leader.
- * The promises for such a ballot arrive in several parts, called pages. The ranger collects them,
- * and then gets one instance after another decided with its ballot, sometimes out of order. At any
- * time after a quorum has promised, the ranger may grant the ballot to the kernel, and its node
+ * The promises for such a ballot arrive in several parts, called pages. The ranger collects the
+ * pages. Then it uses its ballot to decide the instances one at a time, sometimes out of order. At
+ * any time after a quorum has promised, the ranger may grant the ballot to the kernel, and its node
  * then leads. The ranger obeys all rules of the protocol.
  */
 #include <stdlib.h>
@@ -23,7 +23,7 @@ struct report {
 
 /**
  * struct sim_ranger - a ranger
- * @id: client id of its values; its node also knows it by this id as the owner of ballots
+ * @id: client id of the ranger's values, and also the owner id of its ballots
  * @node: id of its node
  * @starts: value of &sim_node.starts when the ranger got its ballot
  * @rng: its random numbers
@@ -31,7 +31,7 @@ struct report {
  * @sequence: sequence of its last value
  * @ballot: its ballot
  * @from: first instance of its PREPARE
- * @next: lowest instance that it still has to get decided
+ * @next: lowest instance that the ranger still has to decide
  * @upto: last instance at which the ranger itself proposes
  * @whole: bit N - 1 is set if all pages of the promise of node N have arrived
  * @since: time of its last progress
@@ -105,7 +105,10 @@ static uint64_t first(struct sim_ranger *r, const struct sim_node *node, uint64_
 	}
 }
 
-/* Get a ballot, and prepare it for the instance that first() chooses and all higher ones. */
+/*
+ * Get a ballot. first() chooses an instance. Prepare the ballot for that instance and for all
+ * higher instances.
+ */
 static void begin(struct sim *sim, struct sim_ranger *r)
 {
 	struct sim_node *node = sim_node(sim, r->node);
@@ -207,7 +210,7 @@ static void send_accept(struct sim *sim, struct sim_ranger *r, uint64_t instance
 
 /*
  * Grant the ballot to the kernel. The grant begins above all instances for which votes were
- * reported. The ranger itself gets the instances below the grant decided.
+ * reported. The ranger itself proposes values for the instances below the grant.
  */
 static void lead(struct sim *sim, struct sim_ranger *r)
 {
@@ -245,7 +248,9 @@ static void submit(struct sim *sim, struct sim_ranger *r)
 	r->left -= n;
 }
 
-/* Get the undecided instances below the grant decided, and submit new values to the leader. */
+/*
+ * Propose values for the undecided instances below the grant. Also submit new values to the leader.
+ */
 static void continue_grant(struct sim *sim, struct sim_ranger *r)
 {
 	struct paxos_event renew = { .type = PAXOS_EVENT_RENEW };
@@ -293,7 +298,8 @@ void ranger_timer(struct sim *sim, uint8_t index)
 		return;
 	}
 	/*
-	 * With the knob "rush", submit values fast, so that a node with cut links falls far behind.
+	 * With the knob "rush", submit values at a high rate, so that a node falls far behind while
+	 * its links are cut.
 	 */
 	if (sim->plan.rush && r->phase == LEADING)
 		wake(sim, r, rng_between(&r->rng, 20, 200));
@@ -349,7 +355,7 @@ static void store_promise(struct sim *sim, struct sim_ranger *r, const struct pa
 	}
 }
 
-/* Only store what the note says. The ranger acts on it when its timer next expires. */
+/* Only store what the note says. The ranger acts later, when the ranger's timer expires. */
 void ranger_note(struct sim *sim, const struct sim_node *node, const struct paxos_note *note)
 {
 	struct sim_ranger *r;

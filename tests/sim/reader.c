@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A reader is a process that waits for a barrier and then reads its node's log up to the barrier's
- * instance. It may run at a voter or at a learner. Sometimes the reader gives up waiting. If the
- * run has candidates, each reader waits for one last barrier after the faults have stopped, and
- * this wait must end.
+ * instance. The reader may run at a voter or at a learner. Sometimes the reader gives up waiting.
+ * If the run has candidates, each reader waits for one last barrier after the faults have stopped,
+ * and this wait must end.
  */
 #include <stdlib.h>
 
@@ -59,7 +59,10 @@ static void begin(struct sim *sim, struct sim_reader *r)
 	free(b);
 }
 
-/* Drop either only the barrier, or everything that the reader owns, as if its process had ended. */
+/*
+ * Drop the barrier. In half of the cases, act as if the reader's process had ended, and drop
+ * everything that the reader owns.
+ */
 static void give_up(struct sim *sim, struct sim_reader *r)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_DROP_BARRIER };
@@ -83,8 +86,8 @@ static struct sim_reader *find(struct sim *sim, uint64_t id)
 }
 
 /*
- * Handle and free the list @b of barriers from an outbox. Each of them was either reached or
- * dropped.
+ * @b is a list of barriers from an outbox. Each barrier was either reached or dropped. Handle and
+ * free these barriers.
  */
 void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrier *b)
 {
@@ -107,7 +110,7 @@ void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrie
 	}
 }
 
-/* Perform the action "read" of a story. The reader of a story never gives up. */
+/* Perform the action "read" of a story (see story.c). In a story, a reader never gives up. */
 void reader_read(struct sim *sim, uint8_t node)
 {
 	struct sim_reader *r = &sim->readers[node - 1];
@@ -154,7 +157,7 @@ void readers_start(struct sim *sim)
 {
 	uint32_t i;
 
-	/* A story has one reader at each node. It reads when the story says so. */
+	/* A story has one reader at each node. A reader reads when the story says so. */
 	if (sim->order->story)
 		sim->plan.readers = sim->n_nodes;
 	sim->readers = calloc(sim->plan.readers + 1, sizeof(*sim->readers));
@@ -175,9 +178,9 @@ void readers_start(struct sim *sim)
 
 /*
  * May a read at this node still be unfinished? If another node has trimmed instances that this node
- * lacks, this node may need a snapshot. But it first asks the members that may still have the
- * instances, and backs off between these attempts. So in this case the read may take up to 10 s
- * after the last disturbance.
+ * lacks, this node may need a snapshot. But this node first asks the members that may still have
+ * the instances, and backs off between these attempts. So in this case the read may end up to 10 s
+ * after the last event that could prevent a stable leader.
  */
 bool readers_may_skip(const struct sim *sim, const struct sim_node *node)
 {
@@ -191,7 +194,7 @@ bool readers_may_skip(const struct sim *sim, const struct sim_node *node)
 	return false;
 }
 
-/* P38: are all reads done at nodes that reach a leader? */
+/* P38: has every node that can reach a leader finished its reads? */
 bool readers_settled(const struct sim *sim)
 {
 	uint32_t i;

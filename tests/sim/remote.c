@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * LIVENESS messages between the nodes. In the module, all groups of a network namespace share one
- * liveness epoch. So any of these groups can end the epoch for all of them. The simulator has only
- * one group, and its fault "raise" ends a node's epoch as another group would.
+ * liveness epoch. So when one group ends the epoch, the epoch ends for all these groups. The
+ * simulator has only one group, so the fault "raise" imitates another group and ends a node's
+ * epoch.
  */
 #include "sim.h"
 
@@ -46,7 +47,7 @@ static void send_liveness(struct sim *sim, struct sim_node *node, uint8_t to, bo
 	network_liveness(sim, node, to, bytes);
 }
 
-/* When an epoch ends, the module runs a tick for each quiesced group at once. */
+/* When an epoch ends, the module immediately runs a tick for each quiesced group. */
 static void wake_leader(struct sim *sim, struct sim_node *node)
 {
 	if (!node->core.grant.quiesce.active || node->tick_at == sim->now)

@@ -7,11 +7,12 @@
  * - ACCEPT with a second value for an instance,
  * - ACCEPT for an instance that was not prepared,
  * - a second PREPARE with the same ballot,
- * - requests to trim at random instances, and to remove voters.
+ * - requests to trim the log at random instances,
+ * - requests to remove voters.
  *
  * P8, P10 to P12 and P22 must hold nevertheless. The value rule (P13) is different, because the
- * module trusts programs to follow it. So the rogue breaks P13 only in requests that the node must
- * refuse for another reason.
+ * module trusts programs to follow it. So the rogue violates P13 only in requests that the node
+ * must refuse for another reason.
  */
 #include <stdlib.h>
 
@@ -96,8 +97,8 @@ static void prepare(struct sim *sim, struct sim_rogue *r, uint64_t ballot)
 }
 
 /*
- * May the rogue send this value? It may if P13 allows the value, or if the node must refuse the
- * request for another reason.
+ * May the rogue send this value? The answer is yes if P13 allows the value, or if the node must
+ * refuse the request for another reason.
  */
 static bool may_send(struct sim *sim, struct sim_rogue *r, uint64_t ballot, uint64_t instance,
 		     const struct paxos_vid *id)
@@ -191,7 +192,7 @@ static bool is_reported(struct sim *sim, struct sim_rogue *r, uint64_t ballot)
 /*
  * P12, P13: ask for a grant that begins at an instance for which the value rule prescribes a value.
  * The node must refuse the grant, because the kernel would propose a new value there. Returns false
- * if the rogue has no ballot with such an instance.
+ * if the value rule prescribes no such value for any of the rogue's ballots.
  */
 static bool usurp(struct sim *sim, struct sim_rogue *r)
 {

@@ -23,7 +23,7 @@
 #define SEEDS			600	/* other seeds that are tried with a smaller plan */
 #define SEEDS_TIME_LIMIT	10	/* seconds for trying the other seeds */
 
-/* Result of a run. The run is a child process, which writes the result to shared memory. */
+/* Result of a run. The run happens in a child process, which writes the result to shared memory. */
 struct verdict {
 	bool over;
 	bool failed;
@@ -32,7 +32,7 @@ struct verdict {
 };
 
 /**
- * struct shrink - a failing run that is made smaller
+ * struct shrink - state of the search for a smaller failing run
  * @order: the smallest failing run so far
  * @at: time when it fails
  * @events: number of its events
@@ -52,8 +52,8 @@ struct shrink {
 };
 
 /*
- * Get the CPU time of all runs so far. The time limits use CPU time, so that a busy host shrinks a
- * run as far as an idle one.
+ * Get the CPU time that all runs have used so far. The time limits use CPU time, so that a busy
+ * host shrinks a run as far as an idle host does.
  */
 static time_t seconds(void)
 {
@@ -81,7 +81,7 @@ static void make_run(struct verdict *verdict, const struct sim_order *order)
 	struct sim *sim;
 	int quiet = open("/dev/null", O_WRONLY);
 
-	/* Hide the message of plan_draw() if the options contradict each other. */
+	/* plan_draw() prints an error if the options contradict each other. Hide that error. */
 	if (quiet >= 0)
 		dup2(quiet, STDERR_FILENO);
 	setrlimit(RLIMIT_CPU, &(struct rlimit){ RUN_TIME_LIMIT, RUN_TIME_LIMIT });
@@ -92,7 +92,7 @@ static void make_run(struct verdict *verdict, const struct sim_order *order)
 	_exit(0);
 }
 
-/* Run in another process, because the run may crash or never end. */
+/* Make the run in another process, because the run may crash or never end. */
 static void observe(struct shrink *s, const struct sim_order *order)
 {
 	struct verdict *v = s->verdict;
@@ -147,8 +147,8 @@ static void copy_order(struct sim_order *to, const struct sim_order *from)
 }
 
 /*
- * Run @order. If the same checker fails, and does so after fewer than @most events, make @order the
- * smallest failing run and return true.
+ * Run @order. If the same checker fails, and does so after fewer than @most events, store @order as
+ * the smallest failing run so far, and return true.
  */
 static bool attempt_sooner(struct shrink *s, const struct sim_order *order, uint64_t most)
 {
@@ -190,8 +190,8 @@ static bool attempt_value(struct shrink *s, enum sim_knob knob, uint64_t value)
 }
 
 /*
- * Try a few lower values of a knob, and keep the lowest with which the run still fails. Returns
- * true if the knob is lower now.
+ * Try a few lower values of a knob, and keep the lowest value with which the run still fails.
+ * Returns true if the knob is lower now.
  */
 static bool lower(struct shrink *s, enum sim_knob knob, uint64_t least)
 {
@@ -328,8 +328,8 @@ static int compare(const void *a, const void *b)
 }
 
 /*
- * Replace the probabilities of faults by a list of the faults that happened, so that single faults
- * can be removed.
+ * Replace the probabilities of faults by a list of the faults that happened, so that faults can be
+ * removed one by one.
  */
 static bool list_faults(struct shrink *s)
 {
@@ -355,7 +355,7 @@ static bool list_faults(struct shrink *s)
 	return s->order.listed;
 }
 
-/* Try the run without the @n faults that begin at index @first of the list. */
+/* Remove @n faults from the list, starting at index @first, and try the run without them. */
 static bool attempt_without(struct shrink *s, size_t first, size_t n)
 {
 	struct sim_order order = { 0 };

@@ -114,8 +114,8 @@ static void build_clients(struct sim *sim)
 }
 
 /*
- * The receiver of a datagram is paused. Queue the datagram again for the time when the pause ends.
- * Lose half of such datagrams, because the buffers of a real host are limited.
+ * Called if the receiver of a datagram is paused. Queue the datagram again for the time when the
+ * pause ends. Lose half of such datagrams, because the buffers of a real host are limited.
  */
 static void postpone(struct sim *sim, struct sim_event *ev, uint64_t until)
 {
@@ -136,7 +136,7 @@ static void handle(struct sim *sim, struct sim_event *ev)
 
 	switch (ev->type) {
 	case SIM_DATAGRAM:
-		/* A paused host receives its datagrams when it continues. */
+		/* A paused host receives its datagrams when the pause ends. */
 		if (node->wake_at > sim->now) {
 			postpone(sim, ev, node->wake_at);
 			break;
@@ -217,8 +217,8 @@ static void handle(struct sim *sim, struct sim_event *ev)
 
 /*
  * Is the group unable to decide any more values? This happens if too few voters have kept their
- * memory, or if a value may be chosen but no intact copy of it is left. In such a run the simulator
- * checks only safety, and requires no progress.
+ * memory, or if no intact copy is left of a value that may have been chosen. In such a run the
+ * simulator checks only safety, and requires no progress.
  */
 bool sim_is_stuck(const struct sim *sim)
 {
@@ -265,7 +265,7 @@ bool sim_is_duel(const struct sim *sim)
 /* P38: must the values of @client be decided, given the state and the links of its node? */
 bool sim_is_reachable(const struct sim *sim, const struct sim_client *client)
 {
-	/* With few links left, the client's node may not reach the leader. */
+	/* If some links stay cut, the client's node might not reach the leader. */
 	if (client->led && sim->plan.remains && !candidates_lead(sim, client->node))
 		return false;
 	return sim->node[client->node - 1].core.state == PAXOS_STATE_VOTING &&
@@ -273,8 +273,8 @@ bool sim_is_reachable(const struct sim *sim, const struct sim_client *client)
 }
 
 /*
- * Can a log become full in this run? It cannot if only the clients propose values, because even the
- * smallest log of a random plan has room for their values.
+ * Can a log become full in this run? Even the smallest log of a random plan has room for all values
+ * of the clients. So a log can become full only if other processes propose values, too.
  */
 bool sim_may_fill(const struct sim *sim)
 {

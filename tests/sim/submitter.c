@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A submitter is a client that submits values to the leader. It may run at a voter or at a learner,
- * and has several values in flight. Its node reports the instances of these values in the order of
- * the log.
+ * A submitter is a client that submits values to the leader. A submitter may run at a voter or at a
+ * learner, and has several values in flight. Its node reports the instances of these values in the
+ * order of the log.
  */
 #include <stdlib.h>
 
 #include "sim.h"
 
-#define BATCH	12	/* most values of one request */
+#define BATCH	12	/* maximum number of values in one request */
 #define TOGETHER 100000	/* in some runs, all submitters submit at multiples of this time in us */
-#define TOTAL	60	/* most values of one submitter, because the checkers have limited room */
+#define TOTAL	60	/* maximum values per submitter, because the checkers have limited room */
 
 /**
  * struct sim_submitter - a submitter
- * @id: client id of its values; its node also knows it by this id as the owner of submissions
+ * @id: client id of its values; its node also uses this id to record the owner of a submission
  * @node: id of its node
  * @sequence: sequence of its last value
  * @rng: its random numbers

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The trace of a run, for readers who know Paxos: one event in a line. A ballot is written
- * COUNTER.NODE, a value CLIENT/SEQUENCE.
+ * This file prints the trace of a run, with one event on each line. The trace is for people who
+ * know Paxos. A ballot is written as COUNTER.NODE, and a value is written as CLIENT/SEQUENCE.
  */
 #include <stdarg.h>
 
@@ -78,7 +78,7 @@ static void add_decided(struct text *text, const struct paxos_decided *d)
 	add_range(text, d->first, d->upto);
 }
 
-/* Add an entry of a message. In a PROMISE the entry is a vote, in other messages a value. */
+/* Add an entry of a message. In a PROMISE the entry is a vote. In other messages it is a value. */
 static void add_entry(struct text *text, const struct paxos_msg *msg,
 		      const struct paxos_entry *e)
 {
@@ -232,7 +232,7 @@ static bool is_traced(const struct sim *sim, uint8_t type)
 	return sim->trace;
 }
 
-/* Print a message between two nodes. @how says what happens to it. */
+/* Print a message that one node sends to another. @how says what happens to the message. */
 void trace_message(struct sim *sim, uint8_t from, uint8_t to, const struct paxos_msg *msg,
 		   const char *how)
 {

@@ -66,7 +66,7 @@ bool voters_all_agree(const struct sim *sim)
 	return true;
 }
 
-/* Does the node vote now, and will it still vote once it has the newest membership? */
+/* Does the node vote now, and will it still vote after it has received the newest membership? */
 bool voters_count(const struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_membership *m = newest(sim);
@@ -114,8 +114,8 @@ static bool slot_survives(const struct sim *sim, const struct sim_node *at,
 
 /*
  * May the nodes in @crash lose their memory? This function checks each change of the membership
- * that is submitted, or is in a log but not yet in force. The new voters of each such change must
- * keep a quorum.
+ * that is not yet in force. Such a change is either in a node's queue of submissions or in a log.
+ * The new voters of each change must keep a quorum.
  */
 bool voters_survive(const struct sim *sim, uint64_t crash)
 {
@@ -268,9 +268,9 @@ void voters_renew(struct sim *sim)
 }
 
 /*
- * Has the operator replaced all original voters? Also returns true in the cases in which the
- * operator might never finish: the run has no candidates, some links stay cut, or the log is too
- * long for further changes.
+ * Has the operator replaced all original voters? Also returns true if the operator might never
+ * finish. That is the case if the run has no candidates, if some links stay cut, or if the log is
+ * too long for further changes.
  */
 bool voters_renewed(struct sim *sim)
 {

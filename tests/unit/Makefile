@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Builds the core, a runner, and the suites that need no kernel into one program
-# with ASan and UBSan. scripts/unit calls this Makefile with CC=COMPILER and O=DIRECTORY.
+# This Makefile builds one program, with ASan and UBSan. The program contains the core, a runner,
+# and the suites that need no kernel. scripts/unit calls this Makefile with CC=COMPILER and
+# O=DIRECTORY.
 
 top := ../..
 O ?= $(top)/build/unit/$(CC)

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Runs KUnit suites in userspace and prints KTAP, like the kernel's runner. A failed
+ * This program runs KUnit suites in userspace and prints KTAP, like the kernel's runner. A failed
  * expectation is reported, and a failed assertion ends its case. After each case the runner
  * calls the actions that the case registered, the last one first.
  *
  * An argument selects cases by their full names, SUITE.CASE. If the argument contains one of the
- * characters *, ? and [, it is a shell pattern. Otherwise it selects the names that begin with it.
+ * characters *, ? and [, it is a shell pattern. Otherwise it is a prefix, and selects all names
+ * that have this prefix.
  */
 #include <fnmatch.h>
 #include <stdarg.h>
@@ -100,7 +101,7 @@ void *kunit_kcalloc(struct kunit *test, size_t n, size_t size, gfp_t gfp)
 	return p;
 }
 
-/* Fill the memory with a pattern, so that a test fails if it reads what it has not written. */
+/* Fill the memory with a pattern, so that a test fails if it reads uninitialized bytes. */
 void *kunit_kmalloc_array(struct kunit *test, size_t n, size_t size, gfp_t gfp)
 {
 	void *p = kunit_kcalloc(test, n, size, gfp);

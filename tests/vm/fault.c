@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A module with one fault for each check of tests/vm/run. Loading it triggers the faults
- * that its parameter names. Only tests/vm/selftest builds and loads it.
+ * A module with one fault for each check of tests/vm/run. When the module is loaded, it triggers
+ * the faults that are listed in its parameter. Only tests/vm/selftest builds and loads the module.
  */
 #include <linux/delay.h>
 #include <linux/module.h>
@@ -47,8 +47,8 @@ static void fault_oob(void)
 }
 
 /*
- * Leak several objects. A stale register or stack slot may still point to one of them, and kmemleak
- * would not report that object.
+ * Leak several objects, because one might not be enough. A stale register or stack slot may still
+ * point to one of them, and kmemleak would not report that object.
  */
 static void fault_leak(void)
 {

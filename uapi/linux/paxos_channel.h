@@ -8,8 +8,8 @@
  * use it at the same time. After the last copy of the descriptor is closed, completions are
  * dropped, but values in flight may still be decided.
  *
- * poll() reports POLLIN while there are completions to read, and POLLHUP and POLLERR after the
- * group was deleted.
+ * poll() reports POLLIN while there are completions to read. It reports POLLHUP and POLLERR after
+ * the group was deleted.
  */
 #ifndef _UAPI_LINUX_PAXOS_CHANNEL_H
 #define _UAPI_LINUX_PAXOS_CHANNEL_H
@@ -51,16 +51,16 @@ struct paxos_channel_run {
  * @sequence: sequence number of the first value, at least 1; each further value gets the next
  *	number
  * @values: array of @n_values struct paxos_channel_value; NULL for PAXOS_KIND_CLOSE
- * @runs: array of @max_runs struct paxos_channel_run, set to the completions
- * @text: buffer of @text_length bytes, or NULL; set to a zero-terminated text that says why the
- *	call failed or did not take all values
+ * @runs: array of @max_runs struct paxos_channel_run; the kernel stores completions in it
+ * @text: buffer of @text_length bytes, or NULL. If the call fails or does not take all values, the
+ *	kernel stores the reason here as a zero-terminated text.
  * @timeout: longest time to wait in ns, 0 = do not wait, 2^63 or more = no limit
  * @n_values: number of values to submit; if 0, the other fields about values are ignored
  * @kind: PAXOS_KIND_VALUE, PAXOS_KIND_TOPIC or PAXOS_KIND_LOCK; or PAXOS_KIND_CLOSE, with
  *	@n_values 1
  * @max_runs: number of elements of @runs
- * @min_done: wait until the outcomes of at least this many values are ready to be read; these may
- *	include values from earlier calls
+ * @min_done: wait until the outcomes of at least this many values are ready to be read; values
+ *	from earlier calls count, too
  * @text_length: size of @text in bytes
  * @flags: must be 0
  * @taken: set to the number of values that were taken
@@ -71,14 +71,14 @@ struct paxos_channel_run {
  * completions. If it refuses a later portion, the call takes no more values, but still waits and
  * reads completions, and @text contains the reason.
  *
- * Once the kernel has taken a portion, the call can fail only with EFAULT. If the cause is a bad
+ * After the kernel has taken a portion, the only possible error is EFAULT. If the cause is a bad
  * address in @runs, @taken is still valid and no completion is lost. The other possible cause is
  * that this struct is not writable.
  *
  * A signal or the deletion of the group ends the wait. The call still succeeds if it has taken
  * values or can read completions. If it has neither taken a value nor found a completion, it fails
- * with EINTR after a signal, and with ENODEV after a deletion. Values that are in flight when the
- * group is deleted are reported as done, with instance 0.
+ * with EINTR after a signal, and with ENODEV after a deletion. If values are in flight when the
+ * group is deleted, they get completions with instance 0.
  *
  * EAGAIN means that too many values are in flight at this node, or that too many completions have
  * not been read yet.

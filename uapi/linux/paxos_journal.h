@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
- * The journal of a node: the state that it needs after a crash. It is a file or a block device that
- * consists of blocks. The first two blocks are superblocks. The other blocks form a ring of
- * batches.
+ * The journal of a node stores the state that the node needs after a crash. The journal is a file
+ * or a block device, and is divided into blocks. The first two blocks are superblocks. The other
+ * blocks form a ring of batches.
  *
  * A batch is one write. It contains the slots that have changed, and the whole state of the node
  * apart from its log. Numbers are big-endian and naturally aligned, and padding is zero. Checksums
@@ -31,7 +31,7 @@
  * @generation: rises with each write of a superblock; the superblock with the higher generation is
  *	the current one
  * @blocks: length of the ring in blocks
- * @place: position of the oldest batch that is still needed, in blocks. Positions keep rising when
+ * @place: position, in blocks, of the oldest batch that is still needed. Positions keep rising when
  *	the ring wraps around, so the batch is at block @place % @blocks of the ring.
  * @number: number of the batch at @place; batches are numbered from 1
  * @reached: all batches below this number were durable when the superblock was written
@@ -56,7 +56,7 @@ struct paxos_journal_super {
 };
 
 /**
- * struct paxos_journal_batch - the header of a batch; slots and the state of the node follow
+ * struct paxos_journal_batch - the header of a batch; the slots and the node's state follow it
  * @checksum: checksum of the rest of the batch, from the next field up to offset @length
  * @before: @checksum of the previous batch
  * @number: number of the batch, one higher than that of the previous batch
@@ -75,7 +75,7 @@ struct paxos_journal_batch {
 };
 
 /**
- * struct paxos_journal_slot - the state of an instance; it replaces earlier slots of that instance
+ * struct paxos_journal_slot - the state of an instance; overrides its state in earlier batches
  * @instance: the instance
  * @promised: ballot of a promise for this instance alone, 0 = none
  * @nonce: nonce of the PREPARE for that promise
@@ -118,7 +118,7 @@ struct paxos_journal_slot {
  * @trim: trim point
  * @trim_hash: running hash at @trim
  * @horizon: upper bound for the horizons of all expire entries (PAXOS_KIND_EXPIRE) up to @trim
- * @ballot: ballot that is promised for all instances, 0 = none
+ * @ballot: ballot of the promise that covers all instances, 0 = none
  * @nonce: nonce of the PREPARE for that promise
  * @from: first instance that this PREPARE asked for
  * @promised: highest ballot that the node promised or voted at, in any instance
@@ -129,11 +129,12 @@ struct paxos_journal_slot {
  * @copy_next: highest instance that is not copied yet, 0 = none
  *
  * To free old batches, the node copies its whole log into new batches, beginning with the highest
- * instance. The three copy fields record the progress of this copy.
+ * instance. @copy_place, @copy_number and @copy_next show the progress of this copy.
  *
  * After the jumps, the batch ends with up to two slots that contain changes of the membership. The
- * first has the change that is in force at the instance after @trim. The second has a change that
- * was decided at or before @trim, but takes effect later. Either slot may be missing.
+ * first slot has the change that is in force at instance @trim + 1. The second slot has a change
+ * that was decided at or before @trim, but takes effect after @trim + 1. Either slot may be
+ * missing.
  */
 struct paxos_journal_node {
 	__u8	incarnation[16];

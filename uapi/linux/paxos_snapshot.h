@@ -48,9 +48,9 @@ struct paxos_base_change {
  * @jumps: number of recoveries
  * @pad: zero
  * @group: id of the group
- * @first: the voters of the first membership, each a &struct paxos_wire_voter; they are directly
- *	followed by the jumps, each a &struct paxos_wire_jump
- * @change: changes since the first membership, at the indexes PAXOS_BASE_IN_FORCE and
+ * @first: one &struct paxos_wire_voter for each voter of the first membership, directly followed by
+ *	one &struct paxos_wire_jump for each recovery
+ * @change: up to two changes of the membership, at the indexes PAXOS_BASE_IN_FORCE and
  *	PAXOS_BASE_PENDING
  */
 struct paxos_base {

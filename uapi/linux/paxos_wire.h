@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause) */
 /*
- * The datagrams of Paxos. A message consists of a header, a body, and an authentication tag over
- * both. A UDP datagram contains either one message, or several HEARTBEATs of different groups, one
- * after the other. Numbers are big-endian and naturally aligned, and padding is zero. A receiver
- * refuses a message whose length is not the one in its header.
+ * The datagrams of Paxos. A message consists of a header, a body, and an authentication tag. The
+ * tag covers the header and the body. A UDP datagram contains either one message, or several
+ * HEARTBEATs of different groups, one after the other. Numbers are big-endian and naturally
+ * aligned, and padding is zero. A receiver refuses a message if its real length differs from the
+ * length in its header.
  *
  * A datagram fits the IPv6 minimum MTU of 1,280 bytes. So IP never fragments it, and there is no
  * need for path MTU discovery. If a value has more than 1,024 bytes, its bytes are sent in several
@@ -43,8 +44,8 @@ enum paxos_wire_type {
 #define PAXOS_WIRE_LIVENESS	64
 
 /*
- * Length of the part of a header that comes before @boot. This part is the same in all messages of
- * a sender, until the group's identity, membership or key changes.
+ * Number of bytes before @boot in a header. These bytes are the same in all messages of a sender,
+ * until the group's identity, membership or key changes.
  */
 #define PAXOS_WIRE_SENDER	48
 
@@ -56,10 +57,10 @@ enum paxos_wire_type {
  * @group: id of the group
  * @incarnation: random number that identifies the sender's state
  * @identity: identity of the group, 0 before init
- * @membership: names the membership that the sender uses, by the instance at which it was decided.
- *	If "group init" made the membership, this is 0. If a recovery made it, this is the last
+ * @membership: instance at which the sender's membership was decided. If "group init" made the
+ *	membership, this field is 0. If a recovery made the membership, this field is the last
  *	instance before that recovery.
- * @boot: how often the sender started with this incarnation, from 1
+ * @boot: how often the sender has started with this incarnation, at least 1
  * @type: enum paxos_wire_type
  * @pad: zero
  * @length: length of the message in bytes, with header and tag
@@ -120,18 +121,18 @@ struct paxos_wire_options {
  * @hash: running hash at the decided prefix
  * @highest: highest ballot that the sender has seen
  * @follows: ballot of the sender's leader, which may be the sender itself; 0 = no leader
- * @nonce: if not 0, this HELLO is a question: the receiver answers at once, with this number in
- *	@echo
+ * @nonce: if not 0, this HELLO is a question: the receiver answers at once, and puts this number
+ *	into @echo of its answer
  * @echo: @nonce of the question that this HELLO answers, 0 = none
  * @hears: bit mask of the members from which the sender has recently accepted a HELLO
  * @saved: the sender's journal has the chosen values up to here
- * @batch: number of the last batch with records in the sender's journal, 0 = none
+ * @batch: number of the sender's last journal batch that contains records, 0 = none
  * @seen: in an answer: highest @batch that the sender has seen from the receiver, 0 = none
  * @state: enum paxos_state
  * @flags: PAXOS_WIRE_HELLO_*
  * @key: id of the newest key that the sender accepts, 0 for "auth none"
  * @above: distance from @prefix to the highest instance in which the sender has a vote or a value;
- *	0 = the sender has neither above @prefix
+ *	0 = the sender has no vote and no value above @prefix
  */
 struct paxos_wire_hello {
 	struct paxos_wire_options options;
@@ -189,18 +190,18 @@ struct paxos_wire_seat {
  * @highest: highest ballot that the proposer had seen; afterwards, nodes hand out only higher
  *	ballots
  * @options: options of the new membership
- * @seats: number of &struct paxos_wire_seat that follow: the voters, then learners, each by rising
- *	node id
+ * @seats: number of &struct paxos_wire_seat that follow. The voters come first, then the learners.
+ *	Each of the two lists is sorted by rising node id.
  * @moved: node whose address is new, 0 = none
  * @jumps: number of recoveries of the group before this change, see &struct paxos_wire_init
  * @pad: zero
  *
- * A change normally makes a new membership, which is in force @options.alpha instances after the
- * instance that decides the change. A change that only adds learners makes no new membership, and
- * takes effect at once.
+ * A change normally makes a new membership. If the change is decided at instance s, the new
+ * membership is in force from instance s + @options.alpha on. A change that only adds learners
+ * makes no new membership, and takes effect at once.
  *
- * A change has no effect if another change has made a new membership since @base. It also has no
- * effect if the group was recovered after the change was proposed.
+ * A change has no effect if another change has already replaced the membership @base. A change also
+ * has no effect if the group was recovered after the change was proposed.
  */
 struct paxos_wire_change {
 	__be64	base;
@@ -234,7 +235,7 @@ struct paxos_wire_init {
 #define PAXOS_WIRE_JUMPS	4	/* maximum number of jumps in an INIT */
 
 /**
- * struct paxos_wire_jump - a gap that "group recover" left in the instance numbers for programs
+ * struct paxos_wire_jump - a gap from "group recover" in the instance numbers that programs see
  * @last: last instance that was decided before the recovery
  * @next: programs see the instance @last + 1 under this number
  */
@@ -249,8 +250,8 @@ struct paxos_wire_jump {
 /**
  * struct paxos_wire_prepare - asks for a promise; a long promise is sent in parts, called pages
  * @ballot: the ballot
- * @nonce: random number that the promise repeats, so that a promise for an earlier PREPARE is
- *	ignored
+ * @nonce: random number. The promise repeats it, so the proposer can recognise and ignore a promise
+ *	that answers an earlier PREPARE.
  * @from: first instance of the promise
  * @page: first instance of the page that is asked for
  * @flags: PAXOS_WIRE_SINGLE
@@ -337,10 +338,10 @@ struct paxos_wire_decided {
 
 #define PAXOS_WIRE_ACCEPT_MORE	1	/* another ACCEPT follows at once: answer them together */
 #define PAXOS_WIRE_ACCEPT_KEPT	2	/* check the digests: the values may be damaged */
-#define PAXOS_WIRE_ACCEPT_AGAIN	4	/* a retransmission, so no FRAGMENTs follow */
+#define PAXOS_WIRE_ACCEPT_AGAIN	4	/* a retransmission; no FRAGMENTs follow it */
 
 /**
- * struct paxos_wire_accept - asks for votes; entries with rising instances follow
+ * struct paxos_wire_accept - asks for votes; followed by entries, sorted by rising instance
  * @ballot: the ballot
  * @decided: decided instances that the sender announces
  * @entries: number of &struct paxos_wire_entry that follow
@@ -396,8 +397,9 @@ struct paxos_wire_accepted {
 /**
  * struct paxos_wire_refused - refuses a promise or a vote
  * @ballot: ballot of the refused message
- * @highest: highest ballot that the sender has promised for @instance, 0 = none. If a PREPARE for
- *	all instances is refused for its ballot, this is the highest promise in any instance.
+ * @highest: highest ballot that the sender has promised for @instance, 0 = none. If the sender
+ *	refuses a PREPARE for all instances because the ballot is too low, this field is the highest
+ *	ballot that the sender has promised for any instance.
  * @instance: first instance of the refused PREPARE, or instance of the refused entry of an ACCEPT
  * @trim: trim point of the sender
  * @upto: highest instance in the sender's window
@@ -449,7 +451,7 @@ struct paxos_wire_values {
 /**
  * struct paxos_wire_fetch - asks for fragments of a value
  * @instance: instance of the value, 0 = a submitted value that has no instance yet
- * @ballot: ballot that the answer repeats
+ * @ballot: a ballot; the answer repeats it
  * @value: id of the value
  * @missing: fragments that are asked for, bit n for fragment n
  * @pad: zero
@@ -482,7 +484,7 @@ struct paxos_wire_fragment {
 	__be16	pad;
 };
 
-#define PAXOS_WIRE_HEARTBEAT_ANSWER	1	/* an answer of a voter to the leader */
+#define PAXOS_WIRE_HEARTBEAT_ANSWER	1	/* a voter's answer to the leader */
 #define PAXOS_WIRE_HEARTBEAT_RESIGN	2	/* the leader gives up this ballot */
 #define PAXOS_WIRE_HEARTBEAT_FULL	4	/* in an answer: the voter's log is nearly full */
 
@@ -521,7 +523,7 @@ struct paxos_wire_heartbeat {
  * @run_id: random number that the sender drew when it started, not 0
  * @epoch: the sender raises this number when one of its earlier HEARTBEATs is no longer true
  * @number: number of the message, rising, from 1
- * @echo_run_id: @run_id of the last LIVENESS that came in the opposite direction, 0 = none
+ * @echo_run_id: @run_id of the last LIVENESS that the sender got from the receiver, 0 = none
  * @echo_number: @number of that LIVENESS
  * @pad: zero
  * @type: PAXOS_WIRE_LIVENESS
@@ -556,7 +558,7 @@ struct paxos_wire_liveness {
 #define PAXOS_WIRE_BARRIER_ANSWER	1	/* an answer to the member that asked */
 
 /**
- * struct paxos_wire_barrier - asks the leader which instance a read must wait for, or answers that
+ * struct paxos_wire_barrier - a request for a barrier (see @point), or the leader's answer
  * @ballot: ballot of the leader that is asked
  * @number: number that the member gave the request; the answer repeats it
  * @point: in an answer: instance that the read has to wait for; else 0
@@ -576,7 +578,7 @@ struct paxos_wire_barrier {
 #define PAXOS_WIRE_SUBMIT_AGAIN		4	/* a retransmission */
 
 /**
- * struct paxos_wire_submit - values for the leader; entries without an instance follow
+ * struct paxos_wire_submit - values for the leader; followed by entries that have no instance
  * @ballot: ballot of the leader
  * @number: number that the sender gave the first entry; in an answer: number that the leader
  *	expects next
@@ -599,7 +601,7 @@ struct paxos_wire_submit {
 };
 
 #define PAXOS_WIRE_ANY_CLOSED	1	/* the span is closed: send further values in SUBMITs */
-#define PAXOS_WIRE_ANY_DRAIN	2	/* submit no more until values in flight are decided */
+#define PAXOS_WIRE_ANY_DRAIN	2	/* pause submitting until values in flight are decided */
 
 /**
  * struct paxos_wire_any - opens a span for fast rounds, in which any member may ask for votes

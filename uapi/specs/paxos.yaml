@@ -376,8 +376,8 @@ attribute-sets:
         checks:
           exact-len: 16
         doc: >-
-          Identity that group-init or the last group-recover gave the group; absent
-          until this node knows it.
+          Identity of the group, from group-init or from the last group-recover. Absent
+          until this node knows the identity.
       -
         name: incarnation
         type: binary
@@ -416,7 +416,7 @@ attribute-sets:
       -
         name: log-used
         type: u64
-        doc: Memory that the log uses in bytes.
+        doc: Number of bytes of memory that the log uses.
       -
         name: why
         type: string
@@ -471,27 +471,30 @@ attribute-sets:
         type: string
         checks:
           max-len: path-max
-        doc: Path that the key was read from. The kernel only stores and reports the path.
+        doc: >-
+          Path of the file from which the key was read. The kernel only stores and
+          reports the path.
       -
         name: key-missing
         type: u64
         doc: >-
-          Bit N - 1 is set if the messages of member N show that it lacks this node's
-          newest key.
+          Bit N - 1 is set if the messages of member N show that this member lacks this
+          node's newest key.
       -
         name: preparing
         type: u32
         doc: >-
           This node sends its promise in pages, each with the votes for one range of
-          instances. Another node that prepares a ballot requests these pages in order.
-          The attribute is the time in ms since that node last requested a further page.
-          It is absent if no other node has requested a page of the present promise.
+          instances. When another node prepares a ballot, it requests these pages in
+          order. The attribute says how many ms ago that node last requested a further
+          page. It is absent if no other node has requested a page of the present
+          promise.
       -
         name: next-membership
         type: u64
         doc: >-
-          If a new membership is decided but not yet in force, the instance at which it
-          was decided; absent otherwise.
+          Instance at which the next membership was decided. Only present while that
+          membership is decided but not yet in force.
       -
         name: manual-return
         type: flag
@@ -557,8 +560,8 @@ attribute-sets:
           Instance of the last entry whose kind is close, 0 if there is none. Entries
           above the decided prefix do not count. If this node has installed a snapshot
           or started from a trimmed journal, it has not seen the older entries. Any of
-          them may be of this kind. So the node reports the last of these unseen
-          instances, until it sees a later entry of this kind.
+          those entries may be of this kind. So the node reports the instance of the
+          last unseen entry, until it sees a later entry of this kind.
       -
         name: horizon
         type: u64
@@ -574,8 +577,8 @@ attribute-sets:
           Instance of the last entry whose kind is lock, 0 if there is none. Entries
           above the decided prefix do not count. If this node has installed a snapshot
           or started from a trimmed journal, it has not seen the older entries. Any of
-          them may be of this kind. So the node reports the last of these unseen
-          instances, until it sees a later entry of this kind.
+          those entries may be of this kind. So the node reports the instance of the
+          last unseen entry, until it sees a later entry of this kind.
       -
         name: fast
         type: flag
@@ -662,7 +665,8 @@ attribute-sets:
         type: u64
         doc: >-
           Time in ms since the member last answered a HELLO message of this node; absent
-          if it never did. An answer shows that datagrams pass in both directions.
+          if the member has never answered. An answer shows that datagrams pass in both
+          directions.
       -
         name: stranger
         type: flag
@@ -673,8 +677,9 @@ attribute-sets:
         name: lag
         type: u64
         doc: >-
-          Number of decided instances that this node had and the member lacked. This
-          node computes it each time a HELLO message arrives from the member.
+          Number of instances by which the member's decided prefix was behind this
+          node's decided prefix. This node computes the number each time a HELLO message
+          arrives from the member.
       -
         name: counts
         type: flag
@@ -757,7 +762,8 @@ attribute-sets:
   -
     name: vote
     name-prefix: paxos-a-vote-
-    doc: Last vote of a voter for an instance, or the value that is chosen there.
+    doc: >-
+      A voter's last vote in an instance, or the value that is chosen for that instance.
     attributes:
       -
         name: instance
@@ -847,8 +853,9 @@ attribute-sets:
           In promise-ntf, the last instance of the page, or 2^64 - 1 if the page covers
           all later instances. For a granted ballot, chosen-ntf does not report single
           values. Instead, this attribute says that the log is decided up to this
-          instance. It is always below the first instance of the grant, because the
-          owner of the ballot proposes only there.
+          instance. In that case, the attribute is always below the first instance of
+          the grant. The reason is that the owner of the ballot proposes only for
+          instances below that first instance.
       -
         name: trim
         type: u64
@@ -957,8 +964,8 @@ attribute-sets:
         name: relay
         type: u32
         doc: >-
-          If the attribute followed is present, the id of the member that forwards this
-          node's values to that leader.
+          Id of the member that forwards this node's values to the leader that is named
+          in the attribute followed. Present only if that attribute is present.
   -
     name: barrier
     name-prefix: paxos-a-barrier-
@@ -975,14 +982,16 @@ attribute-sets:
       -
         name: cookie
         type: u64
-        doc: Number that the caller chooses for its request. barrier-ntf repeats it.
+        doc: >-
+          Number that the caller chooses for its request. The event barrier-ntf repeats
+          the number.
       -
         name: instance
         type: u64
         doc: >-
           The reader must read the log up to this instance. This node's decided prefix
-          has already reached it. If any node reported a value as decided before the
-          request, that value is at or below this instance.
+          has already reached this instance. If any node reported a value as decided
+          before the request, that value is at or below this instance.
   -
     name: submit
     name-prefix: paxos-a-submit-
@@ -1004,8 +1013,8 @@ attribute-sets:
         name: sequence
         type: u64
         doc: >-
-          Number that the client gives the first value, at least 1. The other values of
-          the request get the following numbers.
+          Number that the client gives the first value, at least 1. Each further value
+          of the request gets the next number.
       -
         name: value
         type: binary
@@ -1039,7 +1048,7 @@ attribute-sets:
         type: u64
         doc: >-
           Instance of the first value. 0 means that the outcome is unknown, because this
-          node has installed a snapshot or the group was deleted at this node.
+          node has installed a snapshot, or because the group was deleted at this node.
       -
         name: count
         type: u32
@@ -1121,14 +1130,14 @@ attribute-sets:
         checks:
           exact-len: nonces-len
         doc: >-
-          Random bytes. The first half comes from the node that receives the snapshot,
-          and the second half from the node that sends it.
+          Random bytes. The first half comes from the node that receives the snapshot.
+          The second half comes from the node that sends the snapshot.
       -
         name: key-id
         type: u32
         doc: >-
-          Id of the group key from which to derive the key for the transfer. The default
-          is the key that this node uses for sending.
+          Id of one of the group's keys. The kernel derives the key for the transfer
+          from that key. The default is the key that this node uses for sending.
       -
         name: key
         type: binary
@@ -1238,7 +1247,7 @@ operations:
       name: group-set
       doc: >-
         Change the log size, the trim policy, the timing, the key or the local address
-        of a running group. After a change of the address, send the request member-role
+        of a running group. After you change the address, send the request member-role
         with this node's id and its present role. That request writes the new address to
         the log, where the members find it. The node sends from the old address until
         the members know the new one. If group-set has the flag force, the node uses the
@@ -1276,8 +1285,8 @@ operations:
       name: group-init
       doc: >-
         Initialise the group on all voters, and compute its identity. Every voter must
-        be running. The request returns at once, and group-ntf reports when the state
-        changes.
+        be running. The request returns at once, and the event group-ntf reports each
+        change of the state.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1362,9 +1371,9 @@ operations:
       name: member-new
       doc: >-
         Add a member. After group-init, the log determines which nodes are voters, and
-        this request cannot change that. The role must be voter if the node is one of
-        these voters, and learner otherwise. To get a new voter, first add the node as a
-        learner. Then make it a voter with member-role.
+        this request cannot change that. If the node is one of these voters, the role
+        must be voter. Otherwise the role must be learner. To get a new voter, first add
+        the node as a learner. Then make it a voter with member-role.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1422,8 +1431,8 @@ operations:
     -
       name: entry-get
       doc: >-
-        Get a decided instance, or dump a range of them, by default up to the
-        decided prefix.
+        Get a decided instance, or dump a range of decided instances. By default, the
+        range ends at the decided prefix.
       attribute-set: entry
       flags: [uns-admin-perm]
       do:
@@ -1468,8 +1477,8 @@ operations:
     -
       name: ballot-get
       doc: >-
-        Get a new ballot. This socket owns the ballot until it sends ballot-del or is
-        closed.
+        Get a new ballot. The requesting socket owns the ballot until the socket sends
+        ballot-del or is closed.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1491,8 +1500,8 @@ operations:
     -
       name: ballot-prepare
       doc: >-
-        Send PREPARE for a ballot. promise-ntf and refused-ntf report the answers
-        to this socket.
+        Send PREPARE for a ballot. This socket receives the answers as the events
+        promise-ntf and refused-ntf.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1507,9 +1516,10 @@ operations:
       name: ballot-accept
       doc: >-
         Ask the voters to accept a value for an instance. A quorum must have sent
-        complete promises for the ballot. For a new value, set client, sequence and
-        value. For a value that a promise reported, set client, sequence and digest. For
-        a no-op, set only kind. For a close, set kind, client and sequence.
+        complete promises for the ballot. For a new value, set the attributes client,
+        sequence and value. For a value that a promise reported, set client, sequence
+        and digest. For a no-op, set only kind. For a close, set kind, client and
+        sequence.
       attribute-set: ballot
       flags: [uns-admin-perm]
       do:
@@ -1567,8 +1577,8 @@ operations:
     -
       name: chosen-ntf
       doc: >-
-        The owner of a ballot is proposing for an instance, and a value is now chosen
-        for that instance. It may be the value of another proposer. Only for the owner
+        A value is now chosen for an instance for which the owner of a ballot is
+        proposing. The chosen value may come from another proposer. Only for the owner
         of the ballot.
       attribute-set: ballot
       event:
@@ -1703,9 +1713,9 @@ operations:
     -
       name: barrier
       doc: >-
-        Begin a linearizable read. barrier-ntf arrives when this node's log has every
-        value that any node reported as decided before this request. The event does not
-        arrive while there is no leader.
+        Begin a linearizable read. The event barrier-ntf arrives when this node has
+        caught up. Its log then has every value that any node had reported as decided
+        before this request. While there is no leader, the event is delayed.
       attribute-set: barrier
       flags: [uns-admin-perm]
       do:
@@ -1738,8 +1748,8 @@ operations:
         The kernel takes either all values of the request or none. When this node learns
         that values are decided, it sends submitted-ntf to this socket. The caller does
         not have to ask for a netlink ACK. EAGAIN means that this node has too many
-        values in flight, or has no free memory at the moment. Wait for a completion or
-        for a short time, and try again.
+        values in flight, or has no free memory at the moment. In that case, try again
+        after a completion has arrived or after a short pause.
       attribute-set: submit
       flags: [uns-admin-perm]
       do:
@@ -1785,10 +1795,10 @@ operations:
       name: member-role
       doc: >-
         Change the role of a node in a running group, through an entry in the log. To
-        remove a voter from the group, send the request without a role. submitted-ntf
-        reports to this socket when the change is decided. The change takes effect some
-        instances later, see next-membership. It has no effect if a competing change was
-        decided first.
+        remove a voter from the group, send the request without a role. When the change
+        is decided, this socket receives submitted-ntf. The change takes effect some
+        instances later, see next-membership. The change has no effect if a competing
+        change was decided first.
       attribute-set: member
       flags: [uns-admin-perm]
       do:
@@ -1804,9 +1814,9 @@ operations:
         Make a new group out of this node's log, after too many voters have lost their
         promises and votes. The first request only contacts the members, and fails with
         EAGAIN. Repeat the request. It keeps failing with EAGAIN until the members have
-        had time to answer. In the reply, prefix is this node's decided prefix, and
-        instance is the highest instance that this node or a member is known to have
-        used.
+        had time to answer. In the reply, the attribute prefix is this node's decided
+        prefix. The attribute instance is the highest instance that this node or a
+        member is known to have used.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1857,9 +1867,9 @@ operations:
         instance. Store the snapshot first, because the node will never deliver the
         instances that the snapshot covers. Fails with EEXIST if the node has already
         decided these instances. A node that does not know the group's identity yet
-        takes it from the base. It does so before it installs the membership from the
-        base. If that installation fails, the request fails, but the node keeps the
-        identity.
+        takes the identity from the base. The node does so before it installs the base's
+        membership. If that installation fails, the request fails, but the node keeps
+        the identity.
       attribute-set: snapshot
       flags: [uns-admin-perm]
       do:
@@ -1892,9 +1902,9 @@ operations:
     -
       name: group-fast
       doc: >-
-        Turn the fast rounds of a running group on if the request has the flag fast, and
-        off if it does not. This is a change of the membership. submitted-ntf reports to
-        this socket when the change is decided.
+        Turn fast rounds on or off in a running group. They are turned on if the request
+        has the flag fast, and are turned off otherwise. This is a change of the
+        membership. When the change is decided, this socket receives submitted-ntf.
       attribute-set: group
       flags: [uns-admin-perm]
       do:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Ballots. The kernel gives a ballot to one socket, accepts requests for it on that socket
- * only, and drops it when the socket is closed.
+ * Ballots. The kernel gives a ballot to one socket. Only that socket may make requests with the
+ * ballot. When the socket is closed, the kernel drops the ballot.
  */
 #include <errno.h>
 #include <string.h>
@@ -34,7 +34,7 @@ static int ballot_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	ballot->quorum_2 = nl_u32(tb[PAXOS_A_BALLOT_QUORUM_2]);
 	ballot->quorum_fast = nl_u32(tb[PAXOS_A_BALLOT_QUORUM_FAST]);
 	/*
-	 * Of these numbers, only the fast quorum may be 0. Refuse a reply in which another one is
+	 * Of these numbers, only the fast quorum may be 0. Refuse the reply if any other number is
 	 * 0. With a quorum of 0, for example, a proposer would decide without any voter.
 	 */
 	if (!ballot->ballot || !ballot->next || !ballot->voters ||

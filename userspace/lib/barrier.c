@@ -42,8 +42,8 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie)
 }
 
 /*
- * Look for the barrier's event among the events that the handle has queued. If it is there, remove
- * it, set *@instance and return true. All other events stay in the queue.
+ * Look for the barrier's event among the events that the handle has queued. If the event is there,
+ * remove it, set *@instance and return true. All other events stay in the queue.
  */
 static bool barrier_take(struct paxosnl *nl, uint64_t cookie,
 			 uint64_t *instance)
@@ -72,7 +72,10 @@ static bool barrier_take(struct paxosnl *nl, uint64_t cookie,
 	return found;
 }
 
-/* Wait for the barrier. Return 0 if it was reached, -ENOBUFS if its event may have been lost. */
+/*
+ * Wait for the barrier. Return 0 if it was reached. Return -ENOBUFS if its event may have been
+ * lost.
+ */
 static int barrier_wait(struct paxosnl *nl, uint64_t cookie, uint64_t deadline,
 			uint64_t *instance)
 {
@@ -124,8 +127,8 @@ int paxosnl_barrier(struct paxosnl *nl, const char *group, uint32_t timeout,
 			char error[sizeof(nl->error)];
 
 			/*
-			 * Save the error text, because paxosnl_barrier_del() may fail, too, and
-			 * overwrite it.
+			 * Save the error text, because paxosnl_barrier_del() may also fail and
+			 * would then overwrite the text.
 			 */
 			memcpy(error, nl->error, sizeof(error));
 			paxosnl_barrier_del(nl, group, cookie);

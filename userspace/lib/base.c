@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink requests for snapshots: get, check or install a base (the kernel's part of a snapshot),
- * and get the key for the transfer of a snapshot to another node.
+ * This file makes the netlink requests that concern snapshots. They get, check or install a base
+ * (the kernel's part of a snapshot). One more request gets the key that is needed to transfer a
+ * snapshot to another node.
  */
 #include <errno.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Candidates: drive the state machine of election.c with two netlink sockets and a clock. One
- * socket holds the ballots and receives their events. The other socket receives the multicast
- * events, which report changes of leaders, members and groups.
+ * Candidates. This file uses two netlink sockets and a clock to drive the state machine of
+ * election.c. One socket holds the ballots and receives their events. The other socket receives the
+ * multicast events, which report changes of leaders, members and groups.
  */
 #include <errno.h>
 #include <poll.h>
@@ -58,7 +58,7 @@ static int candidate_fail(struct paxosnl_candidate *c, struct paxosnl *nl,
 	return error;
 }
 
-/* Report the state of the candidate to the caller if it has changed. */
+/* If the state of the candidate has changed, report the new state to the caller. */
 static void candidate_report(struct paxosnl_candidate *c)
 {
 	const struct election *e = &c->machine;
@@ -97,8 +97,8 @@ static void candidate_step(struct paxosnl_candidate *c,
 	election_step(&c->machine, nl_now(), event, &out);
 	for (i = 0; i < out.count; i++) {
 		/*
-		 * Drop actions that do not fit. If the state machine waits for the result of such
-		 * an action, it will time out, and then try again or start over.
+		 * Drop actions that do not fit. The state machine may wait for the result of such
+		 * an action. After a timeout, the state machine tries again or starts over.
 		 */
 		if (c->end - c->begin == CANDIDATE_ACTIONS)
 			break;
@@ -167,7 +167,8 @@ static int candidate_get_group(struct paxosnl_candidate *c)
 
 /*
  * Pass the leader, the members and the group to the state machine. The group comes last, because
- * ELECTION_GROUP starts an idle state machine, which must know the leader and the members by then.
+ * ELECTION_GROUP starts the state machine if the machine is idle. By then, the machine must know
+ * the leader and the members.
  */
 static int candidate_get_state(struct paxosnl_candidate *c)
 {
@@ -196,8 +197,8 @@ static int candidate_propose(struct paxosnl_candidate *c,
 	};
 
 	/*
-	 * If proposal.value is NULL, the request names a reported value by its digest. A no-op is a
-	 * new value, so pass an empty string instead.
+	 * If proposal.value is NULL, the request uses the digest to name a value that a promise has
+	 * reported. A no-op is a new value, so pass an empty string instead of NULL.
 	 */
 	if (action->type == ELECTION_NO_OP)
 		proposal.value = "";
@@ -278,7 +279,7 @@ static void candidate_execute(struct paxosnl_candidate *c,
 		candidate_step(c, &event);
 }
 
-/* Execute the actions, and further ones that result from them, until there are none. */
+/* Execute actions until the queue is empty. Each action may add further actions to the queue. */
 static void candidate_execute_all(struct paxosnl_candidate *c)
 {
 	struct election_action action;
@@ -455,7 +456,7 @@ void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb 
 	c->expirer.data = data;
 }
 
-/* Wait until an event comes, the state machine needs its timer, or the time is up. */
+/* Wait for an event, but at most until @until or until the next timer is due. */
 static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 {
 	struct pollfd fds[2] = {
@@ -467,8 +468,9 @@ static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 	struct timespec wait = { 0 };
 
 	/*
-	 * A request may have read events from a socket and queued them in the handle, or may have
-	 * noticed that events were lost. ppoll() would report neither, so do not wait.
+	 * During an earlier request, the library may have moved events from a socket to the
+	 * handle's queue. It may also have noticed that events were lost. ppoll() reports neither
+	 * case, so do not wait in these cases.
 	 */
 	if (c->nl->events || c->nl->overrun || c->events->events ||
 	    c->events->overrun)

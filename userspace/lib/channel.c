@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Channels. A channel is a file descriptor through which a program submits values to a group and
- * reads their completions. One system call can do both.
+ * reads the results of these submissions. One system call can both submit and read.
  */
 #include <errno.h>
 #include <stdio.h>

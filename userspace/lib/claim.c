@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Claims: the queues of all locks and elections. The first claim of a queue holds the lock (P27).
- * The queues depend only on the log, so they are equal on all nodes. This file does no I/O and
- * reads no clock.
+ * Claims: the queues of all locks and elections. An election here is a lock whose holder publishes
+ * a value. The first claim of a queue holds the lock (P27). The queues depend only on the log, so
+ * they are equal on all nodes. This file does no I/O and reads no clock.
  */
 #include <endian.h>
 #include <errno.h>
@@ -78,7 +78,7 @@ static int claim_compare(const void *a, const void *b)
 	return x->shown.election - y->shown.election ? : strcmp(x->shown.name, y->shown.name);
 }
 
-/* Get the first claim for the same lock as @like, NULL = the lock is free. */
+/* Get the first claim in the queue of the lock that @like names, NULL = the lock is free. */
 struct claim *claims_holder(const struct claims *all, const struct claim *like)
 {
 	struct claim **first = tfind(like, &all->holders, claim_compare);
@@ -96,7 +96,10 @@ struct claim *claims_find(const struct claims *all, const struct claim *like)
 	return c;
 }
 
-/* Append a copy of a claim to its queue. If the queue was empty, the copy gets @token. */
+/*
+ * Append a copy of a claim to its queue. If the queue was empty, the copy gets the lock, with
+ * @token as its token (see struct paxosnl_claim).
+ */
 static int claims_add(struct claims *all, const struct claim *like, uint64_t token)
 {
 	struct claim *c = malloc(sizeof(*c)), **link;
@@ -164,8 +167,9 @@ int claims_apply(struct claims *all, const struct paxosnl_entry *entry)
 		c->due = 0;
 	} else if (verb == CLAIM_RELEASE || request.stamp == c->shown.renewed) {
 		/*
-		 * A CLAIM_EXPIRE contains the instance of the last renewal that the expirer has
-		 * seen. It removes the claim only if the claim was not renewed after that instance.
+		 * A CLAIM_EXPIRE contains the instance of the last renewal that the expirer (see
+		 * expirer.c) has seen. The entry removes the claim only if the claim was not
+		 * renewed after that instance.
 		 */
 		claims_remove(all, c, entry->instance);
 	}
@@ -192,7 +196,10 @@ static void claims_visit(const void *node, VISIT visit, void *data)
 		walk->cb(c, walk->data);
 }
 
-/* Call @cb for all claims: locks before elections, then by name, then in the order of the queue. */
+/*
+ * Call @cb for all claims. Locks come before elections, and each kind is sorted by name. Claims
+ * with the same name come in the order of their queue.
+ */
 void claims_each(const struct claims *all, claim_cb cb, void *data)
 {
 	twalk_r(all->holders, claims_visit, &(struct claim_walk){ cb, data });

@@ -16,16 +16,16 @@ enum claim_verb {
 /**
  * struct claim_head - the start of an entry of the kind PAXOS_KIND_LOCK; numbers are big-endian
  * @owner: random number that identifies the claim
- * @mark: for CLAIM_EXPIRE, the instance of the claim's last renewal that the expirer (see
- *	expirer.c) has read. For all other verbs, the time in ms on the owner's clock. The owner
- *	reads its clock before it submits the entry.
+ * @mark: for CLAIM_EXPIRE, this is the instance at which the claim was last renewed, as far as the
+ *	expirer (see expirer.c) knows. For all other verbs, this is the time in ms on the owner's
+ *	clock. The owner reads its clock before it submits the entry.
  * @ttl: time to live in ms
  * @node: node of the owner
  * @pid: process of the owner
  * @verb: enum claim_verb
  * @election: 1 for an election, 0 for a lock
- * @name: length of the name, which follows
- * @value: length of the value, which follows the name
+ * @name: length of the name; the name follows this structure
+ * @value: length of the value; the value follows the name
  */
 struct claim_head {
 	uint64_t owner;
@@ -45,8 +45,8 @@ struct claim_head {
  * struct claim_record - a claim in a snapshot; numbers are big-endian
  * @token: as in struct paxosnl_claim
  * @renewed: as in struct paxosnl_claim
- * @entry: the claim, encoded as a CLAIM_ACQUIRE entry with the claim's latest mark, and padded with
- *	zeros
+ * @entry: the claim, encoded as a CLAIM_ACQUIRE entry and padded with zeros. The entry contains the
+ *	claim's latest mark.
  */
 struct claim_record {
 	uint64_t token;
@@ -58,7 +58,7 @@ struct claim_record {
  * struct claim - a place in the queue of a lock
  * @shown: the fields that the library shows to programs
  * @owner: as in struct claim_head
- * @stamp: time on the owner's clock in ms, read before the owner submitted its latest renewal
+ * @stamp: time in ms that the owner read from its clock before it submitted its latest renewal
  * @due: time in microseconds at which this process may submit a CLAIM_EXPIRE for the claim, 0 = not
  *	set since the last renewal. This is the only field that differs between nodes.
  * @next: the next claim in the queue

@@ -18,8 +18,8 @@
 
 /**
  * struct trace - the state of one call of paxosnl_session_read()
- * @t: table of sessions; it may have missed earlier entries of other clients, so it is reliable
- *	only for the client of @s
+ * @t: table of sessions; the table may have missed earlier entries of other clients, so it is
+ *	reliable only for the client of @s
  * @s: the session
  * @sequence: sequence of the first value whose outcome the caller wants to know
  * @cb: called for the entries of the client, or NULL
@@ -38,7 +38,7 @@ struct trace {
  * usable while the horizon is at or below the returned number. There are two cases:
  *
  * - A value of the session has been applied. The session can expire only when the horizon is above
- *   the instance of its last applied value.
+ *   the instance of the session's last applied value.
  * - No value has been applied yet. The session can begin only while its first sequence,
  *   @s->applied + 1, is above the horizon.
  */
@@ -65,7 +65,7 @@ static int session_look(struct paxosnl *nl, const char *name, unsigned int timeo
 	return rc;
 }
 
-/* Can the next value use this session without first asking the kernel for the group's state? */
+/* Can the client use this session for its next value without first getting the group's state? */
 bool session_is_fresh(const struct paxosnl_session *s)
 {
 	return s->client && !s->closed && s->instance && nl_now() - s->used < SESSION_FRESH;

@@ -1,29 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Elections: when a candidate gets a ballot, and how it uses the ballot to make its node the
- * leader. These are the main phases of a candidate, in order:
+ * Elections. This file determines when a candidate gets a ballot, and how the candidate uses the
+ * ballot to make its node the leader. These are the main phases of a candidate, in order:
  *
  * FOLLOWING: this node follows a leader.
  *
  * ASKING: this node follows no leader, but other voters may still follow one. So the candidate asks
- * the voters. It goes on to the next phase when a quorum, including this node, follows no leader.
- * Only recent answers are counted (P38). The candidate gets no ballot while it is in this phase. So
- * if only this node misses the heartbeats, it cannot disturb the leader.
+ * the voters. It goes on to the next phase when a quorum of voters is without a leader. This node
+ * counts as one of these voters. Only recent answers are counted (P38). The candidate gets no
+ * ballot while it is in this phase. So if only this node misses the heartbeats, its candidate
+ * cannot disturb the leader.
  *
  * WAITING: the candidate backs off for a random time. The time is longer if the candidate has a low
  * priority, or has lost elections. The candidate also keeps waiting while another candidate makes
  * progress.
  *
- * PREPARING: phase 1 of Paxos. The candidate gets a new ballot, prepares it for all instances that
- * may be open (undecided), and merges the promises by the value rule (P13). When a quorum has
- * promised, the candidate asks the kernel for a grant. The grant begins at an instance above all
- * reported votes. From that instance on, the kernel proposes new values with the ballot. Now this
- * node leads.
+ * PREPARING: phase 1 of Paxos. The candidate gets a new ballot and prepares it for all instances
+ * that may be open (undecided). It uses the value rule (P13) to merge the promises. When a quorum
+ * has promised, the candidate asks the kernel for a grant. The grant begins at an instance above
+ * all reported votes. From that instance on, the kernel uses the ballot to propose new values. Now
+ * this node leads.
  *
  * FINISHING: phase 2 of Paxos for the open instances below the grant's first instance. The
- * candidate works on many of these instances at once. For each instance, it proposes the value of
- * the reported vote with the highest ballot. If no voter of the quorum has reported a vote for the
- * instance, the candidate proposes a no-op.
+ * candidate works on many of these instances at once. For each instance, it picks the reported vote
+ * that has the highest ballot, and proposes the value of that vote. If no voter of the quorum has
+ * reported a vote for the instance, the candidate proposes a no-op.
  *
  * LEADING: the kernel proposes new values. The candidate renews the grant.
  */
@@ -61,12 +62,12 @@
 #define BACK_OFF_MAX	(2000 * MS)
 
 /*
- * Longest write time of the journal that the candidate allows for in its time limits. A longer
- * write was probably a single stall of the disk.
+ * The candidate's time limits include the time of a write to the journal. WRITE_MAX caps this write
+ * time, because a longer write was probably a single stall of the disk.
  */
 #define WRITE_MAX	(1000 * MS)
 
-/* Shortest time limit for phase 1, for groups with very short election timeouts. */
+/* Shortest time limit for phase 1. It matters in groups with very short election timeouts. */
 #define PREPARE_MIN	(20 * MS)
 
 /*
@@ -82,7 +83,9 @@
 /* If the kernel could not propose a value, the candidate tries again after this time. */
 #define FINISH_SOON	(1 * MS)
 
-/* If no further instance is chosen for this time, the candidate proposes its values again. */
+/*
+ * If this time passes and no further instance is chosen, the candidate proposes its values again.
+ */
 #define FINISH_AGAIN	(200 * MS)
 
 /* The candidate proposes values for at most this many instances at the same time. */
@@ -90,11 +93,12 @@
 
 /*
  * Time limit for completing an instance in the phase FINISHING. The candidate may be unable to
- * fetch the bytes of a reported value. So if it completes no instance within the limit, it gives up
- * its ballot. Its next ballot may get promises from other voters, which do not report that value.
+ * fetch the bytes of a reported value. It then cannot complete that value's instance. So if the
+ * candidate completes no instance within the limit, it gives up its ballot. For its next ballot,
+ * the promises may come from other voters that do not report that value.
  *
  * An instance takes two round trips, and each of them may take an election timeout. So the limit is
- * FINISH_TIMEOUTS election timeouts, but at least FINISH_MIN. It is doubled after each lost
+ * FINISH_TIMEOUTS election timeouts, but at least FINISH_MIN. The limit is doubled after each lost
  * election, up to FINISH_MAX.
  */
 #define FINISH_MIN	(1000 * MS)
@@ -203,9 +207,9 @@ static bool election_quorum_has_no_leader(const struct election *e, uint64_t now
 }
 
 /*
- * Is the decided prefix of a member ahead of @prefix by a whole window or more? If so, this node
- * must catch up before it may lead. Skip members that do not answer, because this node cannot get
- * the missing values from them.
+ * Does any member have a decided prefix that is at least a whole window above @prefix? If so, this
+ * node must catch up before it may lead. Skip members that do not answer, because this node cannot
+ * get the missing values from them.
  */
 static bool election_is_behind(const struct election *e, uint64_t now,
 			       uint64_t prefix)
@@ -241,8 +245,8 @@ static uint64_t election_prepare_max(const struct election *e)
 }
 
 /*
- * Time limit for completing an instance. The limit grows with each lost election. It has a maximum,
- * because the decided prefix cannot rise while the candidate waits for the instance.
+ * Time limit for completing an instance. The limit grows with each lost election. But the limit has
+ * a maximum, because the decided prefix cannot rise while the candidate waits for the instance.
  */
 static uint64_t election_finish_max(const struct election *e)
 {
@@ -291,8 +295,8 @@ static void election_check_answers(struct election *e, uint64_t now)
 		return;
 	}
 	/*
-	 * The candidate has already backed off before it asked the members. So do not back off
-	 * again, and check at once whether another candidate was faster.
+	 * The candidate already backed off before it asked the members. So do not back off again.
+	 * Instead, check at once whether another candidate was faster.
 	 */
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now;
@@ -315,7 +319,8 @@ static void election_restart(struct election *e, uint64_t now,
 
 /*
  * Is another candidate in phase 1, and has it lately fetched a page of this node's promise? If so,
- * its node will soon lead. A higher ballot would only force that candidate to begin again.
+ * that candidate's node will soon lead. A higher ballot would only force that candidate to begin
+ * again.
  */
 static bool election_other_progresses(const struct election *e)
 {
@@ -329,7 +334,7 @@ static bool election_other_progresses(const struct election *e)
  *   node's promise. In both cases another candidate was faster. Back off again, to give that
  *   candidate's node time to send the first heartbeat.
  * - This node is far behind with its log. Back off again while the node catches up.
- * - The recent answers no longer show a quorum without a leader. Ask the members again.
+ * - The recent answers no longer show that a quorum follows no leader. Ask the members again.
  *
  * None of these cases is a lost election, so the back-off does not grow.
  */
@@ -371,7 +376,7 @@ static void election_handle_group(struct election *e, uint64_t now,
 	} else if (e->phase == ELECTION_WAITING && e->looks) {
 		election_check_others(e, now, out);
 	} else if (e->phase == ELECTION_ASKING) {
-		/* A new membership may need fewer answers. */
+		/* The membership may have changed, so that fewer answers now make a quorum. */
 		election_check_answers(e, now);
 	}
 }
@@ -415,8 +420,8 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 			break;
 		/*
 		 * The leader is gone. Reset the count of lost elections only if that leader led for
-		 * a long time. If its lead ended early, it probably failed to complete the open
-		 * instances, and this candidate may need the longer time limits for them.
+		 * a long time. A leader that stopped early probably failed to complete the open
+		 * instances. This candidate may then need the longer time limits to complete them.
 		 */
 		if (now - e->since >= 2 * election_finish_max(e))
 			e->losses = 0;
@@ -429,9 +434,9 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		break;
 	case ELECTION_PREPARING:
 		/*
-		 * If the leader has a higher ballot, give way to it. If it has a lower ballot, go
-		 * on with the election, because the promises for this candidate's ballot will stop
-		 * that leader.
+		 * If the leader has a higher ballot, follow that leader. If the leader has a lower
+		 * ballot, go on with the election, because the promises for this candidate's ballot
+		 * will stop that leader.
 		 */
 		if (ballot && ballot > e->ballot) {
 			election_drop_ballot(e, out);
@@ -471,7 +476,8 @@ static uint64_t election_bit(uint32_t node)
 }
 
 /*
- * Merge one more vote into a report. The vote and the report have the same fast ballot.
+ * Merge one more vote into a report (struct election_report). Called if the vote and the report
+ * have the same fast ballot.
  *
  * At a fast ballot, voters may have voted for different values. If one of these values may have
  * reached a fast quorum, the candidate must propose that value (P13). Such a value always has more
@@ -497,9 +503,9 @@ static void election_merge_fast(struct election_report *report, uint32_t node,
 }
 
 /*
- * Merge one more vote into the report of its instance by the value rule (P13). The rule needs only
- * the value with the highest ballot, so the votes can be merged one by one. Return false if the
- * candidate must give up its ballot.
+ * Use the value rule (P13) to merge one more vote into the report for the vote's instance. The rule
+ * needs only the value with the highest ballot, so the votes can be merged one by one. Return false
+ * if the candidate must give up its ballot.
  */
 static bool election_merge_vote(struct election *e, uint32_t node,
 				const struct paxosnl_vote *vote)
@@ -578,7 +584,7 @@ static void election_request_grant(struct election *e, struct election_outbox *o
 }
 
 /*
- * Read the promise of a voter that the candidate ignores, see election_handle_stall(). The value
+ * Read a promise from an ignored voter (see election_handle_stall()). The value
  * rule (P13) does not need this voter's votes, because the other voters are a quorum. But the grant
  * must begin above all votes, so note the highest instance at which this voter has voted.
  */
@@ -608,7 +614,7 @@ static void election_handle_promise(struct election *e, uint64_t now,
 	/*
 	 * Accept the pages of a promise only in order and without a gap. Do not rely on the
 	 * kernel's flag @promise->quorum. The kernel also counts pages that were lost on the way to
-	 * this process, and the value rule would miss the votes in those pages (P6).
+	 * this process, so with that flag the value rule would miss the votes in those pages (P6).
 	 */
 	if (peer->whole || promise->from != peer->page)
 		return;
@@ -627,7 +633,7 @@ static void election_handle_promise(struct election *e, uint64_t now,
 	peer->whole = promise->whole;
 	peer->page = promise->upto + 1;
 	e->took = now - e->since;
-	/* A long promise has many pages, so each page extends the time limit. */
+	/* Extend the time limit with each page, because a long promise may need more time. */
 	e->until = max_u64(e->until, now + e->group.timeout_max);
 	e->wake = e->until;
 	if (election_count_promises(e) >= e->group.quorum_1)
@@ -680,8 +686,8 @@ static bool election_may_propose(const struct election *e)
 }
 
 /*
- * Propose the value of the report, or a no-op if there is none (P13). Return false if the
- * outbox is full.
+ * Propose the value of the report. If no voter has reported a value, propose a no-op (P13). Return
+ * false if the outbox is full.
  */
 static bool election_propose(struct election *e, uint64_t instance,
 			     struct election_outbox *out)
@@ -704,7 +710,7 @@ static bool election_propose(struct election *e, uint64_t instance,
 /*
  * Propose values at the open instances below the grant. Do so even if a voter has reported the
  * value of an instance as chosen. In that case the kernel either fetches the bytes of the value, or
- * answers at once that this node has already decided the instance.
+ * it answers at once that this node has already decided the instance.
  */
 static void election_propose_open(struct election *e, uint64_t now,
 				  struct election_outbox *out)
@@ -721,8 +727,9 @@ static void election_propose_open(struct election *e, uint64_t now,
 }
 
 /*
- * The proposed values were not chosen in time, so let election_propose_open() propose them again.
- * The reports do not change after phase 1, so each instance gets the same value as before (P11).
+ * Called if the proposed values were not chosen in time. Let election_propose_open() propose them
+ * again. The reports do not change after phase 1, so each instance gets the same value as before
+ * (P11).
  */
 static void election_reset_proposals(struct election *e, uint64_t now)
 {
@@ -777,8 +784,8 @@ static void election_handle_end(struct election *e, uint64_t now, uint64_t ballo
 		return;
 	/*
 	 * While this node led, @e->leader was the candidate's own ballot. Clear the field now. The
-	 * kernel also reports the change by ELECTION_LEADER, but that event uses another socket and
-	 * may arrive later.
+	 * event ELECTION_LEADER will also report the change, but that event comes through another
+	 * socket and may arrive later.
 	 */
 	if (e->leader == ballot)
 		e->leader = 0;
@@ -808,9 +815,9 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 	case ELECTION_PREPARING:
 		/*
 		 * If the request for the grant has failed, repeat it after a pause. -EINVAL means
-		 * that the kernel knows of a vote at or above the grant's first instance. The page
-		 * with this vote is still on the way to this process, or was lost and will be
-		 * fetched again.
+		 * that the kernel knows of a vote at or above the grant's first instance. Either
+		 * the page with this vote is still on the way to this process, or the page was lost
+		 * and will be fetched again.
 		 */
 		if (e->tries && (error == -EINVAL || e->tries < GRANT_TRIES))
 			e->wake = min_u64(now + (MS << min_u64(e->tries - 1, GRANT_DOUBLES)),
@@ -825,7 +832,7 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 			break;
 		}
 		/*
-		 * The kernel had no memory or no room in the window, or was fetching
+		 * The kernel had no memory, or the window was full, or the kernel was fetching
 		 * another value. Try again soon.
 		 */
 		if (instance >= e->next && instance < e->first) {
@@ -835,7 +842,10 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 		e->wake = now + FINISH_SOON;
 		break;
 	case ELECTION_LEADING:
-		/* In this phase only the renewal can fail. So the grant has ended. */
+		/*
+		 * In this phase, the failed action can only be a renewal. A failed renewal means
+		 * that the grant has ended.
+		 */
 		election_lose(e, now, out);
 		break;
 	default:
@@ -856,8 +866,8 @@ static bool election_can_ignore(const struct election *e, uint64_t ignored)
 }
 
 /*
- * No instance was completed in time. Some voters may have reported a value for the lowest open
- * instance. The kernel has to fetch the bytes of that value, and cannot do so if long datagrams
+ * Called if no instance was completed in time. Some voters may have reported a value for the lowest
+ * open instance. The kernel has to fetch the bytes of that value. The fetch fails if long datagrams
  * from these voters get lost. If the remaining voters form a quorum, their promises are enough for
  * the value rule (P13). In that case prepare a new ballot, and ignore the voters that reported the
  * value.
@@ -921,8 +931,8 @@ static void election_handle_timer(struct election *e, uint64_t now,
 }
 
 /*
- * Events were lost, so get the current state from the kernel. If the candidate is in phase 1, a
- * promise may be among the lost events, so begin the election again.
+ * Called if events were lost. Get the current state from the kernel. If the candidate is in phase
+ * 1, a promise may be among the lost events, so begin the election again.
  */
 static void election_handle_lost_events(struct election *e, uint64_t now,
 					struct election_outbox *out)
@@ -943,9 +953,9 @@ static void election_handle_lost_events(struct election *e, uint64_t now,
  * @e: the candidate
  * @seed: seed of the random numbers, different for each candidate
  * @priority: 1 to ELECTION_PRIORITY_MAX; a candidate with a lower priority waits longer
- * @reports: array for the votes that promises report; it must stay valid as long as the candidate
- *	exists
- * @room: number of @reports, twice the window of the group
+ * @reports: array for the votes that the voters report in their promises; the array must stay valid
+ *	as long as the candidate exists
+ * @room: number of elements in @reports; must be twice the window of the group
  */
 void election_init(struct election *e, uint64_t seed, unsigned int priority,
 		   struct election_report *reports, size_t room)
@@ -962,7 +972,7 @@ void election_init(struct election *e, uint64_t seed, unsigned int priority,
  * election_start - start a candidate
  * @e: the candidate
  * @now: the time
- * @out: set to the actions
+ * @out: receives the actions
  */
 void election_start(struct election *e, uint64_t now,
 		    struct election_outbox *out)
@@ -977,7 +987,7 @@ void election_start(struct election *e, uint64_t now,
  * @e: the candidate
  * @now: the time
  * @event: the event
- * @out: set to the actions
+ * @out: receives the actions
  */
 void election_step(struct election *e, uint64_t now,
 		   const struct election_event *event,

@@ -20,10 +20,10 @@
  * @ELECTION_BALLOT: the kernel gave out the requested ballot
  * @ELECTION_PROMISE: a page (one part) of a promise arrived
  * @ELECTION_REFUSED: a voter refused
- * @ELECTION_CHOSEN: more instances below the first instance of the grant are chosen
+ * @ELECTION_CHOSEN: values were chosen for further instances below the grant's first instance
  * @ELECTION_GRANTED: the kernel granted the ballot, so this node leads
  * @ELECTION_ENDED: the grant has ended
- * @ELECTION_TIMER: the time of election_wake() has come
+ * @ELECTION_TIMER: the time that election_wake() returned has come
  * @ELECTION_LOST: events were lost, and the caller does not know which ones
  * @ELECTION_FAILED: an action failed
  * @ELECTION_RESIGN: the candidate must stop leading, and must never lead again
@@ -52,9 +52,9 @@ enum election_event_type {
  * @timeout_min: shortest election timeout
  * @timeout_max: longest election timeout
  * @prefix: decided prefix of this node
- * @promised: ballot that this node's acceptor promised for all instances, 0 = none
- * @prepares: another node has asked for a page (one part) of this node's promise for the ballot
- *	@promised. The field stays set after that node has finished preparing.
+ * @promised: ballot that this node has promised for all instances, 0 = none
+ * @prepares: this node has promised the ballot @promised, and another node has asked for a page
+ *	(one part) of that promise. The field stays set after the other node has finished preparing.
  * @since: if @prepares is set, time since the other node last asked for a page
  * @write_time: time that the last write to this node's journal took
  * @votes: this node is a voter that may lead
@@ -222,11 +222,11 @@ struct election_report {
  * @voter: the member is a voter, and has reported that it votes
  * @answered: the member has answered a HELLO of this node
  * @answered_at: time of that answer
- * @follows: ballot of the leader that it follows, 0 = none
+ * @follows: ballot of the leader that the member follows, 0 = none
  * @prefix: decided prefix of the member
- * @page: first instance of the next page of its promise
- * @whole: its promise is complete
- * @refused: it has refused the ballot
+ * @page: instance at which the next page of the member's promise must begin
+ * @whole: the member's promise is complete
+ * @refused: the member has refused the ballot
  */
 struct election_peer {
 	bool voter;
@@ -251,14 +251,14 @@ struct election_peer {
  * @wake: time of the next timer
  * @ask_at: time to ask the members again
  * @ask_wait: how long the candidate will wait for answers when it next asks the members
- * @waited: the candidate has already backed off. Afterwards the members' answers no longer showed a
- *	quorum without a leader, so it asks them again. If they answer in time, it does not back off
- *	a second time.
+ * @waited: the candidate has already backed off. Afterwards, the answers no longer showed that a
+ *	quorum follows no leader, so the candidate asks the members again. If the members answer in
+ *	time, the candidate does not back off a second time.
  * @looks: the back-off is over, and the candidate waits for ELECTION_GROUP to see whether
  *	another candidate was faster
  * @losses: number of elections that the candidate has lost since the group last had a stable leader
- * @took: duration of the last phase 1, from its start until the last page of a promise arrived, or
- *	until a voter refused because of a higher ballot
+ * @took: duration of the last phase 1. The measurement ends with the last page of a promise that
+ *	arrived, or with a refusal because of a higher ballot.
  * @ballot: the ballot that the candidate holds, 0 = none
  * @highest: highest ballot seen
  * @ignored: bitmap of the voters whose promises are ignored; bit 0 is node 1. These voters have
@@ -267,7 +267,7 @@ struct election_peer {
  * @last: highest instance with a reported vote; @from - 1 if no vote was reported
  * @first: first instance of the grant
  * @next: lowest instance that is not known to be chosen, at most @first
- * @upto: lowest instance below @first where no value was proposed yet
+ * @upto: lowest instance for which the candidate has not yet proposed a value, at most @first
  * @again_at: time to repeat the proposals whose values are not chosen yet
  * @tries: number of requests for the grant
  * @until: deadline of phase 1
@@ -276,7 +276,7 @@ struct election_peer {
  * @stop: the candidate must not lead again
  * @alarm: voters contradict each other
  * @reports: the merged votes for each instance; index 0 is instance @from
- * @room: number of @reports
+ * @room: number of elements in @reports
  */
 struct election {
 	enum election_phase phase;

@@ -34,7 +34,7 @@ static int entry_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		entry->length =
 			mnl_attr_get_payload_len(tb[PAXOS_A_ENTRY_VALUE]);
 	}
-	/* Report a truncated value as an error, so that no caller applies it. */
+	/* Return an error if the value is truncated, so that no caller applies such a value. */
 	if (tb[PAXOS_A_ENTRY_LENGTH] &&
 	    entry->length != nl_u32(tb[PAXOS_A_ENTRY_LENGTH]))
 		return nl_error(nl, -EBADMSG,

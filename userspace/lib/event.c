@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Events. The kernel sends an event about a ballot, a barrier or a submission only to the handle
- * that owns that object. It sends the other events to all handles that have subscribed.
+ * Events. If an event concerns a ballot, a barrier or a submission, only the handle that owns that
+ * object gets the event. The kernel sends the other events to all handles that have subscribed.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -138,7 +138,7 @@ static void event_alarm(const struct nlmsghdr *nlh, struct paxosnl_alarm *alarm)
 	alarm->instance = nl_u64(tb[PAXOS_A_GROUP_INSTANCE]);
 }
 
-/* Return 1 for a refusal, or 0 for an ACK, which is not an event. */
+/* Return 1 for a refusal. Return 0 for an ACK, because an ACK is not an event. */
 static int event_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh,
 			 struct paxosnl_event *event)
 {
@@ -155,7 +155,7 @@ static int event_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	return 1;
 }
 
-/* Return 1 for an event, 0 for a message of an unknown type, or an error. */
+/* Return 1 for an event, 0 for a message of an unknown type, and a negative errno on failure. */
 static int event_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 			struct paxosnl_event *event)
 {
@@ -254,9 +254,9 @@ static int event_deliver(struct paxosnl *nl, const struct nlmsghdr *nlh,
 }
 
 /*
- * The callback may make requests while it handles an event, as a proposer does. So switch buffers
- * first. The replies are then read into the second buffer, and do not overwrite the events that are
- * still to be delivered.
+ * The callback may make requests while it handles an event. A proposer does this, for example. So
+ * switch buffers first. The replies are then read into the second buffer, and do not overwrite the
+ * events that are still to be delivered.
  */
 static int event_deliver_all(struct paxosnl *nl, int length,
 			     paxosnl_event_cb cb, void *data)
@@ -309,10 +309,10 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 }
 
 /*
- * When the socket's queue overflows, the kernel drops all further events until the queue is empty,
- * and reports the loss only once. So this function first delivers all events that are left in the
- * queue, and only then returns -ENOBUFS. If the caller now reads the state from the kernel, that
- * state is newer than all lost events.
+ * When the socket's queue overflows, the kernel drops all further events until the queue is empty.
+ * The kernel reports the loss a single time. So this function first delivers all events left in
+ * the queue, and only then returns -ENOBUFS. If the caller now reads the state from the kernel,
+ * that state is newer than all lost events.
  */
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data)

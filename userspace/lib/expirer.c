@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Expirers. The owner of a claim and each expirer measure the claim's time to live with timers of
- * their own. The owner starts its timer before it submits a renewal. An expirer starts its timer
- * only after it has read that renewal from the log. So the owner's timer runs out first, unless the
- * clocks drift too much (P27). See Gray and Cheriton, "Leases".
+ * Expirers. An expirer ends a claim when the claim's time to live has run out. The claim's owner
+ * measures this time with a timer, and each expirer measures it with a separate timer. The owner
+ * starts its timer before it submits a renewal. An expirer starts its timer only after it has read
+ * that renewal from the log. So the owner's timer runs out first, unless the clocks drift too much
+ * (P27). See Gray and Cheriton, "Leases".
  */
 #include <sys/param.h>
 
@@ -60,7 +61,7 @@ static void expirer_claim_cb(struct claim *c, void *data)
 		e->cb(&c->shown, NULL, e->data);
 }
 
-/* Submit only if the group has a leader, because without one the entries would only pile up. */
+/* Submit only if the group has a leader. Without a leader, the entries would pile up. */
 static bool expirer_may_submit(struct expirer *e)
 {
 	struct paxosnl_leader leader;
@@ -71,8 +72,8 @@ static bool expirer_may_submit(struct expirer *e)
 }
 
 /*
- * Each call does a limited amount of work, because the candidate that calls it must renew its grant
- * in time.
+ * Each call does a limited amount of work, because the caller is a candidate and must renew its
+ * grant in time.
  */
 void expirer_step(struct expirer *e)
 {

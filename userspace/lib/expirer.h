@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* An expirer ends a claim if its owner no longer renews it. Each candidate has an expirer. */
+/*
+ * An expirer ends a claim if the claim's owner has stopped renewing the claim. Each candidate has
+ * an expirer.
+ */
 #ifndef PAXOSNL_EXPIRER_H
 #define PAXOSNL_EXPIRER_H
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The fate of a value: the snapshot and the log of this node show whether the value is applied. If
- * it is not applied yet, it may still be applied later. Only an entry that closes the value's
- * session rules that out (P28).
+ * The fate of a value: the snapshot and the log of this node show whether the value is applied. A
+ * value that is not applied yet may still be applied later. This becomes impossible only when an
+ * entry closes the value's session (P28).
  */
 #include <errno.h>
 
@@ -10,8 +10,8 @@
 #include "nl.h"
 
 /*
- * Time in microseconds until the entry that closes the session is submitted again. The kernel
- * retransmits the entry by itself, but it may give up.
+ * After this many microseconds, fate_step() again submits the entry that closes the session. The
+ * kernel retransmits the entry by itself, but the kernel may give up.
  */
 #define CLOSE_AGAIN	1000000
 

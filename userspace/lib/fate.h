@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Fates: find out whether a value with an unknown outcome is applied. */
+/*
+ * Fates. If the outcome of a submission is unknown, this code finds out whether the value is
+ * applied.
+ */
 #ifndef PAXOSNL_FATE_H
 #define PAXOSNL_FATE_H
 
@@ -10,14 +13,15 @@
 
 /**
  * struct fate - what the log says about one value
- * @session: its session; the caller sets the client
- * @sequence: its sequence, set by the caller
+ * @session: the value's session; the caller sets the client
+ * @sequence: the value's sequence, set by the caller
  * @applied: all nodes apply the value
- * @instance: instance where it is applied, 0 = it is not applied, or the instance is no longer
- *	known
+ * @instance: instance where the value is applied, 0 = the value is not applied, or the instance is
+ *	no longer known
  * @skipped: first instance where the value is in the log but was skipped, 0 = none
  * @verdict: why the value is not applied at @skipped
- * @close_at: time in microseconds to submit the next entry that closes the session
+ * @close_at: time in microseconds at which fate_step() may again submit an entry that closes the
+ *	session
  */
 struct fate {
 	struct paxosnl_session session;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Groups: add, delete, change, initialise, trim and get. */
+/* Requests that add, delete, change, initialise, trim or get a group. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -264,8 +264,8 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
 }
 
 /*
- * If @error says that the log is full, append the range of instances in the log to the text @why.
- * These are the instances that a trim can free.
+ * If @error says that the log is full, extend the text @why: say which instances the log contains.
+ * A trim can free these instances.
  */
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size)
 {

@@ -24,15 +24,15 @@ struct failure {
  * @events: the socket for events about new log entries, NULL = the handle has only written to the
  *	log so far
  * @node: id of this node
- * @values: the writer for the program's values
+ * @values: the writer (see writer.h) that submits the program's values
  * @requests: the writer for lock requests; it is separate from @values, so that these requests do
  *	not wait behind values
- * @unflushed: first failure since the last paxosnl_log_flush(), among the releases of locks and the
- *	values without a callback
+ * @unflushed: first failure since the last paxosnl_log_flush(). Only two kinds of submissions
+ *	count: values that have no callback, and releases of locks.
  * @reader: passes the log to the application, NULL = there is no application
  * @stuck: why the reader cannot go on
  * @unreported: error of the reader that the next paxosnl_log_run() will return
- * @barriers: list of the barriers that wait
+ * @barriers: list of the barriers that have no result yet
  * @watches: the handle keeps @view up to date
  * @view: the claims of all locks in the group
  * @blind: why @view could not be brought up to date

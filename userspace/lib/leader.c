@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Requests about leaders: get the leader of a group, make this node resign, and ask the members
- * which leader they follow.
+ * This file makes the requests that concern leaders. They get the leader of a group, make this node
+ * resign, or ask the members which leader they follow.
  */
 #include <errno.h>
 #include <string.h>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Locks and elections, in the process that owns the claim.
+ * Locks and elections. This code runs in the process that owns a claim.
  *
- * The owner reads its clock before it submits a request, and puts this time, the stamp, into the
- * request. A claim in the log keeps the stamp of its latest renewal. The owner treats the lock as
- * held until that stamp plus the time to live. So submitting a renewal is not enough to keep the
- * lock: the renewal must be applied (P27).
+ * The owner reads its clock before it submits a request, and puts this time into the request. This
+ * time is called the stamp. A claim in the log keeps the stamp of its latest renewal. The owner
+ * adds the time to live to that stamp, and treats the lock as held until the resulting time. So
+ * submitting a renewal is not enough to keep the lock: the renewal must be applied (P27).
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -17,7 +17,7 @@
 #include "handle.h"
 #include "nl.h"
 
-#define LOCK_RETRY	100	/* ms until a request that has failed is repeated */
+#define LOCK_RETRY	100	/* pause in ms before the retry of a failed request */
 #define WHY_SLOW	"the group needs more than half of the time to live for a decision"
 
 /**
@@ -27,20 +27,21 @@
  * @own: the claim, with the stamp of the last request
  * @verb: CLAIM_ACQUIRE or CLAIM_TRY
  * @state: enum paxosnl_lock_state
- * @token: fencing token, 0 = the claim has never held the lock
- * @until: time until which this process holds the lock without a further renewal
+ * @token: fencing token (instance at which the claim got the lock), 0 = the claim has never held
+ *	the lock
+ * @until: time at which this process loses the lock, unless the claim is renewed
  * @pending: number of requests without a result
- * @applied: the log up to this instance contains the last successful request of this lock. The lock
- *	ignores the handle's view of the claims until the view has reached this instance, because an
- *	older view might not show the request.
+ * @applied: the last successful request of this lock is in the log at or below this instance. The
+ *	lock ignores the handle's view of the claims until the view has reached this instance,
+ *	because an older view might not show the request.
  * @logs: value of &view.logs when the last request got its result. That counter rises when the
  *	group is replaced by a new group with the same name. @applied is then ignored, because it
  *	is an instance of the old group.
  * @asked: the last request was a CLAIM_ACQUIRE or a CLAIM_TRY, and has not failed
  * @next_at: time of the next request
  * @deadline: for CLAIM_TRY, time to give up the attempt
- * @awaited: paxosnl_lock_wait() is using this structure, so it must not be freed even if a callback
- *	closes the lock
+ * @awaited: paxosnl_lock_wait() is using this structure, so the structure must not be freed even if
+ *	a callback closes the lock
  * @closed: the program has closed the lock
  * @failure: why the lock is not held
  */
@@ -76,8 +77,8 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
 
 /*
  * Record an error. The error ends the claim only if the claim comes from paxosnl_lock_try() and has
- * not got the lock yet. All other claims go on. They do so even if the group is missing, because
- * the group may be in the middle of a restart.
+ * not got the lock yet. All other claims stay active. They stay active even if the group is
+ * missing, because the group may be in the middle of a restart.
  */
 static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
 			      const char *why)
@@ -141,8 +142,8 @@ static void lock_name_holder(struct paxosnl_lock *lock, int error)
 }
 
 /*
- * Update the state of @lock from @c, its claim in the handle's view. @c is NULL if the view has no
- * such claim.
+ * Update the state of @lock from @c. @c is the lock's claim in the handle's view, or NULL if the
+ * view has no such claim.
  */
 static void lock_follow_claim(struct paxosnl_lock *lock, const struct claim *c)
 {
@@ -202,14 +203,14 @@ static void lock_step(struct paxosnl_lock *lock)
 	if (!lock->token && !lock->pending && nl_uptime() >= lock->deadline)
 		lock_note_failure(lock, PAXOSNL_NOT_KNOWN, ETIMEDOUT, WHY_SLOW);
 	/*
-	 * If the claim expired while it was waiting for the lock, join the queue again. If the
-	 * claim has ever held the lock, it may only be renewed.
+	 * If the claim expired while it was waiting for the lock, join the queue again. But if the
+	 * claim has ever held the lock, only renew the claim, and never join the queue again.
 	 */
 	if (lock_is_live(lock) && !lock->pending && nl_uptime() >= lock->next_at)
 		lock_request(lock, lock->token || c ? CLAIM_RENEW : lock->verb);
 }
 
-/* Update the locks of a handle from their claims, renew them, and free the released locks. */
+/* Update each lock of a handle from its claim, and renew the claim. Free the released locks. */
 void locks_step(struct paxosnl_log *log)
 {
 	struct paxosnl_lock **link = &log->locks, *lock;
@@ -360,8 +361,8 @@ void paxosnl_lock_close(struct paxosnl_lock *lock)
 		return;
 	lock->closed = true;
 	/*
-	 * Release the claim, unless a CLAIM_TRY found the lock taken and so made no claim. If the
-	 * release fails, the claim will expire instead.
+	 * Release the claim, unless a CLAIM_TRY made no claim because the lock had another holder.
+	 * If the release fails, the claim will expire instead.
 	 */
 	if (lock->failure.error != EBUSY || lock->token)
 		lock_request(lock, CLAIM_RELEASE);
@@ -377,7 +378,10 @@ void locks_close(struct paxosnl_log *log)
 		paxosnl_lock_close(lock);
 }
 
-/* Free all locks. The caller must have cleared the writer, whose requests point to the locks. */
+/*
+ * Free all locks. The caller must first clear the writer @log->requests, because the writer's
+ * requests point to the locks.
+ */
 void locks_free(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;

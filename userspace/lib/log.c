@@ -28,7 +28,7 @@
  * @cookie: random number that identifies the barrier in the kernel
  * @deadline: time to give up the barrier
  * @begun: the kernel has the barrier
- * @begin_at: time of the next attempt to give the barrier to the kernel
+ * @begin_at: time at which the handle next tries to give the barrier to the kernel
  * @reached: the kernel has reported @instance
  * @instance: the application must apply the log up to this instance
  * @done: gets the result
@@ -69,7 +69,7 @@ void failure_set(struct failure *f, enum paxosnl_status status, int error, const
 	va_end(args);
 }
 
-/* Store the error of the last call on @nl in @f. */
+/* Fill @f with the error of the last call on @nl. */
 static struct failure *failure_of(struct failure *f, const struct paxosnl *nl, int error)
 {
 	failure_set(f, paxosnl_refused(nl) ? PAXOSNL_REFUSED : PAXOSNL_FAILED, -error, "%s",
@@ -88,7 +88,7 @@ enum paxosnl_status log_return(struct paxosnl_log *log, const struct failure *f)
 	return f->status;
 }
 
-/* End a public function with an error of this process. @why may be NULL. */
+/* End a public function with an error that arose in this process. @why may be NULL. */
 enum paxosnl_status log_fail(struct paxosnl_log *log, int error, const char *why)
 {
 	failure_set(&log->last, PAXOSNL_FAILED, error, "%s", why ? : strerror(error));
@@ -118,9 +118,9 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 	const struct log_barrier *b;
 
 	/*
-	 * While a request waits for its reply, it may read events from the socket and queue them in
-	 * @log->nl. poll() does not report these events. So the next step is due at once if there
-	 * are such events, or if events were lost.
+	 * While the library waits for the reply to a request, it may read events from the socket
+	 * and queue them in @log->nl. poll() does not report these events. So the next step is due
+	 * at once if there are such events, or if events were lost.
 	 */
 	if (log->nl->events || log->nl->overrun)
 		return 0;
@@ -170,15 +170,15 @@ static int log_event_cb(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
-/* Returns true if there are more entries. */
+/* Returns true if the reader has more log entries to read. */
 static bool log_step_reader(struct paxosnl_log *log)
 {
 	struct reader *r = log->reader;
 	const int rc = reader_step(r);
 
 	/*
-	 * A broken reader returns the same error in every step, but sets the error text only the
-	 * first time. So do not overwrite that text.
+	 * A broken reader returns the same error in every step, but it sets the error text only in
+	 * the first of these steps. So do not overwrite that text.
 	 */
 	if (rc >= 0)
 		log->stuck.status = PAXOSNL_OK;
@@ -218,8 +218,8 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 }
 
 /*
- * Returns true if the barrier has a result, which is then in @receipt. If the kernel refuses the
- * barrier, the error text is stored in @refusal.
+ * Returns true if the barrier has a result. The result is then in @receipt. If the kernel refuses
+ * the barrier, the error text is stored in @refusal.
  */
 static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
 			       struct paxosnl_receipt *receipt, struct failure *refusal)
@@ -279,8 +279,8 @@ static void log_step(struct paxosnl_log *log)
 {
 	log->busy = true;
 	/*
-	 * Read the events before the log. If an entry is decided after the log was read, its event
-	 * then stays in the socket and wakes the program.
+	 * Read the events first, and read the log afterwards. If an entry is decided after the log
+	 * was read, the entry's event then stays in the socket and wakes the program.
 	 */
 	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
 		log->look_at = 0;
@@ -301,7 +301,10 @@ static void log_step(struct paxosnl_log *log)
 	log_arm(log);
 }
 
-/* Wait for work or until a time, and do one step. Returns EINTR if a signal came, otherwise 0. */
+/*
+ * Wait for work, but at most until @until. Then do one step. Returns EINTR if a signal came,
+ * otherwise 0.
+ */
 int log_turn(struct paxosnl_log *log, uint64_t until)
 {
 	struct pollfd fds[] = {
@@ -439,7 +442,7 @@ int paxosnl_log_fd(struct paxosnl_log *log)
 
 /*
  * Subscribe to the events about new log entries. A handle that only writes never calls this
- * function, so the values of other programs do not wake it.
+ * function, so the values of other programs do not wake such a handle.
  */
 static enum paxosnl_status log_subscribe(struct paxosnl_log *log)
 {
@@ -557,8 +560,9 @@ enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log)
 }
 
 /*
- * Callback for releases of locks, and for values that the program has submitted without a callback.
- * It keeps the first failure for paxosnl_log_flush().
+ * This callback gets the result of each release of a lock. It also gets the result of each value
+ * for which the program gave no callback. It keeps the first failure, so that paxosnl_log_flush()
+ * can return that failure.
  */
 void log_keep_failure(const struct paxosnl_receipt *receipt, void *data)
 {
@@ -598,8 +602,8 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
 	if (status)
 		return status;
 	/*
-	 * Wait for the releases of locks, but not for renewals. Open locks keep submitting
-	 * renewals, so that wait might never end.
+	 * Wait for the releases of locks, but do not wait for renewals. Open locks keep submitting
+	 * renewals, so a wait for renewals might never end.
 	 */
 	while (log->values.count || (log->releases && nl_now() < end))
 		log_turn(log, log->values.count ? UINT64_MAX : end);
@@ -621,8 +625,8 @@ static void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
 }
 
 /*
- * Wait for the result of a value or a barrier. @status is the result of the call that began it. If
- * that call has failed, do not wait.
+ * Wait for the result of a value or a barrier. @status is the result of the call that submitted the
+ * value or began the barrier. If that call has failed, do not wait.
  */
 static enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
 				      struct log_wait *wait, struct paxosnl_receipt *receipt)

@@ -2,10 +2,10 @@
 /*
  * The handle: one generic netlink socket, its requests, and the replies.
  *
- * The kernel runs a request while it is being sent. So the reply is in the socket's queue
- * when the send returns, unless the queue was full of events and the kernel dropped the
- * reply. Events arrive on the same socket at any time. An event that comes between a
- * request and its reply is kept for the next read.
+ * The kernel runs a request inside the system call that sends the request. So the reply is in the
+ * socket's queue when that call returns, unless the queue was full of events and the kernel dropped
+ * the reply. Events arrive on the same socket at any time. An event that comes between a request
+ * and its reply is kept for the next read.
  */
 #include <errno.h>
 #include <poll.h>
@@ -200,7 +200,7 @@ static int nl_decode_error(struct paxosnl *nl, const struct nlmsghdr *nlh)
 }
 
 /*
- * Read one datagram from the kernel. The socket is connected to the kernel, so datagrams of other
+ * Read one datagram from the kernel. The socket is connected to the kernel, so datagrams from other
  * senders can arrive only through a multicast group. Therefore the sender is checked only if the
  * handle has subscribed to such a group.
  *
@@ -401,7 +401,7 @@ static int nl_send_as(struct paxosnl *nl, struct nlmsghdr *nlh,
 
 static int nl_send(struct paxosnl *nl, struct nlmsghdr *nlh)
 {
-	/* Skip 0, which events use, and the numbers from NL_UNAWAITED on, see nl_send_only(). */
+	/* Skip the reserved numbers: events use 0, and nl_send_only() uses NL_UNAWAITED and up. */
 	if (++nl->sequence == NL_UNAWAITED)
 		nl->sequence = 1;
 	return nl_send_as(nl, nlh, nl->sequence);
@@ -418,7 +418,7 @@ int nl_send_only(struct paxosnl *nl, struct nlmsghdr *nlh, uint32_t *request)
 	return nl_send_as(nl, nlh, nl->unawaited | NL_UNAWAITED);
 }
 
-/* Decode an event that reports a refusal. Its error text is stored in the handle. */
+/* Decode an event that reports a refusal. Store the error text in the handle. */
 int nl_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh)
 {
 	int rc = nl_decode_error(nl, nlh);
@@ -483,7 +483,7 @@ static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 				rc = cb(nl, nlh, data);
 				nl->busy = false;
 			}
-			/* Except for a dump, a request with @cb has one reply and no ACK. */
+			/* A request with @cb has one reply and no ACK, unless it is a dump. */
 			if (cb && !dump)
 				return rc;
 			deadline = nl_now() + limit;
@@ -648,7 +648,7 @@ int paxosnl_open(struct paxosnl **nlp)
 		return rc;
 	}
 	nl_enlarge_buffer(nl->socket);
-	/* Ask for errors with a text, and without a copy of the request. */
+	/* Ask the kernel to explain each error with a text, and not to echo the request. */
 	mnl_socket_setsockopt(nl->socket, NETLINK_EXT_ACK, &on, sizeof(on));
 	mnl_socket_setsockopt(nl->socket, NETLINK_CAP_ACK, &on, sizeof(on));
 	rc = nl_resolve_family(nl, &nl->family);

@@ -17,8 +17,8 @@
 #define NL_REQUEST_MAX	(PAXOS_VALUE_MAX + 4096)
 
 /*
- * These replace functions of libmnl, which cause warnings with -Wconversion. They are inline
- * to avoid a call for each attribute.
+ * The functions below replace libmnl functions that cause warnings with -Wconversion. The
+ * replacements are inline to avoid a call for each attribute.
  */
 static inline bool nl_ok(const struct nlattr *attr, const char *end)
 {
@@ -83,14 +83,14 @@ struct paxosnl {
 	bool subscribed;	/* the socket has joined a multicast group */
 	bool unloaded;		/* the module was unloaded after the handle was opened */
 	struct nl_mcgrp mcgrps[2];
-	struct nl_event *events;	/* arrived while a request waited for its reply */
+	struct nl_event *events;	/* events that arrived while a request awaited its reply */
 	struct nl_event **events_end;
 	struct nl_event *event;		/* the event that the callback is reading */
 	struct paxosnl_vote *votes;
 	size_t votes_max;
 	struct paxosnl_run *runs;
 	size_t runs_max;
-	uint32_t unawaited;	/* number of the last request of nl_send_only() */
+	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*
@@ -128,7 +128,7 @@ void group_explain(struct paxosnl *nl, const char *name, int error, char *why, s
 uint64_t nl_now(void);
 uint64_t nl_uptime(void);
 
-/* Index the attributes of a message by type, and ignore types above max. */
+/* Store each attribute of a message in tb[type]. Ignore types above max. */
 void nl_parse(const struct nlmsghdr *nlh, const struct nlattr **tb,
 	      uint16_t max);
 void nl_parse_nested(const struct nlattr *nest, const struct nlattr **tb,
@@ -142,7 +142,7 @@ void nl_address(struct paxosnl_address *address, const struct nlattr *ipv4,
 void nl_put_address(struct nlmsghdr *nlh, uint16_t ipv4, uint16_t ipv6,
 		    uint16_t port, const struct paxosnl_address *address);
 
-/* Decoders that event.c uses from other files. */
+/* event.c calls these decoders, which are defined in other files. */
 int submitted_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		     struct paxosnl_submitted *submitted);
 void barrier_decode(const struct nlmsghdr *nlh,

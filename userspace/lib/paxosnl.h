@@ -60,9 +60,9 @@ extern "C" {
  *	value was appended.
  * @PAXOSNL_REFUSED: the kernel or the group has refused the request. No value was appended, so the
  *	program may try again.
- * @PAXOSNL_NOT_KNOWN: the group has not answered. If the call was to append a value, the value may
- *	have been applied, or may be applied later. Append it again only after paxosnl_log_resolve()
- *	has returned PAXOSNL_REFUSED.
+ * @PAXOSNL_NOT_KNOWN: the group has not answered. If the call tried to append a value, the value
+ *	may have been applied, or may be applied later. Append the value again only after
+ *	paxosnl_log_resolve() has returned PAXOSNL_REFUSED.
  *
  * After any result other than PAXOSNL_OK, errno is set to the cause, and paxosnl_log_error()
  * returns a text that explains it.
@@ -114,7 +114,7 @@ const char *paxosnl_log_error(const struct paxosnl_log *log);
 /**
  * paxosnl_log_set_timeout - set how long later calls wait for the group
  * @log: the handle
- * @timeout: longest wait for each value or barrier in ms; the default is 10,000
+ * @timeout: longest wait in ms for each value or barrier; the default is 10,000
  *
  * Values get their results in the order in which they were submitted. So the handle checks only the
  * timeout of the oldest value in flight. When that value times out, all later values fail with it.
@@ -126,11 +126,11 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  * @log: the handle
  * @timeout: longest wait in ms, 0 = do not wait
  *
- * Returns when it has done some work or when a signal arrives, and waits for at most one second
- * even if @timeout is longer. So call it in a loop.
+ * Returns when it has done some work or when a signal arrives. It waits for at most one second,
+ * even if @timeout is longer. So call the function in a loop.
  *
- * The errors below occur only if the handle has an application, which is a set of callbacks that
- * apply the values of the log. See paxosnl_log_follow().
+ * The errors below occur only if the handle has an application. An application is a set of
+ * callbacks that apply the values of the log. See paxosnl_log_follow().
  *
  * After the following errors, the program can go on using the handle:
  *
@@ -164,8 +164,8 @@ int paxosnl_log_fd(struct paxosnl_log *log);
 /*
  * Appending values
  *
- * All nodes apply each value of a handle once, and in the order in which the program appended the
- * values. This holds even if the leader changes.
+ * All nodes apply each value of a handle exactly once. They apply the values in the order in which
+ * the program appended them. This holds even if the leader changes.
  *
  * Suppose that values A and B are in flight, and that A was appended first. If A gets a result
  * other than PAXOSNL_OK, then B does not get PAXOSNL_OK either. B can be applied only if A is
@@ -205,7 +205,7 @@ typedef void (*paxosnl_done_cb)(const struct paxosnl_receipt *receipt, void *dat
  * @receipt: set to the result, or NULL
  *
  * When this call returns, the handle's application (see paxosnl_log_follow()) may not have the
- * value yet. paxosnl_log_sync() waits until it does.
+ * value yet. paxosnl_log_sync() waits until the application has the value.
  *
  * Return: the status of the receipt.
  */
@@ -233,11 +233,11 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 				       void *data);
 
 /**
- * paxosnl_log_flush - block until all values and all releases of locks have a result
+ * paxosnl_log_flush - block until each value and each lock release has a result
  * @log: the handle
  *
- * Return: PAXOSNL_OK, or the first error since the last flush. The function reports only the errors
- * of lock releases, and of values that were submitted without a callback. An error does not mean
+ * Return: PAXOSNL_OK, or the first error since the last flush. The function reports an error only
+ * if a lock release has failed, or if a value without a callback has failed. An error does not mean
  * that all values have failed: some may have been applied.
  */
 enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log);
@@ -245,8 +245,8 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log);
 /**
  * paxosnl_log_resolve - block until it is certain whether a value is applied
  * @log: any handle of the group, even in another process or on another node
- * @receipt: the caller sets its client and sequence to identify the value; the function fills in
- *	the result
+ * @receipt: the caller sets the fields "client" and "sequence" to identify the value; the function
+ *	fills in the result
  *
  * If the value is not applied yet, the function closes the session of the value's client. After
  * that close, neither this value nor any later value of the client can be applied. Call the
@@ -274,7 +274,8 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
  * struct paxosnl_entry - one decided instance
  * @group_id: id of the group
  * @group: name of the group
- * @instance: the instance; 0 = this is not an entry, but only reports the trim point in @trimmed
+ * @instance: the instance; 0 = the struct holds no entry, and only reports the trim point in
+ *	@trimmed
  * @client: client that made the value
  * @sequence: the client's number of the value, from 1
  * @digest: keyed hash of kind, length and bytes
@@ -284,8 +285,8 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
  * @hash: running hash of the log at this instance, equal on all nodes
  * @previous: instance of the previous entry. This is @instance - 1, unless a recovery of the group
  *	has left a gap in the instance numbers.
- * @trimmed: if paxosnl_entry_dump() skipped trimmed instances just before this entry, the trim
- *	point; otherwise 0
+ * @trimmed: the trim point, if paxosnl_entry_dump() skipped trimmed instances just before this
+ *	entry; otherwise 0
  * @topic: topic of the value, NULL = none; set only in entries that are passed to an application
  */
 struct paxosnl_entry {
@@ -316,8 +317,8 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  * @save: write the state into a snapshot; NULL = this process makes no snapshots. A node has only
  *	one snapshot. So if several applications with different states follow one group, only one of
  *	them may set @save. An application that sets @save must also set @load.
- * @load: replace the state with one that @save wrote, on this node or on another node. The handle
- *	may call @load at any time. NULL = the application has no state.
+ * @load: replace the state with a state that @save wrote. @save may have run on another node. The
+ *	handle may call @load at any time. NULL = the application has no state.
  * @topic: @apply gets only the values with this topic; NULL = only the values without a topic;
  *	PAXOSNL_ALL_TOPICS = all values
  * @from: first instance to pass to @apply; must be 0 if @load is set. 0 = begin with the oldest
@@ -372,9 +373,9 @@ const char *paxosnl_log_stalled(const struct paxosnl_log *log);
  * @log: the handle
  *
  * When this function returns PAXOSNL_OK, the application has every value that was appended with the
- * result PAXOSNL_OK before the call. It also has every value that a program had read before the
- * call. This includes the values that programs on other nodes appended or read. So a read of the
- * application's state is then linearizable.
+ * result PAXOSNL_OK before the call. The application also has every value that any program had read
+ * before the call. This includes the values that programs on other nodes appended or read. So a
+ * read of the application's state is then linearizable.
  *
  * Return: PAXOSNL_OK; PAXOSNL_NOT_KNOWN if no leader has answered in time, or if the application
  * has not caught up in time; or an error of paxosnl_log_run().
@@ -410,10 +411,10 @@ enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log);
  * are unrelated even if they have the same name.
  *
  * A process can be paused right after it has checked that it holds a lock, and can lose the lock
- * during the pause. It then goes on to use the resource that the lock protects. To guard against
- * this, send the lock's fencing token (see paxosnl_lock_token()) with each request to the resource.
- * The resource must remember the highest token that it has seen, and refuse requests with a lower
- * token.
+ * during the pause. After the pause, the process still uses the resource that the lock protects. To
+ * guard against this, send the lock's fencing token (see paxosnl_lock_token()) with each request to
+ * the resource. The resource must remember the highest token that it has seen, and refuse requests
+ * with a lower token.
  */
 
 struct paxosnl_lock;
@@ -437,7 +438,8 @@ enum paxosnl_lock_state {
  * paxosnl_lock_open - join the queue of a lock, without waiting
  * @log: the handle
  * @name: name of the lock
- * @ttl: time to live in ms; it should be many times longer than the group needs to replace a leader
+ * @ttl: time to live in ms; it should be many times as long as the time that the group needs to
+ *	replace a leader
  * @lockp: set to the claim, or to NULL on error
  *
  * Each call makes a new claim. So if a program opens the same lock twice, its second claim waits
@@ -568,8 +570,9 @@ typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
 /**
  * paxosnl_log_claims - list the claims of all locks and elections, as this node knows them
  * @log: the handle
- * @cb: called for each claim: first those of locks, then those of elections. Both lists are sorted
- *	by name, and claims with the same name come in the order of their queue.
+ * @cb: called for each claim. The claims for locks come first, and the claims for elections follow.
+ *	Both lists are sorted by name, and claims with the same name come in the order of their
+ *	queue.
  * @data: passed to @cb
  *
  * To get the latest claims, call paxosnl_log_sync() first. To watch the claims for changes, call
@@ -600,15 +603,16 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
  *
  * - Functions that return int return 0 or a negative errno, unless their comment says otherwise. To
  *   get a text that explains the error, call the object's "_error" function, for example
- *   paxosnl_error(). Only a submitter has no such function.
- * - Without CAP_NET_ADMIN, a process can only get groups, members, leaders and counters.
+ *   paxosnl_error(). Submitters are the only objects without such a function.
+ * - Without CAP_NET_ADMIN, a process can only read information about groups, members, leaders and
+ *   counters.
  * - A request waits only for the kernel's reply, not for other nodes. The reply normally arrives at
  *   once. If it has not arrived after 500 ms, the function fails with -ETIMEDOUT, although the
  *   request may have taken effect. A dump (a request for a list) waits up to 30 s for each part of
  *   its reply.
  * - Pointers to strings and bytes in a result point into the handle's buffer. If the result is
- *   passed to a callback, they are valid until the callback returns. Otherwise they are valid until
- *   the next call on the handle.
+ *   passed to a callback, the pointers are valid until the callback returns. Otherwise they are
+ *   valid until the next call on the handle.
  * - The callback of a "_get" or "_dump" function must not make requests or read events on the same
  *   handle. Such a request fails with -EBUSY.
  */
@@ -634,8 +638,8 @@ int paxosnl_open(struct paxosnl **nlp);
  * paxosnl_close - close a handle
  * @nl: the handle, or NULL
  *
- * The kernel drops the ballots and barriers of the handle, and stops submitting its values.
- * A value that the kernel has already sent may still be decided.
+ * The kernel drops the ballots and barriers of the handle, and stops submitting the handle's
+ * values. A value that the kernel has already sent may still be decided.
  */
 void paxosnl_close(struct paxosnl *nl);
 
@@ -720,9 +724,9 @@ int paxosnl_entry_dump(struct paxosnl *nl, const char *group, uint64_t from,
 /*
  * Barriers: linearizable reads
  *
- * To make a read of the log linearizable, begin a barrier, wait until this node has reached the
- * barrier, and then read. The read sees every value that any node reported as decided before the
- * barrier began.
+ * A linearizable read of the log takes three steps. Begin a barrier, wait until this node has
+ * reached the barrier, and then read. The read sees every value that any node reported as decided
+ * before the barrier began.
  */
 
 /**
@@ -792,8 +796,9 @@ int paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie);
  * "Applying each value exactly once" below.
  *
  * Nodes apply a value only if all earlier values of its session are applied. If the outcome of a
- * value is unknown, that value may never be chosen, and nodes would then skip all later values of
- * the session. So after an unknown outcome, the proposer begins a new session with a new client id.
+ * value is unknown, it is possible that the value is never chosen. Nodes would then skip all later
+ * values of the session. So after an unknown outcome, the proposer begins a new session with a new
+ * client id.
  *
  *	struct paxosnl_outcome outcome;
  *	struct paxosnl_proposer *p;
@@ -830,8 +835,8 @@ struct paxosnl_vote {
 /**
  * struct paxosnl_session - state of a client in the log
  * @client: client id
- * @applied: sequence of the last value that is applied, 0 = none. In a new session from
- *	paxosnl_session_begin(), no value is applied yet, but the field may be above 0. The first
+ * @applied: sequence of the last value that is applied, 0 = none. If paxosnl_session_begin() has
+ *	just begun the session, no value is applied yet, but the field may be above 0. The first
  *	value of that session gets the sequence @applied + 1.
  * @instance: instance at which the value with the sequence @applied was applied, 0 = none
  * @closed: instance of the entry that ended the session, 0 = the session is open
@@ -853,8 +858,9 @@ struct paxosnl_session {
  * @PAXOSNL_OTHER: another value is chosen at the requested instance, and the proposed value is not
  *	in the log
  * @PAXOSNL_NOT_PROPOSED: the value is not applied and never will be. There are three possible
- *	reasons. No voter was asked to accept the value. Or another value is chosen at every
- *	instance for which voters were asked. Or the value's session had already ended.
+ *	reasons. No voter was asked to accept the value. Or voters were asked to accept the value at
+ *	some instances, but other values are chosen at all of these instances. Or the value's
+ *	session had already ended.
  * @PAXOSNL_UNKNOWN: the value may be chosen now or later, because voters may have been asked to
  *	accept it
  */
@@ -970,9 +976,9 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
  * Blocks until the outcome is known or the time is up. If the group has a leader, this call makes
  * that node stop leading, because the proposer uses a higher ballot than the leader.
  *
- * If @instance is not 0, the value gets a session of its own. The values of one session must be in
- * the log in order, and the proposer's later values might end up at lower instances than this
- * value.
+ * If @instance is not 0, the value gets a session of its own. The reason is that the proposer's
+ * later values might end up at lower instances than this value. In a shared session, that would
+ * break the rule that a session's values are in the log in order.
  *
  * Return: as paxosnl_propose().
  */
@@ -1034,10 +1040,10 @@ int paxosnl_propose_close(struct paxosnl_proposer *p, uint64_t client,
  * @yields: whether Basic Paxos gives up; the default is false
  *
  * This setting affects paxosnl_propose_basic(), paxosnl_propose_again() and
- * paxosnl_propose_close(). When a leader appears, they return an outcome in which the field "led"
- * is set. The caller should then submit the value through the leader, with the client and the
- * sequence from the outcome. This may put the value into the log a second time, but only one of the
- * two entries is applied.
+ * paxosnl_propose_close(). When a leader appears, these functions return an outcome in which the
+ * field "led" is set. The caller should then submit the value through the leader, with the client
+ * and the sequence from the outcome. This may put the value into the log a second time, but only
+ * one of the two entries is applied.
  */
 void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
 
@@ -1061,8 +1067,8 @@ void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
 /*
  * The first sequence of a session is 1 more than a multiple of this number: 1, 10001, 20001 and so
  * on. In a long session, a later value gets such a sequence, too. The client must not submit that
- * value until all earlier values of the session are applied, because nodes could otherwise mistake
- * it for the first value.
+ * value until all earlier values of the session are applied. Otherwise that value could overtake
+ * the first value, and nodes would mistake it for the start of the session.
  */
 #define PAXOSNL_SESSION_STEP	10000
 
@@ -1070,11 +1076,10 @@ void paxosnl_proposer_yield(struct paxosnl_proposer *p, bool yields);
  * enum paxosnl_verdict - whether to apply an entry of the log
  * @PAXOSNL_DELIVER: apply it; its kind is value, topic or lock
  * @PAXOSNL_SKIP_REPEAT: skip it: the same value was applied before
- * @PAXOSNL_SKIP_GAP: skip it: a value of the client with a lower sequence was not applied
- *	yet
+ * @PAXOSNL_SKIP_GAP: skip it: an earlier value of the same client is not applied yet
  * @PAXOSNL_SKIP_CLOSED: skip it: its session was closed before
- * @PAXOSNL_SKIP_UNKNOWN: skip it: the client has no session, and the value's sequence is not valid
- *	as the first of a session
+ * @PAXOSNL_SKIP_UNKNOWN: skip it: the client has no session, and the value's sequence cannot begin
+ *	a session
  * @PAXOSNL_SKIP_CLOSE: nothing to apply: the entry closes a session
  * @PAXOSNL_SKIP_NO_OP: nothing to apply: the entry is a no-op, changes the voters, or ends idle
  *	sessions
@@ -1145,7 +1150,7 @@ uint64_t paxosnl_sessions_next(const struct paxosnl_sessions *t);
  * paxosnl_sessions_feed - process the next entry of the log
  * @t: the table
  * @entry: the entry, from paxosnl_entry_dump()
- * @delivery: set to whether to apply the entry
+ * @delivery: set to the table's answer, which says whether to apply the entry
  *
  * Pass every entry of the log, in order, because otherwise the table cannot tell a repeated value
  * from a new one. Start at instance 1, or after the snapshot that paxosnl_sessions_load() has
@@ -1175,7 +1180,7 @@ int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,
  * @group: name of the group
  * @t: the table
  *
- * Call this function when the instance that the table needs next is trimmed. Afterwards,
+ * Call this function if the node has trimmed the instance that the table needs next. Afterwards,
  * paxosnl_sessions_next() tells where to continue in the log.
  *
  * Return: 0; -ENODATA if no snapshot covers the trimmed instances; -EBADMSG if the snapshot is
@@ -1203,17 +1208,18 @@ int paxosnl_session_begin(struct paxosnl *nl, const char *group, unsigned int ti
 			  struct paxosnl_session *s);
 
 /**
- * paxosnl_session_is_open - check that no entry in this node's log has ended a session
+ * paxosnl_session_is_open - check that a session is still open according to this node's log
  * @nl: the handle
  * @group: name of the group
  * @s: the session
  *
  * The kernel reports each decided value to its client in a "completion". But nodes apply a decided
  * value only if its session is still open. So call this function after reading completions, and
- * before treating their values as applied. It normally needs only one request to the kernel.
+ * before treating their values as applied. The function normally needs only one request to the
+ * kernel.
  *
- * Return: true if the session is open; false if it has ended, or if the function cannot tell. After
- * false, call paxosnl_session_read() to find out which values are applied.
+ * Return: true if the session is open; false if it has ended, or if the function cannot tell. If
+ * the function returns false, call paxosnl_session_read() to find out which values are applied.
  */
 bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
 			     const struct paxosnl_session *s);
@@ -1225,8 +1231,8 @@ bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
  * @s: the session, or a struct in which only the client id is set. The function updates @s from the
  *	log, up to the decided prefix or up to the entry that ends the session.
  * @sequence: sequence of the first value whose outcome the caller wants to know
- * @cb: called for each of the client's entries that are still in the log, or NULL; a return value
- *	other than 0 ends the reading
+ * @cb: called for each of the client's entries that are still in the log; may be NULL; a return
+ *	value other than 0 ends the reading
  * @data: passed to @cb
  *
  * After the call, the values with sequences up to @s->applied are applied. If @s->closed is set,
@@ -1257,9 +1263,9 @@ int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_s
  * A child process or a thread can call this function with a copy of the state, while the
  * application goes on applying values. The snapshot is durable when the function returns.
  *
- * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL, but the group has
- * the option "trim after-snapshot" or the node's present snapshot contains an application's state;
- * -ECANCELED if @save failed; or another negative errno.
+ * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL but is required;
+ * -ECANCELED if @save failed; or another negative errno. @save is required if the group has the
+ * option "trim after-snapshot", or if the node's present snapshot contains an application's state.
  */
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data);
@@ -1316,8 +1322,8 @@ int paxosnl_channel_fd(const struct paxosnl_channel *ch);
  * instead. Several threads may call this function at once if each thread passes its own buffer.
  *
  * Return: 0; -EAGAIN if too many values are under way or too many completions are unread;
- * -ENODEV if the group was deleted; -EINTR if a signal came before any value was taken or
- * completion read; or another negative errno.
+ * -ENODEV if the group was deleted; -EINTR if a signal came before the call had taken a value or
+ * read a completion; or another negative errno.
  */
 int paxosnl_channel_enter(struct paxosnl_channel *ch,
 			  struct paxos_channel_enter *enter);
@@ -1337,9 +1343,9 @@ const char *paxosnl_channel_error(const struct paxosnl_channel *ch);
  * gets a sequence from paxosnl_submitter_next(), submits the value with that sequence, and later
  * reports the value's completion to the submitter.
  *
- * A value that is chosen is not always applied. For example, if value 5 is lost, or is chosen only
- * after value 6, all nodes skip value 6. The submitter notices this from the completions. Once
- * value 5 is applied, paxosnl_submitter_next() returns 6 again.
+ * A value that is chosen is not always applied. For example, suppose that value 6 is chosen while
+ * value 5 is still missing from the log. All nodes then skip value 6. The submitter notices this
+ * from the completions. Once value 5 is applied, paxosnl_submitter_next() returns 6 again.
  */
 
 struct paxosnl_submitter;
@@ -1362,8 +1368,9 @@ int paxosnl_submitter_open(struct paxosnl_submitter **sp, unsigned int window);
  * @applied: last sequence of the session that is applied
  *
  * From now on, the submitter treats the values up to @applied as applied, so the caller must be
- * certain that they are. If a sequence above @applied was already used for a value, the caller must
- * never use it for a different value. If in doubt, begin a new session instead.
+ * certain that these values really are applied. If a sequence above @applied was already used for a
+ * value, the caller must never use that sequence for a different value. If in doubt, begin a new
+ * session instead.
  */
 void paxosnl_submitter_resume(struct paxosnl_submitter *s, uint64_t applied);
 
@@ -1426,7 +1433,8 @@ void paxosnl_submitter_again(struct paxosnl_submitter *s);
  * @kind: PAXOS_KIND_VALUE or PAXOS_KIND_CLOSE
  * @sequence: sequence of the entry
  * @instance: instance of the entry
- * @delivery: set to whether the nodes apply the entry, as in paxosnl_sessions_feed()
+ * @delivery: set to a verdict that says whether the nodes apply the entry, as in
+ *	paxosnl_sessions_feed()
  *
  * Report entries in the order of the log, including repeated values. If the verdict is
  * PAXOSNL_SKIP_GAP or PAXOSNL_SKIP_UNKNOWN, paxosnl_submitter_next() will return the sequence
@@ -1456,9 +1464,9 @@ int paxosnl_submitter_completed(struct paxosnl_submitter *s, uint32_t kind,
  * @delivery: set as in paxosnl_submitter_completed()
  *
  * A value that was submitted twice may be in the log twice. All nodes apply it at the first of the
- * two instances, but the channel may report only the second. So the function refuses the completion
- * of such a value with -ESTALE. In that case, call paxosnl_submitter_again(). Then read the log
- * after the instance of the last applied value, and pass each entry of the client to
+ * two instances, but the channel may report only the second. So if a value was submitted twice, the
+ * function refuses its completion with -ESTALE. In that case, call paxosnl_submitter_again(). Then
+ * read the log after the instance of the last applied value, and pass each entry of the client to
  * paxosnl_submitter_completed().
  *
  * Return: as paxosnl_submitter_completed(); -ESTALE as described above; or -EAGAIN if @instance is
@@ -1495,11 +1503,11 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
  * @nl: the handle
  * @group: name of the group
  * @client: client id, not 0
- * @sequence: the client's number of the first value, from 1; the others get the numbers
- *	after it
+ * @sequence: the client's number of the first value, from 1; the other values get the following
+ *	numbers
  * @values: the values
- * @count: number of values; if there are several, their total length plus 7 bytes per value must
- *	not exceed PAXOS_VALUE_MAX
+ * @count: number of values. If there are several, add up their lengths, and add 7 bytes for each
+ *	value. The sum must not exceed PAXOS_VALUE_MAX
  * @request: NULL = wait for the kernel's reply; otherwise the function does not wait, and sets this
  *	variable to the number of the request
  *
@@ -1511,8 +1519,8 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
  * calling paxosnl_event_read() with a timeout of 0, before you submit the client's next values.
  * Nodes would skip those next values as long as the refused values are missing from the log.
  *
- * Return: 0; -EAGAIN if too many values are under way, so wait until some are decided;
- * -EMSGSIZE if the values are too long; or another negative errno.
+ * Return: 0; -EAGAIN if too many values are under way; -EMSGSIZE if the values are too long; or
+ * another negative errno. After -EAGAIN, wait until some values are decided.
  */
 int paxosnl_submit(struct paxosnl *nl, const char *group, uint64_t client,
 		   uint64_t sequence, const struct iovec *values, size_t count,
@@ -1585,10 +1593,11 @@ struct paxosnl_address {
  * @auth: enum paxos_auth
  * @key: if @auth is PAXOS_AUTH_KEY, the 32 bytes of the key; the kernel never returns it
  * @key_file: path of the file that @key was read from, or NULL
- * @key_missing: bit N - 1 is set if the messages of member N show that it lacks the newest key
+ * @key_missing: bit N - 1 is set if the messages of member N show that this member lacks the newest
+ *	key
  * @force: for paxosnl_group_set() only. If the call changes the key, this node refuses the old key
  *	at once, even if some members lack the new key. If the call changes the address, this node
- *	uses the new address at once, even if the members do not know it yet.
+ *	uses the new address at once, even if the members do not know that address yet.
  * @role: enum paxos_role
  * @window: number of instances above the decided prefix that may be in progress
  * @window_bytes: limit in bytes for the total length of the values that are in progress
@@ -1608,7 +1617,7 @@ struct paxosnl_address {
  * @identity: 128 bits that identify the group, computed at its initialisation or last recovery
  * @has_incarnation: the caller has CAP_NET_ADMIN, and @incarnation is valid
  * @incarnation: 128 random bits that identify this node's promises, votes and log; a node that
- *	loses them gets a new incarnation
+ *	loses this state gets a new incarnation
  * @membership: instance at which the present membership was decided, 0 = it is the first
  *	membership. If the membership comes from a recovery, this is the last instance that the
  *	recovery kept.
@@ -1630,14 +1639,14 @@ struct paxosnl_address {
  * @log_used: bytes of the log that are in use
  * @journal_size: length of the journal in bytes, 0 = this node has not read a journal
  * @saved: the journal has the chosen values up to this instance
- * @write_time: time that the last write to the journal took in ms
+ * @write_time: duration of the last journal write, in ms
  * @boot: number of times that this node has started with this journal
- * @needs_snapshot: this node can catch up only with a snapshot, because the reachable members that
- *	are ahead of it have all trimmed the instance after @prefix
+ * @needs_snapshot: this node can catch up only with a snapshot, because it needs the instance after
+ *	@prefix, and all reachable members that are ahead have trimmed that instance
  * @closed: instance of the last entry up to @prefix that closes a session, 0 = none. A node may
- *	skip a part of the log, for example when it installs a snapshot. It cannot tell whether the
- *	skipped entries close a session. So it reports the last skipped instance here, until it sees
- *	a later entry that closes a session.
+ *	skip a part of the log, for example when it installs a snapshot. The node then cannot tell
+ *	whether the skipped entries close a session. So it reports the last skipped instance here,
+ *	until it sees a later entry that closes a session.
  * @locked: like @closed, but for the last entry that is a request for a lock
  * @horizon: sessions that were used at this instance or later have not expired
  * @why: reason why this node may not propose, NULL = it may
@@ -1748,8 +1757,9 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group);
  *
  * A call that changes the local address must not change any other setting. After such a call, get
  * the group and check its field "moving". If the field is set, the members must learn the new
- * address through the log. To put the address there, call paxosnl_member_role() with this node's id
- * and its present role. The node switches to the new address once all running members know it.
+ * address through the log. To put the address into the log, call paxosnl_member_role() with this
+ * node's id and its present role. The node switches to the new address when all running members
+ * know that address.
  *
  * Return: 0 or a negative errno.
  */
@@ -1761,8 +1771,8 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * @name: name of the group
  * @fast: true = on, false = off
  *
- * Like paxosnl_member_role(), this function submits a change of the membership. So the setting
- * applies to all nodes.
+ * Like paxosnl_member_role(), this function submits a change of the membership. All nodes get the
+ * change through the log, so the setting applies to all nodes.
  *
  * Return: 0; -EEXIST if the group already has this setting; -EBUSY if there is no leader, or if
  * another change is under way; or another negative errno.
@@ -1799,13 +1809,13 @@ int paxosnl_group_init(struct paxosnl *nl, const char *name);
  * @nl: the handle
  * @name: name of the group
  * @prefix: set to this node's decided prefix; the new group keeps the log up to this instance
- * @highest: set to the highest instance that this node or a member is known to have used. Values
- *	above @prefix, up to this instance, may be lost.
+ * @highest: set to the highest instance that this node or a member is known to have used. The
+ *	values at instances above @prefix and up to @highest may be lost.
  *
- * Use this function only if so many voters have permanently lost their promises and votes that the
- * others cannot form a quorum.
+ * Use this function only if voters have permanently lost their promises and votes, and the
+ * remaining voters cannot form a quorum.
  *
- * Return: 0; -EAGAIN if the node is still waiting for answers from the members, so try again;
+ * Return: 0; -EAGAIN if the node is still waiting for answers from the members (try again later);
  * -EBUSY if a quorum of the voters is up, or if a member has a longer log; or another negative
  * errno.
  */
@@ -1854,11 +1864,11 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
  *	member has no journal
  * @stranger: the member belongs to another group with the same id
  * @counts: the member's votes count towards a quorum. For that, the membership must list the member
- *	with its present incarnation. Also, the member must not be a stranger, and must not have
- *	reported that it cannot use its journal.
+ *	with the member's present incarnation. Also, the member must not be a stranger, and must not
+ *	have reported that it cannot use its journal.
  * @twins: two hosts use this node id
- * @lag: number of instances by which the member's decided prefix was behind this node's, when the
- *	member's last HELLO arrived
+ * @lag: this node's decided prefix minus the member's decided prefix, at the time when the member's
+ *	last HELLO arrived; 0 if the member was not behind
  */
 struct paxosnl_member {
 	uint32_t group_id;
@@ -1916,7 +1926,7 @@ int paxosnl_member_dump(struct paxosnl *nl, const char *group,
  * @nl: the handle
  * @member: group, node, address and role
  *
- * Once the group is initialised, the role must match the membership. So add a node as a voter only
+ * After the group is initialised, the role must match the membership. So add a node as a voter only
  * if it already is a voter of the group. Add any other node as a learner. To make that node a
  * voter, call paxosnl_member_role() afterwards.
  *
@@ -1945,9 +1955,9 @@ int paxosnl_member_set(struct paxosnl *nl, const struct paxosnl_member *member);
  *
  * Return:
  * * 0 if the change was submitted.
- * * -EEXIST if the node is to become a voter, but is one already.
- * * -ENOTCONN if the node is to become a voter, but too few voters receive its messages, or it has
- *   not caught up with the log.
+ * * -EEXIST if @role is voter, but the node is already a voter.
+ * * -ENOTCONN if @role is voter, but the node is not ready. Either too few voters receive its
+ *   messages, or the node has not caught up with the log.
  * * -EBUSY if there is no leader, if another change is under way, or if too few of the remaining
  *   voters are up.
  * * Another negative errno for other errors.
@@ -2016,7 +2026,7 @@ int paxosnl_counter_dump(struct paxosnl *nl, paxosnl_counter_cb cb, void *data);
  * @ballot: ballot of the leader
  * @heard: ms since the leader's last heartbeat
  * @leads: this node is the leader, and the fields from @first to @quorum are valid
- * @first: first instance that this node's grant allows it to use for new values
+ * @first: first instance that this node may use for new values under its grant
  * @next: instance that the next value will get
  * @number: number of heartbeats that this node has sent as the leader
  * @quorum: ms since a quorum of voters last answered
@@ -2050,7 +2060,7 @@ typedef int (*paxosnl_leader_cb)(const struct paxosnl_leader *leader,
  * @group: name of the group
  * @leader: set to the leader
  *
- * Return: 0, also if no leader is known, or a negative errno.
+ * Return: 0 or a negative errno. The function returns 0 even if no leader is known.
  */
 int paxosnl_leader_get(struct paxosnl *nl, const char *group,
 		       struct paxosnl_leader *leader);
@@ -2129,7 +2139,8 @@ enum paxosnl_standing_type {
  * @ballot: for PAXOSNL_FOLLOWING the leader's ballot, otherwise the candidate's own ballot;
  *	0 = none
  * @node: id of the node that made @ballot, 0 = none
- * @first: if this node leads, the first instance that its grant allows it to use for new values
+ * @first: if this node leads, the first instance that the node may use for new values under its
+ *	grant
  * @open: if this node leads, the number of instances below @first that it still has to complete
  * @ended: if this node has stopped leading since the last call of the callback, the reason as an
  *	enum paxos_grant_end; otherwise 0
@@ -2154,9 +2165,9 @@ struct paxosnl_candidate;
 
 /**
  * paxosnl_candidate_open - open a candidate for a group
- * @cp: set to the candidate. After an error it may be set to NULL, or still to a candidate. If you
- *	get a candidate despite an error, get the reason from paxosnl_candidate_error(), and then
- *	close the candidate.
+ * @cp: set to the candidate. After an error, it is either NULL or a candidate. If you get a
+ *	candidate despite an error, get the reason from paxosnl_candidate_error(), and then close
+ *	the candidate.
  * @group: name of the group
  * @priority: 1 to PAXOSNL_PRIORITY_MAX; a candidate with a lower priority waits longer before it
  *	tries to lead
@@ -2193,20 +2204,20 @@ bool paxosnl_candidate_refused(const struct paxosnl_candidate *c);
 
 /*
  * The callback of paxosnl_candidate_on_expiry(). Normally @claim is a claim that is about to
- * expire. If the candidate cannot read the claims, it cannot end them either. In that case @claim
- * is NULL, and @why explains the error.
+ * expire. The callback is also called if the candidate cannot read the claims, and therefore cannot
+ * end them. In that case @claim is NULL, and @why explains the error.
  */
 typedef void (*paxosnl_expiry_cb)(const struct paxosnl_claim *claim, const char *why, void *data);
 
 /**
  * paxosnl_candidate_on_expiry - set a callback for the expired claims that this candidate ends
  * @c: the candidate
- * @cb: called before the candidate submits the entry that makes a claim expire, or NULL
+ * @cb: called before the candidate submits the entry that makes a claim expire; may be NULL
  * @data: passed to @cb
  *
- * Every candidate, whether its node leads or not, watches the claims for locks and elections. It
- * submits an entry that ends a claim if the claim was not renewed in time. To know the claims, the
- * candidate must be able to read the snapshot of its node.
+ * Every candidate, whether its node leads or not, watches the claims for locks and elections. If a
+ * claim was not renewed in time, the candidate submits an entry that ends the claim. To know the
+ * claims, the candidate must be able to read the snapshot of its node.
  */
 void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb cb, void *data);
 
@@ -2214,7 +2225,7 @@ void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb 
  * paxosnl_candidate_run - run a candidate for some time
  * @c: the candidate
  * @timeout: time in ms
- * @cb: called when the state of the candidate changes, or NULL; a return value other than 0
+ * @cb: called when the state of the candidate changes; may be NULL; a return value other than 0
  *	ends the run
  * @data: passed to @cb
  *
@@ -2268,7 +2279,7 @@ struct paxosnl_ballot {
  * @client: client that made the value
  * @sequence: the client's number of the value, from 1
  * @kind: enum paxos_kind
- * @value: the bytes; NULL = propose a value that a promise reported, which the kernel finds by
+ * @value: the bytes; NULL = propose a value that a promise reported. The kernel finds that value by
  *	@client, @sequence and @digest
  * @length: number of bytes
  * @digest: digest of the reported value, if @value is NULL
@@ -2301,7 +2312,7 @@ int paxosnl_ballot_get(struct paxosnl *nl, const char *group, uint64_t above,
  * @group: name of the group
  * @ballot: the ballot
  * @instance: first instance to prepare
- * @single: prepare only @instance; false = also all instances after it
+ * @single: true = prepare only @instance; false = prepare @instance and all later instances
  *
  * The answers are events PAXOS_CMD_PROMISE_NTF and PAXOS_CMD_REFUSED_NTF.
  *
@@ -2318,9 +2329,9 @@ int paxosnl_ballot_prepare(struct paxosnl *nl, const char *group,
  * @instance: the instance
  * @proposal: the value
  *
- * The caller must follow the value rule (P13): if the promises reported votes for @instance, it
- * must propose the value of the vote with the highest ballot. The kernel does not check this. The
- * event PAXOS_CMD_CHOSEN_NTF reports the decision.
+ * The caller must follow the value rule (P13): if the promises reported votes for @instance, the
+ * caller must propose the value of the vote with the highest ballot. The kernel does not check
+ * this. The event PAXOS_CMD_CHOSEN_NTF reports the decision.
  *
  * Return: 0, -EMSGSIZE if the value is too long, or another negative errno.
  */
@@ -2332,8 +2343,8 @@ int paxosnl_ballot_accept(struct paxosnl *nl, const char *group,
  * paxosnl_ballot_grant - let the kernel lead with a ballot
  * @nl: the handle that owns the ballot
  * @group: name of the group
- * @ballot: a ballot for which a quorum of voters has sent complete promises; it must have been
- *	prepared with "single" set to false
+ * @ballot: a ballot for which a quorum of voters has sent complete promises; the ballot must have
+ *	been prepared with "single" set to false
  * @instance: first instance for new values; the caller completes the instances below it with
  *	paxosnl_ballot_accept()
  *
@@ -2373,7 +2384,8 @@ int paxosnl_ballot_del(struct paxosnl *nl, const char *group, uint64_t ballot);
  * Events
  *
  * The kernel sends multicast events to the handles that subscribed to them. The events of a ballot,
- * a barrier or a submission need no subscription. They go to the handle that made the request.
+ * a barrier or a submission need no subscription. These events go to the handle that made the
+ * request.
  */
 
 /**
@@ -2445,7 +2457,7 @@ struct paxosnl_promise {
  * @node: the member
  * @instance: the instance concerned
  * @refusal: enum paxos_refusal
- * @highest: the higher ballot that the member has promised, if that is the reason
+ * @highest: if the member refused because it has promised a higher ballot, that higher ballot
  */
 struct paxosnl_refused {
 	const char *group;
@@ -2457,7 +2469,7 @@ struct paxosnl_refused {
 };
 
 /**
- * struct paxosnl_chosen - event: an instance that this handle proposes for is now decided
+ * struct paxosnl_chosen - event: the instance of one of this handle's proposals is decided
  * @group: name of the group
  * @ballot: the ballot
  * @upto: last instance of a range that is chosen, 0 = the event reports a single instance
@@ -2471,8 +2483,8 @@ struct paxosnl_refused {
  * from @instance to @kind describe that instance.
  *
  * After paxosnl_ballot_grant(), the program still has to complete the instances below the first
- * instance of the grant. The event then reports how far this has got: all instances up to @upto are
- * chosen. In this form, the fields from @instance to @kind are 0.
+ * instance of the grant. The event then reports the progress of this work: all instances up to
+ * @upto are chosen. In this form, the fields from @instance to @kind are 0.
  */
 struct paxosnl_chosen {
 	const char *group;
@@ -2541,9 +2553,10 @@ struct paxosnl_refusal {
  * struct paxosnl_event - an event
  * @type: PAXOS_CMD_..._NTF, or PAXOS_CMD_SUBMIT for a refused request
  * @name: @type as text, spelled as in the netlink specification
- * @group: for PAXOS_CMD_GROUP_NTF; for PAXOS_CMD_GROUP_DEL_NTF only id and name are set
- * @member: for PAXOS_CMD_MEMBER_NTF; for PAXOS_CMD_MEMBER_DEL_NTF only group and node are
- *	set
+ * @group: for PAXOS_CMD_GROUP_NTF and PAXOS_CMD_GROUP_DEL_NTF; in the second case, only id and name
+ *	are set
+ * @member: for PAXOS_CMD_MEMBER_NTF and PAXOS_CMD_MEMBER_DEL_NTF; in the second case, only group
+ *	and node are set
  * @decided: for PAXOS_CMD_DECIDED_NTF
  * @alarm: for PAXOS_CMD_ALARM_NTF
  * @promise: for PAXOS_CMD_PROMISE_NTF
@@ -2612,9 +2625,9 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data);
 
 /*
- * These functions return the name of an enum value, or "unknown" for a number without a name. If
- * the netlink specification has the enum, the name is spelled as it is there. The strings are
- * constant.
+ * These functions return the name of an enum value. If the number has no name, they return
+ * "unknown". If the netlink specification has the enum, the name is spelled as it is there. The
+ * strings are constant.
  */
 
 const char *paxosnl_store_name(uint32_t store);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Proposing a value. This file either runs Basic Paxos, by driving the state machine of proposer.c
- * with a netlink socket and a clock, or submits the value to the leader.
+ * Proposing a value. This file either submits the value to the leader or runs Basic Paxos. For
+ * Basic Paxos, it connects the state machine of proposer.c to a netlink socket and a clock.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -65,7 +65,7 @@ static int propose_accept(struct paxosnl_proposer *p,
 				     action->instance, &proposal);
 }
 
-/* Execute the actions, and further ones that result from them, until there are none. */
+/* Execute the actions. They may lead to more actions, so repeat until none are left. */
 static void propose_execute(struct paxosnl_proposer *p)
 {
 	unsigned int i;
@@ -141,7 +141,7 @@ static int propose_event_cb(const struct paxosnl_event *from, void *data)
 	return 0;
 }
 
-/* Milliseconds until a time, rounded up so that a timer is not early. */
+/* Return the milliseconds until @when. Round up, so that a timer does not fire early. */
 static int propose_ms_until(uint64_t when)
 {
 	uint64_t now = nl_now();
@@ -258,8 +258,8 @@ static void propose_reset(struct paxosnl_proposer *p)
 }
 
 /*
- * Does the group have a leader that this node can submit to? If so, avoid Basic Paxos, because its
- * higher ballot would stop the leader.
+ * Does the group have a leader that this node can submit to? If so, avoid Basic Paxos. Basic
+ * Paxos would use a higher ballot than the leader's, and that would stop the leader.
  */
 static bool propose_is_led(struct paxosnl_proposer *p)
 {
@@ -269,7 +269,7 @@ static bool propose_is_led(struct paxosnl_proposer *p)
 	       (leader.node || leader.followed);
 }
 
-/* Time for the next timer of the proposer, or for the next check for a leader. */
+/* Return when to wake up: at the proposer's next timer, or at the next check for a leader. */
 static uint64_t propose_wake(const struct paxosnl_proposer *p, uint64_t look)
 {
 	uint64_t wake = proposer_wake(&p->machine);
@@ -410,8 +410,8 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 	outcome->session = p->session;
 	/*
 	 * If the outcome is unknown, or if the caller now submits the value to the leader, the
-	 * value may still be chosen with its sequence. The next value must not get the same
-	 * sequence, so it needs a new session.
+	 * value may still be chosen with its sequence. In the same session, the next value would
+	 * get the same sequence. So use a new session for the next value.
 	 */
 	if (instance ||
 	    (!rc && (outcome->result == PAXOSNL_UNKNOWN || outcome->led)))
@@ -491,8 +491,8 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 		if (rc || !enter.n_runs)
 			continue;
 		/*
-		 * If the kernel reports no instance, it does not know whether the value was
-		 * decided. In that case submit the value again.
+		 * The kernel reports no instance if it does not know whether the value was decided.
+		 * In that case submit the value again.
 		 */
 		led->instance = run.instance;
 		led->twice |= !run.instance;
@@ -501,7 +501,7 @@ static int propose_submit(struct paxosnl_proposer *p, struct paxosnl_channel *ch
 	return 0;
 }
 
-/* Submit a value to the leader. The caller may already have proposed it by Basic Paxos. */
+/* Submit a value to the leader. The caller may already have proposed the value by Basic Paxos. */
 static int propose_through_leader(struct paxosnl_proposer *p, struct propose_led *led,
 				  unsigned int timeout, uint64_t deadline,
 				  struct paxosnl_outcome *outcome)

@@ -6,19 +6,19 @@
  *
  * 1. Get a ballot above all ballots seen so far.
  * 2. Phase 1: prepare the ballot for one instance, and wait until a quorum has promised it.
- * 3. Apply the value rule (P13) to the promises. The rule either lets the proposer use its own
- *    value, or makes it use a value that a voter has reported.
+ * 3. Apply the value rule (P13) to the promises. The rule decides whether the proposer may use its
+ *    own value or must use a value that a voter has reported.
  * 4. Phase 2: ask the voters to accept that value, and wait until the kernel reports the
  *    chosen value.
  *
- * If another value is chosen, the proposer tries the next instance with a new ballot. If
- * another proposer's higher ballot ended the round, the proposer waits for a random time
- * before the next round. This time grows with each lost round.
+ * If the chosen value is not the proposer's own, the proposer gets a new ballot and tries the next
+ * instance. If another proposer's higher ballot ended the round, the proposer waits for a random
+ * time before the next round. This time grows with each lost round.
  *
- * The proposer never puts its own value into the log twice. Suppose that it has sent an ACCEPT with
- * its value for an instance, and the round fails. The value may still be chosen there, because a
- * later proposer that finds a vote for the value must propose the value again. So the proposer
- * stays at this instance until it knows which value is chosen there:
+ * The proposer never puts its own value into the log twice. Suppose that it has asked the voters to
+ * accept its value at an instance, and the round fails. The value may still be chosen there,
+ * because a later proposer that finds a vote for the value must propose the value again. So the
+ * proposer stays at this instance until it knows which value is chosen there:
  *
  * - If its own value is chosen, the proposer has succeeded.
  * - If another value is chosen, the proposer can safely try its own value at another instance.
@@ -41,9 +41,9 @@
 #define BACKOFF_MAX	1000000ull
 
 /*
- * Lowest and highest time limit of a phase, in microseconds. The kernel retransmits lost datagrams.
- * So a timeout means that no quorum answers, or that events of the kernel did not reach this
- * process. A new round helps in the second case, and does no harm in the first.
+ * The time limit of a phase lies between these two values, in microseconds. The kernel retransmits
+ * lost datagrams. So a timeout means that no quorum answers, or that events of the kernel did not
+ * reach this process. A new round helps in the second case, and does no harm in the first.
  */
 #define PHASE_MIN	1000000ull
 #define PHASE_MAX	8000000ull
@@ -130,7 +130,7 @@ static void proposer_finish(struct proposer *p, enum paxosnl_result result,
 	proposer_add_action(out, PROPOSER_DONE, 0, instance);
 }
 
-/* Give up. The value may still be chosen if an ACCEPT with it was sent. */
+/* Give up. If the value was already sent in an ACCEPT, it may still be chosen. */
 static void proposer_give_up(struct proposer *p, enum proposer_why why,
 			     struct proposer_outbox *out)
 {
@@ -171,14 +171,14 @@ static void proposer_back_off(struct proposer *p, uint64_t now,
 	p->wake = now + 1 + proposer_random(p) % limit;
 }
 
-/* A promise or an event of the kernel has reported that @value is chosen at @instance. */
+/* Called when a promise or a kernel event reports that @value is chosen at @instance. */
 static void proposer_handle_chosen(struct proposer *p, uint64_t now, uint64_t instance,
 				   const struct rule_value *value,
 				   struct proposer_outbox *out)
 {
 	/*
 	 * Ignore instance 0, which means "no instance". @open and @pinned are 0 while they are not
-	 * set, so the comparisons below would wrongly match it.
+	 * set, so the comparisons below would wrongly match instance 0.
 	 */
 	if (!instance)
 		return;
@@ -216,7 +216,7 @@ static void proposer_handle_chosen(struct proposer *p, uint64_t now, uint64_t in
 		proposer_begin_round(p, now, out);
 }
 
-/* A quorum has promised. Apply the value rule, and begin phase 2. */
+/* Called when a quorum has promised. Apply the value rule, and begin phase 2. */
 static void proposer_decide(struct proposer *p, uint64_t now,
 			    struct proposer_outbox *out)
 {
@@ -296,8 +296,8 @@ static void proposer_handle_ballot(struct proposer *p, uint64_t now,
 }
 
 /*
- * Count the refusal of a voter. The round has failed if the voters that did not refuse
- * are fewer than a quorum.
+ * Count the refusal of a voter. The round has failed if so many voters have refused that the rest
+ * cannot form a quorum.
  */
 static void proposer_count_refusal(struct proposer *p, uint64_t now, uint32_t node,
 				   struct proposer_outbox *out)
@@ -375,8 +375,8 @@ static void proposer_handle_promise(struct proposer *p, uint64_t now,
 		return;
 	}
 	/*
-	 * Only @instance was prepared, so ignore pages of the promise that do not cover
-	 * it.
+	 * Only @instance was prepared, so ignore a page of the promise if the page does not cover
+	 * @instance.
 	 */
 	if (promise->from > p->instance || promise->upto < p->instance)
 		return;
@@ -402,9 +402,9 @@ static void proposer_handle_promise(struct proposer *p, uint64_t now,
 			whole++;
 	p->answered = whole;
 	/*
-	 * Count the complete promises here. Do not use the kernel's flag for a quorum,
-	 * because it also counts pages that did not reach this process. The value rule
-	 * would miss the votes in those pages.
+	 * Count the complete promises here. Do not use the kernel's quorum flag, because the kernel
+	 * also counts pages that did not reach this process. The value rule would miss the votes in
+	 * those pages.
 	 */
 	if (whole >= p->ballot.quorum_1)
 		proposer_decide(p, now, out);
@@ -450,9 +450,9 @@ static void proposer_handle_failure(struct proposer *p, uint64_t now,
 				    struct proposer_outbox *out)
 {
 	/*
-	 * If the kernel refused to send the first ACCEPT with @own, no voter has received the
-	 * value, so clear @open. But if it is unknown whether the kernel sent the ACCEPT, the value
-	 * may still be chosen, so keep @open.
+	 * If the kernel refused to send the first ACCEPT that contains @own, no voter has received
+	 * the value, so clear @open. But if it is unknown whether the kernel sent the ACCEPT, the
+	 * value may still be chosen, so keep @open.
 	 */
 	if (p->phase == PROPOSER_ACCEPTING && p->opened &&
 	    type != PROPOSER_DOUBTFUL)
@@ -537,7 +537,7 @@ static void proposer_begin(struct proposer *p, uint64_t now, uint32_t kind,
  * @p: the proposer, which must be idle
  * @now: the time
  * @client: client that made the value
- * @sequence: the client's number of the value
+ * @sequence: the number that the client gave to the value
  * @instance: the only instance to propose the value at, 0 = the first free one
  * @deadline: time to give up
  * @out: set to the actions
@@ -665,7 +665,7 @@ static bool proposer_is_permanent(const struct proposer *p,
 {
 	switch (type) {
 	case PROPOSER_GET:
-		/* There is no such group, or this node may not propose. */
+		/* Permanent if, for example, the group is missing or this node may not propose. */
 		return !proposer_is_transient(error);
 	case PROPOSER_PREPARE:
 		/*
@@ -681,7 +681,7 @@ static bool proposer_is_permanent(const struct proposer *p,
 		return (error == -ERANGE && (p->pinned || p->open)) ||
 		       (error == -ENOBUFS && p->pinned);
 	default:
-		/* The log is full. */
+		/* The error is permanent only if the log is full. */
 		return error == -ENOSPC;
 	}
 }

@@ -16,10 +16,10 @@
  * @PROPOSER_PROMISE: a page (one part) of a promise arrived
  * @PROPOSER_REFUSED: a voter refused
  * @PROPOSER_CHOSEN: a value is chosen at an instance
- * @PROPOSER_TIMER: the time of proposer_wake() has come
+ * @PROPOSER_TIMER: the time that proposer_wake() returned has come
  * @PROPOSER_LOST: events were lost, and the caller does not know which ones
  * @PROPOSER_FAILED: the last action failed and had no effect
- * @PROPOSER_FAILED_FOR_GOOD: like PROPOSER_FAILED, and the action would fail again
+ * @PROPOSER_FAILED_FOR_GOOD: the last action failed, had no effect, and would fail again
  * @PROPOSER_DOUBTFUL: it is unknown whether the last action had an effect
  * @PROPOSER_LED: the group has a leader, and the caller wants to submit the value to that leader
  *	instead
@@ -84,9 +84,9 @@ enum proposer_action_type {
 /**
  * struct proposer_action - an action for the caller
  * @type: type of the action
- * @ballot: the ballot; for PROPOSER_GET a ballot that the new one must exceed
+ * @ballot: the ballot; for PROPOSER_GET, the new ballot must be higher than this one
  * @instance: the instance
- * @value: for PROPOSER_ADOPT and PROPOSER_ACCEPT; for PROPOSER_ACCEPT its digest is not set
+ * @value: the value of a PROPOSER_ADOPT or PROPOSER_ACCEPT; PROPOSER_ACCEPT leaves the digest unset
  */
 struct proposer_action {
 	enum proposer_action_type type;
@@ -95,7 +95,7 @@ struct proposer_action {
 	struct rule_value value;
 };
 
-/* A step has at most a PROPOSER_DROP and one more action. */
+/* A step returns at most two actions: a PROPOSER_DROP and one other action. */
 #define PROPOSER_ACTIONS	2
 
 /**
@@ -140,7 +140,7 @@ enum proposer_phase {
  * struct proposer - a proposer; it has no pointers, so it can be copied
  * @phase: the current phase
  * @random: state of the random numbers, never 0
- * @own: the value that the caller wants chosen
+ * @own: the caller's value, which the proposer tries to get chosen
  * @pinned: the only instance where @own may be chosen, 0 = any
  * @open: instance where @own was sent in an ACCEPT and may still be chosen, 0 = none
  * @opened: the last action was the ACCEPT that set @open
@@ -161,9 +161,9 @@ enum proposer_phase {
  * @count: number of @replies
  * @refused: bitmap of the voters that refused in this phase; bit 0 is node 1
  * @trimmed: bitmap of the voters that have trimmed the instance; bit 0 is node 1
- * @refusal: reason of the last refusal (enum paxos_refusal), 0 = none; refusals because of a higher
- *	ballot are not recorded here
- * @refuser: the node that sent this refusal
+ * @refusal: reason of the last refusal (enum paxos_refusal), 0 = none; a refusal is not recorded
+ *	here if its reason is a higher ballot
+ * @refuser: the node that sent the refusal in @refusal
  * @answered: number of voters that promised in the last round
  * @outcome: the outcome
  * @why: reason of the outcome

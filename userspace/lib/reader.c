@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A reader delivers each value of the log to an application once, starting after the node's
- * snapshot. It also saves the application's snapshots. A view reads the log in the same way, but
- * keeps track of the claims for locks. See P20 and P28.
+ * A reader delivers each value of the log exactly once to an application. It starts with the first
+ * value after the node's snapshot. The reader also saves the application's snapshots. A view reads
+ * the log in the same way, but keeps track of the claims for locks. See P20 and P28.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -15,7 +15,7 @@
 #include "reader.h"
 
 /*
- * A snapshot is due when the entries since the last snapshot take up this fraction of the log's
+ * A snapshot is due when the entries above the last snapshot fill this fraction of the log's
  * memory (the option log-size).
  */
 #define SNAPSHOT_DUE	0.25
@@ -141,9 +141,9 @@ int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_
 }
 
 /*
- * Make a table with the sessions as they were at instance @upto, or at the decided prefix if @upto
- * is 0. If the entries up to @upto are trimmed, the table is loaded from a snapshot and may be at a
- * later instance. The caller must close the table, even after an error.
+ * Make a table that contains the sessions as they were at instance @upto. If @upto is 0, use the
+ * decided prefix instead. If the entries up to @upto are trimmed, the table is loaded from a
+ * snapshot and may be at a later instance. The caller must close the table, even after an error.
  */
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp)
 {
@@ -160,7 +160,7 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
 }
 
 /*
- * Save the sessions as they were at instance @trim in the file "sessions".
+ * Write the file "sessions". It contains the sessions as they were at instance @trim.
  *
  * If the snapshot is at a later instance than the trim point, the log still has the values between
  * the two. A reader can deliver these values only if it knows the sessions at the trim point, but
@@ -218,11 +218,11 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 
 /*
  * Check whether @entry is a value with the topic @topic. If @topic is NULL, only values without a
- * topic match. If it is PAXOSNL_ALL_TOPICS, all values match.
+ * topic match. If @topic is PAXOSNL_ALL_TOPICS, all values match.
  *
  * In the log, a value's topic is stored in front of its bytes, but a program gets the two
- * separately. So if @entry matches, set @value to a copy of @entry in which they are separated. The
- * buffer @name then holds the topic.
+ * separately. So if @entry matches, copy it to @value, and separate the topic from the bytes in
+ * that copy. The buffer @name then holds the topic.
  */
 bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
 		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1])
@@ -271,9 +271,9 @@ void reader_close(struct reader *r)
 }
 
 /*
- * Check that the group still has the log from which @t was fed. A new identity alone does not mean
- * another log, because a recovery at this node changes the identity but keeps the log. So fail only
- * if the node's incarnation has changed, too.
+ * Check that the group still has the log from which @t was fed. A new identity alone does not prove
+ * that the log was replaced, because a recovery at this node changes the identity but keeps the
+ * log. So fail only if the node's incarnation has changed, too.
  */
 static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxosnl_group *g,
 			const struct paxosnl_sessions *t)
@@ -306,8 +306,8 @@ static bool reader_misses(const struct reader *r, uint64_t instance)
 
 /*
  * Load the node's snapshot, so that the reader continues after the snapshot's instance. If the
- * application does not load snapshots, only the sessions are needed. They may then come from the
- * file "sessions" instead, and the reader continues after that file's instance.
+ * application does not load snapshots, only the sessions are needed. The sessions may then come
+ * from the file "sessions" instead, and the reader continues after that file's instance.
  */
 static int reader_load(struct reader *r)
 {
@@ -373,7 +373,7 @@ int reader_save(struct reader *r)
 /*
  * Let the reader save again if the last save failed, or if the snapshot file is gone. The helper
  * could replace a missing file with the snapshot of a member. But the members may have no suitable
- * snapshot, so the reader does not wait for that.
+ * snapshot, so the reader does not wait for the helper.
  */
 static void reader_check_file(struct reader *r)
 {
@@ -405,8 +405,9 @@ static bool reader_is_due(const struct reader *r)
 }
 
 /*
- * Bring the application closer to the decided prefix. Returns 1 if there are more entries, 0 if
- * not, -ENODATA while the node waits for its group or for a snapshot, or another negative errno.
+ * Bring the application closer to the decided prefix. Returns 1 if there are more entries, and 0 if
+ * there are none. Returns -ENODATA while the node waits to join its group or to get a snapshot.
+ * Returns another negative errno after any other error.
  */
 int reader_step(struct reader *r)
 {
@@ -447,9 +448,9 @@ static void view_keep_timer(struct claim *old, void *claims)
 }
 
 /*
- * The entries that the view needs are trimmed, so load the claims from the snapshot. Keep the
- * expiry timers of the claims that were not renewed meanwhile. A busy log may be trimmed between
- * any two steps, and if each load restarted the timers, no claim would ever expire.
+ * Called if the view needs entries that are trimmed. Load the claims from the snapshot instead. If
+ * a claim was not renewed meanwhile, keep its expiry timer. A busy log may be trimmed between any
+ * two steps, and if each load restarted the timers, no claim would ever expire.
  */
 static int view_load(struct view *v, struct paxosnl *nl, const char *group)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A reader passes the values of the log to an application. A view reads the log to keep track of
- * the claims for locks. Their functions never wait for new entries.
+ * This file declares readers and views. A reader passes the values of the log to an application. A
+ * view reads the log to keep track of the claims for locks. Neither a reader nor a view waits for
+ * new entries.
  */
 #ifndef PAXOSNL_READER_H
 #define PAXOSNL_READER_H
@@ -9,7 +10,7 @@
 #include "snapshot.h"
 
 /*
- * Interval in ms at which a reader is run even without an event. A reader may be waiting for the
+ * A reader runs at this interval, in ms, even if no event arrives. A reader may be waiting for the
  * helper to fetch a snapshot. No event reports that the file has arrived, so the reader must poll.
  */
 #define READER_LOOK	1000
@@ -27,15 +28,15 @@ struct origin {
 /**
  * struct reader - how far an application has read the log
  * @st: the node's group and snapshot directory
- * @sessions: the sessions, at the same instance as the application's state
+ * @sessions: the table of sessions; it is at the same instance as the application's state
  * @app: the application
  * @data: passed to the functions of @app
  * @topic: copy of the application's topic
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @broken: error that left the application's state unknown, 0 = none
- * @saved: instance of the last snapshot with the application's state, 0 = none
- * @checked_at: time in microseconds of the last check for the snapshot file, or of a failed save
+ * @saved: instance of the last snapshot that contains the application's state, 0 = none
+ * @checked_at: when the reader last looked for the snapshot file or failed to save, in microseconds
  * @unsaved: error of the last attempt to save, 0 = none
  * @origin: identifies the log that the reader has read
  */
@@ -56,8 +57,8 @@ struct reader {
 
 /**
  * struct view - the claims for the locks of a group, according to this node's log
- * @sessions: the table of sessions, which also contains the claims; it is fed only up to the last
- *	request for a lock, so it may be behind the decided prefix
+ * @sessions: the table of sessions, which also contains the claims. The view reads the log only up
+ *	to the last lock request, so the table may be behind the decided prefix
  * @group: state of the group at the last step; its strings are not valid
  * @upto: the claims in @sessions are up to date as of this instance
  * @logs: how often the view has started over because its group was replaced by another group with

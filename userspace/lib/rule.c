@@ -2,8 +2,9 @@
 /*
  * The value rule (P13).
  *
- * In this file, n is the number of voters, Q1 the size of a quorum for promises, and F the size of
- * a fast quorum. A quorum has promised the proposer's ballot, and has reported its votes.
+ * In this file, n is the number of voters, Q1 is the number of promises that make a quorum, and F
+ * is the size of a fast quorum. The proposer applies the rule after a quorum has promised the
+ * proposer's ballot and has reported its votes.
  *
  * Let k be the highest ballot at which a voter of the quorum has voted. Only the votes at k matter,
  * because the proposer of k applied this rule too: if a value was chosen at a ballot below k, the
@@ -16,9 +17,9 @@
  *      the only value allowed. That is true even if k is a fast ballot and the votes are too few
  *      for a fast quorum, because the value may have been chosen at a classic ballot below k.
  * (iii) k is a fast ballot, the votes at k are for several values, and one of these values may have
- *       reached a fast quorum. To test a value, add the number of voters outside the quorum to its
- *       votes at k. The value passes if the sum is at least F. Q1 + 2F > 2n ensures that at most
- *       one value passes. Only this value is allowed.
+ *       reached a fast quorum. To test a value, count its votes at k, and add the number of voters
+ *       that have not promised. The value passes if the sum is at least F. At most one value
+ *       passes, because Q1 + 2F > 2n. Only the value that passes is allowed.
  * (iv) As in (iii), but no value passes the test. So no value is chosen at k. No value is chosen
  *      below k either, because in that case all votes at k would be for the chosen value. Any value
  *      is allowed.
@@ -80,9 +81,10 @@ static unsigned int rule_votes(const struct rule_reply *replies,
  * @replies: complete promises of different voters, at least Q1 of them
  * @count: number of @replies
  * @voters: number of voters n
- * @fast: size of a fast quorum F; if it is 0, several values at the highest ballot give RULE_ALARM
+ * @fast: size of a fast quorum F; if it is 0 and the votes at the highest ballot are for different
+ *	values, the result is RULE_ALARM
  * @ballot: the promised ballot
- * @value: set to the value for RULE_VALUE and RULE_CHOSEN
+ * @value: set to the value if the result is RULE_VALUE or RULE_CHOSEN
  * @highest: set to the highest ballot of a vote, 0 = no votes
  *
  * Return: the result.
@@ -138,7 +140,7 @@ enum rule_verdict rule_apply(const struct rule_reply *replies,
 			continue;
 		/*
 		 * Can the value have F votes? Besides the reported votes, it may have the votes of
-		 * all voters without a reply. Their number is @voters - @count.
+		 * all voters that have not replied. There are @voters - @count such voters.
 		 */
 		if (rule_votes(replies, count, k, this) + voters < count + fast)
 			continue;

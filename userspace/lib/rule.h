@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The value rule (P13): which value may be proposed, given the promises of a quorum. The code does
- * no I/O and keeps no state.
+ * The value rule (P13) takes the promises of a quorum and decides which value may be proposed. The
+ * code does no I/O and keeps no state.
  */
 #ifndef PAXOSNL_RULE_H
 #define PAXOSNL_RULE_H
@@ -12,7 +12,7 @@
 /**
  * struct rule_value - identifies a value
  * @client: client that made the value
- * @sequence: the client's number of the value
+ * @sequence: the number that the client gave to the value
  * @digest: keyed hash of kind, length and bytes
  * @kind: enum paxos_kind; the kind is also an input of @digest
  */

@@ -5,16 +5,16 @@
  * the log skip the same entries.
  *
  * The table forgets sessions that have expired. A late copy of a session's first value may arrive
- * after that. If this copy began the session again, the value would be applied twice. Three rules
- * prevent this:
+ * after the table has forgotten the session. If this copy were allowed to begin the session again,
+ * the value would be applied twice. Three rules prevent this:
  *
- * 1. A value is applied only at an instance that is at least as high as its sequence.
+ * 1. A value is applied only if its sequence is not higher than its instance.
  * 2. A session expires only if it was last used at an instance below the horizon.
  * 3. A value begins a session only if its sequence is above the horizon.
  *
- * By rules 1 and 2, all applied sequences of an expired session are below the horizon. So rule 3
- * rejects every late copy. See Liskov, Shrira and Wroclawski, "Efficient at-most-once messages
- * based on synchronized clocks".
+ * By rules 1 and 2, every value that was applied in an expired session has a sequence below the
+ * horizon. So rule 3 rejects every late copy. See Liskov, Shrira and Wroclawski, "Efficient
+ * at-most-once messages based on synchronized clocks".
  */
 #include <endian.h>
 #include <errno.h>
@@ -35,7 +35,7 @@
  * @closed: instance that closed the session, 0 = it is open
  * @size: the session remembers the instances of its last @size values; a power of two, or 0 before
  *	the first value
- * @one: if @size is 1: the instance where @applied was applied
+ * @one: if @size is 1: the instance where the value with sequence @applied was applied
  * @ring: if @size is above 1: the instances of the last @size values; the index of a value is its
  *	sequence modulo @size
  */
@@ -58,8 +58,8 @@ struct session {
  * @keep: upper limit for &session.size, a power of two
  * @next: 1 more than the instance of the last entry that was read; 1 = no entry was read
  * @horizon: a value can begin a session only if its sequence is above this number
- * @claims: the claims for locks; they are kept here because only this table knows which lock
- *	requests are applied
+ * @claims: the claims for locks; they are kept here because only this table knows whether a lock
+ *	request is applied
  * @text: text of the last error
  */
 struct paxosnl_sessions {
@@ -153,7 +153,8 @@ static uint64_t session_instance(const struct session *s, uint64_t sequence)
 }
 
 /*
- * Make room for the instance of the next sequence. A session remembers at most @t->keep instances.
+ * Make room to remember the instance of the session's next value. A session remembers at most
+ * @t->keep instances.
  */
 static int session_remember_more(struct paxosnl_sessions *t, struct session *s)
 {
@@ -270,8 +271,8 @@ static void session_remove(struct paxosnl_sessions *t, struct session *s)
 }
 
 /*
- * Apply an expire entry: raise the horizon, and forget the sessions that the entry lists. Keep a
- * listed session if it has been used since the entry was made.
+ * Apply an expire entry: raise the horizon, and forget the sessions that the entry lists. But do
+ * not forget a session that was used after the entry was made.
  */
 static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
 {
@@ -281,8 +282,8 @@ static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entr
 	size_t at;
 
 	/*
-	 * The entry's sequence is the new horizon. Ignore it unless it is below the entry's own
-	 * instance, because a horizon in the future would keep all new sessions from beginning.
+	 * The entry's sequence is the new horizon. Use this horizon only if it is below the entry's
+	 * own instance. A horizon in the future would prevent all new sessions from beginning.
 	 */
 	if (entry->sequence > t->horizon && entry->sequence < entry->instance)
 		t->horizon = session_floor(entry->sequence);
@@ -297,7 +298,7 @@ static void session_expire(struct paxosnl_sessions *t, const struct paxosnl_entr
 	}
 }
 
-/* The client of this value has no session. Does the value begin a session? */
+/* Called if the client of this value has no session. Does the value begin a session? */
 static bool session_begins(const struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
 {
 	return entry->sequence % PAXOSNL_SESSION_STEP == 1 && entry->sequence > t->horizon &&
@@ -409,9 +410,10 @@ int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *sessi
  * Iterate over the sessions. Set *@cursor to 0 before the first call. Returns false after the last
  * session.
  *
- * The caller may insert the sessions into another hash table. If they came in slot order, they
- * would form clusters while that table is still small. So multiply the cursor by an odd number. The
- * loop still visits each slot once, but in a mixed order.
+ * The caller may insert the sessions into another hash table. If the sessions came in slot order,
+ * they would form clusters while that table is still small. So visit the slots in a mixed order, by
+ * multiplying the cursor by a constant. The constant is odd, so the loop still visits each slot
+ * exactly once.
  */
 bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
 		   struct paxosnl_session *session)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The file of a snapshot. Programs write and read the file as a stream, so its length is not
- * limited by memory. The checksum of each block is verified before a program gets any byte of that
- * block.
+ * These functions write and read a snapshot file. They treat the file as a stream, so the file need
+ * not fit into memory. The checksum of each block is verified before a program gets any byte of
+ * that block.
  */
 #include <endian.h>
 #include <errno.h>
@@ -128,8 +128,8 @@ static ssize_t stream_read(void *cookie, char *bytes, size_t length)
 }
 
 /*
- * Pass the stream to a callback as a FILE. If reading or writing fails, return that error even if
- * the callback has ignored it.
+ * Wrap the stream in a FILE, and pass the FILE to a callback. If reading or writing fails, return
+ * that error even if the callback has ignored it.
  */
 static int stream_call(struct stream *stream, const char *mode, paxosnl_state_cb cb, void *data)
 {
@@ -186,9 +186,9 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 }
 
 /*
- * Write a snapshot into an empty file. The snapshot's instance is that of the last entry fed to @t.
- * @save writes the application's state, NULL = there is no state. Returns -ECANCELED if @save
- * fails.
+ * Write a snapshot into an empty file. The snapshot covers the log up to the last entry that was
+ * fed to @t. @save writes the application's state, NULL = there is no state. Returns -ECANCELED if
+ * @save fails.
  */
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   paxosnl_state_cb save, void *data)
@@ -325,7 +325,7 @@ static int snapshot_read(struct snapshot *s, uint64_t at, uint64_t end, paxosnl_
 	return rc;
 }
 
-/* Let @load read the application's state. Returns -ECANCELED if it fails. */
+/* Let @load read the application's state. Returns -ECANCELED if @load fails. */
 int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data)
 {
 	return snapshot_read(s, 0, s->state, load, data);
@@ -371,7 +371,7 @@ int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 	return rc == -ECANCELED ? -ENOMEM : rc;
 }
 
-/* Check all blocks, and copy the snapshot into the empty file @to. If @to is -1, only check. */
+/* Check all blocks, and copy the snapshot into the empty file @to. If @to is -1, do not copy. */
 int snapshot_copy(struct snapshot *s, int to)
 {
 	void *bytes = malloc(SNAPSHOT_BLOCK);

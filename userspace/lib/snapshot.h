@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Internal functions for snapshots, used by the library and by paxosctl. A function of type int
- * returns a negative errno if it fails. If the function takes a handle or a store, it also leaves
- * an error text in the handle. The exception is store_find_sessions(), which may leave no text. See
- * Documentation/snapshots.rst.
+ * Internal functions for snapshots, used by the library and by paxosctl. If a function of type int
+ * fails, it returns a negative errno. If the function takes a netlink handle (struct paxosnl) or a
+ * struct store, it also leaves an error text in the handle. The exception is store_find_sessions(),
+ * which may leave no text. See Documentation/snapshots.rst.
  */
 #ifndef PAXOSNL_SNAPSHOT_H
 #define PAXOSNL_SNAPSHOT_H
@@ -29,11 +29,11 @@
  * @horizon: a value can begin a session only if its sequence is above this number
  * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
  * @magic: SNAPSHOT_MAGIC
- * @checksum: checksum of all bytes of the index that come before this field
+ * @checksum: checksum of the index (see below), from its first byte up to this field
  *
  * A snapshot consists of a body and an index. The body contains the application's state, the
- * sessions and the claims. It is divided into blocks of SNAPSHOT_BLOCK bytes. The index contains a
- * checksum for each block, followed by this trailer.
+ * sessions and the claims. The body is divided into blocks of SNAPSHOT_BLOCK bytes. The index
+ * contains a checksum for each block, and ends with this trailer.
  */
 struct snapshot_trailer {
 	struct paxos_base base;
@@ -99,8 +99,9 @@ int snapshot_copy(struct snapshot *s, int to);
 /**
  * struct transfer_key - the key for one transfer of a snapshot between two nodes
  * @has_id: @id is valid; if false, base_derive_key() gets @id from the kernel
- * @id: identifies the group's key from which @bytes is derived
- * @nonces: random bytes from the node that receives the snapshot and from the node that sends it
+ * @id: tells which of the group's keys is used to derive @bytes
+ * @nonces: two strings of random bytes; the snapshot's receiver makes one, and its sender makes the
+ *	other
  * @bytes: the key
  */
 struct transfer_key {
@@ -131,7 +132,7 @@ struct store {
 };
 
 /*
- * Does an application make the snapshots of this node? @s is the node's snapshot. It need not be
+ * Does an application make the snapshots of this node? @s is the node's snapshot, and need not be
  * open.
  */
 static inline bool store_has_application(const struct store *st, const struct snapshot *s)

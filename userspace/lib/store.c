@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The store: the directory with the snapshot of a node. A new snapshot gets the file name
- * "snapshot" only when its contents are complete and durable. So a program that finds this file may
- * trim the log up to the snapshot's instance. The program must call store_flush() first, to make
- * the file's name durable too.
+ * The store is the directory that contains the snapshot of a node. A new snapshot gets the file
+ * name "snapshot" only after its contents are complete and durable. So a program that finds this
+ * file may trim the log up to the snapshot's instance. The program must call store_flush() first,
+ * to make the file's name durable too.
  */
 #include <endian.h>
 #include <errno.h>
@@ -29,7 +29,7 @@ static const char *store_root(void)
 /*
  * Get the state of the group from the kernel, and build the path of the directory. The path
  * includes the node id, because several nodes of a group may run in different network namespaces of
- * one host, and these share the file system.
+ * one host, and these namespaces share the file system.
  */
 int store_init(struct store *st, struct paxosnl *nl, const char *name)
 {
@@ -101,8 +101,8 @@ int store_lock(struct store *st, const char *file, int how)
 }
 
 /*
- * Report that the snapshot cannot be read. If it is damaged, rename it to "damaged". That keeps
- * programs from trimming the log up to the damaged snapshot, and makes the helper get a new one.
+ * Report that the snapshot cannot be read. If it is damaged, rename it to "damaged". Programs then
+ * do not trim the log up to the damaged snapshot, and the helper gets a new snapshot.
  */
 int store_unreadable(struct store *st, const struct snapshot *s, int error)
 {
@@ -167,8 +167,8 @@ int store_find_sessions(struct store *st, struct snapshot *s)
 }
 
 /*
- * This node cannot use its snapshot file, so rename the file. Do not delete it, because it may be
- * the last copy of another group's data.
+ * Called if this node cannot use its snapshot file. Rename the file. Do not delete it, because it
+ * may be the last copy of another group's data.
  */
 static void store_set_aside(struct store *st)
 {
@@ -237,8 +237,8 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 	if (!rc) {
 		rc = store_rename(st, file, s->fd);
 		/*
-		 * After a failed flush, the page cache may have blocks that the disk lacks. The
-		 * file would look complete although it is not, so delete it.
+		 * After a failed flush, some blocks may be in the page cache but not on the disk.
+		 * The file would look complete although it is not, so delete it.
 		 */
 		if (rc) {
 			unlink(store_path(st, file, path));
@@ -317,7 +317,8 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state
 
 /*
  * Replace the file "sessions". Errors are ignored, because it is safe to trim the log without this
- * file. A reader that needs trimmed entries then has to continue after the snapshot.
+ * file. If the file is missing and a reader needs trimmed entries, the reader has to continue after
+ * the snapshot.
  */
 void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submissions: the requests that pass values to the kernel, which sends them to the leader, and the
- * events that report the instances at which these values are decided.
+ * This file builds the requests that submit values to the kernel. The kernel sends the values to
+ * the leader, and later reports in events at which instances the values were decided. This file
+ * also decodes these events.
  */
 #include <errno.h>
 #include <stdlib.h>

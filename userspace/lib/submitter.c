@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A submitter decides which values of a session to submit, and which to submit again. It does no
- * I/O and reads no clock.
+ * A submitter decides which values of a session to submit, and which values to submit again. It
+ * does no I/O and reads no clock.
  *
  * A value is applied only after all earlier values of its client (P28). Suppose that value 5 is
  * lost, or is chosen later than value 6. Value 6 is then chosen, but the nodes skip it, so the
@@ -9,9 +9,10 @@
  * might otherwise skip value 6 again.
  *
  * A completion is the kernel's report of the instance at which a submitted value was chosen. The
- * submitter needs only the completions of its own client, in the order of the log, because values
- * of other clients do not affect the session. But completions do not show whether the session has
- * expired, so the caller must check that with paxosnl_session_is_open().
+ * submitter needs only the completions of its own client, because values of other clients do not
+ * affect the session. It needs these completions in the order of the log. But completions do not
+ * show whether the session has expired, so the caller must check that with
+ * paxosnl_session_is_open().
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -28,8 +29,8 @@ enum submitter_state {
 /**
  * struct submitter_slot - one value
  * @state: enum submitter_state; not valid after the value was applied
- * @times: how often it was submitted
- * @instance: instance where it was applied
+ * @times: how often the value was submitted
+ * @instance: instance where the value was applied
  */
 struct submitter_slot {
 	enum submitter_state state;
@@ -44,7 +45,7 @@ struct submitter_slot {
  * @cursor: sequence where the search for the next value to submit begins; all values above @applied
  *	and below @cursor are SUBMITTER_SENT
  * @instance: instance of the last completion
- * @at: instance where @applied was applied
+ * @at: instance where the value with sequence @applied was applied
  * @closed: instance that closed the session, 0 = it is open
  * @window: maximum number of values that have a sequence but are not applied yet
  * @size: number of slots, a power of two, at least @window
@@ -151,10 +152,10 @@ uint64_t paxosnl_submitter_next(struct paxosnl_submitter *s)
 		if (slot->state == SUBMITTER_SKIPPED)
 			return 0;
 		/*
-		 * A value whose sequence is 1 more than a multiple of PAXOSNL_SESSION_STEP can
-		 * begin a session. Suppose that such a value overtakes the client's first value.
-		 * It then begins the session, and the nodes skip all values with lower sequences.
-		 * So submit it only after those values are applied.
+		 * A value can begin a session if its sequence is 1 more than a multiple of
+		 * PAXOSNL_SESSION_STEP. Suppose that such a value overtakes the client's first
+		 * value. It then begins the session, and the nodes skip all values with lower
+		 * sequences. So submit such a value only after all earlier values are applied.
 		 */
 		if (s->cursor % PAXOSNL_SESSION_STEP == 1 && s->cursor != s->applied + 1)
 			return 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A writer drives a submitter (submitter.c) with a clock and a channel, the kernel's descriptor for
- * submitting values. It never waits. Each value gets one result, and the results come in the order
- * of the values.
+ * A writer submits values. Its submitter (submitter.c) decides which values are due. The writer
+ * keeps the deadlines, and passes the values to the kernel through a descriptor, the channel. The
+ * writer never waits. Each value gets one result, and the results come in the order of the values.
  *
  * Within a session, nodes apply a value only after all earlier values (P28). So if a value fails,
  * the writer also gives up all later values that it has. It reports these failures, and begins a
@@ -54,8 +54,8 @@ void writer_init(struct writer *w, struct paxosnl *nl, const char *group, uint32
 }
 
 /*
- * Get the descriptor that is readable when writer_step() has work, -1 = none. Each step may change
- * the descriptor.
+ * Get the descriptor that is readable when writer_step() has work, -1 = none. Each call of
+ * writer_step() may change the descriptor.
  */
 int writer_fd(const struct writer *w)
 {
@@ -74,7 +74,7 @@ int writer_watch(struct writer *w, int epoll)
 	return nl_errorf(w->nl, -errno, "cannot watch the channel: %m");
 }
 
-/* Get the time of the next step in microseconds, UINT64_MAX = none is needed. */
+/* Get the time at which writer_step() is due, in microseconds, UINT64_MAX = no call is needed. */
 uint64_t writer_wake(const struct writer *w)
 {
 	if (w->due)
@@ -185,8 +185,8 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 }
 
 /*
- * Make a new submitter that continues after the last applied value of the session. No value may be
- * in flight.
+ * Make a new submitter that continues after the last applied value of the session. Call this only
+ * when no value is in flight.
  */
 static int writer_resume(struct writer *w)
 {
@@ -202,7 +202,7 @@ static int writer_resume(struct writer *w)
  * Prepare to submit a value that was proposed before. The log may already contain it. The value
  * must be the writer's only value. The caller must have set @w->session to the session of the
  * earlier attempt. The value gets the sequence @w->session.applied + 1, which must be the sequence
- * that it had in that attempt.
+ * that the value had in that attempt.
  *
  * Tell the submitter that the value was already submitted once. The value's next completion then
  * makes the writer search the log for an earlier copy.
@@ -220,8 +220,8 @@ int writer_resend(struct writer *w)
 
 /*
  * The first sequence of a new session is computed from this node's decided prefix. If the node
- * needs a snapshot, its prefix may be below the horizon, and all nodes would skip the values of
- * such a session. So wait for the snapshot, but for at most half of the timeout.
+ * needs a snapshot, its prefix may be below the horizon, and all nodes would skip the values of a
+ * session that begins there. So wait for the snapshot, but for at most half of the timeout.
  */
 static bool writer_awaits_snapshot(struct writer *w)
 {
@@ -338,8 +338,8 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 		return;
 	writer_stop(w, error, true, paxosnl_channel_error(w->channel));
 	/*
-	 * If the kernel has no room at the moment, pause and try again. If the log is full, do so
-	 * only if the group has a trim policy, because only then will the helper make room.
+	 * If the kernel has no room at the moment, pause and try again. If the log is full, retry
+	 * only if the trim policy is not "manual", because otherwise the helper makes no room.
 	 */
 	w->paused = error == -EAGAIN || error == -ENOMEM ||
 		    (error == -ENOSPC && !paxosnl_group_get(w->nl, w->group, &group) &&
@@ -353,8 +353,8 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 }
 
 /*
- * Call the kernel once, to submit the values in @e (if any) and to read completions. Returns true
- * if there may be more completions.
+ * Make one call to the kernel. The call submits the values in @e (if any) and reads completions.
+ * Returns true if there may be more completions.
  */
 static bool writer_enter(struct writer *w, struct paxos_channel_enter e)
 {
@@ -450,7 +450,7 @@ static void writer_look(struct writer *w)
 	w->over = true;
 }
 
-/* Say that the time is up, and name the likely cause. */
+/* Write an error text into @w->why: the time is up. The text names the likely cause. */
 static void writer_explain_timeout(struct writer *w)
 {
 	struct paxosnl_leader leader;

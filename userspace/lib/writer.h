@@ -32,21 +32,21 @@ struct writer_value {
  * @group: name of the group
  * @timeout: how long the writer waits for the result of each new value, in ms
  * @epoll: epoll set in which the writer keeps the descriptor of @channel, -1 = none
- * @before: called before the kernel gets new values, or NULL; if it fails, the writer gives up
- *	those values
+ * @before: called before the kernel gets new values, NULL = none; if the callback fails, the writer
+ *	gives up those values
  * @data: passed to @before
  * @channel: passes values to the kernel and returns their completions, NULL = not open now. A
  *	completion is the kernel's report on a submitted value.
  * @submitter: decides which values to submit, NULL = there is no session
- * @session: state of the session after the last value whose result was reported
+ * @session: state of the session; it covers the values whose results have been reported
  * @values: ring buffer of the values that have no result yet. The oldest value has the sequence
  *	@session.applied + 1.
  * @first: index of the oldest value in @values
  * @count: number of values in @values
  * @numbered: how many of these values have been given a sequence
  * @taken: highest sequence of a value that the kernel has queued, or may have queued
- * @batch: maximum number of values in the next call on @channel; it is halved when the kernel
- *	refuses a call
+ * @batch: maximum number of values in the next call on @channel; the writer lowers this limit
+ *	when the kernel refuses a call that has several values
  * @due: writer_step() has work to do, and should be called at once
  * @paused: the writer submits nothing at the moment, because the kernel has no room or the node
  *	waits for a snapshot

@@ -4,8 +4,8 @@
  * command is interrupted and has to be run again.
  *
  * Before the kernel gets the first line of a session, the command writes the session to a state
- * file. If the run is interrupted, the next run finds the session in that file and closes it. The
- * log then shows how many lines of the session were applied.
+ * file. If the run is interrupted, the next run reads that file and closes the session. The log
+ * then shows how many lines of the session were applied.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -28,8 +28,8 @@
  * @applied: number of lines that are known to be applied
  * @read: number of lines that were read, and so may have reached the kernel
  * @hash: hash of the first @read lines
- * @session: state of the session after the first @applied lines. Its client is 0 if there is no
- *	session with lines in flight, so that the next run has no session to close.
+ * @session: state of the session after the first @applied lines. The client id is 0 if no lines are
+ *	in flight. The next run then has no session to close.
  */
 struct bulk_record {
 	uint64_t target;
@@ -41,14 +41,14 @@ struct bulk_record {
 
 /**
  * struct bulk - a run of "log append"
- * @file: the state file; its path is empty if there is none
+ * @file: the state file; the path is empty if this run has no state file
  * @record: the numbers in the state file
  * @target: hash of the group's identity and the topic of this run
  * @earlier: number of lines that earlier runs have appended
  * @applied: number of lines that are applied, including those of earlier runs
  * @read: number of lines that this run has read
  * @hash: hash of the first @read lines
- * @verified: the input begins with the lines of the earlier runs
+ * @verified: true if the input is known to begin with the lines that earlier runs have read
  * @doubtful: the outcome of some lines is not known
  */
 struct bulk {
@@ -88,8 +88,8 @@ bool bulk_is_verified(const struct bulk *b)
 }
 
 /*
- * Count a line of the input, and add it to the hash. Returns BULK_DIFFERS if this shows that the
- * input differs from that of the earlier run, and EXIT_DONE otherwise.
+ * Count a line of the input, and add it to the hash. Returns BULK_DIFFERS if the hash shows that
+ * the earlier run had a different input. Returns EXIT_DONE otherwise.
  */
 int bulk_line(struct bulk *b, const char *bytes, size_t length)
 {
@@ -153,9 +153,9 @@ static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_orde
 }
 
 /*
- * The user has named no state file, so choose a path in the directory where this node keeps its
- * snapshot. Do so only if standard input is a regular file, because only then can the next run read
- * the same input again.
+ * Called if the user has named no state file. Choose a path for the state file, in the directory
+ * where this node keeps its snapshot. Do so only if standard input is a regular file, because only
+ * then can the next run read the same input again.
  *
  * The name of the state file is a hash of the topic and of the input's path, offset and first line.
  * So a new input file at the same path gets its own state file if its first line differs.
@@ -177,7 +177,7 @@ static int bulk_name_file(struct store *st, struct bulk *b, const char *topic)
 		return fail("cannot read standard input: %s", strerror(errno));
 	snprintf(name, sizeof(name), "append.%016" PRIx64,
 		 bulk_hash(hash, first, strcspn(first, "\n")));
-	/* Take the lock only because store_lock() creates the directory of the node. */
+	/* The lock is not needed. Call store_lock() because it creates the node's directory. */
 	fd = store_lock(st, "append", LOCK_SH);
 	if (fd < 0)
 		return fail_kernel(st->nl, "cannot keep the position, so add \"state FILE\"");

@@ -102,7 +102,9 @@ int args_group(int *argc, char ***argv, const char **name)
 	return EXIT_DONE;
 }
 
-/* Returns how many words the keyword has, or 0 if argv does not begin with it. */
+/*
+ * If argv begins with the keyword, returns the number of words in the keyword. Otherwise returns 0.
+ */
 static int arg_match(const struct arg *arg, int argc, char **argv)
 {
 	const char *space = strchr(arg->name, ' ');
@@ -267,7 +269,7 @@ static bool arg_seen(const struct arg *args, size_t count, const char *name)
 	return false;
 }
 
-/* Names all missing arguments in one error: "id, node and key or auth are missing". */
+/* Prints one error that lists all missing arguments: "id, node and key or auth are missing". */
 static int args_missing(const struct arg *args, size_t count)
 {
 	const struct arg *missing[16];
@@ -296,7 +298,7 @@ static int args_missing(const struct arg *args, size_t count)
  * @argc: number of words
  * @argv: the words
  * @args: the keywords that the command accepts. For each keyword in @argv, this function sets the
- *	field @seen and stores the value where the field @to points.
+ *	field @seen and stores the keyword's value at the address in the field @to.
  * @count: number of keywords
  *
  * Return: EXIT_DONE or EXIT_USAGE.

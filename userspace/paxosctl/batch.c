@@ -11,7 +11,7 @@
 /**
  * batch_split - split a line into words, in place
  * @line: the line
- * @argv: set to an array of words that ends with NULL; the caller frees it, also after an error
+ * @argv: set to a NULL-terminated array of words; the caller frees the array, even after an error
  * @argc: set to the number of words
  *
  * Text between single or double quotes belongs to one word. A # at the beginning of a word
@@ -63,7 +63,7 @@ int batch_split(char *line, char ***argv, int *argc)
 	return 0;
 }
 
-/* Reads a line. A backslash at its end joins the next line to it. */
+/* Reads a line. If the line ends with a backslash, appends the next line. */
 static ssize_t batch_line(FILE *file, char **line, size_t *size, unsigned long *number)
 {
 	size_t more_size = 0, used = 0;
@@ -102,7 +102,8 @@ static ssize_t batch_line(FILE *file, char **line, size_t *size, unsigned long *
  * @path: the file, "-" = standard input
  * @run: gets the words of a command, and returns an exit code
  * @data: first argument of @run
- * @effect: end of the error message if a command fails, for example "no group was changed"
+ * @effect: text that is appended to the error message if a command fails, for example "no group was
+ *	changed"
  *
  * Return: an exit code.
  */

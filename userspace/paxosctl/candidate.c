@@ -34,7 +34,7 @@ static const char * const standings[] = {
  * struct candidate - a run of "leader run"
  * @ctl: the context
  * @reported: at least one state was printed
- * @led: this run led the group
+ * @led: this node has been the leader during this run
  * @unwritten: the last line could not be written, and the error was printed
  */
 struct candidate {
@@ -45,8 +45,8 @@ struct candidate {
 };
 
 /*
- * Writing the output fails if the disk is full, or if the program that reads it has ended. The node
- * must keep leading all the same, so only print the error, and print it once.
+ * Writing the output fails if the disk is full, or if the program that reads the output has ended.
+ * The node must keep leading all the same, so only print the error, and print it once.
  */
 static void candidate_flush(struct candidate *c)
 {
@@ -66,7 +66,9 @@ static int candidate_cb(const struct paxosnl_standing *standing, void *data)
 	c->reported = true;
 	if (standing->type == PAXOSNL_LEADING || standing->type == PAXOSNL_FINISHING)
 		c->led = true;
-	/* When a candidate ends, the library reports PAXOSNL_RESIGNED even if it never led. */
+	/*
+	 * When a candidate ends, the library reports PAXOSNL_RESIGNED even if the node never led.
+	 */
 	if (standing->type == PAXOSNL_RESIGNED && !c->led)
 		return 0;
 	event_begin(ctl, standing->type < ARRAY_SIZE(standings) ?

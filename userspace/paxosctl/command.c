@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The objects of paxosctl, their commands, and the help for both. In "paxosctl group add", the word
+ * The objects of paxosctl, their commands, and the help texts. In "paxosctl group add", the word
  * "group" is the object and "add" is the command.
  */
 #include <string.h>
@@ -43,7 +43,7 @@ static const struct object {
 	{ "genkey", do_genkey, "print a new key for a group" },
 };
 
-/* Commands that new users may try, and the command of paxosctl with the same purpose. */
+/* Each entry maps a word that a new user may try to the paxosctl command with that purpose. */
 static const struct {
 	const char *typed;
 	const char *command;
@@ -126,7 +126,10 @@ static const char *synonym_of(const char *typed)
 	return typed;
 }
 
-/* A new user may forget the object, so for "paxosctl create" suggest "paxosctl group add help". */
+/*
+ * A new user may forget the object. So if the user types "paxosctl create", suggest
+ * "paxosctl group add help".
+ */
 static int fail_object(const char *word)
 {
 	static const char * const group_commands[] = { "show", "add", "set", "init", "del" };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Errors: one line on standard error, and the exit code that belongs to it.
+ * Error reports. For each error, the tool prints one line on standard error and returns an exit
+ * code.
  */
 #include <errno.h>
 #include <string.h>
@@ -76,7 +77,7 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 }
 
 /**
- * fail_unwatched - report that a change has begun, but its group can no longer be read
+ * fail_unwatched - report that the tool can no longer read a group after starting a change
  * @nl: the handle whose last request has failed
  * @group: name of the group
  *
@@ -122,7 +123,7 @@ int ctl_open(struct ctl *ctl)
  * ctl_unwritten - flush the output, and check whether all results were written
  * @ctl: the context
  *
- * Return: why results could not be written, or NULL if all are written.
+ * Return: NULL if all results were written, otherwise a text with the reason for the failure.
  */
 const char *ctl_unwritten(struct ctl *ctl)
 {

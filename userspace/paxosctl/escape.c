@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Convert bytes to text: with backslash escapes for a person, or to base64 for JSON. */
+/* Convert bytes to text. Text for a person uses backslash escapes, and JSON uses base64. */
 #include <stdlib.h>
 
 #include "paxosctl.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* paxosctl log follow: print the values of a group as this node learns them. */
+/* paxosctl log follow: print the values of a group when this node learns them. */
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -18,21 +18,21 @@
  * @group: name of the group
  * @next: the next instance to read
  * @from: the first instance to print, 0 = the first one that is available on this node
- * @explicit: if @next is trimmed, let follow_trimmed() decide what to do; false = silently skip the
- *	trimmed instances
- * @left: with @limited, number of values still to print
- * @limited: end after @left values
+ * @explicit: selects what happens if @next is trimmed: true = follow_trimmed() decides, false = the
+ *	trimmed instances are skipped silently
+ * @left: number of values still to print; used only if @limited is set
+ * @limited: true if the command ends after @left more values
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
  * @more: the kernel announced new instances
  * @deleted: the group was deleted
- * @sessions: table of sessions, which finds repeated values; NULL without the keyword "once"
+ * @sessions: session table, used to detect repeated values; NULL unless the user gave "once"
  * @confused: @sessions refused an entry
  * @topic: print the values with this topic, NULL = those without a topic
  * @numbered: print the instance before each value
  * @file: the state file, if it is open
  * @passed: the output has all values up to this instance, 0 = none
  * @hash: running hash of the log at the instance @passed
- * @kept: @passed as it was last saved in the state file
+ * @kept: the value of @passed that was last saved in the state file
  * @printed: a value was printed since the state file was last written
  * @foreign: the state file belongs to another log
  */
@@ -59,7 +59,10 @@ struct follow {
 	bool foreign;
 };
 
-/* Prints the entry if it is a value that the user wants to see. Returns true if it is. */
+/*
+ * Prints the entry if it is a value that the user wants to see. Returns true if the entry was
+ * printed.
+ */
 static bool follow_print(struct follow *follow, const struct paxosnl_entry *entry)
 {
 	struct paxosnl_delivery delivery = { PAXOSNL_DELIVER };
@@ -90,7 +93,7 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 
 /*
  * Save the position in the state file. Flush the output to the disk first. Otherwise, after a power
- * cut, the state file could say that a value was printed although the output lacks it.
+ * cut, the state file could say that a value was printed although the output lacks that value.
  */
 static int follow_keep_position(struct follow *follow)
 {
@@ -150,9 +153,9 @@ static int follow_event_cb(const struct paxosnl_event *event, void *data)
 }
 
 /*
- * The next instance to read is trimmed. Without "once", that is an error. With "once", load the
- * sessions from the snapshot and continue after the snapshot, but fail if this would skip an
- * instance that the user wants to see.
+ * Called if the next instance to read is trimmed. Without the keyword "once", that is an error.
+ * With "once", load the sessions from the snapshot and continue after the snapshot, but fail if
+ * this would skip an instance that the user wants to see.
  */
 static int follow_trimmed(struct follow *follow)
 {
@@ -222,7 +225,7 @@ static int follow_wait(struct follow *follow, struct paxosnl *events)
 		if (stop_unread(follow->ctl))
 			return EXIT_DONE;
 		rc = paxosnl_event_read(events, 1000, follow_event_cb, follow);
-		/* Lost events may have announced new instances, so read the log again. */
+		/* A lost event may have announced new instances, so read the log again. */
 		if (rc == -ENOBUFS)
 			follow->more = true;
 		else if (rc && rc != -EINTR)

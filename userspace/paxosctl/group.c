@@ -32,9 +32,9 @@ bool group_filling(const struct paxosnl_group *group)
 }
 
 /*
- * Would this node lose useful votes if its group were deleted? Only a volatile node in the state
- * "voting" can. If @group->why is set, the node's votes are useless anyway, for example because the
- * group can never decide anything again.
+ * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
+ * node in the state "voting". If @group->why is set, the node's votes are useless anyway, for
+ * example because the group can never decide anything again.
  */
 static bool group_would_lose_votes(const struct paxosnl_group *group)
 {
@@ -292,7 +292,7 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
  * Prints the commands that add the group again, for use as a batch file.
  *
  * Quorum 1 and quorum 2 are left out if both have their default size. The fast quorum is left out
- * if it has its default size. A user may add voters to the file later, and the group then gets the
+ * if it has its default size. So if a user later adds voters to the file, the group gets the
  * default sizes for the new number of voters.
  */
 static int group_batch(struct ctl *ctl, const char *name)
@@ -378,7 +378,7 @@ static int group_show_list(struct ctl *ctl, const char *name)
 	struct paxosnl_group group;
 	int rc = EXIT_DONE;
 
-	/* Read all members first, because their dump cannot run inside the dump of the groups. */
+	/* Read all members first, because a member dump cannot run inside a group dump. */
 	if (paxosnl_member_dump(ctl->nl, name, group_member_cb, &list) ||
 	    (name ? paxosnl_group_get(ctl->nl, name, &group) :
 		    paxosnl_group_dump(ctl->nl, group_show_one, &list)))
@@ -582,8 +582,8 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * Announce this node's new address through the log, and wait until the members know it. Until then
- * this node also needs its old address.
+ * Announce this node's new address through the log, and wait until the members know the address.
+ * Until then this node also needs its old address.
  *
  * With "force", the node uses the new address at once. The members then ignore the node until an
  * operator gives them the address. So do not announce the address in that case, but print the
@@ -687,7 +687,7 @@ static int group_remove(struct ctl *ctl, const char *name, const char *journal)
 {
 	char path[PATH_MAX];
 
-	/* Copy the path, because it points into the last reply, which the next request replaces. */
+	/* Copy @journal, because it points into a reply that the next request overwrites. */
 	snprintf(path, sizeof(path), "%s", journal ? : "");
 	if (paxosnl_group_del(ctl->nl, name))
 		return fail_kernel(ctl->nl, "cannot delete group \"%s\"", name);
@@ -695,8 +695,8 @@ static int group_remove(struct ctl *ctl, const char *name, const char *journal)
 }
 
 /*
- * Delete a group only if it has a journal, because a volatile group would lose its state. The
- * systemd unit runs this command when it stops.
+ * Delete a group only if it has a journal, because a volatile group would lose its state. systemd
+ * runs this command when it stops the unit.
  */
 static int group_stop(struct ctl *ctl, int argc, char **argv)
 {
@@ -719,8 +719,8 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 
 /*
  * Deleting the group at a volatile voter destroys the voter's promises and votes. If too many
- * voters lose them at the same time, the group can never decide again. So the command requires the
- * word "force" if group_would_lose_votes() is true.
+ * voters lose their state at the same time, the group can never decide again. So the command
+ * requires the word "force" if group_would_lose_votes() is true.
  */
 static int group_del(struct ctl *ctl, int argc, char **argv)
 {
@@ -803,7 +803,7 @@ static uint64_t group_silent_voters(struct ctl *ctl, const char *name)
 }
 
 /*
- * Report that "group init" failed because voters are silent. List all silent voters and the usual
+ * Report that "group init" failed because voters are silent. Print all silent voters and the usual
  * causes, because the kernel's error text mentions only one voter and no cause.
  */
 static int group_init_silent(const struct paxosnl_group *group, uint64_t silent)
@@ -812,7 +812,7 @@ static int group_init_silent(const struct paxosnl_group *group, uint64_t silent)
 
 	fprintf(stderr, "paxosctl: cannot init group \"%s\": no message from node", group->name);
 	group_put_nodes(silent);
-	/* A voter that has another key seems silent, because its datagrams are dropped. */
+	/* A voter with a different key seems silent, because this node drops its datagrams. */
 	if (group->key_missing) {
 		fputs("; another key at node", stderr);
 		group_put_nodes(group->key_missing);
@@ -862,7 +862,10 @@ static int group_print_voter(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* Prints the voters so that the user can check them. From now on only a log entry changes them. */
+/*
+ * Prints the voters so that the user can check the list. After "group init", only a log entry can
+ * change the voters.
+ */
 static int group_init_done(struct ctl *ctl, const struct paxosnl_group *group)
 {
 	struct print *p = &ctl->print;
@@ -984,8 +987,8 @@ static int group_init(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * Before a recovery, the kernel asks the members whether they are up. It returns EAGAIN until they
- * have had time to answer, so repeat the request for a while.
+ * Before a recovery, the kernel asks the members whether they are up. The kernel returns EAGAIN
+ * until the members have had time to answer, so repeat the request for a while.
  */
 static int group_recover(struct ctl *ctl, int argc, char **argv)
 {

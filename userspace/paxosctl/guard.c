@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The guard is a child process of "lock run", and the parent of the user's command. It ends the
- * command and all of the command's descendants when the lock is about to expire, or when "lock run"
- * has ended. This works even while "lock run" is stopped by a signal. If the guard is killed,
- * "lock run" ends the command itself.
+ * The guard is a child process of "lock run", and the parent of the user's command. The guard ends
+ * the command and all of the command's descendants when the lock is about to expire, or when
+ * "lock run" has ended. This works even while "lock run" is stopped by a signal. If the guard is
+ * killed, "lock run" ends the command itself.
  *
  * Both the guard and "lock run" are subreapers, which means that they adopt their orphaned
  * descendants. So a daemon cannot escape them by a double fork.
@@ -30,7 +30,7 @@
 /**
  * struct guard_order - a message from "lock run"
  * @until: time at which the lock expires, see nl_uptime(); 0 = the lock is lost
- * @terminate: pass SIGTERM to the command
+ * @terminate: nonzero if the guard should send SIGTERM to the command
  */
 struct guard_order {
 	uint64_t until;
@@ -43,7 +43,7 @@ struct guard_order {
  * @command: the command's process
  * @order: the latest message from "lock run", not counting those that watch_read_orders() ignored
  * @ttl: time to live of the lock in ms
- * @late: the command was told to end, because the lock was not renewed
+ * @late: true if the guard has sent SIGTERM to the command because the lock was not renewed
  */
 struct watch {
 	struct pollfd fds[3];
@@ -114,7 +114,8 @@ static void run_command(char **argv, const sigset_t *mask, pid_t guard)
 
 /*
  * A signal for "lock run" may be sent to its whole process group, or to all processes with its
- * name. Such a signal must not reach the guard, so give the guard its own process group and name.
+ * name. Such a signal must not reach the guard, so give the guard its own process group and its own
+ * name.
  */
 static void guard_step_aside(void)
 {
@@ -131,13 +132,16 @@ static void guard_step_aside(void)
 		memset(program_invocation_name, 0, length);
 		memcpy(program_invocation_name, GUARD_NAME, sizeof(GUARD_NAME));
 	}
-	/* A busy host must not delay the guard. This needs CAP_SYS_NICE. */
+	/*
+	 * Use real-time priority, so that a busy host does not delay the guard. Setting this
+	 * priority needs CAP_SYS_NICE.
+	 */
 	sched_setscheduler(0, SCHED_RR, &(struct sched_param){ .sched_priority = 1 });
 }
 
 /*
- * Read the messages from "lock run". Once the guard has sent SIGTERM to the command because the
- * lock was not renewed in time, ignore later renewals. They must not give the command more time.
+ * Read the messages from "lock run". If the lock is not renewed in time, the guard sends SIGTERM to
+ * the command. After that, ignore renewals, because they must not give the command more time.
  */
 static void watch_read_orders(struct watch *w)
 {
@@ -257,8 +261,8 @@ int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl)
 	int fds[2], status;
 
 	/*
-	 * This process may have inherited SIG_IGN for SIGCHLD. The kernel would then reap its
-	 * children at once, and their exit statuses would be lost.
+	 * This process may have inherited SIG_IGN for SIGCHLD. The kernel would then reap the
+	 * children of this process at once, and their exit statuses would be lost.
 	 */
 	signal(SIGCHLD, SIG_DFL);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1) ||
@@ -282,7 +286,7 @@ int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl)
  * guard_tell - give the guard the present state of the lock
  * @g: the guard
  * @until: as in guard_start(), 0 = kill the command now
- * @terminate: the command should end
+ * @terminate: true if the guard should send SIGTERM to the command
  */
 void guard_tell(struct guard *g, uint64_t until, bool terminate)
 {

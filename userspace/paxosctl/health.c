@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl group health: tell whether a group works, and what is wrong if not.
+ * paxosctl group health: tell whether a group works, and list its faults.
  */
 #include "paxosctl.h"
 
 /*
  * Report a fault if no message has come from the leader for this time, in ms. On the leader, report
- * a fault if no quorum has answered for this time. If the election timeout is longer, it is used
- * instead.
+ * a fault if no quorum has answered for this time. If the election timeout is longer than LOST_MS,
+ * use the election timeout instead.
  */
 #define LOST_MS	1000
 
@@ -93,7 +93,7 @@ static void health_leader(struct health *h, const char *group, uint32_t timeout)
  * @argv: these words
  *
  * Return: an exit code, EXIT_REFUSED if a fault was found. Examples of faults are a missing leader
- * or voter, a change of the voters that is under way, and a log that is nearly full.
+ * or voter, an unfinished change of the voters, and a log that is nearly full.
  */
 int group_health(struct ctl *ctl, int argc, char **argv)
 {

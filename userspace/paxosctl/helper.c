@@ -33,7 +33,10 @@
 #define IDLE_MIN	2000
 #define IDLE_DEFAULT	600000
 
-/* If the log is crowded and the application saves no snapshot for this many rounds, fetch one. */
+/*
+ * If the log is crowded and the application saves no snapshot for this many rounds, fetch a
+ * snapshot from a member.
+ */
 #define STUCK_ROUNDS	10
 #define SHARE_DEFAULT	5	/* percent */
 
@@ -43,18 +46,18 @@
  * @st: the node's group, and the directory with its snapshot
  * @idle: minimum time in ms that a session must be unused before it expires
  * @share: while the group decides values, a transfer runs for this percentage of the time
- * @failed: members from which a transfer has failed in this call of helper_fetch_any(), bit N - 1
+ * @failed: members whose transfer has failed in this call of helper_fetch_any(); bit N - 1 stands
  *	for node N
- * @errors: result of the last transfer from each node, kept so that a repeated error is printed
- *	once
+ * @errors: result of the last transfer from each node, kept so that the same error is not printed
+ *	again
  * @fetching: instance of the last snapshot that was asked for, 0 = the node has caught up
- * @hurries: transfers do not pause, because the members have trimmed entries that follow the
- *	snapshot at @fetching
+ * @hurries: true if transfers no longer pause. It is set when the members have trimmed entries that
+ *	follow the snapshot at @fetching.
  * @lacked: the node needed a snapshot in the last round
  * @stuck: number of consecutive rounds in which helper_is_stuck() was true
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
- * @limit: instance up to which the trim policy allowed trimming in the last round
+ * @limit: highest instance that could be trimmed in the last round, according to the trim policy
  * @mark: decided prefix at @mark_at
  * @mark_at: time when sessions were last examined
  * @said: the last action that failed; the same error is not printed again for a minute
@@ -165,8 +168,8 @@ static bool helper_is_crowded(const struct helper *h)
 }
 
 /*
- * If an application makes the snapshots, the log can be trimmed only up to the last of them. Return
- * true if the log is trimmed that far and is still crowded. A newer snapshot may never come,
+ * If an application makes the snapshots, the log can be trimmed only up to the latest snapshot.
+ * Return true if the log is trimmed that far and is still crowded. A newer snapshot may never come,
  * because the application may have failed, or may not run on this node.
  */
 static bool helper_is_stuck(struct helper *h)
@@ -216,8 +219,8 @@ static bool helper_still_lacks(struct helper *h)
  * Pause a transfer. Returns true if the transfer should end.
  *
  * A transfer competes with the group for a link, a disk or a CPU. So while the group decides
- * values, pause in proportion to @took, the time that the last blocks took. With the default share
- * of 5 percent, the pause is 19 times @took.
+ * values, make a pause that is proportional to @took. @took is the time that was needed to transfer
+ * the last blocks. With the default share of 5 percent, the pause is 19 times @took.
  */
 static bool helper_pause(uint64_t took, void *data)
 {
@@ -258,7 +261,7 @@ static const char *helper_why(int error)
 	}
 }
 
-/* Get a snapshot of instance @least or a later one. Returns false if the transfer has failed. */
+/* Get a snapshot whose instance is at least @least. Returns false if the transfer has failed. */
 static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, uint64_t least)
 {
 	struct transfer t = { .pause = helper_pause, .data = h };
@@ -317,8 +320,8 @@ static void helper_fetch_any(struct helper *h)
 /*
  * Install or fetch a snapshot if the node needs one.
  *
- * After a reboot, a volatile node has lost its log, but still has its snapshot on the disk. So
- * first install that snapshot if it is ahead of the log.
+ * After a reboot, a volatile node has lost its log, but still has its snapshot on the disk. So if
+ * that snapshot is ahead of the log, install the snapshot first.
  *
  * If the node still needs a snapshot, wait one round before fetching one. A member may still have
  * the missing instances, and may just not have answered yet.
@@ -380,9 +383,9 @@ static uint64_t helper_oldest(struct helper *h)
 }
 
 /*
- * Get the highest instance that the trim policy allows to be trimmed. The policy "keep N" keeps the
- * last N entries. Instances in the gap of a recovery have no entries, so they do not count towards
- * N.
+ * Get the highest instance that may be trimmed under the trim policy. The policy "keep N" keeps the
+ * last N entries. A recovery leaves a gap in the instance numbers. Instances in that gap have no
+ * entries, so they do not count towards N.
  */
 static uint64_t helper_unkept(struct helper *h)
 {
@@ -397,7 +400,7 @@ static uint64_t helper_unkept(struct helper *h)
 
 /*
  * Trim the log, but never further than the policy allows. If an application makes the snapshots,
- * also never trim above the instance of its snapshot.
+ * also never trim above the instance of the application's snapshot.
  *
  * If the log is crowded, trim at most its oldest quarter. If it is not crowded, trim an entry only
  * if both of these conditions hold:
@@ -468,7 +471,7 @@ static int helper_submit(struct helper *h, uint64_t horizon, const void *names, 
 	}
 }
 
-/* Submit expire entries that list all sessions last used before the horizon. P28 */
+/* Submit expire entries for all sessions that were last used before the horizon. P28 */
 static int helper_end_sessions(struct helper *h, uint64_t horizon)
 {
 	static struct session_name names[PAXOS_VALUE_MAX / sizeof(struct session_name)];
@@ -493,8 +496,8 @@ static int helper_end_sessions(struct helper *h, uint64_t horizon)
 
 /*
  * End idle sessions. This is done every @h->idle ms. Each time, the helper notes the decided
- * prefix in @h->mark. The previous mark, rounded down, is the horizon. So a session that was last
- * used before the horizon has been idle for at least @h->idle ms.
+ * prefix in @h->mark. The horizon is the previous value of @h->mark, rounded down. So a session
+ * that was last used before the horizon has been idle for at least @h->idle ms.
  *
  * Only the helper on the leader's node ends sessions. But every helper updates @h->mark, because
  * its node may become the leader. If an expire entry is lost, a later call submits another one.
@@ -580,7 +583,8 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
  * @ctl: the context
  * @name: name of the group
  *
- * Return: true if the helper is missing; false if it is not, or if the check fails.
+ * Return: true if the helper is missing. False if the helper runs, if no helper is needed, or if
+ * the check fails.
  */
 bool helper_is_missing(struct ctl *ctl, const char *name)
 {

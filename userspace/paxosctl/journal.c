@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl journal: make, show and check a journal that no group uses. The code that reads and
- * writes the format is shared with the module, see kmod/core/ring.h.
+ * paxosctl journal: make, show and check a journal while no group uses it. The tool and the module
+ * share the code that reads and writes the format, see kmod/core/ring.h.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -80,7 +80,10 @@ static int journal_try(struct journal *j, int flags)
 		if (!j->device && !S_ISREG(status.st_mode))
 			return -ENOTBLK;
 	}
-	/* With O_EXCL a mounted device cannot be opened, and an open one cannot be mounted. */
+	/*
+	 * With O_EXCL, open() fails if the device is mounted. O_EXCL also prevents a mount while
+	 * the device is open.
+	 */
 	j->fd = open(j->path, (j->device ? (flags & ~O_CREAT) | O_EXCL : flags) | O_DIRECT |
 		     O_CLOEXEC, 0600);
 	if (j->fd < 0)
@@ -193,7 +196,7 @@ static int sync_directory(const char *path)
 /*
  * The first write to a block of a file also changes the file system's metadata. So write all blocks
  * now, and spare the module that cost. Write the superblocks last, so that an incomplete journal
- * has none and cannot be used.
+ * has no superblock and cannot be used.
  */
 static int journal_format(struct journal *j, uint64_t blocks)
 {
@@ -204,8 +207,8 @@ static int journal_format(struct journal *j, uint64_t blocks)
 	if (getentropy(id, sizeof(id)) || (!j->device && ftruncate(j->fd, 0)))
 		return -errno;
 	/*
-	 * Turn off copy-on-write, because with it btrfs needs free space for each write. Other file
-	 * systems refuse the flag, so ignore an error.
+	 * Turn off copy-on-write, because otherwise btrfs needs free space for each write. Other
+	 * file systems refuse the flag, so ignore an error.
 	 */
 	if (!j->device && !ioctl(j->fd, FS_IOC_GETFLAGS, &flags)) {
 		flags |= FS_NOCOW_FL;
@@ -319,7 +322,10 @@ static void journal_print(struct print *p, const struct journal *j,
 	print_hex64(p, "hash", ", hash", be64toh(node->hash));
 }
 
-/* Reads the whole journal. With @show it prints the state up to the first damage. */
+/*
+ * Reads the whole journal. If @show is set, also prints the state that the journal holds before its
+ * first damaged batch.
+ */
 static int journal_inspect(struct ctl *ctl, int argc, char **argv, bool show)
 {
 	union {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Keys: "paxosctl genkey" makes one, and the argument "key FILE" reads one from a file.
+ * Keys: "paxosctl genkey" makes a key, and the argument "key FILE" reads a key from a file.
  */
 #include <errno.h>
 #include <limits.h>
@@ -49,7 +49,7 @@ static bool key_parse(const char *text, uint8_t bytes[PAXOS_KEY_LEN])
 /**
  * key_read - read a key from a file
  * @path: the path
- * @key: set to the key and the absolute path of the file
+ * @key: filled in with the bytes of the key and with the file's absolute path
  *
  * The kernel stores the path, and "group show NAME batch" prints it as part of a "group add"
  * command. The path must be absolute, because that command may be run in another directory.
@@ -96,7 +96,7 @@ int key_read(const char *path, struct key *key)
 	return EXIT_DONE;
 }
 
-/* Prints a new key. Every member of a group gets the same one. */
+/* Prints a new key. All nodes of a group must use the same key. */
 int do_genkey(struct ctl *ctl, int argc, char **argv)
 {
 	uint8_t bytes[PAXOS_KEY_LEN];

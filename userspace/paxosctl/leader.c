@@ -9,8 +9,8 @@
  * @ctl: the context
  * @group: name of the group
  *
- * Return: node id of the leader. If this node knows no leader, but another member follows one, the
- * id of that member's leader. 0 = no leader is known.
+ * Return: node id of the leader. If this node knows no leader, but another member follows a leader,
+ * the function returns the id of that leader. 0 = no leader is known.
  */
 uint32_t leader_of(struct ctl *ctl, const char *group)
 {

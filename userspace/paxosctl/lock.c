@@ -28,12 +28,13 @@
  * @name: name of the lock or the election, NULL = all
  * @log: the library's handle for the group's log
  * @ttl: time to live of the lock: it expires if it is not renewed for this time
- * @timeout: longest wait for the lock, 0 = no limit
- * @tries: fail instead of waiting if another process holds the lock
+ * @timeout: maximum time to wait for the lock, 0 = no limit
+ * @tries: if another process holds the lock, fail at once and do not wait
  * @value: for an election, the text that this process publishes with its claim, or NULL
  * @command: the user's command, which runs while this process holds the lock
- * @before: for "election watch", the token of each election's holder at the previous check. Each
- *	new holder has a higher token.
+ * @before: for "election watch", the token that each election's holder had at the previous check. A
+ *	token is the instance at which the holder got the lock, so each new holder has a higher
+ *	token.
  * @now: these tokens at the current check
  */
 struct claimant {
@@ -202,8 +203,8 @@ static int claimant_run(struct claimant *c, int argc, char **argv, struct arg *a
 		/*
 		 * Set how long the library waits for the group to decide a request for the lock.
 		 * With "try" and "timeout", use the user's timeout. Otherwise wait at most @c->ttl.
-		 * The time to live starts when the request is made, so a request that takes longer
-		 * cannot give this process the lock.
+		 * The lock's time to live starts when the request is made. So if the decision takes
+		 * longer than @c->ttl, the lock has already expired.
 		 */
 		paxosnl_log_set_timeout(c->log, c->tries && c->timeout ? c->timeout :
 									 MIN(c->ttl, SILENCE));
@@ -286,7 +287,7 @@ static void claimant_show_cb(const struct paxosnl_claim *claim, void *data)
 	print_end(p);
 }
 
-/* If no leader answers, still show the claims as this node knows them. */
+/* If no leader answers, still show the claims that this node knows. */
 static int claimant_list(struct claimant *c)
 {
 	enum paxosnl_status status, synced;

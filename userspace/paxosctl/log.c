@@ -116,7 +116,10 @@ static int log_show_cb(const struct paxosnl_entry *entry, void *data)
 	return 0;
 }
 
-/* An empty output looks like a fault, so say where the log ends. */
+/*
+ * Called if there is no entry to show. An empty output would look like a fault, so say where the
+ * log ends.
+ */
 static void log_note_end(struct ctl *ctl, const char *name)
 {
 	struct paxosnl_group group;

@@ -12,7 +12,7 @@
 /*
  * A program may start with standard input, output or error closed. The first file that the tool
  * opens would get the free descriptor, and results could be written into that file. So open
- * /dev/null on each closed descriptor first. Standard input is opened write-only and standard
+ * /dev/null on each closed descriptor first. Open standard input write-only, and open standard
  * output read-only, so that using them still fails.
  */
 static void keep_standard_files(void)

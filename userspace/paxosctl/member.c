@@ -104,8 +104,8 @@ static int member_show(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * Get the present settings of a member. Returns false if the group has not been initialised, or has
- * no such member.
+ * Get the present settings of a member. Returns false if the group has not been initialised, or if
+ * it has no such member.
  */
 static bool member_runs(struct ctl *ctl, const struct paxosnl_member *member,
 			struct paxosnl_member *now)
@@ -127,8 +127,9 @@ static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *me
 /*
  * Does the running group already have @member, with the same role and address?
  *
- * After a reboot, a batch file adds all members again. While the file runs, this node may learn a
- * member from the log. The "member add" for that member must still succeed.
+ * After a reboot, a batch file adds all members again. While the file runs, this node may find a
+ * member in the log and add that member by itself. The "member add" for that member must still
+ * succeed.
  */
 static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member)
 {
@@ -143,8 +144,8 @@ static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member
  *
  * Only the log says whether the member is a voter, and this node may not have the log yet. So add
  * the member as a learner, and do not ask the group to change its role. If this node has already
- * learned the member from the log, keep the address from the log, because the address in the batch
- * file may be old.
+ * found the member in the log, keep the address from the log, because the address in the batch file
+ * may be old.
  */
 static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *member)
 {
@@ -224,7 +225,7 @@ static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t 
  * member_put - add a member, or give it another role
  * @ctl: the context
  * @member: the member; its role may be overwritten
- * @timeout: time for a change of the voters in ms
+ * @timeout: time in ms to wait for a change of the voters
  *
  * Return: an exit code.
  */
@@ -254,7 +255,7 @@ int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
  * @argc: number of words
  * @argv: the words
  * @member: filled in
- * @timeout: set to the time for a change of the voters in ms
+ * @timeout: set to the time in ms to wait for a change of the voters
  *
  * Return: an exit code.
  */
@@ -299,7 +300,9 @@ static int member_named(struct ctl *ctl, int argc, char **argv, const char **gro
 	return ctl_begin(ctl, argc, argv, group, args, ARRAY_SIZE(args));
 }
 
-/* A voter has lost its state. Let it vote again at once. */
+/*
+ * "member replace" is for a voter that has lost its state. The voter may then vote again at once.
+ */
 static int member_replace(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t node = 0, timeout = CHANGE_TIMEOUT;
@@ -329,11 +332,14 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 }
 
 /**
- * member_remove - remove a voter through the log, or any other member on this host only
+ * member_remove - remove a member
  * @ctl: the context
  * @group: name of the group
  * @node: the member
- * @timeout: time for a change of the voters in ms
+ * @timeout: time in ms to wait for a change of the voters
+ *
+ * If the member is a voter of a running group, a log entry removes it. Any other member is removed
+ * only on this host.
  *
  * Return: an exit code.
  */

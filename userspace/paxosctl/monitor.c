@@ -35,8 +35,8 @@ static const char * const alarm_texts[] = {
  * @ctl: the context
  * @event: what happened
  *
- * Each event is one line of text, or one JSON document on its own line, so that a reader gets
- * it at once.
+ * Each event is printed on its own line, as text or as a JSON document. So a program that reads
+ * line by line gets the event at once.
  */
 void event_begin(struct ctl *ctl, const char *event)
 {
@@ -57,7 +57,9 @@ void event_begin(struct ctl *ctl, const char *event)
 	print_string(p, "event", NULL, event);
 }
 
-/* Leave out the suffix "-ntf" of the event's netlink name, because it tells a user nothing. */
+/*
+ * Leave out the suffix "-ntf" of the event's netlink name, because the suffix tells a user nothing.
+ */
 static void monitor_begin(struct ctl *ctl, const struct paxosnl_event *event)
 {
 	char name[32];

@@ -60,7 +60,7 @@ struct netns_walk {
 	int rc;
 };
 
-/* Several names and many processes may refer to one namespace, so compare inodes. */
+/* Several paths may lead to the same namespace, so identify a namespace by its inode. */
 static bool netns_is_new(struct netns_walk *walk, int fd)
 {
 	struct stat st;
@@ -126,7 +126,7 @@ static void netns_visit_all(struct netns_walk *walk, const char *parent, const c
 /**
  * netns_each - call a function in each network namespace of the machine
  * @ctl: the context; before each call of @run, its fields nl and netns are set for the namespace
- * @run: the function; the walk ends when it returns a code other than EXIT_DONE
+ * @run: the function; a return code other than EXIT_DONE ends the walk
  *
  * Afterwards this process may be in another namespace than before.
  *

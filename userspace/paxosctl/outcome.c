@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl log outcome: find out whether a value is applied, after "propose" ended with
- * exit status 3. The answer comes from this node's snapshot and its log.
+ * paxosctl log outcome: find out whether a value is applied. A user needs this command if "propose"
+ * has ended with exit status 3 (outcome unknown). The answer comes from this node's snapshot and
+ * its log.
  *
  * Exit status 2 has one meaning here: the value is not applied and never will be. A caller may then
- * propose it again as a new value. If the log has no answer yet, or cannot be read, the
- * exit status is 3.
+ * propose the value again as a new value. If the log has no answer yet, or cannot be read, the exit
+ * status is 3.
  */
 #include <inttypes.h>
 #include <poll.h>
@@ -16,14 +17,14 @@
 
 #define CLOSE_TIMEOUT	10000u	/* milliseconds */
 
-/* Milliseconds in which a chosen entry should reach this node. */
+/* Time in ms to wait for a chosen entry to reach this node. */
 #define ARRIVE_TIMEOUT	1000u
 
 /**
  * struct outcome - a run of "log outcome"
  * @ctl: the context
  * @group: name of the group
- * @fate: client and sequence of the value, and what the log says about it
+ * @fate: the value's client and sequence, and what the log says about the value
  * @why: why the outcome is not known
  */
 struct outcome {
@@ -46,7 +47,7 @@ void print_applied(struct print *p, uint64_t instance)
 		print_text(p, "applied at a trimmed instance");
 }
 
-/* Closes the session by Basic Paxos. Returns true if the entry is chosen. */
+/* Closes the session by Basic Paxos. Returns true if the close entry is chosen. */
 static bool outcome_close_basic(const char *group, const struct fate *fate, uint32_t timeout)
 {
 	struct paxosnl_outcome closed = { .instance = 0 };
@@ -153,7 +154,7 @@ static int outcome_result(struct outcome *o)
 }
 
 /**
- * fail_unknown - print that the outcome of values is unknown, and how to find it out
+ * fail_unknown - report an unknown outcome, and tell the user how to find out the outcome
  * @ctl: the context
  * @where: "line 7: " or an empty text
  * @why: the reason
@@ -163,7 +164,7 @@ static int outcome_result(struct outcome *o)
  * @last: sequence of the last value
  *
  * If the user proposes such a value again as a new value, it may be applied twice. So the text ends
- * with the command that the user must run first.
+ * with the command that the user must run before proposing again.
  *
  * Return: EXIT_UNKNOWN.
  */

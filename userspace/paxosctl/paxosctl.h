@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Declarations that the files of paxosctl share. Each object of the command line, such as "group"
- * or "member", has a file. Functions that run a command return an exit code.
+ * or "member", has its own source file. Functions that run a command return an exit code.
  */
 #ifndef PAXOSCTL_H
 #define PAXOSCTL_H
@@ -112,10 +112,11 @@ const char *address_format(const struct paxosnl_address *address,
  * @statistics: option -s: print more
  * @timestamp: option -t: print the time of events
  * @added: names of the groups that the current batch file has added, as the keys of a JSON object.
- *	"group init" removes the name of its group. NULL = no batch file or "group sync" is running.
+ *	"group init" removes the name of its group. NULL = neither a batch file nor "group sync" is
+ *	running.
  * @stdin_taken: commands come from standard input
  * @all: option -a: show the groups of all network namespaces
- * @netns: name of the network namespace of @nl if -n or -a is given, empty otherwise
+ * @netns: name of the network namespace that @nl belongs to; empty unless -n or -a is given
  * @nl: the netlink handle, NULL until a command needs it
  */
 struct ctl {
@@ -196,7 +197,7 @@ enum arg_type {
  * @min: lowest number allowed
  * @max: highest number allowed
  * @words: for ARG_WORD, the words allowed; the last entry is NULL
- * @or: name of a keyword that can be given instead of this required one, NULL = none
+ * @or: another keyword that the user may give instead of this required keyword, NULL = none
  * @seen: set when the keyword was given
  */
 struct arg {
@@ -384,7 +385,7 @@ int log_append(struct ctl *ctl, int argc, char **argv);
 
 /* guard.c */
 
-/* Not an exit code: the command was ended, because its lock was not renewed. */
+/* Not an exit code: the guard has ended the command, because the lock was not renewed. */
 #define GUARD_LOST	(-1)
 
 /**
@@ -422,12 +423,12 @@ int do_election(struct ctl *ctl, int argc, char **argv);
  * @length: length of @value in bytes
  * @lines: further values are lines of standard input
  * @line: number of the input line that @value comes from, 0 for none
- * @session: state of the session before the first value; its client is 0 to begin a new session
- * @sent: the first value was proposed before, so it may be in the log or get there later
+ * @session: state of the session before the first value; client 0 = begin a new session
+ * @sent: the first value was proposed before, so it may be in the log or may get there later
  * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
  * @topic: topic of the values, NULL = none
- * @bulk: state of "log append", NULL for "propose". If it is set, the results are counted in it
- *	instead of being printed.
+ * @bulk: state of "log append", NULL for "propose". If @bulk is set, the results are counted there
+ *	and are not printed.
  */
 struct submit_order {
 	const char *group;

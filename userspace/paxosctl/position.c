@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * State files, in which "log follow" and "log append" keep their position. A state file has one
- * line of a fixed length, which fits into one disk sector. So the line can be overwritten in place,
- * and a crash leaves either the old line or the new one.
+ * line. The line has a fixed length and fits into one disk sector. So the line can be overwritten
+ * in place, and a crash leaves either the old line or the new one.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -68,7 +68,8 @@ static int position_sync_name(const struct position *p)
 
 /**
  * position_open - open or make a file, lock it, and read its numbers
- * @p: the file, with its path and fields set; the numbers keep their values if the file is new
+ * @p: the file; the caller sets the path and the fields. If the file is new, the numbers that the
+ *	fields point to stay unchanged.
  *
  * Return: EXIT_DONE or EXIT_USAGE. The caller runs position_close() in both cases.
  */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Output of results. The same calls print text or JSON. Text is a row of labels and values with
- * spaces between them. If the label is NULL, only the value is printed. If the value is NULL,
- * neither is printed. In JSON each item of a list is printed when it ends, so a list can be longer
- * than memory.
+ * Output of results. Each function serves both output formats, text and JSON. Text is a row of
+ * labels and values with spaces between them. If the label is NULL, only the value is printed. If
+ * the value is NULL, neither is printed. In JSON each item of a list is printed when it ends, so
+ * the whole list does not have to fit into memory.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,8 +25,8 @@ static void print_check(const json_t *json)
 	if (json)
 		return;
 	/*
-	 * jansson also returns NULL for text that is not UTF-8, but the callers escape such text
-	 * first. So the memory ran out.
+	 * jansson returns NULL if it has no memory, or if a text is not UTF-8. The callers escape
+	 * such text first, so here NULL means that there is no memory.
 	 */
 	fputs("paxosctl: out of memory\n", stderr);
 	exit(EXIT_USAGE);
@@ -53,7 +53,7 @@ static void print_label(struct print *p, const char *label)
 		fprintf(p->file, "%s ", label);
 }
 
-/* Begins a list of items. JSON prints it as one array. */
+/* Begins a list of items. In JSON, the list is one array. */
 void print_list_begin(struct print *p)
 {
 	p->list = true;
@@ -72,7 +72,7 @@ void print_list_end(struct print *p)
 		fputs("]\n", p->file);
 }
 
-/* Begins an item of a list, or a document of its own if no list is open. */
+/* Begins an item of a list. If no list is open, the item is a document of its own. */
 void print_begin(struct print *p)
 {
 	p->fresh = true;
@@ -90,8 +90,8 @@ void print_end(struct print *p)
 		return;
 	}
 	/*
-	 * Print the comma before the item and the newline after it. A program that reads line by
-	 * line then gets each item at once, without waiting for the next item.
+	 * Print the comma before the item, and print the newline right after the item. A program
+	 * that reads line by line then gets each item at once, without waiting for the next item.
 	 */
 	if (p->list)
 		putc(p->items++ ? ',' : '\n', p->file);
@@ -139,7 +139,7 @@ void print_array_end(struct print *p)
 		print_pop(p);
 }
 
-/* Ends a line of text. JSON has none. */
+/* Ends a line of text. Does nothing in JSON. */
 void print_line(struct print *p)
 {
 	if (p->json)
@@ -157,7 +157,7 @@ void print_break(struct print *p)
 	p->fresh = false;
 }
 
-/* Prints words in text only. JSON leaves them out. */
+/* Prints @text if the output format is text. Does nothing in JSON. */
 void print_text(struct print *p, const char *text)
 {
 	if (p->json)
@@ -211,7 +211,10 @@ void print_number(struct print *p, const char *key, const char *label,
 	}
 }
 
-/* Prints "LABEL 493 ms ago". Text uses seconds for 10 s or more. JSON always has milliseconds. */
+/*
+ * Prints "LABEL 493 ms ago". In text, a time of 10 s or more is printed in seconds. JSON always has
+ * milliseconds.
+ */
 void print_ago(struct print *p, const char *key, const char *label, uint64_t ms)
 {
 	if (p->json || ms < 10000) {
@@ -306,7 +309,7 @@ void print_ballot(struct print *p, const char *key, const char *label,
  * print_nodes - print node ids as a list, after a label
  * @p: the output
  * @key: key of the list
- * @label: text before the ids; left out if there are none
+ * @label: text before the ids; left out if there are no ids
  * @nodes: bit N - 1 is set for node N
  */
 void print_nodes(struct print *p, const char *key, const char *label, uint64_t nodes)

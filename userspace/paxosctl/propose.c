@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl propose: put values into the log. If the group has a leader, submit.c sends the values
- * to the leader. If it has none, this file proposes them by Basic Paxos, one after another.
+ * to the leader. If the group has no leader, this file proposes the values by Basic Paxos, one
+ * after another.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -17,7 +18,7 @@
 
 #define PROPOSE_TIMEOUT	10000u	/* milliseconds */
 
-/* Milliseconds in which the bytes of a chosen value should reach this node. */
+/* Time in ms to wait for the bytes of a chosen value to reach this node. */
 #define CHOSEN_TIMEOUT	1000u
 #define CHOSEN_RETRY	20u
 
@@ -25,8 +26,8 @@
 #define QUOTE_MAX	200u
 
 /*
- * Not an exit code: a leader has appeared. The caller must pass the remaining values, which are in
- * the field @order of struct propose, to submit_values().
+ * Not an exit code: a leader has appeared. The field @order of struct propose describes the
+ * remaining values. The caller must pass this field to submit_values().
  */
 #define PROPOSE_LED	(-1)
 
@@ -81,7 +82,7 @@ static const char *propose_where(const struct propose *propose, char where[32])
 	return where;
 }
 
-/* Writes "client HEX sequence N", which are arguments of "log outcome". */
+/* Writes "client HEX sequence N" into @name. "log outcome" takes these words as arguments. */
 static const char *propose_name(const struct paxosnl_outcome *o, char name[64])
 {
 	snprintf(name, 64, "client %016" PRIx64 " sequence %" PRIu64,
@@ -141,7 +142,7 @@ static void propose_print_chosen(struct print *p,
 	print_object_end(p);
 }
 
-/* The instance holds another value than the user's. Reports that other value. */
+/* Called if the instance holds a value other than the user's. Reports that other value. */
 static int propose_other(struct propose *propose,
 			 const struct paxosnl_outcome *o)
 {
@@ -247,9 +248,9 @@ static int propose_tell(struct propose *propose, const struct paxosnl_outcome *o
 }
 
 /*
- * Prepares to send the current value and all later lines to the leader. By default these values
- * begin a new session. To continue a session instead, the caller sets the field @session of the
- * result.
+ * Describes the current value and all later lines for submit_values(). By default these values
+ * begin a new session. To continue a session instead, the caller sets @session in the returned
+ * structure.
  */
 static struct submit_order *propose_order(struct propose *propose)
 {
@@ -265,8 +266,8 @@ static struct submit_order *propose_order(struct propose *propose)
 }
 
 /*
- * A leader has appeared before the current value was proposed. All previous lines are applied, so
- * send the remaining values to the leader in the same session.
+ * Called if a leader has appeared before the current value was proposed. All previous lines are
+ * applied, so send the remaining values to the leader in the same session.
  */
 static int propose_lead_on(struct propose *propose)
 {
@@ -277,8 +278,8 @@ static int propose_lead_on(struct propose *propose)
 }
 
 /*
- * Basic Paxos stopped proposing the value because a leader appeared. The value may still be chosen
- * from that attempt. So send it to the leader with the same client and sequence. Even if both
+ * Called if Basic Paxos has stopped because a leader appeared. The stopped attempt may still get
+ * the value chosen. So send the value to the leader with the same client and sequence. Even if both
  * copies are chosen, the value is then applied only once.
  */
 static int propose_hand_over(struct propose *propose,
@@ -320,8 +321,8 @@ static int propose_one(struct propose *propose)
 }
 
 /*
- * Reports the outcome as unknown. This attempt has failed, but the value was proposed before, and
- * the earlier attempt may still succeed.
+ * Called if this attempt has no result, and the value was proposed before. Reports the outcome as
+ * unknown, because the earlier attempt may still succeed.
  */
 static int propose_in_doubt(struct propose *propose, const char *why)
 {
@@ -365,7 +366,10 @@ static int propose_settled(struct propose *propose)
 	return EXIT_REFUSED;
 }
 
-/* The value is chosen at @instance. Wait for the log, which shows whether it is applied. */
+/*
+ * Called if the value is chosen at @instance. Waits until the log shows whether the value is
+ * applied.
+ */
 static int propose_await(struct propose *propose, uint64_t instance)
 {
 	const int rc = outcome_find(propose->ctl, propose->group, &propose->fate, false,
@@ -400,7 +404,7 @@ static int propose_doubtful(struct propose *propose)
 	return propose_in_doubt(propose, outcome.why);
 }
 
-/* Returns 1 for a line, 0 at the end, -1 if it is too long. */
+/* Reads a line. Returns 1 on success, 0 at the end of the input, and -1 if the line is too long. */
 static int propose_line(struct propose *propose, FILE *file)
 {
 	int c;
@@ -415,7 +419,7 @@ static int propose_line(struct propose *propose, FILE *file)
 	return c != EOF || (propose->length && !ferror(file));
 }
 
-/* Proposes each line as a value, until one is not chosen. */
+/* Proposes each line as a value, and stops at the first value that is not chosen. */
 static int propose_lines(struct propose *propose)
 {
 	char where[32];
@@ -504,8 +508,9 @@ static int propose_what(struct propose *propose, int *argc, char ***argv,
 }
 
 /*
- * Basic Paxos would use a higher ballot than the leader's, and the leader would stop leading. So
- * refuse, and tell the user to add "force".
+ * Called if the user asks for Basic Paxos although the group has a leader. Basic Paxos would use a
+ * higher ballot than the leader's, and the leader would stop leading. So refuse, and tell the user
+ * to add "force".
  */
 static int propose_depose(struct propose *propose, const char *word,
 			  uint32_t leader)
@@ -604,8 +609,9 @@ static int propose_check(const struct propose *propose, bool basic, bool force)
 }
 
 /*
- * Returns true if the log already has the instance that the user asked for, and sets @outcome to
- * its value. Proposing is then pointless, because a decision never changes.
+ * If the log already has the instance that the user asked for, this function stores the instance's
+ * value in @outcome and returns true. Proposing is then pointless, because a decision never
+ * changes.
  */
 static bool propose_find(struct propose *propose, struct paxosnl_outcome *outcome)
 {

@@ -14,8 +14,8 @@
 #include "snapshot.h"
 
 /*
- * Print the error, and return its exit code. The errors listed here give EXIT_REFUSED even if they
- * come from the library and not from the kernel.
+ * Print the error, and return its exit code. The errors in the return statement give EXIT_REFUSED
+ * even if they come from the library and not from the kernel.
  */
 static int snapshot_fail(struct store *st, int error, const char *verb)
 {
@@ -144,8 +144,9 @@ static int snapshot_to_cb(FILE *to, void *data)
 }
 
 /*
- * Open the file with the application's state. If the file is a pipe, the user must give the size. A
- * pipe also ends when its writer fails, so only the size shows that the state is complete.
+ * Open the file with the application's state. If the file is a pipe, the user must give the size.
+ * The reader of a pipe sees a normal end of file even if the writer has failed. So only the size
+ * shows that the state is complete.
  */
 static int snapshot_open_state(struct copy *c, const char *path, bool has_size)
 {
@@ -187,8 +188,8 @@ static int snapshot_read(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
- * The log was trimmed, and no snapshot has the sessions of the trimmed entries. Save a snapshot
- * with an empty table of sessions.
+ * Called for "force" if the log was trimmed and no snapshot has the sessions of the trimmed
+ * entries. Saves a snapshot with an empty table of sessions.
  */
 static int snapshot_forget(struct store *st, uint64_t instance, struct copy *state)
 {
@@ -275,7 +276,7 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 }
 
 /**
- * snapshot_cover - make sure that the snapshot of the node covers instances before they are trimmed
+ * snapshot_cover - before a trim, make sure that the node's snapshot covers the instances to trim
  * @ctl: the context
  * @name: name of the group
  * @to: last instance to trim
@@ -292,9 +293,9 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	if (store_init(&st, ctl->nl, name))
 		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
 	/*
-	 * No snapshot can cover an instance that is not decided yet. The kernel refuses such a trim
-	 * too, but do not rely on that. If @to were decided in the meantime, the kernel would trim
-	 * it without a snapshot.
+	 * No snapshot can cover an instance that is not decided yet. The kernel also refuses to
+	 * trim such an instance, but do not rely on that. If @to were decided between this check
+	 * and the trim, the kernel would trim @to without a snapshot.
 	 */
 	if (to > st.group.prefix) {
 		fail("cannot trim the log of \"%s\": the last decided instance is lower: instance %"
@@ -325,7 +326,7 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
  *
  * A group with the trim policy "manual" is not checked.
  *
- * Return: true if the snapshot is missing; false if it is not, or if the check fails.
+ * Return: true if the snapshot is missing; false if it is not missing, or if the check fails.
  */
 bool snapshot_is_missing(struct ctl *ctl, const char *name)
 {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl stats: counters of groups, and of datagrams that belong to no group.
+ * paxosctl stats: print the counters of each group, and the counters for datagrams that belong to
+ * no group.
  */
 #include <string.h>
 
@@ -29,7 +30,9 @@ static void stats_end(struct stats *stats)
 	stats->begun = false;
 }
 
-/* The kernel sends all counters of a group one after another, so open an object for each group. */
+/*
+ * The kernel sends the counters group by group. So begin a new object whenever the group changes.
+ */
 static int stats_cb(const struct paxosnl_counter *counter, void *data)
 {
 	const char *group = counter->group ? counter->group : "";
@@ -48,7 +51,7 @@ static int stats_cb(const struct paxosnl_counter *counter, void *data)
 			print_text(p, "this network namespace");
 		print_object_begin(p, "counters");
 	}
-	/* Most counters are 0. Hide those, so that a person finds the others. */
+	/* Most counters are 0. Hide them, so that the other counters are easy to find. */
 	if (!counter->value && !p->json && !stats->ctl->statistics)
 		return 0;
 	print_break(p);

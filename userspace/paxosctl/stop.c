@@ -42,7 +42,7 @@ void stop_on_signals(void)
 
 /*
  * Like stop_on_signals(), but a write that is blocked on a full pipe continues after the signal. If
- * the write failed with EINTR, stdio would drop the output in its buffer.
+ * the write were to fail with EINTR, stdio would drop the output in its buffer.
  */
 void stop_after_writes(void)
 {
@@ -57,7 +57,7 @@ bool stop_asked(void)
 	return stopped;
 }
 
-/* Returns true if the program that reads the output has ended, as "head" does. */
+/* Returns true if the output goes to a program, such as "head", and that program has ended. */
 bool stop_unread(const struct ctl *ctl)
 {
 	struct pollfd p = { .fd = fileno(ctl->print.file) };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Submit values through the leader, for "propose" and "log append". The library's writer
- * (lib/writer.c) does the submitting. This file reads lines, and prints the results in the order of
- * the input.
+ * The commands "propose" and "log append" use this file to submit values through the leader. The
+ * library's writer (lib/writer.c) does the submitting. This file reads lines, and prints the
+ * results in the order of the input.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -128,7 +128,7 @@ static void submit_end_input(struct submit *s, int rc)
 	s->used = 0;
 }
 
-/* Turns complete lines of the input into values, as far as the writer has room. */
+/* Turns complete lines of the input into values, until the writer has no more room. */
 static void submit_lines(struct submit *s)
 {
 	size_t at = 0;
@@ -150,7 +150,7 @@ static void submit_lines(struct submit *s)
 		submit_end_input(s, rc);
 }
 
-/* Waits until input arrives or the writer has work to do, and reads the input. */
+/* Waits until input arrives or the writer has work to do. Then reads any input. */
 static void submit_wait(struct submit *s, bool writes)
 {
 	const bool wants = !s->ended && s->writer.count < PAXOSNL_IN_FLIGHT &&
@@ -183,7 +183,7 @@ static int submit_flush(struct submit *s)
 	return why ? fail("cannot write the result: %s", why) : EXIT_DONE;
 }
 
-/* Prints why not all values are applied. Returns an exit code. */
+/* Prints the reason for the first failure of a value. Returns an exit code. */
 static int submit_fail(struct submit *s)
 {
 	const struct paxosnl_receipt *f = &s->failure;

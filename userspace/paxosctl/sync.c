@@ -16,7 +16,7 @@
  * @spec: arguments of its "group add" command
  * @member: arguments of its "member add" commands, at index N - 1 for node N; the node id is 0 in
  *	unused entries
- * @timeout: time for the change of each of these members in ms
+ * @timeout: for each of these members, the longest time in ms that its change may take
  */
 struct wanted {
 	struct wanted *next;
@@ -25,7 +25,10 @@ struct wanted {
 	uint32_t timeout[PAXOS_NODE_MAX];
 };
 
-/* Find the pointer to the group with this name, or else the NULL pointer that ends the list. */
+/*
+ * Find the link that points to the group @name. If there is no such group, return the NULL link at
+ * the end of the list.
+ */
 static struct wanted **wanted_find(struct wanted **list, const char *name)
 {
 	while (*list && strcmp((*list)->spec.name, name))
@@ -72,8 +75,8 @@ static int sync_read_line(void *list, int argc, char **argv)
 }
 
 /*
- * Find a setting that cannot be changed while the group runs, but differs between @want and @have.
- * Returns its name, or NULL if there is none.
+ * Some settings cannot be changed while the group runs. Returns the name of such a setting if it
+ * differs between @want and @have, and NULL if none differs.
  */
 static const char *sync_find_fixed(const struct paxosnl_group *want,
 				   const struct paxosnl_group *have)
@@ -96,8 +99,8 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	    (want->quorum_fast && want->quorum_fast != have->quorum_fast))
 		return "quorum";
 	/*
-	 * The option "fast" and the role are fixed only until "group init". After that, a log entry
-	 * can change them.
+	 * The option "fast" and the role cannot be changed before "group init". After "group init",
+	 * a log entry can change them.
 	 */
 	if (want->fast != have->fast && !have->has_identity)
 		return "fast";
@@ -129,12 +132,12 @@ static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
 
 /*
  * Add or change one member. @keep is typically set when this node has just started. With @keep, an
- * existing member keeps its role. Whether it also keeps its address depends on this node:
+ * existing member keeps its role. The member's address is handled as follows:
  *
  * - If this node is volatile, it has just learned the member's address from the running group. That
  *   address is up to date, so do not change it.
  * - If this node has a journal, it has read the member's address from the journal. The journal may
- *   be older than the file, so use the address from the file.
+ *   be older than the configuration file, so use the address from the configuration file.
  */
 static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t timeout, bool keep,
 		       const struct paxosnl_group *group)
@@ -209,7 +212,9 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
 	int rc = EXIT_DONE;
 
 	if (paxosnl_group_get(ctl->nl, want->name, &have) == -ENOENT) {
-		/* Leave the voters alone, because the file may be older than their last change. */
+		/*
+		 * Leave the voters alone, because they may have changed after the file was written.
+		 */
 		keep = true;
 		rc = group_create(ctl, want);
 	}
@@ -231,9 +236,9 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
  * @argc: number of words after "sync"
  * @argv: these words
  *
- * A group that fails does not stop the others.
+ * If the command fails for one group, it still handles the other groups.
  *
- * Return: the highest exit code of a group.
+ * Return: the highest of the exit codes for all groups.
  */
 int group_sync(struct ctl *ctl, int argc, char **argv)
 {

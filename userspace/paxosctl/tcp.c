@@ -5,7 +5,7 @@
  *
  * Each helper listens at the address and port of its group. Several groups can share an address and
  * port. In that case the helper that gets the port serves all these groups, and the other helpers
- * try again later.
+ * try again later to get the port.
  */
 #include <endian.h>
 #include <errno.h>
@@ -21,8 +21,8 @@
 
 #define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
 /*
- * Seconds that a source waits for a request. The receiver may be busy checking the blocks that it
- * already has.
+ * Seconds that a source waits for a request. This time is long, because the receiver may be busy
+ * checking the blocks that it already has.
  */
 #define TCP_PAUSE_S	600
 #define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
@@ -39,7 +39,7 @@ union tcp_address {
  * struct tcp_peer - the other end of a connection
  * @address: its address
  * @group_id: id of the group that it asks for, 0 = any
- * @group: set to the name of that group if it has a member at @address
+ * @group: set to the name of that group, if the group has a member at @address
  */
 struct tcp_peer {
 	union tcp_address address;
@@ -189,9 +189,10 @@ static void tcp_accept(struct paxosnl *nl, int listener, struct tcp_servers *ser
 /*
  * Returns true if there is room for another connection.
  *
- * Any user on a member's host can open connections and send nothing on them, which would block real
- * transfers. So if there is no room, end the server processes that have waited longer than
- * TCP_HELLO_MS for a valid first message (struct transfer_hello).
+ * Any user on a member's host can open connections and send nothing on them. Such connections would
+ * fill all TCP_SERVERS places and block real transfers. So if there is no room, end the server
+ * processes that have waited longer than TCP_HELLO_MS for a valid first message (struct
+ * transfer_hello).
  */
 static bool tcp_make_room(struct tcp_servers *servers)
 {
@@ -234,7 +235,10 @@ static int tcp_run_listener(const char *name)
 	struct paxosnl *nl;
 	sigset_t none;
 
-	/* These signals must end a server, even if the helper inherited them ignored or blocked. */
+	/*
+	 * These signals must end a server, even if they were ignored or blocked when the helper was
+	 * started.
+	 */
 	signal(SIGALRM, SIG_DFL);
 	signal(TRANSFER_EVICT, SIG_DFL);
 	sigemptyset(&none);

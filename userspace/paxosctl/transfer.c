@@ -2,7 +2,7 @@
 /*
  * The messages of a snapshot transfer. The source sends the index of its snapshot, which has a
  * checksum for each block. The receiver then asks only for the blocks that it lacks. So a transfer
- * continues where an earlier one ended, even if that one had another source.
+ * continues where an earlier one ended, even if the earlier transfer had another source.
  *
  * Each message has an authentication tag. The blocks need no tags, because the checksums in the
  * index protect them.
@@ -26,7 +26,7 @@
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
 
 /*
- * The receiver asks for a snapshot of instance @least or a later one. If @state is not 0, the
+ * The receiver asks for a snapshot whose instance is @least or higher. If @state is not 0, the
  * snapshot must have an application's state.
  */
 struct transfer_want {
@@ -72,7 +72,7 @@ static int transfer_write(struct transfer *t, const void *bytes, size_t length, 
 }
 
 /*
- * The tag is also computed over the message's number and direction. So an attacker cannot use one
+ * The tag covers the message's bytes, its number and its direction. So an attacker cannot use one
  * message of the connection in place of another.
  */
 static void transfer_tag(struct transfer *t, bool from_source, const void *bytes, size_t length,
@@ -112,12 +112,12 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 }
 
 /*
- * Make a new snapshot in memory, with the sessions as they are at the decided prefix. This is for a
- * node where no application makes the snapshots.
+ * Make a new snapshot in memory. It contains the state of the sessions at the decided prefix. This
+ * function is called on a node where no application makes the snapshots.
  *
  * The snapshot on the disk of such a node is at the trim point, which is too old for a transfer.
- * The receiver also needs the log entries that follow the snapshot, and this node would trim them
- * before the receiver gets them.
+ * The receiver also needs the log entries that follow the snapshot, and this node would trim these
+ * entries before the receiver gets them.
  */
 static int transfer_make(struct store *st, struct snapshot *s)
 {
@@ -172,7 +172,8 @@ static int transfer_send_blocks(struct transfer *t, struct store *st, struct sna
 }
 
 /*
- * Answer a receiver. The caller has read the receiver's first message, @hello, but not its tag.
+ * Answer a receiver. The caller has read the receiver's first message, @hello, but has not read the
+ * tag of that message.
  *
  * The key for that tag is derived from the group's key and the receiver's nonce. So a host without
  * the group's key cannot make a valid tag, and gets no answer. A host that replays a recorded hello
@@ -229,8 +230,8 @@ static int transfer_greet(struct transfer *t, struct store *st)
 }
 
 /*
- * Get the index of a snapshot of instance @least or a later one. Returns -ENODATA if the source has
- * none. The caller closes @s, also after an error.
+ * Ask for a snapshot whose instance is @least or higher, and get the snapshot's index. Returns
+ * -ENODATA if the source has no such snapshot. The caller closes @s, also after an error.
  */
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s)
 {
@@ -254,7 +255,7 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 	return transfer_get(t, s->index, s->index_length) ? : snapshot_parse(s);
 }
 
-/* Get the shortest round trip of the connection in microseconds, 0 = unknown. */
+/* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */
 static uint64_t transfer_round_trip(const struct transfer *t)
 {
 	struct tcp_info info = { .tcpi_min_rtt = 0 };
@@ -285,8 +286,8 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 }
 
 /*
- * Is block @i available without asking the source? An earlier transfer may have left it in the
- * file. If the node's old snapshot has the same block, copy it from there.
+ * Is block @i available without asking the source? An earlier transfer may have left the block in
+ * the file of @s. If the node's old snapshot has the same block, copy it from there.
  */
 static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, uint64_t i,
 			       void *bytes)
@@ -301,9 +302,9 @@ static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, u
 }
 
 /*
- * The next pause of the transfer depends on how long the last blocks took. Flush them now, so that
- * this includes the time for the disk. After a failed flush any block of the file may be lost, so
- * empty the file.
+ * The transfer pauses after each request, and the length of the pause depends on how long the
+ * blocks took. Flush the blocks now, so that the measured time includes writing them to the disk.
+ * After a failed flush any block of the file may be lost, so empty the file.
  */
 static int transfer_flush(struct snapshot *s)
 {

@@ -26,9 +26,9 @@ struct transfer_hello {
  * @source: this end is the source, which sends the snapshot; the other end is the receiver
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
- * @received: bytes of blocks that came over this connection
- * @pause: called after each request for blocks, with the time that the blocks took in microseconds;
- *	it may sleep, and returns true to abort the transfer
+ * @received: total size in bytes of the blocks that came over this connection
+ * @pause: called after each request for blocks. Its argument is the time that the blocks took, in
+ *	microseconds. The function may sleep. It returns true to abort the transfer.
  * @data: passed to @pause
  */
 struct transfer {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Changes of the voters of a running group. They pass through the log, so one command on any node
- * is enough.
+ * This file changes the voters of a running group. Each change goes through the log and so reaches
+ * all nodes. The operator needs to run only one command, on any node.
  */
 #include <errno.h>
 
@@ -14,13 +14,13 @@
 /**
  * struct change - a change of a node's role, or of the option "fast"
  * @ctl: the context
- * @events: handle that submits the change, and gets the notification when it is decided
+ * @events: handle that submits the change, and that is notified when the change is decided
  * @group: name of the group
  * @node: the node, 0 = the change sets @fast
  * @fast: new value of the option "fast"
  * @role: new role of @node, enum paxos_role; 0 = the node leaves the group
- * @introduces: the change only makes @node known to the members as a learner, and is skipped if
- *	@node is a voter already
+ * @introduces: the change only announces @node to the members as a learner. The change is skipped
+ *	if @node is a voter already.
  * @end: time to give up, see now_ms()
  * @base: instance at which the old membership (the one before this change) was decided
  * @last: last instance for which the old membership is in force
@@ -95,8 +95,8 @@ static bool change_may_retry(int error)
 }
 
 /*
- * The kernel has refused the change. Has the change taken effect all the same, for example through
- * an earlier attempt?
+ * Called if the kernel has refused the change. Has the change taken effect all the same, for
+ * example through an earlier attempt?
  */
 static bool change_is_done(const struct change *c, const struct paxosnl_group *group)
 {
@@ -128,7 +128,7 @@ static int change_count(const struct paxosnl_member *member, void *data)
 /*
  * Does a quorum of the new voters know the change? The command must wait for that, because the
  * operator may turn off a removed node as soon as the command ends. If too few voters knew the
- * change by then, the group could stop.
+ * change by then, they could still need the removed node for a quorum, and the group would stop.
  */
 static bool change_is_known(struct change *c, const struct paxosnl_group *group)
 {
@@ -149,7 +149,7 @@ static enum change_state change_look(struct change *c, const struct paxosnl_grou
 		return CHANGE_VOID;
 	if (group->prefix < c->instance || group->next_membership)
 		return CHANGE_WAITS;
-	/* The membership is unchanged, as expected if the change only introduces a learner. */
+	/* The membership is unchanged. That is correct if the change only introduces a learner. */
 	return c->role == PAXOS_ROLE_LEARNER && group->membership == c->base ? CHANGE_DONE :
 									       CHANGE_VOID;
 }
@@ -230,7 +230,7 @@ static int change_open_and_run(struct change *c)
 }
 
 /**
- * voters_introduce - make a node known to all members as a learner, unless it is a voter
+ * voters_introduce - announce a node to all members as a learner, unless the node is a voter
  * @ctl: the context
  * @group: name of the group
  * @node: id of the node
@@ -249,7 +249,7 @@ int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t
 }
 
 /**
- * voters_change - change the role of a node in a running group, and wait for it
+ * voters_change - change a node's role in a running group, and wait for the change
  * @ctl: the context
  * @group: name of the group
  * @node: id of the node
@@ -269,7 +269,7 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 }
 
 /**
- * voters_set_fast - turn the fast rounds of a running group on or off, and wait for it
+ * voters_set_fast - turn the fast rounds of a running group on or off, and wait for the change
  * @ctl: the context
  * @group: name of the group
  * @fast: true to turn fast rounds on

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The functions that kmod/core/port.h requires, for programs that run the core in
- * userspace. They use libraries with the same algorithms as the kernel.
+ * This file lets programs run the core in userspace. It defines the functions that kmod/core/port.h
+ * requires. These functions call libraries that implement the same algorithms as the kernel.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -36,8 +36,8 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len)
 }
 
 /*
- * The core calls this function when one of its invariants is violated. The symbol is weak, so that
- * a program that has to continue after a violation can define its own version.
+ * The core calls this function when one of its invariants is violated. The symbol is weak, so a
+ * program can define its own version if it has to continue after a violation.
  */
 __attribute__((weak)) bool paxos_violated(const char *what, const char *file, int line)
 {

@@ -59,7 +59,7 @@ static void leader(uint64_t ballot)
 	step((struct election_event){ .type = ELECTION_LEADER, .leader = ballot });
 }
 
-/* Start node 1 of five voters. The others have not answered yet. */
+/* Start node 1, which is one of five voters. The others have not answered yet. */
 static void begin(unsigned int priority)
 {
 	now = 1000000 * MS;
@@ -148,8 +148,8 @@ static void candidate_asks_until_a_quorum_has_no_leader(void)
 	}
 	check(election_wake(&e) == now + 1000 * MS);
 	/*
-	 * Member 4 has no leader either. But the candidate counts it only after it has answered a
-	 * question of this node.
+	 * Member 4 has no leader either. But the candidate counts member 4 only after this member
+	 * has answered the candidate's question.
 	 */
 	now += MS;
 	member(4, false, 0, 0);
@@ -295,8 +295,8 @@ static bool is_adopted(unsigned int i, uint64_t instance, uint64_t digest)
 }
 
 /*
- * The kernel refused the value at @instance. If @instance is 0, it refused a grant or the renewal
- * of a grant.
+ * Tell the candidate that the kernel has refused the value at @instance. An @instance of 0 means
+ * that the kernel has refused to accept or renew a grant.
  */
 static void failed(uint64_t instance, int error)
 {
@@ -338,7 +338,7 @@ static void open_instances_get_reported_values_and_no_ops(void)
 	check(out.actions[1].type == ELECTION_NO_OP && out.actions[1].instance == 6);
 	/*
 	 * The kernel refuses the value at instance 7. The candidate soon proposes this value again,
-	 * and no other.
+	 * and proposes no other value.
 	 */
 	failed(7, -EAGAIN);
 	check(!out.count && election_wake(&e) <= now + 10 * MS);
@@ -479,8 +479,8 @@ static void candidate_without_progress_gives_up(void)
 }
 
 /*
- * P13: a voter has reported a vote, but the bytes of the value do not arrive. The candidate may
- * then ignore this voter's promise, provided that the other voters are a quorum.
+ * P13: in this test a voter reports a vote, but the bytes of the value do not arrive. The candidate
+ * may then ignore this voter's promise, provided that the other voters are a quorum.
  */
 static void voter_with_an_unavailable_value_is_ignored(void)
 {
@@ -534,16 +534,16 @@ static uint64_t time_without_progress(uint64_t timeout_max)
 
 /*
  * On slow links and disks, a new leader needs more time to get the undecided instances decided. So
- * the time limit for this grows with each lost election. With a fixed limit, the leader would
- * change each second, and no value would be decided.
+ * the time limit for these decisions grows with each lost election. With a fixed limit, the leader
+ * would change each second, and no value would be decided.
  */
 static void lost_election_extends_time_to_finish(void)
 {
 	granted_above(1);
 	check(time_without_progress(100 * MS) < 1300 * MS);
 	/*
-	 * The candidate gave up, which counts as a lost election. So the limit has doubled. Another
-	 * node now leads, but only for a short time, which does not reset the limit.
+	 * The candidate gave up, which counts as a lost election. So the limit has doubled. Now
+	 * another node leads for a short time. Such a short lead does not reset the limit.
 	 */
 	leader(0);
 	leader(BALLOT(3, 2));
@@ -582,7 +582,10 @@ static void long_timeout_extends_time_to_finish(void)
 	check(time_without_progress(5000 * MS) >= 20000 * MS);
 }
 
-/* P6: a promise counts once all its pages have arrived. */
+/*
+ * P6: a long promise arrives in several parts, called pages. The promise counts only after all its
+ * pages have arrived.
+ */
 static void incomplete_promise_does_not_count(void)
 {
 	prepares();
@@ -621,7 +624,8 @@ static void first_page_does_not_shorten_phase_1(void)
 
 /*
  * The candidate has already lost @losses elections, and begins phase 1. When @time has passed, a
- * voter refuses its ballot, so it loses again. Do this 100 times, and return the longest back-off.
+ * voter refuses the candidate's ballot, so the candidate loses again. Do this 100 times, and return
+ * the longest back-off.
  */
 static uint64_t back_off_after(uint64_t time, unsigned int losses)
 {
@@ -665,8 +669,9 @@ static void long_back_off_needs_a_long_phase_1(void)
 }
 
 /*
- * The kernel refuses a grant with -EINVAL if it knows of a vote at or above the grant's first
- * instance. The page of the promise with that vote may not have reached the candidate yet.
+ * The kernel refuses a grant with -EINVAL if the kernel knows of a vote at or above the grant's
+ * first instance. The candidate may not know that vote yet, because the page that reports it may
+ * still be on the way.
  */
 static void refused_grant_is_repeated_until_votes_arrive(void)
 {
@@ -708,7 +713,8 @@ static void refused_grant_is_repeated_until_votes_arrive(void)
 }
 
 /*
- * A candidate in phase 1 gives way to a leader only if the leader's ballot is higher than its own.
+ * A candidate in phase 1 gives way to a leader only if the leader's ballot is higher than the
+ * candidate's ballot.
  */
 static void leader_with_a_higher_ballot_ends_election(void)
 {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of the library's handle for applications (struct paxosnl_log): values, barriers, locks and
- * the expiry of locks. The linker replaces the calls to the kernel and to the clocks by functions
- * of this file, which simulate a group of three nodes in memory. Snapshots are real files.
+ * the expiry of locks. The linker redirects the library's calls to the kernel and to the clocks.
+ * These calls reach functions in this file, which simulate a group of three nodes in memory.
+ * Snapshots are real files.
  */
 #include <errno.h>
 #include <poll.h>
@@ -51,8 +52,8 @@ struct socket {
 };
 
 /*
- * A simulated channel. @values holds the values that were submitted and are not decided yet. The
- * channel has reported the decided values up to the instance @reported.
+ * A simulated channel. @values holds the values that were submitted and are not decided yet.
+ * @reported is the last instance that the channel has reported.
  */
 struct paxosnl_channel {
 	struct node *node;
@@ -189,8 +190,8 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 }
 
 /*
- * group_explain() calls paxosnl_group_get(). Both are in the same source file, so the linker cannot
- * replace that call. So replace group_explain() as a whole.
+ * group_explain() calls paxosnl_group_get(). Both are in the same source file, and the linker
+ * cannot redirect a call within one file. So replace group_explain() as a whole.
  */
 void __wrap_group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size)
 {
@@ -262,7 +263,7 @@ const char *__wrap_paxosnl_channel_error(struct paxosnl_channel *ch)
 	return "the kernel has refused";
 }
 
-/* A new leader may decide values twice, or in another order. */
+/* A new leader may decide a value twice, or may change the order of values. */
 static void channel_send(struct paxosnl_channel *ch)
 {
 	size_t i;
@@ -304,7 +305,7 @@ int __wrap_paxosnl_channel_enter(struct paxosnl_channel *ch, struct paxos_channe
 	return 0;
 }
 
-/* Make @node the node at which the following calls run, and return the handle of its program. */
+/* Let the following calls run at @node. Return the handle of that node's program. */
 static struct paxosnl_log *at(int node)
 {
 	here = &nodes[node];

@@ -202,7 +202,7 @@ static void json_pretty(void)
 	check(close_print(&p, "[\n{\n    \"a\": 1\n}\n]\n"));
 }
 
-/* After an error in the middle the output is still valid JSON. */
+/* If an error occurs in the middle of an item, the output is still valid JSON. */
 static void json_is_complete_after_an_error(void)
 {
 	struct print p;

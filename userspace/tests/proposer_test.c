@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * There are two kinds of tests of the proposer. Scripts list events and the actions that the
- * proposer must return. Random runs let several proposers work with simulated acceptors, while
- * datagrams are lost or delayed, and events are lost.
+ * There are two kinds of tests of the proposer. A script gives a series of events, and the actions
+ * that the proposer must return. In a random run, several proposers work with simulated acceptors.
+ * The simulation loses or delays datagrams, and it loses events.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -281,7 +281,7 @@ static void scripts_get_expected_actions(void)
 }
 
 /*
- * The back-off grows with each lost round, and is random, so that two proposers do not
+ * The back-off grows with each lost round. It is also random, so that two proposers do not
  * collide again.
  */
 static void lost_rounds_extend_random_back_off(void)
@@ -413,7 +413,7 @@ struct sim {
 	struct sim_message *queue;
 	unsigned int length;
 	struct sim_value log[SIM_INSTANCES];
-	/* Outcome and instance of each value, as the proposer returned them. */
+	/* The outcome and the instance that the proposer has returned for each value. */
 	uint8_t result[SIM_PROPOSERS][SIM_INSTANCES];
 	uint64_t where[SIM_PROPOSERS][SIM_INSTANCES];
 	unsigned int results[5];
@@ -728,8 +728,8 @@ static void sim_proposer_run(struct sim *sim, uint32_t proposer)
 }
 
 /*
- * Pick two nodes at random. If the sender knows the next chosen value that the receiver lacks, send
- * that value.
+ * Pick two nodes at random. Take the first instance that the second node has not learned. If the
+ * first node knows the value of that instance, send the value to the second node.
  */
 static void sim_gossip(struct sim *sim)
 {

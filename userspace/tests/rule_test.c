@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of the value rule: a table of cases, and a check of all possible votes at a fast ballot. In
- * the comments, n is the number of voters, Q1 the size of a quorum for promises, and F the size of
- * a fast quorum.
+ * the comments, n is the number of voters, Q1 is the size of a quorum for promises, and F is the
+ * size of a fast quorum.
  */
 #include <stdint.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 #include "rule.h"
 #include "tap.h"
 
-/* The fast and the classic ballot of node 1 for a given counter. */
+/* For a given counter, these are node 1's fast ballot and its classic ballot. */
 #define FAST(counter)		((uint64_t)(counter) << 17 | 1 << 1)
 #define CLASSIC(counter)	(FAST(counter) | 1)
 
@@ -71,8 +71,8 @@ static const struct rule_case cases[] = {
 	  { VOTE(FAST(2), 1), VOTE(FAST(2), 3), VOTE(FAST(2), 2) },
 	  RULE_FREE },
 	/*
-	 * n = 5, F = 4, Q1 = 3. Two reported votes and the votes of the two voters that did not
-	 * reply would be a fast quorum.
+	 * n = 5, F = 4, Q1 = 3. Two replies report the same value. If the two voters that did not
+	 * reply have voted for that value, too, the value has a fast quorum.
 	 */
 	{ "fast: two of three replies are enough: that value", 5, 4, 3,
 	  { VOTE(FAST(2), 2), VOTE(FAST(2), 1), VOTE(FAST(2), 2) },
@@ -152,8 +152,9 @@ static void void_returns_highest_ballot(void)
 }
 
 /*
- * Try all ways in which n acceptors can vote at one fast ballot, each for one of three values or
- * for none. If a value has F votes, the rule must return it for every set of at least Q1 replies.
+ * Try all ways in which n acceptors can vote at one fast ballot. Each acceptor votes for one of
+ * three values, or does not vote. If a value has F votes, the rule must return this value for every
+ * set of at least Q1 replies.
  */
 static void no_fast_quorum_is_overlooked(void)
 {

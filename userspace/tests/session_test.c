@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of sessions. Some tests use logs with a known result. Others use random logs, and compare
- * the result with that of a second algorithm, which reads the whole log at once.
+ * Tests of sessions. Some tests use logs with a known result. Others use random logs, and check the
+ * result against a second algorithm, which reads the whole log at once.
  */
 #include <endian.h>
 #include <errno.h>
@@ -300,8 +300,8 @@ static void forgotten_session_never_begins_again(void)
 	 * The next value has a sequence that is higher than its instance. Such a value must not
 	 * begin a session. Suppose that it did. The session could expire as soon as the horizon is
 	 * above the value's instance. The value's sequence could then still be above the horizon,
-	 * and any first value above the horizon may begin a session. So a late copy of the value
-	 * would begin the session again, and the value would be applied twice.
+	 * and a first value may begin a session if its sequence is above the horizon. So a late
+	 * copy of the value would begin the session again, and the value would be applied twice.
 	 */
 	check(append(t, VALUE, 9, STEP + 1) == PAXOSNL_SKIP_UNKNOWN);
 	fill(t, STEP + 5);
@@ -405,8 +405,8 @@ static void make_log(struct line *log)
 
 /*
  * Find the entries of @client that must be applied: the first entry with sequence 1, then the first
- * later entry with sequence 2, and so on until the session is closed. Set @at to the instance of
- * each sequence, and return the last sequence.
+ * later entry with sequence 2, and so on until the session is closed. Store the instance of each
+ * sequence in @at, and return the last sequence.
  */
 static uint64_t expected(const struct line *log, uint64_t client,
 			 unsigned int at[LOG_LENGTH + 1])

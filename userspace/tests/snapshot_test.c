@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of snapshots, of readers of the log, of the client's side of sessions, and of transfers of
- * snapshots. The linker replaces the requests to the kernel by functions that work on a log in
- * memory. Files and sockets are real.
+ * These tests cover snapshots, log readers, the client's side of sessions, and snapshot transfers.
+ * The linker redirects the requests to the kernel, so that they work on a log in memory. Files and
+ * sockets are real.
  */
 #include <endian.h>
 #include <errno.h>
@@ -144,7 +144,7 @@ static int save(FILE *file, void *fails)
 	return !fwrite(&state, sizeof(state), 1, file) || fails;
 }
 
-/* This callback ignores errors, as a careless application does. */
+/* This callback ignores errors, like the callback of a careless application. */
 static int load(FILE *file, void *data)
 {
 	return fread(&state, sizeof(state), 1, file) && getc(file) != EOF;
@@ -433,9 +433,10 @@ static void client_learns_that_its_session_has_ended(void)
 	first_value(&unborn);
 	check(unborn.applied == STEP + 1);
 	/*
-	 * Let two clients be idle for 2 s. The last value of @spared is below instance STEP, so its
-	 * session may have expired meanwhile. That client gets a new session. The last value of
-	 * @unborn is above STEP, so its session cannot expire yet. That client keeps its session.
+	 * Let two clients be idle for 2 s. The last value of @spared is at an instance below STEP,
+	 * so its session may have expired meanwhile. That client gets a new session. The last value
+	 * of @unborn is at an instance above STEP, so its session cannot expire yet. That client
+	 * keeps its session.
 	 */
 	spared.used -= 2000000;
 	unborn.used -= 2000000;
@@ -476,13 +477,13 @@ static void outcome_in_a_forgotten_session_is_not_known(void)
 }
 
 /**
- * struct line - the faults and the results of a transfer from a source to a receiver
+ * struct line - the faults to inject into a snapshot transfer, and the transfer's results
  * @other_key: the source has another key
- * @flip: position of a byte that is damaged on its way from the source, counted from 1; 0 = none
+ * @flip: damage the byte at this position in the source's data, counted from 1; 0 = none
  * @blocks: the receiver gives up after this number of blocks, 0 = never
- * @least: the receiver takes only a snapshot of this instance or a later one
+ * @least: the receiver takes a snapshot only if its instance is @least or higher
  * @received: set to the total size in bytes of the blocks that the receiver got
- * @nonce: set to the first bytes of the nonce of the source
+ * @nonce: set to the first bytes of the source's nonce
  */
 struct line {
 	bool other_key;
@@ -555,7 +556,7 @@ static void transfer_sends_only_missing_and_damaged_blocks(void)
 	check(!ftruncate(open_file("partial"), 2 * LENGTH));
 	check(!transfer(&line) && line.received / SNAPSHOT_BLOCK == 1);
 	check(!restart(&application) && state.count == 1);
-	/* The next snapshot differs in its first and its last block. */
+	/* The next snapshot differs from this snapshot in the first block and in the last block. */
 	group.node = 1;
 	value(7, 2);
 	state.count = 2;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of submitters: single steps, and random runs with a simulated network and leader. In the
- * random runs, a table of sessions checks the leader's log. A "completion" is the kernel's report
- * that a submitted value is chosen, together with the value's instance.
+ * Tests of submitters. A submitter decides which values of a session to submit, and which to submit
+ * again. Some tests check single steps. Others are random runs with a simulated network and leader.
+ * In the random runs, a table of sessions checks the leader's log. A "completion" is the kernel's
+ * report that a submitted value is chosen. The report includes the value's instance.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -91,7 +92,7 @@ static void skipped_values_are_submitted_again(void)
 	check(!complete(s, 3, 2));
 	/*
 	 * Value 1 has no completion yet. The submitter must not submit values 2 and 3 again now,
-	 * because they might be skipped again.
+	 * because the nodes would skip them again if they were chosen before value 1.
 	 */
 	check(!paxosnl_submitter_next(s));
 	check(!complete(s, 1, 3));
@@ -141,8 +142,8 @@ static void unapplied_values_are_submitted_again(void)
 		check(paxosnl_submitter_next(s) == i);
 	check(!paxosnl_submitter_next(s));
 	/*
-	 * After the timeout, value 2 is to be submitted again. But it is chosen before that
-	 * happens.
+	 * After the timeout, the submitter wants to submit value 2 again. But value 2 is chosen
+	 * before the submitter does so.
 	 */
 	paxosnl_submitter_again(s);
 	check(!complete(s, 2, 3));
@@ -172,8 +173,8 @@ static void lost_completion_is_found_in_the_log(void)
 
 /*
  * A value that was submitted twice may be in the log twice. All nodes apply it at the first of the
- * two instances, but a channel may report only the second. So the submitter must not trust the
- * completion of such a value.
+ * two instances, but the kernel's completion may report only the second instance. So the submitter
+ * must not trust the completion of such a value.
  */
 static void completion_of_a_resubmitted_value_is_stale(void)
 {
@@ -203,10 +204,10 @@ static void completion_of_a_resubmitted_value_is_stale(void)
 }
 
 /*
- * The submitter keeps each value's state in a slot, and counts there how often it has submitted the
- * value. If a value was submitted more than once, the client must read the log to find its
- * instance. So the count must restart at 0 when the slot is reused. If it did not, the client would
- * read the log for each new value.
+ * The submitter keeps each value's state in a slot. This state includes a count of the value's
+ * submissions. If a value was submitted more than once, the client must read the log to find the
+ * value's instance. So the count must restart at 0 when the slot is reused. Otherwise the client
+ * would read the log for each new value.
  */
 static void reused_slot_counts_submissions_from_0(void)
 {
@@ -260,7 +261,7 @@ static void closed_session_submits_nothing(void)
 	paxosnl_submitter_close(s);
 }
 
-/* A session that another process began. */
+/* The submitter continues a session that another process began. */
 static void resumed_session_continues(void)
 {
 	struct paxosnl_delivery delivery;
@@ -355,8 +356,8 @@ static void world_submit(struct world *w, uint64_t sequence)
 	unsigned int i;
 
 	/*
-	 * The real kernel refuses a value while an earlier copy of it is still on the way. Runs
-	 * with lost completions simulate this.
+	 * The real kernel refuses a value while an earlier copy of it is still on the way. This
+	 * test simulates the refusal only in runs that lose completions.
 	 */
 	for (i = 0; w->completion_loss && i < w->count; i++)
 		if (w->way[i] == sequence)
@@ -369,7 +370,7 @@ static void world_submit(struct world *w, uint64_t sequence)
 		w->way[w->count++] = sequence;
 }
 
-/* Report a completion. After -ESTALE read the log, as a client would. */
+/* Report a completion. If the result is -ESTALE, read the log like a real client. */
 static void world_tell(struct world *w, uint64_t sequence, uint64_t instance)
 {
 	uint64_t i = w->at[paxosnl_submitter_applied(w->s)];
@@ -441,7 +442,7 @@ static void world_run(struct world *w, unsigned int window)
 			world_submit(w, sequence);
 		if (w->count && random_below(2))
 			world_choose(w);
-		/* A timeout, sometimes too early. */
+		/* Simulate a timeout. Sometimes it comes while values are still on the way. */
 		if ((!sequence && !w->count) ||
 		    (w->loss && w->count < ROUTE / 2 && !random_below(200)))
 			paxosnl_submitter_again(w->s);
@@ -465,8 +466,8 @@ static void random_faults_apply_each_value_once(void)
 		w.disorder = random_below(60);
 		w.completion_loss = random_below(2) * random_below(30);
 		/*
-		 * Runs with lost completions simulate the real kernel. For each submission, the
-		 * kernel reports only the first instance of the value, or no instance. It never
+		 * The runs that lose completions behave like the real kernel. For each submission,
+		 * the kernel reports only the first instance of the value, or no instance. It never
 		 * reports a duplicate, so turn duplicates off in these runs.
 		 */
 		if (w.completion_loss)

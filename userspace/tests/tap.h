@@ -40,8 +40,8 @@ static char tap_note[160];	/* printed with a failed check: the case or step */
 	} while (0)
 
 /*
- * A failed test may leak memory. The leak checker ends the program without flushing stdout,
- * so flush it here.
+ * A failed test may leak memory. The leak checker then ends the program without flushing stdout, so
+ * flush stdout here.
  */
 #define finish()							\
 	(printf("1..%d\n", tap_count), fflush(stdout), tap_failed ? 1 : 0)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * udp_tunnel6_xmit_skb() has one argument more since Linux 6.17. Since Linux 7.2
+ * Linux 6.17 added an argument to udp_tunnel6_xmit_skb(). In Linux 7.2 and later,
  * setup_udp_tunnel_sock() takes a struct sock and not a struct socket.
  */
 #ifndef _PAXOS_COMPAT_NET_UDP_TUNNEL_H

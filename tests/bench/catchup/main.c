@@ -3,11 +3,11 @@
  * catchup COUNT BYTES [LOSS]: measures how many instructions it takes for a learner to catch up.
  *
  * Node 1 in the namespace n1 first decides COUNT values of BYTES bytes. It is the only voter, so
- * this is quick. Then node 2 in n2 joins as a learner. The result includes the instructions of both
- * nodes until the learner has all values.
+ * this is quick. Then node 2 in n2 joins as a learner. The result counts the instructions that both
+ * nodes run from then on, until the learner has all values.
  *
- * LOSS is the packet loss in per cent that the caller has configured for n2. The program only
- * copies this number into the result.
+ * If the caller has configured packet loss for n2, LOSS gives that loss in per cent. The program
+ * only copies this number into the result.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -80,7 +80,7 @@ static void await(struct paxosnl *nl, uint64_t count)
 	exit(1);
 }
 
-/* Decide @count values with one ballot. A single voter decides each of them at once. */
+/* Decide @count values with one ballot. The only voter decides each value immediately. */
 static void fill(struct paxosnl *nl, uint64_t count, size_t bytes)
 {
 	static char value[PAXOS_VALUE_MAX];

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sends the datagrams of a commit between kernel sockets, without protocol, state or locks. This
- * is roughly the least that a commit can cost, hence the name "floor".
+ * Sends the datagrams that are needed to decide a value (a "commit"). They travel between kernel
+ * sockets, without protocol, state or locks. This is roughly the least that a commit can cost,
+ * hence the name "floor".
  *
  * This module creates its sockets in the same way as paxos.ko, but it sends differently. It uses
  * alloc_skb() and udp_tunnel_xmit_skb(), while paxos.ko avoids both for IPv4 in order to save work
  * (see kmod/xmit.c). So the result is a baseline, and not an exact lower bound.
  *
- * Each open file is a node, in the network namespace of the process that opened it.
+ * Each open file of /dev/paxos_floor is a node. The node is in the network namespace of the process
+ * that opened the file.
  */
 
 #include <linux/fs.h>

@@ -25,13 +25,13 @@ struct floor_end {
 };
 
 /**
- * struct floor_run - run rounds: send a datagram to each peer and wait for all answers
+ * struct floor_run - a run of rounds; a round sends each peer a datagram and awaits the answers
  * @rounds: number of rounds
  * @burst: number of rounds that start together
  * @ask: size in bytes of the datagram that is sent to each peer
  * @pad: zero
- * @took: address of an array of __u64, which gets the time of each burst in nanoseconds, from the
- *	first datagram to the last answer
+ * @took: address of an array of __u64. The array gets the duration of each burst in nanoseconds,
+ *	measured from the first datagram to the last answer.
  */
 struct floor_run {
 	__u32	rounds;

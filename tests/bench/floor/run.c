@@ -2,7 +2,7 @@
 /*
  * run NODES BYTES OUTSTANDING COUNT: measures the cost of the datagrams that the module would send
  * for COUNT values. A datagram contains as many values as fit, but at most OUTSTANDING. Each
- * datagram gets one answer. Node i is 10.0.0.i in the namespace ni.
+ * datagram gets one answer. Node I has the address 10.0.0.I and is in the namespace nI.
  */
 #include <arpa/inet.h>
 #include <errno.h>

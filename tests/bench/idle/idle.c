@@ -50,7 +50,7 @@ static void lead(unsigned int groups)
 		exit(1);
 	}
 	for (i = 0; i < groups; i++) {
-		/* Taking all grants is slow, so renew the earlier ones before they expire. */
+		/* This loop is slow, so renew the earlier grants before they expire. */
 		if (i % 100 == 99)
 			renew(i);
 		name(group, sizeof(group), i);

@@ -63,8 +63,8 @@ uint64_t clock_idle(void)
 /**
  * clock_check - exit unless an instruction takes one nanosecond
  *
- * Times a loop of known length. Uses the shortest of several tries, because interrupts and other
- * processes add instructions.
+ * Measures the time of a loop of known length. Uses the shortest of several tries, because
+ * interrupts and other processes add instructions.
  */
 void clock_check(void)
 {

@@ -4,9 +4,9 @@
  * connection.
  *
  * This client is as cheap as possible, so that its own instructions add little to the result. After
- * the first Put, it sends each HTTP header as an index into HPACK's tables. It does not parse the
- * content of an answer, but only the frame headers. An answer without a DATA frame means that the
- * Put has failed, and the program then ends.
+ * the first Put, it sends each HTTP header as an index into HPACK's tables. It parses only the
+ * frame headers of an answer, and ignores the content. An answer without a DATA frame means that
+ * the Put has failed, and the program then ends.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -74,7 +74,7 @@ static void send_all(const uint8_t *bytes, size_t length)
 	}
 }
 
-/* Open the largest receive window, so that it needs no update later. */
+/* Announce the largest receive window, so that the window needs no update later. */
 static void introduce(void)
 {
 	static const char preface[] = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -139,8 +139,8 @@ static uint8_t *text(uint8_t *to, const char *t)
 
 /*
  * Write the HTTP headers of a request. The method POST and the scheme http are in HPACK's static
- * table. The first request adds the headers path, authority, content-type and te to the dynamic
- * table. Later requests refer to these four by the indexes 65, 64, 63 and 62.
+ * table. The first request adds the headers "path", "authority", "content-type" and "te" to the
+ * dynamic table. Later requests refer to these four by the indexes 65, 64, 63 and 62.
  */
 static uint8_t *headers(uint8_t *to)
 {

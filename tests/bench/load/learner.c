@@ -16,7 +16,7 @@ static struct paxosnl *learner;
 static unsigned int learner_node;
 
 /**
- * learner_open - open handles of the learner and the voters
+ * learner_open - open a netlink handle for the learner and for each voter
  * @group: name of the group; it must already exist at the learner, with all voters as members
  * @voters: number of voters; they are the nodes 1 to @voters, and node 1 leads
  * @node: id of the learner
@@ -34,7 +34,7 @@ void learner_open(const char *group, unsigned int voters, unsigned int node)
 }
 
 /**
- * learner_admit - add the learner to the members of all voters
+ * learner_admit - add the learner as a member at each voter
  */
 void learner_admit(void)
 {

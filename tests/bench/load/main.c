@@ -4,8 +4,8 @@
  * reports the cost of COUNT values. Before the measurement, the program warms up the caches with
  * 2 * OUTSTANDING + min(COUNT, 200) values.
  *
- * WHERE tells the program how to reach the leader. Its form depends on SYSTEM: an IPv4 address for
- * "etcd", the path of a socket for "twin", and the name of a group for "paxos-volatile".
+ * WHERE tells the program how to reach the leader. Depending on SYSTEM, WHERE is an IPv4 address
+ * for "etcd", the path of a socket for "twin", and the name of a group for "paxos-volatile".
  *
  * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
  * node after the warm-up, and starts the measurement when the node begins to receive instances.
@@ -23,7 +23,7 @@
 #include "target.h"
 
 #define NODES_MAX	15
-#define ADMIT_MAX	100000	/* fail if the learner has received nothing after so many values */
+#define ADMIT_MAX	100000	/* fail if the learner has nothing after this many values */
 
 /**
  * struct load - a run
@@ -34,7 +34,7 @@
  * @count: number of values to measure
  * @sent: number of values submitted
  * @done: number of values completed
- * @begun: time at which each value was submitted, indexed by its number; 0 = not in flight
+ * @begun: time at which each value was submitted, indexed by value number; 0 = not in flight
  */
 struct load {
 	const struct target *target;

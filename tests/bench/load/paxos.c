@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The target "paxos-volatile" (see target.h): submits values to the module through a channel of
- * libpaxosnl, which is a file descriptor that accepts many values in one system call. The node in
- * this network namespace leads.
+ * libpaxosnl. A channel is a file descriptor that accepts many values in one system call. The node
+ * in this network namespace leads.
  */
 #include <errno.h>
 #include <stdio.h>

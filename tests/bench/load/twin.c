@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The target "twin" (see target.h), which runs the protocol in userspace (see ../twin/twin.h).
- * Submits values to the leader's process over a Unix socket.
+ * The target "twin" (see target.h). This system runs the protocol in userspace (see
+ * ../twin/twin.h). The code here submits values to the leader's process over a Unix socket.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -16,7 +16,7 @@
 static int fd = -1;
 static struct client_chosen chosen;	/* values that twin_reap() has not returned yet */
 
-/* The leader creates the socket when it has its grant, so retry until then. */
+/* The leader creates the socket only after getting its grant, so retry until the socket exists. */
 static void twin_open(const char *path)
 {
 	struct sockaddr_un addr = { .sun_family = AF_UNIX };

@@ -3,8 +3,9 @@
  * A QEMU plugin that counts how often each block of instructions runs during a measurement. The
  * guest marks the beginning and the end of a measurement with the instructions in mark.h.
  *
- * The plugin's argument is out=FILE. When QEMU exits, the plugin writes a line for each block to
- * FILE. The line has the number of instructions that ran in the block, and the block's address.
+ * The plugin's argument is out=FILE. When QEMU exits, the plugin writes FILE, with one line for
+ * each block. The line has the number of instructions that ran in the block, and the block's
+ * address.
  */
 #include <stdbool.h>
 #include <stdio.h>

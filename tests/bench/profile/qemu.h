@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The declarations of QEMU 10's qemu-plugin.h that the profiler uses. No package of Debian has that
- * header.
+ * The profiler needs these declarations from QEMU 10's qemu-plugin.h. They are repeated here,
+ * because no Debian package has that header.
  */
 #ifndef _PAXOS_BENCH_QEMU_H
 #define _PAXOS_BENCH_QEMU_H

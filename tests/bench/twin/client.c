@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Receives values from the client over a Unix socket, and reports which are chosen. There is only
- * one client at a time.
+ * Receives values from the client over a Unix socket, and reports which values are chosen. There is
+ * only one client at a time.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -17,7 +17,7 @@
 /**
  * struct waiting - the last message of the client
  * @submit: header of the message
- * @done: number of its values that the core has accepted
+ * @done: how many values of the message the core has taken
  * @bytes: the whole message
  */
 struct waiting {
@@ -108,7 +108,7 @@ void client_ready(struct twin *twin, int fd)
 
 /*
  * Free the completed submissions. Do not report them to the client here, because client_decided()
- * reports them all as one range.
+ * reports all newly chosen values in one message.
  */
 void client_done(struct paxos_outbox *ob)
 {

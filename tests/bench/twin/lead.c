@@ -88,7 +88,7 @@ static void begin(struct twin *twin)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_INIT };
 
-	/* The core refuses this until all nodes have started, so the caller retries. */
+	/* The core refuses INIT until all nodes have started, so the caller retries. */
 	ask(twin, &ev);
 	again_at = ev.now + AGAIN_MS;
 }
@@ -96,7 +96,8 @@ static void begin(struct twin *twin)
 /**
  * lead_go_on - take the next step towards leading, or renew the grant
  *
- * Call this function after each event, and at the time that lead_deadline() returns.
+ * Call this function after each event. Also call it when the deadline from lead_deadline() has
+ * come.
  *
  * Return: true if this node leads.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * twin NODE NODES [PATH]: runs node NODE of a group of NODES nodes, with the module's core in this
- * process. With PATH the node leads, and receives values at that Unix socket.
+ * twin NODE NODES [PATH]: runs the module's core in this process, as node NODE in a group of NODES
+ * nodes. If PATH is given, the node becomes the leader, and receives values at the Unix socket
+ * PATH.
  */
 #include <errno.h>
 #include <stdio.h>

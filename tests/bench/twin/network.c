@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Sends and receives datagrams, many with each system call. */
+/* Sends and receives datagrams. One system call handles many datagrams. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/in.h>
@@ -120,7 +120,10 @@ void network_queue(struct twin *twin, const struct paxos_header *header,
 		if (n_messages < OUT)
 			continue;
 		network_flush(twin);
-		/* The flush freed all buffers. Keep this one if the message has more receivers. */
+		/*
+		 * The flush freed all buffers. Reserve this buffer again if the message has more
+		 * receivers.
+		 */
 		if (to & (to - 1))
 			n_buffers = (unsigned int)(buffer - out) + 1;
 	}

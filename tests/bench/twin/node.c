@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Runs the core of a node with its memory and clock, as the module does. */
+/* Runs the core of a node, and gives the core its memory and the time, as the module does. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The userspace twin of the module: runs the code of kmod/core in one process for each node, with
- * epoll and UDP sockets. It has nothing to do with the "twins" of overview.rst.
+ * The program "twin" is a userspace counterpart of the module. It runs the code of kmod/core with
+ * epoll and UDP sockets, in one process for each node. The program's name has nothing to do with
+ * the "twins" of overview.rst.
  */
 #ifndef _PAXOS_BENCH_TWIN_H
 #define _PAXOS_BENCH_TWIN_H
@@ -14,7 +15,7 @@
 
 /**
  * struct twin - a node
- * @id: id of the node; node i is 10.0.0.i
+ * @id: id of the node; node i has the address 10.0.0.i
  * @nodes: number of nodes, which are all voters
  * @core: the core
  * @pool: memory of the core

@@ -97,8 +97,8 @@ static void note(struct sim *sim, struct sim_node *node, const struct paxos_note
 	if (note->type != PAXOS_NOTE_CHOSEN)
 		return;
 	/*
-	 * A note with @upto reports a range of instances. state() has already checked their values,
-	 * so only check that the range ends within the decided prefix.
+	 * If @upto is set, the note reports a range of instances. state() has already checked their
+	 * values, so only check that the range ends within the decided prefix.
 	 */
 	if (note->upto ? note->upto > node->core.log.prefix :
 			 !is_chosen(sim, node, note->instance, &note->id))

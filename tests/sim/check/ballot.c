@@ -3,8 +3,8 @@
  * This checker watches these rules:
  *
  * - P10: only a voter hands out ballots. It hands out each ballot once, and the ballot is above all
- *   ballots that the voter has seen. The program that gets the ballot is its owner, and prepares
- *   the ballot only once. The node's own acceptor promises the ballot before PREPARE leaves.
+ *   ballots that the voter has seen. The program that gets the ballot is its owner, and must not
+ *   prepare the ballot twice. The node's own acceptor promises the ballot before PREPARE leaves.
  * - P11: only the owner may use a ballot, and only until the owner drops it. The node votes before
  *   it sends ACCEPT.
  * - P16: a node stops using a ballot when it has received a higher one. A leader stops as soon as
@@ -22,7 +22,7 @@ static void check_hand_out(struct sim *sim, struct sim_node *node, const struct 
 	 * Report a repeated ballot only if the node has not restarted in between. A node that has
 	 * lost its memory gets a new incarnation, and may then hand out a ballot that it has used
 	 * before. This is safe, because the new incarnation votes only after a change of the
-	 * membership. After that change, no ballot that was prepared earlier can be used (P12).
+	 * membership. After that change, no node can use a ballot that was prepared earlier (P12).
 	 */
 	if (a && a->number == node->starts)
 		sim_fail(sim, "ballot: node %u hands %s out twice", node->id,

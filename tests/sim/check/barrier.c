@@ -10,7 +10,7 @@
  * - The decided prefix of the reading node has reached the point.
  *
  * A value can also be chosen in a fast round, without any votes at a classic ballot. This checker
- * treats such a value as chosen only once a node has learned it, because no client can get the
+ * treats such a value as chosen only after a node has learned it, because no client can get the
  * result any earlier.
  *
  * A leader sends no heartbeat to itself, but the checker counts the leader among the voters that
@@ -141,7 +141,7 @@ void seen_point(struct sim *sim, struct sim_node *node, uint64_t number, uint64_
 			 (unsigned long long)point, why);
 }
 
-/* Record during which event of the simulation a leader makes each of its heartbeats. */
+/* When a leader makes a heartbeat, store the number of the simulation's current event. */
 static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {
 	struct attempt *a;
@@ -163,8 +163,8 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 		abort();
 	/*
 	 * If the outbox has no room for a heartbeat, the leader skips that heartbeat's number.
-	 * Treat the skipped heartbeats as if the leader had made them together with this one,
-	 * because they were due no later than this one.
+	 * Treat the skipped heartbeats as if the leader had made them now, because they were due no
+	 * later than the heartbeat in @msg.
 	 */
 	while (a->n_beats < msg->heartbeat.number)
 		a->beat[a->n_beats++] = sim->events;

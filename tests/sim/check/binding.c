@@ -6,7 +6,8 @@
  * - P24: a message that has the node's own id as the sender.
  * - P24: a message with the identity of another group, unless it is a HELLO or an INIT.
  * - P24: a PREPARE, PROMISE, ACCEPT, ACCEPTED, HEARTBEAT or ANY whose sender uses another version
- *   of the membership, or is not listed in the membership with its incarnation.
+ *   of the membership. These messages must also be ignored if the membership does not list the
+ *   sender with the sender's incarnation.
  * - P24: a FAST_ACCEPT whose sender uses another version of the membership.
  * - P10: a PREPARE, ACCEPT or leader's HEARTBEAT whose ballot does not belong to the sender.
  * - P10: an ACCEPT with a fast ballot.
@@ -14,7 +15,7 @@
 #include "ballot.h"
 #include "check.h"
 
-/* The state that such a message must not change. */
+/* The parts of a node's state that an ignored message must not change. */
 struct snapshot {
 	uint64_t record;
 	uint64_t highest;
@@ -119,8 +120,8 @@ static void event(struct sim *sim, struct sim_node *node, const struct paxos_eve
 	if (!foreign)
 		after.highest = before.highest;
 	/*
-	 * The target for catching up may fall in any step, because a node may stop asking for
-	 * instances that no member has.
+	 * @target is the instance up to which the node wants to catch up. It may fall in any step,
+	 * because a node may stop asking for instances that no member has.
 	 */
 	if (after.target < before.target)
 		after.target = before.target;

@@ -6,8 +6,8 @@
 #include "check.h"
 
 /*
- * Only the first checker that fails is reported. So a checker that finds the cause of a failure
- * comes before the checkers that find only its effects.
+ * Only the first checker that fails is reported. So the order matters: checkers that find the cause
+ * of a failure come first, and checkers that find only its effects come later.
  */
 static const struct checker *const checkers[] = {
 	&checker_binding,
@@ -86,8 +86,8 @@ void check_make(struct sim *sim, struct sim_node *node, const struct paxos_msg *
 }
 
 /*
- * The node has voted, but has not made the ACCEPTED yet. Show the checkers an ACCEPTED for the vote
- * now.
+ * The node may have voted at @instance without making the ACCEPTED yet. If so, build an ACCEPTED
+ * for the vote, and show it to the checkers now.
  */
 static void check_early(struct sim *sim, struct sim_node *node, uint64_t instance)
 {
@@ -181,7 +181,7 @@ void check_note(struct sim *sim, struct sim_node *node, const struct paxos_note 
 				checkers[i]->note(sim, node, note);
 }
 
-/* Called after each step, when its notes were delivered. */
+/* Called at the end of each step, after the step's notes have been delivered. */
 void check_end_step(struct sim *sim, struct sim_node *node)
 {
 	history_end_step(sim, node);

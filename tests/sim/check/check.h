@@ -10,14 +10,15 @@
 #include "history.h"
 
 /**
- * struct checker - functions that watch some rules of the protocol; all may be NULL
+ * struct checker - functions that watch some rules of the protocol; each may be NULL
  * @name: name of the checker
- * @receive: called before a node handles a message of another node
+ * @receive: called before a node handles a message from another node
  * @event: called after a node has handled an event, before @make is called for its messages
- * @make: called for each message that a node makes. If the ACCEPTED for a vote is delayed or waits
- *	for the disk, @make is also called with an ACCEPTED in the step in which the node votes.
+ * @make: called for each message that a node makes. The ACCEPTED for a vote may be delayed, or may
+ *	wait for the disk. Then @make is also called early, in the step in which the node votes,
+ *	with an ACCEPTED that check.c builds.
  * @leave: called when a message leaves the node, or when the node handles its own message
- * @state: called after each step, once @make was called for the step's messages
+ * @state: called at the end of each step, after @make has been called for the step's messages
  * @note: called for each note of a node
  * @end: called at the end of a run, if no checker has failed
  */

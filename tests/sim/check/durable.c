@@ -73,8 +73,8 @@ void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *
 }
 
 /*
- * Members report their batch numbers to each other. Get the highest batch number of @member that is
- * stored on the disk of @node.
+ * Members report their batch numbers to each other. @node stores the reported numbers on its disk.
+ * Get the highest number that @node has stored for @member.
  */
 uint64_t durable_seen(const struct sim *sim, const struct sim_node *node,
 		      const struct sim_node *member)

@@ -3,9 +3,10 @@
  * ANY is the message that opens a span of instances for fast rounds. The owner of a ballot is the
  * node that made the ballot. This checker watches these rules:
  *
- * - P3: a voter votes at a fast ballot only if it has received ANY for the instance since its last
- *   start, or if the owner of the ballot asks for the vote.
- * - P14: the owner sends ANY only for instances where the promises allow any value.
+ * - P3: a voter votes at a fast ballot only in two cases. Either the voter has received ANY for the
+ *   instance since the voter last started, or the owner of the ballot asks for the vote.
+ * - P14: the owner sends ANY only for instances where the promises leave the choice of the value
+ *   free.
  * - P15: the owner sends ACCEPT for an instance of a span only after it has received the fast votes
  *   of a quorum. The value in the ACCEPT must be one that these votes allow.
  * - P28: within the spans of one leader, a value is chosen at most once.
@@ -44,7 +45,7 @@ static void check_votes(struct sim *sim, struct sim_node *node, const struct pax
 	const struct paxos_span *any = &w->any[owner - 1];
 	uint16_t i;
 
-	/* A node without members sends no ANY, so the checker cannot see its spans. */
+	/* A node that is alone in its group sends no ANY, so the checker cannot see its spans. */
 	if (!node->core.members)
 		return;
 	for (i = 0; i < msg->n_entries; i++) {
@@ -68,7 +69,7 @@ static void check_votes(struct sim *sim, struct sim_node *node, const struct pax
 	}
 }
 
-/* Get the fast vote of a voter if the leader has received it, or NULL. */
+/* Returns a voter's fast vote if the leader has received that vote. Otherwise returns NULL. */
 static const struct vote *heard_vote(const struct instance *in, uint32_t index, uint64_t ballot)
 {
 	const uint32_t leader = paxos_ballot_node(ballot);
@@ -78,8 +79,8 @@ static const struct vote *heard_vote(const struct instance *in, uint32_t index, 
 }
 
 /*
- * Count the fast votes for the value @id that the leader has received. If @id is NULL, count the
- * votes for all values.
+ * Among the fast votes that the leader has received, count the votes for the value @id. If @id is
+ * NULL, count the votes for all values.
  */
 static uint32_t count_heard(const struct instance *in, uint64_t ballot, const struct paxos_vid *id)
 {
@@ -144,8 +145,8 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
  * value chosen at a lower instance. The search begins at the leader's first span. Two kinds of
  * values may be chosen twice, so skip them:
  *
- * - Values of the clients in client.c, whose ids are below SIM_CANDIDATES. These clients submit
- *   values again by themselves.
+ * - Values of the clients in client.c, because these clients submit values again by themselves. The
+ *   ids of these clients are below SIM_CANDIDATES.
  * - Values of clients whose node has used a relay, because a relay also submits values again.
  */
 static void check_once(struct sim *sim, const struct group *group, uint64_t s)

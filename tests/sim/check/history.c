@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Records the history of a run. */
+/* This file records the history of a run. */
 
 #include <stdlib.h>
 
@@ -156,7 +156,7 @@ bool history_is_opened(const struct instance *in, uint64_t ballot)
 	return history_request(in, paxos_ballot_fast(ballot));
 }
 
-/* promised(s) in Documentation/protocol.rst */
+/* Returns the ballot that Documentation/protocol.rst calls promised(s). */
 uint64_t history_promised(const struct group *group, const struct instance *in, uint8_t node)
 {
 	return max(group->promise[node - 1].ballot, in->voter[node - 1].promised);
@@ -197,8 +197,8 @@ static struct group *find_group(struct sim *sim, const uint8_t identity[PAXOS_ID
 }
 
 /*
- * A crash may destroy votes for which the node has not sent ACCEPTED yet. Remove these votes from
- * the history.
+ * A crash may destroy a vote if the node has not sent ACCEPTED for it yet. Remove the destroyed
+ * votes from the history.
  */
 static void forget_lost_votes(struct voter *v, const struct paxos_slot *slot)
 {
@@ -238,7 +238,7 @@ void history_restart(struct sim *sim, struct sim_node *node)
 			forget_lost_votes(v, paxos_log_find(&node->core.log, s));
 			/*
 			 * P33: the node may forget its promises for a decided instance, because it
-			 * reports and accepts only the chosen value there, at any ballot.
+			 * reports and accepts only the chosen value there, whatever the ballot is.
 			 */
 			if (s <= w->prefix)
 				v->promised = 0;
@@ -279,7 +279,10 @@ static void record_change(struct sim *sim, struct group *group, const struct pax
 	group->change = c;
 }
 
-/* Called after each step. Assigns the node to its group once it has adopted an identity. */
+/*
+ * Called after each step. If the node has adopted an identity, this function assigns the node to
+ * the group with that identity.
+ */
 void history_adopt(struct sim *sim, struct sim_node *node)
 {
 	struct witness *w = history_witness(sim, node);
@@ -304,8 +307,8 @@ void history_adopt(struct sim *sim, struct sim_node *node)
 	}
 	w->group = group;
 	/*
-	 * A new incarnation may forget what the old one promised, because it counts as a different
-	 * voter.
+	 * A new incarnation may forget what the old one promised, because the new incarnation
+	 * counts as a different voter.
 	 */
 	memset(&group->promise[node->id - 1], 0, sizeof(group->promise[0]));
 	group->bound[node->id - 1] = 0;
@@ -314,8 +317,9 @@ void history_adopt(struct sim *sim, struct sim_node *node)
 }
 
 /*
- * Record a page of a promise. Ignore the page if an earlier page is missing, or if the page reports
- * a vote at or above the ballot of the attempt. P6, P13
+ * A long promise is sent in several messages, called pages. Record one page. Ignore the page if an
+ * earlier page is missing, or if the page reports a vote at or above the ballot of the attempt. P6,
+ * P13
  */
 static void record_promise(struct attempt *a, uint8_t from, const struct paxos_msg *msg)
 {
@@ -458,9 +462,9 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 }
 
 /*
- * Members report their decided prefixes. Such a report is valid only if it comes from the
- * incarnation in the member's last HELLO, so a HELLO with a new incarnation voids the earlier
- * reports. Returns true if the message is a HELLO, or has the same incarnation as the last HELLO.
+ * Members report their decided prefixes. Such a report is valid only if it has the same incarnation
+ * as the member's last HELLO. So if a HELLO has a new incarnation, the earlier reports become
+ * invalid. Returns true if the message is a HELLO, or has the same incarnation as the last HELLO.
  */
 static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t type)
 {
@@ -476,10 +480,10 @@ static bool is_reporter(struct witness *w, const struct paxos_header *h, uint8_t
 }
 
 /*
- * P24: may the node act on this message? Heartbeats and the messages of phases 1 and 2 must come
- * from a voter that uses the same membership as the node. Other messages may come from any member
- * with a known incarnation. @known is set if the message has the same incarnation as the sender's
- * last HELLO.
+ * P24: may the node act on this message? PREPARE, PROMISE, ACCEPT, ACCEPTED, HEARTBEAT and ANY must
+ * come from a voter that uses the same membership as the node. Other messages may come from any
+ * member with a known incarnation. @known is set if the message has the same incarnation as the
+ * sender's last HELLO.
  */
 static bool is_of_version(struct sim *sim, const struct sim_node *node,
 			  const struct paxos_header *h, uint8_t type, bool known)
@@ -499,8 +503,8 @@ static bool is_of_version(struct sim *sim, const struct sim_node *node,
  * P34: does the node accept the message as new, rather than drop it as a possible replay? A sender
  * proves that its HELLO is new by echoing a recent nonce of this node. The node requires this proof
  * if the HELLO has an unknown incarnation or boot. If the group has a key, two more rules apply.
- * The node also requires the proof if the HELLO has a sequence number that was used before. And it
- * accepts other types of messages only from a sender that has given the proof.
+ * The node also requires the proof if the HELLO has a sequence number that was used before. And the
+ * node accepts other types of messages only from a sender that has given the proof.
  */
 static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 		   const struct paxos_msg *msg)
@@ -539,7 +543,10 @@ void history_receive(struct sim *sim, struct sim_node *node, const struct paxos_
 	reports = is_reporter(w, header, msg->type);
 	if (!group)
 		return;
-	/* Record the prefix in a HELLO even if this node has not adopted the identity yet. */
+	/*
+	 * Record the prefix that a HELLO reports, even if this node has not adopted the identity
+	 * yet.
+	 */
 	if (msg->type == PAXOS_WIRE_HELLO)
 		w->reported[header->sender - 1] = max(w->reported[header->sender - 1],
 						      msg->hello.prefix);
@@ -585,8 +592,8 @@ static void drop_owner(struct group *group, const struct sim_node *node, uint64_
 }
 
 /*
- * Called after each step. If the step has handled a program's request without an error, records
- * that request.
+ * Called after each step. If the step has handled a program's request without an error, this
+ * function records the request.
  */
 void history_event(struct sim *sim, struct sim_node *node, const struct paxos_event *ev)
 {
@@ -761,7 +768,7 @@ void history_leave(struct sim *sim, struct sim_node *node, const struct paxos_ms
 	}
 }
 
-/* Called after each step, when its messages and notes were handled. */
+/* Called at the end of each step, after the step's messages and notes have been handled. */
 void history_end_step(struct sim *sim, struct sim_node *node)
 {
 	struct witness *w = history_witness(sim, node);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The history of a run, in which the checkers look for violations. The history is built from the
- * messages that the nodes send and receive, and from the requests of programs. It relies on the
- * state of the nodes as little as possible, because a bug may have made that state wrong. A few
- * things, such as the memberships, still have to come from that state.
+ * The checkers look for violations in the history of a run. The history is built from the messages
+ * that the nodes send and receive, and from the requests of programs. It relies on the state of the
+ * nodes as little as possible, because a bug may have made that state wrong. A few things, such as
+ * the memberships, still have to come from that state.
  */
 #ifndef SIM_CHECK_HISTORY_H
 #define SIM_CHECK_HISTORY_H
@@ -17,8 +17,8 @@
  * struct vote - a vote of a voter, taken from the first ACCEPTED that contains it
  * @ballot: the ballot
  * @id: id of the value
- * @out: the ACCEPTED has left the node, or the node has sent it to itself. Only then does the vote
- *	count toward a quorum.
+ * @out: set if the ACCEPTED has left the node, or the node has sent it to itself. Only then does
+ *	the vote count toward a quorum.
  * @heard: only for fast ballots: mask of the nodes that have received the ACCEPTED; bit 0 is node 1
  */
 struct vote {
@@ -33,7 +33,7 @@ struct vote {
  * @vote: its votes, by rising ballot
  * @n: number of votes
  * @size: allocated length of @vote
- * @promised: highest ballot that the voter has promised for this instance alone, or has voted at
+ * @promised: highest ballot among the voter's votes here and its promises for this instance alone
  * @single: ballot of the last promise for this instance alone
  * @nonce: nonce of that promise
  */
@@ -86,8 +86,8 @@ struct report {
 
 /**
  * struct heard - the part of a voter's promise that the proposer has received
- * @upto: all pages up to this instance were received
- * @whole: the promise is complete
+ * @upto: the proposer has received all pages (messages) of the promise up to this instance
+ * @whole: set if the promise is complete
  * @report: votes and chosen values in these pages
  * @n: number of reports
  * @size: allocated length of @report
@@ -104,20 +104,22 @@ struct heard {
  * struct attempt - a ballot that was handed out, and its use
  * @next: next in its bucket
  * @ballot: the ballot
- * @owner: owner id of the process that got it
- * @node: node that handed it out
+ * @owner: owner id of the process that got the ballot
+ * @node: node that handed out the ballot
  * @number: &sim_node.starts of @node when it handed out the ballot
- * @prepared: the owner has asked the node to prepare the ballot, and the request has succeeded
+ * @prepared: set if the owner has asked the node to prepare the ballot, and the request has
+ *	succeeded
  * @nonce: nonce of that PREPARE
  * @from: first instance of that PREPARE
- * @single: that PREPARE asks for @from alone
- * @promised: the node's own acceptor has promised the ballot
- * @outbid: the node has received a higher ballot in an answer
- * @dropped: the owner has dropped the ballot
+ * @single: set if that PREPARE asks for @from alone
+ * @promised: set if the node's own acceptor has promised the ballot
+ * @outbid: set if the node has received a higher ballot in an answer
+ * @dropped: set if the owner has dropped the ballot
  * @opened: first instance of the first span that the node opened with this ballot, 0 = none
- * @membership: the membership that it was prepared for
+ * @membership: the membership that the ballot was prepared for
  * @heard: promises that the node has received, by node id - 1
- * @beat: for each heartbeat, the number of the event that made it; heartbeat n is at index n - 1
+ * @beat: for each heartbeat, the number of the event in which the leader made it; heartbeat n is at
+ *	index n - 1
  * @n_beats: number of heartbeats
  * @beat_answered: the latest heartbeat that each voter has answered, by node id - 1. The heartbeat
  *	is given as its event number from @beat. Answers that report a higher ballot are ignored.
@@ -144,9 +146,9 @@ struct attempt {
 };
 
 /*
- * A voter's promise for all instances. @ballot, @nonce and @from are those of its last PROMISE
- * message. A PROMISE may have to wait for the disk. promise.c then checks the promise before the
- * message exists, and stores its ballot in @made.
+ * A voter's promise for all instances. @ballot, @nonce and @from come from the voter's last PROMISE
+ * message. A PROMISE may have to wait for the disk. In that case, promise.c checks the promise
+ * before the message exists, and stores the promised ballot in @made.
  */
 struct promise {
 	uint64_t made;
@@ -171,11 +173,12 @@ struct change {
  * @identity: identity of the group
  * @first: the first membership
  * @change: the last change of the membership, NULL = none
- * @proven: checker_voter has computed the identity from the first membership and compared it with
- *	@identity
+ * @proven: set if checker_voter has computed the identity from the first membership and compared
+ *	the result with @identity
  * @adopted: mask of the voters that have adopted the identity; bit 0 is node 1
  * @promise: promises for all instances, by node id - 1
- * @bound: highest ballot that each voter has promised or voted at, for any instance, by node id - 1
+ * @bound: for each voter, by node id - 1: the highest ballot among its promises and votes at all
+ *	instances
  * @attempt: hash table of ballots
  * @top: highest instance so far
  * @instance: the instances by number
@@ -195,7 +198,7 @@ struct group {
 };
 
 /**
- * struct witness - what the checkers know of a node since its last start
+ * struct witness - the checkers' data about a node; reset when the node starts
  * @number: &sim_node.starts of the node
  * @group: the group of the node, NULL = none yet
  * @record: number of its last record before the step
@@ -203,7 +206,7 @@ struct group {
  * @trim: its trim point before the step
  * @told: last instance that its DECIDED notes have reported
  * @highest: highest ballot that it has received or handed out
- * @reported: highest decided prefix that each member has reported to it, by node id - 1
+ * @reported: highest decided prefix that each member has reported to this node, by node id - 1
  * @reporter: for each member, the incarnation that @reported comes from
  * @any: for each leader, by node id - 1: the range of instances in the ANYs that this node has
  *	received from that leader. Only the ANYs with the leader's highest ballot are included.
@@ -256,7 +259,7 @@ struct saved;
  * @n_readings: number of reads
  * @readings_size: allocated length of @reading
  * @saved: the disks of the nodes by node id - 1, see durable.c
- * @relayed: for each client id: the node of this client has used a relay
+ * @relayed: for each client id: set if the node of this client has used a relay
  */
 struct history {
 	struct group *groups;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P29: the results that clients got are linearizable. The checker compares the results with two
- * models:
+ * P29: the clients' results must be linearizable. The checker compares the results with two models:
  *
  * - Each instance is a register that is written once. All clients get the same value for an
- *   instance, and some process must have proposed that value for the instance before.
+ *   instance, and some process must already have proposed that value for the instance.
  * - The group is a log to which clients append values. Each value is appended once. If value A was
  *   reported as chosen before a client proposes value B, then B comes later in the log than A. The
  *   reason is that all earlier instances were already chosen when A was reported.
@@ -13,15 +12,15 @@
  * log must contain all values that were reported as chosen before the read began. Reads without a
  * barrier may return an old prefix, so they are not checked.
  *
- * Each value that a client learns from its node must be the chosen one. The client need not learn
- * the latest instances, because its node may be behind the others.
+ * When a client learns a value from its node, that value must be the chosen one. The client need
+ * not learn the latest instances, because its node may be behind the others.
  *
  * At the end of the run, the checker adds one read of the whole log. It takes the values for that
  * read from the votes in the history.
  *
- * The result of an operation is "maybe" if the client does not know the result or was killed. Only
- * the results of the clients in client.c are recorded, so the result is also "maybe" for the values
- * of all other processes.
+ * The result of an operation is "maybe" if the client does not know the result or was killed. The
+ * checker records results only for the clients in client.c. So if any other process proposes a
+ * value, the result is also "maybe".
  */
 #include <stdlib.h>
 
@@ -120,15 +119,15 @@ static void end(struct sim *sim, size_t number, enum lin_outcome outcome,
 		call->told = *told;
 }
 
-/* The client begins with its next value. */
+/* Called when the client starts to work on its next value. */
 void seen_begin(struct sim *sim, struct sim_client *client)
 {
 	pending_of(sim, client)->append = begin(sim, client, 0);
 }
 
 /*
- * The client stops trying its present instance. If no ACCEPT was sent with the client's value, that
- * value cannot be chosen there.
+ * Called when the client stops trying its present instance. If no ACCEPT was sent with the client's
+ * value, that value cannot be chosen there.
  */
 static void give_up(struct sim *sim, struct pending *pending)
 {
@@ -139,8 +138,8 @@ static void give_up(struct sim *sim, struct pending *pending)
 }
 
 /*
- * The client tries to get its value chosen at an instance. If its last try was at the same
- * instance, both tries count as one operation.
+ * Called when the client tries to get its value chosen at an instance. If its last try was at the
+ * same instance, both tries count as one operation.
  */
 void seen_try(struct sim *sim, struct sim_client *client, uint64_t instance)
 {
@@ -152,13 +151,13 @@ void seen_try(struct sim *sim, struct sim_client *client, uint64_t instance)
 	pending->attempt = begin(sim, client, instance);
 }
 
-/* The node has accepted a request to send ACCEPT with the client's own value. */
+/* Called when the node has agreed to send ACCEPT with the client's own value. */
 void seen_send(struct sim *sim, struct sim_client *client)
 {
 	pending_of(sim, client)->sent = true;
 }
 
-/* The client has submitted its value to the leader. */
+/* Called when the client has submitted its value to the leader. */
 void seen_lead(struct sim *sim, struct sim_client *client)
 {
 	sim->seen->call[pending_of(sim, client)->append - 1].led = true;
@@ -178,7 +177,7 @@ bool seen_led(const struct sim *sim, uint64_t client, uint64_t sequence)
 	return false;
 }
 
-/* The client learns the value of an instance. */
+/* Called when the client learns the value of an instance. */
 void seen_learned(struct sim *sim, struct sim_client *client, uint64_t instance,
 		  const struct paxos_vid *id)
 {
@@ -196,8 +195,8 @@ void seen_learned(struct sim *sim, struct sim_client *client, uint64_t instance,
 }
 
 /*
- * The client gets the result for its value. @instance is where the value was chosen, or 0 if the
- * client does not know of such an instance.
+ * Called when the client gets the result for its value. @instance is where the value was chosen, or
+ * 0 if the client does not know of such an instance.
  */
 void seen_end(struct sim *sim, struct sim_client *client, uint64_t instance, bool proposed)
 {
@@ -246,7 +245,7 @@ static bool is_client(const struct sim *sim, uint64_t id)
 	return id && id <= sim->n_clients;
 }
 
-/* Add the value of another process. It may have been proposed at any time. */
+/* Add the value of another process. The value may have been proposed at any time. */
 static void add_foreign(struct lin_history *h, uint32_t key, uint64_t value)
 {
 	struct lin_op op = { .key = key, .outcome = LIN_MAYBE, .n_args = 1 };
@@ -333,7 +332,7 @@ static void check_instances(struct sim *sim)
 	lin_history_free(&h);
 }
 
-/* Add the reads through barriers. Each returned the whole log up to its point. */
+/* Add the reads that used a barrier. Each of these reads returned the whole log up to its point. */
 static void add_readings(struct sim *sim, struct lin_history *h, const struct group *group,
 			 struct lin_op op, const uint64_t *value, uint64_t n)
 {
@@ -367,7 +366,7 @@ static bool is_again(const struct group *group, uint64_t s)
 }
 
 /*
- * Add a final read of the whole log. It returns the values that quorums have voted for, from
+ * Add a final read of the whole log. This read returns the values that quorums have voted for, from
  * instance 1 until the first instance that is not chosen.
  */
 static void read_log(struct sim *sim, struct lin_history *h, struct group *group)

@@ -4,13 +4,13 @@
  * node is full:
  *
  * - All nodes have the same log.
- * - A client has the result of each of its values, provided that its node is a voter and has
- *   working links in both directions to a quorum. If the client has submitted the value to the
- *   leader, its node also needs such links to the leader.
+ * - A client has the result of each of its values, provided that its node is a voter and can
+ *   exchange messages with a quorum. If the client has submitted the value to the leader, the
+ *   client's node must also be able to exchange messages with the leader.
  *
- * With the knob "depose", clients use Basic Paxos although there is a leader. If such a run has
- * candidates, its clients need not get results, because they and the candidates may outbid each
- * other for ever.
+ * With the simulator's option "depose", clients use Basic Paxos although there is a leader. If such
+ * a run has candidates, its clients need not get results, because the clients and the candidates
+ * may outbid each other for ever.
  */
 
 #include "check.h"

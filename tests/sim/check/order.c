@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P20: a node reports decided instances once, in order and without gaps, unless a program
- * installs a snapshot.
+ * P20: a node reports each decided instance exactly once, and in order. The node skips instances
+ * only if a program installs a snapshot.
  */
 
 #include "check.h"

@@ -6,7 +6,8 @@
  *   which is identified by the nonce in its PREPARE.
  * - P2: a voter votes only at or above the ballot that it has promised.
  * - P4, P6: a promise reports the voter's last vote at each instance. A long promise is sent in
- *   pages, and the voter sends no further page after it has promised a higher ballot.
+ *   several messages, called pages. The voter sends no further page after it has promised a higher
+ *   ballot.
  */
 #include "ballot.h"
 #include "check.h"
@@ -67,8 +68,8 @@ static void check_single(struct sim *sim, struct sim_node *node, const struct pa
 }
 
 /*
- * A voter promises @ballot for all instances, and has not promised this ballot before. The ballot
- * must be above all of the voter's promises and votes at instance @from and higher.
+ * Called when a voter promises @ballot for all instances, and has not promised this ballot before.
+ * The ballot must be above all of the voter's promises and votes at instance @from and higher.
  */
 static void check_first(struct sim *sim, struct sim_node *node, uint64_t ballot, uint64_t from)
 {
@@ -108,7 +109,7 @@ static void check_page(struct sim *sim, struct sim_node *node, const struct paxo
 
 /*
  * A voter that has promised the classic ballot of a hand-out may still vote at the fast ballot of
- * that hand-out. It may no longer do so once it has voted at the classic ballot.
+ * that hand-out. This is no longer allowed after the voter has voted at the classic ballot.
  */
 static bool is_too_low(const struct group *group, const struct instance *in, uint8_t node,
 		       uint64_t ballot)

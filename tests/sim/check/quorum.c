@@ -5,8 +5,8 @@
  * - P12: a node sends ACCEPT only after it has received complete promises from a phase 1 quorum of
  *   voters. The promises must be for the ballot and the nonce of the node's PREPARE.
  * - P12: the node uses a ballot only under the membership that the ballot was prepared for.
- * - P18: the node announces an instance as decided only after it has received votes at the
- *   announced ballot from a phase 2 quorum.
+ * - P18: the node announces an instance as decided only after it has received votes from a phase 2
+ *   quorum. These votes must be at the announced ballot.
  */
 #include "check.h"
 
@@ -44,7 +44,7 @@ uint64_t quorum_votes(const struct instance *in, uint8_t node, uint64_t ballot)
 
 	/*
 	 * Count the node's own vote even if the node has sent no ACCEPT. A node that is the only
-	 * voter never sends one.
+	 * voter never sends an ACCEPT.
 	 */
 	if (own && own->out && (!r || paxos_vid_equal(&own->id, &r->id)))
 		votes |= paxos_node_bit(node);

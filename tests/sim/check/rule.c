@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P13, P16: the value in an ACCEPT must follow from the promises that the proposer has received, by
- * the value rule.
+ * P13, P16: the value rule must allow the value in an ACCEPT, given the promises that the proposer
+ * has received.
  */
 
 #include "ballot.h"
@@ -19,8 +19,8 @@ static const struct report *report_of(const struct heard *h, uint64_t instance)
 
 /*
  * Count the complete promises that report no chosen value for @instance, and no vote above the
- * ballot @limit. If @limit is 0, they must report no vote at all. Returns true if there are at
- * least @need such promises.
+ * ballot @limit. If @limit is 0, a promise counts only if it reports no vote at all. Returns true
+ * if there are at least @need such promises.
  */
 static bool is_highest(const struct attempt *a, uint64_t instance, uint64_t limit, uint32_t need)
 {
@@ -54,8 +54,8 @@ static uint32_t count_against(const struct attempt *a, uint64_t instance, uint64
 }
 
 /*
- * The highest votes are at the fast ballot @k. Do the promises rule out that another value has a
- * fast quorum at @k?
+ * Called if the highest votes are at the fast ballot @k. Do the promises prove that no value other
+ * than @id has a fast quorum at @k?
  */
 static bool fast_allows(const struct attempt *a, uint64_t instance, uint64_t k,
 			const struct paxos_vid *id)
@@ -81,7 +81,7 @@ static bool fast_allows(const struct attempt *a, uint64_t instance, uint64_t k,
  * - A promise reports a vote for the value at a classic ballot, and a quorum of complete promises
  *   reports no higher vote.
  * - A promise reports a vote at a fast ballot, and a quorum of complete promises reports no higher
- *   vote. In addition, the promises rule out that another value has a fast quorum at that ballot.
+ *   vote. In addition, the promises prove that no other value has a fast quorum at that ballot.
  *
  * In the last three cases, the report may come from a page of an incomplete promise.
  */
@@ -108,7 +108,7 @@ bool rule_allows(const struct attempt *a, uint64_t instance, const struct paxos_
 	return false;
 }
 
-/* Do the received promises allow any value, because a quorum has reported no vote? */
+/* May the proposer choose the value freely? It may if a quorum has reported no vote. */
 bool rule_is_free(const struct attempt *a, uint64_t instance)
 {
 	return is_highest(a, instance, 0, a->membership->options.quorum.phase_1);

@@ -1,28 +1,28 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P28: a leader assigns only one instance to each value, and keeps the values of a client in the
- * order of their submission. This holds even if datagrams are lost, duplicated or reordered. Only
- * another leader may assign a second instance to a value.
+ * order in which they were submitted. This holds even if datagrams are lost, duplicated or
+ * reordered. Only another leader may assign a second instance to a value.
  *
- * Relays weaken this rule. A relay may lose values, and a node may change its relay. In both cases
- * the leader receives some values again, and assigns further instances to them. These further
- * instances may be in any order. But the first instance of each value must still follow the order
- * of submission, because programs skip values that are out of order. The checker makes one
- * exception: a relayed value may be out of order if the node that submitted it no longer waits for
- * it.
+ * Relays weaken this rule. A relay may lose values, and a node may switch to another relay. In both
+ * cases the leader receives some values again, and assigns further instances to them. These further
+ * instances may be in any order. But the first instances of a client's values must still be in the
+ * order of submission, because programs skip values that are out of order. The checker makes one
+ * exception: a relayed value may be out of order if the submitting node no longer waits for that
+ * value.
  */
 #include "ballot.h"
 #include "check.h"
 
 /*
- * If this node uses a relay, mark the clients of its waiting values as relayed, because the relay
- * can lose values.
+ * A relay can lose values. So if this node uses a relay, go through the values that wait at the
+ * node, and mark their clients as relayed.
  *
- * Mark them even if the node has sent no value to the relay, because choosing a relay can be enough
- * to cause duplicates. A leader recognises a retransmitted value by its number in the SUBMIT. If
- * the relay reports a different leader, the node renumbers its waiting values. But the report may
- * be out of date. The node then returns to the same leader with new numbers, and that leader treats
- * the values as new.
+ * Mark the clients even if the node has sent no value to the relay, because choosing a relay can be
+ * enough to cause duplicates. A leader recognises a retransmitted value by its number in the
+ * SUBMIT. If the relay reports a different leader, the node renumbers its waiting values. But the
+ * report may be out of date. The node then returns to the same leader with new numbers, and that
+ * leader treats the values as new.
  */
 static void state(struct sim *sim, struct sim_node *node)
 {
@@ -34,7 +34,7 @@ static void state(struct sim *sim, struct sim_node *node)
 		sim->history->relayed[s->value->id.client % (4 * SIM_OTHERS)] = true;
 }
 
-/* Did the value get a lower instance before, from this leader or an earlier one? */
+/* Has this leader or an earlier leader already assigned a lower instance to the value? */
 static bool is_repeated(struct sim *sim, const struct sim_node *node, struct group *group,
 			const struct paxos_entry *e)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P22: a node trims instances only if a phase 2 quorum has reported them as decided, unless the
- * operator forces it. The trim point never falls, and is never above the decided prefix.
+ * P22: a node trims instances only if a phase 2 quorum has reported them as decided, or if the
+ * operator forces the trim. The trim point never falls, and is never above the decided prefix.
  */
 #include "check.h"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P19: a node votes for a value, or learns it, only if a program has proposed the value with
- * exactly these bytes. No-ops are exempt. So are changes of the membership, which checker_voter
- * checks. If a bit flips in a node's memory, the value may have wrong bytes on that node, but not
- * on any other node.
+ * P19: a node votes for a value, or learns it, only if a program has proposed that value with
+ * exactly the same bytes. No-ops are exempt. Changes of the membership are exempt too, because
+ * checker_voter checks them. If a bit of a value flips in a node's memory, the value may have wrong
+ * bytes on that node, but not on any other node.
  */
 
 #include "check.h"
@@ -32,8 +32,8 @@ static void check_value(struct sim *sim, struct sim_node *node, struct paxos_val
 }
 
 /*
- * An ACCEPTED does not contain the bytes of the value, so take them from the slot. If the node has
- * voted again in the same step, the slot may have another value. Skip the check in that case.
+ * An ACCEPTED does not contain the bytes of the value, so take the bytes from the slot. If the node
+ * has voted again in the same step, the slot may have another value. Skip the check in that case.
  */
 static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {

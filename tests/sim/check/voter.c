@@ -2,12 +2,11 @@
 /*
  * This checker watches these rules:
  *
- * - P8: a node promises and votes at an instance only if the membership in force there lists the
- *   node with its incarnation. It does so only after every voter of the first membership has
- *   adopted the group's identity.
- * - P23: a node uses the membership that is in force at the instance after its decided prefix. All
- *   nodes agree on the membership for that instance. The operator removes voters only through the
- *   log.
+ * - P8: a node promises and votes at an instance only if the membership for that instance lists the
+ *   node and the node's incarnation. The node promises and votes only after every voter of the
+ *   first membership has adopted the group's identity.
+ * - P23: a node uses the membership of its first undecided instance. All nodes agree on the
+ *   membership for that instance. The operator removes voters only through the log.
  */
 #include "check.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P5: a node votes only inside the window. It keeps decided instances until they are trimmed, and
- * no two instances share a slot. A node also limits the bytes in its window. Its count of these
- * bytes must equal the total length of the values above its decided prefix.
+ * no two instances share a slot. A node also limits the bytes in its window. The node counts these
+ * bytes, and the count must equal the total length of the values above its decided prefix.
  */
 #include "check.h"
 
@@ -19,7 +19,7 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 
 		if (!in || history_vote(&in->voter[node->id - 1], msg->accepted.ballot))
 			continue;
-		/* Instances that were decided in the same step have moved the window. */
+		/* The same step may have decided instances, which moves the window. */
 		if (s <= w->trim || s > max(w->prefix, node->core.log.prefix) +
 				     w->group->first.options.window)
 			sim_fail(sim,

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Nodes 1 and 2 vote for the value of the proposer at node 1. The proposer is cut off before it
-# learns of the vote of node 2. The next proposer must propose the same value.
+# The proposer at node 1 proposes a value, and nodes 1 and 2 vote for it. Node 1 is cut off before
+# it learns that node 2 has voted. The next proposer must propose the same value.
 nodes 3
 tell none
 at 10 init 1

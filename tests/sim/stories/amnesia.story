@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# A voter loses its memory. It must not vote any more, and the other two continue.
+# A voter loses its memory. It must not vote any more, and the other two voters continue.
 nodes 3
 tell none
 at 10 init 1

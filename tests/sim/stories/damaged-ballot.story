@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Node 1 receives a damaged HELLO, which contains a ballot with the highest possible counter. Node 1
-# must ignore this ballot. Otherwise the next election would need a still higher counter, and there
-# is none.
+# must ignore this ballot. Otherwise the next election would need a still higher counter, and no
+# such counter exists.
 nodes 3
 seed 4
 set candidates=1

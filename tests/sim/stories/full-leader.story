@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# The leader's log is full, and the other nodes have trimmed theirs. Another node must lead.
+# The leader's log is full, and the other nodes have trimmed their logs. Another node must lead.
 nodes 3
 seed 4
 set candidates=1

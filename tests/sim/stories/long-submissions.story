@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# The link from node 3 to the leader loses only long datagrams. So node 3 must submit its long
-# values through node 2.
+# The link from node 3 to the leader loses long datagrams, but delivers short ones. So node 3 must
+# submit its long values through node 2.
 nodes 3
 seed 6
 set candidates=1

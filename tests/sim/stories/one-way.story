@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# The link from node 3 to the leader is cut, and the other direction works. Values and reads of
-# node 3 go through node 2.
+# The link from node 3 to the leader is cut, but the other direction works. Node 3 sends its values
+# and its requests for barriers through node 2.
 nodes 3
 seed 6
 set candidates=1

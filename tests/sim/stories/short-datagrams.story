@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# The links from the leader lose long datagrams, but the short heartbeats still arrive. This leader
+# Long datagrams from the leader are lost, but the short heartbeats still arrive. This leader
 # cannot get a long value decided, so another node must become the leader.
 nodes 3
 seed 4

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 2 was cut off and returns. Node 1 has trimmed the instances that node 2 lacks, but the leader
-# still has them. So node 2 must learn these instances from the leader, and must not skip them.
+# Node 2 is cut off for a while, and then returns. Node 1 has trimmed the instances that node 2
+# lacks, but the leader still has them. So node 2 must learn these instances from the leader, and
+# must not skip them.
 nodes 3
 seed 4
 set candidates=1

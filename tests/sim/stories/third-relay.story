@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 7 and the leader, node 1, do not reach each other, so node 7 needs a relay. Nodes 2 and 3
-# receive nothing from node 7, so node 7 must find a relay among the other nodes.
+# Node 1 is the leader. Nodes 1 and 7 do not reach each other, so node 7 needs a relay. Nodes 2 and
+# 3 receive nothing from node 7, so node 7 must find a relay among the other nodes.
 nodes 7
 seed 6
 set candidates=1

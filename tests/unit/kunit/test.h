@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * KUnit's interface in userspace. If this is the only kernel header that a suite includes, the
- * suite can run both in the kernel and in userspace. This file has only those parts of the KUnit of
- * Linux 6.12 that the suites use. runner.c implements them.
+ * KUnit's interface in userspace. If a suite includes no kernel header other than this file, the
+ * suite can run both in the kernel and in userspace. This file follows the KUnit of Linux 6.12, but
+ * has only the parts that the suites use. runner.c implements these parts.
  */
 #ifndef _PAXOS_UNIT_KUNIT_TEST_H
 #define _PAXOS_UNIT_KUNIT_TEST_H
@@ -29,7 +29,7 @@ enum kunit_status {
 typedef void (kunit_action_t)(void *);
 
 /**
- * struct kunit - one run of a case, with one of its parameters if it has any
+ * struct kunit - one run of a case; a case with parameters has one run for each parameter
  * @priv: data of the suite, usually set by its init function
  * @name: name of the case
  * @param_value: parameter of this run, NULL = the case has none
@@ -73,7 +73,7 @@ struct kunit_suite {
 
 /*
  * These macros use the same identifiers as the kernel's macros. So if an identifier of a suite
- * conflicts with one of them, the conflict shows up in userspace, too.
+ * conflicts with one of these identifiers, the conflict shows up in userspace, too.
  */
 #define KUNIT_ARRAY_PARAM(name, array, get_desc)			\
 	static const void *name##_gen_params(const void *prev, char *desc) \
@@ -106,7 +106,7 @@ struct kunit_suite {
 
 void kunit_register(struct kunit_suite **suites, size_t n);
 
-/* A file can call this once, like a module in the kernel. */
+/* A file may use this macro at most one time. The kernel's macro has the same limit. */
 #define kunit_test_suites(...)						\
 	static struct kunit_suite *kunit_suites_here[] = { __VA_ARGS__ }; \
 	static void __attribute__((constructor)) kunit_register_here(void) \
@@ -156,7 +156,7 @@ void kunit_skip_here(struct kunit *test, bool leave, const char *fmt, ...)
 #define kunit_skip(test, ...)		kunit_skip_here(test, true, __VA_ARGS__)
 
 /**
- * struct kunit_where - the description of an expectation, which is printed if the expectation fails
+ * struct kunit_where - the details that are printed if an expectation fails
  * @file: source file
  * @line: line in @file
  * @fatal: the expectation is an assertion, so its failure ends the case
