@@ -2,6 +2,7 @@
 /* Tests of the receive path: which datagrams reach a group, and how dropped ones are counted. */
 
 #include <kunit/test.h>
+#include <linux/delay.h>
 #include <linux/etherdevice.h>
 #include <linux/ip.h>
 #include <linux/nsproxy.h>
@@ -538,12 +539,17 @@ static void liveness_message_is_answered_once(struct kunit *test)
 	struct bed *bed = test->priv;
 	u64 in = count_in_namespace(bed, "in-liveness");
 	u64 out = count_in_namespace(bed, "out-liveness");
+	u64 answered_at;
 
 	make_liveness(bed, 5, false);
 	receive(test, bed);
 	KUNIT_EXPECT_EQ(test, count_in_namespace(bed, "in-liveness"), in + 1);
 	KUNIT_EXPECT_EQ(test, count_in_namespace(bed, "out-liveness"), out + 1);
 	expect(test, bed, "drop-duplicate", false);
+	/* Wait, because the limit of one answer each millisecond would hide a wrong reply. */
+	answered_at = paxos_timer_now();
+	while (paxos_timer_now() == answered_at)
+		usleep_range(1000, 2000);
 	make_liveness(bed, 6, true);
 	receive(test, bed);
 	KUNIT_EXPECT_EQ(test, count_in_namespace(bed, "in-liveness"), in + 2);
