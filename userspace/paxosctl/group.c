@@ -1030,10 +1030,12 @@ static const struct command commands[] = {
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
 	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
-	  "       id is the same on all nodes, and node is different on each.\n"
+	  "       Use the same \"id\" on all nodes. Give each node a different \"node\" number.\n"
 	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
-	  "       volatile: a node keeps its votes in memory. It loses them when it reboots, and votes\n"
-	  "       again some seconds later; with manual-return only after \"paxosctl member replace\".\n"
+	  "       volatile: a node keeps its votes in memory, so a reboot erases them. The node votes\n"
+	  "       again some seconds later.\n"
+	  "       manual-return: a node that has lost its votes does not vote again until you run\n"
+	  "       \"paxosctl member replace\".\n"
 	  "       fast: a node sends short values straight to the voters, which saves a round trip.\n"
 	  "       key: make FILE with \"paxosctl genkey\", and copy it to all nodes." },
 	{ "set", group_set,
@@ -1041,22 +1043,23 @@ static const struct command commands[] = {
 	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
 	  "       group set NAME local ADDR[:PORT] [ force ]\n"
-	  "       local: keep the old address until the command ends." },
+	  "       local: do not remove the old address from this host until the command ends." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,
 	  "health NAME\n"
-	  "       Ends with status 0 if the group has a leader and all its voters." },
+	  "       The exit status is 0 if the group has a leader, all voters vote, and no other\n"
+	  "       fault is found." },
 	{ "recover", group_recover,
 	  "recover NAME\n"
-	  "       Only if a majority of the voters has lost its state for good: make a new group out of\n"
-	  "       the log of this node." },
+	  "       Make a new group out of the log of this node. Use this command only if a majority of\n"
+	  "       the voters has lost its state for good." },
 	{ "sync", group_sync,
 	  "sync FILE [ keep ]\n"
-	  "       Add or change the groups in FILE, which is like the output of \"group show batch\".\n"
-	  "       keep: only add missing groups and members on this host." },
+	  "       Add or change groups so that they match FILE. \"group show batch\" prints such a file.\n"
+	  "       keep: only add missing groups and members. Do not change voters or settings." },
 	{ "stop", group_stop,
 	  "stop NAME\n"
-	  "       Delete a group that has a journal, and wait until the journal is closed." },
+	  "       If the group has a journal, delete the group and wait until the journal is closed." },
 	{ "del", group_del, "del NAME [ force ]" },
 };
 

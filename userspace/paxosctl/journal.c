@@ -378,10 +378,11 @@ static const struct command commands[] = {
 	{ "create", journal_create,
 	  "create PATH size BYTES [ force ]\n"
 	  "       PATH is a new file on a local disk, or a block device. BYTES may end with K, M or G.\n"
-	  "       A group needs 4 x log-size + 4M, which is 68M by default." },
+	  "       A group needs at least 4 x log-size + 4M. With the default log-size, that is 68M." },
 	{ "check", journal_check,
 	  "check PATH\n"
-	  "       Ends with status 0 if no batch is damaged. Stop the group first." },
+	  "       Stop the group first. The exit status is 0 if no batch is damaged and the journal is\n"
+	  "       not marked as an old copy." },
 };
 
 int do_journal(struct ctl *ctl, int argc, char **argv)

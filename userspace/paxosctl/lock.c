@@ -392,7 +392,8 @@ static const struct command lock_commands[] = {
 	{ "show", lock_show, "show GROUP [ NAME ]" },
 	{ "run", lock_run,
 	  "run GROUP NAME [ ttl MS ] [ timeout MS ] [ try ] -- COMMAND\n"
-	  "       Run COMMAND while this process holds the lock. It gets $PAXOS_TOKEN." },
+	  "       Run COMMAND while this process holds the lock.\n"
+	  "       COMMAND gets a fencing token in $PAXOS_TOKEN." },
 };
 
 static const struct command election_commands[] = {
@@ -400,7 +401,8 @@ static const struct command election_commands[] = {
 	{ "watch", election_watch, "watch GROUP [ NAME ]" },
 	{ "run", election_run,
 	  "run GROUP NAME [ ttl MS ] [ value TEXT ] -- COMMAND\n"
-	  "       Run COMMAND whenever this process is elected. It gets $PAXOS_TOKEN." },
+	  "       Run COMMAND whenever this process is elected.\n"
+	  "       COMMAND gets a fencing token in $PAXOS_TOKEN." },
 };
 
 int do_lock(struct ctl *ctl, int argc, char **argv)

@@ -227,7 +227,7 @@ static const struct command commands[] = {
 	  "                           [ state FILE ] [ numbered ]" },
 	{ "append", log_append,
 	  "append GROUP [ topic NAME ] [ state FILE ] [ timeout MS ] -\n"
-	  "       Append each line of standard input once." },
+	  "       Append each line of standard input to the log exactly once." },
 	{ "outcome", log_outcome,
 	  "outcome GROUP client HEX sequence N [ close ] [ timeout MS ]" },
 	{ "barrier", log_barrier, "barrier GROUP [ timeout MS ]" },

@@ -367,15 +367,17 @@ static const struct command commands[] = {
 	{ "show", member_show, "show [ GROUP [ node N ] ]" },
 	{ "add", member_add,
 	  "add GROUP node N addr ADDR[:PORT] [ learner ] [ timeout MS ]\n"
-	  "       Before \"group init\", add each member on all nodes.\n"
-	  "       Later, add a voter on one node." },
+	  "       Before \"group init\", run this command on every node, for each of the other nodes.\n"
+	  "       To add a voter after \"group init\", run the command on just one node that votes." },
 	{ "set", member_set, "set GROUP node N addr ADDR[:PORT]" },
 	{ "replace", member_replace,
 	  "replace GROUP node N [ timeout MS ]\n"
-	  "       A voter that lost its state votes again at once, not only after some seconds." },
+	  "       Use this command if a voter has lost its state. The voter then votes again at once.\n"
+	  "       Otherwise it waits some seconds, or for ever if it has the option manual-return." },
 	{ "del", member_del,
 	  "del GROUP node N [ timeout MS ]\n"
-	  "       Delete a learner on each node, and a voter of a running group on one node." },
+	  "       To delete a learner, run this command on every node.\n"
+	  "       To delete a voter of a running group, run the command on just one node." },
 };
 
 int do_member(struct ctl *ctl, int argc, char **argv)

@@ -690,7 +690,7 @@ static const char usage[] =
 	"Usage: paxosctl propose GROUP { VALUE | file PATH | - } [ basic ]\n"
 	"                        [ instance N ] [ force ] [ timeout MS ]\n"
 	"                        [ client HEX sequence N ]\n"
-	"       -: each line of standard input is a value\n";
+	"       With \"-\", each line of standard input is a value.\n";
 
 int do_propose(struct ctl *ctl, int argc, char **argv)
 {

@@ -347,14 +347,15 @@ static const struct command commands[] = {
 	{ "show", snapshot_show, "show { GROUP | file PATH }" },
 	{ "save", snapshot_save,
 	  "save GROUP [ instance N [ file PATH [ size BYTES ] ] ] [ force ]\n"
-	  "       file: the state of an application after instance N." },
+	  "       PATH contains the state that an application has after it has applied instance N." },
 	{ "read", snapshot_read,
 	  "read GROUP [ instance N ]\n"
-	  "       Print the state of the application." },
+	  "       Print the application state that is stored in the snapshot." },
 	{ "install", snapshot_install, "install GROUP [ file PATH ]" },
 	{ "run", helper_run,
 	  "run GROUP [ idle MS ] [ share PERCENT ]\n"
-	  "       Trim the log by its policy, exchange snapshots, and end idle sessions." },
+	  "       Trim the log according to the trim policy, exchange snapshots with the members,\n"
+	  "       and end idle sessions." },
 };
 
 int do_snapshot(struct ctl *ctl, int argc, char **argv)
