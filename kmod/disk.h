@@ -15,8 +15,8 @@ struct netlink_ext_ack;
  * struct paxos_file - an open journal
  * @disk: the operations that read, write and flush the journal
  * @file: the file
- * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Otherwise a deleted
- *	group could go on reading a long journal for minutes.
+ * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
+ *	a deleted group could go on reading a long journal for minutes.
  * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
  * @pages: the pages of @buf
  */

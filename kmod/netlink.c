@@ -368,7 +368,7 @@ void *paxos_nl_dump_message(struct sk_buff *skb, struct netlink_callback *cb, u8
 }
 
 /**
- * paxos_nl_check_dump - refuse a request for all groups if the request has a group id or name
+ * paxos_nl_check_dump - refuse a group id or name if the request dumps all groups
  * @cb: the dump
  *
  * Return: 0 or -EINVAL.

@@ -113,7 +113,7 @@ void paxos_stats_add(struct paxos_stats __percpu *stats, enum paxos_counter coun
 	u64_stats_update_end(&here->sync);
 }
 
-/* Returns one counter's sum over all CPUs. @offset is its offset in struct paxos_stats. */
+/* Sums one counter over all CPUs. @offset is the counter's offset in struct paxos_stats. */
 static u64 sum_counter(struct paxos_stats __percpu *stats, size_t offset)
 {
 	unsigned int cpu;

@@ -76,7 +76,8 @@ static void store_go_online(struct paxos_group *group)
 	 * A node that starts from an old copy of its journal reuses a boot number. If it reused its
 	 * sequence numbers, too, the members would drop its datagrams as replays. The node would
 	 * then never get the answers that tell it that its journal is old. So begin the sequence
-	 * numbers at the wall-clock time in ns, which is higher than the numbers of earlier starts.
+	 * numbers at the wall-clock time in ns. That time is normally higher than the sequence
+	 * numbers of earlier starts.
 	 */
 	group->sequence = ktime_get_real_ns();
 	/* Pairs with paxos_group_why_offline(). */

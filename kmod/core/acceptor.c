@@ -158,8 +158,8 @@ static struct paxos_out *new_promise(struct paxos_core *core, u8 to, const struc
 }
 
 /*
- * Make a promise for a single instance. A proposer asks for such a promise to run Basic Paxos or to
- * recover that instance. The promise for all instances does not change. P1
+ * Make a promise for a single instance. A proposer asks for such a promise when it runs Basic Paxos
+ * or recovers that instance. The promise for all instances does not change. P1
  */
 static enum paxos_reason prepare_single(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob)

@@ -328,8 +328,8 @@ static bool needs_relay(const struct paxos_core *core)
 }
 
 /*
- * This is a separate function because the message is large for the stack, and few steps need the
- * message.
+ * This is a separate function because the message takes a lot of stack space, and few steps need
+ * the message.
  */
 static void send_question(struct paxos_core *core, struct paxos_outbox *ob)
 {

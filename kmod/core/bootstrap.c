@@ -463,9 +463,9 @@ static void notice_successor(struct paxos_core *core, u8 from, const struct paxo
  * @ob: the outbox
  *
  * P8: this node becomes a voter only if the membership in the INIT names this node's incarnation.
- * Even then, this node refuses the INIT if this node's options differ from the options in the INIT.
- * If the membership does not name this node, this node waits until all voters have adopted the
- * identity, and then joins without a vote.
+ * Even then, this node refuses the INIT if its configured options differ from those in the INIT.
+ * If this node is not named in the membership, it waits until all voters have adopted the identity,
+ * and then joins without a vote.
  *
  * Return: PAXOS_REASON_OK, or the reason why the INIT was refused.
  */

@@ -80,8 +80,8 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 	memset(peer, 0, sizeof(*peer));
 	/*
 	 * A member answers a HELLO by echoing the nonce in that HELLO. The new member never got
-	 * this node's earlier HELLOs. So accept an echo only if this node sends the nonce after
-	 * this point.
+	 * this node's earlier HELLOs. So accept echoes only for the nonces that this node sends
+	 * from now on.
 	 */
 	peer->proved = core->nonce;
 	peer->present = true;

@@ -10,9 +10,9 @@
 #include "state.h"
 
 /*
- * A ballot's counter may exceed the highest counter seen so far by at most this amount. A higher
- * ballot counts as false, unless a majority of the voters reports such a counter. An election
- * raises the counter only by one.
+ * A ballot's counter may exceed the highest counter seen so far by at most this amount. If the
+ * difference is larger, the ballot counts as false, unless a majority of the voters reports such a
+ * counter. An election raises the counter only by one.
  */
 #define PAXOS_BALLOT_LEAP	BIT_ULL(32)
 

@@ -70,8 +70,8 @@ enum paxos_event_type {
  *	event sets the option @fast instead. @submission is memory from the caller, and the caller
  *	has filled in its owner. Unless the core sets @error, the core keeps that memory and later
  *	returns it in an outbox.
- * @barrier: BARRIER: memory from the caller, which has filled in the owner and the cookie. The core
- *	keeps that memory and later returns it in an outbox.
+ * @barrier: BARRIER: memory from the caller. The caller has filled in the owner and the cookie. The
+ *	core keeps that memory and later returns it in an outbox.
  * @key: KEY: the new key. NULL = prepare for a new key, see paxos_rekey_prepare(). With @force, do
  *	not wait for the members.
  * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has

@@ -304,8 +304,7 @@ static struct paxos_fast_tally *begin_fast_tally(struct paxos_core *core, u64 in
  * P26: has the leader seen this instance in use? A barrier waits only for the instances that the
  * leader has seen. If a value were reported as decided in any other instance, a later read could
  * miss that value. So a node may treat a fast quorum as a decision only if the leader has seen the
- * instance. For the other nodes, the leader's vote is the proof that the leader has seen the
- * instance.
+ * instance. A node that does not lead takes the leader's vote in the instance as proof of that.
  */
 static bool leader_knows(const struct paxos_core *core, const struct paxos_fast_tally *tally)
 {

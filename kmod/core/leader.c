@@ -611,8 +611,8 @@ void paxos_leader_finishes(struct paxos_core *core, u64 instance)
  * @core: the group
  * @ob: the outbox
  *
- * Send one note for the whole step. A note for each instance would be too many, because one message
- * may decide a hundred instances.
+ * Send one note for the whole step. One message may decide a hundred instances, so there would be
+ * too many notes if each instance had its own.
  *
  * Context: any, under the group's lock.
  */

@@ -299,8 +299,8 @@ void paxos_quiesce_extend_leader(struct paxos_core *core, const struct paxos_nod
  * LIVENESS messages confirm the heartbeats and answers that this node has sent in the present
  * epoch. So the epoch must end when such a heartbeat or answer is out of date. There are two cases:
  *
- * - This node has sent a heartbeat, and has later stopped leading.
- * - This node has answered a heartbeat, and has later promised or voted at a higher ballot.
+ * - This node sent a heartbeat, and later stopped leading.
+ * - This node answered a heartbeat, and later promised or voted at a higher ballot.
  *
  * The epoch also ends if paxos_quiesce_member_changed() has asked for that.
  *

@@ -174,7 +174,7 @@ struct paxos_proposal *paxos_core_proposal(const struct paxos_core *core, u64 ba
 }
 
 /**
- * paxos_core_tell_chosen - end phase 2 of all proposals that are for a decided instance
+ * paxos_core_tell_chosen - end phase 2 of the proposals for one decided instance
  * @core: the group
  * @slot: the slot of the instance; it contains the chosen value
  * @ob: the outbox

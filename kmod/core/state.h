@@ -82,8 +82,8 @@
  * @saved: instance up to which its journal contains the chosen values; valid if @journal is set
  * @trim: its trim point
  * @follows: ballot of the leader that it follows, 0 = none
- * @named: if the member reports a ballot above &paxos_core.highest_seen, this field stores that
- *	ballot for the plausibility check; 0 = none
+ * @named: if the member reports a ballot above &paxos_core.highest_seen, this field stores the
+ *	last such ballot for the plausibility check; 0 = none
  * @second: @spent counts the bytes of one second. This field identifies that second; its value is
  *	&paxos_core.now / 1000.
  * @spent: bytes that this node sent in that second to answer requests of the member
@@ -856,8 +856,9 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
  * @ballot: ballot of the leader that is asked
  * @relay: member that forwards the question to the leader, 0 = none
  * @waiting: members that wait for this node to relay their question, bit node - 1 for each
- * @relayed: this node's question in flight also stands for the questions of these members, bit
- *	node - 1 for each. When the leader answers, this node forwards the answer to these members.
+ * @relayed: members for which this node has asked the leader, bit node - 1 for each. This node's
+ *	question in flight also stands for their questions, so this node forwards the leader's
+ *	answer to these members.
  * @number: number of the question in flight, 0 = none
  * @retry_at: time of its next retransmission
  * @retry_ms: interval between retransmissions

@@ -683,8 +683,8 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  * 9. Ask members for decided instances that this node still lacks.
  * 10. Free some pages of trimmed instances.
  * 11. Check whether the liveness epoch ends. For example, it ends if this node has stopped leading.
- *     It also ends if this node has answered a leader's heartbeat, and has then promised a ballot
- *     above that leader's ballot. Earlier phases may end the epoch, so this check comes late.
+ *     It also ends if this node answered a leader's heartbeat, and later promised a ballot above
+ *     that leader's ballot. Earlier phases may end the epoch, so this check comes late.
  * 12. Free the values that were released in this step. Then count the bytes of the answers in the
  *     outbox, because this node limits how many bytes of answers it sends to each member per second
  *     (P35). The outbox is now complete, and the return value tells the caller what to do.

@@ -30,7 +30,7 @@ static void announce_decided(struct paxos_core *core, u64 ballot, u64 instance,
 	*last = out;
 }
 
-/* Find the value that got the votes. Look in this node's own vote, and then in the proposals. */
+/* Find the value that got the votes. Look in the slot, and then in the proposals. */
 static struct paxos_value *counted_value(struct paxos_core *core, struct paxos_slot *slot)
 {
 	struct paxos_value *value = paxos_log_value(slot, &slot->tally.id);
@@ -62,9 +62,9 @@ static enum paxos_reason count_vote(struct paxos_core *core, u8 from, u64 ballot
 	if (value)
 		return paxos_learner_chosen(core, slot, value, ob);
 	/*
-	 * The value is chosen, but this node no longer has it: the proposer has released its
-	 * ballot, and this node has then voted for another value. So learn the chosen value from
-	 * the voter that sent this vote.
+	 * The value is chosen, but this node no longer has it: the proposer released its ballot,
+	 * and afterwards this node voted for another value. So learn the chosen value from the
+	 * voter that sent this vote.
 	 */
 	paxos_catchup_set_target(core, from, entry->instance);
 	return PAXOS_REASON_OK;

@@ -9,9 +9,9 @@
  * - Each time its decided prefix grows by one instance, this node may send them two more values.
  *   Without this allowance, the members could never catch up with a log that grows fast.
  *
- * A LEARN that exceeds the allowances waits in a queue, in order of arrival. The allowances apply
- * only if this node has voted in the last BUSY_MS. They never apply to a member that is less than a
- * window behind. P35
+ * A LEARN that exceeds the allowances waits in a queue, in order of arrival. This rate limit
+ * applies only if this node has voted in the last BUSY_MS. It never applies to a member that is
+ * less than a window behind. P35
  */
 #include "transfer.h"
 

@@ -245,7 +245,7 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
 	 * A node that moves to a new address announces the address in a change. Such a change
 	 * normally adds no voter, so skip the checks for a new voter. The exception is a voter that
 	 * has lost its state. The change for such a voter also contains the voter's new
-	 * incarnation, and so lets the voter vote again. So that voter must pass the checks.
+	 * incarnation, which lets the voter vote again. So that voter must pass the checks.
 	 */
 	const bool moves = node == core->config.node && core->moves_at &&
 			   (role == PAXOS_ROLE_LEARNER ||

@@ -46,7 +46,7 @@
  * @incarnation: incarnation of the sender
  * @identity: identity of the group, zero before init
  * @key: id of the key that made the tag of a received message. The field is unused for sending,
- *	because paxos_tag_seal() writes the id
+ *	because paxos_tag_seal() writes the id.
  */
 struct paxos_header {
 	u8 type;

@@ -580,9 +580,9 @@ static void value_that_does_not_fit_is_not_charged(struct kunit *test)
 }
 
 /*
- * A rate limit applies to the answers to a member that is behind. But each time the log grows by
- * one instance, the member may get two extra instances. Without this rule, the member could never
- * catch up while the log grows faster than the rate limit allows.
+ * A busy node limits the rate at which it answers a member that is far behind. But each time the
+ * log grows by one instance, the member may get two extra instances. Without this rule, the member
+ * could never catch up while the log grows faster than the rate limit allows.
  */
 static void late_members_get_twice_what_the_log_grows(struct kunit *test)
 {

@@ -86,7 +86,7 @@ static void message_of_another_run_counts_only_if_it_answers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, p.heard.answered_at, 120);
 	/*
 	 * This message is from the peer's previous run. It echoes a number that was echoed before,
-	 * so the message does not count as a new answer, and this node ignores the message.
+	 * so it is not a new answer. This node therefore ignores the message.
 	 */
 	msg.run_id = 50;
 	msg.number = 1001;

@@ -166,7 +166,7 @@ static void page_that_is_always_lost_is_requested_again_once(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);
 	KUNIT_EXPECT_EQ(test, receive_page(node, ballot, 11, 20, false), PAXOS_REASON_DUPLICATE);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
-	/* If another page is lost, the node also asks for that page, one time. */
+	/* If another page is lost, the node sends one request for that page, too. */
 	KUNIT_EXPECT_EQ(test, receive_page(node, ballot, 1, 10, true), PAXOS_REASON_OK);
 	KUNIT_EXPECT_EQ(test, receive_page(node, ballot, 21, 30, false), PAXOS_REASON_DUPLICATE);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);

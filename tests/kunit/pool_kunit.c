@@ -113,8 +113,9 @@ static void pool_is_low_before_it_is_empty(struct kunit *test)
 }
 
 /*
- * The pool gives up free chunks only if it has more than twice its reserve. If it gave them up
- * sooner, the worker would add and remove the same chunks again and again.
+ * A pool that is within its limit gives up free chunks only if their number is more than twice the
+ * reserve. If the pool gave them up sooner, the worker would add and remove the same chunks again
+ * and again.
  */
 static void pool_keeps_twice_its_reserve(struct kunit *test)
 {
@@ -199,9 +200,9 @@ static void reserve_grows_once_the_pool_was_empty(struct kunit *test)
 }
 
 /*
- * The number of free chunks that the pool keeps can be twice its reserve. But the log's memory is
+ * The pool may keep twice as many free chunks as its reserve asks for. But the log's memory is
  * meant for decided values. So the free chunks must take up at most a quarter of that memory. This
- * rule holds for the normal reserve. A burst or a large window may raise the reserve further.
+ * rule holds only for the normal reserve. A burst or a large window may raise the reserve.
  */
 static void reserve_is_a_small_part_of_the_log(struct kunit *test)
 {

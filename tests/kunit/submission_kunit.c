@@ -808,8 +808,8 @@ static void expect_relay_is_replaced(struct kunit *test, u8 relay)
 }
 
 /*
- * Node 3 gets a false acknowledgement with an absurdly high number, and from then on it numbers its
- * values above that number. When the leader changes, node 3 must go back to lower numbers. P39
+ * Node 3 gets a false acknowledgement with an absurdly high number. From then on, node 3 gives its
+ * values even higher numbers. When the leader changes, node 3 must go back to lower numbers. P39
  */
 static void false_number_is_dropped_with_the_next_leader(struct kunit *test)
 {

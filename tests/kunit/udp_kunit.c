@@ -218,7 +218,7 @@ static int match_counter(void *ctx, const char *name, u64 value)
 	return 0;
 }
 
-/* Add up the group's counter and the namespace's counter that are called @name. */
+/* The group and the namespace each have counters. Add up the counters called @name. */
 static struct wanted count(const struct bed *bed, const char *name)
 {
 	struct wanted wanted = { .name = name };

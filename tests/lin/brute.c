@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A brute-force check that follows the definition of linearizability. It takes the operations that
- * may have taken effect, and tries every subset of them in every order. So it is too slow for all
- * but small histories. lin_test.c compares the real search with this check.
+ * may have taken effect, and tries every subset of them in every order. So it is fast enough only
+ * for small histories. lin_test.c compares the real search with this check.
  */
 #include <stdlib.h>
 

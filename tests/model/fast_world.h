@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The model with fast ballots, for the model checker spin. The compiler's command line sets
- * ACCEPTORS.
+ * The model checker spin explores this model, which has fast ballots. The compiler's command line
+ * sets ACCEPTORS.
  */
 #ifndef MODEL_FAST_WORLD_H
 #define MODEL_FAST_WORLD_H

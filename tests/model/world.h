@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The model for the model checker spin. The acceptors run the module's core. Each state of an
+ * The model checker spin explores this model. The acceptors run the module's core. Each state of an
  * acceptor has a number.
  */
 #ifndef MODEL_WORLD_H

@@ -58,7 +58,7 @@ trimmed() {
 }
 
 # same_state AT WORD NODE...: propose WORD at node AT. The application at each NODE prints a line
-# for the instance of this value. All these lines must be equal. That line is put in $answer.
+# for the instance of this value. All must print the same line, which is put in $answer.
 same_state() {
 	local at i
 

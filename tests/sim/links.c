@@ -165,8 +165,8 @@ bool links_cut(const struct sim *sim, uint8_t from, uint8_t to)
 /*
  * Can the node reach enough voters for both phases of Paxos? A voter is reachable if the link to it
  * works in both directions. If the node is a voter, it counts itself. A voter that needs a snapshot
- * may refuse to promise until it has the snapshot. So do not count such a voter during the first 10
- * s after the last event that could prevent a stable leader.
+ * may refuse to promise until it has the snapshot. So do not count such a voter during the first
+ * 10 s after the last event that could prevent a stable leader.
  */
 bool links_quorum(const struct sim *sim, uint8_t node)
 {

@@ -106,8 +106,8 @@ static uint64_t first(struct sim_ranger *r, const struct sim_node *node, uint64_
 }
 
 /*
- * Get a ballot. first() chooses an instance. Prepare the ballot for that instance and for all
- * higher instances.
+ * Get a ballot, and let first() choose an instance. Then prepare the ballot for that instance and
+ * for all higher instances.
  */
 static void begin(struct sim *sim, struct sim_ranger *r)
 {

@@ -235,7 +235,7 @@ struct paxos_wire_init {
 #define PAXOS_WIRE_JUMPS	4	/* maximum number of jumps in an INIT */
 
 /**
- * struct paxos_wire_jump - a gap from "group recover" in the instance numbers that programs see
+ * struct paxos_wire_jump - a gap in the instance numbers that programs see, left by "group recover"
  * @last: last instance that was decided before the recovery
  * @next: programs see the instance @last + 1 under this number
  */

@@ -376,7 +376,7 @@ static void election_handle_group(struct election *e, uint64_t now,
 	} else if (e->phase == ELECTION_WAITING && e->looks) {
 		election_check_others(e, now, out);
 	} else if (e->phase == ELECTION_ASKING) {
-		/* The membership may have changed, so that fewer answers now make a quorum. */
+		/* If the membership has changed, fewer answers may now make a quorum. */
 		election_check_answers(e, now);
 	}
 }
@@ -584,9 +584,9 @@ static void election_request_grant(struct election *e, struct election_outbox *o
 }
 
 /*
- * Read a promise from an ignored voter (see election_handle_stall()). The value
- * rule (P13) does not need this voter's votes, because the other voters are a quorum. But the grant
- * must begin above all votes, so note the highest instance at which this voter has voted.
+ * Read a promise from an ignored voter (see election_handle_stall()). The value rule (P13) does not
+ * need this voter's votes, because the other voters are a quorum. But the grant must begin above
+ * all votes, so note the highest instance at which this voter has voted.
  */
 static bool election_skip_votes(struct election *e, const struct paxosnl_promise *promise)
 {

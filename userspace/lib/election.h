@@ -257,8 +257,8 @@ struct election_peer {
  * @looks: the back-off is over, and the candidate waits for ELECTION_GROUP to see whether
  *	another candidate was faster
  * @losses: number of elections that the candidate has lost since the group last had a stable leader
- * @took: duration of the last phase 1. The measurement ends with the last page of a promise that
- *	arrived, or with a refusal because of a higher ballot.
+ * @took: duration of the last phase 1. It is measured until the latest page of a promise arrived,
+ *	or until a voter refused because of a higher ballot.
  * @ballot: the ballot that the candidate holds, 0 = none
  * @highest: highest ballot seen
  * @ignored: bitmap of the voters whose promises are ignored; bit 0 is node 1. These voters have

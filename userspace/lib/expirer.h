@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * An expirer ends a claim if the claim's owner has stopped renewing the claim. Each candidate has
- * an expirer.
- */
+/* An expirer ends claims that their owners no longer renew. Each candidate has an expirer. */
 #ifndef PAXOSNL_EXPIRER_H
 #define PAXOSNL_EXPIRER_H
 

@@ -438,8 +438,7 @@ enum paxosnl_lock_state {
  * paxosnl_lock_open - join the queue of a lock, without waiting
  * @log: the handle
  * @name: name of the lock
- * @ttl: time to live in ms; it should be many times as long as the time that the group needs to
- *	replace a leader
+ * @ttl: time to live in ms; it should be many times as long as a change of the leader takes
  * @lockp: set to the claim, or to NULL on error
  *
  * Each call makes a new claim. So if a program opens the same lock twice, its second claim waits
@@ -1507,7 +1506,7 @@ uint64_t paxosnl_submitter_added(const struct paxosnl_submitter *s);
  *	numbers
  * @values: the values
  * @count: number of values. If there are several, add up their lengths, and add 7 bytes for each
- *	value. The sum must not exceed PAXOS_VALUE_MAX
+ *	value. The sum must not exceed PAXOS_VALUE_MAX.
  * @request: NULL = wait for the kernel's reply; otherwise the function does not wait, and sets this
  *	variable to the number of the request
  *
@@ -2280,7 +2279,7 @@ struct paxosnl_ballot {
  * @sequence: the client's number of the value, from 1
  * @kind: enum paxos_kind
  * @value: the bytes; NULL = propose a value that a promise reported. The kernel finds that value by
- *	@client, @sequence and @digest
+ *	@client, @sequence and @digest.
  * @length: number of bytes
  * @digest: digest of the reported value, if @value is NULL
  */

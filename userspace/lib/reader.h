@@ -58,7 +58,7 @@ struct reader {
 /**
  * struct view - the claims for the locks of a group, according to this node's log
  * @sessions: the table of sessions, which also contains the claims. The view reads the log only up
- *	to the last lock request, so the table may be behind the decided prefix
+ *	to the last lock request, so the table may be behind the decided prefix.
  * @group: state of the group at the last step; its strings are not valid
  * @upto: the claims in @sessions are up to date as of this instance
  * @logs: how often the view has started over because its group was replaced by another group with

@@ -18,8 +18,8 @@
  *      for a fast quorum, because the value may have been chosen at a classic ballot below k.
  * (iii) k is a fast ballot, the votes at k are for several values, and one of these values may have
  *       reached a fast quorum. To test a value, count its votes at k, and add the number of voters
- *       that have not promised. The value passes if the sum is at least F. At most one value
- *       passes, because Q1 + 2F > 2n. Only the value that passes is allowed.
+ *       outside the quorum. The value passes if the sum is at least F. At most one value passes,
+ *       because Q1 + 2F > 2n. Only the value that passes is allowed.
  * (iv) As in (iii), but no value passes the test. So no value is chosen at k. No value is chosen
  *      below k either, because in that case all votes at k would be for the chosen value. Any value
  *      is allowed.

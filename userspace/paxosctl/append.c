@@ -28,8 +28,8 @@
  * @applied: number of lines that are known to be applied
  * @read: number of lines that were read, and so may have reached the kernel
  * @hash: hash of the first @read lines
- * @session: state of the session after the first @applied lines. The client id is 0 if no lines are
- *	in flight. The next run then has no session to close.
+ * @session: state of the session after the first @applied lines. If the client id is 0, no lines
+ *	are in flight, and the next run has no session to close.
  */
 struct bulk_record {
 	uint64_t target;

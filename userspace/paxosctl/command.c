@@ -43,7 +43,7 @@ static const struct object {
 	{ "genkey", do_genkey, "print a new key for a group" },
 };
 
-/* Each entry maps a word that a new user may try to the paxosctl command with that purpose. */
+/* Each entry has a word that a new user may type, and the command that the user probably means. */
 static const struct {
 	const char *typed;
 	const char *command;

@@ -219,8 +219,8 @@ static bool helper_still_lacks(struct helper *h)
  * Pause a transfer. Returns true if the transfer should end.
  *
  * A transfer competes with the group for a link, a disk or a CPU. So while the group decides
- * values, make a pause that is proportional to @took. @took is the time that was needed to transfer
- * the last blocks. With the default share of 5 percent, the pause is 19 times @took.
+ * values, make a pause that is proportional to @took, the transfer time of the last blocks. With
+ * the default share of 5 percent, the pause is 19 times @took.
  */
 static bool helper_pause(uint64_t took, void *data)
 {

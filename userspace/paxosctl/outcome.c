@@ -154,7 +154,7 @@ static int outcome_result(struct outcome *o)
 }
 
 /**
- * fail_unknown - report an unknown outcome, and tell the user how to find out the outcome
+ * fail_unknown - report an unknown outcome, and tell the user how to resolve it
  * @ctl: the context
  * @where: "line 7: " or an empty text
  * @why: the reason

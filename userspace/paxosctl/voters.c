@@ -128,7 +128,7 @@ static int change_count(const struct paxosnl_member *member, void *data)
 /*
  * Does a quorum of the new voters know the change? The command must wait for that, because the
  * operator may turn off a removed node as soon as the command ends. If too few voters knew the
- * change by then, they could still need the removed node for a quorum, and the group would stop.
+ * change by then, they could still need the removed node for a quorum, and the group could stop.
  */
 static bool change_is_known(struct change *c, const struct paxosnl_group *group)
 {

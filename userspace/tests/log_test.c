@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of the library's handle for applications (struct paxosnl_log): values, barriers, locks and
- * the expiry of locks. The linker redirects the library's calls to the kernel and to the clocks.
- * These calls reach functions in this file, which simulate a group of three nodes in memory.
- * Snapshots are real files.
+ * the expiry of locks. The linker replaces the functions that call the kernel or read a clock. The
+ * replacements are in this file, and simulate a group of three nodes in memory. Snapshots are real
+ * files.
  */
 #include <errno.h>
 #include <poll.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * These tests cover snapshots, log readers, the client's side of sessions, and snapshot transfers.
- * The linker redirects the requests to the kernel, so that they work on a log in memory. Files and
- * sockets are real.
+ * The linker replaces the functions that call the kernel. The replacements work on a log in memory.
+ * Files and sockets are real.
  */
 #include <endian.h>
 #include <errno.h>

@@ -92,7 +92,7 @@ static void skipped_values_are_submitted_again(void)
 	check(!complete(s, 3, 2));
 	/*
 	 * Value 1 has no completion yet. The submitter must not submit values 2 and 3 again now,
-	 * because the nodes would skip them again if they were chosen before value 1.
+	 * because these values might again be chosen before value 1, and be skipped.
 	 */
 	check(!paxosnl_submitter_next(s));
 	check(!complete(s, 1, 3));

@@ -15,8 +15,8 @@
  * @receive: called before a node handles a message from another node
  * @event: called after a node has handled an event, before @make is called for its messages
  * @make: called for each message that a node makes. The ACCEPTED for a vote may be delayed, or may
- *	wait for the disk. Then @make is also called early, in the step in which the node votes,
- *	with an ACCEPTED that check.c builds.
+ *	wait for the disk. In that case check.c builds an ACCEPTED, and also passes it to @make in
+ *	the step in which the node votes.
  * @leave: called when a message leaves the node, or when the node handles its own message
  * @state: called at the end of each step, after @make has been called for the step's messages
  * @note: called for each note of a node

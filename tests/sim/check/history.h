@@ -33,7 +33,8 @@ struct vote {
  * @vote: its votes, by rising ballot
  * @n: number of votes
  * @size: allocated length of @vote
- * @promised: highest ballot among the voter's votes here and its promises for this instance alone
+ * @promised: highest ballot among the voter's votes and promises at this instance; a promise for
+ *	all instances does not count
  * @single: ballot of the last promise for this instance alone
  * @nonce: nonce of that promise
  */

@@ -20,7 +20,7 @@
  *
  * The result of an operation is "maybe" if the client does not know the result or was killed. The
  * checker records results only for the clients in client.c. So if any other process proposes a
- * value, the result is also "maybe".
+ * value, the result of that proposal is also "maybe".
  */
 #include <stdlib.h>
 

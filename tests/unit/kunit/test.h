@@ -106,7 +106,7 @@ struct kunit_suite {
 
 void kunit_register(struct kunit_suite **suites, size_t n);
 
-/* A file may use this macro at most one time. The kernel's macro has the same limit. */
+/* A file may use this macro at most once, because the macro defines fixed names. */
 #define kunit_test_suites(...)						\
 	static struct kunit_suite *kunit_suites_here[] = { __VA_ARGS__ }; \
 	static void __attribute__((constructor)) kunit_register_here(void) \
