@@ -1059,7 +1059,8 @@ static const struct command commands[] = {
 	  "       keep: only add missing groups and members. Do not change voters or settings." },
 	{ "stop", group_stop,
 	  "stop NAME\n"
-	  "       If the group has a journal, delete the group and wait until the journal is closed." },
+	  "       If the group has a journal, delete the group. Wait until the journal\n"
+	  "       is closed." },
 	{ "del", group_del, "del NAME [ force ]" },
 };
 

@@ -378,7 +378,8 @@ static const struct command commands[] = {
 	{ "create", journal_create,
 	  "create PATH size BYTES [ force ]\n"
 	  "       PATH is a new file on a local disk, or a block device. BYTES may end with K, M or G.\n"
-	  "       A group needs at least 4 x log-size + 4M. With the default log-size, that is 68M." },
+	  "       A group needs at least 4 x log-size + 4M.\n"
+	  "       With the default log-size, that is 68M." },
 	{ "check", journal_check,
 	  "check PATH\n"
 	  "       Stop the group first. The exit status is 0 if no batch is damaged and the journal is\n"

@@ -367,13 +367,13 @@ static const struct command commands[] = {
 	{ "show", member_show, "show [ GROUP [ node N ] ]" },
 	{ "add", member_add,
 	  "add GROUP node N addr ADDR[:PORT] [ learner ] [ timeout MS ]\n"
-	  "       Before \"group init\", run this command on every node, for each of the other nodes.\n"
+	  "       Before \"group init\", run this command on every node, for each other node.\n"
 	  "       To add a voter after \"group init\", run the command on just one node that votes." },
 	{ "set", member_set, "set GROUP node N addr ADDR[:PORT]" },
 	{ "replace", member_replace,
 	  "replace GROUP node N [ timeout MS ]\n"
-	  "       Use this command if a voter has lost its state. The voter then votes again at once.\n"
-	  "       Otherwise it waits some seconds, or for ever if it has the option manual-return." },
+	  "       Use this command if a voter has lost its state. It lets the voter vote at once.\n"
+	  "       Otherwise the voter waits some seconds, or for ever with manual-return." },
 	{ "del", member_del,
 	  "del GROUP node N [ timeout MS ]\n"
 	  "       To delete a learner, run this command on every node.\n"

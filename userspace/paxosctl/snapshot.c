@@ -347,7 +347,7 @@ static const struct command commands[] = {
 	{ "show", snapshot_show, "show { GROUP | file PATH }" },
 	{ "save", snapshot_save,
 	  "save GROUP [ instance N [ file PATH [ size BYTES ] ] ] [ force ]\n"
-	  "       PATH contains the state that an application has after it has applied instance N." },
+	  "       PATH contains the state of an application that has just applied instance N." },
 	{ "read", snapshot_read,
 	  "read GROUP [ instance N ]\n"
 	  "       Print the application state that is stored in the snapshot." },
