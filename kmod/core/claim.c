@@ -37,8 +37,8 @@ static u64 named_by(struct paxos_core *core, u64 ballot)
  *
  * A token bucket limits how fast the ballot counter may rise. The counter may rise by
  * PAXOS_BALLOT_LEAP at once, and this allowance is refilled by PAXOS_BALLOT_RISE each millisecond.
- * So one datagram uses up only a small part of the counter's range, and even if a member keeps
- * sending higher ballots, the whole range lasts for 34 years.
+ * So one datagram uses up only a small part of the counter's range. At the rate of the refill, the
+ * whole range lasts for 34 years.
  *
  * Context: any, under the group's lock; O(voters).
  * Return: false if the ballot is too high. A ballot above the limit is still accepted if a majority
