@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of subscriptions to events. The caller of the first three commands must unload the module.
+ * Tests of subscriptions to events. The caller of the first four commands must unload the module.
  * The program must then get -ENODEV from the library.
  *
  * events wait: wait for events without a time limit.
  * events poll: wait in poll(), and read events with a timeout of 0.
+ * events full: let the socket overflow, and read events after the standard input has ended.
  * events late: open a handle, and subscribe after the standard input has ended.
  * events keep GROUP: subscribe while an event is in the socket. That event must not be lost.
  */
@@ -12,6 +13,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <paxosnl.h>
@@ -40,11 +42,29 @@ static int wait_for_unloading(struct paxosnl *nl, bool polls)
 	return rc != -ENODEV || paxosnl_event_read(nl, -1, count_results, &results) != -ENODEV;
 }
 
-static int subscribe_late(struct paxosnl *nl)
+static void wait_for_caller(void)
 {
-	puts("opened");
+	puts("ready");
 	while (getchar() != EOF)
 		;
+}
+
+static int read_late(struct paxosnl *nl)
+{
+	unsigned int results = 0;
+	const int size = 1;
+
+	if (paxosnl_subscribe(nl, PAXOS_MCGRP_EVENTS) ||
+	    setsockopt(paxosnl_fd(nl), SOL_SOCKET, SO_RCVBUF, &size, sizeof(size)))
+		return 1;
+	wait_for_caller();
+	return paxosnl_event_read(nl, 0, count_results, &results) != -ENOBUFS ||
+	       paxosnl_event_read(nl, 0, count_results, &results) != -ENODEV;
+}
+
+static int subscribe_late(struct paxosnl *nl)
+{
+	wait_for_caller();
 	return paxosnl_subscribe(nl, PAXOS_MCGRP_EVENTS) != -ENODEV;
 }
 
@@ -73,6 +93,8 @@ int main(int argc, char **argv)
 	setlinebuf(stdout);
 	if (!strcmp(argv[1], "keep") && argc == 3)
 		rc = keep_event(nl, argv[2]);
+	else if (!strcmp(argv[1], "full"))
+		rc = read_late(nl);
 	else if (!strcmp(argv[1], "late"))
 		rc = subscribe_late(nl);
 	else

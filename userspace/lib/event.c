@@ -318,6 +318,7 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data)
 {
 	struct nl_event *kept;
+	bool checked = false;
 	int length, rc;
 
 	for (;;) {
@@ -330,6 +331,15 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		length = nl_receive(nl, nl->overrun || nl->unloaded ? 0 : timeout);
 		if (length == -ENOBUFS && !nl->overrun) {
 			nl->overrun = true;
+			continue;
+		}
+		if (!length && nl->overrun && nl->subscribed && !checked) {
+			/*
+			 * One of the lost events may have reported that the module was unloaded.
+			 * Ignore an error of the check, because the caller must learn of the loss.
+			 */
+			nl_check_family(nl);
+			checked = true;
 			continue;
 		}
 		if (!length && nl->overrun) {

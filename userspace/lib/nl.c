@@ -560,29 +560,36 @@ static int nl_resolve_family(struct paxosnl *nl, uint16_t *family)
 }
 
 /*
+ * Ask the kernel whether the module was unloaded, and set nl->unloaded if it was. A module that is
+ * loaded again gets a new family number, so compare the numbers.
+ */
+int nl_check_family(struct paxosnl *nl)
+{
+	uint16_t family = 0;
+	const int rc = nl_resolve_family(nl, &family);
+
+	if (rc && rc != -ENOENT)
+		return rc;
+	nl->unloaded |= family != nl->family;
+	return 0;
+}
+
+/*
  * When the module is unloaded, the kernel drops all subscriptions to the module's events. A program
  * would then wait for ever. So also subscribe to the events of the generic netlink controller,
  * which reports the removal of each family. The controller's multicast group always has the number
  * GENL_ID_CTRL.
- *
- * The module may have been unloaded before this call. Therefore check that the family still has the
- * same number. If the module is loaded again, its family gets a new number.
  */
 int nl_watch_family(struct paxosnl *nl)
 {
 	uint32_t controller = GENL_ID_CTRL;
-	uint16_t family = 0;
-	int rc;
 
 	if (mnl_socket_setsockopt(nl->socket, NETLINK_ADD_MEMBERSHIP, &controller,
 				  sizeof(controller)))
 		return nl_error(nl, -errno, NULL);
 	nl->subscribed = true;
-	rc = nl_resolve_family(nl, &family);
-	if (rc && rc != -ENOENT)
-		return rc;
-	nl->unloaded |= family != nl->family;
-	return 0;
+	/* The module may have been unloaded before this call. */
+	return nl_check_family(nl);
 }
 
 /* Connect to the kernel, so that no other process can send to this socket. */

@@ -118,6 +118,7 @@ void nl_events_keep_first(struct paxosnl *nl, const struct nlmsghdr *nlh,
 bool nl_is_event(const struct paxosnl *nl, const struct nlmsghdr *nlh);
 const struct nlmsghdr *nl_swap(struct paxosnl *nl);
 struct nl_event *nl_event_take(struct paxosnl *nl);
+int nl_check_family(struct paxosnl *nl);
 int nl_watch_family(struct paxosnl *nl);
 int nl_error(struct paxosnl *nl, int error, const char *text);
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
