@@ -303,8 +303,8 @@ static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
  * paxos_peer_relink - make LIVENESS messages use a group's new key or new socket
  * @group: the group
  *
- * Replaces the link to each member. A member that does not have the new key yet drops this host's
- * LIVENESS messages, so the leaders on this host send heartbeats to that member instead.
+ * Replaces the link to each member. If a member still lacks the new key, it drops this host's
+ * LIVENESS messages. The leaders on this host then send heartbeats to that member instead.
  *
  * If there is no memory for a new link, this function keeps the old link and clears its pointer to
  * the remote. The group then uses no LIVENESS messages for that member, and relies on heartbeats.
@@ -380,7 +380,7 @@ static void finish_move(struct paxos_group *group)
 	spin_lock_bh(&group->lock);
 	moves_at = group->core.moves_at;
 	/*
-	 * @moves_at is PAXOS_MOVES until the move is decided. In that time, config.place is the new
+	 * @moves_at is PAXOS_MOVES until the move is decided. Until then, config.place is the new
 	 * address only if the move was forced. After the decision, @moves_at is the instance at
 	 * which the change was decided. Some members may not have learned the change yet, and they
 	 * accept only the old address. So keep sending from the old address until the core sets

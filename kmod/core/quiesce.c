@@ -36,8 +36,8 @@
 #define TOGETHER	8
 
 /*
- * Heartbeats are due at whole multiples of the interval. So all groups of a machine with the same
- * interval send at the same time, and their heartbeats to a node share a datagram. The first
+ * Heartbeats are due at whole multiples of the interval. So if groups on one host have the same
+ * interval, they send at the same time, and their heartbeats to a node share a datagram. The first
  * interval may be shorter than the others.
  */
 static u64 next_beat(const struct paxos_core *core)
@@ -59,7 +59,7 @@ static u64 rare_beat(const struct paxos_core *core)
 	return paxos_next_multiple(core->now + period - turn, period) - period + turn;
 }
 
-/* Called when there is news. Restart the count of heartbeats at heartbeat @number. */
+/* Called when there is news. Count heartbeats anew, beginning with heartbeat @number. */
 static void count_anew(struct paxos_core *core, u64 number)
 {
 	struct paxos_grant *g = &core->grant;

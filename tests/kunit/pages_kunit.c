@@ -152,9 +152,9 @@ static void lost_page_is_requested_after_the_last_page_of_an_answer(struct kunit
 }
 
 /*
- * If a link loses all long datagrams, the same page is lost each time. So only the first loss of a
- * page causes an immediate request. If each loss caused a request, every round trip would carry a
- * request and six pages.
+ * If a link loses all long datagrams, the same page is lost each time. If each loss caused a
+ * request, every round trip would carry a request and six pages. So only the first loss of a page
+ * causes an immediate request.
  */
 static void page_that_is_always_lost_is_requested_again_once(struct kunit *test)
 {

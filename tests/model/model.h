@@ -45,7 +45,7 @@
  * @all: nodes that prepare all instances at once, bit node - 1 for each
  * @types: types of messages that are sent, bit t for type t
  * @async: a note of the core does not reach the proposer at once, but in a separate event
- * @drops: a proposer may time out even after it has used up its ballots
+ * @drops: a proposer may give up its present ballot even if it has no further ballot to try
  * @durable: nodes with a journal, bit node - 1 for each. Their records become durable in a later
  *	event. On the other nodes, records are treated as durable at once.
  * @crash: nodes that may crash once, bit node - 1 for each. A node with a journal keeps its durable
@@ -130,8 +130,7 @@ struct letter {
  * @crashes: number of crashes that the node may still have
  * @starts: number of starts of the node; part of its incarnation
  * @submitted: number of the last record that the journal has begun to write
- * @back: number that identifies a saved memory, see node.c. If the node crashed now, it would
- *	restart with that memory.
+ * @back: number of the memory with which the node would restart if it crashed now, see node.c
  * @back_submitted: the value that @back will have when the write in progress ends
  * @small: memory of the small chunks
  * @page: memory of a chunk for slots

@@ -107,7 +107,7 @@ struct paxos_journal_slot {
  * @boot: how often the node started with this journal
  * @flags: PAXOS_JOURNAL_LIVE, PAXOS_JOURNAL_OLD, PAXOS_JOURNAL_REMOVED
  * @members: number of &struct paxos_journal_member that follow this struct
- * @voters: number of &struct paxos_wire_voter that follow the members; they are the voters of the
+ * @voters: number of &struct paxos_wire_voter that follow the members, one for each voter of the
  *	first membership; 0 = the group has no identity yet
  * @jumps: number of &struct paxos_wire_jump that follow the voters
  * @options: options of the first membership
@@ -123,8 +123,8 @@ struct paxos_journal_slot {
  * @from: first instance that this PREPARE asked for
  * @promised: highest ballot that the node promised or voted at, in any instance
  * @highest: highest ballot that the node has seen or handed out
- * @copy_place: position of the batch in which the present copy of the log began, counted like
- *	&paxos_journal_super.place
+ * @copy_place: position of the batch in which the node began to copy its log (see below), counted
+ *	like &paxos_journal_super.place
  * @copy_number: number of the batch at @copy_place, 0 = no copy is under way
  * @copy_next: highest instance that is not copied yet, 0 = none
  *
