@@ -368,7 +368,7 @@ static const struct command commands[] = {
 	{ "add", member_add,
 	  "add GROUP node N addr ADDR[:PORT] [ learner ] [ timeout MS ]\n"
 	  "       Before \"group init\", run this command on every node, for each other node.\n"
-	  "       To add a voter after \"group init\", run the command on just one node that votes." },
+	  "       To add a voter after \"group init\", run the command on just one voter." },
 	{ "set", member_set, "set GROUP node N addr ADDR[:PORT]" },
 	{ "replace", member_replace,
 	  "replace GROUP node N [ timeout MS ]\n"
