@@ -214,6 +214,16 @@ network() {
 		} >"$work/ip"
 		ip -n "n$i" -batch "$work/ip"
 	done
+	[ "${CPUS:-}" != 2 ] || steer "$@"
+}
+
+# steer NODE...: deliver the datagrams of even nodes on CPU 0, and those of odd nodes on CPU 1. A
+# node then receives on both CPUs at once, as it does with a network card that has several queues.
+steer() {
+	# shellcheck disable=SC2016	# the inner shell expands the variables
+	ip netns exec br bash -ec 'for i; do
+		echo $((1 << i % 2)) >"/sys/class/net/p$i/queues/rx-0/rps_cpus"
+	done' - "$@"
 }
 
 # Delete all namespaces, because a case may have made some that are not in $nodes.

@@ -6,6 +6,16 @@
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
+# Without icount, a busy host can stop the guest for a while. So multiply short times by this factor.
+stretch=3
+[ "${CPUS:-}" != icount ] || stretch=1
+timers=(heartbeat $((50 * stretch)) timeout $((150 * stretch)) $((300 * stretch)))
+
+# seconds MS: print the stretched time in seconds
+seconds() {
+	printf '%d.%03d' $(($1 * stretch / 1000)) $(($1 * stretch % 1000))
+}
+
 # led_cluster [OPTION...]: a new group of three voters, each with a candidate
 led_cluster() {
 	local i
@@ -15,7 +25,7 @@ led_cluster() {
 	for i in 1 2 3; do
 		link $i up
 	done
-	cluster "1 2 3" "" heartbeat 50 timeout 150 300 "$@"
+	cluster "1 2 3" "" "${timers[@]}" "$@"
 	start_candidates 1 2 3
 	wait_for 20 one_leader 1 2 3
 }

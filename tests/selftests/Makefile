@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The programs of the cluster tests. tests/selftests/run calls this Makefile after it has built the
+# library. The programs are built in O, and then copied to BIN.
+
+top := ../..
+library := $(top)/build/userspace/libpaxosnl.a
+
+vpath %.c $(top)/examples
+programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard *.c $(top)/examples/*.c)))
+
+CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
+CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror
+
+.PHONY: all
+all: $(programs)
+	cp $^ $(BIN)/
+
+$(programs): %: %.o $(library)
+	gcc -o $@ $^ -lmnl -lsodium
+
+$(O)/%.o: %.c Makefile
+	@mkdir -p $(@D)
+	gcc $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
+
+-include $(programs:=.d)
