@@ -11,6 +11,9 @@
 # Headers or build directory of one kernel. If KDIR is empty, build for all supported kernels.
 KDIR :=
 DESTDIR :=
+# Options of "make selftest", which the environment must not set by accident.
+CPUS :=
+RUNS :=
 
 ktap = set -o pipefail; $(1) | scripts/ktap
 SHELL := /bin/bash
@@ -30,11 +33,16 @@ module:
 demo:
 	@scripts/demo
 
-#: make check     run all tests below except soak and coverage, and print the totals;
-#:                PARTS="style unit" selects some
+#: make check     run the main tests, within ten minutes, and print the totals
 .PHONY: check
 check:
 	@scripts/check $(PARTS)
+
+#: make check-all run all tests below except soak and coverage, and print the totals;
+#:                PARTS="style unit" selects some
+.PHONY: check-all
+check-all:
+	@scripts/check --all $(PARTS)
 
 #: make unit      run the core's unit tests in userspace, with ASan and UBSan; T=PREFIX selects
 #:                some, QUICK=1 builds without sanitizers
@@ -48,7 +56,15 @@ unit:
 kunit:
 	@$(call ktap,scripts/kunit $(T))
 
-#: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some
+#: make kunit-qemu
+#:                run the unit tests in a kernel in QEMU, on two CPUs and with lockdep; T=PREFIX
+#:                selects some
+.PHONY: kunit-qemu
+kunit-qemu:
+	@$(call ktap,scripts/kunit --qemu $(T))
+
+#: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
+#:                RUNS=check those of make check, RUNS=rest the others; CPUS=2 runs them on two CPUs
 .PHONY: selftest
 selftest:
 	@$(call ktap,tests/selftests/run $(T))
@@ -60,10 +76,11 @@ machines:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/attrition)
 
 #: make powercut  run a group with journals on five virtual machines under load, and cut the power
-#:                of some of them COUNT=3 times; then pause machines while they hold a lock
+#:                of some of them COUNT=3 times; then pause machines while they hold a lock;
+#:                T=lossy only cuts the power, T=pause only pauses
 .PHONY: powercut
 powercut:
-	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut)
+	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut $(T))
 
 #: make readme    follow the README's five-minute start on a bare Debian that runs Debian's kernel
 .PHONY: readme
@@ -91,10 +108,12 @@ userspace:
 
 #: make sim       simulate clusters with random faults, for SEEDS=20000 seeds from FROM=1 on;
 #:                SEED=N runs one seed and prints its events; SEED=N SHRINK=1 prints a smaller run
-#:                that has the same failure; SET="nodes=3 loss=0" replaces random settings
+#:                that has the same failure; SET="nodes=3 loss=0" replaces random settings;
+#:                SHORT=1 runs 2000 seeds and does not test the simulator itself
 .PHONY: sim
 sim:
-	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) scripts/sim
+	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) SHORT=$(SHORT) \
+		scripts/sim
 
 #: make fuzz      run the fuzzers under sanitizers, for SECONDS=60 in all; T=PREFIX selects some
 #:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
@@ -108,7 +127,7 @@ fuzz:
 #:                (COUNT=10000000 values), T=locks (COUNT=100 faults), T=histories (COUNT=10
 #:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values per rate),
 #:                T=kernels (every cluster test on every kernel), or
-#:                T=debian (make demo and make check on a bare Debian 12 and 13)
+#:                T=debian (make demo, check and check-all on a bare Debian 12 and 13)
 .PHONY: soak
 soak:
 	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) scripts/soak $(T))
