@@ -279,6 +279,9 @@ static enum paxos_reason barrier_receive_answer(struct paxos_core *core, u8 from
 			barrier_answer(core, node, all->ballot, msg->barrier.point, ob);
 	all->relayed = 0;
 	for (b = all->first; b; b = b->next) {
+		/* P39: the point also holds for older barriers, whose own point may be false. */
+		if (b->phase == POINTED)
+			b->point = min(b->point, msg->barrier.point);
 		if (b->phase != ASKED)
 			continue;
 		b->phase = POINTED;

@@ -128,6 +128,8 @@ void paxos_claim_hello(struct paxos_core *core, u8 from, u64 ballot, struct paxo
  * paxos_claim_highest - get the highest decided prefix that a member has reported
  * @core: the group
  *
+ * A member that is down does not count, because it cannot take back a false report.
+ *
  * Return: the highest reported prefix, or this node's decided prefix if that is higher.
  */
 u64 paxos_claim_highest(const struct paxos_core *core)
@@ -136,7 +138,24 @@ u64 paxos_claim_highest(const struct paxos_core *core)
 	int i;
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
-		if (core->peer[i].present)
+		if (core->peer[i].present && paxos_core_hears(core, &core->peer[i]))
 			highest = max(highest, core->peer[i].prefix);
 	return highest;
+}
+
+/**
+ * paxos_claim_tick - stop waiting for far instances that no member reports
+ * @core: the group
+ *
+ * The timeout of a LEARN does the same. But in a busy group the decided prefix passes each LEARN
+ * before its timeout, and this node's submissions would wait for a false target for ever.
+ */
+void paxos_claim_tick(struct paxos_core *core)
+{
+	const u64 end = paxos_log_window_end(&core->log);
+	struct paxos_catchup *c = &core->catchup;
+
+	if (c->target > end)
+		c->target = min(c->target, max(end, paxos_claim_highest(core)));
+	core->submissions.after = min(core->submissions.after, c->target);
 }

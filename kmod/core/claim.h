@@ -23,5 +23,6 @@ bool paxos_claim_ballot(struct paxos_core *core, u8 from, u64 ballot, struct pax
 void paxos_claim_hello(struct paxos_core *core, u8 from, u64 ballot, struct paxos_outbox *ob);
 bool paxos_claim_take(struct paxos_core *core, u64 ballot);
 u64 paxos_claim_highest(const struct paxos_core *core);
+void paxos_claim_tick(struct paxos_core *core);
 
 #endif

@@ -47,6 +47,12 @@ enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 	return PAXOS_REASON_OK;
 }
 
+static bool is_fetched(const struct paxos_core *core, const struct paxos_entry *entry)
+{
+	return paxos_proposal_wants(core, entry->instance, &entry->id) ||
+	       paxos_coordinator_wants(core, entry->instance, &entry->id);
+}
+
 /*
  * Called when a fragment arrives and this node is not reassembling the fragment's value. May this
  * node begin a reassembly? It may if the instance is undecided and one of the following is true:
@@ -61,8 +67,7 @@ static bool may_begin(const struct paxos_core *core, u8 from, const struct paxos
 {
 	if (slot->chosen)
 		return false;
-	if (paxos_proposal_wants(core, entry->instance, &entry->id) ||
-	    paxos_coordinator_wants(core, entry->instance, &entry->id))
+	if (is_fetched(core, entry))
 		return true;
 	return core->state == PAXOS_STATE_VOTING && entry->ballot != PAXOS_BALLOT_CHOSEN &&
 	       paxos_ballot_node(entry->ballot) == from &&
@@ -150,28 +155,30 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 		return paxos_change_repair(core, value, entry) ? PAXOS_REASON_OK :
 								 PAXOS_REASON_DUPLICATE;
 	reassembly = &slot->reassembly;
-	if (!reassembly->value || !paxos_vid_equal(&reassembly->value->id, &entry->id)) {
+	if (!paxos_fragment_is_of(reassembly->value, entry)) {
+		const u8 flags = is_fetched(core, entry) ? PAXOS_REASSEMBLY_FETCHED : 0;
+
 		if (!may_begin(core, from, slot, entry))
 			return PAXOS_REASON_UNWANTED;
 		if (!paxos_log_has_room(&core->log, slot, entry->length))
 			return PAXOS_REASON_WINDOW;
-		reason = paxos_fragment_begin(core, slot, entry, entry->ballot, 0, from);
+		reason = paxos_fragment_begin(core, slot, entry, entry->ballot, flags, from);
 		if (reason != PAXOS_REASON_OK)
 			return reason;
 	}
-	if (reassembly->value->length != entry->length || reassembly->value->kind != entry->kind)
-		return PAXOS_REASON_FIELD;
 	if (!(reassembly->missing & 1U << index))
 		return PAXOS_REASON_DUPLICATE;
 	paxos_value_write(reassembly->value, index * PAXOS_WIRE_FRAGMENT_SIZE, entry->bytes,
 			  paxos_value_fragment_length(entry->length, index));
 	reassembly->missing &= ~(1U << index);
+	reassembly->contested = false;
 	if (reassembly->missing) {
 		/*
 		 * Fragments are sent in order. So if the final fragment has arrived, assume that
 		 * the missing ones are lost.
 		 */
-		if (reassembly->flags && index + 1 == paxos_value_fragments(entry->length))
+		if ((reassembly->flags & ~PAXOS_REASSEMBLY_FETCHED) &&
+		    index + 1 == paxos_value_fragments(entry->length))
 			paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
 		return PAXOS_REASON_OK;
 	}

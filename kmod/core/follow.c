@@ -41,7 +41,7 @@ static u64 election_timeout(const struct paxos_core *core, u64 ballot)
 /**
  * paxos_follow_leader - record a heartbeat, and follow the leader that sent it
  * @core: the group
- * @ballot: the leader's ballot; it must not be lower than the ballot of the previous leader
+ * @ballot: the leader's ballot
  * @number: number of the heartbeat
  * @epoch_id: epoch id of the leader's node, 0 = none
  * @ob: the outbox

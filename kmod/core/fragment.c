@@ -112,6 +112,19 @@ static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u
 	}
 }
 
+/*
+ * Must the reassembly make room for another value? P39: a false message can begin a reassembly that
+ * never ends, at any ballot. So a lower ballot wins, too, if its value is needed a second time and
+ * the reassembly has got no fragment in between.
+ */
+static bool gives_way(struct paxos_reassembly *r, u64 ballot, bool needed)
+{
+	if (ballot > r->ballot || (needed && r->contested))
+		return true;
+	r->contested |= needed;
+	return false;
+}
+
 /**
  * paxos_fragment_begin - begin to reassemble a value, or update the value's reassembly
  * @core: the group
@@ -121,8 +134,7 @@ static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u
  * @flags: PAXOS_REASSEMBLY_*: what to do once the value is complete
  * @from: member that has the bytes
  *
- * A slot can reassemble only one value at a time. If the slot is busy with another value, the new
- * value replaces the old value only if the new value has the higher ballot.
+ * A slot can reassemble only one value at a time, see gives_way().
  *
  * Context: any, under the group's lock.
  * Return: PAXOS_REASON_OK if a reassembly begins, or DUPLICATE if this value is already being
@@ -141,15 +153,14 @@ enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slo
 	struct paxos_value *value = slot->reassembly.value;
 	bool full = false;
 
-	if (value && paxos_vid_equal(&value->id, &entry->id)) {
-		if (value->length != entry->length || value->kind != entry->kind)
-			return PAXOS_REASON_FIELD;
+	if (paxos_fragment_is_of(value, entry)) {
 		slot->reassembly.flags &= (u8)~PAXOS_REASSEMBLY_DAMAGED;
 		merge_reassembly(&slot->reassembly, ballot, flags, from);
 		return PAXOS_REASON_DUPLICATE;
 	}
-	if (value && slot->reassembly.ballot >= ballot)
-		return PAXOS_REASON_UNWANTED;
+	if (value && !gives_way(&slot->reassembly, ballot, flags))
+		return paxos_vid_equal(&value->id, &entry->id) ? PAXOS_REASON_FIELD :
+								 PAXOS_REASON_UNWANTED;
 	value = paxos_value_alloc(core->log.pool, entry->length, entry->kind, &full);
 	if (!value)
 		return full ? PAXOS_REASON_FULL : PAXOS_REASON_POOL_EMPTY;

@@ -9,6 +9,14 @@
 
 #include "state.h"
 
+/* Does @entry describe @value, which may be NULL? The id alone does not prove length and kind. */
+static inline bool paxos_fragment_is_of(const struct paxos_value *value,
+					const struct paxos_entry *entry)
+{
+	return value && paxos_vid_equal(&value->id, &entry->id) && value->length == entry->length &&
+	       value->kind == entry->kind;
+}
+
 u32 paxos_fragment_mask(u32 length);
 struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 					       const struct paxos_entry *entry, bool vouched,

@@ -86,11 +86,10 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 	struct paxos_leader *l = &core->leader;
 	const u64 ballot = msg->heartbeat.ballot;
 	/*
-	 * P39: this node normally drops a heartbeat unless its number is higher than the number of
-	 * the previous heartbeat at the same ballot. So after one falsely high number, this node
-	 * would drop the real heartbeats, and might never follow that leader again. To prevent
-	 * that, accept any number if this node follows no leader and has accepted no heartbeat for
-	 * PAXOS_SILENT_MS.
+	 * P39: this node normally drops a heartbeat that is older than the previous one. So after
+	 * one falsely high ballot or number, it would drop the real heartbeats, and the other nodes
+	 * would see no reason for an election. To prevent that, accept any heartbeat if this node
+	 * follows no leader and has accepted no heartbeat for PAXOS_SILENT_MS.
 	 */
 	const bool lost = !l->ballot && core->now - l->heard_at >= PAXOS_SILENT_MS;
 	bool plausible;
@@ -114,8 +113,8 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 	 * A quorum has promised the ballot of the last leader. A leader with a lower ballot can get
 	 * no new value decided, so ignore that leader.
 	 */
-	if (paxos_ballot_outbids(l->last_ballot, ballot) ||
-	    (ballot == l->last_ballot && msg->heartbeat.number <= l->number && !lost))
+	if (!lost && (paxos_ballot_outbids(l->last_ballot, ballot) ||
+		      (ballot == l->last_ballot && msg->heartbeat.number <= l->number)))
 		return PAXOS_REASON_STALE;
 	if (paxos_ballot_outbids(ballot, core->grant.ballot) && core->grant.ballot)
 		paxos_leader_end(core, PAXOS_GRANT_OUTBID, ballot, ob);

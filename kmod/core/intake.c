@@ -120,7 +120,7 @@ static enum paxos_reason take_long(struct paxos_core *core, u8 from,
 	struct paxos_intake *in = &core->intake[from - 1];
 	bool full = false;
 
-	if (in->value && paxos_vid_equal(&in->value->id, &entry->id)) {
+	if (paxos_fragment_is_of(in->value, entry)) {
 		if (!in->missing)
 			return take_whole(core, from, ob);
 		if (again)

@@ -25,6 +25,7 @@ struct paxos_tally {
 #define PAXOS_REASSEMBLY_ACCEPT	1	/* an ACCEPT needs the value */
 #define PAXOS_REASSEMBLY_CHOSEN	2	/* the value is known to be chosen */
 #define PAXOS_REASSEMBLY_DAMAGED 4 /* the value arrived damaged; other members were asked for it */
+#define PAXOS_REASSEMBLY_FETCHED 8 /* this node has asked for the value in order to propose it */
 
 /**
  * struct paxos_reassembly - a value whose fragments arrive one at a time
@@ -34,6 +35,7 @@ struct paxos_tally {
  * @from: member that has the bytes. If an ACCEPT needs the value, this member is the sender of the
  *	ACCEPT, and this node answers the ACCEPT when the value is complete.
  * @flags: PAXOS_REASSEMBLY_*
+ * @contested: another value was needed in the instance, and no fragment has arrived since
  *
  * The reassembly is separate from the vote, because a vote needs the whole value.
  */
@@ -43,6 +45,7 @@ struct paxos_reassembly {
 	u32 missing;
 	u8 from;
 	u8 flags;
+	bool contested;
 };
 
 /**

@@ -571,6 +571,7 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		paxos_proposal_tick(core, ob);
 		paxos_leader_tick(core, ev->heard, ob);
 		paxos_voters_tick(core, ob);
+		paxos_claim_tick(core);
 		paxos_client_tick(core, ob);
 	}
 }

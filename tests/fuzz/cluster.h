@@ -138,6 +138,7 @@ struct host {
 		uint64_t prefix;
 		uint64_t trim;
 		uint64_t followed;
+		uint64_t heard_at;
 	} before;
 	struct paxos_pool pool;
 	struct paxos_slot **dir;

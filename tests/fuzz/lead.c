@@ -202,8 +202,9 @@ void lead_take(struct cluster *c, struct host *host, struct paxos_outbox *ob)
 {
 	fuzz_check(host->core.submissions.count <= host->core.log.window);
 	fuzz_check(host->core.barriers.count <= PAXOS_BARRIERS_MAX);
-	/* A node never switches to a leader with a lower ballot. */
-	fuzz_check(host->core.leader.last_ballot >= host->before.followed);
+	/* P39: a node switches to a leader with a lower ballot only after a long silence. */
+	fuzz_check(host->core.leader.last_ballot >= host->before.followed ||
+		   host->core.now - host->before.heard_at >= PAXOS_SILENT_MS);
 	/* P16: a leader stops as soon as its own acceptor has promised a higher ballot. */
 	fuzz_check(!host->core.grant.ballot ||
 		   host->core.highest_promised <= host->core.grant.ballot);

@@ -37,6 +37,7 @@ void watch_before(struct host *host)
 	host->before.prefix = core->log.prefix;
 	host->before.trim = core->log.trim;
 	host->before.followed = core->leader.last_ballot;
+	host->before.heard_at = core->leader.heard_at;
 }
 
 /* P17, P18, P19: a value is chosen only if a quorum of voters has sent votes for it. */

@@ -205,6 +205,29 @@ static void relay_sends_a_new_question_for_a_member(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->point, 2);
 }
 
+/* P39 */
+static void false_point_does_not_block_later_barriers(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_BARRIER,
+		.barrier = { .ballot = make_leader(c, 1), .point = 1ULL << 40, .answer = true },
+	};
+	struct paxos_barrier *first, *second;
+
+	submit(c, 1, 1);
+	first = begin_barrier(c, 3, 0);
+	msg.barrier.number = cluster_core(c, 3)->barriers.number;
+	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[2], 1, &msg), PAXOS_REASON_OK);
+	cluster_pass(c, 20);
+	KUNIT_EXPECT_FALSE(test, first->done);
+	second = begin_barrier(c, 3, 1);
+	cluster_pass(c, 20);
+	KUNIT_EXPECT_TRUE(test, first->done);
+	KUNIT_EXPECT_EQ(test, first->point, 1);
+	KUNIT_EXPECT_TRUE(test, second->done);
+}
+
 static void leader_without_a_decided_value_proposes_a_no_op(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -686,6 +709,7 @@ static struct kunit_case barrier_cases[] = {
 	KUNIT_CASE(barrier_waits_for_a_leader),
 	KUNIT_CASE(question_to_an_unreachable_leader_is_relayed),
 	KUNIT_CASE(relay_sends_a_new_question_for_a_member),
+	KUNIT_CASE(false_point_does_not_block_later_barriers),
 	KUNIT_CASE(leader_without_a_decided_value_proposes_a_no_op),
 	KUNIT_CASE(leader_with_an_open_value_proposes_no_no_op),
 	KUNIT_CASE(earlier_heartbeat_does_not_confirm_a_barrier),

@@ -470,6 +470,112 @@ static void false_heartbeat_number_hides_the_leader_for_seconds_only(struct kuni
 	KUNIT_EXPECT_EQ(test, node->core.leader.ballot, leads);
 }
 
+/* Let time pass, and renew the grant of node 1 meanwhile. */
+static void lead_for(struct cluster *c, u32 seconds)
+{
+	struct paxos_event renew = {
+		.type = PAXOS_EVENT_RENEW,
+		.grant = { .owner = CLUSTER_OWNER, .ballot = cluster_core(c, 1)->grant.ballot },
+	};
+
+	while (seconds--) {
+		cluster_pass(c, 1000);
+		cluster_do(c, 1, &renew);
+		KUNIT_ASSERT_EQ(c->test, renew.error, 0);
+	}
+}
+
+static void expect_decision(struct cluster *c, u8 id, u32 length, u32 seconds)
+{
+	const u32 done = c->node[id - 1]->n_done;
+	struct paxos_value *value = cluster_value(c->node[id - 1], (u8)(done + 1), length);
+
+	KUNIT_ASSERT_EQ(c->test, cluster_submit(c, id, OWNER, &value, 1), 0);
+	lead_for(c, seconds);
+	KUNIT_EXPECT_EQ(c->test, c->node[id - 1]->n_done, done + 1);
+}
+
+/* Node 3 has no relay, and it goes on answering the leader, so no election follows. */
+static void false_heartbeat_ballot_hides_the_leader_for_seconds_only(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	cluster_lead(c, 1);
+	c->node[1]->down = true;
+	KUNIT_EXPECT_EQ(test, receive_heartbeat(c->node[2], paxos_ballot_make(1000, 2, true), 1),
+			PAXOS_REASON_OK);
+	expect_decision(c, 3, 50, 4);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, cluster_core(c, 1)->grant.ballot);
+}
+
+static void false_prefix_of_a_silent_member_delays_values_for_seconds_only(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_HEARTBEAT,
+		.heartbeat = { .number = 1, .prefix = 1ULL << 40, .answer = true },
+	};
+
+	cluster_lead(c, 1);
+	c->node[1]->down = true;
+	msg.heartbeat.ballot = cluster_core(c, 1)->grant.ballot;
+	cluster_receive(c->node[0], 2, &msg);
+	expect_decision(c, 1, 50, 1);
+	/* After an election, values wait for the instances that members have reported. */
+	cluster_lead(c, 1);
+	expect_decision(c, 1, 50, 5);
+	KUNIT_EXPECT_LE(test, cluster_core(c, 1)->catchup.target, cluster_core(c, 1)->log.prefix);
+}
+
+/* In a busy group no LEARN times out. */
+static void false_target_is_lowered_without_a_timeout(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	const u64 ballot = paxos_ballot_make(1, 2, true), far = 1ULL << 40;
+	struct paxos_msg msg = { .type = PAXOS_WIRE_DECIDED, .decided = { ballot, far, far } };
+
+	receive_hello(node, 3, 0, 10 * CLUSTER_WINDOW);
+	cluster_receive(node, 2, &msg);
+	receive_heartbeat(node, ballot, 1);
+	KUNIT_EXPECT_EQ(test, node->core.submissions.after, far);
+	cluster_tick(node, node->core.now + 1);
+	KUNIT_EXPECT_EQ(test, node->core.catchup.target, 10 * CLUSTER_WINDOW);
+	KUNIT_EXPECT_EQ(test, node->core.submissions.after, 10 * CLUSTER_WINDOW);
+}
+
+static void fragment_with_a_far_ballot_does_not_block_its_instance(struct kunit *test)
+{
+	static const u8 bytes[PAXOS_WIRE_FRAGMENT_SIZE];
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_entry entry = {
+		.instance = 1, .ballot = HIGHEST, .length = 5000, .kind = PAXOS_KIND_VALUE,
+		.carried = true, .bytes = bytes,
+	};
+	struct paxos_msg msg = { .type = PAXOS_WIRE_FRAGMENT, .n_entries = 1, .entry = &entry };
+
+	cluster_lead(c, 1);
+	c->node[1]->down = true;
+	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[2], 2, &msg), PAXOS_REASON_OK);
+	expect_decision(c, 1, 5000, 1);
+}
+
+static void submit_with_a_false_length_does_not_block_its_value(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_value *value = cluster_value(c->node[1], 1, 5000);
+	struct paxos_entry entry = { .id = value->id, .length = 6000, .kind = value->kind };
+	struct paxos_msg msg = { .type = PAXOS_WIRE_SUBMIT, .n_entries = 1, .entry = &entry };
+
+	cluster_lead(c, 1);
+	msg.submit.ballot = cluster_core(c, 1)->grant.ballot;
+	msg.submit.number = cluster_core(c, 2)->submissions.number;
+	msg.submit.base = msg.submit.number;
+	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 2, OWNER, &value, 1), 0);
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_EQ(test, c->node[1]->n_done, 1);
+}
+
 static void false_liveness_number_does_not_hide_later_messages(struct kunit *test)
 {
 	const struct paxos_epoch own = { .run_id = 1, .epoch = 1 };
@@ -493,6 +599,11 @@ static void false_liveness_number_does_not_hide_later_messages(struct kunit *tes
 
 static struct kunit_case claim_cases[] = {
 	KUNIT_CASE(false_heartbeat_number_hides_the_leader_for_seconds_only),
+	KUNIT_CASE(false_heartbeat_ballot_hides_the_leader_for_seconds_only),
+	KUNIT_CASE(false_prefix_of_a_silent_member_delays_values_for_seconds_only),
+	KUNIT_CASE(false_target_is_lowered_without_a_timeout),
+	KUNIT_CASE(fragment_with_a_far_ballot_does_not_block_its_instance),
+	KUNIT_CASE(submit_with_a_false_length_does_not_block_its_value),
 	KUNIT_CASE(false_liveness_number_does_not_hide_later_messages),
 	KUNIT_CASE(ballot_near_the_end_of_the_counter_is_refused),
 	KUNIT_CASE(refusal_with_too_high_a_ballot_does_not_end_a_proposal),

@@ -322,6 +322,58 @@ static void value_at_a_lower_ballot_does_not_replace_a_reassembly(struct kunit *
 	expect_vote(test, bed, ballot(5, 2), 1, v);
 }
 
+/* P39 */
+static void reassembly_gives_way_only_if_it_gets_no_fragments(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct paxos_value *v = cluster_value(bed->node, 1, 3000);
+	struct paxos_value *w = cluster_value(bed->node, 2, 2000);
+
+	accept(bed, ballot(5, 2), 1, v);
+	accept(bed, ballot(4, 3), 1, w);
+	receive_fragment(bed, ballot(5, 2), 1, v, 0);
+	accept(bed, ballot(4, 3), 1, w);
+	KUNIT_EXPECT_EQ(test, receive_fragment(bed, ballot(4, 3), 1, w, 0), PAXOS_REASON_UNWANTED);
+	accept(bed, ballot(4, 3), 1, w);
+	receive_fragment(bed, ballot(4, 3), 1, w, 0);
+	receive_fragment(bed, ballot(4, 3), 1, w, 1);
+	expect_vote(test, bed, ballot(4, 3), 1, w);
+}
+
+/* P39 */
+static void chosen_value_with_a_false_length_is_replaced(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct paxos_value *v = cluster_value(bed->node, 1, 2000);
+	struct paxos_value *w = cluster_value(bed->node, 2, 5000);
+
+	w->id = v->id;
+	receive_values(bed, 2, 1, w);
+	receive_values(bed, 3, 1, v);
+	receive_values(bed, 3, 1, v);
+	receive_fragment_from(bed, 3, PAXOS_BALLOT_CHOSEN, 1, v, 0);
+	receive_fragment_from(bed, 3, PAXOS_BALLOT_CHOSEN, 1, v, 1);
+	KUNIT_EXPECT_EQ(test, bed->node->core.log.prefix, 1);
+}
+
+/* P39 */
+static void false_fragment_does_not_block_the_fetch_of_a_proposal(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct paxos_value *v = cluster_value(bed->node, 1, 2000);
+	struct paxos_value *w = cluster_value(bed->node, 2, 5000);
+	const u64 own = cluster_hand_out(bed->node, CLUSTER_OWNER, 0);
+
+	KUNIT_ASSERT_EQ(test, cluster_prepare(bed->node, CLUSTER_OWNER, own, 1, false), 0);
+	cluster_promise(bed->node, 3, own, 1, false);
+	KUNIT_ASSERT_EQ(test, cluster_adopt(bed->node, CLUSTER_OWNER, own, 1, &v->id), 0);
+	KUNIT_EXPECT_EQ(test, receive_fragment(bed, ballot(1000, 2), 1, w, 0), PAXOS_REASON_OK);
+	receive_fragment_from(bed, 3, own, 1, v, 0);
+	receive_fragment_from(bed, 3, own, 1, v, 1);
+	receive_fragment_from(bed, 3, own, 1, v, 0);
+	KUNIT_EXPECT_EQ(test, slot_of(bed, 1)->vbal, own);
+}
+
 static void same_value_at_a_higher_ballot_keeps_its_fragments(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -637,6 +689,9 @@ static struct kunit_case fragment_cases[] = {
 	KUNIT_CASE(value_with_a_wrong_digest_is_fetched_again),
 	KUNIT_CASE(value_at_a_higher_ballot_replaces_a_reassembly),
 	KUNIT_CASE(value_at_a_lower_ballot_does_not_replace_a_reassembly),
+	KUNIT_CASE(reassembly_gives_way_only_if_it_gets_no_fragments),
+	KUNIT_CASE(chosen_value_with_a_false_length_is_replaced),
+	KUNIT_CASE(false_fragment_does_not_block_the_fetch_of_a_proposal),
 	KUNIT_CASE(same_value_at_a_higher_ballot_keeps_its_fragments),
 	KUNIT_CASE(value_that_was_outbid_meanwhile_gets_no_vote),
 	KUNIT_CASE(fragment_with_another_length_is_refused),

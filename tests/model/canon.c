@@ -63,6 +63,7 @@ static void put_slot(const struct paxos_slot *slot)
 	if (slot->reassembly.value) {
 		put(slot->reassembly.ballot);
 		put(slot->reassembly.missing);
+		put(slot->reassembly.contested);
 		put((u64)slot->reassembly.from << 8 | slot->reassembly.flags);
 	}
 }
