@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "paxosctl.h"
+#include "resident.h"
 
 /* The default priority. A candidate with a lower priority waits longer before it tries to lead. */
 #define PRIORITY	PAXOSNL_PRIORITY_MAX
@@ -173,6 +174,8 @@ int leader_run(struct ctl *ctl, int argc, char **argv)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
+	resident_lock_memory();
+	resident_avoid_oom_killer();
 	rc = paxosnl_candidate_open(&c, group, priority);
 	if (rc && !c)
 		return fail_open(rc);

@@ -10,6 +10,7 @@
  */
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -24,6 +25,7 @@
 
 #include "nl.h"
 #include "paxosctl.h"
+#include "resident.h"
 
 #define GUARD_NAME	"paxos-guard"
 
@@ -95,12 +97,28 @@ static void kill_descendants(void)
 	} while (!ended && poll(NULL, 0, 1) <= 0);
 }
 
-static void run_command(char **argv, const sigset_t *mask, pid_t guard)
+/*
+ * Make the kernel kill this process when the guard ends. PR_SET_PDEATHSIG would be lost at a change
+ * of the uid. After the exec, only the guard has the pipe @tie open. Whichever end is closed first,
+ * the other end sends its signal, with the rights that this process has now.
+ */
+static int tie_to_guard(const int tie[2])
+{
+	int i;
+
+	for (i = 0; i < 2; i++)
+		if (fcntl(tie[i], F_SETOWN, getpid()) || fcntl(tie[i], F_SETSIG, SIGKILL) ||
+		    fcntl(tie[i], F_SETFL, O_ASYNC))
+			return -1;
+	return 0;
+}
+
+static void run_command(char **argv, const sigset_t *mask, const int tie[2])
 {
 	int status;
 
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != guard)
-		_exit(EXIT_USAGE);
+	if (tie_to_guard(tie))
+		_exit(fail("cannot start the command: %s", strerror(errno)));
 	signal(SIGINT, SIG_DFL);
 	signal(SIGTERM, SIG_DFL);
 	signal(SIGPIPE, SIG_DFL);
@@ -114,15 +132,19 @@ static void run_command(char **argv, const sigset_t *mask, pid_t guard)
 
 /*
  * A signal for "lock run" may be sent to its whole process group, or to all processes with its
- * name. Such a signal must not reach the guard, so give the guard its own process group and its own
- * name.
+ * name. Such a signal must not reach the guard, so give the guard its own session and its own name.
+ *
+ * A process group in the same session would not do. The command's group may be an orphaned one,
+ * as under cron. It would stop being one, and be orphaned anew when the command ends. If one of its
+ * processes is stopped then, the kernel sends SIGHUP to all of them, including the calling script.
  */
 static void guard_step_aside(void)
 {
 	FILE *line = fopen("/proc/self/cmdline", "re");
 	size_t length = 0;
 
-	setpgid(0, 0);
+	setsid();
+	resident_avoid_oom_killer();
 	prctl(PR_SET_NAME, GUARD_NAME);
 	while (line && getc(line) != EOF)
 		length++;
@@ -202,9 +224,8 @@ static int watch_command(struct watch *w)
 static int guard_main(int fd, char **argv, uint64_t until, uint32_t ttl)
 {
 	struct watch w = { .order.until = until, .ttl = ttl };
-	const pid_t self = getpid();
 	sigset_t signals, mask;
-	int status;
+	int status, tie[2];
 
 	sigfillset(&signals);
 	sigprocmask(SIG_SETMASK, &signals, &mask);
@@ -213,18 +234,22 @@ static int guard_main(int fd, char **argv, uint64_t until, uint32_t ttl)
 	w.fds[0] = (struct pollfd){ fd, POLLIN };
 	w.fds[1] = (struct pollfd){ signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC), POLLIN };
 	w.fds[2] = (struct pollfd){ timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC), POLLIN };
+	resident_lock_memory();
 	/*
 	 * A signal may have stopped "lock run" after it got the lock. Do not start the command if
 	 * the lock is about to expire.
 	 */
 	if (nl_uptime() + ttl / 4 >= until)
 		return GUARD_LOST;
-	w.command = w.fds[1].fd < 0 || w.fds[2].fd < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) ? -1 :
-											     fork();
+	if (w.fds[1].fd < 0 || w.fds[2].fd < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) ||
+	    pipe2(tie, O_CLOEXEC))
+		w.command = -1;
+	else
+		w.command = fork();
 	if (w.command < 0)
 		return fail("cannot start the command: %s", strerror(errno));
 	if (!w.command)
-		run_command(argv, &mask, self);
+		run_command(argv, &mask, tie);
 	guard_step_aside();
 	status = watch_command(&w);
 	kill_descendants();

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Protection of a process that has deadlines against a shortage of memory. A process that lacks the
+ * privileges runs without the protection.
+ */
+#include <fcntl.h>
+#include <stdbool.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "resident.h"
+
+/* CAP_IPC_LOCK lifts the limit, but not in a user namespace. So try to exceed the limit. */
+static bool may_lock_without_limit(void)
+{
+	struct rlimit limit;
+	void *probe;
+
+	if (getrlimit(RLIMIT_MEMLOCK, &limit))
+		return false;
+	if (limit.rlim_cur == RLIM_INFINITY)
+		return true;
+	probe = mmap(NULL, limit.rlim_cur + 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_LOCKED,
+		     -1, 0);
+	return probe != MAP_FAILED && !munmap(probe, limit.rlim_cur + 1);
+}
+
+/*
+ * Children do not inherit the locks. Lock nothing if a limit applies, because the heap and the
+ * stack could not grow beyond that limit.
+ */
+void resident_lock_memory(void)
+{
+	if (may_lock_without_limit() && !mlockall(MCL_CURRENT))
+		mlockall(MCL_FUTURE | MCL_ONFAULT);
+}
+
+/* Children inherit this protection. It needs CAP_SYS_RESOURCE. */
+void resident_avoid_oom_killer(void)
+{
+	static const char never[] = "-1000";
+	const int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	(void)!write(fd, never, sizeof(never) - 1);
+	close(fd);
+}
