@@ -7,6 +7,8 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <libgen.h>
+#include <linux/btrfs.h>
+#include <linux/btrfs_tree.h>
 #include <linux/fs.h>
 #include <linux/magic.h>
 #include <stdalign.h>
@@ -193,6 +195,43 @@ static int sync_directory(const char *path)
 	return error;
 }
 
+/* Is the file on a btrfs that stores data twice, or with parity? */
+static bool is_on_redundant_btrfs(int fd)
+{
+	const size_t slots = 64;
+	struct btrfs_ioctl_space_args *args =
+		calloc(1, sizeof(*args) + slots * sizeof(*args->spaces));
+	bool redundant = false;
+	size_t i;
+
+	if (!args)
+		return false;
+	args->space_slots = slots;
+	if (!ioctl(fd, BTRFS_IOC_SPACE_INFO, args))
+		for (i = 0; i < args->total_spaces; i++)
+			redundant |= args->spaces[i].flags & BTRFS_BLOCK_GROUP_DATA &&
+				     args->spaces[i].flags & BTRFS_BLOCK_GROUP_PROFILE_MASK &
+				     ~BTRFS_BLOCK_GROUP_RAID0;
+	free(args);
+	return redundant;
+}
+
+/*
+ * With copy-on-write, btrfs needs free space for each write. Without it, btrfs keeps no checksums.
+ * The journal's own checksums find damage, but btrfs needs its checksums to pick the good one of
+ * two copies, and to keep the copies equal through a power cut. So turn copy-on-write off only if
+ * there is one copy. The file must be empty. Other file systems refuse the flag, so ignore errors.
+ */
+static void choose_copy_on_write(int fd)
+{
+	int flags;
+
+	if (ioctl(fd, FS_IOC_GETFLAGS, &flags))
+		return;
+	flags = is_on_redundant_btrfs(fd) ? flags & ~FS_NOCOW_FL : flags | FS_NOCOW_FL;
+	ioctl(fd, FS_IOC_SETFLAGS, &flags);
+}
+
 /*
  * The first write to a block of a file also changes the file system's metadata. So write all blocks
  * now, and spare the module that cost. Write the superblocks last, so that an incomplete journal
@@ -202,18 +241,12 @@ static int journal_format(struct journal *j, uint64_t blocks)
 {
 	uint64_t block;
 	uint8_t id[16];
-	int error = 0, flags;
+	int error = 0;
 
 	if (getentropy(id, sizeof(id)) || (!j->device && ftruncate(j->fd, 0)))
 		return -errno;
-	/*
-	 * Turn off copy-on-write, because otherwise btrfs needs free space for each write. Other
-	 * file systems refuse the flag, so ignore an error.
-	 */
-	if (!j->device && !ioctl(j->fd, FS_IOC_GETFLAGS, &flags)) {
-		flags |= FS_NOCOW_FL;
-		ioctl(j->fd, FS_IOC_SETFLAGS, &flags);
-	}
+	if (!j->device)
+		choose_copy_on_write(j->fd);
 	if (!j->device && fallocate(j->fd, 0, 0, (off_t)(blocks * BLOCK)) && errno != EOPNOTSUPP)
 		return -errno;
 	memset(buffer, 0, sizeof(buffer));
