@@ -81,6 +81,7 @@ paxos-kernel := \
 	kmod/notify.o \
 	kmod/owner.o \
 	kmod/peer.o \
+	kmod/quota.o \
 	kmod/receive.o \
 	kmod/remote.o \
 	kmod/run.o \

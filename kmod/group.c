@@ -9,6 +9,7 @@
 
 #include "group.h"
 #include "net.h"
+#include "quota.h"
 #include "stats.h"
 
 /* Number of log pages to free between two calls of cond_resched(). */
@@ -199,15 +200,7 @@ bool paxos_group_peer_addr(struct paxos_group *group, u8 node, struct paxos_addr
 	return link;
 }
 
-/**
- * paxos_group_insert - add a group to the tables of its namespace
- * @group: the group
- * @extack: set to the reason on failure
- *
- * Context: process, under the namespace's mutex.
- * Return: 0, -EEXIST if the id or the name is taken, or another negative errno.
- */
-int paxos_group_insert(struct paxos_group *group, struct netlink_ext_ack *extack)
+static int insert_group(struct paxos_group *group, struct netlink_ext_ack *extack)
 {
 	struct paxos_net *home = group->home;
 	int err;
@@ -231,6 +224,26 @@ int paxos_group_insert(struct paxos_group *group, struct netlink_ext_ack *extack
 }
 
 /**
+ * paxos_group_insert - add a group to the tables of its namespace
+ * @group: the group
+ * @extack: set to the reason on failure
+ *
+ * Context: process, under the namespace's mutex.
+ * Return: 0, -EEXIST if the id or the name is taken, or another negative errno.
+ */
+int paxos_group_insert(struct paxos_group *group, struct netlink_ext_ack *extack)
+{
+	int err = paxos_quota_add_group(group->home, extack);
+
+	if (err)
+		return err;
+	err = insert_group(group, extack);
+	if (err)
+		paxos_quota_del_group(group->home);
+	return err;
+}
+
+/**
  * paxos_group_remove - remove a group from the tables of its namespace
  * @group: the group
  *
@@ -244,6 +257,7 @@ void paxos_group_remove(struct paxos_group *group)
 	struct paxos_net *home = group->home;
 
 	xa_erase(&home->groups, group->id);
+	paxos_quota_del_group(home);
 	paxos_net_changed(home);
 	rhashtable_remove_fast(&home->names, &group->by_name, names_params);
 }

@@ -9,6 +9,7 @@
 #include "group.h"
 #include "net.h"
 #include "netlink.h"
+#include "quota.h"
 #include "remote.h"
 #include "run.h"
 #include "scratch.h"
@@ -31,9 +32,12 @@ static int __net_init open_net(struct net *net)
 	home->stats = paxos_stats_alloc();
 	if (!home->stats)
 		return -ENOMEM;
-	err = paxos_remote_open(home);
+	err = paxos_quota_open(home);
 	if (err)
 		goto free_stats;
+	err = paxos_remote_open(home);
+	if (err)
+		goto close_quota;
 	err = paxos_group_open(home);
 	if (err)
 		goto close_remotes;
@@ -41,6 +45,8 @@ static int __net_init open_net(struct net *net)
 
 close_remotes:
 	paxos_remote_close(home);
+close_quota:
+	paxos_quota_close(home);
 free_stats:
 	paxos_stats_free(home->stats);
 	return err;
@@ -59,6 +65,7 @@ static void __net_exit close_net(struct net *net)
 	paxos_tick_close(home);
 	paxos_group_close(home);
 	paxos_remote_close(home);
+	paxos_quota_close(home);
 	paxos_stats_free(home->stats);
 }
 
@@ -86,9 +93,12 @@ static int __init paxos_init(void)
 	err = paxos_store_init();
 	if (err)
 		goto run;
-	err = register_pernet_subsys(&net_ops);
+	err = paxos_quota_init();
 	if (err)
 		goto store;
+	err = register_pernet_subsys(&net_ops);
+	if (err)
+		goto quota;
 	/* Register the netlink family last, because requests may arrive at once. */
 	err = paxos_netlink_init();
 	if (err)
@@ -97,6 +107,8 @@ static int __init paxos_init(void)
 
 net:
 	unregister_pernet_subsys(&net_ops);
+quota:
+	paxos_quota_uninit();
 store:
 	paxos_store_uninit();
 run:
@@ -114,6 +126,7 @@ static void __exit paxos_exit(void)
 {
 	paxos_netlink_uninit();
 	unregister_pernet_subsys(&net_ops);
+	paxos_quota_uninit();
 	paxos_store_uninit();
 	paxos_run_uninit();
 	paxos_slab_uninit();

@@ -14,6 +14,7 @@
 #include <linux/xarray.h>
 
 struct net;
+struct paxos_quota;
 struct paxos_stats;
 
 /**
@@ -39,6 +40,7 @@ struct paxos_remotes {
  * @due: the groups, sorted by the time of their next tick
  * @armed: expiry time of @timer; KTIME_MAX = not armed; 0 = the timer's handler is running or due,
  *	and will arm the timer itself
+ * @rests_until: @timer does not expire before this time, even if @armed is earlier
  * @liveness_at: time of the next LIVENESS message, KTIME_MAX = none
  * @wake_passes: number of wake-up passes that remain, 0 = none. When the liveness epoch ends, the
  *	timer walks through all groups to wake their quiesced leaders. Each walk is one pass.
@@ -49,6 +51,7 @@ struct paxos_timer {
 	spinlock_t lock;	/* guards all fields */
 	struct timerqueue_head due;
 	ktime_t armed;
+	ktime_t rests_until;
 	ktime_t liveness_at;
 	unsigned int wake_passes;
 	unsigned long wake_next;
@@ -68,6 +71,7 @@ struct paxos_timer {
  * @owner_mutex: guards @owners and &paxos_group.owners
  * @owners: owners of ballots, barriers and submissions, by netlink port; see owner.c
  * @stats: counters for datagrams that belong to no group
+ * @quota: counts the groups and the CPU time of @timer, see quota.c
  * @timer: the timer that runs the ticks of all groups
  *
  * Lock order: @mutex, @owner_mutex, &paxos_group.lock, then &paxos_remote.lock or
@@ -84,6 +88,7 @@ struct paxos_net {
 	struct mutex owner_mutex;	/* owners */
 	DECLARE_HASHTABLE(owners, 6);
 	struct paxos_stats __percpu *stats;
+	struct paxos_quota *quota;
 	struct paxos_timer timer;
 };
 

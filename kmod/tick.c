@@ -10,6 +10,7 @@
 #include "coalesce.h"
 #include "group.h"
 #include "net.h"
+#include "quota.h"
 #include "remote.h"
 #include "run.h"
 #include "scratch.h"
@@ -24,6 +25,20 @@
 
 /* One run of the timer looks at no more than this many groups to find quiesced leaders. */
 #define CHECKS_AT_ONCE	1024
+
+/*
+ * Ticks of groups with many members are slow, so a run also ends after this time. It reads the
+ * clock once in CLOCK_TICKS ticks.
+ */
+#define RUN_NS		(2 * NSEC_PER_MSEC)
+#define CLOCK_TICKS	8
+
+static bool may_tick(unsigned int done, ktime_t start)
+{
+	if (!done || done % CLOCK_TICKS)
+		return true;
+	return done < AT_ONCE && ktime_get_boottime() - start < RUN_NS;
+}
 
 static struct paxos_group *take_due(struct paxos_timer *timer, ktime_t now)
 {
@@ -81,10 +96,10 @@ static void wake_upto(struct paxos_timer *timer, bool end, unsigned long next)
 }
 
 /* Ticks quiesced leaders, which must send heartbeats because the liveness epoch ended. */
-static void wake_leaders(struct paxos_timer *timer)
+static void wake_leaders(struct paxos_timer *timer, ktime_t start)
 {
 	struct paxos_net *home = container_of(timer, struct paxos_net, timer);
-	unsigned int checks = CHECKS_AT_ONCE, left = AT_ONCE;
+	unsigned int checks = CHECKS_AT_ONCE, done = 0;
 	struct paxos_group *group;
 	unsigned long id;
 	bool wanted;
@@ -95,12 +110,13 @@ static void wake_leaders(struct paxos_timer *timer)
 	xa_for_each_start(&home->groups, id, group, id) {
 		struct paxos_event event = { .type = PAXOS_EVENT_TICK };
 
-		if (!left || !checks--)
+		if (!checks--)
 			break;
 		if (!READ_ONCE(group->core.grant.quiesce.active))
 			continue;
+		if (!may_tick(done++, start))
+			break;
 		paxos_group_step(group, &event);
-		left--;
 	}
 	wake_upto(timer, !group, id);
 }
@@ -113,25 +129,25 @@ static void wake_leaders(struct paxos_timer *timer)
 static enum hrtimer_restart timer_tick(struct hrtimer *hrtimer)
 {
 	struct paxos_timer *timer = container_of(hrtimer, struct paxos_timer, timer);
+	struct paxos_net *home = container_of(timer, struct paxos_net, timer);
 	const ktime_t now = ktime_get_boottime();
 	struct paxos_group *group;
-	unsigned int left = AT_ONCE;
+	unsigned int done = 0;
 
 	rcu_read_lock();
 	paxos_scratch_lock();
 	send_liveness(timer, now);
 	paxos_coalesce_begin();
-	while (left && (group = take_due(timer, now))) {
+	while (may_tick(done++, now) && (group = take_due(timer, now))) {
 		struct paxos_event event = { .type = PAXOS_EVENT_TICK };
 
 		paxos_group_step(group, &event);
-		left--;
 	}
-	wake_leaders(timer);
+	wake_leaders(timer, now);
 	paxos_coalesce_end();
 	paxos_scratch_unlock();
 	rcu_read_unlock();
-	paxos_timer_restart(timer);
+	paxos_timer_restart(timer, paxos_quota_charge_run(home, now, ktime_get_boottime()));
 	return HRTIMER_NORESTART;
 }
 
@@ -146,6 +162,7 @@ void paxos_tick_open(struct paxos_net *home)
 	spin_lock_init(&timer->lock);
 	timerqueue_init_head(&timer->due);
 	timer->armed = KTIME_MAX;
+	timer->rests_until = 0;
 	timer->liveness_at = KTIME_MAX;
 	timer->wake_passes = 0;
 	timer->wake_next = 0;

@@ -39,24 +39,33 @@ u64 paxos_timer_elapsed(u64 then)
 	return now > then ? now - then : 0;
 }
 
+/*
+ * The kernel runs a timer that is armed for a past time again at once, without leaving the softirq.
+ * The rest keeps a timer with a backlog from holding the CPU.
+ */
 static void timer_start(struct paxos_timer *timer, ktime_t when)
 {
 	lockdep_assert_held(&timer->lock);
 	timer->armed = when;
-	hrtimer_start_range_ns(&timer->timer, when, SLACK_NS, HRTIMER_MODE_ABS_SOFT);
+	if (when > timer->rests_until)
+		hrtimer_start_range_ns(&timer->timer, when, SLACK_NS, HRTIMER_MODE_ABS_SOFT);
+	else
+		hrtimer_start(&timer->timer, timer->rests_until, HRTIMER_MODE_ABS_SOFT);
 }
 
 /**
  * paxos_timer_restart - arm the timer again after its handler ran
  * @timer: the timer
+ * @rests_until: earliest time of the next run
  *
  * Context: bottom halves off.
  */
-void paxos_timer_restart(struct paxos_timer *timer)
+void paxos_timer_restart(struct paxos_timer *timer, ktime_t rests_until)
 {
 	struct timerqueue_node *first;
 
 	spin_lock(&timer->lock);
+	timer->rests_until = rests_until;
 	first = timerqueue_getnext(&timer->due);
 	if (timer->wake_passes)
 		timer_start(timer, 0);

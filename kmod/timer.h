@@ -3,6 +3,7 @@
 #ifndef _PAXOS_TIMER_H
 #define _PAXOS_TIMER_H
 
+#include <linux/ktime.h>
 #include <linux/types.h>
 
 struct paxos_group;
@@ -10,7 +11,7 @@ struct paxos_timer;
 
 u64 paxos_timer_now(void);
 u64 paxos_timer_elapsed(u64 then);
-void paxos_timer_restart(struct paxos_timer *timer);
+void paxos_timer_restart(struct paxos_timer *timer, ktime_t rests_until);
 void paxos_timer_init(struct paxos_group *group);
 void paxos_timer_arm(struct paxos_group *group, u64 now, u64 deadline);
 void paxos_timer_set_liveness(struct paxos_timer *timer, u64 due);
