@@ -64,6 +64,7 @@ paxos-kernel := \
 	kmod/config.o \
 	kmod/disk.o \
 	kmod/group.o \
+	kmod/machine.o \
 	kmod/main.o \
 	kmod/memory.o \
 	kmod/net.o \

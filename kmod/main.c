@@ -6,7 +6,9 @@
 #include <net/net_namespace.h>
 
 #include "config.h"
+#include "disk.h"
 #include "group.h"
+#include "machine.h"
 #include "net.h"
 #include "netlink.h"
 #include "quota.h"
@@ -15,7 +17,6 @@
 #include "scratch.h"
 #include "slab.h"
 #include "stats.h"
-#include "store.h"
 #include "tick.h"
 
 static int __net_init open_net(struct net *net)
@@ -90,27 +91,32 @@ static int __init paxos_init(void)
 	err = paxos_run_init();
 	if (err)
 		goto slab;
-	err = paxos_store_init();
+	err = paxos_disk_init();
 	if (err)
 		goto run;
 	err = paxos_quota_init();
 	if (err)
-		goto store;
+		goto disk;
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto quota;
+	err = paxos_machine_init();
+	if (err)
+		goto net;
 	/* Register the netlink family last, because requests may arrive at once. */
 	err = paxos_netlink_init();
 	if (err)
-		goto net;
+		goto machine;
 	return 0;
 
+machine:
+	paxos_machine_uninit();
 net:
 	unregister_pernet_subsys(&net_ops);
 quota:
 	paxos_quota_uninit();
-store:
-	paxos_store_uninit();
+disk:
+	paxos_disk_uninit();
 run:
 	paxos_run_uninit();
 slab:
@@ -125,9 +131,10 @@ scratch:
 static void __exit paxos_exit(void)
 {
 	paxos_netlink_uninit();
+	paxos_machine_uninit();
 	unregister_pernet_subsys(&net_ops);
 	paxos_quota_uninit();
-	paxos_store_uninit();
+	paxos_disk_uninit();
 	paxos_run_uninit();
 	paxos_slab_uninit();
 	rcu_barrier();

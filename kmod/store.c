@@ -9,7 +9,6 @@
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/netlink.h>
-#include <linux/random.h>
 #include <linux/slab.h>
 
 #include "core/restore.h"
@@ -352,55 +351,4 @@ void paxos_store_start(struct paxos_group *group)
 	paxos_group_get(group);
 	__module_get(THIS_MODULE);
 	paxos_disk_queue(&group->write, 0, 0);
-}
-
-/*
- * P33b: called if the virtual machine was cloned, or was restored from a saved image. The original
- * machine may have made promises and votes that this copy does not know about, so stop voting. The
- * notification may come too late, after this copy has voted.
- */
-static int machine_cloned(struct notifier_block *nb, unsigned long action, void *data)
-{
-	struct paxos_event event = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };
-	struct journal_store *store;
-
-	mutex_lock(&stores_mutex);
-	list_for_each_entry(store, &stores, entry) {
-		if (paxos_group_why_offline(store->group) || paxos_group_step(store->group, &event))
-			continue;
-		pr_err("group %s: the machine was cloned or restored, so this node stops voting\n",
-		       store->group->name);
-	}
-	mutex_unlock(&stores_mutex);
-	return NOTIFY_DONE;
-}
-
-static struct notifier_block clone_notifier = {
-	.notifier_call = machine_cloned,
-};
-
-/**
- * paxos_store_init - prepare the module for journals
- *
- * Return: 0 or a negative errno.
- */
-int paxos_store_init(void)
-{
-	int err = paxos_disk_init();
-
-	if (err)
-		return err;
-	err = register_random_vmfork_notifier(&clone_notifier);
-	if (err)
-		paxos_disk_uninit();
-	return err;
-}
-
-/**
- * paxos_store_uninit - undo paxos_store_init()
- */
-void paxos_store_uninit(void)
-{
-	unregister_random_vmfork_notifier(&clone_notifier);
-	paxos_disk_uninit();
 }

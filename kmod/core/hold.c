@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A hold keeps a node from voting while the node cannot rely on its journal.
+ * A hold keeps a node from voting while the node cannot rely on its journal or its memory.
  *
  * A node cannot tell from its journal alone whether the journal is an old copy. So each node
  * reports the number of its last batch in its HELLOs, and the members remember the highest number
@@ -229,5 +229,7 @@ const char *paxos_hold_why(const struct paxos_core *core)
 		"a write to the journal has failed: repair the disk, then stop the group and start it again",
 	};
 
+	if (core->volatile_store && core->hold == PAXOS_HOLD_CLONED)
+		return "this machine was cloned or restored while it ran: delete the group here and add it again";
 	return why[core->hold];
 }

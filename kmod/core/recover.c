@@ -133,7 +133,8 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 	 */
 	if (core->removed)
 		return paxos_refuse(ev, -EPERM, PAXOS_WHY_REMOVED);
-	if (core->hold == PAXOS_HOLD_FAILED || core->hold == PAXOS_HOLD_CLONED)
+	/* The journal cannot store the new group. A volatile clone may hold the only log. */
+	if (core->hold >= PAXOS_HOLD_CLONED && !core->volatile_store)
 		return paxos_refuse(ev, -EPERM, paxos_hold_why(core));
 	/*
 	 * The journal must contain the whole decided prefix. Otherwise a crash would lose

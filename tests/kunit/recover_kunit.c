@@ -2,6 +2,7 @@
 /* Tests of "group recover", which makes a new group out of the log of one node. */
 
 #include "cluster.h"
+#include "core/hold.h"
 #include "core/recover.h"
 
 #define OWNER	CLUSTER_OWNER
@@ -97,6 +98,29 @@ static void log_of_one_node_goes_on(struct kunit *test)
 	decide(c, 3, 2);
 	KUNIT_EXPECT_EQ(test, core->log.prefix, prefix + 3);
 	cluster_no_alarm(c);
+}
+
+/* P33b */
+static void volatile_clones_do_not_vote_and_can_be_recovered(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 3);
+	u64 prefix;
+	u8 id;
+
+	decide(c, 1, 3);
+	prefix = core->log.prefix;
+	for (id = 1; id <= 3; id++) {
+		struct paxos_event ev = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };
+
+		cluster_do(c, id, &ev);
+	}
+	cluster_pass(c, 2 * PAXOS_SILENT_MS);
+	KUNIT_EXPECT_EQ(test, core->state, PAXOS_STATE_NON_VOTING);
+	KUNIT_EXPECT_NOT_NULL(test, strstr(paxos_hold_why(core), "delete the group"));
+	KUNIT_ASSERT_EQ(test, recover(c, 3, NULL), 0);
+	decide(c, 3, 2);
+	KUNIT_EXPECT_EQ(test, core->log.prefix, prefix + 2);
 }
 
 static void group_that_can_go_on_is_not_recovered(struct kunit *test)
@@ -611,6 +635,7 @@ static void old_change_has_no_effect_in_the_new_group(struct kunit *test)
 
 static struct kunit_case recover_cases[] = {
 	KUNIT_CASE(log_of_one_node_goes_on),
+	KUNIT_CASE(volatile_clones_do_not_vote_and_can_be_recovered),
 	KUNIT_CASE(group_that_can_go_on_is_not_recovered),
 	KUNIT_CASE(longer_log_of_a_member_wins),
 	KUNIT_CASE(highest_instance_of_a_restarted_member_is_reported),
