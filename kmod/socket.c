@@ -93,10 +93,12 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 		return err;
 	}
 	socket->sock->sk->sk_allocation = GFP_ATOMIC;
+	/* Nobody waits for room in this socket, so sock_wfree() need not look for a waiter. */
+	sock_set_flag(socket->sock->sk, SOCK_USE_WRITE_QUEUE);
 	/*
 	 * Ignore the path MTU. A datagram has at most 1,280 bytes with its headers, and every usual
 	 * path can carry that much. An ICMP error that reports a smaller MTU is probably forged. If
-	 * this host accepted that MTU, it would drop each outgoing datagram above that size.
+	 * this host accepted that MTU, it would fragment each outgoing datagram above that size.
 	 */
 	if (socket->addr.family == AF_INET)
 		ip_sock_set_mtu_discover(socket->sock->sk, IP_PMTUDISC_INTERFACE);

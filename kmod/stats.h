@@ -26,6 +26,7 @@
 	X(SEND_NO_MEMBER, "send-no-member", "datagrams not sent, because the member was deleted") \
 	X(SEND_NO_ROUTE, "send-no-route", "datagrams not sent for lack of a route") \
 	X(SEND_NO_MEMORY, "send-no-memory", "datagrams not sent for lack of memory") \
+	X(SEND_DROPPED, "send-dropped", "datagrams that this host's network stack dropped") \
 	X(SEND_LARGE, "send-large", "messages not sent, because they exceed a datagram") \
 	X(LOST, "lost", "messages and events dropped for lack of space")	\
 	X(JOURNAL_WRITES, "journal-writes", "writes to the journal, each with one flush") \

@@ -7,11 +7,11 @@
 #include <linux/skbuff.h>
 #include <linux/udp.h>
 #include <net/ip.h>
+#include <net/ip6_checksum.h>
 #include <net/ip6_route.h>
 #include <net/ipv6.h>
 #include <net/route.h>
 #include <net/udp.h>
-#include <net/udp_tunnel.h>
 
 #include "group.h"
 #include "socket.h"
@@ -19,12 +19,25 @@
 #include "trace.h"
 #include "xmit.h"
 
+/* An IPv4 packet of this many bytes fits every path, even with the headers of a tunnel. */
+#define ALWAYS_FITS	512
+
+/*
+ * Every skb needs its socket: IPsec follows skb->sk to report an error, and firewalls match on it.
+ * The skb keeps the struct sock allocated, so it may stay in a queue after the socket is closed.
+ */
+static void set_owner(struct sk_buff *skb, struct sock *sk)
+{
+	skb_set_owner_w(skb, sk);
+}
+
 /*
  * Makes an skb with the payload, and with space for the UDP, IP and link headers. Uses the NAPI
  * functions, as drivers do. These functions are cheap, because they reuse the skbs of received
  * datagrams and do not clear the buffer.
  */
-static struct sk_buff *make_skb(const struct dst_entry *dst, const u8 *bytes, u32 length)
+static struct sk_buff *make_skb(struct sock *sk, const struct dst_entry *dst, const u8 *bytes,
+				u32 length)
 {
 	u32 room = LL_RESERVED_SPACE(dst->dev) + dst->header_len +
 		sizeof(struct ipv6hdr) + sizeof(struct udphdr);
@@ -42,7 +55,37 @@ static struct sk_buff *make_skb(const struct dst_entry *dst, const u8 *bytes, u3
 	}
 	skb_reserve(skb, room);
 	__skb_put_data(skb, bytes, length);
+	set_owner(skb, sk);
 	return skb;
+}
+
+static void push_udp(struct sk_buff *skb, const struct paxos_addr *from,
+		     const struct paxos_addr *to)
+{
+	struct udphdr *udp = __skb_push(skb, sizeof(*udp));
+
+	skb_reset_transport_header(skb);
+	udp->source = from->port;
+	udp->dest = to->port;
+	udp->len = htons(skb->len);
+}
+
+/*
+ * While an IPsec policy has no security association, the lookup yields a route that drops each
+ * packet and reports success.
+ */
+static bool discards(const struct dst_entry *dst)
+{
+	return dst->output == dst_discard_out;
+}
+
+/*
+ * Converts the result of ip_local_out(). NET_XMIT_CN is a drop, too: the queue has dropped this
+ * packet, or an earlier one to make room for it.
+ */
+static int output_result(int result)
+{
+	return !result || result == -ENOMEM ? result : -ECOMM;
 }
 
 static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
@@ -73,26 +116,24 @@ static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
 		ip_rt_put(rt);
 		return ERR_PTR(-EACCES);
 	}
+	if (discards(&rt->dst)) {
+		ip_rt_put(rt);
+		return ERR_PTR(-ECOMM);
+	}
 	dst_cache_set_ip4(&to->cache, &rt->dst, flow.saddr);
 	return rt;
 }
 
 /*
  * Adds the UDP and IPv4 headers, and sends the skb. Does not use udp_tunnel_xmit_skb(), because
- * that function also does work that only tunnels need: it scrubs the encapsulated packet and
- * updates the counters of a tunnel device. The IP id is 0, because the datagram must not be
- * fragmented, and only fragments need an id (see RFC 6864).
+ * that function hides drops, and does work that only tunnels need.
  */
-static void emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
-		  const struct paxos_addr *from, const struct paxos_addr *to)
+static int emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
+		 const struct paxos_addr *from, const struct paxos_addr *to)
 {
-	struct udphdr *udp = __skb_push(skb, sizeof(*udp));
 	struct iphdr *ip;
 
-	skb_reset_transport_header(skb);
-	udp->source = from->port;
-	udp->dest = to->port;
-	udp->len = htons(skb->len);
+	push_udp(skb, from, to);
 	udp_set_csum(false, skb, from->v4, to->v4, skb->len);
 	ip = __skb_push(skb, sizeof(*ip));
 	skb_reset_network_header(skb);
@@ -105,14 +146,16 @@ static void emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
 	ip->protocol = IPPROTO_UDP;
 	ip->saddr = from->v4;
 	ip->daddr = to->v4;
-	/* A route with a locked MTU permits fragments, and these need an id. */
-	if (ip_mtu_locked(&rt->dst)) {
+	/*
+	 * A node cannot make its datagrams shorter, so a narrow tunnel on this host or on a router
+	 * must be free to fragment them. Only such packets need an id (RFC 6864), which is costly.
+	 */
+	if (skb->len > ALWAYS_FITS || ip_mtu_locked(&rt->dst)) {
 		ip->frag_off = 0;
 		__ip_select_ident(sock_net(sk), ip, 1);
 	}
-	memset(IPCB(skb), 0, sizeof(*IPCB(skb)));
 	skb_dst_set(skb, &rt->dst);
-	ip_local_out(sock_net(sk), sk, skb);
+	return output_result(ip_local_out(sock_net(sk), sk, skb));
 }
 
 static int send4(struct sock *sk, const struct paxos_addr *from, struct paxos_peer_link *to,
@@ -123,13 +166,12 @@ static int send4(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
 
 	if (IS_ERR(rt))
 		return PTR_ERR(rt);
-	skb = make_skb(&rt->dst, bytes, length);
+	skb = make_skb(sk, &rt->dst, bytes, length);
 	if (!skb) {
 		ip_rt_put(rt);
 		return -ENOMEM;
 	}
-	emit4(sk, rt, skb, from, &to->addr);
-	return 0;
+	return emit4(sk, rt, skb, from, &to->addr);
 }
 
 #if IS_ENABLED(CONFIG_IPV6)
@@ -151,28 +193,50 @@ static struct dst_entry *route6(struct sock *sk, const struct paxos_addr *from,
 		return dst;
 	security_sk_classify_flow(sk, flowi6_to_flowi_common(&flow));
 	dst = ip6_dst_lookup_flow(sock_net(sk), sk, &flow, NULL);
-	if (!IS_ERR(dst))
-		dst_cache_set_ip6(&to->cache, dst, &flow.saddr);
+	if (IS_ERR(dst))
+		return dst;
+	if (discards(dst)) {
+		dst_release(dst);
+		return ERR_PTR(-ECOMM);
+	}
+	dst_cache_set_ip6(&to->cache, dst, &flow.saddr);
 	return dst;
+}
+
+static int emit6(struct sock *sk, struct dst_entry *dst, struct sk_buff *skb,
+		 const struct paxos_addr *from, const struct paxos_addr *to)
+{
+	struct ipv6hdr *ip;
+
+	push_udp(skb, from, to);
+	udp6_set_csum(false, skb, &from->v6, &to->v6, skb->len);
+	ip = __skb_push(skb, sizeof(*ip));
+	skb_reset_network_header(skb);
+	ip6_flow_hdr(ip, 0, 0);
+	ip->nexthdr = IPPROTO_UDP;
+	ip->hop_limit = ip6_dst_hoplimit(dst);
+	ip->saddr = from->v6;
+	ip->daddr = to->v6;
+	/* With the headers of IPsec, the packet may exceed the MTU. Let this host fragment it. */
+	skb->ignore_df = 1;
+	skb_dst_set(skb, dst);
+	return output_result(ip6_local_out(sock_net(sk), sk, skb));
 }
 
 static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_peer_link *to,
 		 const u8 *bytes, u32 length)
 {
-	struct in6_addr saddr = from->v6, daddr = to->addr.v6;
 	struct dst_entry *dst = route6(sk, from, to);
 	struct sk_buff *skb;
 
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
-	skb = make_skb(dst, bytes, length);
+	skb = make_skb(sk, dst, bytes, length);
 	if (!skb) {
 		dst_release(dst);
 		return -ENOMEM;
 	}
-	udp_tunnel6_xmit_skb(dst, sk, skb, NULL, &saddr, &daddr, 0, ip6_dst_hoplimit(dst),
-			     0, from->port, to->addr.port, false, 0);
-	return 0;
+	return emit6(sk, dst, skb, from, &to->addr);
 }
 #else
 static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_peer_link *to,
@@ -190,7 +254,7 @@ static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
  * @length: length of the payload in bytes, at most PAXOS_WIRE_MAX
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
- * Return: 0 or a negative errno.
+ * Return: 0 or a negative errno; -ECOMM if the network stack of this host dropped the datagram.
  */
 int paxos_xmit(struct paxos_socket *socket, struct paxos_peer_link *link,
 	       const u8 *bytes, u32 length)
@@ -216,6 +280,9 @@ enum paxos_counter paxos_xmit_error(int err)
 	case -ENOMEM:
 	case -ENOBUFS:
 		return PAXOS_COUNTER_SEND_NO_MEMORY;
+	case -ECOMM:
+	case -EPERM:	/* an IPsec policy blocks the route */
+		return PAXOS_COUNTER_SEND_DROPPED;
 	default:
 		return PAXOS_COUNTER_SEND_NO_ROUTE;
 	}

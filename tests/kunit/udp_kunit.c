@@ -509,7 +509,7 @@ static void datagram_for_a_dead_group_is_dropped(struct kunit *test)
 static u64 count_answers(const struct bed *bed)
 {
 	return count(bed, "out-hello").value + count(bed, "send-no-memory").value +
-	       count(bed, "send-no-route").value;
+	       count(bed, "send-no-route").value + count(bed, "send-dropped").value;
 }
 #endif
 

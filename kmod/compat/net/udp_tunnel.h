@@ -1,19 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Linux 6.17 added an argument to udp_tunnel6_xmit_skb(). In Linux 7.2 and later,
- * setup_udp_tunnel_sock() takes a struct sock and not a struct socket.
- */
+/* In Linux 7.2 and later, setup_udp_tunnel_sock() takes a struct sock and not a struct socket. */
 #ifndef _PAXOS_COMPAT_NET_UDP_TUNNEL_H
 #define _PAXOS_COMPAT_NET_UDP_TUNNEL_H
 
 #include_next <net/udp_tunnel.h>
-
-#ifndef PAXOS_HAS_TUNNEL6_FLAGS
-#define udp_tunnel6_xmit_skb(dst, sk, skb, dev, saddr, daddr, prio, ttl, label, sport, dport, \
-			     nocheck, ip6cb_flags) \
-	udp_tunnel6_xmit_skb(dst, sk, skb, dev, saddr, daddr, prio, ttl, label, sport, dport, \
-			     nocheck)
-#endif
 
 #ifndef PAXOS_HAS_TUNNEL_SOCK
 #define setup_udp_tunnel_sock(net, sk, config) \
