@@ -290,7 +290,8 @@ static void complete_sockets(struct paxos_group *group, const struct paxos_submi
  * @group: the group
  * @first: list of submissions, in log order and linked by their field "next"; may be NULL
  *
- * Context: bottom halves off, RCU read side; not under the group's lock.
+ * Context: bottom halves off, RCU read side; not under the group's lock. Unless the group is dead,
+ * the caller holds the output lock, because programs need the results in the order of the log.
  */
 void paxos_complete(struct paxos_group *group, struct paxos_submission *first)
 {

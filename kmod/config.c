@@ -208,6 +208,8 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	group->trimming = p->trimming;
 	refcount_set(&group->refs, 1);
 	spin_lock_init(&group->lock);
+	spin_lock_init(&group->output_lock);
+	init_llist_head(&group->outputs);
 	INIT_WORK(&group->refill, paxos_run_refill);
 	INIT_DELAYED_WORK(&group->peers_changed, paxos_peer_update);
 	INIT_LIST_HEAD(&group->owners);

@@ -3,6 +3,7 @@
 #ifndef _PAXOS_GROUP_H
 #define _PAXOS_GROUP_H
 
+#include <linux/llist.h>
 #include <linux/refcount.h>
 #include <linux/rhashtable-types.h>
 #include <linux/spinlock.h>
@@ -55,6 +56,10 @@ struct paxos_trimming {
  * @journal_size: length of the journal in bytes, 0 = no journal has been read
  * @trimming: when the log is to be trimmed
  * @sequence: sequence number of the last datagram that this node sent
+ * @outputs: scratch memory of the steps whose outboxes wait to be sent, newest first; entries are
+ *	added under @lock and removed under @output_lock
+ * @output_lock: held while outboxes or other events of the group are sent, so that they keep their
+ *	order; taken with bottom halves off, and never under @lock
  * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
  *	mutex. It stays valid for one grace period after the group becomes dead.
  * @other_socket: while this node moves to a new address, it receives at both the old and the new
@@ -96,6 +101,8 @@ struct paxos_group {
 	u64 journal_size;
 	struct paxos_trimming trimming;
 	u64 sequence;
+	struct llist_head outputs;
+	spinlock_t output_lock;	/* orders datagrams and events */
 	struct paxos_socket *socket;
 	struct paxos_socket *other_socket;
 	bool last;

@@ -4,6 +4,9 @@
  * ballot or the barrier. Netlink drops an event if the socket has no room. After such a loss, a
  * program that follows the log continues from the last instance that it has read, and a proposer
  * asks again after a timeout.
+ *
+ * An event with the state of a group or a member is filled and sent under the group's output lock.
+ * Otherwise an older state could overtake a newer one, and listeners would keep the older one.
  */
 
 #include <linux/slab.h>
@@ -42,13 +45,7 @@ static bool has_listeners(struct net *net, unsigned int mcgrp)
 	return genl_has_listeners(&paxos_netlink_family, net, mcgrp);
 }
 
-/**
- * paxos_notify_group - report that a group was added or changed
- * @group: the group
- *
- * Context: any, not under the group's lock.
- */
-void paxos_notify_group(struct paxos_group *group)
+static void notify_group(struct paxos_group *group)
 {
 	struct net *net = group->home->net;
 	struct sk_buff *skb;
@@ -60,6 +57,19 @@ void paxos_notify_group(struct paxos_group *group)
 	if (skb)
 		send_multicast(net, PAXOS_NLGRP_EVENTS, skb, head,
 			       paxos_nlmsg_fill_group(skb, group, true));
+}
+
+/**
+ * paxos_notify_group - report that a group was added or changed
+ * @group: the group
+ *
+ * Context: any except hard interrupts, without the group's locks.
+ */
+void paxos_notify_group(struct paxos_group *group)
+{
+	spin_lock_bh(&group->output_lock);
+	notify_group(group);
+	spin_unlock_bh(&group->output_lock);
 }
 
 /**
@@ -82,14 +92,7 @@ void paxos_notify_group_del(struct net *net, const struct paxos_group *group)
 		send_multicast(net, PAXOS_NLGRP_EVENTS, skb, head, 0);
 }
 
-/**
- * paxos_notify_member - report that a member was added or changed
- * @group: the group
- * @node: id of the member
- *
- * Context: any, not under the group's lock.
- */
-void paxos_notify_member(struct paxos_group *group, u8 node)
+static void notify_member(struct paxos_group *group, u8 node)
 {
 	struct net *net = group->home->net;
 	struct sk_buff *skb;
@@ -104,11 +107,25 @@ void paxos_notify_member(struct paxos_group *group, u8 node)
 }
 
 /**
+ * paxos_notify_member - report that a member was added or changed
+ * @group: the group
+ * @node: id of the member
+ *
+ * Context: any except hard interrupts, without the group's locks.
+ */
+void paxos_notify_member(struct paxos_group *group, u8 node)
+{
+	spin_lock_bh(&group->output_lock);
+	notify_member(group, node);
+	spin_unlock_bh(&group->output_lock);
+}
+
+/**
  * paxos_notify_member_del - report that a member was deleted
  * @group: the group
  * @node: id of the member
  *
- * Context: any.
+ * Context: any except hard interrupts, without the group's locks.
  */
 void paxos_notify_member_del(struct paxos_group *group, u8 node)
 {
@@ -119,9 +136,12 @@ void paxos_notify_member_del(struct paxos_group *group, u8 node)
 	if (!has_listeners(net, PAXOS_NLGRP_EVENTS))
 		return;
 	skb = paxos_nlmsg_new_event(PAXOS_CMD_MEMBER_DEL_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);
-	if (skb)
-		send_multicast(net, PAXOS_NLGRP_EVENTS, skb, head,
-			       nla_put_u32(skb, PAXOS_A_MEMBER_NODE, node));
+	if (!skb)
+		return;
+	spin_lock_bh(&group->output_lock);
+	send_multicast(net, PAXOS_NLGRP_EVENTS, skb, head,
+		       nla_put_u32(skb, PAXOS_A_MEMBER_NODE, node));
+	spin_unlock_bh(&group->output_lock);
 }
 
 static int put_decided(struct sk_buff *skb, const struct paxos_group *group,
@@ -307,10 +327,10 @@ static int notify_one(struct paxos_group *group, const struct paxos_note *note)
 {
 	switch (note->type) {
 	case PAXOS_NOTE_STATE:
-		paxos_notify_group(group);
+		notify_group(group);
 		return 0;
 	case PAXOS_NOTE_MEMBER:
-		paxos_notify_member(group, note->node);
+		notify_member(group, note->node);
 		return 0;
 	case PAXOS_NOTE_DECIDED:
 		notify_decided(group, note);
@@ -358,8 +378,8 @@ static int notify_barrier(struct paxos_group *group, const struct paxos_barrier 
  * @group: the group
  * @ob: the outbox of a step
  *
- * Context: not under the group's lock. From the step until this call, the caller must keep bottom
- * halves off and stay in one RCU read section, so that the namespace stays valid.
+ * Context: under the group's output lock, not under its lock. The step's CPU must stay in one RCU
+ * read section until this call has ended, so that the namespace stays valid.
  */
 void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
 {
@@ -381,8 +401,7 @@ void paxos_notify(struct paxos_group *group, const struct paxos_outbox *ob)
  * If the socket has no room, the event is lost, and the owner must ask again after a timeout.
  *
  * Context: bottom halves off and RCU read side; not under the group's lock. If @b comes from a
- * step, the caller must have stayed in this context ever since that step. paxos_notify() has the
- * same rule.
+ * step, the rules of paxos_notify() apply.
  */
 void paxos_notify_barriers(struct paxos_group *group, struct paxos_barrier *b)
 {

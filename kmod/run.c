@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * This file runs steps. A step runs under the group's lock. The messages and notifications that it
- * produces are sent after the lock is released.
+ * produces are sent after the lock is released, in the order of the steps.
  */
 
 #include <linux/workqueue.h>
@@ -37,12 +37,10 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
 
 /**
  * struct step_result - a step's results, for use after the group's lock is released
- * @header: header of the messages; valid if the outbox has messages
  * @refill: the pool needs more chunks of memory, or has spare chunks to free
  * @peers: a log entry has changed the list of members
  */
 struct step_result {
-	struct paxos_header header;
 	bool refill;
 	bool peers;
 };
@@ -82,9 +80,9 @@ void paxos_run_queue_write(struct paxos_group *group)
 }
 
 static void step_locked(struct paxos_group *group, struct paxos_event *event,
-			struct paxos_outbox *ob, struct paxos_node_status *heard,
-			struct step_result *result)
+			struct paxos_scratch *scratch, struct step_result *result)
 {
+	struct paxos_outbox *ob = &scratch->outbox;
 	struct paxos_core *core = &group->core;
 	u64 prefix = core->log.prefix;
 	u8 state = core->state;
@@ -101,8 +99,8 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	event->heard = NULL;
 	if (event->type == PAXOS_EVENT_TICK) {
 		group->armed = 0;
-		event->heard = heard;
-		paxos_remote_read_status(group, heard);
+		event->heard = scratch->heard;
+		paxos_remote_read_status(group, scratch->heard);
 	}
 	bits = paxos_step(core, event, ob);
 	/*
@@ -115,8 +113,8 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		paxos_remote_want_liveness(group);
 	trace_step(group, prefix, state);
 	if (ob->n_out) {
-		paxos_core_header(core, &result->header);
-		result->header.sequence = group->sequence + 1;
+		paxos_core_header(core, &scratch->out_header);
+		scratch->out_header.sequence = group->sequence + 1;
 		group->sequence += ob->n_out;
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
@@ -138,23 +136,12 @@ void paxos_run_update_peers(struct paxos_group *group, unsigned int ms)
 	queue_delayed_work(workqueue, &group->peers_changed, msecs_to_jiffies(ms));
 }
 
-static void step_with(struct paxos_group *group, struct paxos_event *event,
-		      struct paxos_scratch *scratch)
+static void send_output(struct paxos_group *group, struct paxos_scratch *scratch)
 {
 	struct paxos_outbox *ob = &scratch->outbox;
-	struct step_result result __uninitialized;
 
-	result.refill = false;
-	result.peers = false;
-	paxos_outbox_init(ob);
-	spin_lock(&group->lock);
-	step_locked(group, event, ob, scratch->heard, &result);
-	spin_unlock(&group->lock);
-
-	if (ob->lost)
-		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	if (ob->n_out)
-		paxos_send_outbox(group, scratch, &result.header);
+		paxos_send_outbox(group, scratch, &scratch->out_header);
 	if (ob->n_notes)
 		paxos_notify(group, ob);
 	if (ob->barriers) {
@@ -165,6 +152,60 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
 		paxos_complete(group, ob->done);
 		ob->done = NULL;
 	}
+}
+
+/*
+ * Sends the queued outboxes of all CPUs, oldest first. If the caller's outbox is not among them, an
+ * earlier holder of the output lock has sent it.
+ *
+ * A CPU that has queued its outbox does not leave its step before it has had the output lock. So
+ * its scratch memory is valid and unused here, and the queue has at most one outbox for each CPU.
+ */
+static void flush_outputs(struct paxos_group *group)
+{
+	struct paxos_scratch *scratch;
+	struct llist_node *first;
+
+	spin_lock(&group->output_lock);
+	first = llist_del_all(&group->outputs);
+	if (first && first->next)
+		first = llist_reverse_order(first);
+	llist_for_each_entry(scratch, first, queued)
+		send_output(group, scratch);
+	spin_unlock(&group->output_lock);
+}
+
+/*
+ * A request waits for earlier steps even if it has no output. Otherwise its reply, such as "the
+ * grant has ended", could overtake the event that gives the reason.
+ */
+static bool needs_flush(const struct paxos_event *event, const struct paxos_outbox *ob)
+{
+	return ob->n_out || ob->n_notes || ob->barriers || ob->done ||
+	       (event->type != PAXOS_EVENT_MESSAGE && event->type != PAXOS_EVENT_TICK);
+}
+
+static void step_with(struct paxos_group *group, struct paxos_event *event,
+		      struct paxos_scratch *scratch)
+{
+	struct paxos_outbox *ob = &scratch->outbox;
+	struct step_result result __uninitialized;
+	bool flush;
+
+	result.refill = false;
+	result.peers = false;
+	paxos_outbox_init(ob);
+	spin_lock(&group->lock);
+	step_locked(group, event, scratch, &result);
+	flush = needs_flush(event, ob);
+	if (flush)
+		llist_add(&scratch->queued, &group->outputs);
+	spin_unlock(&group->lock);
+
+	if (flush)
+		flush_outputs(group);
+	if (ob->lost)
+		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	paxos_outbox_release(ob);
 	if (result.refill)
 		queue_work(workqueue, &group->refill);
@@ -178,9 +219,9 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
  * @event: the event; its results are set
  * @scratch: scratch memory of this CPU
  *
- * Sends the step's messages and notifications after it has released the group's lock. The socket is
- * still open at that time, because the caller is in an RCU read side, and the deletion of a group
- * waits for a grace period before it closes the socket.
+ * The step's messages and notifications are sent after the group's lock is released, and before
+ * this function returns. The socket is still open at that time, because the caller is in an RCU
+ * read side, and the deletion of a group waits for a grace period before it closes the socket.
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  */

@@ -3,6 +3,8 @@
 #ifndef _PAXOS_SCRATCH_H
 #define _PAXOS_SCRATCH_H
 
+#include <linux/llist.h>
+
 #include "core/bundle.h"
 #include "core/liveness.h"
 #include "core/outbox.h"
@@ -58,6 +60,9 @@ struct paxos_coalesce {
 /**
  * struct paxos_scratch - scratch memory of one CPU, used with bottom halves off
  * @busy: a step is running or sending, so @outbox and @out are in use
+ * @queued: entry in &paxos_group.outputs. From the time it is queued until this CPU gets the
+ *	group's output lock, another CPU may use @out_header, @outbox, @out and @subkeys.
+ * @out_header: header of the step's messages; valid if @outbox has messages
  * @outbox: the step's messages, notes and finished submissions
  * @out: the datagram that is sent
  * @header: header of the received message
@@ -70,6 +75,8 @@ struct paxos_coalesce {
  */
 struct paxos_scratch {
 	bool busy;
+	struct llist_node queued;
+	struct paxos_header out_header;
 	struct paxos_outbox outbox;
 	u8 out[PAXOS_WIRE_MAX];
 	struct paxos_header header;

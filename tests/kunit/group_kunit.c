@@ -3,11 +3,15 @@
 
 #include <kunit/test.h>
 #include <linux/delay.h>
+#include <linux/file.h>
+#include <linux/fs.h>
 #include <linux/netlink.h>
 #include <linux/nsproxy.h>
 #include <linux/rtnetlink.h>
 #include <net/net_namespace.h>
 
+#include "channel.h"
+#include "complete.h"
 #include "config.h"
 #include "group.h"
 #include "memory.h"
@@ -15,9 +19,11 @@
 #include "owner.h"
 #include "peer.h"
 #include "run.h"
+#include "scratch.h"
 #include "socket.h"
 #include "stats.h"
 #include "submit.h"
+#include "timer.h"
 
 #define GROUP		0x67726f75
 #define PORT		40177
@@ -493,6 +499,85 @@ static void closed_socket_drops_its_submissions(struct kunit *test)
 	paxos_group_put(group);
 }
 
+/**
+ * struct race - a group in which another CPU was delayed between a step and its output
+ * @group: the group; this node is its only voter, and leads
+ * @file: a channel
+ * @ch: the same channel; the delayed step has its results for the instances 1 to 3
+ * @other: scratch memory of the other CPU
+ */
+struct race {
+	struct paxos_group *group;
+	struct file *file;
+	struct paxos_channel *ch;
+	struct paxos_scratch *other;
+};
+
+static void begin_race(struct kunit *test, struct race *race)
+{
+	struct paxos_event prepare = {
+		.type = PAXOS_EVENT_PREPARE,
+		.prepare = { .owner = OWNER, .nonce = 1, .instance = 1 },
+	};
+	struct paxos_event grant = {
+		.type = PAXOS_EVENT_GRANT,
+		.grant = { .owner = OWNER, .first = 1 },
+	};
+	struct paxos_group *group;
+
+	race->other = kunit_kzalloc(test, sizeof(*race->other), GFP_KERNEL);
+	KUNIT_ASSERT_NOT_NULL(test, race->other);
+	group = begin_voting_group(test);
+	race->group = group;
+	race->file = paxos_channel_open(group, NULL);
+	KUNIT_ASSERT_NOT_ERR_OR_NULL(test, race->file);
+	race->ch = race->file->private_data;
+	KUNIT_EXPECT_EQ(test, submit(group, PAXOS_CHANNEL_OWNER | race->ch->number, 1), 0);
+	KUNIT_EXPECT_EQ(test, hand_out(group, OWNER, &grant.grant.ballot), 0);
+	prepare.prepare.ballot = grant.grant.ballot;
+	KUNIT_EXPECT_EQ(test, paxos_group_step(group, &prepare), 0);
+
+	spin_lock_bh(&group->lock);
+	grant.now = paxos_timer_now();
+	paxos_step(&group->core, &grant, &race->other->outbox);
+	llist_add(&race->other->queued, &group->outputs);
+	spin_unlock_bh(&group->lock);
+	KUNIT_EXPECT_EQ(test, grant.error, 0);
+	KUNIT_EXPECT_EQ(test, group->core.log.prefix, 3);
+}
+
+/* The channel must have one run with all @count results. */
+static void end_race(struct kunit *test, struct race *race, u32 count)
+{
+	const struct paxos_completion *first = race->ch->first;
+
+	KUNIT_EXPECT_EQ(test, race->ch->done, count);
+	KUNIT_EXPECT_EQ(test, first ? first->run.instance : 0, 1);
+	KUNIT_EXPECT_EQ(test, first ? first->run.count : 0, count);
+	KUNIT_EXPECT_TRUE(test, llist_empty(&race->group->outputs));
+	__fput_sync(race->file);
+	paxos_outbox_release(&race->other->outbox);
+	end_group(race->group);
+}
+
+static void results_follow_those_of_a_delayed_step(struct kunit *test)
+{
+	struct race race;
+
+	begin_race(test, &race);
+	KUNIT_EXPECT_EQ(test, submit(race.group, PAXOS_CHANNEL_OWNER | race.ch->number, 4), 0);
+	end_race(test, &race, 6);
+}
+
+static void refusal_follows_the_results_of_a_delayed_step(struct kunit *test)
+{
+	struct race race;
+
+	begin_race(test, &race);
+	KUNIT_EXPECT_EQ(test, drop(race.group, OWNER + 1, 1), -ENOENT);
+	end_race(test, &race, 3);
+}
+
 static struct kunit_case group_cases[] = {
 	KUNIT_CASE(group_is_found_until_it_is_deleted),
 	KUNIT_CASE(deleted_group_refuses_all_requests),
@@ -508,6 +593,8 @@ static struct kunit_case group_cases[] = {
 	KUNIT_CASE(deleted_group_drops_its_ballots),
 	KUNIT_CASE(groups_can_be_deleted_while_their_timers_run),
 	KUNIT_CASE(closed_socket_drops_its_submissions),
+	KUNIT_CASE(results_follow_those_of_a_delayed_step),
+	KUNIT_CASE(refusal_follows_the_results_of_a_delayed_step),
 	{}
 };
 
