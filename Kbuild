@@ -22,6 +22,7 @@ paxos-core := \
 	kmod/core/digest.o \
 	kmod/core/fast.o \
 	kmod/core/fetch.o \
+	kmod/core/flow.o \
 	kmod/core/follow.o \
 	kmod/core/fragment.o \
 	kmod/core/guess.o \
@@ -36,6 +37,7 @@ paxos-core := \
 	kmod/core/membership.o \
 	kmod/core/outbox.o \
 	kmod/core/pool.o \
+	kmod/core/probe.o \
 	kmod/core/proposal.o \
 	kmod/core/quiesce.o \
 	kmod/core/quorum.o \
@@ -48,6 +50,7 @@ paxos-core := \
 	kmod/core/stall.o \
 	kmod/core/state.o \
 	kmod/core/step.o \
+	kmod/core/stream.o \
 	kmod/core/submission.o \
 	kmod/core/tag.o \
 	kmod/core/tally.o \
@@ -58,6 +61,7 @@ paxos-core := \
 
 paxos-kernel := \
 	kmod/addr.o \
+	kmod/backlog.o \
 	kmod/channel.o \
 	kmod/coalesce.o \
 	kmod/complete.o \

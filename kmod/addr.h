@@ -40,6 +40,7 @@ struct paxos_addr {
  * @before: old address of a member that is moving to @addr; the member may still send from the
  *	old address; family 0 = none
  * @cache: route to the member, one for each CPU
+ * @backlog: count of the datagrams to the member that this host still holds, NULL = not counted
  * @remote: the receiver of LIVENESS messages at @addr; all groups that use the same socket and
  *	key share it; NULL if the group is being deleted, or if the member gets no LIVENESS messages
  * @twin: first bytes of the incarnation of a possible twin; they come from the last HELLO that had
@@ -53,6 +54,7 @@ struct paxos_peer_link {
 	struct paxos_addr addr;
 	struct paxos_addr before;
 	struct dst_cache cache;
+	atomic_t *backlog;
 	struct paxos_remote *remote;
 	u64 twin;
 	u64 twin_at;

@@ -10,6 +10,7 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "backlog.h"
 #include "config.h"
 #include "core/ring.h"
 #include "group.h"
@@ -223,7 +224,8 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	group->stats = paxos_stats_alloc();
 	if (!group->stats)
 		goto free_file;
-	if (init_core(group, p))
+	group->backlog = paxos_backlog_alloc();
+	if (!group->backlog || init_core(group, p))
 		goto free_stats;
 	group->memcg = get_mem_cgroup_from_mm(current->mm);
 	if (!paxos_memory_refill(group, __GFP_RETRY_MAYFAIL))
@@ -232,6 +234,7 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	return NULL;
 
 free_stats:
+	paxos_backlog_free(group->backlog);
 	paxos_stats_free(group->stats);
 free_file:
 	kfree(group->key_file);

@@ -7,6 +7,7 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "backlog.h"
 #include "group.h"
 #include "net.h"
 #include "quota.h"
@@ -137,6 +138,7 @@ static void group_free(struct paxos_group *group)
 	kvfree(group->core.log.dir);
 	pool_free(&group->pool);
 	paxos_stats_free(group->stats);
+	paxos_backlog_free(group->backlog);
 	mem_cgroup_put(group->memcg);
 	kfree(group->key_file);
 	kfree(group->journal_file);

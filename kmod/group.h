@@ -16,6 +16,7 @@
 
 struct mem_cgroup;
 struct netlink_ext_ack;
+struct paxos_backlog;
 struct paxos_journal;
 struct paxos_net;
 struct paxos_socket;
@@ -68,6 +69,7 @@ struct paxos_trimming {
  * @last: true if the deleted group was the last user of @socket and must release the socket
  * @peer: links to the members, by node id - 1; read under RCU, written under the namespace's
  *	mutex
+ * @backlog: datagrams to the members that this host still holds
  * @due: entry in &paxos_timer.due, while @armed is set
  * @refill: work that allocates memory for @pool
  * @peers_changed: work that updates @peer after the log has changed members or their addresses
@@ -107,6 +109,7 @@ struct paxos_group {
 	struct paxos_socket *other_socket;
 	bool last;
 	struct paxos_peer_link __rcu *peer[PAXOS_NODE_MAX];
+	struct paxos_backlog *backlog;
 	struct timerqueue_node due;
 	struct work_struct refill;
 	struct delayed_work peers_changed;

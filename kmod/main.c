@@ -5,6 +5,7 @@
 #include <linux/rcupdate.h>
 #include <net/net_namespace.h>
 
+#include "backlog.h"
 #include "config.h"
 #include "disk.h"
 #include "group.h"
@@ -137,6 +138,7 @@ static void __exit paxos_exit(void)
 	paxos_disk_uninit();
 	paxos_run_uninit();
 	paxos_slab_uninit();
+	paxos_backlog_uninit();
 	rcu_barrier();
 	paxos_scratch_uninit();
 }

@@ -5,6 +5,7 @@
 #include <linux/slab.h>
 
 #include "addr.h"
+#include "backlog.h"
 #include "group.h"
 #include "net.h"
 #include "notify.h"
@@ -13,7 +14,7 @@
 #include "run.h"
 #include "socket.h"
 
-static struct paxos_peer_link *link_alloc(struct paxos_group *group,
+static struct paxos_peer_link *link_alloc(struct paxos_group *group, u8 node,
 					  const struct paxos_addr *addr,
 					  const struct paxos_addr *before)
 {
@@ -26,6 +27,7 @@ static struct paxos_peer_link *link_alloc(struct paxos_group *group,
 		return NULL;
 	}
 	link->addr = *addr;
+	link->backlog = &group->backlog->datagrams[node - 1];
 	if (before)
 		link->before = *before;
 	link->remote = paxos_remote_get(group->home, group->socket, addr,
@@ -152,7 +154,7 @@ static int peer_set(struct paxos_group *group, u8 node, const struct paxos_addr 
 	err = check_addr(group, node, addr, extack);
 	if (err)
 		return err;
-	link = link_alloc(group, addr, NULL);
+	link = link_alloc(group, node, addr, NULL);
 	if (!link)
 		return -ENOMEM;
 	paxos_addr_to_place(addr, &event.member.place);
@@ -209,7 +211,7 @@ static int peer_add(struct paxos_group *group, u8 node, u8 role, const struct pa
 	err = check_addr(group, node, addr, extack);
 	if (err)
 		return err;
-	link = link_alloc(group, addr, NULL);
+	link = link_alloc(group, node, addr, NULL);
 	if (!link)
 		return -ENOMEM;
 	paxos_addr_to_place(addr, &event.member.place);
@@ -324,7 +326,7 @@ void paxos_peer_relink(struct paxos_group *group)
 
 		if (!link)
 			continue;
-		fresh = link_alloc(group, &link->addr, &link->before);
+		fresh = link_alloc(group, node, &link->addr, &link->before);
 		if (!fresh) {
 			link_detach(group, link);
 			continue;
@@ -499,7 +501,7 @@ static bool update_link(struct paxos_group *group, u8 node)
 			(link && paxos_addr_equal(&addr, &link->addr))))
 		return true;
 	if (present) {
-		fresh = link_alloc(group, &addr, link ? &link->addr : NULL);
+		fresh = link_alloc(group, node, &addr, link ? &link->addr : NULL);
 		if (!fresh)
 			return false;
 	}

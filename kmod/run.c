@@ -6,6 +6,7 @@
 
 #include <linux/workqueue.h>
 
+#include "backlog.h"
 #include "complete.h"
 #include "core/journal.h"
 #include "disk.h"
@@ -96,6 +97,7 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	}
 	event->now = paxos_timer_now();
 	event->epoch_id = paxos_remote_epoch(group->home);
+	event->queued = paxos_backlog_queued(group->backlog);
 	event->heard = NULL;
 	if (event->type == PAXOS_EVENT_TICK) {
 		group->armed = 0;

@@ -13,6 +13,7 @@
 #include <net/route.h>
 #include <net/udp.h>
 
+#include "backlog.h"
 #include "group.h"
 #include "socket.h"
 #include "stats.h"
@@ -26,9 +27,11 @@
  * Every skb needs its socket: IPsec follows skb->sk to report an error, and firewalls match on it.
  * The skb keeps the struct sock allocated, so it may stay in a queue after the socket is closed.
  */
-static void set_owner(struct sk_buff *skb, struct sock *sk)
+static void set_owner(struct sk_buff *skb, struct sock *sk, const struct paxos_peer_link *to)
 {
 	skb_set_owner_w(skb, sk);
+	if (to->backlog)
+		paxos_backlog_add(to->backlog, skb);
 }
 
 /*
@@ -36,8 +39,8 @@ static void set_owner(struct sk_buff *skb, struct sock *sk)
  * functions, as drivers do. These functions are cheap, because they reuse the skbs of received
  * datagrams and do not clear the buffer.
  */
-static struct sk_buff *make_skb(struct sock *sk, const struct dst_entry *dst, const u8 *bytes,
-				u32 length)
+static struct sk_buff *make_skb(struct sock *sk, const struct paxos_peer_link *to,
+				const struct dst_entry *dst, const u8 *bytes, u32 length)
 {
 	u32 room = LL_RESERVED_SPACE(dst->dev) + dst->header_len +
 		sizeof(struct ipv6hdr) + sizeof(struct udphdr);
@@ -55,7 +58,7 @@ static struct sk_buff *make_skb(struct sock *sk, const struct dst_entry *dst, co
 	}
 	skb_reserve(skb, room);
 	__skb_put_data(skb, bytes, length);
-	set_owner(skb, sk);
+	set_owner(skb, sk, to);
 	return skb;
 }
 
@@ -166,7 +169,7 @@ static int send4(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
 
 	if (IS_ERR(rt))
 		return PTR_ERR(rt);
-	skb = make_skb(sk, &rt->dst, bytes, length);
+	skb = make_skb(sk, to, &rt->dst, bytes, length);
 	if (!skb) {
 		ip_rt_put(rt);
 		return -ENOMEM;
@@ -231,7 +234,7 @@ static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
 
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
-	skb = make_skb(sk, dst, bytes, length);
+	skb = make_skb(sk, to, dst, bytes, length);
 	if (!skb) {
 		dst_release(dst);
 		return -ENOMEM;

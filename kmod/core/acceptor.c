@@ -681,6 +681,8 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 		if (first == PAXOS_REASON_OK)
 			first = reason;
 	}
+	if (!refused && !msg->accept.again && ballot == core->leader.ballot)
+		paxos_core_feed(core);
 	if (!msg->accept.more)
 		send_delayed_answer(core, ob);
 	return first;

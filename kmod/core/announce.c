@@ -3,26 +3,63 @@
 
 #include "announce.h"
 
+/*
+ * Get the highest instance that the first of @nodes may hear of. A member would ask for a decided
+ * value that this leader has yet to send, and would get that value twice.
+ */
+static u64 announce_reach(const struct paxos_core *core, u64 nodes)
+{
+	const struct paxos_stream *s = &core->peer[__ffs64(nodes)].stream;
+	const u64 bit = nodes & -nodes;
+	u64 reach = core->log.prefix;
+
+	if (paxos_core_is_fast(core, core->grant.ballot))
+		reach = min(reach, core->grant.fast.announced);
+	if (!(core->grant.streams.unsent & bit))
+		return reach;
+	return min(reach, (core->transfer.nodes & bit ? s->batch : s->next) - 1);
+}
+
+/* Get those of @nodes that can share an announcement with the first of them. */
+u64 paxos_announce_alike(const struct paxos_core *core, u64 nodes)
+{
+	u64 reach, alike = 0;
+
+	if (!(nodes & core->grant.streams.unsent))
+		return nodes;
+	for (reach = announce_reach(core, nodes); nodes; nodes &= nodes - 1)
+		if (announce_reach(core, nodes) == reach)
+			alike |= nodes & -nodes;
+	return alike;
+}
+
 /**
- * paxos_announce_next - take the next range of instances to announce
+ * paxos_announce_take - take the next range of instances to announce
  * @core: the group, which this node leads
- * @d: set to the range; @d->ballot is 0 if there is no range
+ * @to: members that get the announcement; they must be alike, see paxos_announce_alike()
+ * @d: set to the range, or to zeros if there is none
  *
- * The next call continues after this range.
+ * The next call for these members continues after this range.
  *
  * P18a: announce only instances where this leader counted a quorum of votes at its own ballot. Skip
  * an instance if this leader learned its value in another way.
  *
- * Context: any, under the group's lock; O(range).
- * Return: true if there is a range.
+ * Context: any, under the group's lock; O(range), at most the window.
+ * Return: the decided prefix to report to these members.
  */
-bool paxos_announce_next(struct paxos_core *core, struct paxos_decided *d)
+u64 paxos_announce_take(struct paxos_core *core, u64 to, struct paxos_decided *d)
 {
 	struct paxos_grant *g = &core->grant;
-	u64 s = max(g->announce.upto, core->log.trim) + 1;
+	const u64 reach = announce_reach(core, to), upto = min(reach, g->next - 1);
+	u64 nodes, s = U64_MAX;
 
-	d->ballot = 0;
-	for (; s <= core->log.prefix && s < g->next; s++) {
+	for (nodes = to; nodes; nodes &= nodes - 1)
+		s = min(s, core->peer[__ffs64(nodes)].stream.told);
+	/* A member that is further behind has not voted in these instances. */
+	if (upto > s + core->log.window)
+		s = upto - core->log.window;
+	*d = (struct paxos_decided){ .ballot = 0 };
+	for (s = max(s, core->log.trim) + 1; s <= upto; s++) {
 		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
 		bool counted = slot && slot->tally.ballot == g->ballot &&
 			       paxos_quorum_has(slot->tally.voters,
@@ -30,7 +67,6 @@ bool paxos_announce_next(struct paxos_core *core, struct paxos_decided *d)
 
 		if (d->ballot && (!counted || s - d->first == PAXOS_DECIDED_MAX))
 			break;
-		g->announce.upto = s;
 		if (!counted)
 			continue;
 		if (!d->ballot)
@@ -38,13 +74,29 @@ bool paxos_announce_next(struct paxos_core *core, struct paxos_decided *d)
 		d->ballot = g->ballot;
 		d->upto = s;
 	}
-	g->announce.due_at = s <= core->log.prefix && s < g->next ? core->now : 0;
-	return d->ballot;
+	for (nodes = to; nodes; nodes &= nodes - 1) {
+		u64 *told = &core->peer[__ffs64(nodes)].stream.told;
+
+		*told = max(*told, s - 1);
+	}
+	if (s <= upto)
+		g->announce.due_at = core->now;
+	else if (to == core->members && reach == core->log.prefix)
+		g->announce.due_at = 0;
+	return reach;
 }
 
-static u64 learner_nodes(const struct paxos_core *core)
+/* Returns true if there was a range to announce. */
+static bool send_decided(struct paxos_core *core, u64 to, struct paxos_outbox *ob)
 {
-	return paxos_core_members(core) & ~core->membership.options.voters;
+	struct paxos_decided d;
+	struct paxos_out *out;
+
+	paxos_announce_take(core, to, &d);
+	out = paxos_outbox_message(ob, PAXOS_WIRE_DECIDED, d.ballot ? to : 0);
+	if (out)
+		out->msg.decided = d;
+	return d.ballot;
 }
 
 /**
@@ -52,35 +104,27 @@ static u64 learner_nodes(const struct paxos_core *core)
  * @core: the group, which this node leads
  * @ob: the outbox
  *
- * If a range of decided instances has not been announced yet, all members get a DECIDED for it.
- *
- * Otherwise the last range may have been announced only in an ACCEPT, which learners do not get. In
- * that case, only the learners get a DECIDED.
+ * A voter whose stream has values left gets no DECIDED. Its link is busy, and its next ACCEPT or
+ * heartbeat carries the announcement.
  *
  * Context: any, under the group's lock.
  */
 void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
-	u64 to = paxos_core_members(core);
-	struct paxos_decided d;
-	struct paxos_out *out;
+	u64 nodes, to = 0;
 
-	if (!paxos_announce_next(core, &d)) {
-		/* Voters got this range in an ACCEPT, but learners did not. */
-		d = g->announce.pending;
-		to = d.ballot ? learner_nodes(core) : 0;
-	}
-	g->announce.pending.ballot = 0;
-	out = paxos_outbox_message(ob, PAXOS_WIRE_DECIDED, to);
-	if (out)
-		out->msg.decided = d;
+	g->announce.due_at = 0;
+	for (nodes = core->members & ~g->streams.unsent; nodes; nodes &= nodes - 1)
+		if (core->peer[__ffs64(nodes)].stream.told < core->log.prefix)
+			to |= nodes & -nodes;
+	if (to)
+		send_decided(core, to, ob);
 }
 
 /**
- * paxos_announce_with_accept - let an ACCEPT announce decided instances
+ * paxos_announce_with_accept - tell the learners what ACCEPTs have told the voters
  * @core: the group, which this node leads
- * @d: set to the range for the ACCEPT; @d->ballot is 0 if there is no range
  * @ob: the outbox
  *
  * Learners get no ACCEPT, so they need a separate DECIDED. This function sends at most one such
@@ -89,30 +133,12 @@ void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob)
  *
  * Context: any, under the group's lock.
  */
-void paxos_announce_with_accept(struct paxos_core *core, struct paxos_decided *d,
-				struct paxos_outbox *ob)
+void paxos_announce_with_accept(struct paxos_core *core, struct paxos_outbox *ob)
 {
-	struct paxos_grant *g = &core->grant;
-	struct paxos_out *out;
+	const u64 learners = core->members & ~core->membership.options.voters;
+	struct paxos_announcements *a = &core->grant.announce;
 
-	memset(d, 0, sizeof(*d));
-	if (!paxos_announce_next(core, d)) {
-		/* Learners may still be waiting for the previous range. */
-		if (g->announce.pending.ballot && !g->announce.due_at)
-			g->announce.due_at = g->announce.learners_at + PAXOS_TELL_MS;
-		return;
-	}
-	if (!learner_nodes(core))
-		return;
-	if (core->now < g->announce.learners_at + PAXOS_TELL_MS) {
-		g->announce.pending = *d;
-		if (!g->announce.due_at)
-			g->announce.due_at = core->now + PAXOS_TELL_MS;
-		return;
-	}
-	g->announce.learners_at = core->now;
-	g->announce.pending.ballot = 0;
-	out = paxos_outbox_message(ob, PAXOS_WIRE_DECIDED, learner_nodes(core));
-	if (out)
-		out->msg.decided = *d;
+	if (learners && core->now >= a->learners_at + PAXOS_TELL_MS &&
+	    send_decided(core, learners, ob))
+		a->learners_at = core->now;
 }

@@ -10,6 +10,7 @@
 #include "bootstrap.h"
 #include "change.h"
 #include "claim.h"
+#include "flow.h"
 #include "hold.h"
 #include "learner.h"
 #include "quiesce.h"
@@ -330,6 +331,8 @@ static void answer_hello(struct paxos_core *core, const struct paxos_header *hea
 	out = paxos_core_send_hello(core, paxos_node_bit(header->sender), ask, ob);
 	if (!out)
 		return;
+	if (ask)
+		paxos_flow_asked(core, out->to);
 	out->msg.hello.echo = nonce;
 	out->msg.hello.seen = paxos_hold_seen(core, header);
 }
@@ -692,6 +695,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	record_hello(core, msg, header, same);
 	if (answers) {
 		peer->answered_at = core->now;
+		paxos_flow_answered(core, from, PAXOS_WIRE_HELLO, msg->hello.echo);
 		/*
 		 * If the member has just restarted, an answer from before the restart may still
 		 * arrive. That old answer may echo a higher nonce than the present answer does, and
@@ -758,6 +762,8 @@ static bool needs_answers(struct paxos_core *core)
  */
 void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 {
+	struct paxos_out *out;
+
 	if (!core->waits_at && core->awaited > core->durable)
 		core->waits_at = core->now;
 	paxos_hold_check(core, ob);
@@ -769,7 +775,9 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 		 */
 		core->hello_at = core->now + (core->hold == PAXOS_HOLD_STARTING ? PAXOS_INIT_MS :
 										  PAXOS_HELLO_MS);
-		paxos_core_send_hello(core, paxos_core_members(core), needs_answers(core), ob);
+		out = paxos_core_send_hello(core, core->members, needs_answers(core), ob);
+		if (out && out->msg.hello.nonce)
+			paxos_flow_asked(core, out->to);
 	}
 	if (core->state == PAXOS_STATE_ADOPTED && core->now >= core->init_at) {
 		core->init_at = core->now + PAXOS_INIT_MS;

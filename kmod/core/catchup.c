@@ -3,12 +3,13 @@
  * Catching up: if this node lacks decided instances, it asks a member for them. That member is the
  * source. This node sends LEARN, and the source answers with VALUES. A few requests are in flight
  * at a time, each for a different range of instances. So the next answer is on its way while this
- * node handles the current one. P20, P34, P36
+ * node handles the current one. The source's flow sets the rate, see flow.c. P20, P34, P36
  */
 
 #include "ballot.h"
 #include "catchup.h"
 #include "claim.h"
+#include "flow.h"
 #include "fragment.h"
 
 /*
@@ -128,9 +129,10 @@ static void catchup_begin(struct paxos_core *core, u8 source)
 
 	memset(c->request, 0, sizeof(c->request));
 	c->next = core->log.prefix + 1;
-	c->retry_ms = paxos_core_retry_ms(core);
+	c->retry_ms = source ? paxos_flow_timeout(core, &paxos_core_peer(core, source)->flow) :
+			       paxos_core_retry_ms(core);
 	c->source = source;
-	c->cwnd = 1;
+	c->several = false;
 	c->source_chosen = false;
 	c->answered = false;
 	c->no_memory = false;
@@ -152,6 +154,12 @@ void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
 	if (c->target <= core->log.prefix)
 		catchup_begin(core, source);
 	c->target = target;
+	/* Near the end, return to the leader. Any other member learns of decisions later. */
+	if (c->source_chosen && c->several && target - core->log.prefix <= PAXOS_LEARN_MAX &&
+	    source == paxos_ballot_node(core->leader.ballot)) {
+		c->source = source;
+		c->source_chosen = false;
+	}
 }
 
 /**
@@ -179,17 +187,6 @@ bool paxos_catchup_takes(const struct paxos_core *core, u64 instance)
 	return true;
 }
 
-/*
- * Called when a datagram was lost. Halve the congestion window, at most once per burst of losses.
- */
-static void shrink_cwnd(struct paxos_catchup *c, const struct paxos_learn_request *req)
-{
-	if (req->sequence < c->recover)
-		return;
-	c->recover = c->sequence + 1;
-	c->cwnd = max_t(u8, c->cwnd / 2, 1);
-}
-
 /* Get the first instance in @req whose value this node neither has nor is fetching, 0 = none. */
 static u64 first_missing(const struct paxos_core *core, const struct paxos_learn_request *req)
 {
@@ -201,24 +198,20 @@ static u64 first_missing(const struct paxos_core *core, const struct paxos_learn
 	return 0;
 }
 
-/*
- * Assume that the next values have the same length as the last value of this answer. Returns the
- * instance of that last value, or 0 if the answer has no values.
- */
-static u64 expect_alike(struct paxos_core *core, struct paxos_learn_request *req,
-			const struct paxos_msg *msg)
+/* Assume that the next values have the same length as the last value of this answer. */
+static void expect_alike(struct paxos_core *core, struct paxos_learn_request *req,
+			 const struct paxos_msg *msg)
 {
 	const struct paxos_entry *entry;
 	const struct paxos_slot *slot;
 
 	if (!msg->n_entries)
-		return 0;
+		return;
 	entry = &msg->entry[msg->n_entries - 1];
 	req->named = !entry->carried;
 	slot = paxos_log_find(&core->log, entry->instance);
 	if (entry->carried && slot && slot->chosen)
 		core->catchup.class = slot->chosen->class;
-	return entry->instance;
 }
 
 /*
@@ -239,7 +232,6 @@ static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_r
 			continue;
 		req->pending = false;
 		req->again = true;
-		shrink_cwnd(c, req);
 	}
 }
 
@@ -254,6 +246,18 @@ static u32 answer_time(const struct paxos_core *core, const struct paxos_learn_r
 	const u64 took = min_t(u64, 2 * (core->now - req->asked_at), PAXOS_RETRY_MAX_MS);
 
 	return max_t(u32, took, paxos_core_retry_ms(core));
+}
+
+/* @from has sent wanted bytes. Its other answers may wait behind them, so extend their time. */
+void paxos_catchup_progress(struct paxos_core *core, u8 from)
+{
+	struct paxos_catchup *c = &core->catchup;
+	const u64 at = core->now + c->retry_ms;
+	int i;
+
+	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
+		if (c->request[i].from && c->request[i].source == from)
+			c->request[i].retry_at = max(c->request[i].retry_at, at);
 }
 
 /* Get the index of the request that this VALUES answers, or -1. */
@@ -289,7 +293,6 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 	struct paxos_catchup *c = &core->catchup;
 	const int i = find_request(core, from, msg);
 	struct paxos_learn_request *req;
-	u64 reach, missing;
 
 	if (i < 0)
 		return;
@@ -299,17 +302,14 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 		req->again = true;
 		c->answered = true;
 		c->retry_ms = answer_time(core, req);
+		paxos_catchup_progress(core, from);
 	}
 	if (!msg->values.last)
 		return;
 	req->pending = false;
 	req->retry_at = core->now + c->retry_ms;
-	reach = expect_alike(core, req, msg);
-	missing = first_missing(core, req);
-	if (missing && missing < reach && !req->named)
-		shrink_cwnd(c, req);
-	else if (progress && !req->named)
-		c->cwnd = min_t(u8, c->cwnd + 1, PAXOS_LEARN_REQUESTS);
+	expect_alike(core, req, msg);
+	c->several |= progress && !req->named;
 	notice_overtaken(core, req);
 }
 
@@ -526,7 +526,7 @@ static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 		in_flight += c->request[i].upto - c->request[i].from + 1;
 		busy++;
 	}
-	if (!req || busy >= c->cwnd)
+	if (!req || (busy && !c->several))
 		return false;
 	n = min_t(u64, free_room(core, in_flight), PAXOS_LEARN_MAX);
 	least = c->class == PAXOS_CHUNK_SMALL ? PAXOS_LEARN_MAX : LEARN_LEAST;
@@ -576,7 +576,7 @@ static void notice_silence(struct paxos_core *core)
 	 * would keep asking forever.
 	 */
 	c->target = min(c->target, paxos_claim_highest(core));
-	c->cwnd = 1;
+	c->several = false;
 	c->retry_ms = min_t(u32, 2 * c->retry_ms, PAXOS_RETRY_MAX_MS);
 	/* Keep a source that has answered. It is up, so probably only a datagram was lost. */
 	if (!c->answered) {

@@ -385,6 +385,7 @@ void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struc
 
 	if (core->grant.ballot) {
 		/* Announce the last decisions now, because no further ACCEPT will do it. */
+		core->grant.streams.unsent = 0;
 		do
 			paxos_announce_decided(core, ob);
 		while (core->grant.announce.due_at);

@@ -6,11 +6,11 @@
 
 #include "ballot.h"
 #include "client.h"
-#include "fragment.h"
 #include "guess.h"
 #include "leader.h"
 #include "stall.h"
 #include "submission.h"
+#include "transfer.h"
 
 /* A step sends at most this many submissions to another node. The next step sends more. */
 #define STEP_SUBMISSIONS	48
@@ -79,6 +79,7 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->next_to_send = all->oldest;
 	all->acked = 0;
 	all->rewound_to = 0;
+	all->probes = false;
 	/*
 	 * If the leader has changed, the submissions get new numbers. The new numbers continue
 	 * after the last number used, because this node may later return to an earlier leader, and
@@ -93,10 +94,8 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	 * Do not restart the timeout if the relay stays the same. Otherwise a faulty relay could
 	 * report one new leader's ballot after another, and the timeout would never expire.
 	 */
-	if (same)
-		return;
-	all->retry_ms = paxos_core_retry_ms(core);
-	all->retry_at = core->now + all->retry_ms;
+	if (!same)
+		paxos_submission_retry_soon(core);
 }
 
 /* Does this node follow a leader, or know a relay? */
@@ -171,25 +170,12 @@ static bool is_long(const struct paxos_submission *s)
 	return s->value->length > PAXOS_INLINE_MAX;
 }
 
-static bool submit_fits(const struct paxos_outbox *ob, const struct paxos_submission *s)
-{
-	u32 fragments = is_long(s) ? paxos_value_fragments(s->value->length) : 0;
-
-	return ob->n_out + 1 + fragments <= PAXOS_OUTBOX_MESSAGES &&
-	       ob->n_entries + 1 + fragments <= PAXOS_OUTBOX_ENTRIES;
-}
-
-static u8 route_node(const struct paxos_submissions *all)
-{
-	return all->relay ? all->relay : (u8)paxos_ballot_node(all->ballot);
-}
-
 static struct paxos_out *new_submit(struct paxos_core *core, const struct paxos_submission *s,
 				    bool again, struct paxos_outbox *ob)
 {
 	struct paxos_submissions *all = &core->submissions;
 	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_SUBMIT,
-						     paxos_node_bit(route_node(all)));
+						     paxos_node_bit(paxos_submission_route(all)));
 
 	if (!out)
 		return NULL;
@@ -204,38 +190,97 @@ static struct paxos_out *new_submit(struct paxos_core *core, const struct paxos_
 	return out;
 }
 
-/*
- * Append a value to the last SUBMIT, if the value fits and its number follows the last number in
- * that SUBMIT. Otherwise begin a new SUBMIT.
- */
-static struct paxos_out *send_submission(struct paxos_core *core, struct paxos_submission *s,
-					 struct paxos_out *out, struct paxos_outbox *ob)
+/* Give a submission the next number, unless it has one from an earlier transmission. */
+static void number_submission(struct paxos_submissions *all, struct paxos_submission *s)
 {
-	bool again = s->ballot == core->submissions.ballot;
-	bool fits;
+	if (s->ballot == all->ballot)
+		return;
+	s->ballot = all->ballot;
+	s->number = all->number++;
+}
 
-	if (!again) {
-		s->ballot = core->submissions.ballot;
-		s->number = core->submissions.number++;
+/*
+ * Would the leader have to refuse this value because its window has no room for the bytes? The
+ * estimate assumes that the undecided values are as long as this one.
+ */
+static bool exceeds_window(const struct paxos_core *core, const struct paxos_submission *s)
+{
+	const struct paxos_submissions *all = &core->submissions;
+	const u64 number = s->ballot == all->ballot ? s->number : all->number;
+
+	return s != all->oldest && all->oldest->ballot == all->ballot &&
+	       (number - all->oldest->number + 1) * s->value->length > core->log.window_bytes;
+}
+
+/*
+ * Send one SUBMIT that begins with @s. It takes further short values while they fit and have the
+ * following numbers. Returns the first submission that it has not taken.
+ *
+ * After a loss the receiver drops all later values. So a long value is always sent with its
+ * fragments, except by send_last_again(). There, @again makes the receiver ask for them.
+ */
+static struct paxos_submission *send_submit(struct paxos_core *core, struct paxos_submission *s,
+					    bool again, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const bool repeated = s->ballot == all->ballot;
+	struct paxos_submission *last = s;
+	struct paxos_out *out;
+
+	number_submission(all, s);
+	out = new_submit(core, s, again || (repeated && !is_long(s)), ob);
+	if (PAXOS_VIOLATED(!out || !paxos_outbox_append(ob, out, 0, 0, s->value, false)))
+		return s->younger;
+	for (s = s->younger; s && !again && !is_long(last) && !is_long(s); s = s->younger) {
+		if ((s->ballot == all->ballot) != repeated ||
+		    (repeated ? s->number : all->number) != last->number + 1 ||
+		    out->msg.n_entries == PAXOS_LEADER_VALUES ||
+		    ob->n_entries >= PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE ||
+		    exceeds_window(core, s) || !paxos_outbox_append(ob, out, 0, 0, s->value, false))
+			break;
+		number_submission(all, s);
+		last = s;
 	}
-	if (out && (is_long(s) || out->msg.submit.again != again ||
-		    s->number != out->msg.submit.number + out->msg.n_entries))
-		out = NULL;
-	if (!out || !paxos_outbox_append(ob, out, 0, 0, s->value, false)) {
-		out = new_submit(core, s, again, ob);
-		fits = out && paxos_outbox_append(ob, out, 0, 0, s->value, false);
-		if (PAXOS_VIOLATED(!fits))
-			return NULL;
+	paxos_flow_charge(core, out->to, out->size);
+	if (is_long(last) && !again)
+		paxos_transfer_fragments(core, 0, last->ballot, last->value, out->to, ob);
+	return s;
+}
+
+/*
+ * Nothing was decided in time. The values are more often slow than lost, so repeat only the last
+ * one. The receiver then answers with the number that it expects.
+ */
+static void send_last_again(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_submission *last = all->next_to_send ? all->next_to_send->older :
+							    all->youngest;
+
+	if (!paxos_transfer_open(core, paxos_node_bit(paxos_submission_route(all)), ob))
+		return;
+	all->probes = false;
+	if (all->first_unacked == all->next_to_send || !last || last->ballot != all->ballot)
+		return;
+	all->probed = last->number + 1;
+	send_submit(core, last, true, ob);
+}
+
+static void send_submissions(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const u64 to = paxos_node_bit(paxos_submission_route(all));
+	const u16 most = (u16)(ob->n_entries + STEP_SUBMISSIONS);
+
+	all->held = true;
+	while (all->next_to_send && !exceeds_window(core, all->next_to_send) &&
+	       paxos_transfer_open(core, to, ob)) {
+		if (ob->n_entries >= most) {
+			all->held = false;
+			return;
+		}
+		all->next_to_send = send_submit(core, all->next_to_send, false, ob);
 	}
-	if (!is_long(s))
-		return out;
-	/*
-	 * Send the fragments only with the first SUBMIT. After a retransmitted SUBMIT, the leader
-	 * asks for the fragments that it lacks.
-	 */
-	if (!again)
-		paxos_fragment_send(core, 0, s->ballot, s->value, U32_MAX, out->to, ob);
-	return NULL;
 }
 
 /*
@@ -259,22 +304,47 @@ static bool waits_for_log(const struct paxos_core *core)
 void paxos_client_push(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_submissions *all = &core->submissions;
-	struct paxos_out *out = NULL;
-	unsigned int n;
 
 	if (!find_route(core))
 		return;
+	if (all->probes)
+		send_last_again(core, ob);
 	if (core->membership.options.fast && !waits_for_log(core) && paxos_guess_push(core, ob))
 		return;
 	if (!all->next_to_send || all->full || waits_for_log(core))
 		return;
-	if (paxos_core_leads(core, all->ballot))
-		return assign_instances(core, ob);
-	for (n = 0; n < STEP_SUBMISSIONS && all->next_to_send && submit_fits(ob, all->next_to_send);
-	     n++) {
-		out = send_submission(core, all->next_to_send, out, ob);
-		all->next_to_send = all->next_to_send->younger;
-	}
+	if (paxos_submission_route(all) != core->config.node)
+		send_submissions(core, ob);
+	else if (paxos_core_leads(core, all->ballot))
+		assign_instances(core, ob);
+}
+
+/* Must this node send its values again from @number on, which the receiver expects? */
+static bool shows_loss(struct paxos_core *core, u8 from, u64 number)
+{
+	const u32 rtt = paxos_flow_rtt(&paxos_core_peer(core, from)->flow);
+	struct paxos_submissions *all = &core->submissions;
+
+	/*
+	 * After one SUBMIT is lost, the receiver answers every later SUBMIT with the same expected
+	 * number. It also answers a value that it already had when this node sent it again. Neither
+	 * answer shows a new loss.
+	 */
+	return number != all->rewound_to &&
+	       !(all->rewound_to && core->now < all->rewound_at + 2 * rtt);
+}
+
+/* Go on with @s, the first value that the receiver lacks. It has dropped all later values. */
+static void rewind_to(struct paxos_core *core, struct paxos_submission *s)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const bool repaired = s && s != all->next_to_send && !all->full &&
+			      paxos_vid_equal(&s->value->id, &all->fetched);
+
+	if (s != all->next_to_send)
+		paxos_transfer_withdraw(core, repaired ? s->value : NULL);
+	all->next_to_send = repaired ? s->younger : s;
+	memset(&all->fetched, 0, sizeof(all->fetched));
 }
 
 /**
@@ -292,8 +362,9 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 	struct paxos_submissions *all = &core->submissions;
 	const u64 number = msg->submit.number;
 	struct paxos_submission *s = all->first_unacked;
+	const bool complete = number == all->probed;
 
-	if (msg->submit.ballot != all->ballot || route_node(all) != from ||
+	if (msg->submit.ballot != all->ballot || paxos_submission_route(all) != from ||
 	    paxos_guess_is_sent(all, s))
 		return PAXOS_REASON_STALE;
 	if (number > U64_MAX / 2)
@@ -306,15 +377,14 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_STALE;
 	if (number > all->acked) {
 		all->acked = number;
+		paxos_flow_arrived(core, from);
 		/*
 		 * An acknowledgement by a relay does not extend the timeout, because the relay may
 		 * be unable to pass the values on. With a relay, the timeout is only extended when
 		 * a value is decided.
 		 */
-		if (!all->relay) {
-			all->retry_ms = paxos_core_retry_ms(core);
-			all->retry_at = core->now + all->retry_ms;
-		}
+		if (!all->relay)
+			paxos_submission_retry_soon(core);
 	}
 	while (s && s != all->next_to_send && s->number < number)
 		s = s->younger;
@@ -324,16 +394,18 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 	 */
 	if (!all->relay)
 		all->first_unacked = s;
-	/*
-	 * After one SUBMIT is lost, the receiver answers every later SUBMIT with the same expected
-	 * number. Retransmit from that number after the first such answer, and ignore the later
-	 * answers.
-	 */
-	if (all->rewound_to == number && !msg->submit.full)
+	if (complete) {
+		all->probed = 0;
+		return PAXOS_REASON_OK;
+	}
+	if (!msg->submit.full && !shows_loss(core, from, number))
 		return PAXOS_REASON_DUPLICATE;
+	if (s != all->next_to_send)
+		paxos_flow_lost(core, from);
 	all->rewound_to = number;
+	all->rewound_at = core->now;
 	all->full = msg->submit.full;
-	all->next_to_send = s;
+	rewind_to(core, s);
 	return PAXOS_REASON_OK;
 }
 
@@ -392,7 +464,11 @@ void paxos_client_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	all->full = false;
 	if (!paxos_value_is_intact(all->first_unacked->value, core->descent.origin))
 		paxos_submission_give_up_damaged(core, all->first_unacked, ob);
-	all->next_to_send = all->first_unacked;
+	/* If the last value was repeated in vain, repeat them all. */
+	all->probes = all->first_unacked != all->next_to_send && !all->probed &&
+		      !paxos_guess_is_sent(all, all->first_unacked);
+	if (!all->probes)
+		all->next_to_send = all->first_unacked;
 }
 
 /**

@@ -10,6 +10,7 @@
 #include "change.h"
 #include "coordinator.h"
 #include "fast.h"
+#include "flow.h"
 #include "fragment.h"
 #include "leader.h"
 #include "stall.h"
@@ -188,7 +189,24 @@ static void send_any(struct paxos_core *core, struct paxos_outbox *ob)
 }
 
 /*
- * Send the decided values of the span to all members. Returns false if the outbox had no room.
+ * Only the members in @open have room in their flows. Should the announcement of the values up to
+ * @upto wait for the others? A slow member may hold back half a span. After that it misses values,
+ * and has to catch up.
+ */
+static bool waits_for_flows(const struct paxos_core *core, u64 open, u64 upto)
+{
+	u64 nodes;
+
+	if (upto - core->grant.fast.announced > PAXOS_SPAN_MAX / 2 || core->fast.span.closed)
+		return false;
+	for (nodes = core->members & ~open; nodes; nodes &= nodes - 1)
+		if (!core->peer[__ffs64(nodes)].flow.timeouts)
+			return true;
+	return false;
+}
+
+/*
+ * Send the decided values of the span to all members. Returns false if some of them have to wait.
  *
  * P18a: a DECIDED is not enough here, because it contains only a ballot and no values. At a fast
  * ballot, a voter may have voted for a value other than the decided one.
@@ -198,25 +216,33 @@ static bool announce_values(struct paxos_core *core, struct paxos_outbox *ob)
 	struct paxos_coordination *c = &core->grant.fast;
 	const u64 upto = min(core->log.prefix, core->fast.span.upto);
 	struct paxos_out *out = NULL;
+	u64 to;
 
 	c->announced = max(c->announced, core->log.trim);
 	for (; c->announced < upto; c->announced++) {
 		const struct paxos_slot *slot = paxos_log_find(&core->log, c->announced + 1);
 
 		if (PAXOS_VIOLATED(!slot) || !paxos_fast_room(ob))
-			return false;
+			break;
+		if (!out || !paxos_outbox_append(ob, out, slot->instance, 0, slot->chosen, true)) {
+			if (out)
+				paxos_flow_charge(core, out->to, out->size);
+			out = NULL;
+			to = paxos_flow_open(core, core->members, ob);
+			if (waits_for_flows(core, to, upto))
+				break;
+			out = paxos_outbox_message(ob, PAXOS_WIRE_VALUES, to);
+			if (out)
+				paxos_outbox_append(ob, out, slot->instance, 0, slot->chosen, true);
+		}
 		if (slot->tally.ballot != core->grant.ballot &&
 		    slot->chosen->kind != PAXOS_KIND_NO_OP) {
 			c->gains++;
 			if (c->penalty)
 				c->penalty--;
 		}
-		if (!out || !paxos_outbox_append(ob, out, slot->instance, 0, slot->chosen, true)) {
-			out = paxos_outbox_message(ob, PAXOS_WIRE_VALUES, paxos_core_members(core));
-			if (!out)
-				continue;
-			paxos_outbox_append(ob, out, slot->instance, 0, slot->chosen, true);
-		}
+		if (!out)
+			continue;
 		/*
 		 * Report this instance as the decided prefix, even if the real prefix is higher.
 		 * With the real prefix, the members would ask for values that this leader is about
@@ -225,7 +251,9 @@ static bool announce_values(struct paxos_core *core, struct paxos_outbox *ob)
 		out->msg.values.prefix = slot->instance;
 		out->msg.values.trim = core->log.trim;
 	}
-	return true;
+	if (out)
+		paxos_flow_charge(core, out->to, out->size);
+	return c->announced >= upto;
 }
 
 /* Is an instance of the span neither decided nor in a classic round? */
@@ -398,7 +426,8 @@ static bool remind_voters(struct paxos_core *core, struct paxos_outbox *ob)
 		for (n = 0; c->remind < c->overdue && n < room; c->remind++)
 			if (is_undecided(core, c->remind))
 				guess[n++] = (struct paxos_guess){ c->remind, no_op };
-		paxos_fast_propose(core, core->fast.span.ballot, guess, n, ob);
+		paxos_fast_propose(core, core->fast.span.ballot, guess, n, paxos_core_others(core),
+				   ob);
 	}
 	paxos_value_put(no_op);
 	return c->remind >= c->overdue;

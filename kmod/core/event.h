@@ -45,6 +45,7 @@ enum paxos_event_type {
  * @epoch_id: id of this node's liveness epoch, 0 = this node sends no LIVENESS messages
  * @heard: TICK: status of the other nodes, as their LIVENESS messages show it; may be NULL. The
  *	index is node id - 1, and only the entries for members of the group are filled in.
+ * @queued: see &paxos_flows.queued
  * @message: MESSAGE: header and body
  * @member: MEMBER: node, role and address. MEMBER_MOVED: the node. If the node's address has
  *	changed, the event also contains the new address. If this node itself moves, @force makes it
@@ -93,6 +94,7 @@ struct paxos_event {
 	u64 now;
 	u64 epoch_id;
 	const struct paxos_node_status *heard;
+	const u32 *queued;
 	union {
 		struct {
 			const struct paxos_header *header;

@@ -10,16 +10,11 @@
 #include "ballot.h"
 #include "claim.h"
 #include "fast.h"
+#include "flow.h"
 #include "fragment.h"
 #include "learner.h"
 #include "quiesce.h"
 #include "submission.h"
-
-/*
- * Fast rounds leave room for this many messages and this many entries in the outbox. The rest of
- * the step needs that room.
- */
-#define STEP_RESERVE	10
 
 static_assert(sizeof(struct paxos_fast_tally) <= 256, "a tally fits into a small chunk");
 static_assert(PAXOS_VOTERS_MAX <= 16, "a tally has a bit for each voter");
@@ -37,7 +32,7 @@ static_assert(PAXOS_VOTERS_MAX <= 16, "a tally has a bit for each voter");
 u32 paxos_fast_room(const struct paxos_outbox *ob)
 {
 	const int room = min(PAXOS_OUTBOX_MESSAGES - ob->n_out,
-			     PAXOS_OUTBOX_ENTRIES - ob->n_entries) - STEP_RESERVE;
+			     PAXOS_OUTBOX_ENTRIES - ob->n_entries) - PAXOS_FLOW_RESERVE;
 
 	return room < 0 ? 0 : min((u32)room / 2, PAXOS_FAST_BATCH);
 }
@@ -230,12 +225,13 @@ enum paxos_reason paxos_fast_accept(struct paxos_core *core, u8 from, const stru
  * @guess: the values with their instances, lowest instance first; the values must be undamaged, and
  *	the caller keeps its references to them
  * @n: number of values, at most paxos_fast_room()
+ * @to: the other voters that get the values
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(@n).
  */
 void paxos_fast_propose(struct paxos_core *core, u64 ballot, const struct paxos_guess *guess, u32 n,
-			struct paxos_outbox *ob)
+			u64 to, struct paxos_outbox *ob)
 {
 	struct paxos_out *out = NULL;
 	u32 i;
@@ -254,7 +250,9 @@ void paxos_fast_propose(struct paxos_core *core, u64 ballot, const struct paxos_
 		if (out &&
 		    paxos_outbox_append(ob, out, guess[i].instance, ballot, guess[i].value, false))
 			continue;
-		out = paxos_outbox_message(ob, PAXOS_WIRE_FAST_ACCEPT, paxos_core_others(core));
+		if (out)
+			paxos_flow_charge(core, to, out->size);
+		out = paxos_outbox_message(ob, PAXOS_WIRE_FAST_ACCEPT, to);
 		if (!out)
 			return;
 		out->msg.accept.ballot = ballot;
@@ -264,6 +262,8 @@ void paxos_fast_propose(struct paxos_core *core, u64 ballot, const struct paxos_
 			return;
 		}
 	}
+	if (out)
+		paxos_flow_charge(core, to, out->size);
 }
 
 /**

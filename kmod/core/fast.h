@@ -33,7 +33,7 @@ enum paxos_reason paxos_fast_receive_any(struct paxos_core *core, u8 from,
 enum paxos_reason paxos_fast_accept(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 				    struct paxos_outbox *ob);
 void paxos_fast_propose(struct paxos_core *core, u64 ballot, const struct paxos_guess *guess, u32 n,
-			struct paxos_outbox *ob);
+			u64 to, struct paxos_outbox *ob);
 struct paxos_fast_tally *paxos_fast_tally(const struct paxos_core *core, u64 instance);
 bool paxos_fast_decide(struct paxos_core *core, const struct paxos_fast_tally *tally,
 		       struct paxos_outbox *ob);

@@ -7,6 +7,7 @@
 
 #include "acceptor.h"
 #include "ballot.h"
+#include "catchup.h"
 #include "change.h"
 #include "coordinator.h"
 #include "fetch.h"
@@ -15,6 +16,7 @@
 #include "learner.h"
 #include "proposal.h"
 #include "submission.h"
+#include "transfer.h"
 
 /**
  * paxos_fetch_serve - receive FETCH: send fragments
@@ -23,7 +25,8 @@
  * @msg: the message
  * @ob: the outbox
  *
- * Return: PAXOS_REASON_OK, or UNKNOWN if this node does not have the value.
+ * Return: PAXOS_REASON_OK; UNKNOWN if this node does not have the value; or why the request cannot
+ * wait in the queue.
  */
 enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 				    const struct paxos_msg *msg, struct paxos_outbox *ob)
@@ -42,9 +45,9 @@ enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 			paxos_submission_value(core, &entry->id);
 	if (!value)
 		return PAXOS_REASON_UNKNOWN;
-	paxos_fragment_send(core, entry->instance, entry->ballot, value, msg->fetch.missing,
-			    paxos_node_bit(from), ob);
-	return PAXOS_REASON_OK;
+	if (!entry->instance)
+		core->submissions.fetched = entry->id;
+	return paxos_transfer_receive_fetch(core, from, msg, value, ob);
 }
 
 static bool is_fetched(const struct paxos_core *core, const struct paxos_entry *entry)
@@ -172,6 +175,10 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 			  paxos_value_fragment_length(entry->length, index));
 	reassembly->missing &= ~(1U << index);
 	reassembly->contested = false;
+	if (reassembly->flags & PAXOS_REASSEMBLY_CHOSEN)
+		paxos_catchup_progress(core, from);
+	else if (entry->ballot == core->leader.ballot)
+		paxos_core_feed(core);
 	if (reassembly->missing) {
 		/*
 		 * Fragments are sent in order. So if the final fragment has arrived, assume that

@@ -5,6 +5,7 @@
  */
 
 #include "ballot.h"
+#include "flow.h"
 #include "fragment.h"
 
 /**
@@ -292,46 +293,22 @@ void paxos_fragment_fetch_others(struct paxos_core *core, struct paxos_slot *slo
 		paxos_fragment_fetch_elsewhere(core, slot, from, ob);
 }
 
-/**
- * paxos_fragment_send - send fragments of a value
- * @core: the group
- * @instance: instance of the value, 0 for a submitted value
- * @ballot: ballot of the ACCEPT, SUBMIT or FETCH that the fragments belong to
- * @value: the value
- * @fragments: the fragments, bit n for fragment n
- * @to: members that get them, bit node - 1 for each
- * @ob: the outbox
- *
- * P35: the work is bounded, because a value has at most 32 fragments.
- */
+/* Send fragment @index of a value. The caller has found room with paxos_flow_open(). */
 void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
-			 struct paxos_value *value, u32 fragments, u64 to, struct paxos_outbox *ob)
+			 struct paxos_value *value, u32 index, u64 to, struct paxos_outbox *ob)
 {
-	u32 index;
+	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_FRAGMENT, to);
+	struct paxos_entry *entry = out ? paxos_outbox_entry(ob, &out->msg) : NULL;
 
-	fragments &= paxos_fragment_mask(value->length);
-	to &= ~paxos_core_self(core);
-	for (index = 0; fragments; index++, fragments >>= 1) {
-		struct paxos_entry *entry;
-		struct paxos_out *out;
-
-		if (!(fragments & 1))
-			continue;
-		out = paxos_outbox_message(ob, PAXOS_WIRE_FRAGMENT, to);
-		if (!out)
-			return;
-		entry = paxos_outbox_entry(ob, &out->msg);
-		if (!entry) {
-			ob->n_out--;
-			return;
-		}
-		entry->instance = instance;
-		entry->ballot = ballot;
-		entry->id = value->id;
-		entry->length = value->length;
-		entry->kind = value->kind;
-		entry->carried = true;
-		entry->value = paxos_value_get(value);
-		out->msg.fragment.index = (u8)index;
-	}
+	if (PAXOS_VIOLATED(!entry))
+		return;
+	entry->instance = instance;
+	entry->ballot = ballot;
+	entry->id = value->id;
+	entry->length = value->length;
+	entry->kind = value->kind;
+	entry->carried = true;
+	entry->value = paxos_value_get(value);
+	out->msg.fragment.index = (u8)index;
+	paxos_flow_charge(core, to, paxos_fragment_size(value, index));
 }

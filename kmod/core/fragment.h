@@ -17,6 +17,13 @@ static inline bool paxos_fragment_is_of(const struct paxos_value *value,
 	       value->kind == entry->kind;
 }
 
+/* Get the length of the datagram with fragment @index of a value. */
+static inline size_t paxos_fragment_size(const struct paxos_value *value, u32 index)
+{
+	return PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_fragment) +
+	       paxos_wire_padded(paxos_value_fragment_length(value->length, index));
+}
+
 u32 paxos_fragment_mask(u32 length);
 struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 					       const struct paxos_entry *entry, bool vouched,
@@ -39,7 +46,6 @@ bool paxos_fragment_check_change(struct paxos_core *core, u64 instance, struct p
 void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 to,
 			  struct paxos_outbox *ob);
 void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
-			 struct paxos_value *value, u32 fragments, u64 to,
-			 struct paxos_outbox *ob);
+			 struct paxos_value *value, u32 index, u64 to, struct paxos_outbox *ob);
 
 #endif

@@ -10,6 +10,7 @@
 #include "ballot.h"
 #include "coordinator.h"
 #include "fast.h"
+#include "flow.h"
 #include "guess.h"
 #include "submission.h"
 
@@ -81,10 +82,24 @@ static void assign_guess(struct paxos_core *core, struct paxos_submission *s)
 	s->ballot = core->fast.span.ballot;
 	s->number = next_instance(core);
 	paxos_fast_use(core, s->number);
-	if (s != all->oldest)
-		return;
-	all->retry_ms = paxos_core_retry_ms(core);
-	all->retry_at = core->now + all->retry_ms;
+	if (s == all->oldest)
+		paxos_submission_retry_soon(core);
+}
+
+/*
+ * Get the voters whose flows have room. Sets @bytes to that room, or to 0 if these voters are not
+ * enough for a fast decision.
+ */
+static u64 open_voters(struct paxos_core *core, int *bytes, const struct paxos_outbox *ob)
+{
+	const u64 leader = paxos_node_bit(paxos_ballot_node(core->submissions.ballot));
+	const u64 to = paxos_flow_open(core, paxos_core_others(core), ob);
+	const u64 voters = to | (core->membership.options.voters & paxos_core_self(core));
+
+	*bytes = (voters & leader) &&
+		 paxos_quorum_has(voters, core->membership.options.quorum.fast) ?
+		 paxos_flow_room(core, to) : 0;
+	return to;
 }
 
 /* Send up to PAXOS_FAST_BATCH values. Returns false if no value could be sent. */
@@ -95,8 +110,13 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 	const u32 room = paxos_fast_room(ob);
 	struct paxos_submission *s, *damaged = NULL;
 	u32 n = 0;
+	int bytes;
+	u64 to;
 
-	for (s = all->next_to_send; s && n < room; s = s->younger) {
+	if (!all->next_to_send)
+		return false;
+	to = open_voters(core, &bytes, ob);
+	for (s = all->next_to_send; s && n < room && bytes > 0; s = s->younger) {
 		const bool again = paxos_guess_is_sent(all, s);
 
 		/*
@@ -112,11 +132,13 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 		}
 		if (!again)
 			assign_guess(core, s);
-		if (s->number > core->log.prefix)
-			guess[n++] = (struct paxos_guess){ s->number, s->value };
+		if (s->number <= core->log.prefix)
+			continue;
+		guess[n++] = (struct paxos_guess){ s->number, s->value };
+		bytes -= (int)s->value->length;
 	}
 	all->next_to_send = s;
-	paxos_fast_propose(core, paxos_ballot_fast(all->ballot), guess, n, ob);
+	paxos_fast_propose(core, paxos_ballot_fast(all->ballot), guess, n, to, ob);
 	if (damaged)
 		paxos_submission_give_up_damaged(core, damaged, ob);
 	return n || damaged;

@@ -3,6 +3,7 @@
 
 #include "ballot.h"
 #include "claim.h"
+#include "flow.h"
 #include "follow.h"
 #include "heartbeat.h"
 #include "leader.h"
@@ -55,6 +56,7 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
 	g->heartbeat.answered[i] = msg->heartbeat.number;
 	g->heartbeat.answered_at[i] = max(core->now, 1ULL);
 	g->quiesce.epochs[i] = msg->heartbeat.epoch_id;
+	paxos_flow_answered(core, from, PAXOS_WIRE_HEARTBEAT, msg->heartbeat.number);
 	paxos_stall_answered(core, from, msg->heartbeat.full);
 	for (k = 0; k < core->membership.options.quorum.voters; k++)
 		if (g->heartbeat.answered[k] >= msg->heartbeat.number)
@@ -102,7 +104,7 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 	if (paxos_ballot_node(ballot) != from)
 		return PAXOS_REASON_NOT_OWNER;
 	plausible = paxos_claim_ballot(core, from, ballot, ob);
-	paxos_learner_prefix_seen(core, from, msg->heartbeat.prefix);
+	paxos_learner_leader_prefix(core, from, msg);
 	if (msg->heartbeat.decided.ballot)
 		paxos_learner_decided(core, from, &msg->heartbeat.decided, ob);
 	if (!plausible)

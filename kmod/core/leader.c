@@ -8,17 +8,12 @@
 #include "acceptor.h"
 #include "announce.h"
 #include "ballot.h"
+#include "flow.h"
 #include "follow.h"
-#include "fragment.h"
 #include "leader.h"
 #include "quiesce.h"
 #include "stall.h"
-
-/*
- * When the leader adds new values to the outbox, it leaves room for this many messages and this
- * many entries. The rest of the step needs that room.
- */
-#define STEP_RESERVE	10
+#include "stream.h"
 
 /* How long back-pressure slows down this node's own values, see has_backpressure(). */
 #define BACKPRESSURE_MS	1000
@@ -39,9 +34,6 @@
 #define PAUSE_MAX_MS	6400
 #define GAINS_MIN	12
 
-/* One tick retransmits at most this many ACCEPTs. The next tick sends the others. */
-#define TICK_MESSAGES	8
-
 static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxos_outbox *ob)
 {
 	struct paxos_note *note;
@@ -56,74 +48,6 @@ static void tell_owner(struct paxos_core *core, u8 why, u64 highest, struct paxo
 	note->ballot = core->grant.ballot;
 	note->reason = why;
 	note->highest = highest;
-}
-
-/*
- * Send a slot's ACCEPT to the nodes in @to. @before is the previous ACCEPT in the outbox, or NULL.
- * If @before goes to the same nodes and has room, add the value to it. Otherwise begin a new
- * ACCEPT. If @before goes to the same nodes but is full, set its flag "more", so that the voters
- * answer both ACCEPTs together.
- *
- * The caller sets @again for a retransmission. It also sets @again if the leader takes a value from
- * a fast round and proposes that value in a classic round. In these cases the value has waited in
- * this node's memory, and may have been damaged after its digest was checked. So the ACCEPT asks
- * the voters to check the digest again. The authentication tag does not show such damage, because
- * this node computes the tag only when it sends the datagram.
- */
-static struct paxos_out *leader_send_accept(struct paxos_core *core, const struct paxos_slot *slot,
-					    struct paxos_out *before, bool again, u64 to,
-					    struct paxos_outbox *ob)
-{
-	struct paxos_value *value = slot->vval;
-	struct paxos_out *out;
-
-	if (before && before->to != to)
-		before = NULL;
-	if (before && paxos_outbox_append(ob, before, slot->instance, slot->vbal, value, false))
-		return before;
-	out = paxos_outbox_message(ob, PAXOS_WIRE_ACCEPT, to);
-	if (!out)
-		return NULL;
-	out->msg.accept.ballot = core->grant.ballot;
-	out->msg.accept.kept = again;
-	out->msg.accept.again = again;
-	if (!paxos_outbox_append(ob, out, slot->instance, slot->vbal, value, false)) {
-		ob->n_out--;
-		return NULL;
-	}
-	if (before)
-		before->msg.accept.more = true;
-	return out;
-}
-
-/*
- * Send the values of the instances from @first to @end - 1. First put this node's own votes into
- * the outbox, then all ACCEPTs, then all fragments. One loop cannot do all three, because the
- * entries of a message must be adjacent in the outbox. P11
- */
-static void send_new(struct paxos_core *core, u64 first, u64 end, struct paxos_outbox *ob)
-{
-	const u64 others = paxos_core_others(core);
-	struct paxos_out *out = NULL;
-	struct paxos_decided decided;
-	u64 s;
-
-	paxos_acceptor_answer_range(core, core->config.node, core->grant.ballot, first, end, ob);
-	paxos_announce_with_accept(core, &decided, ob);
-	for (s = first; s < end; s++) {
-		struct paxos_out *before = out;
-
-		out = leader_send_accept(core, paxos_log_find(&core->log, s), out, false, others,
-					 ob);
-		if (out && !before)
-			out->msg.accept.decided = decided;
-	}
-	for (s = first; s < end; s++) {
-		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
-
-		if (slot->vval->length > PAXOS_INLINE_MAX)
-			paxos_fragment_send(core, s, slot->vbal, slot->vval, U32_MAX, others, ob);
-	}
 }
 
 /* Begin to count the votes for the value that this leader has just voted for. */
@@ -181,8 +105,8 @@ static bool leader_has_room(const struct paxos_outbox *ob, const struct paxos_va
 
 	*messages += 1 + fragments;
 	*entries += 2 + fragments;
-	return ob->n_out + *messages + STEP_RESERVE <= PAXOS_OUTBOX_MESSAGES &&
-	       ob->n_entries + *entries + STEP_RESERVE <= PAXOS_OUTBOX_ENTRIES;
+	return ob->n_out + *messages + PAXOS_FLOW_RESERVE <= PAXOS_OUTBOX_MESSAGES &&
+	       ob->n_entries + *entries + PAXOS_FLOW_RESERVE <= PAXOS_OUTBOX_ENTRIES;
 }
 
 /* Get the maximum number of undecided instances, see set_pace() in voters.c. */
@@ -208,19 +132,14 @@ static bool has_backpressure(const struct paxos_core *core, u8 from)
 	       g->next > core->log.prefix + max(1U, most - most / 4);
 }
 
-static void leader_retry_soon(struct paxos_core *core)
-{
-	core->grant.retry.ms = paxos_core_retry_ms(core);
-	core->grant.retry.at = core->now + core->grant.retry.ms;
-}
-
-/* Send the new values, beginning at instance @first. */
+/* Send this node's own votes and then the new values, beginning at instance @first. P11 */
 static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *ob)
 {
+	struct paxos_grant *g = &core->grant;
+
 	paxos_quiesce_wake(core);
-	if (first == paxos_core_lowest_open(core))
-		leader_retry_soon(core);
-	send_new(core, first, core->grant.next, ob);
+	paxos_acceptor_answer_range(core, core->config.node, g->ballot, first, g->next, ob);
+	paxos_stream_send_new(core, first, ob);
 }
 
 /*
@@ -305,10 +224,12 @@ void paxos_leader_recover(struct paxos_core *core, struct paxos_slot **slot,
 		begin_tally(slot[i], ballot, value[i]);
 		paxos_acceptor_answer_vote(core, slot[i], &out, ob);
 	}
-	for (i = 0, out = NULL; i < n; i++)
-		out = leader_send_accept(core, slot[i], out, true, paxos_core_others(core), ob);
-	if (n)
-		leader_retry_soon(core);
+	if (!n)
+		return;
+	paxos_stream_repeat(core, paxos_core_others(core), slot[0]->instance,
+			    slot[n - 1]->instance + 1);
+	paxos_stream_push(core, ob);
+	paxos_stream_retry_soon(core);
 }
 
 /**
@@ -447,7 +368,7 @@ void paxos_leader_grant(struct paxos_core *core, struct paxos_proposal *p,
 	g->first = first;
 	g->next = first;
 	g->finished = core->log.prefix;
-	g->announce.upto = core->log.prefix;
+	paxos_stream_begin(core);
 	g->renewed_at = core->now;
 	g->heartbeat.quorum_at = core->now;
 	/*
@@ -481,24 +402,45 @@ void paxos_leader_renew(struct paxos_core *core, struct paxos_event *ev)
 	g->renewed_at = core->now;
 }
 
-static void send_heartbeat(struct paxos_core *core, bool resign, struct paxos_outbox *ob)
+/* A heartbeat is also a probe for the flow to each voter. */
+static void mark_flows(struct paxos_core *core, u64 voters)
+{
+	for (; voters; voters &= voters - 1) {
+		const u8 node = (u8)(__ffs64(voters) + 1);
+
+		paxos_flow_mark(core, &paxos_core_peer(core, node)->flow, PAXOS_WIRE_HEARTBEAT,
+				core->grant.heartbeat.number,
+				paxos_stream_answers_heartbeats(core, node));
+	}
+}
+
+static void send_heartbeat(struct paxos_core *core, u64 left, bool resign, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
-	struct paxos_out *out;
+	u64 to;
 
-	out = paxos_outbox_message(ob, PAXOS_WIRE_HEARTBEAT, paxos_core_members(core));
 	g->heartbeat.number++;
-	paxos_quiesce_sent(core);
-	if (!out)
-		return;
-	out->msg.heartbeat.ballot = g->ballot;
-	out->msg.heartbeat.number = g->heartbeat.number;
-	out->msg.heartbeat.prefix = core->log.prefix;
-	out->msg.heartbeat.epoch_id = core->epoch_id;
-	out->msg.heartbeat.resign = resign;
-	paxos_announce_next(core, &out->msg.heartbeat.decided);
-	if (!out->msg.heartbeat.decided.ballot)
-		memset(&out->msg.heartbeat.decided, 0, sizeof(out->msg.heartbeat.decided));
+	if (left == core->members) {
+		paxos_quiesce_sent(core);
+		if (paxos_core_is_proposing(core))
+			g->streams.timeout = paxos_flow_quorum_timeout(core);
+	}
+	for (; left; left &= ~to) {
+		struct paxos_out *out;
+
+		to = paxos_announce_alike(core, left);
+		out = paxos_outbox_message(ob, PAXOS_WIRE_HEARTBEAT, to);
+		if (!out)
+			return;
+		out->msg.heartbeat.ballot = g->ballot;
+		out->msg.heartbeat.number = g->heartbeat.number;
+		out->msg.heartbeat.prefix =
+			paxos_announce_take(core, to, &out->msg.heartbeat.decided);
+		out->msg.heartbeat.epoch_id = core->epoch_id;
+		out->msg.heartbeat.resign = resign;
+		if (!resign)
+			mark_flows(core, to & paxos_core_others(core));
+	}
 }
 
 /**
@@ -520,7 +462,8 @@ void paxos_leader_end(struct paxos_core *core, u8 why, u64 highest, struct paxos
 
 	if (!g->ballot)
 		return;
-	send_heartbeat(core, true, ob);
+	g->streams.unsent = 0;
+	send_heartbeat(core, core->members, true, ob);
 	tell_owner(core, why, highest, ob);
 	if (core->leader.ballot == g->ballot)
 		paxos_follow_none(core, ob);
@@ -578,6 +521,7 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
 	c->heartbeat = ev->timing.heartbeat;
 	c->timeout_min = ev->timing.timeout_min;
 	c->timeout_max = ev->timing.timeout_max;
+	core->grant.streams.timeout = paxos_flow_quorum_timeout(core);
 	core->grant.heartbeat.due_at = min(core->grant.heartbeat.due_at, core->now + c->heartbeat);
 	paxos_quiesce_wake(core);
 	paxos_follow_restart_timeout(core);
@@ -586,7 +530,8 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
 /**
  * paxos_leader_finishes - take over an ACCEPT for an instance below the grant
  * @core: the group
- * @instance: the instance; this node has voted, and the ACCEPT is in the outbox
+ * @instance: the instance; this node has voted
+ * @sent: the owner's proposal has sent the ACCEPT already
  *
  * The owner uses its struct paxos_proposal to propose values for the instances below the grant. A
  * proposal can retransmit the ACCEPT of only one instance at a time. So the leader takes over the
@@ -595,15 +540,17 @@ void paxos_leader_timing(struct paxos_core *core, const struct paxos_event *ev)
  *
  * Context: any, under the group's lock.
  */
-void paxos_leader_finishes(struct paxos_core *core, u64 instance)
+void paxos_leader_finishes(struct paxos_core *core, u64 instance, bool sent)
 {
 	struct paxos_grant *g = &core->grant;
 	const bool begins = !paxos_core_is_proposing(core);
 
 	g->finishing = max(g->finishing, instance);
 	paxos_quiesce_wake(core);
+	if (!sent)
+		paxos_stream_repeat(core, paxos_core_others(core), instance, instance + 1);
 	if (begins || instance == core->log.prefix + 1)
-		leader_retry_soon(core);
+		paxos_stream_retry_soon(core);
 }
 
 /**
@@ -645,13 +592,10 @@ void paxos_leader_finished(struct paxos_core *core, struct paxos_outbox *ob)
  */
 void paxos_leader_counted(struct paxos_core *core, u64 instance)
 {
-	struct paxos_grant *g = &core->grant;
-
-	g->proved = true;
-	if (!g->announce.due_at)
-		g->announce.due_at = core->now + PAXOS_TELL_MS;
+	core->grant.proved = true;
+	paxos_announce_soon(core);
 	if (instance == core->log.prefix + 1)
-		leader_retry_soon(core);
+		paxos_stream_retry_soon(core);
 }
 
 /*
@@ -732,40 +676,19 @@ void paxos_leader_prove(struct paxos_core *core, struct paxos_outbox *ob)
  */
 void paxos_leader_beat(struct paxos_core *core, struct paxos_outbox *ob)
 {
-	send_heartbeat(core, false, ob);
+	send_heartbeat(core, core->members, false, ob);
 	paxos_follow_leader(core, core->grant.ballot, core->grant.heartbeat.number,
 			    core->epoch_id, ob);
 }
 
-/* Retransmit ACCEPTs to the voters that have not voted yet. */
-static void leader_accept_again(struct paxos_core *core, struct paxos_outbox *ob)
+/* Send a heartbeat as a probe to some voters. */
+void paxos_leader_probe(struct paxos_core *core, u64 voters, struct paxos_outbox *ob)
 {
-	struct paxos_grant *g = &core->grant;
-	u64 s = max(g->retry.from, core->log.prefix + 1);
-	const u16 most = (u16)(ob->n_out + TICK_MESSAGES);
-	struct paxos_out *out = NULL;
-
-	for (; s < g->next; s++) {
-		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
-		u64 to;
-
-		if (!slot || slot->chosen || slot->vbal != g->ballot)
-			continue;
-		to = paxos_core_others(core) & ~slot->tally.voters;
-		if (!to)
-			continue;
-		if (ob->n_out >= most)
-			break;
-		out = leader_send_accept(core, slot, out, true, to, ob);
-	}
-	/* The next tick sends the rest. */
-	g->retry.from = s < g->next ? s : 0;
-	if (g->retry.from) {
-		g->retry.at = core->now + 1;
-		return;
-	}
-	g->retry.ms = min_t(u32, 2 * g->retry.ms, PAXOS_RETRY_MAX_MS);
-	g->retry.at = core->now + g->retry.ms;
+	/* A waiting read relies on the next heartbeat going to a quorum. */
+	if (voters == core->members || core->grant.reads.members)
+		paxos_leader_beat(core, ob);
+	else
+		send_heartbeat(core, voters, false, ob);
 }
 
 static void tick_grant(struct paxos_core *core, const struct paxos_node_status *heard,
@@ -797,8 +720,7 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 	}
 	if (g->announce.due_at && core->now >= g->announce.due_at)
 		paxos_announce_decided(core, ob);
-	if (paxos_core_is_proposing(core) && core->now >= g->retry.at)
-		leader_accept_again(core, ob);
+	paxos_stream_tick(core);
 }
 
 /**
@@ -838,8 +760,7 @@ u64 paxos_leader_deadline(const struct paxos_core *core)
 		deadline = min(deadline, g->announce.due_at);
 	if (g->fast.wake_at)
 		deadline = min(deadline, g->fast.wake_at);
-	if (paxos_core_is_proposing(core))
-		deadline = min(deadline, g->retry.at);
+	deadline = min(deadline, paxos_stream_deadline(core));
 	/*
 	 * If paxos_leader_fill() had no room or no memory for some no-ops in the last step, it
 	 * needs a tick to propose them.

@@ -55,12 +55,13 @@ void paxos_leader_recover(struct paxos_core *core, struct paxos_slot **slot,
 			  struct paxos_value **value, u32 n, struct paxos_outbox *ob);
 void paxos_leader_end(struct paxos_core *core, u8 why, u64 highest, struct paxos_outbox *ob);
 void paxos_leader_yield(struct paxos_core *core, struct paxos_outbox *ob);
-void paxos_leader_finishes(struct paxos_core *core, u64 instance);
+void paxos_leader_finishes(struct paxos_core *core, u64 instance, bool sent);
 void paxos_leader_finished(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_leader_counted(struct paxos_core *core, u64 instance);
 void paxos_leader_prove(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_leader_fill(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_leader_beat(struct paxos_core *core, struct paxos_outbox *ob);
+void paxos_leader_probe(struct paxos_core *core, u64 voters, struct paxos_outbox *ob);
 void paxos_leader_tick(struct paxos_core *core, const struct paxos_node_status *heard,
 		       struct paxos_outbox *ob);
 u64 paxos_leader_deadline(const struct paxos_core *core);

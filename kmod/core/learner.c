@@ -76,6 +76,7 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 {
 	u64 s = max(d->first, core->log.prefix + 1);
 	u64 upto = min(d->upto, paxos_log_window_end(&core->log));
+	bool complete = s == core->log.prefix + 1 && upto == d->upto;
 
 	if (d->upto <= core->log.prefix)
 		return PAXOS_REASON_DUPLICATE;
@@ -86,8 +87,11 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 
 		if (slot && !slot->chosen && slot->vval && slot->vbal == d->ballot)
 			paxos_learner_chosen(core, slot, slot->vval, ob);
+		/* The decided prefix stops at a damaged change of the membership. */
+		complete &= slot && slot->chosen && slot->chosen->kind != PAXOS_KIND_MEMBERSHIP;
 	}
-	paxos_catchup_set_target(core, from, d->upto);
+	if (!complete)
+		paxos_catchup_set_target(core, from, d->upto);
 	return PAXOS_REASON_OK;
 }
 
@@ -188,6 +192,12 @@ enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 
 	paxos_core_peer(core, from)->trim = msg->values.trim;
 	paxos_learner_prefix_seen(core, from, msg->values.prefix);
+	/* In fast rounds the leader sends VALUES unasked, and reports only what it has sent. */
+	if (!msg->values.asked && core->membership.options.fast &&
+	    from == paxos_ballot_node(core->leader.ballot)) {
+		paxos_catchup_set_target(core, from, msg->values.prefix);
+		paxos_core_feed(core);
+	}
 	if (msg->values.trim > core->log.prefix)
 		return paxos_catchup_trimmed(core, from, msg, ob);
 	for (i = 0; i < msg->n_entries; i++) {
@@ -220,5 +230,39 @@ void paxos_learner_prefix_seen(struct paxos_core *core, u8 from, u64 prefix)
 
 	peer->prefix = max(peer->prefix, prefix);
 	core->highest_named = max(core->highest_named, prefix);
+	if (!paxos_core_is_fed(core))
+		paxos_catchup_set_target(core, from, prefix);
+}
+
+/**
+ * paxos_learner_leader_prefix - record the decided prefix in a heartbeat
+ * @core: the group
+ * @from: the leader
+ * @msg: the heartbeat
+ *
+ * The leader reports only instances that it has sent to this node or will not send. So while it is
+ * sending values, this node must not ask for higher instances.
+ */
+void paxos_learner_leader_prefix(struct paxos_core *core, u8 from, const struct paxos_msg *msg)
+{
+	const u64 prefix = msg->heartbeat.prefix;
+
+	paxos_learner_prefix_seen(core, from, prefix);
 	paxos_catchup_set_target(core, from, prefix);
+	if (paxos_core_is_fed(core) && msg->heartbeat.ballot == core->leader.ballot &&
+	    msg->heartbeat.number > core->leader.number)
+		core->catchup.target = min(core->catchup.target, prefix);
+}
+
+/* When the leader's stream has stopped, catch up with what other members have reported. */
+void paxos_learner_tick(struct paxos_core *core)
+{
+	u64 members;
+
+	if (!core->leader.fed_until || paxos_core_is_fed(core))
+		return;
+	core->leader.fed_until = 0;
+	for (members = core->members; members; members &= members - 1)
+		paxos_catchup_set_target(core, (u8)(__ffs64(members) + 1),
+					 core->peer[__ffs64(members)].prefix);
 }

@@ -14,5 +14,7 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob);
 void paxos_learner_prefix_seen(struct paxos_core *core, u8 from, u64 prefix);
+void paxos_learner_leader_prefix(struct paxos_core *core, u8 from, const struct paxos_msg *msg);
+void paxos_learner_tick(struct paxos_core *core);
 
 #endif

@@ -221,29 +221,6 @@ bool paxos_pool_wants_worker(const struct paxos_pool *pool)
 	return false;
 }
 
-static bool is_steady(const struct paxos_pool *pool, enum paxos_chunk_class class)
-{
-	return pool->n_free[class] >= pool->reserve[class] / 2 &&
-	       pool->n_free[class] <= 2 * pool->reserve[class];
-}
-
-/**
- * paxos_pool_is_steady - is there nothing to add and nothing to take back?
- * @pool: the pool
- *
- * This check runs after every step and is nearly always true. To be fast, it only looks at the
- * number of free chunks.
- *
- * Context: any, under the group's lock.
- * Return: true if, in each class, the number of free chunks is between half the reserve and twice
- * the reserve.
- */
-bool paxos_pool_is_steady(const struct paxos_pool *pool)
-{
-	return is_steady(pool, PAXOS_CHUNK_SMALL) && is_steady(pool, PAXOS_CHUNK_MIDDLE) &&
-	       is_steady(pool, PAXOS_CHUNK_PAGE);
-}
-
 /**
  * paxos_pool_is_full - would one more chunk take the pool above its limit?
  * @pool: the pool

@@ -128,12 +128,36 @@ void paxos_pool_set_limit(struct paxos_pool *pool, u64 limit);
 void paxos_pool_set_window(struct paxos_pool *pool, u32 window);
 u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class);
 u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class class);
-bool paxos_pool_is_steady(const struct paxos_pool *pool);
 bool paxos_pool_is_low(const struct paxos_pool *pool);
 bool paxos_pool_wants_worker(const struct paxos_pool *pool);
 bool paxos_pool_is_full(const struct paxos_pool *pool, enum paxos_chunk_class class);
 void paxos_pool_give(struct paxos_pool *pool, enum paxos_chunk_class class, void *chunk);
 void *paxos_pool_reclaim(struct paxos_pool *pool, enum paxos_chunk_class class);
+
+static inline bool paxos_pool_has_reserve(const struct paxos_pool *pool,
+					  enum paxos_chunk_class class)
+{
+	return pool->n_free[class] >= pool->reserve[class] / 2 &&
+	       pool->n_free[class] <= 2 * pool->reserve[class];
+}
+
+/**
+ * paxos_pool_is_steady - is there nothing to add and nothing to take back?
+ * @pool: the pool
+ *
+ * This check runs after every step and is nearly always true. To be fast, it only looks at the
+ * number of free chunks.
+ *
+ * Context: any, under the group's lock.
+ * Return: true if, in each class, the number of free chunks is between half the reserve and twice
+ * the reserve.
+ */
+static inline bool paxos_pool_is_steady(const struct paxos_pool *pool)
+{
+	return paxos_pool_has_reserve(pool, PAXOS_CHUNK_SMALL) &&
+	       paxos_pool_has_reserve(pool, PAXOS_CHUNK_MIDDLE) &&
+	       paxos_pool_has_reserve(pool, PAXOS_CHUNK_PAGE);
+}
 
 /**
  * paxos_pool_is_nearly_full - is there little room for further values?

@@ -9,10 +9,13 @@
 #include "ballot.h"
 #include "bootstrap.h"
 #include "claim.h"
+#include "flow.h"
 #include "fragment.h"
 #include "leader.h"
 #include "learner.h"
 #include "proposal.h"
+#include "stream.h"
+#include "transfer.h"
 
 /* One tick retransmits for at most this many proposals. The others wait for the next tick. */
 #define TICK_PROPOSALS	16
@@ -57,7 +60,7 @@ static struct paxos_proposal *find_owned(const struct paxos_core *core, struct p
 
 static void proposal_retry_soon(const struct paxos_core *core, struct paxos_proposal *p)
 {
-	p->retry_ms = paxos_core_retry_ms(core);
+	p->retry_ms = paxos_flow_quorum_timeout(core);
 	p->retry_at = core->now + p->retry_ms;
 }
 
@@ -339,6 +342,8 @@ enum paxos_reason paxos_proposal_refused(struct paxos_core *core, u8 from,
 		if (paxos_core_leads(core, p->ballot))
 			paxos_leader_end(core, PAXOS_GRANT_OUTBID, msg->refused.highest, ob);
 	}
+	if (paxos_core_leads(core, p->ballot))
+		paxos_stream_refused(core, from, msg);
 	note = paxos_outbox_note(ob, PAXOS_NOTE_REFUSED);
 	if (note) {
 		note->owner = p->owner;
@@ -365,6 +370,8 @@ static void proposal_send_accept(struct paxos_core *core, u64 ballot, u64 instan
 	out->msg.accept.again = again;
 	if (!paxos_outbox_append(ob, out, instance, ballot, value, false))
 		ob->n_out--;
+	else
+		paxos_flow_charge(core, out->to, out->size);
 }
 
 /*
@@ -375,15 +382,15 @@ static void give_to_leader(struct paxos_core *core, struct paxos_proposal *p)
 {
 	if (!p->granted || p->phase != PAXOS_PHASE_ACCEPTING)
 		return;
-	paxos_leader_finishes(core, p->instance);
+	paxos_leader_finishes(core, p->instance, true);
 	paxos_proposal_end_phase_2(p);
 }
 
 /*
- * Send the ACCEPT and the value. P11: this node's acceptor votes first. In one instance, it never
- * votes for two values at one ballot.
+ * P11: this node's acceptor votes before an ACCEPT is sent. In one instance, it never votes for two
+ * values at one ballot.
  */
-static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_proposal *p,
+static enum paxos_reason vote_first(struct paxos_core *core, const struct paxos_proposal *p,
 				    struct paxos_slot *slot, struct paxos_value *value,
 				    struct paxos_outbox *ob)
 {
@@ -403,11 +410,6 @@ static enum paxos_reason send_value(struct paxos_core *core, const struct paxos_
 	slot->tally.id = value->id;
 	slot->tally.voters = 0;
 	paxos_acceptor_answer(core, core->config.node, p->ballot, slot, ob);
-	proposal_send_accept(core, p->ballot, slot->instance, value, false,
-			     paxos_core_others(core), ob);
-	if (value->length > PAXOS_INLINE_MAX)
-		paxos_fragment_send(core, slot->instance, p->ballot, value, U32_MAX,
-				    paxos_core_others(core), ob);
 	return PAXOS_REASON_OK;
 }
 
@@ -424,8 +426,13 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 	p->instance = slot->instance;
 	p->id = value->id;
 	p->value = paxos_value_get(value);
-	reason = send_value(core, p, slot, value, ob);
+	reason = vote_first(core, p, slot, value, ob);
 	if (reason == PAXOS_REASON_OK) {
+		proposal_send_accept(core, p->ballot, slot->instance, value, false,
+				     paxos_core_others(core), ob);
+		if (value->length > PAXOS_INLINE_MAX)
+			paxos_transfer_fragments(core, slot->instance, p->ballot, value,
+						 paxos_core_others(core), ob);
 		p->phase = PAXOS_PHASE_ACCEPTING;
 		proposal_retry_soon(core, p);
 		give_to_leader(core, p);
@@ -464,8 +471,8 @@ static void begin_fetch(struct paxos_core *core, struct paxos_proposal *p, u64 i
 }
 
 /*
- * Propose the owner's value for an instance below the first instance of the grant. Send the ACCEPT
- * at once, even if the proposal is busy fetching the value for another instance.
+ * Propose the owner's value for an instance below the first instance of the grant. Hand the
+ * ACCEPT to the leader at once, even if the proposal is busy fetching a value for another instance.
  *
  * If the instance is decided, or if this node has already voted there at this ballot, send nothing.
  * @value may be NULL only in these two cases.
@@ -482,9 +489,9 @@ static enum paxos_reason finish_instance(struct paxos_core *core, struct paxos_p
 	if (slot->vbal == p->ballot)
 		return paxos_vid_equal(&slot->vval->id, id) ? PAXOS_REASON_OK :
 							      PAXOS_REASON_EQUIVOCATION;
-	reason = send_value(core, p, slot, value, ob);
+	reason = vote_first(core, p, slot, value, ob);
 	if (reason == PAXOS_REASON_OK)
-		paxos_leader_finishes(core, slot->instance);
+		paxos_leader_finishes(core, slot->instance, false);
 	else if (reason == PAXOS_REASON_BALLOT)
 		p->phase = PAXOS_PHASE_OVER;
 	return reason;
@@ -771,8 +778,10 @@ static void proposal_accept_again(struct paxos_core *core, struct paxos_proposal
 		return;
 	if (paxos_ballot_outbids(paxos_acceptor_promised(core, slot), p->ballot))
 		return proposal_outbid(core, p, p->instance, ob);
+	/* A voter would ask for the fragments that still wait here. */
 	proposal_send_accept(core, p->ballot, p->instance, p->value, true,
-			     paxos_core_others(core) & ~slot->tally.voters, ob);
+			     paxos_core_others(core) & ~slot->tally.voters & ~core->transfer.nodes,
+			     ob);
 }
 
 /*

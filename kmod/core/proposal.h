@@ -5,6 +5,14 @@
 
 #include "event.h"
 
+/* Is the only proposal a granted one that waits for nothing? A leader is usually in this state. */
+static inline bool paxos_proposal_only_leads(const struct paxos_core *core)
+{
+	const struct paxos_proposal *p = core->proposals;
+
+	return !p->next && p->granted && p->phase == PAXOS_PHASE_PREPARED;
+}
+
 void paxos_proposal_hand_out(struct paxos_core *core, struct paxos_event *ev);
 void paxos_proposal_prepare(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob);

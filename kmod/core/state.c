@@ -74,6 +74,9 @@ void paxos_core_clear(struct paxos_core *core)
 	PAXOS_VIOLATED(core->proposals || core->submissions.count);
 	PAXOS_VIOLATED(core->barriers.first);
 	paxos_core_clear_intake(core);
+	while (core->transfer.n)
+		paxos_value_put(core->transfer.waiting[--core->transfer.n].value);
+	core->transfer.nodes = 0;
 	for (i = 0; i < PAXOS_SPAN_MAX; i++) {
 		if (core->fast.tally[i])
 			paxos_pool_put(core->log.pool, PAXOS_CHUNK_SMALL, core->fast.tally[i]);

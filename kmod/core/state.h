@@ -36,7 +36,7 @@
 #define PAXOS_HELLO_SOON_MS	20	/* from a rise of the decided prefix to the next HELLO */
 #define PAXOS_SILENT_MS		3500	/* a member is down after this long without a HELLO */
 #define PAXOS_INIT_MS		100	/* between two INITs to voters without the identity */
-#define PAXOS_RETRY_MS		25	/* until the first retransmission, at most */
+#define PAXOS_RETRY_MS		25	/* until the first retransmission on a short path */
 #define PAXOS_RETRY_MAX_MS	800	/* between later retransmissions, at most */
 
 #define PAXOS_TELL_MS		1	/* from a decision to DECIDED, if no ACCEPT follows */
@@ -68,6 +68,151 @@
 #define PAXOS_TWINS		4	/* alarm when &paxos_peer.twins reaches this count */
 #define PAXOS_LEARN_REQUESTS	4	/* LEARNs that a node has in flight at once */
 #define PAXOS_FETCH_MAX		4	/* long values fetched at once for each LEARN */
+
+/* A flow waits for the answers to at most this many probes. */
+#define PAXOS_FLOW_MARKS	8
+
+/**
+ * struct paxos_mark - a probe whose answer is awaited, see flow.c
+ * @number: low bits of the heartbeat's number or of the HELLO's nonce
+ * @sent: &paxos_flow.sent when the probe was sent
+ * @at: low bits of that time
+ * @type: PAXOS_WIRE_HEARTBEAT or PAXOS_WIRE_HELLO
+ * @limited: at least half of the window was in use, so the window may grow
+ * @unused: less than a quarter of the window was in use
+ * @light: so little was in flight that the window could not have been smaller
+ * @first: nothing was sent for a while before the bytes that this probe covers
+ * @outdated: the window has shrunk since, so the probe's delay says nothing about the new window
+ */
+struct paxos_mark {
+	u32 number;
+	u32 sent;
+	u16 at;
+	u8 type;
+	bool limited : 1;
+	bool unused : 1;
+	bool light : 1;
+	bool first : 1;
+	bool outdated : 1;
+};
+
+/**
+ * struct paxos_flow - congestion control for the values that go to one member, see flow.c
+ * @window: limit on the bytes in flight, 0 = the flow has not been used
+ * @threshold: slow start ends when @window reaches this size
+ * @sent: bytes sent so far; this count wraps, as do @marked and @acked
+ * @marked: @sent at the last probe
+ * @acked: @sent at the last probe that was answered or given up
+ * @room: bytes that this step may still send; valid if the member is in &paxos_flows.measured
+ * @credit: bytes that pacing allows
+ * @local: limit on the datagrams that this host still holds
+ * @lowest: fewest datagrams that this host held since @local_at
+ * @srtt: smoothed round-trip time in 1/8 ms
+ * @rttvar: four times its mean deviation, in ms
+ * @delay: time in ms that the last answered probe spent in queues
+ * @base: lowest recent round-trip time in ms
+ * @next_base: lowest round-trip time since @base_at
+ * @new_base: lowest round-trip time since @late_at, 0 = the last probe was not both light and late
+ * @rounds: rounds in which @window has grown since it last shrank
+ * @timeouts: timeouts since the last answer
+ * @delays: probes in a row that were delayed, at most 2
+ * @n_marks: number of probes in @mark
+ * @sampled: a round trip has been measured
+ * @rested: the flow was idle before the bytes after @marked
+ * @local_binds: @local is the limit that determines @room
+ * @held: @local has stopped the last step that sent values
+ * @sent_at: time when @sent last rose
+ * @acked_at: time when an answer last raised @acked
+ * @unmarked_at: time when the first byte after @marked was sent
+ * @paced_at: time when @credit was last refilled
+ * @grown_at: start of the present round
+ * @shrunk_at: time when @window last shrank
+ * @base_at: time when @next_base was last reset
+ * @local_at: time when @lowest was last reset
+ * @late_at: time of the first answer in a row of late answers to light probes
+ * @mark: the probes, oldest first
+ */
+struct paxos_flow {
+	u32 window;
+	u32 threshold;
+	u32 sent;
+	u32 marked;
+	u32 acked;
+	int room;
+	int credit;
+	u32 local;
+	u32 lowest;
+	u32 srtt;
+	u32 rttvar;
+	u32 delay;
+	u16 base;
+	u16 next_base;
+	u16 new_base;
+	u16 rounds;
+	u8 timeouts;
+	u8 delays;
+	u8 n_marks;
+	bool sampled;
+	bool rested;
+	bool local_binds;
+	bool held;
+	u32 sent_at;
+	u32 acked_at;
+	u32 unmarked_at;
+	u32 paced_at;
+	u32 grown_at;
+	u32 shrunk_at;
+	u32 base_at;
+	u32 local_at;
+	u32 late_at;
+	struct paxos_mark mark[PAXOS_FLOW_MARKS];
+};
+
+/**
+ * struct paxos_flows - sets of members, by the state of their flows
+ * @queued: for each node id - 1, the datagrams to that node that this host still holds; NULL = not
+ *	known. Valid during a step, and changes without the group's lock.
+ * @measured: &paxos_flow.room was computed in this step
+ * @closed: those of @measured that have no room left
+ * @unmarked: the flow may need a probe at the end of this step
+ * @waiting: values wait for room in the flow or in the outbox
+ */
+struct paxos_flows {
+	const u32 *queued;
+	u64 measured;
+	u64 closed;
+	u64 unmarked;
+	u64 waiting;
+};
+
+/**
+ * struct paxos_stream - what this leader has sent to one member, see stream.c
+ * @told: all instances up to this one are announced or skipped; the leader skips an instance if it
+ *	has not counted a quorum of votes for it. The other fields are only for voters.
+ * @next: instance of the next ACCEPT
+ * @batch: first instance of the last ACCEPT, whose fragments may still wait
+ * @expected: instance of the voter's next answer, if nothing is lost
+ * @waits_for: the stream rests until the voter's decided prefix reaches this instance, 0 = it runs
+ * @repeat: next instance to repeat; valid if the voter is in &paxos_streams.repeats
+ * @repeat_end: one above the last instance to repeat
+ * @gap: first instance whose answer was overtaken; valid if the voter is in &paxos_streams.gaps
+ * @gap_end: one above the last such instance
+ * @missing: number of such answers that have not come since
+ * @gap_at: time when they count as lost
+ */
+struct paxos_stream {
+	u64 told;
+	u64 next;
+	u64 batch;
+	u64 expected;
+	u64 waits_for;
+	u64 repeat;
+	u64 repeat_end;
+	u64 gap;
+	u64 gap_end;
+	u64 missing;
+	u64 gap_at;
+};
 
 /**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
@@ -121,6 +266,8 @@
  * @incarnation: its present incarnation
  * @before: its incarnation before @incarnation
  * @identity: the group's identity as the member knows it, 0 = none
+ * @flow: congestion control for values to it
+ * @stream: ACCEPTs and announcements to it; valid while this node leads
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
  * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
@@ -166,6 +313,8 @@ struct paxos_peer {
 	u8 incarnation[PAXOS_ID_BYTES];
 	u8 before[PAXOS_ID_BYTES];
 	u8 identity[PAXOS_ID_BYTES];
+	struct paxos_flow flow;
+	struct paxos_stream stream;
 };
 
 /* Does @header have the same incarnation and boot as the member's last answer to a question? */
@@ -390,41 +539,74 @@ struct paxos_delayed_answer {
 };
 
 /*
- * Maximum number of LEARNs that may wait for an answer at a node. The node drops further LEARNs,
- * and their senders repeat them.
+ * Length of the queue for values that wait for a flow or for the rate limit. Requests of members
+ * may fill only a part of it. The node drops further requests, and their senders repeat them.
  */
-#define PAXOS_LEARNS_QUEUED	16
+#define PAXOS_TRANSFER_QUEUE	64
+#define PAXOS_TRANSFER_REQUESTS	40
+#define PAXOS_TRANSFER_A_NODE	(PAXOS_LEARN_REQUESTS * (1 + PAXOS_FETCH_MAX))
+
+/* A node remembers this many answers to LEARNs, in order to notice their loss. */
+#define PAXOS_TRANSFER_ANSWERS	8
 
 /**
- * struct paxos_queued_learn - a LEARN that waits for its answer
- * @from: its first instance
- * @upto: its last instance
- * @node: its sender
+ * struct paxos_queued - fragments of a value, or the answer to a LEARN, waiting to be sent
+ * @value: the value, with a reference; NULL = this is an answer to a LEARN
+ * @from: instance of the value, or first instance of the LEARN
+ * @ballot: ballot in the fragments
+ * @next: next instance of the answer
+ * @upto: last instance of the answer
+ * @fragments: the fragments, bit n for fragment n
+ * @datagrams: number of datagrams of the answer that were sent
+ * @node: the receiver
  */
-struct paxos_queued_learn {
+struct paxos_queued {
+	struct paxos_value *value;
 	u64 from;
+	u64 ballot;
+	u64 next;
 	u64 upto;
+	u32 fragments;
+	u8 datagrams;
 	u8 node;
 };
 
 /**
- * struct paxos_transfer - the rate limit for answers to members that catch up
+ * struct paxos_answered - short values that this node has sent in answer to a LEARN
+ * @from: first instance
+ * @end: one above the last instance
+ * @node: the receiver, 0 = the entry is unused
+ */
+struct paxos_answered {
+	u64 from;
+	u64 end;
+	u8 node;
+};
+
+/**
+ * struct paxos_transfer - fragments and answers to LEARNs that wait, and the rate limit for answers
  * @voted_at: time of this node's last vote, 0 = never
  * @paid: time from which the rate limit allows the next answer, in half milliseconds
  * @grown: the decided prefix up to which the extra allowance is used up. Each instance that is
  *	decided above @grown lets this node send two instances regardless of the rate limit. See
  *	transfer.c.
- * @head: index of the oldest LEARN in @waiting
- * @n: number of LEARNs in @waiting
- * @waiting: ring of LEARNs
+ * @nodes: members for which fragments wait, bit node - 1 for each
+ * @limited: an answer waits for the rate limit
+ * @n: number of entries in @waiting
+ * @n_answered: number of answers so far; the index of the next entry in @answered
+ * @waiting: the queue, oldest entry first
+ * @answered: ring of the last answers
  */
 struct paxos_transfer {
 	u64 voted_at;
 	u64 paid;
 	u64 grown;
-	u32 head;
+	u64 nodes;
+	bool limited;
 	u32 n;
-	struct paxos_queued_learn waiting[PAXOS_LEARNS_QUEUED];
+	u32 n_answered;
+	struct paxos_queued waiting[PAXOS_TRANSFER_QUEUE];
+	struct paxos_answered answered[PAXOS_TRANSFER_ANSWERS];
 };
 
 /**
@@ -463,18 +645,15 @@ struct paxos_learn_request {
  * @gone: this node raises an alarm if it lacks an instance that all members have trimmed. This is
  *	the instance of the last such alarm, 0 = none.
  * @sequence: serial number of the last LEARN that this node sent
- * @recover: LEARNs with a serial number below this were sent before @cwnd was last halved. Losing
- *	one of them does not halve @cwnd again.
  * @retry_ms: time until an answer counts as lost
  * @source: the member that is asked
  * @silent: members that have left a LEARN unanswered, bit node - 1 for each; cleared when any
  *	answer brings progress
- * @cwnd: congestion window: how many requests may be in flight; it grows by one with each complete
- *	answer, is halved by a loss, and falls to 1 after a timeout
  * @class: size class of the pool chunks that the latest values needed, enum paxos_chunk_class
  * @source_chosen: this node has already looked for a @source that is not the leader. It looks only
  *	one time in each catch-up.
  * @answered: the source has answered; cleared after a timeout, and when a source is chosen
+ * @several: a complete answer has come since the last timeout, so several requests may be in flight
  * @no_memory: the pool had no memory for a value, or for a further request
  * @no_memory_at: time when a request first had to wait for memory
  * @free_chunks: lowest number of free chunks in the pool since @no_memory was set
@@ -485,14 +664,13 @@ struct paxos_catchup {
 	u64 next;
 	u64 gone;
 	u64 sequence;
-	u64 recover;
 	u32 retry_ms;
 	u8 source;
 	u64 silent;
-	u8 cwnd;
 	u8 class;
 	bool source_chosen;
 	bool answered;
+	bool several;
 	bool no_memory;
 	u64 no_memory_at;
 	u32 free_chunks;
@@ -516,23 +694,18 @@ struct paxos_read {
 };
 
 /**
- * struct paxos_announcements - which decided instances the leader has announced
- * @upto: all instances up to this one are announced or skipped; the leader skips an instance if it
- *	has not counted a quorum of votes for it
+ * struct paxos_announcements - when the leader announces decisions, see &paxos_stream.told
  * @due_at: if no ACCEPT has announced a decision by this time, the leader sends a DECIDED; 0 = no
  *	DECIDED is due
  * @learners_at: time when the leader last sent the learners a DECIDED in place of an ACCEPT, see
  *	below
- * @pending: instances that are announced to the voters, but not yet to the learners
  *
  * An ACCEPT can also announce that earlier instances are decided. Learners get no ACCEPTs, so the
  * leader sends them the same announcement in a separate DECIDED.
  */
 struct paxos_announcements {
-	u64 upto;
 	u64 due_at;
 	u64 learners_at;
-	struct paxos_decided pending;
 };
 
 /**
@@ -577,16 +750,21 @@ struct paxos_quiescence {
 };
 
 /**
- * struct paxos_retransmission - when the leader repeats ACCEPTs that lack a quorum of votes
- * @at: time of the next retransmission
- * @ms: interval between retransmissions
- * @from: one step retransmits only a few ACCEPTs, and the next step continues at this instance;
- *	0 = begin at the lowest undecided instance
+ * struct paxos_streams - sets of voters by the state of their streams, and the retransmission timer
+ * @unsent: the stream has not reached &paxos_grant.next
+ * @repeats: ACCEPTs wait to be repeated
+ * @gaps: answers are missing, but may only have been overtaken
+ * @retry_at: time when the leader repeats all ACCEPTs that lack a quorum of votes
+ * @retry_ms: interval between these retransmissions
+ * @timeout: the first such interval
  */
-struct paxos_retransmission {
-	u64 at;
-	u32 ms;
-	u64 from;
+struct paxos_streams {
+	u64 unsent;
+	u64 repeats;
+	u64 gaps;
+	u64 retry_at;
+	u32 retry_ms;
+	u32 timeout;
 };
 
 /**
@@ -695,7 +873,7 @@ struct paxos_coordination {
  * @announce: announcements of decided instances
  * @heartbeat: heartbeats and their answers
  * @quiesce: whether heartbeats may pause
- * @retry: retransmission of ACCEPTs
+ * @streams: sending and retransmission of ACCEPTs
  * @reads: BARRIER questions
  * @stall: whether this leader decides anything
  * @pace: limit on undecided instances while a voter catches up
@@ -715,7 +893,7 @@ struct paxos_grant {
 	struct paxos_announcements announce;
 	struct paxos_heartbeats heartbeat;
 	struct paxos_quiescence quiesce;
-	struct paxos_retransmission retry;
+	struct paxos_streams streams;
 	struct paxos_reads reads;
 	struct paxos_stall stall;
 	struct paxos_pace pace;
@@ -726,12 +904,13 @@ struct paxos_grant {
  * struct paxos_leader - the leader that this node follows
  * @ballot: the leader's ballot, 0 = none
  * @last_ballot: ballot of the last leader. A quorum has promised this ballot, so a leader with a
- *	lower ballot is out of date. The field therefore never falls.
+ *	lower ballot is out of date. The field falls only after PAXOS_SILENT_MS without a leader.
  * @number: number of the last heartbeat that had the ballot @last_ballot
  * @epoch_id: epoch id in that heartbeat, 0 = none
  * @heard_at: time of that heartbeat, or of a LIVENESS message that confirms it
  * @deadline: time when this node stops following the leader
  * @timeout: this node's election timeout for this leader in ms
+ * @fed_until: the leader's stream counts as running until this time, see paxos_core_is_fed()
  */
 struct paxos_leader {
 	u64 ballot;
@@ -741,6 +920,7 @@ struct paxos_leader {
 	u64 heard_at;
 	u64 deadline;
 	u64 timeout;
+	u64 fed_until;
 };
 
 #define PAXOS_SUBMISSION_BUCKETS	64
@@ -798,10 +978,16 @@ struct paxos_submission {
  *	leader answers every later SUBMIT with the same expected number. This node retransmits after
  *	the first such answer and stores the number here. It then ignores further answers with that
  *	number.
+ * @rewound_at: time of that retransmission
+ * @probed: after a timeout this node repeats only its last value. This is the number that the
+ *	answer has if nothing was lost, 0 = no such answer is due.
+ * @fetched: id of the long value whose missing fragments the receiver has asked for since the last
+ *	retransmission, all zero = none
+ * @probes: that value has yet to be repeated
  * @after: this node sends no value until its decided prefix has reached this instance, because the
  *	previous leader may have decided some of the values already
  * @full: the leader has no room now
- * @held: because of fast rounds, @next_to_send must not be sent until earlier values are decided
+ * @held: @next_to_send waits until earlier values are decided, or until a flow has room
  * @retry_at: time when the unacknowledged values are sent again
  * @retry_ms: interval between retransmissions
  */
@@ -821,6 +1007,10 @@ struct paxos_submissions {
 	u64 number;
 	u64 acked;
 	u64 rewound_to;
+	u64 rewound_at;
+	u64 probed;
+	struct paxos_vid fetched;
+	bool probes;
 	u64 after;
 	bool full;
 	bool held;
@@ -1034,7 +1224,8 @@ struct paxos_fast {
  *	yet.
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
- * @transfer: answers to members that catch up
+ * @transfer: fragments and answers that wait to be sent
+ * @flows: congestion control
  * @grant: the state of this node as the leader
  * @read: BARRIER questions of members, indexed by node id - 1; see &paxos_reads.members
  * @leader: the leader that this node follows
@@ -1104,6 +1295,7 @@ struct paxos_core {
 	struct paxos_proposal *proposals;
 	struct paxos_catchup catchup;
 	struct paxos_transfer transfer;
+	struct paxos_flows flows;
 	struct paxos_grant grant;
 	struct paxos_read read[PAXOS_NODE_MAX];
 	struct paxos_leader leader;
@@ -1147,7 +1339,7 @@ static inline u64 paxos_core_await(struct paxos_core *core)
 }
 
 /*
- * Get the time until the first retransmission in ms. This time is never longer than the shortest
+ * Get the least time until a retransmission in ms. This time is never longer than the shortest
  * election timeout. An operator sets a short election timeout only on a fast network, and on such a
  * network early retransmissions are appropriate.
  */
@@ -1234,6 +1426,20 @@ static inline u64 paxos_core_members(const struct paxos_core *core)
 static inline bool paxos_core_leads(const struct paxos_core *core, u64 ballot)
 {
 	return ballot && core->grant.ballot == ballot;
+}
+
+/*
+ * Is the leader sending values to this voter? Then only the leader's reports make this node catch
+ * up. Other members would report instances that are already on their way.
+ */
+static inline bool paxos_core_is_fed(const struct paxos_core *core)
+{
+	return core->leader.ballot && core->now < core->leader.fed_until;
+}
+
+static inline void paxos_core_feed(struct paxos_core *core)
+{
+	core->leader.fed_until = core->now + core->config.timeout_max;
 }
 
 /* Has the leader with this classic ballot opened a span? Also true if the span is closed now. */

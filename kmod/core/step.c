@@ -17,16 +17,19 @@
 #include "coordinator.h"
 #include "fast.h"
 #include "fetch.h"
+#include "flow.h"
 #include "heartbeat.h"
 #include "hold.h"
 #include "intake.h"
 #include "leader.h"
 #include "learner.h"
+#include "probe.h"
 #include "proposal.h"
 #include "quiesce.h"
 #include "recover.h"
 #include "rekey.h"
 #include "step.h"
+#include "stream.h"
 #include "submission.h"
 #include "tally.h"
 #include "transfer.h"
@@ -51,11 +54,13 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 	/* This runs after every step, so skip subsystems that are idle. */
 	if (core->delayed_answer.ballot)
 		deadline = min(deadline, paxos_acceptor_deadline(core));
-	if (core->transfer.n)
+	if (core->flows.waiting)
+		deadline = min(deadline, paxos_flow_deadline(core));
+	if (core->transfer.limited)
 		deadline = min(deadline, paxos_transfer_deadline(core));
 	if (paxos_catchup_is_behind(core))
 		deadline = min(deadline, paxos_catchup_deadline(core));
-	if (core->proposals)
+	if (core->proposals && !paxos_proposal_only_leads(core))
 		deadline = min(deadline, paxos_proposal_deadline(core));
 	if (paxos_barrier_asks(core))
 		deadline = min(deadline, paxos_barrier_deadline(core));
@@ -215,10 +220,11 @@ static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_LEAP;
 	/*
 	 * The leader's window starts after the decisions that it has just announced. This node's
-	 * window has not moved yet, so the entries of the ACCEPT may lie beyond it. In that case,
-	 * advance the decided prefix before voting, because that moves the window.
+	 * window has not moved yet, so the entries of the ACCEPT may lie beyond it or exceed its
+	 * bytes. In that case, advance the decided prefix before voting, which moves the window.
 	 */
-	if (msg->entry[msg->n_entries - 1].instance > paxos_log_window_end(&core->log))
+	if (msg->entry[msg->n_entries - 1].instance > paxos_log_window_end(&core->log) ||
+	    core->log.open_bytes > core->log.window_bytes / 2)
 		prefix_rose(core, paxos_log_advance(&core->log, core->descent.origin, 0), ob);
 	return paxos_acceptor_accept(core, from, msg, ob);
 }
@@ -566,10 +572,10 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		return ev->key.key ? paxos_rekey_begin(core, ev) : paxos_rekey_prepare(core, ev);
 	default:
 		paxos_acceptor_tick(core, ob);
-		paxos_transfer_tick(core, ob);
 		paxos_bootstrap_tick(core, ob);
 		paxos_proposal_tick(core, ob);
 		paxos_leader_tick(core, ev->heard, ob);
+		paxos_learner_tick(core);
 		paxos_voters_tick(core, ob);
 		paxos_claim_tick(core);
 		paxos_client_tick(core, ob);
@@ -669,7 +675,8 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  * 5. Deliver the messages that this node has addressed to itself, so that its own votes are
  *    counted.
  * 6. Move the decided prefix over the instances that the event or these votes have decided.
- * 7. Send submissions to the leader, because the decisions of phase 6 may have made room for them.
+ * 7. Send the values that wait for a flow, because the event may have made room in the flow. Then
+ *    send submissions to the leader, because the decisions of phase 6 may have made room for them.
  *    If a change of the membership is pending, the leader fills the log with no-ops up to the
  *    instance where the change takes effect. Then the leader does its work for fast rounds. This
  *    work comes last for the following reason. The leader may have closed its span in order to
@@ -681,7 +688,8 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *    candidate the highest of these instances that is in the decided prefix. Also finish the
  *    barriers that the decided prefix has reached. Both tasks need the final decided prefix of this
  *    step.
- * 9. Ask members for decided instances that this node still lacks.
+ * 9. Ask members for decided instances that this node still lacks, and send the probes that the
+ *    flows need.
  * 10. Free some pages of trimmed instances.
  * 11. Check whether the liveness epoch ends. For example, it ends if this node has stopped leading.
  *     It also ends if this node answered a leader's heartbeat, and later promised a ballot above
@@ -710,6 +718,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	ev->ballot = 0;
 	ev->dropped = NULL;
 	core->submissions.fresh = NULL;
+	core->flows.queued = ev->queued;
+	core->flows.measured = 0;
 	paxos_pool_drain(core->log.pool);
 	handle_event(core, ev, ob);
 	if (paxos_leader_is_outbid(core))
@@ -728,7 +738,14 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	 * 7 whenever the decided prefix has risen.
 	 */
 	if (ev->reason == PAXOS_REASON_OK || (core->membership.options.fast && ob->decided)) {
-		paxos_client_push(core, ob);
+		/* Each sender that is still held back sets its bits again. */
+		core->flows.waiting = 0;
+		if (core->transfer.n)
+			paxos_transfer_push(core, ev->type == PAXOS_EVENT_TICK, ob);
+		if (paxos_stream_has_work(core))
+			paxos_stream_push(core, ob);
+		if (paxos_client_has_work(core))
+			paxos_client_push(core, ob);
 		if (paxos_change_is_pending(core))
 			paxos_leader_fill(core, ob);
 		if (core->membership.options.fast)
@@ -744,6 +761,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		paxos_barrier_end_step(core, ob);
 	if (paxos_catchup_is_behind(core))
 		paxos_catchup_tick(core, ob);
+	if (core->flows.unmarked)
+		paxos_probe_send(core, ob);
 	if (paxos_log_is_trimmed(&core->log))
 		paxos_log_reap(&core->log, REAP_PAGES);
 	if (paxos_quiesce_ends_epoch(core))
@@ -752,7 +771,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		bits |= PAXOS_STEP_LIVENESS;
 	paxos_pool_drain(core->log.pool);
 	warn_when_filling(core, ob);
-	if (ev->type == PAXOS_EVENT_MESSAGE || ev->type == PAXOS_EVENT_TICK)
+	if (ob->n_out && (ev->type == PAXOS_EVENT_MESSAGE || ev->type == PAXOS_EVENT_TICK))
 		paxos_transfer_account(core, ob);
 	if (core->peers_changed)
 		bits |= PAXOS_STEP_PEERS;

@@ -17,6 +17,7 @@
  * until they are decided.
  */
 #include "ballot.h"
+#include "flow.h"
 #include "submission.h"
 
 /* Relayed values may use 1/RELAYED_SHARE of the log's memory. */
@@ -242,6 +243,27 @@ void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
 		take_out(core, submission_find(core, &core->submissions.oldest->value->id), ob);
 }
 
+/* Get the member that this node sends its values to, 0 = none yet. */
+u8 paxos_submission_route(const struct paxos_submissions *all)
+{
+	return all->relay ? all->relay : (u8)paxos_ballot_node(all->ballot);
+}
+
+/* Restart the timer for retransmissions. Only the decision acknowledges a SUBMIT. */
+void paxos_submission_retry_soon(struct paxos_core *core)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const u8 node = paxos_submission_route(all);
+
+	all->probed = 0;
+	all->retry_ms = paxos_core_retry_ms(core);
+	if (node && node != core->config.node)
+		all->retry_ms = min_t(u32, paxos_flow_timeout(core, &core->peer[node - 1].flow) +
+					   paxos_flow_rtt(&core->peer[node - 1].flow),
+				      PAXOS_RETRY_MAX_MS / 2);
+	all->retry_at = core->now + all->retry_ms;
+}
+
 /**
  * paxos_submission_delivered - remove decided submissions from the queue
  * @core: the group
@@ -255,6 +277,7 @@ void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 				struct paxos_outbox *ob)
 {
 	struct paxos_submissions *all = &core->submissions;
+	bool any = false;
 
 	all->full = false;
 	for (; all->oldest && first <= upto; first++) {
@@ -268,9 +291,10 @@ void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 			continue;
 		(*link)->instance = first;
 		take_out(core, link, ob);
-		all->retry_ms = paxos_core_retry_ms(core);
-		all->retry_at = core->now + all->retry_ms;
+		any = true;
 	}
+	if (any)
+		paxos_submission_retry_soon(core);
 }
 
 /**

@@ -11,6 +11,8 @@ void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
 void paxos_submission_drop_relayed(struct paxos_core *core);
 void paxos_submission_give_up_damaged(struct paxos_core *core, struct paxos_submission *s,
 				      struct paxos_outbox *ob);
+u8 paxos_submission_route(const struct paxos_submissions *all);
+void paxos_submission_retry_soon(struct paxos_core *core);
 void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 				struct paxos_outbox *ob);
 enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_value **value,

@@ -6,6 +6,7 @@
 #include "leader.h"
 #include "learner.h"
 #include "proposal.h"
+#include "stream.h"
 #include "tally.h"
 
 /*
@@ -89,6 +90,9 @@ enum paxos_reason paxos_tally_accepted(struct paxos_core *core, u8 from,
 
 	if (paxos_ballot_node(msg->accepted.ballot) != core->config.node)
 		return PAXOS_REASON_NOT_OWNER;
+	if (from != core->config.node && msg->n_entries &&
+	    paxos_core_leads(core, msg->accepted.ballot))
+		paxos_stream_voted(core, from, msg->entry[0].instance, msg->n_entries);
 	for (i = 0; i < msg->n_entries; i++) {
 		enum paxos_reason reason;
 

@@ -149,11 +149,8 @@ static void complete_answer_ends_the_requests(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_catchup_deadline(&node->core), U64_MAX);
 }
 
-/*
- * The congestion window is the number of LEARNs that may be in flight. It grows by one with each
- * complete answer, up to PAXOS_LEARN_REQUESTS.
- */
-static void congestion_window_grows_with_complete_answers(struct kunit *test)
+/* After the first complete answer, PAXOS_LEARN_REQUESTS requests are in flight. */
+static void complete_answer_allows_several_requests(struct kunit *test)
 {
 	struct cluster_node *node = new_late_node(test, MANY);
 	struct paxos_value *v = cluster_value(node, 1, 50);
@@ -167,7 +164,7 @@ static void congestion_window_grows_with_complete_answers(struct kunit *test)
 		for (; n_learns(node) && next <= learn(node, n_learns(node) - 1)->msg.learn.from;
 		     next += PAXOS_LEARN_MAX)
 			;
-		KUNIT_EXPECT_EQ(test, under_way, min_t(unsigned int, i + 2, PAXOS_LEARN_REQUESTS));
+		KUNIT_EXPECT_EQ(test, under_way, PAXOS_LEARN_REQUESTS);
 		KUNIT_EXPECT_EQ(test, next, first + under_way * PAXOS_LEARN_MAX);
 	}
 }
@@ -257,8 +254,8 @@ static void values_for_a_full_log_are_not_requested_again_at_once(struct kunit *
 	receive_hello(node, 2, MANY, 0);
 	cluster_tick(node, paxos_catchup_deadline(&node->core));
 	KUNIT_ASSERT_EQ(test, n_learns(node), 1);
-	/* Give the congestion window the size that it would have after several complete answers. */
-	node->core.catchup.cwnd = PAXOS_LEARN_REQUESTS;
+	/* Allow several requests, as a complete answer would. */
+	node->core.catchup.several = true;
 	cluster_tick(node, node->core.now);
 	deadline = paxos_catchup_deadline(&node->core);
 	KUNIT_EXPECT_EQ(test, receive_whole_answer(test, node, v, 1, 2), PAXOS_REASON_FULL);
@@ -308,13 +305,14 @@ static void overtaken_answer_counts_as_lost(struct kunit *test)
 	const u16 all = PAXOS_LEARN_MAX;
 
 	receive_whole_answer(test, node, v, 1, all);
-	KUNIT_ASSERT_EQ(test, n_learns(node), 2);
+	KUNIT_ASSERT_EQ(test, n_learns(node), PAXOS_LEARN_REQUESTS);
 	expect_learn(test, node, 0, 2, all + 1, 2 * all);
 	expect_learn(test, node, 1, 2, 2 * all + 1, 3 * all);
 	receive_whole_answer(test, node, v, 2 * all + 1, all);
 	expect_learn(test, node, 0, 2, all + 1, 2 * all);
-	/* The congestion window has shrunk, so this is the only request. */
-	KUNIT_EXPECT_EQ(test, n_learns(node), 1);
+	/* The other request takes the place of the one that was answered. */
+	KUNIT_EXPECT_EQ(test, n_learns(node), 2);
+	expect_learn(test, node, 1, 2, 5 * all + 1, 6 * all);
 }
 
 /* The log has no room above the window. P5 */
@@ -624,7 +622,7 @@ static void requests_end_at_the_last_instance(struct kunit *test)
 static struct kunit_case catchup_cases[] = {
 	KUNIT_CASE(long_gap_is_requested_in_ranges),
 	KUNIT_CASE(complete_answer_ends_the_requests),
-	KUNIT_CASE(congestion_window_grows_with_complete_answers),
+	KUNIT_CASE(complete_answer_allows_several_requests),
 	KUNIT_CASE(lost_part_of_an_answer_is_requested_again),
 	KUNIT_CASE(rest_of_a_range_is_requested_after_a_short_answer),
 	KUNIT_CASE(useless_answer_is_not_requested_again_at_once),

@@ -14,6 +14,7 @@
 #include "core/barrier.h"
 #include "core/bootstrap.h"
 #include "core/catchup.h"
+#include "core/flow.h"
 #include "core/fragment.h"
 #include "core/leader.h"
 #include "core/learner.h"
@@ -70,6 +71,9 @@ struct cluster_proposer {
  * @value: values that the test made; the node holds a reference to each until the test ends
  * @n_values: number of values in @value
  * @starved: do not refill the pool
+ * @unlimited: every step finds the largest window in each flow, so that a test without a network
+ *	need not answer probes
+ * @queued: datagrams that the host still holds, by node id - 1; may be NULL
  * @down: the node gets no datagrams and no ticks
  * @alarms: number of alarms that the node raised
  * @alarm: kind of the last alarm
@@ -91,6 +95,8 @@ struct cluster_node {
 	struct paxos_value *value[CLUSTER_KEPT];
 	u32 n_values;
 	bool starved;
+	bool unlimited;
+	const u32 *queued;
 	bool down;
 	u32 alarms;
 	u8 alarm;

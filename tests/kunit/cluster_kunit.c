@@ -203,7 +203,18 @@ struct cluster_node *cluster_voter(struct kunit *test, u8 id, u8 voters)
 	struct cluster_node *node = cluster_node(test, id);
 
 	cluster_join(node, voters);
+	node->unlimited = true;
 	return node;
+}
+
+static void open_flows(struct paxos_core *core, u64 now)
+{
+	int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		core->peer[i].flow = (struct paxos_flow){
+			.window = PAXOS_FLOW_MAX, .sent_at = max(now, core->now),
+		};
 }
 
 /* Fill in the header of a message from voter @from. */
@@ -251,6 +262,9 @@ u32 cluster_step(struct cluster_node *node, struct paxos_event *ev)
 
 	paxos_outbox_release(node->ob);
 	cluster_refill(node);
+	if (node->unlimited)
+		open_flows(&node->core, ev->now);
+	ev->queued = node->queued;
 	bits = paxos_step(&node->core, ev, node->ob);
 	/* The test owns the memory of the barriers. */
 	node->ob->barriers = NULL;

@@ -730,13 +730,13 @@ static void number_of_waiting_learns_is_limited(struct kunit *test)
 	unsigned int i, n = 0;
 
 	receive_learn(node, 3, 1, 6);
-	for (i = 1; i <= PAXOS_LEARNS_QUEUED + 5; i++)
+	for (i = 1; i <= PAXOS_TRANSFER_A_NODE + 5; i++)
 		receive_learn(node, 3, i, i);
 	for (i = 0; i < 40; i++) {
 		cluster_tick(node, node->core.now + 5);
 		n += cluster_outs(node, PAXOS_WIRE_VALUES);
 	}
-	KUNIT_EXPECT_EQ(test, n, PAXOS_LEARNS_QUEUED);
+	KUNIT_EXPECT_EQ(test, n, PAXOS_TRANSFER_A_NODE);
 }
 
 /*

@@ -127,7 +127,7 @@ static void put_catchup(const struct paxos_catchup *l)
 	unsigned int i;
 
 	put(l->target);
-	put((u64)l->source << 32 | (u64)l->cwnd << 16 | (u64)l->class << 8 |
+	put((u64)l->source << 32 | (u64)l->several << 16 | (u64)l->class << 8 |
 	    (u64)l->source_chosen << 2 | (u64)l->answered << 1 | l->no_memory);
 	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++) {
 		const struct paxos_learn_request *ask = &l->request[i];

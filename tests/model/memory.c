@@ -544,7 +544,7 @@ static void normalize_leader(struct paxos_core *core)
 	if (!g->ballot)
 		return;
 	g->heartbeat.due_at = NEVER;
-	g->retry.at = NEVER;
+	g->streams.retry_at = NEVER;
 	g->announce.due_at = NEVER;
 	g->fast.due_at = g->fast.due_at ? NEVER : 0;
 	g->fast.timeouts = 0;

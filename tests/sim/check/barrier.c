@@ -154,6 +154,10 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 			 node->id);
 		return;
 	}
+	/* In one step, members whose streams differ get different messages with the same number. */
+	if (a->n_beats && a->n_beats == msg->heartbeat.number &&
+	    a->beat[a->n_beats - 1] == sim->events)
+		return;
 	if (a->n_beats >= msg->heartbeat.number) {
 		sim_fail(sim, "barrier: node %u uses a heartbeat number twice", node->id);
 		return;

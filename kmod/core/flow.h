@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Congestion control: how many bytes of values this node may send to a member now. P40 */
+#ifndef _PAXOS_CORE_FLOW_H
+#define _PAXOS_CORE_FLOW_H
+
+#include "state.h"
+
+/* Bytes that Ethernet, IP and UDP add to a datagram. */
+#define PAXOS_FLOW_HEADERS	48
+#define PAXOS_FLOW_DATAGRAM	(PAXOS_WIRE_MAX + PAXOS_FLOW_HEADERS)
+
+/* Limits of &paxos_flow.window in bytes. */
+#define PAXOS_FLOW_MIN		(4 * PAXOS_FLOW_DATAGRAM)
+#define PAXOS_FLOW_INITIAL	(10 * PAXOS_FLOW_DATAGRAM)
+#define PAXOS_FLOW_MAX		(64 << 20)
+
+/* Senders of values leave room for this many messages and entries in the outbox. */
+#define PAXOS_FLOW_RESERVE	10
+
+/* Has the member left two probes in a row unanswered? */
+static inline bool paxos_flow_is_dead(const struct paxos_flow *f)
+{
+	return f->timeouts >= 2;
+}
+
+/* Values have reached @node, even if the probes were lost. End the back-off. */
+static inline void paxos_flow_arrived(struct paxos_core *core, u8 node)
+{
+	paxos_core_peer(core, node)->flow.timeouts = 0;
+}
+
+void paxos_flow_measure(struct paxos_core *core, u64 nodes);
+
+/*
+ * Get those of @nodes that may be sent another datagram of values. The others are left to a later
+ * step, which paxos_flow_deadline() brings about.
+ */
+static inline u64 paxos_flow_open(struct paxos_core *core, u64 nodes, const struct paxos_outbox *ob)
+{
+	struct paxos_flows *all = &core->flows;
+	u64 open = 0;
+
+	if (nodes & ~all->measured)
+		paxos_flow_measure(core, nodes & ~all->measured);
+	if (ob->n_out < PAXOS_OUTBOX_MESSAGES - PAXOS_FLOW_RESERVE &&
+	    ob->n_entries < PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE)
+		open = nodes & ~all->closed;
+	all->waiting |= nodes & ~open;
+	return open;
+}
+
+/* Count a datagram of @size bytes as in flight to each of @nodes. */
+static inline void paxos_flow_charge(struct paxos_core *core, u64 nodes, size_t size)
+{
+	const int bytes = (int)size + PAXOS_FLOW_HEADERS;
+	struct paxos_flows *all = &core->flows;
+	u64 left;
+
+	if (nodes & ~all->measured)
+		paxos_flow_measure(core, nodes & ~all->measured);
+	for (left = nodes; left; left &= left - 1) {
+		struct paxos_flow *f = &core->peer[__ffs64(left)].flow;
+
+		f->sent += (u32)bytes;
+		f->sent_at = (u32)core->now;
+		f->credit -= bytes;
+		f->room -= bytes;
+		if (f->room > 0)
+			continue;
+		f->held = f->local_binds;
+		all->closed |= left & -left;
+		all->unmarked |= left & -left;
+	}
+}
+
+int paxos_flow_room(const struct paxos_core *core, u64 nodes);
+bool paxos_flow_needs_probe(const struct paxos_core *core, const struct paxos_flow *f);
+void paxos_flow_mark(struct paxos_core *core, struct paxos_flow *f, u8 type, u64 number,
+		     bool counts);
+void paxos_flow_asked(struct paxos_core *core, u64 nodes);
+void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number);
+void paxos_flow_lost(struct paxos_core *core, u8 node);
+u32 paxos_flow_timeout(const struct paxos_core *core, const struct paxos_flow *f);
+u32 paxos_flow_quorum_timeout(const struct paxos_core *core);
+u64 paxos_flow_deadline(const struct paxos_core *core);
+
+/* Get the smoothed round-trip time in ms, 0 = below 1 ms or not known. */
+static inline u32 paxos_flow_rtt(const struct paxos_flow *f)
+{
+	return f->srtt / 8;
+}
+
+#endif

@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Tests of the congestion control: flows, and the senders of values that use them. P40 */
+
+#include "cluster.h"
+
+#define OWNER		CLUSTER_OWNER
+#define DATAGRAM	PAXOS_FLOW_DATAGRAM
+#define FULL		PAXOS_WIRE_MAX
+
+static struct paxos_flow *flow_to(struct paxos_core *core, u8 node)
+{
+	return &paxos_core_peer(core, node)->flow;
+}
+
+/* Make a node whose flow to node 2 the test drives without steps. */
+static struct cluster_node *new_sender(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+
+	node->core.now = 1000;
+	paxos_outbox_init(node->ob);
+	return node;
+}
+
+/* Send as much to node 2 as one step may, and a probe if it is due. Returns the datagrams. */
+static u32 send_step(struct cluster_node *node)
+{
+	struct paxos_core *core = &node->core;
+	const u64 to = paxos_node_bit(2);
+	u32 n = 0;
+
+	core->flows.queued = node->queued;
+	core->flows.measured = 0;
+	for (; paxos_flow_open(core, to, node->ob); n++)
+		paxos_flow_charge(core, to, FULL);
+	if (paxos_flow_needs_probe(core, flow_to(core, 2)))
+		paxos_flow_mark(core, flow_to(core, 2), PAXOS_WIRE_HELLO, ++core->nonce, true);
+	return n;
+}
+
+/* Send until the flow is closed, and answer each probe after @rtt ms. Returns the datagrams. */
+static u32 send_round(struct cluster_node *node, u32 rtt)
+{
+	u64 nonce = node->core.nonce;
+	u32 n = 0, more;
+
+	while ((more = send_step(node)))
+		n += more;
+	node->core.now += rtt;
+	while (nonce < node->core.nonce)
+		paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, ++nonce);
+	return n;
+}
+
+/* Make a sender whose window has grown on a path without delay. */
+static struct cluster_node *new_fast_sender(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+	int i;
+
+	for (i = 0; i < 4; i++)
+		send_round(node, 0);
+	KUNIT_ASSERT_GE(test, flow_to(&node->core, 2)->window, 100 * DATAGRAM);
+	return node;
+}
+
+static void window_starts_at_ten_datagrams_and_doubles(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+
+	KUNIT_EXPECT_EQ(test, send_round(node, 0), 10);
+	KUNIT_EXPECT_EQ(test, send_round(node, 0), 20);
+	KUNIT_EXPECT_EQ(test, send_round(node, 0), 40);
+}
+
+static void burst_of_losses_shrinks_the_window_once(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	const struct paxos_flow *f = flow_to(&node->core, 2);
+	const u32 before = f->window;
+
+	paxos_flow_lost(&node->core, 2);
+	KUNIT_EXPECT_EQ(test, f->window, before / 2);
+	paxos_flow_lost(&node->core, 2);
+	KUNIT_EXPECT_EQ(test, f->window, before / 2);
+	node->core.now += 5;
+	paxos_flow_lost(&node->core, 2);
+	KUNIT_EXPECT_LT(test, f->window, before / 2);
+}
+
+static void lost_probe_shrinks_the_window(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	const u32 before = flow_to(&node->core, 2)->window;
+
+	send_step(node);
+	send_step(node);
+	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, node->core.nonce);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, before);
+}
+
+static void delay_shrinks_the_window(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	const u32 before = flow_to(&node->core, 2)->window;
+
+	send_round(node, 20);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, before);
+}
+
+static void longer_route_becomes_the_base(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	const struct paxos_flow *f = flow_to(&node->core, 2);
+	int i;
+
+	for (i = 0; i < 25; i++)
+		send_round(node, 20);
+	KUNIT_EXPECT_EQ(test, f->base, 0);
+	for (i = 0; i < 50; i++)
+		send_round(node, 20);
+	KUNIT_EXPECT_EQ(test, f->base, 20);
+	KUNIT_EXPECT_GT(test, paxos_flow_timeout(&node->core, f), PAXOS_RETRY_MS);
+}
+
+static void long_path_spreads_the_window(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+	struct paxos_flow *f = flow_to(&node->core, 2);
+
+	send_round(node, 40);
+	f->window = 400 * DATAGRAM;
+	KUNIT_EXPECT_EQ(test, send_step(node), 20);
+	KUNIT_EXPECT_EQ(test, send_step(node), 0);
+	node->core.now++;
+	KUNIT_EXPECT_EQ(test, send_step(node), 10);
+}
+
+static void silent_member_gets_the_smallest_window_ever_less_often(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+	u32 wait;
+
+	for (wait = PAXOS_RETRY_MS; wait <= 2 * PAXOS_RETRY_MAX_MS; wait *= 2) {
+		const u64 start = node->core.now;
+		u32 n = send_step(node);
+
+		n += send_step(node);
+		KUNIT_EXPECT_EQ(test, n, wait == PAXOS_RETRY_MS ? 10 : 4);
+		node->core.now = paxos_flow_deadline(&node->core);
+		KUNIT_EXPECT_EQ(test, node->core.now - start, min_t(u32, wait, PAXOS_RETRY_MAX_MS));
+	}
+}
+
+static void idle_flow_forgets_a_large_window(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+
+	node->core.now += 1000;
+	KUNIT_EXPECT_EQ(test, send_step(node), 32);
+}
+
+static void host_queue_holds_values_back(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	u32 queued[PAXOS_NODE_MAX] = {};
+
+	node->queued = queued;
+	queued[1] = send_step(node);
+	KUNIT_EXPECT_EQ(test, queued[1], 6);
+	KUNIT_EXPECT_EQ(test, send_step(node), 0);
+	KUNIT_EXPECT_EQ(test, paxos_flow_deadline(&node->core), node->core.now + 1);
+	/* The queue has run empty, so the limit was too low. */
+	queued[1] = 0;
+	KUNIT_EXPECT_EQ(test, send_step(node), 10);
+}
+
+static void standing_host_queue_lowers_the_limit(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	struct paxos_flow *f = flow_to(&node->core, 2);
+	u32 queued[PAXOS_NODE_MAX] = {};
+	int ms;
+
+	node->queued = queued;
+	f->local = 30;
+	/* The link sends one datagram each millisecond. */
+	for (ms = 0; ms < 100; ms++, node->core.now++) {
+		queued[1] += send_step(node);
+		queued[1]--;
+		f->acked = f->sent - queued[1] * DATAGRAM;
+		f->marked = f->sent;
+	}
+	KUNIT_EXPECT_LE(test, queued[1], 3);
+	KUNIT_EXPECT_GE(test, queued[1], 1);
+}
+
+static struct cluster *new_led_group(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	cluster_lead(c, 1);
+	cluster_pass(c, 20);
+	return c;
+}
+
+static void submit_at(struct cluster *c, u8 id, u32 n, u32 length)
+{
+	struct paxos_value *value[CLUSTER_KEPT];
+
+	cluster_values(c, id, value, n, length);
+	KUNIT_ASSERT_EQ(c->test, cluster_submit(c, id, OWNER, value, n), 0);
+}
+
+/* Count the datagrams from node @from to node @to that are on their way. */
+static u32 on_the_way(const struct cluster *c, u8 from, u8 to)
+{
+	const struct cluster_datagram *d;
+	u32 n = 0;
+
+	for (d = c->head; d; d = d->next)
+		n += d->from == from && d->to == to;
+	return n;
+}
+
+static void long_value_leaves_in_portions(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	u8 id;
+
+	for (id = 1; id <= 2; id++) {
+		submit_at(c, id, 1, PAXOS_VALUE_MAX);
+		KUNIT_EXPECT_LE(test, on_the_way(c, id, 3 - id), 12);
+		cluster_pass(c, 5);
+		KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, id);
+	}
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 5 * 32);
+}
+
+/* The slow voter gets each value once, and does not ask for values that are on their way. */
+static void slow_voter_trails_without_slowing_the_quorum(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+
+	/* The answers of node 3 are missing for a while, so its window stays closed. */
+	c->cut[2] = paxos_node_bit(1);
+	submit_at(c, 1, 60, PAXOS_INLINE_MAX);
+	cluster_pass(c, 1);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 60);
+	cluster_pass(c, 21);
+	KUNIT_EXPECT_LT(test, cluster_core(c, 3)->log.top, 20);
+	KUNIT_EXPECT_EQ(test, paxos_core_peer(cluster_core(c, 3), 2)->prefix, 60);
+	c->cut[2] = 0;
+	cluster_pass(c, 15);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 60);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_ACCEPT], 2 * 60);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_LEARN], 0);
+}
+
+static void gap_in_the_votes_is_repeated_before_the_timeout(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT);
+	submit_at(c, 1, 1, 10);
+	cluster_settle(c);
+	c->losing = 0;
+	submit_at(c, 1, 1, 20);
+	cluster_pass(c, 2);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 2);
+	KUNIT_EXPECT_LT(test, flow_to(cluster_core(c, 1), 2)->window, PAXOS_FLOW_INITIAL);
+}
+
+static void slow_decision_repeats_only_the_last_submission(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPTED);
+	submit_at(c, 2, 8, PAXOS_INLINE_MAX);
+	cluster_pass(c, 40);
+	/* The eight values, the last one again, and the leader's answer. */
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 8 + 2);
+}
+
+static void repeated_learn_shrinks_the_window_of_the_source(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	const struct paxos_flow *f = flow_to(cluster_core(c, 1), 3);
+	const struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN, .learn = { 1, 1 } };
+	u32 before;
+
+	submit_at(c, 1, 1, 10);
+	cluster_pass(c, 5);
+	before = f->window;
+	cluster_receive(c->node[0], 3, &msg);
+	KUNIT_EXPECT_EQ(test, f->window, before);
+	cluster_receive(c->node[0], 3, &msg);
+	KUNIT_EXPECT_LT(test, f->window, before);
+}
+
+static struct kunit_case flow_cases[] = {
+	KUNIT_CASE(window_starts_at_ten_datagrams_and_doubles),
+	KUNIT_CASE(burst_of_losses_shrinks_the_window_once),
+	KUNIT_CASE(lost_probe_shrinks_the_window),
+	KUNIT_CASE(delay_shrinks_the_window),
+	KUNIT_CASE(longer_route_becomes_the_base),
+	KUNIT_CASE(long_path_spreads_the_window),
+	KUNIT_CASE(silent_member_gets_the_smallest_window_ever_less_often),
+	KUNIT_CASE(idle_flow_forgets_a_large_window),
+	KUNIT_CASE(host_queue_holds_values_back),
+	KUNIT_CASE(standing_host_queue_lowers_the_limit),
+	KUNIT_CASE(long_value_leaves_in_portions),
+	KUNIT_CASE(slow_voter_trails_without_slowing_the_quorum),
+	KUNIT_CASE(gap_in_the_votes_is_repeated_before_the_timeout),
+	KUNIT_CASE(slow_decision_repeats_only_the_last_submission),
+	KUNIT_CASE(repeated_learn_shrinks_the_window_of_the_source),
+	{}
+};
+
+static struct kunit_suite flow_suite = {
+	.name = "paxos_flow",
+	.exit = cluster_exit,
+	.test_cases = flow_cases,
+};
+
+kunit_test_suite(flow_suite);
