@@ -75,6 +75,9 @@ static void submit_done_cb(const struct paxosnl_receipt *receipt, void *data)
 	struct submit *s = data;
 
 	s->told++;
+	/* On a slow link a line waits long for earlier lines. That is no reason to give it up. */
+	if (!receipt->status && s->writer.count)
+		s->writer.values[s->writer.first].deadline = now_us() + 1000ULL * s->order->timeout;
 	if (receipt->status && !s->failure.status) {
 		s->failure = *receipt;
 		snprintf(s->why, sizeof(s->why), "%s", receipt->why);
