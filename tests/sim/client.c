@@ -31,6 +31,8 @@ uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
 	 */
 	if (client >= SIM_OTHERS && rng_chance(&rng, sim->plan.rush ? 5 : 500))
 		length = longer[rng_below(&rng, ARRAY_SIZE(longer))];
+	if (client >= SIM_SUBMITTERS && sim->plan.length)
+		length = (uint32_t)sim->plan.length;
 	length = min_t(uint32_t, length, sim->plan.bytes);
 	length = story_length(sim, client, sequence, length);
 	if (!bytes)
@@ -50,9 +52,9 @@ bool client_proposed(const struct sim *sim, uint64_t client, uint64_t sequence)
 	for (i = 0; i < sim->n_clients; i++)
 		if (sim->client[i].id == client)
 			return sequence && sequence <= sim->client[i].sequence;
-	return candidate_proposed(sim, client, sequence) ||
+	return candidate_proposed(sim, client, sequence) || lie_proposed(sim, client, sequence) ||
 	       ranger_proposed(sim, client, sequence) || rogue_proposed(sim, client, sequence) ||
-	       submitter_proposed(sim, client, sequence);
+	       submitter_proposed(sim, client, sequence) || bulk_proposed(sim, client, sequence);
 }
 
 /* Free the proposals that a DROP or DROP_OWNER event has returned. */

@@ -127,7 +127,7 @@ uint64_t plan_voters(const struct sim_plan *plan)
 static void prefer(struct sim_plan *plan, const struct sim_order *order, enum sim_knob knob,
 		   uint64_t value)
 {
-	if (!(order->given & 1ULL << knob))
+	if (!order->given[knob])
 		*field(plan, knob) = value;
 }
 
@@ -150,6 +150,16 @@ static void fit_fast(struct sim_plan *plan, const struct sim_order *order)
 	}
 }
 
+static void fit_lie(struct sim_plan *plan, const struct sim_order *order)
+{
+	struct sim_plan wanted;
+	enum sim_knob k;
+
+	lie_plan(&wanted, order->seed);
+	for (k = 0; k < SIM_KNOB_COUNT; k++)
+		prefer(plan, order, k, plan_value(&wanted, k));
+}
+
 /*
  * Make the knobs consistent with each other. To do so, this function may change knobs that were
  * drawn from the seed. If knobs from the command line contradict each other, print an error and
@@ -161,35 +171,43 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 
 	if (plan->fast)
 		fit_fast(plan, order);
+	if (plan->lie)
+		fit_lie(plan, order);
+	/* One seed in eleven has links with a rate. */
+	if (order->seed % 11 != 10 && !order->load) {
+		prefer(plan, order, KNOB_rate, 0);
+		prefer(plan, order, KNOB_slow, 0);
+		prefer(plan, order, KNOB_length, 0);
+	}
 	/*
 	 * For one seed in ten, make write errors ten times as frequent, so that up to a tenth of
 	 * the writes fail. Keep such runs rare, because their journals fail early.
 	 */
-	if (order->seed % 10 == 9 && !(order->given & 1ULL << KNOB_error))
+	if (order->seed % 10 == 9 && !order->given[KNOB_error])
 		plan->error *= 10;
 	/*
 	 * With "renew", half of the nodes begin as learners and later replace the first voters.
 	 * Each change of the voters uses up as many instances as the window has, so keep the window
 	 * small.
 	 */
-	if (plan->renew && !(order->given & 1ULL << KNOB_learners))
+	if (plan->renew && !order->given[KNOB_learners])
 		plan->learners = plan->nodes / 2;
-	if (plan->renew && plan->window > RENEW_WINDOW && !(order->given & 1ULL << KNOB_window))
+	if (plan->renew && plan->window > RENEW_WINDOW && !order->given[KNOB_window])
 		plan->window = RENEW_WINDOW;
-	if (plan->learners >= plan->nodes && !(order->given & 1ULL << KNOB_learners))
+	if (plan->learners >= plan->nodes && !order->given[KNOB_learners])
 		plan->learners = 0;
 	if (plan->learners >= plan->nodes)
 		return refuse("learners=%" PRIu64 " of nodes=%" PRIu64 ": no node is a voter",
 			      plan->learners, plan->nodes);
 	n = plan_voters(plan);
 	least = (1 << 18) + 3 * plan->window_bytes + 512 * plan->window;
-	if (plan->log_size < least && !(order->given & 1ULL << KNOB_log_size))
+	if (plan->log_size < least && !order->given[KNOB_log_size])
 		plan->log_size = least;
 	/*
 	 * With "renew", use majorities. Any other quorum size stays fixed when the voters change,
 	 * so it might not fit the new number of voters.
 	 */
-	if ((plan->quorum_2 > n || plan->renew) && !(order->given & 1ULL << KNOB_quorum_2))
+	if ((plan->quorum_2 > n || plan->renew) && !order->given[KNOB_quorum_2])
 		plan->quorum_2 = 0;
 	if (!plan->quorum_2)
 		plan->quorum_2 = n / 2 + 1;
@@ -211,11 +229,11 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 /* Draw the plan. If the user's options contradict each other, print an error and return false. */
 bool plan_draw(struct sim_plan *plan, const struct sim_order *order)
 {
-	const uint64_t edges = order->given & 1ULL << KNOB_edges ? order->value[KNOB_edges] : 0;
+	const uint64_t edges = order->given[KNOB_edges] ? order->value[KNOB_edges] : 0;
 	enum sim_knob k;
 
 	for (k = 0; k < SIM_KNOB_COUNT; k++)
-		*field(plan, k) = order->given & 1ULL << k ? order->value[k] :
+		*field(plan, k) = order->given[k] ? order->value[k] :
 				  draw_edge(&knobs[k], order->seed, edges);
 	return fit(plan, order);
 }
@@ -229,6 +247,8 @@ void plan_calm(struct sim_plan *plan)
 		if (knobs[k].how == FAULT)
 			*field(plan, k) = 0;
 	plan->delay = 500;
+	plan->rate = 0;
+	plan->slow = 0;
 }
 
 void plan_print(const struct sim_plan *plan)
@@ -349,7 +369,7 @@ bool order_parse(struct sim_order *order, const char *text)
 		return refuse("invalid option \"%s\": %s must be %" PRIu64 " to %" PRIu64, text,
 			      knobs[k].name, knobs[k].smallest, knobs[k].largest);
 	order->value[k] = value;
-	order->given |= 1ULL << k;
+	order->given[k] = true;
 	return true;
 }
 
@@ -382,7 +402,7 @@ void order_print(FILE *file, const struct sim_order *order)
 	size_t i;
 
 	for (k = 0; k < SIM_KNOB_COUNT; k++) {
-		if (!(order->given & 1ULL << k))
+		if (!order->given[k])
 			continue;
 		fprintf(file, "%s%s=%" PRIu64, space, knobs[k].name, order->value[k]);
 		space = " ";

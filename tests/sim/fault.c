@@ -4,6 +4,7 @@
  * ticks. Each kind of fault gets separate random numbers for each tick, so that other faults do not
  * affect when it strikes.
  */
+#include "lie.h"
 #include "sim.h"
 
 #define TICK	20000	/* microseconds between two ticks */
@@ -202,7 +203,7 @@ void fault_tick(struct sim *sim)
 
 	queue_push(sim, (struct sim_event){ .at = sim->now + TICK, .type = SIM_FAULT });
 	if (sim->calm) {
-		sim->lost = damage_is_final(sim);
+		sim->lost = damage_is_final(sim) || lie_is_final(sim);
 		return;
 	}
 	sim->ticks++;
@@ -218,10 +219,14 @@ void fault_tick(struct sim *sim)
 	if (fault_chance(sim, KNOB_flip, &rng))
 		damage_strike(sim, &sim->node[rng_below(&rng, sim->n_nodes)], &rng);
 	strike_listed(sim);
+	if (sim->plan.lie)
+		lie_tick(sim);
 }
 
 void fault_start(struct sim *sim)
 {
+	if (sim->plan.lie)
+		lie_start(sim);
 	queue_push(sim, (struct sim_event){ .at = sim->now + TICK, .type = SIM_FAULT });
 }
 
@@ -235,4 +240,6 @@ void fault_stop(struct sim *sim)
 	for (i = 0; i < sim->n_nodes; i++)
 		sim->node[i].wake_at = 0;
 	sim_note(sim, "the faults have stopped");
+	if (sim->plan.lie)
+		lie_stop(sim);
 }

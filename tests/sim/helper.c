@@ -5,6 +5,7 @@
  * instances, restarted, or joined another group.
  */
 #include "catchup.h"
+#include "lie.h"
 #include "sim.h"
 
 /* Pick a random instance in the log of the member @source, and get the base for that instance. */
@@ -35,7 +36,7 @@ static void helper_install(struct sim *sim, struct sim_node *node)
 		 (unsigned long long)ev.base.number, ev.why ? ev.why : "done");
 	if (ev.error == -EAGAIN)
 		return;
-	if (ev.error != expected)
+	if (ev.error != expected && !lie_breaks_safety(sim))
 		sim_fail(sim, "order: node %u answers a snapshot with %d instead of %d", node->id,
 			 ev.error, expected);
 	node->base.instance = 0;

@@ -6,6 +6,8 @@
  * sim -r SEED: the same, but does not print HELLO, INIT and LIVENESS messages.
  * sim -s SEED: looks for a smaller run that fails like this seed, and prints it.
  * sim -n FILE: runs a story, which is a script of a run. See story.c.
+ * sim -b LOAD SEED: runs a bulk load, and prints and checks its figures. See bulk.c.
+ * sim -B LOAD SEED: the same, and prints the events.
  * NAME=VALUE after the seed sets an option. Options that are not set are drawn from the seed.
  */
 #include <errno.h>
@@ -28,6 +30,7 @@ static int print_usage(FILE *file)
 	fputs("usage: sim FROM SEEDS [NAME=VALUE]...\n"
 	      "       sim { -t | -r | -s } SEED [NAME=VALUE]...\n"
 	      "       sim -n STORY\n"
+	      "       sim { -b | -B } { leader | follower | fast | catch-up } SEED [NAME=VALUE]...\n"
 	      "       sim -h\n", file);
 	return 2;
 }
@@ -234,6 +237,18 @@ static int run_story(const char *name, struct sim_order *order)
 	return failed;
 }
 
+static int run_bulk(int argc, char **argv, struct sim_order *order)
+{
+	int i;
+
+	if (argc < 4 || !bulk_order(order, argv[2]) || !parse_seed(argv[3], &order->seed))
+		return print_usage(stderr);
+	for (i = 4; i < argc; i++)
+		if (!order_parse(order, argv[i]))
+			return 2;
+	return bulk_compare(order, argv[1][1] == 'B' ? SIM_TRACE_ROUNDS : SIM_TRACE_NONE);
+}
+
 static int run_mode(char mode, struct sim_order *order, uint64_t seeds)
 {
 	switch (mode) {
@@ -263,6 +278,11 @@ int main(int argc, char **argv)
 		return print_usage(stderr);
 	if (argc == 3 && !strcmp(argv[1], "-n")) {
 		rc = run_story(argv[2], &order);
+		free(order.faults);
+		return rc;
+	}
+	if (!strcmp(argv[1], "-b") || !strcmp(argv[1], "-B")) {
+		rc = run_bulk(argc, argv, &order);
 		free(order.faults);
 		return rc;
 	}

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "lie.h"
 #include "sim.h"
 
 uint64_t node_ms(const struct sim *sim, const struct sim_node *node)
@@ -100,6 +101,7 @@ static void send_out(struct sim *sim, struct sim_node *node, const struct paxos_
 {
 	check_make(sim, node, &out->msg);
 	check_leave(sim, node, &out->msg, !out->to);
+	lie_send(sim, node, out);
 	network_send(sim, node, out);
 }
 
@@ -112,11 +114,13 @@ static void deliver_note(struct sim *sim, struct sim_node *node, const struct pa
 
 /*
  * Is this an alarm that a correct node may raise? The alarm about a damaged ballot is expected only
- * in stories (scripted runs, see story.c), because only a story makes a member send such a ballot.
+ * if a member sends such a ballot on purpose, see story.c and lie.c.
  */
 static bool is_expected(const struct sim *sim, const struct sim_node *node,
 			const struct paxos_note *note)
 {
+	if (lie_explains(sim, note->reason))
+		return true;
 	switch (note->reason) {
 	case PAXOS_ALARM_LOG_FILLING:
 	case PAXOS_ALARM_TRIMMED_AWAY:
@@ -145,6 +149,7 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 	event->now = node_ms(sim, node);
 	event->epoch_id = sim->plan.liveness ? paxos_epoch_id(&node->epoch) : 0;
 	event->heard = event->type == PAXOS_EVENT_TICK ? remote_status(sim, node, heard) : NULL;
+	event->queued = port_queued(sim, node->id);
 	invariant_watch(sim);
 	check_begin(sim, node, event);
 	bits = paxos_step(&node->core, event, ob);

@@ -100,7 +100,14 @@ struct story;
 	X(raise, 0, 1000, FAULT, 1, 100, "another group ends an epoch, per mille of ticks") \
 	X(flip, 0, 1000, FAULT, 1, 100, "a bit of a stored value flips, per mille of ticks") \
 	X(fast, 0, 1, FIXED, 0, 0, "1: leaders open fast rounds; fits other knobs to that") \
-	X(quorum_fast, 0, SIM_NODES, SELDOM, 1, SIM_NODES, "fast quorum, if safe; 0: default")
+	X(quorum_fast, 0, SIM_NODES, SELDOM, 1, SIM_NODES, "fast quorum, if safe; 0: default") \
+	X(rate, 0, 100000, SCALE, 1, 1000, "Mbit/s that a host can send; 0: no limit")	\
+	X(slow, 0, 100000, HALF, 1, 20, "Mbit/s that the last node can receive; 0: no limit") \
+	X(queue, 2048, 1 << 30, SCALE, 1 << 14, 1 << 22, "bytes that can wait for such a link") \
+	X(length, 0, 32768, HALF, 64, 32768, "bytes of each value of a submitter; 0: mixed") \
+	X(load, 0, 16000, FIXED, 0, 0, "values of a bulk load; 0: enough for 2 s") \
+	X(local, 0, 1, HALF, 1, 1, "1: a host sees its queue; 0: the queue is in a switch") \
+	X(lie, 0, 1, FIXED, 0, 0, "1: a member sends one false field; sets the other knobs")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {
@@ -116,26 +123,35 @@ enum sim_knob {
 	SIM_KNOB_COUNT
 };
 
-_Static_assert(SIM_KNOB_COUNT <= 64, "each knob needs a bit in sim_order.given");
+/* The kinds of bulk loads, see bulk.c. */
+enum sim_load {
+	LOAD_NONE,
+	LOAD_LEADER,
+	LOAD_FOLLOWER,
+	LOAD_FAST,
+	LOAD_CATCH_UP,
+};
 
 /**
  * struct sim_order - seed and options of a run
  * @seed: if the user did not set a knob, its value is drawn from this seed
  * @value: values that the user has set, by enum sim_knob
- * @given: bit K is set if the user has set knob K
+ * @given: the knobs that the user has set
  * @faults: sorted ids of faults; if @listed is set, these faults happen, and no others
  * @n_faults: number of @faults
  * @listed: the option "faults" was set
  * @story: script that the run follows (see story.c), or NULL
+ * @load: the run is a bulk load of this kind
  */
 struct sim_order {
 	uint64_t seed;
 	uint64_t value[SIM_KNOB_COUNT];
-	uint64_t given;
+	bool given[SIM_KNOB_COUNT];
 	uint64_t *faults;
 	size_t n_faults;
 	bool listed;
 	struct story *story;
+	enum sim_load load;
 };
 
 #define FAULT_NAME	40
@@ -149,6 +165,9 @@ static inline uint64_t sim_fault_id(enum sim_knob knob, uint8_t from, uint8_t to
 {
 	return (uint64_t)knob << 56 | (uint64_t)from << 48 | (uint64_t)to << 40 | number;
 }
+
+/* lie.c */
+void lie_plan(struct sim_plan *plan, uint64_t seed);
 
 /* draw.c */
 bool order_parse(struct sim_order *order, const char *text);

@@ -7,6 +7,7 @@
  */
 #include <stdlib.h>
 
+#include "lie.h"
 #include "sim.h"
 
 struct sim_reader {
@@ -100,7 +101,8 @@ void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrie
 			sim_note(sim, "reader %llu at node %u reads up to %llu",
 				 (unsigned long long)r->id, node->id,
 				 (unsigned long long)b->point);
-			seen_point(sim, node, number_of(sim, r), b->point);
+			if (!lie_breaks_safety(sim))
+				seen_point(sim, node, number_of(sim, r), b->point);
 		} else if (b->done) {
 			sim_fail(sim, "barrier: node %u ends a barrier that was not waiting",
 				 node->id);
@@ -116,7 +118,7 @@ void reader_read(struct sim *sim, uint8_t node)
 	struct sim_reader *r = &sim->readers[node - 1];
 
 	sim_note(sim, "reader %llu at node %u begins to read", (unsigned long long)r->id, node);
-	if (!r->waits)
+	if (!r->waits || r->starts != sim_node(sim, node)->starts)
 		begin(sim, r);
 }
 
@@ -157,8 +159,8 @@ void readers_start(struct sim *sim)
 {
 	uint32_t i;
 
-	/* A story has one reader at each node. A reader reads when the story says so. */
-	if (sim->order->story)
+	/* A story and a lie have one reader at each node, which reads when it is told to. */
+	if (sim->order->story || sim->plan.lie)
 		sim->plan.readers = sim->n_nodes;
 	sim->readers = calloc(sim->plan.readers + 1, sizeof(*sim->readers));
 	if (!sim->readers)
@@ -169,7 +171,7 @@ void readers_start(struct sim *sim)
 		r->id = 4 * SIM_OTHERS + i;
 		r->rng = rng_stream(sim->order->seed, STREAM_CLIENT, r->id);
 		r->node = (uint8_t)rng_between(&r->rng, 1, sim->n_nodes);
-		if (sim->order->story)
+		if (sim->order->story || sim->plan.lie)
 			r->node = (uint8_t)(i + 1);
 		else
 			wake(sim, r);

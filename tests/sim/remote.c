@@ -5,6 +5,7 @@
  * simulator has only one group, so the fault "raise" imitates another group and ends a node's
  * epoch.
  */
+#include "lie.h"
 #include "sim.h"
 
 void remote_start(struct sim *sim, struct sim_node *node)
@@ -44,6 +45,7 @@ static void send_liveness(struct sim *sim, struct sim_node *node, uint8_t to, bo
 	paxos_liveness_write(&node->liveness[to - 1], &node->epoch, ++node->liveness_sent,
 			     node_ms(sim, node), answer, bytes);
 	paxos_tag_seal_liveness(paxos_keyring_sends(&node->core.keys), bytes);
+	lie_send_liveness(sim, node, to, bytes);
 	network_liveness(sim, node, to, bytes);
 }
 

@@ -185,7 +185,7 @@ static bool attempt_value(struct shrink *s, enum sim_knob knob, uint64_t value)
 	struct sim_order order = s->order;
 
 	order.value[knob] = value;
-	order.given |= 1ULL << knob;
+	order.given[knob] = true;
 	return attempt(s, &order);
 }
 
@@ -259,9 +259,9 @@ static bool simplify_quorums(struct shrink *s)
 	if (plan.quorum_1 + plan.quorum_2 == plan_voters(&plan) + 1 && plan.quorum_2 == majority)
 		return false;
 	/* Unset quorum_1, so that the plan computes it for any number of nodes. */
-	order.given &= ~(1ULL << KNOB_quorum_1);
+	order.given[KNOB_quorum_1] = false;
 	order.value[KNOB_quorum_2] = 0;
-	order.given |= 1ULL << KNOB_quorum_2;
+	order.given[KNOB_quorum_2] = true;
 	return attempt(s, &order);
 }
 
@@ -304,6 +304,8 @@ static bool shrink_plan(struct shrink *s)
 	smaller |= lower(s, KNOB_remains, 0);
 	smaller |= lower(s, KNOB_doom, 0);
 	smaller |= lower(s, KNOB_drift, 0);
+	smaller |= value(s, KNOB_rate) && attempt_value(s, KNOB_rate, 0);
+	smaller |= value(s, KNOB_slow) && attempt_value(s, KNOB_slow, 0);
 	stop_early(s);
 	smaller |= lower(s, KNOB_end, 1);
 	return smaller;
@@ -349,7 +351,7 @@ static bool list_faults(struct shrink *s)
 	/* Unset the knobs for the rates of faults, because the list replaces them. */
 	for (k = 0; k < SIM_KNOB_COUNT; k++)
 		if (plan_is_fault(k))
-			order.given &= ~(1ULL << k);
+			order.given[k] = false;
 	attempt(s, &order);
 	free(order.faults);
 	return s->order.listed;
@@ -402,7 +404,7 @@ static void report(const struct shrink *s, const struct sim_order *from, uint64_
 	printf("# shrunk from %llu events to %llu in %u runs%s\n", (unsigned long long)events,
 	       (unsigned long long)s->events, s->runs, is_late(s) ? ", time is up" : "");
 	for (k = 0; k < SIM_KNOB_COUNT; k++)
-		if (s->order.given & 1ULL << k && plan_value(&was, k) != plan_value(&is, k))
+		if (s->order.given[k] && plan_value(&was, k) != plan_value(&is, k))
 			printf("#   %s: %llu of %llu\n", knob_name(k),
 			       (unsigned long long)plan_value(&is, k),
 			       (unsigned long long)plan_value(&was, k));

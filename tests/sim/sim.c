@@ -65,6 +65,7 @@ static void build_nodes(struct sim *sim)
 	uint32_t i;
 
 	sim->n_nodes = (uint32_t)plan->nodes;
+	sim->slow_node = (uint8_t)plan->nodes;
 	for (i = 0; i < sim->n_nodes; i++) {
 		struct sim_node *node = &sim->node[i];
 
@@ -136,6 +137,8 @@ static void handle(struct sim *sim, struct sim_event *ev)
 
 	switch (ev->type) {
 	case SIM_DATAGRAM:
+		if (port_holds(sim, ev))
+			break;
 		/* A paused host receives its datagrams when the pause ends. */
 		if (node->wake_at > sim->now) {
 			postpone(sim, ev, node->wake_at);
@@ -207,6 +210,9 @@ static void handle(struct sim *sim, struct sim_event *ev)
 		break;
 	case SIM_STORY:
 		story_line(sim, ev->starts);
+		break;
+	case SIM_BULK:
+		bulk_timer(sim);
 		break;
 	case SIM_FAULT:
 		fault_tick(sim);
@@ -320,6 +326,7 @@ static void run(struct sim *sim)
 	readers_start(sim);
 	rogues_start(sim);
 	submitters_start(sim);
+	bulk_start(sim);
 	if (!sim->order->story)
 		fault_start(sim);
 	while (!sim->failed && queue_pop(sim, &ev)) {
@@ -343,6 +350,8 @@ static void run(struct sim *sim)
 			hash_bytes(sim, ev.bytes, ev.len);
 		handle(sim, &ev);
 		event_free(&ev);
+		if (sim->order->load && bulk_watch(sim))
+			break;
 		if (sim->calm)
 			candidates_watch(sim);
 		if (sim->calm && (is_settled(sim) || sim->now > sim->end + calm))

@@ -54,6 +54,9 @@ uint32_t submitter_submit(struct sim *sim, uint8_t at, uint64_t id, uint64_t seq
 	struct paxos_event ev = { .type = PAXOS_EVENT_SUBMIT };
 	struct paxos_submission **link = &ev.submit.first, *s, *next;
 
+	/* The candidates' values would disturb the figures of a bulk load. */
+	if (sim->order->load && id < SIM_SUBMITTERS)
+		return 0;
 	for (; ev.submit.count < n; ev.submit.count++) {
 		struct paxos_value *value;
 
@@ -171,7 +174,7 @@ void submitters_start(struct sim *sim)
 	for (i = 0; i < sim->plan.submitters; i++) {
 		struct sim_submitter *m = &sim->submitters[i];
 
-		m->id = 3 * SIM_OTHERS + i;
+		m->id = SIM_SUBMITTERS + i;
 		m->rng = rng_stream(sim->order->seed, STREAM_CLIENT, m->id);
 		m->node = (uint8_t)rng_between(&m->rng, 1, sim->n_nodes);
 		wake(sim, m);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "check.h"
+#include "lie.h"
 
 /*
  * Only the first checker that fails is reported. So the order matters: checkers that find the cause
@@ -32,9 +33,13 @@ static const struct checker *const checkers[] = {
 	&checker_liveness,
 };
 
-/* A failure ends the run, so no further checker is called. */
+/*
+ * A failure ends the run, so no further checker is called. After a lie that Paxos cannot survive
+ * safely, only the last checker is left.
+ */
 #define for_each_checker(sim, i)							\
-	for ((i) = 0; (i) < ARRAY_SIZE(checkers) && !(sim)->failed; (i)++)
+	for ((i) = lie_breaks_safety(sim) ? ARRAY_SIZE(checkers) - 1 : 0;		\
+	     (i) < ARRAY_SIZE(checkers) && !(sim)->failed; (i)++)
 
 void check_start(struct sim *sim)
 {
@@ -54,7 +59,7 @@ void check_begin(struct sim *sim, struct sim_node *node, const struct paxos_even
 	size_t i;
 
 	history_begin(sim, node);
-	if (ev->type != PAXOS_EVENT_MESSAGE)
+	if (ev->type != PAXOS_EVENT_MESSAGE || lie_breaks_safety(sim))
 		return;
 	for_each_checker(sim, i)
 		if (checkers[i]->receive)

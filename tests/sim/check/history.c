@@ -321,6 +321,18 @@ void history_adopt(struct sim *sim, struct sim_node *node)
  * earlier page is missing, or if the page reports a vote at or above the ballot of the attempt. P6,
  * P13
  */
+/* P39: a node may ignore a ballot that is far above those that it knows. */
+static bool is_near(const struct witness *w, uint64_t ballot)
+{
+	return paxos_ballot_counter(ballot) < paxos_ballot_counter(w->highest) + (1ULL << 30);
+}
+
+static void record_ballot(struct witness *w, uint64_t ballot)
+{
+	if (is_near(w, ballot))
+		w->highest = max(w->highest, ballot);
+}
+
 static void record_promise(struct attempt *a, uint8_t from, const struct paxos_msg *msg)
 {
 	struct heard *h = &a->heard[from - 1];
@@ -390,12 +402,13 @@ static void record_any(struct paxos_span *all, const struct paxos_span *any)
 	all->upto = max(all->upto, any->upto);
 }
 
-static void record_heartbeat(struct attempt *a, uint8_t from, const struct paxos_msg *msg)
+static void record_heartbeat(const struct witness *w, struct attempt *a, uint8_t from,
+			     const struct paxos_msg *msg)
 {
 	uint64_t *at = &a->beat_answered[from - 1];
 
 	if (msg->heartbeat.promised > a->ballot)
-		a->outbid = true;
+		a->outbid |= is_near(w, msg->heartbeat.promised);
 	else if (msg->heartbeat.number <= a->n_beats)
 		*at = max(*at, a->beat[msg->heartbeat.number - 1]);
 }
@@ -420,10 +433,10 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 
 	switch (msg->type) {
 	case PAXOS_WIRE_PREPARE:
-		w->highest = max(w->highest, msg->prepare.ballot);
+		record_ballot(w, msg->prepare.ballot);
 		return;
 	case PAXOS_WIRE_ACCEPT:
-		w->highest = max(w->highest, msg->accept.ballot);
+		record_ballot(w, msg->accept.ballot);
 		return;
 	case PAXOS_WIRE_PROMISE:
 		if (a)
@@ -444,7 +457,8 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 		return;
 	case PAXOS_WIRE_REFUSED:
 		if (a && msg->refused.reason == PAXOS_REFUSAL_BALLOT)
-			a->outbid = a->outbid || msg->refused.highest > a->ballot;
+			a->outbid |= msg->refused.highest > a->ballot &&
+				     is_near(w, msg->refused.highest);
 		return;
 	case PAXOS_WIRE_VALUES:
 		w->reported[from - 1] = max(w->reported[from - 1], msg->values.prefix);
@@ -452,9 +466,9 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 	case PAXOS_WIRE_HEARTBEAT:
 		w->reported[from - 1] = max(w->reported[from - 1], msg->heartbeat.prefix);
 		if (!msg->heartbeat.answer)
-			w->highest = max(w->highest, msg->heartbeat.ballot);
+			record_ballot(w, msg->heartbeat.ballot);
 		else if (a)
-			record_heartbeat(a, from, msg);
+			record_heartbeat(w, a, from, msg);
 		return;
 	default:
 		return;

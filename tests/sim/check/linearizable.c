@@ -425,7 +425,8 @@ static void check_logs(struct sim *sim)
 static void check_run(struct sim *sim)
 {
 	check_instances(sim);
-	if (!sim->failed)
+	/* A bulk load has no clients and no readers, and its log takes long to judge. */
+	if (!sim->failed && !sim->order->load)
 		check_logs(sim);
 }
 

@@ -77,11 +77,14 @@ static void check_order(struct sim *sim, struct sim_node *node, struct group *gr
 			const struct paxos_entry *e)
 {
 	const struct paxos_grant *g = &node->core.grant;
-	uint64_t t;
+	uint64_t t = g->first;
 
 	if (history_is_opened(&group->instance[e->instance], g->ballot))
 		return;
-	for (t = g->first; t < e->instance; t++) {
+	/* A bulk load has a single client, so its values are in order if all neighbours are. */
+	if (sim->order->load)
+		t = max(t, e->instance - 1);
+	for (; t < e->instance; t++) {
 		struct instance *in = history_at(sim, group, t);
 		const struct vote *own;
 
