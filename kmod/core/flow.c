@@ -144,6 +144,7 @@ static void shrink_window(struct paxos_core *core, struct paxos_flow *f, u32 ten
 	f->window = max(f->window / 10 * tenths, min(f->window, least));
 	f->threshold = f->window;
 	f->shrunk_at = (u32)core->now;
+	f->calm_ms = paxos_flow_rtt(f) * 3 / 2 + 2;
 	f->grown_at = (u32)core->now;
 	f->rounds = 0;
 	f->delays = 0;
@@ -159,6 +160,9 @@ static void flow_time_out(struct paxos_core *core, struct paxos_flow *f)
 {
 	if (f->sampled && !f->timeouts)
 		shrink_window(core, f, 7, PAXOS_FLOW_INITIAL);
+	/* After an outage, nothing is known about the path. */
+	if (f->timeouts)
+		f->threshold = PAXOS_FLOW_MAX;
 	f->window = PAXOS_FLOW_MIN;
 	f->timeouts = min_t(u8, f->timeouts + 1, 8);
 	f->acked = f->sent;
@@ -442,6 +446,11 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	struct paxos_mark m;
 	u32 acked = 0, delay;
 
+	/* The member will now ask for all that it has missed in the outage. */
+	if (paxos_flow_is_dead(f)) {
+		f->shrunk_at = (u32)core->now;
+		f->calm_ms = 2 * paxos_flow_timeout(core, f);
+	}
 	f->timeouts = 0;
 	while (n && (f->mark[n - 1].type != type || (int)((u32)number - f->mark[n - 1].number) < 0))
 		n--;
@@ -475,7 +484,7 @@ void paxos_flow_lost(struct paxos_core *core, u8 node)
 	/* Slow start has overshot by up to half. A large window takes long to grow back. */
 	const u32 tenths = f->window < f->threshold ? 5 : f->window < RESTING ? 7 : 8;
 
-	if (f->window && flow_elapsed(core, f->shrunk_at) > paxos_flow_rtt(f) * 3 / 2 + 2)
+	if (f->window && flow_elapsed(core, f->shrunk_at) > f->calm_ms)
 		shrink_window(core, f, tenths, PAXOS_FLOW_MIN);
 }
 

@@ -126,7 +126,8 @@ struct paxos_mark {
  * @unmarked_at: time when the first byte after @marked was sent
  * @paced_at: time when @credit was last refilled
  * @grown_at: start of the present round
- * @shrunk_at: time when @window last shrank
+ * @calm_ms: signs of loss in this time after @shrunk_at belong to losses that are dealt with
+ * @shrunk_at: time when @window last shrank, or when an outage ended
  * @base_at: time when @next_base was last reset
  * @local_at: time when @lowest was last reset
  * @late_at: time of the first answer in a row of late answers to light probes
@@ -161,6 +162,7 @@ struct paxos_flow {
 	u32 unmarked_at;
 	u32 paced_at;
 	u32 grown_at;
+	u32 calm_ms;
 	u32 shrunk_at;
 	u32 base_at;
 	u32 local_at;
