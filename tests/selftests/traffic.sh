@@ -63,9 +63,10 @@ exchange_values() {
 		printf '%01024d\n%01100d\n%032768d\n' 1 2 3
 	} >"$work/values"
 	force_leader 1
-	netem 3 loss 100%
+	tc -n n3 qdisc add dev eth0 ingress
+	tc -n n3 filter add dev eth0 ingress u32 match u32 0 0 action drop
 	timeout 60 paxosctl -n n2 log append "$group" - <"$work/values"
-	netem_end 3
+	tc -n n3 qdisc del dev eth0 ingress
 	prefix_reached 1 $((before + 303)) || fail "the leader lacks values"
 	wait_for 60 same_hash 2 3
 }
