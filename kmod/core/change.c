@@ -25,6 +25,12 @@
 /* Drop a removed node if it sends no HELLO for this long, even if it is unaware of its removal. */
 #define LEAVE_MS	60000
 
+/*
+ * A member keeps a node that knows of its removal for PAXOS_SILENT_MS, and the node counts the
+ * member as up for as long again. RETURN_MS is twice that sum.
+ */
+#define RETURN_MS	(4 * PAXOS_SILENT_MS)
+
 static void read_seat(struct paxos_value *value, u32 i, struct paxos_wire_seat *seat)
 {
 	paxos_value_read(value, (u32)(sizeof(struct paxos_wire_change) + i * sizeof(*seat)),
@@ -577,8 +583,8 @@ bool paxos_change_fits(const struct paxos_core *core, u64 instance,
 }
 
 /*
- * Called if this node has skipped changes. One of those changes may have re-added a removed voter
- * as a learner. So keep each removed voter as a member until it stops sending HELLOs.
+ * Called if this node has skipped instances. One of them may have re-added a removed voter as a
+ * learner. So keep each removed voter as a member until it stops sending HELLOs.
  */
 static void keep_former_voters(struct paxos_core *core)
 {
@@ -616,10 +622,17 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 	if (in_force->instance > before && read_change(core, in_force->value, &w, &core->next)) {
 		core->next.version = in_force->instance;
 		seat_members(core, in_force->value, &w, in_force->instance);
+		/*
+		 * A change has no seats for earlier learners. So a missing seat proves a removal
+		 * only if this incarnation was a voter until that very change.
+		 */
+		if (be64_to_cpu(w.base) != before ||
+		    !paxos_membership_names(&core->membership, core->config.node,
+					    core->config.incarnation))
+			core->leaving &= ~paxos_core_self(core);
 		paxos_change_switch(core, ob);
-		if (be64_to_cpu(w.base) != before)
-			keep_former_voters(core);
 	}
+	keep_former_voters(core);
 	if (pending->value)
 		change_decided(core, pending->instance, pending->value, ob);
 }
@@ -671,6 +684,36 @@ static bool is_known(const struct paxos_core *core, u64 instance)
 	return true;
 }
 
+/* Does a quorum of the voters have this node's membership, and still accept this node's HELLOs? */
+static bool is_kept(const struct paxos_core *core)
+{
+	const struct paxos_options *o = &core->membership.options;
+	u64 voters, keep = 0;
+
+	for (voters = o->voters & core->members; voters; voters &= voters - 1) {
+		const struct paxos_peer *peer = &core->peer[__ffs64(voters)];
+
+		if (is_beyond(core, peer, core->membership.version) &&
+		    peer->hears & paxos_core_self(core))
+			keep |= paxos_node_bit((u8)(__ffs64(voters) + 1));
+	}
+	return paxos_quorum_has(keep, max(o->quorum.phase_1, o->quorum.phase_2));
+}
+
+/*
+ * A base lacks the changes that only add a learner, so a removed node may have skipped its own
+ * return. The voters show the return by not dropping the node.
+ */
+static void check_return(struct paxos_core *core)
+{
+	if (!core->removed || !is_kept(core))
+		core->kept_since = 0;
+	else if (!core->kept_since)
+		core->kept_since = core->now;
+	else if (core->now - core->kept_since >= RETURN_MS)
+		core->removed = false;
+}
+
 /**
  * paxos_change_tick - drop members that have left, and finish a change of this node's address
  * @core: the group
@@ -681,6 +724,7 @@ void paxos_change_tick(struct paxos_core *core)
 {
 	u64 members;
 
+	check_return(core);
 	if (core->moves_at && is_known(core, core->moves_at)) {
 		core->moves_at = 0;
 		core->peers_changed = true;

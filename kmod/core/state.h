@@ -1192,6 +1192,8 @@ struct paxos_fast {
  *	earliest time of the next such request.
  * @changes: number of changes that this node has created; used to give each of them its own id
  * @removed: a change has removed this voter from the group
+ * @kept_since: since when the voters have kept this node as a member despite @removed, 0 = they
+ *	do not
  * @next_place: address that this node moves to; valid if @moves_at is not 0
  * @moves_at: instance of the change that announces @next_place; this node keeps its old address
  *	until the members know the new address. 0 = this node is not moving, PAXOS_MOVES = the
@@ -1270,6 +1272,7 @@ struct paxos_core {
 	u64 repair_at;
 	u64 changes;
 	bool removed;
+	u64 kept_since;
 	struct paxos_place next_place;
 	u64 moves_at;
 	struct paxos_peer peer[PAXOS_NODE_MAX];
