@@ -868,6 +868,24 @@ static void claims_and_their_timers_outlast_snapshots(void)
 	check(holds(1, b));
 }
 
+/* The candidate of node 2 sees the renewals only in snapshots. */
+static void renewal_in_a_snapshot_restarts_the_timer(void)
+{
+	struct paxosnl_lock *a, *b;
+	int i;
+
+	begin();
+	a = join(0, "x");
+	b = join(1, "x");
+	for (i = 0; i < 8; i++) {
+		pass(1, 0, 4);
+		pass(1, 2, 0);
+		check(holds(0, a) && !holds(1, b));
+		pass(TTL / 2, 3, 0);
+		trim_all();
+	}
+}
+
 static void renewed_claim_from_a_snapshot_expires_on_all_nodes(void)
 {
 	begin();
@@ -973,6 +991,7 @@ int main(void)
 	run(holder_whose_claim_has_another_token_loses_the_lock);
 	run(waiter_that_has_expired_joins_again);
 	run(claims_and_their_timers_outlast_snapshots);
+	run(renewal_in_a_snapshot_restarts_the_timer);
 	run(renewed_claim_from_a_snapshot_expires_on_all_nodes);
 	run(lock_ends_with_the_log_of_its_group);
 	run(candidate_reads_no_log_without_locks);
