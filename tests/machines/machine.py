@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 """
-This module gives powercut.py and pause.py their virtual machines, each of which has a journal. The
-environment variable MACHINES says how many machines there are.
+This module gives powercut.py and pause.py their virtual machines, each of which has a disk for its
+journal and a disk for its snapshots. The environment variable MACHINES says how many there are.
 
 A boot takes long under emulation. So only one machine really boots, and its memory is saved before
-the machine has opened its disk. Every later start of a machine loads this saved memory.
+the machine has opened its disks. Every later start of a machine loads this saved memory.
 
 Both programs take the same arguments:
 
@@ -63,15 +63,17 @@ class Machine:
         self.node = node
         self.processes = []
         self.faults = ''
-        with open(f'disk.{node}', 'wb') as disk:
-            disk.truncate(16 << 20)
+        for name in 'disk', 'files':
+            with open(f'{name}.{node}', 'wb') as disk:
+                disk.truncate(16 << 20)
+        subprocess.run(['/sbin/mkfs.ext4', '-q', f'files.{node}'], check=True)
 
-    def start_disk(self):
+    def start_disk(self, name):
         """
         Returns the disk for QEMU. A lossy disk is served by nbdkit, which keeps writes in a cache
         until the next flush. Killing nbdkit loses all writes that were not flushed.
         """
-        disk, path = f'disk.{self.node}', f'nbd.{self.node}'
+        disk, path = f'{name}.{self.node}', f'nbd.{name}.{self.node}'
         if DISKS == 'plain':
             return disk
         if os.path.exists(path):
@@ -88,7 +90,8 @@ class Machine:
             -cpu qemu64 -m 192 -initrd initramfs -serial file:dmesg.{self.node}
             -netdev socket,id=net,udp=127.0.0.1:{PORT},localaddr=127.0.0.1:0
             -device virtio-net-pci,netdev=net
-            -drive file={self.faults}{self.start_disk()},format=raw,if=virtio
+            -drive file={self.faults}{self.start_disk('disk')},format=raw,if=virtio
+            -drive file={self.start_disk('files')},format=raw,if=virtio
             -device vmgenid,guid=auto -device virtio-serial-pci -device virtserialport,chardev=shell
             -device virtserialport,chardev=client -mon chardev=qmp,mode=control'''.split()
         self.processes.insert(0, subprocess.Popen(
@@ -158,6 +161,7 @@ class Machine:
         self.wait_running()
         self.begin(f'''ip link set eth0 address 52:54:00:00:00:0{n} && ip link set eth0 up &&
             ip address add 10.0.0.{n}/24 dev eth0 && {first} &&
+            mount -t ext4 /dev/vdb /var/lib/paxos &&
             echo '{conf}' | paxosctl group sync - keep && (paxosctl leader run g >/run.log 2>&1 &)''')
 
 

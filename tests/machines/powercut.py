@@ -2,12 +2,15 @@
 # SPDX-License-Identifier: GPL-2.0
 """
 The main test that tests/machines/powercut runs. This program is the client. It sends values to
-"paxosctl propose" in one machine, and keeps the acknowledgements outside of all machines. While
+"paxosctl propose" in one machine, and keeps the acknowledgements outside of all machines. In each
+machine, examples/kv.c applies the values and saves snapshots, and the helper trims the log. While
 values are in flight, this program kills the QEMU processes of one machine, of a majority, or of all
 machines. Then it starts those machines again. The program exits with 1 if an acknowledged value is
-missing afterwards, or if the running hashes of the nodes differ. machine.py explains the arguments.
+missing afterwards, if a node has trimmed more than its snapshot covers, or if the running hashes of
+the nodes differ. machine.py explains the arguments.
 """
 import base64
+import json
 import os
 import random
 import sys
@@ -16,21 +19,58 @@ import time
 from machine import COUNT, DIRECTORY, NODES, PATIENCE, SEED, Machine, boot, start, wait_until
 
 IN_FLIGHT = 16      # values without an acknowledgement
-KEPT = 400          # instances that a trim keeps; the running hash still checks the trimmed ones
+SAVES = 1 / 20      # share of the values that make the application save a snapshot
+
+
+def trim_point(machine):
+    return machine.show('group show g')[0]['trim']
+
+
+def start_programs(victims):
+    """Start the helper and the application. Check the disks first, because a helper mends them."""
+    for machine in victims:
+        if trim := trim_point(machine):
+            text = machine.run('paxosctl -j snapshot show g 2>/dev/null || echo []')
+            if not any(snapshot['instance'] >= trim for snapshot in json.loads(text)):
+                sys.exit(f'LOST: node {machine.node} has no snapshot up to its trim point {trim}')
+    for machine in victims:
+        machine.begin('paxosctl group set g trim after-snapshot 2>/dev/null && '
+                      '(paxosctl snapshot run g >/helper.log 2>&1 & echo $! >/helper.pid; '
+                      'kv g >/kv.log 2>&1 &)')
+    for machine in victims:
+        machine.end()
+
+
+def restart(victims):
+    start(victims)
+    start_programs(victims)
 
 
 def cut_under_load(draw, cut, victims):
-    """Returns a dict that maps instances to their acknowledged values."""
-    machine = victims[0]
-    values = [f'cut {cut} value {i} ' + 'x' * draw.choice([0, 0, 0, 500, 5000])
-              for i in range(draw.randrange(1, 100) + IN_FLIGHT)]
-    answers = []
+    """
+    Propose values until a victim has trimmed some of them, and cut the power a little later.
+    Returns a dict that maps instances to their acknowledged values.
+    """
+    machine, values, answers = victims[0], [], []
+    begin = machine.show('group show g')[0]['prefix']
+    more, pause, mix = draw.randrange(40), draw.random() * 0.02, random.Random(draw.random())
+
+    def propose(count):
+        for _ in range(count):
+            if len(values) >= IN_FLIGHT:
+                answers.append(machine.client.receive())
+            values.append('save' if mix.random() < SAVES else
+                          f'put {cut}.{len(values)} ' + 'x' * mix.choice([0, 0, 0, 500, 5000]))
+            machine.client.send(values[-1])
+
+    def has_trimmed():
+        propose(IN_FLIGHT)
+        return trim_point(victims[-1]) > begin
+
     machine.run(f'(paxosctl propose g - timeout {PATIENCE}000 <>/client >&0 2>&0 &)')
-    for i, value in enumerate(values):
-        if i >= IN_FLIGHT:
-            answers.append(machine.client.receive())
-        machine.client.send(value)
-    time.sleep(draw.random() * 0.02)
+    wait_until('a trim', has_trimmed)
+    propose(IN_FLIGHT + more)
+    time.sleep(pause)
     for victim in victims:
         victim.power_off()
     answers.extend(iter(machine.client.receive, ''))
@@ -61,8 +101,11 @@ def settle():
     wait_until('equal logs', all_agree)
 
 
-def check_log(machine, first):
+def check_log(machine):
+    machine.run('kill -STOP $(cat /helper.pid)')
+    first = trim_point(machine) + 1
     log = {entry['instance']: entry for entry in machine.show(f'log show g from {first}')}
+    machine.run('kill -CONT $(cat /helper.pid)')
     for instance, value in acknowledged.items():
         if instance >= first and \
                 base64.b64decode(log.get(instance, {}).get('value', '')).decode() != value:
@@ -70,7 +113,18 @@ def check_log(machine, first):
     for instance, entry in log.items():
         if hashes.setdefault(instance, entry['hash']) != entry['hash']:
             sys.exit(f'LOST: node {machine.node} has another hash at instance {instance}')
-    return max(log)
+
+
+def check_state(victims):
+    """The application's state must contain every acknowledged value, trimmed or not."""
+    instance = int(victims[0].run(f'paxosctl propose g save timeout {PATIENCE}000').split()[1])
+    for machine in victims:
+        wait_until('a snapshot',
+                   lambda: machine.show('snapshot show g')[0]['instance'] >= instance)
+        pairs = set(machine.run(r"paxosctl snapshot read g | tr '\0' '\n'").split('\n'))
+        for value in acknowledged.values():
+            if value.startswith('put ') and value.removeprefix('put ') not in pairs:
+                sys.exit(f'LOST: the state of node {machine.node} lacks {value[:20]}')
 
 
 def check_failed_flush(machine):
@@ -84,15 +138,15 @@ def check_failed_flush(machine):
         file.write('[inject-error]\nevent = "flush_to_disk"\nstate = "29"\niotype = "flush"\n'
                    'errno = "5"\nonce = "on"\n')
     machine.faults = 'blkdebug:faults:'
-    start([machine])
+    restart([machine])
     for i in range(40):
-        answer = machines[0].run(f'paxosctl propose g flush{i} timeout {PATIENCE}000')
-        acknowledged[int(answer.removeprefix('instance '))] = f'flush{i}'
+        answer = machines[0].run(f'paxosctl propose g "put flush{i}" timeout {PATIENCE}000')
+        acknowledged[int(answer.removeprefix('instance '))] = f'put flush{i}'
     wait_until('state failed', lambda: 'state failed' in machine.run('paxosctl group show g'))
     machine.power_off()
     machine.check_kernel()
     machine.faults = ''
-    start([machine])
+    restart([machine])
     settle()
     print(f'a failed flush silenced node {machine.node} until its restart')
 
@@ -110,26 +164,25 @@ def check_clone(machine):
 
 
 def main():
-    draw, checked, trimmed = random.Random(int(SEED)), 1, 0
+    draw = random.Random(int(SEED))
     boot(machines)
+    start_programs(machines)
     settle()
     for cut in range(1, int(COUNT) + 1):
         victims = draw.sample(machines, (3, 5, 1)[cut % 3])
         for instance, value in cut_under_load(draw, cut, victims).items():
             if acknowledged.setdefault(instance, value) != value:
                 sys.exit(f'LOST: instance {instance} was acknowledged twice')
-        start(victims)
+        restart(victims)
         settle()
-        checked = check_log(victims[-1], checked)
-        if checked > trimmed + KEPT + 100:
-            trimmed = checked - KEPT
-            for machine in machines:
-                machine.run(f'paxosctl log trim g to {trimmed} force')
+        check_log(victims[-1])
+        check_state(victims[-1:])
         print(f'cut {cut}: nodes', *sorted(m.node for m in victims),
               f'are back, with {len(acknowledged)} acknowledged values', flush=True)
     check_failed_flush(machines[1])
     for machine in machines:
-        check_log(machine, trimmed + 1)
+        check_log(machine)
+    check_state(machines)
     check_clone(machines[0])
 
 
