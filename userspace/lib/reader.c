@@ -20,6 +20,9 @@
  */
 #define SNAPSHOT_DUE	0.25
 
+/* A busy reader looks at this interval, in microseconds, whether a member waits for a snapshot. */
+#define READER_LISTEN	20000
+
 /* A step reads at most this many entries, so that its caller can renew locks in between. */
 #define READER_CHUNK	1024
 
@@ -328,6 +331,8 @@ static int reader_load(struct reader *r)
 	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA, "the snapshot in %s has only sessions",
 			       r->st.dir);
+	if (rc == -ENODATA && reader_instance(r) < r->st.group.trim)
+		store_note_application(&r->st);
 	if (!rc) {
 		rc = snapshot_read_sessions(&s, r->sessions) ? :
 		     snapshot_read_state(&s, r->app.load, r->data);
@@ -387,19 +392,30 @@ static void reader_check_file(struct reader *r)
 		r->saved = 0;
 }
 
+/* A member with a smaller log and no application needs a snapshot before one is due here. */
+static bool reader_is_asked(struct reader *r)
+{
+	const uint64_t now = nl_now();
+
+	if (now - r->listened_at < READER_LISTEN)
+		return false;
+	r->listened_at = now;
+	return store_save_is_asked(&r->st);
+}
+
 /*
  * Is it time to save a snapshot? The first snapshot is due at once, because it shows the helper
  * that the node has an application. Until then, the helper might make snapshots that lack the
  * application's state.
  */
-static bool reader_is_due(const struct reader *r)
+static bool reader_is_due(struct reader *r)
 {
 	const uint64_t instance = reader_instance(r);
 	const struct paxosnl_group *g = &r->st.group;
 
 	if (!r->app.save || r->unsaved || instance == r->saved || instance > g->prefix)
 		return false;
-	return !r->saved ||
+	return !r->saved || reader_is_asked(r) ||
 	       (double)g->log_used * (double)(instance - r->saved) >=
 	       SNAPSHOT_DUE * (double)g->log_size * (double)(g->prefix - g->trim);
 }

@@ -37,6 +37,7 @@ struct origin {
  * @broken: error that left the application's state unknown, 0 = none
  * @saved: instance of the last snapshot that contains the application's state, 0 = none
  * @checked_at: when the reader last looked for the snapshot file or failed to save, in microseconds
+ * @listened_at: when the reader last looked whether a member waits for a snapshot, in microseconds
  * @unsaved: error of the last attempt to save, 0 = none
  * @origin: identifies the log that the reader has read
  */
@@ -51,6 +52,7 @@ struct reader {
 	int broken;
 	uint64_t saved;
 	uint64_t checked_at;
+	uint64_t listened_at;
 	int unsaved;
 	struct origin origin;
 };

@@ -163,6 +163,14 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state
 	       void *data);
 int store_install(struct store *st, const struct snapshot *s);
 
+/* want.c: who waits for the state of an application */
+
+void store_ask_save(const struct store *st);
+bool store_save_is_asked(const struct store *st);
+bool store_save_is_overdue(const struct store *st);
+void store_note_application(const struct store *st);
+bool store_lacks_state(const struct store *st, const struct snapshot *s);
+
 /* reader.c: the log after a snapshot */
 
 int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,

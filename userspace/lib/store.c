@@ -112,6 +112,9 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 
 	if (error != -EBADMSG && error != -EIO)
 		return store_error(st, error, "read", "snapshot");
+	/* @s->has_state can be trusted only if the index is intact. */
+	if (s->base && s->has_state)
+		store_note_application(st);
 	/*
 	 * If the store is already locked, the holder of the lock may be replacing the snapshot
 	 * right now. In that case do not rename the file.
@@ -220,6 +223,8 @@ static int store_rename(struct store *st, const char *file, int fd)
 
 	if (fsync(fd) || rename(store_path(st, file, from), store_path(st, "snapshot", to)))
 		return -errno;
+	/* A member that needs a still newer snapshot asks again. */
+	unlink(store_path(st, "wanted", to));
 	return store_sync(st->dir);
 }
 

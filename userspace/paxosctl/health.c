@@ -3,6 +3,7 @@
  * paxosctl group health: tell whether a group works, and list its faults.
  */
 #include "paxosctl.h"
+#include "snapshot.h"
 
 /*
  * Report a fault if no message has come from the leader for this time, in ms. On the leader, report
@@ -100,6 +101,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	struct health h = { .ctl = ctl };
 	struct paxosnl_group group;
 	const char *name;
+	struct store st;
 	int rc;
 
 	rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
@@ -130,6 +132,9 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 		health_fault(&h, NEEDS_SNAPSHOT, 0);
 	else if (snapshot_is_missing(ctl, name))
 		health_fault(&h, "no snapshot has the state of the trimmed entries: save one on any node",
+			     0);
+	if (!store_init(&st, ctl->nl, name) && store_save_is_overdue(&st))
+		health_fault(&h, "a member waits for a newer snapshot: let the application save one",
 			     0);
 	if (helper_is_missing(ctl, name))
 		health_fault(&h, "nothing trims the log: start \"paxosctl snapshot run\"", 0);

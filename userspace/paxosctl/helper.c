@@ -5,7 +5,8 @@
  * this node's snapshot to members that ask for it.
  *
  * The helper does most of its work in rounds, one round each second. The log is called crowded if
- * it is more than five eighths full. A crowded log is also trimmed between rounds.
+ * it is more than five eighths full. For a crowded log, the helper also trims and fetches snapshots
+ * between rounds.
  */
 #include <endian.h>
 #include <errno.h>
@@ -33,11 +34,9 @@
 #define IDLE_MIN	2000
 #define IDLE_DEFAULT	600000
 
-/*
- * If the log is crowded and the application saves no snapshot for this many rounds, fetch a
- * snapshot from a member.
- */
-#define STUCK_ROUNDS	10
+#define ASK_MIN		20	/* shortest time between two requests for a newer snapshot */
+#define ASK_OWN		3000	/* wait for this node's application before asking a member */
+#define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define SHARE_DEFAULT	5	/* percent */
 
 /**
@@ -54,7 +53,11 @@
  * @hurries: true if transfers no longer pause. It is set when the members have trimmed entries that
  *	follow the snapshot at @fetching.
  * @lacked: the node needed a snapshot in the last round
- * @stuck: number of consecutive rounds in which helper_is_stuck() was true
+ * @stateless: in the last round, the node lacked the state of its application
+ * @copied: instance of the snapshot that the helper last fetched, or found at its start. Any other
+ *	snapshot shows that the application runs on this node.
+ * @wants_since: since when the node has wanted a newer snapshot, 0 = it wants none
+ * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
@@ -73,7 +76,10 @@ struct helper {
 	uint64_t fetching;
 	bool hurries;
 	bool lacked;
-	uint64_t stuck;
+	bool stateless;
+	uint64_t copied;
+	uint64_t wants_since;
+	uint64_t asks_at;
 	uint64_t highest;
 	uint64_t rose_at;
 	uint64_t limit;
@@ -202,7 +208,7 @@ static void helper_check_overtaken(struct helper *h, const struct members *m)
 }
 
 /* Does the node still need a snapshot? The application may have saved one during the transfer. */
-static bool helper_still_lacks(struct helper *h)
+static bool helper_still_needs(struct helper *h)
 {
 	struct snapshot s;
 	bool lacks;
@@ -210,9 +216,10 @@ static bool helper_still_lacks(struct helper *h)
 	if (store_init(&h->st, h->st.nl, h->st.name))
 		return false;
 	store_find(&h->st, &s);
-	lacks = h->st.group.needs_snapshot || store_covered(&h->st, &s) < h->st.group.trim;
+	lacks = h->st.group.needs_snapshot || store_covered(&h->st, &s) < h->st.group.trim ||
+		store_lacks_state(&h->st, &s);
 	snapshot_close(&s);
-	return lacks;
+	return lacks || helper_is_stuck(h);
 }
 
 /*
@@ -220,7 +227,8 @@ static bool helper_still_lacks(struct helper *h)
  *
  * A transfer competes with the group for a link, a disk or a CPU. So while the group decides
  * values, make a pause that is proportional to @took, the transfer time of the last blocks. With
- * the default share of 5 percent, the pause is 19 times @took.
+ * the default share of 5 percent, the pause is 19 times @took. Do not pause if the log is filling,
+ * because a full log slows the group more than a transfer does.
  */
 static bool helper_pause(uint64_t took, void *data)
 {
@@ -228,9 +236,10 @@ static bool helper_pause(uint64_t took, void *data)
 	const struct members m = helper_members(h);
 
 	helper_check_overtaken(h, &m);
-	if (!h->hurries && now_ms() - h->rose_at < ROUND && !stop_asked())
+	if (!h->hurries && !group_filling(&h->st.group) && now_ms() - h->rose_at < ROUND &&
+	    !stop_asked())
 		usleep((useconds_t)MIN(took * (100 - h->share) / h->share, 1000 * PAUSE_MAX));
-	return stop_asked() || (!helper_still_lacks(h) && !helper_is_stuck(h));
+	return stop_asked() || !helper_still_needs(h);
 }
 
 static void helper_install(struct helper *h, const struct snapshot *s)
@@ -261,10 +270,14 @@ static const char *helper_why(int error)
 	}
 }
 
-/* Get a snapshot whose instance is at least @least. Returns false if the transfer has failed. */
-static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, uint64_t least)
+/*
+ * Get a snapshot whose instance is at least @least, with an application's state if @state is true.
+ * Returns false if the transfer has failed.
+ */
+static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, uint64_t least,
+			 bool state)
 {
-	struct transfer t = { .pause = helper_pause, .data = h };
+	struct transfer t = { .needs_state = state, .pause = helper_pause, .data = h };
 	struct snapshot s = { .fd = -1 };
 	struct print *p;
 	int rc;
@@ -281,6 +294,9 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	}
 	if (t.fd >= 0)
 		close(t.fd);
+	/* The first answer is often no, because the request makes the application there save. */
+	if (rc == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET)
+		return false;
 	if (rc && rc != -EINTR && rc != h->errors[source->node - 1])
 		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
 		     helper_why(rc));
@@ -289,6 +305,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 		helper_complain(h, "keep the snapshot");
 		rc = -EIO;
 	} else if (!rc) {
+		h->copied = s.instance;
 		print_number(helper_event(h, "fetched", s.instance), "bytes", "bytes", t.received);
 		helper_event_end(h);
 		if (h->st.group.needs_snapshot)
@@ -301,20 +318,72 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 /*
  * Ask one member after another for a snapshot, until a transfer succeeds. If this node has fallen
  * behind, the snapshot must be so recent that a member still has the entries that follow it.
+ * Returns false if no member has helped.
  */
-static void helper_fetch_any(struct helper *h)
+static bool helper_fetch_any(struct helper *h, uint64_t least, bool state)
 {
 	const struct paxosnl_group *g = &h->st.group;
-	uint64_t least = g->trim + !h->lacked;
 	struct members m;
 
 	for (h->failed = 0; !stop_asked(); h->failed |= 1ull << (m.source.node - 1)) {
 		m = helper_members(h);
 		if (g->needs_snapshot)
 			least = MAX(g->prefix + 1, m.trim == UINT64_MAX ? 0 : m.trim);
-		if (!m.source.node || helper_fetch(h, &m.source, least))
-			return;
+		if (!m.source.node)
+			break;
+		if (helper_fetch(h, &m.source, least, state) || !helper_still_needs(h))
+			return true;
 	}
+	return false;
+}
+
+/*
+ * Is this node's application about to replace the snapshot @s? That is cheaper than a transfer,
+ * after which the application would have to load its whole state.
+ */
+static bool helper_expects_save(struct helper *h, const struct snapshot *s)
+{
+	int lock;
+
+	if (s->has_state && s->instance != h->copied && now_ms() - h->wants_since < ASK_OWN)
+		return true;
+	lock = store_lock(&h->st, "lock", LOCK_SH | LOCK_NB);
+	if (lock >= 0)
+		close(lock);
+	return lock == -EWOULDBLOCK;
+}
+
+/*
+ * Fetch a snapshot with an application's state if helper_is_stuck() is true, or if the node has
+ * lost that state. Ask at once, because a busy group fills the rest of the log within moments.
+ * Then back off, up to one request a round.
+ */
+static void helper_renew(struct helper *h)
+{
+	const uint64_t now = now_ms();
+	struct snapshot s;
+	uint64_t least;
+	bool waits;
+
+	if (now < h->asks_at)
+		return;
+	h->stateless = h->stateless && helper_still_needs(h);
+	if (h->st.group.needs_snapshot || !(h->stateless || helper_is_stuck(h))) {
+		h->wants_since = 0;
+		return;
+	}
+	h->wants_since = h->wants_since ? : now;
+	store_find(&h->st, &s);
+	waits = helper_expects_save(h, &s);
+	/* The store refuses a snapshot below its present one, even if that one has no state. */
+	least = MAX(h->st.group.trim + !h->stateless, s.instance);
+	snapshot_close(&s);
+	if (!waits && helper_fetch_any(h, least, true)) {
+		h->stateless = false;
+		h->wants_since = 0;
+		return;
+	}
+	h->asks_at = now_ms() + MIN(ASK_MIN + (now - h->wants_since) / 2, ROUND);
 }
 
 /*
@@ -325,9 +394,6 @@ static void helper_fetch_any(struct helper *h)
  *
  * If the node still needs a snapshot, wait one round before fetching one. A member may still have
  * the missing instances, and may just not have answered yet.
- *
- * Also fetch a snapshot after every STUCK_ROUNDS rounds in which helper_is_stuck() was true. With a
- * newer snapshot from a member, this node can trim its log again.
  */
 static void helper_catch_up(struct helper *h)
 {
@@ -337,14 +403,17 @@ static void helper_catch_up(struct helper *h)
 	const bool lacks = g->needs_snapshot || store_covered(&h->st, &s) < g->trim;
 	char path[PATH_MAX];
 
-	h->stuck = helper_is_stuck(h) ? h->stuck + 1 : 0;
+	if (s.has_state)
+		store_note_application(&h->st);
+	h->stateless = (!rc || rc == -ENODATA) && store_lacks_state(&h->st, &s);
 	if (rc && rc != -ENODATA)
 		helper_complain(h, "read the snapshot");
 	else if (store_covered(&h->st, &s) > g->prefix)
 		helper_install(h, &s);
-	else if (lacks ? h->lacked : h->stuck && !(h->stuck % STUCK_ROUNDS))
-		helper_fetch_any(h);
-	else if (!lacks && !h->stuck && !access(store_path(&h->st, "partial", path), F_OK) &&
+	else if (lacks && h->lacked)
+		helper_fetch_any(h, g->trim, false);
+	else if (!lacks && !h->stateless && !h->wants_since &&
+		 !access(store_path(&h->st, "partial", path), F_OK) &&
 		 helper_members(h).lowest <= g->prefix)
 		unlink(path);
 	h->lacked = lacks;
@@ -410,6 +479,9 @@ static uint64_t helper_unkept(struct helper *h)
  * - All members that are up have the entry. So a member that installs a snapshot still finds the
  *   entries that follow it.
  *
+ * If the node waits for the state of its application, trim only a crowded log. A member's snapshot
+ * is of no use once the trim point has passed it.
+ *
  * The kernel checks that a quorum has the entries that are trimmed. P22
  */
 static void helper_trim(struct helper *h, bool round)
@@ -426,6 +498,8 @@ static void helper_trim(struct helper *h, bool round)
 	limit = helper_unkept(h);
 	if (store_has_application(&h->st, &s))
 		limit = MIN(limit, store_covered(&h->st, &s));
+	if (!crowded && store_lacks_state(&h->st, &s))
+		limit = 0;
 	if (limit > g->trim)
 		to = crowded ? helper_oldest(h) : helper_members(h).lowest;
 	to = MIN(to, crowded ? limit : MIN(limit, h->limit));
@@ -521,8 +595,12 @@ static int helper_loop(struct helper *h, pid_t listener)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	uint64_t round_at = 0;
+	struct snapshot s;
 	bool round, busy;
 
+	store_find(&h->st, &s);
+	h->copied = s.instance;
+	snapshot_close(&s);
 	while (!stop_asked()) {
 		if (store_init(&h->st, h->st.nl, h->st.name))
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
@@ -536,6 +614,8 @@ static int helper_loop(struct helper *h, pid_t listener)
 			helper_catch_up(h);
 			round_at = now_ms() + ROUND;
 		}
+		if (g->has_identity)
+			helper_renew(h);
 		busy = g->trim_policy != PAXOS_TRIM_MANUAL && now_ms() - h->rose_at < ROUND;
 		poll(NULL, 0, busy ? LOOK_BUSY : LOOK_IDLE);
 	}

@@ -309,14 +309,15 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	if (to < s.instance)
 		reader_keep_sessions(&st, to);
 	snapshot_close(&s);
-	if (covered)
-		return store_flush(&st) ? snapshot_fail(&st, -EIO, "save") : EXIT_DONE;
-	if (st.group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT) {
+	if (!covered && st.group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT) {
 		fail("no snapshot of \"%s\" covers instance %" PRIu64, name, to);
 		return EXIT_REFUSED;
 	}
-	rc = paxosnl_snapshot_save(ctl->nl, name, to, NULL, NULL);
-	return rc && rc != -EEXIST ? snapshot_fail(&st, rc, "save") : EXIT_DONE;
+	rc = covered ? -EEXIST : paxosnl_snapshot_save(ctl->nl, name, to, NULL, NULL);
+	/* Another program has saved the snapshot, and may not have flushed the directory yet. */
+	if (rc == -EEXIST)
+		rc = store_flush(&st) ? -EIO : 0;
+	return rc ? snapshot_fail(&st, rc, "save") : EXIT_DONE;
 }
 
 /**
@@ -338,7 +339,8 @@ bool snapshot_is_missing(struct ctl *ctl, const char *name)
 	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
 		return false;
 	rc = store_find(&st, &s);
-	missing = (!rc || rc == -ENODATA) && store_covered(&st, &s) < st.group.trim;
+	missing = (!rc || rc == -ENODATA) &&
+		  (store_lacks_state(&st, &s) ? 0 : store_covered(&st, &s)) < st.group.trim;
 	snapshot_close(&s);
 	return missing;
 }

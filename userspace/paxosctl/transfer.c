@@ -136,17 +136,24 @@ static int transfer_make(struct store *st, struct snapshot *s)
 	return rc;
 }
 
-/* Open a snapshot for a receiver. @s is left closed if no snapshot of this node meets @want. */
+/*
+ * Open a snapshot for a receiver. @s is left closed if no snapshot of this node meets @want. The
+ * application is then asked for one, so that the receiver's next attempt succeeds.
+ */
 static void transfer_choose(struct store *st, const struct transfer_want *want, struct snapshot *s)
 {
+	const uint64_t least = be64toh(want->least);
 	int rc = store_find(st, s);
 
 	if ((!rc || rc == -ENODATA) && !store_has_application(st, s)) {
 		snapshot_close(s);
 		rc = want->state ? -ENODATA : transfer_make(st, s);
 	}
-	if (rc || s->instance < be64toh(want->least) || (want->state && !s->has_state))
-		snapshot_close(s);
+	if (!rc && s->instance >= least && (!want->state || s->has_state))
+		return;
+	snapshot_close(s);
+	if (least <= st->group.prefix)
+		store_ask_save(st);
 }
 
 static int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
@@ -240,7 +247,7 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 	int rc;
 
 	store_find(st, s);
-	want.state = htobe64(store_has_application(st, s));
+	want.state = htobe64(t->needs_state || store_has_application(st, s));
 	snapshot_close(s);
 	rc = transfer_greet(t, st) ? : transfer_put(t, &want, sizeof(want)) ? :
 	     transfer_get(t, &length, sizeof(length));

@@ -24,6 +24,8 @@ struct transfer_hello {
  * struct transfer - one end of a connection
  * @fd: the socket
  * @source: this end is the source, which sends the snapshot; the other end is the receiver
+ * @needs_state: the receiver takes only a snapshot with an application's state, even if its present
+ *	snapshot and its trim policy do not demand one
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
  * @received: total size in bytes of the blocks that came over this connection
@@ -34,6 +36,7 @@ struct transfer_hello {
 struct transfer {
 	int fd;
 	bool source;
+	bool needs_state;
 	struct transfer_key key;
 	uint64_t messages;
 	uint64_t received;

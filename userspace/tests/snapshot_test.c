@@ -607,6 +607,51 @@ static void each_transfer_gets_another_nonce_from_the_source(void)
 	check(!transfer(&first) && !transfer(&second) && first.nonce != second.nonce);
 }
 
+static void refused_receiver_makes_the_application_save(void)
+{
+	struct reader *r;
+
+	begin();
+	check(!reader_open(&r, nl, "g", &application, NULL));
+	fill(1);
+	check(!catch_up(r));
+	fill(2);
+	check(transfer(&(struct line){ .least = 3 }) == -ENODATA);
+	group.node = 1;
+	check(!catch_up(r) && saved() == 1);
+	check(transfer(&(struct line){ .least = 2 }) == -ENODATA);
+	group.node = 1;
+	usleep(50000);
+	check(!catch_up(r) && saved() == 2);
+	fill(3);
+	usleep(50000);
+	check(!catch_up(r) && saved() == 2);
+	reader_close(r);
+}
+
+static void sessions_do_not_hide_the_loss_of_a_state(void)
+{
+	struct ctl ctl = { .nl = nl };
+
+	begin();
+	group.trim_policy = PAXOS_TRIM_KEEP;
+	fill(1);
+	check(!restart(&application));
+	flip("snapshot", 1);
+	check(restart(&application) == -EBADMSG);
+	fill(2);
+	trim(NULL);
+	check(snapshot_is_missing(&ctl, "g"));
+	trim(save);
+	check(!snapshot_is_missing(&ctl, "g"));
+	/* A later group with this name has no application, until one waits for its state. */
+	group.identity[0]++;
+	group.trim = 0;
+	trim(NULL);
+	check(!snapshot_is_missing(&ctl, "g"));
+	check(restart(&application) == -ENODATA && snapshot_is_missing(&ctl, "g"));
+}
+
 static void source_without_an_application_sends_its_latest_sessions(void)
 {
 	begin();
@@ -643,6 +688,8 @@ int main(void)
 	run(blocks_are_not_trusted_after_a_failed_flush);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(each_transfer_gets_another_nonce_from_the_source);
+	run(refused_receiver_makes_the_application_save);
+	run(sessions_do_not_hide_the_loss_of_a_state);
 	run(source_without_an_application_sends_its_latest_sessions);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }
