@@ -745,13 +745,16 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 
 static bool needs_answers(struct paxos_core *core)
 {
-	u8 node;
+	u64 members;
 
 	if (!paxos_core_has_identity(core))
 		return true;
-	for (node = 1; node <= PAXOS_NODE_MAX; node++)
-		if (paxos_core_peer(core, node)->present && !paxos_core_peer(core, node)->heard)
+	for (members = core->members; members; members &= members - 1) {
+		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
+
+		if (!peer->heard || paxos_flow_is_doubtful(core, &peer->flow))
 			return true;
+	}
 	return false;
 }
 

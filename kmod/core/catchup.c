@@ -129,8 +129,10 @@ static void catchup_begin(struct paxos_core *core, u8 source)
 
 	memset(c->request, 0, sizeof(c->request));
 	c->next = core->log.prefix + 1;
-	c->retry_ms = source ? paxos_flow_timeout(core, &paxos_core_peer(core, source)->flow) :
-			       paxos_core_retry_ms(core);
+	c->retry_ms = paxos_core_retry_ms(core);
+	if (source)
+		c->retry_ms = min_t(u32, paxos_flow_timeout(core, &core->peer[source - 1].flow),
+				    PAXOS_RETRY_MAX_MS);
 	c->source = source;
 	c->several = false;
 	c->source_chosen = false;

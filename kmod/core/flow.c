@@ -91,6 +91,13 @@ u32 paxos_flow_timeout(const struct paxos_core *core, const struct paxos_flow *f
 	return max(paxos_core_retry_ms(core), rtt + max(f->rttvar, rtt / 2));
 }
 
+/* Does the timeout rest on old, long round trips? One late answer would lengthen it for good. */
+bool paxos_flow_is_doubtful(const struct paxos_core *core, const struct paxos_flow *f)
+{
+	return paxos_flow_timeout(core, f) > max_t(u32, PAXOS_RETRY_MS, 2U * f->base) &&
+	       flow_elapsed(core, f->sampled_at) >= PAXOS_HELLO_MS / 2;
+}
+
 /* Get the shortest timeout within which a quorum of the voters should vote. O(voters^2) */
 u32 paxos_flow_quorum_timeout(const struct paxos_core *core)
 {
@@ -338,7 +345,9 @@ static u32 sample_rtt(struct paxos_core *core, struct paxos_flow *f, u16 rtt)
 {
 	const u32 mean = paxos_flow_rtt(f);
 
-	if (!f->sampled) {
+	f->sampled_at = (u32)core->now;
+	/* Start anew if even the fastest answer so far was an outlier. */
+	if (!f->sampled || (f->base > PAXOS_RETRY_MS && rtt < f->base / 4)) {
 		f->sampled = true;
 		f->srtt = 8U * rtt;
 		f->rttvar = 2U * rtt;

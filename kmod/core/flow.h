@@ -81,6 +81,7 @@ void paxos_flow_asked(struct paxos_core *core, u64 nodes);
 void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number);
 void paxos_flow_lost(struct paxos_core *core, u8 node);
 u32 paxos_flow_timeout(const struct paxos_core *core, const struct paxos_flow *f);
+bool paxos_flow_is_doubtful(const struct paxos_core *core, const struct paxos_flow *f);
 u32 paxos_flow_quorum_timeout(const struct paxos_core *core);
 u64 paxos_flow_deadline(const struct paxos_core *core);
 

@@ -122,6 +122,7 @@ struct paxos_mark {
  * @local_binds: @local is the limit that determines @room
  * @held: @local has stopped the last step that sent values
  * @sent_at: time when @sent last rose
+ * @sampled_at: time of the last measured round trip
  * @acked_at: time when an answer last raised @acked
  * @unmarked_at: time when the first byte after @marked was sent
  * @paced_at: time when @credit was last refilled
@@ -158,6 +159,7 @@ struct paxos_flow {
 	bool local_binds;
 	bool held;
 	u32 sent_at;
+	u32 sampled_at;
 	u32 acked_at;
 	u32 unmarked_at;
 	u32 paced_at;

@@ -87,9 +87,21 @@ static bool append_slot(const struct paxos_slot *slot, struct paxos_out *out,
 }
 
 /*
+ * May @slot follow @n long values of @bytes in an ACCEPT? A short value may not, because the voter
+ * would answer it first, and the long values would then seem lost. Fragments that do not leave in
+ * this step take a place in the queue for each voter.
+ */
+static bool takes_long(const struct paxos_core *core, u64 to, const struct paxos_slot *slot, u64 n,
+		       int bytes)
+{
+	return slot->vval->length > PAXOS_INLINE_MAX &&
+	       bytes + (int)slot->vval->length <= max(paxos_flow_room(core, to), BATCH_BYTES) &&
+	       (n + 1) * hweight64(to) <= PAXOS_TRANSFER_QUEUE - core->transfer.n;
+}
+
+/*
  * Send one ACCEPT that begins with @slot, and the fragments of its long values. Returns the
- * instance after the last one in the ACCEPT. No short value follows a long one, because the voter
- * would answer it first, and the long value would then seem lost.
+ * instance after the last one in the ACCEPT.
  */
 static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *slot, bool kept,
 		      struct paxos_outbox *ob)
@@ -107,9 +119,7 @@ static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *
 			bytes += (int)slot->vval->length;
 		}
 		slot = ++s < core->grant.next ? find_proposed(core, s) : NULL;
-		if (!slot || (first_long && (slot->vval->length <= PAXOS_INLINE_MAX ||
-					     bytes + (int)slot->vval->length >
-					     max(paxos_flow_room(core, to), BATCH_BYTES))))
+		if (!slot || (first_long && !takes_long(core, to, slot, s - first_long, bytes)))
 			break;
 	}
 	paxos_flow_charge(core, to, out->size);

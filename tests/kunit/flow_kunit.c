@@ -123,6 +123,22 @@ static void longer_route_becomes_the_base(struct kunit *test)
 	KUNIT_EXPECT_GT(test, paxos_flow_timeout(&node->core, f), PAXOS_RETRY_MS);
 }
 
+static void late_first_answer_is_measured_again(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 2);
+	struct paxos_flow *f = flow_to(core, 1);
+
+	f->sampled = false;
+	f->n_marks = 0;
+	paxos_flow_asked(core, paxos_node_bit(1));
+	core->now += 700;
+	paxos_flow_answered(core, 1, PAXOS_WIRE_HELLO, core->nonce);
+	KUNIT_EXPECT_GT(test, paxos_flow_timeout(core, f), 2000);
+	cluster_pass(c, 4000);
+	KUNIT_EXPECT_EQ(test, paxos_flow_timeout(core, f), PAXOS_RETRY_MS);
+}
+
 static void long_path_spreads_the_window(struct kunit *test)
 {
 	struct cluster_node *node = new_sender(test);
@@ -237,6 +253,25 @@ static void long_value_leaves_in_portions(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 5 * 32);
 }
 
+/* cluster_step() fails the test if the queue overflows. */
+static void large_window_does_not_overflow_the_queue(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 5);
+	u32 i, most = 0;
+
+	cluster_lead(c, 1);
+	c->losing = BIT_ULL(PAXOS_WIRE_HEARTBEAT) | BIT_ULL(PAXOS_WIRE_HELLO);
+	submit_at(c, 1, 60, 4 * PAXOS_WIRE_FRAGMENT_SIZE);
+	cluster_pass(c, 10);
+	KUNIT_ASSERT_LT(test, cluster_core(c, 1)->log.prefix, 10);
+	c->node[0]->unlimited = true;
+	for (i = 0; i < 4; i++) {
+		cluster_tick(c->node[0], c->now);
+		most = max(most, cluster_core(c, 1)->transfer.n);
+	}
+	KUNIT_EXPECT_GT(test, most, PAXOS_TRANSFER_QUEUE / 2);
+}
+
 /* The slow voter gets each value once, and does not ask for values that are on their way. */
 static void slow_voter_trails_without_slowing_the_quorum(struct kunit *test)
 {
@@ -304,12 +339,14 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(lost_probe_shrinks_the_window),
 	KUNIT_CASE(delay_shrinks_the_window),
 	KUNIT_CASE(longer_route_becomes_the_base),
+	KUNIT_CASE(late_first_answer_is_measured_again),
 	KUNIT_CASE(long_path_spreads_the_window),
 	KUNIT_CASE(silent_member_gets_the_smallest_window_ever_less_often),
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
 	KUNIT_CASE(host_queue_holds_values_back),
 	KUNIT_CASE(standing_host_queue_lowers_the_limit),
 	KUNIT_CASE(long_value_leaves_in_portions),
+	KUNIT_CASE(large_window_does_not_overflow_the_queue),
 	KUNIT_CASE(slow_voter_trails_without_slowing_the_quorum),
 	KUNIT_CASE(gap_in_the_votes_is_repeated_before_the_timeout),
 	KUNIT_CASE(slow_decision_repeats_only_the_last_submission),
