@@ -771,7 +771,7 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 		core->waits_at = core->now;
 	paxos_hold_check(core, ob);
 	if (core->now >= core->hello_at) {
-		paxos_change_tick(core);
+		paxos_change_tick(core, ob);
 		/*
 		 * A restarted voter does not vote until its questions are answered. So it repeats
 		 * its questions sooner than usual, in case a question was lost.

@@ -704,27 +704,31 @@ static bool is_kept(const struct paxos_core *core)
  * A base lacks the changes that only add a learner, so a removed node may have skipped its own
  * return. The voters show the return by not dropping the node.
  */
-static void check_return(struct paxos_core *core)
+static void check_return(struct paxos_core *core, struct paxos_outbox *ob)
 {
-	if (!core->removed || !is_kept(core))
+	if (!core->removed || !is_kept(core)) {
 		core->kept_since = 0;
-	else if (!core->kept_since)
+	} else if (!core->kept_since) {
 		core->kept_since = core->now;
-	else if (core->now - core->kept_since >= RETURN_MS)
+	} else if (core->now - core->kept_since >= RETURN_MS) {
 		core->removed = false;
+		paxos_core_await(core);
+		paxos_outbox_note(ob, PAXOS_NOTE_STATE);
+	}
 }
 
 /**
  * paxos_change_tick - drop members that have left, and finish a change of this node's address
  * @core: the group
+ * @ob: the outbox
  *
  * Context: any, under the group's lock; O(members).
  */
-void paxos_change_tick(struct paxos_core *core)
+void paxos_change_tick(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	u64 members;
 
-	check_return(core);
+	check_return(core, ob);
 	if (core->moves_at && is_known(core, core->moves_at)) {
 		core->moves_at = 0;
 		core->peers_changed = true;
