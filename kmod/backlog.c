@@ -16,7 +16,8 @@
 
 #include "backlog.h"
 
-#define REAP_MS		20
+#define REAP_MS		20U
+#define REAP_MAX_MS	1000U
 
 /* Number of backlogs whose groups are gone. */
 static atomic_t orphans;
@@ -54,7 +55,8 @@ static void reap_backlog(struct work_struct *work)
 	struct paxos_backlog *backlog = container_of(work, struct paxos_backlog, reap.work);
 
 	if (!is_empty(backlog)) {
-		schedule_delayed_work(&backlog->reap, msecs_to_jiffies(REAP_MS));
+		backlog->wait_ms = min(2 * backlog->wait_ms, REAP_MAX_MS);
+		schedule_delayed_work(&backlog->reap, msecs_to_jiffies(backlog->wait_ms));
 		return;
 	}
 	kfree(backlog);
@@ -75,6 +77,7 @@ void paxos_backlog_free(struct paxos_backlog *backlog)
 		return;
 	}
 	atomic_inc(&orphans);
+	backlog->wait_ms = REAP_MS;
 	INIT_DELAYED_WORK(&backlog->reap, reap_backlog);
 	schedule_delayed_work(&backlog->reap, msecs_to_jiffies(REAP_MS));
 }

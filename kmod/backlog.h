@@ -12,10 +12,12 @@ struct sk_buff;
 /**
  * struct paxos_backlog - datagrams that the network stack or a driver has not released yet
  * @datagrams: their number for each member, by node id - 1
+ * @wait_ms: time between two runs of @reap
  * @reap: frees this structure when the group is gone and all numbers are 0
  */
 struct paxos_backlog {
 	atomic_t datagrams[PAXOS_NODE_MAX];
+	unsigned int wait_ms;
 	struct delayed_work reap;
 };
 
