@@ -5,6 +5,7 @@
 
 #include <linux/in.h>
 #include <linux/in6.h>
+#include <linux/list.h>
 #include <linux/rcupdate.h>
 #include <linux/types.h>
 #include <net/dst_cache.h>
@@ -35,14 +36,26 @@ struct paxos_addr {
 #define PAXOS_ADDR_TEXT		56
 
 /**
+ * struct paxos_marks - what a node puts on its packets, for routing rules, firewalls and queues
+ * @dscp: code point in the IP header
+ * @fwmark: mark of the skb
+ */
+struct paxos_marks {
+	u32 dscp;
+	u32 fwmark;
+};
+
+/**
  * struct paxos_peer_link - address of a member and the routes to it
  * @addr: address of the member; it never changes, because a member that moves gets a new link
  * @before: old address of a member that is moving to @addr; the member may still send from the
  *	old address; family 0 = none
+ * @marks: marks of the packets; they select the route, so only paxos_xmit_set_marks() changes them
  * @cache: route to the member, one for each CPU
  * @backlog: count of the datagrams to the member that this host still holds, NULL = not counted
  * @remote: the receiver of LIVENESS messages at @addr; all groups that use the same socket and
  *	key share it; NULL if the group is being deleted, or if the member gets no LIVENESS messages
+ * @sharing: entry in &paxos_remote.users, while @remote is set
  * @twin: first bytes of the incarnation of a possible twin; they come from the last HELLO that had
  *	the member's node id but another source address
  * @twin_at: time of that HELLO in ms, 0 = none
@@ -53,9 +66,11 @@ struct paxos_addr {
 struct paxos_peer_link {
 	struct paxos_addr addr;
 	struct paxos_addr before;
+	struct paxos_marks marks;
 	struct dst_cache cache;
 	atomic_t *backlog;
 	struct paxos_remote *remote;
+	struct list_head sharing;
 	u64 twin;
 	u64 twin_at;
 	bool foreign;

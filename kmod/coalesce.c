@@ -29,6 +29,13 @@ static void send_bundle(struct paxos_bundle *bundle)
 	bundle->length = 0;
 }
 
+static bool same_path(const struct paxos_peer_link *a, const struct paxos_peer_link *b)
+{
+	return paxos_addr_equal(&a->addr, &b->addr) &&
+	       READ_ONCE(a->marks.dscp) == READ_ONCE(b->marks.dscp) &&
+	       READ_ONCE(a->marks.fwmark) == READ_ONCE(b->marks.fwmark);
+}
+
 /*
  * Returns the bundle for this socket and link, or else an empty bundle. If all bundles are in use
  * for other destinations, sends one of them and reuses it.
@@ -42,8 +49,7 @@ static struct paxos_bundle *find_bundle(struct paxos_coalesce *c, struct paxos_s
 	for (i = 0; i < c->n_bundles; i++) {
 		if (!c->bundle[i].n)
 			bundle = &c->bundle[i];
-		else if (c->bundle[i].socket == socket &&
-			 paxos_addr_equal(&c->bundle[i].link->addr, &link->addr))
+		else if (c->bundle[i].socket == socket && same_path(c->bundle[i].link, link))
 			return &c->bundle[i];
 	}
 	if (!bundle && c->n_bundles < PAXOS_COALESCE_BUNDLES)

@@ -121,6 +121,13 @@ static int check_timing(const struct paxos_timing *t, struct netlink_ext_ack *ex
 	return 0;
 }
 
+static int check_dscp(u32 dscp, struct netlink_ext_ack *extack)
+{
+	if (dscp <= PAXOS_DSCP_MAX)
+		return 0;
+	return refuse_number(extack, "invalid dscp: expected 0 to 63", dscp);
+}
+
 static int check_params(struct net *net, const struct paxos_group_params *p,
 			struct netlink_ext_ack *extack)
 {
@@ -148,7 +155,7 @@ static int check_params(struct net *net, const struct paxos_group_params *p,
 		paxos_extack_text(extack, "invalid quorum: at most 15 voters");
 		return -ERANGE;
 	}
-	return check_timing(&p->timing, extack) ? :
+	return check_timing(&p->timing, extack) ? : check_dscp(p->marks.dscp, extack) ? :
 	       check_log_size(p->log_size, p->window, p->window_bytes, extack);
 }
 
@@ -205,6 +212,7 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	group->id = p->id;
 	strscpy(group->name, p->name, sizeof(group->name));
 	group->local = p->local;
+	group->marks = p->marks;
 	group->home = home;
 	group->trimming = p->trimming;
 	refcount_set(&group->refs, 1);
@@ -244,13 +252,13 @@ free_group:
 }
 
 /* Makes the group visible to datagrams and to requests. */
-static int publish_group(struct paxos_group *group, struct netlink_ext_ack *extack)
+static int publish_group(struct paxos_group *group, const char *dev, struct netlink_ext_ack *extack)
 {
 	struct paxos_net *home = group->home;
 	struct paxos_socket *socket;
 	int err;
 
-	socket = paxos_socket_get(home, &group->local, paxos_receive_udp, extack);
+	socket = paxos_socket_get(home, &group->local, dev, paxos_receive_udp, extack);
 	if (IS_ERR(socket))
 		return PTR_ERR(socket);
 	group->socket = socket;
@@ -348,7 +356,7 @@ int paxos_group_add(struct paxos_net *home, const struct paxos_group_params *par
 	if (p.journal)
 		err = paxos_store_open(group, p.journal_fd, p.journal_file, extack);
 	mutex_lock(&home->mutex);
-	err = err ? : publish_group(group, extack);
+	err = err ? : publish_group(group, p.dev ? : "", extack);
 	if (!err && p.journal)
 		paxos_store_start(group);
 	else if (!err)
@@ -459,6 +467,10 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 	const struct paxos_config *c = &group->core.config;
 	struct paxos_timing t = change->timing;
 	struct paxos_event event = { .type = PAXOS_EVENT_TIMING };
+	const struct paxos_marks marks = {
+		.dscp = change->dscp ? *change->dscp : group->marks.dscp,
+		.fwmark = change->fwmark ? *change->fwmark : group->marks.fwmark,
+	};
 	const u64 log_size = group->log_size;
 	int err;
 
@@ -467,7 +479,7 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 		return -ENODEV;
 	}
 	fill_timing(&t, c->heartbeat, c->timeout_min, c->timeout_max);
-	err = check_timing(&t, extack);
+	err = check_timing(&t, extack) ? : check_dscp(marks.dscp, extack);
 	if (!err && change->log_size)
 		err = set_log_size(group, change->log_size, extack);
 	if (!err && change->key) {
@@ -483,6 +495,8 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 		group->trimming = change->trimming;
 		spin_unlock_bh(&group->lock);
 	}
+	if (change->dscp || change->fwmark)
+		paxos_peer_set_marks(group, &marks);
 	event.timing.heartbeat = t.heartbeat;
 	event.timing.timeout_min = t.timeout_min;
 	event.timing.timeout_max = t.timeout_max;
@@ -490,7 +504,7 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 }
 
 /**
- * paxos_group_set - change the log size, the trim policy, the timing or the key of a group
+ * paxos_group_set - change the log size, trim policy, timing, key or marks of a group
  * @group: the group
  * @change: the changes
  * @extack: set to the reason on failure

@@ -44,6 +44,8 @@ struct paxos_timing {
  * @name: the group's name on this host
  * @node: id of this node
  * @local: address at which this node sends and receives
+ * @dev: name of the device or VRF for @local, NULL or empty = any
+ * @marks: marks of this node's packets
  * @role: enum paxos_role
  * @window: how many instances above the decided prefix may be in progress, 0 = the default
  * @window_bytes: limit for the total bytes of the values in the window, 0 = the default
@@ -67,6 +69,8 @@ struct paxos_group_params {
 	const char *name;
 	u8 node;
 	struct paxos_addr local;
+	const char *dev;
+	struct paxos_marks marks;
 	u8 role;
 	u32 window;
 	u32 window_bytes;
@@ -93,6 +97,8 @@ struct paxos_group_params {
  * @key: PAXOS_KEY_LEN bytes of a new key, NULL = no change
  * @key_file: path that the key was read from, NULL = unknown
  * @force: immediately refuse datagrams that use the old key, even if some members lack the new key
+ * @dscp: code point of the packets, NULL = no change
+ * @fwmark: mark of the packets, NULL = no change
  */
 struct paxos_group_change {
 	u64 log_size;
@@ -101,6 +107,8 @@ struct paxos_group_change {
 	const u8 *key;
 	const char *key_file;
 	bool force;
+	const u32 *dscp;
+	const u32 *fwmark;
 };
 
 int paxos_group_add(struct paxos_net *home, const struct paxos_group_params *params,

@@ -37,6 +37,7 @@ struct paxos_trimming {
  * @id: the group's id on the wire
  * @name: the group's name on this host, padded with zeros, because it is a hash key
  * @local: address at which this node sends and receives
+ * @marks: marks of this node's packets; written under both the namespace's mutex and @lock
  * @home: the namespace's state; valid until the group is dead
  * @by_name: entry in &paxos_net.names
  * @refs: references; the namespace holds one until the group is deleted
@@ -89,6 +90,7 @@ struct paxos_group {
 	u32 id;
 	char name[PAXOS_NAME_MAX + 1];
 	struct paxos_addr local;
+	struct paxos_marks marks;
 	struct paxos_net *home;
 	struct rhash_head by_name;
 	refcount_t refs;

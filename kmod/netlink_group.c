@@ -169,6 +169,12 @@ static int get_journal(const struct sk_buff *skb, struct genl_info *info,
 	return 0;
 }
 
+/* Returns the payload of an attribute, or NULL if the request lacks the attribute. */
+static const void *get_optional(struct genl_info *info, int attr)
+{
+	return info->attrs[attr] ? nla_data(info->attrs[attr]) : NULL;
+}
+
 static int get_params(struct genl_info *info, struct paxos_group_params *params)
 {
 	struct netlink_ext_ack *extack = info->extack;
@@ -189,6 +195,11 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 	params->name = nla_data(attrs[PAXOS_A_GROUP_NAME]);
 	params->id = nla_get_u32(attrs[PAXOS_A_GROUP_ID]);
 	params->node = nla_get_u32(attrs[PAXOS_A_GROUP_NODE]);
+	params->dev = get_optional(info, PAXOS_A_GROUP_DEV);
+	if (attrs[PAXOS_A_GROUP_DSCP])
+		params->marks.dscp = nla_get_u32(attrs[PAXOS_A_GROUP_DSCP]);
+	if (attrs[PAXOS_A_GROUP_FWMARK])
+		params->marks.fwmark = nla_get_u32(attrs[PAXOS_A_GROUP_FWMARK]);
 	params->role = PAXOS_ROLE_VOTER;
 	if (attrs[PAXOS_A_GROUP_ROLE])
 		params->role = nla_get_u32(attrs[PAXOS_A_GROUP_ROLE]);
@@ -247,8 +258,8 @@ static int set_local(struct genl_info *info, struct paxos_group *group, bool cha
 				       "the local address must be the only change");
 	return paxos_nl_get_addr(info, PAXOS_A_GROUP_IPV4, PAXOS_A_GROUP_IPV6, PAXOS_A_GROUP_PORT,
 				 &addr) ? :
-	       paxos_peer_move(group, &addr, nla_get_flag(info->attrs[PAXOS_A_GROUP_FORCE]),
-			       info->extack);
+	       paxos_peer_move(group, &addr, get_optional(info, PAXOS_A_GROUP_DEV),
+			       nla_get_flag(info->attrs[PAXOS_A_GROUP_FORCE]), info->extack);
 }
 
 int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
@@ -258,15 +269,21 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 	struct nlattr **attrs = info->attrs;
 	const bool changes = attrs[PAXOS_A_GROUP_LOG_SIZE] || attrs[PAXOS_A_GROUP_HEARTBEAT] ||
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MIN] || attrs[PAXOS_A_GROUP_TRIM_POLICY] ||
-			     attrs[PAXOS_A_GROUP_KEEP] ||
+			     attrs[PAXOS_A_GROUP_KEEP] || attrs[PAXOS_A_GROUP_DSCP] ||
+			     attrs[PAXOS_A_GROUP_FWMARK] ||
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MAX] || attrs[PAXOS_A_GROUP_KEY];
 	int error;
 
 	if (attrs[PAXOS_A_GROUP_IPV4] || attrs[PAXOS_A_GROUP_IPV6] || attrs[PAXOS_A_GROUP_PORT])
 		return set_local(info, group, changes);
+	if (attrs[PAXOS_A_GROUP_DEV])
+		return paxos_nl_refuse(info->extack, -EINVAL, attrs[PAXOS_A_GROUP_DEV],
+				       "dev changes only with a new local address or port");
 	if (!changes)
 		return paxos_nl_missing(info->extack, PAXOS_A_GROUP_LOG_SIZE,
-					"no change: set log-size, trim-policy, a time, the key or the local address");
+					"no change: set log-size, trim-policy, a time, a mark, the key or the local address");
+	change.dscp = get_optional(info, PAXOS_A_GROUP_DSCP);
+	change.fwmark = get_optional(info, PAXOS_A_GROUP_FWMARK);
 	change.force = nla_get_flag(attrs[PAXOS_A_GROUP_FORCE]);
 	error = get_key(info, &change.key, &change.key_file) ? :
 		get_log_size(info, &change.log_size) ? :

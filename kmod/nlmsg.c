@@ -13,6 +13,7 @@
 #include "core/rekey.h"
 #include "group.h"
 #include "nlmsg.h"
+#include "socket.h"
 #include "timer.h"
 
 /**
@@ -118,6 +119,18 @@ static int put_addr(struct sk_buff *skb, int ipv4, int ipv6, int port,
 	else
 		error = nla_put_in6_addr(skb, ipv6, &addr->v6);
 	return error ? : nla_put_be16(skb, port, addr->port);
+}
+
+static int put_path(struct sk_buff *skb, const struct paxos_group *group)
+{
+	/* A request can find a group only after the group has got its socket. */
+	const char *dev = group->socket->dev;
+
+	if ((dev[0] && nla_put_string(skb, PAXOS_A_GROUP_DEV, dev)) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_DSCP, group->marks.dscp) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_FWMARK, group->marks.fwmark))
+		return -EMSGSIZE;
+	return 0;
 }
 
 static int put_config(struct sk_buff *skb, const struct paxos_core *core)
@@ -303,6 +316,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 		error = paxos_nlmsg_put_group(skb, group) ? :
 			put_addr(skb, PAXOS_A_GROUP_IPV4, PAXOS_A_GROUP_IPV6, PAXOS_A_GROUP_PORT,
 				 &group->local) ? :
+			put_path(skb, group) ? :
 			put_config(skb, &group->core) ? :
 			put_key(skb, group) ? :
 			put_state(skb, group) ? :

@@ -13,6 +13,7 @@
 #include "remote.h"
 #include "run.h"
 #include "socket.h"
+#include "xmit.h"
 
 static struct paxos_peer_link *link_alloc(struct paxos_group *group, u8 node,
 					  const struct paxos_addr *addr,
@@ -28,9 +29,10 @@ static struct paxos_peer_link *link_alloc(struct paxos_group *group, u8 node,
 	}
 	link->addr = *addr;
 	link->backlog = &group->backlog->datagrams[node - 1];
+	link->marks = group->marks;
 	if (before)
 		link->before = *before;
-	link->remote = paxos_remote_get(group->home, group->socket, addr,
+	link->remote = paxos_remote_get(group->home, group->socket, link,
 					paxos_keyring_newest(&group->core.keys));
 	if (IS_ERR(link->remote)) {
 		dst_cache_destroy(&link->cache);
@@ -52,7 +54,7 @@ static void link_free(struct paxos_group *group, struct paxos_peer_link *link)
 {
 	if (!link)
 		return;
-	paxos_remote_put(group->home, link->remote);
+	paxos_remote_put(group->home, link);
 	call_rcu(&link->rcu, link_free_rcu);
 }
 
@@ -289,16 +291,22 @@ static int peer_del(struct paxos_group *group, u8 node, struct netlink_ext_ack *
 	return 0;
 }
 
-static void link_detach(struct paxos_group *group, struct paxos_peer_link *link)
+/* Gives a group's packets other marks. The caller holds the namespace's mutex. */
+void paxos_peer_set_marks(struct paxos_group *group, const struct paxos_marks *marks)
 {
-	struct paxos_remote *remote = link->remote;
+	u8 node;
 
-	/*
-	 * Softirqs read link->remote under RCU. So clear the pointer before paxos_remote_put()
-	 * starts the grace period after which @remote is freed.
-	 */
-	WRITE_ONCE(link->remote, NULL);
-	paxos_remote_put(group->home, remote);
+	spin_lock_bh(&group->lock);
+	group->marks = *marks;
+	spin_unlock_bh(&group->lock);
+	for (node = 1; node <= PAXOS_NODE_MAX; node++) {
+		struct paxos_peer_link *link = link_of(group, node);
+
+		if (!link)
+			continue;
+		paxos_xmit_set_marks(link, marks);
+		paxos_remote_update_marks(link);
+	}
 }
 
 /**
@@ -328,7 +336,7 @@ void paxos_peer_relink(struct paxos_group *group)
 			continue;
 		fresh = link_alloc(group, node, &link->addr, &link->before);
 		if (!fresh) {
-			link_detach(group, link);
+			paxos_remote_put(group->home, link);
 			continue;
 		}
 		rcu_assign_pointer(group->peer[node - 1], fresh);
@@ -408,8 +416,8 @@ static void finish_move(struct paxos_group *group)
 	release_socket(other);
 }
 
-static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, bool force,
-		     struct netlink_ext_ack *extack)
+static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, const char *dev,
+		     bool force, struct netlink_ext_ack *extack)
 {
 	const u8 self = group->core.config.node;
 	struct paxos_event event = {
@@ -424,6 +432,12 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
 		return -ENODEV;
 	}
 	finish_move(group);
+	if (!dev)
+		dev = group->socket->dev;
+	if (paxos_addr_equal(addr, &group->local) && strcmp(dev, group->socket->dev)) {
+		paxos_extack_text(extack, "dev changes only with a new local address or port");
+		return -EINVAL;
+	}
 	paxos_addr_to_place(addr, &event.member.place);
 	/*
 	 * If the node already uses @addr, no new socket is needed. This happens, for example, when
@@ -434,7 +448,7 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
 	err = check_addr(group, self, addr, extack);
 	if (err)
 		return err;
-	other = paxos_socket_get(group->home, addr, group->socket->receive, extack);
+	other = paxos_socket_get(group->home, addr, dev, group->socket->receive, extack);
 	if (IS_ERR(other))
 		return PTR_ERR(other);
 	/*
@@ -457,6 +471,7 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
  * paxos_peer_move - move this node to another local address
  * @group: the group
  * @addr: the new address
+ * @dev: name of the device for @addr, empty = any, NULL = the present one
  * @force: if true, use @addr at once, although the members do not know the address yet
  * @extack: set to the reason on failure
  *
@@ -467,13 +482,13 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, b
  * Context: process; the caller has a reference to @group.
  * Return: 0 or a negative errno.
  */
-int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, bool force,
-		    struct netlink_ext_ack *extack)
+int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, const char *dev,
+		    bool force, struct netlink_ext_ack *extack)
 {
 	int err;
 
 	mutex_lock(&group->home->mutex);
-	err = peer_move(group, addr, force, extack);
+	err = peer_move(group, addr, dev, force, extack);
 	mutex_unlock(&group->home->mutex);
 	return err;
 }
@@ -564,7 +579,7 @@ void paxos_peer_detach(struct paxos_group *group)
 		struct paxos_peer_link *link = link_of(group, node);
 
 		if (link)
-			link_detach(group, link);
+			paxos_remote_put(group->home, link);
 	}
 	release_socket(group->other_socket);
 }

@@ -8,6 +8,7 @@
 struct netlink_ext_ack;
 struct paxos_addr;
 struct paxos_group;
+struct paxos_marks;
 struct work_struct;
 
 int paxos_peer_add(struct paxos_group *group, u8 node, u8 role,
@@ -15,8 +16,9 @@ int paxos_peer_add(struct paxos_group *group, u8 node, u8 role,
 int paxos_peer_set(struct paxos_group *group, u8 node, const struct paxos_addr *addr,
 		   struct netlink_ext_ack *extack);
 int paxos_peer_del(struct paxos_group *group, u8 node, struct netlink_ext_ack *extack);
-int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, bool force,
-		    struct netlink_ext_ack *extack);
+int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, const char *dev,
+		    bool force, struct netlink_ext_ack *extack);
+void paxos_peer_set_marks(struct paxos_group *group, const struct paxos_marks *marks);
 void paxos_peer_update(struct work_struct *work);
 void paxos_peer_relink(struct paxos_group *group);
 void paxos_peer_detach(struct paxos_group *group);

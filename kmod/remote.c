@@ -80,7 +80,7 @@ void paxos_remote_close(struct paxos_net *home)
 }
 
 static struct paxos_remote *remote_alloc(const struct paxos_remote_key *key,
-					 const struct paxos_addr *addr,
+					 struct paxos_peer_link *user,
 					 const struct paxos_key *secret)
 {
 	struct paxos_remote *remote = kzalloc(sizeof(*remote), GFP_KERNEL_ACCOUNT);
@@ -93,8 +93,10 @@ static struct paxos_remote *remote_alloc(const struct paxos_remote_key *key,
 	}
 	remote->key = *key;
 	remote->secret = *secret;
-	remote->link.addr = *addr;
-	remote->users = 1;
+	remote->link.addr = user->addr;
+	remote->link.marks = user->marks;
+	INIT_LIST_HEAD(&remote->users);
+	list_add(&user->sharing, &remote->users);
 	spin_lock_init(&remote->lock);
 	return remote;
 }
@@ -110,11 +112,50 @@ static void remote_free_rcu(struct rcu_head *rcu)
 	remote_free(container_of(rcu, struct paxos_remote, link.rcu));
 }
 
+/*
+ * A LIVENESS message replaces the heartbeats of groups whose marks may differ. It gets the marks of
+ * the group with the highest DSCP, so that it is as urgent as each of these heartbeats.
+ */
+static u64 rank(const struct paxos_peer_link *link)
+{
+	return (u64)link->marks.dscp << 32 | link->marks.fwmark;
+}
+
+static void raise_marks(struct paxos_remote *remote, const struct paxos_peer_link *user)
+{
+	if (rank(user) > rank(&remote->link))
+		paxos_xmit_set_marks(&remote->link, &user->marks);
+}
+
+/* If no user has the marks of @remote any more, take those of the highest user. */
+static void lower_marks(struct paxos_remote *remote)
+{
+	const struct paxos_peer_link *user, *best = NULL;
+
+	list_for_each_entry(user, &remote->users, sharing) {
+		if (rank(user) == rank(&remote->link))
+			return;
+		if (!best || rank(user) > rank(best))
+			best = user;
+	}
+	if (best)
+		paxos_xmit_set_marks(&remote->link, &best->marks);
+}
+
+/* Call this under the namespace's mutex, after the marks of @user have changed. */
+void paxos_remote_update_marks(struct paxos_peer_link *user)
+{
+	if (!user->remote)
+		return;
+	raise_marks(user->remote, user);
+	lower_marks(user->remote);
+}
+
 /**
  * paxos_remote_get - find or add the remote of a member
  * @home: the namespace's state
  * @socket: socket of the member's group
- * @addr: address of the member
+ * @user: link to the member
  * @key: newest key of the group
  *
  * Groups share a remote only if they have the same key. The reason is that a LIVENESS message
@@ -122,28 +163,28 @@ static void remote_free_rcu(struct rcu_head *rcu)
  * if the message is authenticated with the group's own key.
  *
  * Context: process, under the namespace's mutex.
- * Return: the remote, with its count of users raised by one; ERR_PTR(-ENOMEM); or NULL. NULL means
- * that a different key with the same id is already in use for @addr. In that case, the group gets
- * no LIVENESS messages from this member.
+ * Return: the remote, with @user among its users; ERR_PTR(-ENOMEM); or NULL. NULL means that a
+ * different key with the same id is already in use for the address. In that case, the group gets no
+ * LIVENESS messages from this member.
  */
 struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socket *socket,
-				      const struct paxos_addr *addr,
-				      const struct paxos_key *key)
+				      struct paxos_peer_link *user, const struct paxos_key *key)
 {
 	struct paxos_remotes *all = &home->remotes;
 	struct paxos_remote_key place;
 	struct paxos_remote *remote;
 
 	lockdep_assert_held(&home->mutex);
-	make_key(&place, socket, addr, cpu_to_be16(key->id));
+	make_key(&place, socket, &user->addr, cpu_to_be16(key->id));
 	remote = rhashtable_lookup_fast(&all->table, &place, table_params);
 	if (remote) {
 		if (memcmp(remote->secret.half, key->half, sizeof(key->half)))
 			return NULL;
-		remote->users++;
+		list_add(&user->sharing, &remote->users);
+		raise_marks(remote, user);
 		return remote;
 	}
-	remote = remote_alloc(&place, addr, key);
+	remote = remote_alloc(&place, user, key);
 	if (!remote)
 		return ERR_PTR(-ENOMEM);
 	if (rhashtable_insert_fast(&all->table, &remote->by_key, table_params)) {
@@ -157,14 +198,23 @@ struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socke
 /**
  * paxos_remote_put - remove a user of a remote
  * @home: the namespace's state
- * @remote: the remote, or NULL; freed a grace period after its last user is removed
+ * @user: link to a member; its remote, if it has one, is freed a grace period after the last user
+ *	is removed
  *
  * Context: process, under the namespace's mutex.
  */
-void paxos_remote_put(struct paxos_net *home, struct paxos_remote *remote)
+void paxos_remote_put(struct paxos_net *home, struct paxos_peer_link *user)
 {
+	struct paxos_remote *remote = user->remote;
+
 	lockdep_assert_held(&home->mutex);
-	if (!remote || --remote->users)
+	if (!remote)
+		return;
+	/* Softirqs read this pointer under RCU, so clear it before the grace period starts. */
+	WRITE_ONCE(user->remote, NULL);
+	list_del(&user->sharing);
+	lower_marks(remote);
+	if (!list_empty(&remote->users))
 		return;
 	rhashtable_remove_fast(&home->remotes.table, &remote->by_key, table_params);
 	list_del_rcu(&remote->list);

@@ -40,8 +40,8 @@ struct paxos_remote_key {
  * @list: entry in &paxos_remotes.list
  * @key: hash key
  * @secret: key that authenticates the LIVENESS messages
- * @link: address of the other host and the routes to it
- * @users: how many links to members point to this remote; under &paxos_net.mutex
+ * @link: address of the other host and the routes to it; it has the highest marks of @users
+ * @users: the links to members that point to this remote; under &paxos_net.mutex
  * @lock: guards @liveness; no other lock is taken under it
  * @liveness: state of the LIVENESS messages in both directions
  */
@@ -51,7 +51,7 @@ struct paxos_remote {
 	struct paxos_remote_key key;
 	struct paxos_key secret;
 	struct paxos_peer_link link;
-	unsigned int users;
+	struct list_head users;
 	spinlock_t lock;		/* guards liveness */
 	struct paxos_liveness liveness;
 };
@@ -59,9 +59,9 @@ struct paxos_remote {
 int paxos_remote_open(struct paxos_net *home);
 void paxos_remote_close(struct paxos_net *home);
 struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socket *socket,
-				      const struct paxos_addr *addr,
-				      const struct paxos_key *key);
-void paxos_remote_put(struct paxos_net *home, struct paxos_remote *remote);
+				      struct paxos_peer_link *user, const struct paxos_key *key);
+void paxos_remote_put(struct paxos_net *home, struct paxos_peer_link *user);
+void paxos_remote_update_marks(struct paxos_peer_link *user);
 
 u64 paxos_remote_epoch(struct paxos_net *home);
 void paxos_remote_end_epoch(struct paxos_net *home);

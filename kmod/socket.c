@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* UDP sockets. Groups with the same local address and port share one socket. */
+/* UDP sockets. Groups with the same local address, port and device share one socket. */
 
 #include <linux/net.h>
+#include <linux/netdevice.h>
 #include <linux/netlink.h>
 #include <linux/slab.h>
 #include <net/addrconf.h>
@@ -17,12 +18,13 @@
 #define ENCAP_TYPE	1
 
 /* Is duplicate address detection still running for this IPv6 address? It takes about a second. */
-static bool is_tentative(struct net *net, const struct paxos_addr *addr)
+static bool is_tentative(struct net *net, const struct paxos_addr *addr,
+			 const struct net_device *dev)
 {
 #if IS_ENABLED(CONFIG_IPV6)
 	return addr->family == AF_INET6 &&
-	       ipv6_chk_addr_and_flags(net, &addr->v6, NULL, true, 0, 0) &&
-	       !ipv6_chk_addr_and_flags(net, &addr->v6, NULL, true, 0, IFA_F_TENTATIVE);
+	       ipv6_chk_addr_and_flags(net, &addr->v6, dev, true, 0, 0) &&
+	       !ipv6_chk_addr_and_flags(net, &addr->v6, dev, true, 0, IFA_F_TENTATIVE);
 #else
 	return false;
 #endif
@@ -59,7 +61,8 @@ static void explain_bind_error(struct netlink_ext_ack *extack, const struct paxo
 	}
 }
 
-static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *extack)
+static int socket_bind(struct paxos_socket *socket, const struct net_device *dev,
+		       struct netlink_ext_ack *extack)
 {
 	struct udp_tunnel_sock_cfg tunnel = {
 		.sk_user_data = socket,
@@ -69,6 +72,7 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 	struct udp_port_cfg port = {
 		.family = socket->addr.family,
 		.local_udp_port = socket->addr.port,
+		.bind_ifindex = dev ? dev->ifindex : 0,
 		.use_udp_checksums = 1,
 		.use_udp6_tx_checksums = 1,
 		.use_udp6_rx_checksums = 1,
@@ -76,6 +80,12 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 	};
 	int err;
 
+	/* paxos_addr_check() does not see the broadcast addresses of a VRF. */
+	if (socket->addr.family == AF_INET &&
+	    inet_addr_type_dev_table(socket->home->net, dev, socket->addr.v4) == RTN_BROADCAST) {
+		paxos_extack_text(extack, "a broadcast address is not allowed: name one node");
+		return -EINVAL;
+	}
 	if (socket->addr.family == AF_INET)
 		port.local_ip.s_addr = socket->addr.v4;
 #if IS_ENABLED(CONFIG_IPV6)
@@ -83,7 +93,7 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 		port.local_ip6 = socket->addr.v6;
 #endif
 	err = udp_sock_create(socket->home->net, &port, &socket->sock);
-	if (err == -EADDRNOTAVAIL && is_tentative(socket->home->net, &socket->addr)) {
+	if (err == -EADDRNOTAVAIL && is_tentative(socket->home->net, &socket->addr, dev)) {
 		paxos_extack_text(extack,
 				  "duplicate address detection is running: try again");
 		return -EAGAIN;
@@ -106,10 +116,29 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
 	return 0;
 }
 
+static int socket_open(struct paxos_socket *socket, struct netlink_ext_ack *extack)
+{
+	struct net_device *dev;
+	int err;
+
+	if (!socket->dev[0])
+		return socket_bind(socket, NULL, extack);
+	dev = dev_get_by_name(socket->home->net, socket->dev);
+	if (!dev) {
+		paxos_extack_format(extack, "there is no network device with this name",
+				    "there is no network device named %s", socket->dev);
+		return -ENODEV;
+	}
+	err = socket_bind(socket, dev, extack);
+	dev_put(dev);
+	return err;
+}
+
 /**
  * paxos_socket_get - find or open the socket of a local address and port
  * @home: the namespace's state
  * @addr: the address, checked by paxos_addr_check()
+ * @dev: name of a device or VRF, empty = none
  * @receive: callback for each datagram; only used if the socket is new
  * @extack: set to the reason on failure
  *
@@ -117,7 +146,7 @@ static int socket_bind(struct paxos_socket *socket, struct netlink_ext_ack *exta
  * Return: the socket, with its count of users raised by one, or an error pointer.
  */
 struct paxos_socket *paxos_socket_get(struct paxos_net *home, const struct paxos_addr *addr,
-				      paxos_socket_receive_t receive,
+				      const char *dev, paxos_socket_receive_t receive,
 				      struct netlink_ext_ack *extack)
 {
 	struct paxos_socket *socket;
@@ -125,9 +154,16 @@ struct paxos_socket *paxos_socket_get(struct paxos_net *home, const struct paxos
 
 	lockdep_assert_held(&home->mutex);
 	list_for_each_entry(socket, &home->sockets, list) {
-		if (paxos_addr_equal(&socket->addr, addr)) {
+		if (!paxos_addr_equal(&socket->addr, addr))
+			continue;
+		if (!strcmp(socket->dev, dev)) {
 			socket->users++;
 			return socket;
+		}
+		if (!socket->dev[0] || !dev[0]) {
+			paxos_extack_text(extack,
+					  "groups with and without dev cannot share an address and port");
+			return ERR_PTR(-EADDRINUSE);
 		}
 	}
 	socket = kzalloc(sizeof(*socket), GFP_KERNEL_ACCOUNT);
@@ -135,15 +171,40 @@ struct paxos_socket *paxos_socket_get(struct paxos_net *home, const struct paxos
 		return ERR_PTR(-ENOMEM);
 	socket->home = home;
 	socket->addr = *addr;
+	strscpy(socket->dev, dev, sizeof(socket->dev));
 	socket->receive = receive;
 	socket->users = 1;
-	err = socket_bind(socket, extack);
+	err = socket_open(socket, extack);
 	if (err) {
 		kfree(socket);
 		return ERR_PTR(err);
 	}
 	list_add(&socket->list, &home->sockets);
 	return socket;
+}
+
+/**
+ * paxos_socket_follow_dev - bind a socket to the device that has the socket's device name now
+ * @socket: the socket
+ *
+ * A device that is deleted and made again, as a tunnel often is, has a new index. Its deletion ends
+ * all cached routes, and a node sends a HELLO each second. So a call before each route lookup finds
+ * the new device in time. UDP does not hash its sockets by the index.
+ *
+ * Context: RCU read side.
+ * Return: index of the device, 0 if the socket has no device name, or -ENODEV.
+ */
+int paxos_socket_follow_dev(struct paxos_socket *socket)
+{
+	const struct net_device *dev;
+
+	if (!socket->dev[0])
+		return 0;
+	dev = dev_get_by_name_rcu(socket->home->net, socket->dev);
+	if (!dev)
+		return -ENODEV;
+	WRITE_ONCE(socket->sock->sk->sk_bound_dev_if, dev->ifindex);
+	return dev->ifindex;
 }
 
 /**

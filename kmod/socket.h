@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* UDP sockets. Groups with the same local address and port share one socket. */
+/* UDP sockets. Groups with the same local address, port and device share one socket. */
 #ifndef _PAXOS_SOCKET_H
 #define _PAXOS_SOCKET_H
 
+#include <linux/if.h>
 #include <linux/list.h>
 
 #include "addr.h"
@@ -21,6 +22,7 @@ typedef int (*paxos_socket_receive_t)(struct sock *sk, struct sk_buff *skb);
  * @list: entry in &paxos_net.sockets
  * @home: the namespace's state
  * @addr: local address and port
+ * @dev: name of the device or VRF to which the socket is bound, empty = none
  * @sock: the kernel's socket
  * @receive: callback for each datagram
  * @users: number of groups that use the socket; under &paxos_net.mutex
@@ -29,14 +31,16 @@ struct paxos_socket {
 	struct list_head list;
 	struct paxos_net *home;
 	struct paxos_addr addr;
+	char dev[IFNAMSIZ];
 	struct socket *sock;
 	paxos_socket_receive_t receive;
 	unsigned int users;
 };
 
 struct paxos_socket *paxos_socket_get(struct paxos_net *home, const struct paxos_addr *addr,
-				      paxos_socket_receive_t receive,
+				      const char *dev, paxos_socket_receive_t receive,
 				      struct netlink_ext_ack *extack);
+int paxos_socket_follow_dev(struct paxos_socket *socket);
 bool paxos_socket_put(struct paxos_socket *socket);
 void paxos_socket_release(struct paxos_socket *socket);
 

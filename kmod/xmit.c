@@ -58,8 +58,15 @@ static struct sk_buff *make_skb(struct sock *sk, const struct paxos_peer_link *t
 	}
 	skb_reserve(skb, room);
 	__skb_put_data(skb, bytes, length);
+	skb->mark = READ_ONCE(to->marks.fwmark);
 	set_owner(skb, sk, to);
 	return skb;
+}
+
+/* The byte in the IP header that holds the DSCP. Its two bits for ECN stay 0. */
+static u8 traffic_class(const struct paxos_peer_link *to)
+{
+	return READ_ONCE(to->marks.dscp) << 2;
 }
 
 static void push_udp(struct sk_buff *skb, const struct paxos_addr *from,
@@ -91,22 +98,24 @@ static int output_result(int result)
 	return !result || result == -ENOMEM ? result : -ECOMM;
 }
 
-static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
-			     struct paxos_peer_link *to)
+static struct rtable *route4(struct paxos_socket *socket, struct paxos_peer_link *to)
 {
-	struct flowi4 flow = {
-		.saddr = from->v4,
-		.daddr = to->addr.v4,
-		.fl4_sport = from->port,
-		.fl4_dport = to->addr.port,
-		.flowi4_proto = IPPROTO_UDP,
-	};
-	__be32 saddr;
+	const struct paxos_addr *from = &socket->addr;
+	struct sock *sk = socket->sock->sk;
+	struct flowi4 flow = { };
 	struct rtable *rt;
+	__be32 saddr;
+	int ifindex;
 
 	rt = dst_cache_get_ip4(&to->cache, &saddr);
 	if (rt)
 		return rt;
+	ifindex = paxos_socket_follow_dev(socket);
+	if (ifindex < 0)
+		return ERR_PTR(ifindex);
+	flowi4_init_output(&flow, ifindex, READ_ONCE(to->marks.fwmark), traffic_class(to),
+			   RT_SCOPE_UNIVERSE, IPPROTO_UDP, 0, to->addr.v4, from->v4, to->addr.port,
+			   from->port, GLOBAL_ROOT_UID);
 	security_sk_classify_flow(sk, flowi4_to_flowi_common(&flow));
 	rt = ip_route_output_flow(sock_net(sk), &flow, sk);
 	if (IS_ERR(rt))
@@ -132,23 +141,23 @@ static struct rtable *route4(struct sock *sk, const struct paxos_addr *from,
  * that function hides drops, and does work that only tunnels need.
  */
 static int emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
-		 const struct paxos_addr *from, const struct paxos_addr *to)
+		 const struct paxos_addr *from, const struct paxos_peer_link *to)
 {
 	struct iphdr *ip;
 
-	push_udp(skb, from, to);
-	udp_set_csum(false, skb, from->v4, to->v4, skb->len);
+	push_udp(skb, from, &to->addr);
+	udp_set_csum(false, skb, from->v4, to->addr.v4, skb->len);
 	ip = __skb_push(skb, sizeof(*ip));
 	skb_reset_network_header(skb);
 	ip->version = 4;
 	ip->ihl = sizeof(*ip) / 4;
-	ip->tos = 0;
+	ip->tos = traffic_class(to);
 	ip->id = 0;
 	ip->frag_off = htons(IP_DF);
 	ip->ttl = ip4_dst_hoplimit(&rt->dst);
 	ip->protocol = IPPROTO_UDP;
 	ip->saddr = from->v4;
-	ip->daddr = to->v4;
+	ip->daddr = to->addr.v4;
 	/*
 	 * A node cannot make its datagrams shorter, so a narrow tunnel on this host or on a router
 	 * must be free to fragment them. Only such packets need an id (RFC 6864), which is costly.
@@ -161,10 +170,11 @@ static int emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
 	return output_result(ip_local_out(sock_net(sk), sk, skb));
 }
 
-static int send4(struct sock *sk, const struct paxos_addr *from, struct paxos_peer_link *to,
-		 const u8 *bytes, u32 length)
+static int send4(struct paxos_socket *socket, struct paxos_peer_link *to, const u8 *bytes,
+		 u32 length)
 {
-	struct rtable *rt = route4(sk, from, to);
+	struct rtable *rt = route4(socket, to);
+	struct sock *sk = socket->sock->sk;
 	struct sk_buff *skb;
 
 	if (IS_ERR(rt))
@@ -174,26 +184,44 @@ static int send4(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
 		ip_rt_put(rt);
 		return -ENOMEM;
 	}
-	return emit4(sk, rt, skb, from, &to->addr);
+	return emit4(sk, rt, skb, &socket->addr, to);
 }
 
 #if IS_ENABLED(CONFIG_IPV6)
-static struct dst_entry *route6(struct sock *sk, const struct paxos_addr *from,
-				struct paxos_peer_link *to)
+/*
+ * IPv6 ends a cached route only if the table of that route changes. While the table of a VRF or of
+ * a mark lacks a route, the lookup falls through to the main table, and that route would stay for
+ * ever. So look such routes up again each second.
+ */
+static void age_route6(const struct paxos_socket *socket, struct paxos_peer_link *to)
+{
+	if ((socket->dev[0] || READ_ONCE(to->marks.fwmark) || traffic_class(to)) &&
+	    time_after(jiffies, READ_ONCE(to->cache.reset_ts) + HZ))
+		dst_cache_reset(&to->cache);
+}
+
+static struct dst_entry *route6(struct paxos_socket *socket, struct paxos_peer_link *to)
 {
 	struct flowi6 flow = {
-		.saddr = from->v6,
+		.saddr = socket->addr.v6,
 		.daddr = to->addr.v6,
-		.fl6_sport = from->port,
+		.fl6_sport = socket->addr.port,
 		.fl6_dport = to->addr.port,
 		.flowi6_proto = IPPROTO_UDP,
 	};
+	struct sock *sk = socket->sock->sk;
 	struct in6_addr saddr;
 	struct dst_entry *dst;
 
+	age_route6(socket, to);
 	dst = dst_cache_get_ip6(&to->cache, &saddr);
 	if (dst)
 		return dst;
+	flow.flowi6_oif = paxos_socket_follow_dev(socket);
+	if (flow.flowi6_oif < 0)
+		return ERR_PTR(flow.flowi6_oif);
+	flow.flowi6_mark = READ_ONCE(to->marks.fwmark);
+	flow.flowlabel = ip6_make_flowinfo(traffic_class(to), 0);
 	security_sk_classify_flow(sk, flowi6_to_flowi_common(&flow));
 	dst = ip6_dst_lookup_flow(sock_net(sk), sk, &flow, NULL);
 	if (IS_ERR(dst))
@@ -207,29 +235,30 @@ static struct dst_entry *route6(struct sock *sk, const struct paxos_addr *from,
 }
 
 static int emit6(struct sock *sk, struct dst_entry *dst, struct sk_buff *skb,
-		 const struct paxos_addr *from, const struct paxos_addr *to)
+		 const struct paxos_addr *from, const struct paxos_peer_link *to)
 {
 	struct ipv6hdr *ip;
 
-	push_udp(skb, from, to);
-	udp6_set_csum(false, skb, &from->v6, &to->v6, skb->len);
+	push_udp(skb, from, &to->addr);
+	udp6_set_csum(false, skb, &from->v6, &to->addr.v6, skb->len);
 	ip = __skb_push(skb, sizeof(*ip));
 	skb_reset_network_header(skb);
-	ip6_flow_hdr(ip, 0, 0);
+	ip6_flow_hdr(ip, traffic_class(to), 0);
 	ip->nexthdr = IPPROTO_UDP;
 	ip->hop_limit = ip6_dst_hoplimit(dst);
 	ip->saddr = from->v6;
-	ip->daddr = to->v6;
+	ip->daddr = to->addr.v6;
 	/* With the headers of IPsec, the packet may exceed the MTU. Let this host fragment it. */
 	skb->ignore_df = 1;
 	skb_dst_set(skb, dst);
 	return output_result(ip6_local_out(sock_net(sk), sk, skb));
 }
 
-static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_peer_link *to,
-		 const u8 *bytes, u32 length)
+static int send6(struct paxos_socket *socket, struct paxos_peer_link *to, const u8 *bytes,
+		 u32 length)
 {
-	struct dst_entry *dst = route6(sk, from, to);
+	struct dst_entry *dst = route6(socket, to);
+	struct sock *sk = socket->sock->sk;
 	struct sk_buff *skb;
 
 	if (IS_ERR(dst))
@@ -239,11 +268,11 @@ static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
 		dst_release(dst);
 		return -ENOMEM;
 	}
-	return emit6(sk, dst, skb, from, &to->addr);
+	return emit6(sk, dst, skb, &socket->addr, to);
 }
 #else
-static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_peer_link *to,
-		 const u8 *bytes, u32 length)
+static int send6(struct paxos_socket *socket, struct paxos_peer_link *to, const u8 *bytes,
+		 u32 length)
 {
 	return -EAFNOSUPPORT;
 }
@@ -262,11 +291,19 @@ static int send6(struct sock *sk, const struct paxos_addr *from, struct paxos_pe
 int paxos_xmit(struct paxos_socket *socket, struct paxos_peer_link *link,
 	       const u8 *bytes, u32 length)
 {
-	struct sock *sk = socket->sock->sk;
-
 	if (socket->addr.family == AF_INET)
-		return send4(sk, &socket->addr, link, bytes, length);
-	return send6(sk, &socket->addr, link, bytes, length);
+		return send4(socket, link, bytes, length);
+	return send6(socket, link, bytes, length);
+}
+
+/* Other CPUs may be sending through @link. The caller holds the namespace's mutex. */
+void paxos_xmit_set_marks(struct paxos_peer_link *link, const struct paxos_marks *marks)
+{
+	WRITE_ONCE(link->marks.dscp, marks->dscp);
+	WRITE_ONCE(link->marks.fwmark, marks->fwmark);
+	/* A CPU that replaces its route after the reset must see the new marks. */
+	smp_mb();
+	dst_cache_reset(&link->cache);
 }
 
 /**

@@ -26,6 +26,16 @@ definitions:
     doc: Length of the longest group name in bytes, without the terminating zero.
   -
     type: const
+    name: dev-max
+    value: 15
+    doc: Length of the longest device name in bytes, without the terminating zero.
+  -
+    type: const
+    name: dscp-max
+    value: 63
+    doc: Highest differentiated services code point.
+  -
+    type: const
     name: key-len
     value: 32
     doc: Length of a key in bytes.
@@ -593,6 +603,23 @@ attribute-sets:
         name: fast-ballot
         type: u64
         doc: Fast ballot of the leader. Absent while the leader runs classic rounds.
+      -
+        name: dev
+        type: string
+        checks:
+          max-len: dev-max
+        doc: >-
+          Name of the network device or VRF through which this node sends and receives.
+          Absent or empty for any device. In group-set it needs a new local address or
+          port, and the device stays as it is if the attribute is absent.
+      -
+        name: dscp
+        type: u32
+        doc: Differentiated services code point of this node's packets, 0 by default.
+      -
+        name: fwmark
+        type: u32
+        doc: Firewall mark of this node's packets, 0 by default.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1207,6 +1234,9 @@ operations:
             - fast
             - quorum-fast
             - fast-ballot
+            - dev
+            - dscp
+            - fwmark
       dump:
         reply: *group-reply
     -
@@ -1243,15 +1273,18 @@ operations:
             - keep
             - fast
             - quorum-fast
+            - dev
+            - dscp
+            - fwmark
     -
       name: group-set
       doc: >-
-        Change the log size, the trim policy, the timing, the key or the local address
-        of a running group. After you change the address, send the request member-role
-        with this node's id and its present role. That request writes the new address to
-        the log, where the members find it. The node sends from the old address until
-        the members know the new one. If group-set has the flag force, the node uses the
-        new address at once.
+        Change the log size, the trim policy, the timing, the key, the dscp, the fwmark
+        or the local address of a running group. After you change the address, send the
+        request member-role with this node's id and its present role. That request writes
+        the new address to the log, where the members find it. The node sends from the
+        old address until the members know the new one. If group-set has the flag force,
+        the node uses the new address at once.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1271,6 +1304,9 @@ operations:
             - force
             - trim-policy
             - keep
+            - dev
+            - dscp
+            - fwmark
     -
       name: group-del
       doc: >-

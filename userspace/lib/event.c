@@ -173,12 +173,12 @@ static int event_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	switch (genl->cmd) {
 	case PAXOS_CMD_GROUP_NTF:
 		event->name = "group-ntf";
-		group_decode(nlh, &event->group);
+		group_decode(nl, nlh, &event->group);
 		group = event->group.name;
 		break;
 	case PAXOS_CMD_GROUP_DEL_NTF:
 		event->name = "group-del-ntf";
-		group_decode(nlh, &event->group);
+		group_decode(nl, nlh, &event->group);
 		group = event->group.name;
 		break;
 	case PAXOS_CMD_ALARM_NTF:

@@ -12,7 +12,18 @@ struct group_dump {
 	void *data;
 };
 
-void group_decode(const struct nlmsghdr *nlh, struct paxosnl_group *group)
+static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
+{
+	memset(path, 0, sizeof(*path));
+	path->has_dev = true;
+	path->has_dscp = true;
+	path->has_fwmark = true;
+	snprintf(path->dev, sizeof(path->dev), "%s", nl_string(tb[PAXOS_A_GROUP_DEV]) ? : "");
+	path->dscp = nl_u32(tb[PAXOS_A_GROUP_DSCP]);
+	path->fwmark = nl_u32(tb[PAXOS_A_GROUP_FWMARK]);
+}
+
+void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group)
 {
 	const struct nlattr *tb[PAXOS_A_GROUP_MAX + 1];
 
@@ -71,6 +82,12 @@ void group_decode(const struct nlmsghdr *nlh, struct paxosnl_group *group)
 	group->locked = nl_u64(tb[PAXOS_A_GROUP_LOCKED]);
 	group->horizon = nl_u64(tb[PAXOS_A_GROUP_HORIZON]);
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
+	path_decode(tb, &nl->path);
+}
+
+void paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)
+{
+	*path = nl->path;
 }
 
 static struct nlmsghdr *group_request(struct paxosnl *nl, uint8_t command,
@@ -87,7 +104,7 @@ static int group_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 {
 	struct paxosnl_group *group = data;
 
-	group_decode(nlh, group);
+	group_decode(nl, nlh, group);
 	if (!group->name)
 		return nl_error(nl, -EBADMSG, NULL);
 	return 0;
@@ -148,7 +165,29 @@ static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group 
 		mnl_attr_put_u64(nlh, PAXOS_A_GROUP_KEEP, group->keep);
 }
 
+static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
+{
+	if (!path)
+		return nl_talk(nl, nlh, NULL, NULL);
+	if (path->has_dev && !memchr(path->dev, 0, sizeof(path->dev)))
+		return nl_errorf(nl, -EINVAL, "invalid dev: expected at most %d bytes",
+				 PAXOS_DEV_MAX);
+	if (path->has_dev)
+		mnl_attr_put_strz(nlh, PAXOS_A_GROUP_DEV, path->dev);
+	if (path->has_dscp)
+		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_DSCP, path->dscp);
+	if (path->has_fwmark)
+		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_FWMARK, path->fwmark);
+	return nl_talk(nl, nlh, NULL, NULL);
+}
+
 int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)
+{
+	return paxosnl_group_new_path(nl, group, NULL);
+}
+
+int paxosnl_group_new_path(struct paxosnl *nl, const struct paxosnl_group *group,
+			   const struct paxosnl_path *path)
 {
 	struct nlmsghdr *nlh;
 
@@ -185,10 +224,16 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)
 	group_put_trimming(nlh, group);
 	if (group->manual_return)
 		mnl_attr_put(nlh, PAXOS_A_GROUP_MANUAL_RETURN, 0, NULL);
-	return nl_talk(nl, nlh, NULL, NULL);
+	return group_send(nl, nlh, path);
 }
 
 int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group)
+{
+	return paxosnl_group_set_path(nl, group, NULL);
+}
+
+int paxosnl_group_set_path(struct paxosnl *nl, const struct paxosnl_group *group,
+			   const struct paxosnl_path *path)
 {
 	struct nlmsghdr *nlh;
 
@@ -203,7 +248,7 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group)
 	group_put_key(nlh, group);
 	if (group->force)
 		mnl_attr_put(nlh, PAXOS_A_GROUP_FORCE, 0, NULL);
-	return nl_talk(nl, nlh, NULL, NULL);
+	return group_send(nl, nlh, path);
 }
 
 int paxosnl_group_fast(struct paxosnl *nl, const char *name, bool fast)

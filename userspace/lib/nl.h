@@ -91,6 +91,7 @@ struct paxosnl {
 	struct paxosnl_run *runs;
 	size_t runs_max;
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
+	struct paxosnl_path path;	/* of the group that was decoded last */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*
@@ -148,7 +149,7 @@ int submitted_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		     struct paxosnl_submitted *submitted);
 void barrier_decode(const struct nlmsghdr *nlh,
 		    struct paxosnl_barrier *barrier);
-void group_decode(const struct nlmsghdr *nlh, struct paxosnl_group *group);
+void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group);
 void leader_decode(const struct nlmsghdr *nlh, struct paxosnl_leader *leader);
 void member_decode(const struct nlmsghdr *nlh, struct paxosnl_member *member);
 

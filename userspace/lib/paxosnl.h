@@ -1765,6 +1765,61 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group);
 int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
 
 /**
+ * struct paxosnl_path - how the packets of a group leave this host
+ * @has_dev: @dev is valid
+ * @has_dscp: @dscp is valid
+ * @has_fwmark: @fwmark is valid
+ * @dev: name of the device or VRF through which this node sends and receives, empty = any
+ * @dscp: differentiated services code point, 0 to PAXOS_DSCP_MAX
+ * @fwmark: firewall mark, 0 = none
+ *
+ * A setting that is not valid gets its default in a new group, and stays as it is in a running one.
+ */
+struct paxosnl_path {
+	bool has_dev;
+	bool has_dscp;
+	bool has_fwmark;
+	char dev[PAXOS_DEV_MAX + 1];
+	uint32_t dscp;
+	uint32_t fwmark;
+};
+
+/**
+ * paxosnl_group_path - get the path of the group that the handle has delivered last
+ * @nl: the handle
+ * @path: set to the path; all its settings are valid
+ *
+ * Call this function directly after paxosnl_group_get(), in the callback of paxosnl_group_dump(),
+ * or in the callback for the event PAXOS_CMD_GROUP_NTF. It sends no request.
+ */
+void paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path);
+
+/**
+ * paxosnl_group_new_path - like paxosnl_group_new(), with a path
+ * @nl: the handle
+ * @group: the settings, see struct paxosnl_group
+ * @path: the path, or NULL
+ *
+ * Return: 0, -ENODEV if the device does not exist, or another negative errno.
+ */
+int paxosnl_group_new_path(struct paxosnl *nl, const struct paxosnl_group *group,
+			   const struct paxosnl_path *path);
+
+/**
+ * paxosnl_group_set_path - like paxosnl_group_set(), with changes to the path
+ * @nl: the handle
+ * @group: name and new settings, see struct paxosnl_group
+ * @path: the changes, or NULL
+ *
+ * The device can change only in a call that changes the local address. DSCP and firewall mark can
+ * change only in other calls.
+ *
+ * Return: 0 or a negative errno.
+ */
+int paxosnl_group_set_path(struct paxosnl *nl, const struct paxosnl_group *group,
+			   const struct paxosnl_path *path);
+
+/**
  * paxosnl_group_fast - turn the fast rounds of a running group on or off
  * @nl: the handle
  * @name: name of the group

@@ -144,6 +144,20 @@ static int arg_number(const struct arg *arg, const char *text, uint64_t *number)
 		    arg->name, text, arg->min, arg->max);
 }
 
+static int arg_bits(const struct arg *arg, const char *text)
+{
+	const bool hex = !strncmp(text, "0x", 2);
+	const char *digits = hex ? text + 2 : text;
+	const uint64_t number = strtoull(digits, NULL, hex ? 16 : 10);
+
+	if (!*digits || digits[strspn(digits, hex ? "0123456789abcdefABCDEF" : "0123456789")] ||
+	    number > arg->max)
+		return fail("invalid %s \"%s\": expected a number from 0 to %u or %#x",
+			    arg->name, text, (uint32_t)arg->max, (uint32_t)arg->max);
+	*(uint32_t *)arg->to = (uint32_t)number;
+	return EXIT_DONE;
+}
+
 static int arg_bytes(const struct arg *arg, const char *text)
 {
 	static const char units[] = "KMG";
@@ -239,6 +253,8 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 		return arg_word(arg, text);
 	case ARG_KEY:
 		return key_read(text, arg->to);
+	case ARG_BITS:
+		return arg_bits(arg, text);
 	case ARG_BYTES:
 		return arg_bytes(arg, text);
 	case ARG_TEXT:

@@ -110,13 +110,31 @@ static void group_print_fast(struct print *p, const struct paxosnl_group *group)
 			     group->fast_ballot ? "fast" : "classic");
 }
 
+static void group_print_path(struct print *p, const struct paxosnl *nl)
+{
+	struct paxosnl_path path;
+	char mark[16];
+
+	paxosnl_group_path(nl, &path);
+	if (*path.dev)
+		print_string(p, "dev", "dev", path.dev);
+	if (p->json || path.dscp)
+		print_number(p, "dscp", "dscp", path.dscp);
+	snprintf(mark, sizeof(mark), "%#x", path.fwmark);
+	if (p->json)
+		print_number(p, "fwmark", NULL, path.fwmark);
+	else if (path.fwmark)
+		print_string(p, NULL, "fwmark", mark);
+}
+
 /**
  * group_print - print the fields of a group, between print_begin() and print_end()
  * @ctl: the context
+ * @nl: the handle that has just delivered @group
  * @group: the group
  * @missing: voters that do not vote now; NULL if not known
  */
-void group_print(struct ctl *ctl, const struct paxosnl_group *group,
+void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
 		 const struct group_missing *missing)
 {
 	struct print *p = &ctl->print;
@@ -126,6 +144,7 @@ void group_print(struct ctl *ctl, const struct paxosnl_group *group,
 	print_number(p, "id", "id", group->id);
 	print_number(p, "node", "node", group->node);
 	print_address(p, "local", "local", &group->local);
+	group_print_path(p, nl);
 	print_bool(p, "moving", "(moves to another address)", group->moving);
 	print_string(p, "role", NULL, paxosnl_role_name(group->role));
 	print_string(p, "store", NULL, paxosnl_store_name(group->store));
@@ -255,7 +274,7 @@ static int group_show_one(const struct paxosnl_group *group, void *data)
 	print_begin(&ctl->print);
 	if (ctl->all)
 		print_string(&ctl->print, "netns", "netns", ctl->netns);
-	group_print(ctl, group, &missing);
+	group_print(ctl, ctl->nl, group, &missing);
 	print_end(&ctl->print);
 	list->shown++;
 	return 0;
@@ -288,6 +307,21 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
 	putc('"', file);
 }
 
+static void group_batch_packets(FILE *file, const struct paxosnl *nl)
+{
+	struct paxosnl_path path;
+
+	paxosnl_group_path(nl, &path);
+	if (strpbrk(path.dev, "\"'#\\"))
+		group_batch_path(file, "dev", path.dev);
+	else if (*path.dev)
+		fprintf(file, " dev %s", path.dev);
+	if (path.dscp)
+		fprintf(file, " dscp %u", path.dscp);
+	if (path.fwmark)
+		fprintf(file, " fwmark %#x", path.fwmark);
+}
+
 /*
  * Prints the commands that add the group again, for use as a batch file.
  *
@@ -316,6 +350,7 @@ static int group_batch(struct ctl *ctl, const char *name)
 		      ctl->print.file);
 	fprintf(ctl->print.file, "group add %s id %u node %u local %s", group.name, group.id,
 		group.node, address_format(&group.local, address));
+	group_batch_packets(ctl->print.file, ctl->nl);
 	if (group.store == PAXOS_STORE_JOURNAL)
 		group_batch_path(ctl->print.file, "journal", group.journal_file);
 	else
@@ -438,19 +473,29 @@ static void group_take_key(struct paxosnl_group *group, const struct arg *arg)
 	group->key_file = *key->path ? key->path : NULL;
 }
 
+/* @args are the keywords "dev", "dscp" and "fwmark". */
+static void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args)
+{
+	snprintf(path->dev, sizeof(path->dev), "%s", dev);
+	path->has_dev = args[0].seen;
+	path->has_dscp = args[1].seen;
+	path->has_fwmark = args[2].seen;
+}
+
 /*
  * When this host gets a new IPv6 address, Linux checks for about a second that no other host has
  * the same address. During that check the module cannot bind its socket to the address, so repeat
  * the request.
  */
 static int group_try(struct ctl *ctl,
-		     int (*request)(struct paxosnl *nl, const struct paxosnl_group *group),
-		     const struct paxosnl_group *group)
+		     int (*request)(struct paxosnl *nl, const struct paxosnl_group *group,
+				    const struct paxosnl_path *path),
+		     const struct paxosnl_group *group, const struct paxosnl_path *path)
 {
 	const struct timespec pause = { 0, 100000000 };
 	int tries = ADDRESS_TRIES, rc;
 
-	while ((rc = request(ctl->nl, group)) == -EAGAIN && --tries)
+	while ((rc = request(ctl->nl, group, path)) == -EAGAIN && --tries)
 		nanosleep(&pause, NULL);
 	return rc;
 }
@@ -470,6 +515,7 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 	bool is_volatile = false, learner = false;
 	uint32_t timeout[2] = { 0, 0 };
 	uint64_t window_bytes = 0;
+	const char *dev = "";
 	struct arg args[] = {
 		{ "id", ARG_U32, &group->id, true, 1, UINT32_MAX },
 		{ "node", ARG_U32, &group->node, true, 1, PAXOS_NODE_MAX },
@@ -493,6 +539,9 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
 		{ "manual-return", ARG_FLAG, &group->manual_return },
 		{ "trim", ARG_TRIM, group, false, 0, UINT64_MAX },
+		{ "dev", ARG_TEXT, &dev, false, 1, PAXOS_DEV_MAX },
+		{ "dscp", ARG_BITS, &spec->path.dscp, false, 0, PAXOS_DSCP_MAX },
+		{ "fwmark", ARG_BITS, &spec->path.fwmark, false, 0, UINT32_MAX },
 	};
 	int rc;
 
@@ -511,6 +560,7 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 	group->store = is_volatile ? PAXOS_STORE_VOLATILE : PAXOS_STORE_JOURNAL;
 	group->journal_file = is_volatile ? NULL : spec->journal;
 	group_take_key(group, &args[4]);
+	group_take_path(&spec->path, dev, &args[ARRAY_SIZE(args) - 3]);
 	group->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
 	group->timeout_min = timeout[0];
 	group->timeout_max = timeout[1];
@@ -520,18 +570,19 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 /**
  * group_create - add a group, without waiting for its journal
  * @ctl: the context
- * @group: the group, from group_parse()
+ * @spec: the group, from group_parse()
  *
  * Return: an exit code.
  */
-int group_create(struct ctl *ctl, struct paxosnl_group *group)
+int group_create(struct ctl *ctl, struct group_spec *spec)
 {
+	struct paxosnl_group *group = &spec->group;
 	int rc = group->journal_file ? journal_for_group(group) : EXIT_DONE;
 	char local[ADDRESS_MAX];
 
 	if (rc)
 		return rc;
-	if (group_try(ctl, paxosnl_group_new, group))
+	if (group_try(ctl, paxosnl_group_new_path, group, &spec->path))
 		rc = fail_kernel(ctl->nl, "cannot add group \"%s\" at %s", group->name,
 				 address_format(&group->local, local));
 	if (group->journal_file)
@@ -573,7 +624,7 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 	struct group_spec spec = { .name = "" };
 	int rc;
 
-	rc = group_parse(argc, argv, &spec) ? : ctl_open(ctl) ? : group_create(ctl, &spec.group);
+	rc = group_parse(argc, argv, &spec) ? : ctl_open(ctl) ? : group_create(ctl, &spec);
 	if (!rc && *spec.journal)
 		rc = group_wait(ctl, spec.name, PAXOS_STATE_READING, &spec.group);
 	if (!rc && ctl->added && json_object_set_new(ctl->added, spec.name, json_true()))
@@ -625,12 +676,14 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
  * group_change - change the settings or the address of a group
  * @ctl: the context
  * @group: the changes, see paxosnl_group_set()
+ * @path: changes to the device and the marks
  *
  * Return: an exit code.
  */
-int group_change(struct ctl *ctl, const struct paxosnl_group *group)
+int group_change(struct ctl *ctl, const struct paxosnl_group *group,
+		 const struct paxosnl_path *path)
 {
-	if (group_try(ctl, paxosnl_group_set, group))
+	if (group_try(ctl, paxosnl_group_set_path, group, path))
 		return fail_kernel(ctl->nl, "cannot set group \"%s\"", group->name);
 	return group->local.family ? group_move(ctl, group->name, group->force) : EXIT_DONE;
 }
@@ -640,6 +693,9 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	static const char * const switches[] = { "off", "on", NULL };
 	struct paxosnl_group group = { .id = 0 };
 	uint32_t timeout[2] = { 0, 0 }, fast = 0;
+	struct paxosnl_path path = { .dscp = 0 };
+	const char *dev = "";
+	bool no_dev = false;
 	struct key key;
 	struct arg args[] = {
 		{ "key", ARG_KEY, &key },
@@ -651,6 +707,10 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		{ "local", ARG_ADDRESS, &group.local },
 		{ "trim", ARG_TRIM, &group, false, 0, UINT64_MAX },
 		{ "fast", ARG_WORD, &fast, .words = switches },
+		{ "dev", ARG_TEXT, &dev, false, 1, PAXOS_DEV_MAX },
+		{ "dscp", ARG_BITS, &path.dscp, false, 0, PAXOS_DSCP_MAX },
+		{ "fwmark", ARG_BITS, &path.fwmark, false, 0, UINT32_MAX },
+		{ "nodev", ARG_FLAG, &no_dev },
 	};
 	bool settings;
 	int rc;
@@ -659,10 +719,16 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (!rc)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
 	group_take_key(&group, &args[0]);
+	group_take_path(&path, dev, &args[8]);
+	if (!rc && path.has_dev && no_dev)
+		rc = fail("\"dev\" and \"nodev\" exclude each other");
+	path.has_dev |= no_dev;
+	if (!rc && path.has_dev && !args[5].seen)
+		rc = fail("\"dev\" and \"nodev\" work only with \"local\"");
 	settings = group.log_size || group.heartbeat || timeout[0] || group.key || args[5].seen ||
-		   group.trim_policy;
+		   group.trim_policy || path.has_dscp || path.has_fwmark;
 	if (!rc && !settings && !args[7].seen)
-		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, local or fast");
+		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, dscp, fwmark, local or fast");
 	if (!rc && group.force && !group.key && !args[5].seen)
 		rc = fail("\"force\" works only with \"key\" or \"local\"");
 	if (!rc)
@@ -671,7 +737,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	group.timeout_min = timeout[0];
 	group.timeout_max = timeout[1];
-	rc = settings ? group_change(ctl, &group) : EXIT_DONE;
+	rc = settings ? group_change(ctl, &group, &path) : EXIT_DONE;
 	if (!rc && args[7].seen)
 		rc = voters_set_fast(ctl, group.name, fast == 2, MOVE_TIMEOUT);
 	if (!rc && group.trim_policy && helper_is_missing(ctl, group.name))
@@ -1030,6 +1096,7 @@ static const struct command commands[] = {
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
 	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
+	  "                      [ dev NAME ] [ dscp N ] [ fwmark N ]\n"
 	  "       Use the same \"id\" on all nodes. Give each node a different \"node\" number.\n"
 	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
 	  "       volatile: a node keeps its votes in memory, so a reboot erases them. The node votes\n"
@@ -1042,7 +1109,8 @@ static const struct command commands[] = {
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
 	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
-	  "       group set NAME local ADDR[:PORT] [ force ]\n"
+	  "                      [ dscp N ] [ fwmark N ]\n"
+	  "       group set NAME local ADDR[:PORT] [ dev NAME | nodev ] [ force ]\n"
 	  "       local: do not remove the old address from this host until the command ends." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,

@@ -282,7 +282,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	struct print *p;
 	int rc;
 
-	t.fd = tcp_connect(&h->st.group.local, &source->address);
+	t.fd = tcp_connect(h->st.nl, h->st.name, &source->address);
 	rc = t.fd < 0 ? t.fd : transfer_ask(&t, &h->st, least, &s);
 	if (!rc) {
 		h->fetching = s.instance;

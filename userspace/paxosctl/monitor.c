@@ -11,10 +11,12 @@
 /**
  * struct monitor - a run of "monitor"
  * @ctl: the context
+ * @nl: the handle that receives the events
  * @group: print only events of this group, NULL for all groups
  */
 struct monitor {
 	struct ctl *ctl;
+	struct paxosnl *nl;
 	const char *group;
 };
 
@@ -85,7 +87,7 @@ static int monitor_cb(const struct paxosnl_event *event, void *data)
 		if (!monitor_wants(monitor, event->group.name))
 			return 0;
 		monitor_begin(ctl, event);
-		group_print(ctl, &event->group, NULL);
+		group_print(ctl, monitor->nl, &event->group, NULL);
 		break;
 	case PAXOS_CMD_GROUP_DEL_NTF:
 		if (!monitor_wants(monitor, event->group.name))
@@ -150,8 +152,9 @@ static int monitor_cb(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
-static int monitor_run(struct monitor *monitor, struct paxosnl *nl)
+static int monitor_run(struct monitor *monitor)
 {
+	struct paxosnl *nl = monitor->nl;
 	struct ctl *ctl = monitor->ctl;
 	struct paxosnl_group group;
 	int rc;
@@ -185,7 +188,6 @@ static const char usage[] = "Usage: paxosctl monitor [ GROUP ]\n";
 int do_monitor(struct ctl *ctl, int argc, char **argv)
 {
 	struct monitor monitor = { .ctl = ctl };
-	struct paxosnl *nl;
 	int rc = EXIT_DONE;
 
 	if (argc && !strcmp(*argv, "help")) {
@@ -198,10 +200,10 @@ int do_monitor(struct ctl *ctl, int argc, char **argv)
 		rc = args_none(argc, argv);
 	if (rc)
 		return rc;
-	rc = paxosnl_open(&nl);
+	rc = paxosnl_open(&monitor.nl);
 	if (rc)
 		return fail_open(rc);
-	rc = monitor_run(&monitor, nl);
-	paxosnl_close(nl);
+	rc = monitor_run(&monitor);
+	paxosnl_close(monitor.nl);
 	return rc;
 }

@@ -177,6 +177,7 @@ enum arg_type {
 	ARG_FLAG,	/* bool *: the keyword has no value */
 	ARG_U32,	/* uint32_t * */
 	ARG_U64,	/* uint64_t * */
+	ARG_BITS,	/* uint32_t *: a decimal number, or a hexadecimal one after 0x */
 	ARG_BYTES,	/* uint64_t *: a number that may end with K, M or G */
 	ARG_HEX64,	/* uint64_t *: hexadecimal digits, not 0 */
 	ARG_RANGE,	/* uint32_t [2]: two numbers, the lower one first */
@@ -274,24 +275,27 @@ struct group_missing {
 /**
  * struct group_spec - the arguments of "group add"
  * @group: the group; its pointers point to the other fields of this structure
+ * @path: its device and marks
  * @name: its name
  * @key: its key
  * @journal: absolute path of its journal
  */
 struct group_spec {
 	struct paxosnl_group group;
+	struct paxosnl_path path;
 	char name[PAXOS_NAME_MAX + 1];
 	struct key key;
 	char journal[PATH_MAX];
 };
 
 int group_parse(int argc, char **argv, struct group_spec *spec);
-int group_create(struct ctl *ctl, struct paxosnl_group *group);
+int group_create(struct ctl *ctl, struct group_spec *spec);
 int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
-int group_change(struct ctl *ctl, const struct paxosnl_group *group);
+int group_change(struct ctl *ctl, const struct paxosnl_group *group,
+		 const struct paxosnl_path *path);
 int do_group(struct ctl *ctl, int argc, char **argv);
 bool group_filling(const struct paxosnl_group *group);
-void group_print(struct ctl *ctl, const struct paxosnl_group *group,
+void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
 		 const struct group_missing *missing);
 
 /* sync.c */

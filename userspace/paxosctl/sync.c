@@ -109,24 +109,34 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	return want->manual_return != have->manual_return ? "manual-return" : NULL;
 }
 
-static int sync_settings(struct ctl *ctl, const struct paxosnl_group *want,
+/* @have is the group that the handle has delivered last. */
+static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 			 const struct paxosnl_group *have)
 {
+	const struct paxosnl_group *want = &spec->group;
+	const bool moves = !address_equal(&want->local, &have->local);
 	const struct paxosnl_group move = { .name = want->name, .local = want->local };
 	const char *fixed = sync_find_fixed(want, have);
 	struct paxosnl_group change = *want;
+	struct paxosnl_path marks = spec->path, dev = spec->path, path;
 	int rc = EXIT_DONE;
 
+	paxosnl_group_path(ctl->nl, &path);
+	if (!fixed && !moves && dev.has_dev && strcmp(dev.dev, path.dev))
+		fixed = "dev";
 	if (fixed) {
 		fail("cannot change \"%s\" of group \"%s\" while it runs", fixed, want->name);
 		return EXIT_REFUSED;
 	}
 	change.local.family = 0;
+	marks.has_dev = false;
+	dev.has_dscp = false;
+	dev.has_fwmark = false;
 	if (change.log_size || change.heartbeat || change.timeout_min || change.key ||
-	    change.trim_policy)
-		rc = group_change(ctl, &change);
-	if (!rc && (have->moving || !address_equal(&want->local, &have->local)))
-		rc = group_change(ctl, &move);
+	    change.trim_policy || marks.has_dscp || marks.has_fwmark)
+		rc = group_change(ctl, &change, &marks);
+	if (!rc && (have->moving || moves))
+		rc = group_change(ctl, &move, &dev);
 	return rc;
 }
 
@@ -216,13 +226,13 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
 		 * Leave the voters alone, because they may have changed after the file was written.
 		 */
 		keep = true;
-		rc = group_create(ctl, want);
+		rc = group_create(ctl, &w->spec);
 	}
 	rc = rc ? : group_wait(ctl, want->name, PAXOS_STATE_READING, &have);
 	if (!rc && keep && json_object_set_new(ctl->added, want->name, json_true()))
 		rc = fail("out of memory");
 	if (!rc && !keep)
-		rc = sync_settings(ctl, want, &have);
+		rc = sync_settings(ctl, &w->spec, &have);
 	rc = rc ? : sync_members(ctl, w, PAXOS_ROLE_VOTER, keep, &have);
 	if (!rc && !keep && want->role != have.role)
 		rc = voters_change(ctl, want->name, want->node, want->role, CHANGE_TIMEOUT);

@@ -10,6 +10,7 @@
 #include <endian.h>
 #include <errno.h>
 #include <linux/tcp.h>
+#include <net/if.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
@@ -38,11 +39,13 @@ union tcp_address {
 /**
  * struct tcp_peer - the other end of a connection
  * @address: its address
+ * @dev: device of the listener that accepted the connection, empty = any
  * @group_id: id of the group that it asks for, 0 = any
  * @group: set to the name of that group, if the group has a member at @address
  */
 struct tcp_peer {
 	union tcp_address address;
+	const char *dev;
 	uint32_t group_id;
 	char group[PAXOS_NAME_MAX + 1];
 };
@@ -80,8 +83,26 @@ static int tcp_fail(int fd)
 	return -error;
 }
 
+/* Give the packets of a socket the marks of a group. Returns 0, or -1 and sets errno. */
+static int tcp_mark(int fd, int family, const struct paxosnl_path *path)
+{
+	socklen_t length = sizeof(path->fwmark);
+	uint32_t fwmark = 0;
+
+	if (family == AF_INET)
+		tcp_set(fd, IPPROTO_IP, IP_TOS, (int)path->dscp << 2);
+	else
+		tcp_set(fd, IPPROTO_IPV6, IPV6_TCLASS, (int)path->dscp << 2);
+	/* Setting a mark needs a capability, so leave a right one alone. */
+	getsockopt(fd, SOL_SOCKET, SO_MARK, &fwmark, &length);
+	if (fwmark == path->fwmark)
+		return 0;
+	return setsockopt(fd, SOL_SOCKET, SO_MARK, &path->fwmark, sizeof(path->fwmark));
+}
+
 /* Make a socket. Its connections end about half a minute after the other host has failed. */
-static int tcp_bind(const struct paxosnl_address *address, uint16_t port)
+static int tcp_bind(const struct paxosnl_address *address, uint16_t port,
+		    const struct paxosnl_path *path)
 {
 	const int fd = socket(address->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	const union tcp_address local = tcp_address(address, port);
@@ -94,16 +115,27 @@ static int tcp_bind(const struct paxosnl_address *address, uint16_t port)
 	tcp_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, TCP_SILENT_S);
 	tcp_set(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, 3000 * TCP_SILENT_S);
 	tcp_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+	if (tcp_mark(fd, address->family, path) ||
+	    (*path->dev &&
+	     setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, path->dev, sizeof(path->dev))))
+		return tcp_fail(fd);
 	return bind(fd, &local.any, sizeof(local)) ? tcp_fail(fd) : fd;
 }
 
 /* Connect from this node's address, because a source only answers members. Returns a socket. */
-int tcp_connect(const struct paxosnl_address *from, const struct paxosnl_address *to)
+int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to)
 {
 	const union tcp_address remote = tcp_address(to, to->port);
 	const struct timeval silent = { TCP_SILENT_S, 0 };
-	const int fd = tcp_bind(from, 0);
+	struct paxosnl_group group;
+	struct paxosnl_path path;
+	int fd, rc;
 
+	rc = paxosnl_group_get(nl, name, &group);
+	if (rc)
+		return rc;
+	paxosnl_group_path(nl, &path);
+	fd = tcp_bind(&group.local, 0, &path);
 	if (fd < 0)
 		return fd;
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
@@ -132,6 +164,21 @@ static bool tcp_is_member(struct paxosnl *nl, struct tcp_peer *peer)
 	return paxosnl_member_dump(nl, NULL, tcp_member_cb, peer) > 0;
 }
 
+/*
+ * The listener may belong to another group, so take the marks of the group that @peer asks for.
+ * Refuse a group on another device, because its member is another host with the same address.
+ */
+static bool tcp_adopt(int fd, struct paxosnl *nl, const struct tcp_peer *peer)
+{
+	struct paxosnl_group group;
+	struct paxosnl_path path;
+
+	if (paxosnl_group_get(nl, peer->group, &group))
+		return false;
+	paxosnl_group_path(nl, &path);
+	return !strcmp(path.dev, peer->dev) && !tcp_mark(fd, peer->address.any.sa_family, &path);
+}
+
 /* Serve one connection, in a process of its own. Returns an exit code. */
 static int tcp_serve(int fd, struct tcp_peer *peer)
 {
@@ -147,7 +194,7 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 	if (transfer_read(&t, &hello, sizeof(hello)) || paxosnl_open(&nl))
 		return EXIT_USAGE;
 	peer->group_id = be32toh(hello.group);
-	if (!tcp_is_member(nl, peer) || store_init(&st, nl, peer->group))
+	if (!tcp_is_member(nl, peer) || !tcp_adopt(fd, nl, peer) || store_init(&st, nl, peer->group))
 		return EXIT_REFUSED;
 	rc = transfer_serve(&t, &st, &hello);
 	return rc ? fail("cannot send the snapshot of \"%s\": %s", peer->group,
@@ -164,9 +211,10 @@ static pid_t tcp_fork(void)
 	return child;
 }
 
-static void tcp_accept(struct paxosnl *nl, int listener, struct tcp_servers *servers)
+static void tcp_accept(struct paxosnl *nl, int listener, const char *dev,
+		       struct tcp_servers *servers)
 {
-	struct tcp_peer peer = { .group_id = 0 };
+	struct tcp_peer peer = { .dev = dev };
 	socklen_t length = sizeof(peer.address);
 	const int fd = accept(listener, &peer.address.any, &length);
 	pid_t child = -1;
@@ -212,9 +260,10 @@ static bool tcp_make_room(struct tcp_servers *servers)
  * Open the listening socket. @before is the result of the previous attempt. An error is printed
  * only if it differs from @before.
  */
-static int tcp_open_listener(const struct paxosnl_address *local, int before)
+static int tcp_open_listener(const struct paxosnl_address *local, const struct paxosnl_path *path,
+			     int before)
 {
-	int fd = tcp_bind(local, local->port);
+	int fd = tcp_bind(local, local->port, path);
 	char text[ADDRESS_MAX];
 
 	if (fd >= 0 && listen(fd, TCP_SERVERS))
@@ -231,7 +280,9 @@ static int tcp_run_listener(const char *name)
 	struct pollfd listener = { .fd = -EBADF, .events = POLLIN };
 	struct paxosnl_address local = { .family = 0 };
 	struct tcp_servers servers = { .count = 0 };
+	unsigned int bound = 0, ifindex;
 	struct paxosnl_group group;
+	struct paxosnl_path path;
 	struct paxosnl *nl;
 	sigset_t none;
 
@@ -246,16 +297,21 @@ static int tcp_run_listener(const char *name)
 	if (paxosnl_open(&nl))
 		return EXIT_USAGE;
 	while (!paxosnl_group_get(nl, name, &group)) {
-		if (listener.fd < 0 || !address_equal(&local, &group.local)) {
+		paxosnl_group_path(nl, &path);
+		/* A device that was deleted and made again has a new index. */
+		ifindex = *path.dev ? if_nametoindex(path.dev) : 0;
+		if (listener.fd < 0 || !address_equal(&local, &group.local) || ifindex != bound ||
+		    tcp_mark(listener.fd, local.family, &path)) {
 			if (listener.fd >= 0)
 				close(listener.fd);
 			local = group.local;
-			listener.fd = tcp_open_listener(&local, listener.fd);
+			bound = ifindex;
+			listener.fd = tcp_open_listener(&local, &path, listener.fd);
 		}
 		if (!tcp_make_room(&servers))
 			poll(NULL, 0, 20);
 		else if (poll(&listener, 1, 1000) > 0)
-			tcp_accept(nl, listener.fd, &servers);
+			tcp_accept(nl, listener.fd, path.dev, &servers);
 	}
 	return EXIT_REFUSED;
 }

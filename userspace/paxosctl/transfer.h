@@ -56,7 +56,7 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 
 /* tcp.c */
 
-int tcp_connect(const struct paxosnl_address *from, const struct paxosnl_address *to);
+int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to);
 int tcp_listen(const char *group);
 
 #endif /* PAXOSCTL_TRANSFER_H */
