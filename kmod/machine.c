@@ -5,6 +5,7 @@
 #include <linux/random.h>
 #include <linux/rtnetlink.h>
 #include <linux/sched.h>
+#include <linux/suspend.h>
 #include <net/net_namespace.h>
 
 #include "group.h"
@@ -45,17 +46,41 @@ static int machine_cloned(struct notifier_block *nb, unsigned long action, void 
 	return NOTIFY_DONE;
 }
 
+/*
+ * While the kernel writes the image, the network is up and softirqs run. The resumed machine knows
+ * nothing of that time, so no datagram may leave in it. The image contains the flag, and the
+ * resumed machine clears it.
+ */
+static int machine_hibernates(struct notifier_block *nb, unsigned long action, void *data)
+{
+	if (action == PM_HIBERNATION_PREPARE || action == PM_POST_HIBERNATION)
+		WRITE_ONCE(paxos_hibernating, action == PM_HIBERNATION_PREPARE);
+	return NOTIFY_DONE;
+}
+
 static struct notifier_block clone_notifier = {
 	.notifier_call = machine_cloned,
+};
+
+static struct notifier_block hibernation_notifier = {
+	.notifier_call = machine_hibernates,
 };
 
 /* The module's namespace operations must be registered until paxos_machine_uninit(). */
 int paxos_machine_init(void)
 {
-	return register_random_vmfork_notifier(&clone_notifier);
+	int err = register_random_vmfork_notifier(&clone_notifier);
+
+	if (err)
+		return err;
+	err = register_pm_notifier(&hibernation_notifier);
+	if (err)
+		unregister_random_vmfork_notifier(&clone_notifier);
+	return err;
 }
 
 void paxos_machine_uninit(void)
 {
+	unregister_pm_notifier(&hibernation_notifier);
 	unregister_random_vmfork_notifier(&clone_notifier);
 }

@@ -10,6 +10,9 @@
 /* Set by register_pernet_subsys() in main.c. */
 unsigned int paxos_net_id __read_mostly;
 
+/* No datagram may be sent while this is true. Set by machine.c. */
+bool paxos_hibernating __read_mostly;
+
 /**
  * paxos_net - find the module's state in a network namespace
  * @net: the namespace

@@ -93,6 +93,7 @@ struct paxos_net {
 };
 
 extern unsigned int paxos_net_id;
+extern bool paxos_hibernating;
 
 struct paxos_net *paxos_net(const struct net *net);
 

@@ -15,6 +15,7 @@
 
 #include "backlog.h"
 #include "group.h"
+#include "net.h"
 #include "socket.h"
 #include "stats.h"
 #include "trace.h"
@@ -291,6 +292,8 @@ static int send6(struct paxos_socket *socket, struct paxos_peer_link *to, const 
 int paxos_xmit(struct paxos_socket *socket, struct paxos_peer_link *link,
 	       const u8 *bytes, u32 length)
 {
+	if (unlikely(READ_ONCE(paxos_hibernating)))
+		return -ECOMM;
 	if (socket->addr.family == AF_INET)
 		return send4(socket, link, bytes, length);
 	return send6(socket, link, bytes, length);
