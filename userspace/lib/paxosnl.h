@@ -342,7 +342,7 @@ struct paxosnl_application {
  *
  * Whenever the handle runs, it passes new values to the application. If @app->save is set, the
  * handle saves a snapshot as soon as it has read the first entries. It saves another snapshot
- * whenever the entries since the last snapshot fill a quarter of the log.
+ * whenever the entries since the last snapshot fill a quarter of the log, or a member needs one.
  *
  * Return: PAXOSNL_OK or an error. A call that fails changes nothing.
  */
