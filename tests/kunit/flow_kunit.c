@@ -2,6 +2,7 @@
 /* Tests of the congestion control: flows, and the senders of values that use them. P40 */
 
 #include "cluster.h"
+#include "core/transfer.h"
 
 #define OWNER		CLUSTER_OWNER
 #define DATAGRAM	PAXOS_FLOW_DATAGRAM
@@ -333,6 +334,78 @@ static void repeated_learn_shrinks_the_window_of_the_source(struct kunit *test)
 	KUNIT_EXPECT_LT(test, f->window, before);
 }
 
+static void fetch_of_some_fragments_shrinks_the_window(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	struct paxos_value *value = cluster_value(node, 1, 2 * PAXOS_WIRE_FRAGMENT_SIZE);
+	const struct paxos_flow *f = flow_to(&node->core, 2);
+	struct paxos_entry entry = { .instance = 1 };
+	struct paxos_msg msg = { .type = PAXOS_WIRE_FETCH, .n_entries = 1, .entry = &entry };
+	const u32 before = f->window;
+
+	node->core.flows.measured = 0;
+	msg.fetch.missing = U32_MAX;
+	paxos_transfer_receive_fetch(&node->core, 2, &msg, value, node->ob);
+	KUNIT_EXPECT_EQ(test, f->window, before);
+	msg.fetch.missing = 1;
+	paxos_transfer_receive_fetch(&node->core, 2, &msg, value, node->ob);
+	KUNIT_EXPECT_LT(test, f->window, before);
+}
+
+static void lost_submit_shrinks_the_window(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	const struct paxos_flow *f = flow_to(cluster_core(c, 2), 1);
+	u32 before;
+
+	c->losing = BIT_ULL(PAXOS_WIRE_SUBMIT);
+	submit_at(c, 2, 1, 10);
+	cluster_settle(c);
+	before = f->window;
+	c->losing = 0;
+	submit_at(c, 2, 1, 20);
+	cluster_pass(c, 2);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 2);
+	KUNIT_EXPECT_LT(test, f->window, before);
+}
+
+/* Expect ACCEPTs with these flags from the last step of @node. */
+static void expect_accepts(struct cluster_node *node, bool kept, bool again)
+{
+	unsigned int n = cluster_outs(node, PAXOS_WIRE_ACCEPT);
+
+	KUNIT_EXPECT_GT(node->test, n, 0);
+	while (n--) {
+		const struct paxos_msg *msg = &cluster_out(node, PAXOS_WIRE_ACCEPT, n)->msg;
+
+		KUNIT_EXPECT_EQ(node->test, msg->accept.kept, kept);
+		KUNIT_EXPECT_EQ(node->test, msg->accept.again, again);
+	}
+}
+
+/* P3: a value may be damaged in memory while it waits for the flow. */
+static void accept_of_a_later_step_asks_for_a_check(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	struct cluster_node *leader = c->node[0];
+
+	submit_at(c, 1, 8, PAXOS_INLINE_MAX);
+	expect_accepts(leader, false, false);
+	paxos_flow_answered(&leader->core, 2, PAXOS_WIRE_HEARTBEAT,
+			    leader->core.grant.heartbeat.number);
+	cluster_tick(leader, c->now);
+	expect_accepts(leader, true, false);
+}
+
+static void repeated_accept_asks_for_a_check(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+
+	submit_at(c, 1, 1, 10);
+	cluster_tick(c->node[0], c->now + PAXOS_RETRY_MS);
+	expect_accepts(c->node[0], true, true);
+}
+
 static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(window_starts_at_ten_datagrams_and_doubles),
 	KUNIT_CASE(burst_of_losses_shrinks_the_window_once),
@@ -351,6 +424,10 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(gap_in_the_votes_is_repeated_before_the_timeout),
 	KUNIT_CASE(slow_decision_repeats_only_the_last_submission),
 	KUNIT_CASE(repeated_learn_shrinks_the_window_of_the_source),
+	KUNIT_CASE(fetch_of_some_fragments_shrinks_the_window),
+	KUNIT_CASE(lost_submit_shrinks_the_window),
+	KUNIT_CASE(accept_of_a_later_step_asks_for_a_check),
+	KUNIT_CASE(repeated_accept_asks_for_a_check),
 	{}
 };
 
