@@ -103,7 +103,7 @@ static int socket_bind(struct paxos_socket *socket, const struct net_device *dev
 		return err;
 	}
 	socket->sock->sk->sk_allocation = GFP_ATOMIC;
-	/* Nobody waits for room in this socket, so sock_wfree() need not look for a waiter. */
+	/* No task waits for room in this socket, so sock_wfree() need not look for a waiter. */
 	sock_set_flag(socket->sock->sk, SOCK_USE_WRITE_QUEUE);
 	/*
 	 * Ignore the path MTU. A datagram has at most 1,280 bytes with its headers, and every usual

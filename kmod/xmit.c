@@ -191,7 +191,7 @@ static int send4(struct paxos_socket *socket, struct paxos_peer_link *to, const 
 #if IS_ENABLED(CONFIG_IPV6)
 /*
  * IPv6 ends a cached route only if the table of that route changes. While the table of a VRF or of
- * a mark lacks a route, the lookup falls through to the main table, and that route would stay for
+ * a mark lacks a route, the lookup goes on in the main table, and that route would stay for
  * ever. So look such routes up again each second.
  */
 static void age_route6(const struct paxos_socket *socket, struct paxos_peer_link *to)

@@ -232,7 +232,9 @@ static struct paxos_submission *send_submit(struct paxos_core *core, struct paxo
 	if (PAXOS_VIOLATED(!out || !paxos_outbox_append(ob, out, 0, 0, s->value, false)))
 		return s->younger;
 	for (s = s->younger; s && !again && !is_long(last) && !is_long(s); s = s->younger) {
-		if ((s->ballot == all->ballot) != repeated ||
+		const bool numbered = s->ballot == all->ballot;
+
+		if (numbered != repeated ||
 		    (repeated ? s->number : all->number) != last->number + 1 ||
 		    out->msg.n_entries == PAXOS_LEADER_VALUES ||
 		    ob->n_entries >= PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE ||

@@ -230,6 +230,6 @@ const char *paxos_hold_why(const struct paxos_core *core)
 	};
 
 	if (core->volatile_store && core->hold == PAXOS_HOLD_CLONED)
-		return "this machine was cloned or restored while it ran: delete the group here and add it again";
+		return "this machine was cloned or restored: delete the group and add it again";
 	return why[core->hold];
 }

@@ -5,7 +5,7 @@
 
 #include "sim.h"
 
-/* What a false field may cost. A datagram with several false fields has the bits of all. */
+/* The cost of a false field. A datagram with several false fields has the bits of all. */
 #define LIE_FACT	1	/* Paxos relies on the field, so safety is not checked */
 #define LIE_HOLDS	2	/* the receiver may stop voting, P33b */
 #define LIE_SELF	4	/* the sender may have to restart before it is heard again */

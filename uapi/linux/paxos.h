@@ -162,8 +162,8 @@ enum paxos_refusal {
  * @PAXOS_ALARM_TWINS: Two hosts use the same node id.
  * @PAXOS_ALARM_RIVALS: The group was recovered separately at two nodes, so
  *   there are now two groups.
- * @PAXOS_ALARM_JOURNAL_FAILED: The node cannot use its journal any more, or
- *   its machine was cloned, so it does not vote.
+ * @PAXOS_ALARM_JOURNAL_FAILED: The node cannot use its journal, or its machine
+ *   was cloned, so it does not vote.
  * @PAXOS_ALARM_JOURNAL_OLD: A member knows of writes that this node's journal
  *   lacks. The journal is therefore an old copy, and the node does not vote.
  */

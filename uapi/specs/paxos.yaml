@@ -259,7 +259,7 @@ definitions:
         doc: The group was recovered separately at two nodes, so there are now two groups.
       -
         name: journal-failed
-        doc: The node cannot use its journal any more, or its machine was cloned, so it does not vote.
+        doc: The node cannot use its journal, or its machine was cloned, so it does not vote.
       -
         name: journal-old
         doc: >-

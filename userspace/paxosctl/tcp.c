@@ -194,7 +194,8 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 	if (transfer_read(&t, &hello, sizeof(hello)) || paxosnl_open(&nl))
 		return EXIT_USAGE;
 	peer->group_id = be32toh(hello.group);
-	if (!tcp_is_member(nl, peer) || !tcp_adopt(fd, nl, peer) || store_init(&st, nl, peer->group))
+	if (!tcp_is_member(nl, peer) || !tcp_adopt(fd, nl, peer) ||
+	    store_init(&st, nl, peer->group))
 		return EXIT_REFUSED;
 	rc = transfer_serve(&t, &st, &hello);
 	return rc ? fail("cannot send the snapshot of \"%s\": %s", peer->group,
