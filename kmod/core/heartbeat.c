@@ -56,6 +56,7 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
 	g->heartbeat.answered[i] = msg->heartbeat.number;
 	g->heartbeat.answered_at[i] = max(core->now, 1ULL);
 	g->quiesce.epochs[i] = msg->heartbeat.epoch_id;
+	g->streams.non_voting &= ~paxos_node_bit(from);
 	paxos_flow_answered(core, from, PAXOS_WIRE_HEARTBEAT, msg->heartbeat.number);
 	paxos_stall_answered(core, from, msg->heartbeat.full);
 	for (k = 0; k < core->membership.options.quorum.voters; k++)

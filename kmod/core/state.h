@@ -756,6 +756,8 @@ struct paxos_quiescence {
 /**
  * struct paxos_streams - sets of voters by the state of their streams, and the retransmission timer
  * @unsent: the stream has not reached &paxos_grant.next
+ * @non_voting: the voter has said that it does not vote, and has answered no heartbeat since; it
+ *	gets only repeated ACCEPTs
  * @repeats: ACCEPTs wait to be repeated
  * @gaps: answers are missing, but may only have been overtaken
  * @retry_at: time when the leader repeats all ACCEPTs that lack a quorum of votes
@@ -764,6 +766,7 @@ struct paxos_quiescence {
  */
 struct paxos_streams {
 	u64 unsent;
+	u64 non_voting;
 	u64 repeats;
 	u64 gaps;
 	u64 retry_at;

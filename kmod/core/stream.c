@@ -228,7 +228,7 @@ static void send_streams(struct paxos_core *core, u64 voters, u64 fresh, struct 
 void paxos_stream_send_new(struct paxos_core *core, u64 first, struct paxos_outbox *ob)
 {
 	struct paxos_streams *all = &core->grant.streams;
-	const u64 others = paxos_core_others(core), behind = all->unsent;
+	const u64 others = paxos_core_others(core) & ~all->non_voting, behind = all->unsent;
 	u64 nodes;
 
 	for (nodes = others & ~behind; nodes; nodes &= nodes - 1) {
@@ -391,7 +391,8 @@ void paxos_stream_voted(struct paxos_core *core, u8 from, u64 first, u64 n)
  * @msg: the REFUSED
  *
  * If the voter's window does not reach the instance, the stream goes back to that instance and
- * waits until the voter has caught up. After other refusals the voter has no use for old instances.
+ * waits until the voter has caught up. A voter that does not vote gets no new values until it
+ * answers a heartbeat. After other refusals the voter has no use for old instances.
  *
  * Context: any, under the group's lock.
  */
@@ -404,6 +405,11 @@ void paxos_stream_refused(struct paxos_core *core, u8 from, const struct paxos_m
 
 	if (!(paxos_core_others(core) & bit) || instance < g->first || instance >= s->next)
 		return;
+	if (msg->refused.reason == PAXOS_REFUSAL_NON_VOTING) {
+		g->streams.non_voting |= bit;
+		g->streams.unsent &= ~bit;
+		return;
+	}
 	if (msg->refused.reason != PAXOS_REFUSAL_WINDOW)
 		return skip_to(s, min(core->log.prefix + 1, g->next));
 	if (peer->prefix >= instance - 1)

@@ -293,6 +293,25 @@ static void slow_voter_trails_without_slowing_the_quorum(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_LEARN], 0);
 }
 
+static void voter_gets_no_values_while_it_does_not_vote(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	u32 i;
+
+	cluster_core(c, 3)->state = PAXOS_STATE_NON_VOTING;
+	for (i = 1; i <= 5; i++) {
+		submit_at(c, 1, 1, i);
+		cluster_pass(c, 10);
+	}
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_ACCEPT], 5 + 1);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 5);
+	cluster_core(c, 3)->state = PAXOS_STATE_VOTING;
+	cluster_pass(c, 10);
+	submit_at(c, 1, 1, 6);
+	cluster_settle(c);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_ACCEPT], 5 + 1 + 2);
+}
+
 static void gap_in_the_votes_is_repeated_before_the_timeout(struct kunit *test)
 {
 	struct cluster *c = new_led_group(test);
@@ -421,6 +440,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(long_value_leaves_in_portions),
 	KUNIT_CASE(large_window_does_not_overflow_the_queue),
 	KUNIT_CASE(slow_voter_trails_without_slowing_the_quorum),
+	KUNIT_CASE(voter_gets_no_values_while_it_does_not_vote),
 	KUNIT_CASE(gap_in_the_votes_is_repeated_before_the_timeout),
 	KUNIT_CASE(slow_decision_repeats_only_the_last_submission),
 	KUNIT_CASE(repeated_learn_shrinks_the_window_of_the_source),
