@@ -124,7 +124,7 @@ u32 paxos_flow_quorum_timeout(const struct paxos_core *core)
 		left &= ~fastest;
 	}
 	/* The voters' disks are probably like this node's. */
-	return min_t(u64, ms + 2ULL * core->write_ms, PAXOS_RETRY_MAX_MS);
+	return (u32)min_t(u64, ms + 2ULL * core->write_ms, PAXOS_RETRY_MAX_MS);
 }
 
 /* Get the time in ms until the bytes in flight count as lost. */
