@@ -316,11 +316,6 @@ void history_adopt(struct sim *sim, struct sim_node *node)
 		group->adopted |= paxos_node_bit(node->id);
 }
 
-/*
- * A long promise is sent in several messages, called pages. Record one page. Ignore the page if an
- * earlier page is missing, or if the page reports a vote at or above the ballot of the attempt. P6,
- * P13
- */
 /* P39: a node may ignore a ballot that is far above those that it knows. */
 static bool is_near(const struct witness *w, uint64_t ballot)
 {
@@ -333,6 +328,11 @@ static void record_ballot(struct witness *w, uint64_t ballot)
 		w->highest = max(w->highest, ballot);
 }
 
+/*
+ * A long promise is sent in several messages, called pages. Record one page. Ignore the page if an
+ * earlier page is missing, or if the page reports a vote at or above the ballot of the attempt. P6,
+ * P13
+ */
 static void record_promise(struct attempt *a, uint8_t from, const struct paxos_msg *msg)
 {
 	struct heard *h = &a->heard[from - 1];
@@ -465,9 +465,10 @@ static void record_message(struct sim *sim, struct sim_node *node, uint8_t from,
 		return;
 	case PAXOS_WIRE_HEARTBEAT:
 		w->reported[from - 1] = max(w->reported[from - 1], msg->heartbeat.prefix);
-		if (!msg->heartbeat.answer)
+		/* A node drops a heartbeat whose ballot is not the sender's, and learns nothing. */
+		if (!msg->heartbeat.answer && paxos_ballot_node(msg->heartbeat.ballot) == from)
 			record_ballot(w, msg->heartbeat.ballot);
-		else if (a)
+		else if (msg->heartbeat.answer && a)
 			record_heartbeat(w, a, from, msg);
 		return;
 	default:
