@@ -7,104 +7,102 @@
 # sorted and has one object on each line. scripts/tidy checks this.
 
 paxos-core := \
-	kmod/core/acceptor.o \
-	kmod/core/announce.o \
-	kmod/core/ballot.o \
-	kmod/core/barrier.o \
-	kmod/core/base.o \
-	kmod/core/bootstrap.o \
-	kmod/core/bundle.o \
-	kmod/core/catchup.o \
-	kmod/core/change.o \
-	kmod/core/claim.o \
-	kmod/core/client.o \
-	kmod/core/coordinator.o \
-	kmod/core/digest.o \
-	kmod/core/fast.o \
+	kmod/core/fast/coordinator.o \
+	kmod/core/fast/fast.o \
+	kmod/core/fast/guess.o \
 	kmod/core/fetch.o \
-	kmod/core/flow.o \
-	kmod/core/follow.o \
-	kmod/core/fragment.o \
-	kmod/core/guess.o \
-	kmod/core/heartbeat.o \
-	kmod/core/hold.o \
-	kmod/core/intake.o \
-	kmod/core/journal.o \
-	kmod/core/leader.o \
-	kmod/core/learner.o \
-	kmod/core/liveness.o \
-	kmod/core/log.o \
-	kmod/core/membership.o \
-	kmod/core/outbox.o \
-	kmod/core/pool.o \
+	kmod/core/journal/journal.o \
+	kmod/core/journal/restore.o \
+	kmod/core/journal/ring.o \
+	kmod/core/leader/announce.o \
+	kmod/core/leader/follow.o \
+	kmod/core/leader/heartbeat.o \
+	kmod/core/leader/leader.o \
+	kmod/core/leader/quiesce.o \
+	kmod/core/leader/stall.o \
+	kmod/core/leader/stream.o \
+	kmod/core/member/base.o \
+	kmod/core/member/bootstrap.o \
+	kmod/core/member/change.o \
+	kmod/core/member/hold.o \
+	kmod/core/member/recover.o \
+	kmod/core/member/voters.o \
 	kmod/core/probe.o \
-	kmod/core/proposal.o \
-	kmod/core/quiesce.o \
-	kmod/core/quorum.o \
-	kmod/core/reason.o \
-	kmod/core/recover.o \
-	kmod/core/rekey.o \
-	kmod/core/replay.o \
-	kmod/core/restore.o \
-	kmod/core/ring.o \
-	kmod/core/stall.o \
-	kmod/core/state.o \
+	kmod/core/replica/acceptor.o \
+	kmod/core/replica/catchup.o \
+	kmod/core/replica/catchup_serve.o \
+	kmod/core/replica/fragment.o \
+	kmod/core/replica/learner.o \
+	kmod/core/replica/plausible.o \
+	kmod/core/replica/rekey.o \
+	kmod/core/request/barrier.o \
+	kmod/core/request/forward.o \
+	kmod/core/request/intake.o \
+	kmod/core/request/proposal.o \
+	kmod/core/request/tally.o \
+	kmod/core/state/flow.o \
+	kmod/core/state/log.o \
+	kmod/core/state/membership.o \
+	kmod/core/state/outbox.o \
+	kmod/core/state/state.o \
+	kmod/core/state/submission.o \
 	kmod/core/step.o \
-	kmod/core/stream.o \
-	kmod/core/submission.o \
-	kmod/core/tag.o \
-	kmod/core/tally.o \
-	kmod/core/transfer.o \
-	kmod/core/value.o \
-	kmod/core/voters.o \
-	kmod/core/wire.o
+	kmod/core/types/ballot.o \
+	kmod/core/types/digest.o \
+	kmod/core/types/pool.o \
+	kmod/core/types/quorum.o \
+	kmod/core/types/reason.o \
+	kmod/core/types/value.o \
+	kmod/core/wire/bundle.o \
+	kmod/core/wire/liveness.o \
+	kmod/core/wire/replay.o \
+	kmod/core/wire/tag.o \
+	kmod/core/wire/wire.o
 
 paxos-kernel := \
-	kmod/addr.o \
-	kmod/backlog.o \
-	kmod/channel.o \
-	kmod/coalesce.o \
-	kmod/complete.o \
-	kmod/config.o \
-	kmod/disk.o \
-	kmod/group.o \
-	kmod/machine.o \
+	kmod/control/channel.o \
+	kmod/control/config.o \
+	kmod/control/machine.o \
+	kmod/control/owner.o \
+	kmod/control/peer.o \
+	kmod/control/submit.o \
+	kmod/group/addr.o \
+	kmod/group/backlog.o \
+	kmod/group/group.o \
+	kmod/group/memory.o \
+	kmod/group/pernet.o \
+	kmod/group/quota.o \
+	kmod/group/scratch.o \
+	kmod/group/slab.o \
+	kmod/group/socket.o \
+	kmod/group/stats.o \
+	kmod/group/timer.o \
+	kmod/group/trace.o \
+	kmod/input/journal_work.o \
+	kmod/input/receive.o \
+	kmod/input/tick.o \
 	kmod/main.o \
-	kmod/memory.o \
-	kmod/net.o \
-	kmod/netlink.o \
-	kmod/netlink_ballot.o \
-	kmod/netlink_counter.o \
-	kmod/netlink_gen.o \
-	kmod/netlink_group.o \
-	kmod/netlink_leader.o \
-	kmod/netlink_log.o \
-	kmod/netlink_member.o \
-	kmod/netlink_snapshot.o \
-	kmod/netlink_submit.o \
-	kmod/nlmsg.o \
-	kmod/notify.o \
-	kmod/owner.o \
-	kmod/peer.o \
-	kmod/quota.o \
-	kmod/receive.o \
-	kmod/remote.o \
-	kmod/run.o \
-	kmod/scratch.o \
-	kmod/send.o \
-	kmod/slab.o \
-	kmod/socket.o \
-	kmod/stats.o \
-	kmod/store.o \
-	kmod/submit.o \
-	kmod/tick.o \
-	kmod/timer.o \
-	kmod/trace.o \
-	kmod/xmit.o
+	kmod/netlink/ballot.o \
+	kmod/netlink/counter.o \
+	kmod/netlink/family.o \
+	kmod/netlink/group.o \
+	kmod/netlink/leader.o \
+	kmod/netlink/log.o \
+	kmod/netlink/member.o \
+	kmod/netlink/netlink_gen.o \
+	kmod/netlink/snapshot.o \
+	kmod/netlink/submit.o \
+	kmod/output/coalesce.o \
+	kmod/output/complete.o \
+	kmod/output/disk.o \
+	kmod/output/nlmsg.o \
+	kmod/output/notify.o \
+	kmod/output/remote.o \
+	kmod/output/send.o \
+	kmod/output/xmit.o \
+	kmod/run.o
 
-# Skip files that do not exist.
-paxos-here = $(patsubst $(src)/%.c,%.o,$(wildcard $(addprefix $(src)/,$(1:.o=.c))))
-paxos-objs-all := $(call paxos-here,$(paxos-core) $(paxos-kernel))
+paxos-objs-all := $(paxos-core) $(paxos-kernel)
 
 # The KUnit suites call functions that paxos.ko does not export. So with PAXOS_KUNIT, the
 # module's objects and the suites are linked into one module, paxos_kunit.ko.
@@ -122,7 +120,7 @@ obj-$(if $(KBUILD_EXTMOD),m,$(CONFIG_PAXOS)) += paxos.o
 paxos-y := $(paxos-objs-all)
 endif
 
-ccflags-y += -I$(src)/kmod -I$(src)/uapi
+ccflags-y += -I$(src)/kmod -I$(src)/kmod/core -I$(src)/uapi
 ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 
 # Put kmod/compat first in the include path. A header there replaces the kernel's header of the
@@ -132,4 +130,4 @@ LINUXINCLUDE := -I$(src)/kmod/compat $(LINUXINCLUDE)
 include $(dir $(lastword $(MAKEFILE_LIST)))kmod/compat/Kbuild
 
 # define_trace.h includes trace.h again, by its path.
-CFLAGS_kmod/trace.o := -I$(src)/kmod
+CFLAGS_kmod/group/trace.o := -I$(src)/kmod/group

@@ -5,20 +5,20 @@
 #include <linux/rcupdate.h>
 #include <net/net_namespace.h>
 
-#include "backlog.h"
-#include "config.h"
-#include "disk.h"
-#include "group.h"
-#include "machine.h"
-#include "net.h"
-#include "netlink.h"
-#include "quota.h"
-#include "remote.h"
+#include "control/config.h"
+#include "control/machine.h"
+#include "group/backlog.h"
+#include "group/group.h"
+#include "group/pernet.h"
+#include "group/quota.h"
+#include "group/scratch.h"
+#include "group/slab.h"
+#include "group/stats.h"
+#include "input/tick.h"
+#include "netlink/family.h"
+#include "output/disk.h"
+#include "output/remote.h"
 #include "run.h"
-#include "scratch.h"
-#include "slab.h"
-#include "stats.h"
-#include "tick.h"
 
 static int __net_init open_net(struct net *net)
 {

@@ -6,20 +6,20 @@
 
 #include <linux/workqueue.h>
 
-#include "backlog.h"
-#include "complete.h"
-#include "core/journal.h"
-#include "disk.h"
-#include "group.h"
-#include "memory.h"
-#include "notify.h"
-#include "remote.h"
+#include "core/journal/journal.h"
+#include "group/backlog.h"
+#include "group/group.h"
+#include "group/memory.h"
+#include "group/scratch.h"
+#include "group/stats.h"
+#include "group/timer.h"
+#include "group/trace.h"
+#include "output/complete.h"
+#include "output/disk.h"
+#include "output/notify.h"
+#include "output/remote.h"
+#include "output/send.h"
 #include "run.h"
-#include "scratch.h"
-#include "send.h"
-#include "stats.h"
-#include "timer.h"
-#include "trace.h"
 
 static struct workqueue_struct *workqueue;
 

@@ -45,13 +45,13 @@ lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium)
 jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
 jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 
-lib_sources := $(notdir $(wildcard $(here)lib/*.c))
-ctl_sources := $(notdir $(wildcard $(here)paxosctl/*.c))
+lib_sources := $(wildcard $(here)lib/*/*.c)
+ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 
-lib_objects := $(lib_sources:%.c=$(build)/obj/lib/%.o)
-ctl_objects := $(ctl_sources:%.c=$(build)/obj/paxosctl/%.o) \
-	       $(build)/obj/core/digest.o $(build)/obj/core/ring.o
+lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
+ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \
+	       $(build)/obj/core/types/digest.o $(build)/obj/core/journal/ring.o
 # The test programs link all objects of the tool except main.o.
 ctl_parts := $(filter-out %/main.o,$(ctl_objects))
 
@@ -68,12 +68,13 @@ $(build)/obj/lib/%.o: $(here)lib/%.c $(lastword $(MAKEFILE_LIST))
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(top)/kmod/core -c -o $@ $<
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
+		-I$(top)/kmod/core -c -o $@ $<
 
 # The tool uses the code of the module to read journals.
 $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) -c -o $@ $<
+	$(call say,CC)$(CC) $(flags) -I$(top)/kmod/core -c -o $@ $<
 
 $(shared): $(lib_objects) $(here)lib/libpaxosnl.map
 	$(call say,CC)$(CC) $(flags) -shared -Wl,-soname,$(@F) $(if $(SANITIZE),,-Wl,-z,defs) \

@@ -5,18 +5,18 @@
  * that needs it.
  */
 
-#include "acceptor.h"
-#include "ballot.h"
-#include "catchup.h"
-#include "change.h"
-#include "coordinator.h"
+#include "fast/coordinator.h"
 #include "fetch.h"
-#include "fragment.h"
-#include "intake.h"
-#include "learner.h"
-#include "proposal.h"
-#include "submission.h"
-#include "transfer.h"
+#include "member/change.h"
+#include "replica/acceptor.h"
+#include "replica/catchup.h"
+#include "replica/catchup_serve.h"
+#include "replica/fragment.h"
+#include "replica/learner.h"
+#include "request/intake.h"
+#include "request/proposal.h"
+#include "state/submission.h"
+#include "types/ballot.h"
 
 /**
  * paxos_fetch_serve - receive FETCH: send fragments

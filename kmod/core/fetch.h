@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_FETCH_H
 #define _PAXOS_CORE_FETCH_H
 
-#include "state.h"
+#include "state/state.h"
 
 enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 				    const struct paxos_msg *msg, struct paxos_outbox *ob);

@@ -3,10 +3,10 @@
  * Sends the probes that flows need, see flow.c. Every member answers a HELLO with a nonce. A leader
  * probes its voters with an extra heartbeat instead, which is cheaper and announces decisions.
  */
-#include "flow.h"
-#include "leader.h"
+#include "leader/leader.h"
+#include "leader/stream.h"
 #include "probe.h"
-#include "stream.h"
+#include "state/flow.h"
 
 /* Called at the end of a step, so that the probes follow the step's values. */
 void paxos_probe_send(struct paxos_core *core, struct paxos_outbox *ob)

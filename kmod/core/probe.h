@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_PROBE_H
 #define _PAXOS_CORE_PROBE_H
 
-#include "state.h"
+#include "state/state.h"
 
 void paxos_probe_send(struct paxos_core *core, struct paxos_outbox *ob);
 

@@ -7,7 +7,7 @@
 #ifndef _PAXOS_CORE_STEP_H
 #define _PAXOS_CORE_STEP_H
 
-#include "event.h"
+#include "state/event.h"
 
 /* Bits in the return value of paxos_step(). */
 #define PAXOS_STEP_SEND		1	/* the outbox has messages */

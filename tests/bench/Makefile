@@ -16,7 +16,7 @@ idle := idle/idle.o load/clock.o load/grant.o
 catchup := catchup/main.o load/clock.o load/node.o
 load := $(patsubst %.c,%.o,$(wildcard load/*.c))
 twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o \
-	$(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c))
+	$(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c))
 
 CPPFLAGS := -I$(CORE) -I$(UAPI) -I$(top)/userspace/lib -Iload -D_GNU_SOURCE
 CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror
@@ -59,6 +59,6 @@ $(O)/obj/%.o: %.c Makefile
 	@mkdir -p $(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
--include $(wildcard $(O)/obj/*.d $(O)/obj/*/*.d)
+-include $(wildcard $(O)/obj/*.d $(O)/obj/*/*.d $(O)/obj/*/*/*.d)
 
 .PHONY: all

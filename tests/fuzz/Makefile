@@ -23,17 +23,18 @@ CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror -Wno-missing-field-initializer
 LDLIBS := $(shell pkg-config --libs $(libs) libmnl jansson)
 
 port := $(top)/userspace/port/port.c
-core := $(wildcard $(CORE)/*.c)
-headers := $(wildcard *.h $(CORE)/*.h $(LIB)/*.h $(CTL)/*.h $(top)/uapi/linux/*.h)
+core := $(wildcard $(CORE)/*.c $(CORE)/*/*.c)
+headers := $(wildcard *.h $(top)/uapi/linux/*.h \
+	$(foreach dir,$(CORE) $(LIB) $(CTL),$(dir)/*.h $(dir)/*/*.h))
 
 decode := decode.c $(core) $(port)
 cluster := cluster.c host.c hostile.c lead.c program.c watch.c $(core) $(port)
 journal := journal.c program.c $(core) $(port)
-proposer := proposer.c program.c $(LIB)/proposer.c $(LIB)/rule.c
-netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c)
-args := args.c kernel.c $(wildcard $(LIB)/*.c) \
-	$(filter-out %/stop.c %/guard.c,$(wildcard $(CTL)/*.c)) \
-	$(CORE)/digest.c $(CORE)/ring.c
+proposer := proposer.c program.c $(LIB)/logic/proposer.c $(LIB)/logic/rule.c
+netlink := netlink.c kernel.c $(wildcard $(LIB)/*/*.c)
+args := args.c kernel.c $(wildcard $(LIB)/*/*.c) \
+	$(filter-out %/stop.c %/guard.c,$(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
+	$(CORE)/types/digest.c $(CORE)/journal/ring.c
 
 all: $(fuzzers:%=$(O)/%)
 

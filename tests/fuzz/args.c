@@ -12,7 +12,7 @@
 
 #include "fuzz.h"
 #include "kernel.h"
-#include "paxosctl.h"
+#include "util/paxosctl.h"
 
 #define WORDS		32	/* maximum number of words on the command line */
 #define TEXT_MAX	6000

@@ -8,8 +8,8 @@
  * - restart a node without its memory
  * - send a false message
  */
-#include "ballot.h"
 #include "cluster.h"
+#include "types/ballot.h"
 
 #define STEPS	3000	/* a run ends when all nodes together have taken this many steps */
 

@@ -4,11 +4,11 @@
  * refusing the input. The decoder must not read beyond the input. A decoded message must give the
  * same bytes when it is encoded again.
  */
-#include "bundle.h"
 #include "fuzz.h"
-#include "liveness.h"
-#include "pool.h"
-#include "wire.h"
+#include "types/pool.h"
+#include "wire/bundle.h"
+#include "wire/liveness.h"
+#include "wire/wire.h"
 
 /* Memory for the value that is being checked. */
 static struct paxos_pool pool;

@@ -5,8 +5,8 @@
  * decided prefix or its promise. So the false messages use instances and ballots that are close to
  * those numbers.
  */
-#include "ballot.h"
 #include "cluster.h"
+#include "types/ballot.h"
 
 /* Memory for the values in false messages. */
 static struct paxos_pool pool;

@@ -8,8 +8,8 @@
  * with false content and a correct checksum must not crash the node.
  */
 #include "fuzz.h"
+#include "journal/restore.h"
 #include "program.h"
-#include "restore.h"
 #include "step.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK

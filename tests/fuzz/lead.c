@@ -3,9 +3,9 @@
  * Sends requests to a node that is a leader or a follower, and checks the results. The requests are
  * grants, submissions and barriers.
  */
-#include "barrier.h"
 #include "cluster.h"
-#include "submission.h"
+#include "request/barrier.h"
+#include "state/submission.h"
 
 /*
  * A linearizable read. @floor is the highest instance that was known to be chosen at the start of

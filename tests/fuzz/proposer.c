@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "fuzz.h"
+#include "logic/proposer.h"
 #include "program.h"
-#include "proposer.h"
 
 #define CLIENT		0x4242u
 #define INSTANCES	2048	/* all instances are below this one */

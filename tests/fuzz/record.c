@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "wire.h"
+#include "wire/wire.h"
 
 #define KEEP	3	/* files for each type and each 64-byte range of lengths */
 

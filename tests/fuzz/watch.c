@@ -4,9 +4,9 @@
  * matter which messages the node receives. Agreement must hold unless a member has sent false
  * messages.
  */
-#include "ballot.h"
-#include "bootstrap.h"
 #include "cluster.h"
+#include "member/bootstrap.h"
+#include "types/ballot.h"
 
 static struct seen *seen_at(struct host *host, uint64_t instance)
 {

@@ -3,7 +3,7 @@
 
 #include <kunit/test.h>
 
-#include "core/ballot.h"
+#include "core/types/ballot.h"
 
 static void ballot_has_the_parts_that_it_was_made_from(struct kunit *test)
 {

@@ -3,7 +3,7 @@
 
 #include <kunit/test.h>
 
-#include "core/bundle.h"
+#include "core/wire/bundle.h"
 
 struct bed {
 	u8 bytes[PAXOS_WIRE_MAX + PAXOS_BUNDLE_UNIT];

@@ -2,7 +2,7 @@
 /* Tests of the running hash: examples of the format, and the effect of each input. P21 */
 
 #include "cluster.h"
-#include "core/chain.h"
+#include "core/state/chain.h"
 
 #define WORDS	5	/* previous hash, instance, client, sequence, digest */
 #define TRIES	128

@@ -5,7 +5,7 @@
  */
 
 #include "cluster.h"
-#include "core/change.h"
+#include "core/member/change.h"
 
 #define OWNER	CLUSTER_OWNER
 #define WAIT	(PAXOS_SILENT_MS + PAXOS_HELLO_MS)

@@ -3,8 +3,8 @@
 
 #include "cluster.h"
 
-#include "core/claim.h"
-#include "core/liveness.h"
+#include "core/replica/plausible.h"
+#include "core/wire/liveness.h"
 
 #define OWNER		100
 #define HIGHEST		paxos_ballot_make(PAXOS_BALLOT_COUNTER_MAX, 2, true)

@@ -9,19 +9,19 @@
 
 #include <kunit/test.h>
 
-#include "core/acceptor.h"
-#include "core/ballot.h"
-#include "core/barrier.h"
-#include "core/bootstrap.h"
-#include "core/catchup.h"
-#include "core/flow.h"
-#include "core/fragment.h"
-#include "core/leader.h"
-#include "core/learner.h"
-#include "core/proposal.h"
-#include "core/quiesce.h"
+#include "core/leader/leader.h"
+#include "core/leader/quiesce.h"
+#include "core/member/bootstrap.h"
+#include "core/replica/acceptor.h"
+#include "core/replica/catchup.h"
+#include "core/replica/fragment.h"
+#include "core/replica/learner.h"
+#include "core/request/barrier.h"
+#include "core/request/proposal.h"
+#include "core/state/flow.h"
+#include "core/state/submission.h"
 #include "core/step.h"
-#include "core/submission.h"
+#include "core/types/ballot.h"
 
 #define CLUSTER_GROUP		7
 #define CLUSTER_WINDOW		64

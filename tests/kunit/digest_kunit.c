@@ -6,7 +6,7 @@
 
 #include <kunit/test.h>
 
-#include "core/digest.h"
+#include "core/types/digest.h"
 
 /* Entry n is the hash of the n bytes 00, 01, 02, ... The key is the 16 bytes 00 to 0f. */
 static const u64 published[] = {

@@ -6,7 +6,7 @@
  */
 
 #include "cluster.h"
-#include "core/client.h"
+#include "core/request/forward.h"
 
 #define OWNER		CLUSTER_OWNER
 #define FIRST		2	/* first instance of the span, after the leader's no-op */

@@ -2,7 +2,7 @@
 /* Tests of the congestion control: flows, and the senders of values that use them. P40 */
 
 #include "cluster.h"
-#include "core/transfer.h"
+#include "core/replica/catchup_serve.h"
 
 #define OWNER		CLUSTER_OWNER
 #define DATAGRAM	PAXOS_FLOW_DATAGRAM

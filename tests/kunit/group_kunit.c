@@ -10,20 +10,20 @@
 #include <linux/rtnetlink.h>
 #include <net/net_namespace.h>
 
-#include "channel.h"
-#include "complete.h"
-#include "config.h"
-#include "group.h"
-#include "memory.h"
-#include "net.h"
-#include "owner.h"
-#include "peer.h"
+#include "control/channel.h"
+#include "control/config.h"
+#include "control/owner.h"
+#include "control/peer.h"
+#include "control/submit.h"
+#include "group/group.h"
+#include "group/memory.h"
+#include "group/pernet.h"
+#include "group/scratch.h"
+#include "group/socket.h"
+#include "group/stats.h"
+#include "group/timer.h"
+#include "output/complete.h"
 #include "run.h"
-#include "scratch.h"
-#include "socket.h"
-#include "stats.h"
-#include "submit.h"
-#include "timer.h"
 
 #define GROUP		0x67726f75
 #define PORT		40177

@@ -8,7 +8,7 @@
 #include <linux/random.h>
 #include <linux/siphash.h>
 
-#include "core/digest.h"
+#include "core/types/digest.h"
 
 static void lower_half_is_equal_to_hsiphash(struct kunit *test)
 {

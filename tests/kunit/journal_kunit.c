@@ -5,8 +5,8 @@
  */
 
 #include "cluster.h"
-#include "core/hold.h"
-#include "core/restore.h"
+#include "core/journal/restore.h"
+#include "core/member/hold.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
 #define LOG_SIZE	(1024 * 1024)

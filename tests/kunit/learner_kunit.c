@@ -2,7 +2,7 @@
 /* Tests of the learner: counting votes, learning decided values, and answers to other nodes. */
 
 #include "cluster.h"
-#include "core/transfer.h"
+#include "core/replica/catchup_serve.h"
 
 #define OWNER	CLUSTER_OWNER
 

@@ -7,7 +7,7 @@
 
 #include <kunit/test.h>
 
-#include "core/liveness.h"
+#include "core/wire/liveness.h"
 
 static const struct paxos_epoch own = { .run_id = 7, .epoch = 3 };
 

@@ -6,7 +6,7 @@
 
 #include <kunit/test.h>
 
-#include "core/quorum.h"
+#include "core/types/quorum.h"
 
 struct expected {
 	u8 voters;

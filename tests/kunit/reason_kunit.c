@@ -3,7 +3,7 @@
 
 #include <kunit/test.h>
 
-#include "core/reason.h"
+#include "core/types/reason.h"
 
 static void every_reason_has_its_own_name(struct kunit *test)
 {

@@ -10,17 +10,17 @@
 #include <linux/udp.h>
 #include <net/net_namespace.h>
 
-#include "config.h"
-#include "core/bundle.h"
-#include "group.h"
-#include "net.h"
-#include "peer.h"
-#include "receive.h"
+#include "control/config.h"
+#include "control/peer.h"
+#include "core/wire/bundle.h"
+#include "group/group.h"
+#include "group/pernet.h"
+#include "group/socket.h"
+#include "group/stats.h"
+#include "group/timer.h"
+#include "input/receive.h"
 #include "run.h"
 #include "seal.h"
-#include "socket.h"
-#include "stats.h"
-#include "timer.h"
 
 #define GROUP		0x7061786f
 #define PORT		40077

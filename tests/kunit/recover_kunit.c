@@ -2,8 +2,8 @@
 /* Tests of "group recover", which makes a new group out of the log of one node. */
 
 #include "cluster.h"
-#include "core/hold.h"
-#include "core/recover.h"
+#include "core/member/hold.h"
+#include "core/member/recover.h"
 
 #define OWNER	CLUSTER_OWNER
 #define NUMBER	BIT_ULL(32)

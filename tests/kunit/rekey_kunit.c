@@ -6,7 +6,7 @@
 
 #include "cluster.h"
 
-#include "core/rekey.h"
+#include "core/replica/rekey.h"
 
 static void make_key(struct paxos_key *key, u8 seed)
 {

@@ -7,7 +7,7 @@
 
 #include "cluster.h"
 
-#include "core/replay.h"
+#include "core/wire/replay.h"
 
 static void each_number_counts_once(struct kunit *test)
 {

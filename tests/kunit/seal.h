@@ -3,8 +3,8 @@
 #ifndef _PAXOS_KUNIT_SEAL_H
 #define _PAXOS_KUNIT_SEAL_H
 
-#include "core/liveness.h"
-#include "core/tag.h"
+#include "core/wire/liveness.h"
+#include "core/wire/tag.h"
 
 /* Write the tag where the message ends according to its header, if that is possible. */
 static inline void kunit_seal(struct paxos_subkeys *subkeys, u8 *bytes, u32 length)

@@ -7,8 +7,8 @@
 
 #include "cluster.h"
 
-#include "core/liveness.h"
-#include "core/tag.h"
+#include "core/wire/liveness.h"
+#include "core/wire/tag.h"
 
 /* The two examples of Documentation/wire.rst. scripts/doc-check also computes them. */
 static const u8 init_example[] = {

@@ -15,14 +15,14 @@
 #include <net/net_namespace.h>
 #include <net/sock.h>
 
-#include "config.h"
-#include "group.h"
-#include "net.h"
-#include "peer.h"
-#include "receive.h"
+#include "control/config.h"
+#include "control/peer.h"
+#include "group/group.h"
+#include "group/pernet.h"
+#include "group/socket.h"
+#include "group/stats.h"
+#include "input/receive.h"
 #include "seal.h"
-#include "socket.h"
-#include "stats.h"
 
 #define GROUP		0x75647000
 #define PORT		40277

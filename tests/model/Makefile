@@ -13,9 +13,10 @@ WARNINGS := -Wall -Wextra -Werror
 
 # The source files that the program "explore" shares with the models for spin.
 own := $(filter-out explore.c world.c fast_world.c,$(wildcard *.c))
-objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c)) \
-	$(O)/lib/proposer.o $(O)/lib/rule.o $(O)/port.o $(own:%.c=$(O)/%.o)
-hdr := Makefile $(wildcard $(CORE)/*.h *.h $(top)/uapi/linux/*.h $(LIB)/*.h)
+objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
+	$(O)/lib/logic/proposer.o $(O)/lib/logic/rule.o $(O)/port.o $(own:%.c=$(O)/%.o)
+hdr := Makefile $(wildcard *.h $(top)/uapi/linux/*.h \
+	$(foreach dir,$(CORE) $(LIB),$(dir)/*.h $(dir)/*/*.h))
 flags := -std=gnu11 -g $(OPTIMIZE) $(WARNINGS) \
 	$(addprefix -I,$(abspath $(CORE) $(top)/uapi $(LIB) .))
 libs := -lsodium -lb2

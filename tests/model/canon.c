@@ -7,7 +7,7 @@
  * The search treats two memories with the same form as the same state. With the option twins=1, the
  * search checks that such memories really behave in the same way.
  */
-#include "fast.h"
+#include "fast/fast.h"
 #include "model.h"
 
 static u64 *out;

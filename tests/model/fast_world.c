@@ -9,10 +9,10 @@
  * allows such a proposal so that the search reaches every case of the value rule. The program
  * "explore" checks the behaviour of the module's own leader.
  */
-#include "ballot.h"
 #include "fast_world.h"
+#include "logic/rule.h"
 #include "node.h"
-#include "rule.h"
+#include "types/ballot.h"
 
 #define OWNER		(ACCEPTORS + 1)
 #define VALUES		2

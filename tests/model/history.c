@@ -6,8 +6,8 @@
  */
 #include <stdlib.h>
 
-#include "ballot.h"
 #include "history.h"
+#include "types/ballot.h"
 
 static struct table sets;
 static struct history *histories;

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-#include "ballot.h"
 #include "model.h"
+#include "types/ballot.h"
 
 static struct table messages;
 static struct message *decoded;

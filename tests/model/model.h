@@ -16,7 +16,7 @@
 
 #include <stdio.h>
 
-#include "proposer.h"
+#include "logic/proposer.h"
 #include "step.h"
 
 #define NODES_MAX	6

@@ -8,8 +8,8 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#include "learner.h"
 #include "node.h"
+#include "replica/learner.h"
 
 #define LINE	64
 #define LINES	(sizeof(struct memory) / LINE)

@@ -12,9 +12,9 @@
  * number, and stores the result of each step. So the state in spin contains only this number, and
  * spin need not copy the memory.
  */
-#include "ballot.h"
+#include "logic/rule.h"
 #include "node.h"
-#include "rule.h"
+#include "types/ballot.h"
 #include "world.h"
 
 struct setup setup = {

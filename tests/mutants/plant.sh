@@ -21,5 +21,5 @@ plant_unasserted() {
 	cp -r "$top/kmod/core" "$2/kmod/"
 	cp -r "$top/userspace/lib" "$2/userspace/"
 	plant "$1" "$2" || return
-	sed -i 's/paxos_violated(#cond, __FILE__, __LINE__)/false/' "$2/kmod/core/port.h"
+	sed -i 's/paxos_violated(#cond, __FILE__, __LINE__)/false/' "$2/kmod/core/types/port.h"
 }

@@ -11,8 +11,9 @@ CC := gcc
 
 own := $(wildcard *.c check/*.c)
 judge := $(patsubst %,lin/%.o,history search memo text model register counter lock log once)
-objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c)) \
-	lib/election.o lib/name.o lib/proposer.o lib/rule.o port.o $(own:%.c=sim/%.o) $(judge)
+objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
+	$(patsubst %,lib/%.o,logic/election logic/proposer logic/rule netlink/name) \
+	port.o $(own:%.c=sim/%.o) $(judge)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I.
 CFLAGS := -std=gnu11 -g -Wall -Wextra -Werror

@@ -14,9 +14,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "ballot.h"
-#include "fast.h"
+#include "fast/fast.h"
 #include "sim.h"
+#include "types/ballot.h"
 
 #define CLIENT		(SIM_SUBMITTERS + 100)
 #define BATCH		64		/* values in one request */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
-#include "restore.h"
+#include "journal/restore.h"
 #include "sim.h"
 
 #define BLOCK	PAXOS_JOURNAL_BLOCK

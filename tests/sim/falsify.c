@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The fields of all messages, and false values for them. See lie.c. */
 
-#include "ballot.h"
 #include "lie.h"
+#include "types/ballot.h"
 
 #define BODY		sizeof(struct paxos_wire_header)
 #define AFTER(wire)	(BODY + sizeof(struct paxos_wire_##wire))

@@ -7,8 +7,8 @@
  */
 #include <endian.h>
 
-#include "ballot.h"
 #include "sim.h"
+#include "types/ballot.h"
 
 #define AT(type, field)	offsetof(struct paxos_wire_##type, field)
 

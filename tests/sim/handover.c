@@ -6,7 +6,7 @@
  * submits the value with the same id as before, so that programs can recognise the second copy. P28
  */
 #include "sim.h"
-#include "submission.h"
+#include "state/submission.h"
 
 #define PAUSE	2000	/* microseconds until the next attempt if the node is full */
 

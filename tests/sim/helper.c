@@ -4,8 +4,8 @@
  * base. A transfer takes time. So when the base arrives, the node may already have decided more
  * instances, restarted, or joined another group.
  */
-#include "catchup.h"
 #include "lie.h"
+#include "replica/catchup.h"
 #include "sim.h"
 
 /* Pick a random instance in the log of the member @source, and get the base for that instance. */

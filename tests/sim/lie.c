@@ -11,8 +11,8 @@
  * 3. The same again after an election, because a false number may do harm only then.
  * 4. The liar's links work again, and the run ends with the usual checks.
  */
-#include "ballot.h"
 #include "lie.h"
+#include "types/ballot.h"
 
 #define FIRST_ID	(3 * SIM_OTHERS + 500)	/* client id of the values at node 1 */
 #define BATCH		3		/* values that a node submits at once */

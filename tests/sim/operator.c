@@ -3,7 +3,7 @@
  * The simulated operator initializes the group and trims logs. If a node can no longer join the
  * group, the operator deletes the node and adds it again.
  */
-#include "bootstrap.h"
+#include "member/bootstrap.h"
 #include "sim.h"
 
 static bool is_up(const struct sim *sim, const struct sim_node *node)

@@ -7,7 +7,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
-#include "bootstrap.h"
+#include "member/bootstrap.h"
 #include "sim.h"
 
 /* Hash sixteen bytes at a time for speed, because every byte of every datagram is hashed. */

@@ -5,8 +5,8 @@
  */
 #include <stdarg.h>
 
-#include "ballot.h"
 #include "sim.h"
+#include "types/ballot.h"
 
 /* A line of text that is cut if it is too long. */
 struct text {

@@ -8,7 +8,7 @@ top := ../..
 O ?= $(top)/build/unit/$(CC)
 libs := libsodium libb2
 
-core := $(wildcard $(top)/kmod/core/*.c)
+core := $(wildcard $(top)/kmod/core/*.c $(top)/kmod/core/*/*.c)
 # A suite can run here only if it includes no kernel headers except kunit/test.h and linux/paxos*.
 suites := $(sort $(shell grep -LP '^\#include <(?!kunit/test\.h|linux/paxos)' \
 	$(wildcard $(top)/tests/kunit/*_kunit.c) /dev/null | grep -v /dev/null))
@@ -17,7 +17,7 @@ own := runner.c port.c
 objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites)) \
 	$(patsubst %.c,$(O)/tests/unit/%.o,$(own))
 
-CPPFLAGS := -I. -I$(top)/kmod -I$(top)/uapi -D_GNU_SOURCE \
+CPPFLAGS := -I. -I$(top)/kmod -I$(top)/kmod/core -I$(top)/uapi -D_GNU_SOURCE \
 	$(shell pkg-config --cflags $(libs))
 CFLAGS := -std=gnu11 -g -O1 -Wall -Wextra -Wconversion -Werror \
 	-fsanitize=address,undefined -fno-sanitize-recover=all \

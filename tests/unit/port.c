@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The hashes that kmod/core/port.h needs: SipHash-2-4 and BLAKE2s. Here they come from libraries
+ * The hashes that kmod/core/types/port.h needs: SipHash-2-4 and BLAKE2s. Here they come from libraries
  * that are independent of the kernel. The same tests run with these libraries and with the kernel's
  * functions. So a test fails if the module uses the kernel's functions wrongly.
  */
 #include <blake2.h>
 #include <sodium.h>
 
-#include "core/port.h"
+#include "core/types/port.h"
 
 u64 paxos_siphash(const u64 key[2], const void *data, size_t len)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * This file lets programs run the core in userspace. It defines the functions that kmod/core/port.h
+ * This file lets programs run the core in userspace. It defines the functions that kmod/core/types/port.h
  * requires. These functions call libraries that implement the same algorithms as the kernel.
  */
 #include <stdio.h>
@@ -9,7 +9,7 @@
 #include <blake2.h>
 #include <sodium.h>
 
-#include "port.h"
+#include "types/port.h"
 
 static_assert(crypto_shorthash_siphash24_KEYBYTES == 16, "SipHash takes 128 bits of key");
 

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "paxosctl.h"
 #include "tap.h"
+#include "util/paxosctl.h"
 
 static void number_is_decimal_and_in_range(void)
 {

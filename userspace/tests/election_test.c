@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "election.h"
+#include "logic/election.h"
 #include "tap.h"
 
 #define MS	1000ull

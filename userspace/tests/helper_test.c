@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "nl.h"
+#include "netlink/nl.h"
+#include "snapshot/transfer.h"
 #include "tap.h"
-#include "transfer.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
 #pragma GCC diagnostic ignored "-Wunused-parameter"

@@ -11,9 +11,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "expirer.h"
-#include "handle.h"
-#include "nl.h"
+#include "app/handle.h"
+#include "driver/expirer.h"
+#include "netlink/nl.h"
 #include "tap.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "paxosctl.h"
 #include "tap.h"
+#include "util/paxosctl.h"
 
 static char *output;
 static size_t output_size;

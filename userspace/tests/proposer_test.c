@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proposer.h"
+#include "logic/proposer.h"
 #include "tap.h"
 
 #define MS	1000ull

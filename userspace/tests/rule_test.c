@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "rule.h"
+#include "logic/rule.h"
 #include "tap.h"
 
 /* For a given counter, these are node 1's fast ballot and its classic ballot. */

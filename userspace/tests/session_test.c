@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "session.h"
+#include "logic/session.h"
 #include "tap.h"
 
 #define VALUE	PAXOS_KIND_VALUE

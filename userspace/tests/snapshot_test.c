@@ -13,10 +13,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "nl.h"
-#include "reader.h"
+#include "driver/reader.h"
+#include "netlink/nl.h"
+#include "snapshot/transfer.h"
 #include "tap.h"
-#include "transfer.h"
 
 #define STEP	PAXOSNL_SESSION_STEP
 #define LENGTH	(3 * SNAPSHOT_BLOCK + 1000)	/* bytes of a long state */

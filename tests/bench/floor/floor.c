@@ -6,7 +6,7 @@
  *
  * This module creates its sockets in the same way as paxos.ko, but it sends differently. It uses
  * alloc_skb() and udp_tunnel_xmit_skb(), while paxos.ko avoids both for IPv4 in order to save work
- * (see kmod/xmit.c). So the result is a baseline, and not an exact lower bound.
+ * (see kmod/output/xmit.c). So the result is a baseline, and not an exact lower bound.
  *
  * Each open file of /dev/paxos_floor is a node. The node is in the network namespace of the process
  * that opened the file.

@@ -6,8 +6,8 @@
  * - P18, P18a: a node treats a value as chosen only if a quorum has voted for it. This applies when
  *   the node stores the value, sends it, or reports it to a proposer.
  */
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 static void leave(struct sim *sim, struct sim_node *node, const struct paxos_msg *msg)
 {

@@ -10,8 +10,8 @@
  * - P16: a node stops using a ballot when it has received a higher one. A leader stops as soon as
  *   its own acceptor has promised a higher ballot, even if that promise is for another instance.
  */
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 static void check_hand_out(struct sim *sim, struct sim_node *node, const struct paxos_event *ev)
 {

@@ -19,8 +19,8 @@
  */
 #include <stdlib.h>
 
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 void seen_read(struct sim *sim, struct sim_node *node, uint64_t number)
 {

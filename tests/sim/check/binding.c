@@ -12,8 +12,8 @@
  * - P10: a PREPARE, ACCEPT or leader's HEARTBEAT whose ballot does not belong to the sender.
  * - P10: an ACCEPT with a fast ballot.
  */
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 /* The parts of a node's state that an ignored message must not change. */
 struct snapshot {

@@ -11,8 +11,8 @@
  *   of a quorum. The value in the ACCEPT must be one that these votes allow.
  * - P28: within the spans of one leader, a value is chosen at most once.
  */
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 static void check_any(struct sim *sim, struct sim_node *node, const struct paxos_span *any)
 {

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-#include "ballot.h"
 #include "history.h"
+#include "types/ballot.h"
 
 static void *grow(void *array, uint32_t n, uint32_t *size, size_t each)
 {

@@ -9,8 +9,8 @@
  *   several messages, called pages. The voter sends no further page after it has promised a higher
  *   ballot.
  */
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 static const struct paxos_entry *entry_of(const struct paxos_msg *msg, uint64_t instance)
 {

@@ -4,8 +4,8 @@
  * has received.
  */
 
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 static const struct report *report_of(const struct heard *h, uint64_t instance)
 {

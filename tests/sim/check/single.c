@@ -11,8 +11,8 @@
  * exception: a relayed value may be out of order if the submitting node no longer waits for that
  * value.
  */
-#include "ballot.h"
 #include "check.h"
+#include "types/ballot.h"
 
 /*
  * A relay can lose values. So if this node uses a relay, go through the values that wait at the

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "core/port.h"
+#include "core/types/port.h"
 
 #define KUNIT_PARAM_DESC_SIZE	128
 #define GFP_KERNEL		0

@@ -1,0 +1,458 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Channels: a channel is a file descriptor through which a process submits values to one group. One
+ * system call both submits values and reads completions, which are the results of earlier
+ * submissions.
+ *
+ * No completion is lost for lack of memory, because a completion reuses the memory of the
+ * submission that has finished.
+ */
+
+#include <linux/anon_inodes.h>
+#include <linux/fs.h>
+#include <linux/ktime.h>
+#include <linux/module.h>
+#include <linux/netlink.h>
+#include <linux/poll.h>
+#include <linux/sched.h>
+#include <linux/slab.h>
+#include <linux/uaccess.h>
+#include <linux/wait.h>
+
+#include <linux/paxos_channel.h>
+
+#include "channel.h"
+#include "group/group.h"
+#include "group/slab.h"
+#include "output/complete.h"
+#include "run.h"
+#include "submit.h"
+
+/*
+ * Each value in flight and each unread completion may occupy memory. So this constant limits the
+ * sum of the two counts for each channel.
+ */
+#define PENDING_MAX	(2 * PAXOS_WINDOW_MAX)
+
+/* One step submits at most this many values, so that it does not hold the group's lock for long. */
+#define VALUES_AT_ONCE	256
+
+/*
+ * One call of copy_to_user() copies at most this many runs. A run is a series of results with
+ * consecutive sequences.
+ */
+#define RUNS_AT_ONCE	16
+
+static struct paxos_group *get_group(struct paxos_channel *ch)
+{
+	struct paxos_group *group;
+
+	spin_lock_bh(&ch->lock);
+	group = ch->group;
+	if (group)
+		paxos_group_get(group);
+	spin_unlock_bh(&ch->lock);
+	return group;
+}
+
+/*
+ * Returns how many of @n values to submit next. If the window is full, returns 1 and not 0, so that
+ * the group refuses that value and supplies the right error. The caller holds the channel's lock,
+ * which keeps @group valid.
+ */
+static u32 submit_room(const struct paxos_group *group, u32 n)
+{
+	u32 size = group->core.log.window, count = READ_ONCE(group->core.submissions.count);
+
+	return min3(n, (u32)VALUES_AT_ONCE, max(1U, size - min(size, count)));
+}
+
+/*
+ * Lowers *@n to the number of values that can be submitted next, and reserves room for them in @ch.
+ * Takes a reference to the group and returns the group.
+ */
+static struct paxos_group *begin_submit(struct paxos_channel *ch, u32 *n,
+					struct netlink_ext_ack *extack)
+{
+	struct paxos_group *group;
+
+	spin_lock_bh(&ch->lock);
+	group = ch->group;
+	if (!group) {
+		paxos_extack_text(extack, "the group was deleted");
+		group = ERR_PTR(-ENODEV);
+	} else if (ch->pending >= PENDING_MAX) {
+		paxos_extack_text(extack,
+				  "too many values are in flight or have unread results: read them first");
+		group = ERR_PTR(-EAGAIN);
+	} else {
+		*n = min(submit_room(group, *n), PENDING_MAX - ch->pending);
+		ch->pending += *n;
+		paxos_group_get(group);
+	}
+	spin_unlock_bh(&ch->lock);
+	return group;
+}
+
+static void end_submit(struct paxos_channel *ch, struct paxos_group *group, u32 not_taken)
+{
+	if (not_taken) {
+		spin_lock_bh(&ch->lock);
+		ch->pending -= not_taken;
+		spin_unlock_bh(&ch->lock);
+	}
+	paxos_group_put(group);
+}
+
+static int channel_refuse(struct netlink_ext_ack *extack, int error, const char *text)
+{
+	paxos_extack_text(extack, text);
+	return error;
+}
+
+static int check_enter(const struct paxos_channel_enter *e, struct netlink_ext_ack *extack)
+{
+	if (e->flags)
+		return channel_refuse(extack, -EINVAL, "flags must be 0");
+	if (e->min_done && !e->max_runs)
+		return channel_refuse(extack, -EINVAL, "min_done needs max_runs > 0");
+	if (!e->n_values)
+		return 0;
+	if (!e->client)
+		return channel_refuse(extack, -EINVAL,
+				      "the client is missing: set the id of the client, not 0");
+	if (!e->sequence)
+		return channel_refuse(extack, -EINVAL,
+				      "the sequence is missing: numbers of values begin at 1");
+	if (e->sequence > U64_MAX - e->n_values)
+		return channel_refuse(extack, -ERANGE,
+				      "the sequence is too high: the last one must be below 2^64 - 1");
+	if (paxos_submit_is_value(e->kind))
+		return 0;
+	if (e->kind != PAXOS_KIND_CLOSE)
+		return channel_refuse(extack, -EINVAL,
+				      "invalid kind: expected value, topic, lock or close");
+	if (e->n_values > 1)
+		return channel_refuse(extack, -EINVAL, "a close must be alone: set n_values to 1");
+	return e->values ? channel_refuse(extack, -EINVAL, "a close has no bytes") : 0;
+}
+
+static int channel_submit(struct paxos_channel *ch, const struct paxos_channel_enter *e, u32 *taken,
+			  struct netlink_ext_ack *extack)
+{
+	const struct paxos_channel_value __user *values = u64_to_user_ptr(e->values);
+	int err = 0;
+
+	while (!err && *taken < e->n_values) {
+		u32 n = e->n_values - *taken;
+		struct paxos_group *group = begin_submit(ch, &n, extack);
+		struct paxos_submit s = {
+			.owner = PAXOS_CHANNEL_OWNER | ch->number,
+			.client = e->client,
+			.sequence = e->sequence + *taken,
+			.kind = e->kind,
+			.count = n,
+			.values = values + *taken,
+		};
+
+		if (IS_ERR(group))
+			return PTR_ERR(group);
+		err = paxos_submit(group, &s, extack);
+		if (!err)
+			*taken += n;
+		end_submit(ch, group, err ? n : 0);
+		cond_resched();
+	}
+	return err;
+}
+
+static bool is_ready(const struct paxos_channel *ch, u32 min_done)
+{
+	return READ_ONCE(ch->done) >= min_done || !READ_ONCE(ch->group);
+}
+
+static int channel_wait(struct paxos_channel *ch, const struct paxos_channel_enter *e)
+{
+	ktime_t timeout = min_t(u64, e->timeout, KTIME_MAX);
+	int err = 0;
+
+	if (!timeout || is_ready(ch, e->min_done))
+		return 0;
+	err = wait_event_interruptible_hrtimeout(ch->wait, is_ready(ch, e->min_done), timeout);
+	return err == -ERESTARTSYS ? -EINTR : 0;
+}
+
+/* Unlinks up to @n runs, copies them to @run, and returns their number. */
+static u32 take_runs(struct paxos_channel *ch, u32 n, void *memory[RUNS_AT_ONCE],
+		     struct paxos_channel_run run[RUNS_AT_ONCE])
+{
+	u32 got = 0, values = 0;
+
+	spin_lock_bh(&ch->lock);
+	while (got < n && ch->first) {
+		struct paxos_completion *c = ch->first;
+
+		ch->first = c->next;
+		values += c->run.count;
+		run[got] = c->run;
+		memory[got++] = c;
+	}
+	WRITE_ONCE(ch->done, ch->done - values);
+	ch->pending -= values;
+	spin_unlock_bh(&ch->lock);
+	return got;
+}
+
+/* Puts back runs that could not be copied to userspace. They are still linked to each other. */
+static void relink_runs(struct paxos_channel *ch, u32 n, void *memory[RUNS_AT_ONCE])
+{
+	struct paxos_completion *c, *last = memory[n - 1];
+	u32 i, values = 0;
+
+	for (i = 0; i < n; i++) {
+		c = memory[i];
+		values += c->run.count;
+	}
+	spin_lock_bh(&ch->lock);
+	last->next = ch->first;
+	if (!ch->first)
+		ch->last = last;
+	ch->first = memory[0];
+	WRITE_ONCE(ch->done, ch->done + values);
+	ch->pending += values;
+	spin_unlock_bh(&ch->lock);
+}
+
+static int read_runs(struct paxos_channel *ch, const struct paxos_channel_enter *e, u32 *n_runs,
+		     struct netlink_ext_ack *extack)
+{
+	struct paxos_channel_run run[RUNS_AT_ONCE] __uninitialized;
+	struct paxos_channel_run __user *runs = u64_to_user_ptr(e->runs);
+	void *memory[RUNS_AT_ONCE] __uninitialized;
+	u32 room, n;
+
+	do {
+		room = min_t(u32, e->max_runs - *n_runs, RUNS_AT_ONCE);
+		n = room ? take_runs(ch, room, memory, run) : 0;
+		if (!n)
+			return 0;
+		if (copy_to_user(runs + *n_runs, run, n * sizeof(*run))) {
+			relink_runs(ch, n, memory);
+			return channel_refuse(extack, -EFAULT, "runs: bad address");
+		}
+		paxos_slab_free_bulk(memory, n);
+		*n_runs += n;
+		cond_resched();
+	} while (n == room);
+	return 0;
+}
+
+/* Did the group end, and did the process read all completions? */
+static bool is_finished(struct paxos_channel *ch)
+{
+	bool over;
+
+	spin_lock_bh(&ch->lock);
+	over = !ch->group && !ch->first;
+	spin_unlock_bh(&ch->lock);
+	return over;
+}
+
+static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_enter *e, u32 *taken,
+			 u32 *n_runs, struct netlink_ext_ack *extack)
+{
+	int err, woken = 0;
+
+	err = check_enter(e, extack);
+	if (!err && e->n_values)
+		err = channel_submit(ch, e, taken, extack);
+	if (err && !*taken)
+		return err;
+	if (e->min_done)
+		woken = channel_wait(ch, e);
+	err = read_runs(ch, e, n_runs, extack);
+	if (err || *taken || *n_runs)
+		return err;
+	if (woken)
+		return channel_refuse(extack, woken, "interrupted by a signal");
+	if (is_finished(ch))
+		return channel_refuse(extack, -ENODEV, "the group was deleted");
+	return 0;
+}
+
+/* Copies as much of the text as fits. Ignores errors, because the text is optional. */
+static void copy_text(const struct paxos_channel_enter *e, const char *text)
+{
+	char __user *to = u64_to_user_ptr(e->text);
+	size_t length = min_t(size_t, strlen(text), e->text_length - 1);
+
+	if (!copy_to_user(to, text, length))
+		put_user('\0', to + length);
+}
+
+static long ioctl_enter(struct paxos_channel *ch, struct paxos_channel_enter __user *user)
+{
+	struct paxos_channel_enter e __uninitialized;
+	struct netlink_ext_ack extack __uninitialized;
+	int err;
+
+	if (copy_from_user(&e, user, sizeof(e)))
+		return -EFAULT;
+	extack._msg = NULL;
+	e.taken = 0;
+	e.n_runs = 0;
+	err = channel_enter(ch, &e, &e.taken, &e.n_runs, &extack);
+	if (extack._msg && e.text && e.text_length)
+		copy_text(&e, extack._msg);
+	if (copy_to_user(&user->taken, &e.taken, sizeof(e.taken) + sizeof(e.n_runs)))
+		return -EFAULT;
+	return err;
+}
+
+static_assert(offsetof(struct paxos_channel_enter, n_runs) ==
+	      offsetofend(struct paxos_channel_enter, taken));
+static_assert(sizeof(struct paxos_channel_enter) == 80);
+static_assert(sizeof(struct paxos_channel_value) == 16);
+static_assert(sizeof(struct paxos_channel_run) == 32);
+
+static long channel_ioctl(struct file *file, unsigned int command, unsigned long arg)
+{
+	if (command != PAXOS_CHANNEL_ENTER)
+		return -ENOTTY;
+	return ioctl_enter(file->private_data, (void __user *)arg);
+}
+
+static __poll_t channel_poll(struct file *file, poll_table *table)
+{
+	struct paxos_channel *ch = file->private_data;
+	__poll_t mask = 0;
+
+	poll_wait(file, &ch->wait, table);
+	/*
+	 * Pairs with the barrier in complete_channel(): either this function sees the new
+	 * completion, or complete_channel() sees the new entry in the wait queue.
+	 */
+	smp_mb();
+	if (READ_ONCE(ch->done))
+		mask |= EPOLLIN | EPOLLRDNORM;
+	if (!READ_ONCE(ch->group))
+		mask |= EPOLLHUP | EPOLLERR;
+	return mask;
+}
+
+/*
+ * Drops the channel's submissions that are in flight. Closing a netlink socket drops its
+ * submissions in the same way. The values may still be decided.
+ */
+static void leave_group(struct paxos_channel *ch)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_DROP_OWNER,
+		.drop = { .owner = PAXOS_CHANNEL_OWNER | ch->number },
+	};
+	struct paxos_group *group = get_group(ch);
+
+	if (!group)
+		return;
+	paxos_group_step(group, &event);
+	xa_erase(&group->channels, ch->number);
+	paxos_group_put(group);
+}
+
+static int channel_release(struct inode *inode, struct file *file)
+{
+	struct paxos_channel *ch = file->private_data;
+	struct paxos_completion *c, *next;
+
+	leave_group(ch);
+	/*
+	 * A step that has released the group's lock may still report results. With @closed set,
+	 * the results are dropped.
+	 */
+	spin_lock_bh(&ch->lock);
+	ch->closed = true;
+	spin_unlock_bh(&ch->lock);
+	for (c = ch->first; c; c = next) {
+		void *memory = c;
+
+		next = c->next;
+		paxos_slab_free_bulk(&memory, 1);
+		cond_resched();
+	}
+	kfree_rcu(ch, rcu);
+	return 0;
+}
+
+static const struct file_operations operations = {
+	.owner		= THIS_MODULE,
+	.release	= channel_release,
+	.poll		= channel_poll,
+	.unlocked_ioctl	= channel_ioctl,
+	.compat_ioctl	= compat_ptr_ioctl,
+	.llseek		= noop_llseek,
+};
+
+static bool is_dead(struct paxos_group *group)
+{
+	bool dead;
+
+	spin_lock_bh(&group->lock);
+	dead = group->dead;
+	spin_unlock_bh(&group->lock);
+	return dead;
+}
+
+static struct paxos_channel *channel_alloc(struct paxos_group *group)
+{
+	struct paxos_channel *ch = kzalloc(sizeof(*ch), GFP_KERNEL_ACCOUNT);
+
+	if (!ch)
+		return NULL;
+	spin_lock_init(&ch->lock);
+	init_waitqueue_head(&ch->wait);
+	ch->group = group;
+	/*
+	 * A step may still have completions for a channel that was just closed. Allocate the
+	 * numbers cyclically, so that a new channel does not get that number and those completions.
+	 */
+	if (xa_alloc_cyclic(&group->channels, &ch->number, ch, xa_limit_32b,
+			    &group->next_channel, GFP_KERNEL_ACCOUNT) >= 0)
+		return ch;
+	kfree(ch);
+	return NULL;
+}
+
+/**
+ * paxos_channel_open - open a file descriptor for a group
+ * @group: the group
+ * @extack: set to the reason on failure
+ *
+ * The descriptor holds no reference to the group or to its namespace.
+ *
+ * Context: process; the caller has a reference to @group.
+ * Return: the file or an error pointer.
+ */
+struct file *paxos_channel_open(struct paxos_group *group, struct netlink_ext_ack *extack)
+{
+	struct paxos_channel *ch = channel_alloc(group);
+	struct file *file;
+
+	if (!ch)
+		return ERR_PTR(-ENOMEM);
+	file = anon_inode_getfile("[paxos]", &operations, ch, O_RDWR);
+	/*
+	 * The channel is already in group->channels. So if the group is deleted after this check,
+	 * the deletion finds the channel and detaches it.
+	 */
+	if (!IS_ERR(file) && !is_dead(group))
+		return file;
+	xa_erase(&group->channels, ch->number);
+	paxos_complete_detach(ch);
+	if (IS_ERR(file)) {
+		kfree_rcu(ch, rcu);
+		return file;
+	}
+	fput(file);
+	paxos_extack_text(extack, "the group is being deleted");
+	return ERR_PTR(-ENODEV);
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Following: which leader this node follows, and when it stops following that leader. P38 */
+
+#include "follow.h"
+#include "quiesce.h"
+#include "types/ballot.h"
+
+/*
+ * Tell userspace which leader this node follows. Also send the members a HELLO that names this
+ * leader. A member that has no leader uses these HELLOs to find out whether a quorum has no leader
+ * either.
+ */
+static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox *ob)
+{
+	struct paxos_note *note = paxos_outbox_note(ob, PAXOS_NOTE_LEADER);
+
+	core->leader.ballot = ballot;
+	paxos_core_send_hello(core, paxos_core_members(core), false, ob);
+	if (!note)
+		return;
+	note->node = ballot ? (u8)paxos_ballot_node(ballot) : 0;
+	note->ballot = ballot;
+}
+
+/*
+ * Compute a pseudo-random election timeout from this node's id and incarnation and from the
+ * leader's ballot. The timeout differs between nodes, so that the nodes do not all try to become
+ * the leader at the same time.
+ */
+static u64 election_timeout(const struct paxos_core *core, u64 ballot)
+{
+	const struct paxos_config *c = &core->config;
+	u64 seed[2] = { ballot, c->node };
+	u64 key[2];
+
+	memcpy(key, c->incarnation, sizeof(key));
+	return c->timeout_min + paxos_siphash(key, seed, sizeof(seed)) %
+	       (c->timeout_max - c->timeout_min + 1);
+}
+
+/**
+ * paxos_follow_leader - record a heartbeat, and follow the leader that sent it
+ * @core: the group
+ * @ballot: the leader's ballot
+ * @number: number of the heartbeat
+ * @epoch_id: epoch id of the leader's node, 0 = none
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_follow_leader(struct paxos_core *core, u64 ballot, u64 number, u64 epoch_id,
+			 struct paxos_outbox *ob)
+{
+	struct paxos_leader *l = &core->leader;
+
+	if (l->ballot != ballot) {
+		tell_leader(core, ballot, ob);
+		l->timeout = election_timeout(core, ballot);
+	}
+	l->last_ballot = ballot;
+	l->number = number;
+	l->epoch_id = epoch_id;
+	l->heard_at = core->now;
+	l->deadline = core->now + l->timeout;
+}
+
+/**
+ * paxos_follow_none - follow no leader any more
+ * @core: the group
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_follow_none(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	tell_leader(core, 0, ob);
+}
+
+/**
+ * paxos_follow_restart_timeout - restart the election timeout after its settings have changed
+ * @core: the group
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_follow_restart_timeout(struct paxos_core *core)
+{
+	core->leader.timeout = election_timeout(core, core->leader.ballot);
+	core->leader.deadline = core->now + core->leader.timeout;
+}
+
+/**
+ * paxos_follow_tick - stop following a leader that was silent for the election timeout
+ * @core: the group, which this node does not lead
+ * @heard: status of the other nodes according to their LIVENESS messages, indexed by node id - 1;
+ *	may be NULL
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_follow_tick(struct paxos_core *core, const struct paxos_node_status *heard,
+		       struct paxos_outbox *ob)
+{
+	struct paxos_leader *l = &core->leader;
+
+	if (!l->ballot || core->now < l->deadline)
+		return;
+	if (heard)
+		paxos_quiesce_extend_leader(core, heard);
+	if (core->now < l->deadline)
+		return;
+	/*
+	 * If our own timer ran late we may just have missed heartbeats, so restart the timeout
+	 * instead of dropping the leader.
+	 */
+	if (core->now - l->deadline > core->config.timeout_min / 2)
+		l->deadline = core->now + l->timeout;
+	else
+		paxos_follow_none(core, ob);
+}

@@ -1,0 +1,447 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Streams: the leader sends its values to each voter in the order of their instances, as fast as
+ * the voter's flow allows. A slow voter falls behind without slowing the others. Its stream goes on
+ * through instances that the others have decided meanwhile. Voters at the same position share their
+ * messages, so that a datagram is encoded and tagged only once. P11, P40
+ */
+#include "announce.h"
+#include "replica/catchup_serve.h"
+#include "state/flow.h"
+#include "stream.h"
+
+/* An ACCEPT names further long values until they add up to the flow's room, or to this length. */
+#define BATCH_BYTES	4096
+
+/*
+ * A voter answers a repeated ACCEPT with a FETCH for each long value that it lacks. So a step
+ * repeats only this many long values.
+ */
+#define REPEAT_LONG	4
+
+/* A step looks at no more than this many instances of a stream that need no ACCEPT. */
+#define SKIP_MAX	256
+
+static struct paxos_stream *stream_of(struct paxos_core *core, u64 nodes)
+{
+	return &core->peer[__ffs64(nodes)].stream;
+}
+
+/* Called when this node begins to lead. */
+void paxos_stream_begin(struct paxos_core *core)
+{
+	int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		core->peer[i].stream = (struct paxos_stream){ .told = core->log.prefix };
+		/* The numbers of the heartbeats begin anew, so old marks would match them. */
+		core->peer[i].flow.n_marks = 0;
+	}
+	core->grant.streams.timeout = paxos_flow_quorum_timeout(core);
+}
+
+/* Will the member answer the next heartbeat of this leader, judging by the last ones? */
+bool paxos_stream_answers_heartbeats(const struct paxos_core *core, u8 node)
+{
+	const int i = paxos_membership_index(&core->membership, node);
+	const u64 at = i < 0 ? 0 : core->grant.heartbeat.answered_at[i];
+
+	return at && core->now < at + core->config.timeout_max &&
+	       !core->peer[node - 1].flow.timeouts;
+}
+
+/* Get the slot of an instance in which this leader has proposed a value in a classic round. */
+static const struct paxos_slot *find_proposed(const struct paxos_core *core, u64 instance)
+{
+	const struct paxos_slot *slot = paxos_log_find(&core->log, instance);
+
+	return slot && slot->vbal == core->grant.ballot ? slot : NULL;
+}
+
+/*
+ * Begin an ACCEPT. If it directly follows one to the same voters, they answer both together.
+ *
+ * The caller sets @kept if the values have waited in this node's memory, and may have been damaged
+ * after their digests were checked. The voters then check the digests again. The authentication tag
+ * does not show such damage, because this node computes the tag only when it sends the datagram.
+ */
+static struct paxos_out *new_accept(struct paxos_core *core, u64 to, bool kept,
+				    struct paxos_outbox *ob)
+{
+	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_ACCEPT, to);
+
+	if (PAXOS_VIOLATED(!out))
+		return NULL;
+	out->msg.accept.ballot = core->grant.ballot;
+	out->msg.accept.kept = kept;
+	if (out > ob->out && out[-1].msg.type == PAXOS_WIRE_ACCEPT && out[-1].to == to)
+		out[-1].msg.accept.more = true;
+	return out;
+}
+
+static bool append_slot(const struct paxos_slot *slot, struct paxos_out *out,
+			struct paxos_outbox *ob)
+{
+	return ob->n_entries < PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE / 2 &&
+	       paxos_outbox_put(ob, out, slot->instance, slot->vbal, slot->vval, false);
+}
+
+/*
+ * May @slot follow @n long values of @bytes in an ACCEPT? A short value may not, because the voter
+ * would answer it first, and the long values would then seem lost. Fragments that do not leave in
+ * this step take a place in the queue for each voter.
+ */
+static bool takes_long(const struct paxos_core *core, u64 to, const struct paxos_slot *slot, u64 n,
+		       int bytes)
+{
+	return slot->vval->length > PAXOS_INLINE_MAX &&
+	       bytes + (int)slot->vval->length <= max(paxos_flow_room(core, to), BATCH_BYTES) &&
+	       (n + 1) * hweight64(to) <= PAXOS_TRANSFER_QUEUE - core->transfer.n;
+}
+
+/*
+ * Send one ACCEPT that begins with @slot, and the fragments of its long values. Returns the
+ * instance after the last one in the ACCEPT.
+ */
+static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *slot, bool kept,
+		      struct paxos_outbox *ob)
+{
+	struct paxos_out *out = new_accept(core, to, kept, ob);
+	u64 s = slot->instance, first_long = 0;
+	int bytes = 0;
+
+	if (!out)
+		return s + 1;
+	paxos_announce_take(core, to, &out->msg.accept.decided);
+	while (append_slot(slot, out, ob)) {
+		if (slot->vval->length > PAXOS_INLINE_MAX) {
+			first_long = first_long ? first_long : s;
+			bytes += (int)slot->vval->length;
+		}
+		slot = ++s < core->grant.next ? find_proposed(core, s) : NULL;
+		if (!slot || (first_long && !takes_long(core, to, slot, s - first_long, bytes)))
+			break;
+	}
+	paxos_flow_charge(core, to, out->size);
+	for (; first_long && first_long < s; first_long++) {
+		slot = paxos_log_find(&core->log, first_long);
+		paxos_transfer_fragments(core, first_long, slot->vbal, slot->vval, to, ob);
+	}
+	return s;
+}
+
+/* Let a stream go on at @next. The voter learns the skipped instances by catching up. */
+static void skip_to(struct paxos_stream *s, u64 next)
+{
+	if (next <= s->next)
+		return;
+	s->next = next;
+	s->batch = next;
+	s->expected = next;
+}
+
+/*
+ * Send new values to @voters, whose streams are all at the same instance. This node has voted in
+ * the instances from @fresh on in this step.
+ */
+static void send_stream(struct paxos_core *core, u64 voters, u64 fresh, struct paxos_outbox *ob)
+{
+	struct paxos_grant *g = &core->grant;
+	u64 next = stream_of(core, voters)->next, nodes;
+	int skips = SKIP_MAX;
+
+	while (next < g->next) {
+		const struct paxos_slot *slot = find_proposed(core, next);
+		const u64 first = next;
+
+		voters = paxos_transfer_open(core, voters, ob);
+		if (!voters)
+			return;
+		if (!slot) {
+			next++;
+			for (nodes = voters; nodes; nodes &= nodes - 1)
+				skip_to(stream_of(core, nodes), next);
+			if (--skips)
+				continue;
+			core->flows.waiting |= voters;
+			return;
+		}
+		next = send_batch(core, voters, slot, first < fresh, ob);
+		for (nodes = voters; nodes; nodes &= nodes - 1) {
+			stream_of(core, nodes)->batch = first;
+			stream_of(core, nodes)->next = next;
+		}
+		if (first <= paxos_core_lowest_open(core) && next > paxos_core_lowest_open(core))
+			paxos_stream_retry_soon(core);
+	}
+	voters &= ~core->transfer.nodes;
+	g->streams.unsent &= ~voters;
+	if (voters && stream_of(core, voters)->told < core->log.prefix)
+		paxos_announce_soon(core);
+}
+
+/* Skip what a voter that is behind has no use for. Returns false if its stream must wait. */
+static bool prepare_stream(struct paxos_core *core, struct paxos_peer *peer)
+{
+	struct paxos_stream *s = &peer->stream;
+
+	if (s->next > core->log.prefix && !s->waits_for)
+		return true;
+	skip_to(s, min(peer->prefix, core->log.prefix) + 1);
+	/* After an outage the voter can vote sooner if it gets the open instances first. */
+	if (s->next <= core->log.trim || paxos_flow_is_dead(&peer->flow))
+		skip_to(s, core->log.prefix + 1);
+	if (peer->prefix >= s->waits_for)
+		s->waits_for = 0;
+	return !s->waits_for;
+}
+
+static void send_streams(struct paxos_core *core, u64 voters, u64 fresh, struct paxos_outbox *ob)
+{
+	while (voters) {
+		u64 nodes, next = 0, same = 0;
+
+		for (nodes = voters; nodes; nodes &= nodes - 1) {
+			struct paxos_peer *peer = &core->peer[__ffs64(nodes)];
+
+			if (!prepare_stream(core, peer)) {
+				voters &= ~(nodes & -nodes);
+			} else if (!same || peer->stream.next == next) {
+				next = peer->stream.next;
+				same |= nodes & -nodes;
+			}
+		}
+		if (same)
+			send_stream(core, same, fresh, ob);
+		voters &= ~same;
+	}
+}
+
+/**
+ * paxos_stream_send_new - send the values that this leader has just voted for
+ * @core: the group
+ * @first: instance of the first of these values; the last one is below &paxos_grant.next
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; bounded by the outbox.
+ */
+void paxos_stream_send_new(struct paxos_core *core, u64 first, struct paxos_outbox *ob)
+{
+	struct paxos_streams *all = &core->grant.streams;
+	const u64 others = paxos_core_others(core) & ~all->non_voting, behind = all->unsent;
+	u64 nodes;
+
+	for (nodes = others & ~behind; nodes; nodes &= nodes - 1) {
+		skip_to(stream_of(core, nodes), first);
+		stream_of(core, nodes)->batch = first;
+	}
+	all->unsent = others;
+	if (first == paxos_core_lowest_open(core))
+		paxos_stream_retry_soon(core);
+	if (behind | all->repeats)
+		send_streams(core, others & ~all->repeats, first, ob);
+	else if (others)
+		send_stream(core, others, first, ob);
+	paxos_announce_with_accept(core, ob);
+}
+
+/**
+ * paxos_stream_repeat - queue ACCEPTs for instances that the streams have passed
+ * @core: the group, which this node leads
+ * @voters: the voters that get them, unless they have voted by then
+ * @first: first instance
+ * @end: one above the last instance
+ *
+ * paxos_stream_push() sends these ACCEPTs ahead of new values, and without fragments.
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_stream_repeat(struct paxos_core *core, u64 voters, u64 first, u64 end)
+{
+	struct paxos_streams *all = &core->grant.streams;
+
+	for (; voters; voters &= voters - 1) {
+		struct paxos_stream *s = stream_of(core, voters);
+		const u64 bit = voters & -voters;
+		const u64 upto = all->unsent & bit ? min(end, s->next) : end;
+
+		if (first >= upto)
+			continue;
+		s->repeat = all->repeats & bit ? min(s->repeat, first) : first;
+		s->repeat_end = all->repeats & bit ? max(s->repeat_end, upto) : upto;
+		all->repeats |= bit;
+	}
+}
+
+/* Repeat ACCEPTs to @voters, which all have the same range to repeat. */
+static void repeat_stream(struct paxos_core *core, u64 voters, struct paxos_outbox *ob)
+{
+	const struct paxos_stream *range = stream_of(core, voters);
+	u64 s = max(range->repeat, core->log.prefix + 1), nodes;
+	int skips = SKIP_MAX, longs = REPEAT_LONG;
+	struct paxos_out *out = NULL;
+
+	for (; s < range->repeat_end && skips && longs; s++) {
+		const struct paxos_slot *slot = find_proposed(core, s);
+		const u64 to = slot && !slot->chosen ? voters & ~slot->tally.voters : 0;
+
+		if (!to) {
+			skips--;
+			continue;
+		}
+		if (!out || out->to != to || !append_slot(slot, out, ob)) {
+			if (out)
+				paxos_flow_charge(core, out->to, out->size);
+			out = NULL;
+			if (paxos_transfer_open(core, voters, ob) != voters)
+				break;
+			out = new_accept(core, to, true, ob);
+			if (!out)
+				break;
+			out->msg.accept.again = true;
+			append_slot(slot, out, ob);
+		}
+		longs -= slot->vval->length > PAXOS_INLINE_MAX;
+	}
+	if (out)
+		paxos_flow_charge(core, out->to, out->size);
+	for (nodes = voters; nodes; nodes &= nodes - 1)
+		stream_of(core, nodes)->repeat = s;
+	if (s >= range->repeat_end)
+		core->grant.streams.repeats &= ~voters;
+	else
+		core->flows.waiting |= voters;
+}
+
+/**
+ * paxos_stream_push - send the ACCEPTs that wait, as far as the flows allow
+ * @core: the group, which this node leads
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; bounded by the outbox.
+ */
+void paxos_stream_push(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_streams *all = &core->grant.streams;
+	u64 voters = paxos_transfer_open(core, all->repeats, ob);
+
+	while (voters) {
+		const struct paxos_stream *first = stream_of(core, voters);
+		u64 nodes, same = 0;
+
+		for (nodes = voters; nodes; nodes &= nodes - 1)
+			if (stream_of(core, nodes)->repeat == first->repeat &&
+			    stream_of(core, nodes)->repeat_end == first->repeat_end)
+				same |= nodes & -nodes;
+		repeat_stream(core, same, ob);
+		voters &= ~same;
+	}
+	send_streams(core, all->unsent & ~all->repeats, U64_MAX, ob);
+}
+
+/**
+ * paxos_stream_voted - look for a gap in the answers of a voter
+ * @core: the group, which this node leads
+ * @from: the voter
+ * @first: first instance in its ACCEPTED
+ * @n: number of instances in it
+ *
+ * A voter answers in the order of the stream. A gap that is not closed within a quarter of a round
+ * trip is a loss, and not a reordering.
+ *
+ * Context: any, under the group's lock; O(1).
+ */
+void paxos_stream_voted(struct paxos_core *core, u8 from, u64 first, u64 n)
+{
+	struct paxos_streams *all = &core->grant.streams;
+	struct paxos_peer *peer = paxos_core_peer(core, from);
+	struct paxos_stream *s = &peer->stream;
+	const u64 bit = paxos_node_bit(from), expected = s->expected;
+
+	if (first >= s->next)
+		return;
+	s->expected = max(expected, min(first + n, s->next));
+	if (first == expected)
+		return;
+	if (first < expected) {
+		if (!(all->gaps & bit) || first < s->gap || first >= s->gap_end)
+			return;
+		s->missing -= min(s->missing, n);
+		if (!s->missing)
+			all->gaps &= ~bit;
+		return;
+	}
+	/* A voter does not answer if it learns of the decision before its vote is durable. */
+	if (peer->journal && first - 1 <= core->log.prefix)
+		return;
+	if (!(all->gaps & bit)) {
+		s->gap = expected;
+		s->gap_at = core->now + 1 + paxos_flow_rtt(&peer->flow) / 4;
+		s->missing = 0;
+		all->gaps |= bit;
+	}
+	s->gap_end = first;
+	s->missing += first - expected;
+}
+
+/**
+ * paxos_stream_refused - adapt a stream to a refusal
+ * @core: the group, which this node leads with the refused ballot
+ * @from: the member that refused
+ * @msg: the REFUSED
+ *
+ * If the voter's window does not reach the instance, the stream goes back to that instance and
+ * waits until the voter has caught up. A voter that does not vote gets no new values until it
+ * answers a heartbeat. After other refusals the voter has no use for old instances.
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_stream_refused(struct paxos_core *core, u8 from, const struct paxos_msg *msg)
+{
+	struct paxos_grant *g = &core->grant;
+	struct paxos_peer *peer = paxos_core_peer(core, from);
+	const u64 instance = msg->refused.instance, bit = paxos_node_bit(from);
+	struct paxos_stream *s = &peer->stream;
+
+	if (!(paxos_core_others(core) & bit) || instance < g->first || instance >= s->next)
+		return;
+	if (msg->refused.reason == PAXOS_REFUSAL_NON_VOTING) {
+		g->streams.non_voting |= bit;
+		g->streams.unsent &= ~bit;
+		return;
+	}
+	if (msg->refused.reason != PAXOS_REFUSAL_WINDOW)
+		return skip_to(s, min(core->log.prefix + 1, g->next));
+	if (peer->prefix >= instance - 1)
+		return;
+	s->next = instance;
+	s->batch = instance;
+	s->expected = min(s->expected, instance);
+	s->waits_for = instance - 1;
+	g->streams.unsent |= bit;
+}
+
+/* Queue retransmissions: for the gaps that have not closed, and for all if nothing is decided. */
+void paxos_stream_tick(struct paxos_core *core)
+{
+	struct paxos_streams *all = &core->grant.streams;
+	u64 nodes;
+
+	for (nodes = all->gaps; nodes; nodes &= nodes - 1) {
+		const struct paxos_stream *s = stream_of(core, nodes);
+
+		if (core->now < s->gap_at)
+			continue;
+		all->gaps &= ~(nodes & -nodes);
+		paxos_flow_lost(core, (u8)(__ffs64(nodes) + 1));
+		paxos_stream_repeat(core, nodes & -nodes, s->gap, s->gap_end);
+	}
+	if (!paxos_core_is_proposing(core) || core->now < all->retry_at)
+		return;
+	/* P39: the refusal that has stopped a stream may have been false. */
+	for (nodes = all->unsent; nodes; nodes &= nodes - 1)
+		stream_of(core, nodes)->waits_for = 0;
+	paxos_stream_repeat(core, paxos_core_others(core), core->log.prefix + 1, core->grant.next);
+	all->retry_ms = min_t(u32, 2 * all->retry_ms, PAXOS_RETRY_MAX_MS);
+	all->retry_at = core->now + all->retry_ms;
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Recovery: if too many voters have lost their state for good, the group can decide nothing. An
+ * operator then makes a new group out of the log of one node. That node becomes the only voter. It
+ * keeps all values that it knew to be decided, and it also keeps its votes in undecided instances.
+ * The next leader proposes the values of those votes again.
+ *
+ * The lost voters may have decided further instances that this node does not know of. So the new
+ * group gets another identity. And the instance numbers that programs see jump ahead, so that the
+ * new group does not reuse a number of the old group.
+ */
+#include "bootstrap.h"
+#include "change.h"
+#include "hold.h"
+#include "recover.h"
+#include "types/quorum.h"
+
+/* After a recovery, the instance numbers that programs see continue at a multiple of JUMP. */
+#define JUMP	BIT_ULL(32)
+
+/*
+ * Find a member that is up and has a longer log than this node. A log is longer if its decided
+ * prefix is higher. If the prefixes are equal, the longer log is the one that has a slot for a
+ * higher instance. Returns 0 if there is no such member.
+ */
+static u8 find_longer(const struct paxos_core *core)
+{
+	const u64 own = max(core->log.top, core->log.prefix);
+	u64 members;
+
+	for (members = core->members; members; members &= members - 1) {
+		const u8 node = (u8)(__ffs64(members) + 1);
+		const struct paxos_peer *peer = &core->peer[node - 1];
+
+		if (paxos_core_hears(core, peer) &&
+		    !memcmp(peer->identity, core->identity, PAXOS_ID_BYTES) &&
+		    (peer->prefix > core->log.prefix ||
+		     (peer->prefix == core->log.prefix && peer->prefix + peer->above > own)))
+			return node;
+	}
+	return 0;
+}
+
+/* Get the highest instance that this node or any member is known to have used. */
+static u64 highest_named(const struct paxos_core *core)
+{
+	const u64 highest = max(core->log.top, max(core->catchup.target, core->highest_named));
+
+	/*
+	 * A faulty member may report any number. Limit the result, so that later jumps cannot
+	 * overflow.
+	 */
+	return min(highest, BIT_ULL(60));
+}
+
+/*
+ * Before a recovery, this node must know which members are up. So the first call sends a HELLO to
+ * all members, and the function returns false until they have had time to answer. Without this
+ * wait, a member whose link has just come back would count as down, and a member that has just
+ * failed would count as up.
+ */
+static bool has_asked(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	const u64 since = core->now - core->recovers_at;
+
+	if (core->recovers_at && since < PAXOS_SILENT_MS)
+		return false;
+	/* The answers are valid for only one attempt to recover, and only for a short time. */
+	if (core->recovers_at && since < 3 * PAXOS_SILENT_MS) {
+		core->recovers_at = 0;
+		return true;
+	}
+	core->recovers_at = max(core->now, 1ULL);
+	paxos_bootstrap_ask_members(core, ob);
+	return false;
+}
+
+/*
+ * Make the new group, in which this node is the only voter. The old voters stay members, so that
+ * this node can tell them of the recovery.
+ */
+static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox *ob)
+{
+	struct paxos_descent *descent = &core->descent;
+	struct paxos_membership *next = &core->next;
+
+	descent->jump[descent->jumps].last = core->log.prefix;
+	descent->jump[descent->jumps].next = number;
+	/* Pairs with paxos_descent_number(). */
+	smp_store_release(&descent->jumps, (u8)(descent->jumps + 1));
+	memset(next->voter, 0, sizeof(next->voter));
+	next->options = core->membership.options;
+	next->options.voters = paxos_core_self(core);
+	paxos_quorum_default(&next->options.quorum, 1);
+	next->version = paxos_descent_version(descent);
+	next->voter[0].node = core->config.node;
+	memcpy(next->voter[0].incarnation, core->config.incarnation, PAXOS_ID_BYTES);
+	core->leaving = 0;
+	/* Do not vote until the new group is durable in the journal. */
+	core->hold = core->volatile_store ? PAXOS_HOLD_NONE : PAXOS_HOLD_STARTING;
+	paxos_change_switch(core, ob);
+	paxos_change_release(core->kept);
+	core->first = core->membership;
+	paxos_membership_identity(&core->first, core->config.group, descent, core->identity);
+	core->catchup.target = core->log.prefix;
+	core->highest_named = 0;
+	core->successor = 0;
+	paxos_bootstrap_reset_peers(core);
+	core->hello_at = core->now;
+}
+
+/**
+ * paxos_recover - run the command "group recover"
+ * @core: the group
+ * @ev: PAXOS_EVENT_RECOVER; its @recovered is set
+ * @ob: the outbox
+ *
+ * The first request only sends a HELLO to the members, to find out which of them are up. This
+ * request and the following ones fail with -EAGAIN until the members have had time to answer.
+ *
+ * Context: any, under the group's lock; O(members).
+ */
+void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
+{
+	const u64 highest = highest_named(core);
+	u64 used;
+
+	if (!paxos_core_has_identity(core) || core->state == PAXOS_STATE_ADOPTED)
+		return paxos_refuse(ev, -EPERM, "the group has not started, so there is no log to keep");
+	/*
+	 * If this node was removed, the members no longer answer it. They then seem to be down,
+	 * although the group goes on. A recovery here would make a second live group.
+	 */
+	if (core->removed)
+		return paxos_refuse(ev, -EPERM, PAXOS_WHY_REMOVED);
+	/* The journal cannot store the new group. A volatile clone may hold the only log. */
+	if (core->hold >= PAXOS_HOLD_CLONED && !core->volatile_store)
+		return paxos_refuse(ev, -EPERM, paxos_hold_why(core));
+	/*
+	 * The journal must contain the whole decided prefix. Otherwise a crash would lose
+	 * instances of the old group, and the new group would decide them a second time.
+	 */
+	if (!core->volatile_store && core->saved < core->log.prefix)
+		return paxos_refuse(ev, -EAGAIN, "the journal lacks the last instances: try again");
+	if (!has_asked(core, ob))
+		return paxos_refuse(ev, -EAGAIN, "the members may still answer: try again");
+	if (paxos_bootstrap_has_quorum(core))
+		return paxos_refuse(ev, -EBUSY, "a quorum of the voters is up: the group can go on");
+	if (core->successor && paxos_core_hears(core, &core->peer[core->successor - 1])) {
+		ev->node = core->successor;
+		return paxos_refuse(ev, -EBUSY,
+				    "a member that is up has recovered the group: delete it here and add it again");
+	}
+	ev->node = find_longer(core);
+	if (ev->node)
+		return paxos_refuse(ev, -EBUSY, "a member has a longer log: recover the group there");
+	if (core->descent.jumps == PAXOS_WIRE_JUMPS)
+		return paxos_refuse(ev, -E2BIG,
+				    "the group was recovered too often: make a new one from its values");
+	ev->recovered.prefix = paxos_descent_number(&core->descent, core->log.prefix);
+	ev->recovered.highest = paxos_descent_number(&core->descent, highest);
+	/*
+	 * The lost voters may have used instances above the highest known instance, but only within
+	 * one window of it.
+	 */
+	used = max(paxos_descent_number(&core->descent, highest + core->log.window),
+		   core->successor_next);
+	make_group(core, (used / JUMP + 1) * JUMP, ob);
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Transfer: sends fragments, and decided instances for members that catch up. */
+#ifndef _PAXOS_CORE_CATCHUP_SERVE_H
+#define _PAXOS_CORE_CATCHUP_SERVE_H
+
+#include "state/flow.h"
+
+/* Like paxos_flow_open(), but fragments that wait for a member go first. */
+static inline u64 paxos_transfer_open(struct paxos_core *core, u64 nodes,
+				      const struct paxos_outbox *ob)
+{
+	return paxos_flow_open(core, nodes & ~core->transfer.nodes, ob);
+}
+
+bool paxos_transfer_may_answer(struct paxos_core *core, u8 node);
+void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *ob);
+void paxos_transfer_tell(struct paxos_core *core, u8 to, const struct paxos_slot *slot,
+			 struct paxos_outbox *ob);
+enum paxos_reason paxos_transfer_receive_learn(struct paxos_core *core, u8 from,
+					       const struct paxos_msg *msg,
+					       struct paxos_outbox *ob);
+void paxos_transfer_fragments(struct paxos_core *core, u64 instance, u64 ballot,
+			      struct paxos_value *value, u64 to, struct paxos_outbox *ob);
+enum paxos_reason paxos_transfer_receive_fetch(struct paxos_core *core, u8 from,
+					       const struct paxos_msg *msg,
+					       struct paxos_value *value, struct paxos_outbox *ob);
+void paxos_transfer_withdraw(struct paxos_core *core, const struct paxos_value *except);
+void paxos_transfer_push(struct paxos_core *core, bool tick, struct paxos_outbox *ob);
+u64 paxos_transfer_deadline(const struct paxos_core *core);
+
+#endif

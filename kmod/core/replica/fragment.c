@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * This file sends the fragments of long values, keeps received fragments, and asks for missing
+ * fragments.
+ */
+
+#include "fragment.h"
+#include "state/flow.h"
+#include "types/ballot.h"
+
+/**
+ * paxos_fragment_mask - get the mask of all fragments of a value
+ * @length: length of the value in bytes
+ *
+ * Return: the mask, bit n for fragment n.
+ */
+u32 paxos_fragment_mask(u32 length)
+{
+	u32 fragments = paxos_value_fragments(length);
+
+	return fragments == 32 ? U32_MAX : (1U << fragments) - 1;
+}
+
+/**
+ * paxos_fragment_copy_inline - make a value from an entry that carries its bytes
+ * @core: the group
+ * @entry: the entry
+ * @vouched: true = do not check the digest
+ * @reason: set to the cause if the result is NULL
+ *
+ * The authentication tag of a message reveals damage that happened in the network. The digest also
+ * reveals damage that happened while the value was stored in the sender's memory. Such damage is
+ * unlikely if the sender has stored the value only briefly. So the caller sets @vouched only if the
+ * entry is from a leader's first ACCEPT of the value.
+ *
+ * Context: any, under the group's lock.
+ * Return: the value, whose reference belongs to the caller, or NULL.
+ */
+struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
+					       const struct paxos_entry *entry, bool vouched,
+					       enum paxos_reason *reason)
+{
+	struct paxos_value *value;
+	bool full = false;
+
+	value = paxos_value_alloc(core->log.pool, entry->length, entry->kind, &full);
+	if (!value) {
+		*reason = full ? PAXOS_REASON_FULL : PAXOS_REASON_POOL_EMPTY;
+		return NULL;
+	}
+	value->id = entry->id;
+	if (vouched) {
+		paxos_value_write(value, 0, entry->bytes, entry->length);
+		return value;
+	}
+	/*
+	 * paxos_value_fill() works only for a value that is stored in one piece. This value is in
+	 * one piece, because an entry carries at most as many bytes as one fragment.
+	 */
+	if (paxos_value_fill(value, entry->bytes, core->descent.origin) == entry->id.digest)
+		return value;
+	paxos_value_put(value);
+	*reason = PAXOS_REASON_DIGEST;
+	return NULL;
+}
+
+/**
+ * paxos_fragment_find_value - get the value of an entry, if the slot or the entry has its bytes
+ * @core: the group
+ * @slot: the instance
+ * @entry: the entry, which may carry the bytes
+ * @vouched: as for paxos_fragment_copy_inline()
+ * @reason: set to the cause if the result is NULL; PAXOS_REASON_OK then means that the caller has
+ *	to fetch the bytes
+ *
+ * Context: any, under the group's lock.
+ * Return: the value, whose reference belongs to the caller, or NULL.
+ */
+struct paxos_value *paxos_fragment_find_value(struct paxos_core *core, struct paxos_slot *slot,
+					      const struct paxos_entry *entry, bool vouched,
+					      enum paxos_reason *reason)
+{
+	struct paxos_value *value = paxos_log_value(slot, &entry->id);
+
+	*reason = PAXOS_REASON_OK;
+	if (value)
+		return paxos_value_get(value);
+	return entry->carried ? paxos_fragment_copy_inline(core, entry, vouched, reason) : NULL;
+}
+
+/*
+ * Called if another message needs a value that this node is already reassembling. Record what to do
+ * once the value is complete. If any message said that the value is chosen, this node will store
+ * the value as chosen. Otherwise, if ACCEPTs have asked for a vote, this node will vote for the
+ * value at the highest of their ballots.
+ */
+static void merge_reassembly(struct paxos_reassembly *r, u64 ballot, u8 flags, u8 from)
+{
+	if (r->flags & PAXOS_REASSEMBLY_CHOSEN)
+		return;
+	if (flags & PAXOS_REASSEMBLY_CHOSEN) {
+		r->flags = PAXOS_REASSEMBLY_CHOSEN;
+		r->ballot = PAXOS_BALLOT_CHOSEN;
+		r->from = from;
+		return;
+	}
+	/* The ballot for the vote must come from an ACCEPT, and not from a FRAGMENT. */
+	if ((flags & PAXOS_REASSEMBLY_ACCEPT) &&
+	    (!(r->flags & PAXOS_REASSEMBLY_ACCEPT) || ballot >= r->ballot)) {
+		r->flags |= PAXOS_REASSEMBLY_ACCEPT;
+		r->ballot = ballot;
+		r->from = from;
+	}
+}
+
+/*
+ * Must the reassembly make room for another value? P39: a false message can begin a reassembly that
+ * never ends, at any ballot. So a lower ballot wins, too, if its value is needed a second time and
+ * the reassembly has got no fragment in between.
+ */
+static bool gives_way(struct paxos_reassembly *r, u64 ballot, bool needed)
+{
+	if (ballot > r->ballot || (needed && r->contested))
+		return true;
+	r->contested |= needed;
+	return false;
+}
+
+/**
+ * paxos_fragment_begin - begin to reassemble a value, or update the value's reassembly
+ * @core: the group
+ * @slot: the instance
+ * @entry: gives the id, the length and the kind of the value
+ * @ballot: ballot that the value is proposed at, or PAXOS_BALLOT_CHOSEN
+ * @flags: PAXOS_REASSEMBLY_*: what to do once the value is complete
+ * @from: member that has the bytes
+ *
+ * A slot can reassemble only one value at a time, see gives_way().
+ *
+ * Context: any, under the group's lock.
+ * Return: PAXOS_REASON_OK if a reassembly begins, or DUPLICATE if this value is already being
+ * reassembled. Otherwise the reason why no reassembly can begin.
+ */
+enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slot *slot,
+				       const struct paxos_entry *entry, u64 ballot, u8 flags,
+				       u8 from)
+{
+	struct paxos_reassembly reassembly = {
+		.ballot = ballot,
+		.missing = paxos_fragment_mask(entry->length),
+		.from = from,
+		.flags = flags,
+	};
+	struct paxos_value *value = slot->reassembly.value;
+	bool full = false;
+
+	if (paxos_fragment_is_of(value, entry)) {
+		slot->reassembly.flags &= (u8)~PAXOS_REASSEMBLY_DAMAGED;
+		merge_reassembly(&slot->reassembly, ballot, flags, from);
+		return PAXOS_REASON_DUPLICATE;
+	}
+	if (value && !gives_way(&slot->reassembly, ballot, flags))
+		return paxos_vid_equal(&value->id, &entry->id) ? PAXOS_REASON_FIELD :
+								 PAXOS_REASON_UNWANTED;
+	value = paxos_value_alloc(core->log.pool, entry->length, entry->kind, &full);
+	if (!value)
+		return full ? PAXOS_REASON_FULL : PAXOS_REASON_POOL_EMPTY;
+	value->id = entry->id;
+	reassembly.value = value;
+	paxos_log_set_reassembly(&core->log, slot, &reassembly);
+	paxos_value_put(value);
+	return PAXOS_REASON_OK;
+}
+
+/**
+ * paxos_fragment_request - send FETCH
+ * @ob: the outbox
+ * @to: members that may have the value, bit node - 1 for each
+ * @instance: instance of the value, 0 for a submitted value
+ * @ballot: ballot that the FRAGMENTs of the answer carry
+ * @id: id of the value
+ * @missing: the missing fragments, bit n for fragment n
+ */
+void paxos_fragment_request(struct paxos_outbox *ob, u64 to, u64 instance, u64 ballot,
+			    const struct paxos_vid *id, u32 missing)
+{
+	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_FETCH, to);
+	struct paxos_entry *entry;
+
+	if (!out)
+		return;
+	entry = paxos_outbox_entry(ob, &out->msg);
+	if (!entry) {
+		ob->n_out--;
+		return;
+	}
+	entry->instance = instance;
+	entry->ballot = ballot;
+	entry->id = *id;
+	out->msg.fetch.missing = missing;
+}
+
+/**
+ * paxos_fragment_check_change - check that a decided change of the membership is undamaged
+ * @core: the group
+ * @instance: instance of the change
+ * @change: its value
+ * @ob: the outbox
+ *
+ * A bit of the change may have flipped in this node's memory. In that case, ask the members for the
+ * bytes, at most once every PAXOS_RETRY_MS. paxos_change_repair() handles the answer. P34
+ *
+ * Context: any, under the group's lock.
+ * Return: true if the change is intact.
+ */
+bool paxos_fragment_check_change(struct paxos_core *core, u64 instance, struct paxos_value *change,
+				 struct paxos_outbox *ob)
+{
+	if (paxos_value_is_intact(change, core->descent.origin))
+		return true;
+	if (core->now < core->repair_at)
+		return false;
+	core->repair_at = core->now + PAXOS_RETRY_MS;
+	paxos_fragment_request(ob, paxos_core_members(core), instance, PAXOS_BALLOT_CHOSEN,
+			       &change->id, 1);
+	return false;
+}
+
+/**
+ * paxos_fragment_fetch - ask for the missing fragments of a reassembly
+ * @core: the group
+ * @slot: the instance
+ * @to: members that are asked, bit node - 1 for each
+ * @ob: the outbox
+ */
+void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 to,
+			  struct paxos_outbox *ob)
+{
+	const struct paxos_reassembly *reassembly = &slot->reassembly;
+
+	if (reassembly->value && reassembly->missing)
+		paxos_fragment_request(ob, to & ~paxos_core_self(core), slot->instance,
+				       reassembly->ballot, &reassembly->value->id,
+				       reassembly->missing);
+}
+
+/**
+ * paxos_fragment_fetch_elsewhere - fetch a damaged value from all members except its sender
+ * @core: the group
+ * @slot: the instance
+ * @from: the member that sent the damaged bytes
+ * @ob: the outbox
+ */
+void paxos_fragment_fetch_elsewhere(struct paxos_core *core, struct paxos_slot *slot, u8 from,
+				    struct paxos_outbox *ob)
+{
+	slot->reassembly.flags |= PAXOS_REASSEMBLY_DAMAGED;
+	paxos_fragment_fetch(core, slot, paxos_core_members(core) & ~paxos_node_bit(from), ob);
+}
+
+/**
+ * paxos_fragment_fetch_others - fetch an inline value that arrived damaged
+ * @core: the group
+ * @slot: the instance
+ * @entry: gives the id, the length and the kind of the value
+ * @ballot: as for paxos_fragment_begin()
+ * @flags: as for paxos_fragment_begin()
+ * @from: the member that sent bytes which do not match the digest
+ * @ob: the outbox
+ *
+ * A bit may have flipped in the memory of @from. That member would then send the same damaged bytes
+ * again. So ask the other members.
+ *
+ * One message may contain many damaged values. If this node requested each of these values from
+ * many members, one received datagram could make this node send a thousand datagrams. So do nothing
+ * if the outbox already has a FETCH to more than one member. This node fetches the skipped value
+ * when the sender retransmits its message. P35
+ *
+ * Context: any, under the group's lock; O(messages in the outbox).
+ */
+void paxos_fragment_fetch_others(struct paxos_core *core, struct paxos_slot *slot,
+				 const struct paxos_entry *entry, u64 ballot, u8 flags, u8 from,
+				 struct paxos_outbox *ob)
+{
+	enum paxos_reason reason;
+	u16 i;
+
+	for (i = 0; i < ob->n_out; i++)
+		if (ob->out[i].msg.type == PAXOS_WIRE_FETCH && hweight64(ob->out[i].to) > 1)
+			return;
+	reason = paxos_fragment_begin(core, slot, entry, ballot, flags, from);
+	if (reason == PAXOS_REASON_OK || reason == PAXOS_REASON_DUPLICATE)
+		paxos_fragment_fetch_elsewhere(core, slot, from, ob);
+}
+
+/* Send fragment @index of a value. The caller has found room with paxos_flow_open(). */
+void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
+			 struct paxos_value *value, u32 index, u64 to, struct paxos_outbox *ob)
+{
+	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_FRAGMENT, to);
+	struct paxos_entry *entry = out ? paxos_outbox_entry(ob, &out->msg) : NULL;
+
+	if (PAXOS_VIOLATED(!entry))
+		return;
+	entry->instance = instance;
+	entry->ballot = ballot;
+	entry->id = value->id;
+	entry->length = value->length;
+	entry->kind = value->kind;
+	entry->carried = true;
+	entry->value = paxos_value_get(value);
+	out->msg.fragment.index = (u8)index;
+	paxos_flow_charge(core, to, paxos_fragment_size(value, index));
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The learner: records chosen values, and learns them from other members. P17 to P22 */
+#ifndef _PAXOS_CORE_LEARNER_H
+#define _PAXOS_CORE_LEARNER_H
+
+#include "state/state.h"
+
+enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slot *slot,
+				       struct paxos_value *value, struct paxos_outbox *ob);
+enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
+					const struct paxos_decided *d, struct paxos_outbox *ob);
+enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
+				      const struct paxos_entry *entry, struct paxos_outbox *ob);
+enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
+				       const struct paxos_msg *msg, struct paxos_outbox *ob);
+void paxos_learner_prefix_seen(struct paxos_core *core, u8 from, u64 prefix);
+void paxos_learner_leader_prefix(struct paxos_core *core, u8 from, const struct paxos_msg *msg);
+void paxos_learner_tick(struct paxos_core *core);
+
+#endif

@@ -1,0 +1,491 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Programs submit values at this node. The code in this file sends these values to the leader,
+ * directly or through a relay.
+ */
+
+#include "fast/guess.h"
+#include "forward.h"
+#include "leader/leader.h"
+#include "leader/stall.h"
+#include "replica/catchup_serve.h"
+#include "state/submission.h"
+#include "types/ballot.h"
+
+/* A step sends at most this many submissions to another node. The next step sends more. */
+#define STEP_SUBMISSIONS	48
+
+/*
+ * A node gives each of its submissions a number. The first number is random, and is at most
+ * FIRST_NUMBERS. The range is so large that two boots of a node hardly ever use the same numbers.
+ */
+#define FIRST_NUMBERS		BIT_ULL(40)
+
+/*
+ * Get a random number above @number. The submission numbers of this boot must differ from the
+ * numbers of earlier boots, because the leader may remember old numbers or receive old datagrams
+ * late.
+ */
+static u64 random_number(const struct paxos_core *core, u64 number)
+{
+	u64 key[2];
+
+	memcpy(key, core->config.incarnation, sizeof(key));
+	return number + 1 + paxos_siphash_4u64(key, core->config.boot, core->submissions.ballot,
+					       number, 0) % FIRST_NUMBERS;
+}
+
+/*
+ * Forget the numbers of all unacknowledged submissions, and send these submissions again with new
+ * numbers that begin at @number.
+ */
+static void count_from(struct paxos_core *core, u64 number)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_submission *s;
+
+	for (s = all->first_unacked; s; s = s->younger)
+		s->ballot = 0;
+	all->number = number;
+	all->acked = number;
+	all->rewound_to = 0;
+	all->next_to_send = all->first_unacked;
+}
+
+/*
+ * Called when the leader or the relay has changed. Prepare to send all submissions again. If only
+ * the relay has changed, the submissions keep their numbers, because this node may later send them
+ * straight to the same leader again. The leader then uses the numbers to recognise values that it
+ * already has.
+ */
+static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const bool same = relay && relay == all->relay;
+	const u64 before = all->ballot;
+
+	paxos_submission_drop_relayed(core);
+	all->ballot = ballot;
+	all->relay = relay;
+	/*
+	 * The previous leader may have decided some of the submitted values, and this node may
+	 * still lack their instances. Send nothing until this node has these instances, see
+	 * waits_for_log().
+	 */
+	all->after = core->catchup.target;
+	all->full = false;
+	all->held = false;
+	all->first_unacked = all->oldest;
+	all->next_to_send = all->oldest;
+	all->acked = 0;
+	all->rewound_to = 0;
+	all->probes = false;
+	/*
+	 * If the leader has changed, the submissions get new numbers. The new numbers continue
+	 * after the last number used, because this node may later return to an earlier leader, and
+	 * that leader drops numbers that it has already seen. Begin at a random number only if this
+	 * node has used no number yet, or if the last number is absurdly high. Only a false answer
+	 * from a member can cause such a number. P39
+	 */
+	if (ballot != before)
+		count_from(core, all->number && all->number < U64_MAX / 4 ? all->number :
+									    random_number(core, 0));
+	/*
+	 * Do not restart the timeout if the relay stays the same. Otherwise a faulty relay could
+	 * report one new leader's ballot after another, and the timeout would never expire.
+	 */
+	if (!same)
+		paxos_submission_retry_soon(core);
+}
+
+/* Does this node follow a leader, or know a relay? */
+static bool has_route(const struct paxos_core *core)
+{
+	return core->leader.ballot || paxos_submission_find_relay(core);
+}
+
+static bool find_route(struct paxos_core *core)
+{
+	struct paxos_submissions *all = &core->submissions;
+	u64 ballot = core->leader.ballot;
+	u8 relay = 0;
+
+	if (!ballot || ballot == all->unreached) {
+		relay = all->oldest ? paxos_submission_find_relay(core) : 0;
+		if (relay)
+			ballot = paxos_core_peer(core, relay)->follows;
+		else if (!ballot || !all->oldest)
+			return false;
+	}
+	/*
+	 * Send everything again only if the leader or the relay has changed. Otherwise the receiver
+	 * still holds what this node sent.
+	 */
+	if (all->ballot != ballot || all->relay != relay)
+		begin_route(core, ballot, relay);
+	return true;
+}
+
+/*
+ * Called if this node leads. This node then proposes the values itself. If there is no room for
+ * some values, those values wait.
+ */
+static void assign_instances(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_value *value[PAXOS_LEADER_VALUES] __uninitialized;
+	struct paxos_submission *s = all->next_to_send;
+	enum paxos_reason reason;
+	u32 n = 0, taken;
+
+	for (; s && n < PAXOS_LEADER_VALUES; s = s->younger)
+		value[n++] = s->value;
+	reason = paxos_leader_assign(core, core->config.node, value, n,
+				     all->next_to_send != all->fresh, &taken, ob);
+	/*
+	 * If there was no room, record that. If the lack of room lasts while other voters have
+	 * room, this leader steps down.
+	 */
+	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST)
+		paxos_stall_refuse(core);
+	/*
+	 * If there was no room, set all->full. This node then tries again when an instance is
+	 * decided, or after a timeout.
+	 *
+	 * Make an exception if the pool is only waiting for a refill. The pool can be empty while
+	 * no instance is in progress, and then no decision will come. Leave all->full clear, so
+	 * that the next tick tries again.
+	 */
+	all->full = reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DIGEST &&
+		    reason != PAXOS_REASON_POOL_EMPTY;
+	for (n = 0; n < taken && all->next_to_send; n++)
+		all->next_to_send = all->next_to_send->younger;
+	all->first_unacked = all->next_to_send;
+	if (reason == PAXOS_REASON_DIGEST)
+		paxos_submission_give_up_damaged(core, all->next_to_send, ob);
+}
+
+static bool is_long(const struct paxos_submission *s)
+{
+	return s->value->length > PAXOS_INLINE_MAX;
+}
+
+static struct paxos_out *new_submit(struct paxos_core *core, const struct paxos_submission *s,
+				    bool again, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_SUBMIT,
+						     paxos_node_bit(paxos_submission_route(all)));
+
+	if (!out)
+		return NULL;
+	out->msg.submit.ballot = all->ballot;
+	out->msg.submit.number = s->number;
+	/*
+	 * Tell the receiver not to wait for lower numbers. The values with those numbers already
+	 * have an instance or were dropped.
+	 */
+	out->msg.submit.base = all->first_unacked->number;
+	out->msg.submit.again = again;
+	return out;
+}
+
+/* Give a submission the next number, unless it has one from an earlier transmission. */
+static void number_submission(struct paxos_submissions *all, struct paxos_submission *s)
+{
+	if (s->ballot == all->ballot)
+		return;
+	s->ballot = all->ballot;
+	s->number = all->number++;
+}
+
+/*
+ * Would the leader have to refuse this value because its window has no room for the bytes? The
+ * estimate assumes that the undecided values are as long as this one.
+ */
+static bool exceeds_window(const struct paxos_core *core, const struct paxos_submission *s)
+{
+	const struct paxos_submissions *all = &core->submissions;
+	const u64 number = s->ballot == all->ballot ? s->number : all->number;
+
+	return s != all->oldest && all->oldest->ballot == all->ballot &&
+	       (number - all->oldest->number + 1) * s->value->length > core->log.window_bytes;
+}
+
+/*
+ * Send one SUBMIT that begins with @s. It takes further short values while they fit and have the
+ * following numbers. Returns the first submission that it has not taken.
+ *
+ * After a loss the receiver drops all later values. So a long value is always sent with its
+ * fragments, except by send_last_again(). There, @again makes the receiver ask for them.
+ */
+static struct paxos_submission *send_submit(struct paxos_core *core, struct paxos_submission *s,
+					    bool again, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const bool repeated = s->ballot == all->ballot;
+	struct paxos_submission *last = s;
+	struct paxos_out *out;
+
+	number_submission(all, s);
+	out = new_submit(core, s, again || (repeated && !is_long(s)), ob);
+	if (PAXOS_VIOLATED(!out || !paxos_outbox_append(ob, out, 0, 0, s->value, false)))
+		return s->younger;
+	for (s = s->younger; s && !again && !is_long(last) && !is_long(s); s = s->younger) {
+		const bool numbered = s->ballot == all->ballot;
+
+		if (numbered != repeated ||
+		    (repeated ? s->number : all->number) != last->number + 1 ||
+		    out->msg.n_entries == PAXOS_LEADER_VALUES ||
+		    ob->n_entries >= PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE ||
+		    exceeds_window(core, s) || !paxos_outbox_append(ob, out, 0, 0, s->value, false))
+			break;
+		number_submission(all, s);
+		last = s;
+	}
+	paxos_flow_charge(core, out->to, out->size);
+	if (is_long(last) && !again)
+		paxos_transfer_fragments(core, 0, last->ballot, last->value, out->to, ob);
+	return s;
+}
+
+/*
+ * Nothing was decided in time. The values are more often slow than lost, so repeat only the last
+ * one. The receiver then answers with the number that it expects.
+ */
+static void send_last_again(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_submission *last = all->next_to_send ? all->next_to_send->older :
+							    all->youngest;
+
+	if (!paxos_transfer_open(core, paxos_node_bit(paxos_submission_route(all)), ob))
+		return;
+	all->probes = false;
+	if (all->first_unacked == all->next_to_send || !last || last->ballot != all->ballot)
+		return;
+	all->probed = last->number + 1;
+	send_submit(core, last, true, ob);
+}
+
+static void send_submissions(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const u64 to = paxos_node_bit(paxos_submission_route(all));
+	const u16 most = (u16)(ob->n_entries + STEP_SUBMISSIONS);
+
+	all->held = true;
+	while (all->next_to_send && !exceeds_window(core, all->next_to_send) &&
+	       paxos_transfer_open(core, to, ob)) {
+		if (ob->n_entries >= most) {
+			all->held = false;
+			return;
+		}
+		all->next_to_send = send_submit(core, all->next_to_send, false, ob);
+	}
+}
+
+/*
+ * Must this node catch up before it sends submissions? An earlier leader may have decided the
+ * submitted values, and this node may still lack their instances. If this node sent the values
+ * again, they would be in the log twice. If no member has these instances, the catch-up lowers its
+ * target, which ends the wait.
+ */
+static bool waits_for_log(const struct paxos_core *core)
+{
+	return core->log.prefix < min(core->submissions.after, core->catchup.target);
+}
+
+/**
+ * paxos_client_push - send submissions to the leader, or propose them if this node leads
+ * @core: the group
+ * @ob: the outbox, which may have messages already
+ *
+ * Context: any, under the group's lock; bounded by the outbox.
+ */
+void paxos_client_push(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+
+	if (!find_route(core))
+		return;
+	if (all->probes)
+		send_last_again(core, ob);
+	if (core->membership.options.fast && !waits_for_log(core) && paxos_guess_push(core, ob))
+		return;
+	if (!all->next_to_send || all->full || waits_for_log(core))
+		return;
+	if (paxos_submission_route(all) != core->config.node)
+		send_submissions(core, ob);
+	else if (paxos_core_leads(core, all->ballot))
+		assign_instances(core, ob);
+}
+
+/* Must this node send its values again from @number on, which the receiver expects? */
+static bool shows_loss(struct paxos_core *core, u8 from, u64 number)
+{
+	const u32 rtt = paxos_flow_rtt(&paxos_core_peer(core, from)->flow);
+	struct paxos_submissions *all = &core->submissions;
+
+	/*
+	 * After one SUBMIT is lost, the receiver answers every later SUBMIT with the same expected
+	 * number. It also answers a value that it already had when this node sent it again. Neither
+	 * answer shows a new loss.
+	 */
+	return number != all->rewound_to &&
+	       !(all->rewound_to && core->now < all->rewound_at + 2 * rtt);
+}
+
+/* Go on with @s, the first value that the receiver lacks. It has dropped all later values. */
+static void rewind_to(struct paxos_core *core, struct paxos_submission *s)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const bool repaired = s && s != all->next_to_send && !all->full &&
+			      paxos_vid_equal(&s->value->id, &all->fetched);
+
+	if (s != all->next_to_send)
+		paxos_transfer_withdraw(core, repaired ? s->value : NULL);
+	all->next_to_send = repaired ? s->younger : s;
+	memset(&all->fetched, 0, sizeof(all->fetched));
+}
+
+/**
+ * paxos_client_receive_answer - receive the answer to a SUBMIT
+ * @core: the group
+ * @from: the member that sent it
+ * @msg: the answer, which is a SUBMIT, too; it has the number that the leader or relay expects next
+ *
+ * Context: any, under the group's lock; O(submissions acknowledged).
+ * Return: PAXOS_REASON_OK, or the reason why the answer was dropped.
+ */
+enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
+					      const struct paxos_msg *msg)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const u64 number = msg->submit.number;
+	struct paxos_submission *s = all->first_unacked;
+	const bool complete = number == all->probed;
+
+	if (msg->submit.ballot != all->ballot || paxos_submission_route(all) != from ||
+	    paxos_guess_is_sent(all, s))
+		return PAXOS_REASON_STALE;
+	if (number > U64_MAX / 2)
+		return PAXOS_REASON_FIELD;
+	if (number > all->number) {
+		count_from(core, random_number(core, number));
+		return PAXOS_REASON_OK;
+	}
+	if (number < all->acked)
+		return PAXOS_REASON_STALE;
+	if (number > all->acked) {
+		all->acked = number;
+		paxos_flow_arrived(core, from);
+		/*
+		 * An acknowledgement by a relay does not extend the timeout, because the relay may
+		 * be unable to pass the values on. With a relay, the timeout is only extended when
+		 * a value is decided.
+		 */
+		if (!all->relay)
+			paxos_submission_retry_soon(core);
+	}
+	while (s && s != all->next_to_send && s->number < number)
+		s = s->younger;
+	/*
+	 * A relay may lose values that it has taken, so they stay unacknowledged until they are
+	 * decided.
+	 */
+	if (!all->relay)
+		all->first_unacked = s;
+	if (complete) {
+		all->probed = 0;
+		return PAXOS_REASON_OK;
+	}
+	if (!msg->submit.full && !shows_loss(core, from, number))
+		return PAXOS_REASON_DUPLICATE;
+	if (s != all->next_to_send)
+		paxos_flow_lost(core, from);
+	all->rewound_to = number;
+	all->rewound_at = core->now;
+	all->full = msg->submit.full;
+	rewind_to(core, s);
+	return PAXOS_REASON_OK;
+}
+
+/*
+ * Try another relay. When this node has tried all relays, try the leader again, because this node's
+ * datagrams may reach the leader by now.
+ */
+static void leave_relay(struct paxos_core *core)
+{
+	struct paxos_submissions *all = &core->submissions;
+	u8 next;
+
+	all->avoid |= paxos_node_bit(all->relay);
+	next = paxos_submission_find_relay(core);
+	if (next && !(all->avoid & paxos_node_bit(next)))
+		return;
+	all->avoid = paxos_node_bit(all->relay);
+	all->unreached = 0;
+}
+
+/*
+ * Called if nothing was acknowledged in time. Perhaps this node's datagrams do not reach the
+ * leader, or perhaps only the short datagrams do. So look for a relay, or leave the present relay.
+ */
+static void change_route(struct paxos_core *core)
+{
+	struct paxos_submissions *all = &core->submissions;
+
+	if (all->relay)
+		leave_relay(core);
+	else if (!all->full && !waits_for_log(core) && !paxos_core_leads(core, all->ballot))
+		all->unreached = all->ballot;
+}
+
+/**
+ * paxos_client_tick - prepare a retransmission
+ * @core: the group
+ * @ob: the outbox, for a damaged value
+ *
+ * The retransmission itself is left to paxos_client_push(). If the oldest unacknowledged value was
+ * damaged in memory, this function gives that value up and returns it to its owner.
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_client_tick(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+
+	if (!all->first_unacked || core->now < all->retry_at || !has_route(core))
+		return;
+	if (all->retry_ms == PAXOS_RETRY_MAX_MS)
+		change_route(core);
+	all->retry_ms = min_t(u32, 2 * all->retry_ms, PAXOS_RETRY_MAX_MS);
+	all->retry_at = core->now + all->retry_ms;
+	all->rewound_to = 0;
+	all->full = false;
+	if (!paxos_value_is_intact(all->first_unacked->value, core->descent.origin))
+		paxos_submission_give_up_damaged(core, all->first_unacked, ob);
+	/* If the last value was repeated in vain, repeat them all. */
+	all->probes = all->first_unacked != all->next_to_send && !all->probed &&
+		      !paxos_guess_is_sent(all, all->first_unacked);
+	if (!all->probes)
+		all->next_to_send = all->first_unacked;
+}
+
+/**
+ * paxos_client_deadline - get the time when this node must next send or retransmit submissions
+ * @core: the group
+ *
+ * Return: time in ms, U64_MAX = never.
+ */
+u64 paxos_client_deadline(const struct paxos_core *core)
+{
+	const struct paxos_submissions *all = &core->submissions;
+
+	if (!all->first_unacked || !has_route(core))
+		return U64_MAX;
+	if (waits_for_log(core))
+		return U64_MAX;
+	return all->next_to_send && !all->full && !all->held ? core->now + 1 : all->retry_at;
+}

@@ -1,0 +1,452 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Submissions: values that this node's programs want to put into the log. This node keeps each
+ * value until it learns that the value is decided. So the value survives a change of the leader and
+ * the loss of datagrams.
+ *
+ * This node numbers the values in order of arrival, and the leader takes them only in that order.
+ * So the leader recognises a retransmitted value by its number, and values rarely overtake each
+ * other. But the log may still get a value twice. An old leader and a new leader may each propose
+ * the value, or the value may reach one leader both directly and through a relay. Both copies have
+ * the same client and sequence, so the program that applies the log recognises the second copy and
+ * skips it. P28
+ *
+ * A node that cannot reach the leader sends its values to a relay: a member that follows the
+ * leader. The relay adds the values to its own submissions. The relay may lose these values when it
+ * restarts or stops following the leader. So the submitting node keeps resending its oldest values
+ * until they are decided.
+ */
+#include "flow.h"
+#include "submission.h"
+#include "types/ballot.h"
+
+/* Relayed values may use 1/RELAYED_SHARE of the log's memory. */
+#define RELAYED_SHARE		8
+
+static struct paxos_submission **submission_find(struct paxos_core *core,
+						 const struct paxos_vid *id)
+{
+	struct paxos_submission **link;
+
+	link = &core->submissions.bucket[(id->client + id->sequence) % PAXOS_SUBMISSION_BUCKETS];
+	for (; *link; link = &(*link)->next)
+		if (paxos_vid_equal(&(*link)->value->id, id))
+			break;
+	return link;
+}
+
+static void submission_append(struct paxos_core *core, struct paxos_submission *s)
+{
+	struct paxos_submissions *all = &core->submissions;
+
+	/* The value is not in the hash table yet, so this finds the end of its bucket. */
+	*submission_find(core, &s->value->id) = s;
+	s->next = NULL;
+	s->older = all->youngest;
+	s->younger = NULL;
+	s->ballot = 0;
+	s->number = 0;
+	s->instance = 0;
+	if (all->youngest)
+		all->youngest->younger = s;
+	else
+		all->oldest = s;
+	all->youngest = s;
+	if (s->owner == PAXOS_OWNER_RELAYED)
+		all->relayed++;
+	else
+		all->count++;
+	if (!all->next_to_send)
+		all->next_to_send = s;
+	if (!all->first_unacked)
+		all->first_unacked = s;
+}
+
+static struct paxos_submission *submission_detach(struct paxos_core *core,
+						  struct paxos_submission **link)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_submission *s = *link;
+
+	*link = s->next;
+	if (s->older)
+		s->older->younger = s->younger;
+	else
+		all->oldest = s->younger;
+	if (s->younger)
+		s->younger->older = s->older;
+	else
+		all->youngest = s->older;
+	if (all->next_to_send == s)
+		all->next_to_send = s->younger;
+	if (all->first_unacked == s)
+		all->first_unacked = s->younger;
+	return s;
+}
+
+static void free_relayed(struct paxos_core *core, struct paxos_submission *s)
+{
+	core->submissions.relayed--;
+	paxos_value_put(s->value);
+	paxos_pool_put(core->log.pool, PAXOS_CHUNK_SMALL, s);
+}
+
+/*
+ * Remove a submission from the queue, and return it to the caller of paxos_step() through the
+ * outbox. A relayed submission is freed instead, because no program of this node waits for it.
+ */
+static void take_out(struct paxos_core *core, struct paxos_submission **link,
+		     struct paxos_outbox *ob)
+{
+	struct paxos_submission *s = submission_detach(core, link);
+
+	if (s->owner == PAXOS_OWNER_RELAYED)
+		return free_relayed(core, s);
+	core->submissions.count--;
+	s->next = NULL;
+	if (ob->last_done)
+		ob->last_done->next = s;
+	else
+		ob->done = s;
+	ob->last_done = s;
+}
+
+/**
+ * paxos_submission_drop_relayed - drop all values that this node relays
+ * @core: the group
+ *
+ * The members that submitted the values send them again, oldest first. Dropping only some values
+ * would be wrong: if an older value of a client were dropped and a younger one were kept, the
+ * younger value could reach the leader first.
+ *
+ * Context: any, under the group's lock; O(submissions).
+ */
+void paxos_submission_drop_relayed(struct paxos_core *core)
+{
+	struct paxos_submission *s, *next;
+
+	for (s = core->submissions.oldest; s && core->submissions.relayed; s = next) {
+		next = s->younger;
+		if (s->owner == PAXOS_OWNER_RELAYED)
+			free_relayed(core,
+				     submission_detach(core, submission_find(core, &s->value->id)));
+	}
+	paxos_core_clear_intake(core);
+}
+
+/* Remove the newly appended submissions, from @first up to but not including @end. */
+static void submission_give_back(struct paxos_core *core, struct paxos_submission *first,
+				 struct paxos_submission *end)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_submission *s;
+
+	if (first == end)
+		return;
+	all->youngest->younger = end;
+	all->youngest = first->older;
+	if (all->youngest)
+		all->youngest->younger = NULL;
+	else
+		all->oldest = NULL;
+	if (all->next_to_send == first)
+		all->next_to_send = NULL;
+	if (all->first_unacked == first)
+		all->first_unacked = NULL;
+	for (s = first; s != end; s = s->younger) {
+		*submission_find(core, &s->value->id) = s->next;
+		all->count--;
+	}
+}
+
+/**
+ * paxos_submission_take - take values that a program submits
+ * @core: the group
+ * @ev: PAXOS_EVENT_SUBMIT; either all values are taken or none
+ *
+ * Values are taken even while there is no leader. For flow control, the number of submissions from
+ * this node's programs is limited to the size of the window.
+ *
+ * Context: any, under the group's lock; O(values).
+ */
+void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
+{
+	struct paxos_submissions *all = &core->submissions;
+	struct paxos_submission *s, *next;
+
+	if (!paxos_core_has_identity(core))
+		return paxos_refuse(ev, -EPERM, "the group has no identity yet: run group init");
+	if (ev->submit.count > core->log.window)
+		return paxos_refuse(ev, -EMSGSIZE,
+				    "too many values at once: the window has fewer instances");
+	/* The leader has no room, and this node's log is full too, so waiting does not help. */
+	if (all->full && paxos_pool_is_full(core->log.pool, PAXOS_CHUNK_PAGE))
+		return paxos_refuse(ev, -ENOSPC,
+				    "the log is full: trim it, or raise its log-size");
+	if (ev->submit.count > core->log.window - all->count)
+		return paxos_refuse(ev, -EAGAIN,
+				    "too many undecided values: wait until some are decided");
+	for (s = ev->submit.first; s; s = next) {
+		struct paxos_submission *same = *submission_find(core, &s->value->id);
+
+		next = s->younger;
+		/*
+		 * If this node already relays the same value for another member, the client must
+		 * have moved from that member to this node. The client's own submission then
+		 * replaces the relayed copy. Drop that copy and all other relayed values, because
+		 * dropping only one value could change the order of the values. See
+		 * paxos_submission_drop_relayed().
+		 */
+		if (same && same->owner == PAXOS_OWNER_RELAYED) {
+			paxos_submission_drop_relayed(core);
+			same = NULL;
+		}
+		if (same) {
+			submission_give_back(core, ev->submit.first, s);
+			return paxos_refuse(ev, -EEXIST,
+					    "the value was submitted before and is undecided");
+		}
+		submission_append(core, s);
+	}
+	all->fresh = ev->submit.first;
+}
+
+/**
+ * paxos_submission_drop - drop the submissions of a program that has ended
+ * @core: the group
+ * @owner: the program
+ * @ob: the outbox, which gets the dropped submissions; their values may still be decided
+ */
+void paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob)
+{
+	struct paxos_submission *s, *next;
+
+	for (s = core->submissions.oldest; s; s = next) {
+		next = s->younger;
+		if (s->owner != owner)
+			continue;
+		s->owner = 0;
+		take_out(core, submission_find(core, &s->value->id), ob);
+	}
+}
+
+/**
+ * paxos_submission_drop_all - drop all submissions, because their results will not be known
+ * @core: the group; either it is being deleted, or this node is skipping a part of the log
+ * @ob: the outbox, which gets the dropped submissions, each without an instance
+ */
+void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	core->submissions.full = false;
+	paxos_submission_drop_relayed(core);
+	while (core->submissions.oldest)
+		take_out(core, submission_find(core, &core->submissions.oldest->value->id), ob);
+}
+
+/* Get the member that this node sends its values to, 0 = none yet. */
+u8 paxos_submission_route(const struct paxos_submissions *all)
+{
+	return all->relay ? all->relay : (u8)paxos_ballot_node(all->ballot);
+}
+
+/* Restart the timer for retransmissions. Only the decision acknowledges a SUBMIT. */
+void paxos_submission_retry_soon(struct paxos_core *core)
+{
+	struct paxos_submissions *all = &core->submissions;
+	const u8 node = paxos_submission_route(all);
+
+	all->probed = 0;
+	all->retry_ms = paxos_core_retry_ms(core);
+	if (node && node != core->config.node)
+		all->retry_ms = min_t(u32, paxos_flow_timeout(core, &core->peer[node - 1].flow) +
+					   paxos_flow_rtt(&core->peer[node - 1].flow),
+				      PAXOS_RETRY_MAX_MS / 2);
+	all->retry_at = core->now + all->retry_ms;
+}
+
+/**
+ * paxos_submission_delivered - remove decided submissions from the queue
+ * @core: the group
+ * @first: first instance that has just been added to the decided prefix
+ * @upto: last such instance
+ * @ob: the outbox, which gets the decided submissions, each with its instance
+ *
+ * Context: any, under the group's lock; O(range).
+ */
+void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
+				struct paxos_outbox *ob)
+{
+	struct paxos_submissions *all = &core->submissions;
+	bool any = false;
+
+	all->full = false;
+	for (; all->oldest && first <= upto; first++) {
+		const struct paxos_slot *slot = paxos_log_find(&core->log, first);
+		struct paxos_submission **link;
+
+		if (PAXOS_VIOLATED(!slot || !slot->chosen))
+			return;
+		link = submission_find(core, &slot->chosen->id);
+		if (!*link)
+			continue;
+		(*link)->instance = first;
+		take_out(core, link, ob);
+		any = true;
+	}
+	if (any)
+		paxos_submission_retry_soon(core);
+}
+
+/**
+ * paxos_submission_value - find a submitted value
+ * @core: the group
+ * @id: the value
+ *
+ * Return: the value without a new reference, or NULL.
+ */
+struct paxos_value *paxos_submission_value(struct paxos_core *core, const struct paxos_vid *id)
+{
+	struct paxos_submission *s = *submission_find(core, id);
+
+	return s ? s->value : NULL;
+}
+
+/*
+ * Can this member pass messages on to the leader? The leader itself does not count, because this
+ * node needs a relay only when it may be unable to reach the leader.
+ */
+static bool may_relay(const struct paxos_core *core, u8 node)
+{
+	const struct paxos_peer *peer = &core->peer[node - 1];
+	const u32 leader = paxos_ballot_node(peer->follows);
+
+	/*
+	 * The member's last HELLO says which leader it follows, but that HELLO may be out of date:
+	 * if this node has lost its leader, the member may have lost the same leader. So trust the
+	 * HELLO only if it arrived after this node lost its leader, or if the HELLO names the
+	 * leader that this node still follows.
+	 */
+	return peer->follows && leader != node && leader != core->config.node &&
+	       (peer->heard_at > core->leader.deadline || peer->follows == core->leader.ballot) &&
+	       core->now - peer->heard_at < PAXOS_SILENT_MS;
+}
+
+static bool is_avoided(const struct paxos_submissions *all, u8 node)
+{
+	return all->avoid & paxos_node_bit(node);
+}
+
+/*
+ * Is @node a better relay than the member @than? Two criteria apply, in this order:
+ *
+ * 1. Prefer a member that has not failed as a relay, see &paxos_submissions.avoid.
+ * 2. Prefer the member that follows the leader with the higher ballot.
+ *
+ * P39: without the first criterion, a member that reports a false, high ballot would always win,
+ * and could cut this node off from the leader.
+ */
+static bool is_better(const struct paxos_core *core, u8 node, u8 than)
+{
+	const struct paxos_submissions *all = &core->submissions;
+	const u64 ballot = core->peer[node - 1].follows, other = core->peer[than - 1].follows;
+
+	if (is_avoided(all, than) != is_avoided(all, node))
+		return is_avoided(all, than);
+	/* If the ballots are equal, keep the present relay, because it already has the values. */
+	return ballot > other || (ballot == other && node == all->relay);
+}
+
+/**
+ * paxos_submission_find_relay - find a member that forwards messages to the leader
+ * @core: the group; this node either follows no leader or cannot reach its leader
+ *
+ * Context: any, under the group's lock; O(members).
+ * Return: node id of the member, 0 = none. The member's &paxos_peer.follows is the leader's ballot.
+ */
+u8 paxos_submission_find_relay(const struct paxos_core *core)
+{
+	u8 relay = 0, node;
+
+	for (node = 1; node <= PAXOS_NODE_MAX; node++)
+		if (may_relay(core, node) && (!relay || is_better(core, node, relay)))
+			relay = node;
+	return relay;
+}
+
+/*
+ * Limit the number of relayed values, so that the pool keeps memory for votes. If this node could
+ * not vote, the relayed values might never be decided.
+ */
+static bool is_relay_full(const struct paxos_core *core)
+{
+	const u64 values = core->log.pool->limit / RELAYED_SHARE / PAXOS_VALUE_MAX;
+
+	return core->submissions.relayed >= max(1ULL, min_t(u64, values, core->log.window));
+}
+
+static enum paxos_reason relay_one(struct paxos_core *core, struct paxos_value *value)
+{
+	struct paxos_submission *s;
+
+	if (is_relay_full(core))
+		return PAXOS_REASON_WINDOW;
+	/*
+	 * The value may be in the queue already, because a program of this node has submitted it.
+	 * Then refuse the value, so that the member that sent it tries again. The member cannot
+	 * rely on the program's submission, because this node drops that submission when the
+	 * program ends.
+	 */
+	if (*submission_find(core, &value->id))
+		return PAXOS_REASON_DUPLICATE;
+	s = paxos_pool_take(core->log.pool, PAXOS_CHUNK_SMALL);
+	if (!s)
+		return PAXOS_REASON_POOL_EMPTY;
+	s->owner = PAXOS_OWNER_RELAYED;
+	s->value = paxos_value_get(value);
+	submission_append(core, s);
+	return PAXOS_REASON_OK;
+}
+
+/**
+ * paxos_submission_relay - add a member's values to this node's submissions
+ * @core: the group, in which this node follows a leader
+ * @value: the values; the caller keeps its references
+ * @n: number of values
+ * @taken: set to the number of values that were added; they are the first ones in @value
+ *
+ * Context: any, under the group's lock; O(values).
+ * Return: PAXOS_REASON_OK, or why the other values have to wait.
+ */
+enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_value **value,
+					 u32 n, u32 *taken)
+{
+	enum paxos_reason reason = PAXOS_REASON_OK;
+
+	for (*taken = 0; *taken < n; ++*taken) {
+		reason = relay_one(core, value[*taken]);
+		if (reason != PAXOS_REASON_OK)
+			break;
+	}
+	return reason;
+}
+
+/**
+ * paxos_submission_give_up_damaged - drop a submission whose bytes have changed in memory
+ * @core: the group
+ * @s: the submission
+ * @ob: the outbox, which gets the submission
+ *
+ * No leader accepts the damaged bytes. The program that submitted the value still has the correct
+ * bytes, and can submit them again. The value may still be decided, because an earlier leader may
+ * have taken it.
+ *
+ * Context: any, under the group's lock.
+ */
+void paxos_submission_give_up_damaged(struct paxos_core *core, struct paxos_submission *s,
+				      struct paxos_outbox *ob)
+{
+	if (s->owner == PAXOS_OWNER_RELAYED)
+		paxos_submission_drop_relayed(core);
+	else
+		take_out(core, submission_find(core, &s->value->id), ob);
+}

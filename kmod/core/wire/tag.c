@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Keys and tags. The tag is a SipHash-2-4, which was designed to authenticate short messages
+ * between hosts (Aumasson and Bernstein, 2012).
+ *
+ * The header makes up two thirds of a short datagram, and the first 48 bytes of a sender's header
+ * rarely change. This file calls these 48 bytes the constant bytes. To avoid hashing them every
+ * time, the tag is made in two steps:
+ *
+ * 1. The constant bytes are hashed twice, once with each half of the group's key. The two results
+ *    form the key of the sender. This key is cached.
+ * 2. All other bytes are hashed with the key of the sender. The result is the tag.
+ *
+ * The body of a long message is first hashed to 8 bytes with SipHash-1-3, which needs only slightly
+ * more than half the time of SipHash-2-4. Using this weaker hash is safe, because the SipHash-1-3
+ * key is used for nothing else, and because the 8 bytes are never sent. They are only input for
+ * SipHash-2-4.
+ */
+
+#include "tag.h"
+#include "types/digest.h"
+
+static_assert(offsetof(struct paxos_wire_header, boot) == PAXOS_WIRE_SENDER,
+	      "constant bytes come first");
+static_assert(PAXOS_WIRE_SENDER % sizeof(u64) == 0, "compared as words");
+
+static u64 read_be64(const u8 *at)
+{
+	__be64 word;
+
+	memcpy(&word, at, sizeof(word));
+	return be64_to_cpu(word);
+}
+
+static void write_be64(u8 *at, u64 word)
+{
+	const __be64 w = cpu_to_be64(word);
+
+	memcpy(at, &w, sizeof(w));
+}
+
+static u16 key_id(const u8 *buf)
+{
+	__be16 id;
+
+	memcpy(&id, buf + offsetof(struct paxos_wire_header, key), sizeof(id));
+	return be16_to_cpu(id);
+}
+
+/**
+ * paxos_key_make - make a key from the bytes of a key file
+ * @key: filled in
+ * @secret: the bytes
+ *
+ * Context: any.
+ */
+void paxos_key_make(struct paxos_key *key, const u8 secret[PAXOS_KEY_LEN])
+{
+	int i;
+
+	for (i = 0; i < 4; i++)
+		key->half[i / 2][i % 2] = read_be64(secret + 8 * i);
+	key->mark = paxos_siphash(key->half[0], secret, PAXOS_KEY_LEN) | 1;
+	/* The id 0 is reserved for "auth none". The id is a hash, so it does not reveal the key. */
+	key->id = (u16)(1 + paxos_siphash(key->half[1], NULL, 0) % U16_MAX);
+}
+
+/* Compare without a loop, because this runs for every datagram that is sent or received. */
+static bool is_sender(const struct paxos_subkey *subkey, const u8 *buf)
+{
+	u64 word[PAXOS_WIRE_SENDER / sizeof(u64)];
+	const u64 *known = subkey->sender;
+
+	static_assert(ARRAY_SIZE(word) == 6, "as many words as are compared");
+	memcpy(word, buf, sizeof(word));
+	return !((word[0] ^ known[0]) | (word[1] ^ known[1]) | (word[2] ^ known[2]) |
+		 (word[3] ^ known[3]) | (word[4] ^ known[4]) | (word[5] ^ known[5]));
+}
+
+static struct paxos_subkey *subkey_of(const struct paxos_key *key, struct paxos_subkeys *subkeys,
+				      const u8 *buf)
+{
+	const u32 sender = buf[offsetof(struct paxos_wire_header, sender)];
+	const u32 group = buf[offsetof(struct paxos_wire_header, group) + 3];
+	struct paxos_subkey *subkey = &subkeys->subkey[(sender + 8 * group) % PAXOS_SUBKEYS];
+	u8 derived[sizeof(u64)];
+
+	if (subkey->used && subkey->mark == key->mark && is_sender(subkey, buf))
+		return subkey;
+	memcpy(subkey->sender, buf, PAXOS_WIRE_SENDER);
+	subkey->mark = key->mark;
+	subkey->key[0] = paxos_siphash(key->half[0], buf, PAXOS_WIRE_SENDER);
+	subkey->key[1] = paxos_siphash(key->half[1], buf, PAXOS_WIRE_SENDER);
+	write_be64(derived, subkey->key[0]);
+	write_be64(subkey->body, paxos_siphash(key->half[0], derived, sizeof(derived)));
+	write_be64(subkey->body + sizeof(u64),
+		   paxos_siphash(key->half[1], derived, sizeof(derived)));
+	subkey->used = true;
+	return subkey;
+}
+
+static u64 tag_of(const struct paxos_key *key, struct paxos_subkeys *subkeys, const u8 *buf,
+		  size_t len)
+{
+	const struct paxos_subkey *subkey = subkey_of(key, subkeys, buf);
+	const size_t head = sizeof(struct paxos_wire_header);
+	u8 rest[sizeof(struct paxos_wire_header) - PAXOS_WIRE_SENDER + sizeof(u64)];
+
+	if (len <= PAXOS_TAG_SHORT)
+		return paxos_siphash(subkey->key, buf + PAXOS_WIRE_SENDER,
+				     len - PAXOS_WIRE_SENDER - PAXOS_WIRE_TAG);
+	memcpy(rest, buf + PAXOS_WIRE_SENDER, head - PAXOS_WIRE_SENDER);
+	write_be64(rest + sizeof(rest) - sizeof(u64),
+		   paxos_digest_bytes(subkey->body, buf + head, len - head - PAXOS_WIRE_TAG));
+	return paxos_siphash(subkey->key, rest, sizeof(rest));
+}
+
+/**
+ * paxos_tag_seal - write the key id and the tag of a message
+ * @key: the key
+ * @subkeys: a cache that no other CPU uses at the same time
+ * @buf: the message, from paxos_wire_write()
+ * @len: its length in bytes
+ *
+ * Context: any.
+ */
+void paxos_tag_seal(const struct paxos_key *key, struct paxos_subkeys *subkeys, u8 *buf,
+		    size_t len)
+{
+	const __be16 id = cpu_to_be16(key->id);
+
+	memcpy(buf + offsetof(struct paxos_wire_header, key), &id, sizeof(id));
+	write_be64(buf + len - PAXOS_WIRE_TAG, tag_of(key, subkeys, buf, len));
+}
+
+/*
+ * The tags are compared as 64-bit numbers, so the time of the comparison does not reveal which
+ * bytes differ.
+ */
+static enum paxos_reason tag_check(const struct paxos_key *key, struct paxos_subkeys *subkeys,
+				   const u8 *buf, size_t len)
+{
+	if (key_id(buf) != key->id)
+		return PAXOS_REASON_AUTH;
+	if (tag_of(key, subkeys, buf, len) != read_be64(buf + len - PAXOS_WIRE_TAG))
+		return PAXOS_REASON_TAG;
+	return PAXOS_REASON_OK;
+}
+
+/**
+ * paxos_keyring_init - set the first key of a group
+ * @ring: the keys of the group
+ * @key: the key, all zero for "auth none"
+ */
+void paxos_keyring_init(struct paxos_keyring *ring, const struct paxos_key *key)
+{
+	memset(ring, 0, sizeof(*ring));
+	ring->key[0] = *key;
+	ring->accepts = 1;
+}
+
+/**
+ * paxos_keyring_check - was the tag of a message made with a key that the group accepts?
+ * @ring: the keys of the group
+ * @subkeys: a cache that no other CPU uses at the same time
+ * @buf: the message, which paxos_wire_peek() has accepted
+ * @len: its length in bytes
+ *
+ * Context: any, without the group's lock.
+ * Return: PAXOS_REASON_OK; PAXOS_REASON_AUTH if the key id in the message matches none of the
+ * accepted keys; PAXOS_REASON_TAG if the message was changed, or if its tag was not made with the
+ * matching key.
+ */
+enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
+				      struct paxos_subkeys *subkeys, const u8 *buf, size_t len)
+{
+	enum paxos_reason reason = PAXOS_REASON_AUTH;
+	/* Pairs with paxos_keyring_accept(). */
+	const u8 accepts = smp_load_acquire(&ring->accepts);
+	int i;
+
+	for (i = 0; i < PAXOS_KEYS; i++) {
+		if (!(accepts & 1 << i))
+			continue;
+		/* Two keys may have the same id, so try both. */
+		if (reason != PAXOS_REASON_TAG)
+			reason = PAXOS_REASON_AUTH;
+		if (key_id(buf) == ring->key[i].id)
+			reason = tag_check(&ring->key[i], subkeys, buf, len);
+		if (reason == PAXOS_REASON_OK)
+			break;
+	}
+	return reason;
+}
+
+/* A LIVENESS message lacks the usual header, and so has no constant bytes. Hash it in one step. */
+static u64 liveness_tag(const struct paxos_key *key, const u8 *buf)
+{
+	return paxos_siphash(key->half[0], buf, offsetof(struct paxos_wire_liveness, tag));
+}
+
+/**
+ * paxos_tag_seal_liveness - write the key id and the tag of a LIVENESS message
+ * @key: the key
+ * @buf: the message, from paxos_liveness_write()
+ *
+ * Context: any.
+ */
+void paxos_tag_seal_liveness(const struct paxos_key *key, u8 *buf)
+{
+	const __be16 id = cpu_to_be16(key->id);
+
+	memcpy(buf + offsetof(struct paxos_wire_liveness, key), &id, sizeof(id));
+	write_be64(buf + offsetof(struct paxos_wire_liveness, tag), liveness_tag(key, buf));
+}
+
+/**
+ * paxos_tag_check_liveness - is the tag of a LIVENESS message correct?
+ * @key: the key
+ * @buf: the message, which paxos_liveness_is_message() has accepted
+ *
+ * Context: any.
+ * Return: the same as paxos_keyring_check().
+ */
+enum paxos_reason paxos_tag_check_liveness(const struct paxos_key *key, const u8 *buf)
+{
+	if (key_id(buf) != key->id)
+		return PAXOS_REASON_AUTH;
+	if (liveness_tag(key, buf) != read_be64(buf + offsetof(struct paxos_wire_liveness, tag)))
+		return PAXOS_REASON_TAG;
+	return PAXOS_REASON_OK;
+}

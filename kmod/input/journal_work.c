@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The store: the worker of a group's journal. The worker first reads the journal. After that it
+ * writes to the journal, one write at a time. It closes the journal after a failure or when the
+ * group is deleted. Only the worker waits for the disk. The worker holds references to the group
+ * and the module, but none to the namespace.
+ */
+
+#include <linux/fs.h>
+#include <linux/module.h>
+#include <linux/netlink.h>
+#include <linux/slab.h>
+
+#include "core/journal/restore.h"
+#include "group/group.h"
+#include "group/memory.h"
+#include "group/stats.h"
+#include "group/timer.h"
+#include "group/trace.h"
+#include "journal_work.h"
+#include "output/disk.h"
+#include "output/notify.h"
+#include "run.h"
+
+/**
+ * struct journal_store - an open journal and its group
+ * @journal: state of the journal; only the worker may use it while &paxos_group.write_at is 0
+ * @file: the file or block device that contains the journal
+ * @group: the group
+ * @entry: entry in the list of all stores
+ */
+struct journal_store {
+	struct paxos_journal journal;
+	struct paxos_file file;
+	struct paxos_group *group;
+	struct list_head entry;
+};
+
+/**
+ * struct paxos_reading - memory that is needed while a journal is read
+ * @restore: working state of paxos_restore()
+ * @core: temporary core that receives the restored state, so that requests never see a partly
+ *	restored state
+ */
+struct paxos_reading {
+	struct paxos_restore restore;
+	struct paxos_core core;
+};
+
+/*
+ * One list holds the stores of all namespaces, because groups in different namespaces could try to
+ * use the same journal.
+ */
+static LIST_HEAD(stores);
+static DEFINE_MUTEX(stores_mutex);
+
+static struct journal_store *store_of(const struct paxos_group *group)
+{
+	return container_of(group->journal, struct journal_store, journal);
+}
+
+static int store_refill(struct paxos_disk *disk)
+{
+	return paxos_memory_refill(container_of(disk, struct journal_store, file.disk)->group,
+				   __GFP_RETRY_MAYFAIL);
+}
+
+/* Let datagrams and requests use the state that was read from the journal. */
+static void store_go_online(struct paxos_group *group)
+{
+	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };
+
+	spin_lock_bh(&group->lock);
+	/*
+	 * A node that starts from an old copy of its journal reuses a boot number. If it reused its
+	 * sequence numbers, too, the members would drop its datagrams as replays. The node would
+	 * then never get the answers that tell it that its journal is old. So begin the sequence
+	 * numbers at the wall-clock time in ns. That time is normally higher than the sequence
+	 * numbers of earlier starts.
+	 */
+	group->sequence = ktime_get_real_ns();
+	/* Pairs with paxos_group_why_offline(). */
+	smp_store_release(&group->offline, NULL);
+	spin_unlock_bh(&group->lock);
+	paxos_group_step(group, &tick);
+}
+
+static void store_stay_offline(struct paxos_group *group, const char *why, int err)
+{
+	spin_lock_bh(&group->lock);
+	WRITE_ONCE(group->offline, why);
+	group->core.hold = PAXOS_HOLD_FAILED;
+	spin_unlock_bh(&group->lock);
+	if (err != -ENODEV)
+		pr_err("group %s: %s (%pe)\n", group->name, why, ERR_PTR(err));
+}
+
+/* While this function runs, the group is offline, so no other task changes its core or pool. */
+static int store_read(struct journal_store *store)
+{
+	struct paxos_reading *r = kvzalloc(sizeof(*r), GFP_KERNEL | __GFP_NOWARN);
+	struct paxos_group *group = store->group;
+	int err;
+
+	if (!r) {
+		store_stay_offline(group, "there is no memory to read the journal", -ENOMEM);
+		return -ENOMEM;
+	}
+	r->core = group->core;
+	r->restore.reader.disk = &store->file.disk;
+	r->restore.refill = store_refill;
+	err = paxos_restore(&r->core, &store->journal, &r->restore);
+	if (err) {
+		paxos_group_clear_core(&r->core);
+		store_refill(&store->file.disk);
+		store_stay_offline(group, r->restore.reader.why, err);
+	} else {
+		spin_lock_bh(&group->lock);
+		group->core = r->core;
+		group->journal_size = paxos_ring_bytes(&store->journal.ring);
+		spin_unlock_bh(&group->lock);
+		store_go_online(group);
+	}
+	kvfree_sensitive(r, sizeof(*r));
+	return err;
+}
+
+/*
+ * Tells programs the result of reading the journal. The events go through the group's namespace,
+ * and the worker has no reference to that namespace. So send the events under RCU, and only if the
+ * group is not dead (a group is dead from the moment its deletion begins). That is enough, because
+ * the removal of a namespace first makes its groups dead, and then waits for a grace period.
+ */
+static void store_report_read(struct paxos_group *group, int err)
+{
+	const bool old = !err && READ_ONCE(group->core.hold) == PAXOS_HOLD_OLD;
+	const struct paxos_note alarm = {
+		.reason = old ? PAXOS_ALARM_JOURNAL_OLD : PAXOS_ALARM_JOURNAL_FAILED,
+		.node = group->core.config.node,
+	};
+
+	if (old)
+		pr_err("group %s: the journal is an old copy, so this node does not vote\n",
+		       group->name);
+	rcu_read_lock();
+	if (!READ_ONCE(group->dead)) {
+		paxos_notify_group(group);
+		if (err || old)
+			paxos_notify_alarm(group, &alarm);
+	}
+	rcu_read_unlock();
+}
+
+/* Write the next batch, wait until it is durable, and send the answers that depend on it. */
+static int store_write(struct journal_store *store)
+{
+	struct paxos_disk *disk = &store->file.disk;
+	struct paxos_journal *j = &store->journal;
+	struct paxos_group *group = store->group;
+	struct paxos_event event;
+	bool complete;
+	u64 block;
+	int err;
+	u32 n;
+
+	do {
+		spin_lock_bh(&group->lock);
+		complete = paxos_journal_fill(j, &group->core);
+		if (complete)
+			paxos_stats_add(group->stats, PAXOS_COUNTER_JOURNAL_WRITES, 1);
+		spin_unlock_bh(&group->lock);
+		cond_resched();
+	} while (!complete);
+	err = paxos_journal_seal(j, paxos_timer_now(), &block, &n) ? : disk->write(disk, block, n);
+	trace_paxos_journal(group->id, block, n, err);
+	if (err)
+		pr_err("group %s: a write to the journal failed (%pe), so this node stops voting\n",
+		       group->name, ERR_PTR(err));
+	paxos_journal_done(j, err, paxos_timer_now(), &event);
+	while (!paxos_group_step(group, &event) && event.more)
+		cond_resched();
+	return err;
+}
+
+/*
+ * Called when the group is dead. Writes the group's last decisions, and then an empty batch.
+ *
+ * If the last batch of a journal is damaged, a starting node assumes that the write was
+ * interrupted, and ignores the batch. The empty batch ensures that the decisions are not in the
+ * last batch. So if they are damaged, the node notices the damage and does not just ignore them.
+ * P32
+ */
+static void store_write_last(struct journal_store *store)
+{
+	struct paxos_journal *j = &store->journal;
+	struct paxos_group *group = store->group;
+	bool more;
+
+	do {
+		spin_lock_bh(&group->lock);
+		more = paxos_journal_settle(j, &group->core);
+		spin_unlock_bh(&group->lock);
+	} while (more && !store_write(store));
+}
+
+/*
+ * Give the worker exclusive use of the journal, by setting @group->write_at to 0. Returns true if a
+ * write is due.
+ */
+static bool store_begin_work(struct paxos_group *group)
+{
+	bool due;
+
+	spin_lock_bh(&group->lock);
+	group->write_at = 0;
+	due = paxos_journal_deadline(group->journal, &group->core) <= paxos_timer_now();
+	spin_unlock_bh(&group->lock);
+	return due;
+}
+
+/* Queues the worker for the next write. If the group is dead, queues nothing and returns false. */
+static bool store_end_work(struct paxos_group *group)
+{
+	bool dead;
+
+	spin_lock_bh(&group->lock);
+	dead = group->dead;
+	if (!dead) {
+		group->write_at = U64_MAX;
+		paxos_run_queue_write(group);
+	}
+	spin_unlock_bh(&group->lock);
+	return !dead;
+}
+
+static void store_work(struct work_struct *work)
+{
+	struct paxos_group *group = container_of(to_delayed_work(work), struct paxos_group, write);
+	struct journal_store *store = store_of(group);
+	int err = 0;
+
+	if (group->offline) {
+		err = store_read(store);
+		store_report_read(group, err);
+	} else if (store_begin_work(group)) {
+		err = store_write(store);
+	}
+	if (!err && store_end_work(group))
+		return;
+	if (!err)
+		store_write_last(store);
+	/* A step may have queued this work again just before store_begin_work() ran. */
+	cancel_delayed_work(&group->write);
+	paxos_store_close(group);
+	paxos_group_put(group);
+	/*
+	 * This may be the last reference to the module. That is safe, because the module's exit
+	 * function waits until this work has ended.
+	 */
+	module_put(THIS_MODULE);
+}
+
+static int store_insert(struct journal_store *store, struct netlink_ext_ack *extack)
+{
+	const struct journal_store *other;
+	int err = 0;
+
+	mutex_lock(&stores_mutex);
+	list_for_each_entry(other, &stores, entry)
+		if (other->file.file->f_mapping == store->file.file->f_mapping)
+			err = -EBUSY;
+	if (err)
+		paxos_extack_text(extack, "another group uses the journal");
+	else
+		list_add(&store->entry, &stores);
+	mutex_unlock(&stores_mutex);
+	return err;
+}
+
+/**
+ * paxos_store_open - give a new group its journal
+ * @group: the group, which is not published yet; it is offline from now on
+ * @fd: file descriptor of the journal in the calling process
+ * @path: path of the journal, NULL = unknown
+ * @extack: set to the reason on failure
+ *
+ * Context: process; does not wait for the disk.
+ * Return: 0 or a negative errno. The caller runs paxos_store_start() or paxos_store_close() next.
+ */
+int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
+		     struct netlink_ext_ack *extack)
+{
+	struct journal_store *store = kzalloc(sizeof(*store), GFP_KERNEL_ACCOUNT);
+	const u64 least = paxos_ring_least(group->pool.limit);
+	int err;
+
+	if (!store)
+		return -ENOMEM;
+	store->group = group;
+	INIT_LIST_HEAD(&store->entry);
+	INIT_DELAYED_WORK(&group->write, store_work);
+	group->journal = &store->journal;
+	group->offline = "this node is reading its journal";
+	group->journal_file = kstrdup(path, GFP_KERNEL_ACCOUNT);
+	if (path && !group->journal_file)
+		return -ENOMEM;
+	err = paxos_disk_open(&store->file, fd, extack);
+	if (err)
+		return err;
+	if (store->file.disk.blocks * PAXOS_JOURNAL_BLOCK < least) {
+		paxos_extack_format(extack,
+				    "the journal is too short: it needs 4 x log-size + 4 MiB",
+				    "the journal is too short: this log-size needs %llu bytes",
+				    least);
+		return -ERANGE;
+	}
+	store->file.cancel = &group->dead;
+	store->journal.buf = store->file.buf;
+	return store_insert(store, extack);
+}
+
+/**
+ * paxos_store_close - close the journal of a group, if it has one
+ * @group: the group; either its worker has not started yet, or that worker is the caller
+ *
+ * Context: process.
+ */
+void paxos_store_close(struct paxos_group *group)
+{
+	struct journal_store *store;
+
+	if (!group->journal)
+		return;
+	store = store_of(group);
+	group->journal = NULL;
+	mutex_lock(&stores_mutex);
+	list_del(&store->entry);
+	mutex_unlock(&stores_mutex);
+	paxos_disk_close(&store->file);
+	kfree(store);
+}
+
+/**
+ * paxos_store_start - begin to read the journal of a group
+ * @group: the group, which is already published and holds a reference to the module
+ *
+ * Context: process; does not wait for the disk.
+ */
+void paxos_store_start(struct paxos_group *group)
+{
+	paxos_group_get(group);
+	__module_get(THIS_MODULE);
+	paxos_disk_queue(&group->write, 0, 0);
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The disk of a journal: a file or a block device that userspace has opened. */
+#ifndef _PAXOS_DISK_H
+#define _PAXOS_DISK_H
+
+#include <linux/bvec.h>
+
+#include "core/journal/ring.h"
+
+struct delayed_work;
+struct file;
+struct netlink_ext_ack;
+
+/**
+ * struct paxos_file - an open journal
+ * @disk: the operations that read, write and flush the journal
+ * @file: the file
+ * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
+ *	a deleted group could go on reading a long journal for minutes.
+ * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
+ * @pages: the pages of @buf
+ */
+struct paxos_file {
+	struct paxos_disk disk;
+	struct file *file;
+	const bool *cancel;
+	u8 *buf;
+	struct bio_vec pages[DIV_ROUND_UP(PAXOS_BATCH_BYTES, PAGE_SIZE)];
+};
+
+int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack);
+void paxos_disk_close(struct paxos_file *f);
+void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at);
+int paxos_disk_init(void);
+void paxos_disk_uninit(void);
+
+#endif

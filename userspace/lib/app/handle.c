@@ -1,0 +1,703 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The handle for applications. log_step() does all the work and never waits. Each blocking function
+ * calls log_step() in a loop. So the handle keeps renewing locks and applying values, no matter
+ * what the program is waiting for.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/param.h>
+#include <sys/random.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "driver/fate.h"
+#include "handle.h"
+#include "netlink/nl.h"
+
+#define LOG_TIMEOUT	10000	/* ms */
+#define BARRIER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
+
+/**
+ * struct log_barrier - a call of paxosnl_log_barrier()
+ * @next: the next barrier of the handle
+ * @cookie: random number that identifies the barrier in the kernel
+ * @deadline: time to give up the barrier
+ * @begun: the kernel has the barrier
+ * @begin_at: time at which the handle next tries to give the barrier to the kernel
+ * @reached: the kernel has reported @instance
+ * @instance: the application must apply the log up to this instance
+ * @done: gets the result
+ * @data: passed to @done
+ */
+struct log_barrier {
+	struct log_barrier *next;
+	uint64_t cookie;
+	uint64_t deadline;
+	bool begun;
+	uint64_t begin_at;
+	bool reached;
+	uint64_t instance;
+	paxosnl_done_cb done;
+	void *data;
+};
+
+/* The result that a blocking function waits for. */
+struct log_wait {
+	struct paxosnl_receipt receipt;
+	struct failure failure;
+	bool done;
+};
+
+struct log_show {
+	paxosnl_claim_cb cb;
+	void *data;
+};
+
+void failure_set(struct failure *f, enum paxosnl_status status, int error, const char *format, ...)
+{
+	va_list args;
+
+	f->status = status;
+	f->error = error;
+	va_start(args, format);
+	vsnprintf(f->why, sizeof(f->why), format, args);
+	va_end(args);
+}
+
+/* Fill @f with the error of the last call on @nl. */
+static struct failure *failure_of(struct failure *f, const struct paxosnl *nl, int error)
+{
+	failure_set(f, paxosnl_refused(nl) ? PAXOSNL_REFUSED : PAXOSNL_FAILED, -error, "%s",
+		    paxosnl_error(nl));
+	return f;
+}
+
+/* End a public function with this result. */
+enum paxosnl_status log_return(struct paxosnl_log *log, const struct failure *f)
+{
+	if (!f->status)
+		return PAXOSNL_OK;
+	if (f != &log->last)
+		log->last = *f;
+	errno = f->error;
+	return f->status;
+}
+
+/* End a public function with an error that arose in this process. @why may be NULL. */
+enum paxosnl_status log_fail(struct paxosnl_log *log, int error, const char *why)
+{
+	failure_set(&log->last, PAXOSNL_FAILED, error, "%s", why ? : strerror(error));
+	return log_return(log, &log->last);
+}
+
+static enum paxosnl_status log_request_failed(struct paxosnl_log *log, int error)
+{
+	return log_return(log, failure_of(&log->last, log->nl, error));
+}
+
+enum paxosnl_status log_may_wait(struct paxosnl_log *log)
+{
+	return log->busy ? log_fail(log, EDEADLK, "a callback must not call this function") :
+			   PAXOSNL_OK;
+}
+
+static uint64_t log_deadline(const struct paxosnl_log *log)
+{
+	return nl_now() + (uint64_t)log->values.timeout * 1000;
+}
+
+/* Get the time of the next step, UINT64_MAX = none. */
+static uint64_t log_wake(const struct paxosnl_log *log)
+{
+	uint64_t wake = MIN(writer_wake(&log->values), writer_wake(&log->requests));
+	const struct log_barrier *b;
+
+	/*
+	 * While the library waits for the reply to a request, it may read events from the socket
+	 * and queue them in @log->nl. poll() does not report these events. So the next step is due
+	 * at once if there are such events, or if events were lost.
+	 */
+	if (log->nl->events || log->nl->overrun)
+		return 0;
+	for (b = log->barriers; b; b = b->next)
+		wake = MIN(wake, b->begun ? b->deadline : b->begin_at);
+	return MIN(MIN(wake, log->look_at), locks_wake(log));
+}
+
+/* Make the program's descriptor readable at the time of the next step. */
+void log_arm(struct paxosnl_log *log)
+{
+	struct itimerspec at = { .it_value = { 0, 0 } };
+	uint64_t wake;
+
+	if (log->epoll < 0 || log->busy)
+		return;
+	wake = log->unreported.status ? 0 : log_wake(log);
+	if (wake == log->armed)
+		return;
+	log->armed = wake;
+	/* Add 1 ns, because a time of 0 would stop the timer. */
+	if (wake != UINT64_MAX)
+		at.it_value = (struct timespec){ (time_t)(wake / 1000000),
+						 (long)(wake % 1000000) * 1000 + 1 };
+	timerfd_settime(log->timer, TFD_TIMER_ABSTIME, &at, NULL);
+}
+
+static int log_event_cb(const struct paxosnl_event *event, void *data)
+{
+	struct paxosnl_log *log = data;
+	const char *group = NULL;
+	struct log_barrier *b;
+
+	if (event->type == PAXOS_CMD_DECIDED_NTF)
+		group = event->decided.group;
+	if (event->type == PAXOS_CMD_GROUP_NTF || event->type == PAXOS_CMD_GROUP_DEL_NTF)
+		group = event->group.name;
+	if (group && !strcmp(group, log->group))
+		log->look_at = 0;
+	for (b = log->barriers; b && event->type == PAXOS_CMD_BARRIER_NTF; b = b->next) {
+		if (b->cookie != event->barrier.cookie)
+			continue;
+		b->reached = true;
+		b->instance = event->barrier.instance;
+		log->look_at = 0;
+	}
+	return 0;
+}
+
+/* Returns true if the reader has more log entries to read. */
+static bool log_step_reader(struct paxosnl_log *log)
+{
+	struct reader *r = log->reader;
+	const int rc = reader_step(r);
+
+	/*
+	 * A broken reader returns the same error in every step, but it sets the error text only in
+	 * the first of these steps. So do not overwrite that text.
+	 */
+	if (rc >= 0)
+		log->stuck.status = PAXOSNL_OK;
+	else if (rc != r->broken || log->stuck.error != -rc || !log->stuck.status)
+		failure_of(&log->stuck, log->nl, rc);
+	if (rc < 0 && rc != -ENODATA)
+		log->unreported = log->stuck;
+	/* A failed save does not stall the reader, because the application's state is intact. */
+	if (rc < 0 && rc == r->unsaved)
+		log->stuck.status = PAXOSNL_OK;
+	return rc > 0;
+}
+
+static bool log_step_view(struct paxosnl_log *log)
+{
+	const int rc = view_step(&log->view, log->nl, log->group);
+
+	log->blind.status = PAXOSNL_OK;
+	if (rc < 0)
+		failure_of(&log->blind, log->nl, rc);
+	return rc > 0;
+}
+
+/* Each attempt needs a new cookie, because the event for an earlier attempt may still arrive. */
+static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
+{
+	int rc;
+
+	if (b->begun || nl_now() < b->begin_at)
+		return 0;
+	if (getrandom(&b->cookie, sizeof(b->cookie), 0) < 0)
+		return nl_error(log->nl, -errno, NULL);
+	rc = paxosnl_barrier_begin(log->nl, log->group, b->cookie);
+	b->begun = !rc;
+	b->begin_at = nl_now() + BARRIER_PAUSE;
+	return rc == -EAGAIN ? 0 : rc;
+}
+
+/*
+ * Returns true if the barrier has a result. The result is then in @receipt. If the kernel refuses
+ * the barrier, the error text is stored in @refusal.
+ */
+static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
+			       struct paxosnl_receipt *receipt, struct failure *refusal)
+{
+	const int rc = log_begin_barrier(log, b);
+	const struct failure *stuck = rc ? failure_of(refusal, log->nl, rc) : &log->stuck;
+
+	*receipt = (struct paxosnl_receipt){ .instance = b->instance, .why = "" };
+	if (b->reached && !stuck->status &&
+	    (!log->reader || reader_instance(log->reader) >= b->instance))
+		return true;
+	*receipt = (struct paxosnl_receipt){ stuck->status, stuck->error, .why = stuck->why };
+	if (stuck->status && stuck->error != ENODATA)
+		return true;
+	if (nl_now() < b->deadline)
+		return false;
+	receipt->status = PAXOSNL_NOT_KNOWN;
+	receipt->error = ETIMEDOUT;
+	if (!stuck->status)
+		receipt->why = b->reached ? "the application has not caught up in time" :
+					    "no leader confirmed the barrier in time";
+	return true;
+}
+
+static void log_step_barriers(struct paxosnl_log *log)
+{
+	struct log_barrier **link = &log->barriers, *b;
+	struct paxosnl_receipt receipt;
+	struct failure refusal;
+
+	while ((b = *link)) {
+		if (!log_barrier_result(log, b, &receipt, &refusal)) {
+			link = &b->next;
+			continue;
+		}
+		*link = b->next;
+		if (b->begun && !b->reached)
+			paxosnl_barrier_del(log->nl, log->group, b->cookie);
+		b->done(&receipt, b->data);
+		free(b);
+	}
+}
+
+/* Begin the waiting barriers again, because their events may have been lost. */
+static void log_repeat_barriers(struct paxosnl_log *log)
+{
+	struct log_barrier *b;
+
+	for (b = log->barriers; b; b = b->next) {
+		if (b->begun && !b->reached)
+			paxosnl_barrier_del(log->nl, log->group, b->cookie);
+		b->begun = b->reached;
+	}
+}
+
+static void log_step(struct paxosnl_log *log)
+{
+	log->busy = true;
+	/*
+	 * Read the events first, and read the log afterwards. If an entry is decided after the log
+	 * was read, the entry's event then stays in the socket and wakes the program.
+	 */
+	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
+		log->look_at = 0;
+	if (paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
+		log_repeat_barriers(log);
+	writer_step(&log->requests);
+	writer_step(&log->values);
+	if (nl_now() >= log->look_at) {
+		log->look_at = log->events ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
+		if (log->reader && log_step_reader(log))
+			log->look_at = 0;
+		if (log->watches && log_step_view(log))
+			log->look_at = 0;
+	}
+	locks_step(log);
+	log_step_barriers(log);
+	log->busy = false;
+	log_arm(log);
+}
+
+/*
+ * Wait for work, but at most until @until. Then do one step. Returns EINTR if a signal came,
+ * otherwise 0.
+ */
+int log_turn(struct paxosnl_log *log, uint64_t until)
+{
+	struct pollfd fds[] = {
+		{ paxosnl_fd(log->nl), POLLIN },
+		{ log->events ? paxosnl_fd(log->events) : -1, POLLIN },
+		{ writer_fd(&log->values), POLLIN },
+		{ writer_fd(&log->requests), POLLIN },
+	};
+	const uint64_t wake = MIN(until, log_wake(log)), now = nl_now();
+	int rc = 0;
+
+	if (wake > now &&
+	    poll(fds, ARRAY_SIZE(fds), (int)MIN((wake - now - 1) / 1000 + 1, 1000)) < 0)
+		rc = EINTR;
+	log_step(log);
+	return rc;
+}
+
+enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeout)
+{
+	enum paxosnl_status status = log_may_wait(log);
+
+	if (status)
+		return status;
+	log_turn(log, log->unreported.status ? 0 : nl_now() + (uint64_t)timeout * 1000);
+	status = log_return(log, &log->unreported);
+	log->unreported.status = PAXOSNL_OK;
+	log_arm(log);
+	return status;
+}
+
+enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *group)
+{
+	const size_t length = strlen(group) + 1;
+	struct paxosnl_log *log = calloc(1, sizeof(*log) + length);
+	struct paxosnl_group g;
+	int rc;
+
+	*logp = log;
+	if (!log)
+		return PAXOSNL_FAILED;
+	memcpy(log->group, group, length);
+	log->epoll = -1;
+	log->timer = -1;
+	log->look_at = UINT64_MAX;
+	rc = paxosnl_open(&log->nl);
+	writer_init(&log->values, log->nl, log->group, LOG_TIMEOUT);
+	writer_init(&log->requests, log->nl, log->group, LOG_TIMEOUT);
+	if (rc)
+		return log_fail(log, -rc, rc == -ENOENT ? "the kernel module is not loaded" : NULL);
+	rc = paxosnl_group_get(log->nl, group, &g);
+	if (rc)
+		return log_request_failed(log, rc);
+	log->node = g.node;
+	return PAXOSNL_OK;
+}
+
+static void log_close_fd(struct paxosnl_log *log)
+{
+	if (log->epoll >= 0)
+		close(log->epoll);
+	if (log->timer >= 0)
+		close(log->timer);
+	log->epoll = -1;
+	log->timer = -1;
+	writer_watch(&log->values, -1);
+	writer_watch(&log->requests, -1);
+}
+
+void paxosnl_log_close(struct paxosnl_log *log)
+{
+	struct log_barrier *b;
+
+	if (!log)
+		return;
+	/*
+	 * Drop the reader, the barriers and the values before paxosnl_log_flush() runs. Their
+	 * callbacks must not be called, because the program may have freed the callbacks' data.
+	 */
+	reader_close(log->reader);
+	log->reader = NULL;
+	while ((b = log->barriers)) {
+		log->barriers = b->next;
+		free(b);
+	}
+	writer_clear(&log->values);
+	locks_close(log);
+	paxosnl_log_flush(log);
+	writer_clear(&log->requests);
+	locks_free(log);
+	log_close_fd(log);
+	paxosnl_sessions_close(log->view.sessions);
+	paxosnl_close(log->events);
+	paxosnl_close(log->nl);
+	free(log);
+}
+
+const char *paxosnl_log_error(const struct paxosnl_log *log)
+{
+	return log ? log->last.why : strerror(ENOMEM);
+}
+
+void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout)
+{
+	log->values.timeout = timeout;
+	log->requests.timeout = timeout;
+}
+
+static int log_watch_fd(struct paxosnl_log *log, int fd)
+{
+	return log->epoll >= 0 &&
+	       epoll_ctl(log->epoll, EPOLL_CTL_ADD, fd, &(struct epoll_event){ EPOLLIN });
+}
+
+int paxosnl_log_fd(struct paxosnl_log *log)
+{
+	int error;
+
+	if (log->epoll >= 0)
+		return log->epoll;
+	log->epoll = epoll_create1(EPOLL_CLOEXEC);
+	log->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+	log->armed = UINT64_MAX;
+	if (log->epoll < 0 || log->timer < 0 || log_watch_fd(log, log->timer) ||
+	    log_watch_fd(log, paxosnl_fd(log->nl)) ||
+	    (log->events && log_watch_fd(log, paxosnl_fd(log->events))) ||
+	    writer_watch(&log->values, log->epoll) || writer_watch(&log->requests, log->epoll)) {
+		error = errno;
+		log_close_fd(log);
+		log_fail(log, error, NULL);
+	}
+	log_arm(log);
+	return log->epoll;
+}
+
+/*
+ * Subscribe to the events about new log entries. A handle that only writes never calls this
+ * function, so the values of other programs do not wake such a handle.
+ */
+static enum paxosnl_status log_subscribe(struct paxosnl_log *log)
+{
+	struct paxosnl *events;
+	int rc;
+
+	log->look_at = 0;
+	if (log->events)
+		return PAXOSNL_OK;
+	rc = paxosnl_open(&events);
+	if (rc)
+		return log_fail(log, -rc, NULL);
+	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ? :
+	     paxosnl_subscribe(events, PAXOS_MCGRP_EVENTS);
+	if (!rc && log_watch_fd(log, paxosnl_fd(events)))
+		rc = nl_error(events, -errno, NULL);
+	if (rc) {
+		failure_of(&log->last, events, rc);
+		paxosnl_close(events);
+		return log_return(log, &log->last);
+	}
+	log->events = events;
+	return PAXOSNL_OK;
+}
+
+/* Keep the claims up to date from now on. */
+enum paxosnl_status log_watch_locks(struct paxosnl_log *log)
+{
+	const enum paxosnl_status status = log_subscribe(log);
+
+	log->watches |= !status;
+	log_arm(log);
+	return status;
+}
+
+static void log_show_cb(struct claim *claim, void *data)
+{
+	const struct log_show *show = data;
+
+	show->cb(&claim->shown, show->data);
+}
+
+enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data)
+{
+	enum paxosnl_status status = log_may_wait(log);
+
+	if (!status && !log->watches)
+		status = log_watch_locks(log);
+	if (status)
+		return status;
+	while (log_step_view(log))
+		continue;
+	locks_step(log);
+	log_arm(log);
+	if (log->blind.status)
+		return log_return(log, &log->blind);
+	log->busy = true;
+	claims_each(sessions_claims(log->view.sessions), log_show_cb,
+		    &(struct log_show){ cb, data });
+	log->busy = false;
+	log_arm(log);
+	return PAXOSNL_OK;
+}
+
+static enum paxosnl_status log_check_topic(struct paxosnl_log *log, const char *topic)
+{
+	if (!topic || (*topic && strlen(topic) <= PAXOSNL_NAME_MAX))
+		return PAXOSNL_OK;
+	return log_fail(log, EINVAL, "invalid topic: expected 1 to 255 bytes");
+}
+
+enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
+				       const struct paxosnl_application *app, void *data)
+{
+	enum paxosnl_status status = log_check_topic(log, app->topic);
+
+	if (status)
+		return status;
+	if (log->reader)
+		return log_fail(log, EEXIST, "the handle has an application already");
+	if (!app->apply || (app->save && !app->load) || (app->from && app->load))
+		return log_fail(log, EINVAL,
+				"an application needs apply, save needs load, and load excludes from");
+	status = log_subscribe(log);
+	if (!status && reader_open(&log->reader, log->nl, log->group, app, data))
+		return log_fail(log, ENOMEM, NULL);
+	log_arm(log);
+	return status;
+}
+
+uint64_t paxosnl_log_instance(const struct paxosnl_log *log)
+{
+	return log->reader ? reader_instance(log->reader) : 0;
+}
+
+const char *paxosnl_log_stalled(const struct paxosnl_log *log)
+{
+	return log->stuck.status ? log->stuck.why : NULL;
+}
+
+enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log)
+{
+	const enum paxosnl_status status = log_may_wait(log);
+	int rc;
+
+	if (status)
+		return status;
+	if (!log->reader || !log->reader->app.save)
+		return log_fail(log, EINVAL, "the handle has no application that saves");
+	log->busy = true;
+	rc = reader_save(log->reader);
+	log->busy = false;
+	log_arm(log);
+	return rc ? log_request_failed(log, rc) : PAXOSNL_OK;
+}
+
+/*
+ * This callback gets the result of each release of a lock. It also gets the result of each value
+ * for which the program gave no callback. It keeps the first failure, so that paxosnl_log_flush()
+ * can return that failure.
+ */
+void log_keep_failure(const struct paxosnl_receipt *receipt, void *data)
+{
+	struct paxosnl_log *log = data;
+
+	if (receipt->status && !log->unflushed.status)
+		failure_set(&log->unflushed, receipt->status, receipt->error, "%s", receipt->why);
+}
+
+enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topic,
+				       const void *value, size_t length, paxosnl_done_cb done,
+				       void *data)
+{
+	const enum paxosnl_status status = log_check_topic(log, topic);
+	int rc;
+
+	if (status)
+		return status;
+	if (topic && !strcmp(topic, PAXOSNL_ALL_TOPICS))
+		return log_fail(log, EINVAL, "invalid topic: \"*\" stands for all topics");
+	rc = writer_add(&log->values, topic ? PAXOS_KIND_TOPIC : PAXOS_KIND_VALUE, topic, value,
+			length, done ? : log_keep_failure, done ? data : log);
+	log_arm(log);
+	if (rc == -EMSGSIZE)
+		return log_fail(log, EMSGSIZE, "the value and its topic exceed 32768 bytes");
+	if (rc != -EAGAIN)
+		return rc ? log_fail(log, -rc, NULL) : PAXOSNL_OK;
+	failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN, "too many values are in flight");
+	return log_return(log, &log->last);
+}
+
+enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
+{
+	enum paxosnl_status status = log_may_wait(log);
+	const uint64_t end = log_deadline(log);
+
+	if (status)
+		return status;
+	/*
+	 * Wait for the releases of locks, but do not wait for renewals. Open locks keep submitting
+	 * renewals, so a wait for renewals might never end.
+	 */
+	while (log->values.count || (log->releases && nl_now() < end))
+		log_turn(log, log->values.count ? UINT64_MAX : end);
+	if (log->releases && !log->unflushed.status)
+		failure_set(&log->unflushed, PAXOSNL_NOT_KNOWN, ETIMEDOUT,
+			    "the release of a lock was not decided in time");
+	status = log_return(log, &log->unflushed);
+	log->unflushed.status = PAXOSNL_OK;
+	return status;
+}
+
+static void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
+{
+	struct log_wait *wait = data;
+
+	wait->receipt = *receipt;
+	wait->done = true;
+	failure_set(&wait->failure, receipt->status, receipt->error, "%s", receipt->why);
+}
+
+/*
+ * Wait for the result of a value or a barrier. @status is the result of the call that submitted the
+ * value or began the barrier. If that call has failed, do not wait.
+ */
+static enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
+				      struct log_wait *wait, struct paxosnl_receipt *receipt)
+{
+	while (!status && !wait->done)
+		log_turn(log, UINT64_MAX);
+	status = status ? : log_return(log, &wait->failure);
+	if (receipt) {
+		*receipt = wait->receipt;
+		receipt->status = status;
+		receipt->error = status ? log->last.error : 0;
+		receipt->why = status ? log->last.why : "";
+	}
+	return status;
+}
+
+enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topic,
+				       const void *value, size_t length,
+				       struct paxosnl_receipt *receipt)
+{
+	const enum paxosnl_status status = log_may_wait(log);
+	struct log_wait wait = { .done = false };
+
+	while (!status && log->values.count == PAXOSNL_IN_FLIGHT)
+		log_turn(log, UINT64_MAX);
+	return log_finish(log, status ? : paxosnl_log_submit(log, topic, value, length, log_wait_cb,
+							     &wait), &wait, receipt);
+}
+
+enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb done, void *data)
+{
+	struct log_barrier *b = malloc(sizeof(*b));
+
+	if (!b)
+		return log_fail(log, ENOMEM, NULL);
+	*b = (struct log_barrier){ .deadline = log_deadline(log), .done = done, .data = data };
+	b->next = log->barriers;
+	log->barriers = b;
+	log_arm(log);
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_sync(struct paxosnl_log *log)
+{
+	struct log_wait wait = { .done = false };
+
+	return log_finish(log, log_may_wait(log) ? : paxosnl_log_barrier(log, log_wait_cb, &wait),
+			  &wait, NULL);
+}
+
+enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_receipt *receipt)
+{
+	struct fate fate = { .session.client = receipt->client, .sequence = receipt->sequence };
+	struct log_wait wait = { *receipt, .done = true };
+	const uint64_t end = log_deadline(log);
+	int rc;
+
+	if (log_may_wait(log))
+		return PAXOSNL_FAILED;
+	if (!receipt->client || !receipt->sequence)
+		return log_fail(log, EINVAL, "the receipt names no value");
+	while (!(rc = fate_step(log->nl, log->group, &fate, true)) && !fate_is_known(&fate) &&
+	       nl_now() < end)
+		log_turn(log, nl_now() + 1000 * FATE_PAUSE);
+	log_arm(log);
+	wait.receipt.instance = fate.instance;
+	if (!fate_is_known(&fate))
+		failure_set(&wait.failure, PAXOSNL_NOT_KNOWN, -rc ? : ETIMEDOUT, "%s",
+			    rc ? paxosnl_error(log->nl) : "its session could not be closed in time");
+	else if (!fate.applied)
+		failure_set(&wait.failure, PAXOSNL_REFUSED, ESHUTDOWN,
+			    "the value is not applied and never will be");
+	return log_finish(log, PAXOSNL_OK, &wait, receipt);
+}

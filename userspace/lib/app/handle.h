@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Internal definition of struct paxosnl_log. Times are in microseconds. */
+#ifndef PAXOSNL_HANDLE_H
+#define PAXOSNL_HANDLE_H
+
+#include "driver/reader.h"
+#include "driver/writer.h"
+
+/**
+ * struct failure - an error that the program gets later
+ * @status: enum paxosnl_status, PAXOSNL_OK = no error
+ * @error: positive errno
+ * @why: the text
+ */
+struct failure {
+	enum paxosnl_status status;
+	int error;
+	char why[1024];
+};
+
+/**
+ * struct paxosnl_log - a program's handle for one group
+ * @nl: the socket for requests and barriers
+ * @events: the socket for events about new log entries, NULL = the handle has only written to the
+ *	log so far
+ * @node: id of this node
+ * @values: the writer (see writer.h) that submits the program's values
+ * @requests: the writer for lock requests; it is separate from @values, so that these requests do
+ *	not wait behind values
+ * @unflushed: first failure since the last paxosnl_log_flush(). Only two kinds of submissions
+ *	count: values that have no callback, and releases of locks.
+ * @reader: passes the log to the application, NULL = there is no application
+ * @stuck: why the reader cannot go on
+ * @unreported: error of the reader that the next paxosnl_log_run() will return
+ * @barriers: list of the barriers that have no result yet
+ * @watches: the handle keeps @view up to date
+ * @view: the claims of all locks in the group
+ * @blind: why @view could not be brought up to date
+ * @locks: list of the program's locks
+ * @releases: number of closed locks whose release has no result yet
+ * @look_at: time of the next read of the log, even if no event arrives
+ * @busy: callbacks may be running
+ * @epoll: the descriptor that paxosnl_log_fd() returns, -1 = the program has not asked for it
+ * @timer: timerfd in @epoll
+ * @armed: time to which @timer is set
+ * @last: the last error that a function returned
+ * @group: name of the group
+ */
+struct paxosnl_log {
+	struct paxosnl *nl;
+	struct paxosnl *events;
+	uint32_t node;
+	struct writer values;
+	struct writer requests;
+	struct failure unflushed;
+	struct reader *reader;
+	struct failure stuck;
+	struct failure unreported;
+	struct log_barrier *barriers;
+	bool watches;
+	struct view view;
+	struct failure blind;
+	struct paxosnl_lock *locks;
+	unsigned int releases;
+	uint64_t look_at;
+	bool busy;
+	int epoll;
+	int timer;
+	uint64_t armed;
+	struct failure last;
+	char group[];
+};
+
+/* handle.c */
+
+void failure_set(struct failure *f, enum paxosnl_status status, int error, const char *format, ...)
+	__attribute__((format(printf, 4, 5)));
+enum paxosnl_status log_return(struct paxosnl_log *log, const struct failure *f);
+enum paxosnl_status log_fail(struct paxosnl_log *log, int error, const char *why);
+enum paxosnl_status log_may_wait(struct paxosnl_log *log);
+enum paxosnl_status log_watch_locks(struct paxosnl_log *log);
+void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
+void log_arm(struct paxosnl_log *log);
+int log_turn(struct paxosnl_log *log, uint64_t until);
+
+/* lock.c */
+
+uint64_t lock_until(const struct paxosnl_lock *lock);
+void locks_step(struct paxosnl_log *log);
+uint64_t locks_wake(const struct paxosnl_log *log);
+void locks_close(struct paxosnl_log *log);
+void locks_free(struct paxosnl_log *log);
+
+#endif /* PAXOSNL_HANDLE_H */

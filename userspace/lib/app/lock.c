@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Locks and elections. This code runs in the process that owns a claim.
+ *
+ * The owner reads its clock before it submits a request, and puts this time into the request. This
+ * time is called the stamp. A claim in the log keeps the stamp of its latest renewal. The owner
+ * adds the time to live to that stamp, and treats the lock as held until the resulting time. So
+ * submitting a renewal is not enough to keep the lock: the renewal must be applied (P27).
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "handle.h"
+#include "netlink/nl.h"
+
+#define LOCK_RETRY	100	/* pause in ms before the retry of a failed request */
+#define WHY_SLOW	"the group needs more than half of the time to live for a decision"
+
+/**
+ * struct paxosnl_lock - a claim of this process; times are in ms, from nl_uptime()
+ * @log: the handle
+ * @next: the next lock of the handle
+ * @own: the claim, with the stamp of the last request
+ * @verb: CLAIM_ACQUIRE or CLAIM_TRY
+ * @state: enum paxosnl_lock_state
+ * @token: fencing token (instance at which the claim got the lock), 0 = the claim has never held
+ *	the lock
+ * @until: time at which this process loses the lock, unless the claim is renewed
+ * @pending: number of requests without a result
+ * @applied: the last successful request of this lock is in the log at or below this instance. The
+ *	lock ignores the handle's view of the claims until the view has reached this instance,
+ *	because an older view might not show the request.
+ * @logs: value of &view.logs when the last request got its result. That counter rises when the
+ *	group is replaced by a new group with the same name. @applied is then ignored, because it
+ *	is an instance of the old group.
+ * @asked: the last request was a CLAIM_ACQUIRE or a CLAIM_TRY, and has not failed
+ * @next_at: time of the next request
+ * @deadline: for CLAIM_TRY, time to give up the attempt
+ * @awaited: paxosnl_lock_wait() is using this structure, so the structure must not be freed even if
+ *	a callback closes the lock
+ * @closed: the program has closed the lock
+ * @failure: why the lock is not held
+ */
+struct paxosnl_lock {
+	struct paxosnl_log *log;
+	struct paxosnl_lock *next;
+	struct claim own;
+	enum claim_verb verb;
+	enum paxosnl_lock_state state;
+	uint64_t token;
+	uint64_t until;
+	unsigned int pending;
+	uint64_t applied;
+	unsigned int logs;
+	bool asked;
+	uint64_t next_at;
+	uint64_t deadline;
+	bool awaited;
+	bool closed;
+	struct failure failure;
+};
+
+static void lock_end(struct paxosnl_lock *lock, int error, const char *why)
+{
+	lock->state = lock->token ? PAXOSNL_LOCK_LOST : PAXOSNL_LOCK_DENIED;
+	failure_set(&lock->failure, PAXOSNL_REFUSED, error, "%s", why);
+}
+
+static bool lock_is_live(const struct paxosnl_lock *lock)
+{
+	return !lock->closed && lock->state <= PAXOSNL_LOCK_HELD;
+}
+
+/*
+ * Record an error. The error ends the claim only if the claim comes from paxosnl_lock_try() and has
+ * not got the lock yet. All other claims stay active. They stay active even if the group is
+ * missing, because the group may be in the middle of a restart.
+ */
+static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
+			      const char *why)
+{
+	if (!lock_is_live(lock))
+		return;
+	failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT, "%s", why);
+	if (!lock->token && lock->verb == CLAIM_TRY) {
+		lock_end(lock, error, why);
+		lock->failure.status = status;
+	}
+}
+
+static void lock_done_cb(const struct paxosnl_receipt *receipt, void *data)
+{
+	struct paxosnl_lock *lock = data;
+	struct paxosnl_log *log = lock->log;
+
+	lock->pending--;
+	lock->logs = log->view.logs;
+	log->look_at = 0;
+	if (receipt->status) {
+		lock_note_failure(lock, receipt->status, receipt->error, receipt->why);
+		lock->asked = false;
+		lock->next_at = nl_uptime() + LOCK_RETRY;
+	} else {
+		lock->applied = log->requests.session.read;
+	}
+	if (lock->closed && !lock->pending) {
+		log->releases--;
+		log_keep_failure(receipt, log);
+	}
+}
+
+static int lock_request(struct paxosnl_lock *lock, enum claim_verb verb)
+{
+	uint8_t bytes[CLAIM_ENTRY_MAX];
+	int rc;
+
+	lock->own.stamp = nl_uptime();
+	rc = writer_add(&lock->log->requests, PAXOS_KIND_LOCK, NULL, bytes,
+			claim_encode(&lock->own, verb, lock->own.stamp, bytes), lock_done_cb, lock);
+	lock->pending += !rc;
+	lock->asked = !rc && verb <= CLAIM_TRY;
+	lock->next_at = lock->own.stamp + (rc ? LOCK_RETRY : lock->own.shown.ttl / 4);
+	return rc;
+}
+
+static void lock_name_holder(struct paxosnl_lock *lock, int error)
+{
+	const struct claims *all = sessions_claims(lock->log->view.sessions);
+	const struct claim *holder = claims_holder(all, &lock->own);
+
+	if (holder && holder->owner != lock->own.owner)
+		failure_set(&lock->failure, PAXOSNL_REFUSED, error, "process %u at node %u holds it",
+			    holder->shown.pid, holder->shown.node);
+	else if (error == EBUSY)
+		failure_set(&lock->failure, PAXOSNL_REFUSED, error, "another process held it");
+	else
+		failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT, WHY_SLOW);
+}
+
+/*
+ * Update the state of @lock from @c. @c is the lock's claim in the handle's view, or NULL if the
+ * view has no such claim.
+ */
+static void lock_follow_claim(struct paxosnl_lock *lock, const struct claim *c)
+{
+	const uint64_t now = nl_uptime(), ttl = lock->own.shown.ttl;
+
+	if (lock->token && (!c || c->shown.token != lock->token)) {
+		lock_end(lock, ESTALE, "it has expired in the log");
+	} else if (lock->token) {
+		if (c->stamp + ttl > lock->until)
+			lock->failure.status = PAXOSNL_OK;
+		lock->until = MAX(lock->until, c->stamp + ttl);
+	} else if (c && c->shown.token && now < c->stamp + ttl / 2) {
+		lock->state = PAXOSNL_LOCK_HELD;
+		lock->token = c->shown.token;
+		lock->until = c->stamp + ttl;
+		lock->failure.status = PAXOSNL_OK;
+	} else if (c && c->stamp == lock->own.stamp) {
+		lock_name_holder(lock, EAGAIN);
+	} else if (!c && lock->verb == CLAIM_TRY && lock->asked && !lock->pending &&
+		   now < lock->own.stamp + ttl) {
+		/*
+		 * The CLAIM_TRY is applied, but the view has no claim for it. It is too early for
+		 * the claim to have expired. So the request made no claim, which means that the
+		 * lock had another holder.
+		 */
+		lock->state = PAXOSNL_LOCK_DENIED;
+		lock_name_holder(lock, EBUSY);
+	}
+}
+
+static void lock_check_time(struct paxosnl_lock *lock)
+{
+	char why[sizeof(lock->failure.why) + 32];
+
+	if (lock->state != PAXOSNL_LOCK_HELD || nl_uptime() < lock->until)
+		return;
+	snprintf(why, sizeof(why), "it was not renewed in time%s%s",
+		 lock->failure.status ? ": " : "", lock->failure.status ? lock->failure.why : "");
+	lock_end(lock, ESTALE, why);
+}
+
+static void lock_step(struct paxosnl_lock *lock)
+{
+	const struct paxosnl_log *log = lock->log;
+	const struct view *v = &log->view;
+	const struct claim *c = NULL;
+
+	lock_check_time(lock);
+	if (!lock_is_live(lock))
+		return;
+	if (log->blind.status) {
+		lock_note_failure(lock, log->blind.status, log->blind.error, log->blind.why);
+	} else if (v->sessions && (v->upto >= lock->applied || v->logs != lock->logs)) {
+		c = claims_find(sessions_claims(v->sessions), &lock->own);
+		lock_follow_claim(lock, c);
+	}
+	if (!lock->token && !lock->pending && nl_uptime() >= lock->deadline)
+		lock_note_failure(lock, PAXOSNL_NOT_KNOWN, ETIMEDOUT, WHY_SLOW);
+	/*
+	 * If the claim expired while it was waiting for the lock, join the queue again. But if the
+	 * claim has ever held the lock, only renew the claim, and never join the queue again.
+	 */
+	if (lock_is_live(lock) && !lock->pending && nl_uptime() >= lock->next_at)
+		lock_request(lock, lock->token || c ? CLAIM_RENEW : lock->verb);
+}
+
+/* Update each lock of a handle from its claim, and renew the claim. Free the released locks. */
+void locks_step(struct paxosnl_log *log)
+{
+	struct paxosnl_lock **link = &log->locks, *lock;
+
+	while ((lock = *link)) {
+		if (lock->closed && !lock->pending && !lock->awaited) {
+			*link = lock->next;
+			free(lock);
+			continue;
+		}
+		lock_step(lock);
+		link = &lock->next;
+	}
+}
+
+/* Get the time of the next locks_step() in microseconds, UINT64_MAX = none. */
+uint64_t locks_wake(const struct paxosnl_log *log)
+{
+	const struct paxosnl_lock *lock;
+	uint64_t at = UINT64_MAX, now;
+
+	for (lock = log->locks; lock; lock = lock->next) {
+		if (lock_is_live(lock) && !lock->pending)
+			at = MIN(at, lock->next_at);
+		if (lock_is_live(lock) && lock->token)
+			at = MIN(at, lock->until);
+	}
+	if (at == UINT64_MAX)
+		return at;
+	now = nl_uptime();
+	return at > now ? nl_now() + 1000 * (at - now) : 0;
+}
+
+/* Submit new requests at once, because the program may not call paxosnl_log_run() for a while. */
+static void locks_send(struct paxosnl_log *log)
+{
+	if (!log->busy)
+		writer_step(&log->requests);
+	log_arm(log);
+}
+
+static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, const char *value,
+				     unsigned int ttl, enum claim_verb verb,
+				     struct paxosnl_lock **lockp)
+{
+	struct paxosnl_lock *lock;
+	enum paxosnl_status status;
+
+	*lockp = NULL;
+	if (!*name || strlen(name) > PAXOSNL_NAME_MAX)
+		return log_fail(log, EINVAL, "invalid name: expected 1 to 255 bytes");
+	if (value && strlen(value) > PAXOSNL_NAME_MAX)
+		return log_fail(log, EINVAL, "invalid value: expected at most 255 bytes");
+	if (ttl < PAXOSNL_TTL_MIN)
+		return log_fail(log, EINVAL, "invalid time to live: expected at least 100 ms");
+	status = log_watch_locks(log);
+	if (status)
+		return status;
+	lock = calloc(1, sizeof(*lock));
+	if (!lock || getrandom(&lock->own.owner, sizeof(lock->own.owner), 0) < 0) {
+		free(lock);
+		return log_fail(log, errno, NULL);
+	}
+	lock->own.shown = (struct paxosnl_claim){
+		.election = value, .node = log->node, .pid = (uint32_t)getpid(), .ttl = ttl,
+	};
+	snprintf(lock->own.shown.name, sizeof(lock->own.shown.name), "%s", name);
+	snprintf(lock->own.shown.value, sizeof(lock->own.shown.value), "%s", value ? : "");
+	failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT,
+		    "the group has not decided the request yet");
+	lock->log = log;
+	lock->verb = verb;
+	lock->deadline = verb == CLAIM_TRY ? nl_uptime() + log->requests.timeout : UINT64_MAX;
+	lock->next = log->locks;
+	log->locks = lock;
+	*lockp = lock;
+	lock_request(lock, verb);
+	locks_send(log);
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_lock_open(struct paxosnl_log *log, const char *name, unsigned int ttl,
+				      struct paxosnl_lock **lockp)
+{
+	return lock_open(log, name, NULL, ttl, CLAIM_ACQUIRE, lockp);
+}
+
+enum paxosnl_status paxosnl_lock_try(struct paxosnl_log *log, const char *name, unsigned int ttl,
+				     struct paxosnl_lock **lockp)
+{
+	return lock_open(log, name, NULL, ttl, CLAIM_TRY, lockp);
+}
+
+enum paxosnl_status paxosnl_election_open(struct paxosnl_log *log, const char *name,
+					  const char *value, unsigned int ttl,
+					  struct paxosnl_lock **lockp)
+{
+	return lock_open(log, name, value ? : "", ttl, CLAIM_ACQUIRE, lockp);
+}
+
+enum paxosnl_status paxosnl_lock_wait(struct paxosnl_lock *lock, int timeout)
+{
+	const uint64_t end = timeout < 0 ? UINT64_MAX : nl_now() + (uint64_t)timeout * 1000;
+
+	if (timeout && log_may_wait(lock->log))
+		return PAXOSNL_FAILED;
+	if (timeout) {
+		lock->awaited = true;
+		while (lock_is_live(lock) && !lock->token && nl_now() < end &&
+		       !log_turn(lock->log, end))
+			continue;
+		lock->awaited = false;
+	}
+	if (lock->closed)
+		return log_fail(lock->log, ECANCELED, "a callback has closed the lock");
+	if (paxosnl_lock_state(lock) == PAXOSNL_LOCK_HELD)
+		return PAXOSNL_OK;
+	return log_return(lock->log, &lock->failure);
+}
+
+enum paxosnl_lock_state paxosnl_lock_state(struct paxosnl_lock *lock)
+{
+	lock_check_time(lock);
+	return lock->state;
+}
+
+uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock)
+{
+	return lock->token;
+}
+
+/* Get the time until which the lock is held, on the clock nl_uptime(). 0 = it is not held. */
+uint64_t lock_until(const struct paxosnl_lock *lock)
+{
+	return lock->state == PAXOSNL_LOCK_HELD ? lock->until : 0;
+}
+
+unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock)
+{
+	const uint64_t now = nl_uptime();
+
+	return (unsigned int)(MAX(lock_until(lock), now) - now);
+}
+
+void paxosnl_lock_close(struct paxosnl_lock *lock)
+{
+	if (!lock || lock->closed)
+		return;
+	lock->closed = true;
+	/*
+	 * Release the claim, unless a CLAIM_TRY made no claim because the lock had another holder.
+	 * If the release fails, the claim will expire instead.
+	 */
+	if (lock->failure.error != EBUSY || lock->token)
+		lock_request(lock, CLAIM_RELEASE);
+	lock->log->releases += !!lock->pending;
+	locks_send(lock->log);
+}
+
+void locks_close(struct paxosnl_log *log)
+{
+	struct paxosnl_lock *lock;
+
+	for (lock = log->locks; lock; lock = lock->next)
+		paxosnl_lock_close(lock);
+}
+
+/*
+ * Free all locks. The caller must first clear the writer @log->requests, because the writer's
+ * requests point to the locks.
+ */
+void locks_free(struct paxosnl_log *log)
+{
+	struct paxosnl_lock *lock;
+
+	while ((lock = log->locks)) {
+		log->locks = lock->next;
+		free(lock);
+	}
+}

@@ -1,0 +1,517 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A reader delivers each value of the log exactly once to an application. It starts with the first
+ * value after the node's snapshot. The reader also saves the application's snapshots. A view reads
+ * the log in the same way, but keeps track of the claims for locks. See P20 and P28.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "reader.h"
+
+/*
+ * A snapshot is due when the entries above the last snapshot fill this fraction of the log's
+ * memory (the option log-size).
+ */
+#define SNAPSHOT_DUE	0.25
+
+/* A busy reader looks at this interval, in microseconds, whether a member waits for a snapshot. */
+#define READER_LISTEN	20000
+
+/* A step reads at most this many entries, so that its caller can renew locks in between. */
+#define READER_CHUNK	1024
+
+/**
+ * struct feed - the arguments of one call of reader_feed()
+ * @nl: the handle
+ * @t: the table of sessions that gets the entries
+ * @upto: last instance, 0 = the decided prefix
+ * @cb: called for each entry, or NULL
+ * @data: passed to @cb
+ */
+struct feed {
+	struct paxosnl *nl;
+	struct paxosnl_sessions *t;
+	uint64_t upto;
+	paxosnl_delivery_cb cb;
+	void *data;
+};
+
+static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct paxosnl_delivery delivery;
+	struct feed *f = data;
+	int rc;
+
+	if (entry->trimmed >= paxosnl_sessions_next(f->t))
+		return nl_errorf(f->nl, -ERANGE, "the log begins at instance %" PRIu64,
+				 entry->trimmed + 1);
+	/*
+	 * A recovery leaves a gap in the instance numbers. If the requested range begins in such a
+	 * gap, the kernel sends the first entry after the gap. Ignore this entry if it is above
+	 * @f->upto.
+	 */
+	if (f->upto && entry->instance > f->upto)
+		return 0;
+	rc = paxosnl_sessions_feed(f->t, entry, &delivery);
+	if (rc)
+		return nl_error(f->nl, rc, paxosnl_sessions_error(f->t));
+	return f->cb ? f->cb(entry, &delivery, f->data) : 0;
+}
+
+/*
+ * Feed the table of sessions @t with the log entries that it needs next. Returns -ERANGE if these
+ * entries are trimmed.
+ */
+int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,
+		paxosnl_delivery_cb cb, void *data)
+{
+	struct feed f = { nl, t, upto, cb, data };
+
+	if (upto && paxosnl_sessions_next(t) > upto)
+		return 0;
+	return paxosnl_entry_dump(nl, group, paxosnl_sessions_next(t), upto, feed_entry_cb, &f);
+}
+
+/* Like reader_feed(), but for at most READER_CHUNK entries. @upto must not be 0. */
+static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t,
+			     uint64_t upto, paxosnl_delivery_cb cb, void *data)
+{
+	const uint64_t from = paxosnl_sessions_next(t);
+	struct feed f = { nl, t, upto, cb, data };
+	const int rc = paxosnl_entry_dump(nl, group, from, MIN(upto, from + READER_CHUNK - 1),
+					  feed_entry_cb, &f);
+
+	if (rc || paxosnl_sessions_next(t) > from)
+		return rc;
+	return nl_error(nl, -ENODATA, "the node has lost a part of its log");
+}
+
+/*
+ * Open the node's snapshot. Returns -ENODATA if there is none, or if it is too old. It is too old
+ * if its instance is below the trim point, or below the instance that @t needs next.
+ */
+static int reader_find(struct store *st, const struct paxosnl_sessions *t, struct snapshot *s)
+{
+	const int rc = store_find(st, s);
+
+	if (rc && rc != -ENODATA)
+		return rc;
+	if (s->instance >= st->group.trim && s->instance >= paxosnl_sessions_next(t))
+		return 0;
+	snapshot_close(s);
+	return nl_errorf(st->nl, -ENODATA, "the log begins at instance %" PRIu64
+			 ", and %s has no snapshot of the trimmed instances",
+			 st->group.trim + 1, st->dir);
+}
+
+/*
+ * Load the file "sessions" (see reader_keep_sessions()) into @t. Returns false if the caller must
+ * load the snapshot instead.
+ */
+static bool reader_load_kept(struct store *st, struct paxosnl_sessions *t)
+{
+	struct snapshot s;
+	const bool loaded = !store_find_sessions(st, &s) &&
+			    s.instance >= paxosnl_sessions_next(t) &&
+			    !snapshot_read_sessions(&s, t);
+
+	snapshot_close(&s);
+	return loaded;
+}
+
+int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t)
+{
+	struct snapshot s;
+	struct store st;
+	int rc = store_init(&st, nl, group);
+
+	if (rc || reader_load_kept(&st, t))
+		return rc;
+	rc = reader_find(&st, t, &s);
+	if (rc)
+		return rc;
+	rc = snapshot_read_sessions(&s, t);
+	if (rc)
+		rc = store_unreadable(&st, &s, rc);
+	snapshot_close(&s);
+	return rc;
+}
+
+/*
+ * Make a table that contains the sessions as they were at instance @upto. If @upto is 0, use the
+ * decided prefix instead. If the entries up to @upto are trimmed, the table is loaded from a
+ * snapshot and may be at a later instance. The caller must close the table, even after an error.
+ */
+int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp)
+{
+	int rc;
+
+	if (paxosnl_sessions_open(tp, 1))
+		return nl_error(st->nl, -ENOMEM, NULL);
+	while ((rc = reader_feed(st->nl, st->name, *tp, upto, NULL, NULL)) == -ERANGE) {
+		rc = paxosnl_sessions_load(st->nl, st->name, *tp);
+		if (rc)
+			break;
+	}
+	return rc;
+}
+
+/*
+ * Write the file "sessions". It contains the sessions as they were at instance @trim.
+ *
+ * If the snapshot is at a later instance than the trim point, the log still has the values between
+ * the two. A reader can deliver these values only if it knows the sessions at the trim point, but
+ * the snapshot has only the sessions at its own instance. So call this function before saving a
+ * snapshot above the trim point, and before trimming to an instance below the snapshot.
+ *
+ * With the policy "after-snapshot", the helper may trim the log up to the snapshot at any time.
+ * A reader cannot rely on the values below the snapshot then, so this function saves nothing.
+ */
+void reader_keep_sessions(struct store *st, uint64_t trim)
+{
+	struct paxosnl_sessions *t;
+	struct snapshot s;
+	bool kept;
+
+	if (!trim || st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
+		return;
+	kept = !store_find_sessions(st, &s) && s.instance >= trim;
+	snapshot_close(&s);
+	if (kept)
+		return;
+	if (!reader_sessions(st, trim, &t))
+		store_save_sessions(st, t);
+	paxosnl_sessions_close(t);
+}
+
+int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
+			  paxosnl_state_cb save, void *data)
+{
+	struct paxosnl_sessions *t = NULL;
+	struct store st;
+	int rc = store_init(&st, nl, group);
+
+	if (!rc && (!instance || instance > st.group.prefix))
+		rc = nl_errorf(nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
+			       instance);
+	rc = rc ? : reader_sessions(&st, instance, &t);
+	if (!rc && paxosnl_sessions_next(t) - 1 > instance)
+		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
+			       paxosnl_sessions_next(t) - 1);
+	/*
+	 * Save the file "sessions" first, so that readers can still deliver the values below the
+	 * new snapshot.
+	 *
+	 * There is one exception. If @save is NULL and the policy "keep N" allows trimming up to
+	 * @instance, the caller is probably the helper, which is about to trim that far. No values
+	 * will remain below the snapshot, so the file is not needed.
+	 */
+	if (!rc && (save || instance + st.group.keep > st.group.prefix || !st.group.keep))
+		reader_keep_sessions(&st, st.group.trim);
+	rc = rc ? : store_save(&st, t, save, data);
+	paxosnl_sessions_close(t);
+	return rc;
+}
+
+/*
+ * Check whether @entry is a value with the topic @topic. If @topic is NULL, only values without a
+ * topic match. If @topic is PAXOSNL_ALL_TOPICS, all values match.
+ *
+ * In the log, a value's topic is stored in front of its bytes, but a program gets the two
+ * separately. So if @entry matches, copy it to @value, and separate the topic from the bytes in
+ * that copy. The buffer @name then holds the topic.
+ */
+bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
+		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1])
+{
+	const bool all = topic && !strcmp(topic, PAXOSNL_ALL_TOPICS);
+	const uint8_t *bytes = entry->value;
+
+	*value = *entry;
+	if (entry->kind == PAXOS_KIND_VALUE)
+		return !topic || all;
+	if (entry->kind != PAXOS_KIND_TOPIC || !topic || !entry->length || *bytes >= entry->length)
+		return false;
+	memcpy(name, bytes + 1, *bytes);
+	name[*bytes] = '\0';
+	value->topic = name;
+	value->value = bytes + 1 + *bytes;
+	value->length -= 1u + *bytes;
+	return all || !strcmp(name, topic);
+}
+
+int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
+		const struct paxosnl_application *app, void *data)
+{
+	struct reader *r = malloc(sizeof(*r));
+
+	if (!r)
+		return -ENOMEM;
+	*r = (struct reader){ .st.nl = nl, .st.name = group, .app = *app, .data = data };
+	if (app->topic) {
+		snprintf(r->topic, sizeof(r->topic), "%s", app->topic);
+		r->app.topic = r->topic;
+	}
+	if (paxosnl_sessions_open(&r->sessions, 1)) {
+		free(r);
+		return -ENOMEM;
+	}
+	*rp = r;
+	return 0;
+}
+
+void reader_close(struct reader *r)
+{
+	if (r)
+		paxosnl_sessions_close(r->sessions);
+	free(r);
+}
+
+/*
+ * Check that the group still has the log from which @t was fed. A new identity alone does not prove
+ * that the log was replaced, because a recovery at this node changes the identity but keeps the
+ * log. So fail only if the node's incarnation has changed, too.
+ */
+static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxosnl_group *g,
+			const struct paxosnl_sessions *t)
+{
+	if (!g->has_identity)
+		return nl_error(nl, -ENODATA, "the node has not joined its group yet");
+	if (paxosnl_sessions_next(t) > 1 && memcmp(o->identity, g->identity, sizeof(o->identity)) &&
+	    memcmp(o->incarnation, g->incarnation, sizeof(o->incarnation)))
+		return nl_error(nl, -ESTALE, "another group has this name now");
+	memcpy(o->identity, g->identity, sizeof(o->identity));
+	memcpy(o->incarnation, g->incarnation, sizeof(o->incarnation));
+	return 0;
+}
+
+static int reader_look(struct reader *r)
+{
+	return r->broken ? : store_init(&r->st, r->st.nl, r->st.name) ? :
+	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions);
+}
+
+/*
+ * Would the application miss values if the reader skipped the log up to @instance? An application
+ * that loads snapshots misses nothing, because the snapshot replaces the values. Any other
+ * application misses values if it has asked to start at or below @instance.
+ */
+static bool reader_misses(const struct reader *r, uint64_t instance)
+{
+	return !r->app.load && r->app.from && r->app.from <= instance;
+}
+
+/*
+ * Load the node's snapshot, so that the reader continues after the snapshot's instance. If the
+ * application does not load snapshots, only the sessions are needed. The sessions may then come
+ * from the file "sessions" instead, and the reader continues after that file's instance.
+ */
+static int reader_load(struct reader *r)
+{
+	struct snapshot s;
+	int rc;
+
+	if (!r->app.load) {
+		rc = paxosnl_sessions_load(r->st.nl, r->st.name, r->sessions);
+		if (!rc && !r->app.from)
+			r->app.from = reader_instance(r) + 1;
+		if (!rc && reader_misses(r, reader_instance(r)))
+			r->broken = nl_errorf(r->st.nl, -ERANGE,
+					      "the log can only be followed from instance %" PRIu64,
+					      reader_instance(r) + 1);
+		return r->broken ? : rc;
+	}
+	rc = reader_find(&r->st, r->sessions, &s);
+	if (!rc && !s.has_state)
+		rc = nl_errorf(r->st.nl, -ENODATA, "the snapshot in %s has only sessions",
+			       r->st.dir);
+	if (rc == -ENODATA && reader_instance(r) < r->st.group.trim)
+		store_note_application(&r->st);
+	if (!rc) {
+		rc = snapshot_read_sessions(&s, r->sessions) ? :
+		     snapshot_read_state(&s, r->app.load, r->data);
+		r->broken = rc ? store_unreadable(&r->st, &s, rc) : 0;
+		r->saved = s.instance;
+	}
+	snapshot_close(&s);
+	return r->broken ? : rc;
+}
+
+static int reader_apply_cb(const struct paxosnl_entry *entry,
+			   const struct paxosnl_delivery *delivery, void *data)
+{
+	char topic[PAXOSNL_NAME_MAX + 1];
+	struct paxosnl_entry value;
+	struct reader *r = data;
+
+	r->app.from = r->app.from ? : entry->instance;
+	if (delivery->verdict == PAXOSNL_DELIVER && entry->instance >= r->app.from &&
+	    entry_has_topic(entry, r->app.topic, &value, topic) && r->app.apply(&value, r->data))
+		r->broken = nl_errorf(r->st.nl, -ECANCELED,
+				      "the application has failed at instance %" PRIu64,
+				      entry->instance);
+	return r->broken;
+}
+
+int reader_save(struct reader *r)
+{
+	int rc = reader_look(r);
+
+	if (rc || r->saved == reader_instance(r))
+		return rc;
+	reader_keep_sessions(&r->st, r->st.group.trim);
+	rc = store_save(&r->st, r->sessions, r->app.save, r->data);
+	r->unsaved = rc == -EEXIST || rc == -ERANGE || rc == -EAGAIN ? 0 : rc;
+	if (r->unsaved)
+		r->checked_at = nl_now();
+	if (!rc)
+		r->saved = reader_instance(r);
+	return rc;
+}
+
+/*
+ * Let the reader save again if the last save failed, or if the snapshot file is gone. The helper
+ * could replace a missing file with the snapshot of a member. But the members may have no suitable
+ * snapshot, so the reader does not wait for the helper.
+ */
+static void reader_check_file(struct reader *r)
+{
+	char path[PATH_MAX];
+
+	if (nl_now() - r->checked_at < 1000 * READER_LOOK)
+		return;
+	r->checked_at = nl_now();
+	r->unsaved = 0;
+	if (access(store_path(&r->st, "snapshot", path), F_OK))
+		r->saved = 0;
+}
+
+/* A member with a smaller log and no application needs a snapshot before one is due here. */
+static bool reader_is_asked(struct reader *r)
+{
+	const uint64_t now = nl_now();
+
+	if (now - r->listened_at < READER_LISTEN)
+		return false;
+	r->listened_at = now;
+	return store_save_is_asked(&r->st);
+}
+
+/*
+ * Is it time to save a snapshot? The first snapshot is due at once, because it shows the helper
+ * that the node has an application. Until then, the helper might make snapshots that lack the
+ * application's state.
+ */
+static bool reader_is_due(struct reader *r)
+{
+	const uint64_t instance = reader_instance(r);
+	const struct paxosnl_group *g = &r->st.group;
+
+	if (!r->app.save || r->unsaved || instance == r->saved || instance > g->prefix)
+		return false;
+	return !r->saved || reader_is_asked(r) ||
+	       (double)g->log_used * (double)(instance - r->saved) >=
+	       SNAPSHOT_DUE * (double)g->log_size * (double)(g->prefix - g->trim);
+}
+
+/*
+ * Bring the application closer to the decided prefix. Returns 1 if there are more entries, and 0 if
+ * there are none. Returns -ENODATA while the node waits to join its group or to get a snapshot.
+ * Returns another negative errno after any other error.
+ */
+int reader_step(struct reader *r)
+{
+	const struct paxosnl_group *g = &r->st.group;
+	int rc = reader_look(r);
+
+	if (!rc && !r->begun && r->app.load) {
+		rc = reader_load(r);
+		rc = rc == -ENODATA ? 0 : rc;
+		r->begun = !rc;
+	}
+	if (reader_instance(r) >= r->target || r->target > g->prefix)
+		r->target = g->prefix;
+	if (!rc && reader_instance(r) < r->target)
+		rc = reader_feed_chunk(r->st.nl, r->st.name, r->sessions, r->target,
+				       reader_apply_cb, r);
+	if (rc == -ERANGE && !reader_misses(r, reader_instance(r) + 1))
+		return reader_look(r) ? : reader_load(r) ? : 1;
+	if (rc || reader_instance(r) < r->target)
+		return rc ? : 1;
+	reader_check_file(r);
+	/*
+	 * A save can fail for harmless reasons: the node already has a later snapshot, the instance
+	 * is trimmed, or the kernel asks to try again. reader_save() leaves @r->unsaved at 0 in
+	 * these cases, so they are not reported.
+	 */
+	if (reader_is_due(r) && reader_save(r) && r->unsaved)
+		return r->unsaved;
+	return reader_instance(r) < g->prefix;
+}
+
+static void view_keep_timer(struct claim *old, void *claims)
+{
+	struct claim *c = claims_find(claims, old);
+
+	if (c && c->shown.renewed == old->shown.renewed)
+		c->due = old->due;
+}
+
+/*
+ * Called if the view needs entries that are trimmed. Load the claims from the snapshot instead. If
+ * a claim was not renewed meanwhile, keep its expiry timer. A busy log may be trimmed between any
+ * two steps, and if each load restarted the timers, no claim would ever expire.
+ */
+static int view_load(struct view *v, struct paxosnl *nl, const char *group)
+{
+	struct paxosnl_sessions *t;
+	int rc;
+
+	if (paxosnl_sessions_open(&t, 1))
+		return nl_error(nl, -ENOMEM, NULL);
+	sessions_reset(t, paxosnl_sessions_next(v->sessions) - 1, 0);
+	rc = paxosnl_sessions_load(nl, group, t);
+	if (!rc)
+		claims_each(sessions_claims(v->sessions), view_keep_timer, sessions_claims(t));
+	paxosnl_sessions_close(rc ? t : v->sessions);
+	if (!rc)
+		v->sessions = t;
+	return rc;
+}
+
+/*
+ * Update the claims from the next entries of the log. @v must be zeroed before the first call.
+ * Returns 1 if the log has more requests for locks, 0 if not, or a negative errno.
+ */
+int view_step(struct view *v, struct paxosnl *nl, const char *group)
+{
+	const struct paxosnl_group *g = &v->group;
+	int rc;
+
+	if (!v->sessions && paxosnl_sessions_open(&v->sessions, 1))
+		return nl_error(nl, -ENOMEM, NULL);
+	rc = paxosnl_group_get(nl, group, &v->group) ? :
+	     origin_check(&v->origin, nl, g, v->sessions);
+	if (rc == -ESTALE) {
+		sessions_reset(v->sessions, 0, 0);
+		v->upto = 0;
+		v->logs++;
+		return 1;
+	}
+	if (!rc && g->locked >= paxosnl_sessions_next(v->sessions)) {
+		rc = reader_feed_chunk(nl, group, v->sessions, g->locked, NULL, NULL);
+		if (rc == -ERANGE)
+			rc = view_load(v, nl, group);
+	}
+	v->upto = paxosnl_sessions_next(v->sessions) - 1;
+	if (rc || g->locked > v->upto)
+		return rc ? : 1;
+	v->upto = MAX(v->upto, g->prefix);
+	return 0;
+}

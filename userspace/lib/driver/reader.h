@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * This file declares readers and views. A reader passes the values of the log to an application. A
+ * view reads the log to keep track of the claims for locks. Neither a reader nor a view waits for
+ * new entries.
+ */
+#ifndef PAXOSNL_READER_H
+#define PAXOSNL_READER_H
+
+#include "snapshot/snapshot.h"
+
+/*
+ * A reader runs at this interval, in ms, even if no event arrives. A reader may be waiting for the
+ * helper to fetch a snapshot. No event reports that the file has arrived, so the reader must poll.
+ */
+#define READER_LOOK	1000
+
+/**
+ * struct origin - identifies the log that a reader or a view has read
+ * @identity: identity of the group at the last read
+ * @incarnation: incarnation of the node at the last read
+ */
+struct origin {
+	uint8_t identity[16];
+	uint8_t incarnation[16];
+};
+
+/**
+ * struct reader - how far an application has read the log
+ * @st: the node's group and snapshot directory
+ * @sessions: the table of sessions; it is at the same instance as the application's state
+ * @app: the application
+ * @data: passed to the functions of @app
+ * @topic: copy of the application's topic
+ * @target: the reader applies the log up to this instance before it checks if a snapshot is due
+ * @begun: the reader has loaded its first snapshot, or has found that there is none to load
+ * @broken: error that left the application's state unknown, 0 = none
+ * @saved: instance of the last snapshot that contains the application's state, 0 = none
+ * @checked_at: when the reader last looked for the snapshot file or failed to save, in microseconds
+ * @listened_at: when the reader last looked whether a member waits for a snapshot, in microseconds
+ * @unsaved: error of the last attempt to save, 0 = none
+ * @origin: identifies the log that the reader has read
+ */
+struct reader {
+	struct store st;
+	struct paxosnl_sessions *sessions;
+	struct paxosnl_application app;
+	void *data;
+	char topic[PAXOSNL_NAME_MAX + 1];
+	uint64_t target;
+	bool begun;
+	int broken;
+	uint64_t saved;
+	uint64_t checked_at;
+	uint64_t listened_at;
+	int unsaved;
+	struct origin origin;
+};
+
+/**
+ * struct view - the claims for the locks of a group, according to this node's log
+ * @sessions: the table of sessions, which also contains the claims. The view reads the log only up
+ *	to the last lock request, so the table may be behind the decided prefix.
+ * @group: state of the group at the last step; its strings are not valid
+ * @upto: the claims in @sessions are up to date as of this instance
+ * @logs: how often the view has started over because its group was replaced by another group with
+ *	the same name
+ * @origin: identifies the log that the view has read
+ */
+struct view {
+	struct paxosnl_sessions *sessions;
+	struct paxosnl_group group;
+	uint64_t upto;
+	unsigned int logs;
+	struct origin origin;
+};
+
+static inline uint64_t reader_instance(const struct reader *r)
+{
+	return paxosnl_sessions_next(r->sessions) - 1;
+}
+
+int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
+		const struct paxosnl_application *app, void *data);
+void reader_close(struct reader *r);
+int reader_step(struct reader *r);
+int reader_save(struct reader *r);
+
+int view_step(struct view *v, struct paxosnl *nl, const char *group);
+
+bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
+		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1]);
+
+#endif /* PAXOSNL_READER_H */

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * This file makes the netlink requests that concern snapshots. They get, check or install a base
+ * (the kernel's part of a snapshot). One more request gets the key that is needed to transfer a
+ * snapshot to another node.
+ */
+#include <errno.h>
+
+#include "netlink/nl.h"
+#include "snapshot.h"
+
+static struct nlmsghdr *base_request(struct paxosnl *nl, uint8_t command, const char *group)
+{
+	struct nlmsghdr *nlh = nl_request(nl, command, 0);
+
+	mnl_attr_put_strz(nlh, PAXOS_A_SNAPSHOT_GROUP_NAME, group);
+	return nlh;
+}
+
+static int base_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *base)
+{
+	const struct nlattr *tb[PAXOS_A_SNAPSHOT_MAX + 1];
+
+	nl_parse(nlh, tb, PAXOS_A_SNAPSHOT_MAX);
+	if (!nl_bytes(tb[PAXOS_A_SNAPSHOT_BASE], base, sizeof(struct paxos_base)))
+		return nl_error(nl, -EPROTO, "the module has another format for snapshots");
+	return 0;
+}
+
+/* Get the base for an instance. */
+int base_get(struct paxosnl *nl, const char *group, uint64_t instance, struct paxos_base *base)
+{
+	struct nlmsghdr *nlh = base_request(nl, PAXOS_CMD_BASE_GET, group);
+
+	mnl_attr_put_u64(nlh, PAXOS_A_SNAPSHOT_INSTANCE, instance);
+	return nl_talk(nl, nlh, base_get_cb, base);
+}
+
+/* Pass the base of a snapshot to the kernel, with PAXOS_CMD_BASE_CHECK or PAXOS_CMD_BASE_SET. */
+int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struct snapshot *s)
+{
+	struct nlmsghdr *nlh = base_request(nl, command, group);
+
+	mnl_attr_put_u64(nlh, PAXOS_A_SNAPSHOT_INSTANCE, s->instance);
+	mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_BASE, sizeof(*s->base), s->base);
+	return nl_talk(nl, nlh, NULL, NULL);
+}
+
+static int base_key_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *data)
+{
+	const struct nlattr *tb[PAXOS_A_SNAPSHOT_MAX + 1];
+	struct transfer_key *key = data;
+
+	nl_parse(nlh, tb, PAXOS_A_SNAPSHOT_MAX);
+	if (!nl_bytes(tb[PAXOS_A_SNAPSHOT_KEY], key->bytes, sizeof(key->bytes)))
+		return nl_error(nl, -EBADMSG, NULL);
+	key->id = nl_u32(tb[PAXOS_A_SNAPSHOT_KEY_ID]);
+	key->has_id = true;
+	return 0;
+}
+
+/* Ask the kernel to derive @key->bytes from the group's key and @key->nonces. */
+int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key)
+{
+	struct nlmsghdr *nlh = base_request(nl, PAXOS_CMD_TRANSFER_KEY_GET, group);
+
+	mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_NONCES, sizeof(key->nonces), key->nonces);
+	if (key->has_id)
+		mnl_attr_put_u32(nlh, PAXOS_A_SNAPSHOT_KEY_ID, key->id);
+	return nl_talk(nl, nlh, base_key_cb, key);
+}

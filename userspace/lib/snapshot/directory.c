@@ -1,0 +1,362 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The store is the directory that contains the snapshot of a node. A new snapshot gets the file
+ * name "snapshot" only after its contents are complete and durable. So a program that finds this
+ * file may trim the log up to the snapshot's instance. The program must call store_flush() first,
+ * to make the file's name durable too.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "snapshot.h"
+
+#define INSTALL_TRIES	100	/* each takes 10 ms */
+
+static const char *store_root(void)
+{
+	return secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
+}
+
+/*
+ * Get the state of the group from the kernel, and build the path of the directory. The path
+ * includes the node id, because several nodes of a group may run in different network namespaces of
+ * one host, and these namespaces share the file system.
+ */
+int store_init(struct store *st, struct paxosnl *nl, const char *name)
+{
+	const int rc = paxosnl_group_get(nl, name, &st->group);
+
+	st->nl = nl;
+	st->name = name;
+	if (!rc && snprintf(st->dir, sizeof(st->dir), "%s/%s.node%u", store_root(), name,
+			    st->group.node) >= (int)sizeof(st->dir))
+		return nl_error(nl, -ENAMETOOLONG, "PAXOS_STATE_DIR is too long");
+	return rc;
+}
+
+const char *store_path(const struct store *st, const char *file, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, "%s/%s", st->dir, file);
+	return path;
+}
+
+static int store_error(struct store *st, int error, const char *verb, const char *file)
+{
+	return nl_errorf(st->nl, error, "cannot %s %s/%s: %s", verb, st->dir, file,
+			 error == -ECANCELED ? "the application has failed" : strerror(-error));
+}
+
+static int store_sync(const char *dir)
+{
+	const int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int rc = fd < 0 || fsync(fd) ? -errno : 0;
+
+	if (fd >= 0)
+		close(fd);
+	return rc;
+}
+
+/*
+ * Flush the directory. Call this before a snapshot replaces a part of the log, because the rename
+ * that gave the snapshot its name may not be durable yet.
+ */
+int store_flush(struct store *st)
+{
+	const int rc = store_sync(st->dir);
+
+	return rc ? store_error(st, rc, "flush", "") : 0;
+}
+
+/* Open or make a file, and lock it by flock(). Returns the descriptor or a negative errno. */
+int store_lock(struct store *st, const char *file, int how)
+{
+	char path[PATH_MAX];
+	int fd, rc;
+
+	mkdir(store_root(), 0755);
+	rc = mkdir(st->dir, 0700) ? -errno : store_sync(store_root());
+	if (rc && rc != -EEXIST)
+		return store_error(st, rc, "make", "");
+	/*
+	 * Let all users read the file, because the helper and the directory's owner may be
+	 * different users. This is safe, because the mode of the directory restricts access.
+	 */
+	fd = open(store_path(st, file, path), O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
+	if (fd < 0)
+		return store_error(st, -errno, "open", file);
+	if (!TEMP_FAILURE_RETRY(flock(fd, how)))
+		return fd;
+	rc = store_error(st, -errno, "lock", file);
+	close(fd);
+	return rc;
+}
+
+/*
+ * Report that the snapshot cannot be read. If it is damaged, rename it to "damaged". Programs then
+ * do not trim the log up to the damaged snapshot, and the helper gets a new snapshot.
+ */
+int store_unreadable(struct store *st, const struct snapshot *s, int error)
+{
+	char path[PATH_MAX], aside[PATH_MAX];
+	struct stat named, opened;
+	int lock;
+
+	if (error != -EBADMSG && error != -EIO)
+		return store_error(st, error, "read", "snapshot");
+	/* @s->has_state can be trusted only if the index is intact. */
+	if (s->base && s->has_state)
+		store_note_application(st);
+	/*
+	 * If the store is already locked, the holder of the lock may be replacing the snapshot
+	 * right now. In that case do not rename the file.
+	 */
+	lock = store_lock(st, "lock", LOCK_EX | LOCK_NB);
+	if (lock < 0)
+		return nl_error(st->nl, -EBADMSG, "the snapshot is damaged");
+	store_path(st, "damaged", aside);
+	if (!stat(store_path(st, "snapshot", path), &named) && !fstat(s->fd, &opened) &&
+	    named.st_ino == opened.st_ino)
+		rename(path, aside);
+	close(lock);
+	return nl_errorf(st->nl, -EBADMSG, "the snapshot is damaged, and is now %s", aside);
+}
+
+/*
+ * Open the snapshot of the node. Returns -ENODATA if there is no snapshot, if it is damaged, or if
+ * it comes from another log. After an error, @s->instance is 0, and closing @s is harmless.
+ */
+int store_find(struct store *st, struct snapshot *s)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	int rc;
+
+	*s = (struct snapshot){ .fd = -1 };
+	if (fd < 0 && errno == ENOENT)
+		return nl_errorf(st->nl, -ENODATA, "there is no snapshot in %s", st->dir);
+	if (fd < 0)
+		return store_error(st, -errno, "open", "snapshot");
+	rc = snapshot_open(s, fd);
+	rc = rc ? store_unreadable(st, s, rc) : base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
+	if (rc)
+		snapshot_close(s);
+	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
+}
+
+/*
+ * Open the file "sessions", see reader_keep_sessions(). Fails if the file's instance is below the
+ * trim point.
+ */
+int store_find_sessions(struct store *st, struct snapshot *s)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+
+	*s = (struct snapshot){ .fd = -1 };
+	if (fd >= 0 && !snapshot_open(s, fd) && s->instance >= st->group.trim &&
+	    !base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s))
+		return 0;
+	snapshot_close(s);
+	return -ENODATA;
+}
+
+/*
+ * Called if this node cannot use its snapshot file. Rename the file. Do not delete it, because it
+ * may be the last copy of another group's data.
+ */
+static void store_set_aside(struct store *st)
+{
+	char path[PATH_MAX], aside[PATH_MAX], name[32] = "damaged";
+	const int fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	struct snapshot s = { .fd = -1 };
+	uint64_t identity;
+
+	if (fd >= 0 && !snapshot_open(&s, fd)) {
+		memcpy(&identity, s.base->identity, sizeof(identity));
+		snprintf(name, sizeof(name), "foreign.%016" PRIx64, be64toh(identity));
+	}
+	snapshot_close(&s);
+	rename(path, store_path(st, name, aside));
+}
+
+/*
+ * Check whether a new snapshot may replace the present one. Refuse it if it is older than the
+ * present snapshot. Also refuse it if the node has an application and the new snapshot lacks the
+ * application's state. The caller has locked the store.
+ */
+static int store_admit(struct store *st, uint64_t instance, bool has_state)
+{
+	struct snapshot old;
+	int rc;
+
+	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
+		return nl_error(st->nl, -EBUSY,
+				"\"trim after-snapshot\" needs the state of an application; without one, use \"trim keep N\"");
+	rc = store_find(st, &old);
+	if (rc == -ENODATA) {
+		store_set_aside(st);
+		return 0;
+	}
+	if (!rc && old.instance > instance)
+		rc = nl_errorf(st->nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
+			       old.instance);
+	else if (!rc && old.has_state && !has_state)
+		rc = nl_errorf(st->nl, -EBUSY,
+			       "the application has saved its state only up to instance %" PRIu64,
+			       old.instance);
+	snapshot_close(&old);
+	return rc;
+}
+
+static int store_rename(struct store *st, const char *file, int fd)
+{
+	char from[PATH_MAX], to[PATH_MAX];
+
+	if (fsync(fd) || rename(store_path(st, file, from), store_path(st, "snapshot", to)))
+		return -errno;
+	/* A member that needs a still newer snapshot asks again. */
+	unlink(store_path(st, "wanted", to));
+	return store_sync(st->dir);
+}
+
+/* Rename @file to "snapshot". The file must be complete, and must be open as @s. */
+int store_commit(struct store *st, const char *file, const struct snapshot *s)
+{
+	const int lock = store_lock(st, "lock", LOCK_EX);
+	char path[PATH_MAX];
+	int rc;
+
+	if (lock < 0)
+		return lock;
+	rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s) ? :
+	     store_admit(st, s->instance, s->has_state);
+	if (!rc) {
+		rc = store_rename(st, file, s->fd);
+		/*
+		 * After a failed flush, some blocks may be in the page cache but not on the disk.
+		 * The file would look complete although it is not, so delete it.
+		 */
+		if (rc) {
+			unlink(store_path(st, file, path));
+			store_error(st, rc, "write", file);
+		}
+	}
+	close(lock);
+	return rc;
+}
+
+/* Lock the store and make the file "new". Returns its descriptor or a negative errno. */
+static int store_begin(struct store *st, uint64_t instance, bool has_state, int *lock)
+{
+	char path[PATH_MAX];
+	int fd, rc;
+
+	*lock = store_lock(st, "lock", LOCK_EX);
+	if (*lock < 0)
+		return *lock;
+	rc = store_admit(st, instance, has_state);
+	if (!rc) {
+		unlink(store_path(st, "new", path));
+		fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+		if (fd >= 0)
+			return fd;
+		rc = store_error(st, -errno, "make", "new");
+	}
+	close(*lock);
+	return rc;
+}
+
+/*
+ * Finish the work of store_begin(): rename the file "new" to "snapshot", and unlock the store. @rc
+ * is the result of writing the file. After an error, the file is deleted instead.
+ */
+static int store_end(struct store *st, int fd, int lock, int rc)
+{
+	char path[PATH_MAX];
+
+	rc = rc ? : store_rename(st, "new", fd);
+	if (rc) {
+		unlink(store_path(st, "new", path));
+		store_error(st, rc, "write", "new");
+	}
+	close(fd);
+	close(lock);
+	return rc;
+}
+
+/* Copy @s into the directory, as the new snapshot of the node. */
+int store_import(struct store *st, struct snapshot *s)
+{
+	const int rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
+	int fd, lock;
+
+	if (rc)
+		return rc;
+	fd = store_begin(st, s->instance, s->has_state, &lock);
+	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_copy(s, fd));
+}
+
+/* Make a new snapshot of the node, see snapshot_write(). */
+int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state_cb save,
+	       void *data)
+{
+	const uint64_t instance = paxosnl_sessions_next(t) - 1;
+	struct paxos_base base;
+	const int rc = base_get(st->nl, st->name, instance, &base);
+	int fd, lock;
+
+	if (rc)
+		return rc;
+	fd = store_begin(st, instance, save, &lock);
+	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_write(fd, &base, t, save, data));
+}
+
+/*
+ * Replace the file "sessions". Errors are ignored, because it is safe to trim the log without this
+ * file. If the file is missing and a reader needs trimmed entries, the reader has to continue after
+ * the snapshot.
+ */
+void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
+{
+	const int lock = store_lock(st, "lock", LOCK_EX);
+	char path[PATH_MAX], to[PATH_MAX];
+	struct paxos_base base;
+	int fd;
+
+	if (lock < 0)
+		return;
+	unlink(store_path(st, "new", path));
+	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+	if (fd < 0 || base_get(st->nl, st->name, paxosnl_sessions_next(t) - 1, &base) ||
+	    snapshot_write(fd, &base, t, NULL, NULL) || fsync(fd) ||
+	    rename(path, store_path(st, "sessions", to)))
+		unlink(path);
+	if (fd >= 0)
+		close(fd);
+	close(lock);
+}
+
+/*
+ * Install the node's snapshot in the kernel, so that the log continues after the snapshot's
+ * instance. Returns -EEXIST if the log has already reached that instance.
+ */
+int store_install(struct store *st, const struct snapshot *s)
+{
+	const struct timespec pause = { 0, 10000000 };
+	int tries = INSTALL_TRIES, rc = store_flush(st);
+
+	if (rc)
+		return rc;
+	while ((rc = base_put(st->nl, PAXOS_CMD_BASE_SET, st->name, s)) == -EAGAIN && --tries)
+		nanosleep(&pause, NULL);
+	return rc;
+}

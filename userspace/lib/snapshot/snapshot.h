@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Internal functions for snapshots, used by the library and by paxosctl. If a function of type int
+ * fails, it returns a negative errno. If the function takes a netlink handle (struct paxosnl) or a
+ * struct store, it also leaves an error text in the handle. The exception is store_find_sessions(),
+ * which may leave no text. See Documentation/snapshots.rst.
+ */
+#ifndef PAXOSNL_SNAPSHOT_H
+#define PAXOSNL_SNAPSHOT_H
+
+#include <limits.h>
+
+#include <linux/paxos_snapshot.h>
+
+#include "logic/session.h"
+
+#define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
+#define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
+#define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
+#define SNAPSHOT_HAS_STATE	1
+
+/**
+ * struct snapshot_trailer - the end of a snapshot; numbers are big-endian
+ * @base: the kernel's part
+ * @instance: last instance that the snapshot covers
+ * @state: length of the application's state in bytes
+ * @sessions: number of sessions
+ * @claims: number of claims for locks
+ * @horizon: a value can begin a session only if its sequence is above this number
+ * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
+ * @magic: SNAPSHOT_MAGIC
+ * @checksum: checksum of the index (see below), from its first byte up to this field
+ *
+ * A snapshot consists of a body and an index. The body contains the application's state, the
+ * sessions and the claims. The body is divided into blocks of SNAPSHOT_BLOCK bytes. The index
+ * contains a checksum for each block, and ends with this trailer.
+ */
+struct snapshot_trailer {
+	struct paxos_base base;
+	uint64_t instance;
+	uint64_t state;
+	uint64_t sessions;
+	uint64_t claims;
+	uint64_t horizon;
+	uint64_t flags;
+	char magic[8];
+	uint8_t checksum[SNAPSHOT_SUM];
+};
+
+/**
+ * struct snapshot - an open snapshot, whose index has been verified
+ * @fd: its file, -1 = none
+ * @index: the index, allocated
+ * @index_length: its length in bytes
+ * @base: the kernel's part, in @index
+ * @instance: as in the trailer
+ * @state: as in the trailer
+ * @sessions: as in the trailer
+ * @claims: as in the trailer
+ * @horizon: as in the trailer
+ * @has_state: the snapshot contains the state of an application
+ * @body: length of the body in bytes
+ * @blocks: number of blocks of the body
+ * @error: negative errno from reading or writing a block, 0 = none; -EBADMSG means damage
+ */
+struct snapshot {
+	int fd;
+	uint8_t *index;
+	size_t index_length;
+	const struct paxos_base *base;
+	uint64_t instance;
+	uint64_t state;
+	uint64_t sessions;
+	uint64_t claims;
+	uint64_t horizon;
+	bool has_state;
+	uint64_t body;
+	uint64_t blocks;
+	int error;
+};
+
+/* snapshot.c: one file */
+
+int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
+		   paxosnl_state_cb save, void *data);
+int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
+int snapshot_parse(struct snapshot *s);
+int snapshot_open(struct snapshot *s, int fd);
+void snapshot_close(struct snapshot *s);
+size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
+bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
+int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes);
+int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data);
+int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t);
+int snapshot_copy(struct snapshot *s, int to);
+
+/* base.c: requests to the kernel */
+
+/**
+ * struct transfer_key - the key for one transfer of a snapshot between two nodes
+ * @has_id: @id is valid; if false, base_derive_key() gets @id from the kernel
+ * @id: tells which of the group's keys is used to derive @bytes
+ * @nonces: two strings of random bytes; the snapshot's receiver makes one, and its sender makes the
+ *	other
+ * @bytes: the key
+ */
+struct transfer_key {
+	bool has_id;
+	uint32_t id;
+	uint8_t nonces[2][PAXOS_NONCES_LEN / 2];
+	uint8_t bytes[PAXOS_KEY_LEN];
+};
+
+int base_get(struct paxosnl *nl, const char *group, uint64_t instance, struct paxos_base *base);
+int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struct snapshot *s);
+int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key);
+
+/* directory.c: the directory of a node */
+
+/**
+ * struct store - the snapshots of a node
+ * @nl: a handle
+ * @name: name of the group
+ * @group: state of the group at the time of store_init(); its strings are not valid
+ * @dir: path of the directory
+ */
+struct store {
+	struct paxosnl *nl;
+	const char *name;
+	struct paxosnl_group group;
+	char dir[PATH_MAX - 32];
+};
+
+/*
+ * Does an application make the snapshots of this node? @s is the node's snapshot, and need not be
+ * open.
+ */
+static inline bool store_has_application(const struct store *st, const struct snapshot *s)
+{
+	return s->has_state || st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT;
+}
+
+/*
+ * Get the instance up to which the node's snapshot @s can replace the log, 0 = none. If the node
+ * has an application, a snapshot without the application's state replaces nothing.
+ */
+static inline uint64_t store_covered(const struct store *st, const struct snapshot *s)
+{
+	return s->has_state || !store_has_application(st, s) ? s->instance : 0;
+}
+
+int store_init(struct store *st, struct paxosnl *nl, const char *name);
+const char *store_path(const struct store *st, const char *file, char path[PATH_MAX]);
+int store_lock(struct store *st, const char *file, int how);
+int store_flush(struct store *st);
+int store_find(struct store *st, struct snapshot *s);
+int store_find_sessions(struct store *st, struct snapshot *s);
+void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
+int store_unreadable(struct store *st, const struct snapshot *s, int error);
+int store_commit(struct store *st, const char *file, const struct snapshot *s);
+int store_import(struct store *st, struct snapshot *s);
+int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state_cb save,
+	       void *data);
+int store_install(struct store *st, const struct snapshot *s);
+
+/* want.c: who waits for the state of an application */
+
+void store_ask_save(const struct store *st);
+bool store_save_is_asked(const struct store *st);
+bool store_save_is_overdue(const struct store *st);
+void store_note_application(const struct store *st);
+bool store_lacks_state(const struct store *st, const struct snapshot *s);
+
+/* reader.c: the log after a snapshot */
+
+int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,
+		paxosnl_delivery_cb cb, void *data);
+int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp);
+void reader_keep_sessions(struct store *st, uint64_t trim);
+
+#endif /* PAXOSNL_SNAPSHOT_H */

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Two files in the store say who waits for the state of an application. "wanted" tells the
+ * application that a member waits for a newer snapshot. "application" tells the helper that the
+ * node needs a state, even if the snapshot that showed this is gone. Errors are ignored, because
+ * the program that waits writes the file again.
+ */
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "snapshot.h"
+
+/* Times are in microseconds. A member that waits asks at least once a second. */
+#define ASK_GAP		5000000	/* a longer gap between two requests ends a wait */
+#define ASK_OVERDUE	5000000	/* a longer wait is a fault */
+
+/* The file "wanted": times of the first and the last request of a wait, see nl_now(). */
+struct wanted {
+	uint64_t first;
+	uint64_t last;
+};
+
+static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, file, path),
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const bool whole = fd >= 0 && read(fd, bytes, length) == (ssize_t)length;
+
+	if (fd >= 0)
+		close(fd);
+	return whole;
+}
+
+static void want_write(const struct store *st, const char *file, const void *bytes, size_t length)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, file, path),
+			    O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
+
+	if (fd < 0)
+		return;
+	snapshot_write_at(fd, bytes, length, 0);
+	close(fd);
+}
+
+static bool want_is_recent(const struct store *st, struct wanted *w)
+{
+	return want_read(st, "wanted", w, sizeof(*w)) && nl_now() - w->last < ASK_GAP;
+}
+
+/* Ask the node's application for a snapshot. The next snapshot ends the request. */
+void store_ask_save(const struct store *st)
+{
+	struct wanted w;
+
+	if (!want_is_recent(st, &w))
+		w.first = nl_now();
+	w.last = nl_now();
+	want_write(st, "wanted", &w, sizeof(w));
+}
+
+bool store_save_is_asked(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	return !access(store_path(st, "wanted", path), F_OK);
+}
+
+/* Does a member keep asking for a snapshot that no application saves? */
+bool store_save_is_overdue(const struct store *st)
+{
+	struct wanted w;
+
+	return want_is_recent(st, &w) && w.last - w.first >= ASK_OVERDUE;
+}
+
+/* The file contains the group's identity, because a later group may get the same directory. */
+static bool want_has_application(const struct store *st)
+{
+	uint8_t identity[sizeof(st->group.identity)];
+
+	return want_read(st, "application", identity, sizeof(identity)) &&
+	       !memcmp(identity, st->group.identity, sizeof(identity));
+}
+
+/* Record that the node needs snapshots with the state of an application. */
+void store_note_application(const struct store *st)
+{
+	if (!want_has_application(st))
+		want_write(st, "application", st->group.identity, sizeof(st->group.identity));
+}
+
+/* Does the node need a state that its snapshot @s lacks? @s need not be open. */
+bool store_lacks_state(const struct store *st, const struct snapshot *s)
+{
+	return !s->has_state && want_has_application(st);
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl leader run: run a candidate, which tries to make this node the leader when the group has
+ * none. The command runs until a signal ends it.
+ */
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "util/paxosctl.h"
+#include "util/resident.h"
+
+/* The default priority. A candidate with a lower priority waits longer before it tries to lead. */
+#define PRIORITY	PAXOSNL_PRIORITY_MAX
+
+/*
+ * A signal that arrives just before the process sleeps does not end the sleep. So wake up each
+ * second and check whether a signal has arrived.
+ */
+#define WAKE_MS	1000
+
+static const char * const standings[] = {
+	[PAXOSNL_IDLE] = "idle",
+	[PAXOSNL_FOLLOWING] = "follows",
+	[PAXOSNL_ASKING] = "asks",
+	[PAXOSNL_WAITING] = "waits",
+	[PAXOSNL_PREPARING] = "prepares",
+	[PAXOSNL_FINISHING] = "finishes",
+	[PAXOSNL_LEADING] = "leads",
+	[PAXOSNL_RESIGNED] = "resigned",
+};
+
+/**
+ * struct candidate - a run of "leader run"
+ * @ctl: the context
+ * @reported: at least one state was printed
+ * @led: this node has been the leader during this run
+ * @unwritten: the last line could not be written, and the error was printed
+ */
+struct candidate {
+	struct ctl *ctl;
+	bool reported;
+	bool led;
+	bool unwritten;
+};
+
+/*
+ * Writing the output fails if the disk is full, or if the program that reads the output has ended.
+ * The node must keep leading all the same, so only print the error, and print it once.
+ */
+static void candidate_flush(struct candidate *c)
+{
+	const char *why = ctl_unwritten(c->ctl);
+
+	if (why && !c->unwritten)
+		fail("cannot write events: %s", why);
+	c->unwritten = why;
+}
+
+static int candidate_cb(const struct paxosnl_standing *standing, void *data)
+{
+	struct candidate *c = data;
+	struct ctl *ctl = c->ctl;
+	struct print *p = &ctl->print;
+
+	c->reported = true;
+	if (standing->type == PAXOSNL_LEADING || standing->type == PAXOSNL_FINISHING)
+		c->led = true;
+	/*
+	 * When a candidate ends, the library reports PAXOSNL_RESIGNED even if the node never led.
+	 */
+	if (standing->type == PAXOSNL_RESIGNED && !c->led)
+		return 0;
+	event_begin(ctl, standing->type < ARRAY_SIZE(standings) ?
+		    standings[standing->type] : "unknown");
+	print_string(p, "group", NULL, standing->group);
+	if (standing->node) {
+		print_number(p, "node", "node", standing->node);
+		print_ballot(p, "ballot", "ballot", standing->ballot);
+	}
+	if (standing->first)
+		print_number(p, "first", "from instance", standing->first);
+	if (standing->open)
+		print_number(p, "open", "open instances", standing->open);
+	if (standing->ended)
+		print_string(p, "ended", "last lead ended:",
+			     paxosnl_grant_end_name(standing->ended));
+	if (standing->alarm)
+		print_text(p, "(voters report two values for one instance)");
+	print_end(p);
+	candidate_flush(c);
+	return 0;
+}
+
+/*
+ * The library reports only changes of the state, so it reports nothing for a node that cannot lead
+ * yet. Print that such a node is idle, and why.
+ */
+static void candidate_idle(struct candidate *c, const char *name)
+{
+	struct paxosnl_group group;
+	struct ctl *ctl = c->ctl;
+
+	c->reported = true;
+	if (ctl_open(ctl) || paxosnl_group_get(ctl->nl, name, &group))
+		return;
+	event_begin(ctl, standings[PAXOSNL_IDLE]);
+	print_string(&ctl->print, "group", NULL, name);
+	print_string(&ctl->print, "why", "this node cannot lead:", group.why);
+	print_end(&ctl->print);
+	candidate_flush(c);
+}
+
+static void candidate_expiry_cb(const struct paxosnl_claim *claim, const char *why, void *data)
+{
+	struct candidate *c = data;
+
+	if (!claim) {
+		fail("this node cannot let locks expire: %s", why);
+		return;
+	}
+	event_begin(c->ctl, "expires");
+	claim_print(&c->ctl->print, claim);
+	print_end(&c->ctl->print);
+	candidate_flush(c);
+}
+
+static int candidate_failed(const struct paxosnl_candidate *c,
+			    const char *group, int error)
+{
+	const char *text = paxosnl_candidate_error(c);
+
+	fail("group \"%s\": %s", group, *text ? text : strerror(-error));
+	return paxosnl_candidate_refused(c) ? EXIT_REFUSED : EXIT_USAGE;
+}
+
+static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
+			 const char *group)
+{
+	struct candidate candidate = { .ctl = ctl };
+	int rc;
+
+	ctl->print.oneline = true;
+	paxosnl_candidate_on_expiry(c, candidate_expiry_cb, &candidate);
+	stop_on_signals();
+	signal(SIGPIPE, SIG_IGN);
+	while (!stop_asked()) {
+		rc = paxosnl_candidate_run(c, WAKE_MS, candidate_cb, &candidate);
+		if (rc > 0)
+			return rc;
+		if (rc && rc != -EINTR)
+			return candidate_failed(c, group, rc);
+		if (!candidate.reported && !stop_asked())
+			candidate_idle(&candidate, group);
+	}
+	/* Tell the members, so that they elect another leader without waiting for a timeout. */
+	paxosnl_candidate_resign(c);
+	return EXIT_DONE;
+}
+
+int leader_run(struct ctl *ctl, int argc, char **argv)
+{
+	uint32_t priority = PRIORITY;
+	struct paxosnl_candidate *c;
+	struct arg args[] = {
+		{ "priority", ARG_U32, &priority, false, 1, PAXOSNL_PRIORITY_MAX },
+	};
+	const char *group;
+	int rc;
+
+	rc = args_group(&argc, &argv, &group);
+	if (!rc)
+		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+	if (rc)
+		return rc;
+	resident_lock_memory();
+	resident_avoid_oom_killer();
+	rc = paxosnl_candidate_open(&c, group, priority);
+	if (rc && !c)
+		return fail_open(rc);
+	if (rc)
+		rc = candidate_failed(c, group, rc);
+	else
+		rc = candidate_run(ctl, c, group);
+	paxosnl_candidate_close(c);
+	return rc;
+}

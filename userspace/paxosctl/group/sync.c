@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl group sync: change the groups on this host so that they match a file of "group add" and
+ * "member add" commands. The whole file is parsed first, so nothing is changed if any line is
+ * wrong.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "util/paxosctl.h"
+
+/**
+ * struct wanted - a group in the file
+ * @next: the next group
+ * @spec: arguments of its "group add" command
+ * @member: arguments of its "member add" commands, at index N - 1 for node N; the node id is 0 in
+ *	unused entries
+ * @timeout: for each of these members, the longest time in ms that its change may take
+ */
+struct wanted {
+	struct wanted *next;
+	struct group_spec spec;
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	uint32_t timeout[PAXOS_NODE_MAX];
+};
+
+/*
+ * Find the link that points to the group @name. If there is no such group, return the NULL link at
+ * the end of the list.
+ */
+static struct wanted **wanted_find(struct wanted **list, const char *name)
+{
+	while (*list && strcmp((*list)->spec.name, name))
+		list = &(*list)->next;
+	return list;
+}
+
+static int sync_read_group(struct wanted **list, int argc, char **argv)
+{
+	list = wanted_find(list, argc ? *argv : "");
+	if (*list)
+		return fail("group \"%s\" is added twice", *argv);
+	*list = calloc(1, sizeof(**list));
+	return *list ? group_parse(argc, argv, &(*list)->spec) : fail("out of memory");
+}
+
+static int sync_read_member(struct wanted **list, int argc, char **argv)
+{
+	struct paxosnl_member member;
+	struct wanted *w;
+	uint32_t timeout;
+	const int rc = member_parse(argc, argv, &member, &timeout);
+
+	if (rc)
+		return rc;
+	w = *wanted_find(list, member.group);
+	if (!w)
+		return fail("\"group add %s\" must come before its members", member.group);
+	if (w->member[member.node - 1].node || member.node == w->spec.group.node)
+		return fail("node %u is in group \"%s\" twice", member.node, member.group);
+	member.group = w->spec.name;
+	w->member[member.node - 1] = member;
+	w->timeout[member.node - 1] = timeout;
+	return EXIT_DONE;
+}
+
+static int sync_read_line(void *list, int argc, char **argv)
+{
+	if (argc > 1 && !strcmp(argv[0], "group") && !strcmp(argv[1], "add"))
+		return sync_read_group(list, argc - 2, argv + 2);
+	if (argc > 1 && !strcmp(argv[0], "member") && !strcmp(argv[1], "add"))
+		return sync_read_member(list, argc - 2, argv + 2);
+	return fail("unexpected command \"%s\": expected \"group add\" or \"member add\"", *argv);
+}
+
+/*
+ * Some settings cannot be changed while the group runs. Returns the name of such a setting if it
+ * differs between @want and @have, and NULL if none differs.
+ */
+static const char *sync_find_fixed(const struct paxosnl_group *want,
+				   const struct paxosnl_group *have)
+{
+	if (want->id != have->id)
+		return "id";
+	if (want->node != have->node)
+		return "node";
+	if (want->store != have->store ||
+	    (have->journal_file && strcmp(want->journal_file ? : "", have->journal_file)))
+		return "journal";
+	if (want->auth == PAXOS_AUTH_NONE && have->auth != PAXOS_AUTH_NONE)
+		return "auth";
+	if (want->window && want->window != have->window)
+		return "window";
+	if (want->window_bytes && want->window_bytes != have->window_bytes)
+		return "window-bytes";
+	if ((want->quorum_1 && want->quorum_1 != have->quorum_1) ||
+	    (want->quorum_2 && want->quorum_2 != have->quorum_2) ||
+	    (want->quorum_fast && want->quorum_fast != have->quorum_fast))
+		return "quorum";
+	/*
+	 * The option "fast" and the role cannot be changed before "group init". After "group init",
+	 * a log entry can change them.
+	 */
+	if (want->fast != have->fast && !have->has_identity)
+		return "fast";
+	if (want->role != have->role && !have->has_identity)
+		return "learner";
+	return want->manual_return != have->manual_return ? "manual-return" : NULL;
+}
+
+/* @have is the group that the handle has delivered last. */
+static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
+			 const struct paxosnl_group *have)
+{
+	const struct paxosnl_group *want = &spec->group;
+	const bool moves = !address_equal(&want->local, &have->local);
+	const struct paxosnl_group move = { .name = want->name, .local = want->local };
+	const char *fixed = sync_find_fixed(want, have);
+	struct paxosnl_group change = *want;
+	struct paxosnl_path marks = spec->path, dev = spec->path, path;
+	int rc = EXIT_DONE;
+
+	paxosnl_group_path(ctl->nl, &path);
+	if (!fixed && !moves && dev.has_dev && strcmp(dev.dev, path.dev))
+		fixed = "dev";
+	if (fixed) {
+		fail("cannot change \"%s\" of group \"%s\" while it runs", fixed, want->name);
+		return EXIT_REFUSED;
+	}
+	change.local.family = 0;
+	marks.has_dev = false;
+	dev.has_dscp = false;
+	dev.has_fwmark = false;
+	if (change.log_size || change.heartbeat || change.timeout_min || change.key ||
+	    change.trim_policy || marks.has_dscp || marks.has_fwmark)
+		rc = group_change(ctl, &change, &marks);
+	if (!rc && (have->moving || moves))
+		rc = group_change(ctl, &move, &dev);
+	return rc;
+}
+
+/*
+ * Add or change one member. @keep is typically set when this node has just started. With @keep, an
+ * existing member keeps its role. The member's address is handled as follows:
+ *
+ * - If this node is volatile, it has just learned the member's address from the running group. That
+ *   address is up to date, so do not change it.
+ * - If this node has a journal, it has read the member's address from the journal. The journal may
+ *   be older than the configuration file, so use the address from the configuration file.
+ */
+static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t timeout, bool keep,
+		       const struct paxosnl_group *group)
+{
+	struct paxosnl_member have;
+	int rc;
+
+	if (paxosnl_member_get(ctl->nl, want.group, want.node, &have)) {
+		have = want;
+		rc = member_put(ctl, &have, timeout);
+		if (rc || !keep || paxosnl_member_get(ctl->nl, want.group, want.node, &have))
+			return rc;
+	}
+	if (!address_equal(&have.address, &want.address) &&
+	    (!keep || group->store == PAXOS_STORE_JOURNAL) && paxosnl_member_set(ctl->nl, &want))
+		return fail_kernel(ctl->nl, "cannot set member %u of \"%s\"", want.node,
+				   want.group);
+	if (keep || have.role == want.role)
+		return EXIT_DONE;
+	if (!group->has_identity && member_remove(ctl, want.group, want.node, timeout))
+		return EXIT_REFUSED;
+	return member_put(ctl, &want, timeout);
+}
+
+static int sync_members(struct ctl *ctl, const struct wanted *w, uint32_t role, bool keep,
+			const struct paxosnl_group *group)
+{
+	const char *name = w->spec.name;
+	uint32_t i;
+	int rc;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		if (w->member[i].role != role)
+			continue;
+		rc = sync_member(ctl, w->member[i], w->timeout[i], keep, group);
+		if (rc)
+			return rc;
+		if (!keep && group->has_identity && role == PAXOS_ROLE_VOTER &&
+		    !voters_include(ctl, name, i + 1)) {
+			fail("node %u is no voter of \"%s\" yet: run this on a node that votes",
+			     i + 1, name);
+			return EXIT_REFUSED;
+		}
+	}
+	return EXIT_DONE;
+}
+
+static int sync_note_member(const struct paxosnl_member *member, void *data)
+{
+	*(uint64_t *)data |= 1ull << (member->node - 1);
+	return 0;
+}
+
+static int sync_remove_others(struct ctl *ctl, const struct wanted *w)
+{
+	uint64_t members = 0;
+	int rc = EXIT_DONE;
+	uint32_t i;
+
+	if (paxosnl_member_dump(ctl->nl, w->spec.name, sync_note_member, &members))
+		return fail_kernel(ctl->nl, "members of \"%s\"", w->spec.name);
+	for (i = 0; i < PAXOS_NODE_MAX && !rc; i++)
+		if (members >> i & 1 && !w->member[i].node)
+			rc = member_remove(ctl, w->spec.name, i + 1, CHANGE_TIMEOUT);
+	return rc;
+}
+
+/* Add new voters before removing old ones, so that the group does not shrink in between. */
+static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
+{
+	struct paxosnl_group *want = &w->spec.group, have;
+	int rc = EXIT_DONE;
+
+	if (paxosnl_group_get(ctl->nl, want->name, &have) == -ENOENT) {
+		/*
+		 * Leave the voters alone, because they may have changed after the file was written.
+		 */
+		keep = true;
+		rc = group_create(ctl, &w->spec);
+	}
+	rc = rc ? : group_wait(ctl, want->name, PAXOS_STATE_READING, &have);
+	if (!rc && keep && json_object_set_new(ctl->added, want->name, json_true()))
+		rc = fail("out of memory");
+	if (!rc && !keep)
+		rc = sync_settings(ctl, &w->spec, &have);
+	rc = rc ? : sync_members(ctl, w, PAXOS_ROLE_VOTER, keep, &have);
+	if (!rc && !keep && want->role != have.role)
+		rc = voters_change(ctl, want->name, want->node, want->role, CHANGE_TIMEOUT);
+	rc = rc ? : sync_members(ctl, w, PAXOS_ROLE_LEARNER, keep, &have);
+	return rc || keep ? rc : sync_remove_others(ctl, w);
+}
+
+/**
+ * group_sync - run "paxosctl group sync"
+ * @ctl: the context
+ * @argc: number of words after "sync"
+ * @argv: these words
+ *
+ * If the command fails for one group, it still handles the other groups.
+ *
+ * Return: the highest of the exit codes for all groups.
+ */
+int group_sync(struct ctl *ctl, int argc, char **argv)
+{
+	struct wanted *list = NULL, *w;
+	json_t *added = ctl->added;
+	bool keep = false, valid;
+	struct arg args[] = {
+		{ "keep", ARG_FLAG, &keep },
+	};
+	int rc, one;
+
+	rc = args_path(argc, argv, args, ARRAY_SIZE(args)) ? :
+	     batch_each(*argv, sync_read_line, &list, "no group was changed");
+	if (!rc && !list)
+		rc = fail("\"%s\" has no \"group add\"", *argv);
+	rc = rc ? : ctl_open(ctl);
+	valid = !rc;
+	ctl->added = json_object();
+	while ((w = list)) {
+		one = valid ? sync_group(ctl, w, keep) : rc;
+		rc = one > rc ? one : rc;
+		list = w->next;
+		explicit_bzero(w, sizeof(*w));
+		free(w);
+	}
+	json_decref(ctl->added);
+	ctl->added = added;
+	return rc;
+}

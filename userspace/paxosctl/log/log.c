@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl log: show and trim the log of a group. See also append.c, follow.c and outcome.c.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <linux/paxos_wire.h>
+
+#include "driver/reader.h"
+#include "util/paxosctl.h"
+
+#define BARRIER_TIMEOUT	10000u	/* milliseconds */
+
+static void log_print_change(struct print *p, const struct paxosnl_entry *entry)
+{
+	struct paxos_wire_change change;
+
+	if (entry->length < sizeof(change))
+		return;
+	memcpy(&change, entry->value, sizeof(change));
+	print_nodes(p, "voters", "voters", be64toh(change.options.voters));
+}
+
+static void log_print_request(struct print *p, const struct paxosnl_entry *entry)
+{
+	static const char * const verbs[] = {
+		"invalid", "acquire", "try", "renew", "release", "expire",
+	};
+	struct claim claim;
+	const enum claim_verb verb = claim_decode(&claim, entry->value, entry->length);
+
+	print_string(p, "request", NULL, verbs[verb]);
+	if (verb)
+		claim_print(p, &claim.shown);
+}
+
+static void log_print_value(struct print *p, const struct paxosnl_entry *value)
+{
+	char *topic = value->topic ? escape(value->topic, strlen(value->topic)) : NULL;
+
+	print_string(p, "topic", NULL, p->json ? value->topic : topic);
+	print_number(p, "length", NULL, value->length);
+	print_value(p, "value", NULL, value->value, value->length);
+	free(topic);
+}
+
+void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
+{
+	char topic[PAXOSNL_NAME_MAX + 1];
+	struct print *p = &ctl->print;
+	struct paxosnl_entry value;
+
+	print_begin(p);
+	print_number(p, "instance", NULL, entry->instance);
+	print_hex64(p, "hash", "hash", entry->hash);
+	print_hex64(p, "client", "client", entry->client);
+	print_number(p, "sequence", "sequence", entry->sequence);
+	if (p->json || ctl->statistics)
+		print_hex64(p, "digest", "digest", entry->digest);
+	print_string(p, "kind", NULL, paxosnl_kind_name(entry->kind));
+	if (entry_has_topic(entry, PAXOSNL_ALL_TOPICS, &value, topic)) {
+		log_print_value(p, &value);
+	} else if (entry->kind == PAXOS_KIND_LOCK) {
+		log_print_request(p, entry);
+	} else if (entry->kind == PAXOS_KIND_MEMBERSHIP) {
+		log_print_change(p, entry);
+	} else if (entry->kind == PAXOS_KIND_EXPIRE) {
+		print_number(p, "sessions", "sessions",
+			     entry->length / sizeof(struct session_name));
+	}
+	print_end(p);
+}
+
+/**
+ * struct log_show - a run of "log show"
+ * @ctl: the context
+ * @explicit: the user gave "from" or "to"
+ * @next: the next instance expected, 0 before the first entry
+ * @hole: instances were trimmed while the log was read
+ * @shown: at least one entry or one error was printed
+ */
+struct log_show {
+	struct ctl *ctl;
+	bool explicit;
+	uint64_t next;
+	bool hole;
+	bool shown;
+};
+
+static int log_show_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct log_show *show = data;
+
+	if (entry->trimmed && !show->next) {
+		if (show->explicit) {
+			show->shown = true;
+			fail("instances up to %" PRIu64 " are trimmed on this node",
+			     entry->trimmed);
+		}
+	} else if (entry->trimmed && entry->trimmed >= show->next) {
+		fail("instances %" PRIu64 " to %" PRIu64 " were trimmed while the log was read",
+		     show->next, entry->trimmed);
+		show->hole = true;
+	}
+	if (entry->trimmed)
+		show->next = entry->trimmed + 1;
+	if (!entry->instance)
+		return 0;
+	show->next = entry->instance + 1;
+	show->shown = true;
+	log_print(show->ctl, entry);
+	return 0;
+}
+
+/*
+ * Called if there is no entry to show. An empty output would look like a fault, so say where the
+ * log ends.
+ */
+static void log_note_end(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, name, &group))
+		return;
+	if (group.prefix)
+		note(ctl, "nothing to show: \"%s\" is decided up to instance %" PRIu64 " on this node",
+		     name, group.prefix);
+	else
+		note(ctl, "the log of \"%s\" is empty on this node", name);
+}
+
+static int log_show(struct ctl *ctl, int argc, char **argv)
+{
+	struct log_show show = { .ctl = ctl };
+	uint64_t from = 1, to = 0;
+	const char *group;
+	struct arg args[] = {
+		{ "from", ARG_U64, &from, false, 1, UINT64_MAX },
+		{ "to", ARG_U64, &to, false, 1, UINT64_MAX },
+	};
+	int rc;
+
+	rc = args_group(&argc, &argv, &group);
+	if (!rc)
+		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+	if (!rc && to && to < from)
+		rc = fail("invalid range: \"to %" PRIu64 "\" is below \"from %" PRIu64 "\"",
+			  to, from);
+	if (!rc)
+		rc = ctl_open(ctl);
+	if (rc)
+		return rc;
+	show.explicit = args[0].seen || args[1].seen;
+	print_list_begin(&ctl->print);
+	if (paxosnl_entry_dump(ctl->nl, group, from, to, log_show_cb, &show))
+		rc = fail_kernel(ctl->nl, "log of \"%s\"", group);
+	else if (show.hole)
+		rc = EXIT_REFUSED;
+	else if (!show.shown)
+		log_note_end(ctl, group);
+	print_list_end(&ctl->print);
+	return rc;
+}
+
+static int log_trim(struct ctl *ctl, int argc, char **argv)
+{
+	const char *group;
+	bool force = false;
+	uint64_t to = 0;
+	struct arg args[] = {
+		{ "to", ARG_U64, &to, true, 1, UINT64_MAX },
+		{ "force", ARG_FLAG, &force },
+	};
+	int rc;
+
+	rc = ctl_begin(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
+	if (rc)
+		return rc;
+	rc = snapshot_cover(ctl, group, to);
+	if (rc && !force)
+		return rc;
+	if (paxosnl_group_trim(ctl->nl, group, to, force))
+		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"",
+				   group);
+	return EXIT_DONE;
+}
+
+static int log_barrier(struct ctl *ctl, int argc, char **argv)
+{
+	uint32_t timeout = BARRIER_TIMEOUT;
+	uint64_t instance = 0;
+	const char *group;
+	struct arg args[] = {
+		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+	};
+	int rc;
+
+	rc = ctl_begin(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
+	if (rc)
+		return rc;
+	rc = paxosnl_barrier(ctl->nl, group, timeout, &instance);
+	if (rc == -ETIME) {
+		fail("no answer to the barrier of \"%s\" within %u ms: there is no leader (start one with \"paxosctl leader run %s\"), or it reaches no quorum (see \"paxosctl group show\")",
+		     group, timeout, group);
+		return EXIT_UNKNOWN;
+	}
+	if (rc)
+		return fail_kernel(ctl->nl, "log of \"%s\"", group);
+	print_list_begin(&ctl->print);
+	print_begin(&ctl->print);
+	print_number(&ctl->print, "instance", "instance", instance);
+	if (!instance)
+		print_text(&ctl->print, "(nothing was decided before)");
+	print_end(&ctl->print);
+	print_list_end(&ctl->print);
+	return EXIT_DONE;
+}
+
+static const struct command commands[] = {
+	{ "show", log_show, "show GROUP [ from N ] [ to N ]" },
+	{ "follow", log_follow,
+	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ once ]\n"
+	  "                           [ state FILE ] [ numbered ]" },
+	{ "append", log_append,
+	  "append GROUP [ topic NAME ] [ state FILE ] [ timeout MS ] -\n"
+	  "       Append each line of standard input to the log exactly once." },
+	{ "outcome", log_outcome,
+	  "outcome GROUP client HEX sequence N [ close ] [ timeout MS ]" },
+	{ "barrier", log_barrier, "barrier GROUP [ timeout MS ]" },
+	{ "trim", log_trim, "trim GROUP to N [ force ]" },
+};
+
+int do_log(struct ctl *ctl, int argc, char **argv)
+{
+	return ctl_command(ctl, "log", commands, ARRAY_SIZE(commands), argc,
+			   argv);
+}

@@ -1,0 +1,366 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl snapshot: save, show, read and install the snapshot of a node. For "snapshot run" see
+ * helper.c.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "snapshot/snapshot.h"
+#include "util/paxosctl.h"
+
+/*
+ * Print the error, and return its exit code. The errors in the return statement give EXIT_REFUSED
+ * even if they come from the library and not from the kernel.
+ */
+static int snapshot_fail(struct store *st, int error, const char *verb)
+{
+	const int rc = fail_kernel(st->nl, "cannot %s a snapshot of \"%s\"", verb, st->name);
+
+	return error == -ENODATA || error == -EEXIST || error == -EBUSY || error == -ERANGE ||
+	       error == -EBADMSG ? EXIT_REFUSED : rc;
+}
+
+static int snapshot_begin(struct ctl *ctl, int argc, char **argv, struct arg *args, size_t count,
+			  struct store *st)
+{
+	const char *name;
+	const int rc = ctl_begin(ctl, argc, argv, &name, args, count);
+
+	if (!rc && store_init(st, ctl->nl, name))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	return rc;
+}
+
+/* Open the snapshot of the node, and check all of it. Returns an exit code. */
+static int snapshot_own(struct store *st, struct snapshot *s, const char *verb)
+{
+	int rc = store_find(st, s);
+
+	if (!rc) {
+		rc = snapshot_copy(s, -1);
+		rc = rc ? store_unreadable(st, s, rc) : 0;
+	}
+	return rc ? snapshot_fail(st, rc, verb) : EXIT_DONE;
+}
+
+/* Open the snapshot file at @path, and check all of it. Returns an exit code. */
+static int snapshot_other(const char *path, struct snapshot *s)
+{
+	const int fd = open(path, O_RDONLY | O_CLOEXEC);
+	const int rc = fd < 0 ? -errno : snapshot_open(s, fd) ? : snapshot_copy(s, -1);
+
+	if (rc != -EBADMSG)
+		return rc ? fail("cannot read \"%s\": %s", path, strerror(-rc)) : EXIT_DONE;
+	fail("\"%s\" is damaged, or is no snapshot of this version", path);
+	return EXIT_REFUSED;
+}
+
+static uint64_t snapshot_voters(const struct paxos_base_change *change, uint64_t otherwise)
+{
+	struct paxos_wire_change w;
+
+	memcpy(&w, change->bytes, sizeof(w));
+	return be64toh(change->instance ? w.options.voters : otherwise);
+}
+
+static void snapshot_print(struct print *p, const char *path, const struct snapshot *s)
+{
+	const struct paxos_base *base = s->base;
+
+	print_list_begin(p);
+	print_begin(p);
+	print_string(p, "file", NULL, path);
+	print_number(p, "id", "id", be32toh(base->group));
+	print_number(p, "instance", "instance", s->instance);
+	print_hex64(p, "hash", "hash", be64toh(base->hash));
+	print_break(p);
+	print_number(p, "sessions", "sessions", s->sessions);
+	print_number(p, "horizon", ", horizon", s->horizon);
+	if (s->has_state)
+		print_number(p, "state", ", bytes of the application", s->state);
+	print_break(p);
+	print_nodes(p, "voters", "voters",
+		    snapshot_voters(&base->change[PAXOS_BASE_IN_FORCE], base->options.voters));
+	print_nodes(p, "next-voters", ", next voters",
+		    snapshot_voters(&base->change[PAXOS_BASE_PENDING], 0));
+	print_end(p);
+	print_list_end(p);
+}
+
+static int snapshot_show(struct ctl *ctl, int argc, char **argv)
+{
+	const bool file = argc == 2 && !strcmp(*argv, "file");
+	struct snapshot s = { .fd = -1 };
+	char path[PATH_MAX];
+	struct store st;
+	int rc;
+
+	rc = file ? snapshot_other(argv[1], &s) :
+		    snapshot_begin(ctl, argc, argv, NULL, 0, &st) ? : snapshot_own(&st, &s, "show");
+	if (!rc)
+		snapshot_print(&ctl->print, file ? argv[1] : store_path(&st, "snapshot", path), &s);
+	snapshot_close(&s);
+	return rc;
+}
+
+/**
+ * struct copy - progress in copying an application's state from or to a file
+ * @file: the file
+ * @size: for "snapshot save", the number of bytes that the state must have
+ * @done: bytes that were copied
+ */
+struct copy {
+	FILE *file;
+	uint64_t size;
+	uint64_t done;
+};
+
+static int snapshot_pass(struct copy *c, FILE *from, FILE *to)
+{
+	char bytes[65536];
+	size_t n;
+
+	for (; (n = fread(bytes, 1, sizeof(bytes), from)); c->done += n)
+		if (fwrite(bytes, 1, n, to) < n)
+			return -1;
+	return ferror(from);
+}
+
+static int snapshot_from_cb(FILE *from, void *to)
+{
+	return snapshot_pass(&(struct copy){ to }, from, to);
+}
+
+static int snapshot_to_cb(FILE *to, void *data)
+{
+	struct copy *c = data;
+
+	return snapshot_pass(c, c->file, to) || c->done != c->size;
+}
+
+/*
+ * Open the file with the application's state. If the file is a pipe, the user must give the size.
+ * The reader of a pipe sees a normal end of file even if the writer has failed. So only the size
+ * shows that the state is complete.
+ */
+static int snapshot_open_state(struct copy *c, const char *path, bool has_size)
+{
+	struct stat file;
+
+	c->file = fopen(path, "re");
+	if (!c->file || fstat(fileno(c->file), &file))
+		return fail("cannot open \"%s\": %s", path, strerror(errno));
+	if (!has_size && !S_ISREG(file.st_mode))
+		return fail("\"%s\" is no regular file, so add \"size BYTES\"", path);
+	if (!has_size)
+		c->size = (uint64_t)file.st_size;
+	return EXIT_DONE;
+}
+
+static int snapshot_read(struct ctl *ctl, int argc, char **argv)
+{
+	struct snapshot s = { .fd = -1 };
+	uint64_t instance = 0;
+	struct arg args[] = {
+		{ "instance", ARG_U64, &instance, false, 1, UINT64_MAX },
+	};
+	struct store st;
+	int rc;
+
+	if (ctl->print.json)
+		return fail("\"read\" prints no JSON, leave out -j");
+	rc = snapshot_begin(ctl, argc, argv, args, ARRAY_SIZE(args), &st) ? :
+	     snapshot_own(&st, &s, "read");
+	if (!rc && (!s.has_state || (instance && instance != s.instance))) {
+		fail("the snapshot of \"%s\" is of instance %" PRIu64 "%s", st.name, s.instance,
+		     s.has_state ? "" : ", and has only sessions");
+		rc = EXIT_REFUSED;
+	}
+	if (!rc && snapshot_read_state(&s, snapshot_from_cb, ctl->print.file))
+		rc = fail("cannot copy the snapshot of \"%s\": %s", st.name, strerror(errno));
+	snapshot_close(&s);
+	return rc;
+}
+
+/*
+ * Called for "force" if the log was trimmed and no snapshot has the sessions of the trimmed
+ * entries. Saves a snapshot with an empty table of sessions.
+ */
+static int snapshot_forget(struct store *st, uint64_t instance, struct copy *state)
+{
+	struct paxosnl_sessions *table;
+	int rc = paxosnl_sessions_open(&table, 1);
+
+	if (rc)
+		return rc;
+	sessions_reset(table, instance, session_floor(instance));
+	rc = store_save(st, table, state->file ? snapshot_to_cb : NULL, state);
+	paxosnl_sessions_close(table);
+	return rc;
+}
+
+static int snapshot_make(struct store *st, uint64_t instance, struct copy *state, bool force)
+{
+	int rc = paxosnl_snapshot_save(st->nl, st->name, instance,
+				       state->file ? snapshot_to_cb : NULL, state);
+
+	if (rc == -ENODATA && force)
+		rc = snapshot_forget(st, instance, state);
+	if (rc == -ECANCELED)
+		return fail("nothing is saved: got %" PRIu64 " bytes instead of %" PRIu64,
+			    state->done, state->size);
+	return rc ? snapshot_fail(st, rc, "save") : EXIT_DONE;
+}
+
+static int snapshot_save(struct ctl *ctl, int argc, char **argv)
+{
+	struct copy state = { .file = NULL };
+	char path[PATH_MAX] = "";
+	uint64_t instance = 0;
+	bool force = false;
+	struct arg args[] = {
+		{ "size", ARG_U64, &state.size, false, 0, UINT64_MAX },
+		{ "instance", ARG_U64, &instance, false, 1, UINT64_MAX },
+		{ "file", ARG_PATH, path },
+		{ "force", ARG_FLAG, &force },
+	};
+	struct store st;
+	int rc;
+
+	rc = snapshot_begin(ctl, argc, argv, args, ARRAY_SIZE(args), &st);
+	if (rc)
+		return rc;
+	if (*path && !instance)
+		return fail("\"file\" needs \"instance\": the last one that this state has applied");
+	if (!*path && args[0].seen)
+		return fail("\"size\" needs \"file\"");
+	if (*path)
+		rc = snapshot_open_state(&state, path, args[0].seen);
+	rc = rc ? : snapshot_make(&st, instance ? : st.group.prefix, &state, force);
+	if (state.file)
+		fclose(state.file);
+	return rc;
+}
+
+static int snapshot_install(struct ctl *ctl, int argc, char **argv)
+{
+	struct snapshot s = { .fd = -1 };
+	char path[PATH_MAX] = "";
+	struct arg args[] = {
+		{ "file", ARG_PATH, path },
+	};
+	int rc, error = 0;
+	struct store st;
+
+	rc = snapshot_begin(ctl, argc, argv, args, ARRAY_SIZE(args), &st) ? :
+	     *path ? snapshot_other(path, &s) : snapshot_own(&st, &s, "install");
+	if (!rc && *path)
+		error = store_import(&st, &s);
+	if (error == -EEXIST)
+		note(ctl, "to restore an older backup, first move %s away", st.dir);
+	if (!rc && !error) {
+		error = store_install(&st, &s);
+		if (error == -EEXIST) {
+			note(ctl, "the log of \"%s\" has reached instance %" PRIu64 " already",
+			     st.name, s.instance);
+			error = 0;
+		}
+	}
+	snapshot_close(&s);
+	return error ? snapshot_fail(&st, error, "install") : rc;
+}
+
+/**
+ * snapshot_cover - before a trim, make sure that the node's snapshot covers the instances to trim
+ * @ctl: the context
+ * @name: name of the group
+ * @to: last instance to trim
+ *
+ * Return: an exit code. Instances that are trimmed already need no snapshot.
+ */
+int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
+{
+	struct snapshot s;
+	struct store st;
+	bool covered;
+	int rc;
+
+	if (store_init(&st, ctl->nl, name))
+		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
+	/*
+	 * No snapshot can cover an instance that is not decided yet. The kernel also refuses to
+	 * trim such an instance, but do not rely on that. If @to were decided between this check
+	 * and the trim, the kernel would trim @to without a snapshot.
+	 */
+	if (to > st.group.prefix) {
+		fail("cannot trim the log of \"%s\": the last decided instance is lower: instance %"
+		     PRIu64, name, st.group.prefix);
+		return EXIT_REFUSED;
+	}
+	if (to <= st.group.trim)
+		return EXIT_DONE;
+	store_find(&st, &s);
+	covered = store_covered(&st, &s) >= to;
+	if (to < s.instance)
+		reader_keep_sessions(&st, to);
+	snapshot_close(&s);
+	if (!covered && st.group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT) {
+		fail("no snapshot of \"%s\" covers instance %" PRIu64, name, to);
+		return EXIT_REFUSED;
+	}
+	rc = covered ? -EEXIST : paxosnl_snapshot_save(ctl->nl, name, to, NULL, NULL);
+	/* Another program has saved the snapshot, and may not have flushed the directory yet. */
+	if (rc == -EEXIST)
+		rc = store_flush(&st) ? -EIO : 0;
+	return rc ? snapshot_fail(&st, rc, "save") : EXIT_DONE;
+}
+
+/**
+ * snapshot_is_missing - check whether this node lacks a snapshot for its trimmed instances
+ * @ctl: the context
+ * @name: name of the group
+ *
+ * A group with the trim policy "manual" is not checked.
+ *
+ * Return: true if the snapshot is missing; false if it is not missing, or if the check fails.
+ */
+bool snapshot_is_missing(struct ctl *ctl, const char *name)
+{
+	struct snapshot s;
+	struct store st;
+	bool missing;
+	int rc;
+
+	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
+		return false;
+	rc = store_find(&st, &s);
+	missing = (!rc || rc == -ENODATA) &&
+		  (store_lacks_state(&st, &s) ? 0 : store_covered(&st, &s)) < st.group.trim;
+	snapshot_close(&s);
+	return missing;
+}
+
+static const struct command commands[] = {
+	{ "show", snapshot_show, "show { GROUP | file PATH }" },
+	{ "save", snapshot_save,
+	  "save GROUP [ instance N [ file PATH [ size BYTES ] ] ] [ force ]\n"
+	  "       PATH contains the state of an application that has just applied instance N." },
+	{ "read", snapshot_read,
+	  "read GROUP [ instance N ]\n"
+	  "       Print the application state that is stored in the snapshot." },
+	{ "install", snapshot_install, "install GROUP [ file PATH ]" },
+	{ "run", helper_run,
+	  "run GROUP [ idle MS ] [ share PERCENT ]\n"
+	  "       Trim the log according to the trim policy, exchange snapshots with the members,\n"
+	  "       and end idle sessions." },
+};
+
+int do_snapshot(struct ctl *ctl, int argc, char **argv)
+{
+	return ctl_command(ctl, "snapshot", commands, ARRAY_SIZE(commands), argc, argv);
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The transfer of a snapshot between the helpers of two nodes, over TCP. Functions return a
+ * negative errno if they fail. Documentation/snapshots.rst defines the messages. All numbers in the
+ * messages are big-endian.
+ */
+#ifndef PAXOSCTL_TRANSFER_H
+#define PAXOSCTL_TRANSFER_H
+
+#include <sys/socket.h>
+
+#include "snapshot/snapshot.h"
+#include "util/paxosctl.h"
+
+/* The first message of the receiver. */
+struct transfer_hello {
+	char magic[8];
+	uint32_t group;
+	uint32_t key_id;
+	uint8_t nonce[PAXOS_NONCES_LEN / 2];
+};
+
+/**
+ * struct transfer - one end of a connection
+ * @fd: the socket
+ * @source: this end is the source, which sends the snapshot; the other end is the receiver
+ * @needs_state: the receiver takes only a snapshot with an application's state, even if its present
+ *	snapshot and its trim policy do not demand one
+ * @key: key for the authentication tags of messages
+ * @messages: number of messages so far, in both directions
+ * @received: total size in bytes of the blocks that came over this connection
+ * @pause: called after each request for blocks. Its argument is the time that the blocks took, in
+ *	microseconds. The function may sleep. It returns true to abort the transfer.
+ * @data: passed to @pause
+ */
+struct transfer {
+	int fd;
+	bool source;
+	bool needs_state;
+	struct transfer_key key;
+	uint64_t messages;
+	uint64_t received;
+	bool (*pause)(uint64_t took, void *data);
+	void *data;
+};
+
+/* transfer.c */
+
+int transfer_read(struct transfer *t, void *bytes, size_t length);
+/* This signal ends a server process, unless transfer_serve() has already got a valid hello. */
+#define TRANSFER_EVICT	SIGUSR1
+
+int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
+int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+
+/* tcp.c */
+
+int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to);
+int tcp_listen(const char *group);
+
+#endif /* PAXOSCTL_TRANSFER_H */
