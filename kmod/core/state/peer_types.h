@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The state of a member. */
+#ifndef _PAXOS_CORE_PEER_TYPES_H
+#define _PAXOS_CORE_PEER_TYPES_H
+
+#include "membership.h"
+#include "wire/replay.h"
+#include "wire/wire.h"
+
+/*
+ * A voter that has lost its state has to wait before the leader lets it vote again. If the voter
+ * keeps losing its state, the waiting time doubles with each loss, but at most this many times.
+ */
+#define PAXOS_REPLACEMENTS_MAX	5
+
+/*
+ * The waiting time doubles only if the voter loses its state again soon after it got its vote back.
+ * "Soon" means within this many ms.
+ */
+#define PAXOS_REPLACED_MS	600000
+
+#define PAXOS_TWINS		4	/* alarm when &paxos_peer.twins reaches this count */
+
+/* A flow waits for the answers to at most this many probes. */
+#define PAXOS_FLOW_MARKS	8
+
+/**
+ * struct paxos_mark - a probe whose answer is awaited, see flow.c
+ * @number: low bits of the heartbeat's number or of the HELLO's nonce
+ * @sent: &paxos_flow.sent when the probe was sent
+ * @at: low bits of that time
+ * @type: PAXOS_WIRE_HEARTBEAT or PAXOS_WIRE_HELLO
+ * @limited: at least half of the window was in use, so the window may grow
+ * @unused: less than a quarter of the window was in use
+ * @light: so little was in flight that the window could not have been smaller
+ * @first: nothing was sent for a while before the bytes that this probe covers
+ * @outdated: the window has shrunk since, so the probe's delay says nothing about the new window
+ */
+struct paxos_mark {
+	u32 number;
+	u32 sent;
+	u16 at;
+	u8 type;
+	bool limited : 1;
+	bool unused : 1;
+	bool light : 1;
+	bool first : 1;
+	bool outdated : 1;
+};
+
+/**
+ * struct paxos_flow - congestion control for the values that go to one member, see flow.c
+ * @window: limit on the bytes in flight, 0 = the flow has not been used
+ * @threshold: slow start ends when @window reaches this size
+ * @sent: bytes sent so far; this count wraps, as do @marked and @acked
+ * @marked: @sent at the last probe
+ * @acked: @sent at the last probe that was answered or given up
+ * @room: bytes that this step may still send; valid if the member is in &paxos_flows.measured
+ * @credit: bytes that pacing allows
+ * @local: limit on the datagrams that this host still holds
+ * @lowest: fewest datagrams that this host held since @local_at
+ * @srtt: smoothed round-trip time in 1/8 ms
+ * @rttvar: four times its mean deviation, in ms
+ * @delay: time in ms that the last answered probe spent in queues
+ * @base: lowest recent round-trip time in ms
+ * @next_base: lowest round-trip time since @base_at
+ * @new_base: lowest round-trip time since @late_at, 0 = the last probe was not both light and late
+ * @rounds: rounds in which @window has grown since it last shrank
+ * @timeouts: timeouts since the last answer
+ * @delays: probes in a row that were delayed, at most 2
+ * @n_marks: number of probes in @mark
+ * @sampled: a round trip has been measured
+ * @rested: the flow was idle before the bytes after @marked
+ * @local_binds: @local is the limit that determines @room
+ * @held: @local has stopped the last step that sent values
+ * @sent_at: time when @sent last rose
+ * @sampled_at: time of the last measured round trip
+ * @acked_at: time when an answer last raised @acked
+ * @unmarked_at: time when the first byte after @marked was sent
+ * @paced_at: time when @credit was last refilled
+ * @grown_at: start of the present round
+ * @calm_ms: signs of loss in this time after @shrunk_at belong to losses that are dealt with
+ * @shrunk_at: time when @window last shrank, or when an outage ended
+ * @base_at: time when @next_base was last reset
+ * @local_at: time when @lowest was last reset
+ * @late_at: time of the first answer in a row of late answers to light probes
+ * @mark: the probes, oldest first
+ */
+struct paxos_flow {
+	u32 window;
+	u32 threshold;
+	u32 sent;
+	u32 marked;
+	u32 acked;
+	int room;
+	int credit;
+	u32 local;
+	u32 lowest;
+	u32 srtt;
+	u32 rttvar;
+	u32 delay;
+	u16 base;
+	u16 next_base;
+	u16 new_base;
+	u16 rounds;
+	u8 timeouts;
+	u8 delays;
+	u8 n_marks;
+	bool sampled;
+	bool rested;
+	bool local_binds;
+	bool held;
+	u32 sent_at;
+	u32 sampled_at;
+	u32 acked_at;
+	u32 unmarked_at;
+	u32 paced_at;
+	u32 grown_at;
+	u32 calm_ms;
+	u32 shrunk_at;
+	u32 base_at;
+	u32 local_at;
+	u32 late_at;
+	struct paxos_mark mark[PAXOS_FLOW_MARKS];
+};
+
+/**
+ * struct paxos_flows - sets of members, by the state of their flows
+ * @queued: for each node id - 1, the datagrams to that node that this host still holds; NULL = not
+ *	known. Valid during a step, and changes without the group's lock.
+ * @measured: &paxos_flow.room was computed in this step
+ * @closed: those of @measured that have no room left
+ * @unmarked: the flow may need a probe at the end of this step
+ * @waiting: values wait for room in the flow or in the outbox
+ */
+struct paxos_flows {
+	const u32 *queued;
+	u64 measured;
+	u64 closed;
+	u64 unmarked;
+	u64 waiting;
+};
+
+/**
+ * struct paxos_stream - what this leader has sent to one member, see stream.c
+ * @told: all instances up to this one are announced or skipped; the leader skips an instance if it
+ *	has not counted a quorum of votes for it. The other fields are only for voters.
+ * @next: instance of the next ACCEPT
+ * @batch: first instance of the last ACCEPT, whose fragments may still wait
+ * @expected: instance of the voter's next answer, if nothing is lost
+ * @waits_for: the stream rests until the voter's decided prefix reaches this instance, 0 = it runs
+ * @repeat: next instance to repeat; valid if the voter is in &paxos_streams.repeats
+ * @repeat_end: one above the last instance to repeat
+ * @gap: first instance whose answer was overtaken; valid if the voter is in &paxos_streams.gaps
+ * @gap_end: one above the last such instance
+ * @missing: number of such answers that have not come since
+ * @gap_at: time when they count as lost
+ */
+struct paxos_stream {
+	u64 told;
+	u64 next;
+	u64 batch;
+	u64 expected;
+	u64 waits_for;
+	u64 repeat;
+	u64 repeat_end;
+	u64 gap;
+	u64 gap_end;
+	u64 missing;
+	u64 gap_at;
+};
+
+/**
+ * struct paxos_peer - a configured member, as its latest HELLO describes it
+ * @present: the member is configured
+ * @heard: this node has accepted at least one of the member's HELLOs as new, see below
+ * @role: enum paxos_role
+ * @state: enum paxos_state
+ * @boot: how often the member started with its incarnation
+ * @differs: error text about the first option in which the member differs from this node, NULL = no
+ *	option differs
+ * @prefix: its decided prefix
+ * @saved: instance up to which its journal contains the chosen values; valid if @journal is set
+ * @trim: its trim point
+ * @follows: ballot of the leader that it follows, 0 = none
+ * @named: if the member reports a ballot above &paxos_core.highest_seen, this field stores the
+ *	last such ballot for the plausibility check; 0 = none
+ * @second: @spent counts the bytes of one second. This field identifies that second; its value is
+ *	&paxos_core.now / 1000.
+ * @spent: bytes that this node sent in that second to answer requests of the member
+ * @heard_at: time when this node last accepted one of the member's HELLOs as new
+ * @answered_at: time of its last answer to a HELLO of this node, 0 = never
+ * @proved: a HELLO of the member counts as an answer only if it echoes a nonce above this one. Each
+ *	answer raises @proved at least to the echoed nonce, so a replay of that answer does not
+ *	count.
+ * @greeted_at: time of its last HELLO, even if that HELLO may have been a replay, 0 = never
+ * @hears: members whose HELLOs it receives, bit node - 1 for each
+ * @changed_at: time when this node first learned of the member's present incarnation
+ * @replaced_at: time when it last got its vote back after it had lost its state, 0 = never
+ * @replacements: how many times it has got its vote back after losing its state. The count starts
+ *	anew after a pause of PAXOS_REPLACED_MS.
+ * @lag: at the member's last HELLO, its decided prefix was this many instances below the decided
+ *	prefix of this node
+ * @above: distance from its decided prefix to the highest instance in which it may have a value
+ * @logged: true if @place comes from a change in the log, false if this node's operator set @place
+ * @leaves: 0 unless a change has removed the member. A removed member still has to learn the log up
+ *	to this instance. This node forgets the member when the member has done so, or when the
+ *	member's HELLOs have stopped. U64_MAX = forget the member only when its HELLOs have stopped.
+ * @leaves_at: time when it was removed
+ * @version: version of the membership that it uses
+ * @newest: id of the newest key that the member accepts, as of its last HELLO
+ * @sends: id of the key that authenticated the member's last HELLO
+ * @replay: sequence numbers of the datagrams received from it; unused with "auth none", because one
+ *	forged high number would make this node drop all genuine datagrams
+ * @manual: if the member loses its state, the leader must not automatically let it vote again
+ * @journal: it has a journal
+ * @silenced: it does not vote, either because it is on a hold that does not end by itself, or
+ *	because its disk hangs
+ * @twins: if two hosts use the member's node id, its HELLOs alternate between two incarnations.
+ *	This field counts how many times in a row the incarnation has quickly switched back.
+ * @place: its address
+ * @incarnation: its present incarnation
+ * @before: its incarnation before @incarnation
+ * @identity: the group's identity as the member knows it, 0 = none
+ * @flow: congestion control for values to it
+ * @stream: ACCEPTs and announcements to it; valid while this node leads
+ *
+ * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
+ * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
+ * proves that the answer is new. After that, this node also accepts HELLOs without an echo as new,
+ * if they have the same incarnation and boot as the answer.
+ */
+struct paxos_peer {
+	bool present;
+	bool heard;
+	u8 role;
+	u8 state;
+	u32 boot;
+	const char *differs;
+	u64 prefix;
+	u64 saved;
+	u64 trim;
+	u64 follows;
+	u64 named;
+	u64 second;
+	u64 spent;
+	u64 heard_at;
+	u64 answered_at;
+	u64 proved;
+	u64 greeted_at;
+	u64 hears;
+	u64 changed_at;
+	u64 replaced_at;
+	u8 replacements;
+	u64 lag;
+	u32 above;
+	bool logged;
+	u64 leaves;
+	u64 leaves_at;
+	u64 version;
+	u16 newest;
+	u16 sends;
+	struct paxos_replay replay;
+	bool manual;
+	bool journal;
+	bool silenced;
+	u8 twins;
+	struct paxos_place place;
+	u8 incarnation[PAXOS_ID_BYTES];
+	u8 before[PAXOS_ID_BYTES];
+	u8 identity[PAXOS_ID_BYTES];
+	struct paxos_flow flow;
+	struct paxos_stream stream;
+};
+
+/* Does @header have the same incarnation and boot as the member's last answer to a question? */
+static inline bool paxos_peer_is_proved(const struct paxos_peer *peer,
+					const struct paxos_header *header)
+{
+	return peer->heard && peer->boot == header->boot &&
+	       !memcmp(peer->incarnation, header->incarnation, PAXOS_ID_BYTES);
+}
+
+/* Get &paxos_peer.replacements as of time @at. The count expires after PAXOS_REPLACED_MS. */
+static inline u8 paxos_peer_replacements(const struct paxos_peer *peer, u64 at)
+{
+	return at < peer->replaced_at + PAXOS_REPLACED_MS ? peer->replacements : 0;
+}
+
+/* Is this the first datagram with its sequence number? Always true if the group has no key. */
+static inline bool paxos_peer_is_new(struct paxos_peer *peer, const struct paxos_header *header)
+{
+	return !header->key || paxos_replay_take(&peer->replay, header->sequence);
+}
+
+#endif

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The state of the programs' submissions and barriers. */
+#ifndef _PAXOS_CORE_SUBMIT_TYPES_H
+#define _PAXOS_CORE_SUBMIT_TYPES_H
+
+#include "log.h"
+#include "wire/wire.h"
+
+/* Maximum number of barriers that may wait at a node. */
+#define PAXOS_BARRIERS_MAX	1024
+
+#define PAXOS_SUBMISSION_BUCKETS	64
+
+/* If another member submits a value through this node, the submission has this owner. */
+#define PAXOS_OWNER_RELAYED	U64_MAX
+
+/**
+ * struct paxos_submission - a value that waits to be decided
+ * @next: next submission in the hash bucket. After the value is decided, this field links the list
+ *	&paxos_outbox.done instead.
+ * @older: the submission before it
+ * @younger: the submission after it
+ * @owner: program that is told the result, 0 = the program is gone; or PAXOS_OWNER_RELAYED
+ * @value: the value; the submission holds a reference to it
+ * @ballot: ballot of the leader that the value was sent to. If the value was sent straight to the
+ *	voters in a fast round, this is the leader's fast ballot.
+ * @number: position of the value among the values sent to that leader. In a fast round, this is the
+ *	instance for which the value was sent.
+ * @instance: instance where the value was decided, 0 = unknown
+ *
+ * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
+ * that this node relays, the core takes the memory from the pool.
+ */
+struct paxos_submission {
+	struct paxos_submission *next;
+	struct paxos_submission *older;
+	struct paxos_submission *younger;
+	u64 owner;
+	struct paxos_value *value;
+	u64 ballot;
+	u64 number;
+	u64 instance;
+};
+
+/**
+ * struct paxos_submissions - the queue of submissions, and how they are sent to the leader
+ * @bucket: hash table by client and sequence
+ * @oldest: first of the queue
+ * @youngest: last of the queue
+ * @next_to_send: first submission that was not sent, NULL = all were sent
+ * @first_unacked: first submission that the leader has not acknowledged
+ * @fresh: first submission that came in this step, NULL = none
+ * @count: number of submissions from this node's programs
+ * @relayed: number of submissions that this node relays for other members
+ * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
+ * @avoid: relays that have failed, bit node - 1 for each. A relay has failed if this node sent
+ *	values through it and none of them was decided in time. This node tries other relays first.
+ * @unreached: ballot of a leader that has acknowledged no value in time, 0 = none; while this node
+ *	follows that leader, it prefers to send through a relay
+ * @ballot: ballot of the leader that the values are sent to
+ * @number: number of the next value that is sent to that leader for the first time
+ * @acked: the number that the leader expects next, according to its last acknowledgment
+ * @rewound_to: number at which the last retransmission began, 0 = none. After a SUBMIT is lost, the
+ *	leader answers every later SUBMIT with the same expected number. This node retransmits after
+ *	the first such answer and stores the number here. It then ignores further answers with that
+ *	number.
+ * @rewound_at: time of that retransmission
+ * @probed: after a timeout this node repeats only its last value. This is the number that the
+ *	answer has if nothing was lost, 0 = no such answer is due.
+ * @fetched: id of the long value whose missing fragments the receiver has asked for since the last
+ *	retransmission, all zero = none
+ * @probes: that value has yet to be repeated
+ * @after: this node sends no value until its decided prefix has reached this instance, because the
+ *	previous leader may have decided some of the values already
+ * @full: the leader has no room now
+ * @held: @next_to_send waits until earlier values are decided, or until a flow has room
+ * @retry_at: time when the unacknowledged values are sent again
+ * @retry_ms: interval between retransmissions
+ */
+struct paxos_submissions {
+	struct paxos_submission *bucket[PAXOS_SUBMISSION_BUCKETS];
+	struct paxos_submission *oldest;
+	struct paxos_submission *youngest;
+	struct paxos_submission *next_to_send;
+	struct paxos_submission *first_unacked;
+	struct paxos_submission *fresh;
+	u32 count;
+	u32 relayed;
+	u8 relay;
+	u64 avoid;
+	u64 unreached;
+	u64 ballot;
+	u64 number;
+	u64 acked;
+	u64 rewound_to;
+	u64 rewound_at;
+	u64 probed;
+	struct paxos_vid fetched;
+	bool probes;
+	u64 after;
+	bool full;
+	bool held;
+	u64 retry_at;
+	u32 retry_ms;
+};
+
+/**
+ * struct paxos_intake - values that a member submits to this leader or relay
+ * @expected: number that the member's next value must have, 0 = no value has arrived yet
+ * @value: the long value with that number, whose fragments arrive one at a time; NULL = none
+ * @missing: its missing fragments, bit n for fragment n
+ */
+struct paxos_intake {
+	u64 expected;
+	struct paxos_value *value;
+	u32 missing;
+};
+
+static inline void paxos_intake_drop_value(struct paxos_intake *in)
+{
+	paxos_value_put(in->value);
+	in->value = NULL;
+	in->missing = 0;
+}
+
+/**
+ * struct paxos_barriers - the waiting barriers, and this node's BARRIER question to the leader
+ * @first: the oldest barrier
+ * @last: the newest barrier
+ * @count: number of barriers
+ * @asked: how many questions this node has asked so far
+ * @ballot: ballot of the leader that is asked
+ * @relay: member that forwards the question to the leader, 0 = none
+ * @waiting: members that wait for this node to relay their question, bit node - 1 for each
+ * @relayed: members for which this node has asked the leader, bit node - 1 for each. This node's
+ *	question in flight also stands for their questions, so this node forwards the leader's
+ *	answer to these members.
+ * @number: number of the question in flight, 0 = none
+ * @retry_at: time of its next retransmission
+ * @retry_ms: interval between retransmissions
+ */
+struct paxos_barriers {
+	struct paxos_barrier *first;
+	struct paxos_barrier *last;
+	u32 count;
+	u64 asked;
+	u64 ballot;
+	u8 relay;
+	u64 waiting;
+	u64 relayed;
+	u64 number;
+	u64 retry_at;
+	u32 retry_ms;
+};
+
+#endif
