@@ -54,10 +54,11 @@ paxos-core := \
 	kmod/core/types/reason.o \
 	kmod/core/types/value.o \
 	kmod/core/wire/bundle.o \
+	kmod/core/wire/decode.o \
+	kmod/core/wire/encode.o \
 	kmod/core/wire/liveness.o \
 	kmod/core/wire/replay.o \
-	kmod/core/wire/tag.o \
-	kmod/core/wire/wire.o
+	kmod/core/wire/tag.o
 
 paxos-kernel := \
 	kmod/control/channel.o \

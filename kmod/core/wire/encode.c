@@ -1,0 +1,531 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Encodes messages in the wire format. */
+
+#include "layout.h"
+
+/**
+ * paxos_wire_write_options - convert options for the wire
+ * @w: filled in
+ * @o: the options
+ */
+void paxos_wire_write_options(struct paxos_wire_options *w, const struct paxos_options *o)
+{
+	*w = (struct paxos_wire_options){
+		.voters = cpu_to_be64(o->voters),
+		.window = cpu_to_be32(o->window),
+		.window_bytes = cpu_to_be32(o->window_bytes),
+		.alpha = cpu_to_be32(o->alpha),
+		.quorum_1 = o->quorum.phase_1,
+		.quorum_2 = o->quorum.phase_2,
+		.quorum_fast = o->quorum.fast,
+		.flags = o->fast ? PAXOS_WIRE_OPTIONS_FAST : 0,
+	};
+}
+
+/*
+ * put_bytes() writes a part of a message at @at, and returns where the next part begins. All
+ * functions below that take @at do the same. The caller has checked that the buffer is large
+ * enough.
+ */
+static u8 *put_bytes(u8 *at, const void *src, size_t n)
+{
+	memcpy(at, src, n);
+	return at + n;
+}
+
+static u8 *encode_hello(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_hello w = {
+		.prefix = cpu_to_be64(m->hello.prefix),
+		.trim = cpu_to_be64(m->hello.trim),
+		.hash = cpu_to_be64(m->hello.hash),
+		.highest = cpu_to_be64(m->hello.highest),
+		.follows = cpu_to_be64(m->hello.follows),
+		.nonce = cpu_to_be64(m->hello.nonce),
+		.echo = cpu_to_be64(m->hello.echo),
+		.hears = cpu_to_be64(m->hello.hears),
+		.saved = cpu_to_be64(m->hello.saved),
+		.batch = cpu_to_be64(m->hello.batch),
+		.seen = cpu_to_be64(m->hello.seen),
+		.state = m->hello.state,
+		.flags = (u8)((m->hello.manual ? PAXOS_WIRE_HELLO_MANUAL : 0) |
+			      (m->hello.journal ? PAXOS_WIRE_HELLO_JOURNAL : 0) |
+			      (m->hello.silenced ? PAXOS_WIRE_HELLO_SILENCED : 0)),
+		.key = cpu_to_be16(m->hello.key),
+		.above = cpu_to_be32(m->hello.above),
+	};
+
+	paxos_wire_write_options(&w.options, &m->hello.options);
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_init(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_init w = {
+		.voters = m->init.options.quorum.voters,
+		.flags = m->init.live ? PAXOS_WIRE_INIT_LIVE : 0,
+		.jumps = m->init.descent.jumps,
+	};
+	int i;
+
+	paxos_wire_write_options(&w.options, &m->init.options);
+	at = put_bytes(at, &w, sizeof(w));
+	for (i = 0; i < w.voters; i++) {
+		struct paxos_wire_voter v = { .node = m->init.voter[i].node };
+
+		memcpy(v.incarnation, m->init.voter[i].incarnation, PAXOS_ID_BYTES);
+		at = put_bytes(at, &v, sizeof(v));
+	}
+	if (w.jumps)
+		at = put_bytes(at, m->init.descent.origin, PAXOS_ID_BYTES);
+	for (i = 0; i < w.jumps; i++) {
+		struct paxos_wire_jump j = {
+			.last = cpu_to_be64(m->init.descent.jump[i].last),
+			.next = cpu_to_be64(m->init.descent.jump[i].next),
+		};
+
+		at = put_bytes(at, &j, sizeof(j));
+	}
+	return at;
+}
+
+static u8 *encode_prepare(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_prepare w = {
+		.ballot = cpu_to_be64(m->prepare.ballot),
+		.nonce = cpu_to_be64(m->prepare.nonce),
+		.from = cpu_to_be64(m->prepare.from),
+		.page = cpu_to_be64(m->prepare.page),
+		.flags = m->prepare.single ? PAXOS_WIRE_SINGLE : 0,
+	};
+
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_entries(u8 *at, const struct paxos_msg *m)
+{
+	const u8 *start = at;
+	u16 i;
+
+	for (i = 0; i < m->n_entries; i++) {
+		const struct paxos_entry *e = &m->entry[i];
+		const bool next = i && paxos_wire_is_next(e, e - 1);
+		struct entry_at *p = (void *)at;
+
+		p->w.digest = cpu_to_be64(e->id.digest);
+		p->w.length = cpu_to_be32(e->length);
+		p->w.kind = e->kind;
+		p->w.flags = (e->chosen ? PAXOS_WIRE_ENTRY_CHOSEN : 0) |
+			     (e->carried ? PAXOS_WIRE_ENTRY_INLINE : 0) |
+			     (next ? PAXOS_WIRE_ENTRY_NEXT : 0);
+		p->w.pad = 0;
+		at += PAXOS_ENTRY_NEXT_SIZE;
+		if (!next) {
+			p->w.instance = cpu_to_be64(e->instance);
+			p->w.ballot = cpu_to_be64(e->ballot);
+			p->w.client = cpu_to_be64(e->id.client);
+			p->w.sequence = cpu_to_be64(e->id.sequence);
+			at += sizeof(*p) - PAXOS_ENTRY_NEXT_SIZE;
+		}
+		if (!e->carried || !e->length)
+			continue;
+		memcpy(at, paxos_value_fragment(e->value, 0), e->length);
+		at += e->length;
+		for (; (at - start) & 7; at++)
+			*at = 0;
+	}
+	return at;
+}
+
+static u8 *encode_promise(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_promise w = {
+		.ballot = cpu_to_be64(m->promise.ballot),
+		.nonce = cpu_to_be64(m->promise.nonce),
+		.from = cpu_to_be64(m->promise.from),
+		.page = cpu_to_be64(m->promise.page),
+		.upto = cpu_to_be64(m->promise.upto),
+		.trim = cpu_to_be64(m->promise.trim),
+		.entries = cpu_to_be16(m->n_entries),
+		.flags = (m->promise.single ? PAXOS_WIRE_SINGLE : 0) |
+			 (m->promise.more ? PAXOS_WIRE_MORE : 0),
+	};
+
+	return encode_entries(put_bytes(at, &w, sizeof(w)), m);
+}
+
+static struct paxos_wire_decided encode_range(const struct paxos_decided *d)
+{
+	return (struct paxos_wire_decided){
+		.ballot = cpu_to_be64(d->ballot),
+		.first = cpu_to_be64(d->first),
+		.upto = cpu_to_be64(d->upto),
+	};
+}
+
+static u8 *encode_accept(u8 *at, const struct paxos_msg *m)
+{
+	struct accept_at *p = (void *)at;
+
+	p->w = (struct paxos_wire_accept){
+		.ballot = cpu_to_be64(m->accept.ballot),
+		.decided = encode_range(&m->accept.decided),
+		.entries = cpu_to_be16(m->n_entries),
+		.flags = (m->accept.more ? PAXOS_WIRE_ACCEPT_MORE : 0) |
+			 (m->accept.kept ? PAXOS_WIRE_ACCEPT_KEPT : 0) |
+			 (m->accept.again ? PAXOS_WIRE_ACCEPT_AGAIN : 0),
+	};
+	return encode_entries(at + sizeof(*p), m);
+}
+
+static struct paxos_wire_vid encode_vid(const struct paxos_vid *id)
+{
+	return (struct paxos_wire_vid){
+		.client = cpu_to_be64(id->client),
+		.sequence = cpu_to_be64(id->sequence),
+		.digest = cpu_to_be64(id->digest),
+	};
+}
+
+static u8 *encode_accepted(u8 *at, const struct paxos_msg *m, bool run)
+{
+	struct accepted_at *p = (void *)at;
+	u16 i;
+
+	p->w = (struct paxos_wire_accepted){
+		.ballot = cpu_to_be64(m->accepted.ballot),
+		.first = cpu_to_be64(m->entry[0].instance),
+		.values = cpu_to_be16(m->n_entries),
+		.flags = run ? PAXOS_WIRE_ACCEPTED_RUN : 0,
+	};
+	at += sizeof(*p);
+	for (i = 0; i < m->n_entries; i++) {
+		struct paxos_wire_vid v = encode_vid(&m->entry[i].id);
+
+		/* Both lengths are constants, so that the compiler does not call memcpy(). */
+		if (i && run) {
+			memcpy(at, &v.digest, sizeof(v.digest));
+			at += sizeof(v.digest);
+		} else {
+			memcpy(at, &v, sizeof(v));
+			at += sizeof(v);
+		}
+	}
+	return at;
+}
+
+static u8 *encode_refused(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_refused w = {
+		.ballot = cpu_to_be64(m->refused.ballot),
+		.highest = cpu_to_be64(m->refused.highest),
+		.instance = cpu_to_be64(m->refused.instance),
+		.trim = cpu_to_be64(m->refused.trim),
+		.upto = cpu_to_be64(m->refused.upto),
+		.reason = m->refused.reason,
+	};
+
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_values(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_values w = {
+		.prefix = cpu_to_be64(m->values.prefix),
+		.trim = cpu_to_be64(m->values.trim),
+		.asked = cpu_to_be32(m->values.asked),
+		.entries = cpu_to_be16(m->n_entries),
+		.flags = m->values.last ? PAXOS_WIRE_VALUES_LAST : 0,
+	};
+
+	return encode_entries(put_bytes(at, &w, sizeof(w)), m);
+}
+
+static u8 *encode_fetch(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_fetch w = {
+		.instance = cpu_to_be64(m->entry[0].instance),
+		.ballot = cpu_to_be64(m->entry[0].ballot),
+		.value = encode_vid(&m->entry[0].id),
+		.missing = cpu_to_be32(m->fetch.missing),
+	};
+
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_fragment(u8 *at, const struct paxos_msg *m)
+{
+	const struct paxos_entry *e = &m->entry[0];
+	u32 n = paxos_value_fragment_length(e->length, m->fragment.index);
+	struct paxos_wire_fragment w = {
+		.instance = cpu_to_be64(e->instance),
+		.ballot = cpu_to_be64(e->ballot),
+		.value = encode_vid(&e->id),
+		.length = cpu_to_be32(e->length),
+		.kind = e->kind,
+		.index = m->fragment.index,
+	};
+
+	at = put_bytes(at, &w, sizeof(w));
+	if (n)
+		at = put_bytes(at, paxos_value_fragment(e->value, m->fragment.index), n);
+	memset(at, 0, paxos_wire_padded(n) - n);
+	return at + paxos_wire_padded(n) - n;
+}
+
+static u8 *encode_heartbeat(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_heartbeat w = {
+		.ballot = cpu_to_be64(m->heartbeat.ballot),
+		.number = cpu_to_be64(m->heartbeat.number),
+		.promised = cpu_to_be64(m->heartbeat.promised),
+		.prefix = cpu_to_be64(m->heartbeat.prefix),
+		.decided = encode_range(&m->heartbeat.decided),
+		.epoch_id = cpu_to_be64(m->heartbeat.epoch_id),
+		.flags = (m->heartbeat.answer ? PAXOS_WIRE_HEARTBEAT_ANSWER : 0) |
+			 (m->heartbeat.resign ? PAXOS_WIRE_HEARTBEAT_RESIGN : 0) |
+			 (m->heartbeat.full ? PAXOS_WIRE_HEARTBEAT_FULL : 0),
+	};
+
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_barrier(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_barrier w = {
+		.ballot = cpu_to_be64(m->barrier.ballot),
+		.number = cpu_to_be64(m->barrier.number),
+		.point = cpu_to_be64(m->barrier.point),
+		.flags = m->barrier.answer ? PAXOS_WIRE_BARRIER_ANSWER : 0,
+	};
+
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_submit(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_submit w = {
+		.ballot = cpu_to_be64(m->submit.ballot),
+		.number = cpu_to_be64(m->submit.number),
+		.base = cpu_to_be64(m->submit.base),
+		.entries = cpu_to_be16(m->n_entries),
+		.flags = (m->submit.answer ? PAXOS_WIRE_SUBMIT_ANSWER : 0) |
+			 (m->submit.full ? PAXOS_WIRE_SUBMIT_FULL : 0) |
+			 (m->submit.again ? PAXOS_WIRE_SUBMIT_AGAIN : 0),
+	};
+
+	return encode_entries(put_bytes(at, &w, sizeof(w)), m);
+}
+
+static u8 *encode_any(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_any w = {
+		.ballot = cpu_to_be64(m->any.ballot),
+		.from = cpu_to_be64(m->any.from),
+		.upto = cpu_to_be64(m->any.upto),
+		.flags = (m->any.closed ? PAXOS_WIRE_ANY_CLOSED : 0) |
+			 (m->any.drain ? PAXOS_WIRE_ANY_DRAIN : 0),
+	};
+
+	return put_bytes(at, &w, sizeof(w));
+}
+
+static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
+{
+	struct paxos_wire_decided decided;
+	struct paxos_wire_learn learn;
+
+	switch (m->type) {
+	case PAXOS_WIRE_HELLO:
+		return encode_hello(at, m);
+	case PAXOS_WIRE_INIT:
+		return encode_init(at, m);
+	case PAXOS_WIRE_PREPARE:
+		return encode_prepare(at, m);
+	case PAXOS_WIRE_PROMISE:
+		return encode_promise(at, m);
+	case PAXOS_WIRE_ACCEPT:
+	case PAXOS_WIRE_FAST_ACCEPT:
+		return encode_accept(at, m);
+	case PAXOS_WIRE_ACCEPTED:
+		/*
+		 * A run of votes has a shorter encoding, see is_run(). So the length of the message
+		 * shows whether the votes form a run. A single vote is never a run.
+		 */
+		return encode_accepted(at, m, m->n_entries > 1 &&
+				       length == paxos_wire_accepted_size(m->n_entries, true));
+	case PAXOS_WIRE_REFUSED:
+		return encode_refused(at, m);
+	case PAXOS_WIRE_DECIDED:
+		decided = encode_range(&m->decided);
+		return put_bytes(at, &decided, sizeof(decided));
+	case PAXOS_WIRE_LEARN:
+		learn.from = cpu_to_be64(m->learn.from);
+		learn.upto = cpu_to_be64(m->learn.upto);
+		return put_bytes(at, &learn, sizeof(learn));
+	case PAXOS_WIRE_VALUES:
+		return encode_values(at, m);
+	case PAXOS_WIRE_FETCH:
+		return encode_fetch(at, m);
+	case PAXOS_WIRE_HEARTBEAT:
+		return encode_heartbeat(at, m);
+	case PAXOS_WIRE_BARRIER:
+		return encode_barrier(at, m);
+	case PAXOS_WIRE_SUBMIT:
+		return encode_submit(at, m);
+	case PAXOS_WIRE_ANY:
+		return encode_any(at, m);
+	default:
+		return encode_fragment(at, m);
+	}
+}
+
+static size_t entries_size(const struct paxos_msg *m)
+{
+	size_t size = 0;
+	u16 i;
+
+	for (i = 0; i < m->n_entries; i++)
+		size += paxos_wire_entry_size(&m->entry[i], i ? &m->entry[i - 1] : NULL);
+	return size;
+}
+
+/**
+ * paxos_wire_type_name - get the name of a message type
+ * @type: enum paxos_wire_type
+ *
+ * Return: a constant string.
+ */
+const char *paxos_wire_type_name(u8 type)
+{
+	static const char * const name[__PAXOS_WIRE_MAX] = {
+		[PAXOS_WIRE_HELLO] = "HELLO",
+		[PAXOS_WIRE_INIT] = "INIT",
+		[PAXOS_WIRE_PREPARE] = "PREPARE",
+		[PAXOS_WIRE_PROMISE] = "PROMISE",
+		[PAXOS_WIRE_ACCEPT] = "ACCEPT",
+		[PAXOS_WIRE_ACCEPTED] = "ACCEPTED",
+		[PAXOS_WIRE_REFUSED] = "REFUSED",
+		[PAXOS_WIRE_DECIDED] = "DECIDED",
+		[PAXOS_WIRE_LEARN] = "LEARN",
+		[PAXOS_WIRE_VALUES] = "VALUES",
+		[PAXOS_WIRE_FETCH] = "FETCH",
+		[PAXOS_WIRE_FRAGMENT] = "FRAGMENT",
+		[PAXOS_WIRE_HEARTBEAT] = "HEARTBEAT",
+		[PAXOS_WIRE_BARRIER] = "BARRIER",
+		[PAXOS_WIRE_SUBMIT] = "SUBMIT",
+		[PAXOS_WIRE_ANY] = "ANY",
+		[PAXOS_WIRE_FAST_ACCEPT] = "FAST_ACCEPT",
+	};
+
+	if (type == PAXOS_WIRE_LIVENESS)
+		return "LIVENESS";
+	return type < __PAXOS_WIRE_MAX && name[type] ? name[type] : "?";
+}
+
+/**
+ * paxos_wire_size - get the length of a message on the wire
+ * @msg: the message
+ *
+ * Return: length in bytes with header and tag, 0 for an unknown type.
+ */
+size_t paxos_wire_size(const struct paxos_msg *msg)
+{
+	const size_t frame = PAXOS_WIRE_FRAME;
+
+	switch (msg->type) {
+	case PAXOS_WIRE_HELLO:
+		return frame + sizeof(struct paxos_wire_hello);
+	case PAXOS_WIRE_INIT:
+		return frame + sizeof(struct paxos_wire_init) +
+		       msg->init.options.quorum.voters * sizeof(struct paxos_wire_voter) +
+		       (msg->init.descent.jumps ? PAXOS_ID_BYTES : 0) +
+		       msg->init.descent.jumps * sizeof(struct paxos_wire_jump);
+	case PAXOS_WIRE_PREPARE:
+		return frame + sizeof(struct paxos_wire_prepare);
+	case PAXOS_WIRE_PROMISE:
+		return frame + sizeof(struct paxos_wire_promise) + entries_size(msg);
+	case PAXOS_WIRE_ACCEPT:
+	case PAXOS_WIRE_FAST_ACCEPT:
+		return frame + sizeof(struct paxos_wire_accept) + entries_size(msg);
+	case PAXOS_WIRE_ACCEPTED:
+		return paxos_wire_accepted_size(msg->n_entries, is_run(msg));
+	case PAXOS_WIRE_REFUSED:
+		return frame + sizeof(struct paxos_wire_refused);
+	case PAXOS_WIRE_DECIDED:
+		return frame + sizeof(struct paxos_wire_decided);
+	case PAXOS_WIRE_LEARN:
+		return frame + sizeof(struct paxos_wire_learn);
+	case PAXOS_WIRE_VALUES:
+		return frame + sizeof(struct paxos_wire_values) + entries_size(msg);
+	case PAXOS_WIRE_FETCH:
+		return frame + sizeof(struct paxos_wire_fetch);
+	case PAXOS_WIRE_FRAGMENT:
+		return frame + sizeof(struct paxos_wire_fragment) +
+		       paxos_wire_padded(paxos_value_fragment_length(msg->entry[0].length,
+								     msg->fragment.index));
+	case PAXOS_WIRE_HEARTBEAT:
+		return frame + sizeof(struct paxos_wire_heartbeat);
+	case PAXOS_WIRE_BARRIER:
+		return frame + sizeof(struct paxos_wire_barrier);
+	case PAXOS_WIRE_SUBMIT:
+		return frame + sizeof(struct paxos_wire_submit) + entries_size(msg);
+	case PAXOS_WIRE_ANY:
+		return frame + sizeof(struct paxos_wire_any);
+	default:
+		return 0;
+	}
+}
+
+/**
+ * paxos_wire_write - write a message whose length is known
+ * @buf: a buffer of @length bytes
+ * @length: the result of paxos_wire_size(), at most PAXOS_WIRE_MAX
+ * @header: header of the sender; the type is taken from @msg
+ * @msg: the message; each entry that carries bytes must have &paxos_entry.value set
+ *
+ * Key id and tag are zero until paxos_tag_seal() writes them.
+ *
+ * Context: any; the message has references to its values, so this needs no lock.
+ */
+__flatten
+void paxos_wire_write(u8 *buf, size_t length, const struct paxos_header *header,
+		      const struct paxos_msg *msg)
+{
+	struct header_at *p = (void *)buf;
+
+	p->w = (struct paxos_wire_header){
+		.version = PAXOS_WIRE_VERSION,
+		.sender = header->sender,
+		.group = cpu_to_be32(header->group),
+		.membership = cpu_to_be64(header->membership),
+		.boot = cpu_to_be32(header->boot),
+		.type = msg->type,
+		.length = cpu_to_be16((u16)length),
+		.sequence = cpu_to_be64(header->sequence),
+	};
+	memcpy(p->w.incarnation, header->incarnation, PAXOS_ID_BYTES);
+	memcpy(p->w.identity, header->identity, PAXOS_ID_BYTES);
+	memset(encode_body(buf + sizeof(*p), msg, length), 0, PAXOS_WIRE_TAG);
+}
+
+/**
+ * paxos_wire_encode - write a message into a buffer
+ * @buf: the buffer
+ * @size: size of the buffer in bytes
+ * @header: the same as in paxos_wire_write()
+ * @msg: the same as in paxos_wire_write()
+ *
+ * Context: the same as for paxos_wire_write().
+ * Return: length in bytes, 0 if the message is longer than @size or does not fit into a datagram.
+ */
+size_t paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header *header,
+			 const struct paxos_msg *msg)
+{
+	const size_t length = paxos_wire_size(msg);
+
+	if (PAXOS_VIOLATED(!length || length > PAXOS_WIRE_MAX || length > size))
+		return 0;
+	paxos_wire_write(buf, length, header, msg);
+	return length;
+}
