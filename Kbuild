@@ -7,6 +7,8 @@
 # sorted and has one object on each line. scripts/tidy checks this.
 
 paxos-core := \
+	kmod/core/admin.o \
+	kmod/core/dispatch.o \
 	kmod/core/fast/coordinator.o \
 	kmod/core/fast/fast.o \
 	kmod/core/fast/guess.o \

@@ -5,10 +5,9 @@
  * does the work that the event has made possible, such as advancing the decided prefix.
  */
 
+#include "admin.h"
+#include "dispatch.h"
 #include "fast/coordinator.h"
-#include "fast/fast.h"
-#include "fetch.h"
-#include "leader/heartbeat.h"
 #include "leader/leader.h"
 #include "leader/quiesce.h"
 #include "leader/stream.h"
@@ -27,18 +26,13 @@
 #include "replica/rekey.h"
 #include "request/barrier.h"
 #include "request/forward.h"
-#include "request/intake.h"
 #include "request/proposal.h"
-#include "request/tally.h"
 #include "state/flow.h"
 #include "state/submission.h"
 #include "step.h"
-#include "types/ballot.h"
 
 /* One step frees at most this many pages of trimmed slots. */
 #define REAP_PAGES	4
-
-#define WHY_FIXED	"the log of a running group names its voters: use the request member-role"
 
 /**
  * paxos_core_deadline - get the time of the next tick
@@ -69,407 +63,6 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 	if (paxos_log_is_trimmed(&core->log))
 		deadline = min(deadline, core->now + 1);
 	return deadline;
-}
-
-/*
- * P8, P24: some messages may come only from a voter, for example PREPARE and ACCEPT. Check that the
- * sender is a voter, and that it uses the same membership as this node.
- */
-static enum paxos_reason check_voter(struct paxos_core *core, const struct paxos_header *h,
-				     const struct paxos_msg *msg, struct paxos_outbox *ob)
-{
-	u64 ballot = 0, instance = 0;
-
-	if (!(core->membership.options.voters & paxos_node_bit(h->sender)))
-		return PAXOS_REASON_NO_VOTER;
-	if (!paxos_membership_names(&core->membership, h->sender, h->incarnation))
-		return PAXOS_REASON_INCARNATION;
-	if (h->membership == core->membership.version)
-		return PAXOS_REASON_OK;
-	if (msg->type == PAXOS_WIRE_PREPARE) {
-		ballot = msg->prepare.ballot;
-		instance = msg->prepare.from;
-	} else if (msg->type == PAXOS_WIRE_ACCEPT) {
-		ballot = msg->accept.ballot;
-		instance = msg->entry[0].instance;
-	}
-	if (ballot)
-		paxos_acceptor_refuse(core, h->sender, ballot, instance,
-				      PAXOS_REASON_MEMBERSHIP, ob);
-	return PAXOS_REASON_MEMBERSHIP;
-}
-
-static bool is_present(const struct paxos_peer *peer, const struct paxos_header *h)
-{
-	return peer->heard && !memcmp(peer->incarnation, h->incarnation, PAXOS_ID_BYTES);
-}
-
-/*
- * Must the sender of this message be a voter?
- *
- * P3: a voter normally votes on a FAST_ACCEPT only after the leader has allowed that with an ANY
- * message. A FAST_ACCEPT from the leader itself needs no such permission. Like an ACCEPT, such a
- * FAST_ACCEPT can get a vote in any instance. So its sender must pass the same check as the sender
- * of an ACCEPT.
- */
-static bool needs_voter(const struct paxos_header *h, const struct paxos_msg *msg)
-{
-	return paxos_wire_is_versioned(msg->type) ||
-	       (msg->type == PAXOS_WIRE_FAST_ACCEPT &&
-		paxos_ballot_node(msg->accept.ballot) == h->sender);
-}
-
-static enum paxos_reason check_sender(struct paxos_core *core, const struct paxos_header *h,
-				      const struct paxos_msg *msg, struct paxos_outbox *ob)
-{
-	const struct paxos_peer *peer;
-
-	if (h->sender == core->config.node)
-		return PAXOS_REASON_SELF;
-	peer = paxos_core_peer(core, h->sender);
-	if (!peer->present)
-		return PAXOS_REASON_NO_MEMBER;
-	if (msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
-		return PAXOS_REASON_OK;
-	if (!paxos_core_has_identity(core))
-		return PAXOS_REASON_NO_IDENTITY;
-	if (memcmp(h->identity, core->identity, PAXOS_ID_BYTES))
-		return PAXOS_REASON_IDENTITY;
-	if (needs_voter(h, msg))
-		return check_voter(core, h, msg, ob);
-	/*
-	 * Drop a SUBMIT that the peer sent before it restarted. A peer numbers the values that it
-	 * submits, and these numbers are only valid within one boot.
-	 */
-	if (msg->type == PAXOS_WIRE_SUBMIT && !msg->submit.answer)
-		return is_present(peer, h) && peer->boot == h->boot ?
-		       PAXOS_REASON_OK : PAXOS_REASON_INCARNATION;
-	/* P24 */
-	if (msg->type == PAXOS_WIRE_FAST_ACCEPT && h->membership != core->membership.version)
-		return PAXOS_REASON_MEMBERSHIP;
-	/* Any member may send the remaining types, once its incarnation is known. */
-	if (paxos_membership_names(&core->membership, h->sender, h->incarnation))
-		return PAXOS_REASON_OK;
-	return is_present(peer, h) ? PAXOS_REASON_OK : PAXOS_REASON_INCARNATION;
-}
-
-/*
- * P34: if the group has a key, drop datagrams that this node has already received. Also drop
- * datagrams that the sender sent before its last restart.
- */
-static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_header *h,
-				   const struct paxos_msg *msg)
-{
-	struct paxos_peer *peer = paxos_core_peer(core, h->sender);
-
-	/*
-	 * This node learns the current boot of a member from an exchange of HELLOs. So a HELLO or
-	 * an INIT may arrive while the boot is still unknown. Let these two types pass here,
-	 * because their handlers check the boot themselves.
-	 *
-	 * An INIT from the current boot can be replayed without being detected. That is harmless,
-	 * because a node adopts an identity only once.
-	 */
-	if (!h->key || msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
-		return PAXOS_REASON_OK;
-	if (!paxos_peer_is_proved(peer, h))
-		return PAXOS_REASON_INCARNATION;
-	return paxos_peer_is_new(peer, h) ? PAXOS_REASON_OK : PAXOS_REASON_REPLAY;
-}
-
-/*
- * Tell programs that the decided prefix rose by @n instances. If the prefix rises several times in
- * one step, a single note reports the whole rise.
- */
-static void prefix_rose(struct paxos_core *core, u64 n, struct paxos_outbox *ob)
-{
-	if (!n)
-		return;
-	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
-	if (!ob->decided) {
-		ob->decided = paxos_outbox_note(ob, PAXOS_NOTE_DECIDED);
-		if (ob->decided)
-			ob->decided->from = core->log.prefix - n + 1;
-	}
-	if (ob->decided)
-		ob->decided->upto = core->log.prefix;
-	paxos_submission_delivered(core, core->log.prefix - n + 1, core->log.prefix, ob);
-}
-
-static enum paxos_reason receive_accept(struct paxos_core *core, u8 from,
-					const struct paxos_msg *msg, struct paxos_outbox *ob)
-{
-	const bool plausible = paxos_claim_ballot(core, from, msg->accept.ballot, ob);
-
-	/*
-	 * An ACCEPT may also announce decisions. First check that the sender owns the ballot. If it
-	 * does not, this node must ignore both the ACCEPT and the announcement.
-	 */
-	if (paxos_ballot_node(msg->accept.ballot) != from)
-		return PAXOS_REASON_NOT_OWNER;
-	if (!paxos_ballot_is_classic(msg->accept.ballot))
-		return PAXOS_REASON_FAST;
-	if (msg->accept.decided.ballot)
-		paxos_learner_decided(core, from, &msg->accept.decided, ob);
-	/*
-	 * A vote at a ballot is also a promise for that ballot, and a promise for a falsely high
-	 * ballot could stop this node for good. So vote only if the ballot has passed the
-	 * plausibility check.
-	 */
-	if (!plausible)
-		return PAXOS_REASON_LEAP;
-	/*
-	 * The leader's window starts after the decisions that it has just announced. This node's
-	 * window has not moved yet, so the entries of the ACCEPT may lie beyond it or exceed its
-	 * bytes. In that case, advance the decided prefix before voting, which moves the window.
-	 */
-	if (msg->entry[msg->n_entries - 1].instance > paxos_log_window_end(&core->log) ||
-	    core->log.open_bytes > core->log.window_bytes / 2)
-		prefix_rose(core, paxos_log_advance(&core->log, core->descent.origin, 0), ob);
-	return paxos_acceptor_accept(core, from, msg, ob);
-}
-
-/* Handle a message. Either the step has checked the sender, or the sender is this node. */
-static enum paxos_reason dispatch_message(struct paxos_core *core, u8 from,
-					  const struct paxos_msg *msg, struct paxos_outbox *ob)
-{
-	switch (msg->type) {
-	case PAXOS_WIRE_PREPARE:
-		if (!paxos_claim_ballot(core, from, msg->prepare.ballot, ob))
-			return PAXOS_REASON_LEAP;
-		if (!paxos_transfer_may_answer(core, from))
-			return PAXOS_REASON_RATE;
-		return paxos_acceptor_prepare(core, from, msg, ob);
-	case PAXOS_WIRE_PROMISE:
-		return paxos_proposal_promise(core, from, msg, ob);
-	case PAXOS_WIRE_ACCEPT:
-		return receive_accept(core, from, msg, ob);
-	case PAXOS_WIRE_ACCEPTED:
-		if (!paxos_ballot_is_classic(msg->accepted.ballot))
-			return paxos_fast_accepted(core, from, msg, ob);
-		return paxos_tally_accepted(core, from, msg, ob);
-	case PAXOS_WIRE_REFUSED:
-		return paxos_proposal_refused(core, from, msg, ob);
-	case PAXOS_WIRE_DECIDED:
-		return paxos_learner_decided(core, from, &msg->decided, ob);
-	case PAXOS_WIRE_LEARN:
-		if (!paxos_transfer_may_answer(core, from))
-			return PAXOS_REASON_RATE;
-		return paxos_transfer_receive_learn(core, from, msg, ob);
-	case PAXOS_WIRE_VALUES:
-		return paxos_learner_values(core, from, msg, ob);
-	case PAXOS_WIRE_FETCH:
-		if (!paxos_transfer_may_answer(core, from))
-			return PAXOS_REASON_RATE;
-		return paxos_fetch_serve(core, from, msg, ob);
-	case PAXOS_WIRE_FRAGMENT:
-		return paxos_fetch_receive(core, from, msg, ob);
-	case PAXOS_WIRE_HEARTBEAT:
-		return paxos_heartbeat_receive(core, from, msg, ob);
-	case PAXOS_WIRE_BARRIER:
-		return paxos_barrier_receive(core, from, msg, ob);
-	case PAXOS_WIRE_SUBMIT:
-		return msg->submit.answer ? paxos_client_receive_answer(core, from, msg) :
-					    paxos_intake_receive(core, from, msg, ob);
-	case PAXOS_WIRE_ANY:
-		return paxos_fast_receive_any(core, from, msg);
-	case PAXOS_WIRE_FAST_ACCEPT:
-		return paxos_fast_accept(core, from, msg, ob);
-	default:
-		return PAXOS_REASON_TYPE;
-	}
-}
-
-static void receive_message(struct paxos_core *core, struct paxos_event *ev,
-			    struct paxos_outbox *ob)
-{
-	const struct paxos_header *h = ev->message.header;
-	const struct paxos_msg *msg = ev->message.msg;
-
-	ev->reason = check_sender(core, h, msg, ob);
-	if (ev->reason == PAXOS_REASON_OK)
-		ev->reason = check_new(core, h, msg);
-	if (ev->reason != PAXOS_REASON_OK)
-		return;
-	if (msg->type == PAXOS_WIRE_HELLO)
-		ev->reason = paxos_bootstrap_receive_hello(core, h->sender, msg, h, ob);
-	else if (msg->type == PAXOS_WIRE_INIT)
-		ev->reason = paxos_bootstrap_receive_init(core, h->sender, msg, h, ob);
-	else
-		ev->reason = dispatch_message(core, h->sender, msg, ob);
-}
-
-/*
- * Adding or removing a member may change the options, which include the list of voters. In that
- * case this node no longer knows whether the members have the same options as it has. So treat
- * their options as different until their next HELLO arrives.
- */
-static void members_changed(struct paxos_core *core, const struct paxos_options *before)
-{
-	struct paxos_options options;
-	int i;
-
-	core->hello_at = core->now;
-	paxos_core_options(core, &options);
-	if (paxos_options_equal(before, &options))
-		return;
-	for (i = 0; i < PAXOS_NODE_MAX; i++)
-		core->peer[i].differs = "a voter does not know the new list of voters yet";
-}
-
-static void add_member(struct paxos_core *core, struct paxos_event *ev)
-{
-	struct paxos_peer *peer = paxos_core_peer(core, ev->member.node);
-	u64 bit = paxos_node_bit(ev->member.node);
-	struct paxos_options options;
-	bool votes = ev->member.role == PAXOS_ROLE_VOTER;
-
-	if (ev->member.node == core->config.node)
-		return paxos_refuse(ev, -EINVAL, "this is the id of this node itself");
-	paxos_core_options(core, &options);
-	if (paxos_core_has_identity(core)) {
-		/*
-		 * After "group init", only an entry of the log can change the voters. So a member
-		 * can be added as a voter only if the membership already lists it as one. The
-		 * operator makes such requests when this node has lost its state and has to be
-		 * configured again.
-		 */
-		if (votes && !(options.voters & bit))
-			return paxos_refuse(ev, -EBUSY, WHY_FIXED);
-		if (!votes && (options.voters & bit))
-			return paxos_refuse(ev, -EBUSY,
-					    "a voter cannot be added as a learner");
-	} else if (votes && hweight64(options.voters | bit) > PAXOS_VOTERS_MAX) {
-		return paxos_refuse(ev, -E2BIG, "a group has at most 15 voters");
-	}
-	if (!peer->present)
-		paxos_change_add_peer(core, ev->member.node);
-	if (ev->member.place.family) {
-		peer->place = ev->member.place;
-		peer->logged = false;
-	}
-	peer->role = ev->member.role;
-	members_changed(core, &options);
-	paxos_quiesce_member_changed(core);
-}
-
-/*
- * Give this node a new address. Normally the node keeps using the old address until the members
- * have learned the new address from the log. With "force", the node uses the new address at once,
- * because the old address may be gone. Even with "force", the new address must be written to the
- * log, because nodes that join later learn it from there.
- *
- * If this node has no members, or the group has no identity yet, the node uses the new address at
- * once and writes nothing to the log.
- */
-static void move_self(struct paxos_core *core, struct paxos_event *ev)
-{
-	const bool alone = !core->members || !paxos_core_has_identity(core);
-	const bool now = alone || ev->member.force;
-
-	/* A repeated request continues the move. */
-	if (core->moves_at && !now &&
-	    !memcmp(&core->next_place, &ev->member.place, sizeof(core->next_place)))
-		return;
-	if (core->moves_at && !now)
-		return paxos_refuse(ev, -EBUSY,
-				    "this node is moving to another address: repeat that request first");
-	if (!now && !core->leader.ballot)
-		return paxos_refuse(ev, -EBUSY,
-				    "there is no leader: if the old address is gone, add \"force\"");
-	core->next_place = ev->member.place;
-	core->moves_at = alone ? 0 : PAXOS_MOVES;
-	if (!now)
-		return;
-	core->config.place = ev->member.place;
-	core->peers_changed = true;
-}
-
-/*
- * The link to a member has changed, and the member may have a new address. Send a HELLO over the
- * new link at once.
- */
-static void move_member(struct paxos_core *core, struct paxos_event *ev)
-{
-	struct paxos_peer *peer = paxos_core_peer(core, ev->member.node);
-
-	if (ev->member.node == core->config.node)
-		return move_self(core, ev);
-	/* A change of the membership may have removed the member meanwhile. */
-	if (!peer->present)
-		return paxos_refuse(ev, -ENOENT, "no such member");
-	if (ev->member.place.family) {
-		peer->place = ev->member.place;
-		peer->logged = false;
-		/*
-		 * After a change has removed a member, this node keeps the member for a while and
-		 * then forgets it. If the operator sets the member's address during that time, keep
-		 * the member permanently.
-		 */
-		peer->leaves = 0;
-	}
-	core->hello_at = core->now;
-	paxos_quiesce_member_changed(core);
-}
-
-static void remove_member(struct paxos_core *core, struct paxos_event *ev)
-{
-	const struct paxos_peer *peer = paxos_core_peer(core, ev->member.node);
-	struct paxos_options options;
-
-	if (!peer->present)
-		return paxos_refuse(ev, -ENOENT, "no such member");
-	if (paxos_core_has_identity(core) &&
-	    (core->membership.options.voters & paxos_node_bit(ev->member.node)))
-		return paxos_refuse(ev, -EBUSY, WHY_FIXED);
-	paxos_core_options(core, &options);
-	paxos_change_drop_peer(core, ev->member.node);
-	members_changed(core, &options);
-}
-
-/*
- * Is this voter known to have all instances up to @to? A voter that has lost its state does not
- * count, because it no longer votes. Such a voter does not count even if it has learned the
- * instances again.
- */
-static bool has_upto(struct paxos_core *core, const struct paxos_voter *voter, u64 to)
-{
-	const struct paxos_peer *peer = paxos_core_peer(core, voter->node);
-
-	if (voter->node == core->config.node)
-		return core->state == PAXOS_STATE_VOTING &&
-		       (core->volatile_store || core->saved >= to);
-	return (peer->journal ? peer->saved : peer->prefix) >= to && !peer->silenced &&
-	       !memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES);
-}
-
-/*
- * P22: trim instances only if a quorum is known to have them, or if the operator forces the trim.
- */
-static void trim_log(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
-{
-	u64 to = ev->trim.to, have = 0;
-	int i;
-
-	if (!paxos_core_has_identity(core))
-		return paxos_refuse(ev, -EPERM, "the group has no identity yet: run group init");
-	if (to > core->log.prefix) {
-		ev->instance = core->log.prefix;
-		return paxos_refuse(ev, -ERANGE,
-				    "the last decided instance is lower");
-	}
-	for (i = 0; i < core->membership.options.quorum.voters; i++)
-		if (has_upto(core, &core->membership.voter[i], to))
-			have |= paxos_node_bit(core->membership.voter[i].node);
-	if (!ev->trim.force &&
-	    !paxos_quorum_has(have, core->membership.options.quorum.phase_2))
-		return paxos_refuse(ev, -EBUSY,
-				    "a quorum must have these instances first: wait, or use force");
-	if (!paxos_change_trim(core, to, ob))
-		return paxos_refuse(ev, -EAGAIN, "a membership is damaged in memory: try again");
-	/* The trim has made room, so retry the submissions that were waiting for room. */
-	core->submissions.full = false;
-	core->hello_at = core->now;
 }
 
 /*
@@ -515,13 +108,13 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 {
 	switch (ev->type) {
 	case PAXOS_EVENT_MESSAGE:
-		return receive_message(core, ev, ob);
+		return paxos_dispatch_receive(core, ev, ob);
 	case PAXOS_EVENT_MEMBER:
-		return add_member(core, ev);
+		return paxos_admin_add_member(core, ev);
 	case PAXOS_EVENT_MEMBER_MOVED:
-		return move_member(core, ev);
+		return paxos_admin_move_member(core, ev);
 	case PAXOS_EVENT_MEMBER_GONE:
-		return remove_member(core, ev);
+		return paxos_admin_remove_member(core, ev);
 	case PAXOS_EVENT_INIT:
 		return paxos_bootstrap_init(core, ev, ob);
 	case PAXOS_EVENT_HAND_OUT:
@@ -541,7 +134,7 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 	case PAXOS_EVENT_DROP_BARRIER:
 		return paxos_barrier_drop(core, ev, false, ob);
 	case PAXOS_EVENT_TRIM:
-		return trim_log(core, ev, ob);
+		return paxos_admin_trim_log(core, ev, ob);
 	case PAXOS_EVENT_GET_BASE:
 		return paxos_base_get(core, ev, ob);
 	case PAXOS_EVENT_CHECK_BASE:
@@ -598,7 +191,7 @@ static u16 deliver_to_self(struct paxos_core *core, u16 i, struct paxos_outbox *
 		if (!(out->to & self))
 			continue;
 		out->to &= ~self;
-		dispatch_message(core, core->config.node, &out->msg, ob);
+		paxos_dispatch_message(core, core->config.node, &out->msg, ob);
 	}
 	return i;
 }
@@ -633,7 +226,7 @@ void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob)
 
 		while ((more = paxos_change_next(core, ob)))
 			n += more;
-		prefix_rose(core, n, ob);
+		paxos_prefix_rose(core, n, ob);
 	}
 	if (paxos_change_is_pending(core) && core->log.prefix == core->log.limit)
 		paxos_change_switch(core, ob);
