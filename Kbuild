@@ -26,6 +26,8 @@ paxos-core := \
 	kmod/core/member/base.o \
 	kmod/core/member/bootstrap.o \
 	kmod/core/member/change.o \
+	kmod/core/member/health.o \
+	kmod/core/member/hello.o \
 	kmod/core/member/hold.o \
 	kmod/core/member/recover.o \
 	kmod/core/member/voters.o \
