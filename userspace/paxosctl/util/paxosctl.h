@@ -294,9 +294,19 @@ int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path);
 int do_group(struct ctl *ctl, int argc, char **argv);
+
+/* show.c */
+
+int group_show(struct ctl *ctl, int argc, char **argv);
+bool group_would_lose_votes(const struct paxosnl_group *group);
+uint64_t group_silent_voters(struct ctl *ctl, const char *name);
 bool group_filling(const struct paxosnl_group *group);
 void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
 		 const struct group_missing *missing);
+
+/* init.c */
+
+int group_init(struct ctl *ctl, int argc, char **argv);
 
 /* sync.c */
 

@@ -1,0 +1,465 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl group show: print groups as text, as JSON or as a batch file.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "util/paxosctl.h"
+
+/**
+ * group_filling - check whether an operator should trim the log
+ * @group: the group
+ *
+ * Return: true if the log is more than three quarters full. The kernel raises its alarm at the same
+ * level.
+ */
+bool group_filling(const struct paxosnl_group *group)
+{
+	return group->log_used > group->log_size / 4 * 3;
+}
+
+/*
+ * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
+ * node in the state "voting". If @group->why is set, the node's votes are useless anyway, for
+ * example because the group can never decide anything again.
+ */
+bool group_would_lose_votes(const struct paxosnl_group *group)
+{
+	return !group->why && group->state == PAXOS_STATE_VOTING &&
+	       group->store == PAXOS_STORE_VOLATILE;
+}
+
+/*
+ * Says how many voters may still fail, which voters are silent, and whether too few are left to
+ * decide anything.
+ */
+static void group_print_missing(struct print *p, const struct paxosnl_group *group,
+				const struct group_missing *missing)
+{
+	uint32_t quorum = group->quorum_1 > group->quorum_2 ? group->quorum_1 : group->quorum_2;
+	const uint64_t silent = missing->silent;
+	uint32_t up = group->voters - (uint32_t)__builtin_popcountll(silent | missing->lost);
+
+	if (group->state != PAXOS_STATE_CONFIGURED && up >= quorum) {
+		print_break(p);
+		print_number(p, "may-fail", up == quorum && group->voters > 1 ?
+			     "NO MORE VOTER MAY FAIL: voters that may fail" :
+			     "voters that may still fail", up - quorum);
+	}
+	if (silent)
+		print_break(p);
+	print_nodes(p, "silent", up < quorum ?
+		    "no quorum, nothing can be decided now: no message from voter node" :
+		    "no message from voter node", silent);
+}
+
+static void group_print_trimming(struct print *p, const struct paxosnl_group *group)
+{
+	if (p->json || group->trim_policy > PAXOS_TRIM_MANUAL) {
+		print_break(p);
+		print_string(p, "trim-policy", "trim",
+			     paxosnl_trim_policy_name(group->trim_policy));
+	}
+	if (group->trim_policy == PAXOS_TRIM_KEEP)
+		print_number(p, "keep", NULL, group->keep);
+	if (group->needs_snapshot)
+		print_break(p);
+	print_bool(p, "needs-snapshot", NEEDS_SNAPSHOT, group->needs_snapshot);
+}
+
+static void group_print_journal(struct print *p, const struct paxosnl_group *group)
+{
+	if (group->store != PAXOS_STORE_JOURNAL)
+		return;
+	print_break(p);
+	print_text(p, "journal");
+	if (group->journal_file)
+		print_string(p, "journal-file", NULL, group->journal_file);
+	if (!group->journal_size)
+		return;
+	print_number(p, "journal-size", "size", group->journal_size);
+	print_number(p, "saved", ", saved up to instance", group->saved);
+	print_number(p, "boot", ", boot", group->boot);
+	print_number(p, "write-time", ", last write took", group->write_time);
+	print_text(p, "ms");
+}
+
+static void group_print_fast(struct print *p, const struct paxosnl_group *group)
+{
+	if (group->fast)
+		print_break(p);
+	print_bool(p, "fast", "fast rounds on", group->fast);
+	if (!group->fast)
+		return;
+	print_number(p, "quorum-fast", ", fast quorum", group->quorum_fast);
+	if (group->has_identity)
+		print_string(p, "ballot-kind", ", the current ballot is",
+			     group->fast_ballot ? "fast" : "classic");
+}
+
+static void group_print_path(struct print *p, const struct paxosnl *nl)
+{
+	struct paxosnl_path path;
+	char mark[16];
+
+	paxosnl_group_path(nl, &path);
+	if (*path.dev)
+		print_string(p, "dev", "dev", path.dev);
+	if (p->json || path.dscp)
+		print_number(p, "dscp", "dscp", path.dscp);
+	snprintf(mark, sizeof(mark), "%#x", path.fwmark);
+	if (p->json)
+		print_number(p, "fwmark", NULL, path.fwmark);
+	else if (path.fwmark)
+		print_string(p, NULL, "fwmark", mark);
+}
+
+/**
+ * group_print - print the fields of a group, between print_begin() and print_end()
+ * @ctl: the context
+ * @nl: the handle that has just delivered @group
+ * @group: the group
+ * @missing: voters that do not vote now; NULL if not known
+ */
+void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
+		 const struct group_missing *missing)
+{
+	struct print *p = &ctl->print;
+	bool more = p->json || ctl->statistics;
+
+	print_string(p, "name", NULL, group->name);
+	print_number(p, "id", "id", group->id);
+	print_number(p, "node", "node", group->node);
+	print_address(p, "local", "local", &group->local);
+	group_print_path(p, nl);
+	print_bool(p, "moving", "(moves to another address)", group->moving);
+	print_string(p, "role", NULL, paxosnl_role_name(group->role));
+	print_string(p, "store", NULL, paxosnl_store_name(group->store));
+	print_string(p, "auth", "auth", paxosnl_auth_name(group->auth));
+	print_string(p, "state", "state", paxosnl_state_name(group->state));
+	if (group->key_file)
+		print_string(p, "key-file", "key", group->key_file);
+	print_nodes(p, "key-missing", group->auth == PAXOS_AUTH_KEY ?
+		    "without this key: node" : "with a key: node", group->key_missing);
+	print_break(p);
+	print_number(p, "voters", "voters", group->voters);
+	print_number(p, "quorum-1", ", quorum of promises", group->quorum_1);
+	print_number(p, "quorum-2", ", quorum of votes", group->quorum_2);
+	print_number(p, "window", ", window", group->window);
+	print_number(p, "window-bytes", ", window-bytes", group->window_bytes);
+	print_number(p, "log-size", ", log-size", group->log_size);
+	group_print_fast(p, group);
+	print_break(p);
+	print_number(p, "heartbeat", "heartbeat", group->heartbeat);
+	print_number(p, "timeout-min", "ms, timeout", group->timeout_min);
+	print_number(p, "timeout-max", "to", group->timeout_max);
+	print_text(p, "ms");
+	print_break(p);
+	print_number(p, "prefix", "decided up to instance", group->prefix);
+	print_number(p, "trim", ", trimmed up to", group->trim);
+	print_hex64(p, "hash", ", hash", group->hash);
+	print_number(p, "log-used", ", log-used", group->log_used);
+	print_text(p, "bytes");
+	print_bool(p, "log-filling", "(three quarters full: trim the log)",
+		   group_filling(group));
+	group_print_trimming(p, group);
+	group_print_journal(p, group);
+	if (more) {
+		print_break(p);
+		if (group->has_incarnation)
+			print_hex(p, "incarnation", "incarnation", group->incarnation,
+				  sizeof(group->incarnation));
+		if (group->has_identity)
+			print_hex(p, "identity", "identity", group->identity,
+				  sizeof(group->identity));
+		if (group->state != PAXOS_STATE_CONFIGURED)
+			print_number(p, "membership", "membership", group->membership);
+		print_ballot(p, "promised", "promised", group->promised);
+		print_ballot(p, "highest", "highest", group->highest);
+	}
+	if (missing)
+		group_print_missing(p, group, missing);
+	if (group->why) {
+		print_break(p);
+		print_string(p, "why", "this node cannot lead:", group->why);
+	}
+}
+
+/**
+ * struct group_silent - voters of a group that do not vote now
+ * @id: the group's id
+ * @missing: these voters
+ */
+struct group_silent {
+	uint32_t id;
+	struct group_missing missing;
+};
+
+/**
+ * struct group_list - the groups that are shown
+ * @ctl: the context
+ * @silent: an entry for each group that has members
+ * @count: number of entries
+ * @next: index where the next search begins; groups are looked up in the order of @silent
+ * @shown: number of groups that were printed
+ */
+struct group_list {
+	struct ctl *ctl;
+	struct group_silent *silent;
+	size_t count;
+	size_t next;
+	size_t shown;
+};
+
+static int group_member_cb(const struct paxosnl_member *member, void *data)
+{
+	struct group_list *list = data;
+	struct group_silent *last = list->count ? &list->silent[list->count - 1] : NULL;
+
+	if (!last || last->id != member->group_id) {
+		last = realloc(list->silent, (list->count + 1) * sizeof(*last));
+		if (!last)
+			return -ENOMEM;
+		list->silent = last;
+		last += list->count++;
+		*last = (struct group_silent){ .id = member->group_id };
+	}
+	if (member->role != PAXOS_ROLE_VOTER)
+		return 0;
+	if (member_is_silent(member))
+		last->missing.silent |= 1ull << (member->node - 1);
+	else if (member->state == PAXOS_STATE_NON_VOTING)
+		last->missing.lost |= 1ull << (member->node - 1);
+	return 0;
+}
+
+static const struct group_silent *group_find_silent(struct group_list *list, uint32_t id)
+{
+	static const struct group_silent none;
+	size_t i;
+
+	for (i = 0; i < list->count; i++) {
+		const struct group_silent *silent =
+			&list->silent[(list->next + i) % list->count];
+
+		if (silent->id != id)
+			continue;
+		list->next += i + 1;
+		return silent;
+	}
+	return &none;
+}
+
+static int group_show_one(const struct paxosnl_group *group, void *data)
+{
+	struct group_list *list = data;
+	struct group_missing missing = group_find_silent(list, group->id)->missing;
+	struct ctl *ctl = list->ctl;
+
+	if (group->state >= PAXOS_STATE_NON_VOTING && group->role == PAXOS_ROLE_VOTER)
+		missing.lost |= 1ull << (group->node - 1);
+	print_begin(&ctl->print);
+	if (ctl->all)
+		print_string(&ctl->print, "netns", "netns", ctl->netns);
+	group_print(ctl, ctl->nl, group, &missing);
+	print_end(&ctl->print);
+	list->shown++;
+	return 0;
+}
+
+static int group_batch_member(const struct paxosnl_member *member, void *data)
+{
+	struct ctl *ctl = data;
+	char address[ADDRESS_MAX];
+
+	fprintf(ctl->print.file, "member add %s node %u addr %s%s\n",
+		member->group, member->node,
+		address_format(&member->address, address),
+		member->role == PAXOS_ROLE_LEARNER ? " learner" : "");
+	return 0;
+}
+
+/*
+ * Put the path in double quotes, because it may contain spaces. A batch file has no escape for a
+ * double quote, so put that character in single quotes. The path a"b becomes "a"'"'"b".
+ */
+static void group_batch_path(FILE *file, const char *keyword, const char *path)
+{
+	fprintf(file, " %s \"", keyword);
+	for (; *path; path++)
+		if (*path == '"')
+			fputs("\"'\"'\"", file);
+		else
+			putc(*path, file);
+	putc('"', file);
+}
+
+static void group_batch_packets(FILE *file, const struct paxosnl *nl)
+{
+	struct paxosnl_path path;
+
+	paxosnl_group_path(nl, &path);
+	if (strpbrk(path.dev, "\"'#\\"))
+		group_batch_path(file, "dev", path.dev);
+	else if (*path.dev)
+		fprintf(file, " dev %s", path.dev);
+	if (path.dscp)
+		fprintf(file, " dscp %u", path.dscp);
+	if (path.fwmark)
+		fprintf(file, " fwmark %#x", path.fwmark);
+}
+
+/*
+ * Prints the commands that add the group again, for use as a batch file.
+ *
+ * Quorum 1 and quorum 2 are left out if both have their default size. The fast quorum is left out
+ * if it has its default size. So if a user later adds voters to the file, the group gets the
+ * default sizes for the new number of voters.
+ */
+static int group_batch(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+	char address[ADDRESS_MAX];
+	uint32_t majority;
+
+	if (paxosnl_group_get(ctl->nl, name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (group.auth == PAXOS_AUTH_KEY && !group.key_file)
+		return fail("the path of the key file is not known, try \"paxosctl group set %s key FILE\"",
+			    name);
+	if (group.store == PAXOS_STORE_JOURNAL && !group.journal_size)
+		return fail("group \"%s\" has no members, because it has not read its journal",
+			    name);
+	if (group.store == PAXOS_STORE_JOURNAL && !group.journal_file)
+		return fail("the path of the journal of \"%s\" is not known", name);
+	if (group_would_lose_votes(&group))
+		fputs("# A voter that is deleted loses its votes. It votes again some seconds after it is added.\n",
+		      ctl->print.file);
+	fprintf(ctl->print.file, "group add %s id %u node %u local %s", group.name, group.id,
+		group.node, address_format(&group.local, address));
+	group_batch_packets(ctl->print.file, ctl->nl);
+	if (group.store == PAXOS_STORE_JOURNAL)
+		group_batch_path(ctl->print.file, "journal", group.journal_file);
+	else
+		fputs(" volatile", ctl->print.file);
+	if (group.auth == PAXOS_AUTH_KEY)
+		group_batch_path(ctl->print.file, "key", group.key_file);
+	else
+		fputs(" auth none", ctl->print.file);
+	if (group.role == PAXOS_ROLE_LEARNER)
+		fputs(" learner", ctl->print.file);
+	if (group.manual_return)
+		fputs(" manual-return", ctl->print.file);
+	fprintf(ctl->print.file,
+		" window %u window-bytes %u log-size %" PRIu64,
+		group.window, group.window_bytes, group.log_size);
+	fprintf(ctl->print.file, " heartbeat %u timeout %u %u",
+		group.heartbeat, group.timeout_min, group.timeout_max);
+	if (group.trim_policy > PAXOS_TRIM_MANUAL)
+		fprintf(ctl->print.file, " trim %s", paxosnl_trim_policy_name(group.trim_policy));
+	if (group.trim_policy == PAXOS_TRIM_KEEP)
+		fprintf(ctl->print.file, " %" PRIu64, group.keep);
+	majority = group.voters / 2 + 1;
+	if (group.quorum_1 != majority || group.quorum_2 != majority)
+		fprintf(ctl->print.file, " quorum 1 %u quorum 2 %u",
+			group.quorum_1, group.quorum_2);
+	if (group.fast)
+		fputs(" fast", ctl->print.file);
+	if (group.quorum_fast != (3 * group.voters + 3) / 4)
+		fprintf(ctl->print.file, " quorum fast %u", group.quorum_fast);
+	putc('\n', ctl->print.file);
+	if (paxosnl_member_dump(ctl->nl, name, group_batch_member, ctl))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	return EXIT_DONE;
+}
+
+static int group_note_name(const struct paxosnl_group *group, void *names)
+{
+	return json_array_append_new(names, json_string_nocheck(group->name)) ? -ENOMEM : 0;
+}
+
+static int group_batch_all(struct ctl *ctl)
+{
+	json_t *names = json_array();
+	int rc = EXIT_DONE;
+	size_t i;
+
+	if (paxosnl_group_dump(ctl->nl, group_note_name, names))
+		rc = fail_kernel(ctl->nl, "group show");
+	warn_interrupted(ctl->nl);
+	for (i = 0; i < json_array_size(names) && !rc; i++)
+		rc = group_batch(ctl, json_string_value(json_array_get(names, i)));
+	json_decref(names);
+	return rc;
+}
+
+/* Prints one group, or all groups of the network namespace if @name is NULL. */
+static int group_show_list(struct ctl *ctl, const char *name)
+{
+	struct group_list list = { .ctl = ctl };
+	struct paxosnl_group group;
+	int rc = EXIT_DONE;
+
+	/* Read all members first, because a member dump cannot run inside a group dump. */
+	if (paxosnl_member_dump(ctl->nl, name, group_member_cb, &list) ||
+	    (name ? paxosnl_group_get(ctl->nl, name, &group) :
+		    paxosnl_group_dump(ctl->nl, group_show_one, &list)))
+		rc = name ? fail_kernel(ctl->nl, "group \"%s\"", name) :
+			    fail_kernel(ctl->nl, "group show");
+	else if (name)
+		group_show_one(&group, &list);
+	else
+		warn_interrupted(ctl->nl);
+	if (!rc && !list.shown && !ctl->all)
+		note(ctl, "no groups in this network namespace, try \"paxosctl -a group show\"");
+	free(list.silent);
+	return rc;
+}
+
+static int group_show_netns(struct ctl *ctl)
+{
+	return group_show_list(ctl, NULL);
+}
+
+int group_show(struct ctl *ctl, int argc, char **argv)
+{
+	const char *name = NULL;
+	bool batch = false;
+	struct arg args[] = {
+		{ "batch", ARG_FLAG, &batch },
+	};
+	int rc;
+
+	rc = argc > 1 || (argc && strcmp(*argv, "batch")) ? args_group(&argc, &argv, &name) :
+							    EXIT_DONE;
+	if (!rc)
+		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+	if (!rc && batch && ctl->print.json)
+		rc = fail("\"batch\" prints no JSON, leave out -j");
+	if (!rc)
+		rc = ctl_open(ctl);
+	if (rc)
+		return rc;
+	if (batch)
+		return name ? group_batch(ctl, name) : group_batch_all(ctl);
+
+	print_list_begin(&ctl->print);
+	rc = ctl->all ? netns_each(ctl, group_show_netns) : group_show_list(ctl, name);
+	print_list_end(&ctl->print);
+	return rc;
+}
+
+/* Returns the voters that have sent no HELLO for SILENT_MS, or 0 if the request fails. */
+uint64_t group_silent_voters(struct ctl *ctl, const char *name)
+{
+	struct group_list list = { .ctl = ctl };
+	uint64_t nodes = 0;
+
+	if (!paxosnl_member_dump(ctl->nl, name, group_member_cb, &list) && list.count)
+		nodes = list.silent->missing.silent;
+	free(list.silent);
+	return nodes;
+}
