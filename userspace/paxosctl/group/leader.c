@@ -4,23 +4,6 @@
  */
 #include "util/paxosctl.h"
 
-/**
- * leader_of - find the leader of a group
- * @ctl: the context
- * @group: name of the group
- *
- * Return: node id of the leader. If this node knows no leader, but another member follows a leader,
- * the function returns the id of that leader. 0 = no leader is known.
- */
-uint32_t leader_of(struct ctl *ctl, const char *group)
-{
-	struct paxosnl_leader leader;
-
-	if (paxosnl_leader_get(ctl->nl, group, &leader))
-		return 0;
-	return leader.node ? leader.node : leader.followed;
-}
-
 static void leader_print(struct ctl *ctl, const struct paxosnl_leader *leader)
 {
 	struct print *p = &ctl->print;

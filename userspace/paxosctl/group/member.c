@@ -8,17 +8,6 @@
 #include "util/paxosctl.h"
 
 /**
- * member_is_silent - check whether a member seems to be down
- * @member: the member
- *
- * Return: true if no HELLO has come from it for SILENT_MS.
- */
-bool member_is_silent(const struct paxosnl_member *member)
-{
-	return !member->has_heard || member->heard >= SILENT_MS;
-}
-
-/**
  * member_print - print the fields of a member, between print_begin() and print_end()
  * @ctl: the context
  * @member: the member

@@ -4,7 +4,6 @@
  */
 #include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "util/paxosctl.h"
 
@@ -31,33 +30,6 @@ static const char * const alarm_texts[] = {
 	[PAXOS_ALARM_STALLED] = "(the leader cannot decide values that wait: see \"paxosctl group show\" on each node)",
 	[PAXOS_ALARM_DEAD] = "(too many voters lost their memory: see \"paxosctl group show\")",
 };
-
-/**
- * event_begin - begin to print an event
- * @ctl: the context
- * @event: what happened
- *
- * Each event is printed on its own line, as text or as a JSON document. So a program that reads
- * line by line gets the event at once.
- */
-void event_begin(struct ctl *ctl, const char *event)
-{
-	struct print *p = &ctl->print;
-	char text[64] = "", stamp[80];
-	struct timespec now;
-	struct tm tm;
-
-	print_begin(p);
-	if (ctl->timestamp) {
-		clock_gettime(CLOCK_REALTIME, &now);
-		gmtime_r(&now.tv_sec, &tm);
-		strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &tm);
-		snprintf(stamp, sizeof(stamp), "%s.%06ldZ", text,
-			 now.tv_nsec / 1000);
-		print_string(p, "timestamp", NULL, stamp);
-	}
-	print_string(p, "event", NULL, event);
-}
 
 /*
  * Leave out the suffix "-ntf" of the event's netlink name, because the suffix tells a user nothing.

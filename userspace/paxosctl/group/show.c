@@ -9,18 +9,6 @@
 
 #include "util/paxosctl.h"
 
-/**
- * group_filling - check whether an operator should trim the log
- * @group: the group
- *
- * Return: true if the log is more than three quarters full. The kernel raises its alarm at the same
- * level.
- */
-bool group_filling(const struct paxosnl_group *group)
-{
-	return group->log_used > group->log_size / 4 * 3;
-}
-
 /*
  * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
  * node in the state "voting". If @group->why is set, the node's votes are useless anyway, for

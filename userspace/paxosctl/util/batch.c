@@ -149,20 +149,3 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 		fclose(file);
 	return rc;
 }
-
-static int batch_command(void *ctl, int argc, char **argv)
-{
-	return ctl_run(ctl, argc, argv);
-}
-
-int batch_run(struct ctl *ctl, const char *path)
-{
-	int rc;
-
-	ctl->added = json_object();
-	ctl->stdin_taken = !strcmp(path, "-");
-	rc = batch_each(path, batch_command, ctl, "the rest of the file was not run");
-	json_decref(ctl->added);
-	ctl->added = NULL;
-	return rc;
-}

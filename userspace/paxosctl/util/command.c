@@ -1,47 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The objects of paxosctl, their commands, and the help texts. In "paxosctl group add", the word
- * "group" is the object and "add" is the command.
+ * Finds and begins the command of an object. In "paxosctl group add", the word "group" is the
+ * object and "add" is the command.
  */
 #include <string.h>
 
 #include "paxosctl.h"
-
-static const char options_help[] =
-	"OPTIONS, before the OBJECT:\n"
-	"  -j, --json          print JSON                -p, --pretty     break JSON into lines\n"
-	"  -s, --statistics    print more                -t, --timestamp  print the time of events\n"
-	"  -n, --netns NETNS   use this network namespace\n"
-	"  -a, --all           with \"group show\": use all network namespaces\n"
-	"  -b, --batch FILE    read commands from FILE, one on each line\n"
-	"  -V, --Version       print the version         -h, --help       print this text\n"
-	"\n"
-	"To begin, see \"paxosctl group add help\" and the examples in \"man paxosctl\".\n";
-
-/**
- * struct object - an object, such as "group", and its commands
- * @name: the word on the command line
- * @run: runs one of its commands
- * @summary: description in the help text
- */
-static const struct object {
-	const char *name;
-	int (*run)(struct ctl *ctl, int argc, char **argv);
-	const char *summary;
-} objects[] = {
-	{ "group", do_group, "add, start, show, change and delete groups on this host" },
-	{ "member", do_member, "add, show, change and delete the other nodes of a group" },
-	{ "leader", do_leader, "run a candidate, show the leader, make the leader resign" },
-	{ "propose", do_propose, "put values into the log of a group" },
-	{ "log", do_log, "append values, read or trim the log, check if a value was applied" },
-	{ "lock", do_lock, "take a lock and run a command, show the locks" },
-	{ "election", do_election, "run a command on one node at a time, show which node runs it" },
-	{ "journal", do_journal, "make, show and check the file where a node keeps its state" },
-	{ "snapshot", do_snapshot, "save and install snapshots, which replace trimmed entries" },
-	{ "stats", do_stats, "show counters of datagrams and of decisions" },
-	{ "monitor", do_monitor, "print events as they happen" },
-	{ "genkey", do_genkey, "print a new key for a group" },
-};
 
 /* Each entry has a word that a new user may type, and the command that the user probably means. */
 static const struct {
@@ -69,6 +33,12 @@ static const struct {
 
 /* Names of the current object and the current command, for error texts. */
 static const char *running[2];
+
+void ctl_set_object(const char *name)
+{
+	running[0] = name;
+	running[1] = NULL;
+}
 
 /**
  * ctl_help - get the command line that prints help for the current command
@@ -98,25 +68,7 @@ const char *ctl_running(void)
 	return line;
 }
 
-/**
- * ctl_usage - print the general help
- * @file: standard output if the user asked for help, standard error otherwise
- */
-void ctl_usage(FILE *file)
-{
-	size_t i;
-
-	fputs("Usage: paxosctl [ OPTIONS ] OBJECT { COMMAND | help }\n"
-	      "       paxosctl [ OPTIONS ] -b FILE\n"
-	      "\n"
-	      "OBJECT:\n", file);
-	for (i = 0; i < ARRAY_SIZE(objects); i++)
-		fprintf(file, "  %-9s %s\n", objects[i].name, objects[i].summary);
-	putc('\n', file);
-	fputs(options_help, file);
-}
-
-static const char *synonym_of(const char *typed)
+const char *ctl_synonym(const char *typed)
 {
 	size_t i;
 
@@ -124,50 +76,6 @@ static const char *synonym_of(const char *typed)
 		if (!strcmp(synonyms[i].typed, typed))
 			return synonyms[i].command;
 	return typed;
-}
-
-/*
- * A new user may forget the object. So if the user types "paxosctl create", suggest
- * "paxosctl group add help".
- */
-static int fail_object(const char *word)
-{
-	static const char * const group_commands[] = { "show", "add", "set", "init", "del" };
-	const char *command = synonym_of(word);
-	size_t i;
-
-	for (i = 0; i < ARRAY_SIZE(group_commands); i++)
-		if (!strcmp(group_commands[i], command))
-			return fail("unknown object \"%s\", try \"paxosctl group %s help\"", word,
-				    command);
-	return fail("unknown object \"%s\", try \"paxosctl help\"", word);
-}
-
-/**
- * ctl_run - run one command line
- * @ctl: the context
- * @argc: number of words
- * @argv: the words, the object first
- *
- * Return: an exit code.
- */
-int ctl_run(struct ctl *ctl, int argc, char **argv)
-{
-	size_t i;
-
-	running[0] = NULL;
-	running[1] = NULL;
-	if (!strcmp(*argv, "help")) {
-		ctl_usage(stdout);
-		return ctl_flush(ctl, EXIT_DONE);
-	}
-	for (i = 0; i < ARRAY_SIZE(objects); i++) {
-		if (strcmp(*argv, objects[i].name))
-			continue;
-		running[0] = objects[i].name;
-		return ctl_flush(ctl, objects[i].run(ctl, argc - 1, argv + 1));
-	}
-	return fail_object(*argv);
 }
 
 /**
@@ -253,7 +161,7 @@ int ctl_command(struct ctl *ctl, const char *object,
 	}
 	command = command_find(commands, count, *argv);
 	if (!command) {
-		command = command_find(commands, count, synonym_of(*argv));
+		command = command_find(commands, count, ctl_synonym(*argv));
 		if (command)
 			return fail("unknown command \"%s\", try \"paxosctl %s %s help\"", *argv,
 				    object, command->name);

@@ -59,6 +59,9 @@ struct print {
 	bool oneline;
 };
 
+struct ctl;
+
+void event_begin(struct ctl *ctl, const char *event);
 void print_init(struct print *p, FILE *file, bool json, bool pretty);
 void print_list_begin(struct print *p);
 void print_list_end(struct print *p);
@@ -144,12 +147,24 @@ struct command {
 
 struct arg;
 
-/* command.c */
+/* objects.c */
 
 void ctl_usage(FILE *file);
+int ctl_run(struct ctl *ctl, int argc, char **argv);
+int batch_run(struct ctl *ctl, const char *path);
+
+/* query.c */
+
+uint32_t leader_of(struct ctl *ctl, const char *group);
+bool member_is_silent(const struct paxosnl_member *member);
+bool group_filling(const struct paxosnl_group *group);
+
+/* command.c */
+
+void ctl_set_object(const char *name);
+const char *ctl_synonym(const char *typed);
 const char *ctl_help(void);
 const char *ctl_running(void);
-int ctl_run(struct ctl *ctl, int argc, char **argv);
 int ctl_command(struct ctl *ctl, const char *object,
 		const struct command *commands, size_t count, int argc,
 		char **argv);
@@ -245,7 +260,6 @@ int netns_each(struct ctl *ctl, int (*run)(struct ctl *ctl));
 
 int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
 	       const char *effect);
-int batch_run(struct ctl *ctl, const char *path);
 int batch_split(char *line, char ***argv, int *argc);
 
 /* clock.c */
@@ -300,7 +314,6 @@ int do_group(struct ctl *ctl, int argc, char **argv);
 int group_show(struct ctl *ctl, int argc, char **argv);
 bool group_would_lose_votes(const struct paxosnl_group *group);
 uint64_t group_silent_voters(struct ctl *ctl, const char *name);
-bool group_filling(const struct paxosnl_group *group);
 void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
 		 const struct group_missing *missing);
 
@@ -338,12 +351,10 @@ int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t 
 int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
 int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
 int do_member(struct ctl *ctl, int argc, char **argv);
-bool member_is_silent(const struct paxosnl_member *member);
 void member_print(struct ctl *ctl, const struct paxosnl_member *member);
 
 /* leader.c */
 
-uint32_t leader_of(struct ctl *ctl, const char *group);
 int do_leader(struct ctl *ctl, int argc, char **argv);
 
 /* candidate.c */
@@ -498,6 +509,5 @@ int do_stats(struct ctl *ctl, int argc, char **argv);
 /* monitor.c */
 
 int do_monitor(struct ctl *ctl, int argc, char **argv);
-void event_begin(struct ctl *ctl, const char *event);
 
 #endif /* PAXOSCTL_H */

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "paxosctl.h"
 
@@ -323,4 +324,31 @@ void print_nodes(struct print *p, const char *key, const char *label, uint64_t n
 		if (nodes >> (node - 1) & 1)
 			print_number(p, NULL, NULL, node);
 	print_array_end(p);
+}
+
+/**
+ * event_begin - begin to print an event
+ * @ctl: the context
+ * @event: what happened
+ *
+ * Each event is printed on its own line, as text or as a JSON document. So a program that reads
+ * line by line gets the event at once.
+ */
+void event_begin(struct ctl *ctl, const char *event)
+{
+	struct print *p = &ctl->print;
+	char text[64] = "", stamp[80];
+	struct timespec now;
+	struct tm tm;
+
+	print_begin(p);
+	if (ctl->timestamp) {
+		clock_gettime(CLOCK_REALTIME, &now);
+		gmtime_r(&now.tv_sec, &tm);
+		strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &tm);
+		snprintf(stamp, sizeof(stamp), "%s.%06ldZ", text,
+			 now.tv_nsec / 1000);
+		print_string(p, "timestamp", NULL, stamp);
+	}
+	print_string(p, "event", NULL, event);
 }

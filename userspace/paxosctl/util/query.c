@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Facts about a group that several commands need.
+ */
+#include "paxosctl.h"
+
+/**
+ * leader_of - find the leader of a group
+ * @ctl: the context
+ * @group: name of the group
+ *
+ * Return: node id of the leader. If this node knows no leader, but another member follows a leader,
+ * the function returns the id of that leader. 0 = no leader is known.
+ */
+uint32_t leader_of(struct ctl *ctl, const char *group)
+{
+	struct paxosnl_leader leader;
+
+	if (paxosnl_leader_get(ctl->nl, group, &leader))
+		return 0;
+	return leader.node ? leader.node : leader.followed;
+}
+
+/**
+ * member_is_silent - check whether a member seems to be down
+ * @member: the member
+ *
+ * Return: true if no HELLO has come from it for SILENT_MS.
+ */
+bool member_is_silent(const struct paxosnl_member *member)
+{
+	return !member->has_heard || member->heard >= SILENT_MS;
+}
+
+/**
+ * group_filling - check whether an operator should trim the log
+ * @group: the group
+ *
+ * Return: true if the log is more than three quarters full. The kernel raises its alarm at the same
+ * level.
+ */
+bool group_filling(const struct paxosnl_group *group)
+{
+	return group->log_used > group->log_size / 4 * 3;
+}
