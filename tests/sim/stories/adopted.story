@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # The proposer at node 1 proposes a value, and nodes 1 and 2 vote for it. Node 1 is cut off before
-# it learns that node 2 has voted. The next proposer must propose the same value.
+# it learns that node 2 has voted. The next proposer must propose the same value. The promise of
+# node 2 reports its vote to node 3 (P13). A promise does not contain the bytes of a value, so
+# node 3 first fetches them. Afterwards it proposes its own value at the next instance.
 nodes 3
 tell none
 at 10 init 1

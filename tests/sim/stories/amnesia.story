@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# A voter loses its memory. It must not vote any more, and the other two voters continue.
+# A voter loses its memory. It must not vote any more, and the other two voters continue. The
+# membership lists its old incarnation, so it only learns the log (P8). This story has no leader. A
+# leader would make the node a voter again.
 nodes 3
 tell none
 at 10 init 1

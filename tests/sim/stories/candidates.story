@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Two candidates try to lead at once, because the PREPARE of the first candidate is delayed. The
-# candidate with the lower ballot gives up.
+# Two candidates try to lead at once, because the PREPARE of node 3 is delayed. Node 2 begins with a
+# lower ballot, which nodes 1 and 3 refuse. It gives up and follows node 3.
 nodes 3
 seed 4
 set candidates=1

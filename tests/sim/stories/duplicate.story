@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Node 1 has its own vote, and the vote of node 2 arrives twice. The votes of the other three nodes
 # are lost. So node 1 has only two of five votes, and two are not a quorum. Node 1 must not count
-# the duplicate as a third vote.
+# the duplicate as a third vote (P18). It asks nodes 3, 4 and 5 again.
 nodes 5
 tell none
 at 10 init 1

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
-# A failover: the leader is cut off while values are in flight. Another node becomes the leader.
-# When the links work again, the old leader follows the new one.
+# A failover: the leader, node 3, is cut off while values are in flight. The election timeout of
+# node 2 expires first, but no election begins until a quorum has lost the leader. Both candidates
+# then wait for a random time. The wait of node 1 ends first, so it becomes the leader.
+#
+# When the links work again, node 3 follows node 1 and learns the values that it missed. It submits
+# its own undecided values to node 1.
 nodes 3
 seed 4
 set candidates=1

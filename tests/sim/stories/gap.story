@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Node 3 misses instance 1. When it learns that instance 2 is decided, it asks for instance 1.
+# Node 3 misses instance 1. When it learns that instance 2 is decided, it asks for instance 1,
+# because it must deliver the values in order (P20).
 nodes 3
 tell none
 at 10 init 1

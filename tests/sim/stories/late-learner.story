@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# A learner starts when three values are already decided.
+# A learner starts when three values are already decided. The members send it the group's identity.
+# It then asks node 1 for the values and delivers them in order.
 nodes 4 learners 1
 late 4
 tell none

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 # Both ACCEPTED messages are lost. The proposer retransmits ACCEPT, and the acceptors repeat their
-# answers without voting again.
+# answers without voting again (P3).
 nodes 3
 tell none
 at 10 init 1

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Both promises are lost, so there is no quorum. PREPARE is retransmitted.
+# Both promises are lost, so there is no quorum. After 25 ms, node 1 retransmits PREPARE with the
+# same nonce, and nodes 2 and 3 send the same promises again (P1).
 nodes 3
 tell none
 at 10 init 1
