@@ -17,7 +17,8 @@ static u64 next_hash(const u64 w[WORDS])
 }
 
 /*
- * These hashes come from another program, which follows the description in Documentation/wire.rst.
+ * These hashes come from another program, which follows the description in
+ * Documentation/spec/wire.rst.
  */
 static void hash_matches_the_documentation(struct kunit *test)
 {

@@ -10,7 +10,7 @@
 #include "core/wire/liveness.h"
 #include "core/wire/tag.h"
 
-/* The two examples of Documentation/wire.rst. scripts/doc-check also computes them. */
+/* The two examples of Documentation/spec/wire.rst. scripts/doc-check also computes them. */
 static const u8 init_example[] = {
 	0x06, 0x02, 0x00, 0x00, 0x00, 0x00, 0x00, 0x07,
 	0x20, 0x21, 0x22, 0x23, 0x24, 0x25, 0x26, 0x27,
@@ -159,7 +159,7 @@ static void encoded_examples_match_the_documentation(struct kunit *test)
 
 /*
  * The expected tag comes from tag_of() in scripts/doc-check, which follows the description in
- * Documentation/wire.rst. The script itself does not check this message.
+ * Documentation/spec/wire.rst. The script itself does not check this message.
  */
 static void tag_of_a_long_message_matches_the_documentation(struct kunit *test)
 {

@@ -202,7 +202,7 @@ static void digest_depends_on_kind_length_and_identity(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, pool->used, 0);
 }
 
-/* Another program computed these digests from the description in Documentation/wire.rst. */
+/* Another program computed these digests from the description in Documentation/spec/wire.rst. */
 static void digest_matches_the_documentation(struct kunit *test)
 {
 	static const struct {

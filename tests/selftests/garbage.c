@@ -166,7 +166,7 @@ static uint64_t siphash(int rounds, const uint64_t key[2], const uint8_t *data, 
 	return v[0] ^ v[1] ^ v[2] ^ v[3];
 }
 
-/* Write the tag for "auth none", see Documentation/wire.rst. Every host can compute this tag. */
+/* Write the tag for "auth none", which every host can compute. See Documentation/spec/wire.rst. */
 static void tag(struct frame *f, size_t length)
 {
 	struct paxos_wire_header *header = (void *)f->bytes;

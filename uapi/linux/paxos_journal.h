@@ -6,7 +6,7 @@
  *
  * A batch is one write. It contains the slots that have changed, and the whole state of the node
  * apart from its log. Numbers are big-endian and naturally aligned, and padding is zero. Checksums
- * are SipHash-1-3 with the id of the journal as the key. See Documentation/journal.rst.
+ * are SipHash-1-3 with the id of the journal as the key. See Documentation/spec/storage.rst.
  */
 #ifndef _UAPI_LINUX_PAXOS_JOURNAL_H
 #define _UAPI_LINUX_PAXOS_JOURNAL_H

@@ -5,7 +5,7 @@
  * the base and pass it on unchanged.
  *
  * Numbers are big-endian and naturally aligned. Padding and unused bytes are zero. See
- * Documentation/snapshots.rst.
+ * Documentation/spec/storage.rst.
  */
 #ifndef _UAPI_LINUX_PAXOS_SNAPSHOT_H
 #define _UAPI_LINUX_PAXOS_SNAPSHOT_H

@@ -2307,7 +2307,7 @@ void paxosnl_candidate_resign(struct paxosnl_candidate *c);
  * First call paxosnl_ballot_get() and paxosnl_ballot_prepare(). Then a proposer calls
  * paxosnl_ballot_accept(), and a candidate calls paxosnl_ballot_grant(). Finally call
  * paxosnl_ballot_del(). The answers of the voters come as events to the same handle.
- * Documentation/netlink.rst describes the protocol.
+ * Documentation/api/netlink.rst describes the protocol.
  */
 
 /**

@@ -2,7 +2,7 @@
 /*
  * The program "twin" is a userspace counterpart of the module. It runs the code of kmod/core with
  * epoll and UDP sockets, in one process for each node. The program's name has nothing to do with
- * the "twins" of overview.rst.
+ * the alarm "twins".
  */
 #ifndef _PAXOS_BENCH_TWIN_H
 #define _PAXOS_BENCH_TWIN_H

@@ -16,7 +16,7 @@ static uint64_t folded(uint64_t x, int by)
 	return x ^ x >> by;
 }
 
-/* This function was written from Documentation/wire.rst, independently of the core's code. */
+/* This function was written from Documentation/spec/wire.rst, independently of the core's code. */
 static uint64_t chain(const struct group *group, uint64_t before, uint64_t instance,
 		      const struct paxos_vid *id)
 {

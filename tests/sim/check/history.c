@@ -156,7 +156,7 @@ bool history_is_opened(const struct instance *in, uint64_t ballot)
 	return history_request(in, paxos_ballot_fast(ballot));
 }
 
-/* Returns the ballot that Documentation/protocol.rst calls promised(s). */
+/* Returns the ballot that Documentation/spec/protocol.rst calls promised(s). */
 uint64_t history_promised(const struct group *group, const struct instance *in, uint8_t node)
 {
 	return max(group->promise[node - 1].ballot, in->voter[node - 1].promised);

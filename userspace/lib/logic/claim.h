@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The state of all locks and elections at one point of the log. See Documentation/locks.rst. */
+/* The state of all locks and elections at one point of the log: Documentation/spec/storage.rst. */
 #ifndef PAXOSNL_CLAIM_H
 #define PAXOSNL_CLAIM_H
 

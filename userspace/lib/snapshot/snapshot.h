@@ -3,7 +3,7 @@
  * Internal functions for snapshots, used by the library and by paxosctl. If a function of type int
  * fails, it returns a negative errno. If the function takes a netlink handle (struct paxosnl) or a
  * struct store, it also leaves an error text in the handle. The exception is store_find_sessions(),
- * which may leave no text. See Documentation/snapshots.rst.
+ * which may leave no text. See Documentation/spec/storage.rst.
  */
 #ifndef PAXOSNL_SNAPSHOT_H
 #define PAXOSNL_SNAPSHOT_H

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The transfer of a snapshot between the helpers of two nodes, over TCP. Functions return a
- * negative errno if they fail. Documentation/snapshots.rst defines the messages. All numbers in the
- * messages are big-endian.
+ * negative errno if they fail. Documentation/spec/storage.rst defines the messages. All numbers in
+ * the messages are big-endian.
  */
 #ifndef PAXOSCTL_TRANSFER_H
 #define PAXOSCTL_TRANSFER_H
