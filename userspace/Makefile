@@ -45,7 +45,7 @@ lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium)
 jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
 jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 
-lib_sources := $(wildcard $(here)lib/*/*.c)
+lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 

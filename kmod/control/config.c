@@ -395,7 +395,7 @@ static int set_log_size(struct paxos_group *group, u64 log_size, struct netlink_
 
 /*
  * Installs a new key. Members that do not have the new key yet can still use the old one, unless
- * the change is forced. See core/rekey.c.
+ * the change is forced. See core/replica/rekey.c.
  */
 static int step_key(struct paxos_group *group, struct paxos_event *event,
 		    const struct paxos_key *key)

@@ -177,7 +177,7 @@ static int peer_set(struct paxos_group *group, u8 node, const struct paxos_addr 
 }
 
 /*
- * When the log removes a voter, that node stays a member for some seconds, see core/change.c.
+ * When the log removes a voter, that node stays a member for some seconds, see change.c.
  * Returns true during that time.
  */
 static bool is_leaving(struct paxos_group *group, u8 node)

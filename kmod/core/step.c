@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * All events enter the core through paxos_step(). The step passes each event to the handler for its
- * type. If the event is a message, the step checks the sender first. After the handler, the step
- * does the work that the event has made possible, such as advancing the decided prefix.
+ * type. After the handler, the step does the work that the event has made possible, such as
+ * advancing the decided prefix.
  */
 
 #include "admin.h"

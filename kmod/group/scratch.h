@@ -71,7 +71,7 @@ struct paxos_coalesce {
  * @in: the received datagram, if it was not linear
  * @heard: liveness of the group's members, by node id - 1
  * @coalesce: collects heartbeats, so that heartbeats to the same address share a datagram
- * @subkeys: cache of the keys of recent senders; core/tag.c derives each key from a group's key
+ * @subkeys: cache of the keys of recent senders; tag.c derives each key from a group's key
  */
 struct paxos_scratch {
 	bool busy;

@@ -31,8 +31,8 @@ decode := decode.c $(core) $(port)
 cluster := cluster.c host.c hostile.c lead.c program.c watch.c $(core) $(port)
 journal := journal.c program.c $(core) $(port)
 proposer := proposer.c program.c $(LIB)/logic/proposer.c $(LIB)/logic/rule.c
-netlink := netlink.c kernel.c $(wildcard $(LIB)/*/*.c)
-args := args.c kernel.c $(wildcard $(LIB)/*/*.c) \
+netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c)
+args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
 	$(filter-out %/stop.c %/guard.c,$(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
 	$(CORE)/types/digest.c $(CORE)/journal/ring.c
 

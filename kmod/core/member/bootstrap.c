@@ -231,7 +231,7 @@ void paxos_bootstrap_init(struct paxos_core *core, struct paxos_event *ev,
 		const struct paxos_peer *peer = paxos_core_peer(core, m.voter[i].node);
 
 		if (m.voter[i].node == core->config.node || paxos_id_is_zero(peer->identity) ||
-			     !memcmp(peer->identity, identity, PAXOS_ID_BYTES))
+		    !memcmp(peer->identity, identity, PAXOS_ID_BYTES))
 			continue;
 		return refuse_voter(ev, -EEXIST, m.voter[i].node,
 				    "a voter has an old identity: delete and add the group there");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Bootstrap: gives a new group its identity, and exchanges HELLOs with the members. */
+/* A group's identity, the HELLOs between its members, and whether it can decide values. */
 #ifndef _PAXOS_CORE_BOOTSTRAP_H
 #define _PAXOS_CORE_BOOTSTRAP_H
 

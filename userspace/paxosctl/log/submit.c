@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The commands "propose" and "log append" use this file to submit values through the leader. The
- * library's writer (lib/writer.c) does the submitting. This file reads lines, and prints the
+ * library's writer (writer.c) does the submitting. This file reads lines, and prints the
  * results in the order of the input.
  */
 #include <errno.h>
