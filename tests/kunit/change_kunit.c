@@ -968,10 +968,10 @@ static void old_changes_do_not_cut_off_a_late_node(struct kunit *test)
 }
 
 /*
- * Node 3 left the group and came back as a learner. Node 4 then loses its state, and installs a
- * snapshot. Node 4 must not drop node 3, because the operator configured node 3 as a learner.
+ * Node 3 left the group and came back as a learner. Node 4 then loses its state, and catches up.
+ * Node 4 must not drop node 3, because the operator configured node 3 as a learner.
  */
-static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
+static void expect_former_voter_stays(struct kunit *test, bool by_snapshot)
 {
 	struct cluster *c = new_group(test, 4, 0);
 	u8 id;
@@ -979,20 +979,26 @@ static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 3, 0), 0);
 	cluster_pass(c, WAIT + PAXOS_HELLO_MS);
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->peer[2].present);
-	for (id = 1; id <= 2; id++) {
+	for (id = 1; id <= 2; id++)
 		add_member(c, id, 3, PAXOS_ROLE_LEARNER, 0);
+	for (id = 1; id <= 3 && by_snapshot; id++)
 		cluster_trim(c, id, cluster_core(c, id)->log.prefix, 0);
-	}
-	cluster_trim(c, 3, cluster_core(c, 3)->log.prefix, 0);
 	cluster_restart(c, 4);
 	for (id = 1; id <= 3; id++)
 		add_member(c, 4, id, id == 3 ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER, 0);
 	cluster_pass(c, WAIT);
-	cluster_snapshot(c, 1, 4);
+	if (by_snapshot)
+		cluster_snapshot(c, 1, 4);
 	cluster_pass(c, 12 * PAXOS_SILENT_MS);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->log.prefix, cluster_core(c, 1)->log.prefix);
 	KUNIT_EXPECT_EQ(test, voters(c, 4), 11);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 4)->members, 7);
+}
+
+static void former_voter_stays_a_learner_of_a_late_node(struct kunit *test)
+{
+	expect_former_voter_stays(test, true);
+	expect_former_voter_stays(test, false);
 }
 
 /*
