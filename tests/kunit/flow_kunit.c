@@ -7,6 +7,7 @@
 #define OWNER		CLUSTER_OWNER
 #define DATAGRAM	PAXOS_FLOW_DATAGRAM
 #define FULL		PAXOS_WIRE_MAX
+#define ROUND_MAX	1000000	/* datagrams; ends a round if a bug keeps the flow open */
 
 static struct paxos_flow *flow_to(struct paxos_core *core, u8 node)
 {
@@ -45,7 +46,7 @@ static u32 send_round(struct cluster_node *node, u32 rtt)
 	u64 nonce = node->core.nonce;
 	u32 n = 0, more;
 
-	while ((more = send_step(node)))
+	while (n < ROUND_MAX && (more = send_step(node)))
 		n += more;
 	node->core.now += rtt;
 	while (nonce < node->core.nonce)

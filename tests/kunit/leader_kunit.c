@@ -247,8 +247,8 @@ static void lost_long_value_is_fetched_at_once(struct kunit *test)
 }
 
 /*
- * The ACCEPT for one instance is lost. Later instances are chosen all the time, but this progress
- * must not delay the retransmission of the lost ACCEPT.
+ * The ACCEPT for one instance is lost, and so is the copy that the gap in the votes causes. Later
+ * instances are chosen all the time, but this progress must not delay the next retransmission.
  */
 static void gap_is_closed_under_load(struct kunit *test)
 {
@@ -262,7 +262,13 @@ static void gap_is_closed_under_load(struct kunit *test)
 	submit(c, 1, value, 1);
 	cluster_settle(c);
 	c->losing = 0;
-	for (i = 1; i < 30; i++) {
+	submit(c, 1, &value[1], 1);
+	cluster_settle(c);
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT);
+	cluster_pass(c, 3);
+	c->losing = 0;
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 0);
+	for (i = 2; i < 30; i++) {
 		submit(c, 1, &value[i], 1);
 		cluster_pass(c, 2);
 	}
@@ -466,8 +472,9 @@ static void grant_below_the_ballot_of_another_leader_is_refused(struct kunit *te
 static void expect_decided_at_the_learner(struct kunit *test, bool further_accept)
 {
 	struct cluster *c = cluster_new(test, 4);
-	struct paxos_value *value[4];
+	struct paxos_value *value[5];
 	u8 id;
+	int i;
 
 	for (id = 1; id <= 4; id++)
 		cluster_add_members(c, id, 1);
@@ -475,19 +482,21 @@ static void expect_decided_at_the_learner(struct kunit *test, bool further_accep
 	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
 	cluster_pass(c, 2500);
 	make_leader(c, 1);
-	cluster_values(c, 1, value, 4, 10);
-	submit(c, 1, &value[0], 1);
-	cluster_settle(c);
-	submit(c, 1, &value[1], 1);
-	cluster_settle(c);
-	/* The later values are not decided, and no heartbeat can announce the second value. */
+	cluster_values(c, 1, value, 5, 10);
+	for (i = 0; i < 3; i++) {
+		submit(c, 1, &value[i], 1);
+		cluster_settle(c);
+	}
+	/* The later values are not decided, and no heartbeat can announce the third value. */
 	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPTED) | BIT_ULL(PAXOS_WIRE_HEARTBEAT);
-	submit(c, 1, &value[2], 1);
+	submit(c, 1, &value[3], 1);
 	if (further_accept)
-		submit(c, 1, &value[3], 1);
+		submit(c, 1, &value[4], 1);
+	cluster_settle(c);
+	KUNIT_EXPECT_FALSE(test, cluster_has_chosen(c, 4, 3, value[2]));
 	cluster_pass(c, 2 * PAXOS_TELL_MS);
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 2);
-	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 4, 2, value[1]));
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 3);
+	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 4, 3, value[2]));
 }
 
 static void learner_gets_the_last_decided_instance(struct kunit *test)
