@@ -278,13 +278,17 @@ static void large_window_does_not_overflow_the_queue(struct kunit *test)
 static void slow_voter_trails_without_slowing_the_quorum(struct kunit *test)
 {
 	struct cluster *c = new_led_group(test);
+	int i;
 
 	/* The answers of node 3 are missing for a while, so its window stays closed. */
 	c->cut[2] = paxos_node_bit(1);
 	submit_at(c, 1, 60, PAXOS_INLINE_MAX);
 	cluster_pass(c, 1);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 60);
-	cluster_pass(c, 21);
+	for (i = 0; i < 21; i++) {
+		cluster_pass(c, 1);
+		KUNIT_EXPECT_LT(test, cluster_core(c, 3)->catchup.target, 20);
+	}
 	KUNIT_EXPECT_LT(test, cluster_core(c, 3)->log.top, 20);
 	KUNIT_EXPECT_EQ(test, paxos_core_peer(cluster_core(c, 3), 2)->prefix, 60);
 	c->cut[2] = 0;
