@@ -104,7 +104,7 @@ $(build)/paxosctl: $(ctl_objects) $(static)
 $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
-		-c -o $@ $<
+		-I$(top)/kmod/core -c -o $@ $<
 
 # Keep the objects of the tests.
 .SECONDARY:

@@ -114,6 +114,9 @@ static int store_read(struct journal_store *store)
 		paxos_group_clear_core(&r->core);
 		store_refill(&store->file.disk);
 		store_stay_offline(group, r->restore.reader.why, err);
+		if (r->restore.reader.version)
+			pr_err("group %s: the journal has version %u, and this module reads version %u\n",
+			       group->name, r->restore.reader.version, PAXOS_JOURNAL_VERSION);
 	} else {
 		spin_lock_bh(&group->lock);
 		group->core = r->core;

@@ -7,6 +7,7 @@
 #include "cluster.h"
 #include "core/journal/restore.h"
 #include "core/member/hold.h"
+#include "core/types/digest.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
 #define LOG_SIZE	(1024 * 1024)
@@ -490,6 +491,20 @@ static void one_damaged_superblock_is_repaired(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
 }
 
+static void journal_of_a_later_version_is_refused_and_stays(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const size_t summed = offsetof(struct paxos_journal_super, checksum);
+	struct paxos_journal_super w;
+
+	memcpy(&w, b->block[1], sizeof(w));
+	w.version = cpu_to_be32(PAXOS_JOURNAL_VERSION + 1);
+	w.checksum = cpu_to_be64(paxos_digest_bytes(w.id, &w, summed));
+	memcpy(b->block[1], &w, sizeof(w));
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+	KUNIT_EXPECT_EQ(test, memcmp(b->block[1], &w, sizeof(w)), 0);
+}
+
 static void damaged_superblock_after_a_turn_loses_no_vote(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -957,6 +972,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(journal_that_ends_before_its_newer_superblock_is_damaged),
 	KUNIT_CASE(new_journal_ignores_the_batches_of_an_earlier_one),
 	KUNIT_CASE(one_damaged_superblock_is_repaired),
+	KUNIT_CASE(journal_of_a_later_version_is_refused_and_stays),
 	KUNIT_CASE(damaged_superblock_after_a_turn_loses_no_vote),
 	KUNIT_CASE(start_fails_with_its_disk),
 	KUNIT_CASE(journal_that_does_not_fit_the_group_is_refused),

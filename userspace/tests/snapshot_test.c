@@ -403,6 +403,37 @@ static void flipped_bit_in_any_part_is_found(void)
 }
 
 /* Begin a session, and get its first value applied. */
+static void write_version(const char *version)
+{
+	const int fd = open_file("snapshot");
+
+	check(pwrite(fd, version, strlen(version), lseek(fd, -SNAPSHOT_SUM - 1, SEEK_END)) > 0);
+	check(!close(fd));
+}
+
+static void later_version_is_refused_and_stays(void)
+{
+	begin();
+	value(7, 1);
+	trim(save);
+	write_version("2 and the checksum of that format");
+	check(!system("cd \"$PAXOS_STATE_DIR\" && cp g.node1/snapshot copy"));
+	check(restart(&application) == -EPROTONOSUPPORT);
+	check(strstr(paxosnl_error(nl), "version 2, and this release reads version 1"));
+	value(7, 2);
+	check(paxosnl_snapshot_save(nl, "g", 2, save, NULL));
+	check(!system("cd \"$PAXOS_STATE_DIR\" && cmp g.node1/snapshot copy"));
+}
+
+static void flipped_bit_in_the_version_is_damage(void)
+{
+	begin();
+	value(7, 1);
+	trim(save);
+	write_version("3");
+	check(!saved() && !close(open_file("damaged")));
+}
+
 static void first_value(struct paxosnl_session *s)
 {
 	*s = (struct paxosnl_session){ .client = 0 };
@@ -681,6 +712,8 @@ int main(void)
 	run(undecided_instance_is_never_covered);
 	run(sessions_do_not_replace_the_values_of_an_application);
 	run(flipped_bit_in_any_part_is_found);
+	run(later_version_is_refused_and_stays);
+	run(flipped_bit_in_the_version_is_damage);
 	run(client_learns_that_its_session_has_ended);
 	run(session_that_was_closed_in_a_pause_is_replaced);
 	run(outcome_in_a_forgotten_session_is_not_known);

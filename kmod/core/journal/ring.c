@@ -199,6 +199,7 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 
 	memset(ring, 0, sizeof(*ring));
 	reader->supers = 0;
+	reader->version = 0;
 	if (reader->disk->blocks < PAXOS_JOURNAL_SUPERS)
 		return reader_refuse(reader, why);
 	err = read_blocks(reader, 0, PAXOS_JOURNAL_SUPERS);
@@ -211,8 +212,10 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 		why = WHY_DAMAGED;
 		if (be64_to_cpu(w.checksum) != super_checksum(&w))
 			continue;
-		if (be32_to_cpu(w.version) != PAXOS_JOURNAL_VERSION)
-			return reader_refuse(reader, "the journal has the format of another version");
+		if (be32_to_cpu(w.version) != PAXOS_JOURNAL_VERSION) {
+			reader->version = be32_to_cpu(w.version);
+			return reader_refuse(reader, "the journal has a later format: install a later release");
+		}
 		reader->supers++;
 		if (be64_to_cpu(w.generation) > ring->generation)
 			take_super(ring, &w);

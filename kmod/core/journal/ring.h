@@ -76,6 +76,7 @@ struct paxos_ring {
  * @place: position of the first of these blocks, as in &struct paxos_ring_mark
  * @n: number of these blocks
  * @supers: number of valid superblocks
+ * @version: after a failure: version of the journal's format if that is not known here, or else 0
  * @why: after a failure: a constant text for the operator
  */
 struct paxos_ring_reader {
@@ -84,6 +85,7 @@ struct paxos_ring_reader {
 	u64 place;
 	u32 n;
 	u32 supers;
+	u32 version;
 	const char *why;
 };
 

@@ -110,6 +110,9 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 	struct stat named, opened;
 	int lock;
 
+	if (error == -EPROTONOSUPPORT)
+		return nl_errorf(st->nl, error, "%s/snapshot " SNAPSHOT_IS_LATER, st->dir,
+				 s->version, SNAPSHOT_VERSION);
 	if (error != -EBADMSG && error != -EIO)
 		return store_error(st, error, "read", "snapshot");
 	/* @s->has_state can be trusted only if the index is intact. */

@@ -250,10 +250,37 @@ int snapshot_parse(struct snapshot *s)
 	return 0;
 }
 
-/* Read the index of a file. @s takes over @fd. The caller must close @s, even after an error. */
-int snapshot_open(struct snapshot *s, int fd)
+/* Read the index as if the file had this release's version. */
+static int snapshot_read_index(struct snapshot *s, uint64_t size)
 {
 	struct snapshot_trailer trailer;
+	int rc;
+
+	if (size < sizeof(trailer))
+		return -EBADMSG;
+	rc = snapshot_read_at(s->fd, &trailer, sizeof(trailer), size - sizeof(trailer));
+	if (rc)
+		return rc;
+	memcpy(trailer.magic, SNAPSHOT_MAGIC, sizeof(trailer.magic));
+	s->index_length = snapshot_read_trailer(s, &trailer);
+	if (!s->index_length || s->body + s->index_length != size)
+		return -EBADMSG;
+	s->index = malloc(s->index_length);
+	if (!s->index)
+		return -ENOMEM;
+	memcpy(s->index + s->index_length - sizeof(trailer), &trailer, sizeof(trailer));
+	return snapshot_read_at(s->fd, s->index, s->index_length - sizeof(trailer), s->body) ? :
+	       snapshot_parse(s);
+}
+
+/*
+ * Read the index of a file. @s takes over @fd. The caller must close @s, even after an error.
+ * Returns -EPROTONOSUPPORT if the file has a later format.
+ */
+int snapshot_open(struct snapshot *s, int fd)
+{
+	char magic[sizeof(SNAPSHOT_MAGIC) - 1];
+	const size_t digit = sizeof(magic) - 1, end = sizeof(magic) + SNAPSHOT_SUM;
 	struct stat file;
 	uint64_t size;
 	int rc;
@@ -262,18 +289,17 @@ int snapshot_open(struct snapshot *s, int fd)
 	if (fstat(fd, &file))
 		return -errno;
 	size = (uint64_t)file.st_size;
-	if (size < sizeof(trailer))
-		return -EBADMSG;
-	rc = snapshot_read_at(fd, &trailer, sizeof(trailer), size - sizeof(trailer));
+	rc = size < end ? -EBADMSG : snapshot_read_at(fd, magic, sizeof(magic), size - end);
 	if (rc)
 		return rc;
-	s->index_length = snapshot_read_trailer(s, &trailer);
-	if (!s->index_length || s->body + s->index_length != size)
+	s->version = (unsigned int)(magic[digit] - '0');
+	if (memcmp(magic, SNAPSHOT_MAGIC, digit) || s->version < SNAPSHOT_VERSION || s->version > 9)
 		return -EBADMSG;
-	s->index = malloc(s->index_length);
-	if (!s->index)
-		return -ENOMEM;
-	return snapshot_read_at(fd, s->index, s->index_length, s->body) ? : snapshot_parse(s);
+	rc = snapshot_read_index(s, size);
+	if (s->version == SNAPSHOT_VERSION || (rc && rc != -EBADMSG))
+		return rc;
+	/* If the checksum fits this release's version, a flipped bit has changed the digit. */
+	return rc ? -EPROTONOSUPPORT : -EBADMSG;
 }
 
 void snapshot_close(struct snapshot *s)

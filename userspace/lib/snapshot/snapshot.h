@@ -15,6 +15,7 @@
 #include "logic/session.h"
 
 #define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
+#define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
 #define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
 #define SNAPSHOT_HAS_STATE	1
@@ -62,6 +63,7 @@ struct snapshot_trailer {
  * @body: length of the body in bytes
  * @blocks: number of blocks of the body
  * @error: negative errno from reading or writing a block, 0 = none; -EBADMSG means damage
+ * @version: version of the file's format, if snapshot_open() has returned -EPROTONOSUPPORT
  */
 struct snapshot {
 	int fd;
@@ -77,7 +79,12 @@ struct snapshot {
 	uint64_t body;
 	uint64_t blocks;
 	int error;
+	unsigned int version;
 };
+
+/* The end of an error text. Its arguments are &snapshot.version and SNAPSHOT_VERSION. */
+#define SNAPSHOT_IS_LATER \
+	"has the format of version %u, and this release reads version %u: install a later release"
 
 /* snapshot.c: one file */
 

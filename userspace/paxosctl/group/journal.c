@@ -134,7 +134,11 @@ static int journal_begin(struct journal *j, const char *path, int flags)
 	if (rc || !paxos_ring_open(&j->ring, &j->reader))
 		return rc;
 	close(j->fd);
-	fail("\"%s\": %s", path, j->reader.why);
+	if (j->reader.version)
+		fail("\"%s\" has the format of version %u, and this release reads version %u: install a later release",
+		     path, j->reader.version, PAXOS_JOURNAL_VERSION);
+	else
+		fail("\"%s\": %s", path, j->reader.why);
 	return EXIT_REFUSED;
 }
 

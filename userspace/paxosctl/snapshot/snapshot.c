@@ -22,7 +22,7 @@ static int snapshot_fail(struct store *st, int error, const char *verb)
 	const int rc = fail_kernel(st->nl, "cannot %s a snapshot of \"%s\"", verb, st->name);
 
 	return error == -ENODATA || error == -EEXIST || error == -EBUSY || error == -ERANGE ||
-	       error == -EBADMSG ? EXIT_REFUSED : rc;
+	       error == -EBADMSG || error == -EPROTONOSUPPORT ? EXIT_REFUSED : rc;
 }
 
 static int snapshot_begin(struct ctl *ctl, int argc, char **argv, struct arg *args, size_t count,
@@ -54,9 +54,12 @@ static int snapshot_other(const char *path, struct snapshot *s)
 	const int fd = open(path, O_RDONLY | O_CLOEXEC);
 	const int rc = fd < 0 ? -errno : snapshot_open(s, fd) ? : snapshot_copy(s, -1);
 
-	if (rc != -EBADMSG)
+	if (rc == -EPROTONOSUPPORT)
+		fail("\"%s\" " SNAPSHOT_IS_LATER, path, s->version, SNAPSHOT_VERSION);
+	else if (rc == -EBADMSG)
+		fail("\"%s\" is damaged, or is no snapshot", path);
+	else
 		return rc ? fail("cannot read \"%s\": %s", path, strerror(-rc)) : EXIT_DONE;
-	fail("\"%s\" is damaged, or is no snapshot of this version", path);
 	return EXIT_REFUSED;
 }
 
