@@ -134,5 +134,7 @@ ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 LINUXINCLUDE := -I$(src)/kmod/compat $(LINUXINCLUDE)
 include $(dir $(lastword $(MAKEFILE_LIST)))kmod/compat/Kbuild
 
+CFLAGS_kmod/main.o := -DPAXOS_VERSION='"$(file <$(src)/VERSION)"'
+
 # define_trace.h includes trace.h again, by its path.
 CFLAGS_kmod/group/trace.o := -I$(src)/kmod/group

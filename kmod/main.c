@@ -149,3 +149,4 @@ module_exit(paxos_exit);
 MODULE_DESCRIPTION("Consensus among hosts by Paxos, over UDP");
 MODULE_AUTHOR("The paxos developers");
 MODULE_LICENSE("GPL");
+MODULE_VERSION(PAXOS_VERSION);

@@ -10,7 +10,6 @@
 #
 # All output is in build/userspace at the top of the tree.
 
-VERSION := 0.1
 ABI := 0
 
 PREFIX ?= /usr/local
@@ -27,6 +26,7 @@ V ?=
 say = $(if $(V),,@echo '  $(1)  $(patsubst $(top)/%,%,$@)';)
 here := $(dir $(abspath $(lastword $(MAKEFILE_LIST))))
 top := $(abspath $(here)..)
+VERSION := $(file <$(top)/VERSION)
 build ?= $(top)/build/userspace$(if $(SANITIZE),-sanitize)
 
 INSTALL ?= install
@@ -39,7 +39,7 @@ sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
 flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
-	 -I$(here)lib -I$(top)/uapi -DPAXOS_VERSION='"$(VERSION)"'
+	 -I$(here)lib -I$(top)/uapi
 lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
 lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium)
 jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
@@ -62,9 +62,10 @@ static := $(build)/libpaxosnl.a
 all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/libpaxosnl.pc \
      $(build)/paxosctl
 
-$(build)/obj/lib/%.o: $(here)lib/%.c $(lastword $(MAKEFILE_LIST))
+$(build)/obj/lib/%.o: $(here)lib/%.c $(top)/VERSION $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(lib_cflags) -fPIC -c -o $@ $<
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) -DPAXOS_VERSION='"$(VERSION)"' -fPIC \
+		-c -o $@ $<
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
@@ -150,10 +151,11 @@ install: all
 	$(INSTALL) -m 644 $(here)lib/paxosnl.h $(DESTDIR)$(INCLUDEDIR)/
 	$(INSTALL) -m 644 $(top)/uapi/linux/paxos.h $(top)/uapi/linux/paxos_channel.h \
 		$(DESTDIR)$(INCLUDEDIR)/linux/
-	sed 's/paxos 0.1/paxos $(VERSION)/' $(here)man/paxosctl.8 \
-		>$(DESTDIR)$(MANDIR)/man8/paxosctl.8
-	chmod 644 $(DESTDIR)$(MANDIR)/man8/paxosctl.8
-	$(INSTALL) -m 644 $(here)man/libpaxosnl.3 $(DESTDIR)$(MANDIR)/man3/
+	for page in man8/paxosctl.8 man3/libpaxosnl.3; do \
+		sed '/^.TH/s/"paxos"/"paxos $(VERSION)"/' $(here)man/$${page#*/} \
+			>$(DESTDIR)$(MANDIR)/$$page && \
+		chmod 644 $(DESTDIR)$(MANDIR)/$$page || exit; \
+	done
 	for name in $$(grep -o 'paxosnl_[a-z_]* "\?()' $(here)man/libpaxosnl.3 | cut -d ' ' -f 1); do \
 		ln -sf libpaxosnl.3 $(DESTDIR)$(MANDIR)/man3/$$name.3 || exit; \
 	done

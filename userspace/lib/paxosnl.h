@@ -2678,6 +2678,13 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp);
 int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 		       void *data);
 
+/**
+ * paxosnl_version - get the version of the library that the program runs with
+ *
+ * Return: a constant text, such as "0.2".
+ */
+const char *paxosnl_version(void);
+
 /*
  * These functions return the name of an enum value. If the number has no name, they return
  * "unknown". If the netlink specification has the enum, the name is spelled as it is there. The

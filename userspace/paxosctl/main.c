@@ -85,7 +85,7 @@ int main(int argc, char **argv)
 			break;
 		case 'V':
 			printf("paxosctl %s, netlink family %s version %d\n",
-			       PAXOS_VERSION, PAXOS_GENL_NAME,
+			       paxosnl_version(), PAXOS_GENL_NAME,
 			       PAXOS_GENL_VERSION);
 			return ctl_flush(&ctl, EXIT_DONE);
 		case ':':
