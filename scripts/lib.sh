@@ -20,6 +20,9 @@ export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 # run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
+# The commits of the earlier releases, whose programs must keep working.
+releases=(193a4f17)
+
 results=0
 
 # result STATUS NAME [DETAILS]: print one result. If STATUS is not 0, print DETAILS before it.

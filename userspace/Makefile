@@ -30,6 +30,7 @@ VERSION := $(file <$(top)/VERSION)
 build ?= $(top)/build/userspace$(if $(SANITIZE),-sanitize)
 
 INSTALL ?= install
+OBJCOPY ?= objcopy
 PKG_CONFIG ?= pkg-config
 CFLAGS ?= -O2 -g
 
@@ -57,6 +58,8 @@ ctl_parts := $(filter-out %/main.o,$(ctl_objects))
 
 shared := $(build)/libpaxosnl.so.$(ABI)
 static := $(build)/libpaxosnl.a
+# The tool and the tests also call the internal functions, which $(static) hides.
+internal := $(build)/obj/internal.a
 
 .PHONY: all
 all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/libpaxosnl.pc \
@@ -85,9 +88,16 @@ $(shared): $(lib_objects) $(here)lib/libpaxosnl.map
 $(build)/libpaxosnl.so: $(shared)
 	@ln -sf $(notdir $(shared)) $@
 
-$(static): $(lib_objects)
+$(internal): $(lib_objects)
 	@rm -f $@
 	$(call say,AR)$(AR) rcs $@ $^
+
+# Link the objects into one, so that the internal names can be local and clash with no program's.
+$(static): $(lib_objects)
+	@rm -f $@
+	@$(CC) -r -nostdlib -o $(build)/obj/paxosnl.o $^
+	@$(OBJCOPY) --wildcard --keep-global-symbol='paxosnl_*' $(build)/obj/paxosnl.o
+	$(call say,AR)$(AR) rcs $@ $(build)/obj/paxosnl.o
 
 # Always build this file, because PREFIX may have changed.
 .PHONY: force
@@ -97,8 +107,8 @@ $(build)/libpaxosnl.pc: $(here)lib/libpaxosnl.pc.in force
 	    -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
 	    $< >$@
 
-# Link the static library into the tool, so that the tool also runs on a host without libpaxosnl.
-$(build)/paxosctl: $(ctl_objects) $(static)
+# Link the library into the tool, so that the tool also runs on a host without libpaxosnl.
+$(build)/paxosctl: $(ctl_objects) $(internal)
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 
@@ -124,7 +134,7 @@ $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll group_e
 	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
 	channel_open channel_close channel_fd channel_error channel_enter))
 
-$(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(static)
+$(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 
 .PHONY: tests
