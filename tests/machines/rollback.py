@@ -13,17 +13,20 @@ from machine import Machine, wait_until
 
 # Each of these learners gets a HELLO every second. None of them exists.
 LEARNERS = range(2, 65)
+# Learner N has the port PORTS + N.
+PORTS = 4000
 
 
 def count_captured():
-    """Returns the number of UDP datagrams over IPv4 that the switch has seen."""
+    """Returns the number of datagrams to the learners. The capture also has earlier tests."""
     with open('capture', 'rb') as file:
         capture = file.read()
     at, count = 24, 0
     while at + 16 <= len(capture):
         length, = struct.unpack_from('=I', capture, at + 8)
         frame = capture[at + 16:at + 16 + length]
-        count += frame[12:14] == b'\x08\x00' and frame[23:24] == b'\x11'
+        is_udp = frame[12:14] == b'\x08\x00' and frame[23:24] == b'\x11'
+        count += is_udp and int.from_bytes(frame[36:38], 'big') - PORTS in LEARNERS
         at += 16 + length
     return count
 
@@ -34,7 +37,8 @@ def begin_group(machine):
                 'paxosctl group add g id 7 node 1 local 10.0.0.1 volatile auth none && '
                 'paxosctl group init g alone')
     machine.run(f'for n in $(seq {LEARNERS[0]} {LEARNERS[-1]}); do '
-                'echo member add g node $n addr 10.0.0.2:$((4000 + n)) learner; done | paxosctl -b -')
+                f'echo member add g node $n addr 10.0.0.2:$(({PORTS} + n)) learner; done | '
+                'paxosctl -b -')
     wait_until('datagrams', count_captured)
 
 
