@@ -85,7 +85,8 @@ class Machine:
         return f'nbd:unix:{path}'
 
     def power_on(self, *more):
-        self.shell, self.client, self.monitor = ports = [Port(n) for n in ('shell', 'client', 'qmp')]
+        ports = [Port(n) for n in ('shell', 'client', 'qmp')]
+        self.shell, self.client, self.monitor = ports
         args = f'''-nodefaults -no-user-config -display none -no-reboot -machine q35 -accel tcg
             -cpu qemu64 -m 192 -initrd initramfs -serial file:dmesg.{self.node}
             -netdev socket,id=net,udp=127.0.0.1:{PORT},localaddr=127.0.0.1:0
@@ -162,7 +163,8 @@ class Machine:
         self.begin(f'''ip link set eth0 address 52:54:00:00:00:0{n} && ip link set eth0 up &&
             ip address add 10.0.0.{n}/24 dev eth0 && {first} &&
             mount -t ext4 /dev/vdb /var/lib/paxos &&
-            echo '{conf}' | paxosctl group sync - keep && (paxosctl leader run g >/run.log 2>&1 &)''')
+            echo '{conf}' | paxosctl group sync - keep &&
+            (paxosctl leader run g >/run.log 2>&1 &)''')
 
 
 def start(victims, first='true'):

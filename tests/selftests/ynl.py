@@ -29,7 +29,8 @@ import yaml
 # The YAML loader that is written in C is nine times as fast as the default one.
 yaml.SafeLoader = yaml.CSafeLoader
 sys.path.append(sys.argv[1] + '/tools/net/ynl')
-from lib import YnlFamily, NlError
+from lib import YnlFamily, NlError  # noqa: E402 (the path must be set first)
+
 
 class Sorted:
     """
@@ -151,7 +152,8 @@ def leads(first):
            leader['heard'] < 1000 and leader['quorum'] < 1000)
     found = nl.dump('leader-get', {})
     expect(f'leaders {found}',
-           [(one['group-name'], 'first' in one) for one in found] == [('log', True), ('six', False)])
+           [(one['group-name'], 'first' in one) for one in found] ==
+           [('log', True), ('six', False)])
 
     # If another socket makes the leader resign, the owner of the grant gets an event.
     other.ntf_subscribe('events')
@@ -243,7 +245,8 @@ def proposals():
     expect('entry-get of 32768 bytes', one == entries[4])
     some = nl.dump('entry-get', GROUP | {'instance': 2, 'upto': 3})
     expect(f'a range: {len(some)}', some == entries[1:3])
-    expect('a dump above the decided prefix is empty', nl.dump('entry-get', GROUP | {'instance': 8}) == [])
+    expect('a dump above the decided prefix is empty',
+           nl.dump('entry-get', GROUP | {'instance': 8}) == [])
     refused(errno.ENODATA, 'decided', 'entry-get', instance=8)
     refused(errno.EINVAL, 'dump', 'entry-get', instance=1, upto=2)
 
