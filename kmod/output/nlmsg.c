@@ -352,6 +352,45 @@ static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct 
 	       memcmp(&incarnation, peer->incarnation, sizeof(incarnation));
 }
 
+static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
+		      const struct paxos_addr *addr, bool admin)
+{
+	const struct paxos_peer *peer = paxos_core_peer(&group->core, node);
+	const bool stranger = paxos_core_is_stranger(&group->core, peer);
+	bool counts, twins;
+
+	if (!peer->present)
+		return -ENOENT;
+	counts = !stranger && !peer->silenced &&
+		 paxos_membership_names(&group->core.membership, node, peer->incarnation);
+	if (paxos_nlmsg_put_group(skb, group) ||
+	    nla_put_u32(skb, PAXOS_A_MEMBER_NODE, node) ||
+	    put_addr(skb, PAXOS_A_MEMBER_IPV4, PAXOS_A_MEMBER_IPV6, PAXOS_A_MEMBER_PORT, addr) ||
+	    nla_put_u32(skb, PAXOS_A_MEMBER_ROLE, peer->role))
+		return -EMSGSIZE;
+	if (!peer->heard)
+		return 0;
+	twins = paxos_core_has_twins(&group->core, peer) || has_twin_elsewhere(group, node, peer);
+	if (nla_put_u32(skb, PAXOS_A_MEMBER_STATE, peer->state) ||
+	    (admin && nla_put(skb, PAXOS_A_MEMBER_INCARNATION, PAXOS_ID_BYTES,
+			      peer->incarnation)) ||
+	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_PREFIX, peer->prefix) ||
+	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_TRIM, peer->trim) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_HEARD, paxos_timer_elapsed(peer->heard_at)) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_FOLLOWS, peer->follows) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_LAG, peer->lag) ||
+	    (peer->journal &&
+	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer->saved)) ||
+	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
+	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
+	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))
+		return -EMSGSIZE;
+	if (!peer->answered_at)
+		return 0;
+	return paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_ANSWERED,
+				   paxos_timer_elapsed(peer->answered_at));
+}
+
 /**
  * paxos_nlmsg_fill_member - add the attributes of a member
  * @skb: the message
@@ -364,43 +403,13 @@ static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct 
  */
 int paxos_nlmsg_fill_member(struct sk_buff *skb, struct paxos_group *group, u8 node, bool admin)
 {
-	bool stranger, counts, twins;
 	struct paxos_addr addr;
-	struct paxos_peer peer;
+	int error;
 
-	spin_lock_bh(&group->lock);
-	peer = *paxos_core_peer(&group->core, node);
-	stranger = paxos_core_is_stranger(&group->core, &peer);
-	counts = !stranger && !peer.silenced &&
-		 paxos_membership_names(&group->core.membership, node, peer.incarnation);
-	twins = paxos_core_has_twins(&group->core, &peer);
-	spin_unlock_bh(&group->lock);
-	if (!peer.present || !paxos_group_peer_addr(group, node, &addr))
+	if (!paxos_group_peer_addr(group, node, &addr))
 		return -ENOENT;
-	if (paxos_nlmsg_put_group(skb, group) ||
-	    nla_put_u32(skb, PAXOS_A_MEMBER_NODE, node) ||
-	    put_addr(skb, PAXOS_A_MEMBER_IPV4, PAXOS_A_MEMBER_IPV6, PAXOS_A_MEMBER_PORT, &addr) ||
-	    nla_put_u32(skb, PAXOS_A_MEMBER_ROLE, peer.role))
-		return -EMSGSIZE;
-	if (!peer.heard)
-		return 0;
-	twins |= has_twin_elsewhere(group, node, &peer);
-	if (nla_put_u32(skb, PAXOS_A_MEMBER_STATE, peer.state) ||
-	    (admin && nla_put(skb, PAXOS_A_MEMBER_INCARNATION, PAXOS_ID_BYTES,
-			      peer.incarnation)) ||
-	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_PREFIX, peer.prefix) ||
-	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_TRIM, peer.trim) ||
-	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_HEARD, paxos_timer_elapsed(peer.heard_at)) ||
-	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_FOLLOWS, peer.follows) ||
-	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_LAG, peer.lag) ||
-	    (peer.journal &&
-	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer.saved)) ||
-	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
-	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
-	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))
-		return -EMSGSIZE;
-	if (!peer.answered_at)
-		return 0;
-	return paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_ANSWERED,
-				   paxos_timer_elapsed(peer.answered_at));
+	spin_lock_bh(&group->lock);
+	error = put_member(skb, group, node, &addr, admin);
+	spin_unlock_bh(&group->lock);
+	return error;
 }
