@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The hashes that kmod/core/types/port.h needs: SipHash-2-4 and BLAKE2s. Here they come from libraries
- * that are independent of the kernel. The same tests run with these libraries and with the kernel's
- * functions. So a test fails if the module uses the kernel's functions wrongly.
+ * The hashes that kmod/core/types/port.h needs: SipHash-2-4 and BLAKE2s. Here they come from
+ * libraries that are independent of the kernel. The same tests run with these libraries and with
+ * the kernel's functions. So a test fails if the module uses the kernel's functions wrongly.
  */
 #include <blake2.h>
 #include <sodium.h>

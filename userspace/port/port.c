@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * This file lets programs run the core in userspace. It defines the functions that kmod/core/types/port.h
- * requires. These functions call libraries that implement the same algorithms as the kernel.
+ * This file lets programs run the core in userspace. It defines the functions that
+ * kmod/core/types/port.h requires. These functions call libraries that implement the same
+ * algorithms as the kernel.
  */
 #include <stdio.h>
 #include <stdlib.h>
