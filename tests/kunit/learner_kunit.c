@@ -208,26 +208,27 @@ static void vote_of_a_node_that_is_no_voter_does_not_count(struct kunit *test)
 		.entry = &entry,
 		.accepted.ballot = ballot,
 	};
-	struct paxos_header header;
+	struct paxos_header *header = kunit_kzalloc(test, sizeof(*header), GFP_KERNEL);
 	struct paxos_event ev = {
 		.type = PAXOS_EVENT_MESSAGE,
-		.message = { &header, &msg },
+		.message = { header, &msg },
 	};
 
+	KUNIT_ASSERT_NOT_NULL(test, header);
 	/* A learner. */
 	paxos_core_peer(&node->core, 9)->present = true;
 	node->core.members |= paxos_node_bit(9);
-	cluster_header(node, 9, &header);
+	cluster_header(node, 9, header);
 	cluster_step(node, &ev);
 	KUNIT_EXPECT_EQ(test, ev.reason, PAXOS_REASON_NO_VOTER);
 	/* A voter that lost its state. */
-	cluster_header(node, 2, &header);
-	header.incarnation[0]++;
+	cluster_header(node, 2, header);
+	header->incarnation[0]++;
 	cluster_step(node, &ev);
 	KUNIT_EXPECT_EQ(test, ev.reason, PAXOS_REASON_INCARNATION);
 	/* A voter that has another membership. P24 */
-	cluster_header(node, 2, &header);
-	header.membership = 5;
+	cluster_header(node, 2, header);
+	header->membership = 5;
 	cluster_step(node, &ev);
 	KUNIT_EXPECT_EQ(test, ev.reason, PAXOS_REASON_MEMBERSHIP);
 	KUNIT_EXPECT_TRUE(test, is_open(node, 1));
