@@ -1183,7 +1183,8 @@ int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,
  * paxosnl_sessions_next() tells where to continue in the log.
  *
  * Return: 0; -ENODATA if no snapshot covers the trimmed instances; -EBADMSG if the snapshot is
- * damaged; or another negative errno. The text is in paxosnl_error().
+ * damaged; -EPROTONOSUPPORT if it has a later format; or another negative errno. The text is in
+ * paxosnl_error().
  */
 int paxosnl_sessions_load(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t);
 
@@ -1263,8 +1264,9 @@ int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_s
  * application goes on applying values. The snapshot is durable when the function returns.
  *
  * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL but is required;
- * -ECANCELED if @save failed; or another negative errno. @save is required if the group has the
- * option "trim after-snapshot", or if the node's present snapshot contains an application's state.
+ * -ECANCELED if @save failed; -EPROTONOSUPPORT if the node's snapshot has a later format; or
+ * another negative errno. @save is required if the group has the option "trim after-snapshot", or
+ * if the node's present snapshot contains an application's state.
  */
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data);

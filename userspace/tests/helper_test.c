@@ -176,6 +176,18 @@ static void failed_flush_prevents_the_trim(void)
 	check(!group.trim);
 }
 
+static void snapshot_of_a_later_version_ends_the_helper(void)
+{
+	char name[] = "g", *argv[] = { name };
+
+	begin(PAXOS_TRIM_KEEP);
+	save_unflushed();
+	check(!system("printf 'paxossn2%032d' 0 >\"$PAXOS_STATE_DIR\"/g.node1/snapshot"));
+	check(helper_run(&(struct ctl){ .nl = &handle, .print.file = stderr }, 1, argv) ==
+	      EXIT_REFUSED);
+	check(!group.trim && !system("grep -q paxossn2 \"$PAXOS_STATE_DIR\"/g.node1/snapshot"));
+}
+
 int main(void)
 {
 	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
@@ -183,5 +195,6 @@ int main(void)
 	run(snapshot_of_an_application_is_flushed_before_a_trim);
 	run(own_snapshot_is_flushed_before_a_trim);
 	run(failed_flush_prevents_the_trim);
+	run(snapshot_of_a_later_version_ends_the_helper);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

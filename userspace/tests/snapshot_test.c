@@ -402,7 +402,6 @@ static void flipped_bit_in_any_part_is_found(void)
 	}
 }
 
-/* Begin a session, and get its first value applied. */
 static void write_version(const char *version)
 {
 	const int fd = open_file("snapshot");
@@ -421,7 +420,7 @@ static void later_version_is_refused_and_stays(void)
 	check(restart(&application) == -EPROTONOSUPPORT);
 	check(strstr(paxosnl_error(nl), "version 2, and this release reads version 1"));
 	value(7, 2);
-	check(paxosnl_snapshot_save(nl, "g", 2, save, NULL));
+	check(paxosnl_snapshot_save(nl, "g", 2, save, NULL) == -EPROTONOSUPPORT);
 	check(!system("cd \"$PAXOS_STATE_DIR\" && cmp g.node1/snapshot copy"));
 }
 
@@ -434,6 +433,7 @@ static void flipped_bit_in_the_version_is_damage(void)
 	check(!saved() && !close(open_file("damaged")));
 }
 
+/* Begin a session, and get its first value applied. */
 static void first_value(struct paxosnl_session *s)
 {
 	*s = (struct paxosnl_session){ .client = 0 };

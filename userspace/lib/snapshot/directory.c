@@ -155,6 +155,18 @@ int store_find(struct store *st, struct snapshot *s)
 	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
 }
 
+/* Has a later release written the node's snapshot? Unlike store_find(), this renames no file. */
+bool store_is_later(const struct store *st)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	struct snapshot s = { .fd = -1 };
+	const bool later = fd >= 0 && snapshot_open(&s, fd) == -EPROTONOSUPPORT;
+
+	snapshot_close(&s);
+	return later;
+}
+
 /*
  * Open the file "sessions", see reader_keep_sessions(). Fails if the file's instance is below the
  * trim point.

@@ -161,6 +161,7 @@ const char *store_path(const struct store *st, const char *file, char path[PATH_
 int store_lock(struct store *st, const char *file, int how);
 int store_flush(struct store *st);
 int store_find(struct store *st, struct snapshot *s);
+bool store_is_later(const struct store *st);
 int store_find_sessions(struct store *st, struct snapshot *s);
 void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);

@@ -87,6 +87,19 @@ static void health_leader(struct health *h, const char *group, uint32_t timeout)
 			     "no message from the leader, node", leader.leads ? 0 : leader.node);
 }
 
+static void health_store(struct health *h, const char *group)
+{
+	struct store st;
+
+	if (store_init(&st, h->ctl->nl, group))
+		return;
+	if (store_save_is_overdue(&st))
+		health_fault(h, "a member waits for a newer snapshot: let the application save one",
+			     0);
+	if (store_is_later(&st))
+		health_fault(h, "the snapshot has a later format: install a later release", 0);
+}
+
 /**
  * group_health - run "paxosctl group health"
  * @ctl: the context
@@ -101,7 +114,6 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	struct health h = { .ctl = ctl };
 	struct paxosnl_group group;
 	const char *name;
-	struct store st;
 	int rc;
 
 	rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
@@ -133,9 +145,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	else if (snapshot_is_missing(ctl, name))
 		health_fault(&h, "no snapshot has the state of the trimmed entries: save one on any node",
 			     0);
-	if (!store_init(&st, ctl->nl, name) && store_save_is_overdue(&st))
-		health_fault(&h, "a member waits for a newer snapshot: let the application save one",
-			     0);
+	health_store(&h, name);
 	if (helper_is_missing(ctl, name))
 		health_fault(&h, "nothing trims the log: start \"paxosctl snapshot run\"", 0);
 	health_leader(&h, name, group.timeout_max);

@@ -598,7 +598,11 @@ static int helper_loop(struct helper *h, pid_t listener)
 	struct snapshot s;
 	bool round, busy;
 
-	store_find(&h->st, &s);
+	/* Nothing can replace such a snapshot, so the helper could neither trim nor fetch. */
+	if (store_find(&h->st, &s) == -EPROTONOSUPPORT) {
+		fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
+		return EXIT_REFUSED;
+	}
 	h->copied = s.instance;
 	snapshot_close(&s);
 	while (!stop_asked()) {
