@@ -26,7 +26,7 @@ V ?=
 say = $(if $(V),,@echo '  $(1)  $(patsubst $(top)/%,%,$@)';)
 here := $(dir $(abspath $(lastword $(MAKEFILE_LIST))))
 top := $(abspath $(here)..)
-VERSION := $(file <$(top)/VERSION)
+VERSION := $(or $(file <$(top)/VERSION),$(error $(top)/VERSION is missing or empty))
 build ?= $(top)/build/userspace$(if $(SANITIZE),-sanitize)
 
 INSTALL ?= install
@@ -68,7 +68,7 @@ all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/libpaxosnl.pc \
 $(build)/obj/lib/%.o: $(here)lib/%.c $(top)/VERSION $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) -DPAXOS_VERSION='"$(VERSION)"' -fPIC \
-		-c -o $@ $<
+		-fno-lto -c -o $@ $<
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
@@ -95,7 +95,7 @@ $(internal): $(lib_objects)
 # Link the objects into one, so that the internal names can be local and clash with no program's.
 $(static): $(lib_objects)
 	@rm -f $@
-	@$(CC) -r -nostdlib -o $(build)/obj/paxosnl.o $^
+	@$(CC) $(CFLAGS) -r -nostdlib -Wl,--force-group-allocation -o $(build)/obj/paxosnl.o $^
 	@$(OBJCOPY) --wildcard --keep-global-symbol='paxosnl_*' $(build)/obj/paxosnl.o
 	$(call say,AR)$(AR) rcs $@ $(build)/obj/paxosnl.o
 
