@@ -227,6 +227,7 @@ enum paxos_reason paxos_dispatch_message(struct paxos_core *core, u8 from,
 	}
 }
 
+__flatten
 void paxos_dispatch_receive(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob)
 {

@@ -296,6 +296,7 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  * Return: PAXOS_STEP_* bits. The caller releases the lock. Then it sends the outbox's messages,
  * delivers the outbox's notes, and calls paxos_outbox_release().
  */
+__flatten
 u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	u32 bits = 0;
