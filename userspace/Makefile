@@ -5,6 +5,7 @@
 #	make				build
 #	make check			build with sanitizers, and test
 #	make install			install under DESTDIR and PREFIX
+#	make uninstall			remove these files again
 #	make SANITIZE=1			build with ASan and UBSan
 #	make V=1			show the commands
 #
@@ -38,7 +39,7 @@ warnings := -Wall -Wextra -Wconversion -Wmissing-prototypes \
 	    -Wstrict-prototypes -Wno-missing-field-initializers -Werror
 sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
-flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CFLAGS) \
+flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
 lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
@@ -49,6 +50,7 @@ jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
+units := paxos@ paxos-leader@ paxos-snapshot@
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
 ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \
@@ -171,7 +173,7 @@ install: all
 	done
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
-	for unit in paxos@ paxos-leader@ paxos-snapshot@; do \
+	for unit in $(units); do \
 		sed 's|@SBINDIR@|$(SBINDIR)|' $(here)systemd/$$unit.service.in \
 			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
 		chmod 644 $(DESTDIR)$(UNITDIR)/$$unit.service || exit; \
@@ -179,6 +181,18 @@ install: all
 # The dynamic loader finds a new library only after ldconfig has updated its cache. With DESTDIR the
 # files go into a package, whose own scripts update the cache.
 	$(if $(DESTDIR),,ldconfig)
+
+# After the reload, running units use the packaged files, if there are any.
+.PHONY: uninstall
+uninstall:
+	rm -f $(DESTDIR)$(SBINDIR)/paxosctl $(DESTDIR)$(COMPLETIONDIR)/paxosctl \
+		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
+			pkgconfig/libpaxosnl.pc) \
+		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h linux/paxos.h linux/paxos_channel.h) \
+		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
+		$(units:%=$(DESTDIR)$(UNITDIR)/%.service)
+	$(if $(DESTDIR),,ldconfig)
+	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
 
 .PHONY: clean
 clean:
