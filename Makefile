@@ -87,6 +87,11 @@ powercut:
 readme:
 	@$(call ktap,tests/readme/run)
 
+#: make lintian   build the Debian packages, and check them without installing them
+.PHONY: lintian
+lintian:
+	@$(call ktap,tests/packages/lint)
+
 #: make bench     count the CPU instructions for each decided value, in paxos.ko and other systems;
 #:                T="PREFIX ..." selects some; NODES="3 5" BYTES="64 1024" OUTSTANDING="1 8 64 256"
 #:                and COUNT=N set the sizes; SHORT=1 takes half a minute; PROFILE=N prints the N
@@ -178,6 +183,17 @@ style:
 install:
 	@scripts/install "$(KDIR)" "$(DESTDIR)"
 	@$(MAKE) -s -C userspace install
+
+#: make uninstall remove what "make install" has installed, for all kernels; stops no group
+.PHONY: uninstall
+uninstall:
+	@scripts/uninstall "$(DESTDIR)"
+	@$(MAKE) -s -C userspace uninstall
+
+#: make deb       build the Debian packages into build/deb
+.PHONY: deb
+deb:
+	@scripts/deb
 
 #: make clean     remove build/
 .PHONY: clean
