@@ -26,6 +26,7 @@ paxos-core := \
 	kmod/core/member/base.o \
 	kmod/core/member/bootstrap.o \
 	kmod/core/member/change.o \
+	kmod/core/member/features.o \
 	kmod/core/member/health.o \
 	kmod/core/member/hello.o \
 	kmod/core/member/hold.o \
@@ -134,7 +135,9 @@ ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 LINUXINCLUDE := -I$(src)/kmod/compat $(LINUXINCLUDE)
 include $(dir $(lastword $(MAKEFILE_LIST)))kmod/compat/Kbuild
 
-CFLAGS_kmod/main.o := -DPAXOS_VERSION='"$(file <$(src)/VERSION)"'
+paxos-version := $(or $(file <$(src)/VERSION),$(error $(src)/VERSION is missing or empty))
+CFLAGS_kmod/main.o := -DPAXOS_VERSION='"$(paxos-version)"'
+CFLAGS_kmod/control/config.o := $(CFLAGS_kmod/main.o)
 
 # define_trace.h includes trace.h again, by its path.
 CFLAGS_kmod/group/trace.o := -I$(src)/kmod/group

@@ -167,6 +167,8 @@ static void make_key(struct paxos_key *key, const u8 *secret)
 		memset(key, 0, sizeof(*key));
 }
 
+static_assert(sizeof(PAXOS_VERSION) <= PAXOS_WIRE_RELEASE_SIZE, "VERSION is too long");
+
 static int init_core(struct paxos_group *group, const struct paxos_group_params *p)
 {
 	struct paxos_config config = {
@@ -184,6 +186,7 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 		.timeout_max = p->timing.timeout_max,
 		.boot = 1,
 		.manual = p->manual_return,
+		.release.version = PAXOS_VERSION,
 	};
 	u32 dir_size = paxos_log_dir_size(p->log_size, p->window);
 	struct paxos_slot **dir = paxos_memory_alloc_dir(dir_size);

@@ -6,6 +6,7 @@
 #include "fetch.h"
 #include "leader/heartbeat.h"
 #include "member/bootstrap.h"
+#include "member/features.h"
 #include "replica/acceptor.h"
 #include "replica/catchup_serve.h"
 #include "replica/learner.h"
@@ -76,7 +77,7 @@ static enum paxos_reason check_sender(struct paxos_core *core, const struct paxo
 	peer = paxos_core_peer(core, h->sender);
 	if (!peer->present)
 		return PAXOS_REASON_NO_MEMBER;
-	if (msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
+	if (paxos_wire_is_greeting(msg->type))
 		return PAXOS_REASON_OK;
 	if (!paxos_core_has_identity(core))
 		return PAXOS_REASON_NO_IDENTITY;
@@ -110,14 +111,10 @@ static enum paxos_reason check_new(struct paxos_core *core, const struct paxos_h
 	struct paxos_peer *peer = paxos_core_peer(core, h->sender);
 
 	/*
-	 * This node learns the current boot of a member from an exchange of HELLOs. So a HELLO or
-	 * an INIT may arrive while the boot is still unknown. Let these two types pass here,
-	 * because their handlers check the boot themselves.
-	 *
 	 * An INIT from the current boot can be replayed without being detected. That is harmless,
 	 * because a node adopts an identity only once.
 	 */
-	if (!h->key || msg->type == PAXOS_WIRE_HELLO || msg->type == PAXOS_WIRE_INIT)
+	if (!h->key || paxos_wire_is_greeting(msg->type))
 		return PAXOS_REASON_OK;
 	if (!paxos_peer_is_proved(peer, h))
 		return PAXOS_REASON_INCARNATION;
@@ -243,6 +240,8 @@ void paxos_dispatch_receive(struct paxos_core *core, struct paxos_event *ev,
 		ev->reason = paxos_bootstrap_receive_hello(core, h->sender, msg, h, ob);
 	else if (msg->type == PAXOS_WIRE_INIT)
 		ev->reason = paxos_bootstrap_receive_init(core, h->sender, msg, h, ob);
+	else if (msg->type == PAXOS_WIRE_FEATURES)
+		ev->reason = paxos_features_receive(core, h, msg, ob);
 	else
 		ev->reason = paxos_dispatch_message(core, h->sender, msg, ob);
 }

@@ -30,6 +30,7 @@
 			 { PAXOS_WIRE_SUBMIT,	"submit" },	\
 			 { PAXOS_WIRE_ANY,	"any" },	\
 			 { PAXOS_WIRE_FAST_ACCEPT, "fast-accept" },	\
+			 { PAXOS_WIRE_FEATURES,	"features" },	\
 			 { PAXOS_WIRE_LIVENESS,	"liveness" })
 
 TRACE_DEFINE_ENUM(PAXOS_WIRE_HELLO);
@@ -49,6 +50,7 @@ TRACE_DEFINE_ENUM(PAXOS_WIRE_BARRIER);
 TRACE_DEFINE_ENUM(PAXOS_WIRE_SUBMIT);
 TRACE_DEFINE_ENUM(PAXOS_WIRE_ANY);
 TRACE_DEFINE_ENUM(PAXOS_WIRE_FAST_ACCEPT);
+TRACE_DEFINE_ENUM(PAXOS_WIRE_FEATURES);
 
 #define show_state(state)						\
 	__print_symbolic(state,						\

@@ -357,6 +357,7 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 {
 	const struct paxos_peer *peer = paxos_core_peer(&group->core, node);
 	const bool stranger = paxos_core_is_stranger(&group->core, peer);
+	const char *version = peer->features.release.version;
 	bool counts, twins;
 
 	if (!peer->present)
@@ -381,6 +382,7 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_MEMBER_LAG, peer->lag) ||
 	    (peer->journal &&
 	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer->saved)) ||
+	    (version[0] && nla_put_string(skb, PAXOS_A_MEMBER_VERSION, version)) ||
 	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
 	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
 	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))

@@ -476,6 +476,19 @@ static void barrier_max(struct bed *bed)
 	bed->msg.barrier.answer = true;
 }
 
+static void features(struct bed *bed)
+{
+	bed->msg.features.nonce = 1;
+	bed->msg.features.release = (struct paxos_release){ .version = "0.2" };
+}
+
+static void features_max(struct bed *bed)
+{
+	bed->msg.features.nonce = U64_MAX;
+	bed->msg.features.release = (struct paxos_release){ U64_MAX, "!10.20.30~rc1+deb13u1~~" };
+	bed->msg.features.answer = true;
+}
+
 struct sample {
 	const char *desc;
 	u8 type;
@@ -526,6 +539,8 @@ static const struct sample samples[] = {
 	{ "SUBMIT of a run", PAXOS_WIRE_SUBMIT, submit_run },
 	{ "ANY", PAXOS_WIRE_ANY, any },
 	{ "FAST_ACCEPT", PAXOS_WIRE_FAST_ACCEPT, fast_accept },
+	{ "FEATURES", PAXOS_WIRE_FEATURES, features },
+	{ "FEATURES, an answer with unknown features", PAXOS_WIRE_FEATURES, features_max },
 };
 
 KUNIT_ARRAY_PARAM_DESC(samples, samples, desc);
@@ -791,6 +806,9 @@ static void random_bytes_are_decoded_safely(struct kunit *test)
 		/* Half of the datagrams have a valid header, and most are short. */
 		if (round % 4 && length > HEADER)
 			length = HEADER + length % 64;
+		/* The length of a valid message is a multiple of eight. */
+		if (round % 4 == 3)
+			length &= ~7U;
 		for (i = from; i < length; i++)
 			bytes[i] = cluster_random(&seed) % 4 ? 0 : (u8)cluster_random(&seed);
 		if (from) {
@@ -1138,6 +1156,17 @@ static const struct wrong_field wrong_fields[] = {
 	{ "ANY that ends before it begins", PAXOS_WIRE_ANY, B(any, upto), 2, PAXOS_REASON_FIELD },
 	{ "ANY without an end", PAXOS_WIRE_ANY, B(any, upto), U64_MAX, PAXOS_REASON_FIELD },
 	{ "ANY with an unknown flag", PAXOS_WIRE_ANY, B(any, flags), 4, PAXOS_REASON_FIELD },
+	{ "FEATURES with nonce 0", PAXOS_WIRE_FEATURES, B(features, nonce), 0, PAXOS_REASON_FIELD },
+	{ "FEATURES with an unknown flag", PAXOS_WIRE_FEATURES, B(features, flags), 2,
+	  PAXOS_REASON_FIELD },
+	{ "FEATURES with a space", PAXOS_WIRE_FEATURES, B(features, release[1]), ' ',
+	  PAXOS_REASON_FIELD },
+	{ "FEATURES with DEL", PAXOS_WIRE_FEATURES, B(features, release[3]), 0x7f,
+	  PAXOS_REASON_FIELD },
+	{ "FEATURES with text after the end", PAXOS_WIRE_FEATURES, B(features, release[23]), '1',
+	  PAXOS_REASON_PADDING },
+	{ "FEATURES with padding", PAXOS_WIRE_FEATURES, B(features, pad[6]), 1,
+	  PAXOS_REASON_PADDING },
 	{ "FAST_ACCEPT with a flag", PAXOS_WIRE_FAST_ACCEPT, B(accept, flags), 1,
 	  PAXOS_REASON_FIELD },
 	{ "FAST_ACCEPT of a change", PAXOS_WIRE_FAST_ACCEPT, E(accept, 0, 0, kind),

@@ -23,7 +23,7 @@ struct setup setup = {
 	.rounds = { 1, 1 },
 	.window = 4,
 	.pinned = 1,
-	.types = ~(1U << PAXOS_WIRE_HELLO | 1U << PAXOS_WIRE_INIT),
+	.types = ~(1U << PAXOS_WIRE_HELLO | 1U << PAXOS_WIRE_INIT | 1U << PAXOS_WIRE_FEATURES),
 	.limit = 400000000,
 };
 

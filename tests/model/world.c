@@ -21,7 +21,7 @@ struct setup setup = {
 	.nodes = 2 * ACCEPTORS,
 	.window = 4,
 	.voters = (1 << 2 * ACCEPTORS) - 1,
-	.types = ~(1U << PAXOS_WIRE_HELLO | 1U << PAXOS_WIRE_INIT),
+	.types = ~(1U << PAXOS_WIRE_HELLO | 1U << PAXOS_WIRE_INIT | 1U << PAXOS_WIRE_FEATURES),
 };
 
 struct world world;

@@ -217,6 +217,13 @@ static const struct lie_field fields[] = {
 	AT(LIVENESS, 0, liveness, echo_run_id, NUMBER, 0),
 	AT(LIVENESS, 0, liveness, echo_number, NUMBER, 0),
 	AT(LIVENESS, 0, liveness, flags, BITS, 0),
+
+	HEADER(FEATURES),
+	FIELD(FEATURES, features, nonce, NUMBER, 0),
+	FIELD(FEATURES, features, features, BITS, 0),
+	FIELD(FEATURES, features, release, BITS, 0),
+	FIELD(FEATURES, features, flags, BITS, 0),
+	FIELD(FEATURES, features, pad, PAD, 0),
 };
 
 /* Successive seeds get successive fields. */

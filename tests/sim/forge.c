@@ -108,7 +108,7 @@ static bool change(struct sim *sim, uint8_t *bytes, uint16_t len, uint8_t to, st
 	struct paxos_msg msg;
 
 	if (paxos_wire_decode(bytes, len, &header, &msg, sim->scratch) != PAXOS_REASON_OK ||
-	    msg.type == PAXOS_WIRE_HELLO)
+	    msg.type == PAXOS_WIRE_HELLO || msg.type == PAXOS_WIRE_FEATURES)
 		return false;
 	/*
 	 * In an INIT, change only the identity. A node adopts a correct INIT from any sender, so it

@@ -49,6 +49,12 @@ static struct lie {
 	struct rng rng;
 } lie;
 
+/* Nodes send these messages only when a node starts. */
+static bool needs_start(uint8_t type)
+{
+	return type == PAXOS_WIRE_INIT || type == PAXOS_WIRE_FEATURES;
+}
+
 /* Get the knobs of the run. The group must be able to do without any one member. */
 void lie_plan(struct sim_plan *plan, uint64_t seed)
 {
@@ -60,7 +66,8 @@ void lie_plan(struct sim_plan *plan, uint64_t seed)
 		.window_bytes = 1 << 15, .end = 120000, .calm = 90000, .drift = 200,
 		.loss = 30, .cut = 40, .heal = 200,
 	};
-	plan->learners = rng_chance(&rng, 400) || type == PAXOS_WIRE_INIT;
+	plan->learners = rng_chance(&rng, 400) || needs_start(type);
+	plan->upgraded = type == PAXOS_WIRE_FEATURES ? 1000 : 0;
 	plan->nodes = plan->learners + (rng_chance(&rng, 800) ? 3 : 5);
 	/* A voter that has missed a window of decisions sends REFUSED. */
 	plan->window = rng_between(&rng, BATCH, type == PAXOS_WIRE_REFUSED ? BATCH : 16);
@@ -312,7 +319,7 @@ static void provoke(struct sim *sim)
 		reader_read(sim, any_of(sim, ~0ULL));
 	if (rng_chance(&lie.rng, lie.field->type == PAXOS_WIRE_PROMISE ? 150 : 50))
 		depose_leader(sim);
-	if (lie.field->type == PAXOS_WIRE_INIT && rng_chance(&lie.rng, 100)) {
+	if (needs_start(lie.field->type) && rng_chance(&lie.rng, 100)) {
 		node_stop(sim, learner);
 		node_start(sim, learner, false);
 	}

@@ -201,6 +201,16 @@ static void draw_incarnation(struct sim *sim, struct sim_node *node, uint8_t out
 	memcpy(out, half, sizeof(half));
 }
 
+/* Each start announces other features, so that a checker can tell from which start they are. */
+static void draw_release(struct sim *sim, struct sim_node *node, struct paxos_release *release)
+{
+	struct rng rng = rng_named(sim->order->seed + (node->starts << 8 | node->id), STREAM_NODE,
+				   "release");
+
+	if (rng_chance(&rng, sim->plan.upgraded))
+		*release = (struct paxos_release){ .features = node->starts, .version = "1" };
+}
+
 static void free_memory(struct sim *sim, struct sim_node *node)
 {
 	enum paxos_chunk_class class;
@@ -244,6 +254,7 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 	node->starts++;
 	remote_start(sim, node);
 	draw_incarnation(sim, node, config.incarnation);
+	draw_release(sim, node, &config.release);
 	node->sequence = 0;
 	node->helper = rng_stream(sim->order->seed, STREAM_INIT, node->starts << 8 | node->id);
 	if (sim->plan.key)

@@ -107,7 +107,8 @@ struct story;
 	X(length, 0, 32768, HALF, 64, 32768, "bytes of each value of a submitter; 0: mixed") \
 	X(load, 0, 16000, FIXED, 0, 0, "values of a bulk load; 0: enough for 2 s") \
 	X(local, 0, 1, HALF, 1, 1, "1: a host sees its queue; 0: the queue is in a switch") \
-	X(lie, 0, 1, FIXED, 0, 0, "1: a member sends one false field; sets the other knobs")
+	X(lie, 0, 1, FIXED, 0, 0, "1: a member sends one false field; sets the other knobs") \
+	X(upgraded, 0, 1000, SELDOM, 500, 1000, "starts of a release with FEATURES, per mille")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

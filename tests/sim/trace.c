@@ -222,12 +222,15 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 	case PAXOS_WIRE_FRAGMENT:
 		add(text, "fragment %u", msg->fragment.index);
 		break;
+	case PAXOS_WIRE_FEATURES:
+		add(text, "%s", msg->features.answer ? "answer" : "question");
+		break;
 	}
 }
 
 static bool is_traced(const struct sim *sim, uint8_t type)
 {
-	if (type == PAXOS_WIRE_HELLO || type == PAXOS_WIRE_INIT || type == PAXOS_WIRE_LIVENESS)
+	if (paxos_wire_is_greeting(type) || type == PAXOS_WIRE_LIVENESS)
 		return sim->trace == SIM_TRACE_ALL;
 	return sim->trace;
 }

@@ -37,6 +37,7 @@ enum paxos_wire_type {
 	PAXOS_WIRE_SUBMIT,
 	PAXOS_WIRE_ANY,
 	PAXOS_WIRE_FAST_ACCEPT,
+	PAXOS_WIRE_FEATURES,
 	__PAXOS_WIRE_MAX,
 };
 
@@ -615,6 +616,27 @@ struct paxos_wire_any {
 	__be64	ballot;
 	__be64	from;
 	__be64	upto;
+	__u8	flags;
+	__u8	pad[7];
+};
+
+#define PAXOS_WIRE_FEATURES_ANSWER	1	/* an answer to the member that asked */
+
+/* Room for a version, with at least one zero at its end. */
+#define PAXOS_WIRE_RELEASE_SIZE		24
+
+/**
+ * struct paxos_wire_features - asks what the release of a member can do, or answers that
+ * @nonce: number that the member gave the question, not 0; the answer repeats it
+ * @features: a bit for each extension that the sender understands; unknown bits are ignored
+ * @release: version of the sender's module, filled up with zeros
+ * @flags: PAXOS_WIRE_FEATURES_ANSWER
+ * @pad: zero
+ */
+struct paxos_wire_features {
+	__be64	nonce;
+	__be64	features;
+	__u8	release[24];
 	__u8	flags;
 	__u8	pad[7];
 };

@@ -725,6 +725,12 @@ attribute-sets:
         doc: >-
           Instance up to which the member's journal contains the chosen values; absent
           if the member has no journal.
+      -
+        name: version
+        type: string
+        doc: >-
+          Version of the member's module; absent if the member has not told it since
+          it last started. Version 0.1 does not tell it.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -1397,6 +1403,7 @@ operations:
             - lag
             - counts
             - twins
+            - version
       dump:
         request:
           attributes:

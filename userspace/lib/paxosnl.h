@@ -1978,6 +1978,17 @@ int paxosnl_member_dump(struct paxosnl *nl, const char *group,
 			paxosnl_member_cb cb, void *data);
 
 /**
+ * paxosnl_member_version - get the version of the member that the handle has delivered last
+ * @nl: the handle
+ *
+ * Call it after paxosnl_member_get(), or in the callback of a dump or an event.
+ *
+ * Return: the version of the member's module, valid until the next call with @nl; NULL if the
+ * member has not told it since it last started.
+ */
+const char *paxosnl_member_version(const struct paxosnl *nl);
+
+/**
  * paxosnl_member_new - add a member
  * @nl: the handle
  * @member: group, node, address and role

@@ -8,6 +8,7 @@
 
 #include "bootstrap.h"
 #include "change.h"
+#include "features.h"
 #include "hold.h"
 #include "leader/quiesce.h"
 #include "replica/learner.h"
@@ -234,6 +235,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		if (reason == PAXOS_REASON_IDENTITY && core->descent.jumps)
 			paxos_bootstrap_send_init(core, paxos_node_bit(from), ob);
 	}
+	paxos_features_hello(core, from, msg, known, ob);
 	if (news) {
 		note = paxos_outbox_note(ob, PAXOS_NOTE_MEMBER);
 		if (note)

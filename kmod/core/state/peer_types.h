@@ -171,6 +171,20 @@ struct paxos_stream {
 };
 
 /**
+ * struct paxos_features - what a member has announced since it last started, see features.c
+ * @release: its answer, all zero = none
+ * @nonce: nonce of the open question, 0 = no question is open
+ * @ask_at: time from which the question may be repeated
+ * @wait: ms between the last question and @ask_at
+ */
+struct paxos_features {
+	struct paxos_release release;
+	u64 nonce;
+	u64 ask_at;
+	u32 wait;
+};
+
+/**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
  * @heard: this node has accepted at least one of the member's HELLOs as new, see below
@@ -224,6 +238,7 @@ struct paxos_stream {
  * @identity: the group's identity as the member knows it, 0 = none
  * @flow: congestion control for values to it
  * @stream: ACCEPTs and announcements to it; valid while this node leads
+ * @features: what its release can do
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
  * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
@@ -271,6 +286,7 @@ struct paxos_peer {
 	u8 identity[PAXOS_ID_BYTES];
 	struct paxos_flow flow;
 	struct paxos_stream stream;
+	struct paxos_features features;
 };
 
 /* Does @header have the same incarnation and boot as the member's last answer to a question? */

@@ -107,6 +107,7 @@ struct paxos_durable {
  * @incarnation: incarnation of this node
  * @key: the first key for authentication tags, all zero for "auth none"; the keys that are in use
  *	now are in &paxos_core.keys
+ * @release: what this node announces to the members
  */
 struct paxos_config {
 	u32 group;
@@ -126,6 +127,7 @@ struct paxos_config {
 	struct paxos_place place;
 	u8 incarnation[PAXOS_ID_BYTES];
 	struct paxos_key key;
+	struct paxos_release release;
 };
 
 /**
@@ -229,6 +231,7 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @epoch_over: the liveness epoch must end. This node has sent a heartbeat or an answer during the
  *	epoch, and its role has changed since then.
  * @nonce: nonce of the last HELLO that asked a question
+ * @features_nonce: last nonce for a question in a FEATURES
  * @hello_at: time of the next HELLO
  * @asked_at: time when a program last asked which leader the members follow, 0 = never
  * @init_at: this node repeats the message INIT until all voters have adopted the identity. This is
@@ -298,6 +301,7 @@ struct paxos_core {
 	u64 epoch_ballot;
 	bool epoch_over;
 	u64 nonce;
+	u64 features_nonce;
 	u64 hello_at;
 	u64 asked_at;
 	u64 init_at;

@@ -669,6 +669,25 @@ static void decode_any(struct reader *r, struct paxos_msg *m)
 	reader_check_zero(r, w.pad, sizeof(w.pad));
 }
 
+static void decode_features(struct reader *r, struct paxos_msg *m)
+{
+	struct paxos_wire_features w;
+	size_t n = 0;
+
+	reader_get(r, &w, sizeof(w));
+	m->features.nonce = be64_to_cpu(w.nonce);
+	m->features.release.features = be64_to_cpu(w.features);
+	memcpy(m->features.release.version, w.release, sizeof(m->features.release.version));
+	m->features.answer = w.flags & PAXOS_WIRE_FEATURES_ANSWER;
+	reader_check(r, m->features.nonce && !(w.flags & ~PAXOS_WIRE_FEATURES_ANSWER));
+	/* Operators see the version on a terminal. */
+	while (n < sizeof(w.release) - 1 && w.release[n] > ' ' && w.release[n] <= '~')
+		n++;
+	reader_check(r, !w.release[n]);
+	reader_check_zero(r, w.release + n, sizeof(w.release) - n);
+	reader_check_zero(r, w.pad, sizeof(w.pad));
+}
+
 /*
  * P23: only the leader may propose a change of the membership, and only in a classic round. So a
  * FAST_ACCEPT must not contain such a change.
@@ -721,6 +740,8 @@ static void decode_body(struct reader *r, struct paxos_msg *m)
 	case PAXOS_WIRE_FAST_ACCEPT:
 		decode_accept(r, m);
 		return check_fast_accept(r, m);
+	case PAXOS_WIRE_FEATURES:
+		return decode_features(r, m);
 	default:
 		reader_fail(r, PAXOS_REASON_TYPE);
 	}

@@ -330,6 +330,18 @@ static u8 *encode_any(u8 *at, const struct paxos_msg *m)
 	return put_bytes(at, &w, sizeof(w));
 }
 
+static u8 *encode_features(u8 *at, const struct paxos_msg *m)
+{
+	struct paxos_wire_features w = {
+		.nonce = cpu_to_be64(m->features.nonce),
+		.features = cpu_to_be64(m->features.release.features),
+		.flags = m->features.answer ? PAXOS_WIRE_FEATURES_ANSWER : 0,
+	};
+
+	memcpy(w.release, m->features.release.version, sizeof(w.release));
+	return put_bytes(at, &w, sizeof(w));
+}
+
 static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 {
 	struct paxos_wire_decided decided;
@@ -375,6 +387,8 @@ static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 		return encode_submit(at, m);
 	case PAXOS_WIRE_ANY:
 		return encode_any(at, m);
+	case PAXOS_WIRE_FEATURES:
+		return encode_features(at, m);
 	default:
 		return encode_fragment(at, m);
 	}
@@ -416,6 +430,7 @@ const char *paxos_wire_type_name(u8 type)
 		[PAXOS_WIRE_SUBMIT] = "SUBMIT",
 		[PAXOS_WIRE_ANY] = "ANY",
 		[PAXOS_WIRE_FAST_ACCEPT] = "FAST_ACCEPT",
+		[PAXOS_WIRE_FEATURES] = "FEATURES",
 	};
 
 	if (type == PAXOS_WIRE_LIVENESS)
@@ -472,6 +487,8 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
 		return frame + sizeof(struct paxos_wire_submit) + entries_size(msg);
 	case PAXOS_WIRE_ANY:
 		return frame + sizeof(struct paxos_wire_any);
+	case PAXOS_WIRE_FEATURES:
+		return frame + sizeof(struct paxos_wire_features);
 	default:
 		return 0;
 	}

@@ -174,6 +174,16 @@ struct paxos_descent {
 };
 
 /**
+ * struct paxos_release - see &struct paxos_wire_features
+ * @features: the extensions of the protocol that a node understands
+ * @version: version of the node's module, empty = not known
+ */
+struct paxos_release {
+	u64 features;
+	char version[PAXOS_WIRE_RELEASE_SIZE];
+};
+
+/**
  * struct paxos_msg - a decoded message
  * @type: enum paxos_wire_type
  * @n_entries: number of entries
@@ -195,6 +205,7 @@ struct paxos_descent {
  * @barrier: &struct paxos_wire_barrier
  * @submit: &struct paxos_wire_submit
  * @any: &struct paxos_wire_any
+ * @features: &struct paxos_wire_features
  */
 struct paxos_msg {
 	u8 type;
@@ -305,6 +316,11 @@ struct paxos_msg {
 			bool again;
 		} submit;
 		struct paxos_span any;
+		struct {
+			u64 nonce;
+			struct paxos_release release;
+			bool answer;
+		} features;
 	};
 };
 
@@ -324,6 +340,15 @@ static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)
 		memset(&msg->hello, 0, sizeof(msg->hello));
 	memset(msg, 0, offsetof(struct paxos_msg, heartbeat) + sizeof(msg->heartbeat));
 	msg->type = type;
+}
+
+/*
+ * Is a message of this type valid before its sender has the receiver's identity, and before the
+ * receiver knows the sender's boot? The handlers of these types check what they need themselves.
+ */
+static inline bool paxos_wire_is_greeting(u8 type)
+{
+	return type == PAXOS_WIRE_HELLO || type == PAXOS_WIRE_INIT || type == PAXOS_WIRE_FEATURES;
 }
 
 /*

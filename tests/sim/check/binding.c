@@ -63,6 +63,7 @@ static bool is_foreign(struct sim *sim, struct sim_node *node, const struct paxo
 	switch (msg->type) {
 	case PAXOS_WIRE_HELLO:
 	case PAXOS_WIRE_INIT:
+	case PAXOS_WIRE_FEATURES:
 		return false;
 	case PAXOS_WIRE_PREPARE:
 	case PAXOS_WIRE_PROMISE:

@@ -29,6 +29,7 @@ static const struct checker *const checkers[] = {
 	&checker_single,
 	&checker_order,
 	&checker_hash,
+	&checker_features,
 	&checker_linearizable,
 	&checker_liveness,
 };

@@ -188,12 +188,12 @@ static int event_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		break;
 	case PAXOS_CMD_MEMBER_NTF:
 		event->name = "member-ntf";
-		member_decode(nlh, &event->member);
+		member_decode(nl, nlh, &event->member);
 		group = event->member.group;
 		break;
 	case PAXOS_CMD_MEMBER_DEL_NTF:
 		event->name = "member-del-ntf";
-		member_decode(nlh, &event->member);
+		member_decode(nl, nlh, &event->member);
 		group = event->member.group;
 		break;
 	case PAXOS_CMD_DECIDED_NTF:

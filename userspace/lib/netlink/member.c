@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Members: the other nodes of a group. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "nl.h"
@@ -10,7 +11,7 @@ struct member_dump {
 	void *data;
 };
 
-void member_decode(const struct nlmsghdr *nlh, struct paxosnl_member *member)
+void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_member *member)
 {
 	const struct nlattr *tb[PAXOS_A_MEMBER_MAX + 1];
 
@@ -40,6 +41,13 @@ void member_decode(const struct nlmsghdr *nlh, struct paxosnl_member *member)
 	member->counts = tb[PAXOS_A_MEMBER_COUNTS];
 	member->twins = tb[PAXOS_A_MEMBER_TWINS];
 	member->lag = nl_u64(tb[PAXOS_A_MEMBER_LAG]);
+	snprintf(nl->member_version, sizeof(nl->member_version), "%s",
+		 nl_string(tb[PAXOS_A_MEMBER_VERSION]) ? : "");
+}
+
+const char *paxosnl_member_version(const struct paxosnl *nl)
+{
+	return nl->member_version[0] ? nl->member_version : NULL;
 }
 
 static struct nlmsghdr *member_request(struct paxosnl *nl, uint8_t command,
@@ -57,7 +65,7 @@ static int member_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 {
 	struct paxosnl_member *member = data;
 
-	member_decode(nlh, member);
+	member_decode(nl, nlh, member);
 	if (!member->group)
 		return nl_error(nl, -EBADMSG, NULL);
 	return 0;

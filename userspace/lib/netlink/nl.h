@@ -92,6 +92,7 @@ struct paxosnl {
 	size_t runs_max;
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	struct paxosnl_path path;	/* of the group that was decoded last */
+	char member_version[32];	/* of the member that was decoded last */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*
@@ -151,6 +152,6 @@ void barrier_decode(const struct nlmsghdr *nlh,
 		    struct paxosnl_barrier *barrier);
 void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group);
 void leader_decode(const struct nlmsghdr *nlh, struct paxosnl_leader *leader);
-void member_decode(const struct nlmsghdr *nlh, struct paxosnl_member *member);
+void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_member *member);
 
 #endif /* PAXOSNL_NL_H */

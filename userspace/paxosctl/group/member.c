@@ -10,10 +10,11 @@
 /**
  * member_print - print the fields of a member, between print_begin() and print_end()
  * @ctl: the context
- * @member: the member
+ * @member: the member that the library has delivered last
  */
 void member_print(struct ctl *ctl, const struct paxosnl_member *member)
 {
+	const char *version = paxosnl_member_version(ctl->nl);
 	struct print *p = &ctl->print;
 
 	print_string(p, "group", NULL, member->group);
@@ -38,6 +39,8 @@ void member_print(struct ctl *ctl, const struct paxosnl_member *member)
 	} else {
 		print_text(p, "no message yet");
 	}
+	if (version)
+		print_string(p, "version", ", version", version);
 	print_bool(p, "stranger", ", IN ANOTHER GROUP WITH THIS ID", member->stranger);
 	print_bool(p, "twins", ", TWO HOSTS USE THIS ID", member->twins);
 	/* Four bytes of the incarnation are enough to see that it has changed. */

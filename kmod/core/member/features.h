@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What the release of each member can do. */
+#ifndef _PAXOS_CORE_FEATURES_H
+#define _PAXOS_CORE_FEATURES_H
+
+#include "state/event.h"
+
+/*
+ * The time between two questions to a member doubles up to this many ms. A member that never
+ * answers is of a release without FEATURES, and counts each question as a drop.
+ */
+#define PAXOS_FEATURES_MAX_MS	(4096 * PAXOS_HELLO_MS)
+
+void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
+			  bool same_boot, struct paxos_outbox *ob);
+enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct paxos_header *header,
+					 const struct paxos_msg *msg, struct paxos_outbox *ob);
+u64 paxos_features_members(const struct paxos_core *core, u64 features);
+
+#endif
