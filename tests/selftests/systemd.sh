@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# These functions run Debian's systemd as process 1 of a PID namespace. A test must source lib.sh
+# before this file.
+
+# shellcheck disable=SC2154	# lib.sh shares its variables
+
+# start_systemd "UNIT...": start systemd with only these units. The units of paxos ask for three
+# things that the guest cannot provide: other services of a full system, real-time priority, and a
+# sandbox. A drop-in file removes these requirements.
+start_systemd() {
+	local units=/run/systemd/system name
+
+	ip link set lo up
+	mkdir -p "$units"/service.d /etc/paxos
+	for name in paxos{,-leader,-snapshot}@.service; do
+		sed "s,@SBINDIR@,/tmp/bin,; /^Wants=network/d" \
+			"$(dirname "$0")/../../userspace/systemd/$name.in" >"$units/$name"
+	done
+	cat >"$units/service.d/test.conf" <<-'END'
+		[Unit]
+		DefaultDependencies=no
+		Wants=
+		After=
+		[Service]
+		CPUSchedulingPolicy=other
+		CPUSchedulingPriority=0
+		PrivateTmp=no
+		ProtectSystem=no
+		ProtectHome=no
+		ReadWritePaths=
+	END
+	printf '[Unit]\nDefaultDependencies=no\nWants=%s\n' "$1" >"$units/only.target"
+	mountpoint -q /sys/fs/cgroup || mount -t cgroup2 cgroup2 /sys/fs/cgroup
+	unshare --cgroup --pid --mount --mount-proc --fork --kill-child \
+		/lib/systemd/systemd --system --unit=only.target --show-status=no \
+		>"$work/systemd" 2>&1 </dev/null &
+	outer=$!
+	wait_for 60 pgrep -P "$outer"
+	init=$(pgrep -P "$outer")
+}
+
+# inside WORD...: run systemctl in the namespaces of this systemd. While systemd is starting, it may
+# not answer a request. So give up after ten seconds. The caller can then try again.
+inside() {
+	timeout 10 nsenter --pid --mount --cgroup -t "$init" systemctl "$@"
+}
+
+# there COMMAND...: run the command in the mount namespace of this systemd
+there() {
+	nsenter --pid --mount -t "$init" "$@"
+}
