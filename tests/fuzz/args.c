@@ -81,6 +81,15 @@ int guard_finish(struct guard *g)
 	return g->fd;
 }
 
+/* This function replaces program.c, which would run modprobe and systemctl. */
+bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
+{
+	(void)argv;
+	(void)stream;
+	*said = '\0';
+	return false;
+}
+
 /* Read the next word. Returns false at the end of the list. */
 static bool word(const uint8_t **at, const uint8_t *end, char *text, size_t size)
 {

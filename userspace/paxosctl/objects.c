@@ -39,6 +39,7 @@ static const struct object {
 	{ "snapshot", do_snapshot, "save and install snapshots, which replace trimmed entries" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
 	{ "monitor", do_monitor, "print events as they happen" },
+	{ "module", do_module, "show the version of the kernel module, start the installed one" },
 	{ "genkey", do_genkey, "print a new key for a group" },
 };
 

@@ -300,7 +300,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
  * Delete a group, and wait until its journal is closed. @journal is the path of the journal, or
  * NULL if the group has none.
  */
-static int group_remove(struct ctl *ctl, const char *name, const char *journal)
+int group_remove(struct ctl *ctl, const char *name, const char *journal)
 {
 	char path[PATH_MAX];
 

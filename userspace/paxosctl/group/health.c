@@ -2,6 +2,8 @@
 /*
  * paxosctl group health: tell whether a group works, and list its faults.
  */
+#include <string.h>
+
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
@@ -17,12 +19,14 @@
  * @ctl: the context
  * @faults: number of faults that were printed
  * @trim: trim point of this node
+ * @key_missing: the members that lack this node's key, bit N - 1 for node N
  * @window: the group's window; a voter that is more than this many instances behind cannot vote
  */
 struct health {
 	struct ctl *ctl;
 	unsigned int faults;
 	uint64_t trim;
+	uint64_t key_missing;
 	uint32_t window;
 };
 
@@ -59,6 +63,13 @@ static int health_member(const struct paxosnl_member *member, void *data)
 	if (member->stranger && !member_is_silent(member)) {
 		health_fault(h, "belongs to another group with this id: node", member->node);
 		return 0;
+	}
+	/* During a change of the key, a member that lacks the new key still works. */
+	if (h->key_missing >> (member->node - 1) & 1) {
+		if (member->role == PAXOS_ROLE_VOTER && member_is_silent(member))
+			health_fault(h, "has another key: voter node", member->node);
+		else
+			note(h->ctl, "node %u has another key", member->node);
 	}
 	if (member->role != PAXOS_ROLE_VOTER)
 		return 0;
@@ -100,6 +111,23 @@ static void health_store(struct health *h, const char *group)
 		health_fault(h, "the snapshot has a later format: install a later release", 0);
 }
 
+/* A removed node has the state of a learner. Only the kernel's text tells the two apart. */
+static bool health_is_removed(const struct paxosnl_group *group)
+{
+	return group->why && strstr(group->why, "was removed");
+}
+
+/* An outdated module is no fault, because the group works with it. */
+static void health_module(struct print *p)
+{
+	struct versions versions;
+
+	versions_read(&versions, "");
+	print_object_begin(p, "module");
+	versions_print(p, &versions);
+	print_object_end(p);
+}
+
 /**
  * group_health - run "paxosctl group health"
  * @ctl: the context
@@ -113,6 +141,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 {
 	struct health h = { .ctl = ctl };
 	struct paxosnl_group group;
+	char label[PAXOS_NAME_MAX + 2];
 	const char *name;
 	int rc;
 
@@ -122,12 +151,14 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	if (paxosnl_group_get(ctl->nl, name, &group))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	h.trim = group.trim;
+	h.key_missing = group.key_missing;
 	h.window = group.window;
 	print_list_begin(&ctl->print);
 	print_begin(&ctl->print);
-	print_string(&ctl->print, "group", NULL, name);
+	snprintf(label, sizeof(label), "%s:", name);
+	print_string(&ctl->print, "group", NULL, ctl->print.json ? name : label);
 	print_array_begin(&ctl->print, "faults");
-	if (group.why && group.state == PAXOS_STATE_VOTING)
+	if ((group.why && group.state == PAXOS_STATE_VOTING) || health_is_removed(&group))
 		health_fault(&h, group.why, 0);
 	else if (group.state != PAXOS_STATE_VOTING && group.state != PAXOS_STATE_LEARNING)
 		health_fault(&h, group.why ? group.why : "this node does not vote", 0);
@@ -154,6 +185,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	print_array_end(&ctl->print);
 	if (!h.faults)
 		print_text(&ctl->print, "works");
+	health_module(&ctl->print);
 	print_end(&ctl->print);
 	print_list_end(&ctl->print);
 	return h.faults ? EXIT_REFUSED : EXIT_DONE;

@@ -36,6 +36,17 @@ static struct wanted **wanted_find(struct wanted **list, const char *name)
 	return list;
 }
 
+static void wanted_free(struct wanted *list)
+{
+	struct wanted *w;
+
+	while ((w = list)) {
+		list = w->next;
+		explicit_bzero(w, sizeof(*w));
+		free(w);
+	}
+}
+
 static int sync_read_group(struct wanted **list, int argc, char **argv)
 {
 	list = wanted_find(list, argc ? *argv : "");
@@ -107,6 +118,34 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	if (want->role != have->role && !have->has_identity)
 		return "learner";
 	return want->manual_return != have->manual_return ? "manual-return" : NULL;
+}
+
+/**
+ * group_sync_compare - check whether a file would add a group again as it runs
+ * @path: the file
+ * @have: the running group
+ * @differs: set to the keyword of a setting that would keep the node from its group, or to NULL
+ *
+ * Return: an exit code, which is not EXIT_DONE if "group sync" would refuse the file.
+ */
+int group_sync_compare(const char *path, const struct paxosnl_group *have, const char **differs)
+{
+	struct wanted *list = NULL;
+	const int rc = batch_each(path, sync_read_line, &list, "the file is invalid");
+	const struct wanted *w = *wanted_find(&list, have->name);
+	const struct paxosnl_group *want = w ? &w->spec.group : NULL;
+
+	if (rc || !want)
+		*differs = "group add";
+	else if (!address_equal(&want->local, &have->local))
+		*differs = "local";
+	else if ((want->key && have->auth != PAXOS_AUTH_KEY) ||
+		 (have->key_file && strcmp(want->key_file ? : "", have->key_file)))
+		*differs = "key";
+	else
+		*differs = sync_find_fixed(want, have);
+	wanted_free(list);
+	return rc;
 }
 
 /* @have is the group that the handle has delivered last. */
@@ -267,13 +306,11 @@ int group_sync(struct ctl *ctl, int argc, char **argv)
 	rc = rc ? : ctl_open(ctl);
 	valid = !rc;
 	ctl->added = json_object();
-	while ((w = list)) {
-		one = valid ? sync_group(ctl, w, keep) : rc;
+	for (w = list; w && valid; w = w->next) {
+		one = sync_group(ctl, w, keep);
 		rc = one > rc ? one : rc;
-		list = w->next;
-		explicit_bzero(w, sizeof(*w));
-		free(w);
 	}
+	wanted_free(list);
 	json_decref(ctl->added);
 	ctl->added = added;
 	return rc;

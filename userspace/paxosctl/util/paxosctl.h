@@ -267,6 +267,32 @@ int batch_split(char *line, char ***argv, int *argc);
 uint64_t now_ms(void);
 uint64_t now_us(void);
 
+/* program.c */
+
+#define SAID_MAX	(2 * PATH_MAX)
+
+bool program_run(const char * const *argv, int stream, char said[SAID_MAX]);
+
+/* version.c */
+
+#define VERSION_MAX	64
+
+/**
+ * struct versions - the kernel module on this host
+ * @loaded: version of the loaded module, empty = none is loaded
+ * @installed: version of @file, empty = there is no such file, or it cannot be read
+ * @file: the file that modprobe would load, empty = none
+ */
+struct versions {
+	char loaded[VERSION_MAX];
+	char installed[VERSION_MAX];
+	char file[PATH_MAX];
+};
+
+void versions_read(struct versions *v, const char *root);
+bool versions_outdated(const struct versions *v);
+void versions_print(struct print *p, const struct versions *v);
+
 /* stop.c */
 
 void stop_on_signals(void);
@@ -307,6 +333,7 @@ int group_create(struct ctl *ctl, struct group_spec *spec);
 int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path);
+int group_remove(struct ctl *ctl, const char *name, const char *journal);
 int do_group(struct ctl *ctl, int argc, char **argv);
 
 /* show.c */
@@ -324,6 +351,7 @@ int group_init(struct ctl *ctl, int argc, char **argv);
 /* sync.c */
 
 int group_sync(struct ctl *ctl, int argc, char **argv);
+int group_sync_compare(const char *path, const struct paxosnl_group *have, const char **differs);
 
 /* journal.c */
 
@@ -505,6 +533,10 @@ int log_outcome(struct ctl *ctl, int argc, char **argv);
 /* stats.c */
 
 int do_stats(struct ctl *ctl, int argc, char **argv);
+
+/* module.c */
+
+int do_module(struct ctl *ctl, int argc, char **argv);
 
 /* monitor.c */
 

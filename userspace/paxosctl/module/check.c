@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Finds the obstacles to a reload. Each check prints all that it finds, and changes nothing.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "reload.h"
+
+#define CHANNEL_LINK	"anon_inode:[paxos]"
+
+#define obstacle(r, ...)	((r)->obstacles++, fail(__VA_ARGS__))
+
+/*
+ * An upgrade has replaced the file of the loaded module, so there is no way back after unloading.
+ * The kernel checks a file's signature and version magic before it looks at the module's name.
+ * So a trial with the old module in place ends with EEXIST only if the file passes these checks.
+ */
+static void check_module(struct reload *r)
+{
+	const struct versions *v = &r->versions;
+	const char * const insmod[] = { "insmod", v->file, NULL };
+	struct utsname kernel;
+	char said[SAID_MAX];
+
+	uname(&kernel);
+	if (!*v->file)
+		obstacle(r, "no module is installed for Linux %s: install it, or run \"depmod\"",
+			 kernel.release);
+	else if (!*v->installed)
+		obstacle(r, "modinfo cannot read \"%s\": install the module again", v->file);
+	else if (*v->loaded && !program_run(insmod, STDERR_FILENO, said) &&
+		 !strstr(said, "File exists"))
+		obstacle(r, "the kernel refuses the installed module, see \"dmesg\": %s", said);
+}
+
+static void check_restart(struct reload *r, struct local *g)
+{
+	const char *journal = g->group.journal_file, *differs;
+	char path[sizeof(g->name) + 32];
+
+	snprintf(path, sizeof(path), "/etc/paxos/%s.conf", g->name);
+	if (!units_read(g)) {
+		obstacle(r, "%s would not start again, because paxos@%s %s: save \"paxosctl group show %s batch\" as %s and start the unit, or delete the group",
+			 g->label, g->name, g->unit[UNIT_GROUP].active ?
+			 "has another NetworkNamespacePath" : "is not active", g->name, path);
+		return;
+	}
+	if (group_sync_compare(path, &g->group, &differs))
+		obstacle(r, "%s would not start again: correct %s", g->label, path);
+	else if (differs)
+		obstacle(r, "%s would not start as it runs, because \"%s\" differs in %s: save \"paxosctl group show %s batch\" there",
+			 g->label, differs, path, g->name);
+	if (journal && access(journal, F_OK))
+		obstacle(r, "%s would not find its journal \"%s\": %s", g->label, journal,
+			 strerror(errno));
+}
+
+static bool holds_channel(const char *pid)
+{
+	char path[PATH_MAX], link[sizeof(CHANNEL_LINK)];
+	const struct dirent *entry;
+	bool holds = false;
+	DIR *dir;
+
+	snprintf(path, sizeof(path), "/proc/%s/fd", pid);
+	dir = opendir(path);
+	if (!dir)
+		return false;
+	while (!holds && (entry = readdir(dir)))
+		holds = readlinkat(dirfd(dir), entry->d_name, link, sizeof(link)) ==
+			sizeof(link) - 1 && !memcmp(link, CHANNEL_LINK, sizeof(link) - 1);
+	closedir(dir);
+	return holds;
+}
+
+/* A candidate opens a channel when a lock expires, but the reload stops the candidate anyway. */
+static bool is_unit(const struct reload *r, pid_t pid)
+{
+	const struct local *g;
+
+	for (g = r->groups; g; g = g->next)
+		if (g->unit[UNIT_CANDIDATE].pid == pid || g->unit[UNIT_HELPER].pid == pid)
+			return true;
+	return false;
+}
+
+static void report_channel(struct reload *r, const char *pid)
+{
+	char path[PATH_MAX], words[80], *command;
+	size_t length = 0, i;
+	FILE *file;
+
+	snprintf(path, sizeof(path), "/proc/%s/cmdline", pid);
+	file = fopen(path, "re");
+	if (file) {
+		length = fread(words, 1, sizeof(words), file);
+		fclose(file);
+	}
+	while (length && !words[length - 1])
+		length--;
+	for (i = 0; i < length; i++)
+		words[i] = words[i] ? : ' ';
+	command = escape(words, length);
+	obstacle(r, "process %s (%s) holds a channel: stop it", pid, command ? : "");
+	free(command);
+}
+
+void check_channels(struct reload *r)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	uint64_t pid;
+
+	while (dir && (entry = readdir(dir)))
+		if (number_parse(entry->d_name, 1, INT_MAX, &pid) && !is_unit(r, (pid_t)pid) &&
+		    holds_channel(entry->d_name))
+			report_channel(r, entry->d_name);
+	if (dir)
+		closedir(dir);
+}
+
+/**
+ * struct census - the voters that a group has without this host
+ * @group: the group at present
+ * @age: a HELLO that is older than this, in ms, came before the check began
+ * @here: the nodes of the group that run on this host, bit N - 1 for node N
+ * @able: number of other voters that can decide
+ * @unable: text that names the other voters, each with its reason
+ */
+struct census {
+	struct paxosnl_group group;
+	uint64_t age;
+	uint64_t here;
+	uint32_t able;
+	char unable[PAXOS_VOTERS_MAX * 48];
+};
+
+static int census_member(const struct paxosnl_member *member, void *data)
+{
+	const uint64_t bit = 1ull << (member->node - 1);
+	struct census *c = data;
+	const size_t used = strlen(c->unable);
+	const char *why = NULL;
+
+	if (member->role != PAXOS_ROLE_VOTER)
+		return 0;
+	if (c->here & bit)
+		why = "is on this host too";
+	else if (c->group.key_missing & bit)
+		why = "has another key";
+	else if (!member->has_heard || member->heard > c->age)
+		why = "is silent";
+	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
+		why = "does not vote";
+	else if (member->lag > c->group.window)
+		why = "is far behind";
+	if (why)
+		snprintf(c->unable + used, sizeof(c->unable) - used, ", node %u %s", member->node,
+			 why);
+	c->able += !why;
+	return 0;
+}
+
+/* An election needs quorum 1, and a decision needs quorum 2. */
+static uint32_t census_need(const struct census *c)
+{
+	return MAX(c->group.quorum_1, c->group.quorum_2);
+}
+
+/* Returns true if the group goes on without this host, or has not started. */
+static bool census_take(struct reload *r, const struct local *g, uint64_t began, struct census *c)
+{
+	struct paxosnl *nl = host_enter(r, g);
+	const struct local *other;
+
+	*c = (struct census){ .age = now_ms() - began };
+	for (other = r->groups; other; other = other->next)
+		if (other->group.id == g->group.id &&
+		    !memcmp(other->group.identity, g->group.identity, sizeof(g->group.identity)))
+			c->here |= 1ull << (other->group.node - 1);
+	if (!nl || paxosnl_group_get(nl, g->name, &c->group) ||
+	    paxosnl_member_dump(nl, g->name, census_member, c)) {
+		c->group = g->group;
+		snprintf(c->unable, sizeof(c->unable), ", its members cannot be read");
+		return false;
+	}
+	if (c->group.next_membership) {
+		snprintf(c->unable, sizeof(c->unable), ", a change of the voters is under way");
+		return false;
+	}
+	return !c->group.has_identity || c->able >= census_need(c);
+}
+
+/*
+ * Count only the voters that are heard after this call has begun. A voter that another reload has
+ * just stopped would otherwise seem to be up for SILENT_MS.
+ */
+void check_quorums(struct reload *r)
+{
+	const uint64_t began = now_ms();
+	struct census c;
+	struct local *g;
+
+	for (g = r->groups; g; g = g->next) {
+		const bool is_volatile = g->group.store == PAXOS_STORE_VOLATILE;
+
+		do {
+			g->quorum = census_take(r, g, began, &c);
+		} while (!g->quorum && c.age < SILENT_MS && host_pause(r, POLL_MS));
+		if (r->interrupted)
+			return;
+		g->loses_votes = group_would_lose_votes(&c.group);
+		if (g->quorum && g->loses_votes && !r->force)
+			obstacle(r, "%s is volatile, so this node would lose its votes: add \"force\" to let it catch up from the others",
+				 g->label);
+		if (g->quorum || (r->force && !is_volatile))
+			continue;
+		obstacle(r, "%s has no quorum without this host (%u of %u votes%s): %s", g->label,
+			 c.able, census_need(&c), c.unable, is_volatile ?
+			 "it is volatile and could be lost for good, so \"force\" does not help" :
+			 "add \"force\" to let it pause");
+	}
+}
+
+void check_all(struct reload *r)
+{
+	struct local *g;
+
+	check_module(r);
+	for (g = r->groups; g; g = g->next)
+		check_restart(r, g);
+	check_quorums(r);
+	check_channels(r);
+}

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The state of "paxosctl module reload".
+ */
+#ifndef PAXOSCTL_RELOAD_H
+#define PAXOSCTL_RELOAD_H
+
+#include <signal.h>
+#include <sys/types.h>
+
+#include "util/paxosctl.h"
+
+#define POLL_MS	50
+
+enum unit_kind {
+	UNIT_GROUP,
+	UNIT_CANDIDATE,
+	UNIT_HELPER,
+	UNIT_KINDS,
+};
+
+/**
+ * struct unit - a systemd unit of a group
+ * @name: its name
+ * @active: it runs; for a candidate or a helper also: it is about to be restarted
+ * @pid: its main process, 0 = none
+ */
+struct unit {
+	char name[PAXOS_NAME_MAX + 32];
+	bool active;
+	pid_t pid;
+};
+
+/**
+ * struct local - a group of this host
+ * @next: the next group; those of one network namespace follow each other
+ * @name: its name
+ * @label: its name and namespace, for messages
+ * @netns: descriptor of its namespace, which it shares with the other groups there
+ * @group: the group before the reload, with copies of the texts
+ * @unit: its units
+ * @led: it had a leader before the reload
+ * @quorum: the other hosts had a quorum at the last check
+ * @loses_votes: it was a volatile voter at the last check
+ * @deleted: this command has deleted it
+ * @target: it has caught up at this instance; valid if @has_target is set
+ * @has_target: it has come back, and @target is the voters' decided prefix at that time
+ */
+struct local {
+	struct local *next;
+	char name[PAXOS_NAME_MAX + 1];
+	char label[PAXOS_NAME_MAX + NAME_MAX + 48];
+	int netns;
+	struct paxosnl_group group;
+	struct unit unit[UNIT_KINDS];
+	bool led;
+	bool quorum;
+	bool loses_votes;
+	bool deleted;
+	uint64_t target;
+	bool has_target;
+};
+
+/**
+ * struct reload - a run of the command
+ * @ctl: a context of its own, because the command changes the namespace and the module
+ * @force: the keyword "force"
+ * @versions: the modules before the reload
+ * @groups: the groups of all network namespaces
+ * @home: descriptor of the namespace in which the command began
+ * @netns: descriptor of the namespace that the handle in @ctl belongs to
+ * @signals: the signals that interrupt the command; they are blocked
+ * @interrupted: one of them has come
+ * @obstacles: number of obstacles that were reported
+ */
+struct reload {
+	struct ctl ctl;
+	bool force;
+	struct versions versions;
+	struct local *groups;
+	int home;
+	int netns;
+	sigset_t signals;
+	bool interrupted;
+	unsigned int obstacles;
+};
+
+/* host.c */
+
+int host_find_groups(struct reload *r);
+void host_free_groups(struct reload *r);
+struct paxosnl *host_enter(struct reload *r, const struct local *g);
+void host_leave(struct reload *r);
+bool host_pause(struct reload *r, unsigned int ms);
+
+/* unit.c */
+
+bool units_read(struct local *g);
+bool units_run(const struct reload *r, const char *verb, bool wait,
+	       bool (*selects)(const struct local *g, enum unit_kind kind));
+
+/* check.c */
+
+void check_channels(struct reload *r);
+void check_quorums(struct reload *r);
+void check_all(struct reload *r);
+
+/* reload.c */
+
+int reload_run(struct ctl *ctl, bool force, uint32_t timeout);
+
+#endif /* PAXOSCTL_RELOAD_H */

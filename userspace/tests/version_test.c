@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: GPL-2.0
+/* These tests cover how the tool finds and compares the versions of the module. */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "util/paxosctl.h"
+#include "tap.h"
+
+#define MODULES	"lib/modules/$(uname -r)"
+
+static bool outdated(const char *loaded, const char *installed)
+{
+	struct versions v;
+
+	snprintf(v.loaded, sizeof(v.loaded), "%s", loaded);
+	snprintf(v.installed, sizeof(v.installed), "%s", installed);
+	return versions_outdated(&v);
+}
+
+static void versions_compare_as_numbers(void)
+{
+	check(outdated("0.1", "0.2") && !outdated("0.2", "0.1") && !outdated("0.2", "0.2"));
+	check(outdated("0.9", "0.10") && !outdated("0.10", "0.9"));
+	check(outdated("0.2", "0.2.1") && outdated("0.2.9", "0.3") && outdated("0.99", "1.0"));
+}
+
+static void missing_module_is_not_outdated(void)
+{
+	check(!outdated("", "0.2") && !outdated("0.1", "") && !outdated("", ""));
+}
+
+static void loaded_module_without_version_is_0_1(void)
+{
+	struct versions v;
+
+	versions_read(&v, ".");
+	check(!*v.loaded && !*v.installed && !*v.file);
+	check(!system("mkdir -p sys/module/paxos"));
+	versions_read(&v, ".");
+	check(!strcmp(v.loaded, "0.1"));
+	check(!system("echo 1.12 >sys/module/paxos/version"));
+	versions_read(&v, ".");
+	check(!strcmp(v.loaded, "1.12"));
+}
+
+static void only_the_module_paxos_is_found(void)
+{
+	struct versions v;
+
+	check(!system("mkdir -p " MODULES));
+	check(!system("printf '%s\\n' a/xpaxos.ko: 'a/b.ko: a/paxos.ko' >" MODULES "/modules.dep"));
+	versions_read(&v, ".");
+	check(!*v.file);
+	check(!system("echo updates/dkms/paxos.ko.xz: a/udp.ko >>" MODULES "/modules.dep"));
+	versions_read(&v, ".");
+	check(!strcmp(strstr(v.file, "/updates") ? : "", "/updates/dkms/paxos.ko.xz"));
+	/* The file does not exist, and must not pass for a module without a version. */
+	check(!*v.installed);
+}
+
+static void program_gets_its_words_unchanged(void)
+{
+	static const char * const echo[] = { "echo", "a  b", "$HOME;", NULL };
+	static const char * const fails[] = { "sh", "-c", "echo out; echo err >&2; exit 1", NULL };
+	static const char * const missing[] = { "no-such-program", NULL };
+	static const char * const verbose[] = { "seq", "100000", NULL };
+	char said[SAID_MAX];
+
+	check(program_run(echo, STDOUT_FILENO, said) && !strcmp(said, "a  b $HOME;"));
+	check(!program_run(fails, STDERR_FILENO, said) && !strcmp(said, "err"));
+	check(!program_run(missing, STDOUT_FILENO, said) && strstr(said, "cannot run no-such"));
+	check(program_run(verbose, STDOUT_FILENO, said) && !strncmp(said, "1\n2\n", 4));
+}
+
+int main(void)
+{
+	char root[] = "/tmp/version.XXXXXX";
+
+	if (!mkdtemp(root) || chdir(root))
+		return 2;
+	run(versions_compare_as_numbers);
+	run(missing_module_is_not_outdated);
+	run(loaded_module_without_version_is_0_1);
+	run(only_the_module_paxos_is_found);
+	run(program_gets_its_words_unchanged);
+	return system("rm -rf lib sys") || rmdir(root) ? 2 : finish();
+}
