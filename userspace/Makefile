@@ -122,12 +122,12 @@ $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 # Keep the objects of the tests.
 .SECONDARY:
 
-# The tests snapshot_test, helper_test and log_test have their own versions of the functions that
-# talk to the kernel. The linker redirects the calls to these versions. In log_test, the linker also
-# redirects the calls that read a clock.
+# The tests below have their own versions of the functions that talk to the kernel. The linker
+# redirects the calls to these versions. In log_test, it also redirects the calls that read a clock.
 replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
 wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
 comma := ,
+$(build)/path_test: override LDFLAGS += -Wl,--wrap=nl_talk
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv)
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
 	paxosnl_event_read leader_of tcp_listen waitpid poll)

@@ -603,6 +603,10 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
  * - Functions that return int return 0 or a negative errno, unless their comment says otherwise. To
  *   get a text that explains the error, call the object's "_error" function, for example
  *   paxosnl_error(). Submitters are the only objects without such a function.
+ * - If a structure begins with the field "size", zero the structure and set this field to its
+ *   sizeof. A later release may append fields to such a structure, and to no other. The library
+ *   touches only "size" bytes. It zeroes the fields that it does not know in a result, and fails
+ *   with -E2BIG if such a field is set in a request.
  * - Without CAP_NET_ADMIN, a process can only read information about groups, members, leaders and
  *   counters.
  * - A request waits only for the kernel's reply, not for other nodes. The reply normally arrives at
@@ -1768,6 +1772,7 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
 
 /**
  * struct paxosnl_path - how the packets of a group leave this host
+ * @size: the caller sets this to sizeof(struct paxosnl_path)
  * @has_dev: @dev is valid
  * @has_dscp: @dscp is valid
  * @has_fwmark: @fwmark is valid
@@ -1778,6 +1783,7 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * A setting that is not valid gets its default in a new group, and stays as it is in a running one.
  */
 struct paxosnl_path {
+	uint32_t size;
 	bool has_dev;
 	bool has_dscp;
 	bool has_fwmark;
@@ -1789,12 +1795,14 @@ struct paxosnl_path {
 /**
  * paxosnl_group_path - get the path of the group that the handle has delivered last
  * @nl: the handle
- * @path: set to the path; all its settings are valid
+ * @path: set to the path, with all settings valid; set @path->size before the call
  *
  * Call this function directly after paxosnl_group_get(), in the callback of paxosnl_group_dump(),
  * or in the callback for the event PAXOS_CMD_GROUP_NTF. It sends no request.
+ *
+ * Return: 0, or -EINVAL if @path->size is too small. paxosnl_error() has no text for this error.
  */
-void paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path);
+int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path);
 
 /**
  * paxosnl_group_new_path - like paxosnl_group_new(), with a path

@@ -4,8 +4,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "nl.h"
+
+/* Size of the first struct paxosnl_path. A caller may lack each field that follows @fwmark. */
+#define PATH_SIZE_MIN	(offsetof(struct paxosnl_path, fwmark) + sizeof(uint32_t))
 
 struct group_dump {
 	paxosnl_group_cb cb;
@@ -85,9 +89,16 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	path_decode(tb, &nl->path);
 }
 
-void paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)
+int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)
 {
-	*path = nl->path;
+	const uint32_t size = path->size;
+
+	if (size < PATH_SIZE_MIN)
+		return -EINVAL;
+	memset(path, 0, size);
+	memcpy(path, &nl->path, MIN(size, sizeof(*path)));
+	path->size = size;
+	return 0;
 }
 
 static struct nlmsghdr *group_request(struct paxosnl *nl, uint8_t command,
@@ -167,8 +178,19 @@ static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group 
 
 static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
 {
+	size_t i;
+
 	if (!path)
 		return nl_talk(nl, nlh, NULL, NULL);
+	if (path->size < PATH_SIZE_MIN)
+		return nl_errorf(nl, -EINVAL,
+				 "invalid size %u: expected sizeof(struct paxosnl_path)",
+				 path->size);
+	for (i = sizeof(*path); i < path->size; i++)
+		if (((const char *)path)[i])
+			return nl_errorf(nl, -E2BIG,
+					 "the path has a setting that libpaxosnl %s lacks",
+					 paxosnl_version());
 	if (path->has_dev && !memchr(path->dev, 0, sizeof(path->dev)))
 		return nl_errorf(nl, -EINVAL, "invalid dev: expected at most %d bytes",
 				 PAXOS_DEV_MAX);

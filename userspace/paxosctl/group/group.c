@@ -27,6 +27,7 @@ static void group_take_key(struct paxosnl_group *group, const struct arg *arg)
 /* @args are the keywords "dev", "dscp" and "fwmark". */
 static void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args)
 {
+	path->size = sizeof(*path);
 	snprintf(path->dev, sizeof(path->dev), "%s", dev);
 	path->has_dev = args[0].seen;
 	path->has_dscp = args[1].seen;

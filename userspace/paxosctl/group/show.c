@@ -90,7 +90,7 @@ static void group_print_fast(struct print *p, const struct paxosnl_group *group)
 
 static void group_print_path(struct print *p, const struct paxosnl *nl)
 {
-	struct paxosnl_path path;
+	struct paxosnl_path path = { .size = sizeof(path) };
 	char mark[16];
 
 	paxosnl_group_path(nl, &path);
@@ -287,7 +287,7 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
 
 static void group_batch_packets(FILE *file, const struct paxosnl *nl)
 {
-	struct paxosnl_path path;
+	struct paxosnl_path path = { .size = sizeof(path) };
 
 	paxosnl_group_path(nl, &path);
 	if (strpbrk(path.dev, "\"'#\\"))

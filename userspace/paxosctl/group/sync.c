@@ -157,7 +157,8 @@ static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 	const struct paxosnl_group move = { .name = want->name, .local = want->local };
 	const char *fixed = sync_find_fixed(want, have);
 	struct paxosnl_group change = *want;
-	struct paxosnl_path marks = spec->path, dev = spec->path, path;
+	struct paxosnl_path marks = spec->path, dev = spec->path;
+	struct paxosnl_path path = { .size = sizeof(path) };
 	int rc = EXIT_DONE;
 
 	paxosnl_group_path(ctl->nl, &path);

@@ -128,7 +128,7 @@ int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_addre
 	const union tcp_address remote = tcp_address(to, to->port);
 	const struct timeval silent = { TCP_SILENT_S, 0 };
 	struct paxosnl_group group;
-	struct paxosnl_path path;
+	struct paxosnl_path path = { .size = sizeof(path) };
 	int fd, rc;
 
 	rc = paxosnl_group_get(nl, name, &group);
@@ -171,7 +171,7 @@ static bool tcp_is_member(struct paxosnl *nl, struct tcp_peer *peer)
 static bool tcp_adopt(int fd, struct paxosnl *nl, const struct tcp_peer *peer)
 {
 	struct paxosnl_group group;
-	struct paxosnl_path path;
+	struct paxosnl_path path = { .size = sizeof(path) };
 
 	if (paxosnl_group_get(nl, peer->group, &group))
 		return false;
@@ -283,7 +283,7 @@ static int tcp_run_listener(const char *name)
 	struct tcp_servers servers = { .count = 0 };
 	unsigned int bound = 0, ifindex;
 	struct paxosnl_group group;
-	struct paxosnl_path path;
+	struct paxosnl_path path = { .size = sizeof(path) };
 	struct paxosnl *nl;
 	sigset_t none;
 

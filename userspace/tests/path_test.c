@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: GPL-2.0
+/* These tests pass a struct paxosnl_path of another size, as a program of another release does. */
+#include <errno.h>
+#include <string.h>
+
+#include "netlink/nl.h"
+#include "tap.h"
+
+struct later_path {
+	struct paxosnl_path path;
+	uint32_t setting;
+};
+
+static const struct paxosnl_group group = { .name = "g" };
+static struct paxosnl nl = { .path.dscp = 46 };
+static int requests;
+
+int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void *data);
+
+int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void *data)
+{
+	(void)handle, (void)nlh, (void)cb, (void)data;
+	requests++;
+	return 0;
+}
+
+static void short_path_is_refused(void)
+{
+	struct paxosnl_path path = { .size = offsetof(struct paxosnl_path, fwmark) };
+
+	check(paxosnl_group_path(&nl, &path) == -EINVAL && !path.dscp);
+	check(paxosnl_group_new_path(&nl, &group, &path) == -EINVAL);
+	check(paxosnl_group_set_path(&nl, &group, &path) == -EINVAL && !requests);
+	check(strstr(paxosnl_error(&nl), "sizeof(struct paxosnl_path)"));
+}
+
+static void result_ends_at_its_size(void)
+{
+	struct later_path later = { .path.size = sizeof(later.path), .setting = 1 };
+
+	check(!paxosnl_group_path(&nl, &later.path) && later.path.dscp == 46);
+	check(later.path.size == sizeof(later.path) && later.setting == 1);
+	later.path.size = sizeof(later);
+	check(!paxosnl_group_path(&nl, &later.path) && later.path.dscp == 46);
+	check(later.path.size == sizeof(later) && !later.setting);
+}
+
+static void unknown_setting_is_refused_unless_zero(void)
+{
+	struct later_path later = { .path.size = sizeof(later), .setting = 1 << 24 };
+
+	check(paxosnl_group_set_path(&nl, &group, &later.path) == -E2BIG && !requests);
+	later.setting = 0;
+	check(!paxosnl_group_set_path(&nl, &group, &later.path) && requests == 1);
+}
+
+int main(void)
+{
+	run(short_path_is_refused);
+	run(result_ends_at_its_size);
+	run(unknown_setting_is_refused_unless_zero);
+	return finish();
+}
