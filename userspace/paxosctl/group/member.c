@@ -10,11 +10,12 @@
 /**
  * member_print - print the fields of a member, between print_begin() and print_end()
  * @ctl: the context
- * @member: the member that the library has delivered last
+ * @nl: the handle that has just delivered @member
+ * @member: the member
  */
-void member_print(struct ctl *ctl, const struct paxosnl_member *member)
+void member_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_member *member)
 {
-	const char *version = paxosnl_member_version(ctl->nl);
+	const char *version = paxosnl_member_version(nl);
 	struct print *p = &ctl->print;
 
 	print_string(p, "group", NULL, member->group);
@@ -54,7 +55,7 @@ static int member_show_one(const struct paxosnl_member *member, void *data)
 	struct ctl *ctl = data;
 
 	print_begin(&ctl->print);
-	member_print(ctl, member);
+	member_print(ctl, ctl->nl, member);
 	print_end(&ctl->print);
 	return 0;
 }

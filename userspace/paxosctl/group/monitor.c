@@ -72,7 +72,7 @@ static int monitor_cb(const struct paxosnl_event *event, void *data)
 		if (!monitor_wants(monitor, event->member.group))
 			return 0;
 		monitor_begin(ctl, event);
-		member_print(ctl, &event->member);
+		member_print(ctl, monitor->nl, &event->member);
 		break;
 	case PAXOS_CMD_MEMBER_DEL_NTF:
 		if (!monitor_wants(monitor, event->member.group))

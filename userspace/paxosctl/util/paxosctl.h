@@ -379,7 +379,7 @@ int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t 
 int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
 int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
 int do_member(struct ctl *ctl, int argc, char **argv);
-void member_print(struct ctl *ctl, const struct paxosnl_member *member);
+void member_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_member *member);
 
 /* leader.c */
 
