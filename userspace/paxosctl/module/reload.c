@@ -109,10 +109,6 @@ static bool reload_stop(struct reload *r)
 
 	if (!units_run(r, "stop", true, is_program))
 		return false;
-	/* A voter may have failed since the first check. */
-	check_quorums(r);
-	if (r->obstacles)
-		return false;
 	for (g = r->groups; g; g = g->next)
 		if (!reload_delete(r, g))
 			return false;
@@ -243,7 +239,10 @@ static int reload_checked(struct reload *r, uint32_t timeout)
 	ready = !r->obstacles && host_pause(r, 0);
 	for (g = r->groups; g && ready; g = g->next)
 		ready = reload_hand_over(r, g) && host_pause(r, 0);
+	/* A voter may have failed during a handover. */
 	if (ready)
+		check_quorums(r);
+	if (ready && !r->obstacles && !r->interrupted)
 		return reload_replace(r, timeout);
 	fail("%sthe module was not reloaded, and no group was stopped",
 	     r->interrupted ? "interrupted: " : "");
