@@ -67,3 +67,48 @@ machines_end() {
 	done
 	[ -z "${switch:-}" ] || kill "$switch"
 }
+
+# Build today's module and tool, and begin the initramfs for machine.py in $root. Its /init loads
+# each file in /modules. Also set $kdir to the kernel's directory, and $kernel to its release.
+machines_root() {
+	local path n=10
+
+	root=$machines/root
+	kdir=$("$top/tests/vm/kernel" stock-6.12) || return
+	kernel=$(cat "$kdir/release")
+	"$top/scripts/module" "$kdir/build" && make -s -C "$top/userspace" all || return
+	mkdir -p "$root"/{bin,dev,proc,sys,modules,var/lib/paxos}
+	cp /bin/busybox "$root/bin/"
+	ldd "$build/userspace/paxosctl" | grep -o '/[^ ]*' |
+		xargs cp -L --parents -t "$root" || return
+	modprobe -d "$kdir" -S "$kernel" -a --show-depends virtio_{pci,blk,net,console} \
+		{,ip6_}udp_tunnel crc32c_generic ext4 |
+	awk '$1 == "insmod" && !seen[$2]++ { print $2 }' |
+	while read -r path; do
+		n=$((n + 1))
+		xz -dcf "$path" >"$root/modules/$n.ko"
+	done
+	cat >"$root/init" <<-'END'
+		#!/bin/busybox sh
+		/bin/busybox --install -s /bin
+		mount -t proc proc /proc
+		mount -t sysfs sys /sys
+		mount -t devtmpfs dev /dev
+		for module in /modules/*; do insmod $module; done
+		until [ -e /dev/vport*p2 ]; do sleep 0.1; done
+		ln -s /dev/vport*p1 /shell
+		ln -s /dev/vport*p2 /client
+		while :; do sh <>/shell >&0 2>&0; sleep 0.05; done
+	END
+	chmod +x "$root/init"
+}
+
+# machines_link TREE SOURCE PROGRAM: build a program with the library of a release's tree
+machines_link() {
+	gcc -D_GNU_SOURCE -O2 -I"$1/uapi" -I"$1/userspace/lib" -o "$3" "$2" \
+		"$1/build/userspace/libpaxosnl.a" -lmnl -lsodium
+}
+
+machines_pack() {
+	(cd "$root" && find . | cpio --quiet -o -H newc) >"$machines/initramfs"
+}

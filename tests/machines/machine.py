@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 """
-This module gives powercut.py and pause.py their virtual machines, each of which has a disk for its
-journal and a disk for its snapshots. The environment variable MACHINES says how many there are.
+This module gives powercut.py, pause.py and upgrade.py their virtual machines. Each has a disk for
+its journal and a disk for its snapshots. The environment variable MACHINES says how many there are.
 
 A boot takes long under emulation. So only one machine really boots, and its memory is saved before
 the machine has opened its disks. Every later start of a machine loads this saved memory.
 
-Both programs take the same arguments:
+All programs take the same arguments:
 
     PROGRAM DIRECTORY QEMU KERNEL SWITCH-PORT DISKS SEED COUNT
 
@@ -154,16 +154,29 @@ class Machine:
         self.power_off()
         self.check_kernel()
 
-    def begin_group(self, first='true'):
-        """Add the group and start a candidate, as the systemd units would do."""
+    def boot_once(self):
+        """Boot, and save the memory from which all machines resume."""
+        self.power_on()
+        self.wait_running()
+        self.run('true')
+        self.save_memory()
+
+    def conf(self, options):
         n = self.node
-        conf = f'group add g id 7 node {n} local 10.0.0.{n} {GROUP}\n' + \
+        return f'group add g id 7 node {n} local 10.0.0.{n} {options}\n' + \
             ''.join(f'member add g node {i} addr 10.0.0.{i}\n' for i in NODES if i != n)
+
+    def begin_host(self, command):
+        """Set up the network and the file system of a resumed machine, and begin the command."""
+        n = self.node
         self.wait_running()
         self.begin(f'''ip link set eth0 address 52:54:00:00:00:0{n} && ip link set eth0 up &&
-            ip address add 10.0.0.{n}/24 dev eth0 && {first} &&
-            mount -t ext4 /dev/vdb /var/lib/paxos &&
-            echo '{conf}' | paxosctl group sync - keep &&
+            ip address add 10.0.0.{n}/24 dev eth0 &&
+            mount -t ext4 /dev/vdb /var/lib/paxos && {command}''')
+
+    def begin_group(self, first='true'):
+        """Add the group and start a candidate, as the systemd units would do."""
+        self.begin_host(f'''{first} && echo '{self.conf(GROUP)}' | paxosctl group sync - keep &&
             (paxosctl leader run g >/run.log 2>&1 &)''')
 
 
@@ -178,9 +191,6 @@ def start(victims, first='true'):
 
 def boot(machines):
     """Start all machines with new journals, and initialize the group."""
-    machines[0].power_on()
-    machines[0].wait_running()
-    machines[0].run('true')
-    machines[0].save_memory()
+    machines[0].boot_once()
     start(machines, 'paxosctl journal create /dev/vda size 16M')
     machines[0].run(f'paxosctl group init g timeout {PATIENCE}000')

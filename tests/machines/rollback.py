@@ -47,7 +47,7 @@ def check_hibernation(machine):
     The kernel writes an image and resumes from it. The counters are part of the image, so they lack
     each datagram that was sent after the image was taken.
     """
-    machine.run('mkdir -p /sys && mount -t sysfs sys /sys && mkswap /dev/vda && swapon /dev/vda && '
+    machine.run('mkswap /dev/vda && swapon /dev/vda && '
                 'cat /sys/block/vda/dev >/sys/power/resume && echo test_resume >/sys/power/disk && '
                 'echo disk >/sys/power/state')
     if 'Image created' in machine.run('dmesg'):
