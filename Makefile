@@ -82,6 +82,12 @@ machines:
 powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut $(T))
 
+#: make upgrade   run a group of an earlier release on three virtual machines under load; upgrade
+#:                one machine after another, take one back, and upgrade it again
+.PHONY: upgrade
+upgrade:
+	@$(call ktap,SEED=$(SEED) tests/machines/upgrade)
+
 #: make readme    follow the README's five-minute start on a bare Debian that runs Debian's kernel
 .PHONY: readme
 readme:
