@@ -88,10 +88,11 @@ powercut:
 upgrade:
 	@$(call ktap,SEED=$(SEED) tests/machines/upgrade)
 
-#: make readme    follow the README's five-minute start on a bare Debian that runs Debian's kernel
-.PHONY: readme
-readme:
-	@$(call ktap,tests/readme/run)
+#: make packages  boot a bare Debian 12 and 13, follow the README's five-minute start, and install,
+#:                upgrade and remove the packages; T=bookworm or T=trixie selects one
+.PHONY: packages
+packages:
+	@$(call ktap,tests/packages/run $(T))
 
 #: make lintian   build the Debian packages, and check them without installing them
 .PHONY: lintian

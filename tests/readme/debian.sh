@@ -7,23 +7,26 @@
 #
 # shellcheck disable=SC2154	# the caller sets codename, root, top and cache
 
-# inside COMMAND...: run a command in the chroot. The cache of downloaded packages is mounted there.
+# inside COMMAND...: run a command in the chroot. The cache of downloaded packages is mounted there,
+# and so is a directory for ccache.
 inside() {
-	mkdir -p "$cache/archives-$codename/partial"
+	mkdir -p "$cache"/{"archives-$codename/partial","ccache-$codename"} "$root/var/cache/ccache"
 	# The inner shell expands the variables.
 	# shellcheck disable=SC2016
 	unshare --mount --pid --fork --kill-child bash -ec '
 		root=$1
-		shift
+		ccache=$2
+		shift 2
 		# The tests run the program unshare, which works only if "/" is a mount point.
 		mount --bind "$root" "$root"
 		mount -t proc proc "$root/proc"
 		mount --rbind /dev "$root/dev"
 		mount --bind "$0" "$root/var/cache/apt/archives"
+		mount --bind "$ccache" "$root/var/cache/ccache"
 		exec env -i INITRD=No HOME=/root TERM=dumb LANG=C.UTF-8 \
 			PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
 			chroot "$root" "$@"' \
-		"$cache/archives-$codename" "$root" "$@" </dev/null
+		"$cache/archives-$codename" "$root" "$cache/ccache-$codename" "$@" </dev/null
 }
 
 # make_base: make the bare Debian once, and keep it in the cache. The option force-unsafe-io makes
