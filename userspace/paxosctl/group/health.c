@@ -117,15 +117,18 @@ static bool health_is_removed(const struct paxosnl_group *group)
 	return group->why && strstr(group->why, "was removed");
 }
 
-/* An outdated module is no fault, because the group works with it. */
-static void health_module(struct print *p)
+/* An outdated or missing module is no fault, because the group works with the loaded one. */
+static void health_module(struct ctl *ctl)
 {
+	struct print *p = &ctl->print;
 	struct versions versions;
 
 	versions_read(&versions, "");
 	print_object_begin(p, "module");
 	versions_print(p, &versions);
 	print_object_end(p);
+	if (versions.missing)
+		note(ctl, "no module is installed for the running kernel, so the next boot has none: see \"dkms status\"");
 }
 
 /**
@@ -185,7 +188,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	print_array_end(&ctl->print);
 	if (!h.faults)
 		print_text(&ctl->print, "works");
-	health_module(&ctl->print);
+	health_module(ctl);
 	print_end(&ctl->print);
 	print_list_end(&ctl->print);
 	return h.faults ? EXIT_REFUSED : EXIT_DONE;

@@ -120,30 +120,17 @@ static const char *sync_find_fixed(const struct paxosnl_group *want,
 	return want->manual_return != have->manual_return ? "manual-return" : NULL;
 }
 
-/**
- * group_sync_compare - check whether a file would add a group again as it runs
- * @path: the file
- * @have: the running group
- * @differs: set to the keyword of a setting that would keep the node from its group, or to NULL
- *
- * Return: an exit code, which is not EXIT_DONE if "group sync" would refuse the file.
- */
-int group_sync_compare(const char *path, const struct paxosnl_group *have, const char **differs)
+/* Like group_compare(), for the group @name in a file. Fails if "group sync" would refuse it. */
+int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
+		       char differs[DIFFERS_MAX])
 {
 	struct wanted *list = NULL;
-	const int rc = batch_each(path, sync_read_line, &list, "the file is invalid");
-	const struct wanted *w = *wanted_find(&list, have->name);
-	const struct paxosnl_group *want = w ? &w->spec.group : NULL;
+	int rc = batch_each(path, sync_read_line, &list, "the file is invalid");
+	const struct wanted *w = *wanted_find(&list, name);
 
-	if (rc || !want)
-		*differs = "group add";
-	else if (!address_equal(&want->local, &have->local))
-		*differs = "local";
-	else if ((want->key && have->auth != PAXOS_AUTH_KEY) ||
-		 (have->key_file && strcmp(want->key_file ? : "", have->key_file)))
-		*differs = "key";
-	else
-		*differs = sync_find_fixed(want, have);
+	snprintf(differs, DIFFERS_MAX, "group add");
+	if (!rc && w)
+		rc = group_compare(nl, &w->spec, w->member, differs);
 	wanted_free(list);
 	return rc;
 }

@@ -42,8 +42,8 @@ static void check_module(struct reload *r)
 
 static void check_restart(struct reload *r, struct local *g)
 {
-	const char *journal = g->group.journal_file, *differs;
-	char path[sizeof(g->name) + 32];
+	const char *journal = g->group.journal_file;
+	char path[sizeof(g->name) + 32], differs[DIFFERS_MAX];
 
 	snprintf(path, sizeof(path), "/etc/paxos/%s.conf", g->name);
 	if (!units_read(g)) {
@@ -52,14 +52,28 @@ static void check_restart(struct reload *r, struct local *g)
 			 "has another NetworkNamespacePath" : "is not active", g->name, path);
 		return;
 	}
-	if (group_sync_compare(path, &g->group, &differs))
+	if (!host_enter(r, g))
+		obstacle(r, "cannot reach %s", g->label);
+	else if (group_sync_compare(r->ctl.nl, g->name, path, differs))
 		obstacle(r, "%s would not start again: correct %s", g->label, path);
-	else if (differs)
+	else if (*differs)
 		obstacle(r, "%s would not start as it runs, because \"%s\" differs in %s: save \"paxosctl group show %s batch\" there",
 			 g->label, differs, path, g->name);
 	if (journal && access(journal, F_OK))
 		obstacle(r, "%s would not find its journal \"%s\": %s", g->label, journal,
 			 strerror(errno));
+}
+
+/* A reload that was killed leaves such units, and this one must not report success over them. */
+static void check_unit(struct reload *r, const char *name)
+{
+	const struct local *g;
+
+	for (g = r->groups; g; g = g->next)
+		if (!strcmp(g->name, name))
+			return;
+	obstacle(r, "paxos@%s is active, but its group does not run: run \"systemctl restart paxos@%s\", or stop the unit",
+		 name, name);
 }
 
 static bool holds_channel(const char *pid)
@@ -198,35 +212,50 @@ static bool census_take(struct reload *r, const struct local *g, uint64_t began,
 	return !c->group.has_identity || c->able >= census_need(c);
 }
 
+static bool is_voteless(const struct paxosnl_group *group)
+{
+	return (group->state == PAXOS_STATE_LEARNING || group->state == PAXOS_STATE_NON_VOTING) &&
+	       !group->next_membership;
+}
+
 /*
- * Count only the voters that are heard after this call has begun. A voter that another reload has
- * just stopped would otherwise seem to be up for SILENT_MS.
+ * Count only the voters that are heard after @began. A voter that another reload has just stopped
+ * would otherwise seem to be up for SILENT_MS.
  */
+void check_quorum(struct reload *r, struct local *g, uint64_t began)
+{
+	const char *remedy = "add \"force\" to let it pause";
+	bool may_force = true;
+	struct census c;
+
+	do {
+		g->quorum = census_take(r, g, began, &c);
+	} while (!g->quorum && c.age < SILENT_MS && host_pause(r, POLL_MS));
+	if (r->interrupted)
+		return;
+	g->loses_votes = group_would_lose_votes(&c.group);
+	g->voteless = is_voteless(&c.group);
+	if (g->quorum && g->loses_votes && !r->force)
+		obstacle(r, "%s is volatile, so this node would lose its votes: add \"force\" to let it catch up from the others",
+			 g->label);
+	if (g->voteless) {
+		remedy = "this node has no vote, so add \"force\" to go on";
+	} else if (g->group.store == PAXOS_STORE_VOLATILE) {
+		remedy = "it is volatile and could be lost for good, so \"force\" does not help";
+		may_force = false;
+	}
+	if (!g->quorum && !(r->force && may_force))
+		obstacle(r, "%s has no quorum without this host (%u of %u votes%s): %s", g->label,
+			 c.able, census_need(&c), c.unable, remedy);
+}
+
 void check_quorums(struct reload *r)
 {
 	const uint64_t began = now_ms();
-	struct census c;
 	struct local *g;
 
-	for (g = r->groups; g; g = g->next) {
-		const bool is_volatile = g->group.store == PAXOS_STORE_VOLATILE;
-
-		do {
-			g->quorum = census_take(r, g, began, &c);
-		} while (!g->quorum && c.age < SILENT_MS && host_pause(r, POLL_MS));
-		if (r->interrupted)
-			return;
-		g->loses_votes = group_would_lose_votes(&c.group);
-		if (g->quorum && g->loses_votes && !r->force)
-			obstacle(r, "%s is volatile, so this node would lose its votes: add \"force\" to let it catch up from the others",
-				 g->label);
-		if (g->quorum || (r->force && !is_volatile))
-			continue;
-		obstacle(r, "%s has no quorum without this host (%u of %u votes%s): %s", g->label,
-			 c.able, census_need(&c), c.unable, is_volatile ?
-			 "it is volatile and could be lost for good, so \"force\" does not help" :
-			 "add \"force\" to let it pause");
-	}
+	for (g = r->groups; g && !r->interrupted; g = g->next)
+		check_quorum(r, g, began);
 }
 
 void check_all(struct reload *r)
@@ -236,6 +265,7 @@ void check_all(struct reload *r)
 	check_module(r);
 	for (g = r->groups; g; g = g->next)
 		check_restart(r, g);
+	units_each_active(r, check_unit);
 	check_quorums(r);
 	check_channels(r);
 }

@@ -70,11 +70,15 @@ static bool reload_delete(struct reload *r, struct local *g)
 	struct paxosnl_group group;
 	int rc;
 
-	if (!host_pause(r, 0))
+	/* Stopping the units and the other groups takes time, in which a voter may have gone. */
+	check_quorum(r, g, now_ms());
+	if (r->obstacles || !host_pause(r, 0))
 		return false;
 	if (!host_enter(r, g))
 		return !fail("cannot reach %s", g->label);
-	if (!g->quorum)
+	if (!g->quorum && g->voteless)
+		fail("warning: %s has no quorum, so this node may not catch up", g->label);
+	else if (!g->quorum)
 		fail("warning: %s has no quorum while this node is away", g->label);
 	if (g->loses_votes)
 		fail("warning: %s is volatile, so this node loses its votes", g->label);
@@ -160,6 +164,9 @@ static const char *reload_awaits(struct reload *r, struct local *g)
 	if (group.state == PAXOS_STATE_READING)
 		return "it reads its journal";
 	if (before != PAXOS_STATE_VOTING && before != PAXOS_STATE_LEARNING)
+		return NULL;
+	/* No voter answers a removed node, and a learner may be cut off as well. */
+	if (g->voteless && !g->quorum)
 		return NULL;
 	if (group.state != before)
 		return group.why ? : "this node has another role";
@@ -249,10 +256,12 @@ static int reload_checked(struct reload *r, uint32_t timeout)
 	return EXIT_REFUSED;
 }
 
-/* No signal may end the process while groups are stopped, not even the end of an ssh session. */
+/* No signal may end or suspend the process while groups are stopped, not even a hangup. */
 static int reload_shielded(struct reload *r, uint32_t timeout)
 {
-	static const int signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE };
+	static const int signals[] = {
+		SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE, SIGTSTP, SIGTTOU
+	};
 	struct sigaction action;
 	sigset_t before;
 	size_t i;

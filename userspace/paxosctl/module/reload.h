@@ -42,6 +42,7 @@ struct unit {
  * @led: it had a leader before the reload
  * @quorum: the other hosts had a quorum at the last check
  * @loses_votes: it was a volatile voter at the last check
+ * @voteless: it had no vote at the last check, and was not about to get one
  * @deleted: this command has deleted it
  * @target: it has caught up at this instance; valid if @has_target is set
  * @has_target: it has come back, and @target is the voters' decided prefix at that time
@@ -56,6 +57,7 @@ struct local {
 	bool led;
 	bool quorum;
 	bool loses_votes;
+	bool voteless;
 	bool deleted;
 	uint64_t target;
 	bool has_target;
@@ -96,12 +98,14 @@ bool host_pause(struct reload *r, unsigned int ms);
 /* unit.c */
 
 bool units_read(struct local *g);
+void units_each_active(struct reload *r, void (*visit)(struct reload *r, const char *group));
 bool units_run(const struct reload *r, const char *verb, bool wait,
 	       bool (*selects)(const struct local *g, enum unit_kind kind));
 
 /* check.c */
 
 void check_channels(struct reload *r);
+void check_quorum(struct reload *r, struct local *g, uint64_t began);
 void check_quorums(struct reload *r);
 void check_all(struct reload *r);
 

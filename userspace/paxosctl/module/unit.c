@@ -55,6 +55,27 @@ bool units_read(struct local *g)
 	return g->unit[UNIT_GROUP].active && is_same_file(g->netns, netns);
 }
 
+/* Call @visit with the NAME of each active unit paxos@NAME. A host without systemd has none. */
+void units_each_active(struct reload *r, void (*visit)(struct reload *r, const char *group))
+{
+	static const char * const show[] = {
+		"systemctl", "show", "--state=active", "--property=Id", "--value",
+		"paxos@*.service", NULL
+	};
+	char said[SAID_MAX], *rest = said, *line, *name, *suffix;
+
+	if (!program_run(show, STDOUT_FILENO, said))
+		return;
+	while ((line = strsep(&rest, "\n"))) {
+		name = strchr(line, '@');
+		suffix = strrchr(line, '.');
+		if (!name || !suffix || strcmp(suffix, ".service"))
+			continue;
+		*suffix = '\0';
+		visit(r, name + 1);
+	}
+}
+
 /* Run "systemctl @verb" once, for the selected units that were active before the reload. */
 bool units_run(const struct reload *r, const char *verb, bool wait,
 	       bool (*selects)(const struct local *g, enum unit_kind kind))

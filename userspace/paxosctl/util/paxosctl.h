@@ -282,11 +282,13 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX]);
  * @loaded: version of the loaded module, empty = none is loaded
  * @installed: version of @file, empty = there is no such file, or it cannot be read
  * @file: the file that modprobe would load, empty = none
+ * @missing: the running kernel has a list of modules, which lacks this one; a container has no list
  */
 struct versions {
 	char loaded[VERSION_MAX];
 	char installed[VERSION_MAX];
 	char file[PATH_MAX];
+	bool missing;
 };
 
 void versions_read(struct versions *v, const char *root);
@@ -348,10 +350,18 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 
 int group_init(struct ctl *ctl, int argc, char **argv);
 
+/* compare.c */
+
+#define DIFFERS_MAX	24
+
+int group_compare(struct paxosnl *nl, const struct group_spec *spec,
+		  const struct paxosnl_member *members, char differs[DIFFERS_MAX]);
+
 /* sync.c */
 
 int group_sync(struct ctl *ctl, int argc, char **argv);
-int group_sync_compare(const char *path, const struct paxosnl_group *have, const char **differs);
+int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
+		       char differs[DIFFERS_MAX]);
 
 /* journal.c */
 

@@ -62,6 +62,7 @@ static void versions_find_file(struct versions *v, const char *root)
 			snprintf(v->file, sizeof(v->file), "%s/lib/modules/%s/%s", root,
 				 kernel.release, line);
 	}
+	v->missing = !*v->file;
 	free(line);
 	fclose(file);
 }
