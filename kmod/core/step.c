@@ -8,6 +8,7 @@
 #include "admin.h"
 #include "dispatch.h"
 #include "fast/coordinator.h"
+#include "leader/announce.h"
 #include "leader/leader.h"
 #include "leader/quiesce.h"
 #include "leader/stream.h"
@@ -279,8 +280,8 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  * 8. When this node has just become the leader, its candidate proposes values for the instances
  *    that earlier leaders left open. These are the instances below &paxos_grant.first. Tell the
  *    candidate the highest of these instances that is in the decided prefix. Also finish the
- *    barriers that the decided prefix has reached. Both tasks need the final decided prefix of this
- *    step.
+ *    barriers that the decided prefix has reached, and tell the members that wait for a decision.
+ *    These tasks need the final decided prefix of this step.
  * 9. Ask members for decided instances that this node still lacks, and send the probes that the
  *    flows need.
  * 10. Free some pages of trimmed instances.
@@ -353,6 +354,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		paxos_leader_finished(core, ob);
 	if (paxos_barrier_waits(core))
 		paxos_barrier_end_step(core, ob);
+	if (core->grant.announce.waiting)
+		paxos_announce_awaited(core, ob);
 	if (paxos_catchup_is_behind(core))
 		paxos_catchup_tick(core, ob);
 	if (core->flows.unmarked)

@@ -90,6 +90,23 @@ static void barrier_covers_all_acknowledged_values(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
+static void barrier_at_a_follower_waits_for_no_timer(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_barrier *b;
+
+	make_leader(c, 1);
+	submit(c, 1, 1);
+	cluster_settle(c);
+	/* The heartbeat for the barrier leaves before the second value is decided. */
+	b = begin_barrier(c, 2, 0);
+	submit(c, 1, 2);
+	cluster_settle(c);
+	KUNIT_EXPECT_TRUE(test, b->done);
+	KUNIT_EXPECT_EQ(test, b->point, 2);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 1);
+}
+
 /*
  * The leader has sent ACCEPT for a value, but has no quorum of votes yet. The barrier must cover
  * this value, because the value may be decided at any moment.
@@ -704,6 +721,7 @@ static void number_of_barriers_is_limited(struct kunit *test)
 
 static struct kunit_case barrier_cases[] = {
 	KUNIT_CASE(barrier_covers_all_acknowledged_values),
+	KUNIT_CASE(barrier_at_a_follower_waits_for_no_timer),
 	KUNIT_CASE(barrier_covers_values_without_a_quorum),
 	KUNIT_CASE(barrier_covers_instances_below_the_grant),
 	KUNIT_CASE(barrier_waits_for_a_leader),

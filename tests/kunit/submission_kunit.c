@@ -55,6 +55,44 @@ static void follower_sends_its_values_in_one_datagram(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 1);
 }
 
+static void only_the_submitter_is_told_at_once(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_value *value[2], *own;
+
+	cluster_lead(c, 1);
+	cluster_pass(c, 1);
+	cluster_values(c, 2, value, 2, 64);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 2, OWNER, value, 2), 0);
+	cluster_settle(c);
+	expect_in_order(c, 2, value, 2, 1);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 0);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_DECIDED], 1);
+	/* Node 2 does not wait for the leader's own value. */
+	cluster_values(c, 1, &own, 1, 10);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &own, 1), 0);
+	cluster_settle(c);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 3);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.prefix, 2);
+}
+
+static void lost_decided_for_the_submitter_needs_no_catch_up(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_value *value;
+
+	cluster_lead(c, 1);
+	cluster_pass(c, 1);
+	cluster_values(c, 2, &value, 1, 64);
+	c->losing = BIT_ULL(PAXOS_WIRE_DECIDED);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 2, OWNER, &value, 1), 0);
+	cluster_settle(c);
+	KUNIT_EXPECT_EQ(test, c->node[1]->n_done, 0);
+	c->losing = BIT_ULL(PAXOS_WIRE_LEARN);
+	cluster_pass(c, PAXOS_TELL_MS);
+	expect_in_order(c, 2, &value, 1, 1);
+}
+
 static void leader_submits_its_values_without_a_datagram(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -974,6 +1012,8 @@ static void relay_takes_a_relayed_value_from_its_own_client(struct kunit *test)
 
 static struct kunit_case submission_cases[] = {
 	KUNIT_CASE(follower_sends_its_values_in_one_datagram),
+	KUNIT_CASE(only_the_submitter_is_told_at_once),
+	KUNIT_CASE(lost_decided_for_the_submitter_needs_no_catch_up),
 	KUNIT_CASE(leader_submits_its_values_without_a_datagram),
 	KUNIT_CASE(values_wait_for_a_leader),
 	KUNIT_CASE(values_keep_their_order_despite_losses),

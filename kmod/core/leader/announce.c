@@ -33,24 +33,13 @@ u64 paxos_announce_alike(const struct paxos_core *core, u64 nodes)
 	return alike;
 }
 
-/**
- * paxos_announce_take - take the next range of instances to announce
- * @core: the group, which this node leads
- * @to: members that get the announcement; they must be alike, see paxos_announce_alike()
- * @d: set to the range, or to zeros if there is none
- *
- * The next call for these members continues after this range.
- *
- * P18a: announce only instances where this leader counted a quorum of votes at its own ballot. Skip
- * an instance if this leader learned its value in another way.
- *
- * Context: any, under the group's lock; O(range), at most the window.
- * Return: the decided prefix to report to these members.
+/*
+ * Set @d to the first range up to @upto that one of @to has not been told, or to zeros. Returns the
+ * instance at which the search has stopped.
  */
-u64 paxos_announce_take(struct paxos_core *core, u64 to, struct paxos_decided *d)
+static u64 find_range(struct paxos_core *core, u64 to, u64 upto, struct paxos_decided *d)
 {
-	struct paxos_grant *g = &core->grant;
-	const u64 reach = announce_reach(core, to), upto = min(reach, g->next - 1);
+	const struct paxos_grant *g = &core->grant;
 	u64 nodes, s = U64_MAX;
 
 	for (nodes = to; nodes; nodes &= nodes - 1)
@@ -74,6 +63,30 @@ u64 paxos_announce_take(struct paxos_core *core, u64 to, struct paxos_decided *d
 		d->ballot = g->ballot;
 		d->upto = s;
 	}
+	return s;
+}
+
+/**
+ * paxos_announce_take - take the next range of instances to announce
+ * @core: the group, which this node leads
+ * @to: members that get the announcement; they must be alike, see paxos_announce_alike()
+ * @d: set to the range, or to zeros if there is none
+ *
+ * The next call for these members continues after this range.
+ *
+ * P18a: announce only instances where this leader counted a quorum of votes at its own ballot. Skip
+ * an instance if this leader learned its value in another way.
+ *
+ * Context: any, under the group's lock; O(range), at most the window.
+ * Return: the decided prefix to report to these members.
+ */
+u64 paxos_announce_take(struct paxos_core *core, u64 to, struct paxos_decided *d)
+{
+	struct paxos_grant *g = &core->grant;
+	const u64 reach = announce_reach(core, to), upto = min(reach, g->next - 1);
+	const u64 s = find_range(core, to, upto, d);
+	u64 nodes;
+
 	for (nodes = to; nodes; nodes &= nodes - 1) {
 		u64 *told = &core->peer[__ffs64(nodes)].stream.told;
 
@@ -120,6 +133,54 @@ void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob)
 			to |= nodes & -nodes;
 	if (to)
 		send_decided(core, to, ob);
+}
+
+/* Record that a program at @node waits for the instances @first to @last. */
+void paxos_announce_await(struct paxos_core *core, u8 node, u64 first, u64 last)
+{
+	struct paxos_stream *s = &paxos_core_peer(core, node)->stream;
+	u64 *waiting = &core->grant.announce.waiting;
+
+	if (node == core->config.node || last <= s->told)
+		return;
+	s->awaits = *waiting & paxos_node_bit(node) ? min(s->awaits, first) : first;
+	s->awaits_last = max(s->awaits_last, last);
+	*waiting |= paxos_node_bit(node);
+}
+
+/*
+ * Send DECIDED at once to the members that wait for an instance which is decided by now. The other
+ * members hear of it with the next ACCEPT, which costs nothing.
+ *
+ * This DECIDED does not count as told. If it did, its loss would leave a gap that the member could
+ * only fill by catching up.
+ */
+void paxos_announce_awaited(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_grant *g = &core->grant;
+	const u64 prefix = core->log.prefix;
+	struct paxos_decided d;
+	struct paxos_out *out;
+	u64 nodes, to = 0;
+
+	g->announce.waiting &= g->ballot ? core->members : 0;
+	for (nodes = g->announce.waiting & ~g->streams.unsent; nodes; nodes &= nodes - 1) {
+		struct paxos_stream *s = &core->peer[__ffs64(nodes)].stream;
+
+		if (s->awaits > prefix)
+			continue;
+		if (s->told < min(prefix, s->awaits_last))
+			to |= nodes & -nodes;
+		s->awaits = prefix + 1;
+		if (s->awaits_last <= prefix)
+			g->announce.waiting &= ~(nodes & -nodes);
+	}
+	if (!to)
+		return;
+	find_range(core, to, min(announce_reach(core, to), g->next - 1), &d);
+	out = paxos_outbox_message(ob, PAXOS_WIRE_DECIDED, d.ballot ? to : 0);
+	if (out)
+		out->msg.decided = d;
 }
 
 /**

@@ -278,6 +278,8 @@ enum paxos_reason paxos_leader_assign(struct paxos_core *core, u8 from,
 		if (reason == PAXOS_REASON_OK)
 			++*taken;
 	}
+	if (first < g->next && from != core->config.node)
+		paxos_announce_await(core, from, first, g->next - 1);
 	if (first < g->next)
 		send_from(core, first, ob);
 	if (reason == PAXOS_REASON_BALLOT) {

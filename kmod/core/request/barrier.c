@@ -16,6 +16,7 @@
  * own, and forwards the point to the node.
  */
 #include "barrier.h"
+#include "leader/announce.h"
 #include "leader/leader.h"
 #include "leader/quiesce.h"
 #include "state/submission.h"
@@ -415,6 +416,7 @@ static void answer_confirmed(struct paxos_core *core, struct paxos_outbox *ob)
 		if (!(g->reads.members & paxos_node_bit(node)) || !is_confirmed(core, read->beat))
 			continue;
 		g->reads.members &= ~paxos_node_bit(node);
+		paxos_announce_await(core, node, read->point, read->point);
 		barrier_answer(core, node, g->ballot, read->point, ob);
 	}
 	begin_exchange(core, ob);

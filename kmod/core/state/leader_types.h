@@ -28,6 +28,7 @@ struct paxos_read {
  *	DECIDED is due
  * @learners_at: time when the leader last sent the learners a DECIDED in place of an ACCEPT, see
  *	below
+ * @waiting: members at which a program waits for a decision, see &paxos_stream.awaits
  *
  * An ACCEPT can also announce that earlier instances are decided. Learners get no ACCEPTs, so the
  * leader sends them the same announcement in a separate DECIDED.
@@ -35,6 +36,7 @@ struct paxos_read {
 struct paxos_announcements {
 	u64 due_at;
 	u64 learners_at;
+	u64 waiting;
 };
 
 /**

@@ -144,7 +144,10 @@ struct paxos_flows {
 /**
  * struct paxos_stream - what this leader has sent to one member, see stream.c
  * @told: all instances up to this one are announced or skipped; the leader skips an instance if it
- *	has not counted a quorum of votes for it. The other fields are only for voters.
+ *	has not counted a quorum of votes for it
+ * @awaits: lowest instance for which a program at the member may wait; valid if the member is in
+ *	&paxos_announcements.waiting
+ * @awaits_last: highest such instance. The fields below are only for voters.
  * @next: instance of the next ACCEPT
  * @batch: first instance of the last ACCEPT, whose fragments may still wait
  * @expected: instance of the voter's next answer, if nothing is lost
@@ -158,6 +161,8 @@ struct paxos_flows {
  */
 struct paxos_stream {
 	u64 told;
+	u64 awaits;
+	u64 awaits_last;
 	u64 next;
 	u64 batch;
 	u64 expected;
