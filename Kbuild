@@ -68,6 +68,7 @@ paxos-core := \
 paxos-kernel := \
 	kmod/control/channel.o \
 	kmod/control/config.o \
+	kmod/control/follow.o \
 	kmod/control/machine.o \
 	kmod/control/owner.o \
 	kmod/control/peer.o \

@@ -2,7 +2,7 @@
 /*
  * Channels: a channel is a file descriptor through which a process submits values to one group. One
  * system call both submits values and reads completions, which are the results of earlier
- * submissions.
+ * submissions. The calls that read the log are in follow.c.
  *
  * No completion is lost for lack of memory, because a completion reuses the memory of the
  * submission that has finished.
@@ -22,6 +22,7 @@
 #include <linux/paxos_channel.h>
 
 #include "channel.h"
+#include "follow.h"
 #include "group/group.h"
 #include "group/slab.h"
 #include "output/complete.h"
@@ -263,6 +264,8 @@ static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_en
 {
 	int err, woken = 0;
 
+	if (!(ch->rights & PAXOS_CHANNEL_MAY_SUBMIT))
+		return channel_refuse(extack, -EPERM, "the channel was opened for reading only");
 	err = check_enter(e, extack);
 	if (!err && e->n_values)
 		err = channel_submit(ch, e, taken, extack);
@@ -281,12 +284,12 @@ static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_en
 }
 
 /* Copies as much of the text as fits. Ignores errors, because the text is optional. */
-static void copy_text(const struct paxos_channel_enter *e, const char *text)
+static void copy_text(u64 buffer, u32 size, const char *text)
 {
-	char __user *to = u64_to_user_ptr(e->text);
-	size_t length = min_t(size_t, strlen(text), e->text_length - 1);
+	char __user *to = u64_to_user_ptr(buffer);
+	size_t length = min_t(size_t, strlen(text), size - 1);
 
-	if (!copy_to_user(to, text, length))
+	if (buffer && size && !copy_to_user(to, text, length))
 		put_user('\0', to + length);
 }
 
@@ -302,8 +305,8 @@ static long ioctl_enter(struct paxos_channel *ch, struct paxos_channel_enter __u
 	e.taken = 0;
 	e.n_runs = 0;
 	err = channel_enter(ch, &e, &e.taken, &e.n_runs, &extack);
-	if (extack._msg && e.text && e.text_length)
-		copy_text(&e, extack._msg);
+	if (extack._msg)
+		copy_text(e.text, e.text_length, extack._msg);
 	if (copy_to_user(&user->taken, &e.taken, sizeof(e.taken) + sizeof(e.n_runs)))
 		return -EFAULT;
 	return err;
@@ -315,11 +318,79 @@ static_assert(sizeof(struct paxos_channel_enter) == 80);
 static_assert(sizeof(struct paxos_channel_value) == 16);
 static_assert(sizeof(struct paxos_channel_run) == 32);
 
+static_assert(sizeof(struct paxos_channel_status) == 112);
+static_assert(sizeof(struct paxos_channel_entry) == 56);
+static_assert(sizeof(struct paxos_channel_read) == 64);
+static_assert(sizeof(struct paxos_channel_barrier) == 24);
+
+static int get_call(union paxos_follow_call *call, size_t size, const void __user *user,
+		    const char **why)
+{
+	const struct paxos_channel_call head = call->head;
+	int err;
+
+	*why = "invalid size: expected the size of the call's structure";
+	if (head.size < size || head.size > PAGE_SIZE)
+		return -EINVAL;
+	err = copy_struct_from_user(call, size, user, head.size);
+	call->head = head;
+	*why = err == -E2BIG ? "the call has a field that this module does not know" : "bad address";
+	return err;
+}
+
+static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t size,
+			 int (*run)(struct paxos_channel *ch, struct paxos_group *group,
+				    union paxos_follow_call *call, const char **why))
+{
+	union paxos_follow_call call __uninitialized;
+	struct paxos_group *group;
+	const char *why;
+	int err;
+
+	if (copy_from_user(&call.head, user, sizeof(call.head)))
+		return -EFAULT;
+	err = get_call(&call, size, user, &why);
+	if (err)
+		goto refuse;
+	err = -EPERM;
+	why = "the channel was opened without the right to read";
+	if (!(ch->rights & PAXOS_CHANNEL_MAY_READ))
+		goto refuse;
+	err = -ENODEV;
+	why = "the group was deleted";
+	group = get_group(ch);
+	if (!group)
+		goto refuse;
+	err = run(ch, group, &call, &why);
+	paxos_group_put(group);
+	if (copy_to_user(user, &call, size))
+		return -EFAULT;
+	if (!err)
+		return 0;
+refuse:
+	copy_text(call.head.text, call.head.text_length, why);
+	return err;
+}
+
 static long channel_ioctl(struct file *file, unsigned int command, unsigned long arg)
 {
-	if (command != PAXOS_CHANNEL_ENTER)
+	struct paxos_channel *ch = file->private_data;
+	void __user *user = (void __user *)arg;
+
+	switch (command) {
+	case PAXOS_CHANNEL_ENTER:
+		return ioctl_enter(ch, user);
+	case PAXOS_CHANNEL_STATUS:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_status),
+				    paxos_follow_status);
+	case PAXOS_CHANNEL_READ:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read), paxos_follow_read);
+	case PAXOS_CHANNEL_BARRIER:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_barrier),
+				    paxos_follow_barrier);
+	default:
 		return -ENOTTY;
-	return ioctl_enter(file->private_data, (void __user *)arg);
+	}
 }
 
 static __poll_t channel_poll(struct file *file, poll_table *table)
@@ -329,11 +400,11 @@ static __poll_t channel_poll(struct file *file, poll_table *table)
 
 	poll_wait(file, &ch->wait, table);
 	/*
-	 * Pairs with the barrier in complete_channel(): either this function sees the new
-	 * completion, or complete_channel() sees the new entry in the wait queue.
+	 * Pairs with the barrier in channel_wake(): either this function sees the new completion,
+	 * or channel_wake() sees the new entry in the wait queue.
 	 */
 	smp_mb();
-	if (READ_ONCE(ch->done))
+	if (READ_ONCE(ch->done) || READ_ONCE(ch->news))
 		mask |= EPOLLIN | EPOLLRDNORM;
 	if (!READ_ONCE(ch->group))
 		mask |= EPOLLHUP | EPOLLERR;
@@ -355,6 +426,7 @@ static void leave_group(struct paxos_channel *ch)
 	if (!group)
 		return;
 	paxos_group_step(group, &event);
+	paxos_complete_unwatch(group, ch);
 	xa_erase(&group->channels, ch->number);
 	paxos_group_put(group);
 }
@@ -402,7 +474,7 @@ static bool is_dead(struct paxos_group *group)
 	return dead;
 }
 
-static struct paxos_channel *channel_alloc(struct paxos_group *group)
+static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights)
 {
 	struct paxos_channel *ch = kzalloc(sizeof(*ch), GFP_KERNEL_ACCOUNT);
 
@@ -411,6 +483,7 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group)
 	spin_lock_init(&ch->lock);
 	init_waitqueue_head(&ch->wait);
 	ch->group = group;
+	ch->rights = rights;
 	/*
 	 * A step may still have completions for a channel that was just closed. Allocate the
 	 * numbers cyclically, so that a new channel does not get that number and those completions.
@@ -425,6 +498,7 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group)
 /**
  * paxos_channel_open - open a file descriptor for a group
  * @group: the group
+ * @rights: PAXOS_CHANNEL_MAY_*
  * @extack: set to the reason on failure
  *
  * The descriptor holds no reference to the group or to its namespace.
@@ -432,9 +506,10 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group)
  * Context: process; the caller has a reference to @group.
  * Return: the file or an error pointer.
  */
-struct file *paxos_channel_open(struct paxos_group *group, struct netlink_ext_ack *extack)
+struct file *paxos_channel_open(struct paxos_group *group, u32 rights,
+				struct netlink_ext_ack *extack)
 {
-	struct paxos_channel *ch = channel_alloc(group);
+	struct paxos_channel *ch = channel_alloc(group, rights);
 	struct file *file;
 
 	if (!ch)

@@ -273,7 +273,7 @@ static int publish_group(struct paxos_group *group, const char *dev, struct netl
 	 * request may have found the group by its name in between.
 	 */
 	spin_lock_bh(&group->lock);
-	group->dead = true;
+	WRITE_ONCE(group->dead, true);
 	spin_unlock_bh(&group->lock);
 	/* Such a request may have armed the timer. */
 	paxos_timer_end(group);
@@ -540,7 +540,7 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 
 	paxos_group_remove(group);
 	spin_lock_bh(&group->lock);
-	group->dead = true;
+	WRITE_ONCE(group->dead, true);
 	/*
 	 * In the present liveness epoch, the LIVENESS messages of this host confirm that this node
 	 * leads the group or follows its leader. A dead group does neither, so end the epoch.

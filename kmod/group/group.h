@@ -62,6 +62,7 @@ struct paxos_trimming {
  *	added under @lock and removed under @output_lock
  * @output_lock: held while outboxes or other events of the group are sent, so that they keep their
  *	order; taken with bottom halves off, and never under @lock
+ * @watchers: channels that wait for the next change; guarded by @output_lock
  * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
  *	mutex. It stays valid for one grace period after the group becomes dead.
  * @other_socket: while this node moves to a new address, it receives at both the old and the new
@@ -81,7 +82,7 @@ struct paxos_trimming {
  * @memcg: memory cgroup that is charged for @pool
  * @key_file: path of the file with the newest key, NULL = unknown; guarded by @lock
  * @owners: sockets that hold ballots, wait for barriers or submit values; see owner.c
- * @channels: descriptors for submitting values, by channel number; see channel.c
+ * @channels: descriptors of programs, by channel number; see channel.c
  * @next_channel: where the search for the next channel number begins
  * @ending: entry in the list of groups that are deleted together
  * @stats: the group's counters
@@ -107,6 +108,7 @@ struct paxos_group {
 	u64 sequence;
 	struct llist_head outputs;
 	spinlock_t output_lock;	/* orders datagrams and events */
+	struct hlist_head watchers;
 	struct paxos_socket *socket;
 	struct paxos_socket *other_socket;
 	bool last;

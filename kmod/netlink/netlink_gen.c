@@ -234,9 +234,10 @@ static const struct nla_policy paxos_submit_nl_policy[PAXOS_A_SUBMIT_KIND + 1] =
 };
 
 /* PAXOS_CMD_CHANNEL - do */
-static const struct nla_policy paxos_channel_nl_policy[PAXOS_A_CHANNEL_GROUP_NAME + 1] = {
+static const struct nla_policy paxos_channel_nl_policy[PAXOS_A_CHANNEL_RIGHTS + 1] = {
 	[PAXOS_A_CHANNEL_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_CHANNEL_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_CHANNEL_RIGHTS] = NLA_POLICY_RANGE(NLA_U32, 1, 3),
 };
 
 /* PAXOS_CMD_MEMBER_ROLE - do */
@@ -468,7 +469,7 @@ const struct genl_ops paxos_nl_ops[32] = {
 		.cmd		= PAXOS_CMD_CHANNEL,
 		.doit		= paxos_nl_channel_doit,
 		.policy		= paxos_channel_nl_policy,
-		.maxattr	= PAXOS_A_CHANNEL_GROUP_NAME,
+		.maxattr	= PAXOS_A_CHANNEL_RIGHTS,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{

@@ -6,6 +6,7 @@
 #include <net/netlink.h>
 
 #include <linux/paxos.h>
+#include <linux/paxos_channel.h>
 
 #include "control/channel.h"
 #include "control/owner.h"
@@ -106,13 +107,16 @@ static int reply_channel(struct genl_info *info, int fd)
 /* Installs the descriptor only after the reply is sent, because installing cannot be undone. */
 int paxos_nl_channel_doit(struct sk_buff *skb, struct genl_info *info)
 {
+	const struct nlattr *rights = info->attrs[PAXOS_A_CHANNEL_RIGHTS];
 	int fd = get_unused_fd_flags(O_CLOEXEC), error;
 	struct file *file;
 
 	if (fd < 0)
 		return paxos_nl_refuse(info->extack, fd, NULL,
 				       "no free file descriptor: close some files");
-	file = paxos_channel_open(paxos_nl_group(info), info->extack);
+	file = paxos_channel_open(paxos_nl_group(info),
+				  rights ? nla_get_u32(rights) : PAXOS_CHANNEL_MAY_SUBMIT,
+				  info->extack);
 	error = PTR_ERR_OR_ZERO(file);
 	if (!error) {
 		error = reply_channel(info, fd);

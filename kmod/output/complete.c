@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Completions: finished submissions are reported to the channel or to the netlink socket that
- * submitted them.
+ * submitted them. Channels also get their news here.
  */
 
 #include <linux/poll.h>
@@ -19,6 +19,13 @@
 #include "nlmsg.h"
 
 static_assert(sizeof(struct paxos_completion) <= sizeof(struct paxos_submission));
+
+static void channel_wake(struct paxos_channel *ch)
+{
+	/* The barrier in wq_has_sleeper() pairs with the one in channel_poll(). */
+	if (wq_has_sleeper(&ch->wait))
+		wake_up_interruptible_poll(&ch->wait, EPOLLIN | EPOLLRDNORM);
+}
 
 static bool run_continues(const struct paxos_channel_run *run, const struct paxos_submission *s)
 {
@@ -84,9 +91,7 @@ static struct paxos_submission *complete_channel(struct paxos_channel *ch,
 		*end = &s->next;
 	}
 	spin_unlock(&ch->lock);
-	/* The barrier in wq_has_sleeper() pairs with the one in channel_poll(). */
-	if (wq_has_sleeper(&ch->wait))
-		wake_up_interruptible_poll(&ch->wait, EPOLLIN | EPOLLRDNORM);
+	channel_wake(ch);
 	return s;
 }
 
@@ -310,6 +315,66 @@ void paxos_complete(struct paxos_group *group, struct paxos_submission *first)
 	paxos_slab_free_submissions(rest);
 }
 
+/*
+ * Report a barrier of a channel as reached. Threads may begin their barriers in another order than
+ * that of their numbers. A barrier still covers all lower numbers, because it began after their
+ * calls had begun.
+ *
+ * Context: under the group's output lock, RCU read side.
+ */
+void paxos_complete_barrier(struct paxos_group *group, const struct paxos_barrier *b)
+{
+	struct paxos_channel *ch = xa_load(&group->channels, (u32)b->owner);
+
+	if (!ch)
+		return;
+	spin_lock(&ch->lock);
+	if (b->cookie > ch->barrier) {
+		ch->barrier = b->cookie;
+		ch->barrier_instance = paxos_group_number(group, b->point);
+		WRITE_ONCE(ch->news, true);
+	}
+	spin_unlock(&ch->lock);
+	channel_wake(ch);
+}
+
+/* Make the next change of the group news for @ch. Context: process. */
+void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch)
+{
+	spin_lock_bh(&group->output_lock);
+	/* A channel that is detached cannot leave the list, so the list of a dead group is closed. */
+	if (!READ_ONCE(group->dead) && hlist_unhashed(&ch->watch))
+		hlist_add_head(&ch->watch, &group->watchers);
+	spin_unlock_bh(&group->output_lock);
+}
+
+void paxos_complete_unwatch(struct paxos_group *group, struct paxos_channel *ch)
+{
+	spin_lock_bh(&group->output_lock);
+	hlist_del_init(&ch->watch);
+	spin_unlock_bh(&group->output_lock);
+}
+
+/*
+ * Tell the watching channels that the group has changed. They leave the list, so a process that is
+ * busy or stopped costs later steps nothing.
+ *
+ * Context: under the group's output lock.
+ */
+void paxos_complete_watchers(struct paxos_group *group)
+{
+	struct paxos_channel *ch;
+	struct hlist_node *next;
+
+	hlist_for_each_entry_safe(ch, next, &group->watchers, watch) {
+		hlist_del_init(&ch->watch);
+		spin_lock(&ch->lock);
+		WRITE_ONCE(ch->news, true);
+		spin_unlock(&ch->lock);
+		channel_wake(ch);
+	}
+}
+
 /**
  * paxos_complete_detach - separate a channel from its group, and wake the channel's readers
  * @ch: the channel
@@ -337,6 +402,9 @@ void paxos_complete_detach_all(struct paxos_group *group)
 	struct paxos_channel *ch;
 	unsigned long number;
 
+	spin_lock_bh(&group->output_lock);
+	paxos_complete_watchers(group);
+	spin_unlock_bh(&group->output_lock);
 	rcu_read_lock();
 	xa_for_each(&group->channels, number, ch) {
 		paxos_complete_detach(ch);

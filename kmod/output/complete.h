@@ -3,12 +3,15 @@
 #ifndef _PAXOS_COMPLETE_H
 #define _PAXOS_COMPLETE_H
 
+#include <linux/atomic.h>
 #include <linux/bits.h>
+#include <linux/list.h>
 #include <linux/spinlock.h>
 #include <linux/wait.h>
 
 #include <linux/paxos_channel.h>
 
+struct paxos_barrier;
 struct paxos_group;
 struct paxos_submission;
 
@@ -29,33 +32,49 @@ struct paxos_completion {
 };
 
 /**
- * struct paxos_channel - a file descriptor for submitting values
- * @lock: guards all fields but @number; taken with bottom halves off, not under the group's
- *	lock
+ * struct paxos_channel - a file descriptor for submitting values and reading the log
+ * @lock: guards the fields from @group to @barrier_instance; taken with bottom halves off, not under
+ *	the group's lock
  * @group: the group; NULL after the group has been deleted
- * @number: index in &paxos_group.channels
  * @closed: true if the descriptor is closed; completions are then dropped
  * @first: oldest run that was not read, NULL = none
  * @last: newest run; valid if @first is set
  * @done: number of values in all unread runs
  * @pending: number of values that are in flight or have an unread result
+ * @news: see &struct paxos_channel_status
+ * @barrier: number of the last barrier that was reached
+ * @barrier_instance: its instance, as programs see it
+ * @barriers: number of the last barrier that was begun
+ * @number: index in &paxos_group.channels
+ * @rights: PAXOS_CHANNEL_MAY_*
+ * @watch: entry in &paxos_group.watchers; guarded by the group's output lock
  * @wait: processes that wait for completions
  * @rcu: frees the channel after a grace period, because steps look up the channel without a lock
  */
 struct paxos_channel {
-	spinlock_t lock;	/* guards the fields below, but not number */
+	spinlock_t lock;	/* guards the fields below, up to barrier_instance */
 	struct paxos_group *group;
-	u32 number;
 	bool closed;
 	struct paxos_completion *first;
 	struct paxos_completion *last;
 	u32 done;
 	u32 pending;
+	bool news;
+	u64 barrier;
+	u64 barrier_instance;
+	atomic64_t barriers;
+	u32 number;
+	u32 rights;
+	struct hlist_node watch;
 	wait_queue_head_t wait;
 	struct rcu_head rcu;
 };
 
 void paxos_complete(struct paxos_group *group, struct paxos_submission *first);
+void paxos_complete_barrier(struct paxos_group *group, const struct paxos_barrier *b);
+void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch);
+void paxos_complete_unwatch(struct paxos_group *group, struct paxos_channel *ch);
+void paxos_complete_watchers(struct paxos_group *group);
 void paxos_complete_detach(struct paxos_channel *ch);
 void paxos_complete_detach_all(struct paxos_group *group);
 

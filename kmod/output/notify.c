@@ -15,6 +15,7 @@
 
 #include <linux/paxos.h>
 
+#include "complete.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/stats.h"
@@ -50,6 +51,7 @@ static void notify_group(struct paxos_group *group)
 	struct sk_buff *skb;
 	void *head;
 
+	paxos_complete_watchers(group);
 	if (!has_listeners(net, PAXOS_NLGRP_EVENTS))
 		return;
 	skb = paxos_nlmsg_new(PAXOS_CMD_GROUP_NTF, PAXOS_NLMSG_GROUP_SIZE, &head);
@@ -157,6 +159,8 @@ static void notify_decided(struct paxos_group *group, const struct paxos_note *n
 	struct sk_buff *skb;
 	void *head;
 
+	if (!hlist_empty(&group->watchers))
+		paxos_complete_watchers(group);
 	if (!has_listeners(net, PAXOS_NLGRP_DECIDED))
 		return;
 	skb = paxos_nlmsg_new_event(PAXOS_CMD_DECIDED_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);
@@ -409,7 +413,9 @@ void paxos_notify_barriers(struct paxos_group *group, struct paxos_barrier *b)
 	while (b) {
 		struct paxos_barrier *next = b->next;
 
-		if (b->done && notify_barrier(group, b))
+		if (b->done && b->owner & PAXOS_CHANNEL_OWNER)
+			paxos_complete_barrier(group, b);
+		else if (b->done && notify_barrier(group, b))
 			lost++;
 		kfree(b);
 		b = next;

@@ -2,20 +2,25 @@
 /*
  * Channels. A channel is a file descriptor through which a process submits values to one group and
  * reads their completions. A completion reports the outcome of one or more values. One system call
- * can both submit values and read completions. PAXOS_CMD_CHANNEL opens the descriptor.
+ * can both submit values and read completions. A channel can also deliver the decided entries, and
+ * wait for barriers. PAXOS_CMD_CHANNEL opens the descriptor, and fixes its rights.
  *
  * Any process that has the descriptor may use it, without further privileges. Several threads may
  * use it at the same time. After the last copy of the descriptor is closed, completions are
  * dropped, but values in flight may still be decided.
  *
- * poll() reports POLLIN while there are completions to read. It reports POLLHUP and POLLERR after
- * the group was deleted.
+ * poll() reports POLLIN while there are completions to read, and while the channel has news, see
+ * struct paxos_channel_status. It reports POLLHUP and POLLERR after the group was deleted.
  */
 #ifndef _UAPI_LINUX_PAXOS_CHANNEL_H
 #define _UAPI_LINUX_PAXOS_CHANNEL_H
 
 #include <linux/ioctl.h>
 #include <linux/types.h>
+
+/* Rights. A call that needs a right which the channel lacks fails with EPERM. */
+#define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
+#define PAXOS_CHANNEL_MAY_READ		2	/* the other calls */
 
 /**
  * struct paxos_channel_value - location of a value
@@ -101,5 +106,138 @@ struct paxos_channel_enter {
 };
 
 #define PAXOS_CHANNEL_ENTER	_IOWR(0xbe, 1, struct paxos_channel_enter)
+
+/**
+ * struct paxos_channel_call - the start of the argument of each call that reads
+ * @size: size of the whole argument in bytes. A later release may append fields. The kernel refuses
+ *	fields that it does not know with E2BIG, unless they are 0.
+ * @text_length: size of @text in bytes
+ * @text: buffer for the zero-terminated reason of a failure, or NULL
+ *
+ * These calls never wait. After the group was deleted, they fail with ENODEV.
+ */
+struct paxos_channel_call {
+	__u32 size;
+	__u32 text_length;
+	__u64 text;
+};
+
+/* Values of &paxos_channel_status.flags. */
+#define PAXOS_CHANNEL_CLEAR		1	/* clear the news */
+#define PAXOS_CHANNEL_WATCH		2	/* the next change of the group is news */
+
+/* Bits of &paxos_channel_status.state. */
+#define PAXOS_CHANNEL_NEWS		1	/* the channel had news before this call */
+#define PAXOS_CHANNEL_JOINED		2	/* the node has the group's identity */
+#define PAXOS_CHANNEL_NEEDS_SNAPSHOT	4	/* the members have trimmed what the node lacks */
+
+/**
+ * struct paxos_channel_status - get the state of the group
+ * @call: see &struct paxos_channel_call
+ * @flags: PAXOS_CHANNEL_CLEAR, PAXOS_CHANNEL_WATCH; the kernel sets all later fields
+ * @state: PAXOS_CHANNEL_NEWS, PAXOS_CHANNEL_JOINED, PAXOS_CHANNEL_NEEDS_SNAPSHOT
+ * @node: id of this node
+ * @recoveries: how often the group was recovered
+ * @trim_policy: enum paxos_trim_policy
+ * @keep: for PAXOS_TRIM_KEEP, the instances that a trim leaves; else 0
+ * @prefix: the decided prefix
+ * @trim: the trim point
+ * @closed: as PAXOS_A_GROUP_CLOSED
+ * @locked: as PAXOS_A_GROUP_LOCKED
+ * @horizon: as PAXOS_A_GROUP_HORIZON
+ * @log_used: bytes that the log takes
+ * @log_size: limit of @log_used
+ * @barrier: all barriers of the channel up to this number are reached, 0 = none
+ * @barrier_instance: a read behind these barriers must first apply the log up to this instance
+ *
+ * A barrier that is reached is news. After a call with PAXOS_CHANNEL_WATCH, so is the next rise of
+ * the prefix or the next event group-ntf. To follow the log, set both flags, read the entries up to
+ * @prefix, and then wait in poll().
+ */
+struct paxos_channel_status {
+	struct paxos_channel_call call;
+	__u32 flags;
+	__u32 state;
+	__u16 node;
+	__u16 recoveries;
+	__u32 trim_policy;
+	__u64 keep;
+	__u64 prefix;
+	__u64 trim;
+	__u64 closed;
+	__u64 locked;
+	__u64 horizon;
+	__u64 log_used;
+	__u64 log_size;
+	__u64 barrier;
+	__u64 barrier_instance;
+};
+
+/**
+ * struct paxos_channel_entry - a decided entry
+ * @instance: its instance
+ * @previous: instance of the entry before it; this is @instance - 1, except after a recovery
+ * @client: client that made the value
+ * @sequence: number that the client gave the value
+ * @digest: keyed hash of the value
+ * @hash: running hash of the log at @instance
+ * @length: length of the value; its bytes follow, and the next entry begins at a multiple of 8
+ * @kind: enum paxos_kind
+ */
+struct paxos_channel_entry {
+	__u64 instance;
+	__u64 previous;
+	__u64 client;
+	__u64 sequence;
+	__u64 digest;
+	__u64 hash;
+	__u32 length;
+	__u32 kind;
+};
+
+/**
+ * struct paxos_channel_read - read decided entries in order
+ * @call: see &struct paxos_channel_call
+ * @from: first instance, at least 1; if a recovery has skipped it, the next that exists
+ * @entries: buffer of @length bytes, in which the kernel stores struct paxos_channel_entry
+ * @length: size of @entries in bytes
+ * @max_entries: most entries to read, at least 1; the kernel sets all later fields
+ * @used: bytes of @entries that hold entries
+ * @n_entries: number of entries, 0 if @from is not decided
+ * @prefix: the decided prefix
+ * @trim: the trim point
+ *
+ * The call fails with ERANGE if @from is trimmed, and with EMSGSIZE if its entry does not fit. In
+ * both cases @prefix and @trim are valid.
+ */
+struct paxos_channel_read {
+	struct paxos_channel_call call;
+	__u64 from;
+	__u64 entries;
+	__u32 length;
+	__u32 max_entries;
+	__u32 used;
+	__u32 n_entries;
+	__u64 prefix;
+	__u64 trim;
+};
+
+/**
+ * struct paxos_channel_barrier - begin or drop a barrier, for a linearizable read
+ * @call: see &struct paxos_channel_call
+ * @number: 0 begins a barrier, and the kernel stores its number here. Another number drops that
+ *	barrier, if it still waits.
+ *
+ * &paxos_channel_status.barrier tells when the barrier is reached. A barrier waits as long as the
+ * group has no leader. EAGAIN means that too many barriers wait at this node.
+ */
+struct paxos_channel_barrier {
+	struct paxos_channel_call call;
+	__u64 number;
+};
+
+#define PAXOS_CHANNEL_STATUS	_IO(0xbe, 2)
+#define PAXOS_CHANNEL_READ	_IO(0xbe, 3)
+#define PAXOS_CHANNEL_BARRIER	_IO(0xbe, 4)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

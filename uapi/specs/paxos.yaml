@@ -1089,7 +1089,7 @@ attribute-sets:
   -
     name: channel
     name-prefix: paxos-a-channel-
-    doc: A file descriptor for submitting values.
+    doc: A file descriptor for submitting values and reading the log.
     attributes:
       -
         name: group-id
@@ -1105,6 +1105,14 @@ attribute-sets:
         doc: >-
           File descriptor in the process that sent the request. See
           linux/paxos_channel.h.
+      -
+        name: rights
+        type: u32
+        checks:
+          min: 1
+          max: 3
+        doc: >-
+          What the descriptor allows: 1 = submit, 2 = read, 3 = both. The default is 1.
   -
     name: counter
     name-prefix: paxos-a-counter-
@@ -1829,6 +1837,7 @@ operations:
           attributes:
             - group-id
             - group-name
+            - rights
         reply:
           attributes:
             - group-id

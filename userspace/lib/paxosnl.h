@@ -1298,6 +1298,19 @@ int paxosnl_channel_open(struct paxosnl *nl, const char *group,
 			 struct paxosnl_channel **chp);
 
 /**
+ * paxosnl_channel_open_rights - like paxosnl_channel_open(), which gives only the right to submit
+ * @nl: a handle; the channel does not need it afterwards
+ * @group: name of the group
+ * @rights: PAXOS_CHANNEL_MAY_SUBMIT, PAXOS_CHANNEL_MAY_READ or both
+ * @chp: set to the channel, or to NULL on error
+ *
+ * Return: 0; -EINVAL if the module lacks a right, as version 0.1 lacks the right to read; or
+ * another negative errno.
+ */
+int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t rights,
+				struct paxosnl_channel **chp);
+
+/**
  * paxosnl_channel_close - close a channel
  * @ch: the channel, or NULL
  *
@@ -1310,7 +1323,7 @@ void paxosnl_channel_close(struct paxosnl_channel *ch);
  * @ch: the channel
  *
  * Return: the descriptor, which belongs to the channel. It is readable while there are
- * completions.
+ * completions or news.
  */
 int paxosnl_channel_fd(const struct paxosnl_channel *ch);
 
@@ -1332,6 +1345,19 @@ int paxosnl_channel_fd(const struct paxosnl_channel *ch);
  */
 int paxosnl_channel_enter(struct paxosnl_channel *ch,
 			  struct paxos_channel_enter *enter);
+
+/**
+ * paxosnl_channel_call - get the group's state, read entries, or begin or drop a barrier
+ * @ch: a channel with the right to read
+ * @request: PAXOS_CHANNEL_STATUS, PAXOS_CHANNEL_READ or PAXOS_CHANNEL_BARRIER
+ * @call: the field "call" of the request's structure, with the size of that structure
+ *
+ * Never blocks. The reason of a failure is reported as for paxosnl_channel_enter().
+ *
+ * Return: 0 or a negative errno, see linux/paxos_channel.h.
+ */
+int paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request,
+			 struct paxos_channel_call *call);
 
 /**
  * paxosnl_channel_error - tell why the last call failed, or did not submit all values

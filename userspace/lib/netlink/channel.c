@@ -30,8 +30,8 @@ static int channel_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	return 0;
 }
 
-int paxosnl_channel_open(struct paxosnl *nl, const char *group,
-			 struct paxosnl_channel **chp)
+int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t rights,
+				struct paxosnl_channel **chp)
 {
 	struct nlmsghdr *nlh = nl_request(nl, PAXOS_CMD_CHANNEL, 0);
 	struct paxosnl_channel *ch = calloc(1, sizeof(*ch));
@@ -41,6 +41,9 @@ int paxosnl_channel_open(struct paxosnl *nl, const char *group,
 	if (!ch)
 		return nl_error(nl, -ENOMEM, NULL);
 	mnl_attr_put_strz(nlh, PAXOS_A_CHANNEL_GROUP_NAME, group);
+	/* A module before 0.2 refuses the attribute. */
+	if (rights != PAXOS_CHANNEL_MAY_SUBMIT)
+		mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
 	rc = nl_talk(nl, nlh, channel_cb, ch);
 	if (rc) {
 		free(ch);
@@ -48,6 +51,12 @@ int paxosnl_channel_open(struct paxosnl *nl, const char *group,
 	}
 	*chp = ch;
 	return 0;
+}
+
+int paxosnl_channel_open(struct paxosnl *nl, const char *group,
+			 struct paxosnl_channel **chp)
+{
+	return paxosnl_channel_open_rights(nl, group, PAXOS_CHANNEL_MAY_SUBMIT, chp);
 }
 
 void paxosnl_channel_close(struct paxosnl_channel *ch)
@@ -63,27 +72,40 @@ int paxosnl_channel_fd(const struct paxosnl_channel *ch)
 	return ch->fd;
 }
 
-int paxosnl_channel_enter(struct paxosnl_channel *ch,
-			  struct paxos_channel_enter *enter)
+/* @text and @length are the fields of @arg that name the buffer for the reason of a failure. */
+static int channel_ioctl(struct paxosnl_channel *ch, unsigned int request, void *arg, __u64 *text,
+			 __u32 *length)
 {
-	bool ours = !enter->text;
+	bool ours = !*text;
 	int rc = 0;
 
 	if (ours) {
 		ch->error[0] = '\0';
-		enter->text = (uintptr_t)ch->error;
-		enter->text_length = sizeof(ch->error);
+		*text = (uintptr_t)ch->error;
+		*length = sizeof(ch->error);
 	}
-	if (ioctl(ch->fd, PAXOS_CHANNEL_ENTER, enter) < 0)
+	if (ioctl(ch->fd, request, arg) < 0)
 		rc = -errno;
 	if (ours) {
-		enter->text = 0;
-		enter->text_length = 0;
+		*text = 0;
+		*length = 0;
 		if (rc && !ch->error[0])
 			snprintf(ch->error, sizeof(ch->error), "%s",
 				 strerror(-rc));
 	}
 	return rc;
+}
+
+int paxosnl_channel_enter(struct paxosnl_channel *ch,
+			  struct paxos_channel_enter *enter)
+{
+	return channel_ioctl(ch, PAXOS_CHANNEL_ENTER, enter, &enter->text, &enter->text_length);
+}
+
+int paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request,
+			 struct paxos_channel_call *call)
+{
+	return channel_ioctl(ch, request, call, &call->text, &call->text_length);
 }
 
 const char *paxosnl_channel_error(const struct paxosnl_channel *ch)

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The calls by which a process follows the log through a channel. */
+#ifndef _PAXOS_FOLLOW_H
+#define _PAXOS_FOLLOW_H
+
+#include <linux/paxos_channel.h>
+
+struct paxos_channel;
+struct paxos_group;
+
+/* The argument of a call. All its forms begin with @head. */
+union paxos_follow_call {
+	struct paxos_channel_call head;
+	struct paxos_channel_status status;
+	struct paxos_channel_read read;
+	struct paxos_channel_barrier barrier;
+};
+
+/*
+ * Context: process; the caller has a reference to @group.
+ * Return: 0, or a negative errno with a text in @why.
+ */
+int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
+			union paxos_follow_call *call, const char **why);
+int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why);
+int paxos_follow_barrier(struct paxos_channel *ch, struct paxos_group *group,
+			 union paxos_follow_call *call, const char **why);
+
+#endif

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * reading GROUP CASE: run one case of the test for channels that read. The program prints each
+ * expectation that is not met, and then exits with 1.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <paxosnl.h>
+
+#define ARRAY_SIZE(array)	(sizeof(array) / sizeof((array)[0]))
+#define PATIENCE	60000	/* ms */
+
+#define expect(holds)	expect_at(holds, #holds, __LINE__)
+
+static struct paxosnl *nl;
+static struct paxosnl_channel *reader, *writer;
+static const char *group;
+static unsigned int wrong;
+static uint64_t buffer[PAXOS_VALUE_MAX / 4];
+
+static void expect_at(bool holds, const char *what, int line)
+{
+	if (holds)
+		return;
+	printf("line %d: expected %s (%s)\n", line, what, paxosnl_channel_error(reader));
+	wrong++;
+}
+
+static struct paxos_channel_status status(uint32_t flags)
+{
+	struct paxos_channel_status s = { .call.size = sizeof(s), .flags = flags };
+
+	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s.call));
+	return s;
+}
+
+static struct paxos_channel_read make_read(uint64_t from, uint32_t max_entries)
+{
+	return (struct paxos_channel_read){
+		.call.size = sizeof(struct paxos_channel_read), .from = from,
+		.entries = (uintptr_t)buffer, .length = sizeof(buffer), .max_entries = max_entries,
+	};
+}
+
+static uint64_t barrier(uint64_t number)
+{
+	struct paxos_channel_barrier b = { .call.size = sizeof(b), .number = number };
+
+	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_BARRIER, &b.call));
+	return b.number;
+}
+
+static short polled(int timeout)
+{
+	struct pollfd fd = { .fd = paxosnl_channel_fd(reader), .events = POLLIN };
+
+	return poll(&fd, 1, timeout) > 0 ? fd.revents : 0;
+}
+
+/* Get a value of this length decided, and return its instance. */
+static uint64_t decide(uint32_t length)
+{
+	static uint8_t bytes[PAXOS_VALUE_MAX];
+	static uint64_t sequence;
+	struct paxos_channel_value value = { .addr = (uintptr_t)bytes, .length = length };
+	struct paxos_channel_run run = { .instance = 0 };
+	struct paxos_channel_enter e = {
+		.client = (uint64_t)getpid() << 20, .sequence = ++sequence, .kind = PAXOS_KIND_VALUE,
+		.values = (uintptr_t)&value, .n_values = 1, .runs = (uintptr_t)&run, .max_runs = 1,
+		.min_done = 1, .timeout = PATIENCE * 1000000ULL,
+	};
+	uint32_t i;
+
+	for (i = 0; i < length; i++)
+		bytes[i] = (uint8_t)random();
+	expect(!paxosnl_channel_enter(writer, &e) && run.instance);
+	return run.instance;
+}
+
+/* Compare the entries of a read with those from netlink, and return the next instance. */
+static uint64_t compare(const struct paxos_channel_read *r)
+{
+	uint64_t instance = r->from;
+	uint32_t at = 0;
+
+	for (; instance < r->from + r->n_entries; instance++) {
+		const struct paxos_channel_entry *e = (void *)((char *)buffer + at);
+		struct paxosnl_entry want;
+
+		expect(!paxosnl_entry_get(nl, group, instance, &want));
+		expect(e->instance == instance && e->previous == instance - 1 &&
+		       e->client == want.client && e->sequence == want.sequence &&
+		       e->digest == want.digest && e->hash == want.hash && e->kind == want.kind &&
+		       e->length == want.length && !memcmp(e + 1, want.value, want.length));
+		at += sizeof(*e) + (e->length + 7) / 8 * 8;
+	}
+	expect(at == r->used && at <= r->length);
+	return instance;
+}
+
+/* Needs a leader. */
+static void entries(void)
+{
+	static const uint32_t lengths[] = { 1, 7, 8, 1024, 1025, 4096, 4097, 32768, 32767, 0 };
+	const uint64_t first = decide(0);
+	struct paxos_channel_status s;
+	struct paxos_channel_read r;
+	struct paxosnl_group g;
+	uint64_t from, last = 0;
+	size_t i;
+
+	for (i = 0; i < 50 + ARRAY_SIZE(lengths); i++)
+		last = decide(i < 50 ? 60 : lengths[i - 50]);
+	for (from = first; from <= last && !wrong; from = compare(&r)) {
+		r = make_read(from, UINT32_MAX);
+		expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_READ, &r.call));
+		expect(r.n_entries > (from == first ? 50 : 0) && r.prefix == last);
+	}
+	r = make_read(first, 25);
+	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_READ, &r.call) && r.n_entries == 25);
+	r = make_read(last + 1, 1);
+	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_READ, &r.call) && !r.n_entries);
+	s = status(0);
+	expect(!paxosnl_group_get(nl, group, &g));
+	expect(s.state == PAXOS_CHANNEL_JOINED && s.node == g.node && s.prefix == last &&
+	       s.trim == g.trim && s.trim_policy == g.trim_policy && s.closed == g.closed &&
+	       s.log_size == g.log_size && s.log_used > 65536 && !s.recoveries);
+}
+
+#define REFUSED(channel, error, text, change) do {					\
+	struct paxos_channel_read r = make_read(instance, 1);				\
+											\
+	change;										\
+	expect(paxosnl_channel_call(channel, PAXOS_CHANNEL_READ, &r.call) == -(error) &&	\
+	       strstr(paxosnl_channel_error(channel), text));				\
+} while (0)
+
+/* Needs a leader. */
+static void refusals(void)
+{
+	struct paxos_channel_status s[2] = { { .call.size = sizeof(s) } };
+	struct paxos_channel_enter enter = { .n_values = 0 };
+	const uint64_t instance = decide(100);
+	struct paxosnl_channel *none;
+
+	REFUSED(writer, EPERM, "right to read", );
+	REFUSED(reader, EINVAL, "size", r.call.size--);
+	REFUSED(reader, EINVAL, "at least 1", r.from = 0);
+	REFUSED(reader, EINVAL, "at least 1", r.max_entries = 0);
+	REFUSED(reader, EMSGSIZE, "fit", r.length = sizeof(struct paxos_channel_entry) + 100);
+	REFUSED(reader, EFAULT, "bad address", r.entries = 0);
+	expect(paxosnl_channel_enter(reader, &enter) == -EPERM);
+	expect(paxosnl_channel_open_rights(nl, group, 4, &none) == -ERANGE);
+	/* A program of a later release may pass a longer structure. */
+	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call));
+	s[1].keep = 1;
+	expect(paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call) == -E2BIG);
+	s[0] = (struct paxos_channel_status){ .call.size = sizeof(s[0]), .flags = 4 };
+	expect(paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call) == -EINVAL);
+}
+
+/* Needs a leader. It ends with a channel that still watches. */
+static void news(void)
+{
+	decide(1);
+	expect(!polled(0));
+	status(PAXOS_CHANNEL_WATCH);
+	expect(!polled(0));
+	decide(1);
+	expect(polled(PATIENCE) == POLLIN);
+	expect(status(0).state & PAXOS_CHANNEL_NEWS);
+	expect(status(PAXOS_CHANNEL_CLEAR).state & PAXOS_CHANNEL_NEWS);
+	decide(1);
+	expect(!polled(0));
+	expect(!(status(PAXOS_CHANNEL_WATCH).state & PAXOS_CHANNEL_NEWS));
+}
+
+/* Needs a leader. */
+static void barriers(void)
+{
+	const uint64_t instance = decide(1);
+	struct paxos_channel_status s = status(0);
+
+	expect(!s.barrier && barrier(0) == 1 && barrier(0) == 2);
+	while (s.barrier < 2 && !wrong) {
+		expect(polled(PATIENCE) == POLLIN);
+		s = status(PAXOS_CHANNEL_CLEAR);
+	}
+	expect(s.barrier_instance >= instance && s.prefix >= s.barrier_instance);
+}
+
+/* Needs a group without a leader, which is then deleted. */
+static void gone(void)
+{
+	struct paxos_channel_barrier b;
+	uint64_t instance = 1;
+	int rc;
+
+	do {
+		b = (struct paxos_channel_barrier){ .call.size = sizeof(b) };
+		rc = paxosnl_channel_call(reader, PAXOS_CHANNEL_BARRIER, &b.call);
+	} while (!rc);
+	expect(rc == -EAGAIN);
+	barrier(1);
+	expect(barrier(0) > 1 && !status(PAXOS_CHANNEL_WATCH).barrier);
+	puts("waits");
+	fflush(stdout);
+	while (polled(PATIENCE) == POLLIN)
+		usleep(10000);
+	expect(polled(0) & POLLHUP);
+	REFUSED(reader, ENODEV, "deleted", );
+}
+
+int main(int argc, char **argv)
+{
+	static const struct {
+		const char *name;
+		void (*run)(void);
+	} cases[] = {
+		{ "barriers", barriers },
+		{ "entries", entries },
+		{ "gone", gone },
+		{ "news", news },
+		{ "refusals", refusals },
+	};
+	size_t i;
+
+	if (argc != 3 || paxosnl_open(&nl))
+		return 2;
+	group = argv[1];
+	if (paxosnl_channel_open(nl, group, &writer) ||
+	    paxosnl_channel_open_rights(nl, group, PAXOS_CHANNEL_MAY_READ, &reader)) {
+		puts(paxosnl_error(nl));
+		return 2;
+	}
+	for (i = 0; i < ARRAY_SIZE(cases); i++) {
+		if (strcmp(argv[2], cases[i].name))
+			continue;
+		cases[i].run();
+		return !!wrong;
+	}
+	return 2;
+}
