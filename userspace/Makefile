@@ -134,7 +134,8 @@ $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll group_explain \
 	$(addprefix paxosnl_, \
 	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
-	channel_open channel_close channel_fd channel_error channel_enter))
+	channel_open channel_open_rights channel_call \
+	channel_close channel_fd channel_error channel_enter))
 
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)

@@ -53,7 +53,8 @@ struct socket {
 
 /*
  * A simulated channel. @values holds the values that were submitted and are not decided yet.
- * @reported is the last instance that the channel has reported.
+ * @reported is the last instance that the channel has reported. A channel that reads has begun the
+ * barriers up to @barriers, and ends when the group gets another @identity.
  */
 struct paxosnl_channel {
 	struct node *node;
@@ -61,6 +62,11 @@ struct paxosnl_channel {
 	size_t count;
 	uint64_t reported;
 	uint64_t client;
+	uint64_t barriers;
+	uint64_t reached;
+	uint64_t point;
+	uint8_t identity;
+	bool watches;
 };
 
 static char root[32] = "/tmp/log_test.XXXXXX";
@@ -70,6 +76,8 @@ static int64_t ms;
 static int refusal;
 static uint8_t identity;
 static bool repeats, swaps, overruns;
+/* The module has channels that read. Each test runs with them and without. */
+static bool reads;
 
 uint64_t __wrap_nl_uptime(void)
 {
@@ -245,6 +253,79 @@ int __wrap_paxosnl_channel_open(struct paxosnl *nl, const char *name, struct pax
 	*chp = calloc(1, sizeof(**chp));
 	(*chp)->node = node_of(nl);
 	(*chp)->reported = decided;
+	return 0;
+}
+
+int __wrap_paxosnl_channel_open_rights(struct paxosnl *nl, const char *name, uint32_t rights,
+				       struct paxosnl_channel **chp)
+{
+	if (!reads)
+		return -EINVAL;
+	__wrap_paxosnl_channel_open(nl, name, chp);
+	(*chp)->identity = identity;
+	return 0;
+}
+
+static void channel_status(struct paxosnl_channel *ch, struct paxos_channel_status *s)
+{
+	const uint64_t prefix = ch->node->prefix;
+
+	if (s->flags & PAXOS_CHANNEL_CLEAR) {
+		if (ch->watches && ch->reported != prefix)
+			s->state = PAXOS_CHANNEL_NEWS;
+		if (ch->reached < ch->barriers && !ch->node->cut && !ch->node->deaf) {
+			s->state = PAXOS_CHANNEL_NEWS;
+			ch->reached = ch->barriers;
+			ch->point = decided;
+		}
+		ch->watches = s->flags & PAXOS_CHANNEL_WATCH;
+		ch->reported = prefix;
+	}
+	*s = (struct paxos_channel_status){
+		.state = s->state | PAXOS_CHANNEL_JOINED, .node = 1, .prefix = prefix, .trim = trim,
+		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
+		.log_size = 1 << 30, .trim_policy = PAXOS_TRIM_MANUAL,
+		.barrier = ch->reached, .barrier_instance = ch->point,
+	};
+}
+
+/* Return few entries, so that the library has to read again. */
+static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r)
+{
+	r->prefix = ch->node->prefix;
+	r->trim = trim;
+	r->used = 0;
+	if (r->from <= trim)
+		return -ERANGE;
+	for (r->n_entries = 0; r->n_entries < MIN(r->max_entries, 3) &&
+	     r->from + r->n_entries <= r->prefix; r->n_entries++, dumped++) {
+		struct paxos_channel_entry *to = (void *)(uintptr_t)(r->entries + r->used);
+		const struct paxosnl_entry *e = &entries[r->from + r->n_entries];
+
+		*to = (struct paxos_channel_entry){
+			e->instance, e->previous, e->client, e->sequence,
+			.length = e->length, .kind = e->kind,
+		};
+		memcpy(to + 1, e->value, e->length);
+		r->used += (uint32_t)sizeof(*to) + (e->length + 7) / 8 * 8;
+	}
+	return 0;
+}
+
+int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request, void *call)
+{
+	struct paxos_channel_barrier *b = call;
+
+	if (ch->identity != identity)
+		return -ENODEV;
+	if (!ch->node->cut && !ch->node->deaf)
+		ch->node->prefix = decided;
+	if (request == PAXOS_CHANNEL_READ)
+		return channel_read(ch, call);
+	if (request == PAXOS_CHANNEL_STATUS)
+		channel_status(ch, call);
+	else if (!b->number)
+		b->number = ++ch->barriers;
 	return 0;
 }
 
@@ -813,6 +894,45 @@ static void holder_whose_clock_stood_still_learns_of_its_expiry(void)
 	check(claims_are(2, only));
 }
 
+static void holder_learns_of_its_expiry_from_a_snapshot(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	lock = join(0, "x");
+	pass(3 * TTL, 0, 2);
+	nodes[0].stood = 3 * TTL;
+	check(holds(0, lock) && claims_are(2, ""));
+	check(!paxosnl_snapshot_save(at(2)->nl, "g", decided, NULL, NULL));
+	trim = decided;
+	pass(2, 1, 0);
+	check(!holds(0, lock));
+}
+
+static void each_lock_is_renewed_at_its_own_time(void)
+{
+	struct paxosnl_lock *slow, *quick;
+
+	begin();
+	check(!paxosnl_lock_open(at(0), "slow", 100 * TTL, &slow) && !paxosnl_lock_wait(slow, -1));
+	quick = join(0, "quick");
+	pass(5 * TTL, 1, 2);
+	check(holds(0, slow) && holds(0, quick));
+}
+
+/* The node is cut off after the news of a decision, so the barrier has no result. */
+static void decision_does_not_end_a_barrier(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	lock = join(0, "x");
+	decide_bytes(PAXOS_KIND_VALUE, 7, 1, "a");
+	nodes[0].prefix = decided;
+	nodes[0].cut = true;
+	check(paxosnl_log_sync(at(0)) == PAXOSNL_NOT_KNOWN && !holds(0, lock));
+}
+
 /*
  * The holder has sent its request for the lock in two sessions, and one of the two copies is
  * delayed. The holder's claim expires, and then the delayed copy is decided. This copy makes a new
@@ -958,10 +1078,8 @@ static void holders_never_overlap(void)
 	check(turns > 30);
 }
 
-int main(void)
+static void run_all(void)
 {
-	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
-		return 2;
 	run(values_are_applied_once_and_in_order);
 	run(timeout_is_not_known_until_it_is_resolved);
 	run(trimmed_value_before_a_later_one_resolves_as_applied);
@@ -970,7 +1088,6 @@ int main(void)
 	run(value_of_a_closed_session_is_refused);
 	run(wrong_use_fails_without_an_effect);
 	run(sync_waits_for_the_leader_and_for_the_application);
-	run(barrier_whose_event_is_lost_is_repeated);
 	run(application_never_misses_a_trimmed_value_silently);
 	run(application_that_began_after_a_trim_misses_no_value);
 	run(later_snapshot_hides_no_value_of_the_log);
@@ -988,6 +1105,9 @@ int main(void)
 	run(expiry_that_missed_a_renewal_has_no_effect);
 	run(refused_expiry_is_repeated);
 	run(holder_whose_clock_stood_still_learns_of_its_expiry);
+	run(holder_learns_of_its_expiry_from_a_snapshot);
+	run(each_lock_is_renewed_at_its_own_time);
+	run(decision_does_not_end_a_barrier);
 	run(holder_whose_claim_has_another_token_loses_the_lock);
 	run(waiter_that_has_expired_joins_again);
 	run(claims_and_their_timers_outlast_snapshots);
@@ -996,6 +1116,17 @@ int main(void)
 	run(lock_ends_with_the_log_of_its_group);
 	run(candidate_reads_no_log_without_locks);
 	run(holders_never_overlap);
+}
+
+int main(void)
+{
+	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
+		return 2;
+	run_all();
+	run(barrier_whose_event_is_lost_is_repeated);
+	puts("# with channels that read");
+	reads = true;
+	run_all();
 	end();
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

@@ -18,6 +18,7 @@
 #include "driver/fate.h"
 #include "handle.h"
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 
 #define LOG_TIMEOUT	10000	/* ms */
 #define BARRIER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
@@ -25,7 +26,7 @@
 /**
  * struct log_barrier - a call of paxosnl_log_barrier()
  * @next: the next barrier of the handle
- * @cookie: random number that identifies the barrier in the kernel
+ * @cookie: number that identifies the barrier in the kernel
  * @deadline: time to give up the barrier
  * @begun: the kernel has the barrier
  * @begin_at: time at which the handle next tries to give the barrier to the kernel
@@ -122,7 +123,7 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 	 * and queue them in @log->nl. poll() does not report these events. So the next step is due
 	 * at once if there are such events, or if events were lost.
 	 */
-	if (log->nl->events || log->nl->overrun)
+	if (log->nl->events || log->nl->overrun || watch_has_ended(log->nl))
 		return 0;
 	for (b = log->barriers; b; b = b->next)
 		wake = MIN(wake, b->begun ? b->deadline : b->begin_at);
@@ -209,12 +210,28 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 
 	if (b->begun || nl_now() < b->begin_at)
 		return 0;
-	if (getrandom(&b->cookie, sizeof(b->cookie), 0) < 0)
-		return nl_error(log->nl, -errno, NULL);
-	rc = paxosnl_barrier_begin(log->nl, log->group, b->cookie);
+	b->cookie = 0;
+	if (log->nl->watch)
+		rc = watch_barrier(log->nl, &b->cookie);
+	else if (getrandom(&b->cookie, sizeof(b->cookie), 0) < 0)
+		rc = nl_error(log->nl, -errno, NULL);
+	else
+		rc = paxosnl_barrier_begin(log->nl, log->group, b->cookie);
 	b->begun = !rc;
-	b->begin_at = nl_now() + BARRIER_PAUSE;
-	return rc == -EAGAIN ? 0 : rc;
+	if (rc == -EAGAIN)
+		b->begin_at = nl_now() + BARRIER_PAUSE;
+	return rc == -EAGAIN || watch_has_ended(log->nl) ? 0 : rc;
+}
+
+static void log_drop_barrier(struct paxosnl_log *log, struct log_barrier *b)
+{
+	if (!b->begun || b->reached)
+		return;
+	b->begun = false;
+	if (log->nl->watch)
+		watch_barrier(log->nl, &b->cookie);
+	else
+		paxosnl_barrier_del(log->nl, log->group, b->cookie);
 }
 
 /*
@@ -256,40 +273,146 @@ static void log_step_barriers(struct paxosnl_log *log)
 			continue;
 		}
 		*link = b->next;
-		if (b->begun && !b->reached)
-			paxosnl_barrier_del(log->nl, log->group, b->cookie);
+		log_drop_barrier(log, b);
 		b->done(&receipt, b->data);
 		free(b);
 	}
 }
 
-/* Begin the waiting barriers again, because their events may have been lost. */
+/* Begin the waiting barriers again, because their results may not arrive. */
 static void log_repeat_barriers(struct paxosnl_log *log)
 {
 	struct log_barrier *b;
 
+	for (b = log->barriers; b; b = b->next)
+		log_drop_barrier(log, b);
+}
+
+static int log_watch_fd(struct paxosnl_log *log, int fd)
+{
+	return log->epoll >= 0 && fd >= 0 &&
+	       epoll_ctl(log->epoll, EPOLL_CTL_ADD, fd, &(struct epoll_event){ EPOLLIN });
+}
+
+/* Get the descriptor that is readable when the group has changed, -1 = none. */
+static int log_news_fd(const struct paxosnl_log *log)
+{
+	return log->events ? paxosnl_fd(log->events) : watch_fd(log->nl);
+}
+
+/* Closing a descriptor does not remove it from the set if a child process still has it open. */
+static void log_unwatch_fd(struct paxosnl_log *log, int fd)
+{
+	if (log->epoll >= 0 && fd >= 0)
+		epoll_ctl(log->epoll, EPOLL_CTL_DEL, fd, NULL);
+}
+
+/* Subscribe to the events about new log entries. */
+static void log_listen(struct paxosnl_log *log, struct failure *f)
+{
+	struct paxosnl *events;
+	int rc = paxosnl_open(&events);
+
+	if (rc)
+		return failure_set(f, PAXOSNL_FAILED, -rc, "%s", strerror(-rc));
+	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ? :
+	     paxosnl_subscribe(events, PAXOS_MCGRP_EVENTS);
+	if (!rc && log_watch_fd(log, paxosnl_fd(events)))
+		rc = nl_error(events, -errno, NULL);
+	if (rc) {
+		failure_of(f, events, rc);
+		paxosnl_close(events);
+		return;
+	}
+	log->events = events;
+}
+
+/* The group is gone. If the subscription fails, the handle still looks for it at intervals. */
+static void log_end_watch(struct paxosnl_log *log)
+{
+	struct failure ignored;
+
+	log_repeat_barriers(log);
+	log_unwatch_fd(log, watch_fd(log->nl));
+	watch_close(log->nl);
+	if (log->follows)
+		log_listen(log, &ignored);
+	log->look_at = 0;
+}
+
+/* Replace the events by a watch, if the module and the group allow that. */
+static void log_begin_watch(struct paxosnl_log *log)
+{
+	int rc;
+
+	if (!(log->follows || log->barriers || log->values.count) || nl_now() < log->watch_at)
+		return;
+	rc = watch_open(log->nl, log->group);
+	log->watch_at = rc == -EINVAL ? UINT64_MAX : nl_now() + 1000 * READER_LOOK;
+	if (!rc && log_watch_fd(log, watch_fd(log->nl)))
+		watch_close(log->nl);
+	if (!log->nl->watch)
+		return;
+	if (log->events)
+		log_unwatch_fd(log, paxosnl_fd(log->events));
+	paxosnl_close(log->events);
+	log->events = NULL;
+	log->look_at = 0;
+}
+
+/* Does a barrier wait for its netlink event? */
+static bool log_awaits_event(const struct paxosnl_log *log)
+{
+	const struct log_barrier *b = log->barriers;
+
+	while (b && (!b->begun || b->reached))
+		b = b->next;
+	return b;
+}
+
+/* The barriers begin first, because some are reached at once. */
+static void log_read_news(struct paxosnl_log *log)
+{
+	struct paxos_channel_status s;
+	struct log_barrier *b;
+
+	for (b = log->barriers; b; b = b->next)
+		log_begin_barrier(log, b);
+	if (watch_status(log->nl, PAXOS_CHANNEL_CLEAR | (log->follows ? PAXOS_CHANNEL_WATCH : 0),
+			 &s) || !(s.state & PAXOS_CHANNEL_NEWS))
+		return;
+	log->look_at = 0;
 	for (b = log->barriers; b; b = b->next) {
-		if (b->begun && !b->reached)
-			paxosnl_barrier_del(log->nl, log->group, b->cookie);
-		b->begun = b->reached;
+		if (!b->begun || b->reached || b->cookie > s.barrier)
+			continue;
+		b->reached = true;
+		b->instance = s.barrier_instance;
 	}
 }
 
-static void log_step(struct paxosnl_log *log)
+/* @readable: the socket @log->nl may have events. */
+static void log_step(struct paxosnl_log *log, bool readable)
 {
 	log->busy = true;
+	if (watch_has_ended(log->nl))
+		log_end_watch(log);
+	if (!log->nl->watch && !log_awaits_event(log))
+		log_begin_watch(log);
 	/*
-	 * Read the events first, and read the log afterwards. If an entry is decided after the log
-	 * was read, the entry's event then stays in the socket and wakes the program.
+	 * Read the events or the news first, and read the log afterwards. If an entry is decided
+	 * after the log was read, the descriptor is then readable and wakes the program.
 	 */
 	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
 		log->look_at = 0;
-	if (paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
+	if ((readable || !log->nl->watch || log->nl->events || log->nl->overrun) &&
+	    paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
 		log_repeat_barriers(log);
 	writer_step(&log->requests);
 	writer_step(&log->values);
+	if (log->nl->watch)
+		log_read_news(log);
 	if (nl_now() >= log->look_at) {
-		log->look_at = log->events ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
+		log->look_at = log->follows ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
 		if (log->reader && log_step_reader(log))
 			log->look_at = 0;
 		if (log->watches && log_step_view(log))
@@ -309,17 +432,18 @@ int log_turn(struct paxosnl_log *log, uint64_t until)
 {
 	struct pollfd fds[] = {
 		{ paxosnl_fd(log->nl), POLLIN },
-		{ log->events ? paxosnl_fd(log->events) : -1, POLLIN },
+		{ log_news_fd(log), POLLIN },
 		{ writer_fd(&log->values), POLLIN },
 		{ writer_fd(&log->requests), POLLIN },
 	};
-	const uint64_t wake = MIN(until, log_wake(log)), now = nl_now();
+	const uint64_t due = log_wake(log), wake = MIN(until, due), now = due ? nl_now() : 0;
 	int rc = 0;
 
 	if (wake > now &&
 	    poll(fds, ARRAY_SIZE(fds), (int)MIN((wake - now - 1) / 1000 + 1, 1000)) < 0)
 		rc = EINTR;
-	log_step(log);
+	/* If work was due at once, the socket can wait for a later turn. */
+	log_step(log, wake > now ? fds[0].revents != 0 : due != 0);
 	return rc;
 }
 
@@ -350,6 +474,8 @@ enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *grou
 	log->epoll = -1;
 	log->timer = -1;
 	log->look_at = UINT64_MAX;
+	TAILQ_INIT(&log->locks);
+	TAILQ_INIT(&log->resting);
 	rc = paxosnl_open(&log->nl);
 	writer_init(&log->values, log->nl, log->group, LOG_TIMEOUT);
 	writer_init(&log->requests, log->nl, log->group, LOG_TIMEOUT);
@@ -398,6 +524,8 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	log_close_fd(log);
 	paxosnl_sessions_close(log->view.sessions);
 	paxosnl_close(log->events);
+	if (log->nl)
+		watch_close(log->nl);
 	paxosnl_close(log->nl);
 	free(log);
 }
@@ -413,12 +541,6 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout)
 	log->requests.timeout = timeout;
 }
 
-static int log_watch_fd(struct paxosnl_log *log, int fd)
-{
-	return log->epoll >= 0 &&
-	       epoll_ctl(log->epoll, EPOLL_CTL_ADD, fd, &(struct epoll_event){ EPOLLIN });
-}
-
 int paxosnl_log_fd(struct paxosnl_log *log)
 {
 	int error;
@@ -429,8 +551,7 @@ int paxosnl_log_fd(struct paxosnl_log *log)
 	log->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
 	log->armed = UINT64_MAX;
 	if (log->epoll < 0 || log->timer < 0 || log_watch_fd(log, log->timer) ||
-	    log_watch_fd(log, paxosnl_fd(log->nl)) ||
-	    (log->events && log_watch_fd(log, paxosnl_fd(log->events))) ||
+	    log_watch_fd(log, paxosnl_fd(log->nl)) || log_watch_fd(log, log_news_fd(log)) ||
 	    writer_watch(&log->values, log->epoll) || writer_watch(&log->requests, log->epoll)) {
 		error = errno;
 		log_close_fd(log);
@@ -441,30 +562,17 @@ int paxosnl_log_fd(struct paxosnl_log *log)
 }
 
 /*
- * Subscribe to the events about new log entries. A handle that only writes never calls this
- * function, so the values of other programs do not wake such a handle.
+ * Read new log entries from now on. A handle that only writes never calls this function, so the
+ * values of other programs do not wake such a handle.
  */
 static enum paxosnl_status log_subscribe(struct paxosnl_log *log)
 {
-	struct paxosnl *events;
-	int rc;
-
 	log->look_at = 0;
-	if (log->events)
-		return PAXOSNL_OK;
-	rc = paxosnl_open(&events);
-	if (rc)
-		return log_fail(log, -rc, NULL);
-	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ? :
-	     paxosnl_subscribe(events, PAXOS_MCGRP_EVENTS);
-	if (!rc && log_watch_fd(log, paxosnl_fd(events)))
-		rc = nl_error(events, -errno, NULL);
-	if (rc) {
-		failure_of(&log->last, events, rc);
-		paxosnl_close(events);
+	if (!log->events && !log->nl->watch)
+		log_listen(log, &log->last);
+	if (!log->events && !log->nl->watch)
 		return log_return(log, &log->last);
-	}
-	log->events = events;
+	log->follows = true;
 	return PAXOSNL_OK;
 }
 

@@ -3,6 +3,8 @@
 #ifndef PAXOSNL_HANDLE_H
 #define PAXOSNL_HANDLE_H
 
+#include <sys/queue.h>
+
 #include "driver/reader.h"
 #include "driver/writer.h"
 
@@ -18,11 +20,14 @@ struct failure {
 	char why[1024];
 };
 
+TAILQ_HEAD(lock_list, paxosnl_lock);
+
 /**
  * struct paxosnl_log - a program's handle for one group
- * @nl: the socket for requests and barriers
- * @events: the socket for events about new log entries, NULL = the handle has only written to the
- *	log so far
+ * @nl: the socket for requests, with the watch (see watch.h) if the handle has one
+ * @watch_at: earliest time of the next attempt to open a watch
+ * @follows: the handle reads new log entries
+ * @events: the socket for events about them; NULL unless the handle follows without a watch
  * @node: id of this node
  * @values: the writer (see writer.h) that submits the program's values
  * @requests: the writer for lock requests; it is separate from @values, so that these requests do
@@ -36,7 +41,9 @@ struct failure {
  * @watches: the handle keeps @view up to date
  * @view: the claims of all locks in the group
  * @blind: why @view could not be brought up to date
- * @locks: list of the program's locks
+ * @locks: the program's locks that each step looks at
+ * @resting: its other locks, which are held and wait for their renewals; sorted by that time
+ * @upsets: &view.upsets when the resting locks were last looked at
  * @releases: number of closed locks whose release has no result yet
  * @look_at: time of the next read of the log, even if no event arrives
  * @busy: callbacks may be running
@@ -48,6 +55,8 @@ struct failure {
  */
 struct paxosnl_log {
 	struct paxosnl *nl;
+	uint64_t watch_at;
+	bool follows;
 	struct paxosnl *events;
 	uint32_t node;
 	struct writer values;
@@ -60,7 +69,9 @@ struct paxosnl_log {
 	bool watches;
 	struct view view;
 	struct failure blind;
-	struct paxosnl_lock *locks;
+	struct lock_list locks;
+	struct lock_list resting;
+	unsigned int upsets;
 	unsigned int releases;
 	uint64_t look_at;
 	bool busy;

@@ -23,7 +23,8 @@
 /**
  * struct paxosnl_lock - a claim of this process; times are in ms, from nl_uptime()
  * @log: the handle
- * @next: the next lock of the handle
+ * @link: entry in &paxosnl_log.resting if @rests is set, else in &paxosnl_log.locks
+ * @rests: the lock is held, and needs no step until its renewal is due or its claim goes
  * @own: the claim, with the stamp of the last request
  * @verb: CLAIM_ACQUIRE or CLAIM_TRY
  * @state: enum paxosnl_lock_state
@@ -47,7 +48,8 @@
  */
 struct paxosnl_lock {
 	struct paxosnl_log *log;
-	struct paxosnl_lock *next;
+	TAILQ_ENTRY(paxosnl_lock) link;
+	bool rests;
 	struct claim own;
 	enum claim_verb verb;
 	enum paxosnl_lock_state state;
@@ -185,15 +187,16 @@ static void lock_check_time(struct paxosnl_lock *lock)
 	lock_end(lock, ESTALE, why);
 }
 
-static void lock_step(struct paxosnl_lock *lock)
+/* Returns the claim of a live lock, if the view is up to date and has it. */
+static struct claim *lock_step(struct paxosnl_lock *lock)
 {
 	const struct paxosnl_log *log = lock->log;
 	const struct view *v = &log->view;
-	const struct claim *c = NULL;
+	struct claim *c = NULL;
 
 	lock_check_time(lock);
 	if (!lock_is_live(lock))
-		return;
+		return NULL;
 	if (log->blind.status) {
 		lock_note_failure(lock, log->blind.status, log->blind.error, log->blind.why);
 	} else if (v->sessions && (v->upto >= lock->applied || v->logs != lock->logs)) {
@@ -208,36 +211,81 @@ static void lock_step(struct paxosnl_lock *lock)
 	 */
 	if (lock_is_live(lock) && !lock->pending && nl_uptime() >= lock->next_at)
 		lock_request(lock, lock->token || c ? CLAIM_RENEW : lock->verb);
+	return c;
+}
+
+/* Get the time at which a live lock needs a step, UINT64_MAX = none. */
+static uint64_t lock_due(const struct paxosnl_lock *lock)
+{
+	return MIN(lock->pending ? UINT64_MAX : lock->next_at,
+		   lock->token ? lock->until : UINT64_MAX);
+}
+
+/* The search begins at the end, because locks mostly have the same time to live. */
+static void lock_rest(struct paxosnl_lock *lock, struct claim *c)
+{
+	struct paxosnl_log *log = lock->log;
+	struct paxosnl_lock *before = TAILQ_LAST(&log->resting, lock_list);
+
+	while (before && lock_due(before) > lock_due(lock))
+		before = TAILQ_PREV(before, lock_list, link);
+	TAILQ_REMOVE(&log->locks, lock, link);
+	if (before)
+		TAILQ_INSERT_AFTER(&log->resting, before, lock, link);
+	else
+		TAILQ_INSERT_HEAD(&log->resting, lock, link);
+	lock->rests = true;
+	c->watched = true;
+}
+
+static void lock_rouse(struct paxosnl_lock *lock)
+{
+	struct paxosnl_log *log = lock->log;
+	struct claim *c;
+
+	if (!lock->rests)
+		return;
+	c = claims_find(sessions_claims(log->view.sessions), &lock->own);
+	if (c)
+		c->watched = false;
+	lock->rests = false;
+	TAILQ_REMOVE(&log->resting, lock, link);
+	TAILQ_INSERT_TAIL(&log->locks, lock, link);
 }
 
 /* Update each lock of a handle from its claim, and renew the claim. Free the released locks. */
 void locks_step(struct paxosnl_log *log)
 {
-	struct paxosnl_lock **link = &log->locks, *lock;
+	const bool all = log->blind.status || log->upsets != log->view.upsets;
+	struct paxosnl_lock *lock, *next;
+	struct claim *c;
 
-	while ((lock = *link)) {
+	log->upsets = log->view.upsets;
+	while ((lock = TAILQ_FIRST(&log->resting)) && (all || lock_due(lock) <= nl_uptime()))
+		lock_rouse(lock);
+	for (lock = TAILQ_FIRST(&log->locks); lock; lock = next) {
+		next = TAILQ_NEXT(lock, link);
 		if (lock->closed && !lock->pending && !lock->awaited) {
-			*link = lock->next;
+			TAILQ_REMOVE(&log->locks, lock, link);
 			free(lock);
 			continue;
 		}
-		lock_step(lock);
-		link = &lock->next;
+		c = lock_step(lock);
+		if (c && lock->state == PAXOSNL_LOCK_HELD && !lock->pending &&
+		    c->stamp == lock->own.stamp)
+			lock_rest(lock, c);
 	}
 }
 
 /* Get the time of the next locks_step() in microseconds, UINT64_MAX = none. */
 uint64_t locks_wake(const struct paxosnl_log *log)
 {
-	const struct paxosnl_lock *lock;
-	uint64_t at = UINT64_MAX, now;
+	const struct paxosnl_lock *lock = TAILQ_FIRST(&log->resting);
+	uint64_t at = lock ? lock_due(lock) : UINT64_MAX, now;
 
-	for (lock = log->locks; lock; lock = lock->next) {
-		if (lock_is_live(lock) && !lock->pending)
-			at = MIN(at, lock->next_at);
-		if (lock_is_live(lock) && lock->token)
-			at = MIN(at, lock->until);
-	}
+	TAILQ_FOREACH(lock, &log->locks, link)
+		if (lock_is_live(lock))
+			at = MIN(at, lock_due(lock));
 	if (at == UINT64_MAX)
 		return at;
 	now = nl_uptime();
@@ -284,8 +332,7 @@ static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, 
 	lock->log = log;
 	lock->verb = verb;
 	lock->deadline = verb == CLAIM_TRY ? nl_uptime() + log->requests.timeout : UINT64_MAX;
-	lock->next = log->locks;
-	log->locks = lock;
+	TAILQ_INSERT_HEAD(&log->locks, lock, link);
 	*lockp = lock;
 	lock_request(lock, verb);
 	locks_send(log);
@@ -359,6 +406,7 @@ void paxosnl_lock_close(struct paxosnl_lock *lock)
 {
 	if (!lock || lock->closed)
 		return;
+	lock_rouse(lock);
 	lock->closed = true;
 	/*
 	 * Release the claim, unless a CLAIM_TRY made no claim because the lock had another holder.
@@ -374,20 +422,22 @@ void locks_close(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;
 
-	for (lock = log->locks; lock; lock = lock->next)
+	while ((lock = TAILQ_FIRST(&log->resting)))
+		lock_rouse(lock);
+	TAILQ_FOREACH(lock, &log->locks, link)
 		paxosnl_lock_close(lock);
 }
 
 /*
- * Free all locks. The caller must first clear the writer @log->requests, because the writer's
- * requests point to the locks.
+ * Free all locks after locks_close(). The caller must first clear the writer @log->requests,
+ * because the writer's requests point to the locks.
  */
 void locks_free(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;
 
-	while ((lock = log->locks)) {
-		log->locks = lock->next;
+	while ((lock = TAILQ_FIRST(&log->locks))) {
+		TAILQ_REMOVE(&log->locks, lock, link);
 		free(lock);
 	}
 }

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "snapshot/snapshot.h"
 
 /* The snapshot helper never expires a session that was used within this many microseconds. */
@@ -60,7 +61,7 @@ static int session_look(struct paxosnl *nl, const char *name, unsigned int timeo
 	int rc;
 
 	do
-		rc = paxosnl_group_get(nl, name, group);
+		rc = watch_group(nl, name, group);
 	while (!rc && group->needs_snapshot && nl_now() < end && !nanosleep(&pause, NULL));
 	return rc;
 }
@@ -101,7 +102,7 @@ bool paxosnl_session_is_open(struct paxosnl *nl, const char *group,
 	struct paxosnl_session later = *s;
 	struct paxosnl_group g;
 
-	if (s->closed || paxosnl_group_get(nl, group, &g))
+	if (s->closed || watch_group(nl, group, &g))
 		return false;
 	if (g.closed <= s->read && g.horizon <= session_outlasts(s))
 		return true;

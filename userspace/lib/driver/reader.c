@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "reader.h"
 
 /*
@@ -75,7 +76,7 @@ int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *
 
 	if (upto && paxosnl_sessions_next(t) > upto)
 		return 0;
-	return paxosnl_entry_dump(nl, group, paxosnl_sessions_next(t), upto, feed_entry_cb, &f);
+	return watch_entries(nl, group, paxosnl_sessions_next(t), upto, feed_entry_cb, &f);
 }
 
 /* Like reader_feed(), but for at most READER_CHUNK entries. @upto must not be 0. */
@@ -84,8 +85,8 @@ static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxos
 {
 	const uint64_t from = paxosnl_sessions_next(t);
 	struct feed f = { nl, t, upto, cb, data };
-	const int rc = paxosnl_entry_dump(nl, group, from, MIN(upto, from + READER_CHUNK - 1),
-					  feed_entry_cb, &f);
+	const int rc = watch_entries(nl, group, from, MIN(upto, from + READER_CHUNK - 1),
+				     feed_entry_cb, &f);
 
 	if (rc || paxosnl_sessions_next(t) > from)
 		return rc;
@@ -293,7 +294,7 @@ static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxos
 
 static int reader_look(struct reader *r)
 {
-	return r->broken ? : store_init(&r->st, r->st.nl, r->st.name) ? :
+	return r->broken ? : store_update(&r->st) ? :
 	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions);
 }
 
@@ -482,6 +483,7 @@ static int view_load(struct view *v, struct paxosnl *nl, const char *group)
 	paxosnl_sessions_close(rc ? t : v->sessions);
 	if (!rc)
 		v->sessions = t;
+	v->upsets += !rc;
 	return rc;
 }
 
@@ -496,16 +498,18 @@ int view_step(struct view *v, struct paxosnl *nl, const char *group)
 
 	if (!v->sessions && paxosnl_sessions_open(&v->sessions, 1))
 		return nl_error(nl, -ENOMEM, NULL);
-	rc = paxosnl_group_get(nl, group, &v->group) ? :
+	rc = watch_group(nl, group, &v->group) ? :
 	     origin_check(&v->origin, nl, g, v->sessions);
 	if (rc == -ESTALE) {
 		sessions_reset(v->sessions, 0, 0);
 		v->upto = 0;
 		v->logs++;
+		v->upsets++;
 		return 1;
 	}
 	if (!rc && g->locked >= paxosnl_sessions_next(v->sessions)) {
 		rc = reader_feed_chunk(nl, group, v->sessions, g->locked, NULL, NULL);
+		v->upsets += claims_take_upset(sessions_claims(v->sessions));
 		if (rc == -ERANGE)
 			rc = view_load(v, nl, group);
 	}

@@ -65,6 +65,7 @@ struct reader {
  * @upto: the claims in @sessions are up to date as of this instance
  * @logs: how often the view has started over because its group was replaced by another group with
  *	the same name
+ * @upsets: rises whenever a claim with &claim.watched may have gone
  * @origin: identifies the log that the view has read
  */
 struct view {
@@ -72,6 +73,7 @@ struct view {
 	struct paxosnl_group group;
 	uint64_t upto;
 	unsigned int logs;
+	unsigned int upsets;
 	struct origin origin;
 };
 

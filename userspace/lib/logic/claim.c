@@ -130,6 +130,7 @@ static void claims_remove(struct claims *all, struct claim *c, uint64_t instance
 {
 	struct claim **link = tfind(c, &all->holders, claim_compare);
 
+	all->upset |= c->watched;
 	if (*link == c && !c->next) {
 		tdelete(c, &all->holders, claim_compare);
 	} else if (*link == c) {

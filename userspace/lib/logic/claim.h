@@ -60,7 +60,8 @@ struct claim_record {
  * @owner: as in struct claim_head
  * @stamp: time in ms that the owner read from its clock before it submitted its latest renewal
  * @due: time in microseconds at which this process may submit a CLAIM_EXPIRE for the claim, 0 = not
- *	set since the last renewal. This is the only field that differs between nodes.
+ *	set since the last renewal. Only this field and @watched differ between nodes.
+ * @watched: this process holds the lock, and does not look at the claim until its next renewal
  * @next: the next claim in the queue
  */
 struct claim {
@@ -68,16 +69,27 @@ struct claim {
 	uint64_t owner;
 	uint64_t stamp;
 	uint64_t due;
+	bool watched;
 	struct claim *next;
 };
 
 /**
  * struct claims - all claims
  * @holders: tsearch() tree that contains the first claim of each queue
+ * @upset: a claim with &claim.watched was removed
  */
 struct claims {
 	void *holders;
+	bool upset;
 };
+
+static inline bool claims_take_upset(struct claims *all)
+{
+	const bool upset = all->upset;
+
+	all->upset = false;
+	return upset;
+}
 
 typedef void (*claim_cb)(struct claim *claim, void *data);
 

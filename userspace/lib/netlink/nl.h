@@ -93,6 +93,7 @@ struct paxosnl {
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	struct paxosnl_path path;	/* of the group that was decoded last */
 	char member_version[32];	/* of the member that was decoded last */
+	struct watch *watch;		/* see watch.h, NULL = none */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "snapshot.h"
 
 #define INSTALL_TRIES	100	/* each takes 10 ms */
@@ -33,13 +34,26 @@ static const char *store_root(void)
  */
 int store_init(struct store *st, struct paxosnl *nl, const char *name)
 {
-	const int rc = paxosnl_group_get(nl, name, &st->group);
+	const int rc = watch_group(nl, name, &st->group);
 
 	st->nl = nl;
 	st->name = name;
 	if (!rc && snprintf(st->dir, sizeof(st->dir), "%s/%s.node%u", store_root(), name,
 			    st->group.node) >= (int)sizeof(st->dir))
 		return nl_error(nl, -ENAMETOOLONG, "PAXOS_STATE_DIR is too long");
+	return rc;
+}
+
+/* Like store_init() on a zeroed or used @st, but build the path only if the node id has changed. */
+int store_update(struct store *st)
+{
+	const uint32_t node = st->group.node;
+	int rc = watch_group(st->nl, st->name, &st->group);
+
+	if (!rc && st->group.node != node)
+		rc = store_init(st, st->nl, st->name);
+	if (rc)
+		st->group.node = 0;
 	return rc;
 }
 

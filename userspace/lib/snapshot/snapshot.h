@@ -157,6 +157,7 @@ static inline uint64_t store_covered(const struct store *st, const struct snapsh
 }
 
 int store_init(struct store *st, struct paxosnl *nl, const char *name);
+int store_update(struct store *st);
 const char *store_path(const struct store *st, const char *file, char path[PATH_MAX]);
 int store_lock(struct store *st, const char *file, int how);
 int store_flush(struct store *st);

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * A watch is a channel through which a handle reads one group, at a fraction of netlink's cost.
+ * Without a watch, watch_group() and watch_entries() use netlink. A handle has none while its group
+ * is missing or reads its journal, and none with a module before 0.2.
+ */
+#ifndef PAXOSNL_WATCH_H
+#define PAXOSNL_WATCH_H
+
+#include "paxosnl.h"
+
+int watch_open(struct paxosnl *nl, const char *name);
+void watch_close(struct paxosnl *nl);
+int watch_fd(const struct paxosnl *nl);
+bool watch_has_ended(const struct paxosnl *nl);
+int watch_status(struct paxosnl *nl, uint32_t flags, struct paxos_channel_status *status);
+int watch_barrier(struct paxosnl *nl, uint64_t *number);
+int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g);
+int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+		  paxosnl_entry_cb cb, void *data);
+
+#endif /* PAXOSNL_WATCH_H */
