@@ -12,6 +12,7 @@ CC := gcc
 
 shared := load/clock.o load/report.o
 floor := floor/run.o $(shared)
+app := app/main.o $(shared)
 idle := idle/idle.o load/clock.o load/grant.o
 catchup := catchup/main.o load/clock.o load/node.o
 load := $(patsubst %.c,%.o,$(wildcard load/*.c))
@@ -22,13 +23,17 @@ CPPFLAGS := -I$(CORE) -I$(UAPI) -I$(top)/userspace/lib -Iload -D_GNU_SOURCE
 CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror
 
 all: $(O)/bin/floor-run $(O)/bin/load $(O)/bin/twin $(O)/bin/idle $(O)/bin/catchup \
-	$(O)/profile.so
+	$(O)/bin/app $(O)/profile.so
 
 $(O)/bin/floor-run: $(floor:%=$(O)/obj/%)
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -o $@ $^
 
 $(O)/bin/load: $(load:%=$(O)/obj/%) $(LIB)
+	@mkdir -p $(@D)
+	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
+
+$(O)/bin/app: $(app:%=$(O)/obj/%) $(LIB)
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
 

@@ -399,3 +399,59 @@ steady-64_run() {
 steady-8192_run() {
 	steady_run 8192 64 4000 log-size 67108864
 }
+
+# app-*: programs that use the library's handle, in a group as the manual sets it up. It has a key,
+# each node runs a candidate and a helper, and node 1 leads.
+
+# app_run NAME NODE VERB COUNT N: run "app" at NODE, see app/main.c. While it appends or reads, an
+# application follows the log at each other node.
+app_run() {
+	local auth='key /tmp/key' i rc=0
+
+	export PAXOS_STATE_DIR=/tmp/state
+	paxos-key_begin
+	groups 3 1 trim after-snapshot || rc=1
+	for i in 1 2 3; do
+		at $i paxosctl leader run g1
+		at $i paxosctl snapshot run g1
+		[ $i -eq "$2" ] || [ "$3" = lock ] || at $i app follow
+		sleep 1
+	done
+	[ $rc -eq 0 ] &&
+		ip netns exec "n$2" timeout 600 app "$3" "$1" "$4" "$5" >/tmp/run &&
+		paxosctl -j -n n1 leader show g1 | jq -e '.[0].node == 1' >&2 &&
+		jq -c '.auth = "key"' /tmp/run || rc=1
+	end_all
+	groups_end 3 1
+	paxos-key_end
+	rm -rf /tmp/state
+	return $rc
+}
+
+app-append_run() {
+	app_run app-append 1 append 1500 1
+}
+
+app-append-far_run() {
+	app_run app-append-far 2 append 1500 1
+}
+
+app-stream_run() {
+	app_run app-stream 1 append 60000 256
+}
+
+app-read_run() {
+	app_run app-read 1 read 1500 1
+}
+
+app-read-far_run() {
+	app_run app-read-far 2 read 1500 1
+}
+
+app-lock-60_run() {
+	app_run app-lock-60 1 lock 500 60
+}
+
+app-lock-950_run() {
+	app_run app-lock-950 1 lock 500 950
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * An application that uses the library's handle for the group g1 of three nodes.
+ *
+ *   app follow                          apply the log until killed
+ *   app append NAME COUNT OUTSTANDING   apply the log, and add COUNT values of 64 bytes
+ *   app read NAME COUNT 1               apply the log, and make COUNT linearizable reads
+ *   app lock NAME COUNT HELD            hold HELD locks, and take and release another COUNT times
+ *
+ * The last three print a row for the system NAME.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include <paxosnl.h>
+
+#include "clock.h"
+#include "report.h"
+
+#define WARM	200		/* operations before the measurement */
+#define TTL	600000		/* ms; no renewal falls into a run */
+
+static struct paxosnl_log *handle;
+static struct report report = { .nodes = 3, .bytes = 64, .outstanding = 1 };
+static const char value[64];
+static uint64_t applied;
+static uint64_t *begun;
+static uint64_t done;
+
+static void check(enum paxosnl_status status, const char *why)
+{
+	if (!status)
+		return;
+	fprintf(stderr, "app: %s\n", why ? : paxosnl_log_error(handle));
+	exit(1);
+}
+
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	(void)data;
+	applied++;
+	return entry->length != sizeof(value);
+}
+
+static int save(FILE *file, void *data)
+{
+	(void)data;
+	return fwrite(&applied, sizeof(applied), 1, file) != 1;
+}
+
+static int load(FILE *file, void *data)
+{
+	(void)data;
+	return fread(&applied, sizeof(applied), 1, file) != 1;
+}
+
+static void append(void)
+{
+	check(paxosnl_log_append(handle, NULL, value, sizeof(value), NULL), NULL);
+}
+
+static void sync_log(void)
+{
+	check(paxosnl_log_sync(handle), NULL);
+}
+
+static struct paxosnl_lock *take(const char *name)
+{
+	struct paxosnl_lock *lock;
+
+	check(paxosnl_lock_open(handle, name, TTL, &lock) ? : paxosnl_lock_wait(lock, -1), NULL);
+	return lock;
+}
+
+static void take_and_release(void)
+{
+	paxosnl_lock_close(take("one more"));
+	check(paxosnl_log_flush(handle), NULL);
+}
+
+static void submitted(const struct paxosnl_receipt *receipt, void *data)
+{
+	(void)data;
+	check(receipt->status, receipt->why);
+	report.latency[done] = clock_now() - begun[done];
+	done++;
+}
+
+/* Run @operation @count times. If it is NULL, submit @count values with many in flight. */
+static void run(void (*operation)(void), uint64_t count)
+{
+	uint64_t sent = 0;
+
+	for (done = 0; operation && done < count; done++) {
+		const uint64_t start = clock_now();
+
+		operation();
+		report.latency[done] = clock_now() - start;
+	}
+	while (done < count) {
+		for (; sent < count && sent - done < report.outstanding; sent++) {
+			begun[sent] = clock_now();
+			check(paxosnl_log_submit(handle, NULL, value, sizeof(value), submitted,
+						 NULL), NULL);
+		}
+		check(paxosnl_log_run(handle, 1000), NULL);
+	}
+}
+
+static void measure(void (*operation)(void))
+{
+	const uint64_t warm = WARM + 8 * report.outstanding;
+	struct span span;
+
+	report.latency = calloc(warm + report.commits, sizeof(*report.latency));
+	begun = calloc(warm + report.commits, sizeof(*begun));
+	check(!report.latency || !begun, "out of memory");
+	run(operation, warm);
+	span_begin(&span);
+	run(operation, report.commits);
+	report.instructions = span_end(&span, &report.elapsed);
+	report.n_latency = report.commits;
+	report_print(&report);
+}
+
+static void measure_locks(unsigned long held)
+{
+	char name[32];
+
+	while (held--) {
+		snprintf(name, sizeof(name), "held %lu", held);
+		take(name);
+	}
+	measure(take_and_release);
+}
+
+int main(int argc, char **argv)
+{
+	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
+	const char *verb = argc > 1 ? argv[1] : "";
+
+	check(argc != (strcmp(verb, "follow") ? 5 : 2), "usage: see tests/bench/app/main.c");
+	clock_check();
+	check(!!mlockall(MCL_CURRENT | MCL_FUTURE), "cannot lock the memory");
+	check(paxosnl_log_open(&handle, "g1"), NULL);
+	if (strcmp(verb, "lock"))
+		check(paxosnl_log_follow(handle, &app, NULL), NULL);
+	while (argc == 2)
+		check(paxosnl_log_run(handle, 1000), NULL);
+	report.system = argv[2];
+	report.commits = strtoul(argv[3], NULL, 10);
+	if (!strcmp(verb, "lock")) {
+		measure_locks(strtoul(argv[4], NULL, 10));
+	} else if (!strcmp(verb, "read")) {
+		append();
+		measure(sync_log);
+	} else {
+		check(!!strcmp(verb, "append"), "unknown verb");
+		report.outstanding = (unsigned int)strtoul(argv[4], NULL, 10);
+		measure(report.outstanding > 1 ? NULL : append);
+		sync_log();
+		check(applied != report.commits + WARM + 8 * report.outstanding,
+		      "a value was lost or doubled");
+	}
+	return 0;
+}
