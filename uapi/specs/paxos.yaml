@@ -1828,8 +1828,8 @@ operations:
       name: channel
       doc: >-
         Open a file descriptor for the group. With it, one system call both submits
-        values and reads completions. The descriptor stays open after this socket
-        closes.
+        values and reads completions. If its rights allow, it also reads the log. The
+        descriptor stays open after this socket closes.
       attribute-set: channel
       flags: [uns-admin-perm]
       do:

@@ -174,6 +174,8 @@ int __wrap_paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb 
 
 int __wrap_paxosnl_barrier_begin(struct paxosnl *nl, const char *group, uint64_t cookie)
 {
+	if (refusal == -ENOENT)
+		return refusal;
 	((struct socket *)nl)->cookie = cookie;
 	return 0;
 }
@@ -259,8 +261,8 @@ int __wrap_paxosnl_channel_open(struct paxosnl *nl, const char *name, struct pax
 int __wrap_paxosnl_channel_open_rights(struct paxosnl *nl, const char *name, uint32_t rights,
 				       struct paxosnl_channel **chp)
 {
-	if (!reads)
-		return -EINVAL;
+	if (!reads || refusal == -ENOENT)
+		return reads ? refusal : -EINVAL;
 	__wrap_paxosnl_channel_open(nl, name, chp);
 	(*chp)->identity = identity;
 	return 0;
@@ -920,6 +922,25 @@ static void each_lock_is_renewed_at_its_own_time(void)
 	check(holds(0, slow) && holds(0, quick));
 }
 
+static void keep_status(const struct paxosnl_receipt *receipt, void *status)
+{
+	*(enum paxosnl_status *)status = receipt->status;
+}
+
+static void barrier_of_a_deleted_group_is_not_known(void)
+{
+	enum paxosnl_status status = PAXOSNL_OK;
+
+	begin();
+	nodes[0].cut = true;
+	check(!paxosnl_log_barrier(at(0), keep_status, &status));
+	pass(10, 1, 0);
+	identity++;
+	refusal = -ENOENT;
+	pass(4 * TTL, 1, 0);
+	check(status == PAXOSNL_NOT_KNOWN);
+}
+
 /* The node is cut off after the news of a decision, so the barrier has no result. */
 static void decision_does_not_end_a_barrier(void)
 {
@@ -1108,6 +1129,7 @@ static void run_all(void)
 	run(holder_learns_of_its_expiry_from_a_snapshot);
 	run(each_lock_is_renewed_at_its_own_time);
 	run(decision_does_not_end_a_barrier);
+	run(barrier_of_a_deleted_group_is_not_known);
 	run(holder_whose_claim_has_another_token_loses_the_lock);
 	run(waiter_that_has_expired_joins_again);
 	run(claims_and_their_timers_outlast_snapshots);

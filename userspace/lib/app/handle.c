@@ -30,6 +30,7 @@
  * @deadline: time to give up the barrier
  * @begun: the kernel has the barrier
  * @begin_at: time at which the handle next tries to give the barrier to the kernel
+ * @dropped: the kernel has had the barrier before
  * @reached: the kernel has reported @instance
  * @instance: the application must apply the log up to this instance
  * @done: gets the result
@@ -41,6 +42,7 @@ struct log_barrier {
 	uint64_t deadline;
 	bool begun;
 	uint64_t begin_at;
+	bool dropped;
 	bool reached;
 	uint64_t instance;
 	paxosnl_done_cb done;
@@ -218,6 +220,9 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	else
 		rc = paxosnl_barrier_begin(log->nl, log->group, b->cookie);
 	b->begun = !rc;
+	/* A barrier that has begun waits out a restart of its group. */
+	if (b->dropped && (rc == -ENOENT || rc == -ENOMEDIUM))
+		rc = -EAGAIN;
 	if (rc == -EAGAIN)
 		b->begin_at = nl_now() + BARRIER_PAUSE;
 	return rc == -EAGAIN || watch_has_ended(log->nl) ? 0 : rc;
@@ -228,6 +233,7 @@ static void log_drop_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	if (!b->begun || b->reached)
 		return;
 	b->begun = false;
+	b->dropped = true;
 	if (log->nl->watch)
 		watch_barrier(log->nl, &b->cookie);
 	else
