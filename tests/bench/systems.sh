@@ -202,26 +202,24 @@ paxos-key_end() {
 	rm /tmp/key
 }
 
-# Disks for etcd-disk and paxos-journal. Each node has ext4 on a ramdisk at /tmp/disk.NODE. dm-delay
-# delays each write by $disk_ms ms.
+# Disks for etcd-disk and paxos-journal. Each node has ext4 on a disk in memory at /tmp/disk.NODE. A
+# timer ends each request after $disk_ms ms. dm-delay would not do: its threads spin on the one CPU.
 
 disk_ms=4
-export DM_DISABLE_UDEV=1
 
 disks_begin() {
-	local i ram
+	local i
 
-	modprobe brd rd_size=524288 && modprobe -a dm_delay crc32c_generic ext4 || return
+	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=2 \
+		completion_nsec=$((disk_ms * 1000000)) && modprobe -a crc32c_generic ext4 || return
 	for ((i = 1; i <= $1; i++)); do
-		ram="/dev/ram$i 0"
-		mkfs.ext4 -q -b 4096 -N 64 "/dev/ram$i" &&
-			dmsetup create "disk$i" --table "0 1048576 delay $ram 0 $ram $disk_ms $ram 0" &&
-			mount -m -o noinit_itable "/dev/mapper/disk$i" "/tmp/disk.$i" || return
+		mkfs.ext4 -q -b 4096 -N 64 "/dev/nullb$i" &&
+			mount -m -o noinit_itable "/dev/nullb$i" "/tmp/disk.$i" || return
 	done
 }
 
 disks_end() {
-	umount /tmp/disk.* && rmdir /tmp/disk.* && dmsetup remove_all && rmmod brd
+	umount /tmp/disk.* && rmdir /tmp/disk.* && rmmod null_blk
 }
 
 etcd-disk_begin() {
@@ -276,7 +274,7 @@ paxos-journal_end() {
 # Measure how fast a node reads its journal when "group sync" starts the node again. The journal
 # contains a nearly full log of the default size.
 replay_run() {
-	local began us rc=0
+	local disk_ms=0 began us rc=0
 
 	disks_begin 3 && journalled 3 16 && pace_load 256 30000 >&2 &&
 		paxosctl -n n1 group show batch >/tmp/conf && paxosctl -n n1 group stop g1 &&
