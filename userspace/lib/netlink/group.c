@@ -179,6 +179,7 @@ static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group 
 static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
 {
 	size_t i;
+	int rc;
 
 	if (!path)
 		return nl_talk(nl, nlh, NULL, NULL);
@@ -200,7 +201,12 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_DSCP, path->dscp);
 	if (path->has_fwmark)
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_FWMARK, path->fwmark);
-	return nl_talk(nl, nlh, NULL, NULL);
+	rc = nl_talk(nl, nlh, NULL, NULL);
+	/* This is the text of the kernel's netlink parser. */
+	if (rc == -EINVAL && !strcmp(nl->error, "Unknown attribute type"))
+		snprintf(nl->error, sizeof(nl->error),
+			 "the loaded module lacks dev, dscp and fwmark: they need version 0.2");
+	return rc;
 }
 
 int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)

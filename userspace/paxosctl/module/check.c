@@ -47,7 +47,7 @@ static void check_restart(struct reload *r, struct local *g)
 
 	snprintf(path, sizeof(path), "/etc/paxos/%s.conf", g->name);
 	if (!units_read(g)) {
-		obstacle(r, "%s would not start again, because paxos@%s %s: save \"paxosctl group show %s batch\" as %s and start the unit, or delete the group",
+		obstacle(r, "%s would not start again, because paxos@%s %s: save \"paxosctl group show %s batch\" as %s and start the unit, or stop the group and later start it by hand",
 			 g->label, g->name, g->unit[UNIT_GROUP].active ?
 			 "has another NetworkNamespacePath" : "is not active", g->name, path);
 		return;
