@@ -334,7 +334,7 @@ static int get_call(union paxos_follow_call *call, size_t size, const void __use
 		return -EINVAL;
 	err = copy_struct_from_user(call, size, user, head.size);
 	call->head = head;
-	*why = err == -E2BIG ? "the call has a field that this module does not know" : "bad address";
+	*why = err == -E2BIG ? "the call has a field that the module lacks" : "bad address";
 	return err;
 }
 

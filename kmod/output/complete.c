@@ -342,7 +342,7 @@ void paxos_complete_barrier(struct paxos_group *group, const struct paxos_barrie
 void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch)
 {
 	spin_lock_bh(&group->output_lock);
-	/* A channel that is detached cannot leave the list, so the list of a dead group is closed. */
+	/* A detached channel cannot leave the list, so the list of a dead group is closed. */
 	if (!READ_ONCE(group->dead) && hlist_unhashed(&ch->watch))
 		hlist_add_head(&ch->watch, &group->watchers);
 	spin_unlock_bh(&group->output_lock);

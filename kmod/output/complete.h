@@ -33,8 +33,8 @@ struct paxos_completion {
 
 /**
  * struct paxos_channel - a file descriptor for submitting values and reading the log
- * @lock: guards the fields from @group to @barrier_instance; taken with bottom halves off, not under
- *	the group's lock
+ * @lock: guards the fields from @group to @barrier_instance; taken with bottom halves off, not
+ *	under the group's lock
  * @group: the group; NULL after the group has been deleted
  * @closed: true if the descriptor is closed; completions are then dropped
  * @first: oldest run that was not read, NULL = none

@@ -115,7 +115,8 @@ static void member_that_never_answers_is_asked_ever_more_rarely(struct kunit *te
 			continue;
 		asked++;
 		KUNIT_EXPECT_EQ(test, question(node), first);
-		KUNIT_EXPECT_EQ(test, second + 1, asked < 13 ? BIT_ULL(asked) : (asked - 11) * 4096);
+		KUNIT_EXPECT_EQ(test, second + 1,
+				asked < 13 ? BIT_ULL(asked) : (asked - 11) * 4096);
 	}
 	KUNIT_EXPECT_EQ(test, asked, 14);
 }

@@ -70,7 +70,8 @@ static uint64_t decide(uint32_t length)
 	struct paxos_channel_value value = { .addr = (uintptr_t)bytes, .length = length };
 	struct paxos_channel_run run = { .instance = 0 };
 	struct paxos_channel_enter e = {
-		.client = (uint64_t)getpid() << 20, .sequence = ++sequence, .kind = PAXOS_KIND_VALUE,
+		.client = (uint64_t)getpid() << 20, .sequence = ++sequence,
+		.kind = PAXOS_KIND_VALUE,
 		.values = (uintptr_t)&value, .n_values = 1, .runs = (uintptr_t)&run, .max_runs = 1,
 		.min_done = 1, .timeout = PATIENCE * 1000000ULL,
 	};
@@ -148,7 +149,7 @@ static void refusals(void)
 	const uint64_t instance = decide(100);
 	struct paxosnl_channel *none;
 
-	REFUSED(writer, EPERM, "right to read", );
+	REFUSED(writer, EPERM, "right to read", r.from = 1);
 	REFUSED(reader, EINVAL, "size", r.call.size--);
 	REFUSED(reader, EINVAL, "at least 1", r.from = 0);
 	REFUSED(reader, EINVAL, "at least 1", r.max_entries = 0);
@@ -213,7 +214,7 @@ static void gone(void)
 	while (polled(PATIENCE) == POLLIN)
 		usleep(10000);
 	expect(polled(0) & POLLHUP);
-	REFUSED(reader, ENODEV, "deleted", );
+	REFUSED(reader, ENODEV, "deleted", r.from = 1);
 }
 
 int main(int argc, char **argv)

@@ -15,7 +15,7 @@ static const struct paxosnl_group group = { .name = "g" };
 static struct paxosnl nl = { .path.dscp = 46 };
 static int requests;
 
-int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void *data);
+#pragma GCC diagnostic ignored "-Wmissing-prototypes"
 
 int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void *data)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What the release of each member can do. */
+/* The features of the members: what the release of each can do. */
 #ifndef _PAXOS_CORE_FEATURES_H
 #define _PAXOS_CORE_FEATURES_H
 

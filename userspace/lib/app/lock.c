@@ -22,8 +22,8 @@
 
 /**
  * struct paxosnl_lock - a claim of this process; times are in ms, from nl_uptime()
- * @log: the handle
  * @link: entry in &paxosnl_log.resting if @rests is set, else in &paxosnl_log.locks
+ * @log: the handle
  * @rests: the lock is held, and needs no step until its renewal is due or its claim goes
  * @own: the claim, with the stamp of the last request
  * @verb: CLAIM_ACQUIRE or CLAIM_TRY
@@ -47,8 +47,8 @@
  * @failure: why the lock is not held
  */
 struct paxosnl_lock {
-	struct paxosnl_log *log;
 	TAILQ_ENTRY(paxosnl_lock) link;
+	struct paxosnl_log *log;
 	bool rests;
 	struct claim own;
 	enum claim_verb verb;

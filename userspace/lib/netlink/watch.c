@@ -57,7 +57,7 @@ int watch_fd(const struct paxosnl *nl)
 	return nl->watch ? paxosnl_channel_fd(nl->watch->channel) : -1;
 }
 
-/* If so, close the watch soon, because its descriptor stays readable and keeps the module loaded. */
+/* If so, close the watch soon: its descriptor stays readable, and keeps the module loaded. */
 bool watch_has_ended(const struct paxosnl *nl)
 {
 	return nl->watch && nl->watch->ended;
