@@ -208,6 +208,7 @@ static enum skb_drop_reason drop_reason(enum paxos_reason reason)
 	}
 }
 
+__flatten
 static enum paxos_reason process_message(struct arrival *a, const struct paxos_socket *socket)
 {
 	enum paxos_reason reason = authenticate(a, socket);

@@ -99,6 +99,7 @@ static struct paxos_subkey *subkey_of(const struct paxos_key *key, struct paxos_
 	return subkey;
 }
 
+__flatten
 static u64 tag_of(const struct paxos_key *key, struct paxos_subkeys *subkeys, const u8 *buf,
 		  size_t len)
 {
