@@ -123,6 +123,7 @@ static int copy_entry(const struct paxos_group *group, const struct batch *b, u3
 {
 	struct paxos_value *value = b->value[i];
 	const struct paxos_channel_entry entry = {
+		.size = sizeof(entry),
 		.instance = paxos_group_number(group, b->first + i),
 		.previous = paxos_group_number(group, b->first + i - 1),
 		.client = value->id.client,

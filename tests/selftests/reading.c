@@ -94,7 +94,8 @@ static uint64_t compare(const struct paxos_channel_read *r)
 		struct paxosnl_entry want;
 
 		expect(!paxosnl_entry_get(nl, group, instance, &want));
-		expect(e->instance == instance && e->previous == instance - 1 &&
+		expect(e->size == sizeof(*e) && e->instance == instance &&
+		       e->previous == instance - 1 &&
 		       e->client == want.client && e->sequence == want.sequence &&
 		       e->digest == want.digest && e->hash == want.hash && e->kind == want.kind &&
 		       e->length == want.length && !memcmp(e + 1, want.value, want.length));

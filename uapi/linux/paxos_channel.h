@@ -175,24 +175,26 @@ struct paxos_channel_status {
 
 /**
  * struct paxos_channel_entry - a decided entry
+ * @size: size of this structure in bytes; a later release may append fields
+ * @kind: enum paxos_kind
+ * @length: length of the value; its bytes follow, and the next entry begins at a multiple of 8
  * @instance: its instance
  * @previous: instance of the entry before it; this is @instance - 1, except after a recovery
  * @client: client that made the value
  * @sequence: number that the client gave the value
  * @digest: keyed hash of the value
  * @hash: running hash of the log at @instance
- * @length: length of the value; its bytes follow, and the next entry begins at a multiple of 8
- * @kind: enum paxos_kind
  */
 struct paxos_channel_entry {
+	__u16 size;
+	__u16 kind;
+	__u32 length;
 	__u64 instance;
 	__u64 previous;
 	__u64 client;
 	__u64 sequence;
 	__u64 digest;
 	__u64 hash;
-	__u32 length;
-	__u32 kind;
 };
 
 /**

@@ -305,8 +305,8 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 		const struct paxosnl_entry *e = &entries[r->from + r->n_entries];
 
 		*to = (struct paxos_channel_entry){
-			e->instance, e->previous, e->client, e->sequence,
-			.length = e->length, .kind = e->kind,
+			sizeof(*to), (uint16_t)e->kind, e->length, e->instance, e->previous,
+			e->client, e->sequence,
 		};
 		memcpy(to + 1, e->value, e->length);
 		r->used += (uint32_t)sizeof(*to) + (e->length + 7) / 8 * 8;

@@ -174,9 +174,9 @@ static int watch_deliver(const struct watch *w, struct paxos_channel_read *r, pa
 		entry.hash = e->hash;
 		entry.kind = e->kind;
 		entry.length = e->length;
-		entry.value = e + 1;
+		entry.value = (const char *)e + e->size;
 		r->from = e->instance + 1;
-		e = (const void *)((const char *)(e + 1) + (e->length + 7) / 8 * 8);
+		e = (const void *)((const char *)entry.value + (e->length + 7) / 8 * 8);
 		rc = cb(&entry, data);
 	}
 	return rc;
