@@ -519,7 +519,8 @@ static bool is_of_version(struct sim *sim, const struct sim_node *node,
  * proves that its HELLO is new by echoing a recent nonce of this node. The node requires this proof
  * if the HELLO has an unknown incarnation or boot. If the group has a key, two more rules apply.
  * The node also requires the proof if the HELLO has a sequence number that was used before. And the
- * node accepts other types of messages only from a sender that has given the proof.
+ * node accepts other types of messages only from a sender that has given the proof, and, apart from
+ * INIT and FEATURES, only with a new sequence number.
  */
 static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 		   const struct paxos_msg *msg)
@@ -530,9 +531,10 @@ static bool is_new(const struct sim_node *node, const struct paxos_header *h,
 	if (!h->sender || h->sender > PAXOS_NODE_MAX)
 		return false;
 	peer = &node->core.peer[h->sender - 1];
-	if (msg->type != PAXOS_WIRE_HELLO)
+	if (msg->type != PAXOS_WIRE_HELLO && (!h->key || paxos_wire_is_greeting(msg->type)))
 		return !h->key || paxos_peer_is_proved(peer, h);
-	if (msg->hello.echo > peer->proved && msg->hello.echo <= node->core.nonce)
+	if (msg->type == PAXOS_WIRE_HELLO && msg->hello.echo > peer->proved &&
+	    msg->hello.echo <= node->core.nonce)
 		return true;
 	replay = peer->replay;
 	return paxos_peer_is_proved(peer, h) &&
