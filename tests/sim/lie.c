@@ -30,6 +30,7 @@ enum phase { PHASE_BEFORE, PHASE_SILENT, PHASE_ELECTED, PHASE_OVER };
  * @from: time from which the lie may be told, 0 = the group has not started
  * @liar: the member that has lied
  * @costs: see &lie_field.costs
+ * @harmed: the logs have shown such harm as @final names; a trim may have removed the evidence
  * @final: the lie has done harm that no node can repair
  * @goal: the phase ends when all nodes have decided this instance
  * @asked_at: time when the nodes last got values and reads
@@ -42,6 +43,7 @@ static struct lie {
 	uint64_t from;
 	uint8_t liar;
 	uint8_t costs;
+	bool harmed;
 	bool final;
 	uint64_t goal;
 	uint64_t asked_at;
@@ -356,14 +358,15 @@ static bool is_beyond_repair(const struct sim_node *a, const struct sim_node *b)
 	return false;
 }
 
-static bool is_excused(struct sim *sim)
+static bool shows_harm(struct sim *sim)
 {
 	uint32_t i, j;
 
 	for (i = 0; i < sim->n_nodes && (lie.costs & LIE_FACT); i++)
 		for (j = i; j < sim->n_nodes; j++)
-			lie.final |= is_beyond_repair(&sim->node[i], &sim->node[j]);
-	return lie.final;
+			if (is_beyond_repair(&sim->node[i], &sim->node[j]))
+				return true;
+	return false;
 }
 
 /* The operator adds a node again if it is on hold. That node needs the liar to get its vote. */
@@ -406,9 +409,11 @@ static void check_progress(struct sim *sim)
 	uint64_t prefix = 0;
 	uint8_t id = find_waiting(sim, &prefix);
 
+	lie.harmed = lie.harmed || shows_harm(sim);
 	if (id && sim->now - lie.asked_at < PATIENCE)
 		return;
-	if (id && (is_excused(sim) || has_lost_a_voter(sim)))
+	lie.final = id && lie.harmed;
+	if (id && (lie.final || has_lost_a_voter(sim)))
 		return end_silence(sim);
 	if (id)
 		return sim_fail(sim, "liveness: node %u stands still after a false %s in a %s", id,
@@ -446,7 +451,8 @@ void lie_stop(struct sim *sim)
 	if (lie.phase != PHASE_OVER)
 		return sim_fail(sim, "lie: the run ends before a false %s in a %s is checked",
 				lie.field->name, paxos_wire_type_name(lie.field->type));
-	sim->lost = is_excused(sim);
+	lie.final |= shows_harm(sim);
+	sim->lost = lie.final;
 	if (sim->lost)
 		sim_note(sim, "the lie is beyond repair");
 	if (lie.costs & LIE_SELF) {
