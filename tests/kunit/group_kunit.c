@@ -529,7 +529,7 @@ static void begin_race(struct kunit *test, struct race *race)
 	KUNIT_ASSERT_NOT_NULL(test, race->other);
 	group = begin_voting_group(test);
 	race->group = group;
-	race->file = paxos_channel_open(group, NULL);
+	race->file = paxos_channel_open(group, PAXOS_CHANNEL_MAY_SUBMIT, NULL);
 	KUNIT_ASSERT_NOT_ERR_OR_NULL(test, race->file);
 	race->ch = race->file->private_data;
 	KUNIT_EXPECT_EQ(test, submit(group, PAXOS_CHANNEL_OWNER | race->ch->number, 1), 0);
