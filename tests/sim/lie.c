@@ -30,7 +30,7 @@ enum phase { PHASE_BEFORE, PHASE_SILENT, PHASE_ELECTED, PHASE_OVER };
  * @from: time from which the lie may be told, 0 = the group has not started
  * @liar: the member that has lied
  * @costs: see &lie_field.costs
- * @harmed: the logs have shown such harm as @final names; a trim may have removed the evidence
+ * @harmed: instance that shows such harm as @final names, or showed it until a trim; 0 = none
  * @final: the lie has done harm that no node can repair
  * @goal: the phase ends when all nodes have decided this instance
  * @asked_at: time when the nodes last got values and reads
@@ -43,7 +43,7 @@ static struct lie {
 	uint64_t from;
 	uint8_t liar;
 	uint8_t costs;
-	bool harmed;
+	uint64_t harmed;
 	bool final;
 	uint64_t goal;
 	uint64_t asked_at;
@@ -335,9 +335,9 @@ static bool differ(const struct paxos_value *a, const struct paxos_value *b)
 /*
  * Has the lie made two nodes decide different values, or vote for different values at one classic
  * ballot, or vote for damaged bytes? Or has a false decision displaced the proposal of a leader
- * that still leads? These are the limits that P39 states.
+ * that still leads? These are the limits that P39 states. Returns the instance, or 0.
  */
-static bool is_beyond_repair(const struct sim_node *a, const struct sim_node *b)
+static uint64_t harm_between(const struct sim_node *a, const struct sim_node *b)
 {
 	uint64_t s;
 
@@ -348,25 +348,36 @@ static bool is_beyond_repair(const struct sim_node *a, const struct sim_node *b)
 		if (!x || !y)
 			continue;
 		if (a == b && x->vval && !paxos_value_is_intact(x->vval, a->core.descent.origin))
-			return true;
+			return s;
 		if (differ(x->chosen, y->chosen) ||
 		    (paxos_core_leads(&a->core, x->vbal) && differ(x->vval, x->chosen)) ||
 		    (x->vbal == y->vbal && paxos_ballot_is_classic(x->vbal) &&
 		     differ(x->vval, y->vval)))
-			return true;
+			return s;
 	}
-	return false;
+	return 0;
 }
 
-static bool shows_harm(struct sim *sim)
+static uint64_t find_harm(struct sim *sim)
 {
+	uint64_t s = 0;
 	uint32_t i, j;
 
 	for (i = 0; i < sim->n_nodes && (lie.costs & LIE_FACT); i++)
 		for (j = i; j < sim->n_nodes; j++)
-			if (is_beyond_repair(&sim->node[i], &sim->node[j]))
-				return true;
-	return false;
+			s = s ? : harm_between(&sim->node[i], &sim->node[j]);
+	return s;
+}
+
+/* Harm that a node has repaired excuses nothing. */
+static void track_harm(struct sim *sim)
+{
+	uint32_t i;
+
+	for (i = 0; lie.harmed && i < sim->n_nodes; i++)
+		if (sim->node[i].core.log.trim >= lie.harmed)
+			return;
+	lie.harmed = find_harm(sim);
 }
 
 /* The operator adds a node again if it is on hold. That node needs the liar to get its vote. */
@@ -409,7 +420,7 @@ static void check_progress(struct sim *sim)
 	uint64_t prefix = 0;
 	uint8_t id = find_waiting(sim, &prefix);
 
-	lie.harmed = lie.harmed || shows_harm(sim);
+	track_harm(sim);
 	if (id && sim->now - lie.asked_at < PATIENCE)
 		return;
 	lie.final = id && lie.harmed;
@@ -451,7 +462,7 @@ void lie_stop(struct sim *sim)
 	if (lie.phase != PHASE_OVER)
 		return sim_fail(sim, "lie: the run ends before a false %s in a %s is checked",
 				lie.field->name, paxos_wire_type_name(lie.field->type));
-	lie.final |= shows_harm(sim);
+	lie.final |= find_harm(sim) != 0;
 	sim->lost = lie.final;
 	if (sim->lost)
 		sim_note(sim, "the lie is beyond repair");
