@@ -204,13 +204,14 @@ paxos-key_end() {
 
 # Disks for etcd-disk and paxos-journal. Each node has ext4 on a disk in memory at /tmp/disk.NODE. A
 # timer ends each request after $disk_ms ms. dm-delay would not do: its threads spin on the one CPU.
+# If $disk_ms is 0, a request ends at once, without a timer.
 
 disk_ms=4
 
 disks_begin() {
 	local i
 
-	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=2 \
+	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=$((disk_ms ? 2 : 0)) \
 		completion_nsec=$((disk_ms * 1000000)) && modprobe -a crc32c_generic ext4 || return
 	for ((i = 1; i <= $1; i++)); do
 		mkfs.ext4 -q -b 4096 -N 64 "/dev/nullb$i" &&
@@ -268,6 +269,28 @@ paxos-journal_row() {
 }
 
 paxos-journal_end() {
+	disks_end
+}
+
+# paxos-nodelay: journals and a key. The disks answer at once, so the result is the journal's cost.
+
+paxos-nodelay_begin() {
+	disk_ms=0 disks_begin "$1" && paxos-key_begin
+}
+
+paxos-nodelay_row() {
+	local auth='key /tmp/key' rc=0
+
+	journalled "$1" 16 &&
+		ip netns exec n1 timeout 600 load paxos-volatile "$1" "$2" "$3" \
+			"$(count 1000 "$3")" g1 >/tmp/run &&
+		jq -c '.system = "paxos-nodelay" | .auth = "key"' /tmp/run || rc=1
+	groups_end "$1" 1
+	return $rc
+}
+
+paxos-nodelay_end() {
+	paxos-key_end
 	disks_end
 }
 
