@@ -15,7 +15,8 @@
 
 /*
  * Node 1 of three voters, with a disk in memory. If a block was never written, its pointer is NULL.
- * @last is the first block of the last batch. @bad is a block that cannot be read.
+ * @last is the first block of the last batch. @bad is a block that cannot be read. @slots counts the
+ * slots in all batches.
  */
 struct bed {
 	struct paxos_disk disk;
@@ -31,6 +32,7 @@ struct bed {
 	u32 flushes;
 	int flush_error;
 	u32 votes;
+	u64 slots;
 };
 
 static int bed_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
@@ -48,6 +50,19 @@ static int bed_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
 	return b->bad && b->bad - block < n ? -EIO : 0;
 }
 
+static u32 count_slots(const u8 *batch)
+{
+	const struct paxos_journal_batch *w = (const void *)batch;
+	const struct paxos_journal_slot *slot;
+	u32 at = sizeof(*w), n;
+
+	for (n = 0; at < be32_to_cpu(w->node); n++) {
+		slot = (const void *)(batch + at);
+		at += paxos_ring_slot_size(be32_to_cpu(slot->length));
+	}
+	return n;
+}
+
 static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
 {
 	struct bed *b = (struct bed *)disk;
@@ -60,8 +75,10 @@ static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
 		KUNIT_ASSERT_NOT_NULL(b->test, b->block[block + i]);
 		memcpy(b->block[block + i], b->j.buf + i * BLOCK, BLOCK);
 	}
-	if (block >= PAXOS_JOURNAL_SUPERS)
+	if (block >= PAXOS_JOURNAL_SUPERS) {
 		b->last = block;
+		b->slots += count_slots(b->j.buf);
+	}
 	return 0;
 }
 
@@ -643,6 +660,123 @@ static void copy_stays_short_while_the_log_moves_on(struct kunit *test)
 	expect_value(b, 24 + CLUSTER_WINDOW, false, 12);
 }
 
+#define KEEP	20
+
+/* Add a chosen value, keep the last KEEP values, and write one batch. */
+static void append_and_trim(struct bed *b)
+{
+	const u64 s = b->core->log.prefix + 1;
+
+	while (b->j.supers)
+		write_once(b, 0);
+	put(b, s, 0, (u8)s, 4 * BLOCK);
+	if (s > KEEP)
+		KUNIT_ASSERT_EQ(b->test, trim(b, s - KEEP, true), 0);
+	write_once(b, 0);
+}
+
+static void append_until_the_tail_moves(struct bed *b)
+{
+	do
+		append_and_trim(b);
+	while (!b->j.supers);
+}
+
+static void expect_kept_values(struct bed *b, u64 prefix)
+{
+	u64 s;
+
+	KUNIT_EXPECT_EQ(b->test, b->core->log.prefix, prefix);
+	for (s = prefix - KEEP + 1; s <= prefix; s++)
+		expect_value(b, s, true, (u8)s);
+}
+
+static void steady_trims_write_each_value_once(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const u64 generation = b->j.ring.generation;
+
+	prepare(b, 2, 1, false);
+	hello(b, 2, 77, 0);
+	while (b->j.ring.head.place < 3 * BLOCKS)
+		append_and_trim(b);
+	KUNIT_EXPECT_EQ(test, b->slots, b->core->log.prefix);
+	/* Each turn of the ring moves the tail two or three times. */
+	KUNIT_EXPECT_LE(test, b->j.ring.generation - generation, 3 * 3 * PAXOS_JOURNAL_SUPERS);
+	restart(b);
+	expect_kept_values(b, b->slots);
+	KUNIT_EXPECT_EQ(test, b->core->config.boot, 2);
+	KUNIT_EXPECT_EQ(test, b->core->seen[1].batch, 77);
+	KUNIT_EXPECT_EQ(test, prepare(b, 1, b->slots + 1, false), PAXOS_REASON_BALLOT);
+}
+
+static void batches_from_before_a_start_are_freed_without_a_copy(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	while (b->j.ring.head.place < b->j.copy_above - 10)
+		append_and_trim(b);
+	restart(b);
+	append_until_the_tail_moves(b);
+	KUNIT_EXPECT_EQ(test, b->slots, b->core->log.prefix);
+	write_all(b);
+	restart(b);
+	expect_kept_values(b, b->slots);
+}
+
+/* The power fails before, in and after the write of each superblock. */
+static void crash_while_the_tail_moves_loses_nothing(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	int point, i;
+
+	for (point = 0; point <= 2 * PAXOS_JOURNAL_SUPERS; point++) {
+		append_until_the_tail_moves(b);
+		for (i = 0; i < point / 2; i++)
+			write_once(b, 0);
+		if (point % 2)
+			b->block[(b->j.ring.generation + 1) % PAXOS_JOURNAL_SUPERS] = NULL;
+		restart(b);
+		expect_kept_values(b, b->slots);
+	}
+}
+
+/* The batch before the last one has a lower trim point, and needs batches that are free. */
+static void damaged_batch_that_moved_the_tail_is_no_torn_write(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	append_until_the_tail_moves(b);
+	write_once(b, 0);
+	b->block[b->last] = NULL;
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+	KUNIT_EXPECT_NOT_NULL(test, strstr(b->r.reader.why, "damaged"));
+}
+
+/* The first batch has the instances 1 and 2, and only instance 1 is trimmed. */
+static void vote_just_above_the_trim_point_is_copied(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	int restarts;
+
+	for (restarts = 0; restarts < 2; restarts++) {
+		const u64 s = b->core->log.prefix + 1, tail = b->j.ring.tail.place;
+
+		put(b, s, 0, 11, 8);
+		put(b, s + 1, 1, 12, 8);
+		KUNIT_ASSERT_EQ(test, trim(b, s, true), 0);
+		while (b->j.ring.head.place - tail < b->j.copy_above - 10)
+			write_once(b, 0);
+		if (restarts)
+			restart(b);
+		while (b->j.ring.tail.place == tail || b->j.supers)
+			write_once(b, 0);
+		restart(b);
+		expect_value(b, s + 1, false, 12);
+		put(b, s + 1, 0, 12, 8);
+	}
+}
+
 /*
  * P33b: a virtual machine was restored from an image. The machine's disk may be newer than the
  * machine's RAM, so the node must not write to the journal.
@@ -981,6 +1115,11 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(copy_that_begins_at_a_start_has_all_slots),
 	KUNIT_CASE(copy_has_its_last_vote),
 	KUNIT_CASE(copy_stays_short_while_the_log_moves_on),
+	KUNIT_CASE(steady_trims_write_each_value_once),
+	KUNIT_CASE(batches_from_before_a_start_are_freed_without_a_copy),
+	KUNIT_CASE(crash_while_the_tail_moves_loses_nothing),
+	KUNIT_CASE(damaged_batch_that_moved_the_tail_is_no_torn_write),
+	KUNIT_CASE(vote_just_above_the_trim_point_is_copied),
 	KUNIT_CASE(restored_machine_writes_nothing),
 	KUNIT_CASE(vote_behind_a_pass_is_in_the_next_one),
 	KUNIT_CASE(half_of_a_pass_saves_half_of_the_prefix),

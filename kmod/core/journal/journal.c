@@ -103,10 +103,64 @@ static bool put_slot(struct paxos_journal *j, const struct paxos_slot *slot, u32
 	return true;
 }
 
+static bool is_crowded(const struct paxos_journal *j)
+{
+	return j->ring.head.place - j->ring.tail.place > j->copy_above;
+}
+
+/* Call this for each batch in turn, while j->top covers just the batches before it. */
+void paxos_journal_add_cut(struct paxos_journal *j, const struct paxos_ring_mark *at)
+{
+	const u64 last = j->cuts ? j->cut[j->cuts - 1].at.place : j->ring.tail.place;
+
+	if (j->cuts < PAXOS_JOURNAL_CUTS && at->place - last > j->copy_above / PAXOS_JOURNAL_CUTS)
+		j->cut[j->cuts++] = (struct paxos_journal_cut){ *at, j->top };
+}
+
+/* Both superblocks get the new tail before the next batch, which may overwrite the old one. */
+static void move_tail(struct paxos_journal *j, struct paxos_ring_mark to)
+{
+	u8 i, kept = 0;
+
+	for (i = 0; i < j->cuts; i++)
+		if (j->cut[i].at.number > to.number)
+			j->cut[kept++] = j->cut[i];
+	j->cuts = kept;
+	j->ring.tail = to;
+	j->supers = PAXOS_JOURNAL_SUPERS;
+}
+
+/*
+ * P33a: free the batches that a start does not need. A start takes only slots above the trim point
+ * from them, because the last batch has all other state. That must be the trim point on the disk:
+ * a crash may lose the one in memory. If the last batch rots, a start cannot fall back to an
+ * earlier trim point either, because the superblocks say that the batch was durable.
+ *
+ * The last batch must be durable before the caller writes the superblocks.
+ */
+void paxos_journal_free(struct paxos_journal *j)
+{
+	u8 n = 0;
+
+	if (j->copy.from.number) {
+		if (j->copy.next)
+			return;
+		move_tail(j, j->copy.from);
+		j->copy.from.number = 0;
+	}
+	if (!is_crowded(j))
+		return;
+	while (n < j->cuts && j->cut[n].top <= j->trim)
+		n++;
+	if (n)
+		move_tail(j, j->cut[n - 1].at);
+}
+
 static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_ring *ring = &j->ring;
 
+	paxos_journal_add_cut(j, &ring->head);
 	j->length = sizeof(struct paxos_journal_batch);
 	if (!j->pass.next) {
 		j->pass.record = core->record;
@@ -114,7 +168,7 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 		j->pass.next = core->saved + 1;
 		j->pass.last = core->log.top;
 	}
-	if (!j->copy.from.number && ring->head.place - ring->tail.place > j->copy_above) {
+	if (!j->copy.from.number && is_crowded(j)) {
 		j->copy.from = ring->head;
 		/*
 		 * Slots above j->top are not in the ring yet. Do not copy them, because their
@@ -234,6 +288,7 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 	};
 
 	memcpy(w.incarnation, core->config.incarnation, PAXOS_ID_BYTES);
+	j->trim = log->trim;
 	j->node = j->length;
 	j->length += sizeof(w);
 	put_members(j, core, &w);
@@ -345,13 +400,10 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 	ev->durable = j->durable;
 	ev->durable.ms = (u32)min_t(u64, now - j->at, U32_MAX);
 	j->at = now;
-	if (j->supers) {
+	if (j->supers)
 		j->supers--;
-	} else if (j->copy.from.number && !j->copy.next) {
-		j->ring.tail = j->copy.from;
-		j->copy.from.number = 0;
-		j->supers = PAXOS_JOURNAL_SUPERS;
-	}
+	else
+		paxos_journal_free(j);
 }
 
 /**

@@ -42,10 +42,24 @@ struct paxos_journal_copy {
 	u64 next;
 };
 
+/* More cuts free the ring in finer steps, but each step costs two writes of a superblock. */
+#define PAXOS_JOURNAL_CUTS	8
+
+/**
+ * struct paxos_journal_cut - a batch that can become the tail of the ring without a copy. P33a
+ * @at: the batch
+ * @top: no slot in the batches before @at has an instance above this one
+ */
+struct paxos_journal_cut {
+	struct paxos_ring_mark at;
+	u64 top;
+};
+
 /**
  * struct paxos_journal - a journal, and its next write
  * @ring: the circular area of the disk that contains the batches
- * @copy_above: a copy of the log begins when more than this many blocks of the ring are in use
+ * @copy_above: when more than this many blocks of the ring are in use, trimmed batches are freed.
+ *	If that is not enough, a copy of the log begins.
  * @buf: memory of PAXOS_BATCH_BYTES for the write; belongs to the caller
  * @length: length of the batch in @buf in bytes, 0 = none was begun
  * @node: offset of &struct paxos_journal_node in that batch
@@ -53,6 +67,9 @@ struct paxos_journal_copy {
  * @pass: progress in writing the slots that have changed
  * @copy: progress in copying the log; a complete copy frees old batches of the ring
  * @top: no slot in the ring has an instance above this one
+ * @trim: trim point in the last batch
+ * @cut: batches after the tail, oldest first
+ * @cuts: number of entries in @cut
  * @sightings: value of &paxos_core.sightings when the last batch was filled
  * @supers: number of superblocks to write before the next batch
  * @fresh: true = the last batch has records or new decisions. Another batch then has to follow,
@@ -70,6 +87,9 @@ struct paxos_journal {
 	struct paxos_journal_pass pass;
 	struct paxos_journal_copy copy;
 	u64 top;
+	u64 trim;
+	struct paxos_journal_cut cut[PAXOS_JOURNAL_CUTS];
+	u8 cuts;
 	u64 sightings;
 	u8 supers;
 	bool fresh;
@@ -78,6 +98,8 @@ struct paxos_journal {
 };
 
 u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core);
+void paxos_journal_add_cut(struct paxos_journal *j, const struct paxos_ring_mark *at);
+void paxos_journal_free(struct paxos_journal *j);
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core);
 int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n);
 void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev);

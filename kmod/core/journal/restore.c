@@ -118,17 +118,17 @@ static int restore_slot(struct paxos_restore *r, struct paxos_core *core,
 	return 0;
 }
 
-static int restore_slots(struct paxos_restore *r, struct paxos_core *core,
-			 const struct paxos_ring *checked)
+static int restore_slots(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
 {
-	struct paxos_ring ring = *checked;
+	struct paxos_ring ring = j->ring;
 	struct paxos_journal_batch head;
 	struct paxos_journal_slot w;
 	const u8 *batch;
 	int err;
 	u32 at;
 
-	for (ring.head = ring.tail; ring.head.number < checked->head.number;) {
+	for (ring.head = ring.tail; ring.head.number < j->ring.head.number;) {
+		paxos_journal_add_cut(j, &ring.head);
 		err = paxos_ring_read(&ring, &r->reader, &batch);
 		if (err <= 0)
 			return err ? err : restore_refuse(r, "the journal changed while it was read");
@@ -140,6 +140,7 @@ static int restore_slots(struct paxos_restore *r, struct paxos_core *core,
 			if (err)
 				return err;
 		}
+		j->top = core->log.top;
 	}
 	return 0;
 }
@@ -276,8 +277,8 @@ static void restore_open(struct paxos_log *log)
 	}
 }
 
-static int restore_log(struct paxos_restore *r, struct paxos_core *core,
-		       const struct paxos_ring *ring, u32 length)
+static int restore_log(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j,
+		       u32 length)
 {
 	const u64 trim = be64_to_cpu(r->node.trim), prefix = be64_to_cpu(r->node.prefix);
 	struct paxos_log *log = &core->log;
@@ -288,6 +289,7 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	if (!read_first(r) || trim > prefix || prefix - trim > U32_MAX / 2 || prefix > U64_MAX / 2)
 		return restore_refuse(r, WHY_INVALID);
 	core->saved = prefix;
+	j->trim = trim;
 	paxos_bootstrap_restore(core, &r->first, &r->descent, r->node.flags & PAXOS_JOURNAL_LIVE,
 				&r->ob);
 	/*
@@ -308,7 +310,7 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core,
 	 */
 	pending = log->limit;
 	log->limit = PAXOS_LOG_NO_LIMIT;
-	err = err ? : restore_slots(r, core, ring);
+	err = err ? : restore_slots(r, core, j);
 	log->limit = pending;
 	paxos_value_put(r->no_op);
 	log->window = r->first.options.window;
@@ -342,7 +344,7 @@ static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct
 	core->highest_promised = be64_to_cpu(w->promised);
 	core->highest_seen = be64_to_cpu(w->highest);
 	restore_members(r, core);
-	err = w->voters ? restore_log(r, core, &j->ring, length) : 0;
+	err = w->voters ? restore_log(r, core, j, length) : 0;
 	core->removed = w->flags & PAXOS_JOURNAL_REMOVED;
 	/*
 	 * The node may have stopped while it was copying its log to the head of the ring. Resume
@@ -418,13 +420,13 @@ int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos
 
 	paxos_outbox_init(&r->ob);
 	err = open_journal(r, core, &j->ring) ? : paxos_ring_check(&j->ring, &r->reader, r->bytes);
+	j->copy_above = j->ring.blocks / 2;
 	if (err > 0)
 		err = restore_node(r, core, j, (u32)err);
 	paxos_outbox_release(&r->ob);
 	if (err)
 		return err;
 	core->durable = core->record;
-	j->top = core->log.top;
-	j->copy_above = j->ring.blocks / 2;
+	paxos_journal_free(j);
 	return write_boot(r, core, j);
 }

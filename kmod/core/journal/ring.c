@@ -24,8 +24,8 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  *
  * The journal needs four times the log-size, for these reasons:
  *
- * - When half of the ring is used, the node copies its whole log to the head of the ring. Once the
- *   copy is complete, the older batches may be overwritten.
+ * - When half of the ring is used and no batch can be freed, the node copies its whole log to the
+ *   head of the ring. Once the copy is complete, the older batches may be overwritten.
  * - So the copy must fit into the free half of the ring. P33a calls this space the reserve.
  * - The copied slots need less than the log-size, because a slot is shorter on the disk than in
  *   memory.
