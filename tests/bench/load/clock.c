@@ -7,7 +7,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "clock.h"
 #include "mark.h"
@@ -36,10 +35,10 @@ static void die(const char *what)
  * clock_idle - idle time of all CPUs since the start, in nanoseconds
  *
  * Reads /proc/timer_list, which gives the time in nanoseconds. /proc/stat gives it only in ticks.
+ * The kernel counts idle time separately while a task waits for a disk.
  */
 uint64_t clock_idle(void)
 {
-	static const char key[] = "  .idle_sleeptime";
 	FILE *file = fopen("/proc/timer_list", "r");
 	unsigned long long idle = 0, one;
 	bool found = false;
@@ -48,8 +47,8 @@ uint64_t clock_idle(void)
 	if (!file)
 		die("no /proc/timer_list to read idle time from");
 	while (fgets(line, sizeof(line), file)) {
-		if (strncmp(line, key, sizeof(key) - 1) ||
-		    sscanf(line + sizeof(key) - 1, " : %llu nsecs", &one) != 1)
+		if (sscanf(line, " .idle_sleeptime : %llu nsecs", &one) != 1 &&
+		    sscanf(line, " .iowait_sleeptime : %llu nsecs", &one) != 1)
 			continue;
 		idle += one;
 		found = true;
