@@ -13,6 +13,7 @@ CC := gcc
 shared := load/clock.o load/report.o
 floor := floor/run.o $(shared)
 app := app/main.o $(shared)
+level := level/main.o load/grant.o $(shared)
 idle := idle/idle.o load/clock.o load/grant.o
 catchup := catchup/main.o load/clock.o load/node.o
 load := $(patsubst %.c,%.o,$(wildcard load/*.c))
@@ -22,32 +23,25 @@ twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o \
 CPPFLAGS := -I$(CORE) -I$(UAPI) -I$(top)/userspace/lib -Iload -D_GNU_SOURCE
 CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror
 
-all: $(O)/bin/floor-run $(O)/bin/load $(O)/bin/twin $(O)/bin/idle $(O)/bin/catchup \
-	$(O)/bin/app $(O)/profile.so
+programs := floor-run load twin idle catchup app level raft-server tcp-sink
+
+all: $(programs:%=$(O)/bin/%) $(O)/profile.so
 
 $(O)/bin/floor-run: $(floor:%=$(O)/obj/%)
-	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^
-
 $(O)/bin/load: $(load:%=$(O)/obj/%) $(LIB)
-	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
-
 $(O)/bin/app: $(app:%=$(O)/obj/%) $(LIB)
-	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
-
 $(O)/bin/idle: $(idle:%=$(O)/obj/%) $(LIB)
-	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
-
 $(O)/bin/catchup: $(catchup:%=$(O)/obj/%) $(LIB)
-	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lmnl -lsodium
-
+$(O)/bin/level: $(level:%=$(O)/obj/%) $(LIB)
 $(O)/bin/twin: $(twin:%=$(O)/obj/%)
+$(O)/bin/twin: LDLIBS := -lsodium -lb2
+$(O)/bin/raft-server: $(O)/obj/raft/server.o
+$(O)/bin/raft-server: LDLIBS := -lraft -luv
+$(O)/bin/tcp-sink: $(O)/obj/tcp/sink.o
+
+$(programs:%=$(O)/bin/%):
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ -lsodium -lb2
+	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS) $(if $(filter $(LIB),$^),-lmnl -lsodium)
 
 $(O)/profile.so: profile/profile.c profile/qemu.h load/mark.h Makefile
 	$(CC) $(CPPFLAGS) $(CFLAGS) -fPIC -shared -fvisibility=hidden -o $@ $<

@@ -9,10 +9,12 @@ mac() {
 	printf '02:00:00:00:%02x:%02x' "$1" "$2"
 }
 
-# network N: the links have an MTU of $mtu
+# network N MTU: replace the network, and set $mtu
 network() {
 	local n=$1 i k
 
+	network_end
+	mtu=$2
 	for ((i = 1; i <= n; i++)); do
 		echo "netns add n$i"
 		for ((k = 1; k < i; k++)); do
@@ -27,7 +29,7 @@ network() {
 			echo "link set lo up"
 			for ((k = 1; k <= n; k++)); do
 				[ $i -ne $k ] || continue
-				echo "link set to$k mtu ${mtu:?} up"
+				echo "link set to$k mtu $mtu up"
 				echo "route add 10.0.0.$k/32 dev to$k src 10.0.0.$i"
 				echo "neigh add 10.0.0.$k dev to$k lladdr $(mac "$k" "$i")" \
 					"nud permanent"

@@ -8,55 +8,13 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
-
-#include <paxosnl.h>
 
 #include "clock.h"
 #include "grant.h"
 
 #define MS	1000000ULL
 #define RENEW	(1000 * MS)
-
-static struct paxosnl *nl;
-static uint64_t *ballot;
-
-static void name(char *text, size_t size, unsigned int group)
-{
-	snprintf(text, size, "g%u", group + 1);
-}
-
-static void renew(unsigned int groups)
-{
-	char group[16];
-	unsigned int i;
-
-	for (i = 0; i < groups; i++) {
-		name(group, sizeof(group), i);
-		grant_renew(nl, group, ballot[i]);
-	}
-	grant_watch(nl);
-}
-
-static void lead(unsigned int groups)
-{
-	char group[16];
-	unsigned int i;
-
-	ballot = calloc(groups, sizeof(*ballot));
-	if (!ballot || paxosnl_open(&nl)) {
-		fprintf(stderr, "idle: no netlink socket\n");
-		exit(1);
-	}
-	for (i = 0; i < groups; i++) {
-		/* This loop is slow, so renew the earlier grants before they expire. */
-		if (i % 100 == 99)
-			renew(i);
-		name(group, sizeof(group), i);
-		ballot[i] = grant_take(nl, group);
-	}
-}
 
 /*
  * Wait for @seconds. If this node leads, renew the grants once a second meanwhile. Each sleep ends
@@ -72,7 +30,7 @@ static void wait(unsigned int groups, unsigned int seconds, bool leads)
 		if (until > now)
 			usleep((useconds_t)((until - now) / 1000 + 1));
 		if (leads)
-			renew(groups);
+			grants_renew(groups);
 		next += RENEW;
 		now = clock_now();
 	}
@@ -94,7 +52,7 @@ int main(int argc, char **argv)
 	seconds = (unsigned int)atoi(argv[3]);
 	clock_check();
 	if (leads)
-		lead(groups);
+		grants_take(groups);
 	/* Wait until the groups have quiesced. */
 	wait(groups, 3, leads);
 	span_begin(&span);

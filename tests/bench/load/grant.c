@@ -25,6 +25,9 @@ struct promises {
 	bool quorum;
 };
 
+static struct paxosnl *holder;
+static uint64_t *ballots;
+
 static void complain(struct paxosnl *nl, const char *what)
 {
 	fprintf(stderr, "bench: %s: %s\n", what, paxosnl_error(nl));
@@ -72,13 +75,38 @@ void grant_renew(struct paxosnl *nl, const char *group, uint64_t ballot)
 		complain(nl, "cannot renew");
 }
 
-/**
- * grant_watch - exit if a grant has ended
- */
-void grant_watch(struct paxosnl *nl)
+/* Renew the grants of grants_take() for the first @groups groups. Exit if a grant has ended. */
+void grants_renew(unsigned int groups)
 {
 	struct promises promises = { };
+	char group[16];
+	unsigned int i;
 
-	if (paxosnl_event_read(nl, 0, handle_event, &promises))
-		complain(nl, "cannot listen");
+	for (i = 0; i < groups; i++) {
+		snprintf(group, sizeof(group), "g%u", i + 1);
+		grant_renew(holder, group, ballots[i]);
+	}
+	if (paxosnl_event_read(holder, 0, handle_event, &promises))
+		complain(holder, "cannot listen");
+}
+
+/* Lead the groups g1, g2 and so on. Returns the socket that holds the grants. */
+struct paxosnl *grants_take(unsigned int groups)
+{
+	char group[16];
+	unsigned int i;
+
+	ballots = calloc(groups, sizeof(*ballots));
+	if (!ballots || paxosnl_open(&holder)) {
+		fprintf(stderr, "bench: no netlink socket\n");
+		exit(1);
+	}
+	for (i = 0; i < groups; i++) {
+		/* This loop is slow, so renew the earlier grants before they expire. */
+		if (i % 100 == 99)
+			grants_renew(i);
+		snprintf(group, sizeof(group), "g%u", i + 1);
+		ballots[i] = grant_take(holder, group);
+	}
+	return holder;
 }

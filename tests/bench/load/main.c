@@ -5,7 +5,8 @@
  * 2 * OUTSTANDING + min(COUNT, 200) values.
  *
  * WHERE tells the program how to reach the leader. Depending on SYSTEM, WHERE is an IPv4 address
- * for "etcd", the path of a socket for "twin", and the name of a group for "paxos-volatile".
+ * for "etcd", the path of a socket for "twin" and "raft", the name of a group for "paxos-volatile",
+ * and the number of nodes for "tcp".
  *
  * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
  * node after the warm-up, and starts the measurement when the node begins to receive instances.
@@ -50,6 +51,8 @@ struct load {
 static const struct target *targets[] = {
 	&target_etcd,
 	&target_paxos,
+	&target_raft,
+	&target_tcp,
 	&target_twin,
 };
 

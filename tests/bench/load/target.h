@@ -29,6 +29,8 @@ struct target {
 
 extern const struct target target_etcd;
 extern const struct target target_paxos;
+extern const struct target target_raft;
+extern const struct target target_tcp;
 extern const struct target target_twin;
 
 void die(const char *what);

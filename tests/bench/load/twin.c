@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The target "twin" (see target.h). This system runs the protocol in userspace (see
- * ../twin/twin.h). The code here submits values to the leader's process over a Unix socket.
+ * The targets "twin" and "raft" (see target.h). These systems run in userspace (see ../twin/twin.h
+ * and ../raft/server.c). The code here submits values to the leader's process over a Unix socket.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -16,7 +16,7 @@
 static int fd = -1;
 static struct client_chosen chosen;	/* values that twin_reap() has not returned yet */
 
-/* The leader creates the socket only after getting its grant, so retry until the socket exists. */
+/* The leader creates the socket only when it leads, so retry until the socket exists. */
 static void twin_open(const char *path)
 {
 	struct sockaddr_un addr = { .sun_family = AF_UNIX };
@@ -61,6 +61,14 @@ static unsigned int twin_reap(uint64_t done[TARGET_MANY])
 		done[n++] = chosen.first++ - 1;
 	return n;
 }
+
+const struct target target_raft = {
+	.system = "raft",
+	.bytes_max = 1024,
+	.open = twin_open,
+	.submit = twin_submit,
+	.reap = twin_reap,
+};
 
 const struct target target_twin = {
 	.system = "twin",

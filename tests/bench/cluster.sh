@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Processes, groups and disks at the nodes.
+
+pids=()
+
+# end_all: kill the background processes of a system
+end_all() {
+	[ ${#pids[@]} -eq 0 ] || kill -KILL "${pids[@]}"
+	wait
+	pids=()
+} 2>/dev/null
+
+# at NODE COMMAND...: run a command at a node, in the background
+at() {
+	ip netns exec "n$1" "${@:2}" >>/tmp/background 2>&1 &
+	pids+=($!)
+}
+
+# groups NODES COUNT [OPTION...]: create and initialize the groups g1, g2 and so on. The variables
+# $auth and $store contain further options for "group add".
+auth='auth none'
+store=volatile
+groups() {
+	local n=$1 count=$2 i k g
+
+	shift 2
+	for ((i = 1; i <= n; i++)); do
+		for ((g = 1; g <= count; g++)); do
+			echo "group add g$g id $g node $i local 10.0.0.$i ${store/NODE/$i} $auth $*"
+			for ((k = 1; k <= n; k++)); do
+				[ $i -eq $k ] || echo "member add g$g node $k addr 10.0.0.$k"
+			done
+		done >/tmp/batch
+		paxosctl -n "n$i" -b /tmp/batch >&2 || return
+	done
+	for ((g = 1; g <= count; g++)); do
+		echo "group init g$g timeout 30000"
+	done >/tmp/batch
+	paxosctl -n n1 -b /tmp/batch >&2
+}
+
+# groups_end NODES COUNT
+groups_end() {
+	local i g
+
+	for ((g = 1; g <= $2; g++)); do
+		echo "group del g$g force"
+	done >/tmp/batch
+	for ((i = 1; i <= $1; i++)); do
+		paxosctl -n "n$i" -b /tmp/batch >&2
+	done
+}
+
+# counters NODES: print the nonzero counters of each node, because a counter may explain a stall
+counters() {
+	local i
+
+	for ((i = 1; i <= $1; i++)); do
+		paxosctl -j -n "n$i" stats show g1
+	done | jq -sc 'map(.[0].counters | with_entries(select(.value > 0)))'
+}
+
+# Disks for etcd-disk and paxos-journal. Each node has ext4 on a disk in memory at /tmp/disk.NODE. A
+# timer ends each request after $disk_ms ms. dm-delay would not do: its threads spin on the one CPU.
+# If $disk_ms is 0, a request ends at once, without a timer.
+
+disk_ms=4
+
+disks_begin() {
+	local i
+
+	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=$((disk_ms ? 2 : 0)) \
+		completion_nsec=$((disk_ms * 1000000)) && modprobe -a crc32c_generic ext4 || return
+	for ((i = 1; i <= $1; i++)); do
+		mkfs.ext4 -q -b 4096 -N 64 "/dev/nullb$i" &&
+			mount -m -o noinit_itable "/dev/nullb$i" "/tmp/disk.$i" || return
+	done
+}
+
+disks_end() {
+	umount /tmp/disk.* && rmdir /tmp/disk.* && rmmod null_blk
+}
+
+# journalled NODES MIB: make the group g1 with new journals, and with a log of MIB MiB
+journalled() {
+	local store='journal /tmp/disk.NODE/journal' i
+
+	for ((i = 1; i <= $1; i++)); do
+		paxosctl journal create "/tmp/disk.$i/journal" size $((4 * $2 + 4))M force || return
+	done
+	groups "$1" 1 log-size $(($2 << 20)) window-bytes 1048576
+}
