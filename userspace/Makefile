@@ -128,6 +128,8 @@ replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
 wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
 comma := ,
 $(build)/path_test: override LDFLAGS += -Wl,--wrap=nl_talk
+$(build)/progress_test: override LDFLAGS += \
+	$(addprefix -Wl$(comma)--wrap=,now_ms paxosnl_group_get paxosnl_member_dump)
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv)
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
 	paxosnl_event_read leader_of tcp_listen waitpid poll)

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "util/paxosctl.h"
+#include "util/progress.h"
 
 #define TIMING_MAX	(3600 * 1000)	/* milliseconds */
 #define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */
@@ -160,8 +161,12 @@ int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl
 	const struct timespec pause = { 0, 10000000 };
 	int error;
 
-	while (!(error = paxosnl_group_get(ctl->nl, name, group)) && group->state == state)
+	while (!(error = paxosnl_group_get(ctl->nl, name, group)) && group->state == state) {
+		progress_show(state == PAXOS_STATE_READING ? "reading the journal" :
+			      "starting the group", 0, 0, NULL);
 		nanosleep(&pause, NULL);
+	}
+	progress_end();
 	if (error)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (group->state != PAXOS_STATE_FAILED)

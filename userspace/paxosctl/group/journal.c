@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "util/paxosctl.h"
+#include "util/progress.h"
 #include "journal/ring.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
@@ -254,8 +255,10 @@ static int journal_format(struct journal *j, uint64_t blocks)
 	if (!j->device && fallocate(j->fd, 0, 0, (off_t)(blocks * BLOCK)) && errno != EOPNOTSUPP)
 		return -errno;
 	memset(buffer, 0, sizeof(buffer));
-	for (block = 0; block < blocks && !error; block += PAXOS_JOURNAL_BATCH)
+	for (block = 0; block < blocks && !error; block += PAXOS_JOURNAL_BATCH) {
+		progress_show("making the journal", block * BLOCK, blocks * BLOCK, PROGRESS_BYTES);
 		error = journal_write(j, block, min(blocks - block, PAXOS_JOURNAL_BATCH));
+	}
 	if (!error && fsync(j->fd))
 		return -errno;
 	paxos_ring_make(&j->ring, id, blocks);
@@ -288,6 +291,7 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 		return EXIT_REFUSED;
 	}
 	error = journal_format(j, size / BLOCK);
+	progress_end();
 	if (!error)
 		return EXIT_DONE;
 	/* Do not leave the file system full. */

@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "util/paxosctl.h"
+#include "util/progress.h"
 
 #define RETRY	100	/* milliseconds until a refused change is tried again */
 
@@ -197,9 +198,12 @@ static int change_run(struct change *c)
 			return fail_kernel(c->events, "cannot change %s of \"%s\"",
 					   change_name(c, name), c->group);
 		if (error) {
+			if (c->role == PAXOS_ROLE_VOTER)
+				progress_catch_up(c->ctl, c->group, c->node);
 			paxosnl_event_read(c->events, RETRY, change_decided, c);
 			continue;
 		}
+		progress_end();
 		c->submitted = true;
 		while (c->submitted && now_ms() < c->end)
 			paxosnl_event_read(c->events, RETRY, change_decided, c);
@@ -225,6 +229,7 @@ static int change_open_and_run(struct change *c)
 	if (rc)
 		return fail_open(rc);
 	rc = change_run(c);
+	progress_end();
 	paxosnl_close(c->events);
 	return rc;
 }

@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "transfer.h"
+#include "util/progress.h"
 
 /* All times are in ms. */
 #define LOOK_BUSY	5	/* between two checks of a growing log that has a trim policy */
@@ -620,6 +621,7 @@ static int helper_loop(struct helper *h, pid_t listener)
 		}
 		if (g->has_identity)
 			helper_renew(h);
+		progress_catch_up(h->ctl, h->st.name, g->node);
 		busy = g->trim_policy != PAXOS_TRIM_MANUAL && now_ms() - h->rose_at < ROUND;
 		poll(NULL, 0, busy ? LOOK_BUSY : LOOK_IDLE);
 	}

@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "transfer.h"
+#include "util/progress.h"
 
 #define TRANSFER_TAG	16		/* bytes */
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
@@ -331,6 +332,7 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 	int rc = 0;
 
 	for (i = 0; i < s->blocks && !rc; i += count ? : 1) {
+		progress_show("fetching a snapshot", i * SNAPSHOT_BLOCK, s->body, PROGRESS_BYTES);
 		trip = transfer_round_trip(t);
 		count = 0;
 		while (count < MIN(1 + trip / 1000, REQUEST_MAX) && i + count < s->blocks &&
@@ -359,6 +361,7 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 		return -errno;
 	store_find(st, &old);
 	rc = transfer_fill(t, s, &old);
+	progress_end();
 	snapshot_close(&old);
 	if (rc)
 		return rc;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "paxosctl.h"
+#include "progress.h"
 
 /**
  * fail - report a wrong command line, or a problem of this host
@@ -18,6 +19,7 @@ int fail(const char *format, ...)
 {
 	va_list args;
 
+	progress_end();
 	fputs("paxosctl: ", stderr);
 	va_start(args, format);
 	vfprintf(stderr, format, args);
@@ -37,6 +39,7 @@ void note(const struct ctl *ctl, const char *format, ...)
 
 	if (ctl->print.json)
 		return;
+	progress_end();
 	fputs("paxosctl: ", stderr);
 	va_start(args, format);
 	vfprintf(stderr, format, args);
@@ -68,6 +71,7 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 {
 	va_list args;
 
+	progress_end();
 	fputs("paxosctl: ", stderr);
 	va_start(args, format);
 	vfprintf(stderr, format, args);
@@ -142,8 +146,10 @@ const char *ctl_unwritten(struct ctl *ctl)
  */
 int ctl_flush(struct ctl *ctl, int rc)
 {
-	const char *why = ctl_unwritten(ctl);
+	const char *why;
 
+	progress_end();
+	why = ctl_unwritten(ctl);
 	if (!why)
 		return rc;
 	fail("cannot write the result: %s", why);

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "paxosctl.h"
+#include "progress.h"
 
 void print_init(struct print *p, FILE *file, bool json, bool pretty)
 {
@@ -57,6 +58,7 @@ static void print_label(struct print *p, const char *label)
 /* Begins a list of items. In JSON, the list is one array. */
 void print_list_begin(struct print *p)
 {
+	progress_end();
 	p->list = true;
 	p->items = 0;
 	if (p->json)
@@ -76,6 +78,7 @@ void print_list_end(struct print *p)
 /* Begins an item of a list. If no list is open, the item is a document of its own. */
 void print_begin(struct print *p)
 {
+	progress_end();
 	p->fresh = true;
 	if (!p->json)
 		return;
