@@ -9,6 +9,7 @@
  */
 
 #include <linux/anon_inodes.h>
+#include <linux/file.h>
 #include <linux/fs.h>
 #include <linux/ktime.h>
 #include <linux/module.h>
@@ -43,6 +44,9 @@
  * consecutive sequences.
  */
 #define RUNS_AT_ONCE	16
+
+#define WHY_READS_ONLY		"the channel was opened for reading only"
+#define WHY_SUBMITS_ONLY	"the channel was opened without the right to read"
 
 static struct paxos_group *get_group(struct paxos_channel *ch)
 {
@@ -162,7 +166,8 @@ static int channel_submit(struct paxos_channel *ch, const struct paxos_channel_e
 		if (!err)
 			*taken += n;
 		end_submit(ch, group, err ? n : 0);
-		cond_resched();
+		if (*taken < e->n_values)
+			cond_resched();
 	}
 	return err;
 }
@@ -237,13 +242,16 @@ static int read_runs(struct paxos_channel *ch, const struct paxos_channel_enter 
 		n = room ? take_runs(ch, room, memory, run) : 0;
 		if (!n)
 			return 0;
-		if (copy_to_user(runs + *n_runs, run, n * sizeof(*run))) {
+		/* Hardened usercopy checks a constant size at compile time. */
+		if (n == 1 ? copy_to_user(runs + *n_runs, run, sizeof(*run)) :
+			     copy_to_user(runs + *n_runs, run, n * sizeof(*run))) {
 			relink_runs(ch, n, memory);
 			return channel_refuse(extack, -EFAULT, "runs: bad address");
 		}
 		paxos_slab_free_bulk(memory, n);
 		*n_runs += n;
-		cond_resched();
+		if (n == room)
+			cond_resched();
 	} while (n == room);
 	return 0;
 }
@@ -265,7 +273,7 @@ static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_en
 	int err, woken = 0;
 
 	if (!(ch->rights & PAXOS_CHANNEL_MAY_SUBMIT))
-		return channel_refuse(extack, -EPERM, "the channel was opened for reading only");
+		return channel_refuse(extack, -EPERM, WHY_READS_ONLY);
 	err = check_enter(e, extack);
 	if (!err && e->n_values)
 		err = channel_submit(ch, e, taken, extack);
@@ -320,8 +328,10 @@ static_assert(sizeof(struct paxos_channel_run) == 32);
 
 static_assert(sizeof(struct paxos_channel_status) == 112);
 static_assert(sizeof(struct paxos_channel_entry) == 56);
-static_assert(sizeof(struct paxos_channel_read) == 64);
+static_assert(sizeof(struct paxos_channel_read) == 72);
 static_assert(sizeof(struct paxos_channel_barrier) == 24);
+static_assert(sizeof(struct paxos_channel_info) == 56);
+static_assert(sizeof(struct paxos_channel_open) == 24);
 
 static int get_call(union paxos_follow_call *call, size_t size, const void __user *user,
 		    const char **why)
@@ -338,7 +348,7 @@ static int get_call(union paxos_follow_call *call, size_t size, const void __use
 	return err;
 }
 
-static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t size,
+static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t size, u32 needs,
 			 int (*run)(struct paxos_channel *ch, struct paxos_group *group,
 				    union paxos_follow_call *call, const char **why))
 {
@@ -353,8 +363,8 @@ static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t siz
 	if (err)
 		goto refuse;
 	err = -EPERM;
-	why = "the channel was opened without the right to read";
-	if (!(ch->rights & PAXOS_CHANNEL_MAY_READ))
+	why = WHY_SUBMITS_ONLY;
+	if (needs & ~ch->rights)
 		goto refuse;
 	err = -ENODEV;
 	why = "the group was deleted";
@@ -372,6 +382,61 @@ refuse:
 	return err;
 }
 
+static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t *family,
+				 const char **why);
+
+/* Installs the descriptor only after the process has its number, because that cannot be undone. */
+static int open_further(struct paxos_channel *ch, u32 rights, s32 __user *to, const char **why)
+{
+	struct paxos_group *group = get_group(ch);
+	struct file *file;
+	int fd, err;
+
+	*why = "the group was deleted";
+	if (!group)
+		return -ENODEV;
+	file = channel_open(group, rights, ch->family, why);
+	paxos_group_put(group);
+	if (IS_ERR(file))
+		return PTR_ERR(file);
+	fd = get_unused_fd_flags(O_CLOEXEC);
+	err = fd < 0 ? fd : put_user(fd, to);
+	if (!err) {
+		fd_install(fd, file);
+		return 0;
+	}
+	*why = fd < 0 ? "no free file descriptor: close some files" : "bad address";
+	if (fd >= 0)
+		put_unused_fd(fd);
+	fput(file);
+	return err;
+}
+
+static int check_rights(const struct paxos_channel *ch, u32 rights, const char **why)
+{
+	*why = "invalid rights: expected submit, read or both";
+	if (!rights || rights & ~(PAXOS_CHANNEL_MAY_SUBMIT | PAXOS_CHANNEL_MAY_READ))
+		return -EINVAL;
+	*why = ch->rights & PAXOS_CHANNEL_MAY_READ ? WHY_READS_ONLY : WHY_SUBMITS_ONLY;
+	return rights & ~ch->rights ? -EPERM : 0;
+}
+
+static long ioctl_open(struct paxos_channel *ch, struct paxos_channel_open __user *user)
+{
+	union paxos_follow_call call;
+	const char *why;
+	int err;
+
+	if (copy_from_user(&call.head, user, sizeof(call.head)))
+		return -EFAULT;
+	err = get_call(&call, sizeof(*user), user, &why) ? :
+	      check_rights(ch, call.open.rights, &why) ? :
+	      open_further(ch, call.open.rights, &user->fd, &why);
+	if (err)
+		copy_text(call.head.text, call.head.text_length, why);
+	return err;
+}
+
 static long channel_ioctl(struct file *file, unsigned int command, unsigned long arg)
 {
 	struct paxos_channel *ch = file->private_data;
@@ -382,12 +447,18 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 		return ioctl_enter(ch, user);
 	case PAXOS_CHANNEL_STATUS:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_status),
-				    paxos_follow_status);
+				    PAXOS_CHANNEL_MAY_READ, paxos_follow_status);
 	case PAXOS_CHANNEL_READ:
-		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read), paxos_follow_read);
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read),
+				    PAXOS_CHANNEL_MAY_READ, paxos_follow_read);
 	case PAXOS_CHANNEL_BARRIER:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_barrier),
-				    paxos_follow_barrier);
+				    PAXOS_CHANNEL_MAY_READ, paxos_follow_barrier);
+	case PAXOS_CHANNEL_INFO:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_info), 0,
+				    paxos_follow_info);
+	case PAXOS_CHANNEL_OPEN:
+		return ioctl_open(ch, user);
 	default:
 		return -ENOTTY;
 	}
@@ -431,6 +502,18 @@ static void leave_group(struct paxos_channel *ch)
 	paxos_group_put(group);
 }
 
+static void family_put(atomic_t *family)
+{
+	if (atomic_dec_and_test(family))
+		kfree(family);
+}
+
+static void channel_free(struct paxos_channel *ch)
+{
+	family_put(ch->family);
+	kfree_rcu(ch, rcu);
+}
+
 static int channel_release(struct inode *inode, struct file *file)
 {
 	struct paxos_channel *ch = file->private_data;
@@ -451,7 +534,7 @@ static int channel_release(struct inode *inode, struct file *file)
 		paxos_slab_free_bulk(&memory, 1);
 		cond_resched();
 	}
-	kfree_rcu(ch, rcu);
+	channel_free(ch);
 	return 0;
 }
 
@@ -474,7 +557,7 @@ static bool is_dead(struct paxos_group *group)
 	return dead;
 }
 
-static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights)
+static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights, atomic_t *family)
 {
 	struct paxos_channel *ch = kzalloc(sizeof(*ch), GFP_KERNEL_ACCOUNT);
 
@@ -482,6 +565,9 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights
 		return NULL;
 	spin_lock_init(&ch->lock);
 	init_waitqueue_head(&ch->wait);
+	mutex_init(&ch->barrier_mutex);
+	mutex_init(&ch->read_mutex);
+	ch->family = family;
 	ch->group = group;
 	ch->rights = rights;
 	/*
@@ -493,6 +579,40 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights
 		return ch;
 	kfree(ch);
 	return NULL;
+}
+
+/* The caller has a place in @family, so that the counter stays allocated. */
+static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t *family,
+				 const char **why)
+{
+	struct paxos_channel *ch;
+	struct file *file;
+
+	*why = "too many channels were opened from one channel: close some";
+	if (!atomic_add_unless(family, 1, PAXOS_CHANNEL_FAMILY_MAX))
+		return ERR_PTR(-EMFILE);
+	*why = "no memory or no free file for a channel";
+	ch = channel_alloc(group, rights, family);
+	if (!ch) {
+		family_put(family);
+		return ERR_PTR(-ENOMEM);
+	}
+	file = anon_inode_getfile("[paxos]", &operations, ch, O_RDWR);
+	/*
+	 * The channel is already in group->channels. So if the group is deleted after this check,
+	 * the deletion finds the channel and detaches it.
+	 */
+	if (!IS_ERR(file) && !is_dead(group))
+		return file;
+	xa_erase(&group->channels, ch->number);
+	paxos_complete_detach(ch);
+	if (IS_ERR(file)) {
+		channel_free(ch);
+		return file;
+	}
+	fput(file);
+	*why = "the group is being deleted";
+	return ERR_PTR(-ENODEV);
 }
 
 /**
@@ -509,25 +629,16 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights
 struct file *paxos_channel_open(struct paxos_group *group, u32 rights,
 				struct netlink_ext_ack *extack)
 {
-	struct paxos_channel *ch = channel_alloc(group, rights);
+	atomic_t *family = kmalloc(sizeof(*family), GFP_KERNEL_ACCOUNT);
 	struct file *file;
+	const char *why;
 
-	if (!ch)
+	if (!family)
 		return ERR_PTR(-ENOMEM);
-	file = anon_inode_getfile("[paxos]", &operations, ch, O_RDWR);
-	/*
-	 * The channel is already in group->channels. So if the group is deleted after this check,
-	 * the deletion finds the channel and detaches it.
-	 */
-	if (!IS_ERR(file) && !is_dead(group))
-		return file;
-	xa_erase(&group->channels, ch->number);
-	paxos_complete_detach(ch);
-	if (IS_ERR(file)) {
-		kfree_rcu(ch, rcu);
-		return file;
-	}
-	fput(file);
-	paxos_extack_text(extack, "the group is being deleted");
-	return ERR_PTR(-ENODEV);
+	atomic_set(family, 1);
+	file = channel_open(group, rights, family, &why);
+	family_put(family);
+	if (IS_ERR(file))
+		paxos_extack_text(extack, why);
+	return file;
 }

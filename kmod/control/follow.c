@@ -12,12 +12,24 @@
 #include "run.h"
 
 /* A read looks up this many entries each time that it holds the group's lock. */
-#define ENTRIES_AT_ONCE	24
+#define ENTRIES_AT_ONCE	32
+
+/* Up to this length, the checks of copy_to_user() cost more than a plain loop. */
+#define SHORT_MAX	256
 
 static int follow_refuse(const char **why, int error, const char *text)
 {
 	*why = text;
 	return error;
+}
+
+int paxos_follow_info(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why)
+{
+	call->info.rights = ch->rights;
+	call->info.group_id = group->id;
+	strscpy_pad(call->info.group_name, group->name, sizeof(call->info.group_name));
+	return 0;
 }
 
 static void fill_status(const struct paxos_group *group, struct paxos_channel_status *s)
@@ -70,17 +82,25 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 /**
  * struct batch - entries that a read has looked up
  * @first: instance of the first entry
+ * @number: that instance as programs see it; the other entries have the next numbers
+ * @previous: the number before it
  * @trim: the trim point at that time
+ * @trim_hash: its running hash
  * @prefix: the decided prefix at that time
  * @n: number of entries
+ * @size: bytes that they take in the read
  * @value: their values, each with a reference
  * @hash: their running hashes
  */
 struct batch {
 	u64 first;
+	u64 number;
+	u64 previous;
 	u64 trim;
+	u64 trim_hash;
 	u64 prefix;
 	u32 n;
+	u32 size;
 	struct paxos_value *value[ENTRIES_AT_ONCE];
 	u64 hash[ENTRIES_AT_ONCE];
 };
@@ -90,96 +110,136 @@ static u32 entry_size(const struct paxos_value *value)
 	return sizeof(struct paxos_channel_entry) + ALIGN(value->length, 8);
 }
 
-/* Look up the next entries that fit into the read. Returns false if the group is dead. */
+/*
+ * Look up the next entries that fit into the read. Returns false if the group is dead.
+ *
+ * A trim cannot free these values until they are copied, and the process can stall the copy with a
+ * page fault. So a batch is small, and a channel has only one.
+ */
 static bool find_batch(struct paxos_group *group, const struct paxos_channel_read *r,
 		       struct batch *b)
 {
-	const u32 most = min_t(u32, r->max_entries - r->n_entries, ENTRIES_AT_ONCE);
-	struct paxos_log *log = &group->core.log;
-	u32 room = r->length - r->used;
+	const u32 room = min_t(u32, r->length - r->used, PAXOS_CHANNEL_PINNED_MAX);
+	u32 most = min_t(u32, r->max_entries - r->n_entries, ENTRIES_AT_ONCE), n, size = 0;
+	const struct paxos_log *log = &group->core.log;
+	u64 first;
 	bool dead;
 
 	spin_lock_bh(&group->lock);
 	dead = group->dead;
-	b->first = r->n_entries ? b->first + b->n : paxos_group_instance(group, r->from, true);
+	first = r->n_entries ? b->first + b->n : paxos_group_instance(group, r->from, true);
+	b->number = paxos_group_number(group, first);
+	b->previous = paxos_group_number(group, first - 1);
 	b->trim = log->trim;
+	b->trim_hash = log->trim_hash;
 	b->prefix = log->prefix;
-	b->n = 0;
-	while (!dead && b->n < most && b->first > log->trim && b->first + b->n <= log->prefix) {
-		const struct paxos_slot *slot = paxos_log_find(log, b->first + b->n);
+	most = dead || first <= log->trim || first > log->prefix ? 0 :
+	       min_t(u64, most, log->prefix - first + 1);
+	/* End the batch before the jump of a recovery. */
+	while (most > 1 && paxos_group_number(group, first + most - 1) != b->number + most - 1)
+		most /= 2;
+	for (n = 0; n < most; n++) {
+		const struct paxos_slot *slot = paxos_log_find(log, first + n);
+		struct paxos_value *value = slot ? slot->chosen : NULL;
 
-		if (!slot || !slot->chosen || entry_size(slot->chosen) > room)
+		if (!value || size + entry_size(value) > room)
 			break;
-		room -= entry_size(slot->chosen);
-		b->hash[b->n] = slot->hash;
-		b->value[b->n++] = paxos_value_get(slot->chosen);
+		size += entry_size(value);
+		b->hash[n] = slot->hash;
+		b->value[n] = paxos_value_get(value);
 	}
 	spin_unlock_bh(&group->lock);
+	b->first = first;
+	b->n = n;
+	b->size = size;
 	return !dead;
 }
 
-static int copy_entry(const struct paxos_group *group, const struct batch *b, u32 i,
-		      u8 __user *to)
+/* Copy the batch, except for the bytes of long values. Returns false after a bad address. */
+static bool copy_short(const struct batch *b, u8 __user *to)
 {
-	struct paxos_value *value = b->value[i];
-	const struct paxos_channel_entry entry = {
-		.size = sizeof(entry),
-		.instance = paxos_group_number(group, b->first + i),
-		.previous = paxos_group_number(group, b->first + i - 1),
-		.client = value->id.client,
-		.sequence = value->id.sequence,
-		.digest = value->id.digest,
-		.hash = b->hash[i],
-		.length = value->length,
-		.kind = value->kind,
-	};
-	u32 at, n;
+	u64 previous = b->previous;
+	u32 i;
 
-	if (copy_to_user(to, &entry, sizeof(entry)))
-		return -EFAULT;
-	for (at = 0; at < entry.length; at += n) {
-		n = min_t(u32, entry.length - at, PAXOS_CHUNK_PAGE_SIZE);
-		if (copy_to_user(to + sizeof(entry) + at,
-				 paxos_value_fragment(value, at / PAXOS_WIRE_FRAGMENT_SIZE), n))
-			return -EFAULT;
+	if (!user_write_access_begin(to, b->size))
+		return false;
+	for (i = 0; i < b->n; i++) {
+		struct paxos_channel_entry __user *e = (void __user *)to;
+		const struct paxos_value *value = b->value[i];
+		const u32 length = value->length;
+
+		unsafe_put_user(sizeof(*e), &e->size, fault);
+		unsafe_put_user(value->kind, &e->kind, fault);
+		unsafe_put_user(length, &e->length, fault);
+		unsafe_put_user(b->number + i, &e->instance, fault);
+		unsafe_put_user(previous, &e->previous, fault);
+		unsafe_put_user(value->id.client, &e->client, fault);
+		unsafe_put_user(value->id.sequence, &e->sequence, fault);
+		unsafe_put_user(value->id.digest, &e->digest, fault);
+		unsafe_put_user(b->hash[i], &e->hash, fault);
+		if (length <= SHORT_MAX)
+			unsafe_copy_to_user(to + sizeof(*e), value->bytes, length, fault);
+		previous = b->number + i;
+		to += sizeof(*e) + ALIGN(length, 8);
 	}
-	return 0;
+	user_write_access_end();
+	return true;
+fault:
+	user_write_access_end();
+	return false;
 }
 
-static int copy_batch(const struct paxos_group *group, struct paxos_channel_read *r,
-		      const struct batch *b)
+static_assert(SHORT_MAX <= PAXOS_INLINE_MAX, "a short value has no pages");
+
+static bool copy_long(struct paxos_value *value, u8 __user *to)
 {
-	u8 __user *entries = u64_to_user_ptr(r->entries);
-	int err = 0;
+	u32 at, n;
+
+	for (at = 0; at < value->length; at += n) {
+		n = min_t(u32, value->length - at, PAXOS_CHUNK_PAGE_SIZE);
+		if (copy_to_user(to + at,
+				 paxos_value_fragment(value, at / PAXOS_WIRE_FRAGMENT_SIZE), n))
+			return false;
+	}
+	return true;
+}
+
+/* Also releases the values. Returns false after a bad address. */
+static bool copy_batch(struct paxos_channel_read *r, const struct batch *b)
+{
+	u8 __user *to = u64_to_user_ptr(r->entries + r->used);
+	bool copied = !b->n || copy_short(b, to);
 	u32 i;
 
 	for (i = 0; i < b->n; i++) {
-		err = err ? : copy_entry(group, b, i, entries + r->used);
-		r->used += entry_size(b->value[i]);
-		paxos_value_put(b->value[i]);
+		struct paxos_value *value = b->value[i];
+
+		if (value->length > SHORT_MAX && copied)
+			copied = copy_long(value, to + sizeof(struct paxos_channel_entry));
+		to += entry_size(value);
+		paxos_value_put(value);
 	}
+	r->used += b->size;
 	r->n_entries += b->n;
-	return err;
+	return copied;
 }
 
-int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
-		      union paxos_follow_call *call, const char **why)
+static int read_entries(struct paxos_group *group, struct paxos_channel_read *r, const char **why)
 {
-	struct paxos_channel_read *r = &call->read;
 	struct batch b __uninitialized;
 
-	if (!r->from || !r->max_entries)
-		return follow_refuse(why, -EINVAL, "from and max_entries must be at least 1");
 	r->used = 0;
 	r->n_entries = 0;
 	do {
 		if (!find_batch(group, r, &b))
 			return follow_refuse(why, -ENODEV, "the group was deleted");
-		if (copy_batch(group, r, &b))
+		if (!copy_batch(r, &b))
 			return follow_refuse(why, -EFAULT, "entries: bad address");
 		cond_resched();
-	} while (b.n == ENTRIES_AT_ONCE && !fatal_signal_pending(current));
+	} while (b.n && b.first + b.n <= b.prefix && r->n_entries < r->max_entries &&
+		 !fatal_signal_pending(current));
 	r->trim = paxos_group_number(group, b.trim);
+	r->trim_hash = b.trim_hash;
 	r->prefix = paxos_group_number(group, b.prefix);
 	if (r->n_entries || b.first > b.prefix)
 		return 0;
@@ -188,24 +248,56 @@ int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
 	return follow_refuse(why, -EMSGSIZE, "the first entry does not fit: raise length");
 }
 
-int paxos_follow_barrier(struct paxos_channel *ch, struct paxos_group *group,
-			 union paxos_follow_call *call, const char **why)
+int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why)
 {
-	struct paxos_event event = {
-		.type = PAXOS_EVENT_DROP_BARRIER,
-		.drop = { .owner = PAXOS_CHANNEL_OWNER | ch->number },
-	};
+	int err;
+
+	if (!call->read.from || !call->read.max_entries)
+		return follow_refuse(why, -EINVAL, "from and max_entries must be at least 1");
+	if (!mutex_trylock(&ch->read_mutex))
+		return follow_refuse(why, -EBUSY,
+				     "another thread reads from this channel: open a further one");
+	err = read_entries(group, &call->read, why);
+	mutex_unlock(&ch->read_mutex);
+	return err;
+}
+
+static bool has_all_barriers(struct paxos_group *group, u64 owner)
+{
+	const struct paxos_barrier *b;
+	u32 count = 0;
+
+	if (READ_ONCE(group->core.barriers.count) < PAXOS_CHANNEL_BARRIERS_MAX)
+		return false;
+	spin_lock_bh(&group->lock);
+	for (b = group->core.barriers.first; b; b = b->next)
+		count += b->owner == owner;
+	spin_unlock_bh(&group->lock);
+	return count >= PAXOS_CHANNEL_BARRIERS_MAX;
+}
+
+static int step_barrier(struct paxos_channel *ch, struct paxos_group *group,
+			struct paxos_channel_barrier *call, const char **why)
+{
+	const u64 owner = PAXOS_CHANNEL_OWNER | ch->number;
+	struct paxos_event event __uninitialized;
 	struct paxos_barrier *b = NULL;
 
-	if (call->barrier.number) {
-		event.drop.cookie = call->barrier.number;
+	if (call->number) {
+		event.type = PAXOS_EVENT_DROP_BARRIER;
+		event.drop.owner = owner;
+		event.drop.cookie = call->number;
 	} else {
+		if (has_all_barriers(group, owner))
+			return follow_refuse(why, -EAGAIN,
+					     "too many barriers wait on this channel: try again");
 		b = kzalloc(sizeof(*b), GFP_KERNEL_ACCOUNT);
 		if (!b)
 			return follow_refuse(why, -ENOMEM, "out of memory");
-		b->owner = event.drop.owner;
-		b->cookie = atomic64_inc_return(&ch->barriers);
-		call->barrier.number = b->cookie;
+		b->owner = owner;
+		b->cookie = ++ch->barriers;
+		call->number = b->cookie;
 		event.type = PAXOS_EVENT_BARRIER;
 		event.barrier = b;
 	}
@@ -213,4 +305,15 @@ int paxos_follow_barrier(struct paxos_channel *ch, struct paxos_group *group,
 		return 0;
 	kfree(b);
 	return follow_refuse(why, event.error, event.why);
+}
+
+int paxos_follow_barrier(struct paxos_channel *ch, struct paxos_group *group,
+			 union paxos_follow_call *call, const char **why)
+{
+	int err;
+
+	mutex_lock(&ch->barrier_mutex);
+	err = step_barrier(ch, group, &call->barrier, why);
+	mutex_unlock(&ch->barrier_mutex);
+	return err;
 }

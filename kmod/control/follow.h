@@ -14,12 +14,16 @@ union paxos_follow_call {
 	struct paxos_channel_status status;
 	struct paxos_channel_read read;
 	struct paxos_channel_barrier barrier;
+	struct paxos_channel_info info;
+	struct paxos_channel_open open;
 };
 
 /*
  * Context: process; the caller has a reference to @group.
  * Return: 0, or a negative errno with a text in @why.
  */
+int paxos_follow_info(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why);
 int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 			union paxos_follow_call *call, const char **why);
 int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,

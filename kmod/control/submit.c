@@ -55,7 +55,8 @@ static struct paxos_submission *submission_alloc(u64 owner, u32 count)
 			first = s;
 		}
 		/* A request may have many thousands of values. */
-		cond_resched();
+		if (count)
+			cond_resched();
 	}
 	return first;
 }
@@ -98,7 +99,9 @@ static int find_in_memory(struct source *source, union place *place, u32 *length
 {
 	u32 i;
 
-	if (copy_from_user(place->user, source->from, n * sizeof(*source->from))) {
+	/* Hardened usercopy checks a constant size at compile time. */
+	if (n == 1 ? copy_from_user(place->user, source->from, sizeof(*source->from)) :
+		     copy_from_user(place->user, source->from, n * sizeof(*source->from))) {
 		paxos_extack_text(extack, "values: bad address");
 		return -EFAULT;
 	}

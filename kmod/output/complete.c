@@ -316,9 +316,7 @@ void paxos_complete(struct paxos_group *group, struct paxos_submission *first)
 }
 
 /*
- * Report a barrier of a channel as reached. Threads may begin their barriers in another order than
- * that of their numbers. A barrier still covers all lower numbers, because it began after their
- * calls had begun.
+ * Report a barrier of a channel as reached. Barriers are reached in the order of their numbers.
  *
  * Context: under the group's output lock, RCU read side.
  */
@@ -329,11 +327,9 @@ void paxos_complete_barrier(struct paxos_group *group, const struct paxos_barrie
 	if (!ch)
 		return;
 	spin_lock(&ch->lock);
-	if (b->cookie > ch->barrier) {
-		ch->barrier = b->cookie;
-		ch->barrier_instance = paxos_group_number(group, b->point);
-		WRITE_ONCE(ch->news, true);
-	}
+	ch->barrier = b->cookie;
+	ch->barrier_instance = paxos_group_number(group, b->point);
+	WRITE_ONCE(ch->news, true);
 	spin_unlock(&ch->lock);
 	channel_wake(ch);
 }

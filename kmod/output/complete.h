@@ -6,6 +6,7 @@
 #include <linux/atomic.h>
 #include <linux/bits.h>
 #include <linux/list.h>
+#include <linux/mutex.h>
 #include <linux/spinlock.h>
 #include <linux/wait.h>
 
@@ -44,7 +45,10 @@ struct paxos_completion {
  * @news: see &struct paxos_channel_status
  * @barrier: number of the last barrier that was reached
  * @barrier_instance: its instance, as programs see it
+ * @barrier_mutex: held while a barrier begins or is dropped; guards @barriers
  * @barriers: number of the last barrier that was begun
+ * @read_mutex: held during a read; a second read is refused
+ * @family: number of open channels that come from the same netlink request
  * @number: index in &paxos_group.channels
  * @rights: PAXOS_CHANNEL_MAY_*
  * @watch: entry in &paxos_group.watchers; guarded by the group's output lock
@@ -62,7 +66,10 @@ struct paxos_channel {
 	bool news;
 	u64 barrier;
 	u64 barrier_instance;
-	atomic64_t barriers;
+	struct mutex barrier_mutex;	/* keeps the number of waiting barriers from rising */
+	u64 barriers;
+	struct mutex read_mutex;	/* allows one read at a time */
+	atomic_t *family;
 	u32 number;
 	u32 rights;
 	struct hlist_node watch;

@@ -4,10 +4,16 @@
  * expectation that is not met, and then exits with 1.
  */
 #include <errno.h>
+#include <fcntl.h>
+#include <linux/userfaultfd.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <paxosnl.h>
@@ -108,7 +114,9 @@ static uint64_t compare(const struct paxos_channel_read *r)
 /* Needs a leader. */
 static void entries(void)
 {
-	static const uint32_t lengths[] = { 1, 7, 8, 1024, 1025, 4096, 4097, 32768, 32767, 0 };
+	static const uint32_t lengths[] = {
+		1, 7, 8, 255, 256, 257, 1024, 1025, 4096, 4097, 32768, 32767, 0
+	};
 	const uint64_t first = decide(0);
 	struct paxos_channel_status s;
 	struct paxos_channel_read r;
@@ -196,26 +204,114 @@ static void barriers(void)
 	expect(s.barrier_instance >= instance && s.prefix >= s.barrier_instance);
 }
 
-/* Needs a group without a leader, which is then deleted. */
-static void gone(void)
+static char reason[200];
+
+/* Returns the descriptor of a further channel, or a negative errno with a text in @reason. */
+static int open_from(int fd, uint32_t rights)
+{
+	struct paxos_channel_open o = {
+		.call = { sizeof(o), sizeof(reason), (uintptr_t)reason }, .rights = rights,
+	};
+
+	return ioctl(fd, PAXOS_CHANNEL_OPEN, &o) ? -errno : o.fd;
+}
+
+static void further(void)
+{
+	const int first = paxosnl_channel_fd(reader);
+	struct paxos_channel_info info = { .call.size = sizeof(info) };
+	struct paxosnl_group g;
+	int last = first, fd, count = 1;
+
+	expect(open_from(first, PAXOS_CHANNEL_MAY_SUBMIT) == -EPERM && strstr(reason, "reading"));
+	expect(open_from(paxosnl_channel_fd(writer), PAXOS_CHANNEL_MAY_READ) == -EPERM);
+	expect(open_from(first, 0) == -EINVAL && open_from(first, 6) == -EINVAL);
+	/* Each channel comes from the one before, so the limit must hold across generations. */
+	for (; count < 100 && (fd = open_from(last, PAXOS_CHANNEL_MAY_READ)) >= 0; count++)
+		last = fd;
+	expect(count == PAXOS_CHANNEL_FAMILY_MAX && fd == -EMFILE && strstr(reason, "too many"));
+	expect(open_from(paxosnl_channel_fd(writer), PAXOS_CHANNEL_MAY_SUBMIT) >= 0);
+	expect(fcntl(last, F_GETFD) == FD_CLOEXEC && !close(first));
+	fd = open_from(last, PAXOS_CHANNEL_MAY_READ);
+	expect(!ioctl(fd, PAXOS_CHANNEL_INFO, &info) && !paxosnl_group_get(nl, group, &g));
+	expect(info.rights == PAXOS_CHANNEL_MAY_READ && info.group_id == g.id &&
+	       !strcmp(info.group_name, group));
+}
+
+/* Returns NULL on success. */
+static void *read_into(void *page)
+{
+	struct paxos_channel_read r = make_read(status(0).prefix, 1);
+
+	r.entries = (uintptr_t)page;
+	return ioctl(paxosnl_channel_fd(reader), PAXOS_CHANNEL_READ, &r) ? page : NULL;
+}
+
+/* Needs a leader. A thread reads into a page whose fault stays unanswered. */
+static void stalled(void)
+{
+	struct pollfd faults = { .fd = syscall(SYS_userfaultfd, O_NONBLOCK), .events = POLLIN };
+	void *page = mmap(NULL, 4096, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	struct uffdio_register range = {
+		.range = { (uintptr_t)page, 4096 }, .mode = UFFDIO_REGISTER_MODE_MISSING,
+	};
+	const uint64_t instance = decide(100);
+	pthread_t thread;
+	void *failed;
+
+	if (faults.fd < 0) {
+		printf("skipped: no userfaultfd: %m\n");
+		return;
+	}
+	expect(!ioctl(faults.fd, UFFDIO_API, &(struct uffdio_api){ .api = UFFD_API }) &&
+	       !ioctl(faults.fd, UFFDIO_REGISTER, &range));
+	expect(!pthread_create(&thread, NULL, read_into, page) && poll(&faults, 1, PATIENCE) > 0);
+	REFUSED(reader, EBUSY, "another thread", r.from = 1);
+	expect(status(0).prefix >= instance);
+	expect(!close(faults.fd) && !pthread_join(thread, &failed) && !failed);
+	expect(!read_into(buffer));
+}
+
+/* Begin barriers until the kernel refuses one, and return their number. */
+static int fill_barriers(struct paxosnl_channel *ch)
 {
 	struct paxos_channel_barrier b;
-	uint64_t instance = 1;
-	int rc;
+	int count = -1, rc;
 
 	do {
 		b = (struct paxos_channel_barrier){ .call.size = sizeof(b) };
-		rc = paxosnl_channel_call(reader, PAXOS_CHANNEL_BARRIER, &b.call);
+		rc = paxosnl_channel_call(ch, PAXOS_CHANNEL_BARRIER, &b.call);
+		count++;
 	} while (!rc);
-	expect(rc == -EAGAIN);
-	barrier(1);
-	expect(barrier(0) > 1 && !status(PAXOS_CHANNEL_WATCH).barrier);
+	expect(rc == -EAGAIN && strstr(paxosnl_channel_error(ch), "on this channel"));
+	return count;
+}
+
+/* Needs a group without a leader. */
+static void share(void)
+{
+	struct paxosnl_channel *other;
+
+	expect(fill_barriers(reader) == PAXOS_CHANNEL_BARRIERS_MAX);
+	expect(!paxosnl_channel_open_rights(nl, group, PAXOS_CHANNEL_MAY_READ, &other));
+	expect(fill_barriers(other) == PAXOS_CHANNEL_BARRIERS_MAX);
+	barrier(2);
+	expect(fill_barriers(reader) == 1);
+}
+
+/* Needs a group without a leader, which is then deleted. */
+static void gone(void)
+{
+	uint64_t instance = 1;
+
+	expect(barrier(0) == 1 && !status(PAXOS_CHANNEL_WATCH).barrier);
 	puts("waits");
 	fflush(stdout);
 	while (polled(PATIENCE) == POLLIN)
 		usleep(10000);
 	expect(polled(0) & POLLHUP);
 	REFUSED(reader, ENODEV, "deleted", r.from = 1);
+	expect(open_from(paxosnl_channel_fd(reader), PAXOS_CHANNEL_MAY_READ) == -ENODEV);
 }
 
 int main(int argc, char **argv)
@@ -226,9 +322,12 @@ int main(int argc, char **argv)
 	} cases[] = {
 		{ "barriers", barriers },
 		{ "entries", entries },
+		{ "further", further },
 		{ "gone", gone },
 		{ "news", news },
 		{ "refusals", refusals },
+		{ "share", share },
+		{ "stalled", stalled },
 	};
 	size_t i;
 

@@ -16,11 +16,17 @@
 #define _UAPI_LINUX_PAXOS_CHANNEL_H
 
 #include <linux/ioctl.h>
+#include <linux/paxos.h>
 #include <linux/types.h>
 
 /* Rights. A call that needs a right which the channel lacks fails with EPERM. */
 #define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
-#define PAXOS_CHANNEL_MAY_READ		2	/* the other calls */
+#define PAXOS_CHANNEL_MAY_READ		2	/* the calls STATUS, READ and BARRIER */
+
+/* Limits, so that a program cannot take what the group's other programs need. */
+#define PAXOS_CHANNEL_FAMILY_MAX	32	/* a channel and all that come from it */
+#define PAXOS_CHANNEL_BARRIERS_MAX	16	/* waiting barriers of one channel */
+#define PAXOS_CHANNEL_PINNED_MAX	65536	/* bytes of values that a read keeps from a trim */
 
 /**
  * struct paxos_channel_value - location of a value
@@ -108,7 +114,7 @@ struct paxos_channel_enter {
 #define PAXOS_CHANNEL_ENTER	_IOWR(0xbe, 1, struct paxos_channel_enter)
 
 /**
- * struct paxos_channel_call - the start of the argument of each call that reads
+ * struct paxos_channel_call - the start of the argument of each later call
  * @size: size of the whole argument in bytes. A later release may append fields. The kernel refuses
  *	fields that it does not know with E2BIG, unless they are 0.
  * @text_length: size of @text in bytes
@@ -208,9 +214,11 @@ struct paxos_channel_entry {
  * @n_entries: number of entries, 0 if @from is not decided
  * @prefix: the decided prefix
  * @trim: the trim point
+ * @trim_hash: running hash of the log at @trim
  *
  * The call fails with ERANGE if @from is trimmed, and with EMSGSIZE if its entry does not fit. In
- * both cases @prefix and @trim are valid.
+ * both cases the last three fields are valid. It fails with EBUSY while another thread reads from
+ * the same channel.
  */
 struct paxos_channel_read {
 	struct paxos_channel_call call;
@@ -222,6 +230,7 @@ struct paxos_channel_read {
 	__u32 n_entries;
 	__u64 prefix;
 	__u64 trim;
+	__u64 trim_hash;
 };
 
 /**
@@ -231,15 +240,49 @@ struct paxos_channel_read {
  *	barrier, if it still waits.
  *
  * &paxos_channel_status.barrier tells when the barrier is reached. A barrier waits as long as the
- * group has no leader. EAGAIN means that too many barriers wait at this node.
+ * group has no leader. EAGAIN means that too many barriers wait, on this channel or at this node.
  */
 struct paxos_channel_barrier {
 	struct paxos_channel_call call;
 	__u64 number;
 };
 
+/**
+ * struct paxos_channel_info - get what never changes in a channel
+ * @call: see &struct paxos_channel_call; the kernel sets all later fields
+ * @rights: PAXOS_CHANNEL_MAY_*
+ * @group_id: id of the group
+ * @group_name: its name on this host, zero-terminated
+ *
+ * A channel never moves to another group, not even to one with the same name and journal. It does
+ * not tell the group's key, its identity, or an incarnation.
+ */
+struct paxos_channel_info {
+	struct paxos_channel_call call;
+	__u32 rights;
+	__u32 group_id;
+	char group_name[PAXOS_NAME_MAX + 1];
+};
+
+/**
+ * struct paxos_channel_open - open a further channel to the same group
+ * @call: see &struct paxos_channel_call
+ * @rights: its rights, at least one; EPERM means that this channel lacks one of them
+ * @fd: set to its descriptor, which is closed on exec
+ *
+ * The new channel has completions, news and barriers of its own, and stays open after this channel
+ * closes. EMFILE means that PAXOS_CHANNEL_FAMILY_MAX or the limit of the process is reached.
+ */
+struct paxos_channel_open {
+	struct paxos_channel_call call;
+	__u32 rights;
+	__s32 fd;
+};
+
 #define PAXOS_CHANNEL_STATUS	_IO(0xbe, 2)
 #define PAXOS_CHANNEL_READ	_IO(0xbe, 3)
 #define PAXOS_CHANNEL_BARRIER	_IO(0xbe, 4)
+#define PAXOS_CHANNEL_INFO	_IO(0xbe, 5)
+#define PAXOS_CHANNEL_OPEN	_IO(0xbe, 6)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */
