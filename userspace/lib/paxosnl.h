@@ -41,8 +41,8 @@ extern "C" {
 /*
  * Part 1: the log, locks and elections for applications
  *
- * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN. The voters of
- * the group must run "paxosctl leader run".
+ * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN, or a channel
+ * from a process that has it. The voters of the group must run "paxosctl leader run".
  *
  * The handle does nothing in the background. It sends values, renews locks and calls callbacks only
  * while the program is in paxosnl_log_run() or in a function that blocks. The comments below say
@@ -94,6 +94,25 @@ struct paxosnl_log;
 enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *group);
 
 /**
+ * paxosnl_log_open_channel - open the group of a channel, without netlink and without privileges
+ * @logp: as in paxosnl_log_open()
+ * @fd: descriptor of a channel with the right to read, see paxosnl_channel_open_rights(). The
+ *	handle makes its own copy. Several handles may use the same channel.
+ *
+ * The handle works in any namespace. It differs from other handles in three ways:
+ *
+ * - Unless the channel has the right to submit, values and locks are refused with EPERM, and
+ *   paxosnl_log_resolve() cannot close a session.
+ * - It cannot save snapshots. It loads them if the process can read the node's directory.
+ * - After the group is stopped or deleted, its calls fail with ENODEV, even if the group starts
+ *   again. Close the handle and @fd, and get a new channel.
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED if the channel may not read, has too many handles, or its
+ * group is gone; or PAXOSNL_FAILED, for example if @fd is no channel.
+ */
+enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd);
+
+/**
  * paxosnl_log_close - close a handle and its locks
  * @log: the handle, or NULL
  *
@@ -142,6 +161,7 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  *
  * - ECANCELED: a callback of the application has failed.
  * - EBADMSG: the snapshot is damaged.
+ * - ENODEV: the handle was made from a channel, whose group was stopped or deleted.
  * - ESTALE: the group was replaced by another group with the same name.
  * - ERANGE: values were trimmed before the application got them, and the application has no
  *   callback that could load a snapshot instead.
@@ -1347,9 +1367,9 @@ int paxosnl_channel_enter(struct paxosnl_channel *ch,
 			  struct paxos_channel_enter *enter);
 
 /**
- * paxosnl_channel_call - get the group's state, read entries, or begin or drop a barrier
- * @ch: a channel with the right to read
- * @request: PAXOS_CHANNEL_STATUS, PAXOS_CHANNEL_READ or PAXOS_CHANNEL_BARRIER
+ * paxosnl_channel_call - make any call on a channel except PAXOS_CHANNEL_ENTER
+ * @ch: the channel
+ * @request: PAXOS_CHANNEL_STATUS, _READ, _BARRIER, _INFO or _OPEN
  * @call: the field "call" of the request's structure, with the size of that structure
  *
  * Never blocks. The reason of a failure is reported as for paxosnl_channel_enter().

@@ -63,6 +63,7 @@ struct paxosnl_channel {
 	uint64_t reported;
 	uint64_t client;
 	uint64_t barriers;
+	uint64_t dropped;
 	uint64_t reached;
 	uint64_t point;
 	uint8_t identity;
@@ -275,7 +276,8 @@ static void channel_status(struct paxosnl_channel *ch, struct paxos_channel_stat
 	if (s->flags & PAXOS_CHANNEL_CLEAR) {
 		if (ch->watches && ch->reported != prefix)
 			s->state = PAXOS_CHANNEL_NEWS;
-		if (ch->reached < ch->barriers && !ch->node->cut && !ch->node->deaf) {
+		if (MAX(ch->reached, ch->dropped) < ch->barriers && !ch->node->cut &&
+		    !ch->node->deaf) {
 			s->state = PAXOS_CHANNEL_NEWS;
 			ch->reached = ch->barriers;
 			ch->point = decided;
@@ -328,6 +330,8 @@ int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request
 		channel_status(ch, call);
 	else if (!b->number)
 		b->number = ++ch->barriers;
+	else
+		ch->dropped = b->number;
 	return 0;
 }
 
@@ -941,6 +945,22 @@ static void barrier_of_a_deleted_group_is_not_known(void)
 	check(status == PAXOSNL_NOT_KNOWN);
 }
 
+/* Both use the same barrier of the channel. */
+static void barrier_outlasts_the_timeout_of_another(void)
+{
+	enum paxosnl_status brief = PAXOSNL_OK, patient = PAXOSNL_FAILED;
+
+	begin();
+	nodes[0].cut = true;
+	check(!paxosnl_log_barrier(at(0), keep_status, &patient));
+	paxosnl_log_set_timeout(at(0), 5);
+	check(!paxosnl_log_barrier(at(0), keep_status, &brief));
+	pass(10, 1, 0);
+	nodes[0].cut = false;
+	pass(10, 1, 0);
+	check(brief == PAXOSNL_NOT_KNOWN && patient == PAXOSNL_OK);
+}
+
 /* The node is cut off after the news of a decision, so the barrier has no result. */
 static void decision_does_not_end_a_barrier(void)
 {
@@ -1129,6 +1149,8 @@ static void run_all(void)
 	run(holder_learns_of_its_expiry_from_a_snapshot);
 	run(each_lock_is_renewed_at_its_own_time);
 	run(decision_does_not_end_a_barrier);
+	if (reads)
+		run(barrier_outlasts_the_timeout_of_another);
 	run(barrier_of_a_deleted_group_is_not_known);
 	run(holder_whose_claim_has_another_token_loses_the_lock);
 	run(waiter_that_has_expired_joins_again);

@@ -109,6 +109,15 @@ enum paxosnl_status log_may_wait(struct paxosnl_log *log)
 			   PAXOSNL_OK;
 }
 
+enum paxosnl_status log_may_submit(struct paxosnl_log *log)
+{
+	if (!log->reads_only)
+		return PAXOSNL_OK;
+	failure_set(&log->last, PAXOSNL_REFUSED, EPERM,
+		    "the channel was opened for reading only: get one with the right to submit");
+	return log_return(log, &log->last);
+}
+
 static uint64_t log_deadline(const struct paxosnl_log *log)
 {
 	return nl_now() + (uint64_t)log->values.timeout * 1000;
@@ -230,10 +239,15 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 
 static void log_drop_barrier(struct paxosnl_log *log, struct log_barrier *b)
 {
+	const struct log_barrier *other;
+
 	if (!b->begun || b->reached)
 		return;
 	b->begun = false;
 	b->dropped = true;
+	for (other = log->barriers; other; other = other->next)
+		if (other->begun && other->cookie == b->cookie)
+			return;
 	if (log->nl->watch)
 		watch_barrier(log->nl, &b->cookie);
 	else
@@ -317,8 +331,13 @@ static void log_unwatch_fd(struct paxosnl_log *log, int fd)
 static void log_listen(struct paxosnl_log *log, struct failure *f)
 {
 	struct paxosnl *events;
-	int rc = paxosnl_open(&events);
+	int rc = nl_need_socket(log->nl);
 
+	if (rc) {
+		failure_of(f, log->nl, rc);
+		return;
+	}
+	rc = paxosnl_open(&events);
 	if (rc)
 		return failure_set(f, PAXOSNL_FAILED, -rc, "%s", strerror(-rc));
 	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ? :
@@ -349,16 +368,11 @@ static void log_end_watch(struct paxosnl_log *log)
 /* Replace the events by a watch, if the module and the group allow that. */
 static void log_begin_watch(struct paxosnl_log *log)
 {
-	int rc;
-
-	if (!(log->follows || log->barriers || log->values.count) || nl_now() < log->watch_at)
+	if (!(log->follows || log->barriers || log->values.count) ||
+	    watch_open(log->nl, log->group, 0))
 		return;
-	rc = watch_open(log->nl, log->group);
-	log->watch_at = rc == -EINVAL ? UINT64_MAX : nl_now() + 1000 * READER_LOOK;
-	if (!rc && log_watch_fd(log, watch_fd(log->nl)))
-		watch_close(log->nl);
-	if (!log->nl->watch)
-		return;
+	if (log_watch_fd(log, watch_fd(log->nl)))
+		return watch_close(log->nl);
 	if (log->events)
 		log_unwatch_fd(log, paxosnl_fd(log->events));
 	paxosnl_close(log->events);
@@ -376,29 +390,57 @@ static bool log_awaits_event(const struct paxosnl_log *log)
 	return b;
 }
 
-/* The barriers begin first, because some are reached at once. */
-static void log_read_news(struct paxosnl_log *log)
+/* A channel has few barriers, so all that have not begun share one. */
+static void log_share_barrier(struct paxosnl_log *log)
 {
-	struct paxos_channel_status s;
-	struct log_barrier *b;
+	struct log_barrier *b, *first = NULL;
 
-	for (b = log->barriers; b; b = b->next)
-		log_begin_barrier(log, b);
-	if (watch_status(log->nl, PAXOS_CHANNEL_CLEAR | (log->follows ? PAXOS_CHANNEL_WATCH : 0),
-			 &s) || !(s.state & PAXOS_CHANNEL_NEWS))
-		return;
-	log->look_at = 0;
 	for (b = log->barriers; b; b = b->next) {
-		if (!b->begun || b->reached || b->cookie > s.barrier)
+		if (b->begun)
 			continue;
-		b->reached = true;
-		b->instance = s.barrier_instance;
+		if (!first) {
+			first = b;
+			log_begin_barrier(log, b);
+		}
+		b->begun = first->begun;
+		b->begin_at = first->begin_at;
+		b->cookie = first->cookie;
 	}
 }
 
-/* @readable: the socket @log->nl may have events. */
-static void log_step(struct paxosnl_log *log, bool readable)
+/* The barriers begin first, because some are reached at once. */
+static void log_read_news(struct paxosnl_log *log, struct paxos_channel_status *s)
 {
+	struct log_barrier *b;
+
+	log_share_barrier(log);
+	if (watch_status(log->nl, PAXOS_CHANNEL_CLEAR | (log->follows ? PAXOS_CHANNEL_WATCH : 0),
+			 s) || !(s->state & PAXOS_CHANNEL_NEWS))
+		return;
+	watch_offer(log->nl, s);
+	log->look_at = 0;
+	for (b = log->barriers; b; b = b->next) {
+		if (!b->begun || b->reached || b->cookie > s->barrier)
+			continue;
+		b->reached = true;
+		b->instance = s->barrier_instance;
+	}
+}
+
+/* A writer without values needs a step only if its channel has a late result or has ended. */
+static void log_step_writer(struct paxosnl_log *log, struct writer *w, bool readable)
+{
+	if (w->count || w->due || readable || !log->nl->watch)
+		writer_step(w);
+}
+
+enum { FD_SOCKET, FD_NEWS, FD_VALUES, FD_REQUESTS, FDS };
+
+/* @fds: revents is set for the descriptors that may be readable. */
+static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
+{
+	struct paxos_channel_status status;
+
 	log->busy = true;
 	if (watch_has_ended(log->nl))
 		log_end_watch(log);
@@ -410,13 +452,13 @@ static void log_step(struct paxosnl_log *log, bool readable)
 	 */
 	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
 		log->look_at = 0;
-	if ((readable || !log->nl->watch || log->nl->events || log->nl->overrun) &&
-	    paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
+	if ((fds[FD_SOCKET].revents || !log->nl->watch || log->nl->events ||
+	     log->nl->overrun) && paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
 		log_repeat_barriers(log);
-	writer_step(&log->requests);
-	writer_step(&log->values);
+	log_step_writer(log, &log->requests, fds[FD_REQUESTS].revents);
+	log_step_writer(log, &log->values, fds[FD_VALUES].revents);
 	if (log->nl->watch)
-		log_read_news(log);
+		log_read_news(log, &status);
 	if (nl_now() >= log->look_at) {
 		log->look_at = log->follows ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
 		if (log->reader && log_step_reader(log))
@@ -424,6 +466,7 @@ static void log_step(struct paxosnl_log *log, bool readable)
 		if (log->watches && log_step_view(log))
 			log->look_at = 0;
 	}
+	watch_offer(log->nl, NULL);
 	locks_step(log);
 	log_step_barriers(log);
 	log->busy = false;
@@ -436,20 +479,21 @@ static void log_step(struct paxosnl_log *log, bool readable)
  */
 int log_turn(struct paxosnl_log *log, uint64_t until)
 {
-	struct pollfd fds[] = {
-		{ paxosnl_fd(log->nl), POLLIN },
-		{ log_news_fd(log), POLLIN },
-		{ writer_fd(&log->values), POLLIN },
-		{ writer_fd(&log->requests), POLLIN },
+	struct pollfd fds[FDS] = {
+		[FD_SOCKET] = { paxosnl_fd(log->nl), POLLIN },
+		[FD_NEWS] = { log_news_fd(log), POLLIN },
+		[FD_VALUES] = { writer_fd(&log->values), POLLIN },
+		[FD_REQUESTS] = { writer_fd(&log->requests), POLLIN },
 	};
 	const uint64_t due = log_wake(log), wake = MIN(until, due), now = due ? nl_now() : 0;
-	int rc = 0;
+	int rc = 0, i;
 
-	if (wake > now &&
-	    poll(fds, ARRAY_SIZE(fds), (int)MIN((wake - now - 1) / 1000 + 1, 1000)) < 0)
+	if (wake > now && poll(fds, FDS, (int)MIN((wake - now - 1) / 1000 + 1, 1000)) < 0)
 		rc = EINTR;
-	/* If work was due at once, the socket can wait for a later turn. */
-	log_step(log, wake > now ? fds[0].revents != 0 : due != 0);
+	/* If work was due at once, the descriptors can wait for a later turn. */
+	for (i = 0; due && wake <= now && i < FDS; i++)
+		fds[i].revents = POLLIN;
+	log_step(log, fds);
 	return rc;
 }
 
@@ -466,32 +510,68 @@ enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeou
 	return status;
 }
 
-enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *group)
+static struct paxosnl_log *log_alloc(size_t name_size)
 {
-	const size_t length = strlen(group) + 1;
-	struct paxosnl_log *log = calloc(1, sizeof(*log) + length);
-	struct paxosnl_group g;
-	int rc;
+	struct paxosnl_log *log = calloc(1, sizeof(*log) + name_size);
 
-	*logp = log;
 	if (!log)
-		return PAXOSNL_FAILED;
-	memcpy(log->group, group, length);
+		return NULL;
 	log->epoll = -1;
 	log->timer = -1;
 	log->look_at = UINT64_MAX;
 	TAILQ_INIT(&log->locks);
 	TAILQ_INIT(&log->resting);
-	rc = paxosnl_open(&log->nl);
+	return log;
+}
+
+/* @opened is the result of the call that has opened @log->nl. */
+static enum paxosnl_status log_init(struct paxosnl_log *log, int opened)
+{
 	writer_init(&log->values, log->nl, log->group, LOG_TIMEOUT);
 	writer_init(&log->requests, log->nl, log->group, LOG_TIMEOUT);
-	if (rc)
-		return log_fail(log, -rc, rc == -ENOENT ? "the kernel module is not loaded" : NULL);
-	rc = paxosnl_group_get(log->nl, group, &g);
+	if (!opened)
+		return PAXOSNL_OK;
+	return log_fail(log, -opened, opened == -ENOENT ? "the kernel module is not loaded" : NULL);
+}
+
+static enum paxosnl_status log_find_node(struct paxosnl_log *log)
+{
+	struct paxosnl_group g;
+	const int rc = watch_group(log->nl, log->group, &g);
+
 	if (rc)
 		return log_request_failed(log, rc);
 	log->node = g.node;
 	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *group)
+{
+	struct paxosnl_log *log = log_alloc(strlen(group) + 1);
+
+	*logp = log;
+	if (!log)
+		return PAXOSNL_FAILED;
+	memcpy(log->group, group, strlen(group));
+	return log_init(log, paxosnl_open(&log->nl)) ? : log_find_node(log);
+}
+
+enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd)
+{
+	struct paxosnl_log *log = log_alloc(PAXOS_NAME_MAX + 1);
+	struct paxos_channel_info info;
+	int rc;
+
+	*logp = log;
+	if (!log || log_init(log, nl_open_socketless(&log->nl)))
+		return PAXOSNL_FAILED;
+	rc = channel_adopt(log->nl, fd, &info);
+	if (!rc) {
+		memcpy(log->group, info.group_name, PAXOS_NAME_MAX);
+		log->reads_only = !(info.rights & PAXOS_CHANNEL_MAY_SUBMIT);
+		rc = watch_open(log->nl, log->group, info.group_id);
+	}
+	return rc ? log_request_failed(log, rc) : log_find_node(log);
 }
 
 static void log_close_fd(struct paxosnl_log *log)
@@ -637,6 +717,9 @@ enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
 		return status;
 	if (log->reader)
 		return log_fail(log, EEXIST, "the handle has an application already");
+	if (app->save && log->nl->socketless)
+		return log_fail(log, EOPNOTSUPP,
+				"a handle that was made from a channel cannot save snapshots: leave save NULL");
 	if (!app->apply || (app->save && !app->load) || (app->from && app->load))
 		return log_fail(log, EINVAL,
 				"an application needs apply, save needs load, and load excludes from");
@@ -690,7 +773,7 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 				       const void *value, size_t length, paxosnl_done_cb done,
 				       void *data)
 {
-	const enum paxosnl_status status = log_check_topic(log, topic);
+	const enum paxosnl_status status = log_may_submit(log) ? : log_check_topic(log, topic);
 	int rc;
 
 	if (status)
@@ -805,6 +888,7 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
 	while (!(rc = fate_step(log->nl, log->group, &fate, true)) && !fate_is_known(&fate) &&
 	       nl_now() < end)
 		log_turn(log, nl_now() + 1000 * FATE_PAUSE);
+	paxosnl_channel_close(fate.channel);
 	log_arm(log);
 	wait.receipt.instance = fate.instance;
 	if (!fate_is_known(&fate))

@@ -25,7 +25,7 @@ TAILQ_HEAD(lock_list, paxosnl_lock);
 /**
  * struct paxosnl_log - a program's handle for one group
  * @nl: the socket for requests, with the watch (see watch.h) if the handle has one
- * @watch_at: earliest time of the next attempt to open a watch
+ * @reads_only: the handle was made from a channel without the right to submit
  * @follows: the handle reads new log entries
  * @events: the socket for events about them; NULL unless the handle follows without a watch
  * @node: id of this node
@@ -55,7 +55,7 @@ TAILQ_HEAD(lock_list, paxosnl_lock);
  */
 struct paxosnl_log {
 	struct paxosnl *nl;
-	uint64_t watch_at;
+	bool reads_only;
 	bool follows;
 	struct paxosnl *events;
 	uint32_t node;
@@ -89,6 +89,7 @@ void failure_set(struct failure *f, enum paxosnl_status status, int error, const
 enum paxosnl_status log_return(struct paxosnl_log *log, const struct failure *f);
 enum paxosnl_status log_fail(struct paxosnl_log *log, int error, const char *why);
 enum paxosnl_status log_may_wait(struct paxosnl_log *log);
+enum paxosnl_status log_may_submit(struct paxosnl_log *log);
 enum paxosnl_status log_watch_locks(struct paxosnl_log *log);
 void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
 void log_arm(struct paxosnl_log *log);

@@ -80,15 +80,18 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
 /*
  * Record an error. The error ends the claim only if the claim comes from paxosnl_lock_try() and has
  * not got the lock yet. All other claims stay active. They stay active even if the group is
- * missing, because the group may be in the middle of a restart.
+ * missing, because the group may be in the middle of a restart. But a handle that was made from a
+ * channel does not reach the restarted group.
  */
 static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
 			      const char *why)
 {
+	const struct paxosnl *nl = lock->log->nl;
+
 	if (!lock_is_live(lock))
 		return;
 	failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT, "%s", why);
-	if (!lock->token && lock->verb == CLAIM_TRY) {
+	if (!lock->token && (lock->verb == CLAIM_TRY || (nl->socketless && !nl->source))) {
 		lock_end(lock, error, why);
 		lock->failure.status = status;
 	}
@@ -314,7 +317,7 @@ static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, 
 		return log_fail(log, EINVAL, "invalid value: expected at most 255 bytes");
 	if (ttl < PAXOSNL_TTL_MIN)
 		return log_fail(log, EINVAL, "invalid time to live: expected at least 100 ms");
-	status = log_watch_locks(log);
+	status = log_may_submit(log) ? : log_watch_locks(log);
 	if (status)
 		return status;
 	lock = calloc(1, sizeof(*lock));

@@ -10,6 +10,7 @@
 
 #include "expirer.h"
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 
 /* Percentage by which the expirer's clock may run faster than the clock of a claim's owner. */
 #define DRIFT		10
@@ -41,6 +42,8 @@ void expirer_init(struct expirer *e, struct paxosnl *nl, const char *group)
 void expirer_clear(struct expirer *e)
 {
 	writer_clear(&e->writer);
+	if (e->writer.nl)
+		watch_close(e->writer.nl);
 	paxosnl_sessions_close(e->view.sessions);
 }
 
@@ -87,5 +90,10 @@ void expirer_step(struct expirer *e)
 		claims_each(sessions_claims(e->view.sessions), expirer_claim_cb,
 			    &(struct sweep){ e, nl_now(), expirer_may_submit(e) });
 	writer_step(&e->writer);
+	/* A watch keeps the module loaded, so have one only while there are entries to read. */
+	if (busy || rc > 0)
+		watch_keep(e->writer.nl, e->writer.group);
+	else
+		watch_close(e->writer.nl);
 	e->wake = rc > 0 ? 0 : nl_now() + (busy || e->writer.count ? LOOK_BUSY : LOOK_IDLE);
 }

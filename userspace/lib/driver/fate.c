@@ -30,6 +30,23 @@ static int fate_entry_cb(const struct paxosnl_entry *entry,
 	return delivery->verdict == PAXOSNL_DELIVER;
 }
 
+static int fate_close(struct paxosnl *nl, const char *group, struct fate *fate)
+{
+	struct paxos_channel_enter e = {
+		.client = fate->session.client, .sequence = fate->sequence,
+		.n_values = 1, .kind = PAXOS_KIND_CLOSE,
+	};
+	int rc;
+
+	if (!nl->socketless)
+		return paxosnl_submit_close(nl, group, e.client, e.sequence, NULL);
+	rc = fate->channel ? 0 : paxosnl_channel_open(nl, group, &fate->channel);
+	if (rc)
+		return rc;
+	rc = paxosnl_channel_enter(fate->channel, &e);
+	return rc ? channel_refused(nl, fate->channel, rc) : 0;
+}
+
 /*
  * Look for the value in the log entries that earlier calls have not read. If the fate is still
  * unknown and @close is set, submit an entry that closes the value's session. Does not wait.
@@ -46,7 +63,7 @@ int fate_step(struct paxosnl *nl, const char *group, struct fate *fate, bool clo
 		return 0;
 	if (rc || !close || nl_now() < fate->close_at)
 		return rc;
-	rc = paxosnl_submit_close(nl, group, s->client, fate->sequence, NULL);
+	rc = fate_close(nl, group, fate);
 	if (!rc)
 		fate->close_at = nl_now() + CLOSE_AGAIN;
 	return rc == -EEXIST || rc == -EAGAIN || rc == -ENOMEM ? 0 : rc;

@@ -22,6 +22,7 @@
  * @verdict: why the value is not applied at @skipped
  * @close_at: time in microseconds at which fate_step() may again submit an entry that closes the
  *	session
+ * @channel: carries that entry if the handle has no socket; the caller closes it
  */
 struct fate {
 	struct paxosnl_session session;
@@ -31,6 +32,7 @@ struct fate {
 	uint64_t skipped;
 	enum paxosnl_verdict verdict;
 	uint64_t close_at;
+	struct paxosnl_channel *channel;
 };
 
 /* Is the fate final, so that later entries of the log cannot change it? */

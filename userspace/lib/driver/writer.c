@@ -18,6 +18,7 @@
 
 #include "logic/session.h"
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "writer.h"
 
 #define WRITER_BATCH	256u	/* most values in one call */
@@ -229,7 +230,7 @@ static bool writer_awaits_snapshot(struct writer *w)
 
 	return !session_is_fresh(&w->session) &&
 	       nl_now() + (uint64_t)w->timeout * 500 < writer_at(w, 0)->deadline &&
-	       !paxosnl_group_get(w->nl, w->group, &group) && group.needs_snapshot;
+	       !watch_group(w->nl, w->group, &group) && group.needs_snapshot;
 }
 
 /*
@@ -342,7 +343,7 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 	 * only if the trim policy is not "manual", because otherwise the helper makes no room.
 	 */
 	w->paused = error == -EAGAIN || error == -ENOMEM ||
-		    (error == -ENOSPC && !paxosnl_group_get(w->nl, w->group, &group) &&
+		    (error == -ENOSPC && !watch_group(w->nl, w->group, &group) &&
 		     group.trim_policy != PAXOS_TRIM_MANUAL);
 	if (w->paused) {
 		w->error = 0;
@@ -456,7 +457,7 @@ static void writer_explain_timeout(struct writer *w)
 	struct paxosnl_leader leader;
 	struct paxosnl_group group;
 	const char *hint = "";
-	const bool full = !paxosnl_group_get(w->nl, w->group, &group) &&
+	const bool full = !watch_group(w->nl, w->group, &group) &&
 			  group.log_used > group.log_size - group.log_size / 8;
 
 	if (full)

@@ -197,11 +197,11 @@ static int session_get(struct paxosnl_sessions *t, uint64_t client,
 	return 0;
 }
 
-static int session_apply(struct paxosnl_sessions *t,
+/* @s is the client's session, NULL = it has none yet. */
+static int session_apply(struct paxosnl_sessions *t, struct session *s,
 			 const struct paxosnl_entry *entry)
 {
-	struct session *s;
-	int rc = session_get(t, entry->client, &s);
+	int rc = s ? 0 : session_get(t, entry->client, &s);
 
 	if (!rc)
 		rc = session_remember_more(t, s);
@@ -451,7 +451,7 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 			  const struct paxosnl_entry *entry,
 			  struct paxosnl_delivery *delivery)
 {
-	const struct session *s = session_lookup(t, entry->client);
+	struct session *s = session_lookup(t, entry->client);
 	int rc = session_check_order(t, entry);
 
 	if (rc)
@@ -464,7 +464,7 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 		session_judge(t, s, entry, delivery);
 		if (delivery->verdict != PAXOSNL_DELIVER)
 			break;
-		rc = session_apply(t, entry);
+		rc = session_apply(t, s, entry);
 		delivery->instance = entry->instance;
 		delivery->applied = entry->sequence;
 		break;

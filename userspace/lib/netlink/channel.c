@@ -4,6 +4,7 @@
  * reads the results of these submissions. One system call can both submit and read.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +31,57 @@ static int channel_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	return 0;
 }
 
+/*
+ * Store the error of a call on @ch in the handle, and return it. If the group is gone, programs get
+ * the same error as from netlink. But a handle without a socket can reach no later group, so it
+ * gets a final error, and stops keeping the module loaded.
+ */
+int channel_refused(struct paxosnl *nl, const struct paxosnl_channel *ch, int error)
+{
+	if (error == -ENODEV && nl->socketless) {
+		paxosnl_channel_close(nl->source);
+		nl->source = NULL;
+		return nl_need_socket(nl);
+	}
+	if (error == -ENODEV)
+		error = nl_error(nl, -ENOENT, "the group was stopped or deleted");
+	else
+		nl_error(nl, error, paxosnl_channel_error(ch));
+	nl->refused = true;
+	return error;
+}
+
+/* Make a copy of @fd the source of all channels of @nl. */
+int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
+{
+	int rc;
+
+	nl->source = calloc(1, sizeof(*nl->source));
+	if (!nl->source)
+		return nl_error(nl, -ENOMEM, NULL);
+	nl->source->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	if (nl->source->fd < 0)
+		return nl_errorf(nl, -errno, "cannot use descriptor %d: %m", fd);
+	*info = (struct paxos_channel_info){ .call.size = sizeof(*info) };
+	rc = paxosnl_channel_call(nl->source, PAXOS_CHANNEL_INFO, &info->call);
+	if (rc == -ENODEV)
+		return channel_refused(nl, nl->source, rc);
+	if (rc || !info->rights)
+		return nl_errorf(nl, -ENOTTY,
+				 "descriptor %d is no channel, or the module is older than 0.2",
+				 fd);
+	return 0;
+}
+
+static int channel_open_further(struct paxosnl *nl, uint32_t rights, struct paxosnl_channel *ch)
+{
+	struct paxos_channel_open o = { .call.size = sizeof(o), .rights = rights };
+	const int rc = paxosnl_channel_call(nl->source, PAXOS_CHANNEL_OPEN, &o.call);
+
+	ch->fd = o.fd;
+	return rc ? channel_refused(nl, nl->source, rc) : 0;
+}
+
 int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t rights,
 				struct paxosnl_channel **chp)
 {
@@ -44,7 +96,7 @@ int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t 
 	/* A module before 0.2 refuses the attribute. */
 	if (rights != PAXOS_CHANNEL_MAY_SUBMIT)
 		mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
-	rc = nl_talk(nl, nlh, channel_cb, ch);
+	rc = nl->source ? channel_open_further(nl, rights, ch) : nl_talk(nl, nlh, channel_cb, ch);
 	if (rc) {
 		free(ch);
 		return rc;
@@ -63,7 +115,8 @@ void paxosnl_channel_close(struct paxosnl_channel *ch)
 {
 	if (!ch)
 		return;
-	close(ch->fd);
+	if (ch->fd >= 0)
+		close(ch->fd);
 	free(ch);
 }
 

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "nl.h"
+#include "watch.h"
 
 /* Size of the first struct paxosnl_path. A caller may lack each field that follows @fwmark. */
 #define PATH_SIZE_MIN	(offsetof(struct paxosnl_path, fwmark) + sizeof(uint32_t))
@@ -345,7 +346,7 @@ void group_explain(struct paxosnl *nl, const char *name, int error, char *why, s
 	const size_t length = strlen(why);
 	struct paxosnl_group group;
 
-	if (error == -ENOSPC && !paxosnl_group_get(nl, name, &group) && group.prefix > group.trim)
+	if (error == -ENOSPC && !watch_group(nl, name, &group) && group.prefix > group.trim)
 		snprintf(why + length, size - length,
 			 "; the log has instances %" PRIu64 " to %" PRIu64, group.trim + 1,
 			 group.prefix);

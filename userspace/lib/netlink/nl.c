@@ -260,6 +260,8 @@ int nl_receive(struct paxosnl *nl, int timeout)
 	ssize_t length;
 	int ready;
 
+	if (nl->socketless)
+		return 0;
 	/* A wait without limit can block in the read itself, which saves a system call. */
 	length = nl_read(nl, timeout < 0 ? 0 : MSG_DONTWAIT);
 	if (length < 0 && errno == EAGAIN) {
@@ -387,9 +389,23 @@ struct nl_event *nl_event_take(struct paxosnl *nl)
 	return event;
 }
 
+/* Fail if the handle was made from a channel. */
+int nl_need_socket(struct paxosnl *nl)
+{
+	if (!nl->socketless)
+		return 0;
+	if (nl->source)
+		return nl_error(nl, -EOPNOTSUPP, "a handle that was made from a channel cannot do this");
+	nl_error(nl, -ENODEV, "the channel's group was stopped or deleted: get a new channel");
+	nl->refused = true;
+	return -ENODEV;
+}
+
 static int nl_send_as(struct paxosnl *nl, struct nlmsghdr *nlh,
 		      uint32_t sequence)
 {
+	if (nl->socketless)
+		return nl_need_socket(nl);
 	if (nl->busy)
 		return nl_error(nl, -EBUSY, NULL);
 	nlh->nlmsg_seq = sequence;
@@ -636,18 +652,36 @@ static void nl_enlarge_buffer(struct mnl_socket *socket)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
 }
 
+static struct paxosnl *nl_alloc(void)
+{
+	struct paxosnl *nl = calloc(1, sizeof(*nl));
+
+	if (!nl)
+		return NULL;
+	nl->events_end = &nl->events;
+	nl->buffer = nl->buffers[0];
+	return nl;
+}
+
+/* Make a handle for channel_adopt(). */
+int nl_open_socketless(struct paxosnl **nlp)
+{
+	*nlp = nl_alloc();
+	if (!*nlp)
+		return -ENOMEM;
+	(*nlp)->socketless = true;
+	return 0;
+}
+
 int paxosnl_open(struct paxosnl **nlp)
 {
-	struct paxosnl *nl;
+	struct paxosnl *nl = nl_alloc();
 	int on = 1;
 	int rc;
 
 	*nlp = NULL;
-	nl = calloc(1, sizeof(*nl));
 	if (!nl)
 		return -ENOMEM;
-	nl->events_end = &nl->events;
-	nl->buffer = nl->buffers[0];
 	nl->socket = mnl_socket_open2(NETLINK_GENERIC, SOCK_CLOEXEC);
 	if (!nl->socket || nl_bind(nl->socket) || nl_connect(nl->socket)) {
 		rc = -errno;
@@ -675,6 +709,7 @@ void paxosnl_close(struct paxosnl *nl)
 		return;
 	if (nl->socket)
 		mnl_socket_close(nl->socket);
+	paxosnl_channel_close(nl->source);
 	while ((event = nl_event_take(nl)))
 		free(event);
 	free(nl->event);
@@ -685,7 +720,7 @@ void paxosnl_close(struct paxosnl *nl)
 
 int paxosnl_fd(const struct paxosnl *nl)
 {
-	return mnl_socket_get_fd(nl->socket);
+	return nl->socketless ? -1 : mnl_socket_get_fd(nl->socket);
 }
 
 const char *paxosnl_error(const struct paxosnl *nl)

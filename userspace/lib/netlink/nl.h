@@ -94,6 +94,9 @@ struct paxosnl {
 	struct paxosnl_path path;	/* of the group that was decoded last */
 	char member_version[32];	/* of the member that was decoded last */
 	struct watch *watch;		/* see watch.h, NULL = none */
+	uint64_t watch_at;		/* earliest time of the next attempt to open one */
+	bool socketless;		/* the handle was made from a channel, and has no socket */
+	struct paxosnl_channel *source;	/* that channel, NULL after its group has ended */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*
@@ -128,6 +131,11 @@ int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
+
+int nl_open_socketless(struct paxosnl **nlp);
+int nl_need_socket(struct paxosnl *nl);
+int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info);
+int channel_refused(struct paxosnl *nl, const struct paxosnl_channel *ch, int error);
 
 uint64_t nl_now(void);
 uint64_t nl_uptime(void);

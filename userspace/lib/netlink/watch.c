@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Reads the state and the entries of a group through a channel, see watch.h. */
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "nl.h"
 #include "watch.h"
+
+#define WATCH_RETRY	1000000	/* microseconds until the next attempt to open a watch */
 
 /**
  * struct watch - a channel that reads a group
@@ -15,6 +18,7 @@
  * @ended: the group was deleted
  * @lineage: lineage_of() the status to which @known belongs, 0 = none
  * @known: the fields of the group that the channel does not tell
+ * @offered: see watch_offer()
  * @entries: buffer for entries, with room for the longest
  */
 struct watch {
@@ -23,17 +27,27 @@ struct watch {
 	bool ended;
 	uint32_t lineage;
 	struct paxosnl_group known;
+	const struct paxos_channel_status *offered;
 	uint64_t entries[4 * PAXOS_VALUE_MAX / sizeof(uint64_t)];
 };
 
-/* Returns -EINVAL if the module has no channels that read. */
-int watch_open(struct paxosnl *nl, const char *name)
+/*
+ * Open a watch, unless the last attempt has failed a moment ago. @id is the group's id, which only
+ * a handle without a socket must give.
+ */
+int watch_open(struct paxosnl *nl, const char *name, uint32_t id)
 {
 	struct paxosnl_channel *channel;
-	const int rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
+	int rc;
 
-	if (rc)
+	if (nl_now() < nl->watch_at)
+		return -EAGAIN;
+	rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
+	if (rc) {
+		/* EINVAL means that the module has no channels that read. */
+		nl->watch_at = rc == -EINVAL ? UINT64_MAX : nl_now() + WATCH_RETRY;
 		return rc;
+	}
 	nl->watch = calloc(1, sizeof(*nl->watch));
 	if (!nl->watch) {
 		paxosnl_channel_close(channel);
@@ -41,6 +55,7 @@ int watch_open(struct paxosnl *nl, const char *name)
 	}
 	nl->watch->channel = channel;
 	nl->watch->name = name;
+	nl->watch->known = (struct paxosnl_group){ .id = id, .name = name };
 	return 0;
 }
 
@@ -63,6 +78,15 @@ bool watch_has_ended(const struct paxosnl *nl)
 	return nl->watch && nl->watch->ended;
 }
 
+/* Have a watch if the module and the group allow that. Call this again to replace an ended one. */
+void watch_keep(struct paxosnl *nl, const char *name)
+{
+	if (watch_has_ended(nl))
+		watch_close(nl);
+	if (!nl->watch)
+		watch_open(nl, name, 0);
+}
+
 static int watch_call(struct paxosnl *nl, unsigned int request, struct paxos_channel_call *call)
 {
 	struct watch *w = nl->watch;
@@ -71,16 +95,20 @@ static int watch_call(struct paxosnl *nl, unsigned int request, struct paxos_cha
 	if (!rc)
 		return 0;
 	w->ended |= rc == -ENODEV;
-	/* Programs get the same error as from netlink. */
-	nl_error(nl, w->ended ? -ENOENT : rc, paxosnl_channel_error(w->channel));
-	nl->refused = true;
-	return w->ended ? -ENOENT : rc;
+	return channel_refused(nl, w->channel, rc);
 }
 
 int watch_status(struct paxosnl *nl, uint32_t flags, struct paxos_channel_status *status)
 {
 	*status = (struct paxos_channel_status){ .call.size = sizeof(*status), .flags = flags };
 	return watch_call(nl, PAXOS_CHANNEL_STATUS, &status->call);
+}
+
+/* Let the next watch_group() use a status that the caller has just got. NULL ends the offer. */
+void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status)
+{
+	if (nl->watch)
+		nl->watch->offered = status;
 }
 
 /* Begin a barrier if *@number is 0, and otherwise drop that barrier. */
@@ -98,6 +126,31 @@ static struct watch *watch_of(const struct paxosnl *nl, const char *name)
 	struct watch *w = nl->watch;
 
 	return w && !w->ended && !strcmp(w->name, name) ? w : NULL;
+}
+
+/* Like paxosnl_barrier(). The watch must have no other barriers. */
+int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance)
+{
+	const uint64_t end = nl_now() / 1000 + timeout;
+	struct pollfd fd = { watch_fd(nl), POLLIN };
+	struct paxos_channel_status s;
+	uint64_t number = 0, now;
+	int rc;
+
+	if (!watch_of(nl, name))
+		return paxosnl_barrier(nl, name, timeout, instance);
+	rc = watch_barrier(nl, &number);
+	while (!rc && !(rc = watch_status(nl, PAXOS_CHANNEL_CLEAR, &s)) && s.barrier < number) {
+		now = nl_now() / 1000;
+		if (now >= end)
+			rc = watch_barrier(nl, &number) ? :
+			     nl_error(nl, -ETIME, "no leader confirmed the barrier in time");
+		else
+			poll(&fd, 1, (int)MIN(end - now, 1000));
+	}
+	if (!rc)
+		*instance = s.barrier_instance;
+	return rc;
 }
 
 /* Get a number that changes whenever the identity or the incarnation of a running group does. */
@@ -119,10 +172,8 @@ static int watch_learn(struct paxosnl *nl, uint32_t lineage, struct paxosnl_grou
 	if (rc || watch_status(nl, 0, &after) || lineage_of(&after) != lineage)
 		return rc;
 	w->lineage = lineage;
-	w->known = (struct paxosnl_group){
-		.id = g->id, .name = w->name, .has_identity = g->has_identity,
-		.has_incarnation = g->has_incarnation,
-	};
+	w->known.id = g->id;
+	w->known.has_incarnation = g->has_incarnation;
 	memcpy(w->known.identity, g->identity, sizeof(g->identity));
 	memcpy(w->known.incarnation, g->incarnation, sizeof(g->incarnation));
 	return 0;
@@ -130,18 +181,22 @@ static int watch_learn(struct paxosnl *nl, uint32_t lineage, struct paxosnl_grou
 
 /*
  * Like paxosnl_group_get(). But only id, name, identity, incarnation and the fields of
- * struct paxos_channel_status are valid.
+ * struct paxos_channel_status are valid. Without a socket, identity and incarnation are zero.
  */
 int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 {
-	const struct watch *w = watch_of(nl, name);
+	struct watch *w = watch_of(nl, name);
 	struct paxos_channel_status s;
 
-	if (!w || watch_status(nl, 0, &s))
+	if (w && w->offered)
+		s = *w->offered;
+	else if (!w || watch_status(nl, 0, &s))
 		return paxosnl_group_get(nl, name, g);
-	if (w->lineage != lineage_of(&s))
+	w->offered = NULL;
+	if (w->lineage != lineage_of(&s) && !nl->socketless)
 		return watch_learn(nl, lineage_of(&s), g);
 	*g = w->known;
+	g->has_identity = s.state & PAXOS_CHANNEL_JOINED;
 	g->needs_snapshot = s.state & PAXOS_CHANNEL_NEEDS_SNAPSHOT;
 	g->node = s.node;
 	g->trim_policy = s.trim_policy;
@@ -156,58 +211,101 @@ int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 	return 0;
 }
 
-/* Pass the entries of a read to @cb, and move @r->from behind them. */
-static int watch_deliver(const struct watch *w, struct paxos_channel_read *r, paxosnl_entry_cb cb,
-			 void *data)
+static struct paxos_channel_read watch_read_from(const struct watch *w, uint64_t from)
 {
-	struct paxosnl_entry entry = { .group_id = w->known.id, .group = w->name };
-	const struct paxos_channel_entry *e = (const void *)w->entries;
+	return (struct paxos_channel_read){
+		.call.size = sizeof(struct paxos_channel_read), .from = from,
+		.entries = (uintptr_t)w->entries, .length = sizeof(w->entries), .max_entries = 1,
+	};
+}
+
+/*
+ * Check that the log has this running hash at @instance. Returns -ESTALE if not, and also if the
+ * log does not include the instance.
+ */
+int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash)
+{
+	const struct paxos_channel_entry *e;
+	struct paxos_channel_read r;
+	int rc;
+
+	if (!nl->watch)
+		return nl_need_socket(nl);
+	e = (const void *)nl->watch->entries;
+	r = watch_read_from(nl->watch, instance);
+	rc = watch_call(nl, PAXOS_CHANNEL_READ, &r.call);
+	if (rc && rc != -ERANGE)
+		return rc;
+	if (rc ? r.trim == instance && r.trim_hash == hash :
+		 r.n_entries && e->instance == instance && e->hash == hash)
+		return 0;
+	return nl_error(nl, -ESTALE, "the snapshot does not fit this node's log");
+}
+
+/* Pass the entries of a read up to @last to @cb, and move @r->from behind them. */
+static int watch_deliver(struct paxos_channel_read *r, uint64_t last, struct paxosnl_entry *entry,
+			 paxosnl_entry_cb cb, void *data)
+{
+	const struct paxos_channel_entry *e = (const void *)(uintptr_t)r->entries;
 	uint32_t i;
 	int rc = 0;
 
 	for (i = 0; !rc && i < r->n_entries; i++) {
-		entry.instance = e->instance;
-		entry.previous = e->previous;
-		entry.client = e->client;
-		entry.sequence = e->sequence;
-		entry.digest = e->digest;
-		entry.hash = e->hash;
-		entry.kind = e->kind;
-		entry.length = e->length;
-		entry.value = (const char *)e + e->size;
 		r->from = e->instance + 1;
-		e = (const void *)((const char *)entry.value + (e->length + 7) / 8 * 8);
-		rc = cb(&entry, data);
+		if (e->instance > last)
+			break;
+		entry->instance = e->instance;
+		entry->previous = e->previous;
+		entry->client = e->client;
+		entry->sequence = e->sequence;
+		entry->digest = e->digest;
+		entry->hash = e->hash;
+		entry->kind = e->kind;
+		entry->length = e->length;
+		entry->value = (const char *)e + e->size;
+		e = (const void *)((const char *)entry->value + (e->length + 7) / 8 * 8);
+		rc = cb(entry, data);
+		entry->trimmed = 0;
 	}
 	return rc;
 }
 
-/*
- * Like paxosnl_entry_dump(), but it ends at trimmed entries: @cb gets only the trim point. If a
- * recovery has skipped instances of the range, as many entries above @upto may come in their place.
- */
+/* Like paxosnl_entry_dump(), which also moves a range that begins in the gap of a recovery. */
 int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 		  paxosnl_entry_cb cb, void *data)
 {
 	const struct watch *w = watch_of(nl, name);
-	struct paxos_channel_read r = { .call.size = sizeof(r), .from = from };
-	uint64_t last = upto ? : UINT64_MAX - 1;
-	int rc = 0;
+	uint64_t last = upto && upto < INT64_MAX ? upto : INT64_MAX;
+	const struct paxos_channel_entry *first;
+	struct paxos_channel_read r;
+	struct paxosnl_entry entry;
+	struct paxosnl_group g;
+	int rc;
 
-	if (!w || !w->lineage)
+	if (!w)
 		return paxosnl_entry_dump(nl, name, from, upto, cb, data);
-	r.entries = (uintptr_t)w->entries;
-	r.length = sizeof(w->entries);
-	while (!rc && r.from <= last) {
+	rc = w->known.id || w->lineage ? 0 : watch_group(nl, name, &g);
+	entry = (struct paxosnl_entry){ .group_id = w->known.id, .group = w->name };
+	first = (const void *)w->entries;
+	for (r = watch_read_from(w, from); !rc && r.from <= last;) {
 		r.max_entries = (uint32_t)MIN(last - r.from + 1, UINT32_MAX);
 		rc = watch_call(nl, PAXOS_CHANNEL_READ, &r.call);
-		if (rc == -ERANGE)
-			return cb(&(struct paxosnl_entry){ .trimmed = r.trim }, data) ? : rc;
+		if (!rc && r.n_entries && r.from == from)
+			last += first->instance - from;
 		/* Stop at the first prefix, because it may rise faster than @cb takes entries. */
 		last = MIN(last, r.prefix);
-		rc = rc ? : watch_deliver(w, &r, cb, data);
-		if (!r.n_entries)
+		if (rc == -ERANGE) {
+			entry.trimmed = r.trim;
+			r.from = r.trim + 1;
+			rc = 0;
+			continue;
+		}
+		if (rc || !r.n_entries)
 			break;
+		rc = watch_deliver(&r, last, &entry, cb, data);
 	}
-	return rc;
+	if (rc || !entry.trimmed)
+		return rc;
+	return cb(&(struct paxosnl_entry){ entry.group_id, w->name, .trimmed = entry.trimmed },
+		  data);
 }

@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * A watch is a channel through which a handle reads one group, at a fraction of netlink's cost.
- * Without a watch, watch_group() and watch_entries() use netlink. A handle has none while its group
- * is missing or reads its journal, and none with a module before 0.2.
+ * Without a watch, the functions that take the group's name use netlink. A handle has none while
+ * its group is missing or reads its journal, and none with a module before 0.2.
  */
 #ifndef PAXOSNL_WATCH_H
 #define PAXOSNL_WATCH_H
 
 #include "paxosnl.h"
 
-int watch_open(struct paxosnl *nl, const char *name);
+int watch_open(struct paxosnl *nl, const char *name, uint32_t id);
+void watch_keep(struct paxosnl *nl, const char *name);
 void watch_close(struct paxosnl *nl);
 int watch_fd(const struct paxosnl *nl);
 bool watch_has_ended(const struct paxosnl *nl);
 int watch_status(struct paxosnl *nl, uint32_t flags, struct paxos_channel_status *status);
+void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status);
 int watch_barrier(struct paxosnl *nl, uint64_t *number);
+int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash);
+int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance);
 int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g);
 int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 		  paxosnl_entry_cb cb, void *data);

@@ -4,9 +4,11 @@
  * (the kernel's part of a snapshot). One more request gets the key that is needed to transfer a
  * snapshot to another node.
  */
+#include <endian.h>
 #include <errno.h>
 
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "snapshot.h"
 
 static struct nlmsghdr *base_request(struct paxosnl *nl, uint8_t command, const char *group)
@@ -41,6 +43,9 @@ int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struc
 {
 	struct nlmsghdr *nlh = base_request(nl, command, group);
 
+	/* The running hash is keyed by the group's identity, so it tells the logs apart too. */
+	if (nl->socketless && command == PAXOS_CMD_BASE_CHECK)
+		return watch_check_hash(nl, s->instance, be64toh(s->base->hash));
 	mnl_attr_put_u64(nlh, PAXOS_A_SNAPSHOT_INSTANCE, s->instance);
 	mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_BASE, sizeof(*s->base), s->base);
 	return nl_talk(nl, nlh, NULL, NULL);

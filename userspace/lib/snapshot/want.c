@@ -86,10 +86,10 @@ static bool want_has_application(const struct store *st)
 	       !memcmp(identity, st->group.identity, sizeof(identity));
 }
 
-/* Record that the node needs snapshots with the state of an application. */
+/* Record that the node needs snapshots with an application's state. This needs the identity. */
 void store_note_application(const struct store *st)
 {
-	if (!want_has_application(st))
+	if (!st->nl->socketless && !want_has_application(st))
 		want_write(st, "application", st->group.identity, sizeof(st->group.identity));
 }
 
