@@ -132,7 +132,7 @@ $(build)/progress_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,now_ms paxosnl_group_get paxosnl_member_dump)
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv)
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
-	paxosnl_event_read leader_of tcp_listen waitpid poll)
+	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll)
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll group_explain \
 	$(addprefix paxosnl_, \
 	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \

@@ -320,6 +320,11 @@ has_netlink() {
 	[ -n "$(netlink "$1")" ]
 }
 
+# has_channel PID: the process holds a channel
+has_channel() {
+	readlink "/proc/$1/fd"/* | grep -F '[paxos]'
+}
+
 # has_subscribed PID: the process has subscribed to events, so it receives all later ones. The
 # bit 0x8000 does not count, because it stands for the events of generic netlink itself.
 has_subscribed() {

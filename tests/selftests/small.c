@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * small COMMAND...: run the command and its children with sockets whose receive buffers
- * have the size of net.core.rmem_default. Attempts to change that size fail.
+ * have the size of net.core.rmem_default. Attempts to change that size fail. So does the first call
+ * on a channel that reads, so that the command needs its sockets.
  */
 #include <errno.h>
 #include <linux/filter.h>
+#include <linux/paxos_channel.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -22,6 +24,10 @@ int main(int argc, char **argv)
 {
 	struct sock_filter filter[] = {
 		FIELD(nr),
+		UNLESS(SYS_ioctl, 3),
+		FIELD(args[1]),
+		WHEN(PAXOS_CHANNEL_STATUS, 5),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
 		UNLESS(SYS_setsockopt, 4),
 		FIELD(args[2]),
 		WHEN(SO_RCVBUF, 1),

@@ -89,6 +89,7 @@ static int fail_object(const char *word)
 int ctl_run(struct ctl *ctl, int argc, char **argv)
 {
 	size_t i;
+	int rc;
 
 	ctl_set_object(NULL);
 	if (!strcmp(*argv, "help")) {
@@ -99,7 +100,9 @@ int ctl_run(struct ctl *ctl, int argc, char **argv)
 		if (strcmp(*argv, objects[i].name))
 			continue;
 		ctl_set_object(objects[i].name);
-		return ctl_flush(ctl, objects[i].run(ctl, argc - 1, argv + 1));
+		rc = objects[i].run(ctl, argc - 1, argv + 1);
+		ctl_unwatch(ctl);
+		return ctl_flush(ctl, rc);
 	}
 	return fail_object(*argv);
 }

@@ -76,6 +76,12 @@ int __wrap_paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb 
 	return 0;
 }
 
+int __wrap_paxosnl_channel_open_rights(struct paxosnl *nl, const char *name, uint32_t rights,
+				       struct paxosnl_channel **chp)
+{
+	return -EINVAL;
+}
+
 uint32_t __wrap_leader_of(struct ctl *ctl, const char *name)
 {
 	return 0;

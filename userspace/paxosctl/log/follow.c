@@ -2,6 +2,7 @@
 /* paxosctl log follow: print the values of a group when this node learns them. */
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -11,6 +12,8 @@
 
 /* Read the log in parts, so that a signal takes effect between two of them. */
 #define FOLLOW_CHUNK	1024u
+
+#define FOLLOW_NEWS	(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH)
 
 /**
  * struct follow - a run of "log follow"
@@ -24,7 +27,7 @@
  * @limited: true if the command ends after @left more values
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
  * @more: the kernel announced new instances
- * @deleted: the group was deleted
+ * @deleted: the group was stopped or deleted
  * @sessions: session table, used to detect repeated values; NULL unless the user gave "once"
  * @confused: @sessions refused an entry
  * @topic: print the values with this topic, NULL = those without a topic
@@ -121,7 +124,7 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	}
 	if (!entry->instance)
 		return 0;
-	/* If the dump has left out entries before this one, they were trimmed. */
+	/* If the kernel has left out entries before this one, they were trimmed. */
 	if (entry->previous + 1 != follow->next) {
 		follow->trimmed = entry->instance - 1;
 		return 1;
@@ -193,9 +196,8 @@ static int follow_read(struct follow *follow)
 
 	do {
 		before = follow->next;
-		rc = paxosnl_entry_dump(ctl->nl, follow->group, before,
-					before + FOLLOW_CHUNK - 1,
-					follow_entry_cb, follow);
+		rc = watch_entries(ctl->nl, follow->group, before, before + FOLLOW_CHUNK - 1,
+				   follow_entry_cb, follow);
 		if (follow_keep_position(follow))
 			return EXIT_USAGE;
 		if (rc < 0)
@@ -217,6 +219,17 @@ static int follow_read(struct follow *follow)
 	return -1;
 }
 
+/* Wait for the channel's news, and ask for the next. */
+static int follow_wait_news(struct follow *follow)
+{
+	struct pollfd fd = { watch_fd(follow->ctl->nl), POLLIN };
+	struct paxos_channel_status s;
+
+	follow->more = poll(&fd, 1, 1000) > 0;
+	return watch_status(follow->ctl->nl, follow->more ? FOLLOW_NEWS : 0, &s);
+}
+
+/* @events is NULL if the command has a watch. */
 static int follow_wait(struct follow *follow, struct paxosnl *events)
 {
 	int rc;
@@ -224,16 +237,16 @@ static int follow_wait(struct follow *follow, struct paxosnl *events)
 	while (!follow->more && !stop_asked()) {
 		if (stop_unread(follow->ctl))
 			return EXIT_DONE;
-		rc = paxosnl_event_read(events, 1000, follow_event_cb, follow);
+		rc = events ? paxosnl_event_read(events, 1000, follow_event_cb, follow) :
+			      follow_wait_news(follow);
 		/* A lost event may have announced new instances, so read the log again. */
 		if (rc == -ENOBUFS)
 			follow->more = true;
 		else if (rc && rc != -EINTR)
-			return fail_kernel(events, "log of \"%s\"",
+			return fail_kernel(events ? : follow->ctl->nl, "log of \"%s\"",
 					   follow->group);
 		if (follow->deleted) {
-			fail("log of \"%s\": the group was deleted",
-			     follow->group);
+			fail("log of \"%s\": the group was stopped or deleted", follow->group);
 			return EXIT_REFUSED;
 		}
 	}
@@ -241,14 +254,29 @@ static int follow_wait(struct follow *follow, struct paxosnl *events)
 	return -1;
 }
 
+/* Ask for news before reading the log, so that no instance is missed in between. */
+static int follow_listen(struct follow *follow, struct paxosnl **events)
+{
+	struct paxosnl *nl = follow->ctl->nl;
+	struct paxos_channel_status s;
+	int rc;
+
+	if (!watch_open(nl, follow->group, 0) && !watch_status(nl, FOLLOW_NEWS, &s))
+		return EXIT_DONE;
+	watch_close(nl);
+	rc = paxosnl_open(events);
+	if (rc)
+		return fail_open(rc);
+	if (paxosnl_subscribe(*events, PAXOS_MCGRP_DECIDED) ||
+	    paxosnl_subscribe(*events, PAXOS_MCGRP_EVENTS))
+		return fail_kernel(*events, "log of \"%s\"", follow->group);
+	return EXIT_DONE;
+}
+
 static int follow_run(struct follow *follow, struct paxosnl *events)
 {
 	int rc;
 
-	/* Subscribe before reading the log, so that no instance is missed in between. */
-	if (paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ||
-	    paxosnl_subscribe(events, PAXOS_MCGRP_EVENTS))
-		return fail_kernel(events, "log of \"%s\"", follow->group);
 	stop_after_writes();
 	while (!stop_asked()) {
 		rc = follow_read(follow);
@@ -264,7 +292,7 @@ static int follow_begin(struct follow *follow, bool once)
 {
 	struct ctl *ctl = follow->ctl;
 	struct paxosnl_group group;
-	struct paxosnl *events;
+	struct paxosnl *events = NULL;
 	int rc;
 
 	follow->kept = follow->passed;
@@ -284,8 +312,7 @@ static int follow_begin(struct follow *follow, bool once)
 		     follow->from, follow->group, group.prefix);
 	if (once && paxosnl_sessions_open(&follow->sessions, 1))
 		return fail("out of memory");
-	rc = paxosnl_open(&events);
-	rc = rc ? fail_open(rc) : follow_run(follow, events);
+	rc = follow_listen(follow, &events) ? : follow_run(follow, events);
 	paxosnl_close(events);
 	paxosnl_sessions_close(follow->sessions);
 	return rc;

@@ -156,7 +156,8 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	show.explicit = args[0].seen || args[1].seen;
 	print_list_begin(&ctl->print);
-	if (paxosnl_entry_dump(ctl->nl, group, from, to, log_show_cb, &show))
+	watch_keep(ctl->nl, group);
+	if (watch_entries(ctl->nl, group, from, to, log_show_cb, &show))
 		rc = fail_kernel(ctl->nl, "log of \"%s\"", group);
 	else if (show.hole)
 		rc = EXIT_REFUSED;
@@ -180,6 +181,7 @@ static int log_trim(struct ctl *ctl, int argc, char **argv)
 	rc = ctl_begin(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
+	watch_keep(ctl->nl, group);
 	rc = snapshot_cover(ctl, group, to);
 	if (rc && !force)
 		return rc;
@@ -202,10 +204,15 @@ static int log_barrier(struct ctl *ctl, int argc, char **argv)
 	rc = ctl_begin(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
-	rc = paxosnl_barrier(ctl->nl, group, timeout, &instance);
+	watch_keep(ctl->nl, group);
+	rc = watch_sync(ctl->nl, group, timeout, &instance);
 	if (rc == -ETIME) {
-		fail("no answer to the barrier of \"%s\" within %u ms: there is no leader (start one with \"paxosctl leader run %s\"), or it reaches no quorum (see \"paxosctl group show\")",
-		     group, timeout, group);
+		fail("no answer to the barrier of \"%s\" within %u ms: " NO_LEADER, group, timeout,
+		     group);
+		return EXIT_UNKNOWN;
+	}
+	if (watch_has_ended(ctl->nl)) {
+		fail("no answer to the barrier of \"%s\": %s", group, paxosnl_error(ctl->nl));
 		return EXIT_UNKNOWN;
 	}
 	if (rc)

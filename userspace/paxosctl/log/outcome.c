@@ -79,8 +79,10 @@ int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool clo
 		 uint32_t timeout)
 {
 	uint64_t deadline = now_ms() + timeout;
-	int rc = fate_step(ctl->nl, group, fate, false);
+	int rc;
 
+	watch_keep(ctl->nl, group);
+	rc = fate_step(ctl->nl, group, fate, false);
 	if (!rc && close && !fate_is_known(fate) && !leader_of(ctl, group) &&
 	    outcome_close_basic(group, fate, timeout)) {
 		close = false;

@@ -239,6 +239,11 @@ static int submit_loop(struct submit *s)
 			return s->rc ? : BULK_DIFFERS;
 		if (writes)
 			writer_step(&s->writer);
+		/* Only the writer's channel wakes this loop when the group ends. */
+		if (s->writer.channel)
+			watch_keep(s->ctl->nl, s->order->group);
+		else
+			watch_close(s->ctl->nl);
 		rc = submit_flush(s);
 		if (rc) {
 			writer_give_up(&s->writer, -ECANCELED, "its result cannot be written");

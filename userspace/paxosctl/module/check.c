@@ -94,7 +94,7 @@ static bool holds_channel(const char *pid)
 	return holds;
 }
 
-/* A candidate opens a channel when a lock expires, but the reload stops the candidate anyway. */
+/* Helpers and candidates hold channels, but the reload stops them anyway. */
 static bool is_unit(const struct reload *r, pid_t pid)
 {
 	const struct local *g;

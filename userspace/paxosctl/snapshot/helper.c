@@ -440,7 +440,7 @@ static struct paxosnl_entry helper_entry(struct helper *h, uint64_t from)
 {
 	struct paxosnl_entry entry = { .instance = 0 };
 
-	paxosnl_entry_dump(h->st.nl, h->st.name, from, from, helper_entry_cb, &entry);
+	watch_entries(h->st.nl, h->st.name, from, from, helper_entry_cb, &entry);
 	return entry;
 }
 
@@ -607,7 +607,9 @@ static int helper_loop(struct helper *h, pid_t listener)
 	h->copied = s.instance;
 	snapshot_close(&s);
 	while (!stop_asked()) {
-		if (store_init(&h->st, h->st.nl, h->st.name))
+		/* The listener has its own process by now, which must not inherit the channel. */
+		watch_keep(h->st.nl, h->st.name);
+		if (store_update(&h->st))
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
 		round = g->has_identity && now_ms() >= round_at;
 		helper_note_prefix(h, g->prefix);

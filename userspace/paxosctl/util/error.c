@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "netlink/nl.h"
 #include "paxosctl.h"
 #include "progress.h"
 
@@ -121,6 +122,15 @@ int ctl_open(struct ctl *ctl)
 		return EXIT_DONE;
 	rc = paxosnl_open(&ctl->nl);
 	return rc ? fail_open(rc) : EXIT_DONE;
+}
+
+/* The next command of a batch file may name another group, or unload the module. */
+void ctl_unwatch(struct ctl *ctl)
+{
+	if (!ctl->nl)
+		return;
+	watch_close(ctl->nl);
+	ctl->nl->watch_at = 0;
 }
 
 /**

@@ -17,6 +17,7 @@
 #include <paxosnl.h>
 
 #include "driver/fate.h"
+#include "netlink/watch.h"
 
 #define EXIT_DONE	0
 #define EXIT_USAGE	1	/* the command line is wrong, or this host lacks something */
@@ -183,6 +184,7 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 int fail_unwatched(const struct paxosnl *nl, const char *group);
 void warn_interrupted(const struct paxosnl *nl);
 int ctl_open(struct ctl *ctl);
+void ctl_unwatch(struct ctl *ctl);
 const char *ctl_unwritten(struct ctl *ctl);
 int ctl_flush(struct ctl *ctl, int rc);
 
@@ -527,6 +529,9 @@ bool helper_is_missing(struct ctl *ctl, const char *name);
 int log_follow(struct ctl *ctl, int argc, char **argv);
 
 /* log.c */
+
+#define NO_LEADER \
+	"there is no leader (start one with \"paxosctl leader run %s\"), or it reaches no quorum (see \"paxosctl group show\")"
 
 void log_print(struct ctl *ctl, const struct paxosnl_entry *entry);
 int do_log(struct ctl *ctl, int argc, char **argv);
