@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <sodium.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -207,11 +208,42 @@ static int snapshot_forget(struct store *st, uint64_t instance, struct copy *sta
 	return rc;
 }
 
+static int snapshot_hash_cb(FILE *from, void *sum)
+{
+	crypto_generichash_state hash;
+	unsigned char bytes[65536];
+	size_t n;
+
+	crypto_generichash_init(&hash, NULL, 0, SNAPSHOT_SUM);
+	while ((n = fread(bytes, 1, sizeof(bytes), from)))
+		crypto_generichash_update(&hash, bytes, n);
+	return crypto_generichash_final(&hash, sum, SNAPSHOT_SUM);
+}
+
+/* Returns false unless the node's snapshot has a state of this instance. */
+static bool snapshot_hash_state(struct store *st, uint64_t instance, uint8_t sum[SNAPSHOT_SUM])
+{
+	struct snapshot s;
+	const bool found = !store_find(st, &s) && s.has_state && s.instance == instance &&
+			   !snapshot_read_state(&s, snapshot_hash_cb, sum);
+
+	snapshot_close(&s);
+	return found;
+}
+
+/* An application may write the same state as different bytes, so a difference is no error. */
 static int snapshot_make(struct store *st, uint64_t instance, struct copy *state, bool force)
 {
+	uint8_t before[SNAPSHOT_SUM], after[SNAPSHOT_SUM];
+	const bool replaces = state->file && !force && snapshot_hash_state(st, instance, before);
 	int rc = paxosnl_snapshot_save(st->nl, st->name, instance,
 				       state->file ? snapshot_to_cb : NULL, state);
 
+	if (!rc && replaces && snapshot_hash_state(st, instance, after) &&
+	    memcmp(before, after, sizeof(after)))
+		fail("warning: this has replaced a different state of instance %" PRIu64
+		     "; check that the instance is the last one that the state has applied",
+		     instance);
 	if (rc == -ENODATA && force)
 		rc = snapshot_forget(st, instance, state);
 	if (rc == -ECANCELED)
@@ -242,6 +274,7 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 		return fail("\"file\" needs \"instance\": the last one that this state has applied");
 	if (!*path && args[0].seen)
 		return fail("\"size\" needs \"file\"");
+	watch_keep(st.nl, st.name);
 	if (*path)
 		rc = snapshot_open_state(&state, path, args[0].seen);
 	rc = rc ? : snapshot_make(&st, instance ? : st.group.prefix, &state, force);
