@@ -38,6 +38,7 @@ static const struct object {
 	{ "journal", do_journal, "make, show and check the file where a node keeps its state" },
 	{ "snapshot", do_snapshot, "save and install snapshots, which replace trimmed entries" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
+	{ "bench", do_bench, "measure how many values a group decides, and how fast" },
 	{ "monitor", do_monitor, "print events as they happen" },
 	{ "module", do_module, "show the version of the kernel module, start the installed one" },
 	{ "genkey", do_genkey, "print a new key for a group" },

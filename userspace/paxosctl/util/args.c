@@ -166,8 +166,10 @@ static int arg_bytes(const struct arg *arg, const char *text)
 	const int shift = unit ? 10 * (int)(unit - units + 1) : 0;
 	const uint64_t number = strtoull(text, NULL, 10);
 
-	if (!digits || text[digits + !!unit] || number > arg->max >> shift ||
-	    number << shift < arg->min)
+	if (digits && !text[digits + !!unit] && number > arg->max >> shift)
+		return fail("invalid %s \"%s\": expected at most %" PRIu64 " bytes", arg->name,
+			    text, arg->max);
+	if (!digits || text[digits + !!unit] || number << shift < arg->min)
 		return fail("invalid %s \"%s\": expected at least %" PRIu64 " bytes, as in 268435456 or 256M",
 			    arg->name, text, arg->min);
 	*(uint64_t *)arg->to = number << shift;
