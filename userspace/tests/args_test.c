@@ -204,6 +204,68 @@ static void wrong_argument_is_named_in_the_error(void)
 	}
 }
 
+static void size_and_time_are_multiplied_by_their_unit(void)
+{
+	static const struct {
+		const char *line;
+		uint64_t number;
+		const char *error;	/* a part of it, NULL = no error */
+	} cases[] = {
+		{ "size 4096", 4096 },
+		{ "size 512B", 512 },
+		{ "size 64M", 64 << 20 },
+		{ "size 64MB", 64 << 20 },
+		{ "size 64MiB", 64 << 20 },
+		{ "size 64m", 64 << 20 },
+		{ "size 3kb", 3 << 10 },
+		{ "size 3Gi", 3ull << 30 },
+		{ "size 16777215T", 16777215ull << 40 },
+		{ "size 18446744073709551615", UINT64_MAX },
+		{ "size 16777216T", 0, "at most 18446744073709551615 bytes" },
+		{ "size 18446744073709551616", 0, "at most 18446744073709551615 bytes" },
+		{ "size 0K", 0, "at least 2 bytes" },
+		{ "size M", 0, "as in 64M" },
+		{ "size ''", 0, "as in 64M" },
+		{ "size -1M", 0, "as in 64M" },
+		{ "size 1.5G", 0, "a whole number" },
+		{ "size 64iB", 0, "as in 64M" },
+		{ "size 64MBs", 0, "as in 64M" },
+		{ "size 64ms", 0, "as in 64M" },
+		{ "time 500", 500 },
+		{ "time 500ms", 500 },
+		{ "time 5s", 5000 },
+		{ "time 2m", 120000 },
+		{ "time 2min", 120000 },
+		{ "time 3h", 10800000 },
+		{ "time 49d", 4233600000 },
+		{ "time 50d", 0, "from 100 to 4294967295 ms" },
+		{ "time 99ms", 0, "from 100 to 4294967295 ms" },
+		{ "time 18446744073709552s", 0, "from 100 to 4294967295 ms" },
+		{ "time 64M", 0, "as in 500ms or 5s" },
+		{ "time 0.5s", 0, "a whole number" },
+		{ "time s", 0, "as in 500ms or 5s" },
+		{ "range 900 1s", 900 + 1000 },
+		{ "range 1s 900ms", 0, "\"1s 900ms\": expected the lower number first" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		uint32_t time = 0, range[2] = { 0, 0 };
+		uint64_t size = 0;
+		struct arg args[] = {
+			{ "size", ARG_BYTES, &size, false, 2, UINT64_MAX },
+			{ "time", ARG_MS, &time, false, 100, UINT32_MAX },
+			{ "range", ARG_RANGE, range, false, 1, UINT32_MAX },
+		};
+
+		snprintf(tap_note, sizeof(tap_note), "\"%s\": ", cases[i].line);
+		if (parse(cases[i].line, args, ARRAY_SIZE(args)))
+			check(cases[i].error && strstr(said, cases[i].error));
+		else
+			check(!cases[i].error &&
+			      size + time + range[0] + range[1] == cases[i].number);
+	}
+}
+
 static void batch_line_is_split_outside_quotes(void)
 {
 	static const struct {
@@ -295,6 +357,7 @@ int main(void)
 	run(name_has_1_to_31_allowed_characters);
 	run(address_is_numeric_and_printed_with_port);
 	run(wrong_argument_is_named_in_the_error);
+	run(size_and_time_are_multiplied_by_their_unit);
 	run(key_file_gives_its_bytes_and_absolute_path);
 	run(batch_line_is_split_outside_quotes);
 	run(batch_line_may_have_1000_words);

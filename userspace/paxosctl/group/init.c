@@ -218,7 +218,7 @@ int group_init(struct ctl *ctl, int argc, char **argv)
 	const char *name;
 	struct arg args[] = {
 		{ "alone", ARG_FLAG, &alone },
-		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 

@@ -259,7 +259,7 @@ int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t 
 		{ "node", ARG_U32, &member->node, true, 1, PAXOS_NODE_MAX },
 		{ "addr", ARG_ADDRESS, &member->address, true },
 		{ "learner", ARG_FLAG, &learner },
-		{ "timeout", ARG_U32, timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 
@@ -287,7 +287,7 @@ static int member_named(struct ctl *ctl, int argc, char **argv, const char **gro
 {
 	struct arg args[] = {
 		{ "node", ARG_U32, node, true, 1, PAXOS_NODE_MAX },
-		{ "timeout", ARG_U32, timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, timeout, false, 1, UINT32_MAX },
 	};
 
 	return ctl_begin(ctl, argc, argv, group, args, ARRAY_SIZE(args));

@@ -223,8 +223,8 @@ static int lock_run(struct ctl *ctl, int argc, char **argv)
 {
 	struct claimant c = { ctl, .ttl = TTL_DEFAULT };
 	struct arg args[] = {
-		{ "ttl", ARG_U32, &c.ttl, false, PAXOSNL_TTL_MIN, UINT32_MAX },
-		{ "timeout", ARG_U32, &c.timeout, false, 1, UINT32_MAX },
+		{ "ttl", ARG_MS, &c.ttl, false, PAXOSNL_TTL_MIN, UINT32_MAX },
+		{ "timeout", ARG_MS, &c.timeout, false, 1, UINT32_MAX },
 		{ "try", ARG_FLAG, &c.tries },
 	};
 
@@ -235,7 +235,7 @@ static int election_run(struct ctl *ctl, int argc, char **argv)
 {
 	struct claimant c = { ctl, .election = true, .ttl = TTL_DEFAULT };
 	struct arg args[] = {
-		{ "ttl", ARG_U32, &c.ttl, false, PAXOSNL_TTL_MIN, UINT32_MAX },
+		{ "ttl", ARG_MS, &c.ttl, false, PAXOSNL_TTL_MIN, UINT32_MAX },
 		{ "value", ARG_TEXT, &c.value, false, 0, PAXOSNL_NAME_MAX },
 	};
 

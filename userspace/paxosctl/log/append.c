@@ -272,7 +272,7 @@ int log_append(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "topic", ARG_TEXT, &order.topic, false, 1, PAXOSNL_NAME_MAX },
 		{ "state", ARG_PATH, b.file.path },
-		{ "timeout", ARG_U32, &order.timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &order.timeout, false, 1, UINT32_MAX },
 		{ "-", ARG_FLAG, &input, true },
 	};
 	int rc;

@@ -255,8 +255,8 @@ static int bench_run(struct bench *b, int argc, char **argv)
 		{ "count", ARG_U64, &b->count, false, 1, UINT64_MAX },
 		{ "size", ARG_BYTES, &b->size, false, 0, PAXOS_VALUE_MAX - sizeof(TOPIC) },
 		{ "in-flight", ARG_U32, &b->in_flight, false, 1, PAXOSNL_IN_FLIGHT },
-		{ "time", ARG_U32, &time, false, 1, UINT32_MAX },
-		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+		{ "time", ARG_MS, &time, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 		{ "force", ARG_FLAG, &force },
 	};
 	int rc = ctl_begin(b->ctl, argc, argv, &b->group, args, ARRAY_SIZE(args));

@@ -197,7 +197,7 @@ static int log_barrier(struct ctl *ctl, int argc, char **argv)
 	uint64_t instance = 0;
 	const char *group;
 	struct arg args[] = {
-		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 

@@ -193,7 +193,7 @@ int log_outcome(struct ctl *ctl, int argc, char **argv)
 		{ "client", ARG_HEX64, &o.fate.session.client, true },
 		{ "sequence", ARG_U64, &o.fate.sequence, true, 1, UINT64_MAX },
 		{ "close", ARG_FLAG, &close },
-		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 

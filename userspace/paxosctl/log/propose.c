@@ -15,6 +15,7 @@
 
 #include "logic/session.h"
 #include "util/paxosctl.h"
+#include "util/text.h"
 
 #define PROPOSE_TIMEOUT	10000u	/* milliseconds */
 
@@ -422,6 +423,7 @@ static int propose_line(struct propose *propose, FILE *file)
 /* Proposes each line as a value, and stops at the first value that is not chosen. */
 static int propose_lines(struct propose *propose)
 {
+	bool checked = false;
 	char where[32];
 	int rc, more;
 
@@ -432,6 +434,7 @@ static int propose_lines(struct propose *propose)
 		more = propose_line(propose, stdin);
 		if (more <= 0)
 			break;
+		text_warn_utf16(propose->value, propose->length, &checked);
 		rc = propose_one(propose);
 		if (rc)
 			return rc;
@@ -640,7 +643,7 @@ static int propose_run(struct propose *propose, int argc, char **argv)
 		{ "basic", ARG_FLAG, &basic },
 		{ "instance", ARG_U64, &propose->instance, false, 1,
 		  UINT64_MAX - 1 },
-		{ "timeout", ARG_U32, &propose->timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &propose->timeout, false, 1, UINT32_MAX },
 		{ "force", ARG_FLAG, &force },
 		{ "client", ARG_HEX64, &propose->client },
 		{ "sequence", ARG_U64, &propose->sequence, false, 1,

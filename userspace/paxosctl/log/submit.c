@@ -14,6 +14,7 @@
 
 #include "driver/writer.h"
 #include "util/paxosctl.h"
+#include "util/text.h"
 
 /**
  * struct submit - state of submit_values()
@@ -25,6 +26,7 @@
  * @line: number of lines that were read
  * @told: number of the last line that has a result
  * @ended: there is no more input
+ * @checked: see text_warn_utf16()
  * @unwritten: first result that is printed but not flushed yet; its client is 0 if there is none
  * @printed: sequence of the last result that was printed
  * @failure: result of the first value that is not applied
@@ -42,6 +44,7 @@ struct submit {
 	uint64_t line;
 	uint64_t told;
 	bool ended;
+	bool checked;
 	struct paxosnl_receipt unwritten;
 	uint64_t printed;
 	struct paxosnl_receipt failure;
@@ -116,6 +119,7 @@ static int submit_line(struct submit *s, const char *bytes, size_t length)
 	int rc = EXIT_DONE;
 
 	s->line++;
+	text_warn_utf16(bytes, length, &s->checked);
 	if (bulk && bulk_is_applied(bulk, s->line))
 		s->told = s->line;
 	else
@@ -298,6 +302,7 @@ int submit_values(struct ctl *ctl, const struct submit_order *order)
 	s->line = order->line;
 	s->told = order->line;
 	s->ended = !order->lines;
+	s->checked = order->line;
 	writer_init(&s->writer, ctl->nl, order->group, order->timeout);
 	s->writer.session = order->session;
 	s->writer.before = order->bulk ? submit_before_cb : NULL;

@@ -39,7 +39,7 @@ static int module_reload(struct ctl *ctl, int argc, char **argv)
 	bool force = false;
 	struct arg args[] = {
 		{ "force", ARG_FLAG, &force },
-		{ "timeout", ARG_U32, &timeout, false, 1, UINT32_MAX },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 

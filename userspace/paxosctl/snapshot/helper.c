@@ -642,7 +642,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 {
 	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .share = SHARE_DEFAULT };
 	struct arg args[] = {
-		{ "idle", ARG_U32, &h.idle, false, IDLE_MIN, UINT32_MAX },
+		{ "idle", ARG_MS, &h.idle, false, IDLE_MIN, UINT32_MAX },
 		{ "share", ARG_U32, &h.share, false, 1, 100 },
 	};
 	int rc, lock, listener;

@@ -259,7 +259,7 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 	uint64_t instance = 0;
 	bool force = false;
 	struct arg args[] = {
-		{ "size", ARG_U64, &state.size, false, 0, UINT64_MAX },
+		{ "size", ARG_BYTES, &state.size, false, 0, UINT64_MAX },
 		{ "instance", ARG_U64, &instance, false, 1, UINT64_MAX },
 		{ "file", ARG_PATH, path },
 		{ "force", ARG_FLAG, &force },

@@ -2,6 +2,7 @@
 /*
  * Arguments of a command: keywords with their values, in any order, each at most once.
  */
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -158,21 +159,82 @@ static int arg_bits(const struct arg *arg, const char *text)
 	return EXIT_DONE;
 }
 
+/* Returns the bytes in a unit such as "M", "MB", "MiB" or "m", or 0 if @unit is none. */
+static uint64_t unit_bytes(const char *unit)
+{
+	static const char prefixes[] = "KMGT";
+	const char *prefix = *unit ? strchr(prefixes, toupper((unsigned char)*unit)) : NULL;
+
+	if (prefix)
+		unit += unit[1] == 'i' || unit[1] == 'I' ? 2 : 1;
+	if (*unit && strcasecmp(unit, "B"))
+		return 0;
+	return prefix ? 1ull << 10 * (prefix - prefixes + 1) : 1;
+}
+
+/* Returns the milliseconds in a unit, or 0. Case matters, so that the size 64M is no time. */
+static uint64_t unit_ms(const char *unit)
+{
+	static const struct {
+		const char *name;
+		uint64_t ms;
+	} units[] = {
+		{ "", 1 }, { "ms", 1 }, { "s", 1000 }, { "m", 60000 }, { "min", 60000 },
+		{ "h", 3600000 }, { "d", 86400000 },
+	};
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(units); i++)
+		if (!strcmp(unit, units[i].name))
+			return units[i].ms;
+	return 0;
+}
+
+/* Parses a whole number and its unit. Returns 0, -EINVAL, or -ERANGE if it is above @max. */
+static int quantity_parse(const char *text, uint64_t (*unit)(const char *), uint64_t max,
+			  uint64_t *number)
+{
+	const size_t digits = strspn(text, "0123456789");
+	const uint64_t factor = unit(text + digits);
+
+	if (!digits || !factor)
+		return -EINVAL;
+	errno = 0;
+	*number = strtoull(text, NULL, 10);
+	if (errno || *number > max / factor)
+		return -ERANGE;
+	*number *= factor;
+	return 0;
+}
+
 static int arg_bytes(const struct arg *arg, const char *text)
 {
-	static const char units[] = "KMG";
-	const size_t digits = strspn(text, "0123456789");
-	const char *unit = text[digits] ? strchr(units, text[digits]) : NULL;
-	const int shift = unit ? 10 * (int)(unit - units + 1) : 0;
-	const uint64_t number = strtoull(text, NULL, 10);
+	uint64_t number;
+	const int rc = quantity_parse(text, unit_bytes, arg->max, &number);
 
-	if (digits && !text[digits + !!unit] && number > arg->max >> shift)
-		return fail("invalid %s \"%s\": expected at most %" PRIu64 " bytes", arg->name,
-			    text, arg->max);
-	if (!digits || text[digits + !!unit] || number << shift < arg->min)
-		return fail("invalid %s \"%s\": expected at least %" PRIu64 " bytes, as in 268435456 or 256M",
-			    arg->name, text, arg->min);
-	*(uint64_t *)arg->to = number << shift;
+	if (rc == -EINVAL)
+		return fail("invalid %s \"%s\": expected a whole number of bytes, or of K, M, G or T, as in 64M",
+			    arg->name, text);
+	if (rc || number < arg->min)
+		return fail("invalid %s \"%s\": expected at %s %" PRIu64 " bytes", arg->name, text,
+			    rc ? "most" : "least", rc ? arg->max : arg->min);
+	*(uint64_t *)arg->to = number;
+	return EXIT_DONE;
+}
+
+static int arg_ms(const struct arg *arg, const char *text, uint32_t *ms)
+{
+	uint64_t number;
+	const int rc = quantity_parse(text, unit_ms, arg->max, &number);
+
+	if (rc == -EINVAL)
+		return fail("invalid %s \"%s\": expected a whole number of ms, s, min, h or d, as in 500ms or 5s",
+			    arg->name, text);
+	if (rc || number < arg->min)
+		return fail("invalid %s \"%s\": expected a number from %" PRIu64 " to %" PRIu64 "%s",
+			    arg->name, text, arg->min, arg->max,
+			    text[strspn(text, "0123456789")] ? " ms" : "");
+	*ms = (uint32_t)number;
 	return EXIT_DONE;
 }
 
@@ -191,23 +253,21 @@ static int arg_path(const struct arg *arg, const char *text)
 	return EXIT_DONE;
 }
 
-/* Parses the two numbers of a range. */
+/* Parses the two times of a range. */
 static int arg_range(const struct arg *arg, int argc, char **argv)
 {
 	uint32_t *to = arg->to;
-	uint64_t number;
 	int i;
 
 	for (i = 0; i < 2; i++) {
 		if (i == argc)
 			return fail("\"%s\" needs two numbers, the lower one first", arg->name);
-		if (arg_number(arg, argv[i], &number))
+		if (arg_ms(arg, argv[i], &to[i]))
 			return EXIT_USAGE;
-		to[i] = (uint32_t)number;
 	}
 	if (to[0] > to[1])
-		return fail("invalid %s \"%u %u\": expected the lower number first", arg->name,
-			    to[0], to[1]);
+		return fail("invalid %s \"%s %s\": expected the lower number first", arg->name,
+			    argv[0], argv[1]);
 	return EXIT_DONE;
 }
 
@@ -259,6 +319,8 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 		return arg_bits(arg, text);
 	case ARG_BYTES:
 		return arg_bytes(arg, text);
+	case ARG_MS:
+		return arg_ms(arg, text, arg->to);
 	case ARG_TEXT:
 		if (strlen(text) < arg->min || strlen(text) > arg->max)
 			return fail("invalid %s \"%s\": expected %" PRIu64 " to %" PRIu64 " bytes",

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "paxosctl.h"
+#include "text.h"
 
 /**
  * batch_split - split a line into words, in place
@@ -32,7 +33,7 @@ int batch_split(char *line, char ***argv, int *argc)
 	for (;;) {
 		char quote = '\0';
 
-		line += strspn(line, " \t\r\n");
+		line += strspn(line, TEXT_BLANKS);
 		if (!*line || *line == '#')
 			break;
 		if ((size_t)*argc + 1 == size) {
@@ -44,7 +45,7 @@ int batch_split(char *line, char ***argv, int *argc)
 		}
 		(*argv)[(*argc)++] = line;
 		for (to = line; *line; line++) {
-			if (!quote && strchr(" \t\r\n", *line))
+			if (!quote && strchr(TEXT_BLANKS, *line))
 				break;
 			if (quote && *line == quote)
 				quote = '\0';
@@ -63,38 +64,51 @@ int batch_split(char *line, char ***argv, int *argc)
 	return 0;
 }
 
-/* Reads a line. If the line ends with a backslash, appends the next line. */
-static ssize_t batch_line(FILE *file, char **line, size_t *size, unsigned long *number)
+static bool batch_has_comment(const char *line)
 {
-	size_t more_size = 0, used = 0;
-	char *more = NULL;
-	ssize_t length;
+	const char *at;
+	char quote = '\0';
 
-	for (;;) {
-		length = getline(&more, &more_size, file);
-		if (length < 0)
-			break;
-		(*number)++;
-		if (used + (size_t)length + 1 > *size) {
-			char *grown = realloc(*line, used + (size_t)length + 1);
-
-			if (!grown) {
-				free(more);
-				errno = ENOMEM;
-				return -1;
-			}
-			*line = grown;
-			*size = used + (size_t)length + 1;
-		}
-		memcpy(*line + used, more, (size_t)length + 1);
-		used += (size_t)length;
-		if (used < 2 || strcmp(*line + used - 2, "\\\n"))
-			break;
-		used -= 2;
-		(*line)[used] = '\0';
+	for (at = line; *at; at++) {
+		if (quote)
+			quote = *at == quote ? '\0' : quote;
+		else if (*at == '"' || *at == '\'')
+			quote = *at;
+		else if (*at == '#' && (at == line || strchr(TEXT_BLANKS, at[-1])))
+			return true;
 	}
-	free(more);
-	return length < 0 && !used ? -1 : (ssize_t)used;
+	return false;
+}
+
+static bool batch_cut_backslash(struct text *t)
+{
+	if (!t->length || t->line[t->length - 1] != '\\')
+		return false;
+	t->line[--t->length] = '\0';
+	return true;
+}
+
+/*
+ * Reads a command, which a backslash continues on the next line. A comment continues only on an
+ * indented line: one # disables a long command, but "# from C:\" does not hide the next command.
+ * @commented says that the last line was such a comment.
+ */
+static bool batch_line(struct text *t, bool *commented)
+{
+	for (;;) {
+		if (!text_line(t))
+			return false;
+		if (!*commented || !strspn(t->line, TEXT_BLANKS))
+			break;
+		*commented = batch_cut_backslash(t);
+	}
+	*commented = false;
+	while (batch_cut_backslash(t)) {
+		*commented = batch_has_comment(t->line);
+		if (*commented || !text_continue(t))
+			break;
+	}
+	return !t->error;
 }
 
 /**
@@ -112,20 +126,23 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 {
 	bool is_stdin = !strcmp(path, "-");
 	FILE *file = is_stdin ? stdin : fopen(path, "re");
-	unsigned long number = 0;
-	char *line = NULL;
-	size_t size = 0;
+	bool commented = false;
+	char buffer[BUFSIZ];
 	int rc = EXIT_DONE;
+	struct text t;
 
 	if (!file)
 		return fail("cannot open \"%s\": %s", path,
 			    strerror(errno));
-	errno = 0;
-	while (!rc && batch_line(file, &line, &size, &number) >= 0) {
+	/* The file may hold a key, and fclose() would not wipe a buffer of its own. */
+	if (!is_stdin)
+		setvbuf(file, buffer, _IOFBF, sizeof(buffer));
+	text_begin(&t, file);
+	while (!rc && batch_line(&t, &commented)) {
 		char **argv = NULL;
 		int argc;
 
-		switch (batch_split(line, &argv, &argc)) {
+		switch (batch_split(t.line, &argv, &argc)) {
 		case 0:
 			if (argc)
 				rc = run(data, argc, argv);
@@ -139,13 +156,13 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 		}
 		free(argv);
 		if (rc)
-			fail("%s:%lu: command failed, %s", path, number, effect);
-		errno = 0;
+			fail("%s:%lu: command failed, %s", path, t.number, effect);
 	}
-	if (!rc && (ferror(file) || errno == ENOMEM))
-		rc = fail("cannot read \"%s\": %s", path, strerror(errno));
-	free(line);
+	if (t.error)
+		rc = fail("cannot read \"%s\": line %lu: %s", path, t.number, t.error);
+	text_end(&t);
 	if (!is_stdin)
 		fclose(file);
+	explicit_bzero(buffer, sizeof(buffer));
 	return rc;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "paxosctl.h"
+#include "text.h"
 
 static bool digit_parse(char digit, uint8_t *value)
 {
@@ -31,7 +32,13 @@ static bool key_is_zero(const uint8_t bytes[PAXOS_KEY_LEN])
 	return !memcmp(bytes, zeros, sizeof(zeros));
 }
 
-/* Parses 64 hexadecimal digits. Only white space may follow. */
+static bool key_line_is_empty(const char *text)
+{
+	text += strspn(text, TEXT_BLANKS);
+	return !*text || *text == '#';
+}
+
+/* Parses 64 hexadecimal digits. Only white space and a comment may follow. */
 static bool key_parse(const char *text, uint8_t bytes[PAXOS_KEY_LEN])
 {
 	uint8_t high, low;
@@ -42,8 +49,22 @@ static bool key_parse(const char *text, uint8_t bytes[PAXOS_KEY_LEN])
 			return false;
 		bytes[i] = (uint8_t)(high << 4 | low);
 	}
-	text += 2 * i;
-	return !text[strspn(text, " \t\r\n")];
+	return key_line_is_empty(text + 2 * i);
+}
+
+/* Exactly one line must hold a key. */
+static bool key_find(struct text *t, uint8_t bytes[PAXOS_KEY_LEN])
+{
+	bool found = false;
+
+	while (text_line(t)) {
+		if (key_line_is_empty(t->line))
+			continue;
+		if (found || !key_parse(t->line + strspn(t->line, TEXT_BLANKS), bytes))
+			return false;
+		found = true;
+	}
+	return found && !t->error;
 }
 
 /**
@@ -58,11 +79,10 @@ static bool key_parse(const char *text, uint8_t bytes[PAXOS_KEY_LEN])
  */
 int key_read(const char *path, struct key *key)
 {
-	char text[2 * PAXOS_KEY_LEN + 64];
 	struct stat status;
-	bool good = false;
-	size_t length;
+	struct text t;
 	FILE *file;
+	bool good;
 
 	file = fopen(path, "re");
 	if (!file)
@@ -71,10 +91,8 @@ int key_read(const char *path, struct key *key)
 	if (!realpath(path, key->path))
 		key->path[0] = '\0';
 	setvbuf(file, NULL, _IONBF, 0);
-	length = fread(text, 1, sizeof(text) - 1, file);
-	text[length] = '\0';
-	if (length < sizeof(text) - 1 && strlen(text) == length)
-		good = key_parse(text, key->bytes);
+	text_begin(&t, file);
+	good = key_find(&t, key->bytes);
 	if (good && !fstat(fileno(file), &status)) {
 		if (status.st_mode & 077)
 			fprintf(stderr,
@@ -86,7 +104,9 @@ int key_read(const char *path, struct key *key)
 				path);
 	}
 	fclose(file);
-	explicit_bzero(text, sizeof(text));
+	text_end(&t);
+	if (t.error)
+		return fail("cannot read key file \"%s\": %s", path, t.error);
 	if (!good)
 		return fail("invalid key file \"%s\": expected 64 hexadecimal digits, as \"paxosctl genkey\" prints them",
 			    path);

@@ -195,9 +195,10 @@ enum arg_type {
 	ARG_U32,	/* uint32_t * */
 	ARG_U64,	/* uint64_t * */
 	ARG_BITS,	/* uint32_t *: a decimal number, or a hexadecimal one after 0x */
-	ARG_BYTES,	/* uint64_t *: a number that may end with K, M or G */
+	ARG_BYTES,	/* uint64_t *: a size, as in 4096 or 64M */
+	ARG_MS,		/* uint32_t *: a time in ms, as in 500, 500ms or 5s */
 	ARG_HEX64,	/* uint64_t *: hexadecimal digits, not 0 */
-	ARG_RANGE,	/* uint32_t [2]: two numbers, the lower one first */
+	ARG_RANGE,	/* uint32_t [2]: two times in ms, the lower one first */
 	ARG_ADDRESS,	/* struct paxosnl_address * */
 	ARG_WORD,	/* uint32_t *: position of the word in @words, counted from 1 */
 	ARG_KEY,	/* struct key *: path of a file that holds a key */
