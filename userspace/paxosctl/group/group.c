@@ -430,8 +430,8 @@ static const struct command commands[] = {
 	  "       local: do not remove the old address from this host until the command ends." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,
-	  "health NAME\n"
-	  "       The exit status is 0 if the group has a leader, all voters vote, and no other\n"
+	  "health [ NAME ]\n"
+	  "       The exit status is 0 if each group has a leader, all voters vote, and no other\n"
 	  "       fault is found." },
 	{ "recover", group_recover,
 	  "recover NAME\n"

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl group health: tell whether a group works, and list its faults.
+ * paxosctl group health: tell whether groups work, and list their faults.
  */
-#include <string.h>
-
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
@@ -14,10 +12,14 @@
  */
 #define LOST_MS	1000
 
+/* Warn if the last write to the journal took this long, in ms. */
+#define SLOW_MS	100
+
 /**
  * struct health - what is wrong with a group
  * @ctl: the context
  * @faults: number of faults that were printed
+ * @warnings: array of the texts about things that do not keep the group from working
  * @trim: trim point of this node
  * @key_missing: the members that lack this node's key, bit N - 1 for node N
  * @window: the group's window; a voter that is more than this many instances behind cannot vote
@@ -25,6 +27,7 @@
 struct health {
 	struct ctl *ctl;
 	unsigned int faults;
+	json_t *warnings;
 	uint64_t trim;
 	uint64_t key_missing;
 	uint32_t window;
@@ -50,6 +53,8 @@ static void health_fault(struct health *h, const char *text, uint32_t node)
 	print_object_end(p);
 }
 
+#define health_warn(h, ...)	json_array_append_new((h)->warnings, json_sprintf(__VA_ARGS__))
+
 static int health_member(const struct paxosnl_member *member, void *data)
 {
 	struct health *h = data;
@@ -59,7 +64,7 @@ static int health_member(const struct paxosnl_member *member, void *data)
 	 * twins, but do not count them as a fault.
 	 */
 	if (member->twins)
-		note(h->ctl, "two hosts use the id of node %u: stop one of them", member->node);
+		health_warn(h, "two hosts use the id of node %u: stop one of them", member->node);
 	if (member->stranger && !member_is_silent(member)) {
 		health_fault(h, "belongs to another group with this id: node", member->node);
 		return 0;
@@ -69,7 +74,7 @@ static int health_member(const struct paxosnl_member *member, void *data)
 		if (member->role == PAXOS_ROLE_VOTER && member_is_silent(member))
 			health_fault(h, "has another key: voter node", member->node);
 		else
-			note(h->ctl, "node %u has another key", member->node);
+			health_warn(h, "node %u has another key", member->node);
 	}
 	if (member->role != PAXOS_ROLE_VOTER)
 		return 0;
@@ -111,85 +116,128 @@ static void health_store(struct health *h, const char *group)
 		health_fault(h, "the snapshot has a later format: install a later release", 0);
 }
 
-/* A removed node has the state of a learner. Only the kernel's text tells the two apart. */
-static bool health_is_removed(const struct paxosnl_group *group)
+/* The texts in @group are valid only until the next request, so use them first. */
+static void health_check(struct health *h, const char *name, const struct paxosnl_group *group)
 {
-	return group->why && strstr(group->why, "was removed");
-}
+	struct ctl *ctl = h->ctl;
 
-/* An outdated or missing module is no fault, because the group works with the loaded one. */
-static void health_module(struct ctl *ctl)
-{
-	struct print *p = &ctl->print;
-	struct versions versions;
-
-	versions_read(&versions, "");
-	print_object_begin(p, "module");
-	versions_print(p, &versions);
-	print_object_end(p);
-	if (versions.missing)
-		note(ctl, "no module is installed for the running kernel, so the next boot has none: see \"dkms status\"");
-}
-
-/**
- * group_health - run "paxosctl group health"
- * @ctl: the context
- * @argc: number of words after "health"
- * @argv: these words
- *
- * Return: an exit code, EXIT_REFUSED if a fault was found. Examples of faults are a missing leader
- * or voter, an unfinished change of the voters, and a log that is nearly full.
- */
-int group_health(struct ctl *ctl, int argc, char **argv)
-{
-	struct health h = { .ctl = ctl };
-	struct paxosnl_group group;
-	char label[PAXOS_NAME_MAX + 2];
-	const char *name;
-	int rc;
-
-	rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
-	if (rc)
-		return rc;
-	if (paxosnl_group_get(ctl->nl, name, &group))
-		return fail_kernel(ctl->nl, "group \"%s\"", name);
-	h.trim = group.trim;
-	h.key_missing = group.key_missing;
-	h.window = group.window;
-	print_list_begin(&ctl->print);
-	print_begin(&ctl->print);
-	snprintf(label, sizeof(label), "%s:", name);
-	print_string(&ctl->print, "group", NULL, ctl->print.json ? name : label);
-	print_array_begin(&ctl->print, "faults");
-	if ((group.why && group.state == PAXOS_STATE_VOTING) || health_is_removed(&group))
-		health_fault(&h, group.why, 0);
-	else if (group.state != PAXOS_STATE_VOTING && group.state != PAXOS_STATE_LEARNING)
-		health_fault(&h, group.why ? group.why : "this node does not vote", 0);
-	if (group.moving)
-		health_fault(&h, "the log does not have the new address yet: node", group.node);
-	if (group.next_membership)
-		health_fault(&h, "a change of the voters is under way", 0);
-	if (group_filling(&group))
-		health_fault(&h, group.trim_policy == PAXOS_TRIM_MANUAL ?
+	if ((group->why && group->state == PAXOS_STATE_VOTING) || group_is_removed(group))
+		health_fault(h, group->why, 0);
+	else if (group->state != PAXOS_STATE_VOTING && group->state != PAXOS_STATE_LEARNING)
+		health_fault(h, group->why ? group->why : "this node does not vote", 0);
+	/* This is no fault, because an idle group would keep it after a single slow write. */
+	if (group->write_time >= SLOW_MS)
+		health_warn(h, "slow disk: the last write to the journal took %u ms",
+			    group->write_time);
+	if (group->moving)
+		health_fault(h, "the log does not have the new address yet: node", group->node);
+	if (group->next_membership)
+		health_fault(h, "a change of the voters is under way", 0);
+	if (group_filling(group))
+		health_fault(h, group->trim_policy == PAXOS_TRIM_MANUAL ?
 			     "the log is filling: trim it on this host" :
 			     "the log is filling: the snapshot is too old, or the policy keeps too much",
 			     0);
-	if (group.needs_snapshot)
-		health_fault(&h, NEEDS_SNAPSHOT, 0);
+	if (group->needs_snapshot)
+		health_fault(h, NEEDS_SNAPSHOT, 0);
 	else if (snapshot_is_missing(ctl, name))
-		health_fault(&h, "no snapshot has the state of the trimmed entries: save one on any node",
+		health_fault(h, "no snapshot has the state of the trimmed entries: save one on any node",
 			     0);
-	health_store(&h, name);
+	health_store(h, name);
 	if (helper_is_missing(ctl, name))
-		health_fault(&h, "nothing trims the log: start \"paxosctl snapshot run\"", 0);
-	health_leader(&h, name, group.timeout_max);
-	if (paxosnl_member_dump(ctl->nl, name, health_member, &h))
-		health_fault(&h, "cannot read the list of members", 0);
-	print_array_end(&ctl->print);
+		health_fault(h, "nothing trims the log: start \"paxosctl snapshot run\"", 0);
+	health_leader(h, name, group->timeout_max);
+	if (paxosnl_member_dump(ctl->nl, name, health_member, h))
+		health_fault(h, "cannot read the list of members", 0);
+}
+
+/* An outdated or missing module is no fault, because the group works with the loaded one. */
+static int health_print(struct ctl *ctl, const char *name, const struct paxosnl_group *group,
+			const struct versions *module)
+{
+	struct health h = {
+		.ctl = ctl, .warnings = json_array(), .trim = group->trim,
+		.key_missing = group->key_missing, .window = group->window,
+	};
+	char label[PAXOS_NAME_MAX + 2];
+	struct print *p = &ctl->print;
+	json_t *warning;
+	size_t i;
+
+	print_begin(p);
+	snprintf(label, sizeof(label), "%s:", name);
+	print_string(p, "group", NULL, p->json ? name : label);
+	print_array_begin(p, "faults");
+	health_check(&h, name, group);
+	print_array_end(p);
 	if (!h.faults)
-		print_text(&ctl->print, "works");
-	health_module(ctl);
-	print_end(&ctl->print);
-	print_list_end(&ctl->print);
+		print_text(p, "works");
+	print_array_begin(p, "warnings");
+	for (i = 0; p->json && (warning = json_array_get(h.warnings, i)); i++)
+		print_string(p, NULL, NULL, json_string_value(warning));
+	print_array_end(p);
+	print_object_begin(p, "module");
+	versions_print(p, module);
+	print_object_end(p);
+	print_end(p);
+	for (i = 0; (warning = json_array_get(h.warnings, i)); i++)
+		note(ctl, "%s %s", label, json_string_value(warning));
+	json_decref(h.warnings);
 	return h.faults ? EXIT_REFUSED : EXIT_DONE;
+}
+
+/* Having no group is a fault. Otherwise a host that has lost its groups would pass the check. */
+static int health_all(struct ctl *ctl, const struct versions *module)
+{
+	json_t *names = json_array();
+	int rc = EXIT_DONE, error = group_names(ctl->nl, names);
+	struct paxosnl_group group;
+	size_t i, checked = 0;
+
+	print_list_begin(&ctl->print);
+	for (i = 0; i < json_array_size(names) && !error; i++) {
+		const char *name = json_string_value(json_array_get(names, i));
+
+		error = paxosnl_group_get(ctl->nl, name, &group);
+		if (!error) {
+			rc = health_print(ctl, name, &group, module) ? : rc;
+			checked++;
+		} else if (group_is_gone(error)) {
+			error = 0;
+		}
+	}
+	print_list_end(&ctl->print);
+	json_decref(names);
+	if (error)
+		return fail_kernel(ctl->nl, "group health");
+	if (checked)
+		return rc;
+	fail("no groups in this network namespace, try \"paxosctl -a group show\"");
+	return EXIT_REFUSED;
+}
+
+/* Returns an exit code, EXIT_REFUSED if a group has a fault. */
+int group_health(struct ctl *ctl, int argc, char **argv)
+{
+	struct paxosnl_group group;
+	struct versions module;
+	const char *name;
+	int rc;
+
+	rc = ctl_begin_any(ctl, argc, argv, &name);
+	if (rc)
+		return rc;
+	versions_read(&module, "");
+	if (!name) {
+		rc = health_all(ctl, &module);
+	} else if (paxosnl_group_get(ctl->nl, name, &group)) {
+		rc = fail_kernel(ctl->nl, "group \"%s\"", name);
+	} else {
+		print_list_begin(&ctl->print);
+		rc = health_print(ctl, name, &group, &module);
+		print_list_end(&ctl->print);
+	}
+	if (module.missing)
+		note(ctl, "no module is installed for the running kernel, so the next boot has none: see \"dkms status\"");
+	return rc;
 }

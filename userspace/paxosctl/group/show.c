@@ -364,18 +364,13 @@ static int group_batch(struct ctl *ctl, const char *name)
 	return EXIT_DONE;
 }
 
-static int group_note_name(const struct paxosnl_group *group, void *names)
-{
-	return json_array_append_new(names, json_string_nocheck(group->name)) ? -ENOMEM : 0;
-}
-
 static int group_batch_all(struct ctl *ctl)
 {
 	json_t *names = json_array();
 	int rc = EXIT_DONE;
 	size_t i;
 
-	if (paxosnl_group_dump(ctl->nl, group_note_name, names))
+	if (group_names(ctl->nl, names))
 		rc = fail_kernel(ctl->nl, "group show");
 	warn_interrupted(ctl->nl);
 	for (i = 0; i < json_array_size(names) && !rc; i++)

@@ -159,6 +159,9 @@ int batch_run(struct ctl *ctl, const char *path);
 uint32_t leader_of(struct ctl *ctl, const char *group);
 bool member_is_silent(const struct paxosnl_member *member);
 bool group_filling(const struct paxosnl_group *group);
+bool group_is_removed(const struct paxosnl_group *group);
+bool group_is_gone(int error);
+int group_names(struct paxosnl *nl, json_t *names);
 
 /* command.c */
 

@@ -2,6 +2,9 @@
 /*
  * Facts about a group that several commands need.
  */
+#include <errno.h>
+#include <string.h>
+
 #include "paxosctl.h"
 
 /**
@@ -42,4 +45,27 @@ bool member_is_silent(const struct paxosnl_member *member)
 bool group_filling(const struct paxosnl_group *group)
 {
 	return group->log_used > group->log_size / 4 * 3;
+}
+
+/* A removed node has the state of a learner. Only the kernel's text tells the two apart. */
+bool group_is_removed(const struct paxosnl_group *group)
+{
+	return group->why && strstr(group->why, "was removed");
+}
+
+/* Has a request failed because its group is deleted, or is being deleted? */
+bool group_is_gone(int error)
+{
+	return error == -ENOENT || error == -ENODEV;
+}
+
+static int group_note_name(const struct paxosnl_group *group, void *names)
+{
+	return json_array_append_new(names, json_string_nocheck(group->name)) ? -ENOMEM : 0;
+}
+
+/* Append the names of all groups to the array @names. Returns 0 or a negative errno. */
+int group_names(struct paxosnl *nl, json_t *names)
+{
+	return paxosnl_group_dump(nl, group_note_name, names);
 }
