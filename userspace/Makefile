@@ -20,6 +20,7 @@ LIBDIR ?= $(PREFIX)/lib
 INCLUDEDIR ?= $(PREFIX)/include
 MANDIR ?= $(PREFIX)/share/man
 COMPLETIONDIR ?= $(PREFIX)/share/bash-completion/completions
+DATADIR ?= $(PREFIX)/share/paxos
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 
 SANITIZE ?=
@@ -176,6 +177,7 @@ install: all
 	done
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
+	$(INSTALL) -D -m 644 -t $(DESTDIR)$(DATADIR) $(here)prometheus/alerts.yml
 	for unit in $(units); do \
 		sed 's|@SBINDIR@|$(SBINDIR)|' $(here)systemd/$$unit.service.in \
 			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
@@ -189,6 +191,7 @@ install: all
 .PHONY: uninstall
 uninstall:
 	rm -f $(DESTDIR)$(SBINDIR)/paxosctl $(DESTDIR)$(COMPLETIONDIR)/paxosctl \
+		$(DESTDIR)$(DATADIR)/alerts.yml \
 		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
 			pkgconfig/libpaxosnl.pc) \
 		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h linux/paxos.h linux/paxos_channel.h) \

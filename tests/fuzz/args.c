@@ -12,6 +12,7 @@
 
 #include "fuzz.h"
 #include "kernel.h"
+#include "metrics/metrics.h"
 #include "util/paxosctl.h"
 
 #define WORDS		32	/* maximum number of words on the command line */
@@ -88,6 +89,19 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
 	(void)stream;
 	*said = '\0';
 	return false;
+}
+
+/* These functions replace http.c, which would listen at an address from the input. */
+int metrics_check(const struct paxosnl_address *address)
+{
+	(void)address;
+	return fail("cannot serve metrics");
+}
+
+int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address)
+{
+	(void)ctl;
+	return metrics_check(address);
 }
 
 /* Read the next word. Returns false at the end of the list. */

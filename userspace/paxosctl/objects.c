@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "metrics/metrics.h"
 #include "util/paxosctl.h"
 
 static const char options_help[] =
@@ -39,6 +40,7 @@ static const struct object {
 	{ "snapshot", do_snapshot, "save and install snapshots, which replace trimmed entries" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
 	{ "bench", do_bench, "measure how many values a group decides, and how fast" },
+	{ "metrics", do_metrics, "print metrics for Prometheus, or serve them" },
 	{ "monitor", do_monitor, "print events as they happen" },
 	{ "module", do_module, "show the version of the kernel module, start the installed one" },
 	{ "genkey", do_genkey, "print a new key for a group" },

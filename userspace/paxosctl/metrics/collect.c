@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Reads the metrics from the kernel. The kernel reports group by group, but the format wants all
+ * samples of a metric together. So each metric collects its samples in a stream of its own.
+ *
+ * Nothing here reads a file, so a disk that hangs does not stop the metrics.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "metrics.h"
+
+#define LABELS_MAX	128	/* bytes */
+
+enum metric {
+	INFO, STATE, REMOVED, VOTERS, MAY_FAIL,
+	LEADER, LEADS, BALLOT,
+	DECIDED, TRIMMED, LAG, NEEDS, LOG_SIZE, LOG_USED,
+	MEMBER_UP, MEMBER_VOTES, MEMBER_KEY, MEMBER_LAG,
+	INSTANCES, MESSAGES, BYTES, DROPS, UNSENT, EVENTS,
+	METRICS
+};
+
+static const struct {
+	const char *name;
+	const char *type;
+	const char *help;
+} metrics[METRICS] = {
+	[INFO] = { "group_info", "gauge", "Id of the group, and id, role and store of this node." },
+	[STATE] = { "state", "gauge", "1 for the state that this node is in." },
+	[REMOVED] = { "removed", "gauge", "1 if this node was removed from the group." },
+	[VOTERS] = { "voters", "gauge", "Number of voters." },
+	[MAY_FAIL] = { "voters_may_fail", "gauge",
+		       "Voters that may still fail; negative without a quorum." },
+	[LEADER] = { "leader_node", "gauge", "Node id of the leader, 0 if there is none." },
+	[LEADS] = { "is_leader", "gauge", "1 if this node leads." },
+	[BALLOT] = { "leader_ballot", "gauge", "Counter in the leader's ballot." },
+	[DECIDED] = { "decided_instance", "gauge", "The log is decided up to this instance." },
+	[TRIMMED] = { "trimmed_instance", "gauge", "The log is trimmed up to this instance." },
+	[LAG] = { "lag_instances", "gauge", "Instances that a member has and this node lacks." },
+	[NEEDS] = { "needs_snapshot", "gauge", "1 if this node needs a snapshot to catch up." },
+	[LOG_SIZE] = { "log_size_bytes", "gauge", "Size of the log." },
+	[LOG_USED] = { "log_used_bytes", "gauge", "Part of the log that is in use." },
+	[MEMBER_UP] = { "member_up", "gauge", "1 if messages come from the member." },
+	[MEMBER_VOTES] = { "member_votes", "gauge", "1 if the member is up and its votes count." },
+	[MEMBER_KEY] = { "member_other_key", "gauge", "1 if the member lacks this node's key." },
+	[MEMBER_LAG] = { "member_lag_instances", "gauge",
+			 "Instances that this node has and the member lacks." },
+	[INSTANCES] = { "decided_total", "counter", "Instances that this node has decided." },
+	[MESSAGES] = { "messages_total", "counter", "Messages that were accepted or sent." },
+	[BYTES] = { "message_bytes_total", "counter", "Bytes of these messages." },
+	[DROPS] = { "drops_total", "counter", "Received datagrams that were dropped." },
+	[UNSENT] = { "send_failures_total", "counter", "Datagrams that could not be sent." },
+	[EVENTS] = { "events_total", "counter", "The other counters of paxosctl stats." },
+};
+
+/* The first entry whose prefix fits a counter's name wins. The rest of the name is the @label. */
+static const struct {
+	const char *prefix;
+	enum metric metric;
+	const char *labels;
+	const char *label;
+} counters[] = {
+	{ "decided", INSTANCES, "" },
+	{ "in-bytes", BYTES, ",direction=\"in\"" },
+	{ "out-bytes", BYTES, ",direction=\"out\"" },
+	{ "in-bundled", EVENTS, ",event=\"in-bundled\"" },
+	{ "out-bundled", EVENTS, ",event=\"out-bundled\"" },
+	{ "in-", MESSAGES, ",direction=\"in\"", "type" },
+	{ "out-", MESSAGES, ",direction=\"out\"", "type" },
+	{ "drop-", DROPS, "", "reason" },
+	{ "send-", UNSENT, "", "reason" },
+	{ "", EVENTS, "", "event" },
+};
+
+/**
+ * struct collection - the metrics so far
+ * @nl: the handle
+ * @samples: for each metric, a stream in memory
+ * @group: name of the present group; the kernel allows no character that would need an escape
+ * @voting: its voters that vote
+ * @highest: the highest decided prefix of its nodes that are up
+ * @key_missing: its members that lack this node's key, bit N - 1 for node N
+ */
+struct collection {
+	struct paxosnl *nl;
+	struct {
+		FILE *file;
+		char *text;
+		size_t length;
+	} samples[METRICS];
+	const char *group;
+	uint32_t voting;
+	uint64_t highest;
+	uint64_t key_missing;
+};
+
+/* Print a sample up to its value. Each label in @labels begins with a comma. */
+static FILE *sample_begin(struct collection *c, enum metric m, const char *suffix,
+			  const char *labels)
+{
+	fprintf(c->samples[m].file, "paxos_%s%s{group=\"%s\"%s} ", metrics[m].name, suffix,
+		c->group, labels);
+	return c->samples[m].file;
+}
+
+static void sample(struct collection *c, enum metric m, const char *labels, uint64_t value)
+{
+	fprintf(sample_begin(c, m, "", labels), "%" PRIu64 "\n", value);
+}
+
+static int collect_counter(const struct paxosnl_counter *counter, void *data)
+{
+	struct collection *c = data;
+	const char *name = counter->name;
+	char labels[LABELS_MAX];
+	size_t i = 0;
+
+	while (counters[i].label ? strncmp(name, counters[i].prefix, strlen(counters[i].prefix)) :
+				   strcmp(name, counters[i].prefix))
+		i++;
+	/* A network namespace has all counters, but uses only those for drops and for LIVENESS. */
+	if (!counter->group && !counter->value && counters[i].metric != DROPS)
+		return 0;
+	c->group = counter->group ? : "";
+	snprintf(labels, sizeof(labels), "%s,%s=\"%s\"", counters[i].labels,
+		 counters[i].label ? : "", name + strlen(counters[i].prefix));
+	sample(c, counters[i].metric, counters[i].label ? labels : counters[i].labels,
+	       counter->value);
+	return 0;
+}
+
+static int collect_member(const struct paxosnl_member *member, void *data)
+{
+	const bool up = !member_is_silent(member) && !member->stranger;
+	const bool votes = up && member->counts && member->state == PAXOS_STATE_VOTING;
+	struct collection *c = data;
+	char labels[LABELS_MAX];
+
+	snprintf(labels, sizeof(labels), ",member=\"%u\",role=\"%s\"", member->node,
+		 paxosnl_role_name(member->role));
+	sample(c, MEMBER_UP, labels, up);
+	sample(c, MEMBER_VOTES, labels, votes);
+	sample(c, MEMBER_KEY, labels, c->key_missing >> (member->node - 1) & 1);
+	if (!up)
+		return 0;
+	sample(c, MEMBER_LAG, labels, member->lag);
+	c->voting += votes;
+	c->highest = MAX(c->highest, member->prefix);
+	return 0;
+}
+
+static void collect_state(struct collection *c, const struct paxosnl_group *g)
+{
+	char labels[LABELS_MAX];
+	uint32_t state;
+
+	snprintf(labels, sizeof(labels), ",id=\"%u\",node=\"%u\",role=\"%s\",store=\"%s\"", g->id,
+		 g->node, paxosnl_role_name(g->role), paxosnl_store_name(g->store));
+	sample(c, INFO, labels, 1);
+	for (state = PAXOS_STATE_CONFIGURED; state <= PAXOS_STATE_FAILED; state++) {
+		snprintf(labels, sizeof(labels), ",state=\"%s\"", paxosnl_state_name(state));
+		sample(c, STATE, labels, state == g->state);
+	}
+	sample(c, REMOVED, "", group_is_removed(g));
+	sample(c, VOTERS, "", g->voters);
+	sample(c, DECIDED, "", g->prefix);
+	sample(c, TRIMMED, "", g->trim);
+	sample(c, NEEDS, "", g->needs_snapshot);
+	sample(c, LOG_SIZE, "", g->log_size);
+	sample(c, LOG_USED, "", g->log_used);
+}
+
+static int collect_leader(struct collection *c)
+{
+	struct paxosnl_leader leader;
+	const int rc = paxosnl_leader_get(c->nl, c->group, &leader);
+
+	if (rc)
+		return rc;
+	sample(c, LEADER, "", leader.node ? : leader.followed);
+	sample(c, LEADS, "", leader.leads);
+	if (leader.node)
+		sample(c, BALLOT, "", leader.ballot >> 17);
+	return 0;
+}
+
+static int collect_group(struct collection *c, const char *name)
+{
+	struct paxosnl_group g;
+	int rc = paxosnl_group_get(c->nl, name, &g);
+
+	if (rc)
+		return rc;
+	c->group = name;
+	c->voting = g.state == PAXOS_STATE_VOTING;
+	c->highest = g.prefix;
+	c->key_missing = g.key_missing;
+	collect_state(c, &g);
+	rc = paxosnl_member_dump(c->nl, name, collect_member, c);
+	if (rc)
+		return rc;
+	fprintf(sample_begin(c, MAY_FAIL, "", ""), "%d\n",
+		(int)c->voting - (int)MAX(g.quorum_1, g.quorum_2));
+	sample(c, LAG, "", c->highest - g.prefix);
+	return collect_leader(c);
+}
+
+static int collect_all(struct collection *c)
+{
+	json_t *names = json_array();
+	int rc = group_names(c->nl, names);
+	size_t i;
+
+	for (i = 0; i < json_array_size(names) && (!rc || group_is_gone(rc)); i++)
+		rc = collect_group(c, json_string_value(json_array_get(names, i)));
+	json_decref(names);
+	return rc && !group_is_gone(rc) ? rc : paxosnl_counter_dump(c->nl, collect_counter, c);
+}
+
+int metrics_print(struct paxosnl *nl, const char *group, FILE *file)
+{
+	struct collection c = { .nl = nl };
+	enum metric m;
+	int rc = 0;
+
+	for (m = 0; m < METRICS && !rc; m++) {
+		c.samples[m].file = open_memstream(&c.samples[m].text, &c.samples[m].length);
+		rc = c.samples[m].file ? 0 : -ENOMEM;
+	}
+	if (!rc && group)
+		rc = collect_group(&c, group) ? :
+		     paxosnl_counter_get(nl, group, collect_counter, &c);
+	else if (!rc)
+		rc = collect_all(&c);
+	for (m = 0; m < METRICS && c.samples[m].file; m++) {
+		if (ferror(c.samples[m].file))
+			rc = -ENOMEM;
+		if (fclose(c.samples[m].file))
+			rc = -ENOMEM;
+	}
+	for (m = 0; m < METRICS; m++) {
+		if (!rc && c.samples[m].length)
+			fprintf(file, "# HELP paxos_%s %s\n# TYPE paxos_%s %s\n%s", metrics[m].name,
+				metrics[m].help, metrics[m].name, metrics[m].type,
+				c.samples[m].text);
+		free(c.samples[m].text);
+	}
+	return rc;
+}

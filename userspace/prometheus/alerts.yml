@@ -1,0 +1,99 @@
+---
+# SPDX-License-Identifier: GPL-2.0
+#
+# Alert rules for the metrics of paxosctl. Name the scrape job "paxos".
+
+groups:
+  - name: paxos
+    rules:
+      - alert: PaxosMetricsDown
+        expr: up{job="paxos"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} serves no metrics: check the host and its service."
+
+      - alert: PaxosGroupMissing
+        expr: up{job="paxos"} == 1 unless on (job, instance) paxos_group_info
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs no group: read the log of its service."
+
+      - alert: PaxosNoLeader
+        expr: paxos_leader_node == 0 unless paxos_removed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.group }} has no leader: run paxosctl group health."
+
+      - alert: PaxosNoQuorum
+        expr: paxos_voters_may_fail < 0 unless paxos_removed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.group }} has no quorum: bring its voters back."
+
+      - alert: PaxosVoterMissing
+        expr: >-
+          paxos_member_votes{role="voter"} == 0
+          unless ignoring (member, role) paxos_removed == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.member }} of {{ $labels.group }} does not vote."
+
+      - alert: PaxosNotWorking
+        expr: paxos_state{state!~"voting|learning"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} stays {{ $labels.state }}: run paxosctl group health."
+
+      - alert: PaxosRemoved
+        expr: paxos_removed == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "This node was removed from {{ $labels.group }}: delete the group here."
+
+      - alert: PaxosOtherKey
+        expr: paxos_member_other_key == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.member }} of {{ $labels.group }} has another key."
+
+      - alert: PaxosLeaderChanges
+        expr: changes(paxos_leader_ballot[15m]) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} keeps electing: check the links, or raise the timeout."
+
+      - alert: PaxosLogFilling
+        expr: paxos_log_used_bytes / paxos_log_size_bytes > 0.75
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The log of {{ $labels.group }} is filling: run paxosctl group health."
+
+      - alert: PaxosBehind
+        expr: paxos_lag_instances > 10000 or paxos_needs_snapshot == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "This node of {{ $labels.group }} does not catch up."
+
+      - alert: PaxosBadDatagrams
+        expr: rate(paxos_drops_total{reason=~"auth|tag|address|checksum|identity"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Datagrams keep counting as drop-{{ $labels.reason }}: see paxosctl stats."
+
+      - alert: PaxosSendFails
+        expr: rate(paxos_send_failures_total{reason=~"no-route|no-memory"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Datagrams keep counting as send-{{ $labels.reason }}: see paxosctl stats."

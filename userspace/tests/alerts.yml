@@ -1,0 +1,122 @@
+---
+# SPDX-License-Identifier: GPL-2.0
+#
+# Tests of the alert rules, for "promtool test rules". A series has one value for each minute.
+
+rule_files: [../prometheus/alerts.yml]
+
+tests:
+  - name: a healthy node
+    interval: 1m
+    input_series:
+      - {series: 'up{job="paxos",instance="a"}', values: 1+0x30}
+      - {series: 'paxos_group_info{group="g",job="paxos",instance="a"}', values: 1+0x30}
+      - {series: 'paxos_leader_node{group="g"}', values: 2+0x30}
+      - {series: 'paxos_leader_ballot{group="g"}', values: 1+0x20 2 3 4+0x8}
+      - {series: 'paxos_voters_may_fail{group="g"}', values: 0+0x30}
+      - {series: 'paxos_removed{group="g"}', values: 0+0x30}
+      - {series: 'paxos_member_votes{group="g",member="2",role="voter"}', values: 1+0x26 0+0x3}
+      - {series: 'paxos_member_votes{group="g",member="3",role="learner"}', values: 0+0x30}
+      - {series: 'paxos_member_other_key{group="g",member="2"}', values: 0+0x20 1+0x9}
+      - {series: 'paxos_state{group="g",state="voting"}', values: 1+0x30}
+      - {series: 'paxos_state{group="g",state="failed"}', values: 0+0x30}
+      - {series: 'paxos_log_used_bytes{group="g"}', values: 70+0x30}
+      - {series: 'paxos_log_size_bytes{group="g"}', values: 100+0x30}
+      - {series: 'paxos_lag_instances{group="g"}', values: 1000+0x30}
+      - {series: 'paxos_needs_snapshot{group="g"}', values: 0+0x30}
+      - {series: 'paxos_drops_total{group="g",reason="duplicate"}', values: 0+100x30}
+      - {series: 'paxos_drops_total{group="g",reason="auth"}', values: 5+0x30}
+      - {series: 'paxos_send_failures_total{group="g",reason="no-route"}', values: 5+0x30}
+    promql_expr_test:
+      - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: []
+
+  - name: one host is down, and one has no group
+    interval: 1m
+    input_series:
+      - {series: 'up{job="paxos",instance="a"}', values: 0+0x30}
+      - {series: 'up{job="paxos",instance="b"}', values: 1+0x30}
+      - {series: 'up{job="other",instance="c"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="PaxosMetricsDown"}', value: 1}
+          - {labels: '{alertname="PaxosGroupMissing"}', value: 1}
+
+  - name: a node is cut off
+    interval: 1m
+    input_series:
+      - {series: 'paxos_leader_node{group="g"}', values: 0+0x30}
+      - {series: 'paxos_voters_may_fail{group="g"}', values: -1+0x30}
+      - {series: 'paxos_member_votes{group="g",member="2",role="voter"}', values: 0+0x30}
+      - {series: 'paxos_removed{group="g"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="PaxosNoLeader"}', value: 1}
+          - {labels: '{alertname="PaxosNoQuorum"}', value: 1}
+          - {labels: '{alertname="PaxosVoterMissing"}', value: 1}
+
+  - name: a removed node raises only one alert
+    interval: 1m
+    input_series:
+      - {series: 'paxos_leader_node{group="g"}', values: 0+0x30}
+      - {series: 'paxos_voters_may_fail{group="g"}', values: -1+0x30}
+      - {series: 'paxos_member_votes{group="g",member="2",role="voter"}', values: 0+0x30}
+      - {series: 'paxos_removed{group="g"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="PaxosRemoved"}', value: 1}
+
+  - name: a journal has failed, and the log fills
+    interval: 1m
+    input_series:
+      - {series: 'paxos_state{group="g",state="failed"}', values: 1+0x30}
+      - {series: 'paxos_log_used_bytes{group="g"}', values: 80+0x30}
+      - {series: 'paxos_log_size_bytes{group="g"}', values: 100+0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="PaxosNotWorking"}', value: 1}
+          - {labels: '{alertname="PaxosLogFilling"}', value: 1}
+
+  - name: a member has another key
+    interval: 1m
+    input_series:
+      - {series: 'paxos_member_other_key{group="g",member="2"}', values: 1+0x30}
+      - {series: 'paxos_drops_total{group="g",reason="auth"}', values: 0+60x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PaxosOtherKey"}', value: 1}
+          - {labels: '{alertname="PaxosBadDatagrams"}', value: 1}
+
+  - name: a route is missing, and leaders change
+    interval: 1m
+    input_series:
+      - {series: 'paxos_leader_ballot{group="g"}', values: 1+1x30}
+      - {series: 'paxos_send_failures_total{group="g",reason="no-route"}', values: 0+60x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PaxosLeaderChanges"}', value: 1}
+          - {labels: '{alertname="PaxosSendFails"}', value: 1}
+
+  - name: one group lags, and one waits for a snapshot
+    interval: 1m
+    input_series:
+      - {series: 'paxos_lag_instances{group="g"}', values: 20000+0x30}
+      - {series: 'paxos_needs_snapshot{group="h"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="PaxosBehind"}', value: 2}
