@@ -285,6 +285,11 @@ cluster() {
 	done
 }
 
+# on_terminal COMMAND...: run the command on a terminal, and print all that the terminal gets
+on_terminal() {
+	TERM=xterm python3 -c 'import pty, sys; sys.exit(bool(pty.spawn(sys.argv[1:])))' "$@" </dev/null
+}
+
 # Waiting
 
 # wait_for SECONDS COMMAND...: repeat the command until it succeeds

@@ -6,17 +6,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "driver/reader.h"
 #include "driver/writer.h"
 #include "util/paxosctl.h"
+#include "util/progress.h"
 
 #define TOPIC		"paxosctl-bench"
 #define SIZE_DEFAULT	64
 #define TIME_DEFAULT	5000	/* ms */
 #define TIMEOUT_DEFAULT	10000	/* ms */
-#define PROGRESS_PAUSE	250000	/* microseconds between two lines of progress */
 #define OVERHEAD	8192	/* most that the log needs beside the bytes of a value */
 
 static const char usage[] =
@@ -40,7 +39,6 @@ static const char usage[] =
  * @began: time of the first value
  * @ended: time of the last result
  * @deadline: time after which no value is added
- * @show_at: time of the next line of progress, UINT64_MAX = standard error is no terminal
  * @stopped: why no further value is added, NULL = the run goes on
  * @status: result of the first value that is not applied
  * @why: the reason for it
@@ -58,7 +56,6 @@ struct bench {
 	uint64_t began;
 	uint64_t ended;
 	uint64_t deadline;
-	uint64_t show_at;
 	const char *stopped;
 	enum paxosnl_status status;
 	char why[400];
@@ -182,16 +179,12 @@ static uint64_t bench_rate(const struct bench *b)
 static void bench_wait(struct bench *b)
 {
 	struct pollfd fd = { writer_fd(&b->writer), POLLIN };
-	const uint64_t now = now_us(), wake = MIN(writer_wake(&b->writer), b->show_at);
+	const uint64_t now = now_us(), wake = writer_wake(&b->writer);
 	const bool adds = !b->stopped && !b->writer.paused && b->writer.count < b->in_flight;
 
-	if (now >= b->show_at) {
-		fprintf(stderr, "\r%" PRIu64 " s, %" PRIu64 " values, %" PRIu64 " a second\033[K",
-			(now - b->began) / 1000000, b->latencies.count, bench_rate(b));
-		b->show_at = now + PROGRESS_PAUSE;
-	}
+	progress_show("appending", b->latencies.count, 0, "values");
 	if (wake > now && b->writer.count && !adds)
-		poll(&fd, 1, (int)MIN((wake - now) / 1000 + 1, 1000));
+		poll(&fd, 1, (int)MIN((wake - now) / 1000 + 1, PROGRESS_PAUSE));
 }
 
 static void bench_print(const struct bench *b)
@@ -228,7 +221,6 @@ static int bench_measure(struct bench *b, uint32_t time)
 	int rc;
 
 	stop_on_signals();
-	b->show_at = isatty(STDERR_FILENO) ? 0 : UINT64_MAX;
 	b->began = now_us();
 	b->ended = b->began;
 	b->deadline = time ? b->began + 1000ULL * time : UINT64_MAX;
@@ -237,8 +229,6 @@ static int bench_measure(struct bench *b, uint32_t time)
 		writer_step(&b->writer);
 		bench_wait(b);
 	} while (!rc && !b->status && (!b->stopped || b->writer.count));
-	if (b->show_at != UINT64_MAX)
-		fputs("\r\033[K", stderr);
 	if (b->status)
 		fail("the bench of \"%s\" has failed after %" PRIu64 " values: %s", b->group,
 		     b->latencies.count, b->why);
