@@ -27,12 +27,13 @@ static struct {
 static int progress_width(void)
 {
 	const char *term = getenv("TERM");
+	const int fd = fileno(stderr);
 	struct winsize size;
 	pid_t foreground;
 
-	if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) || (term && !strcmp(term, "dumb")))
+	if (!isatty(fd) || ioctl(fd, TIOCGWINSZ, &size) || (term && !strcmp(term, "dumb")))
 		return 0;
-	foreground = tcgetpgrp(STDERR_FILENO);
+	foreground = tcgetpgrp(fd);
 	if (foreground > 0 && foreground != getpgrp())
 		return 0;
 	/* A line that wraps cannot be erased. */
