@@ -53,15 +53,8 @@ static int group_try(struct ctl *ctl,
 	return rc;
 }
 
-/**
- * group_parse - read the arguments of "group add"
- * @argc: number of words
- * @argv: the words
- * @spec: set to the arguments; the caller must zero it first
- *
- * Return: an exit code.
- */
-int group_parse(int argc, char **argv, struct group_spec *spec)
+/* With @shared, the words describe the group for all nodes, so they name no node and no file. */
+static int group_parse_words(int argc, char **argv, struct group_spec *spec, bool shared)
 {
 	static const char * const auths[] = { "none", NULL };
 	struct paxosnl_group *group = &spec->group;
@@ -71,10 +64,10 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 	const char *dev = "";
 	struct arg args[] = {
 		{ "id", ARG_U32, &group->id, true, 1, UINT32_MAX },
-		{ "node", ARG_U32, &group->node, true, 1, PAXOS_NODE_MAX },
-		{ "local", ARG_ADDRESS, &group->local, true },
-		{ "journal", ARG_PATH, spec->journal, true, .or = "volatile" },
-		{ "key", ARG_KEY, &spec->key, true, .or = "auth" },
+		{ "node", ARG_U32, &group->node, !shared, 1, PAXOS_NODE_MAX },
+		{ "local", ARG_ADDRESS, &group->local, !shared },
+		{ "journal", ARG_PATH, spec->journal, !shared, .or = "volatile" },
+		{ "key", ARG_KEY, &spec->key, !shared, .or = "auth" },
 		{ "auth", ARG_WORD, &group->auth, .words = auths },
 		{ "volatile", ARG_FLAG, &is_volatile },
 		{ "learner", ARG_FLAG, &learner },
@@ -103,6 +96,9 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
+	if (shared && (group->node || group->local.family || *spec->journal || is_volatile ||
+		       args[4].seen || learner || *dev))
+		return fail("a file for all hosts cannot have node, local, journal, volatile, key, learner or dev in \"group add\"");
 	if (args[4].seen && args[5].seen)
 		return fail("\"key\" and \"auth none\" exclude each other");
 	if (*spec->journal && is_volatile)
@@ -118,6 +114,17 @@ int group_parse(int argc, char **argv, struct group_spec *spec)
 	group->timeout_min = timeout[0];
 	group->timeout_max = timeout[1];
 	return EXIT_DONE;
+}
+
+/* Reads the arguments of "group add". The caller must zero @spec first. */
+int group_parse(int argc, char **argv, struct group_spec *spec)
+{
+	return group_parse_words(argc, argv, spec, false);
+}
+
+int group_parse_shared(int argc, char **argv, struct group_spec *spec)
+{
+	return group_parse_words(argc, argv, spec, true);
 }
 
 /**

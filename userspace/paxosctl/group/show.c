@@ -258,13 +258,12 @@ static int group_show_one(const struct paxosnl_group *group, void *data)
 	return 0;
 }
 
-static int group_batch_member(const struct paxosnl_member *member, void *data)
+/* Prints a "member add" command to @file, which is a FILE. */
+int group_batch_member(const struct paxosnl_member *member, void *file)
 {
-	struct ctl *ctl = data;
 	char address[ADDRESS_MAX];
 
-	fprintf(ctl->print.file, "member add %s node %u addr %s%s\n",
-		member->group, member->node,
+	fprintf(file, "member add %s node %u addr %s%s\n", member->group, member->node,
 		address_format(&member->address, address),
 		member->role == PAXOS_ROLE_LEARNER ? " learner" : "");
 	return 0;
@@ -285,33 +284,84 @@ static void group_batch_path(FILE *file, const char *keyword, const char *path)
 	putc('"', file);
 }
 
-static void group_batch_packets(FILE *file, const struct paxosnl *nl)
+static void group_batch_number(FILE *file, const char *keyword, uint64_t number)
 {
-	struct paxosnl_path path = { .size = sizeof(path) };
+	if (number)
+		fprintf(file, " %s %" PRIu64, keyword, number);
+}
 
-	paxosnl_group_path(nl, &path);
-	if (strpbrk(path.dev, "\"'#\\"))
-		group_batch_path(file, "dev", path.dev);
-	else if (*path.dev)
-		fprintf(file, " dev %s", path.dev);
-	if (path.dscp)
-		fprintf(file, " dscp %u", path.dscp);
-	if (path.fwmark)
-		fprintf(file, " fwmark %#x", path.fwmark);
+static void group_batch_packets(FILE *file, const struct paxosnl_path *path)
+{
+	if (strpbrk(path->dev, "\"'#\\"))
+		group_batch_path(file, "dev", path->dev);
+	else if (*path->dev)
+		fprintf(file, " dev %s", path->dev);
+	group_batch_number(file, "dscp", path->dscp);
+	if (path->fwmark)
+		fprintf(file, " fwmark %#x", path->fwmark);
+}
+
+/* Prints a "group add" command without the settings that are 0. Node 0 stands for all nodes. */
+void group_batch_add(FILE *file, const struct paxosnl_group *group, const struct paxosnl_path *path)
+{
+	char address[ADDRESS_MAX];
+
+	fprintf(file, "group add %s id %u", group->name, group->id);
+	if (group->node)
+		fprintf(file, " node %u local %s", group->node,
+			address_format(&group->local, address));
+	group_batch_packets(file, path);
+	if (group->node && group->store == PAXOS_STORE_JOURNAL)
+		group_batch_path(file, "journal", group->journal_file);
+	else if (group->node)
+		fputs(" volatile", file);
+	if (group->auth != PAXOS_AUTH_KEY)
+		fputs(" auth none", file);
+	else if (group->node)
+		group_batch_path(file, "key", group->key_file);
+	if (group->node && group->role == PAXOS_ROLE_LEARNER)
+		fputs(" learner", file);
+	if (group->manual_return)
+		fputs(" manual-return", file);
+	group_batch_number(file, "window", group->window);
+	group_batch_number(file, "window-bytes", group->window_bytes);
+	group_batch_number(file, "log-size", group->log_size);
+	group_batch_number(file, "heartbeat", group->heartbeat);
+	if (group->timeout_min)
+		fprintf(file, " timeout %u %u", group->timeout_min, group->timeout_max);
+	if (group->trim_policy > PAXOS_TRIM_MANUAL)
+		fprintf(file, " trim %s", paxosnl_trim_policy_name(group->trim_policy));
+	if (group->trim_policy == PAXOS_TRIM_KEEP)
+		fprintf(file, " %" PRIu64, group->keep);
+	group_batch_number(file, "quorum 1", group->quorum_1);
+	group_batch_number(file, "quorum 2", group->quorum_2);
+	if (group->fast)
+		fputs(" fast", file);
+	group_batch_number(file, "quorum fast", group->quorum_fast);
+	putc('\n', file);
 }
 
 /*
- * Prints the commands that add the group again, for use as a batch file.
- *
- * Quorum 1 and quorum 2 are left out if both have their default size. The fast quorum is left out
- * if it has its default size. So if a user later adds voters to the file, the group gets the
- * default sizes for the new number of voters.
+ * Sets the quorums of a running group to 0 if they have their default sizes. So if a user later
+ * adds voters to the file, the group gets the default sizes for the new number of voters.
  */
+void group_omit_default_quorums(struct paxosnl_group *group)
+{
+	const uint32_t majority = group->voters / 2 + 1;
+
+	if (group->quorum_1 == majority && group->quorum_2 == majority) {
+		group->quorum_1 = 0;
+		group->quorum_2 = 0;
+	}
+	if (group->quorum_fast == (3 * group->voters + 3) / 4)
+		group->quorum_fast = 0;
+}
+
+/* Prints the commands that add the group again, for use as a batch file. */
 static int group_batch(struct ctl *ctl, const char *name)
 {
+	struct paxosnl_path path = { .size = sizeof(path) };
 	struct paxosnl_group group;
-	char address[ADDRESS_MAX];
-	uint32_t majority;
 
 	if (paxosnl_group_get(ctl->nl, name, &group))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
@@ -326,40 +376,10 @@ static int group_batch(struct ctl *ctl, const char *name)
 	if (group_would_lose_votes(&group))
 		fputs("# A voter that is deleted loses its votes. It votes again some seconds after it is added.\n",
 		      ctl->print.file);
-	fprintf(ctl->print.file, "group add %s id %u node %u local %s", group.name, group.id,
-		group.node, address_format(&group.local, address));
-	group_batch_packets(ctl->print.file, ctl->nl);
-	if (group.store == PAXOS_STORE_JOURNAL)
-		group_batch_path(ctl->print.file, "journal", group.journal_file);
-	else
-		fputs(" volatile", ctl->print.file);
-	if (group.auth == PAXOS_AUTH_KEY)
-		group_batch_path(ctl->print.file, "key", group.key_file);
-	else
-		fputs(" auth none", ctl->print.file);
-	if (group.role == PAXOS_ROLE_LEARNER)
-		fputs(" learner", ctl->print.file);
-	if (group.manual_return)
-		fputs(" manual-return", ctl->print.file);
-	fprintf(ctl->print.file,
-		" window %u window-bytes %u log-size %" PRIu64,
-		group.window, group.window_bytes, group.log_size);
-	fprintf(ctl->print.file, " heartbeat %u timeout %u %u",
-		group.heartbeat, group.timeout_min, group.timeout_max);
-	if (group.trim_policy > PAXOS_TRIM_MANUAL)
-		fprintf(ctl->print.file, " trim %s", paxosnl_trim_policy_name(group.trim_policy));
-	if (group.trim_policy == PAXOS_TRIM_KEEP)
-		fprintf(ctl->print.file, " %" PRIu64, group.keep);
-	majority = group.voters / 2 + 1;
-	if (group.quorum_1 != majority || group.quorum_2 != majority)
-		fprintf(ctl->print.file, " quorum 1 %u quorum 2 %u",
-			group.quorum_1, group.quorum_2);
-	if (group.fast)
-		fputs(" fast", ctl->print.file);
-	if (group.quorum_fast != (3 * group.voters + 3) / 4)
-		fprintf(ctl->print.file, " quorum fast %u", group.quorum_fast);
-	putc('\n', ctl->print.file);
-	if (paxosnl_member_dump(ctl->nl, name, group_batch_member, ctl))
+	paxosnl_group_path(ctl->nl, &path);
+	group_omit_default_quorums(&group);
+	group_batch_add(ctl->print.file, &group, &path);
+	if (paxosnl_member_dump(ctl->nl, name, group_batch_member, ctl->print.file))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	return EXIT_DONE;
 }

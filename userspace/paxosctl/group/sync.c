@@ -268,6 +268,54 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
 }
 
 /**
+ * group_resume - like "group sync FILE keep", for a configuration whose age is known
+ * @ctl: the context
+ * @spec: the group
+ * @members: its members, at index N - 1 for node N; node id 0 = no member
+ * @membership: the membership that was in force when the configuration was written
+ *
+ * A power cut may fall between a change and the writing of the configuration. The journal then has
+ * a later membership. Do not bring back the voters or the addresses that this one has replaced.
+ *
+ * Return: an exit code.
+ */
+int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_member *members,
+		 uint64_t membership)
+{
+	struct paxosnl_group have;
+	const bool ran = paxosnl_group_get(ctl->nl, spec->name, &have) != -ENOENT;
+	struct wanted w = { .spec.group = spec->group };
+	json_t *added = ctl->added;
+	struct paxosnl_member known;
+	bool outdated;
+	uint32_t i;
+	int rc;
+
+	rc = ran ? EXIT_DONE : group_create(ctl, spec);
+	rc = rc ? : group_wait(ctl, spec->name, PAXOS_STATE_READING, &have);
+	if (rc)
+		return rc;
+	outdated = have.has_identity && have.membership > membership;
+	memcpy(w.spec.name, spec->name, sizeof(w.spec.name));
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		if (!members[i].node)
+			continue;
+		if (paxosnl_member_get(ctl->nl, spec->name, i + 1, &known) ?
+		    outdated && members[i].role == PAXOS_ROLE_VOTER : outdated || ran)
+			continue;
+		w.member[i] = members[i];
+		w.timeout[i] = CHANGE_TIMEOUT;
+	}
+	ctl->added = json_pack("{sb}", spec->name, true);
+	rc = ctl->added ? EXIT_DONE : fail("out of memory");
+	rc = rc ? : sync_members(ctl, &w, PAXOS_ROLE_VOTER, true, &have);
+	rc = rc ? : sync_members(ctl, &w, PAXOS_ROLE_LEARNER, true, &have);
+	json_decref(ctl->added);
+	ctl->added = added;
+	return rc;
+}
+
+/**
  * group_sync - run "paxosctl group sync"
  * @ctl: the context
  * @argc: number of words after "sync"

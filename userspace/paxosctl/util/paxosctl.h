@@ -337,6 +337,7 @@ struct group_spec {
 };
 
 int group_parse(int argc, char **argv, struct group_spec *spec);
+int group_parse_shared(int argc, char **argv, struct group_spec *spec);
 int group_create(struct ctl *ctl, struct group_spec *spec);
 int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
@@ -347,6 +348,10 @@ int do_group(struct ctl *ctl, int argc, char **argv);
 /* show.c */
 
 int group_show(struct ctl *ctl, int argc, char **argv);
+void group_batch_add(FILE *file, const struct paxosnl_group *group,
+		     const struct paxosnl_path *path);
+int group_batch_member(const struct paxosnl_member *member, void *file);
+void group_omit_default_quorums(struct paxosnl_group *group);
 bool group_would_lose_votes(const struct paxosnl_group *group);
 uint64_t group_silent_voters(struct ctl *ctl, const char *name);
 void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
@@ -366,6 +371,8 @@ int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 /* sync.c */
 
 int group_sync(struct ctl *ctl, int argc, char **argv);
+int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_member *members,
+		 uint64_t membership);
 int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 		       char differs[DIFFERS_MAX]);
 

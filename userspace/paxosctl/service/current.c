@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Starts a node from its stored configuration, and stores the configuration of a running node.
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "stored.h"
+
+static int observe_member(const struct paxosnl_member *member, void *data)
+{
+	struct stored *s = data;
+
+	s->member[member->node - 1] = (struct paxosnl_member){
+		.group = s->spec.name,
+		.node = member->node,
+		.address = member->address,
+		.role = member->role,
+	};
+	return 0;
+}
+
+/**
+ * stored_observe - read the configuration of a running group, without touching a disk
+ * @nl: a handle
+ * @name: the group
+ * @s: set to the configuration; of the key it has only the path, which is empty if unknown
+ *
+ * Return: 0, -EAGAIN if the group has not read its journal or has just changed, -ENODATA if the
+ * path of the journal is unknown, or the error of a request. Nothing is printed.
+ */
+int stored_observe(struct paxosnl *nl, const char *name, struct stored *s)
+{
+	struct paxosnl_group *group = &s->spec.group, after;
+	int error;
+
+	stored_init(s, name);
+	error = paxosnl_group_get(nl, name, group);
+	if (error)
+		return error;
+	paxosnl_group_path(nl, &s->spec.path);
+	if (group->store == PAXOS_STORE_JOURNAL && !group->journal_file)
+		return -ENODATA;
+	if (group->store == PAXOS_STORE_JOURNAL && !group->journal_size)
+		return -EAGAIN;
+	snprintf(s->spec.journal, sizeof(s->spec.journal), "%s", group->journal_file ? : "");
+	snprintf(s->spec.key.path, sizeof(s->spec.key.path), "%s", group->key_file ? : "");
+	group->name = s->spec.name;
+	group->journal_file = group->journal_file ? s->spec.journal : NULL;
+	group->key_file = group->key_file ? s->spec.key.path : NULL;
+	group->key = group->auth == PAXOS_AUTH_KEY ? s->spec.key.bytes : NULL;
+	group->why = NULL;
+	group_omit_default_quorums(group);
+	s->founded = group->has_identity;
+	s->membership = group->membership;
+	error = paxosnl_member_dump(nl, name, observe_member, s) ? :
+		paxosnl_group_get(nl, name, &after);
+	return error ? : after.membership != s->membership ? -EAGAIN : 0;
+}
+
+static int observe_or_fail(struct ctl *ctl, const char *name, struct stored *s)
+{
+	int error, tries = 3;
+
+	while ((error = stored_observe(ctl->nl, name, s)) == -EAGAIN && --tries)
+		continue;
+	if (error == -EAGAIN)
+		return fail("group \"%s\" has not read its journal", name);
+	if (error == -ENODATA)
+		return fail("the path of the journal of \"%s\" is not known", name);
+	return error ? fail_kernel(ctl->nl, "group \"%s\"", name) : EXIT_DONE;
+}
+
+static bool is_same_node(const struct paxosnl_group *a, const struct paxosnl_group *b)
+{
+	return a->id == b->id && a->node == b->node;
+}
+
+/*
+ * Does this network namespace run the stored node? Another namespace may have another node of the
+ * same name. If the answer is true, @s is the stored configuration.
+ */
+bool stored_runs(struct ctl *ctl, const char *name, struct stored *s)
+{
+	struct paxosnl_group group;
+
+	return stored_exists(name) && !paxosnl_group_get(ctl->nl, name, &group) &&
+	       !stored_read(name, s) && is_same_node(&s->spec.group, &group);
+}
+
+/* Copies what only the file knows. */
+static void inherit_state(struct stored *s, const struct stored *before)
+{
+	const uint32_t node = before->joining;
+
+	s->founded |= before->founded;
+	if (node && !(s->spec.group.has_identity &&
+		      (node == s->spec.group.node ? s->spec.group.state == PAXOS_STATE_VOTING :
+						    s->member[node - 1].role == PAXOS_ROLE_VOTER)))
+		s->joining = node;
+}
+
+/* The kernel never returns a key, so read the file that the kernel names. */
+static int take_key(struct stored *s)
+{
+	char path[PATH_MAX];
+
+	if (s->spec.group.auth != PAXOS_AUTH_KEY)
+		return EXIT_DONE;
+	if (!*s->spec.key.path)
+		return fail("the key of \"%s\" came from no file, try \"paxosctl group set %s key FILE\"",
+			    s->spec.name, s->spec.name);
+	if (strcmp(s->spec.key.path, stored_path(s->spec.name, STORED_OLD_KEY, path)))
+		memcpy(path, s->spec.key.path, sizeof(path));
+	else
+		stored_path(s->spec.name, STORED_KEY, path);
+	return key_read(path, &s->spec.key);
+}
+
+/* Reads the configuration of a running group, stored or not, with its newest key. */
+int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s)
+{
+	const int rc = ctl_open(ctl) ? : observe_or_fail(ctl, name, s) ? : take_key(s);
+	struct stored before;
+
+	if (!rc && stored_runs(ctl, name, &before))
+		inherit_state(s, &before);
+	explicit_bzero(&before, sizeof(before));
+	return rc;
+}
+
+static int fail_other_node(const struct paxosnl_group *stored, const struct paxosnl_group *running)
+{
+	fail("group \"%s\" runs with id %u as node %u, but is stored with id %u as node %u",
+	     stored->name, running->id, running->node, stored->id, stored->node);
+	return EXIT_REFUSED;
+}
+
+static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
+{
+	struct paxosnl_group running;
+	int rc = stored_read(name, s) ? : ctl_open(ctl);
+
+	if (rc)
+		return rc;
+	if (!paxosnl_group_get(ctl->nl, name, &running) && !is_same_node(&s->spec.group, &running))
+		return fail_other_node(&s->spec.group, &running);
+	return group_resume(ctl, &s->spec, s->member, s->membership);
+}
+
+/* Adds the group and the members that the kernel lacks. It founds no group and makes no journal. */
+int stored_start(struct ctl *ctl, const char *name)
+{
+	const int lock = stored_lock(name);
+	struct stored s;
+	const int rc = lock < 0 ? EXIT_USAGE : start_locked(ctl, name, &s);
+
+	explicit_bzero(&s, sizeof(s));
+	stored_unlock(lock);
+	return rc;
+}
+
+static int update_locked(struct ctl *ctl, const char *name, struct stored *before, struct stored *s)
+{
+	int rc = stored_read(name, before) ? : ctl_open(ctl) ? : observe_or_fail(ctl, name, s);
+
+	if (rc)
+		return rc;
+	if (!is_same_node(&before->spec.group, &s->spec.group))
+		return fail_other_node(&before->spec.group, &s->spec.group);
+	inherit_state(s, before);
+	return take_key(s) ? : stored_write(s);
+}
+
+/* Makes the stored configuration of a group, if it has one, describe the running node. */
+int stored_update(struct ctl *ctl, const char *name)
+{
+	struct stored both[2];
+	int lock, rc = EXIT_DONE;
+
+	if (!stored_exists(name))
+		return EXIT_DONE;
+	lock = stored_lock(name);
+	if (lock < 0)
+		return EXIT_USAGE;
+	if (stored_exists(name))
+		rc = update_locked(ctl, name, &both[0], &both[1]);
+	explicit_bzero(both, sizeof(both));
+	stored_unlock(lock);
+	return rc;
+}

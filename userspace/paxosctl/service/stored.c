@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The files of the stored configuration. A power cut leaves each file either old or new.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "stored.h"
+
+/* The lock that this process holds, and how often it has taken it. */
+static struct {
+	char path[PATH_MAX];
+	int fd;
+	unsigned int depth;
+} held;
+
+/* The kernel and the files keep paths below this directory, so it must be absolute. */
+const char *stored_root(void)
+{
+	static char absolute[PATH_MAX];
+	const char *root = getenv("PAXOS_CONFIG_DIR");
+	char here[PATH_MAX / 2];
+
+	if (!root || !*root)
+		return "/etc/paxos";
+	if (*root == '/' || !getcwd(here, sizeof(here)))
+		return root;
+	snprintf(absolute, sizeof(absolute), "%s/%s", here, root);
+	return absolute;
+}
+
+/* With an empty @name and @suffix, this is the directory. A path that is too long becomes empty. */
+const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX])
+{
+	if (snprintf(path, PATH_MAX, "%s/service/%s%s", stored_root(), name, suffix) >= PATH_MAX)
+		*path = '\0';
+	return path;
+}
+
+bool stored_has(const char *name, const char *suffix)
+{
+	char path[PATH_MAX];
+
+	return !access(stored_path(name, suffix, path), F_OK);
+}
+
+bool stored_exists(const char *name)
+{
+	return stored_has(name, STORED_CONF);
+}
+
+static int sync_parent(const char *path)
+{
+	char copy[PATH_MAX];
+	int fd, error;
+
+	snprintf(copy, sizeof(copy), "%s", path);
+	fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
+		return -errno;
+	error = fsync(fd) ? -errno : 0;
+	close(fd);
+	return error;
+}
+
+static int make_directory(const char *path, mode_t mode)
+{
+	int error;
+
+	if (!access(path, F_OK))
+		return EXIT_DONE;
+	error = mkdir(path, mode) && errno != EEXIST ? -errno : sync_parent(path);
+	return error ? fail("cannot make \"%s\": %s", path, strerror(-error)) : EXIT_DONE;
+}
+
+/* The holder deletes the file when it unlocks, so a waiter may get a file that has no name. */
+static int lock_file(const char *path)
+{
+	struct stat status = { .st_nlink = 0 };
+	int fd, error;
+
+	for (;;) {
+		fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+		if (fd < 0)
+			return -errno;
+		error = flock(fd, LOCK_EX) || fstat(fd, &status) ? -errno : 0;
+		if (!error && status.st_nlink)
+			return fd;
+		close(fd);
+		if (error)
+			return error;
+	}
+}
+
+/**
+ * stored_lock - keep other processes from starting a group, and from writing its configuration
+ * @name: the group; a process can lock only one group at a time, but several times
+ *
+ * Return: the argument for stored_unlock(), or -1 after an error.
+ */
+int stored_lock(const char *name)
+{
+	char path[PATH_MAX], dir[PATH_MAX];
+
+	stored_path(name, ".lock", path);
+	if (held.depth && strcmp(held.path, path))
+		return -fail("cannot lock \"%s\" while \"%s\" is locked", path, held.path);
+	if (!held.depth) {
+		if (make_directory(stored_root(), 0755) ||
+		    make_directory(stored_path("", "", dir), 0700))
+			return -1;
+		held.fd = lock_file(path);
+		if (held.fd < 0)
+			return -fail("cannot lock \"%s\": %s", path, strerror(-held.fd));
+		memcpy(held.path, path, sizeof(path));
+	}
+	held.depth++;
+	return held.fd;
+}
+
+void stored_unlock(int lock)
+{
+	if (lock < 0 || --held.depth)
+		return;
+	unlink(held.path);
+	close(lock);
+}
+
+static bool file_equals(const char *path, const void *bytes, size_t length)
+{
+	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	char *have = malloc(length + 1);
+	const bool equal = fd >= 0 && have && read(fd, have, length + 1) == (ssize_t)length &&
+			   !memcmp(have, bytes, length);
+
+	if (fd >= 0)
+		close(fd);
+	if (have)
+		explicit_bzero(have, length + 1);
+	free(have);
+	return equal;
+}
+
+static int write_all(int fd, const char *bytes, size_t length)
+{
+	ssize_t done;
+
+	for (; length; bytes += done, length -= (size_t)done) {
+		done = write(fd, bytes, length);
+		if (done < 0)
+			return -errno;
+	}
+	return fsync(fd) ? -errno : 0;
+}
+
+/* Replaces a file atomically and durably. Only its owner can read the new one. */
+int stored_replace_file(const char *path, const void *bytes, size_t length)
+{
+	char fresh[PATH_MAX + 8];
+	int fd, error;
+
+	snprintf(fresh, sizeof(fresh), "%s~XXXXXX", path);
+	fd = mkostemp(fresh, O_CLOEXEC);
+	if (fd < 0)
+		return fail("cannot write \"%s\": %s", path, strerror(errno));
+	error = write_all(fd, bytes, length);
+	close(fd);
+	if (!error && rename(fresh, path))
+		error = -errno;
+	if (error)
+		unlink(fresh);
+	error = error ? : sync_parent(path);
+	return error ? fail("cannot write \"%s\": %s", path, strerror(-error)) : EXIT_DONE;
+}
+
+static int write_if_changed(const char *name, const char *suffix, const void *bytes, size_t length)
+{
+	char path[PATH_MAX];
+
+	stored_path(name, suffix, path);
+	if (file_equals(path, bytes, length))
+		return EXIT_DONE;
+	return stored_replace_file(path, bytes, length);
+}
+
+int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN])
+{
+	char text[2 * PAXOS_KEY_LEN + 1];
+	int rc;
+
+	sodium_bin2hex(text, sizeof(text), key, PAXOS_KEY_LEN);
+	text[sizeof(text) - 1] = '\n';
+	rc = write_if_changed(name, suffix, text, sizeof(text));
+	explicit_bzero(text, sizeof(text));
+	return rc;
+}
+
+int stored_unlink(const char *name, const char *suffix)
+{
+	char path[PATH_MAX];
+	const int error = unlink(stored_path(name, suffix, path)) ? -errno : sync_parent(path);
+
+	if (!error || error == -ENOENT)
+		return EXIT_DONE;
+	return fail("cannot delete \"%s\": %s", path, strerror(-error));
+}
+
+int stored_read(const char *name, struct stored *s)
+{
+	char path[PATH_MAX];
+	const int rc = stored_parse(stored_path(name, STORED_CONF, path), s);
+
+	if (!rc && strcmp(s->spec.name, name))
+		return fail("\"%s\" describes the group \"%s\"", path, s->spec.name);
+	return rc;
+}
+
+static int write_locked(const struct stored *s, const char *text, size_t length)
+{
+	const char *name = s->spec.name;
+	int rc = stored_exists(name) ? EXIT_DONE : stored_unlink(name, STORED_OLD_KEY);
+
+	if (!rc && s->spec.group.auth == PAXOS_AUTH_KEY)
+		rc = stored_write_key(name, STORED_KEY, s->spec.key.bytes);
+	return rc ? : write_if_changed(name, STORED_CONF, text, length);
+}
+
+/* Stores the configuration of a node and its key, in place of those that are there. */
+int stored_write(const struct stored *s)
+{
+	char *text = NULL;
+	size_t length;
+	FILE *file;
+	int lock, rc;
+
+	if (!s->spec.group.node)
+		return fail("the configuration of \"%s\" names no node for this host",
+			    s->spec.name);
+	if (strchr(s->spec.journal, '\n') || strchr(stored_root(), '\n'))
+		return fail("cannot store \"%s\": a path contains a line break", s->spec.name);
+	file = open_memstream(&text, &length);
+	if (file)
+		stored_print(file, s);
+	if (!file || fclose(file)) {
+		free(text);
+		return fail("out of memory");
+	}
+	lock = stored_lock(s->spec.name);
+	rc = lock < 0 ? EXIT_USAGE : write_locked(s, text, length);
+	stored_unlock(lock);
+	free(text);
+	return rc;
+}
+
+/* Deletes the configuration and the keys. The group, its journal and its snapshots stay. */
+int stored_remove(const char *name)
+{
+	const int lock = stored_lock(name);
+	int rc;
+
+	if (lock < 0)
+		return EXIT_USAGE;
+	rc = stored_unlink(name, STORED_CONF) ? : stored_unlink(name, STORED_OLD_KEY) ? :
+	     stored_unlink(name, STORED_KEY);
+	stored_unlock(lock);
+	return rc;
+}

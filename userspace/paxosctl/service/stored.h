@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The stored configuration, from which the service starts a node, and the group file, which is the
+ * same for all hosts. Documentation/spec/storage.rst describes both. Unless noted, a function that
+ * returns int prints its error and returns an exit code.
+ */
+#ifndef PAXOSCTL_STORED_H
+#define PAXOSCTL_STORED_H
+
+#include "util/paxosctl.h"
+
+#define STORED_CONF	".conf"
+#define STORED_KEY	".key"
+#define STORED_OLD_KEY	".key.old"
+
+/**
+ * struct stored - the configuration of a node, or of all nodes; it points into itself
+ * @spec: the group and its key; node id 0 = the configuration is for all nodes
+ * @member: the other nodes, at index N - 1 for node N; node id 0 = no member
+ * @founded: the group has had an identity, so it must not be founded again
+ * @joining: a node that is to become a voter, 0 = none
+ * @membership: the membership in force when @member was read, see &paxosnl_group.membership
+ */
+struct stored {
+	struct group_spec spec;
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	bool founded;
+	uint32_t joining;
+	uint64_t membership;
+};
+
+/* format.c */
+
+void stored_init(struct stored *s, const char *name);
+int stored_choose_node(struct stored *s, uint32_t node, const char *journal);
+int stored_parse(const char *path, struct stored *s);
+void stored_print(FILE *file, const struct stored *s);
+int stored_read_shared(const char *path, struct stored *s);
+int stored_print_shared(FILE *file, const struct stored *s);
+
+/* stored.c */
+
+const char *stored_root(void);
+const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX]);
+bool stored_has(const char *name, const char *suffix);
+bool stored_exists(const char *name);
+int stored_lock(const char *name);
+void stored_unlock(int lock);
+int stored_replace_file(const char *path, const void *bytes, size_t length);
+int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN]);
+int stored_unlink(const char *name, const char *suffix);
+int stored_read(const char *name, struct stored *s);
+int stored_write(const struct stored *s);
+int stored_remove(const char *name);
+
+/* current.c */
+
+int stored_observe(struct paxosnl *nl, const char *name, struct stored *s);
+int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s);
+int stored_start(struct ctl *ctl, const char *name);
+int stored_update(struct ctl *ctl, const char *name);
+bool stored_runs(struct ctl *ctl, const char *name, struct stored *s);
+
+#endif /* PAXOSCTL_STORED_H */
