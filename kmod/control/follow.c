@@ -10,12 +10,10 @@
 #include "group/group.h"
 #include "output/complete.h"
 #include "run.h"
+#include "submit.h"
 
 /* A read looks up this many entries each time that it holds the group's lock. */
 #define ENTRIES_AT_ONCE	32
-
-/* Up to this length, the checks of copy_to_user() cost more than a plain loop. */
-#define SHORT_MAX	256
 
 static int follow_refuse(const char **why, int error, const char *text)
 {
@@ -177,7 +175,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 		unsafe_put_user(value->id.sequence, &e->sequence, fault);
 		unsafe_put_user(value->id.digest, &e->digest, fault);
 		unsafe_put_user(b->hash[i], &e->hash, fault);
-		if (length <= SHORT_MAX)
+		if (length <= PAXOS_SHORT_COPY)
 			unsafe_copy_to_user(to + sizeof(*e), value->bytes, length, fault);
 		previous = b->number + i;
 		to += sizeof(*e) + ALIGN(length, 8);
@@ -189,7 +187,7 @@ fault:
 	return false;
 }
 
-static_assert(SHORT_MAX <= PAXOS_INLINE_MAX, "a short value has no pages");
+static_assert(PAXOS_SHORT_COPY <= PAXOS_INLINE_MAX, "a short value has no pages");
 
 static bool copy_long(struct paxos_value *value, u8 __user *to)
 {
@@ -214,7 +212,7 @@ static bool copy_batch(struct paxos_channel_read *r, const struct batch *b)
 	for (i = 0; i < b->n; i++) {
 		struct paxos_value *value = b->value[i];
 
-		if (value->length > SHORT_MAX && copied)
+		if (value->length > PAXOS_SHORT_COPY && copied)
 			copied = copy_long(value, to + sizeof(struct paxos_channel_entry));
 		to += entry_size(value);
 		paxos_value_put(value);

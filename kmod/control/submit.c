@@ -136,21 +136,52 @@ static int find_values(const struct paxos_submit *submit, struct source *source,
 	return 0;
 }
 
-/* Copies each fragment separately, because the kernel does not store a value contiguously. */
+/* Returns false after a bad address. */
+static bool read_short(struct paxos_value *value, const u8 __user *from)
+{
+	u8 *to = paxos_value_fragment(value, 0);
+	const u32 length = value->length;
+	unsigned long word;
+	size_t at;
+
+	if (!user_read_access_begin(from, length))
+		return false;
+	for (at = 0; at < round_down(length, sizeof(word)); at += sizeof(word)) {
+		unsafe_get_user(word, (const unsigned long __user *)(from + at), fault);
+		*(unsigned long *)(to + at) = word;
+	}
+	for (; at < length; at++)
+		unsafe_get_user(to[at], from + at, fault);
+	user_read_access_end();
+	return true;
+fault:
+	user_read_access_end();
+	return false;
+}
+
+/* Copies each page separately, because the pages of a value are not contiguous. */
+static bool read_long(struct paxos_value *value, const u8 __user *from)
+{
+	u32 at, n;
+
+	for (at = 0; at < value->length; at += n) {
+		n = min_t(u32, value->length - at, PAXOS_CHUNK_PAGE_SIZE);
+		if (copy_from_user(paxos_value_fragment(value, at / PAXOS_WIRE_FRAGMENT_SIZE),
+				   from + at, n))
+			return false;
+	}
+	return true;
+}
+
 static int read_memory(struct paxos_value *value, const struct paxos_channel_value *from,
 		       struct netlink_ext_ack *extack)
 {
 	const u8 __user *bytes = u64_to_user_ptr(from->addr);
-	u32 unit;
 
-	for (unit = 0; unit * PAXOS_WIRE_FRAGMENT_SIZE < value->length; unit++)
-		if (copy_from_user(paxos_value_fragment(value, unit),
-				   bytes + unit * PAXOS_WIRE_FRAGMENT_SIZE,
-				   paxos_value_fragment_length(value->length, unit))) {
-			paxos_extack_text(extack, "addr of a value: bad address");
-			return -EFAULT;
-		}
-	return 0;
+	if (value->length <= PAXOS_SHORT_COPY ? read_short(value, bytes) : read_long(value, bytes))
+		return 0;
+	paxos_extack_text(extack, "addr of a value: bad address");
+	return -EFAULT;
 }
 
 static int read_value(const struct paxos_submit *submit, const union place *place, u32 i,

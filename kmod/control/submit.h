@@ -11,6 +11,9 @@ struct nlattr;
 struct paxos_channel_value;
 struct paxos_group;
 
+/* Up to this length, the checks of copy_from_user() and copy_to_user() cost more than a loop. */
+#define PAXOS_SHORT_COPY	256
+
 /**
  * struct paxos_submit - request to submit values
  * @owner: netlink port of the socket; for a channel, the channel's number ORed with

@@ -143,6 +143,10 @@ static void refusals(void)
 	REFUSED(EFAULT, "bad address", e.values = (uintptr_t)edge() - sizeof(values[0]));
 	REFUSED(EFAULT, "bad address", values[1].addr = 0);
 	REFUSED(EFAULT, "bad address", values[2].addr = (uintptr_t)edge() - 63);
+	REFUSED(EFAULT, "bad address",
+		(values[2].addr = (uintptr_t)edge() - 64, values[2].length = 65));
+	REFUSED(EFAULT, "bad address",
+		(values[2].addr = (uintptr_t)edge() - 4096, values[2].length = 4097));
 	REFUSED(EFAULT, "bad address", values[2].addr = UINT64_MAX - 1);
 	REFUSED(EFAULT, "bad address", values[2].addr = UINT64_MAX / 2 + 1);
 

@@ -81,11 +81,14 @@ static uint64_t decide(uint32_t length)
 		.values = (uintptr_t)&value, .n_values = 1, .runs = (uintptr_t)&run, .max_runs = 1,
 		.min_done = 1, .timeout = PATIENCE * 1000000ULL,
 	};
+	struct paxosnl_entry got;
 	uint32_t i;
 
 	for (i = 0; i < length; i++)
 		bytes[i] = (uint8_t)random();
 	expect(!paxosnl_channel_enter(writer, &e) && run.instance);
+	expect(!paxosnl_entry_get(nl, group, run.instance, &got) && got.length == length &&
+	       !memcmp(got.value, bytes, length));
 	return run.instance;
 }
 
