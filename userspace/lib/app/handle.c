@@ -818,7 +818,16 @@ static void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
 
 	wait->receipt = *receipt;
 	wait->done = true;
-	failure_set(&wait->failure, receipt->status, receipt->error, "%s", receipt->why);
+	if (receipt->status)
+		failure_set(&wait->failure, receipt->status, receipt->error, "%s", receipt->why);
+}
+
+/* An initializer would also clear the long text, which only a failure needs. */
+static void log_wait_init(struct log_wait *wait)
+{
+	wait->receipt = (struct paxosnl_receipt){ .status = PAXOSNL_OK };
+	wait->failure.status = PAXOSNL_OK;
+	wait->done = false;
 }
 
 /*
@@ -845,8 +854,9 @@ enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topi
 				       struct paxosnl_receipt *receipt)
 {
 	const enum paxosnl_status status = log_may_wait(log);
-	struct log_wait wait = { .done = false };
+	struct log_wait wait;
 
+	log_wait_init(&wait);
 	while (!status && log->values.count == PAXOSNL_IN_FLIGHT)
 		log_turn(log, UINT64_MAX);
 	return log_finish(log, status ? : paxosnl_log_submit(log, topic, value, length, log_wait_cb,
@@ -868,8 +878,9 @@ enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb
 
 enum paxosnl_status paxosnl_log_sync(struct paxosnl_log *log)
 {
-	struct log_wait wait = { .done = false };
+	struct log_wait wait;
 
+	log_wait_init(&wait);
 	return log_finish(log, log_may_wait(log) ? : paxosnl_log_barrier(log, log_wait_cb, &wait),
 			  &wait, NULL);
 }
