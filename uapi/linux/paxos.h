@@ -115,11 +115,14 @@ enum paxos_kind {
  * @PAXOS_TRIM_KEEP: Trim all but the newest instances. The attribute keep says
  *   how many stay.
  * @PAXOS_TRIM_AFTER_SNAPSHOT: Trim up to the last snapshot of the application.
+ * @PAXOS_TRIM_AUTO: Trim the oldest entries when the log needs room, but never
+ *   above the last snapshot of an application.
  */
 enum paxos_trim_policy {
 	PAXOS_TRIM_MANUAL = 1,
 	PAXOS_TRIM_KEEP,
 	PAXOS_TRIM_AFTER_SNAPSHOT,
+	PAXOS_TRIM_AUTO,
 };
 
 /**

@@ -191,6 +191,11 @@ definitions:
       -
         name: after-snapshot
         doc: Trim up to the last snapshot of the application.
+      -
+        name: auto
+        doc: >-
+          Trim the oldest entries when the log needs room, but never above the last
+          snapshot of an application.
   -
     type: enum
     name: refusal

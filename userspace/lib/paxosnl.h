@@ -287,7 +287,7 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
  * An application gets each value once, in the same order on all nodes. If the application builds a
  * state from the values, the handle saves that state in a snapshot before the log is full. When the
  * application needs values that are already trimmed, the handle loads a snapshot instead. Set the
- * option "trim after-snapshot" for a group with such an application.
+ * option "trim auto" for a group with such an application.
  */
 
 /**
@@ -1289,8 +1289,9 @@ int paxosnl_session_read(struct paxosnl *nl, const char *group, struct paxosnl_s
  *
  * Return: 0; -EEXIST if the node has a later snapshot; -EBUSY if @save is NULL but is required;
  * -ECANCELED if @save failed; -EPROTONOSUPPORT if the node's snapshot has a later format; or
- * another negative errno. @save is required if the group has the option "trim after-snapshot", or
- * if the node's present snapshot contains an application's state.
+ * another negative errno. @save is required if the group has the option "trim after-snapshot", if
+ * it has "trim auto" and an application, or if the node's present snapshot contains an
+ * application's state.
  */
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data);

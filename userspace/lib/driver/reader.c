@@ -309,6 +309,25 @@ static bool reader_misses(const struct reader *r, uint64_t instance)
 }
 
 /*
+ * The node has no state for the application: tell the helper. Under "trim auto", the mark of an
+ * application stops the trims of all members. So only an application that can read the log from its
+ * beginning sets the mark, and any other lets the helper ask the members.
+ */
+static void reader_ask_state(struct reader *r)
+{
+	const bool overtaken = reader_instance(r) < r->st.group.trim;
+
+	if (r->st.group.trim_policy != PAXOS_TRIM_AUTO) {
+		if (overtaken)
+			store_note_application(&r->st);
+	} else if (overtaken) {
+		store_ask_save(&r->st);
+	} else if (r->app.save) {
+		store_announce_application(&r->st);
+	}
+}
+
+/*
  * Load the node's snapshot, so that the reader continues after the snapshot's instance. If the
  * application does not load snapshots, only the sessions are needed. The sessions may then come
  * from the file "sessions" instead, and the reader continues after that file's instance.
@@ -332,8 +351,8 @@ static int reader_load(struct reader *r)
 	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA, "the snapshot in %s has only sessions",
 			       r->st.dir);
-	if (rc == -ENODATA && reader_instance(r) < r->st.group.trim)
-		store_note_application(&r->st);
+	if (rc == -ENODATA)
+		reader_ask_state(r);
 	if (!rc) {
 		rc = snapshot_read_sessions(&s, r->sessions) ? :
 		     snapshot_read_state(&s, r->app.load, r->data);
@@ -445,6 +464,9 @@ int reader_step(struct reader *r)
 		return reader_look(r) ? : reader_load(r) ? : 1;
 	if (rc || reader_instance(r) < r->target)
 		return rc ? : 1;
+	/* A reader that has seen the empty log must not skip the first values. */
+	if (!r->app.from && g->trim_policy == PAXOS_TRIM_AUTO && !g->needs_snapshot)
+		r->app.from = reader_instance(r) + 1;
 	reader_check_file(r);
 	/*
 	 * A save can fail for harmless reasons: the node already has a later snapshot, the instance

@@ -73,6 +73,7 @@ const char *paxosnl_trim_policy_name(uint32_t policy)
 		[PAXOS_TRIM_MANUAL]		= "manual",
 		[PAXOS_TRIM_KEEP]		= "keep",
 		[PAXOS_TRIM_AFTER_SNAPSHOT]	= "after-snapshot",
+		[PAXOS_TRIM_AUTO]		= "auto",
 	};
 
 	return NAME(names, policy);

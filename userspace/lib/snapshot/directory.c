@@ -229,8 +229,13 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state)
 
 	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
 		return nl_error(st->nl, -EBUSY,
-				"\"trim after-snapshot\" needs the state of an application; without one, use \"trim keep N\"");
+				"\"trim after-snapshot\" needs the state of an application; without one, use \"trim auto\"");
 	rc = store_find(st, &old);
+	if (!has_state && store_lacks_state(st, &old) && store_needs_state(st)) {
+		snapshot_close(&old);
+		return nl_error(st->nl, -EBUSY,
+				"the group has an application, whose state this node lacks");
+	}
 	if (rc == -ENODATA) {
 		store_set_aside(st);
 		return 0;

@@ -138,13 +138,15 @@ struct store {
 	char dir[PATH_MAX - 32];
 };
 
+bool store_needs_state(const struct store *st);
+
 /*
  * Does an application make the snapshots of this node? @s is the node's snapshot, and need not be
  * open.
  */
 static inline bool store_has_application(const struct store *st, const struct snapshot *s)
 {
-	return s->has_state || st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT;
+	return s->has_state || store_needs_state(st);
 }
 
 /*
@@ -178,7 +180,9 @@ void store_ask_save(const struct store *st);
 bool store_save_is_asked(const struct store *st);
 bool store_save_is_overdue(const struct store *st);
 void store_note_application(const struct store *st);
+void store_announce_application(struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);
+bool store_waits_for_save(struct store *st);
 
 /* reader.c: the log after a snapshot */
 

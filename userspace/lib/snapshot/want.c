@@ -7,6 +7,7 @@
  */
 #include <fcntl.h>
 #include <string.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "netlink/nl.h"
@@ -97,4 +98,33 @@ void store_note_application(const struct store *st)
 bool store_lacks_state(const struct store *st, const struct snapshot *s)
 {
 	return !s->has_state && want_has_application(st);
+}
+
+/* Like store_note_application(), but the directory may be missing. */
+void store_announce_application(struct store *st)
+{
+	const int fd = store_lock(st, "application", LOCK_SH);
+
+	if (fd >= 0)
+		close(fd);
+	store_note_application(st);
+}
+
+/* Does the trim policy forbid snapshots without the state of an application? */
+bool store_needs_state(const struct store *st)
+{
+	return st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT ||
+	       (st->group.trim_policy == PAXOS_TRIM_AUTO && want_has_application(st));
+}
+
+/* Is it impossible to trim any further until an application saves a newer snapshot? */
+bool store_waits_for_save(struct store *st)
+{
+	struct snapshot s;
+	bool waits;
+
+	store_find(st, &s);
+	waits = store_has_application(st, &s) && store_covered(st, &s) <= st->group.trim;
+	snapshot_close(&s);
+	return waits;
 }

@@ -418,7 +418,7 @@ static const struct command commands[] = {
 	  "                      [ learner ] [ window N ] [ window-bytes N ] [ log-size N ]\n"
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
-	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
+	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
 	  "                      [ dev NAME ] [ dscp N ] [ fwmark N ]\n"
 	  "       Use the same \"id\" on all nodes. Give each node a different \"node\" number.\n"
 	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
@@ -430,7 +430,7 @@ static const struct command commands[] = {
 	  "       key: make FILE with \"paxosctl genkey\", and copy it to all nodes." },
 	{ "set", group_set,
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
-	  "                      [ trim { manual | keep N | after-snapshot } ]\n"
+	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
 	  "                      [ dscp N ] [ fwmark N ]\n"
 	  "       group set NAME local ADDR[:PORT] [ dev NAME | nodev ] [ force ]\n"

@@ -109,6 +109,10 @@ static void health_store(struct health *h, const char *group)
 
 	if (store_init(&st, h->ctl->nl, group))
 		return;
+	if (st.group.trim_policy != PAXOS_TRIM_MANUAL && group_filling(&st.group) &&
+	    store_waits_for_save(&st))
+		health_fault(h, "the application has stalled: nothing is trimmed until it saves a snapshot",
+			     0);
 	if (store_save_is_overdue(&st))
 		health_fault(h, "a member waits for a newer snapshot: let the application save one",
 			     0);

@@ -181,7 +181,7 @@ static void claimant_warn_untrimmed(struct claimant *c)
 
 	if (!paxosnl_group_get(c->ctl->nl, c->group, &group) &&
 	    group.trim_policy == PAXOS_TRIM_MANUAL && group.log_used > group.log_size / 2)
-		fail("warning: the log is half full, and locks end when it is full; try \"paxosctl group set %s trim keep 10000\"",
+		fail("warning: the log is half full, and locks end when it is full; try \"paxosctl group set %s trim auto\"",
 		     c->group);
 }
 

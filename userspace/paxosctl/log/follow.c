@@ -273,6 +273,18 @@ static int follow_listen(struct follow *follow, struct paxosnl **events)
 	return EXIT_DONE;
 }
 
+/* A reader that has seen the empty log must not skip the first values. */
+static void follow_fix_start(struct follow *follow)
+{
+	struct paxosnl_group g;
+
+	if (follow->from || watch_group(follow->ctl->nl, follow->group, &g) ||
+	    g.trim_policy != PAXOS_TRIM_AUTO || !g.has_identity || g.needs_snapshot)
+		return;
+	follow->from = follow->next;
+	follow->explicit = true;
+}
+
 static int follow_run(struct follow *follow, struct paxosnl *events)
 {
 	int rc;
@@ -280,6 +292,7 @@ static int follow_run(struct follow *follow, struct paxosnl *events)
 	stop_after_writes();
 	while (!stop_asked()) {
 		rc = follow_read(follow);
+		follow_fix_start(follow);
 		if (rc < 0 && !stop_asked())
 			rc = follow_wait(follow, events);
 		if (rc >= 0)

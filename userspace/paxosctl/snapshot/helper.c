@@ -20,6 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "auto.h"
 #include "transfer.h"
 #include "util/progress.h"
 
@@ -38,6 +39,7 @@
 #define ASK_MIN		20	/* shortest time between two requests for a newer snapshot */
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
+#define ASK_AGAIN	10000	/* between two searches for an application at the members */
 #define SHARE_DEFAULT	5	/* percent */
 
 /**
@@ -62,6 +64,11 @@
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
+ * @trimmed_at: time of the last trim
+ * @eighths: for "trim auto", the sizes of the entries
+ * @searched: decided prefix at the last search for an application
+ * @search_at: earliest time of the next search
+ * @searched_crowded: a search has run while the log was crowded
  * @mark: decided prefix at @mark_at
  * @mark_at: time when sessions were last examined
  * @said: the last action that failed; the same error is not printed again for a minute
@@ -84,6 +91,11 @@ struct helper {
 	uint64_t highest;
 	uint64_t rose_at;
 	uint64_t limit;
+	uint64_t trimmed_at;
+	struct eighths eighths;
+	uint64_t searched;
+	uint64_t search_at;
+	bool searched_crowded;
 	uint64_t mark;
 	uint64_t mark_at;
 	const char *said;
@@ -181,15 +193,8 @@ static bool helper_is_crowded(const struct helper *h)
  */
 static bool helper_is_stuck(struct helper *h)
 {
-	struct snapshot s;
-	bool stuck;
-
-	if (h->st.group.trim_policy == PAXOS_TRIM_MANUAL || !helper_is_crowded(h))
-		return false;
-	store_find(&h->st, &s);
-	stuck = store_has_application(&h->st, &s) && store_covered(&h->st, &s) <= h->st.group.trim;
-	snapshot_close(&s);
-	return stuck;
+	return h->st.group.trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h) &&
+	       store_waits_for_save(&h->st);
 }
 
 /*
@@ -283,7 +288,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	struct print *p;
 	int rc;
 
-	t.fd = tcp_connect(h->st.nl, h->st.name, &source->address);
+	t.fd = tcp_connect(h->st.nl, h->st.name, &source->address, 0);
 	rc = t.fd < 0 ? t.fd : transfer_ask(&t, &h->st, least, &s);
 	if (!rc) {
 		h->fetching = s.instance;
@@ -406,7 +411,9 @@ static void helper_catch_up(struct helper *h)
 
 	if (s.has_state)
 		store_note_application(&h->st);
-	h->stateless = (!rc || rc == -ENODATA) && store_lacks_state(&h->st, &s);
+	/* "trim auto" marks an application before it has a state. A whole log needs none. */
+	h->stateless = (!rc || rc == -ENODATA) && store_lacks_state(&h->st, &s) &&
+		       (g->trim || g->trim_policy != PAXOS_TRIM_AUTO);
 	if (rc && rc != -ENODATA)
 		helper_complain(h, "read the snapshot");
 	else if (store_covered(&h->st, &s) > g->prefix)
@@ -469,11 +476,47 @@ static uint64_t helper_unkept(struct helper *h)
 }
 
 /*
+ * Under "trim auto", find out whether a member has an application. A node that trimmed without the
+ * application's state could not replace that member. Ask before the first trim, and then at
+ * intervals while the log grows or a program waits for a state. Ask seldom if a firewall makes the
+ * search slow.
+ */
+static void helper_search(struct helper *h, bool round)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	const bool first = !h->searched_crowded && helper_is_crowded(h);
+	const uint64_t now = now_ms();
+
+	if (g->trim_policy != PAXOS_TRIM_AUTO || !(first || (round && now >= h->search_at)) ||
+	    (!first && g->prefix == h->searched && !store_save_is_asked(&h->st)))
+		return;
+	h->searched_crowded |= first;
+	h->searched = g->prefix;
+	if (!store_needs_state(&h->st) && auto_find_application(&h->st))
+		store_note_application(&h->st);
+	h->search_at = now_ms() + ASK_AGAIN + 20 * (now_ms() - now);
+}
+
+/*
+ * Get the last instance that "trim auto" trims from a crowded log. If the window needs more room
+ * than the newest entries leave, the group stands still, and these entries must go too.
+ */
+static uint64_t helper_unkept_bytes(struct helper *h, bool round)
+{
+	const uint64_t limit = auto_unkept(&h->eighths, &h->st);
+
+	if (limit <= h->st.group.trim && round && group_filling(&h->st.group) &&
+	    now_ms() - h->rose_at >= ROUND && now_ms() - h->trimmed_at >= ROUND)
+		return helper_oldest(h);
+	return limit;
+}
+
+/*
  * Trim the log, but never further than the policy allows. If an application makes the snapshots,
  * also never trim above the instance of the application's snapshot.
  *
- * If the log is crowded, trim at most its oldest quarter. If it is not crowded, trim an entry only
- * if both of these conditions hold:
+ * "trim auto" trims only a crowded log. The other policies trim at most the oldest quarter of a
+ * crowded log. If the log is not crowded, they trim an entry only if both of these conditions hold:
  *
  * - The policy already allowed trimming the entry in the previous round. This gives slow readers
  *   time to read it.
@@ -488,21 +531,21 @@ static uint64_t helper_unkept(struct helper *h)
 static void helper_trim(struct helper *h, bool round)
 {
 	const struct paxosnl_group *g = &h->st.group;
-	const bool crowded = helper_is_crowded(h);
+	const bool crowded = helper_is_crowded(h), by_bytes = g->trim_policy == PAXOS_TRIM_AUTO;
 	uint64_t limit, to = 0;
 	struct snapshot s;
 	int rc = 0;
 
-	if (g->trim_policy == PAXOS_TRIM_MANUAL || !(round || crowded))
+	if (g->trim_policy == PAXOS_TRIM_MANUAL || !(crowded || (round && !by_bytes)))
 		return;
+	limit = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
 	store_find(&h->st, &s);
-	limit = helper_unkept(h);
 	if (store_has_application(&h->st, &s))
 		limit = MIN(limit, store_covered(&h->st, &s));
 	if (!crowded && store_lacks_state(&h->st, &s))
 		limit = 0;
 	if (limit > g->trim)
-		to = crowded ? helper_oldest(h) : helper_members(h).lowest;
+		to = by_bytes ? limit : crowded ? helper_oldest(h) : helper_members(h).lowest;
 	to = MIN(to, crowded ? limit : MIN(limit, h->limit));
 	if (round)
 		h->limit = limit;
@@ -516,6 +559,8 @@ static void helper_trim(struct helper *h, bool round)
 		rc = rc ? : paxosnl_group_trim(h->st.nl, h->st.name, to, false);
 		if (rc && rc != -EBUSY)
 			helper_complain(h, "trim the log");
+		if (!rc)
+			h->trimmed_at = now_ms();
 	}
 	snapshot_close(&s);
 }
@@ -613,6 +658,7 @@ static int helper_loop(struct helper *h, pid_t listener)
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
 		round = g->has_identity && now_ms() >= round_at;
 		helper_note_prefix(h, g->prefix);
+		helper_search(h, round);
 		helper_trim(h, round);
 		if (round) {
 			if (waitpid(listener, NULL, WNOHANG) && !stop_asked())

@@ -345,7 +345,7 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	if (to < s.instance)
 		reader_keep_sessions(&st, to);
 	snapshot_close(&s);
-	if (!covered && st.group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT) {
+	if (!covered && store_needs_state(&st)) {
 		fail("no snapshot of \"%s\" covers instance %" PRIu64, name, to);
 		return EXIT_REFUSED;
 	}

@@ -122,11 +122,15 @@ static int tcp_bind(const struct paxosnl_address *address, uint16_t port,
 	return bind(fd, &local.any, sizeof(local)) ? tcp_fail(fd) : fd;
 }
 
-/* Connect from this node's address, because a source only answers members. Returns a socket. */
-int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to)
+/*
+ * Connect from this node's address, because a source only answers members. Returns a socket that
+ * waits @patience seconds for the source, 0 = the default.
+ */
+int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
+		int patience)
 {
 	const union tcp_address remote = tcp_address(to, to->port);
-	const struct timeval silent = { TCP_SILENT_S, 0 };
+	const struct timeval silent = { patience ? : TCP_SILENT_S, 0 };
 	struct paxosnl_group group;
 	struct paxosnl_path path = { .size = sizeof(path) };
 	int fd, rc;

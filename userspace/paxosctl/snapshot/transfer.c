@@ -25,10 +25,12 @@
 #define TRANSFER_TAG	16		/* bytes */
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
+#define WANT_ANSWER	2		/* see &transfer_want.state */
 
 /*
  * The receiver asks for a snapshot whose instance is @least or higher. If @state is not 0, the
- * snapshot must have an application's state.
+ * snapshot must have an application's state. If it is WANT_ANSWER, the receiver only asks whether
+ * the source knows of an application.
  */
 struct transfer_want {
 	uint64_t least;
@@ -157,6 +159,17 @@ static void transfer_choose(struct store *st, const struct transfer_want *want, 
 		store_ask_save(st);
 }
 
+static int transfer_answer(struct transfer *t, struct store *st)
+{
+	struct snapshot s;
+	uint64_t answer;
+
+	store_find(st, &s);
+	answer = htobe64(store_has_application(st, &s));
+	snapshot_close(&s);
+	return transfer_put(t, &answer, sizeof(answer));
+}
+
 static int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
@@ -212,6 +225,8 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 		return rc;
 	/* The receiver has proved that it has the key, so cancel the alarm from tcp_serve(). */
 	alarm(0);
+	if (be64toh(want.state) == WANT_ANSWER)
+		return transfer_answer(t, st);
 	transfer_choose(st, &want, &s);
 	length = htobe64(s.index_length);
 	rc = transfer_put(t, &length, sizeof(length));
@@ -261,6 +276,16 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 	if (!s->index)
 		return -ENOMEM;
 	return transfer_get(t, s->index, s->index_length) ? : snapshot_parse(s);
+}
+
+/* Does the source know of an application? An earlier release answers with an index's length. */
+bool transfer_finds_application(struct transfer *t, struct store *st)
+{
+	const struct transfer_want want = { .state = htobe64(WANT_ANSWER) };
+	uint64_t answer;
+
+	return !transfer_greet(t, st) && !transfer_put(t, &want, sizeof(want)) &&
+	       !transfer_get(t, &answer, sizeof(answer)) && answer;
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */

@@ -52,11 +52,13 @@ int transfer_read(struct transfer *t, void *bytes, size_t length);
 
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
+bool transfer_finds_application(struct transfer *t, struct store *st);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 
 /* tcp.c */
 
-int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to);
+int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
+		int patience);
 int tcp_listen(const char *group);
 
 #endif /* PAXOSCTL_TRANSFER_H */

@@ -276,11 +276,11 @@ static int arg_trim(const struct arg *arg, int argc, char **argv)
 	struct paxosnl_group *group = arg->to;
 	uint32_t policy;
 
-	for (policy = PAXOS_TRIM_MANUAL; policy <= PAXOS_TRIM_AFTER_SNAPSHOT; policy++)
+	for (policy = PAXOS_TRIM_MANUAL; policy <= PAXOS_TRIM_AUTO; policy++)
 		if (!strcmp(*argv, paxosnl_trim_policy_name(policy)))
 			group->trim_policy = policy;
 	if (!group->trim_policy || (group->trim_policy == PAXOS_TRIM_KEEP && argc < 2))
-		return fail("invalid trim \"%s\": expected \"manual\", \"keep N\" or \"after-snapshot\"",
+		return fail("invalid trim \"%s\": expected \"auto\", \"manual\", \"keep N\" or \"after-snapshot\"",
 			    *argv);
 	return group->trim_policy == PAXOS_TRIM_KEEP ? arg_number(arg, argv[1], &group->keep) :
 						       EXIT_DONE;

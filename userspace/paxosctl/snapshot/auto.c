@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The policy "trim auto": the sizes of the entries, and the search for an application. */
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "auto.h"
+#include "netlink/watch.h"
+#include "transfer.h"
+
+/* Seconds. The helper trims nothing while it waits for an answer. */
+#define AUTO_PATIENCE	2
+
+struct sources {
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	size_t count;
+};
+
+/* The memory that an entry takes, see "Sizes" in Documentation/admin/operating.rst. */
+static uint64_t auto_cost(uint32_t length)
+{
+	if (length > 1984)
+		return 128 + 256 + howmany(length, 4096) * 4096;
+	return 128 + (length > 192 ? 2048 : 256);
+}
+
+static int auto_count_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct eighths *e = data;
+
+	if (!entry->instance)
+		return 0;
+	e->read = entry->instance;
+	e->bytes += auto_cost(entry->length);
+	if (e->bytes < e->size)
+		return 0;
+	e->bytes -= e->size;
+	memmove(e->end + 1, e->end, AUTO_EIGHTHS * sizeof(*e->end));
+	e->end[0] = entry->instance;
+	return 0;
+}
+
+/*
+ * Get the highest instance that the policy lets go, 0 = none. The group's log_used cannot tell: it
+ * includes values in flight, and trimmed ones that the kernel has not freed yet.
+ */
+uint64_t auto_unkept(struct eighths *e, const struct store *st)
+{
+	const struct paxosnl_group *g = &st->group;
+
+	if (e->size != g->log_size / 8 || e->read > g->prefix)
+		*e = (struct eighths){ .size = g->log_size / 8 };
+	e->read = MAX(e->read, g->trim);
+	if (e->read < g->prefix)
+		watch_entries(st->nl, st->name, e->read + 1, 0, auto_count_cb, e);
+	return e->end[AUTO_EIGHTHS];
+}
+
+static int auto_source_cb(const struct paxosnl_member *member, void *data)
+{
+	struct sources *sources = data;
+
+	if (!member_is_silent(member) && !member->stranger && sources->count < PAXOS_NODE_MAX)
+		sources->member[sources->count++] = *member;
+	return 0;
+}
+
+/* Ask the members' helpers. Returns a node that knows of an application, 0 = none answers so. */
+uint32_t auto_find_application(struct store *st)
+{
+	struct sources sources = { .count = 0 };
+	struct transfer t;
+	bool found;
+	size_t i;
+
+	paxosnl_member_dump(st->nl, st->name, auto_source_cb, &sources);
+	for (i = 0; i < sources.count; i++) {
+		t = (struct transfer){
+			tcp_connect(st->nl, st->name, &sources.member[i].address, AUTO_PATIENCE),
+		};
+		if (t.fd < 0)
+			continue;
+		found = transfer_finds_application(&t, st);
+		close(t.fd);
+		if (found)
+			return sources.member[i].node;
+	}
+	return 0;
+}
