@@ -142,6 +142,10 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		return paxos_base_check(core, ev);
 	case PAXOS_EVENT_SET_BASE:
 		return paxos_base_install(core, ev, ob);
+	case PAXOS_EVENT_ADOPT_BASE:
+		return paxos_base_adopt(core, ev, ob);
+	case PAXOS_EVENT_RESTORE:
+		return paxos_recover_entry(core, ev, ob);
 	case PAXOS_EVENT_DURABLE:
 		return records_durable(core, ev, ob);
 	case PAXOS_EVENT_HOLD:

@@ -353,6 +353,8 @@ int paxos_nl_group_recover_doit(struct sk_buff *skb, struct genl_info *info)
 	void *head;
 	int error;
 
+	if (info->attrs[PAXOS_A_GROUP_INSTANCE])
+		event.recovered.next = nla_get_u64(info->attrs[PAXOS_A_GROUP_INSTANCE]);
 	head = paxos_nl_reply_begin(&reply, PAXOS_NL_MESSAGE_SIZE, info, PAXOS_CMD_GROUP_RECOVER);
 	if (IS_ERR(head))
 		return PTR_ERR(head);

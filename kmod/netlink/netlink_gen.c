@@ -249,9 +249,10 @@ static const struct nla_policy paxos_member_role_nl_policy[PAXOS_A_MEMBER_ROLE +
 };
 
 /* PAXOS_CMD_GROUP_RECOVER - do */
-static const struct nla_policy paxos_group_recover_nl_policy[PAXOS_A_GROUP_NAME + 1] = {
+static const struct nla_policy paxos_group_recover_nl_policy[PAXOS_A_GROUP_INSTANCE + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_GROUP_INSTANCE] = { .type = NLA_U64, },
 };
 
 /* PAXOS_CMD_BASE_GET - do */
@@ -292,8 +293,27 @@ static const struct nla_policy paxos_group_fast_nl_policy[PAXOS_A_GROUP_FAST + 1
 	[PAXOS_A_GROUP_FAST] = { .type = NLA_FLAG, },
 };
 
+/* PAXOS_CMD_BASE_ADOPT - do */
+static const struct nla_policy paxos_base_adopt_nl_policy[PAXOS_A_SNAPSHOT_BASE + 1] = {
+	[PAXOS_A_SNAPSHOT_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_SNAPSHOT_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_SNAPSHOT_INSTANCE] = { .type = NLA_U64, },
+	[PAXOS_A_SNAPSHOT_BASE] = { .type = NLA_BINARY, },
+};
+
+/* PAXOS_CMD_ENTRY_RESTORE - do */
+static const struct nla_policy paxos_entry_restore_nl_policy[PAXOS_A_ENTRY_VALUE + 1] = {
+	[PAXOS_A_ENTRY_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_ENTRY_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_ENTRY_INSTANCE] = { .type = NLA_U64, },
+	[PAXOS_A_ENTRY_CLIENT] = { .type = NLA_U64, },
+	[PAXOS_A_ENTRY_SEQUENCE] = { .type = NLA_U64, },
+	[PAXOS_A_ENTRY_KIND] = NLA_POLICY_RANGE(NLA_U32, 1, 7),
+	[PAXOS_A_ENTRY_VALUE] = { .type = NLA_BINARY, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[32] = {
+const struct genl_ops paxos_nl_ops[34] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -483,7 +503,7 @@ const struct genl_ops paxos_nl_ops[32] = {
 		.cmd		= PAXOS_CMD_GROUP_RECOVER,
 		.doit		= paxos_nl_group_recover_doit,
 		.policy		= paxos_group_recover_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_NAME,
+		.maxattr	= PAXOS_A_GROUP_INSTANCE,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
@@ -519,6 +539,20 @@ const struct genl_ops paxos_nl_ops[32] = {
 		.doit		= paxos_nl_group_fast_doit,
 		.policy		= paxos_group_fast_nl_policy,
 		.maxattr	= PAXOS_A_GROUP_FAST,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_BASE_ADOPT,
+		.doit		= paxos_nl_base_adopt_doit,
+		.policy		= paxos_base_adopt_nl_policy,
+		.maxattr	= PAXOS_A_SNAPSHOT_BASE,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_ENTRY_RESTORE,
+		.doit		= paxos_nl_entry_restore_doit,
+		.policy		= paxos_entry_restore_nl_policy,
+		.maxattr	= PAXOS_A_ENTRY_VALUE,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 };

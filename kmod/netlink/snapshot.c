@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Netlink requests for the bases of snapshots, and for the keys that protect snapshot transfers. */
+/* Netlink requests for snapshots and backups, and for the keys that protect snapshot transfers. */
 
 #include <linux/slab.h>
 #include <net/genetlink.h>
@@ -10,6 +10,7 @@
 #include "core/replica/rekey.h"
 #include "family.h"
 #include "group/group.h"
+#include "group/memory.h"
 #include "netlink_gen.h"
 #include "output/nlmsg.h"
 
@@ -85,6 +86,50 @@ int paxos_nl_base_check_doit(struct sk_buff *skb, struct genl_info *info)
 int paxos_nl_base_set_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	return step_with_base(info, PAXOS_EVENT_SET_BASE);
+}
+
+int paxos_nl_base_adopt_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	return step_with_base(info, PAXOS_EVENT_ADOPT_BASE);
+}
+
+int paxos_nl_entry_restore_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	const struct nlattr *bytes = info->attrs[PAXOS_A_ENTRY_VALUE];
+	const struct nlattr *kind = info->attrs[PAXOS_A_ENTRY_KIND];
+	struct paxos_event event = { .type = PAXOS_EVENT_RESTORE };
+	struct paxos_group *group = paxos_nl_group(info);
+	u8 identity[PAXOS_ID_BYTES];
+	struct paxos_value *value;
+	struct paxos_vid id;
+	int error;
+
+	if (!kind || !bytes)
+		return paxos_nl_missing(info->extack,
+					kind ? PAXOS_A_ENTRY_VALUE : PAXOS_A_ENTRY_KIND,
+					"the kind or the value is missing");
+	error = paxos_nl_get_u64(info, PAXOS_A_ENTRY_INSTANCE, "the instance is missing",
+				 &event.restore.number) ? :
+		paxos_nl_get_u64(info, PAXOS_A_ENTRY_CLIENT, "the client is missing",
+				 &id.client) ? :
+		paxos_nl_get_u64(info, PAXOS_A_ENTRY_SEQUENCE, "the sequence is missing",
+				 &id.sequence) ? :
+		paxos_nl_check_value(info, bytes);
+	if (error)
+		return error;
+	if (!paxos_group_identity(group, identity))
+		return paxos_nl_refuse(info->extack, -EPERM, NULL,
+				       "the group has no identity yet: use base-adopt");
+	value = paxos_group_value(group, nla_get_u32(kind), nla_data(bytes), nla_len(bytes),
+				  info->extack);
+	if (IS_ERR(value))
+		return PTR_ERR(value);
+	id.digest = paxos_value_digest(value, identity);
+	value->id = id;
+	event.restore.value = value;
+	error = paxos_nl_step(info, &event);
+	paxos_value_put(value);
+	return error;
 }
 
 static int put_transfer_key(struct sk_buff *reply, struct genl_info *info, const u8 *nonces)

@@ -633,6 +633,68 @@ static void old_change_has_no_effect_in_the_new_group(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->membership.options.voters, 4);
 }
 
+static void jump_of_the_request_is_taken_if_it_is_unused(struct kunit *test)
+{
+	struct cluster *c = new_ruin(test);
+	struct paxos_core *core = cluster_core(c, 3);
+	struct paxos_event ev = { .type = PAXOS_EVENT_RECOVER };
+	const u64 used = core->log.top + core->log.window;
+
+	ev.recovered.next = used;
+	cluster_do(c, 3, &ev);
+	KUNIT_EXPECT_EQ(test, ev.error, -ERANGE);
+	ev.recovered.next = BIT_ULL(53);
+	cluster_do(c, 3, &ev);
+	KUNIT_EXPECT_EQ(test, ev.error, -ERANGE);
+	ev.recovered.next = used + 1;
+	cluster_do(c, 3, &ev);
+	cluster_pass(c, PAXOS_SILENT_MS);
+	cluster_do(c, 3, &ev);
+	KUNIT_EXPECT_EQ(test, ev.error, 0);
+	KUNIT_EXPECT_EQ(test, paxos_descent_number(&core->descent, core->log.prefix + 1), used + 1);
+}
+
+/* Give node @id a copy of the entry that node 1 has at @instance, under the number @number. */
+static int restore(struct cluster *c, u8 id, u64 instance, u64 number)
+{
+	struct paxos_value *from = paxos_log_find(&cluster_core(c, 1)->log, instance)->chosen;
+	struct paxos_value *value = cluster_value(c->node[id - 1], 0, from->length);
+	struct paxos_event ev = { .type = PAXOS_EVENT_RESTORE, .restore = { value, number } };
+
+	value->id = from->id;
+	value->kind = from->kind;
+	paxos_value_read(from, 0, value->bytes, from->length);
+	cluster_do(c, id, &ev);
+	return ev.error;
+}
+
+static void only_a_new_node_without_contact_takes_a_backup(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_event adopt = { .type = PAXOS_EVENT_ADOPT_BASE };
+	struct paxos_core *core = cluster_core(c, 3);
+	u64 last, s;
+
+	decide(c, 1, 3);
+	last = cluster_core(c, 1)->log.prefix;
+	adopt.base.bytes = cluster_base(c, 1, last, 0);
+	adopt.base.number = last;
+	KUNIT_EXPECT_EQ(test, restore(c, 2, 1, last + 1), -EPERM);
+	cluster_restart(c, 3);
+	KUNIT_EXPECT_EQ(test, restore(c, 3, 1, 1), -EPERM);
+	cluster_do(c, 3, &adopt);
+	KUNIT_EXPECT_EQ(test, adopt.error, 0);
+	KUNIT_EXPECT_EQ(test, core->log.prefix, 0);
+	KUNIT_EXPECT_EQ(test, restore(c, 3, 2, 2), -ERANGE);
+	for (s = 1; s <= last; s++)
+		KUNIT_EXPECT_EQ(test, restore(c, 3, s, s), 0);
+	KUNIT_EXPECT_EQ(test, core->log.prefix, last);
+	KUNIT_EXPECT_EQ(test, core->log.hash, cluster_core(c, 1)->log.hash);
+	cluster_add_members(c, 3, 0);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_EQ(test, restore(c, 3, 1, core->log.prefix + 1), -EPERM);
+}
+
 static struct kunit_case recover_cases[] = {
 	KUNIT_CASE(log_of_one_node_goes_on),
 	KUNIT_CASE(volatile_clones_do_not_vote_and_can_be_recovered),
@@ -656,6 +718,8 @@ static struct kunit_case recover_cases[] = {
 	KUNIT_CASE(two_new_groups_raise_an_alarm),
 	KUNIT_CASE(node_with_more_votes_wins),
 	KUNIT_CASE(old_change_has_no_effect_in_the_new_group),
+	KUNIT_CASE(jump_of_the_request_is_taken_if_it_is_unused),
+	KUNIT_CASE(only_a_new_node_without_contact_takes_a_backup),
 	{}
 };
 

@@ -210,6 +210,10 @@ def reads(first):
 def bases(last):
     base = nl.do('base-get', GROUP | {'instance': last})['base']
     nl.do('base-check', GROUP | {'instance': last, 'base': base})
+    nl.do('base-adopt', GROUP | {'instance': last, 'base': base})
+    entry = {'instance': last + 1, 'client': 1, 'sequence': 1, 'kind': 'value'}
+    refused(errno.EINVAL, 'value is missing', 'entry-restore', **entry)
+    refused(errno.EPERM, 'only a new node', 'entry-restore', **entry, value=b'a')
     refused(errno.ERANGE, 'trimmed', 'base-get', instance=last - 1)
     refused(errno.ENODATA, 'decided', 'base-get', instance=last + 1)
     refused(errno.EEXIST, 'already', 'base-set', instance=last, base=base)

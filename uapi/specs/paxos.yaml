@@ -1873,12 +1873,17 @@ operations:
         EAGAIN. Repeat the request. It keeps failing with EAGAIN until the members have
         had time to answer. In the reply, the attribute prefix is this node's decided
         prefix. The attribute instance is the highest instance that this node or a
-        member is known to have used.
+        member is known to have used. In the request, instance is the number of the new
+        group's first instance, and ERANGE means that the old group may have used it. The
+        default is the next multiple of 2^32.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
         request:
-          attributes: *group-key
+          attributes:
+            - id
+            - name
+            - instance
         reply:
           attributes:
             - id
@@ -1970,6 +1975,39 @@ operations:
             - id
             - name
             - fast
+    -
+      name: base-adopt
+      doc: >-
+        Like base-check, but a node that does not know the group's identity yet takes it
+        from the base. The log stays as it is.
+      attribute-set: snapshot
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - instance
+            - base
+    -
+      name: entry-restore
+      doc: >-
+        Put an entry from a backup into the log, as the next decided instance. The node
+        must have the group's identity, must be no voter, and must never have heard a
+        member. Afterwards, check the running hash with base-check. EAGAIN means that
+        there is no free memory at the moment.
+      attribute-set: entry
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - instance
+            - client
+            - sequence
+            - kind
+            - value
 
 mcast-groups:
   list:

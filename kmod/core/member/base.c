@@ -203,7 +203,7 @@ void paxos_base_check(const struct paxos_core *core, struct paxos_event *ev)
 /*
  * Check the base. A node without an identity adopts the base's identity, as it would from an INIT.
  */
-static void base_adopt(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
+void paxos_base_adopt(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	struct paxos_membership first;
 	struct paxos_descent descent;
@@ -272,7 +272,7 @@ void paxos_base_install(struct paxos_core *core, struct paxos_event *ev, struct 
 	enum paxos_reason reason = PAXOS_REASON_OK;
 	int i;
 
-	base_adopt(core, ev, ob);
+	paxos_base_adopt(core, ev, ob);
 	if (ev->error)
 		return;
 	if (instance <= core->log.prefix)

@@ -10,6 +10,7 @@ bool paxos_base_read_first(const u8 *at, u8 voters, u8 jumps, struct paxos_membe
 			   struct paxos_descent *descent);
 void paxos_base_get(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
 void paxos_base_check(const struct paxos_core *core, struct paxos_event *ev);
+void paxos_base_adopt(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
 void paxos_base_install(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
 
 #endif

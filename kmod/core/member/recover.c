@@ -13,10 +13,14 @@
 #include "change.h"
 #include "hold.h"
 #include "recover.h"
+#include "replica/learner.h"
 #include "types/quorum.h"
 
-/* After a recovery, the instance numbers that programs see continue at a multiple of JUMP. */
-#define JUMP	BIT_ULL(32)
+/* Unless the request names a number, the instances continue at a multiple of JUMP. */
+#define JUMP		BIT_ULL(32)
+
+/* Programs that store numbers as doubles lose precision from here on. */
+#define NEXT_LIMIT	BIT_ULL(53)
 
 /*
  * Find a member that is up and has a longer log than this node. A log is longer if its decided
@@ -122,8 +126,13 @@ static void make_group(struct paxos_core *core, u64 number, struct paxos_outbox 
  */
 void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
-	const u64 highest = highest_named(core);
-	u64 used;
+	const u64 highest = highest_named(core), next = ev->recovered.next;
+	/*
+	 * The lost voters may have used instances above the highest known instance, but only within
+	 * one window of it.
+	 */
+	const u64 used = max(paxos_descent_number(&core->descent, highest + core->log.window),
+			     core->successor_next);
 
 	if (!paxos_core_has_identity(core) || core->state == PAXOS_STATE_ADOPTED)
 		return paxos_refuse(ev, -EPERM, "the group has not started, so there is no log to keep");
@@ -142,6 +151,9 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 	 */
 	if (!core->volatile_store && core->saved < core->log.prefix)
 		return paxos_refuse(ev, -EAGAIN, "the journal lacks the last instances: try again");
+	if (next && (next <= used || next >= NEXT_LIMIT))
+		return paxos_refuse(ev, -ERANGE,
+				    "the jump must be above all old instances, and below 2^53");
 	if (!has_asked(core, ob))
 		return paxos_refuse(ev, -EAGAIN, "the members may still answer: try again");
 	if (paxos_bootstrap_has_quorum(core))
@@ -159,11 +171,47 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 				    "the group was recovered too often: make a new one from its values");
 	ev->recovered.prefix = paxos_descent_number(&core->descent, core->log.prefix);
 	ev->recovered.highest = paxos_descent_number(&core->descent, highest);
-	/*
-	 * The lost voters may have used instances above the highest known instance, but only within
-	 * one window of it.
-	 */
-	used = max(paxos_descent_number(&core->descent, highest + core->log.window),
-		   core->successor_next);
-	make_group(core, (used / JUMP + 1) * JUMP, ob);
+	make_group(core, next ? : (used / JUMP + 1) * JUMP, ob);
+}
+
+/**
+ * paxos_recover_entry - add the next entry of a backup to the log
+ * @core: the group
+ * @ev: PAXOS_EVENT_RESTORE
+ * @ob: the outbox
+ *
+ * Only the program says that the value is chosen, so no node of a running group may believe it.
+ *
+ * Context: any, under the group's lock; O(1).
+ */
+void paxos_recover_entry(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
+{
+	const struct paxos_slot *last = paxos_log_find(&core->log, core->log.prefix);
+	struct paxos_value *value = ev->restore.value;
+	const u64 instance = core->log.prefix + 1;
+	enum paxos_reason reason;
+	struct paxos_slot *slot;
+
+	if (!paxos_core_has_identity(core) || core->answered ||
+	    paxos_membership_names(&core->membership, core->config.node, core->config.incarnation))
+		return paxos_refuse(ev, -EPERM, "only a new node without contact can take a backup");
+	/* The members would drop such an entry. */
+	if (value->kind == PAXOS_KIND_MEMBERSHIP ? value->length > PAXOS_INLINE_MAX :
+	    (value->kind == PAXOS_KIND_NO_OP || value->kind == PAXOS_KIND_CLOSE) && value->length)
+		return paxos_refuse(ev, -EMSGSIZE, "the value is too long for its kind");
+	if (ev->restore.number != paxos_descent_number(&core->descent, instance)) {
+		ev->instance = instance;
+		return paxos_refuse(ev, -ERANGE, "the log continues elsewhere");
+	}
+	slot = paxos_log_slot(&core->log, instance, &reason);
+	if (!slot && reason == PAXOS_REASON_POOL_EMPTY)
+		return paxos_refuse(ev, -EAGAIN, "no free memory: try again");
+	if (!slot)
+		return paxos_refuse(ev, -ENOSPC, "the log is full: raise its log-size");
+	/* A leader's no-ops share one value, and might not fit as copies. */
+	if (last && last->chosen && paxos_vid_equal(&last->chosen->id, &value->id))
+		value = last->chosen;
+	paxos_learner_chosen(core, slot, value, ob);
+	/* The backup may remove an earlier node with this id. That must not prevent a recovery. */
+	core->leaving &= ~paxos_core_self(core);
 }

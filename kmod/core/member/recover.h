@@ -6,5 +6,6 @@
 #include "state/event.h"
 
 void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
+void paxos_recover_entry(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
 
 #endif

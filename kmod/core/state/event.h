@@ -35,6 +35,8 @@ enum paxos_event_type {
 	PAXOS_EVENT_GET_BASE,	/* a program makes a snapshot */
 	PAXOS_EVENT_CHECK_BASE,	/* a program asks whether a snapshot is from this log */
 	PAXOS_EVENT_SET_BASE,	/* a program installs a snapshot */
+	PAXOS_EVENT_ADOPT_BASE,	/* a program gives this node the identity from a backup */
+	PAXOS_EVENT_RESTORE,	/* a program adds an entry from a backup */
 };
 
 /**
@@ -57,7 +59,7 @@ enum paxos_event_type {
  *	@value is NULL, @id identifies the value, and this node or a voter has its bytes.
  * @drop: DROP: owner and ballot; DROP_BARRIER: owner and cookie; DROP_OWNER: owner
  * @trim: TRIM: trim up to instance @to; with @force, trim even if no quorum has these instances
- * @base: GET_BASE, CHECK_BASE, SET_BASE: @bytes is the base of a snapshot, which GET_BASE fills in.
+ * @base: the events for bases: @bytes is the base of a snapshot, which GET_BASE fills in.
  *	@number is the instance of that base. This number includes the jumps of all recoveries, see
  *	paxos_descent_number().
  * @durable: DURABLE: progress of the journal
@@ -76,7 +78,10 @@ enum paxos_event_type {
  * @key: KEY: the new key. NULL = prepare for a new key, see paxos_rekey_prepare(). With @force, do
  *	not wait for the members.
  * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has
- *	reported. Both include the jumps of earlier recoveries.
+ *	reported. Both include the jumps of earlier recoveries. The caller sets @next, the number
+ *	of the new group's first instance; 0 = the core chooses it.
+ * @restore: RESTORE: @value is chosen at the instance with this @number; the caller keeps its
+ *	reference
  * @reason: result of MESSAGE: why the message was dropped
  * @more: result of DURABLE: the outbox had no room for all answers, so the caller must repeat the
  *	event
@@ -168,7 +173,12 @@ struct paxos_event {
 		struct {
 			u64 prefix;
 			u64 highest;
+			u64 next;
 		} recovered;
+		struct {
+			struct paxos_value *value;
+			u64 number;
+		} restore;
 	};
 	enum paxos_reason reason;
 	bool more;
