@@ -1924,7 +1924,8 @@ int paxosnl_group_init(struct paxosnl *nl, const char *name);
  *	values at instances above @prefix and up to @highest may be lost.
  *
  * Use this function only if voters have permanently lost their promises and votes, and the
- * remaining voters cannot form a quorum.
+ * remaining voters cannot form a quorum. The new instances begin at the next multiple of 2^32. So
+ * recover an old copy of the log with "paxosctl group recover", which asks the clock instead.
  *
  * Return: 0; -EAGAIN if the node is still waiting for answers from the members (try again later);
  * -EBUSY if a quorum of the voters is up, or if a member has a longer log; or another negative

@@ -205,6 +205,8 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 	if (!rc && paxosnl_sessions_next(t) - 1 > instance)
 		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
 			       paxosnl_sessions_next(t) - 1);
+	if (!rc && save && paxosnl_sessions_next(t) - 1 < instance)
+		rc = nl_errorf(nl, -ERANGE, READER_LOST, instance, paxosnl_sessions_next(t) - 1);
 	/*
 	 * Save the file "sessions" first, so that readers can still deliver the values below the
 	 * new snapshot.
@@ -370,6 +372,11 @@ static int reader_apply_cb(const struct paxosnl_entry *entry,
 	struct paxosnl_entry value;
 	struct reader *r = data;
 
+	if (entry_skips(entry, r->app.from)) {
+		r->broken = nl_errorf(r->st.nl, -ESTALE, READER_LOST, r->app.from - 1,
+				      entry->previous);
+		return r->broken;
+	}
 	r->app.from = r->app.from ? : entry->instance;
 	if (delivery->verdict == PAXOSNL_DELIVER && entry->instance >= r->app.from &&
 	    entry_has_topic(entry, r->app.topic, &value, topic) && r->app.apply(&value, r->data))

@@ -77,6 +77,17 @@ struct view {
 	struct origin origin;
 };
 
+/* Its arguments are the last instance that a program has read, and the last one before the gap. */
+#define READER_LOST \
+	"instance %" PRIu64 " is lost: a restore or recovery has kept the log only up to instance %" \
+	PRIu64
+
+/* Has a program that asks for @from read instances that a recovery before @entry has lost? */
+static inline bool entry_skips(const struct paxosnl_entry *entry, uint64_t from)
+{
+	return from > entry->previous + 1 && from < entry->instance;
+}
+
 static inline uint64_t reader_instance(const struct reader *r)
 {
 	return paxosnl_sessions_next(r->sessions) - 1;

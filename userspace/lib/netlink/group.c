@@ -313,14 +313,22 @@ static int group_recover_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void
 	return 0;
 }
 
+/* Like paxosnl_group_recover(), but the new instances begin at @jump, 0 = the kernel chooses. */
+int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2])
+{
+	struct nlmsghdr *nlh = group_request(nl, PAXOS_CMD_GROUP_RECOVER, name);
+
+	if (jump)
+		mnl_attr_put_u64(nlh, PAXOS_A_GROUP_INSTANCE, jump);
+	return nl_talk(nl, nlh, group_recover_cb, instance);
+}
+
 int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix,
 			  uint64_t *highest)
 {
 	uint64_t instance[2] = { 0, 0 };
-	int rc;
+	const int rc = group_recover_at(nl, name, 0, instance);
 
-	rc = nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_RECOVER, name), group_recover_cb,
-		     instance);
 	*prefix = instance[0];
 	*highest = instance[1];
 	return rc;

@@ -130,6 +130,7 @@ int nl_error(struct paxosnl *nl, int error, const char *text);
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
+int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2]);
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
 
 int nl_open_socketless(struct paxosnl **nlp);

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl group: add, change, recover and delete groups on this host.
+ * paxosctl group: add, change and delete groups on this host.
  */
 #include <errno.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "recover.h"
 #include "util/paxosctl.h"
 #include "util/progress.h"
 
 #define TIMING_MAX	(3600 * 1000)	/* milliseconds */
 #define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */
 #define ADDRESS_TRIES	50	/* each takes a tenth of a second */
-#define RECOVER_TRIES	50	/* each takes a fifth of a second */
 
 static void group_take_key(struct paxosnl_group *group, const struct arg *arg)
 {
@@ -375,41 +375,6 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 	return group_remove(ctl, name, group.journal_file);
 }
 
-/*
- * Before a recovery, the kernel asks the members whether they are up. The kernel returns EAGAIN
- * until the members have had time to answer, so repeat the request for a while.
- */
-static int group_recover(struct ctl *ctl, int argc, char **argv)
-{
-	const struct timespec pause = { 0, 200000000 };
-	uint64_t prefix = 0, highest = 0;
-	int tries = RECOVER_TRIES, rc;
-	struct paxosnl_group group;
-	struct print *p = &ctl->print;
-	const char *name;
-
-	rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
-	if (rc)
-		return rc;
-	while ((rc = paxosnl_group_recover(ctl->nl, name, &prefix, &highest)) == -EAGAIN && --tries)
-		nanosleep(&pause, NULL);
-	if (rc)
-		return fail_kernel(ctl->nl, "cannot recover group \"%s\"", name);
-	rc = group_wait(ctl, name, PAXOS_STATE_STARTING, &group);
-	if (rc)
-		return rc;
-	print_list_begin(p);
-	print_begin(p);
-	print_string(p, "name", "group", name);
-	print_text(p, "goes on with this node as its only voter");
-	print_break(p);
-	print_number(p, "prefix", "it keeps all instances up to", prefix);
-	print_number(p, "highest", ", and the highest one that any member named is", highest);
-	print_end(p);
-	print_list_end(p);
-	return EXIT_DONE;
-}
-
 static const struct command commands[] = {
 	{ "show", group_show, "show [ NAME ] [ batch ]" },
 	{ "add", group_add,
@@ -441,7 +406,7 @@ static const struct command commands[] = {
 	  "       The exit status is 0 if each group has a leader, all voters vote, and no other\n"
 	  "       fault is found." },
 	{ "recover", group_recover,
-	  "recover NAME\n"
+	  "recover NAME [ jump N ]\n"
 	  "       Make a new group out of the log of this node. Use this command only if a majority of\n"
 	  "       the voters has lost its state for good." },
 	{ "sync", group_sync,

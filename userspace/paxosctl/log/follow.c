@@ -38,6 +38,7 @@
  * @kept: the value of @passed that was last saved in the state file
  * @printed: a value was printed since the state file was last written
  * @foreign: the state file belongs to another log
+ * @lost: a recovery has lost the instances before @from; @next is the first of them
  */
 struct follow {
 	struct ctl *ctl;
@@ -60,6 +61,7 @@ struct follow {
 	uint64_t kept;
 	bool printed;
 	bool foreign;
+	bool lost;
 };
 
 /*
@@ -124,8 +126,13 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	}
 	if (!entry->instance)
 		return 0;
+	if (entry_skips(entry, follow->from)) {
+		follow->lost = true;
+		follow->next = entry->previous + 1;
+		return 1;
+	}
 	/* If the kernel has left out entries before this one, they were trimmed. */
-	if (entry->previous + 1 != follow->next) {
+	if (entry->previous + 1 != follow->next && entry->instance != follow->next) {
 		follow->trimmed = entry->instance - 1;
 		return 1;
 	}
@@ -202,6 +209,11 @@ static int follow_read(struct follow *follow)
 			return EXIT_USAGE;
 		if (rc < 0)
 			return fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
+		if (follow->lost) {
+			fail("log of \"%s\": " READER_LOST, follow->group, follow->from - 1,
+			     follow->next - 1);
+			return EXIT_REFUSED;
+		}
 		if (follow->foreign)
 			return fail("\"%s\" belongs to another log; remove it to begin anew",
 				    follow->file.path);
