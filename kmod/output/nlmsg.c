@@ -367,7 +367,8 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 	if (paxos_nlmsg_put_group(skb, group) ||
 	    nla_put_u32(skb, PAXOS_A_MEMBER_NODE, node) ||
 	    put_addr(skb, PAXOS_A_MEMBER_IPV4, PAXOS_A_MEMBER_IPV6, PAXOS_A_MEMBER_PORT, addr) ||
-	    nla_put_u32(skb, PAXOS_A_MEMBER_ROLE, peer->role))
+	    nla_put_u32(skb, PAXOS_A_MEMBER_ROLE, peer->role) ||
+	    (peer->leaves && nla_put_flag(skb, PAXOS_A_MEMBER_LEAVES)))
 		return -EMSGSIZE;
 	if (!peer->heard)
 		return 0;

@@ -736,6 +736,12 @@ attribute-sets:
         doc: >-
           Version of the member's module; absent if the member has not told it since
           it last started. Version 0.1 does not tell it.
+      -
+        name: leaves
+        type: flag
+        doc: >-
+          A change has removed the member from the voters, and this node will soon
+          forget it.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -1417,6 +1423,7 @@ operations:
             - counts
             - twins
             - version
+            - leaves
       dump:
         request:
           attributes:

@@ -41,6 +41,7 @@ void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosn
 	member->counts = tb[PAXOS_A_MEMBER_COUNTS];
 	member->twins = tb[PAXOS_A_MEMBER_TWINS];
 	member->lag = nl_u64(tb[PAXOS_A_MEMBER_LAG]);
+	nl->member_leaves = tb[PAXOS_A_MEMBER_LEAVES];
 	snprintf(nl->member_version, sizeof(nl->member_version), "%s",
 		 nl_string(tb[PAXOS_A_MEMBER_VERSION]) ? : "");
 }

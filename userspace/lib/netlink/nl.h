@@ -93,6 +93,7 @@ struct paxosnl {
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	struct paxosnl_path path;	/* of the group that was decoded last */
 	char member_version[32];	/* of the member that was decoded last */
+	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
 	bool socketless;		/* the handle was made from a channel, and has no socket */
