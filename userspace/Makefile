@@ -51,7 +51,7 @@ jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
-units := paxos@ paxos-leader@ paxos-snapshot@
+units := paxosd paxos@ paxos-leader@ paxos-snapshot@
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
 ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \

@@ -13,6 +13,7 @@
 #include "fuzz.h"
 #include "kernel.h"
 #include "metrics/metrics.h"
+#include "service/service.h"
 #include "util/paxosctl.h"
 
 #define WORDS		32	/* maximum number of words on the command line */
@@ -102,6 +103,13 @@ int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address)
 {
 	(void)ctl;
 	return metrics_check(address);
+}
+
+/* This function replaces service.c, which would make processes and send signals. */
+int do_service(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl, (void)argc, (void)argv;
+	return fail("cannot run the service");
 }
 
 /* Read the next word. Returns false at the end of the list. */
@@ -205,6 +213,8 @@ static void run(int argc, char **argv, char *text, size_t length)
 	stdout = output_open(&said);
 	stderr = output_open(&complained);
 	optind = 0;
+	/* Keep the tool away from the stored configuration of this host. */
+	setenv("PAXOS_CONFIG_DIR", "/dev/null", 1);
 	rc = paxosctl_main(argc, argv);
 	fclose(stdin);
 	fclose(stdout);

@@ -14,7 +14,7 @@ start_systemd() {
 
 	ip link set lo up
 	mkdir -p "$units"/service.d /etc/paxos
-	for name in paxos{,-leader,-snapshot}@.service; do
+	for name in paxos{d,@,-leader@,-snapshot@}.service; do
 		sed "s,@SBINDIR@,/tmp/bin,; /^Wants=network/d" \
 			"$(dirname "$0")/../../userspace/systemd/$name.in" >"$units/$name"
 	done

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "metrics/metrics.h"
+#include "service/service.h"
 #include "util/paxosctl.h"
 
 static const char options_help[] =
@@ -42,6 +43,7 @@ static const struct object {
 	{ "bench", do_bench, "measure how many values a group decides, and how fast" },
 	{ "metrics", do_metrics, "print metrics for Prometheus, or serve them" },
 	{ "monitor", do_monitor, "print events as they happen" },
+	{ "service", do_service, "run all groups of this host, and store their configuration" },
 	{ "module", do_module, "show the version of the kernel module, start the installed one" },
 	{ "genkey", do_genkey, "print a new key for a group" },
 };

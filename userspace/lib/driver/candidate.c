@@ -456,6 +456,11 @@ void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb 
 	c->expirer.data = data;
 }
 
+void candidate_omit_expirer(struct paxosnl_candidate *c)
+{
+	c->expirer.wake = UINT64_MAX;
+}
+
 /* Wait for an event, but at most until @until or until the next timer is due. */
 static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 {

@@ -97,3 +97,13 @@ void expirer_step(struct expirer *e)
 		watch_close(e->writer.nl);
 	e->wake = rc > 0 ? 0 : nl_now() + (busy || e->writer.count ? LOOK_BUSY : LOOK_IDLE);
 }
+
+/* Takes a step for a caller that is no candidate. Returns the time until the next one, in ms. */
+int expirer_run(struct expirer *e)
+{
+	uint64_t now;
+
+	expirer_step(e);
+	now = nl_now();
+	return e->wake > now ? (int)((e->wake - now) / 1000) : 0;
+}

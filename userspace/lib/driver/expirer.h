@@ -27,5 +27,10 @@ struct expirer {
 void expirer_init(struct expirer *e, struct paxosnl *nl, const char *group);
 void expirer_clear(struct expirer *e);
 void expirer_step(struct expirer *e);
+int expirer_run(struct expirer *e);
+
+/* candidate.c */
+
+void candidate_omit_expirer(struct paxosnl_candidate *c);
 
 #endif /* PAXOSNL_EXPIRER_H */

@@ -4,10 +4,12 @@
  * none. The command runs until a signal ends it.
  */
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "driver/expirer.h"
 #include "util/paxosctl.h"
 #include "util/resident.h"
 
@@ -159,30 +161,57 @@ static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
 	return EXIT_DONE;
 }
 
-int leader_run(struct ctl *ctl, int argc, char **argv)
+/*
+ * Runs a candidate until a signal comes. To let locks expire, a process may have to read the
+ * snapshot from a slow disk. Without @expires, another process must run candidate_expire().
+ */
+int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool expires)
 {
-	uint32_t priority = PRIORITY;
 	struct paxosnl_candidate *c;
-	struct arg args[] = {
-		{ "priority", ARG_U32, &priority, false, 1, PAXOSNL_PRIORITY_MAX },
-	};
-	const char *group;
 	int rc;
 
-	rc = args_group(&argc, &argv, &group);
-	if (!rc)
-		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (rc)
-		return rc;
 	resident_lock_memory();
 	resident_avoid_oom_killer();
 	rc = paxosnl_candidate_open(&c, group, priority);
 	if (rc && !c)
 		return fail_open(rc);
+	if (!expires)
+		candidate_omit_expirer(c);
 	if (rc)
 		rc = candidate_failed(c, group, rc);
 	else
 		rc = candidate_run(ctl, c, group);
 	paxosnl_candidate_close(c);
 	return rc;
+}
+
+/* Lets the locks of a group expire, until a signal comes. */
+int candidate_expire(struct ctl *ctl, const char *group)
+{
+	struct candidate candidate = { .ctl = ctl };
+	struct expirer e = { .cb = candidate_expiry_cb, .data = &candidate };
+	const int rc = ctl_open(ctl);
+
+	if (rc)
+		return rc;
+	ctl->print.oneline = true;
+	expirer_init(&e, ctl->nl, group);
+	stop_on_signals();
+	while (!stop_asked())
+		poll(NULL, 0, expirer_run(&e));
+	expirer_clear(&e);
+	return EXIT_DONE;
+}
+
+int leader_run(struct ctl *ctl, int argc, char **argv)
+{
+	uint32_t priority = PRIORITY;
+	struct arg args[] = {
+		{ "priority", ARG_U32, &priority, false, 1, PAXOSNL_PRIORITY_MAX },
+	};
+	const char *group;
+
+	return args_group(&argc, &argv, &group) ? :
+	       args_parse(argc, argv, args, ARRAY_SIZE(args)) ? :
+	       candidate_elect(ctl, group, priority, true);
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "recover.h"
+#include "service/stored.h"
 #include "util/paxosctl.h"
 #include "util/progress.h"
 
@@ -236,6 +237,15 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 	return rc;
 }
 
+/* Sends the request of group_change() to the kernel. */
+int group_request(struct ctl *ctl, const struct paxosnl_group *group,
+		  const struct paxosnl_path *path)
+{
+	if (group_try(ctl, paxosnl_group_set_path, group, path))
+		return fail_kernel(ctl->nl, "cannot set group \"%s\"", group->name);
+	return EXIT_DONE;
+}
+
 /**
  * group_change - change the settings or the address of a group
  * @ctl: the context
@@ -247,9 +257,11 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path)
 {
-	if (group_try(ctl, paxosnl_group_set_path, group, path))
-		return fail_kernel(ctl->nl, "cannot set group \"%s\"", group->name);
-	return group->local.family ? group_move(ctl, group->name, group->force) : EXIT_DONE;
+	int rc = (group->key ? stored_change_key : group_request)(ctl, group, path);
+
+	if (!rc && group->local.family)
+		rc = group_move(ctl, group->name, group->force);
+	return rc ? : stored_note(ctl, group->name);
 }
 
 static int group_set(struct ctl *ctl, int argc, char **argv)
@@ -372,7 +384,11 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 		     name, group.voters, name, group.node);
 		return EXIT_REFUSED;
 	}
-	return group_remove(ctl, name, group.journal_file);
+	rc = group_remove(ctl, name, group.journal_file);
+	if (!rc && stored_exists(name))
+		note(ctl, "the next boot adds \"%s\" again, unless you run \"paxosctl service del %s\"",
+		     name, name);
+	return rc;
 }
 
 static const struct command commands[] = {

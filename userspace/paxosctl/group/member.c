@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "service/stored.h"
 #include "util/paxosctl.h"
 
 /**
@@ -278,7 +279,7 @@ static int member_add(struct ctl *ctl, int argc, char **argv)
 	uint32_t timeout;
 
 	return member_parse(argc, argv, &member, &timeout) ? : ctl_open(ctl) ? :
-	       member_put(ctl, &member, timeout);
+	       member_put(ctl, &member, timeout) ? : stored_note(ctl, member.group);
 }
 
 /* Reads "GROUP node N [ timeout MS ]". */
@@ -321,7 +322,7 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 	if (paxosnl_member_set(ctl->nl, &member))
 		return fail_kernel(ctl->nl, "cannot set member %u of \"%s\"",
 				   member.node, member.group);
-	return EXIT_DONE;
+	return stored_note(ctl, member.group);
 }
 
 /**
@@ -353,7 +354,7 @@ static int member_del(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = member_named(ctl, argc, argv, &group, &node, &timeout);
-	return rc ? rc : member_remove(ctl, group, node, timeout);
+	return rc ? : member_remove(ctl, group, node, timeout) ? : stored_note(ctl, group);
 }
 
 static const struct command commands[] = {

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "service/stored.h"
 #include "util/paxosctl.h"
 
 /**
@@ -343,7 +344,7 @@ int group_sync(struct ctl *ctl, int argc, char **argv)
 	valid = !rc;
 	ctl->added = json_object();
 	for (w = list; w && valid; w = w->next) {
-		one = sync_group(ctl, w, keep);
+		one = sync_group(ctl, w, keep) ? : stored_note(ctl, w->spec.name);
 		rc = one > rc ? one : rc;
 	}
 	wanted_free(list);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "reload.h"
+#include "service/service.h"
 
 #define CHANNEL_LINK	"anon_inode:[paxos]"
 
@@ -40,16 +41,35 @@ static void check_module(struct reload *r)
 		obstacle(r, "the kernel refuses the installed module, see \"dmesg\": %s", said);
 }
 
-static void check_restart(struct reload *r, struct local *g)
+/* Returns false if the group is not the service's. */
+static bool check_service(struct reload *r, struct local *g)
 {
-	const char *journal = g->group.journal_file;
+	struct stored s;
+	const bool stored = host_enter(r, g) && stored_runs(&r->ctl, g->name, &s) &&
+			    !service_leaves_alone(g->name);
+
+	explicit_bzero(&s, sizeof(s));
+	if (!stored)
+		return false;
+	g->service = service_pid();
+	if (!g->service)
+		obstacle(r, "%s would not start again, because the service does not run: start paxosd",
+			 g->label);
+	else if (stored_update(&r->ctl, g->name))
+		obstacle(r, "%s would not start as it runs, because it cannot be stored", g->label);
+	return true;
+}
+
+static void check_units(struct reload *r, struct local *g, bool active)
+{
 	char path[sizeof(g->name) + 32], differs[DIFFERS_MAX];
 
 	snprintf(path, sizeof(path), "/etc/paxos/%s.conf", g->name);
-	if (!units_read(g)) {
-		obstacle(r, "%s would not start again, because paxos@%s %s: save \"paxosctl group show %s batch\" as %s and start the unit, or stop the group and later start it by hand",
+	if (!active) {
+		obstacle(r, "%s would not start again, because paxos@%s %s: run \"paxosctl service add %s\" and start paxosd, or save \"paxosctl group show %s batch\" as %s and start the unit, or stop the group and later start it by hand",
 			 g->label, g->name, g->unit[UNIT_GROUP].active ?
-			 "has another NetworkNamespacePath" : "is not active", g->name, path);
+			 "has another NetworkNamespacePath" : "is not active", g->name, g->name,
+			 path);
 		return;
 	}
 	if (!host_enter(r, g))
@@ -59,6 +79,15 @@ static void check_restart(struct reload *r, struct local *g)
 	else if (*differs)
 		obstacle(r, "%s would not start as it runs, because \"%s\" differs in %s: save \"paxosctl group show %s batch\" there",
 			 g->label, differs, path, g->name);
+}
+
+static void check_restart(struct reload *r, struct local *g)
+{
+	const char *journal = g->group.journal_file;
+	const bool active = units_read(g);
+
+	if (active || !check_service(r, g))
+		check_units(r, g, active);
 	if (journal && access(journal, F_OK))
 		obstacle(r, "%s would not find its journal \"%s\": %s", g->label, journal,
 			 strerror(errno));
@@ -94,13 +123,30 @@ static bool holds_channel(const char *pid)
 	return holds;
 }
 
+static pid_t parent_of(pid_t pid)
+{
+	char path[32], line[256];
+	int parent = 0;
+	FILE *file;
+
+	snprintf(path, sizeof(path), "/proc/%d/status", pid);
+	file = fopen(path, "re");
+	while (file && !parent && fgets(line, sizeof(line), file))
+		if (!strncmp(line, "PPid:", strlen("PPid:")))
+			parent = atoi(line + strlen("PPid:"));
+	if (file)
+		fclose(file);
+	return parent;
+}
+
 /* Helpers and candidates hold channels, but the reload stops them anyway. */
 static bool is_unit(const struct reload *r, pid_t pid)
 {
 	const struct local *g;
 
 	for (g = r->groups; g; g = g->next)
-		if (g->unit[UNIT_CANDIDATE].pid == pid || g->unit[UNIT_HELPER].pid == pid)
+		if (g->unit[UNIT_CANDIDATE].pid == pid || g->unit[UNIT_HELPER].pid == pid ||
+		    (g->service && g->service == parent_of(pid)))
 			return true;
 	return false;
 }
@@ -133,8 +179,8 @@ void check_channels(struct reload *r)
 	uint64_t pid;
 
 	while (dir && (entry = readdir(dir)))
-		if (number_parse(entry->d_name, 1, INT_MAX, &pid) && !is_unit(r, (pid_t)pid) &&
-		    holds_channel(entry->d_name))
+		if (number_parse(entry->d_name, 1, INT_MAX, &pid) &&
+		    holds_channel(entry->d_name) && !is_unit(r, (pid_t)pid))
 			report_channel(r, entry->d_name);
 	if (dir)
 		closedir(dir);

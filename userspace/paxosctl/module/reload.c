@@ -4,6 +4,7 @@
  *
  * The command deletes each group itself, and later restarts its unit paxos@NAME. If it stopped that
  * unit, systemd would also stop the applications that depend on it, and would not start them again.
+ * The service keeps running too. It ends the jobs of a deleted group, and starts it on SIGHUP.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -47,7 +48,7 @@ static bool reload_hand_over(struct reload *r, struct local *g)
 		if (now_ms() < end)
 			continue;
 		fail("no other node has taken the lead of %s%s", g->label, r->force ? "" :
-		     ": start paxos-leader@ on another voter, or add \"force\" to let it pause");
+		     ": start paxosd or paxos-leader@ on another voter, or add \"force\" to let it pause");
 		return r->force;
 	}
 	note(&r->ctl, "%s: node %u has taken the lead", g->label, leader_of(&r->ctl, g->name));
@@ -203,8 +204,13 @@ static bool reload_wait(struct reload *r, uint32_t timeout)
 
 static bool reload_start(struct reload *r)
 {
-	const bool groups = units_run(r, "restart", false, is_deleted);
+	bool groups = units_run(r, "restart", false, is_deleted);
+	const struct local *g;
 
+	for (g = r->groups; g; g = g->next)
+		if (g->service && g->deleted && kill(g->service, SIGHUP))
+			groups = !fail("cannot tell the service to start %s: %s", g->label,
+				       strerror(errno));
 	return units_run(r, "start", false, is_program) && groups;
 }
 

@@ -39,6 +39,7 @@ struct unit {
  * @netns: descriptor of its namespace, which it shares with the other groups there
  * @group: the group before the reload, with copies of the texts
  * @unit: its units
+ * @service: the service that starts it again, 0 = its units do
  * @led: it had a leader before the reload
  * @quorum: the other hosts had a quorum at the last check
  * @loses_votes: it was a volatile voter at the last check
@@ -54,6 +55,7 @@ struct local {
 	int netns;
 	struct paxosnl_group group;
 	struct unit unit[UNIT_KINDS];
+	pid_t service;
 	bool led;
 	bool quorum;
 	bool loses_votes;

@@ -5,12 +5,22 @@
 #include <errno.h>
 #include <string.h>
 
+#include "netlink/nl.h"
 #include "stored.h"
+
+struct observer {
+	const struct paxosnl *nl;
+	struct stored *s;
+};
 
 static int observe_member(const struct paxosnl_member *member, void *data)
 {
-	struct stored *s = data;
+	const struct observer *o = data;
+	struct stored *s = o->s;
 
+	/* A removed voter looks like a learner for a while. A boot would make it one for good. */
+	if (o->nl->member_leaves)
+		return 0;
 	s->member[member->node - 1] = (struct paxosnl_member){
 		.group = s->spec.name,
 		.node = member->node,
@@ -53,7 +63,7 @@ int stored_observe(struct paxosnl *nl, const char *name, struct stored *s)
 	group_omit_default_quorums(group);
 	s->founded = group->has_identity;
 	s->membership = group->membership;
-	error = paxosnl_member_dump(nl, name, observe_member, s) ? :
+	error = paxosnl_member_dump(nl, name, observe_member, &(struct observer){ nl, s }) ? :
 		paxosnl_group_get(nl, name, &after);
 	return error ? : after.membership != s->membership ? -EAGAIN : 0;
 }
@@ -139,13 +149,21 @@ static int fail_other_node(const struct paxosnl_group *stored, const struct paxo
 static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
 {
 	struct paxosnl_group running;
+	char path[PATH_MAX];
 	int rc = stored_read(name, s) ? : ctl_open(ctl);
 
 	if (rc)
 		return rc;
 	if (!paxosnl_group_get(ctl->nl, name, &running) && !is_same_node(&s->spec.group, &running))
 		return fail_other_node(&s->spec.group, &running);
-	return group_resume(ctl, &s->spec, s->member, s->membership);
+	if (s->spec.group.auth == PAXOS_AUTH_KEY) {
+		stored_path(name, STORED_KEY, path);
+		if (stored_has(name, STORED_OLD_KEY))
+			rc = key_read(stored_path(name, STORED_OLD_KEY, path), &s->spec.key);
+		/* key_read() resolves links, but this path tells which key the kernel has. */
+		memcpy(s->spec.key.path, path, sizeof(path));
+	}
+	return rc ? : group_resume(ctl, &s->spec, s->member, s->membership);
 }
 
 /* Adds the group and the members that the kernel lacks. It founds no group and makes no journal. */
@@ -160,6 +178,28 @@ int stored_start(struct ctl *ctl, const char *name)
 	return rc;
 }
 
+/* Does the kernel name a key file that is not among the stored files? */
+static bool has_foreign_key(const struct stored *s)
+{
+	char path[PATH_MAX];
+
+	return s->spec.group.auth == PAXOS_AUTH_KEY &&
+	       strcmp(s->spec.key.path, stored_path(s->spec.name, STORED_KEY, path)) &&
+	       strcmp(s->spec.key.path, stored_path(s->spec.name, STORED_OLD_KEY, path));
+}
+
+/* Let the kernel name the copy of its key file, unless it has got another key meanwhile. */
+static int take_over_key(struct ctl *ctl, const struct stored *s)
+{
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, s->spec.name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", s->spec.name);
+	if (strcmp(group.key_file ? : "", s->spec.key.path))
+		return fail("the key of \"%s\" has changed while it was stored", s->spec.name);
+	return stored_push_key(ctl, s);
+}
+
 static int update_locked(struct ctl *ctl, const char *name, struct stored *before, struct stored *s)
 {
 	int rc = stored_read(name, before) ? : ctl_open(ctl) ? : observe_or_fail(ctl, name, s);
@@ -169,7 +209,15 @@ static int update_locked(struct ctl *ctl, const char *name, struct stored *befor
 	if (!is_same_node(&before->spec.group, &s->spec.group))
 		return fail_other_node(&before->spec.group, &s->spec.group);
 	inherit_state(s, before);
-	return take_key(s) ? : stored_write(s);
+	if (!has_foreign_key(s))
+		return take_key(s) ? : stored_write(s) ? : stored_settle_key(ctl, s);
+	if (!take_key(s))
+		return stored_write(s) ? : take_over_key(ctl, s);
+	s->spec.key = before->spec.key;
+	s->spec.group.auth = before->spec.group.auth;
+	return stored_write(s) ? :
+	       fail("the key of \"%s\" is not stored, so the next boot may lock this node out: run \"paxosctl group set %s key FILE\"",
+		    name, name);
 }
 
 /* Makes the stored configuration of a group, if it has one, describe the running node. */
@@ -185,6 +233,45 @@ int stored_update(struct ctl *ctl, const char *name)
 		return EXIT_USAGE;
 	if (stored_exists(name))
 		rc = update_locked(ctl, name, &both[0], &both[1]);
+	explicit_bzero(both, sizeof(both));
+	stored_unlock(lock);
+	return rc;
+}
+
+/* A command that has changed a group calls this, so that a power cut cannot undo its success. */
+int stored_note(struct ctl *ctl, const char *name)
+{
+	struct stored s;
+	const bool runs = stored_runs(ctl, name, &s);
+
+	explicit_bzero(&s, sizeof(s));
+	if (runs && stored_update(ctl, name))
+		return fail("group \"%s\" is changed, but its stored configuration is not current",
+			    name);
+	return EXIT_DONE;
+}
+
+static int adopt_locked(struct ctl *ctl, const char *name, struct stored *before, struct stored *s)
+{
+	const int rc = observe_or_fail(ctl, name, s) ? : take_key(s);
+
+	if (rc)
+		return rc;
+	if (stored_exists(name) && !stored_read(name, before)) {
+		if (!is_same_node(&before->spec.group, &s->spec.group))
+			return fail_other_node(&before->spec.group, &s->spec.group);
+		inherit_state(s, before);
+	}
+	return stored_write(s) ? : has_foreign_key(s) ? take_over_key(ctl, s) : EXIT_DONE;
+}
+
+/* Stores a running group. This also replaces stored files that are damaged. */
+int stored_adopt(struct ctl *ctl, const char *name)
+{
+	const int lock = stored_lock(name);
+	struct stored both[2];
+	const int rc = lock < 0 ? EXIT_USAGE : adopt_locked(ctl, name, &both[0], &both[1]);
+
 	explicit_bzero(both, sizeof(both));
 	stored_unlock(lock);
 	return rc;

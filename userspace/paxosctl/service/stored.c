@@ -14,6 +14,8 @@
 
 #include "stored.h"
 
+#define KEY_TEXT	(2 * PAXOS_KEY_LEN + 1)
+
 /* The lock that this process holds, and how often it has taken it. */
 static struct {
 	char path[PATH_MAX];
@@ -125,6 +127,17 @@ int stored_lock(const char *name)
 	return held.fd;
 }
 
+bool stored_is_locked(const char *name)
+{
+	char path[PATH_MAX];
+	const int fd = open(stored_path(name, ".lock", path), O_RDONLY | O_CLOEXEC);
+	const bool locked = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB);
+
+	if (fd >= 0)
+		close(fd);
+	return locked;
+}
+
 void stored_unlock(int lock)
 {
 	if (lock < 0 || --held.depth)
@@ -190,14 +203,28 @@ static int write_if_changed(const char *name, const char *suffix, const void *by
 	return stored_replace_file(path, bytes, length);
 }
 
+static const char *key_format(const uint8_t key[PAXOS_KEY_LEN], char text[KEY_TEXT])
+{
+	sodium_bin2hex(text, KEY_TEXT, key, PAXOS_KEY_LEN);
+	text[KEY_TEXT - 1] = '\n';
+	return text;
+}
+
+static bool key_is_stored(const char *name, const uint8_t key[PAXOS_KEY_LEN])
+{
+	char text[KEY_TEXT], path[PATH_MAX];
+	const bool stored = file_equals(stored_path(name, STORED_KEY, path), key_format(key, text),
+					sizeof(text));
+
+	explicit_bzero(text, sizeof(text));
+	return stored;
+}
+
 int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN])
 {
-	char text[2 * PAXOS_KEY_LEN + 1];
-	int rc;
+	char text[KEY_TEXT];
+	const int rc = write_if_changed(name, suffix, key_format(key, text), sizeof(text));
 
-	sodium_bin2hex(text, sizeof(text), key, PAXOS_KEY_LEN);
-	text[sizeof(text) - 1] = '\n';
-	rc = write_if_changed(name, suffix, text, sizeof(text));
 	explicit_bzero(text, sizeof(text));
 	return rc;
 }
@@ -225,10 +252,11 @@ int stored_read(const char *name, struct stored *s)
 static int write_locked(const struct stored *s, const char *text, size_t length)
 {
 	const char *name = s->spec.name;
-	int rc = stored_exists(name) ? EXIT_DONE : stored_unlink(name, STORED_OLD_KEY);
+	int rc = EXIT_DONE;
 
-	if (!rc && s->spec.group.auth == PAXOS_AUTH_KEY)
-		rc = stored_write_key(name, STORED_KEY, s->spec.key.bytes);
+	if (s->spec.group.auth == PAXOS_AUTH_KEY && !key_is_stored(name, s->spec.key.bytes))
+		rc = stored_unlink(name, STORED_OLD_KEY) ? :
+		     stored_write_key(name, STORED_KEY, s->spec.key.bytes);
 	return rc ? : write_if_changed(name, STORED_CONF, text, length);
 }
 

@@ -45,6 +45,7 @@ const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX
 bool stored_has(const char *name, const char *suffix);
 bool stored_exists(const char *name);
 int stored_lock(const char *name);
+bool stored_is_locked(const char *name);
 void stored_unlock(int lock);
 int stored_replace_file(const char *path, const void *bytes, size_t length);
 int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN]);
@@ -60,5 +61,14 @@ int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s);
 int stored_start(struct ctl *ctl, const char *name);
 int stored_update(struct ctl *ctl, const char *name);
 bool stored_runs(struct ctl *ctl, const char *name, struct stored *s);
+int stored_note(struct ctl *ctl, const char *name);
+int stored_adopt(struct ctl *ctl, const char *name);
+
+/* key.c */
+
+int stored_push_key(struct ctl *ctl, const struct stored *s);
+int stored_settle_key(struct ctl *ctl, const struct stored *s);
+int stored_change_key(struct ctl *ctl, const struct paxosnl_group *change,
+		      const struct paxosnl_path *path);
 
 #endif /* PAXOSCTL_STORED_H */

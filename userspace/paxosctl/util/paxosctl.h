@@ -340,6 +340,8 @@ int group_parse(int argc, char **argv, struct group_spec *spec);
 int group_parse_shared(int argc, char **argv, struct group_spec *spec);
 int group_create(struct ctl *ctl, struct group_spec *spec);
 int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
+int group_request(struct ctl *ctl, const struct paxosnl_group *group,
+		  const struct paxosnl_path *path);
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path);
 int group_remove(struct ctl *ctl, const char *name, const char *journal);
@@ -410,6 +412,8 @@ int do_leader(struct ctl *ctl, int argc, char **argv);
 
 /* candidate.c */
 
+int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool expires);
+int candidate_expire(struct ctl *ctl, const char *group);
 int leader_run(struct ctl *ctl, int argc, char **argv);
 
 /* propose.c */

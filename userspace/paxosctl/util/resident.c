@@ -5,6 +5,7 @@
  */
 #include <fcntl.h>
 #include <stdbool.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -36,14 +37,23 @@ void resident_lock_memory(void)
 		mlockall(MCL_FUTURE | MCL_ONFAULT);
 }
 
-/* Children inherit this protection. It needs CAP_SYS_RESOURCE. */
-void resident_avoid_oom_killer(void)
+static void adjust_oom_score(const char *score)
 {
-	static const char never[] = "-1000";
 	const int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 
 	if (fd < 0)
 		return;
-	(void)!write(fd, never, sizeof(never) - 1);
+	(void)!write(fd, score, strlen(score));
 	close(fd);
+}
+
+/* Children inherit this protection. It needs CAP_SYS_RESOURCE. */
+void resident_avoid_oom_killer(void)
+{
+	adjust_oom_score("-1000");
+}
+
+void resident_allow_oom_killer(void)
+{
+	adjust_oom_score("0");
 }

@@ -5,5 +5,6 @@
 
 void resident_lock_memory(void);
 void resident_avoid_oom_killer(void);
+void resident_allow_oom_killer(void);
 
 #endif

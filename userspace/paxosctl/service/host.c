@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Finds the service's process, the stored groups and the older units, and notifies systemd.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "service.h"
+
+#define UNIT_LINKS	"{/etc/systemd/system/*.wants/,/run/systemd/units/invocation:}"
+#define OLD_UNITS	"paxos{,-leader,-snapshot}@*.service"
+
+static int lock_open(int flags)
+{
+	struct stat netns;
+	char path[64];
+
+	if (stat("/proc/self/ns/net", &netns))
+		return -1;
+	snprintf(path, sizeof(path), "/run/paxosd.%ju.lock", (uintmax_t)netns.st_ino);
+	return open(path, flags | O_CLOEXEC, 0600);
+}
+
+/*
+ * Become the service of this network namespace. Returns a descriptor, or -1 after an error. Unlike
+ * flock(), this kind of lock names its process, and children do not inherit it.
+ */
+int service_claim(void)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+	const int fd = lock_open(O_RDWR | O_CREAT);
+
+	if (fd < 0)
+		return -fail("cannot make the service's lock in /run: %s", strerror(errno));
+	if (!fcntl(fd, F_SETLK, &lock))
+		return fd;
+	close(fd);
+	return -fail("the service runs already in this network namespace, as process %d",
+		     service_pid());
+}
+
+/* Returns the process of the service of this network namespace, 0 = none is visible. */
+pid_t service_pid(void)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+	const int fd = lock_open(O_RDONLY);
+	bool held;
+
+	if (fd < 0)
+		return 0;
+	held = !fcntl(fd, F_GETLK, &lock) && lock.l_type != F_UNLCK;
+	close(fd);
+	return held && lock.l_pid > 0 ? lock.l_pid : 0;
+}
+
+/* The protocol of sd_notify(3). */
+void service_notify(const char *text)
+{
+	const char *path = getenv("NOTIFY_SOCKET");
+	struct sockaddr_un to = { .sun_family = AF_UNIX };
+	size_t length;
+	int fd;
+
+	if (!path || !*path)
+		return;
+	length = strnlen(path, sizeof(to.sun_path));
+	memcpy(to.sun_path, path, length);
+	if (*path == '@')
+		*to.sun_path = '\0';
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0 || sendto(fd, text, strlen(text), MSG_NOSIGNAL, (struct sockaddr *)&to,
+			     (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length)) < 0)
+		fail("cannot notify systemd at \"%s\": %s", path, strerror(errno));
+	if (fd >= 0)
+		close(fd);
+}
+
+/* Cuts @suffix off @text. Returns true if that leaves the name of a group. */
+static bool cut_to_name(char *text, const char *suffix)
+{
+	char *end = strrchr(text, '.');
+
+	if (!end || strcmp(end, suffix))
+		return false;
+	*end = '\0';
+	return name_valid(text);
+}
+
+/* Calls @visit for each stored group, in the order of the names. Returns 0 or a negative errno. */
+int stored_each(void (*visit)(const char *name, void *data), void *data)
+{
+	struct dirent **entries;
+	char path[PATH_MAX];
+	const int count = scandir(stored_path("", "", path), &entries, NULL, alphasort);
+	int i;
+
+	if (count < 0)
+		return errno == ENOENT ? 0 : -errno;
+	for (i = 0; i < count; i++) {
+		if (cut_to_name(entries[i]->d_name, STORED_CONF))
+			visit(entries[i]->d_name, data);
+		free(entries[i]);
+	}
+	free(entries);
+	return 0;
+}
+
+static void old_units_add(json_t *units, char *path)
+{
+	char *name = strrchr(path, '@');
+	unsigned int unit;
+
+	*name++ = '\0';
+	path = strrchr(path, '/');
+	unit = strstr(path, "paxos-leader") ? OLD_CANDIDATE :
+	       strstr(path, "paxos-snapshot") ? OLD_HELPER : OLD_GROUP;
+	if (cut_to_name(name, ".service"))
+		json_object_set_new(units, name,
+				    json_integer(json_integer_value(json_object_get(units, name)) |
+						 unit));
+}
+
+/*
+ * Lists the older units that are enabled, and may not have started yet, or that run. systemd keeps
+ * a link for each. The service asks every second, which would be too often for systemctl.
+ */
+json_t *old_units_read(void)
+{
+	json_t *units = json_object();
+	glob_t found;
+	size_t i;
+
+	if (!glob(UNIT_LINKS OLD_UNITS, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
+		for (i = 0; i < found.gl_pathc; i++)
+			old_units_add(units, found.gl_pathv[i]);
+	globfree(&found);
+	return units;
+}
+
+/*
+ * Returns what the service must leave to the older units; OLD_GROUP means everything. Of a stored
+ * group they may run the candidate or the helper alone, to give it other options.
+ */
+unsigned int old_units_of(const json_t *units, const char *name, bool stored)
+{
+	const unsigned int old = (unsigned int)json_integer_value(json_object_get(units, name));
+	char path[PATH_MAX];
+
+	if (stored)
+		return old;
+	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
+	return old || *name == '.' || !access(path, F_OK) ? OLD_GROUP : 0;
+}
+
+bool service_leaves_alone(const char *name)
+{
+	json_t *units = old_units_read();
+	const bool alone = old_units_of(units, name, stored_exists(name)) & OLD_GROUP;
+
+	json_decref(units);
+	return alone;
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The jobs of the service. Each runs in a process of its own, so none can delay another.
+ */
+#include <errno.h>
+#include <linux/capability.h>
+#include <sched.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "metrics/metrics.h"
+#include "service.h"
+#include "util/resident.h"
+
+#define REAL_TIME_PRIORITY	10
+
+#define CAP(name)	(1u << CAP_##name)
+
+/* Only the start of a group needs CAP_SYS_ADMIN, so no job that reads from the network keeps it. */
+static int keep_capabilities(uint32_t kept)
+{
+	struct __user_cap_header_struct header = { .version = _LINUX_CAPABILITY_VERSION_3 };
+	struct __user_cap_data_struct have[2], want[2] = { 0 };
+
+	if (!syscall(SYS_capget, &header, have)) {
+		want->permitted = have->permitted & kept;
+		want->effective = want->permitted;
+		if (!prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) && !syscall(SYS_capset, &header, want))
+			return EXIT_DONE;
+	}
+	return fail("cannot give up capabilities: %s", strerror(errno));
+}
+
+static int job_candidate(struct ctl *ctl, const char *name, uint32_t priority)
+{
+	const struct sched_param param = { .sched_priority = REAL_TIME_PRIORITY };
+
+	/* Without the privilege, the candidate runs at the usual priority. */
+	sched_setscheduler(0, SCHED_RR, &param);
+	resident_avoid_oom_killer();
+	return keep_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
+	       candidate_elect(ctl, name, priority, false);
+}
+
+static int job_helper(struct ctl *ctl, const char *name)
+{
+	char *word = (char *)name;
+
+	return keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE) | CAP(NET_BIND_SERVICE)) ? :
+	       helper_run(ctl, 1, &word);
+}
+
+static int job_start(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+	int rc;
+
+	/* The command that holds the lock may itself be waiting until the service is ready. */
+	if (stored_is_locked(name))
+		return EXIT_UNKNOWN;
+	rc = stored_start(ctl, name);
+	/* Leave a failed journal to the operator, who must be able to stop the group for good. */
+	if (rc && ctl->nl && !paxosnl_group_get(ctl->nl, name, &group) &&
+	    group.state == PAXOS_STATE_FAILED)
+		return EXIT_DONE;
+	return rc;
+}
+
+/* A volatile group stays, because it would lose its votes. */
+static int job_stop(struct ctl *ctl, const char *name)
+{
+	struct stored s;
+	int rc = ctl_open(ctl);
+
+	if (rc || !stored_runs(ctl, name, &s) || s.spec.group.store != PAXOS_STORE_JOURNAL)
+		return rc;
+	return group_remove(ctl, name, s.spec.journal);
+}
+
+/* Runs a job for the group @name in a new process. Returns an exit code. */
+int job_run(struct ctl *ctl, enum job job, const char *name, const struct service_options *options)
+{
+	static const char * const titles[] = {
+		[JOB_CANDIDATE] = "paxos-leader",
+		[JOB_EXPIRER] = "paxos-locks",
+		[JOB_HELPER] = "paxos-snapshot",
+		[JOB_START] = "paxos-start",
+		[JOB_SAVE] = "paxos-save",
+		[JOB_STOP] = "paxos-stop",
+		[JOB_METRICS] = "paxos-metrics",
+	};
+
+	prctl(PR_SET_NAME, titles[job]);
+	if (job != JOB_CANDIDATE)
+		resident_allow_oom_killer();
+	switch (job) {
+	case JOB_CANDIDATE:
+		return job_candidate(ctl, name, options->priority);
+	case JOB_EXPIRER:
+		return keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
+		       candidate_expire(ctl, name);
+	case JOB_HELPER:
+		return job_helper(ctl, name);
+	case JOB_START:
+		return job_start(ctl, name);
+	case JOB_SAVE:
+		return stored_update(ctl, name);
+	case JOB_STOP:
+		return job_stop(ctl, name);
+	default:
+		return keep_capabilities(CAP(NET_BIND_SERVICE)) ? :
+		       metrics_serve(ctl, &options->metrics);
+	}
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl service: run the service, and say which groups it starts.
+ */
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+
+#include "metrics/metrics.h"
+#include "service.h"
+
+static void show_group(const char *name, void *data)
+{
+	struct ctl *ctl = data;
+	struct print *p = &ctl->print;
+	struct paxosnl_group group;
+	char path[PATH_MAX];
+
+	print_begin(p);
+	print_string(p, "name", NULL, name);
+	print_string(p, "state", "state",
+		     paxosnl_group_get(ctl->nl, name, &group) ? "stopped" :
+		     paxosnl_state_name(group.state));
+	print_string(p, "file", "file", stored_path(name, STORED_CONF, path));
+	print_bool(p, "key-changes", "(the key is being changed)",
+		   stored_has(name, STORED_OLD_KEY));
+	print_bool(p, "left-alone", "(left to the unit paxos@)", service_leaves_alone(name));
+	print_end(p);
+}
+
+static int service_show(struct ctl *ctl, int argc, char **argv)
+{
+	const int rc = args_none(argc, argv) ? : ctl_open(ctl);
+	char path[PATH_MAX];
+	int error;
+
+	if (rc)
+		return rc;
+	print_list_begin(&ctl->print);
+	error = stored_each(show_group, ctl);
+	print_list_end(&ctl->print);
+	if (error)
+		return fail("cannot read \"%s\": %s", stored_path("", "", path), strerror(-error));
+	if (!service_pid())
+		note(ctl, "the service does not run, try \"systemctl enable --now paxosd\"");
+	return EXIT_DONE;
+}
+
+static int service_run(struct ctl *ctl, int argc, char **argv)
+{
+	struct service_options options = { .priority = PAXOSNL_PRIORITY_MAX };
+	struct arg args[] = {
+		{ "priority", ARG_U32, &options.priority, false, 1, PAXOSNL_PRIORITY_MAX },
+		{ "metrics", ARG_ADDRESS, &options.metrics },
+	};
+	int rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+
+	if (!rc && options.metrics.family)
+		rc = metrics_check(&options.metrics);
+	return rc ? : service_supervise(ctl, &options);
+}
+
+static int service_reload(struct ctl *ctl, int argc, char **argv)
+{
+	const int rc = args_none(argc, argv);
+	const pid_t pid = rc ? 0 : service_pid();
+
+	(void)ctl;
+	if (rc)
+		return rc;
+	if (!pid)
+		return fail("no service runs in this network namespace, or only root can see it");
+	if (kill(pid, SIGHUP))
+		return fail("cannot signal process %d: %s", pid, strerror(errno));
+	return EXIT_DONE;
+}
+
+static int service_add(struct ctl *ctl, int argc, char **argv)
+{
+	const char *name;
+	const int rc = ctl_begin(ctl, argc, argv, &name, NULL, 0) ? : stored_adopt(ctl, name);
+
+	if (!rc && service_leaves_alone(name))
+		note(ctl, "the service takes over after \"systemctl disable --now paxos@%s paxos-leader@%s\"",
+		     name, name);
+	if (!rc && !service_pid())
+		note(ctl, "the service does not run, try \"systemctl enable --now paxosd\"");
+	return rc;
+}
+
+static int service_del(struct ctl *ctl, int argc, char **argv)
+{
+	const char *name;
+	const int rc = args_group(&argc, &argv, &name) ? : args_none(argc, argv);
+
+	(void)ctl;
+	if (rc)
+		return rc;
+	if (stored_exists(name))
+		return stored_remove(name);
+	fail("group \"%s\" is not stored, see \"paxosctl service show\"", name);
+	return EXIT_REFUSED;
+}
+
+static const struct command commands[] = {
+	{ "show", service_show, "show" },
+	{ "run", service_run,
+	  "run [ priority N ] [ metrics ADDR:PORT ]\n"
+	  "       Start the stored groups, and keep their configuration current. Run a candidate\n"
+	  "       and a helper for each group. The unit paxosd runs this command." },
+	{ "reload", service_reload,
+	  "reload\n"
+	  "       Let the service start the stored groups that are stopped." },
+	{ "add", service_add,
+	  "add GROUP\n"
+	  "       Store the configuration and the key of a running group." },
+	{ "del", service_del,
+	  "del GROUP\n"
+	  "       Delete the stored configuration and key. The group keeps running." },
+};
+
+int do_service(struct ctl *ctl, int argc, char **argv)
+{
+	return ctl_command(ctl, "service", commands, ARRAY_SIZE(commands), argc, argv);
+}

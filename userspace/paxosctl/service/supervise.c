@@ -1,0 +1,525 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The main process of the service. It compares the kernel's groups with the stored ones, and starts
+ * and ends jobs. It writes no file and waits for no job, so a slow disk does not hold it up.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "service.h"
+
+/* All times are in ms. */
+#define LOOK_MIN	50	/* between two looks at the groups, however many events come */
+#define LOOK_MAX	1000	/* some changes cause no event */
+#define RETRY_MIN	250
+#define RETRY_MAX	8000
+
+/**
+ * struct task - a place for one process
+ * @pid: the process, 0 = none
+ * @job: what it does, or did last
+ * @ending: it has been told to end
+ * @began: when it began
+ * @next: earliest time for the next process
+ * @pause: time between the last failure and @next, 0 = it has not failed
+ */
+struct task {
+	pid_t pid;
+	enum job job;
+	bool ending;
+	uint64_t began;
+	uint64_t next;
+	uint32_t pause;
+};
+
+/* The jobs that start, save and stop a group share one task, so that they run in this order. */
+#define TASK_KEEPER	JOB_START
+#define TASKS		(TASK_KEEPER + 1)
+
+/**
+ * struct served - a group that runs or is stored
+ * @next: the next group
+ * @name: its name
+ * @task: its processes; the index is the job, or TASK_KEEPER
+ * @runs: the kernel has it
+ * @state: its enum paxos_state, if it runs
+ * @stored: it has a stored configuration
+ * @was_stored: it had one at the previous look
+ * @old: what the older units run of it
+ * @wants_start: JOB_START is due, and nothing may be saved until that has added all members
+ * @tried: JOB_START has ended once
+ * @stopped: JOB_STOP has begun
+ * @saving: digest of the configuration and its file when the last JOB_SAVE began
+ * @saved: that job has succeeded
+ */
+struct served {
+	struct served *next;
+	char name[PAXOS_NAME_MAX + 1];
+	struct task task[TASKS];
+	bool runs;
+	uint32_t state;
+	bool stored;
+	bool was_stored;
+	unsigned int old;
+	bool wants_start;
+	bool tried;
+	bool stopped;
+	uint8_t saving[crypto_generichash_BYTES];
+	bool saved;
+};
+
+/**
+ * struct service - a run of "service run"
+ * @ctl: the context; its handle is NULL while the module is not loaded
+ * @options: the arguments
+ * @events: a handle that receives the kernel's events, or NULL
+ * @signals: a signalfd
+ * @mask: the signal mask for the jobs
+ * @groups: the groups
+ * @index: the same groups by name
+ * @metrics: the process that serves metrics
+ * @certain: the last look has listed all groups of the kernel
+ * @restarts: the next look starts all stored groups
+ * @unlisted: error of the last attempt to list the stored groups
+ * @stopping: a signal has told the service to end
+ * @rc: its exit code
+ * @told: the last text for systemd
+ */
+struct service {
+	struct ctl *ctl;
+	const struct service_options *options;
+	struct paxosnl *events;
+	int signals;
+	sigset_t mask;
+	struct served *groups;
+	json_t *index;
+	struct task metrics;
+	bool certain;
+	bool restarts;
+	int unlisted;
+	bool stopping;
+	int rc;
+	char told[256];
+};
+
+static void service_disconnect(struct service *s)
+{
+	paxosnl_close(s->ctl->nl);
+	paxosnl_close(s->events);
+	s->ctl->nl = NULL;
+	s->events = NULL;
+}
+
+/* Opening a handle would load the module, which the operator may just have unloaded. */
+static bool service_connect(struct service *s)
+{
+	if (s->events)
+		return true;
+	if (access("/sys/module/paxos", F_OK) && !access("/sys/module", F_OK))
+		return false;
+	if (paxosnl_open(&s->ctl->nl) || paxosnl_open(&s->events) ||
+	    paxosnl_subscribe(s->events, PAXOS_MCGRP_EVENTS))
+		service_disconnect(s);
+	return s->events;
+}
+
+static void task_back_off(struct task *t)
+{
+	t->pause = t->pause ? MIN(2 * t->pause, RETRY_MAX) : RETRY_MIN;
+	t->next = now_ms() + t->pause;
+}
+
+static void task_hurry(struct task *t)
+{
+	t->pause = 0;
+	t->next = 0;
+}
+
+/* Returns true if the job has begun. */
+static bool task_begin(struct service *s, struct task *t, enum job job, const char *name)
+{
+	const pid_t parent = getpid();
+	pid_t pid;
+
+	if (t->pid || now_ms() < t->next)
+		return false;
+	pid = fork();
+	if (!pid) {
+		/* After a crash of the service, the next one must not find these jobs. */
+		if (prctl(PR_SET_PDEATHSIG, SIGTERM) || getppid() != parent)
+			_exit(EXIT_USAGE);
+		service_disconnect(s);
+		close(s->signals);
+		signal(SIGHUP, SIG_IGN);
+		sigprocmask(SIG_SETMASK, &s->mask, NULL);
+		_exit(ctl_flush(s->ctl, job_run(s->ctl, job, name, s->options)));
+	}
+	if (pid < 0) {
+		fail("cannot make a process: %s", strerror(errno));
+		task_back_off(t);
+		return false;
+	}
+	*t = (struct task){ .pid = pid, .job = job, .began = now_ms(), .pause = t->pause };
+	return true;
+}
+
+static void task_end(struct task *t)
+{
+	if (t->pid && !t->ending)
+		kill(t->pid, SIGTERM);
+	t->ending = true;
+	task_hurry(t);
+}
+
+static void task_keep(struct service *s, struct task *t, enum job job, const char *name, bool runs)
+{
+	if (runs)
+		task_begin(s, t, job, name);
+	else
+		task_end(t);
+}
+
+/* Returns true if the task had a process, and that has ended. */
+static bool task_reap(struct task *t, const char *name, bool *succeeded)
+{
+	int status;
+
+	if (!t->pid || waitpid(t->pid, &status, WNOHANG) <= 0)
+		return false;
+	if (WIFSIGNALED(status) && !t->ending)
+		fail("process %d of \"%s\" has ended: %s", t->pid, name,
+		     strsignal(WTERMSIG(status)));
+	t->pid = 0;
+	*succeeded = !status;
+	if (now_ms() - t->began > RETRY_MAX)
+		task_hurry(t);
+	if (!t->ending)
+		task_back_off(t);
+	return true;
+}
+
+static void served_reap(struct service *s, struct served *g)
+{
+	struct task *keeper = &g->task[TASK_KEEPER];
+	bool succeeded;
+	int i;
+
+	for (i = 0; i < TASK_KEEPER; i++)
+		task_reap(&g->task[i], g->name, &succeeded);
+	if (!task_reap(keeper, g->name, &succeeded))
+		return;
+	if (succeeded)
+		task_hurry(keeper);
+	if (keeper->job == JOB_START) {
+		g->tried = true;
+		g->wants_start &= !succeeded;
+	} else if (keeper->job == JOB_SAVE) {
+		g->saved = succeeded;
+	} else if (!succeeded) {
+		s->rc = EXIT_UNKNOWN;
+	}
+}
+
+static struct served *served_find(struct service *s, const char *name)
+{
+	struct served *g = (void *)(uintptr_t)json_integer_value(json_object_get(s->index, name));
+
+	if (g)
+		return g;
+	g = calloc(1, sizeof(*g));
+	if (!g || json_object_set_new(s->index, name, json_integer((json_int_t)(uintptr_t)g))) {
+		free(g);
+		return NULL;
+	}
+	snprintf(g->name, sizeof(g->name), "%s", name);
+	g->next = s->groups;
+	s->groups = g;
+	return g;
+}
+
+static int look_running(const struct paxosnl_group *group, void *data)
+{
+	struct served *g = served_find(data, group->name);
+
+	if (!g)
+		return -ENOMEM;
+	g->runs = true;
+	g->state = group->state;
+	return 0;
+}
+
+static void look_stored(const char *name, void *data)
+{
+	struct served *g = served_find(data, name);
+
+	if (g)
+		g->stored = true;
+}
+
+static void service_look(struct service *s)
+{
+	json_t *units = old_units_read();
+	char path[PATH_MAX];
+	struct served *g;
+	int error;
+
+	for (g = s->groups; g; g = g->next) {
+		g->was_stored = g->stored;
+		g->stored = false;
+		g->runs = false;
+	}
+	error = stored_each(look_stored, s);
+	if (error && error != s->unlisted)
+		fail("cannot read \"%s\": %s", stored_path("", "", path), strerror(-error));
+	s->unlisted = error;
+	if (service_connect(s) && paxosnl_group_dump(s->ctl->nl, look_running, s))
+		service_disconnect(s);
+	s->certain = s->events && !paxosnl_interrupted(s->ctl->nl);
+	for (g = s->groups; g; g = g->next) {
+		if (error)
+			g->stored = g->was_stored;
+		g->old = old_units_of(units, g->name, g->stored);
+		/* A group that the operator has stopped stays stopped. */
+		if (g->stored && (s->restarts || (!g->was_stored && !g->runs))) {
+			g->wants_start = true;
+			task_hurry(&g->task[TASK_KEEPER]);
+		}
+		g->wants_start &= g->stored;
+	}
+	s->restarts = false;
+	json_decref(units);
+}
+
+/*
+ * Hash all that JOB_SAVE depends on. That includes the file's identity, since the job may have
+ * stored another state than the one that was hashed. While the key changes, it includes the time.
+ */
+static bool served_digest(struct service *s, const struct served *g, uint8_t *digest)
+{
+	struct stat file = { .st_ino = 0 };
+	char path[PATH_MAX], *text = NULL;
+	struct stored config;
+	size_t length;
+	FILE *stream;
+	bool done;
+
+	if (!s->ctl->nl || stored_observe(s->ctl->nl, g->name, &config))
+		return false;
+	stream = open_memstream(&text, &length);
+	if (!stream)
+		return false;
+	stat(stored_path(g->name, STORED_CONF, path), &file);
+	stored_print(stream, &config);
+	fprintf(stream, "%s %u %ju %jd.%ld %ju", config.spec.key.path, g->state,
+		(uintmax_t)file.st_ino, (intmax_t)file.st_mtim.tv_sec, file.st_mtim.tv_nsec,
+		(uintmax_t)(stored_has(g->name, STORED_OLD_KEY) ? now_ms() / LOOK_MAX : 0));
+	done = !fclose(stream) && !crypto_generichash(digest, sizeof(g->saving), (uint8_t *)text,
+						      length, NULL, 0);
+	free(text);
+	return done;
+}
+
+/* A job that has failed is repeated after a pause, or at once after a further change. */
+static void served_save(struct service *s, struct served *g)
+{
+	struct task *keeper = &g->task[TASK_KEEPER];
+	uint8_t digest[sizeof(g->saving)];
+	bool changed;
+
+	if (!served_digest(s, g, digest))
+		return;
+	changed = memcmp(digest, g->saving, sizeof(digest));
+	if (changed)
+		keeper->next = 0;
+	if ((changed || (!g->saved && !s->stopping)) && task_begin(s, keeper, JOB_SAVE, g->name))
+		memcpy(g->saving, digest, sizeof(digest));
+}
+
+static bool served_is_busy(const struct served *g)
+{
+	int i;
+
+	for (i = 0; i < TASKS; i++)
+		if (g->task[i].pid)
+			return true;
+	return false;
+}
+
+static void served_keep(struct service *s, struct served *g)
+{
+	struct task *keeper = &g->task[TASK_KEEPER];
+
+	if (keeper->pid && keeper->job == JOB_START && s->stopping)
+		task_end(keeper);
+	if (keeper->pid || !g->stored || g->old & OLD_GROUP || g->stopped)
+		return;
+	if (g->wants_start && !s->stopping)
+		task_begin(s, keeper, JOB_START, g->name);
+	else if (!g->wants_start && g->runs)
+		served_save(s, g);
+	if (s->stopping && s->events && !served_is_busy(g)) {
+		task_hurry(keeper);
+		g->stopped = task_begin(s, keeper, JOB_STOP, g->name);
+	}
+}
+
+static void served_drive(struct service *s, struct served *g)
+{
+	const bool runs = g->runs && g->state != PAXOS_STATE_READING && !(g->old & OLD_GROUP) &&
+			  !s->stopping;
+	const bool leads = runs && !(g->old & OLD_CANDIDATE);
+
+	/* A list that was interrupted may lack a group that runs. */
+	if (g->runs || s->certain || !s->events || s->stopping) {
+		task_keep(s, &g->task[JOB_CANDIDATE], JOB_CANDIDATE, g->name, leads);
+		task_keep(s, &g->task[JOB_EXPIRER], JOB_EXPIRER, g->name, leads);
+		task_keep(s, &g->task[JOB_HELPER], JOB_HELPER, g->name,
+			  runs && !(g->old & OLD_HELPER));
+	}
+	served_keep(s, g);
+}
+
+/* Returns true if any process runs. */
+static bool service_drive(struct service *s)
+{
+	struct served **link = &s->groups, *g;
+	bool busy = false;
+
+	while ((g = *link)) {
+		served_drive(s, g);
+		busy |= served_is_busy(g);
+		if (g->runs || g->stored || served_is_busy(g)) {
+			link = &g->next;
+			continue;
+		}
+		*link = g->next;
+		json_object_del(s->index, g->name);
+		free(g);
+	}
+	task_keep(s, &s->metrics, JOB_METRICS, NULL, s->options->metrics.family && !s->stopping);
+	return busy || s->metrics.pid;
+}
+
+/* Ready means that each stored group was tried once. One broken disk must not hold up the boot. */
+static void service_report(struct service *s)
+{
+	const struct served *g, *waits = NULL;
+	unsigned int running = 0;
+	char text[sizeof(s->told)];
+
+	for (g = s->groups; g; g = g->next) {
+		if (g->old & OLD_GROUP)
+			continue;
+		if (g->wants_start && !g->tried && !*s->told)
+			return;
+		waits = g->wants_start ? g : waits;
+		running += g->runs;
+	}
+	snprintf(text, sizeof(text), "READY=1\nSTATUS=%u group%s%s%s", running,
+		 running == 1 ? "" : "s", waits ? ", still starting " : "",
+		 waits ? waits->name : "");
+	if (strcmp(text, s->told))
+		service_notify(text);
+	memcpy(s->told, text, sizeof(text));
+}
+
+static int ignore_event(const struct paxosnl_event *event, void *data)
+{
+	(void)event;
+	(void)data;
+	return 0;
+}
+
+/* Sleep until a signal or an event comes. */
+static void service_wait(struct service *s)
+{
+	struct pollfd fds[] = {
+		{ .fd = s->signals, .events = POLLIN },
+		{ .fd = s->events ? paxosnl_fd(s->events) : -1, .events = POLLIN },
+	};
+	struct signalfd_siginfo info;
+	int error;
+
+	poll(fds, 1, LOOK_MIN);
+	poll(fds, ARRAY_SIZE(fds), LOOK_MAX - LOOK_MIN);
+	error = s->events ? paxosnl_event_read(s->events, 0, ignore_event, NULL) : 0;
+	if (error && error != -ENOBUFS)
+		service_disconnect(s);
+	while (read(s->signals, &info, sizeof(info)) > 0) {
+		if (info.ssi_signo == SIGHUP) {
+			s->restarts = true;
+		} else if (info.ssi_signo != SIGCHLD && !s->stopping) {
+			s->stopping = true;
+			service_notify("STOPPING=1");
+		}
+	}
+}
+
+static void service_loop(struct service *s)
+{
+	struct served *g;
+	bool succeeded;
+
+	for (;;) {
+		for (g = s->groups; g; g = g->next)
+			served_reap(s, g);
+		task_reap(&s->metrics, "metrics", &succeeded);
+		service_look(s);
+		if (!service_drive(s) && s->stopping)
+			return;
+		if (!s->stopping)
+			service_report(s);
+		service_wait(s);
+	}
+}
+
+/* Runs the service until SIGTERM or SIGINT. Returns an exit code. */
+int service_supervise(struct ctl *ctl, const struct service_options *options)
+{
+	struct service s = { .ctl = ctl, .options = options, .restarts = true };
+	struct served *g;
+	sigset_t signals;
+	int lock = -1;
+
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGCHLD, SIG_DFL);
+	signal(SIGTERM, SIG_DFL);
+	sigemptyset(&signals);
+	sigaddset(&signals, SIGCHLD);
+	sigaddset(&signals, SIGHUP);
+	sigaddset(&signals, SIGINT);
+	sigaddset(&signals, SIGTERM);
+	sigprocmask(SIG_BLOCK, &signals, &s.mask);
+	s.signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+	s.index = json_object();
+	if (s.signals < 0 || !s.index || sodium_init() < 0)
+		fail("cannot start the service: %s", strerror(errno));
+	else
+		lock = service_claim();
+	if (lock >= 0) {
+		service_disconnect(&s);
+		ctl_unwritten(ctl);
+		service_loop(&s);
+		close(lock);
+	}
+	while ((g = s.groups)) {
+		s.groups = g->next;
+		free(g);
+	}
+	service_disconnect(&s);
+	json_decref(s.index);
+	if (s.signals >= 0)
+		close(s.signals);
+	sigprocmask(SIG_SETMASK, &s.mask, NULL);
+	return lock < 0 ? EXIT_USAGE : s.rc;
+}
