@@ -15,8 +15,8 @@
 
 /*
  * Node 1 of three voters, with a disk in memory. If a block was never written, its pointer is NULL.
- * @last is the first block of the last batch. @bad is a block that cannot be read. @slots counts the
- * slots in all batches.
+ * @last is the first block of the last batch. @bad is a block that cannot be read. @slots counts
+ * the slots in all batches.
  */
 struct bed {
 	struct paxos_disk disk;
@@ -33,6 +33,7 @@ struct bed {
 	int flush_error;
 	u32 votes;
 	u64 slots;
+	u8 value[PAXOS_VALUE_MAX];
 };
 
 static int bed_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
@@ -63,6 +64,15 @@ static u32 count_slots(const u8 *batch)
 	return n;
 }
 
+static bool is_padded(const u8 *batch, u32 n)
+{
+	u32 at = be32_to_cpu(((const struct paxos_journal_batch *)batch)->length);
+
+	while (at < n * BLOCK && !batch[at])
+		at++;
+	return at == n * BLOCK;
+}
+
 static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
 {
 	struct bed *b = (struct bed *)disk;
@@ -78,6 +88,7 @@ static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
 	if (block >= PAXOS_JOURNAL_SUPERS) {
 		b->last = block;
 		b->slots += count_slots(b->j.buf);
+		KUNIT_EXPECT_TRUE(b->test, is_padded(b->j.buf, n));
 	}
 	return 0;
 }
@@ -241,7 +252,7 @@ static void put(struct bed *b, u64 instance, int n, u8 client, u32 length)
 	KUNIT_ASSERT_NOT_NULL(b->test, slot);
 	value = paxos_value_alloc(&b->node->pool, length, PAXOS_KIND_VALUE, NULL);
 	KUNIT_ASSERT_NOT_NULL(b->test, value);
-	paxos_value_write(value, 0, memset(b->j.buf, client, length), length);
+	paxos_value_write(value, 0, memset(b->value, client, length), length);
 	value->id.client = client;
 	value->id.sequence = instance;
 	value->id.digest = paxos_value_digest(value, b->core->descent.origin);
@@ -1044,6 +1055,19 @@ static void highest_batch_of_a_member_survives(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.seen, 77);
 }
 
+static void batch_of_a_member_with_any_id_survives(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		b->core->seen[i].batch = 100 + i;
+		write_once(b, 0);
+		KUNIT_ASSERT_EQ(test, crash(b), 0);
+		KUNIT_EXPECT_EQ(test, b->core->seen[i].batch, 100 + i);
+	}
+}
+
 static void trim_waits_until_a_quorum_has_saved(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1138,6 +1162,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(removal_survives),
 	KUNIT_CASE(no_ops_are_shared_again),
 	KUNIT_CASE(highest_batch_of_a_member_survives),
+	KUNIT_CASE(batch_of_a_member_with_any_id_survives),
 	KUNIT_CASE(trim_waits_until_a_quorum_has_saved),
 	KUNIT_CASE(group_from_an_old_journal_is_recovered_and_survives),
 	{}

@@ -179,12 +179,24 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	}
 }
 
+/* Get a bound for the node ids in core->seen. Most groups use only the first few of them. */
+static u8 seen_nodes(const struct paxos_core *core)
+{
+	const struct paxos_seen *end = core->seen + PAXOS_NODE_MAX;
+
+	static_assert(PAXOS_NODE_MAX % 4 == 0, "four at a time");
+	while (end > core->seen && !(end[-1].batch | end[-2].batch | end[-3].batch | end[-4].batch))
+		end -= 4;
+	return (u8)(end - core->seen);
+}
+
 static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 			struct paxos_journal_node *node)
 {
+	const u8 nodes = seen_nodes(core);
 	u8 i;
 
-	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+	for (i = 0; i < nodes; i++) {
 		struct paxos_journal_member w __uninitialized;
 
 		if (!core->seen[i].batch)
@@ -349,6 +361,18 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 	return true;
 }
 
+/* Clear the rest of the batch's last block. After another short batch, most of it is clear. */
+static void pad_batch(struct paxos_journal *j)
+{
+	const u32 end = DIV_ROUND_UP(j->length, PAXOS_JOURNAL_BLOCK) * PAXOS_JOURNAL_BLOCK;
+	const bool is_short = end == PAXOS_JOURNAL_BLOCK;
+	const u32 dirty = is_short ? end - j->zeros : end;
+
+	if (dirty > j->length)
+		memset(j->buf + j->length, 0, dirty - j->length);
+	j->zeros = is_short ? end - j->length : 0;
+}
+
 /**
  * paxos_journal_seal - make the buffer ready to be written, and get its place on the disk
  * @j: the journal; paxos_journal_fill() has returned true
@@ -367,6 +391,7 @@ int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
 		*block = paxos_ring_write_super(&j->ring, j->buf);
 		*n = 1;
 	} else {
+		pad_batch(j);
 		*block = paxos_ring_block(&j->ring, j->ring.head.place);
 		*n = paxos_ring_append(&j->ring, j->buf, j->node, j->length);
 	}

@@ -60,8 +60,10 @@ struct paxos_journal_cut {
  * @ring: the circular area of the disk that contains the batches
  * @copy_above: when more than this many blocks of the ring are in use, trimmed batches are freed.
  *	If that is not enough, a copy of the log begins.
- * @buf: memory of PAXOS_BATCH_BYTES for the write; belongs to the caller
+ * @buf: memory of PAXOS_BATCH_BYTES for the write; the caller provides it, and must not change it
+ *	after paxos_restore()
  * @length: length of the batch in @buf in bytes, 0 = none was begun
+ * @zeros: this many bytes at the end of the first block of @buf are known to be zero
  * @node: offset of &struct paxos_journal_node in that batch
  * @durable: how far the journal will be when that batch is durable
  * @pass: progress in writing the slots that have changed
@@ -82,6 +84,7 @@ struct paxos_journal {
 	u64 copy_above;
 	u8 *buf;
 	u32 length;
+	u32 zeros;
 	u32 node;
 	struct paxos_durable durable;
 	struct paxos_journal_pass pass;

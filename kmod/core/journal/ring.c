@@ -128,7 +128,7 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 /**
  * paxos_ring_append - prepare a batch to be written at the head, and move the head past it
  * @ring: the ring
- * @batch: the batch; this function fills in its header, and clears the rest of its last block
+ * @batch: the batch; this function fills in its header
  * @node: offset of the &struct paxos_journal_node in @batch
  * @length: length of @batch in bytes
  *
@@ -146,7 +146,6 @@ u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length)
 
 	if (ring->head.place + blocks > ring->tail.place + ring->blocks)
 		return 0;
-	memset(batch + length, 0, blocks * PAXOS_JOURNAL_BLOCK - length);
 	memcpy(batch, &w, sizeof(w));
 	w.checksum = cpu_to_be64(batch_checksum(ring, batch, length));
 	memcpy(batch, &w, sizeof(w));
