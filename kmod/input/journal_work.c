@@ -27,12 +27,14 @@
  * @journal: state of the journal; only the worker may use it while &paxos_group.write_at is 0
  * @file: the file or block device that contains the journal
  * @group: the group
+ * @idle: starts the worker for a write that is not urgent, see store_end_work()
  * @entry: entry in the list of all stores
  */
 struct journal_store {
 	struct paxos_journal journal;
 	struct paxos_file file;
 	struct paxos_group *group;
+	struct delayed_work idle;
 	struct list_head entry;
 };
 
@@ -160,20 +162,19 @@ static int store_write(struct journal_store *store)
 	struct paxos_disk *disk = &store->file.disk;
 	struct paxos_journal *j = &store->journal;
 	struct paxos_group *group = store->group;
-	struct paxos_event event;
-	bool complete;
+	struct paxos_event event __uninitialized;
 	u64 block;
 	int err;
 	u32 n;
 
-	do {
-		spin_lock_bh(&group->lock);
-		complete = paxos_journal_fill(j, &group->core);
-		if (complete)
-			paxos_stats_add(group->stats, PAXOS_COUNTER_JOURNAL_WRITES, 1);
+	spin_lock_bh(&group->lock);
+	while (!paxos_journal_fill(j, &group->core)) {
 		spin_unlock_bh(&group->lock);
 		cond_resched();
-	} while (!complete);
+		spin_lock_bh(&group->lock);
+	}
+	paxos_stats_add(group->stats, PAXOS_COUNTER_JOURNAL_WRITES, 1);
+	spin_unlock_bh(&group->lock);
 	err = paxos_journal_seal(j, paxos_timer_now(), &block, &n) ? : disk->write(disk, block, n);
 	trace_paxos_journal(group->id, block, n, err);
 	if (err)
@@ -212,28 +213,52 @@ static void store_write_last(struct journal_store *store)
  */
 static bool store_begin_work(struct paxos_group *group)
 {
-	bool due;
+	u64 at;
 
 	spin_lock_bh(&group->lock);
 	group->write_at = 0;
-	due = paxos_journal_deadline(group->journal, &group->core) <= paxos_timer_now();
+	at = paxos_journal_deadline(group->journal, &group->core);
 	spin_unlock_bh(&group->lock);
-	return due;
+	return !at || at <= paxos_timer_now();
 }
 
-/* Queues the worker for the next write. If the group is dead, queues nothing and returns false. */
-static bool store_end_work(struct paxos_group *group)
+/*
+ * Queues the worker for the next write. If the group is dead, queues nothing and returns false.
+ *
+ * After each commit an idle write is due, and the next commit usually replaces it. So leave the
+ * timer of @store->idle running, rather than start and stop a timer for each commit. The deadline
+ * of an idle write only rises, so that timer is never late.
+ */
+static bool store_end_work(struct journal_store *store)
 {
+	struct paxos_group *group = store->group;
 	bool dead;
+	u64 at;
 
 	spin_lock_bh(&group->lock);
 	dead = group->dead;
 	if (!dead) {
-		group->write_at = U64_MAX;
-		paxos_run_queue_write(group);
+		at = paxos_journal_deadline(&store->journal, &group->core);
+		group->write_at = at;
+		if (!at)
+			paxos_disk_queue(&group->write, 0, 0);
+		else if (at != U64_MAX && !delayed_work_pending(&store->idle))
+			paxos_disk_queue(&store->idle, paxos_timer_now(), at);
 	}
 	spin_unlock_bh(&group->lock);
 	return !dead;
+}
+
+static void store_idle(struct work_struct *work)
+{
+	struct paxos_group *group = container_of(work, struct journal_store, idle.work)->group;
+
+	spin_lock_bh(&group->lock);
+	if (group->write_at) {
+		group->write_at = 0;
+		paxos_disk_queue(&group->write, 0, 0);
+	}
+	spin_unlock_bh(&group->lock);
 }
 
 static void store_work(struct work_struct *work)
@@ -248,7 +273,7 @@ static void store_work(struct work_struct *work)
 	} else if (store_begin_work(group)) {
 		err = store_write(store);
 	}
-	if (!err && store_end_work(group))
+	if (!err && store_end_work(store))
 		return;
 	if (!err)
 		store_write_last(store);
@@ -302,6 +327,7 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 	store->group = group;
 	INIT_LIST_HEAD(&store->entry);
 	INIT_DELAYED_WORK(&group->write, store_work);
+	INIT_DELAYED_WORK(&store->idle, store_idle);
 	group->journal = &store->journal;
 	group->offline = "this node is reading its journal";
 	group->journal_file = kstrdup(path, GFP_KERNEL_ACCOUNT);
@@ -335,6 +361,7 @@ void paxos_store_close(struct paxos_group *group)
 	if (!group->journal)
 		return;
 	store = store_of(group);
+	cancel_delayed_work_sync(&store->idle);
 	group->journal = NULL;
 	mutex_lock(&stores_mutex);
 	list_del(&store->entry);

@@ -165,7 +165,11 @@ void paxos_disk_close(struct paxos_file *f)
  */
 void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
 {
-	mod_delayed_work(workqueue, work, at > now ? msecs_to_jiffies(at - now) : 0);
+	const unsigned long delay = at > now ? msecs_to_jiffies(at - now) : 0;
+
+	/* The first call is the cheaper one, but does nothing if the work is queued. */
+	if (!queue_delayed_work(workqueue, work, delay))
+		mod_delayed_work(workqueue, work, delay);
 }
 
 /**
