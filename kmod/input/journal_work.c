@@ -177,7 +177,10 @@ static int store_write(struct journal_store *store)
 	spin_unlock_bh(&group->lock);
 	err = paxos_journal_seal(j, paxos_timer_now(), &block, &n) ? : disk->write(disk, block, n);
 	trace_paxos_journal(group->id, block, n, err);
-	if (err)
+	if (err == -ESTALE)
+		pr_err("group %s: the journal's file was deleted or truncated, so this node stops voting: replace the journal\n",
+		       group->name);
+	else if (err)
 		pr_err("group %s: a write to the journal failed (%pe), so this node stops voting\n",
 		       group->name, ERR_PTR(err));
 	paxos_journal_done(j, err, paxos_timer_now(), &event);
