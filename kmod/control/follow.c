@@ -156,6 +156,9 @@ static bool find_batch(struct paxos_group *group, const struct paxos_channel_rea
 /* Copy the batch, except for the bytes of long values. Returns false after a bad address. */
 static bool copy_short(const struct batch *b, u8 __user *to)
 {
+	/* With an index, UBSAN would call out while user memory is open. */
+	struct paxos_value *const *next = b->value;
+	const u64 *hash = b->hash;
 	u64 previous = b->previous;
 	u32 i;
 
@@ -163,7 +166,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 		return false;
 	for (i = 0; i < b->n; i++) {
 		struct paxos_channel_entry __user *e = (void __user *)to;
-		const struct paxos_value *value = b->value[i];
+		const struct paxos_value *value = *next++;
 		const u32 length = value->length;
 
 		unsafe_put_user(sizeof(*e), &e->size, fault);
@@ -174,7 +177,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 		unsafe_put_user(value->id.client, &e->client, fault);
 		unsafe_put_user(value->id.sequence, &e->sequence, fault);
 		unsafe_put_user(value->id.digest, &e->digest, fault);
-		unsafe_put_user(b->hash[i], &e->hash, fault);
+		unsafe_put_user(hash[i], &e->hash, fault);
 		if (length <= PAXOS_SHORT_COPY)
 			unsafe_copy_to_user(to + sizeof(*e), value->bytes, length, fault);
 		previous = b->number + i;
