@@ -4,7 +4,8 @@
 # In a virtual machine, this file sets up the network and loads the module. The caller sets $node.
 # shellcheck disable=SC2154
 
-modprobe -a virtio_net udp_tunnel ip6_udp_tunnel || exit
+IFS=, read -ra needs < <(modinfo -F depends "$MODULE")
+modprobe -a virtio_net "${needs[@]}" || exit
 ip address add "10.0.0.$node/24" dev eth0 &&
 	ip link set eth0 up || exit
 mkdir /tmp/bin

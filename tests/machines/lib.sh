@@ -82,7 +82,7 @@ machines_root() {
 	ldd "$build/userspace/paxosctl" | grep -o '/[^ ]*' |
 		xargs cp -L --parents -t "$root" || return
 	modprobe -d "$kdir" -S "$kernel" -a --show-depends virtio_{pci,blk,net,console} \
-		{,ip6_}udp_tunnel crc32c_generic ext4 |
+		{,ip6_}udp_tunnel crc32c_generic ext4 nhpoly1305 |
 	awk '$1 == "insmod" && !seen[$2]++ { print $2 }' |
 	while read -r path; do
 		n=$((n + 1))
