@@ -49,6 +49,7 @@ paxos-core := \
 	kmod/core/state/log.o \
 	kmod/core/state/membership.o \
 	kmod/core/state/outbox.o \
+	kmod/core/state/path.o \
 	kmod/core/state/state.o \
 	kmod/core/state/submission.o \
 	kmod/core/step.o \
@@ -75,6 +76,7 @@ paxos-kernel := \
 	kmod/control/submit.o \
 	kmod/group/addr.o \
 	kmod/group/backlog.o \
+	kmod/group/demux.o \
 	kmod/group/group.o \
 	kmod/group/memory.o \
 	kmod/group/pernet.o \
@@ -85,6 +87,7 @@ paxos-kernel := \
 	kmod/group/stats.o \
 	kmod/group/timer.o \
 	kmod/group/trace.o \
+	kmod/group/universal.o \
 	kmod/input/journal_work.o \
 	kmod/input/receive.o \
 	kmod/input/tick.o \

@@ -14,6 +14,7 @@
 #include "group/scratch.h"
 #include "group/slab.h"
 #include "group/stats.h"
+#include "group/universal.h"
 #include "input/tick.h"
 #include "netlink/family.h"
 #include "output/disk.h"
@@ -98,6 +99,7 @@ static int __init paxos_init(void)
 	err = paxos_quota_init();
 	if (err)
 		goto disk;
+	paxos_universal_init();
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto quota;
@@ -115,6 +117,7 @@ machine:
 net:
 	unregister_pernet_subsys(&net_ops);
 quota:
+	paxos_universal_uninit();
 	paxos_quota_uninit();
 disk:
 	paxos_disk_uninit();
@@ -134,6 +137,7 @@ static void __exit paxos_exit(void)
 	paxos_netlink_uninit();
 	paxos_machine_uninit();
 	unregister_pernet_subsys(&net_ops);
+	paxos_universal_uninit();
 	paxos_quota_uninit();
 	paxos_disk_uninit();
 	paxos_run_uninit();

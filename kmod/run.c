@@ -123,7 +123,9 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
 	if (group->write_at)
 		paxos_run_queue_write(group);
-	paxos_timer_arm(group, event->now, next_tick(group, event));
+	/* No tick comes sooner than in 1 ms. */
+	if (!group->armed || group->armed > event->now + 1)
+		paxos_timer_arm(group, event->now, next_tick(group, event));
 }
 
 /**
@@ -143,7 +145,7 @@ static void send_output(struct paxos_group *group, struct paxos_scratch *scratch
 	struct paxos_outbox *ob = &scratch->outbox;
 
 	if (ob->n_out)
-		paxos_send_outbox(group, scratch, &scratch->out_header);
+		paxos_send_outbox(group, scratch);
 	if (ob->n_notes)
 		paxos_notify(group, ob);
 	if (ob->barriers) {
@@ -227,6 +229,7 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  */
+__flatten
 void __paxos_group_step(struct paxos_group *group, struct paxos_event *event,
 			struct paxos_scratch *scratch)
 {

@@ -19,6 +19,7 @@
 #include "group/socket.h"
 #include "group/stats.h"
 #include "group/timer.h"
+#include "group/universal.h"
 #include "input/journal_work.h"
 #include "input/receive.h"
 #include "output/remote.h"
@@ -187,6 +188,8 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 		.boot = 1,
 		.manual = p->manual_return,
 		.release.version = PAXOS_VERSION,
+		.release.features = PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH |
+				    (paxos_universal_exists() ? PAXOS_FEATURE_UNIVERSAL : 0),
 	};
 	u32 dir_size = paxos_log_dir_size(p->log_size, p->window);
 	struct paxos_slot **dir = paxos_memory_alloc_dir(dir_size);
@@ -239,7 +242,8 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	if (!group->backlog || init_core(group, p))
 		goto free_stats;
 	group->memcg = get_mem_cgroup_from_mm(current->mm);
-	if (!paxos_memory_refill(group, __GFP_RETRY_MAYFAIL))
+	if (!paxos_universal_set(&group->core.keys, 0, &group->core.keys.key[0]) &&
+	    !paxos_memory_refill(group, __GFP_RETRY_MAYFAIL))
 		return group;
 	paxos_group_put(group);
 	return NULL;
@@ -403,7 +407,7 @@ static int set_log_size(struct paxos_group *group, u64 log_size, struct netlink_
 static int step_key(struct paxos_group *group, struct paxos_event *event,
 		    const struct paxos_key *key)
 {
-	const struct paxos_keyring *ring = &group->core.keys;
+	struct paxos_keyring *ring = &group->core.keys;
 	int err;
 
 	/*
@@ -421,6 +425,11 @@ static int step_key(struct paxos_group *group, struct paxos_event *event,
 	 * are checked without the lock, so wait until no CPU still reads the disabled key.
 	 */
 	synchronize_net();
+	err = paxos_universal_set(ring, paxos_keyring_spare(ring), key);
+	if (err) {
+		event->why = "out of memory";
+		return err;
+	}
 	event->key.key = key;
 	return paxos_group_step(group, event);
 }

@@ -7,6 +7,7 @@
 #include "leader/heartbeat.h"
 #include "member/bootstrap.h"
 #include "member/features.h"
+#include "member/hold.h"
 #include "replica/acceptor.h"
 #include "replica/catchup_serve.h"
 #include "replica/learner.h"
@@ -16,6 +17,7 @@
 #include "request/intake.h"
 #include "request/proposal.h"
 #include "request/tally.h"
+#include "state/path.h"
 #include "state/submission.h"
 #include "types/ballot.h"
 
@@ -219,6 +221,8 @@ enum paxos_reason paxos_dispatch_message(struct paxos_core *core, u8 from,
 		return paxos_fast_receive_any(core, from, msg);
 	case PAXOS_WIRE_FAST_ACCEPT:
 		return paxos_fast_accept(core, from, msg, ob);
+	case PAXOS_WIRE_PATH:
+		return paxos_path_receive(core, from, msg, ob);
 	default:
 		return PAXOS_REASON_TYPE;
 	}
@@ -236,6 +240,8 @@ void paxos_dispatch_receive(struct paxos_core *core, struct paxos_event *ev,
 		ev->reason = check_new(core, h, msg);
 	if (ev->reason != PAXOS_REASON_OK)
 		return;
+	if (msg->type == PAXOS_WIRE_ACCEPTED && msg->accepted.batch)
+		paxos_hold_accepted(core, h, msg->accepted.batch);
 	if (msg->type == PAXOS_WIRE_HELLO)
 		ev->reason = paxos_bootstrap_receive_hello(core, h->sender, msg, h, ob);
 	else if (msg->type == PAXOS_WIRE_INIT)

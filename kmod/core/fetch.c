@@ -105,10 +105,6 @@ static enum paxos_reason complete_value(struct paxos_core *core, struct paxos_sl
  * Called if a value is complete but its digest is wrong. This node still needs the value if the
  * value is chosen, if an ACCEPT has asked for a vote on it, or if a proposal waits for it. In these
  * cases, request the value from all members except the sender. Otherwise drop the value.
- *
- * If the bytes from the other members are damaged too, do not ask again, because each answer would
- * then cause another request to every member. Some message made this node fetch the value, and this
- * node tries again when that message is retransmitted.
  */
 static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 			struct paxos_outbox *ob)
@@ -120,9 +116,7 @@ static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 fro
 		paxos_log_set_reassembly(&core->log, slot, NULL);
 		return;
 	}
-	reassembly->missing = paxos_fragment_mask(reassembly->value->length);
-	if (!(reassembly->flags & PAXOS_REASSEMBLY_DAMAGED))
-		paxos_fragment_fetch_elsewhere(core, slot, from, ob);
+	paxos_fragment_fetch_again(core, slot, from, ob);
 }
 
 /**
@@ -143,7 +137,6 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 	struct paxos_reassembly *reassembly;
 	struct paxos_value *value;
 	struct paxos_slot *slot;
-	u32 index = msg->fragment.index;
 
 	if (!entry->instance)
 		return paxos_intake_receive_fragment(core, from, msg, ob);
@@ -169,12 +162,10 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 		if (reason != PAXOS_REASON_OK)
 			return reason;
 	}
-	if (!(reassembly->missing & 1U << index))
+	if (!(reassembly->missing & paxos_fragment_carried(msg)))
 		return PAXOS_REASON_DUPLICATE;
-	paxos_value_write(reassembly->value, index * PAXOS_WIRE_FRAGMENT_SIZE, entry->bytes,
-			  paxos_value_fragment_length(entry->length, index));
-	reassembly->missing &= ~(1U << index);
-	reassembly->contested = false;
+	paxos_fragment_store(reassembly, msg->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE,
+			     entry->bytes, paxos_wire_fragment_bytes(msg), false);
 	if (reassembly->flags & PAXOS_REASSEMBLY_CHOSEN)
 		paxos_catchup_progress(core, from);
 	else if (entry->ballot == core->leader.ballot)
@@ -184,8 +175,7 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 		 * Fragments are sent in order. So if the final fragment has arrived, assume that
 		 * the missing ones are lost.
 		 */
-		if ((reassembly->flags & ~PAXOS_REASSEMBLY_FETCHED) &&
-		    index + 1 == paxos_value_fragments(entry->length))
+		if ((reassembly->flags & ~PAXOS_REASSEMBLY_FETCHED) && paxos_fragment_is_last(msg))
 			paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
 		return PAXOS_REASON_OK;
 	}

@@ -25,7 +25,7 @@ void paxos_probe_send(struct paxos_core *core, struct paxos_outbox *ob)
 	}
 	core->flows.unmarked = 0;
 	/* A flow that gets no probe now asks again in the next step. */
-	if (ob->n_out == PAXOS_OUTBOX_MESSAGES)
+	if (ob->n_out == ob->max_out)
 		return;
 	if (hello && paxos_core_send_hello(core, hello, true, ob))
 		for (; hello; hello &= hello - 1)

@@ -29,6 +29,7 @@
 #include "request/forward.h"
 #include "request/proposal.h"
 #include "state/flow.h"
+#include "state/path.h"
 #include "state/submission.h"
 #include "step.h"
 
@@ -71,13 +72,15 @@ u64 paxos_core_deadline(const struct paxos_core *core)
  * been removed from the group, or too many voters may have lost their state. In these cases the
  * values would wait for ever, so refuse them.
  */
-static void submit_values(struct paxos_core *core, struct paxos_event *ev)
+static void submit_values(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	const char *why = core->leader.ballot ? NULL : paxos_bootstrap_why_never(core);
 
 	if (why)
 		return paxos_refuse(ev, -ENOTRECOVERABLE, why);
 	paxos_submission_take(core, ev);
+	ob->max_out = PAXOS_OUTBOX_WIDE_MESSAGES;
+	ob->max_entries = PAXOS_OUTBOX_WIDE_ENTRIES;
 }
 
 /* Records have become durable, so send the answers that waited for them. P7 */
@@ -85,24 +88,15 @@ static void records_durable(struct paxos_core *core, struct paxos_event *ev,
 			    struct paxos_outbox *ob)
 {
 	const bool news = ev->durable.batch > core->batch;
-	u64 to = 0;
-	u16 i;
 
 	core->durable = max(core->durable, ev->durable.record);
 	core->batch = max(core->batch, ev->durable.batch);
 	core->write_ms = ev->durable.ms;
 	core->waits_at = 0;
 	ev->more = !paxos_acceptor_durable(core, &ev->durable, ob);
-	if (!news)
-		return;
-	/*
-	 * P33b: the members must learn the new batch number, which HELLOs carry. Send a HELLO now
-	 * to each member that gets an answer in this step. The other members get a HELLO soon.
-	 */
-	for (i = 0; i < ob->n_out; i++)
-		to |= ob->out[i].to;
-	paxos_core_send_hello(core, to & core->members, false, ob);
-	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
+	/* P33b */
+	if (news)
+		paxos_hold_report(core, ob);
 }
 
 static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
@@ -159,7 +153,7 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 	case PAXOS_EVENT_TIMING:
 		return paxos_leader_timing(core, ev);
 	case PAXOS_EVENT_SUBMIT:
-		return submit_values(core, ev);
+		return submit_values(core, ev, ob);
 	case PAXOS_EVENT_RECOVER:
 		return paxos_recover(core, ev, ob);
 	case PAXOS_EVENT_CHANGE:
@@ -229,7 +223,7 @@ void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob)
 	if (slot && slot->chosen) {
 		u64 n = paxos_log_advance(&core->log, core->descent.origin, 0), more;
 
-		while ((more = paxos_change_next(core, ob)))
+		while (core->log.top > core->log.prefix && (more = paxos_change_next(core, ob)))
 			n += more;
 		paxos_prefix_rose(core, n, ob);
 	}
@@ -287,7 +281,7 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *    barriers that the decided prefix has reached, and tell the members that wait for a decision.
  *    These tasks need the final decided prefix of this step.
  * 9. Ask members for decided instances that this node still lacks, and send the probes that the
- *    flows need.
+ *    flows and paths need.
  * 10. Free some pages of trimmed instances.
  * 11. Check whether the liveness epoch ends. For example, it ends if this node has stopped leading.
  *     It also ends if this node answered a leader's heartbeat, and later promised a ballot above
@@ -364,6 +358,11 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		paxos_catchup_tick(core, ob);
 	if (core->flows.unmarked)
 		paxos_probe_send(core, ob);
+	if (core->flows.filled) {
+		paxos_path_probe(core, core->flows.filled, ob);
+		core->flows.filled = 0;
+		ob->universal = paxos_features_members(core, PAXOS_FEATURE_UNIVERSAL);
+	}
 	if (paxos_log_is_trimmed(&core->log))
 		paxos_log_reap(&core->log, REAP_PAGES);
 	if (paxos_quiesce_ends_epoch(core))

@@ -53,6 +53,9 @@ struct paxos_marks {
  * @marks: marks of the packets; they select the route, so only paxos_xmit_set_marks() changes them
  * @cache: route to the member, one for each CPU
  * @backlog: count of the datagrams to the member that this host still holds, NULL = not counted
+ * @period: number of the present period for @sent, see send.c
+ * @sent: bytes of long messages that went to the member in that period and in the one before;
+ *	under the group's output lock, as is @period
  * @remote: the receiver of LIVENESS messages at @addr; all groups that use the same socket and
  *	key share it; NULL if the group is being deleted, or if the member gets no LIVENESS messages
  * @sharing: entry in &paxos_remote.users, while @remote is set
@@ -69,6 +72,8 @@ struct paxos_peer_link {
 	struct paxos_marks marks;
 	struct dst_cache cache;
 	atomic_t *backlog;
+	u32 period;
+	u32 sent[2];
 	struct paxos_remote *remote;
 	struct list_head sharing;
 	u64 twin;

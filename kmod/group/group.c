@@ -12,6 +12,7 @@
 #include "pernet.h"
 #include "quota.h"
 #include "stats.h"
+#include "universal.h"
 
 /* Number of log pages to free between two calls of cond_resched(). */
 #define CLEAR_PAGES	16
@@ -23,6 +24,11 @@ static const struct rhashtable_params names_params = {
 	.automatic_shrinking = true,
 };
 
+static struct paxos_group __rcu **quick_place(struct paxos_net *home, u32 id)
+{
+	return &home->quick[id % ARRAY_SIZE(home->quick)];
+}
+
 /**
  * paxos_group_lookup - find a group without taking a reference
  * @home: the namespace's state
@@ -33,7 +39,9 @@ static const struct rhashtable_params names_params = {
  */
 struct paxos_group *paxos_group_lookup(struct paxos_net *home, u32 id)
 {
-	return xa_load(&home->groups, id);
+	struct paxos_group *group = rcu_dereference(*quick_place(home, id));
+
+	return group && group->id == id ? group : xa_load(&home->groups, id);
 }
 
 static struct paxos_group *group_get_live(struct paxos_group *group)
@@ -135,6 +143,7 @@ void paxos_group_clear_core(struct paxos_core *core)
 static void group_free(struct paxos_group *group)
 {
 	paxos_group_clear_core(&group->core);
+	paxos_universal_free(&group->core.keys);
 	kvfree(group->core.log.dir);
 	pool_free(&group->pool);
 	paxos_stats_free(group->stats);
@@ -242,6 +251,8 @@ int paxos_group_insert(struct paxos_group *group, struct netlink_ext_ack *extack
 	err = insert_group(group, extack);
 	if (err)
 		paxos_quota_del_group(group->home);
+	else
+		rcu_assign_pointer(*quick_place(group->home, group->id), group);
 	return err;
 }
 
@@ -258,6 +269,8 @@ void paxos_group_remove(struct paxos_group *group)
 {
 	struct paxos_net *home = group->home;
 
+	if (rcu_access_pointer(*quick_place(home, group->id)) == group)
+		RCU_INIT_POINTER(*quick_place(home, group->id), NULL);
 	xa_erase(&home->groups, group->id);
 	paxos_quota_del_group(home);
 	paxos_net_changed(home);

@@ -63,6 +63,7 @@ struct paxos_timer {
  * @net: the namespace
  * @mutex: held while groups, members and sockets are added, changed or deleted
  * @groups: groups by id; read under RCU, written under @mutex
+ * @quick: some of @groups, by the remainder of their id; the same rules apply
  * @names: groups by name; read under RCU, written under @mutex
  * @generation: counter that rises when groups or members are added or deleted. Netlink marks a dump
  *	as interrupted if the counter rises during the dump.
@@ -81,6 +82,7 @@ struct paxos_net {
 	struct net *net;
 	struct mutex mutex;		/* configuration */
 	struct xarray groups;
+	struct paxos_group __rcu *quick[16];
 	struct rhashtable names;
 	atomic_t generation;
 	struct list_head sockets;

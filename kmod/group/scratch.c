@@ -9,7 +9,7 @@
 
 #include "scratch.h"
 
-static DEFINE_PER_CPU(struct paxos_scratch *, scratches);
+DEFINE_PER_CPU(struct paxos_scratch *, paxos_scratches);
 
 #ifdef CONFIG_PREEMPT_RT
 /**
@@ -76,19 +76,6 @@ void paxos_scratch_unlock(void)
 #endif
 
 /**
- * paxos_scratch - get the scratch memory of this CPU
- *
- * Context: bottom halves are off, between paxos_scratch_lock() and
- * paxos_scratch_unlock().
- * Return: the memory.
- */
-struct paxos_scratch *paxos_scratch(void)
-{
-	lockdep_assert_in_softirq();
-	return this_cpu_read(scratches);
-}
-
-/**
  * paxos_scratch_init - allocate scratch memory for all possible CPUs
  *
  * Return: 0 or -ENOMEM.
@@ -105,7 +92,7 @@ int paxos_scratch_init(void)
 			paxos_scratch_uninit();
 			return -ENOMEM;
 		}
-		per_cpu(scratches, cpu) = scratch;
+		per_cpu(paxos_scratches, cpu) = scratch;
 	}
 	return 0;
 }
@@ -118,8 +105,12 @@ void paxos_scratch_uninit(void)
 	unsigned int cpu;
 
 	for_each_possible_cpu(cpu) {
+		struct paxos_scratch *scratch = per_cpu(paxos_scratches, cpu);
+
+		if (scratch && scratch->page.page)
+			put_page(scratch->page.page);
 		/* Clear the memory, because it contains keys. */
-		kvfree_sensitive(per_cpu(scratches, cpu), sizeof(struct paxos_scratch));
-		per_cpu(scratches, cpu) = NULL;
+		kvfree_sensitive(scratch, sizeof(*scratch));
+		per_cpu(paxos_scratches, cpu) = NULL;
 	}
 }

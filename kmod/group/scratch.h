@@ -4,6 +4,9 @@
 #define _PAXOS_SCRATCH_H
 
 #include <linux/llist.h>
+#include <linux/lockdep.h>
+#include <linux/mm_types.h>
+#include <linux/percpu.h>
 
 #include "core/state/outbox.h"
 #include "core/wire/bundle.h"
@@ -61,10 +64,11 @@ struct paxos_coalesce {
  * struct paxos_scratch - scratch memory of one CPU, used with bottom halves off
  * @busy: a step is running or sending, so @outbox and @out are in use
  * @queued: entry in &paxos_group.outputs. From the time it is queued until this CPU gets the
- *	group's output lock, another CPU may use @out_header, @outbox, @out and @subkeys.
+ *	group's output lock, another CPU may use @out_header, @outbox, @out, @page and @subkeys.
  * @out_header: header of the step's messages; valid if @outbox has messages
  * @outbox: the step's messages, notes and finished submissions
  * @out: the datagram that is sent
+ * @page: memory for datagrams that are sent as one packet; the packets keep references to it
  * @header: header of the received message
  * @msg: the received message
  * @entry: entries of @msg
@@ -78,11 +82,12 @@ struct paxos_scratch {
 	struct llist_node queued;
 	struct paxos_header out_header;
 	struct paxos_outbox outbox;
-	u8 out[PAXOS_WIRE_MAX];
+	u8 out[PAXOS_WIRE_LONG];
+	struct page_frag page;
 	struct paxos_header header;
 	struct paxos_msg msg;
 	struct paxos_entry entry[PAXOS_ENTRIES_MAX];
-	u8 in[PAXOS_WIRE_MAX];
+	u8 in[PAXOS_WIRE_LONG];
 	struct paxos_node_status heard[PAXOS_NODE_MAX];
 	struct paxos_coalesce coalesce;
 	struct paxos_subkeys subkeys;
@@ -96,7 +101,18 @@ static inline void paxos_scratch_lock(void) { }
 static inline void paxos_scratch_unlock(void) { }
 #endif
 
-struct paxos_scratch *paxos_scratch(void);
+DECLARE_PER_CPU(struct paxos_scratch *, paxos_scratches);
+
+/*
+ * Get the scratch memory of this CPU. Bottom halves must be off, and the caller must be between
+ * paxos_scratch_lock() and paxos_scratch_unlock().
+ */
+static inline struct paxos_scratch *paxos_scratch(void)
+{
+	lockdep_assert_in_softirq();
+	return this_cpu_read(paxos_scratches);
+}
+
 int paxos_scratch_init(void);
 void paxos_scratch_uninit(void);
 

@@ -29,6 +29,7 @@ static void destroy_chunk_caches(void)
 static int create_chunk_caches(void)
 {
 	static const char * const name[PAXOS_CHUNK_CLASSES] = {
+		[PAXOS_CHUNK_TINY] = "paxos_tiny",
 		[PAXOS_CHUNK_SMALL] = "paxos_small",
 		[PAXOS_CHUNK_MIDDLE] = "paxos_middle",
 		[PAXOS_CHUNK_PAGE] = "paxos_page",

@@ -61,14 +61,33 @@ static void explain_bind_error(struct netlink_ext_ack *extack, const struct paxo
 	}
 }
 
-static int socket_bind(struct paxos_socket *socket, const struct net_device *dev,
-		       struct netlink_ext_ack *extack)
+static void set_up_sock(struct paxos_socket *socket, struct sock *sk)
 {
 	struct udp_tunnel_sock_cfg tunnel = {
 		.sk_user_data = socket,
 		.encap_type = ENCAP_TYPE,
 		.encap_rcv = socket->receive,
 	};
+
+	sk->sk_allocation = GFP_ATOMIC;
+	/* No task waits for room in this socket, so sock_wfree() need not look for a waiter. */
+	sock_set_flag(sk, SOCK_USE_WRITE_QUEUE);
+	/*
+	 * Ignore the path MTU. A datagram has at most 1,280 bytes with its headers, which every
+	 * usual path can carry, or else a length that probes have tested. An ICMP error that
+	 * reports a smaller MTU may be forged. If this host accepted that MTU, it would fragment
+	 * each outgoing datagram above that size.
+	 */
+	if (socket->addr.family == AF_INET)
+		ip_sock_set_mtu_discover(sk, IP_PMTUDISC_INTERFACE);
+	setup_udp_tunnel_sock(socket->home->net, sk, &tunnel);
+	/* No inner checksum follows, so UDP need not compute one for each segment of a packet. */
+	inet_dec_convert_csum(sk);
+}
+
+static int socket_bind(struct paxos_socket *socket, const struct net_device *dev,
+		       struct netlink_ext_ack *extack)
+{
 	struct udp_port_cfg port = {
 		.family = socket->addr.family,
 		.local_udp_port = socket->addr.port,
@@ -102,17 +121,10 @@ static int socket_bind(struct paxos_socket *socket, const struct net_device *dev
 		explain_bind_error(extack, &socket->addr, err);
 		return err;
 	}
-	socket->sock->sk->sk_allocation = GFP_ATOMIC;
-	/* No task waits for room in this socket, so sock_wfree() need not look for a waiter. */
-	sock_set_flag(socket->sock->sk, SOCK_USE_WRITE_QUEUE);
-	/*
-	 * Ignore the path MTU. A datagram has at most 1,280 bytes with its headers, and every usual
-	 * path can carry that much. An ICMP error that reports a smaller MTU is probably forged. If
-	 * this host accepted that MTU, it would fragment each outgoing datagram above that size.
-	 */
-	if (socket->addr.family == AF_INET)
-		ip_sock_set_mtu_discover(socket->sock->sk, IP_PMTUDISC_INTERFACE);
-	setup_udp_tunnel_sock(socket->home->net, socket->sock->sk, &tunnel);
+	paxos_demux_open(&socket->demux, &socket->sock, &socket->addr);
+	set_up_sock(socket, socket->sock->sk);
+	if (socket->demux.sock)
+		set_up_sock(socket, socket->demux.sock->sk);
 	return 0;
 }
 
@@ -204,6 +216,8 @@ int paxos_socket_follow_dev(struct paxos_socket *socket)
 	if (!dev)
 		return -ENODEV;
 	WRITE_ONCE(socket->sock->sk->sk_bound_dev_if, dev->ifindex);
+	if (socket->demux.sock)
+		WRITE_ONCE(socket->demux.sock->sk->sk_bound_dev_if, dev->ifindex);
 	return dev->ifindex;
 }
 
@@ -224,6 +238,8 @@ bool paxos_socket_put(struct paxos_socket *socket)
 		return false;
 	list_del(&socket->list);
 	rcu_assign_sk_user_data(socket->sock->sk, NULL);
+	if (socket->demux.sock)
+		rcu_assign_sk_user_data(socket->demux.sock->sk, NULL);
 	return true;
 }
 
@@ -238,6 +254,7 @@ bool paxos_socket_put(struct paxos_socket *socket)
  */
 void paxos_socket_release(struct paxos_socket *socket)
 {
+	paxos_demux_close(&socket->demux);
 	kernel_sock_shutdown(socket->sock, SHUT_RDWR);
 	sock_release(socket->sock);
 	kfree(socket);

@@ -7,6 +7,7 @@
 #include <linux/list.h>
 
 #include "addr.h"
+#include "demux.h"
 
 struct netlink_ext_ack;
 struct paxos_net;
@@ -24,6 +25,7 @@ typedef int (*paxos_socket_receive_t)(struct sock *sk, struct sk_buff *skb);
  * @addr: local address and port
  * @dev: name of the device or VRF to which the socket is bound, empty = none
  * @sock: the kernel's socket
+ * @demux: a second socket, which only receives
  * @receive: callback for each datagram
  * @users: number of groups that use the socket; under &paxos_net.mutex
  */
@@ -33,6 +35,7 @@ struct paxos_socket {
 	struct paxos_addr addr;
 	char dev[IFNAMSIZ];
 	struct socket *sock;
+	struct paxos_demux demux;
 	paxos_socket_receive_t receive;
 	unsigned int users;
 };

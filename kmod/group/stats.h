@@ -20,6 +20,7 @@
 	X(OUT_BYTES, "out-bytes", "bytes of sent messages")			\
 	X(IN_BUNDLED, "in-bundled", "accepted messages that shared a datagram")	\
 	X(OUT_BUNDLED, "out-bundled", "sent messages that were not the first in their datagram") \
+	X(OUT_SEGMENTED, "out-segmented", "sent messages that left as segments of one packet") \
 	X(IN_LIVENESS, "in-liveness", "LIVENESS messages received from other nodes")	\
 	X(OUT_LIVENESS, "out-liveness", "LIVENESS messages sent to other nodes")	\
 	X(DECIDED, "decided", "instances added to the decided prefix")	\

@@ -54,7 +54,7 @@ static enum paxos_reason check_length(struct arrival *a)
 	if (length < sizeof(*udp) || length > a->skb->len)
 		return PAXOS_REASON_LENGTH;
 	a->bytes = length - sizeof(*udp);
-	if (a->bytes > PAXOS_WIRE_MAX)
+	if (a->bytes > PAXOS_WIRE_LONG)
 		return PAXOS_REASON_LARGE;
 	/*
 	 * UDP drops datagrams with a wrong checksum, but accepts those without one. Nodes always
@@ -116,7 +116,7 @@ static void note_twin(const struct arrival *a, struct paxos_peer_link *link)
  * Finds the group and the sender. Accepts a datagram only if it comes from the address of a
  * configured member, and if its authentication tag was made with a key of the group. P34, P35
  */
-static enum paxos_reason authenticate(struct arrival *a, const struct paxos_socket *socket)
+static enum paxos_reason authenticate(struct arrival *a, struct paxos_socket *socket)
 {
 	struct paxos_peer_link *link;
 	struct paxos_group *group;
@@ -155,8 +155,17 @@ static enum paxos_reason authenticate(struct arrival *a, const struct paxos_sock
 	 * The member now sends from its new address. Stop accepting its old address, because
 	 * another host may get that address.
 	 */
-	if (reason == PAXOS_REASON_OK && !moves && READ_ONCE(link->before.family))
+	if (reason != PAXOS_REASON_OK || moves)
+		return reason;
+	if (READ_ONCE(link->before.family))
 		WRITE_ONCE(link->before.family, 0);
+	/*
+	 * This byte is the lowest of the sequence number. Without a key, a group depends on
+	 * rp_filter, which IP skips for a connected socket.
+	 */
+	if (a->data[sizeof(struct paxos_wire_header) - 1] % PAXOS_DEMUX_SAMPLE == 0 &&
+	    paxos_keyring_sends(&group->core.keys)->id)
+		paxos_demux_sample(&socket->demux, &link->addr);
 	return reason;
 }
 
@@ -209,7 +218,7 @@ static enum skb_drop_reason drop_reason(enum paxos_reason reason)
 }
 
 __flatten
-static enum paxos_reason process_message(struct arrival *a, const struct paxos_socket *socket)
+static enum paxos_reason process_message(struct arrival *a, struct paxos_socket *socket)
 {
 	enum paxos_reason reason = authenticate(a, socket);
 
@@ -226,7 +235,7 @@ static void count_drop(const struct arrival *a, enum paxos_reason reason)
  * Process the messages one by one, because they belong to different groups. Bundle the replies,
  * too.
  */
-static void process_bundle(const struct arrival *bundle, const struct paxos_socket *socket,
+static void process_bundle(const struct arrival *bundle, struct paxos_socket *socket,
 			   u32 unit)
 {
 	u32 at;
@@ -248,7 +257,7 @@ static void process_bundle(const struct arrival *bundle, const struct paxos_sock
 	paxos_coalesce_end();
 }
 
-static enum paxos_reason split_bundle(struct arrival *a, const struct paxos_socket *socket)
+static enum paxos_reason split_bundle(struct arrival *a, struct paxos_socket *socket)
 {
 	enum paxos_reason reason;
 	size_t unit = 0;
@@ -282,8 +291,10 @@ void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
 		reason = linearize(&a);
 	if (reason == PAXOS_REASON_OK && paxos_liveness_is_message(a.data, a.bytes))
 		reason = paxos_remote_receive(socket, skb, a.data);
-	else if (reason == PAXOS_REASON_OK)
+	else if (reason == PAXOS_REASON_OK && paxos_bundle_may_be(a.data, a.bytes))
 		reason = split_bundle(&a, socket);
+	else if (reason == PAXOS_REASON_OK)
+		reason = process_message(&a, socket);
 	paxos_scratch_unlock();
 	if (reason == PAXOS_REASON_OK) {
 		/*

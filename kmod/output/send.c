@@ -1,12 +1,50 @@
 // SPDX-License-Identifier: GPL-2.0
 /* This file encodes the messages of an outbox, adds their authentication tags, and sends them. */
 
+#include <linux/mm.h>
+#include <linux/sizes.h>
+#include <net/sock.h>
+
 #include "coalesce.h"
 #include "group/group.h"
 #include "group/scratch.h"
 #include "group/stats.h"
 #include "send.h"
 #include "xmit.h"
+
+/*
+ * A train is a row of messages of one length that leaves as one packet (UDP segmentation offload).
+ * Its first message has at least TRAIN_LEAST bytes. 6.1 takes at most 64 segments.
+ */
+#define TRAIN_LEAST	512
+#define TRAIN_SEGMENTS	64
+#define TRAIN_MOST	SZ_32K
+
+/*
+ * A queue or a shaper takes a train as a whole, or hides its segments from the backlog. So, as in
+ * TCP, a train has only as many bytes as the link has lately sent in half a millisecond.
+ */
+#define PERIOD_MS	8
+#define TRAINS_A_PERIOD	(2 * PERIOD_MS)
+
+static struct paxos_peer_link *link_of(struct paxos_group *group, u64 nodes)
+{
+	return rcu_dereference(group->peer[__ffs64(nodes)]);
+}
+
+static size_t seal_message(struct paxos_group *group, struct paxos_scratch *scratch,
+			   const struct paxos_out *out, u8 *buf, size_t size)
+{
+	const size_t length = paxos_outbox_encode(out, buf, size, &scratch->out_header);
+	const struct paxos_keyring *ring = &group->core.keys;
+
+	scratch->out_header.sequence++;
+	if (length >= PAXOS_TAG_LONG && !(out->to & ~scratch->outbox.universal))
+		paxos_tag_seal_universal(ring, &scratch->subkeys, buf, length);
+	else if (length)
+		paxos_tag_seal(paxos_keyring_sends(ring), &scratch->subkeys, buf, length);
+	return length;
+}
 
 static void send_message(struct paxos_group *group, const struct paxos_out *out, const u8 *bytes,
 			 u32 length)
@@ -15,7 +53,7 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
 
 	while (to) {
 		u8 node = __ffs64(to) + 1;
-		struct paxos_peer_link *link = rcu_dereference(group->peer[node - 1]);
+		struct paxos_peer_link *link = link_of(group, to);
 		int err = -ENOENT;
 
 		to &= to - 1;
@@ -28,39 +66,139 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
 	}
 }
 
+/* Get the bytes that a train to @to may have, and count @bytes as sent to these members. */
+static u32 train_room(struct paxos_group *group, u64 to, u32 bytes)
+{
+	const u32 period = (u32)data_race(group->core.now) / PERIOD_MS;
+	u32 lately = U32_MAX;
+
+	for (; to; to &= to - 1) {
+		struct paxos_peer_link *link = link_of(group, to);
+
+		if (!link)
+			return 0;
+		if (link->period != period) {
+			link->sent[1] = link->period + 1 == period ? link->sent[0] : 0;
+			link->sent[0] = 0;
+			link->period = period;
+		}
+		link->sent[0] += bytes;
+		lately = min(lately, max(link->sent[0], link->sent[1]));
+	}
+	return min_t(u32, lately / TRAINS_A_PERIOD, TRAIN_MOST);
+}
+
+/* Get the end of the longest train of at most @room bytes that begins with @first. */
+static const struct paxos_out *train_end(const struct paxos_outbox *ob,
+					 const struct paxos_out *first, u32 room)
+{
+	const struct paxos_out *out, *end = min(ob->out + ob->n_out, first + TRAIN_SEGMENTS);
+
+	for (out = first; out < end && out->to == first->to; out++) {
+		if (!out->size || out->size > first->size || out->size > room)
+			break;
+		if (out->size < first->size)
+			return out + 1;
+		room -= out->size;
+	}
+	return out;
+}
+
+static void send_train_to(struct paxos_group *group, u64 to, const struct paxos_out *out,
+			  const struct paxos_out *end, const struct paxos_payload *p)
+{
+	struct paxos_socket *socket = READ_ONCE(group->socket);
+	struct paxos_peer_link *link = link_of(group, to);
+	const int err = link ? paxos_xmit_payload(socket, link, p) : -ENOENT;
+	const u8 *bytes = p->bytes;
+
+	if (!err)
+		paxos_stats_add(group->stats, PAXOS_COUNTER_OUT_SEGMENTED, end - out);
+	for (; out < end; bytes += out->size, out++)
+		paxos_xmit_account(group, __ffs64(to) + 1, out->msg.type, out->size,
+				   err == -EOPNOTSUPP ? paxos_xmit(socket, link, bytes, out->size) :
+							err);
+}
+
+/*
+ * Send a train that begins with @first, and return the message after it. Returns @first if there is
+ * no train, or no memory for one. The members share the bytes.
+ */
+static noinline const struct paxos_out *send_train(struct paxos_group *group,
+						   struct paxos_scratch *scratch,
+						   const struct paxos_out *first)
+{
+	const u32 room = train_room(group, first->to, first->size);
+	const struct paxos_out *out, *end = train_end(&scratch->outbox, first, room);
+	struct paxos_payload p = { .segment = first->size };
+	struct page_frag *frag = &scratch->page;
+	u8 *bytes;
+	u64 to;
+
+	if (end - first < 2 ||
+	    !skb_page_frag_refill(2 * p.segment, frag, GFP_ATOMIC | __GFP_NOWARN))
+		return first;
+	end = train_end(&scratch->outbox, first, min(room, frag->size - frag->offset));
+	if (end - first < 2)
+		return first;
+	bytes = page_address(frag->page) + frag->offset;
+	for (out = first; out < end; out++)
+		p.length += seal_message(group, scratch, out, bytes + p.length, out->size);
+	frag->offset += p.length;
+	p.bytes = bytes;
+	p.page = frag->page;
+	train_room(group, first->to, p.length - p.segment);
+	for (to = first->to; to; to &= to - 1)
+		send_train_to(group, to, first, end, &p);
+	return end;
+}
+
+/* Shorten a probe to fit its route. Returns false if the route has no room for long datagrams. */
+static noinline bool fit_probe(struct paxos_group *group, struct paxos_out *out)
+{
+	struct paxos_peer_link *link = link_of(group, out->to);
+	const u32 room = link ? paxos_xmit_room(READ_ONCE(group->socket), link) : 0;
+
+	out->msg.path.length = min_t(u32, out->msg.path.length, round_down(room, 8));
+	return out->msg.path.length > PAXOS_WIRE_MAX;
+}
+
 /**
  * paxos_send_outbox - send the messages of a step
  * @group: the group
- * @scratch: scratch memory of this CPU, with the outbox
- * @header: header for the messages, as it was at the time of the step; it contains the sequence
- *	number for the first message
+ * @scratch: scratch memory of the step, with the outbox and the header as it was at the time of the
+ *	step; the header contains the sequence number for the first message
  *
  * If a datagram cannot be sent, this function drops it and counts the failure. That is safe,
  * because the protocol must cope with lost datagrams anyway.
  *
- * Context: bottom halves off, RCU read side, without the group's lock.
+ * Context: bottom halves off, RCU read side, under the group's output lock only.
  */
-void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch,
-		       struct paxos_header *header)
+__flatten
+void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch)
 {
-	const struct paxos_outbox *ob = &scratch->outbox;
-	unsigned int i;
+	struct paxos_outbox *ob = &scratch->outbox;
+	struct paxos_out *out, *end = ob->out + ob->n_out;
+	const struct paxos_out *sent = ob->out;
 
-	for (i = 0; i < ob->n_out; i++) {
-		const struct paxos_out *out = &ob->out[i];
+	for (out = ob->out; out < end; out++) {
 		size_t length;
 
 		/* Skip messages that go only to this node, because the step has handled them. */
-		if (!out->to)
+		if (!out->to || out < sent)
 			continue;
-		length = paxos_outbox_encode(out, scratch->out, sizeof(scratch->out), header);
-		header->sequence++;
-		if (!length) {
-			paxos_stats_add(group->stats, PAXOS_COUNTER_SEND_LARGE, 1);
-			continue;
+		if (out->size >= TRAIN_LEAST) {
+			sent = send_train(group, scratch, out);
+			if (sent > out)
+				continue;
 		}
-		paxos_tag_seal(paxos_keyring_sends(&group->core.keys), &scratch->subkeys,
-			       scratch->out, length);
-		send_message(group, out, scratch->out, length);
+		if (out->msg.type == PAXOS_WIRE_PATH && !out->msg.path.answer &&
+		    !fit_probe(group, out))
+			continue;
+		length = seal_message(group, scratch, out, scratch->out, sizeof(scratch->out));
+		if (length)
+			send_message(group, out, scratch->out, length);
+		else
+			paxos_stats_add(group->stats, PAXOS_COUNTER_SEND_LARGE, 1);
 	}
 }

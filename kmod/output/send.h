@@ -8,7 +8,6 @@
 struct paxos_group;
 struct paxos_scratch;
 
-void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch,
-		       struct paxos_header *header);
+void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch);
 
 #endif

@@ -35,33 +35,79 @@ static void set_owner(struct sk_buff *skb, struct sock *sk, const struct paxos_p
 		paxos_backlog_add(to->backlog, skb);
 }
 
+/* Other members' packets have the same pages, so the network stack must not write to them. */
+static void attach_pages(struct sk_buff *skb, const struct paxos_payload *p)
+{
+	struct skb_shared_info *info = skb_shinfo(skb);
+
+	get_page(p->page);
+	skb_add_rx_frag(skb, 0, p->page, p->bytes - (const u8 *)page_address(p->page), p->length,
+			p->length);
+	info->flags |= SKBFL_SHARED_FRAG;
+	info->gso_type = SKB_GSO_UDP_L4;
+	info->gso_size = p->segment;
+	info->gso_segs = DIV_ROUND_UP(p->length, p->segment);
+}
+
 /*
  * Makes an skb with the payload, and with space for the UDP, IP and link headers. Uses the NAPI
  * functions, as drivers do. These functions are cheap, because they reuse the skbs of received
  * datagrams and do not clear the buffer.
  */
 static struct sk_buff *make_skb(struct sock *sk, const struct paxos_peer_link *to,
-				const struct dst_entry *dst, const u8 *bytes, u32 length)
+				const struct dst_entry *dst, const struct paxos_payload *p)
 {
 	u32 room = LL_RESERVED_SPACE(dst->dev) + dst->header_len +
 		sizeof(struct ipv6hdr) + sizeof(struct udphdr);
-	u32 size = SKB_DATA_ALIGN(room + length) +
+	const u32 linear = p->page ? 0 : p->length;
+	u32 size = SKB_DATA_ALIGN(room + linear) +
 		SKB_DATA_ALIGN(sizeof(struct skb_shared_info));
-	void *head = napi_alloc_frag(size);
 	struct sk_buff *skb;
+	void *head;
 
-	if (!head)
-		return NULL;
-	skb = napi_build_skb(head, size);
-	if (!skb) {
-		skb_free_frag(head);
-		return NULL;
+	if (size > PAGE_SIZE) {
+		skb = alloc_skb(room + linear, GFP_ATOMIC | __GFP_NOWARN);
+	} else {
+		head = napi_alloc_frag(size);
+		skb = head ? napi_build_skb(head, size) : NULL;
+		if (head && !skb)
+			skb_free_frag(head);
 	}
+	if (!skb)
+		return NULL;
 	skb_reserve(skb, room);
-	__skb_put_data(skb, bytes, length);
+	if (p->page)
+		attach_pages(skb, p);
+	else
+		__skb_put_data(skb, p->bytes, linear);
 	skb->mark = READ_ONCE(to->marks.fwmark);
 	set_owner(skb, sk, to);
 	return skb;
+}
+
+/* Get the length of the longest datagram that fits a route. @ip is the length of the IP header. */
+static u32 route_room(const struct dst_entry *dst, u32 ip)
+{
+	const u32 mtu = dst_mtu(dst), headers = ip + sizeof(struct udphdr);
+
+	return mtu > headers ? mtu - headers : 0;
+}
+
+/*
+ * Returns -EMSGSIZE for a long datagram that would have to be fragmented. Returns -EOPNOTSUPP if
+ * the datagrams must be sent one by one; IPsec does not take packets with segments.
+ */
+static int check_route(const struct dst_entry *dst, u32 ip, const struct paxos_payload *p)
+{
+	if (p->page)
+		return dst_xfrm(dst) || p->segment > route_room(dst, ip) ? -EOPNOTSUPP : 0;
+	return p->length > PAXOS_WIRE_MAX && p->length > route_room(dst, ip) ? -EMSGSIZE : 0;
+}
+
+/* May IP fragment the datagrams of a packet? A node can shorten only the long ones. */
+static bool may_fragment(const struct paxos_payload *p)
+{
+	return p->segment <= PAXOS_WIRE_MAX;
 }
 
 /* The byte in the IP header that holds the DSCP. Its two bits for ECN stay 0. */
@@ -79,6 +125,12 @@ static void push_udp(struct sk_buff *skb, const struct paxos_addr *from,
 	udp->source = from->port;
 	udp->dest = to->port;
 	udp->len = htons(skb->len);
+	/* For a packet with segments, udp_set_csum() leaves these fields to its caller. */
+	if (skb_is_gso(skb)) {
+		skb->ip_summed = CHECKSUM_PARTIAL;
+		skb->csum_start = skb_transport_header(skb) - skb->head;
+		skb->csum_offset = offsetof(struct udphdr, check);
+	}
 }
 
 /*
@@ -142,7 +194,7 @@ static struct rtable *route4(struct paxos_socket *socket, struct paxos_peer_link
  * that function hides drops, and does work that only tunnels need.
  */
 static int emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
-		 const struct paxos_addr *from, const struct paxos_peer_link *to)
+		 const struct paxos_addr *from, const struct paxos_peer_link *to, bool fragments)
 {
 	struct iphdr *ip;
 
@@ -160,32 +212,34 @@ static int emit4(struct sock *sk, struct rtable *rt, struct sk_buff *skb,
 	ip->saddr = from->v4;
 	ip->daddr = to->addr.v4;
 	/*
-	 * A node cannot make its datagrams shorter, so a narrow tunnel on this host or on a router
-	 * must be free to fragment them. Only such packets need an id (RFC 6864), which is costly.
+	 * A narrow tunnel on this host or on a router must be free to fragment a datagram that the
+	 * node cannot make shorter. Only such packets need an id (RFC 6864), which is costly.
 	 */
-	if (skb->len > ALWAYS_FITS || ip_mtu_locked(&rt->dst)) {
+	if (fragments && (skb->len > ALWAYS_FITS || ip_mtu_locked(&rt->dst))) {
 		ip->frag_off = 0;
-		__ip_select_ident(sock_net(sk), ip, 1);
+		__ip_select_ident(sock_net(sk), ip, skb_shinfo(skb)->gso_segs ? : 1);
 	}
 	skb_dst_set(skb, &rt->dst);
 	return output_result(ip_local_out(sock_net(sk), sk, skb));
 }
 
-static int send4(struct paxos_socket *socket, struct paxos_peer_link *to, const u8 *bytes,
-		 u32 length)
+static int send4(struct paxos_socket *socket, struct paxos_peer_link *to,
+		 const struct paxos_payload *p)
 {
 	struct rtable *rt = route4(socket, to);
 	struct sock *sk = socket->sock->sk;
 	struct sk_buff *skb;
+	int err;
 
 	if (IS_ERR(rt))
 		return PTR_ERR(rt);
-	skb = make_skb(sk, to, &rt->dst, bytes, length);
+	err = check_route(&rt->dst, sizeof(struct iphdr), p);
+	skb = err ? NULL : make_skb(sk, to, &rt->dst, p);
 	if (!skb) {
 		ip_rt_put(rt);
-		return -ENOMEM;
+		return err ? : -ENOMEM;
 	}
-	return emit4(sk, rt, skb, &socket->addr, to);
+	return emit4(sk, rt, skb, &socket->addr, to, may_fragment(p));
 }
 
 #if IS_ENABLED(CONFIG_IPV6)
@@ -236,7 +290,7 @@ static struct dst_entry *route6(struct paxos_socket *socket, struct paxos_peer_l
 }
 
 static int emit6(struct sock *sk, struct dst_entry *dst, struct sk_buff *skb,
-		 const struct paxos_addr *from, const struct paxos_peer_link *to)
+		 const struct paxos_addr *from, const struct paxos_peer_link *to, bool fragments)
 {
 	struct ipv6hdr *ip;
 
@@ -250,53 +304,76 @@ static int emit6(struct sock *sk, struct dst_entry *dst, struct sk_buff *skb,
 	ip->saddr = from->v6;
 	ip->daddr = to->addr.v6;
 	/* With the headers of IPsec, the packet may exceed the MTU. Let this host fragment it. */
-	skb->ignore_df = 1;
+	skb->ignore_df = fragments;
 	skb_dst_set(skb, dst);
 	return output_result(ip6_local_out(sock_net(sk), sk, skb));
 }
 
-static int send6(struct paxos_socket *socket, struct paxos_peer_link *to, const u8 *bytes,
-		 u32 length)
+static int send6(struct paxos_socket *socket, struct paxos_peer_link *to,
+		 const struct paxos_payload *p)
 {
 	struct dst_entry *dst = route6(socket, to);
 	struct sock *sk = socket->sock->sk;
 	struct sk_buff *skb;
+	int err;
 
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
-	skb = make_skb(sk, to, dst, bytes, length);
+	err = check_route(dst, sizeof(struct ipv6hdr), p);
+	skb = err ? NULL : make_skb(sk, to, dst, p);
 	if (!skb) {
 		dst_release(dst);
-		return -ENOMEM;
+		return err ? : -ENOMEM;
 	}
-	return emit6(sk, dst, skb, &socket->addr, to);
+	return emit6(sk, dst, skb, &socket->addr, to, may_fragment(p));
 }
 #else
-static int send6(struct paxos_socket *socket, struct paxos_peer_link *to, const u8 *bytes,
-		 u32 length)
+static struct dst_entry *route6(struct paxos_socket *socket, struct paxos_peer_link *to)
+{
+	return ERR_PTR(-EAFNOSUPPORT);
+}
+
+static int send6(struct paxos_socket *socket, struct paxos_peer_link *to,
+		 const struct paxos_payload *p)
 {
 	return -EAFNOSUPPORT;
 }
 #endif
 
 /**
- * paxos_xmit - send a datagram to a node
+ * paxos_xmit_payload - send one packet to a node
  * @socket: local socket
  * @link: link to the node
- * @bytes: payload of the datagram
- * @length: length of the payload in bytes, at most PAXOS_WIRE_MAX
+ * @p: the datagrams in the packet
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
- * Return: 0 or a negative errno; -ECOMM if the network stack of this host dropped the datagram.
+ * Return: 0 or a negative errno; -ECOMM if the network stack of this host dropped the packet; see
+ * also check_route().
  */
-int paxos_xmit(struct paxos_socket *socket, struct paxos_peer_link *link,
-	       const u8 *bytes, u32 length)
+__flatten
+int paxos_xmit_payload(struct paxos_socket *socket, struct paxos_peer_link *link,
+		       const struct paxos_payload *p)
 {
 	if (unlikely(READ_ONCE(paxos_hibernating)))
 		return -ECOMM;
 	if (socket->addr.family == AF_INET)
-		return send4(socket, link, bytes, length);
-	return send6(socket, link, bytes, length);
+		return send4(socket, link, p);
+	return send6(socket, link, p);
+}
+
+/* Get the length of the longest datagram that fits the route to a node, 0 = there is no route. */
+u32 paxos_xmit_room(struct paxos_socket *socket, struct paxos_peer_link *link)
+{
+	const bool v4 = socket->addr.family == AF_INET;
+	struct dst_entry *dst;
+	u32 room;
+
+	dst = v4 ? (struct dst_entry *)route4(socket, link) : route6(socket, link);
+	if (IS_ERR(dst))
+		return 0;
+	room = route_room(dst, v4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr));
+	dst_release(dst);
+	return room;
 }
 
 /* Other CPUs may be sending through @link. The caller holds the namespace's mutex. */
@@ -323,6 +400,8 @@ enum paxos_counter paxos_xmit_error(int err)
 	case -ENOMEM:
 	case -ENOBUFS:
 		return PAXOS_COUNTER_SEND_NO_MEMORY;
+	case -EMSGSIZE:
+		return PAXOS_COUNTER_SEND_LARGE;
 	case -ECOMM:
 	case -EPERM:	/* an IPsec policy blocks the route */
 		return PAXOS_COUNTER_SEND_DROPPED;

@@ -652,6 +652,8 @@ static void begin(struct cluster *c, const struct program_op *head)
 	c->config.timeout_min = 50;
 	c->config.timeout_max = 100;
 	c->config.fast = (head->d & 0xc0) == 0xc0;
+	if (head->c & 0x80)
+		c->config.release.features = PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
 	if (head->d & 1) {
 		c->config.quorum_1 = c->n_voters;
 		c->config.quorum_2 = (uint8_t)(1 + head->e % c->n_voters);

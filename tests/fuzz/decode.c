@@ -19,7 +19,11 @@ static void fill_pool(void)
 
 	if (pool.limit)
 		return;
-	paxos_pool_init(&pool, 1 << 20);
+	paxos_pool_init(&pool, 1 << 24);
+	/* Room for a value of any length in each entry of a message. */
+	pool.reserve[PAXOS_CHUNK_PAGE] = PAXOS_ENTRIES_MAX * PAXOS_VALUE_PAGES;
+	pool.reserve[PAXOS_CHUNK_MIDDLE] = PAXOS_ENTRIES_MAX;
+	pool.reserve[PAXOS_CHUNK_SMALL] = PAXOS_ENTRIES_MAX;
 	for (class = 0; class < PAXOS_CHUNK_CLASSES; class++) {
 		uint32_t n = paxos_pool_wants(&pool, class);
 
@@ -32,13 +36,13 @@ static void fill_pool(void)
 static void take_bytes(struct paxos_msg *msg, struct paxos_entry *entry, const uint8_t *data,
 		       size_t size)
 {
-	uint32_t offset = 0, length = entry->length;
+	uint32_t offset = entry->offset, length = entry->carried ? entry->length : entry->part;
 
-	if (!entry->carried)
+	if (!entry->carried && !entry->part)
 		return;
 	if (msg->type == PAXOS_WIRE_FRAGMENT) {
 		offset = msg->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE;
-		length = paxos_value_fragment_length(entry->length, msg->fragment.index);
+		length = paxos_wire_fragment_bytes(msg);
 	}
 	fuzz_check(entry->bytes >= data);
 	fuzz_check(entry->bytes + length <= data + size);
@@ -64,7 +68,7 @@ static void check_bytes(uint8_t *again, const uint8_t *data, size_t size)
 static void check_message(struct paxos_header *header, struct paxos_msg *msg,
 			  const uint8_t *data, size_t size)
 {
-	uint8_t again[PAXOS_WIRE_MAX];
+	uint8_t again[PAXOS_WIRE_LONG];
 	uint16_t i;
 
 	fuzz_check(msg->n_entries <= PAXOS_ENTRIES_MAX);
@@ -74,6 +78,9 @@ static void check_message(struct paxos_header *header, struct paxos_msg *msg,
 		take_bytes(msg, &msg->entry[i], data, size);
 	fuzz_check(paxos_wire_size(msg) == size);
 	fuzz_check(paxos_wire_encode(again, sizeof(again), header, msg) == size);
+	/* The header's only flag belongs to the tag. */
+	again[offsetof(struct paxos_wire_header, flags)] =
+		data[offsetof(struct paxos_wire_header, flags)] & PAXOS_WIRE_HEADER_UNIVERSAL;
 	check_bytes(again, data, size);
 	for (i = 0; i < msg->n_entries; i++)
 		paxos_value_put(msg->entry[i].value);

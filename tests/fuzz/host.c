@@ -5,7 +5,8 @@
 
 /* A refill stops at this many free chunks. The numbers are low, so that the pool can run empty. */
 static const uint32_t keep[PAXOS_CHUNK_CLASSES] = {
-	[PAXOS_CHUNK_SMALL] = 16, [PAXOS_CHUNK_MIDDLE] = 4, [PAXOS_CHUNK_PAGE] = 10,
+	[PAXOS_CHUNK_TINY] = 4, [PAXOS_CHUNK_SMALL] = 16, [PAXOS_CHUNK_MIDDLE] = 4,
+	[PAXOS_CHUNK_PAGE] = 10,
 };
 
 static void give(struct host *host, enum paxos_chunk_class class)
@@ -148,7 +149,7 @@ static void send(struct cluster *c, struct host *host, const struct paxos_out *o
 	static struct paxos_entry entry[PAXOS_ENTRIES_MAX];
 	struct paxos_header header, heard;
 	enum paxos_reason reason;
-	uint8_t bytes[PAXOS_WIRE_MAX];
+	uint8_t bytes[PAXOS_WIRE_LONG];
 	struct paxos_msg msg;
 	struct mail mail = { .to = out->to, .from = host->id };
 

@@ -411,6 +411,23 @@ static uint16_t count_entries(uint8_t type, const struct program_op *op)
 	}
 }
 
+/* Give a FRAGMENT further fragments, or give the last entry of an ACCEPT a part. */
+static void extend(struct paxos_msg *m, const struct program_op *op)
+{
+	struct paxos_entry *e = &m->entry[m->n_entries - 1];
+
+	if (m->type == PAXOS_WIRE_FRAGMENT)
+		m->fragment.further = (uint8_t)min_t(uint32_t, op->e >> 5,
+						     paxos_value_fragments(e->length) -
+						     m->fragment.index - 1);
+	if (m->type != PAXOS_WIRE_ACCEPT || e->length <= PAXOS_INLINE_MAX)
+		return;
+	e->carried = false;
+	e->offset = (uint16_t)((op->e & 15U) * 520 % (e->length - 8) & ~7U);
+	e->part = (uint16_t)min(e->length - e->offset, (1U + (op->e >> 4)) * 392 + 128);
+	m->accept.kept = op->c & 16;
+}
+
 static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg *m, uint8_t from,
 			 const struct program_op *op)
 {
@@ -452,6 +469,8 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 	}
 	if (m->type == PAXOS_WIRE_FRAGMENT && m->n_entries)
 		m->fragment.index = (uint8_t)(op->e % paxos_value_fragments(m->entry[0].length));
+	if (c->config.release.features && m->n_entries)
+		extend(m, op);
 }
 
 /*
@@ -483,7 +502,7 @@ static void make_fast(struct host *host, struct paxos_msg *m, const struct progr
 void hostile_send(struct cluster *c, const struct program_op *op, uint8_t type)
 {
 	static struct paxos_entry entry[PAXOS_ENTRIES_MAX];
-	uint8_t bytes[PAXOS_WIRE_MAX], to = (uint8_t)(1 + (op->node & 15) % c->n), *exact;
+	uint8_t bytes[PAXOS_WIRE_LONG], to = (uint8_t)(1 + (op->node & 15) % c->n), *exact;
 	uint8_t from = (uint8_t)(1 + (op->node >> 4) % c->n);
 	struct host *host = &c->host[to - 1];
 	struct paxos_msg msg = { .type = type, .entry = entry };

@@ -18,7 +18,7 @@ size_t __wrap_paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header 
 size_t __wrap_paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header *header,
 				const struct paxos_msg *msg)
 {
-	static unsigned int kept[__PAXOS_WIRE_MAX][PAXOS_WIRE_MAX / 64 + 1];
+	static unsigned int kept[__PAXOS_WIRE_LONG][PAXOS_WIRE_LONG / 64 + 1];
 	size_t length = __real_paxos_wire_encode(buf, size, header, msg);
 	const char *dir = getenv("RECORD_DIR");
 	unsigned int *n = &kept[msg->type][length / 64];

@@ -113,7 +113,7 @@ struct cluster_datagram {
 	u8 from;
 	u8 to;
 	u16 length;
-	u8 bytes[PAXOS_WIRE_MAX];
+	u8 bytes[PAXOS_WIRE_LONG];
 };
 
 /**
@@ -131,6 +131,8 @@ struct cluster_datagram {
  * @foreign: set if the nodes have different keys; an unknown key then does not fail the test
  * @cut: broken links: if bit b of cut[a] is set, datagrams from node a + 1 to node b + 1 are lost
  * @losing: message types that are lost, bit t for type t
+ * @loses: says whether a further message is lost; may be NULL
+ * @route: probes are shortened to this length, 0 = they are not
  * @drop_every: on average, one datagram in @drop_every is lost, 0 = none
  * @duplicate_every: on average, one datagram in @duplicate_every is duplicated, 0 = none
  * @shuffle: deliver in random order
@@ -165,6 +167,8 @@ struct cluster {
 	bool foreign;
 	u64 cut[CLUSTER_NODES];
 	u64 losing;
+	bool (*loses)(struct cluster *c, u8 to, struct paxos_out *out);
+	u16 route;
 	u32 drop_every;
 	u32 duplicate_every;
 	bool shuffle;

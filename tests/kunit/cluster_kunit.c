@@ -278,7 +278,9 @@ u32 cluster_step(struct cluster_node *node, struct paxos_event *ev)
 	}
 	keep_done(node);
 	for (i = 0; i < node->ob->n_out; i++)
-		KUNIT_EXPECT_LE(node->test, paxos_wire_size(&node->ob->out[i].msg), PAXOS_WIRE_MAX);
+		KUNIT_EXPECT_LE(node->test, paxos_wire_size(&node->ob->out[i].msg),
+				node->core.config.release.features & PAXOS_FEATURE_LONG ?
+				PAXOS_WIRE_LONG : PAXOS_WIRE_MAX);
 	KUNIT_EXPECT_EQ(node->test, node->ob->lost, 0);
 	/* P1 */
 	KUNIT_EXPECT_GE(node->test, node->core.promise.ballot, node->promised);
@@ -644,10 +646,12 @@ static void send_outbox(struct cluster *c, struct cluster_node *node)
 	paxos_core_header(&node->core, &header);
 	sent->from = from;
 	for (i = 0; i < node->ob->n_out; i++) {
-		const struct paxos_out *out = &node->ob->out[i];
+		struct paxos_out *out = &node->ob->out[i];
 
 		if (!out->to)
 			continue;
+		if (out->msg.type == PAXOS_WIRE_PATH && c->route)
+			out->msg.path.length = min(out->msg.path.length, c->route);
 		header.sequence = ++node->sequence;
 		sent->length = (u16)paxos_outbox_encode(out, sent->bytes, sizeof(sent->bytes),
 							&header);
@@ -660,7 +664,8 @@ static void send_outbox(struct cluster *c, struct cluster_node *node)
 				continue;
 			if (c->recording)
 				record_datagram(c, sent);
-			if (is_lost(c, from, to, out->msg.type))
+			if (is_lost(c, from, to, out->msg.type) ||
+			    (c->loses && c->loses(c, to, out)))
 				continue;
 			queue_datagram(c, sent);
 			if (c->duplicate_every &&

@@ -66,6 +66,7 @@ static struct cluster_node *asking_node(struct kunit *test, u64 *nonce)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 
+	node->core.config.release = later;
 	hello(node, 1, 1, 7, 0);
 	*nonce = question(node);
 	KUNIT_ASSERT_NE(test, *nonce, 0);
@@ -81,6 +82,9 @@ static void members_learn_each_others_release(struct kunit *test)
 	cluster_pass(c, 20);
 	KUNIT_EXPECT_STREQ(test, version_of(c, 1, 2), "9.1");
 	KUNIT_EXPECT_STREQ(test, version_of(c, 3, 2), "9.1");
+	/* A node uses only what it has itself. */
+	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 5), 0);
+	cluster_core(c, 1)->config.release.features = 7;
 	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 0), 6);
 	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 5), 2);
 	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 3), 0);

@@ -1068,6 +1068,42 @@ static void batch_of_a_member_with_any_id_survives(struct kunit *test)
 	}
 }
 
+static void vote_carries_the_batch_to_a_member_that_takes_it(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_peer *peer = paxos_core_peer(b->core, 2);
+
+	hello(b, 2, 0, 0);
+	b->core->config.release.features = PAXOS_FEATURE_BATCH;
+	peer->features.release.features = PAXOS_FEATURE_BATCH;
+	put(b, 1, 1, 11, 8);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 0);
+	KUNIT_EXPECT_EQ(test, cluster_out(b->node, PAXOS_WIRE_ACCEPTED, 0)->msg.accepted.batch,
+			b->core->batch);
+	/* A member that this node has not heard since its start must not record the number. */
+	peer->heard = false;
+	put(b, 2, 1, 12, 8);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 1);
+	KUNIT_EXPECT_EQ(test, cluster_out(b->node, PAXOS_WIRE_ACCEPTED, 0)->msg.accepted.batch, 0);
+}
+
+static void batch_in_a_vote_is_remembered(struct kunit *test)
+{
+	struct paxos_entry entry = { .instance = 1 };
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_ACCEPTED, .n_entries = 1, .entry = &entry,
+		.accepted = { .ballot = paxos_ballot_above(0, 1), .batch = 77 },
+	};
+	struct bed *b = new_bed(test);
+
+	hello(b, 2, 5, 0);
+	cluster_receive(b->node, 2, &msg);
+	hello(b, 2, 5, 0);
+	KUNIT_EXPECT_EQ(test, cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.seen, 77);
+}
+
 static void trim_waits_until_a_quorum_has_saved(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1163,6 +1199,8 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(no_ops_are_shared_again),
 	KUNIT_CASE(highest_batch_of_a_member_survives),
 	KUNIT_CASE(batch_of_a_member_with_any_id_survives),
+	KUNIT_CASE(vote_carries_the_batch_to_a_member_that_takes_it),
+	KUNIT_CASE(batch_in_a_vote_is_remembered),
 	KUNIT_CASE(trim_waits_until_a_quorum_has_saved),
 	KUNIT_CASE(group_from_an_old_journal_is_recovered_and_survives),
 	{}

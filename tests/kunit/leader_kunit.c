@@ -175,15 +175,15 @@ static void next_accept_announces_decided_instances(struct kunit *test)
 static void long_values_are_sent_in_fragments(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
-	struct paxos_value *value[3];
+	struct paxos_value *value[8];
 
 	make_leader(c, 1);
-	cluster_values(c, 1, value, 3, PAXOS_VALUE_MAX);
-	KUNIT_EXPECT_EQ(test, submit(c, 1, value, 3), 0);
-	/* A step can send only one value of this length. Later steps send the others. */
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, 2);
+	cluster_values(c, 1, value, 8, PAXOS_VALUE_MAX);
+	KUNIT_EXPECT_EQ(test, submit(c, 1, value, 8), 0);
+	/* This step has room for six values of this length. Later steps send the others. */
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, 7);
 	cluster_pass(c, 100);
-	KUNIT_EXPECT_TRUE(test, cluster_all_have(c, 3, value[2]));
+	KUNIT_EXPECT_TRUE(test, cluster_all_have(c, 8, value[7]));
 	cluster_no_alarm(c);
 }
 

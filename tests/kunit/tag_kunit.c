@@ -231,6 +231,42 @@ static void tag_of_a_dropped_key_is_refused(struct kunit *test)
 			PAXOS_REASON_TAG);
 }
 
+/* The selftest "long-datagrams" checks the real hash. */
+static void stand_in(const struct paxos_universal *universal, const u8 *data, size_t len,
+		     u8 out[PAXOS_UNIVERSAL_HASH])
+{
+	static const u64 key[2];
+	const u64 hash[2] = { paxos_siphash(key, data, len) };
+
+	(void)universal;
+	memcpy(out, hash, sizeof(hash));
+}
+
+static void tag_with_the_universal_hash_covers_every_bit(struct kunit *test)
+{
+	struct paxos_universal universal = { .hash = stand_in };
+	struct paxos_keyring ring = { .accepts = 2, .sends = 1, .universal[1] = &universal };
+	struct bed *bed = new_bed(test);
+	/* The body ends with half a unit of the hash. */
+	const size_t length = encode_hello(bed);
+	size_t i;
+
+	make_key(&ring.key[1], 1);
+	paxos_tag_seal_universal(&ring, &bed->subkeys, bed->bytes, length);
+	KUNIT_EXPECT_EQ(test, paxos_keyring_check(&ring, &bed->subkeys, bed->bytes, length),
+			PAXOS_REASON_OK);
+	for (i = 0; i < 8 * length; i++) {
+		bed->bytes[i / 8] ^= (u8)(1 << i % 8);
+		KUNIT_EXPECT_NE_MSG(test, PAXOS_REASON_OK,
+				    paxos_keyring_check(&ring, &bed->subkeys, bed->bytes, length),
+				    "bit %zu", i);
+		bed->bytes[i / 8] ^= (u8)(1 << i % 8);
+	}
+	ring.universal[1] = NULL;
+	KUNIT_EXPECT_EQ(test, paxos_keyring_check(&ring, &bed->subkeys, bed->bytes, length),
+			PAXOS_REASON_TAG);
+}
+
 static void liveness_message_with_a_flipped_bit_is_refused(struct kunit *test)
 {
 	struct paxos_wire_liveness liveness = {
@@ -260,6 +296,7 @@ static struct kunit_case tag_cases[] = {
 	KUNIT_CASE(tag_of_a_long_message_matches_the_documentation),
 	KUNIT_CASE(both_keys_with_the_same_id_are_tried),
 	KUNIT_CASE(tag_of_a_dropped_key_is_refused),
+	KUNIT_CASE(tag_with_the_universal_hash_covers_every_bit),
 	KUNIT_CASE(liveness_message_with_a_flipped_bit_is_refused),
 	{}
 };

@@ -94,9 +94,28 @@ static void value_takes_no_more_chunks_than_it_needs(struct kunit *test)
 	struct paxos_pool *pool = new_pool(test, 2, 2, 8);
 	struct paxos_value *value = new_value(test, pool, param->length);
 
-	KUNIT_EXPECT_EQ(test, 12 - pool->n_free[0] - pool->n_free[1] - pool->n_free[2],
+	KUNIT_EXPECT_EQ(test, 12 - pool->n_free[PAXOS_CHUNK_SMALL] -
+			pool->n_free[PAXOS_CHUNK_MIDDLE] - pool->n_free[PAXOS_CHUNK_PAGE],
 			param->chunks);
 	release_value(test, pool, value);
+}
+
+static void shortest_values_take_tiny_chunks_while_there_are_some(struct kunit *test)
+{
+	static const struct {
+		u32 length;
+		u32 memory;
+	} row[] = { { 65, 256 }, { 64, 128 }, { 4096, 128 + 4096 }, { 0, 128 }, { 1, 256 } };
+	struct paxos_pool *pool = new_pool(test, 2, 0, 1);
+	u64 used = 0;
+	size_t i;
+
+	cluster_give(test, pool, PAXOS_CHUNK_TINY, 3);
+	for (i = 0; i < ARRAY_SIZE(row); i++) {
+		new_value(test, pool, row[i].length);
+		KUNIT_EXPECT_EQ(test, pool->used - used, row[i].memory);
+		used = pool->used;
+	}
 }
 
 /*
@@ -319,6 +338,7 @@ static void ids_with_any_different_part_are_unequal(struct kunit *test)
 
 static struct kunit_case value_cases[] = {
 	KUNIT_CASE_PARAM(value_has_the_bytes_that_were_written, sizes_gen_params),
+	KUNIT_CASE(shortest_values_take_tiny_chunks_while_there_are_some),
 	KUNIT_CASE_PARAM(value_takes_no_more_chunks_than_it_needs, sizes_gen_params),
 	KUNIT_CASE_PARAM(value_can_be_written_in_pieces, sizes_gen_params),
 	KUNIT_CASE_PARAM(fragments_have_each_byte_once, sizes_gen_params),

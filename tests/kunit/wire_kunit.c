@@ -4,6 +4,7 @@
 #include "cluster.h"
 
 #define HEADER		sizeof(struct paxos_wire_header)
+#define FLAGS_AT	offsetof(struct paxos_wire_header, flags)
 #define KEY_AT		offsetof(struct paxos_wire_header, key)
 #define BALLOT		(5ULL << PAXOS_BALLOT_COUNTER_SHIFT | 3 << PAXOS_BALLOT_NODE_SHIFT | 1)
 #define BALLOT_MAX	(PAXOS_BALLOT_COUNTER_MAX << PAXOS_BALLOT_COUNTER_SHIFT | \
@@ -434,6 +435,44 @@ static void fragment(struct bed *bed)
 	bed->msg.fragment.index = 1;
 }
 
+static void fragments(struct bed *bed)
+{
+	fragment(bed);
+	carry_bytes(bed, bed->entry, 2100);
+	bed->msg.fragment.further = 1;
+}
+
+static void add_part(struct bed *bed, u64 instance, u32 length, u16 offset, u16 n)
+{
+	struct paxos_entry *entry = add_entry(bed, instance, BALLOT);
+
+	carry_bytes(bed, entry, length);
+	entry->carried = false;
+	entry->offset = offset;
+	entry->part = n;
+}
+
+static void accept_parts(struct bed *bed)
+{
+	bed->msg.accept.ballot = BALLOT;
+	add_part(bed, 4, PAXOS_VALUE_MAX, PAXOS_VALUE_MAX - 16, 16);
+	carry_bytes(bed, add_entry(bed, 5, BALLOT), 3);
+	add_part(bed, 6, 1500, 1000, 500);
+}
+
+static void accepted_batch(struct bed *bed)
+{
+	accepted(bed);
+	bed->msg.accepted.batch = U64_MAX;
+}
+
+static void path_answer(struct bed *bed)
+{
+	bed->msg.path.nonce = 1;
+	bed->msg.path.length = PAXOS_WIRE_LONG;
+	bed->msg.path.answer = true;
+}
+
 static void fragment_full(struct bed *bed)
 {
 	carry_bytes(bed, add_entry(bed, LAST, PAXOS_BALLOT_CHOSEN), PAXOS_VALUE_MAX);
@@ -541,6 +580,10 @@ static const struct sample samples[] = {
 	{ "FAST_ACCEPT", PAXOS_WIRE_FAST_ACCEPT, fast_accept },
 	{ "FEATURES", PAXOS_WIRE_FEATURES, features },
 	{ "FEATURES, an answer with unknown features", PAXOS_WIRE_FEATURES, features_max },
+	{ "FRAGMENT with a further one", PAXOS_WIRE_FRAGMENT, fragments },
+	{ "ACCEPT with parts", PAXOS_WIRE_ACCEPT, accept_parts },
+	{ "ACCEPTED with a batch number", PAXOS_WIRE_ACCEPTED, accepted_batch },
+	{ "PATH, an answer", PAXOS_WIRE_PATH, path_answer },
 };
 
 KUNIT_ARRAY_PARAM_DESC(samples, samples, desc);
@@ -582,7 +625,7 @@ static struct bed *new_bed_with(struct kunit *test, u8 type)
 static void expect_entry(struct kunit *test, const struct paxos_entry *in,
 			 const struct paxos_entry *out, const struct paxos_msg *msg)
 {
-	u32 at = 0, n = in->length;
+	u32 at = in->offset, n = in->carried ? in->length : in->part, i;
 
 	KUNIT_EXPECT_EQ(test, in->instance, out->instance);
 	KUNIT_EXPECT_EQ(test, in->ballot, out->ballot);
@@ -592,18 +635,20 @@ static void expect_entry(struct kunit *test, const struct paxos_entry *in,
 	KUNIT_EXPECT_EQ(test, in->carried, out->carried);
 	if (msg->type != PAXOS_WIRE_ACCEPTED)
 		KUNIT_EXPECT_EQ(test, in->kind, out->kind);
-	if (!in->carried)
+	KUNIT_EXPECT_EQ(test, in->offset, out->offset);
+	KUNIT_EXPECT_EQ(test, in->part, out->part);
+	if (!in->carried && !in->part)
 		return;
 	if (msg->type == PAXOS_WIRE_FRAGMENT) {
 		at = msg->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE;
-		n = paxos_value_fragment_length(in->length, msg->fragment.index);
+		n = paxos_wire_fragment_bytes(msg);
 	}
 	KUNIT_ASSERT_NOT_NULL(test, out->bytes);
-	for (; n; n--, at++) {
+	for (i = 0; i < n; i++) {
 		u8 byte;
 
-		paxos_value_read(in->value, at, &byte, 1);
-		KUNIT_ASSERT_EQ(test, byte, out->bytes[at % PAXOS_WIRE_FRAGMENT_SIZE]);
+		paxos_value_read(in->value, at + i, &byte, 1);
+		KUNIT_ASSERT_EQ(test, byte, out->bytes[i]);
 	}
 }
 
@@ -645,9 +690,16 @@ static void truncated_message_is_refused(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, decode(bed, bed->bytes, length), PAXOS_REASON_LENGTH);
 	/* Repeat the check, but set the length field to the shortened length. */
 	for (length = PAXOS_WIRE_FRAME; length < bed->length; length++) {
+		enum paxos_reason reason;
+
 		set_length(bed->bytes, length);
-		KUNIT_EXPECT_EQ_MSG(test, decode(bed, bed->bytes, length), PAXOS_REASON_LENGTH,
-				    "%zu bytes", length);
+		reason = decode(bed, bed->bytes, length);
+		/* A part may end at any multiple of eight. */
+		if (reason == PAXOS_REASON_OK && length % 8 == 0 && bed->msg.n_entries &&
+		    bed->entry[bed->msg.n_entries - 1].part ==
+		    bed->entry_out[bed->msg.n_entries - 1].part + bed->length - length - 4)
+			continue;
+		KUNIT_EXPECT_EQ_MSG(test, reason, PAXOS_REASON_LENGTH, "%zu bytes", length);
 	}
 }
 
@@ -689,28 +741,28 @@ static void expect_canonical(struct kunit *test, struct bed *bed, const u8 *byte
 
 	for (i = 0; i < msg->n_entries; i++) {
 		struct paxos_entry *e = &bed->entry_out[i];
-		u32 at = 0, n = e->length;
+		u32 at = e->offset, n = e->carried ? e->length : e->part;
 
-		if (!e->carried)
+		if (!e->carried && !e->part)
 			continue;
 		e->value = paxos_value_alloc(&bed->node->pool, e->length, e->kind, NULL);
 		KUNIT_ASSERT_NOT_NULL(test, e->value);
 		if (msg->type == PAXOS_WIRE_FRAGMENT) {
 			at = msg->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE;
-			n = paxos_value_fragment_length(e->length, msg->fragment.index);
+			n = paxos_wire_fragment_bytes(msg);
 		}
 		paxos_value_write(e->value, at, e->bytes, n);
 	}
 	again = paxos_wire_encode(bed->again, sizeof(bed->again), &bed->header_out, msg);
 	KUNIT_EXPECT_EQ(test, again, length);
-	/* paxos_wire_encode() does not write the key id and the tag, so copy them. */
+	/* paxos_wire_encode() does not write the key id, the tag and its flag, so copy them. */
+	bed->again[FLAGS_AT] = bytes[FLAGS_AT] & PAXOS_WIRE_HEADER_UNIVERSAL;
 	memcpy(bed->again + KEY_AT, bytes + KEY_AT, sizeof(__be16));
 	memcpy(bed->again + length - PAXOS_WIRE_TAG, bytes + length - PAXOS_WIRE_TAG,
 	       PAXOS_WIRE_TAG);
 	KUNIT_EXPECT_MEMEQ(test, bed->again, bytes, length);
 	for (i = 0; i < msg->n_entries; i++)
-		if (bed->entry_out[i].carried)
-			paxos_value_put(bed->entry_out[i].value);
+		paxos_value_put(bed->entry_out[i].value);
 	paxos_pool_drain(&bed->node->pool);
 }
 
@@ -837,8 +889,8 @@ static void peek_agrees_with_decode(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sender, bed->header.sender);
 	KUNIT_EXPECT_EQ(test, paxos_wire_peek(bed->bytes, HEADER - 1, &group, &sender),
 			PAXOS_REASON_SHORT);
-	KUNIT_EXPECT_EQ(test, paxos_wire_peek(bed->bytes, PAXOS_WIRE_MAX + 1, &group, &sender),
-			PAXOS_REASON_LARGE);
+	KUNIT_EXPECT_EQ(test, paxos_wire_peek(bed->bytes, paxos_wire_longest(bed->msg.type) + 1,
+					      &group, &sender), PAXOS_REASON_LARGE);
 }
 
 struct field {
@@ -902,7 +954,7 @@ static const struct wrong_field wrong_fields[] = {
 	{ "type 255", PAXOS_WIRE_HELLO, H(type), 255, PAXOS_REASON_TYPE },
 	{ "sender 0", PAXOS_WIRE_HELLO, H(sender), 0, PAXOS_REASON_FIELD },
 	{ "sender 65", PAXOS_WIRE_HELLO, H(sender), 65, PAXOS_REASON_FIELD },
-	{ "header with nonzero padding", PAXOS_WIRE_HELLO, H(pad), 1, PAXOS_REASON_PADDING },
+	{ "header with an unknown flag", PAXOS_WIRE_HELLO, H(flags), 2, PAXOS_REASON_PADDING },
 
 	{ "HELLO with an invalid state", PAXOS_WIRE_HELLO, B(hello, state), 5, PAXOS_REASON_FIELD },
 	{ "HELLO trimmed above its prefix", PAXOS_WIRE_HELLO, B(hello, trim), 10,
@@ -1007,8 +1059,8 @@ static const struct wrong_field wrong_fields[] = {
 	  PAXOS_REASON_FIELD },
 	{ "PROMISE of too long a value", PAXOS_WIRE_PROMISE, E(promise, 0, 0, length),
 	  PAXOS_VALUE_MAX + 1, PAXOS_REASON_FIELD },
-	{ "PROMISE with nonzero padding in an entry", PAXOS_WIRE_PROMISE, E(promise, 2, 0, pad), 1,
-	  PAXOS_REASON_PADDING },
+	{ "PROMISE with nonzero padding in an entry", PAXOS_WIRE_PROMISE, E(promise, 2, 0, offset),
+	  1, PAXOS_REASON_PADDING },
 
 	{ "ACCEPT at ballot 0", PAXOS_WIRE_ACCEPT, B(accept, ballot), 0, PAXOS_REASON_FIELD },
 	{ "ACCEPT without entries", PAXOS_WIRE_ACCEPT, B(accept, entries), 0, PAXOS_REASON_FIELD },
@@ -1055,7 +1107,7 @@ static const struct wrong_field wrong_fields[] = {
 	  PAXOS_REASON_LENGTH },
 	{ "ACCEPTED of 65535 votes", PAXOS_WIRE_ACCEPTED, B(accepted, values), 65535,
 	  PAXOS_REASON_FIELD },
-	{ "ACCEPTED with an unknown flag", PAXOS_WIRE_ACCEPTED, B(accepted, flags), 2,
+	{ "ACCEPTED with an unknown flag", PAXOS_WIRE_ACCEPTED, B(accepted, flags), 4,
 	  PAXOS_REASON_FIELD },
 	{ "ACCEPTED of a list that is marked as a run", PAXOS_WIRE_ACCEPTED, B(accepted, flags), 1,
 	  PAXOS_REASON_LENGTH },
@@ -1119,8 +1171,8 @@ static const struct wrong_field wrong_fields[] = {
 	{ "FRAGMENT of an unknown kind", PAXOS_WIRE_FRAGMENT, B(fragment, kind),
 	  PAXOS_KIND_LOCK + 1, PAXOS_REASON_FIELD },
 	{ "FRAGMENT of kind 0", PAXOS_WIRE_FRAGMENT, B(fragment, kind), 0, PAXOS_REASON_FIELD },
-	{ "FRAGMENT with nonzero padding", PAXOS_WIRE_FRAGMENT, B(fragment, pad), 1,
-	  PAXOS_REASON_PADDING },
+	{ "FRAGMENT with further ones beyond the value", PAXOS_WIRE_FRAGMENT, B(fragment, further),
+	  256, PAXOS_REASON_FIELD },
 	{ "FRAGMENT with nonzero padding after the bytes", PAXOS_WIRE_FRAGMENT,
 	  BYTE(sizeof(struct paxos_wire_fragment) + 476), 1, PAXOS_REASON_PADDING },
 
@@ -1156,6 +1208,11 @@ static const struct wrong_field wrong_fields[] = {
 	{ "ANY that ends before it begins", PAXOS_WIRE_ANY, B(any, upto), 2, PAXOS_REASON_FIELD },
 	{ "ANY without an end", PAXOS_WIRE_ANY, B(any, upto), U64_MAX, PAXOS_REASON_FIELD },
 	{ "ANY with an unknown flag", PAXOS_WIRE_ANY, B(any, flags), 4, PAXOS_REASON_FIELD },
+	{ "PATH with nonce 0", PAXOS_WIRE_PATH, B(path, nonce), 0, PAXOS_REASON_FIELD },
+	{ "PATH, a short question", PAXOS_WIRE_PATH, B(path, arrived), 0, PAXOS_REASON_FIELD },
+	{ "PATH above the longest datagram", PAXOS_WIRE_PATH, B(path, arrived), PAXOS_WIRE_LONG + 8,
+	  PAXOS_REASON_FIELD },
+	{ "PATH with an odd length", PAXOS_WIRE_PATH, B(path, arrived), 1500, PAXOS_REASON_FIELD },
 	{ "FEATURES with nonce 0", PAXOS_WIRE_FEATURES, B(features, nonce), 0, PAXOS_REASON_FIELD },
 	{ "FEATURES with an unknown flag", PAXOS_WIRE_FEATURES, B(features, flags), 2,
 	  PAXOS_REASON_FIELD },
@@ -1313,14 +1370,14 @@ static bool can_append(const struct paxos_msg *msg)
 	u16 i;
 
 	if (msg->type == PAXOS_WIRE_ACCEPTED)
-		return true;
+		return !msg->accepted.batch;
 	if (msg->type != PAXOS_WIRE_ACCEPT && msg->type != PAXOS_WIRE_VALUES &&
 	    msg->type != PAXOS_WIRE_SUBMIT)
 		return false;
 	for (i = 0; i < msg->n_entries; i++) {
 		const bool is_short = msg->entry[i].length <= PAXOS_INLINE_MAX;
 
-		if (msg->entry[i].carried != is_short)
+		if (msg->entry[i].carried != is_short || msg->entry[i].part)
 			return false;
 	}
 	return true;
@@ -1360,6 +1417,7 @@ static void appended_entries_give_the_same_datagram(struct kunit *test)
 	if (!can_append(&bed->msg))
 		return;
 	KUNIT_ASSERT_NOT_NULL(test, ob);
+	paxos_outbox_init(ob);
 	out = paxos_outbox_message(ob, sample->type, 1);
 	KUNIT_ASSERT_NOT_NULL(test, out);
 	out->msg = bed->msg;

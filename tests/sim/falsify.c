@@ -48,7 +48,7 @@
 	AT(type, AFTER(wire), entry, length, NUMBER, LIE_FACT),				\
 	AT(type, AFTER(wire), entry, kind, NUMBER, LIE_FACT),				\
 	AT(type, AFTER(wire), entry, flags, BITS, LIE_FACT),				\
-	AT(type, AFTER(wire), entry, pad, PAD, 0),					\
+	AT(type, AFTER(wire), entry, offset, NUMBER, LIE_FACT),				\
 	AT(type, AFTER(wire), entry, instance, NUMBER, LIE_FACT),			\
 	AT(type, AFTER(wire), entry, ballot, BALLOT, LIE_FACT),				\
 	AT(type, AFTER(wire), entry, client, NUMBER, LIE_FACT),				\
@@ -173,7 +173,7 @@ static const struct lie_field fields[] = {
 	FIELD(FRAGMENT, fragment, length, NUMBER, 0),
 	FIELD(FRAGMENT, fragment, kind, NUMBER, 0),
 	FIELD(FRAGMENT, fragment, index, NUMBER, 0),
-	FIELD(FRAGMENT, fragment, pad, PAD, 0),
+	FIELD(FRAGMENT, fragment, further, NUMBER, 0),
 	BYTES(FRAGMENT, AFTER(fragment), 0),
 
 	HEADER(HEARTBEAT),
@@ -224,6 +224,11 @@ static const struct lie_field fields[] = {
 	FIELD(FEATURES, features, release, BITS, 0),
 	FIELD(FEATURES, features, flags, BITS, 0),
 	FIELD(FEATURES, features, pad, PAD, 0),
+
+	HEADER(PATH),
+	FIELD(PATH, path, nonce, NUMBER, 0),
+	FIELD(PATH, path, arrived, NUMBER, 0),
+	FIELD(PATH, path, pad, PAD, 0),
 };
 
 /* Successive seeds get successive fields. */

@@ -32,11 +32,11 @@ static bool forge_value(uint8_t *bytes, const struct paxos_msg *msg, struct rng 
 	for (i = 0; i < msg->n_entries; i++) {
 		const struct paxos_entry *e = &msg->entry[i];
 
-		if (!e->carried || !e->length)
-			continue;
-		n = e->length;
+		n = e->carried ? e->length : e->part;
 		if (msg->type == PAXOS_WIRE_FRAGMENT)
-			n = paxos_value_fragment_length(e->length, msg->fragment.index);
+			n = paxos_wire_fragment_bytes(msg);
+		if (!n)
+			continue;
 		bytes[(size_t)(e->bytes - bytes) + rng_below(rng, n)] ^=
 			(uint8_t)(1 << rng_below(rng, 8));
 		return true;
@@ -75,8 +75,7 @@ static void forge_entries(uint8_t *bytes, const struct paxos_msg *msg, uint64_t 
 			put(at, AT(entry, ballot), ballot);
 			at += sizeof(struct paxos_wire_entry);
 		}
-		if (e->carried)
-			at += paxos_wire_padded(e->length);
+		at += paxos_wire_padded(e->carried ? e->length : e->part);
 	}
 }
 

@@ -80,8 +80,10 @@ void lie_plan(struct sim_plan *plan, uint64_t seed)
 	plan->liveness = rng_chance(&rng, 500) || type == PAXOS_WIRE_LIVENESS;
 	plan->fast = rng_chance(&rng, 200) || type == PAXOS_WIRE_ANY ||
 		     type == PAXOS_WIRE_FAST_ACCEPT;
-	plan->bytes = plan->fast && type != PAXOS_WIRE_FRAGMENT && type != PAXOS_WIRE_FETCH ?
-		      1024 : 3000;
+	plan->bytes = plan->fast && type != PAXOS_WIRE_FRAGMENT && type != PAXOS_WIRE_FETCH &&
+		      type != PAXOS_WIRE_PATH ? 1024 : 3000;
+	if (rng_chance(&rng, 500) || type == PAXOS_WIRE_PATH)
+		plan->mtu = rng_between(&rng, 1500, 4000);
 }
 
 void lie_start(struct sim *sim)
@@ -235,6 +237,10 @@ static void tell(struct sim *sim, const struct lie_datagram *real, uint8_t sende
 		return sim_note(sim, "the decoder refuses the lie");
 	lie.costs = falsify_costs(&d, real) | (liar != sender ? costs_of_copy(type) : 0) |
 		    (has_false_entry(sim, &msg, real) ? LIE_FACT : 0);
+	/* The batch number at the end of an ACCEPTED is like that of a HELLO. */
+	if (msg.type == PAXOS_WIRE_ACCEPTED && msg.accepted.batch &&
+	    msg.accepted.batch > sim_node(sim, liar)->core.batch)
+		lie.costs |= LIE_HOLDS;
 	deliver(sim, &d, liar, to);
 }
 

@@ -32,7 +32,7 @@ struct lie_field {
 
 struct lie_datagram {
 	uint16_t len;
-	uint8_t bytes[PAXOS_WIRE_MAX];
+	uint8_t bytes[PAXOS_WIRE_LONG];
 };
 
 /* falsify.c */

@@ -201,14 +201,18 @@ static void draw_incarnation(struct sim *sim, struct sim_node *node, uint8_t out
 	memcpy(out, half, sizeof(half));
 }
 
-/* Each start announces other features, so that a checker can tell from which start they are. */
+/* Each start announces other unknown features, so that a checker can tell the starts apart. */
 static void draw_release(struct sim *sim, struct sim_node *node, struct paxos_release *release)
 {
 	struct rng rng = rng_named(sim->order->seed + (node->starts << 8 | node->id), STREAM_NODE,
 				   "release");
 
-	if (rng_chance(&rng, sim->plan.upgraded))
-		*release = (struct paxos_release){ .features = node->starts, .version = "1" };
+	if (!rng_chance(&rng, sim->plan.upgraded ?: sim->plan.mtu ? 1000 : 0))
+		return;
+	*release = (struct paxos_release){ .version = "1" };
+	release->features = (uint64_t)node->starts << 32;
+	if (sim->plan.mtu)
+		release->features |= PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
 }
 
 static void free_memory(struct sim *sim, struct sim_node *node)

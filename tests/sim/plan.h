@@ -108,7 +108,9 @@ struct story;
 	X(load, 0, 16000, FIXED, 0, 0, "values of a bulk load; 0: enough for 2 s") \
 	X(local, 0, 1, HALF, 1, 1, "1: a host sees its queue; 0: the queue is in a switch") \
 	X(lie, 0, 1, FIXED, 0, 0, "1: a member sends one false field; sets the other knobs") \
-	X(upgraded, 0, 1000, SELDOM, 500, 1000, "starts of a release with FEATURES, per mille")
+	X(upgraded, 0, 1000, SELDOM, 500, 1000, "starts of a release with FEATURES, per mille") \
+	X(mtu, 0, 9000, HALF, 1280, 9000, "MTU of the routes; 0: no release has extensions") \
+	X(hole, 0, 60000, SELDOM, 200, 5000, "ms for which a link passes or loses long datagrams")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

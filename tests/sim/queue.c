@@ -37,7 +37,7 @@ static void datagram_free(uint8_t *bytes)
 /* A run sends millions of datagrams, so keep freed buffers and reuse them. */
 union datagram {
 	union datagram *next;
-	uint8_t bytes[PAXOS_WIRE_MAX];
+	uint8_t bytes[PAXOS_WIRE_LONG];
 };
 
 static union datagram *freed;

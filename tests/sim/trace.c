@@ -92,7 +92,9 @@ static void add_entry(struct text *text, const struct paxos_msg *msg,
 		add(text, " at ");
 		add_ballot(text, e->ballot);
 	}
-	if (!e->carried && !e->value && msg->type == PAXOS_WIRE_ACCEPT)
+	if (e->part)
+		add(text, ", %u bytes from %u", e->part, e->offset);
+	else if (!e->carried && !e->value && msg->type == PAXOS_WIRE_ACCEPT)
 		add(text, ", %u bytes in fragments", e->length);
 }
 
@@ -221,6 +223,12 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 		break;
 	case PAXOS_WIRE_FRAGMENT:
 		add(text, "fragment %u", msg->fragment.index);
+		if (msg->fragment.further)
+			add(text, " and %u further", msg->fragment.further);
+		break;
+	case PAXOS_WIRE_PATH:
+		add(text, "%s, %u bytes", msg->path.answer ? "answer" : "question",
+		    msg->path.length);
 		break;
 	case PAXOS_WIRE_FEATURES:
 		add(text, "%s", msg->features.answer ? "answer" : "question");

@@ -6,9 +6,8 @@
  * aligned, and padding is zero. A receiver refuses a message if its real length differs from the
  * length in its header.
  *
- * A datagram fits the IPv6 minimum MTU of 1,280 bytes. So IP never fragments it, and there is no
- * need for path MTU discovery. If a value has more than 1,024 bytes, its bytes are sent in several
- * FRAGMENTs.
+ * A datagram fits the IPv6 minimum MTU of 1,280 bytes, unless a PATH has shown that longer ones
+ * arrive. If a value has more than 1,024 bytes, its bytes are sent in parts or in FRAGMENTs.
  */
 #ifndef _UAPI_LINUX_PAXOS_WIRE_H
 #define _UAPI_LINUX_PAXOS_WIRE_H
@@ -17,7 +16,8 @@
 
 #define PAXOS_WIRE_VERSION	6
 #define PAXOS_WIRE_MAX		1232	/* 1,280 minus the IPv6 and UDP headers */
-#define PAXOS_WIRE_FRAGMENT_SIZE	1024	/* bytes of a value in one FRAGMENT */
+#define PAXOS_WIRE_LONG		8952	/* the same for an MTU of 9,000 */
+#define PAXOS_WIRE_FRAGMENT_SIZE	1024	/* bytes of a value in one fragment */
 
 enum paxos_wire_type {
 	PAXOS_WIRE_HELLO = 1,
@@ -38,6 +38,7 @@ enum paxos_wire_type {
 	PAXOS_WIRE_ANY,
 	PAXOS_WIRE_FAST_ACCEPT,
 	PAXOS_WIRE_FEATURES,
+	PAXOS_WIRE_PATH,
 	__PAXOS_WIRE_MAX,
 };
 
@@ -49,6 +50,8 @@ enum paxos_wire_type {
  * until the group's identity, membership or key changes.
  */
 #define PAXOS_WIRE_SENDER	48
+
+#define PAXOS_WIRE_HEADER_UNIVERSAL	1	/* the tag's inner hash is NHPoly1305 */
 
 /**
  * struct paxos_wire_header - the beginning of every message except a LIVENESS
@@ -63,7 +66,7 @@ enum paxos_wire_type {
  *	instance before that recovery.
  * @boot: how often the sender has started with this incarnation, at least 1
  * @type: enum paxos_wire_type
- * @pad: zero
+ * @flags: PAXOS_WIRE_HEADER_UNIVERSAL
  * @length: length of the message in bytes, with header and tag
  * @sequence: number of the message; within one boot it rises with each message, but may skip
  *	numbers
@@ -78,7 +81,7 @@ struct paxos_wire_header {
 	__be64	membership;
 	__be32	boot;
 	__u8	type;
-	__u8	pad;
+	__u8	flags;
 	__be16	length;
 	__be64	sequence;
 };
@@ -270,6 +273,7 @@ struct paxos_wire_prepare {
 #define PAXOS_WIRE_ENTRY_CHOSEN	1	/* the value is known to be chosen */
 #define PAXOS_WIRE_ENTRY_INLINE	2	/* the bytes follow, padded to a multiple of eight */
 #define PAXOS_WIRE_ENTRY_NEXT	4	/* the entry has the short form, see below */
+#define PAXOS_WIRE_ENTRY_PART	8	/* bytes follow, from @offset on */
 
 /**
  * struct paxos_wire_entry - an instance and a value
@@ -277,7 +281,7 @@ struct paxos_wire_prepare {
  * @length: length of the value in bytes
  * @kind: enum paxos_kind
  * @flags: PAXOS_WIRE_ENTRY_*
- * @pad: zero
+ * @offset: with PAXOS_WIRE_ENTRY_PART: offset in the value of the bytes that follow; else 0
  * @instance: the instance
  * @ballot: in a PROMISE: ballot of the vote; in an ACCEPT or FAST_ACCEPT: ballot of the message;
  *	else 0
@@ -294,7 +298,7 @@ struct paxos_wire_entry {
 	__be32	length;
 	__u8	kind;
 	__u8	flags;
-	__be16	pad;
+	__be16	offset;
 	__be64	instance;
 	__be64	ballot;
 	__be64	client;
@@ -378,6 +382,8 @@ struct paxos_wire_vid {
  * value, and just the digest for each further value.
  */
 #define PAXOS_WIRE_ACCEPTED_RUN	1
+/* The ids are followed by 8 bytes that have the meaning of &paxos_wire_hello.batch. */
+#define PAXOS_WIRE_ACCEPTED_BATCH 2
 
 /**
  * struct paxos_wire_accepted - votes for consecutive instances
@@ -473,7 +479,7 @@ struct paxos_wire_fetch {
  * @length: length of the whole value in bytes
  * @kind: enum paxos_kind
  * @index: number of the fragment, from 0
- * @pad: zero
+ * @further: number of fragments after it whose bytes follow, too
  */
 struct paxos_wire_fragment {
 	__be64	instance;
@@ -482,7 +488,7 @@ struct paxos_wire_fragment {
 	__be32	length;
 	__u8	kind;
 	__u8	index;
-	__be16	pad;
+	__be16	further;
 };
 
 #define PAXOS_WIRE_HEARTBEAT_ANSWER	1	/* a voter's answer to the leader */
@@ -622,13 +628,17 @@ struct paxos_wire_any {
 
 #define PAXOS_WIRE_FEATURES_ANSWER	1	/* an answer to the member that asked */
 
+#define PAXOS_FEATURE_LONG		1	/* PATH, long datagrams, parts, further fragments */
+#define PAXOS_FEATURE_UNIVERSAL		2	/* PAXOS_WIRE_HEADER_UNIVERSAL */
+#define PAXOS_FEATURE_BATCH		4	/* PAXOS_WIRE_ACCEPTED_BATCH */
+
 /* Room for a version, with at least one zero at its end. */
 #define PAXOS_WIRE_RELEASE_SIZE		24
 
 /**
  * struct paxos_wire_features - asks what the release of a member can do, or answers that
  * @nonce: number that the member gave the question, not 0; the answer repeats it
- * @features: a bit for each extension that the sender understands; unknown bits are ignored
+ * @features: PAXOS_FEATURE_* that the sender understands; unknown bits are ignored
  * @release: version of the sender's module, filled up with zeros
  * @flags: PAXOS_WIRE_FEATURES_ANSWER
  * @pad: zero
@@ -639,6 +649,18 @@ struct paxos_wire_features {
 	__u8	release[24];
 	__u8	flags;
 	__u8	pad[7];
+};
+
+/**
+ * struct paxos_wire_path - tests whether long datagrams arrive; zeros fill up the question
+ * @nonce: number that the member gave the question, not 0; the answer repeats it
+ * @arrived: in an answer: length of the question in bytes; 0 = this is a question
+ * @pad: zero
+ */
+struct paxos_wire_path {
+	__be64	nonce;
+	__be16	arrived;
+	__u8	pad[6];
 };
 
 #endif /* _UAPI_LINUX_PAXOS_WIRE_H */

@@ -31,8 +31,8 @@ static_assert(PAXOS_VOTERS_MAX <= 16, "a tally has a bit for each voter");
  */
 u32 paxos_fast_room(const struct paxos_outbox *ob)
 {
-	const int room = min(PAXOS_OUTBOX_MESSAGES - ob->n_out,
-			     PAXOS_OUTBOX_ENTRIES - ob->n_entries) - PAXOS_FLOW_RESERVE;
+	const int room = min(ob->max_out - ob->n_out,
+			     ob->max_entries - ob->n_entries) - PAXOS_FLOW_RESERVE;
 
 	return room < 0 ? 0 : min((u32)room / 2, PAXOS_FAST_BATCH);
 }

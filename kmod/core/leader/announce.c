@@ -40,6 +40,7 @@ u64 paxos_announce_alike(const struct paxos_core *core, u64 nodes)
 static u64 find_range(struct paxos_core *core, u64 to, u64 upto, struct paxos_decided *d)
 {
 	const struct paxos_grant *g = &core->grant;
+	const struct paxos_slot *slot = NULL;
 	u64 nodes, s = U64_MAX;
 
 	for (nodes = to; nodes; nodes &= nodes - 1)
@@ -49,11 +50,12 @@ static u64 find_range(struct paxos_core *core, u64 to, u64 upto, struct paxos_de
 		s = upto - core->log.window;
 	*d = (struct paxos_decided){ .ballot = 0 };
 	for (s = max(s, core->log.trim) + 1; s <= upto; s++) {
-		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
-		bool counted = slot && slot->tally.ballot == g->ballot &&
-			       paxos_quorum_has(slot->tally.voters,
-						core->membership.options.quorum.phase_2);
+		bool counted;
 
+		slot = paxos_log_after(&core->log, slot, s - 1);
+		counted = slot && slot->tally.ballot == g->ballot &&
+			  paxos_quorum_has(slot->tally.voters,
+					   core->membership.options.quorum.phase_2);
 		if (d->ballot && (!counted || s - d->first == PAXOS_DECIDED_MAX))
 			break;
 		if (!counted)

@@ -92,21 +92,20 @@ static enum paxos_reason leader_vote(struct paxos_core *core, struct paxos_value
 }
 
 /*
- * Does the outbox have room for one more value? A value needs room for its ACCEPT, its fragments
- * and this node's own vote. The caller checks several values before it puts any of them into the
- * outbox. So this function keeps running totals in @messages and @entries, and adds the needs of
- * @value to them.
+ * Does the outbox have room for one more value? A value needs about one message for each
+ * fragment, and an entry for this node's own vote. The caller checks several values before it puts
+ * any of them into the outbox. So this function keeps running totals in @messages and @entries, and
+ * adds the needs of @value to them.
  */
 static bool leader_has_room(const struct paxos_outbox *ob, const struct paxos_value *value,
 			    unsigned int *messages, unsigned int *entries)
 {
-	unsigned int fragments = value->length <= PAXOS_INLINE_MAX ? 0 :
-				 paxos_value_fragments(value->length);
+	const unsigned int datagrams = paxos_value_fragments(value->length);
 
-	*messages += 1 + fragments;
-	*entries += 2 + fragments;
-	return ob->n_out + *messages + PAXOS_FLOW_RESERVE <= PAXOS_OUTBOX_MESSAGES &&
-	       ob->n_entries + *entries + PAXOS_FLOW_RESERVE <= PAXOS_OUTBOX_ENTRIES;
+	*messages += datagrams;
+	*entries += datagrams > 1 ? 2 + datagrams : 2;
+	return ob->n_out + *messages + PAXOS_FLOW_RESERVE <= ob->max_out &&
+	       ob->n_entries + *entries + PAXOS_FLOW_RESERVE <= ob->max_entries;
 }
 
 /* Get the maximum number of undecided instances, see set_pace() in voters.c. */

@@ -8,6 +8,7 @@
 #include "announce.h"
 #include "replica/catchup_serve.h"
 #include "state/flow.h"
+#include "state/path.h"
 #include "stream.h"
 
 /* An ACCEPT names further long values until they add up to the flow's room, or to this length. */
@@ -79,10 +80,15 @@ static struct paxos_out *new_accept(struct paxos_core *core, u64 to, bool kept,
 	return out;
 }
 
+static bool has_entry_room(const struct paxos_outbox *ob)
+{
+	return ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE / 2;
+}
+
 static bool append_slot(const struct paxos_slot *slot, struct paxos_out *out,
 			struct paxos_outbox *ob)
 {
-	return ob->n_entries < PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE / 2 &&
+	return has_entry_room(ob) &&
 	       paxos_outbox_put(ob, out, slot->instance, slot->vbal, slot->vval, false);
 }
 
@@ -99,26 +105,28 @@ static bool takes_long(const struct paxos_core *core, u64 to, const struct paxos
 	       (n + 1) * hweight64(to) <= PAXOS_TRANSFER_QUEUE - core->transfer.n;
 }
 
-/*
- * Send one ACCEPT that begins with @slot, and the fragments of its long values. Returns the
- * instance after the last one in the ACCEPT.
- */
-static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *slot, bool kept,
-		      struct paxos_outbox *ob)
+static const struct paxos_slot *next_proposed(const struct paxos_core *core, u64 instance)
 {
-	struct paxos_out *out = new_accept(core, to, kept, ob);
+	return instance < core->grant.next ? find_proposed(core, instance) : NULL;
+}
+
+/*
+ * Fill an ACCEPT for voters that take no parts, and send the fragments of its long values. Returns
+ * the instance after the last one in the ACCEPT.
+ */
+static u64 name_values(struct paxos_core *core, const struct paxos_slot *slot,
+		       struct paxos_out *out, struct paxos_outbox *ob)
+{
 	u64 s = slot->instance, first_long = 0;
+	const u64 to = out->to;
 	int bytes = 0;
 
-	if (!out)
-		return s + 1;
-	paxos_announce_take(core, to, &out->msg.accept.decided);
 	while (append_slot(slot, out, ob)) {
 		if (slot->vval->length > PAXOS_INLINE_MAX) {
 			first_long = first_long ? first_long : s;
 			bytes += (int)slot->vval->length;
 		}
-		slot = ++s < core->grant.next ? find_proposed(core, s) : NULL;
+		slot = next_proposed(core, ++s);
 		if (!slot || (first_long && !takes_long(core, to, slot, s - first_long, bytes)))
 			break;
 	}
@@ -130,24 +138,74 @@ static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *
 	return s;
 }
 
+/*
+ * Fill an ACCEPT up to its last byte: a long value goes on in the next one. The network stack can
+ * then send many ACCEPTs as one packet, because they have the same length.
+ *
+ * The ACCEPT begins at *@offset in the value of @slot. Returns the instance at which the next one
+ * begins, and updates *@offset.
+ */
+__flatten
+static u64 carry_values(struct paxos_core *core, const struct paxos_slot *slot, u32 *offset,
+			struct paxos_out *out, struct paxos_outbox *ob)
+{
+	u64 s = slot->instance;
+
+	out->limit = paxos_path_limit(core, out->to);
+	for (; slot && has_entry_room(ob); slot = next_proposed(core, ++s)) {
+		struct paxos_value *value = slot->vval;
+
+		if (value->length <= PAXOS_INLINE_MAX) {
+			if (!paxos_outbox_put(ob, out, s, slot->vbal, value, false))
+				break;
+			continue;
+		}
+		*offset += paxos_outbox_part(ob, out, s, value, *offset);
+		if (*offset < value->length)
+			break;
+		*offset = 0;
+	}
+	paxos_flow_charge(core, out->to, out->size);
+	return s;
+}
+
+/* Send one ACCEPT that begins with @slot. The result and *@offset are as for carry_values(). */
+static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *slot, u32 *offset,
+		      bool kept, struct paxos_outbox *ob)
+{
+	/* The two ways do not differ for a single short value. */
+	const bool alone = slot->instance + 1 == core->grant.next &&
+			   slot->vval->length <= PAXOS_INLINE_MAX;
+	struct paxos_out *out = new_accept(core, to, kept, ob);
+
+	if (out)
+		paxos_announce_take(core, to, &out->msg.accept.decided);
+	if (out && !alone && !(to & ~paxos_features_members(core, PAXOS_FEATURE_LONG)))
+		return carry_values(core, slot, offset, out, ob);
+	*offset = 0;
+	return out ? name_values(core, slot, out, ob) : slot->instance + 1;
+}
+
 /* Let a stream go on at @next. The voter learns the skipped instances by catching up. */
 static void skip_to(struct paxos_stream *s, u64 next)
 {
 	if (next <= s->next)
 		return;
 	s->next = next;
+	s->offset = 0;
 	s->batch = next;
 	s->expected = next;
 }
 
 /*
- * Send new values to @voters, whose streams are all at the same instance. This node has voted in
+ * Send new values to @voters, whose streams are all at the same position. This node has voted in
  * the instances from @fresh on in this step.
  */
 static void send_stream(struct paxos_core *core, u64 voters, u64 fresh, struct paxos_outbox *ob)
 {
 	struct paxos_grant *g = &core->grant;
 	u64 next = stream_of(core, voters)->next, nodes;
+	u32 offset = stream_of(core, voters)->offset;
 	int skips = SKIP_MAX;
 
 	while (next < g->next) {
@@ -159,6 +217,7 @@ static void send_stream(struct paxos_core *core, u64 voters, u64 fresh, struct p
 			return;
 		if (!slot) {
 			next++;
+			offset = 0;
 			for (nodes = voters; nodes; nodes &= nodes - 1)
 				skip_to(stream_of(core, nodes), next);
 			if (--skips)
@@ -166,10 +225,11 @@ static void send_stream(struct paxos_core *core, u64 voters, u64 fresh, struct p
 			core->flows.waiting |= voters;
 			return;
 		}
-		next = send_batch(core, voters, slot, first < fresh, ob);
+		next = send_batch(core, voters, slot, &offset, first < fresh, ob);
 		for (nodes = voters; nodes; nodes &= nodes - 1) {
 			stream_of(core, nodes)->batch = first;
 			stream_of(core, nodes)->next = next;
+			stream_of(core, nodes)->offset = offset;
 		}
 		if (first <= paxos_core_lowest_open(core) && next > paxos_core_lowest_open(core))
 			paxos_stream_retry_soon(core);
@@ -200,14 +260,17 @@ static void send_streams(struct paxos_core *core, u64 voters, u64 fresh, struct 
 {
 	while (voters) {
 		u64 nodes, next = 0, same = 0;
+		u32 offset = 0;
 
 		for (nodes = voters; nodes; nodes &= nodes - 1) {
 			struct paxos_peer *peer = &core->peer[__ffs64(nodes)];
 
 			if (!prepare_stream(core, peer)) {
 				voters &= ~(nodes & -nodes);
-			} else if (!same || peer->stream.next == next) {
+			} else if (!same ||
+				   (peer->stream.next == next && peer->stream.offset == offset)) {
 				next = peer->stream.next;
+				offset = peer->stream.offset;
 				same |= nodes & -nodes;
 			}
 		}
@@ -298,6 +361,7 @@ static void repeat_stream(struct paxos_core *core, u64 voters, struct paxos_outb
 			out = new_accept(core, to, true, ob);
 			if (!out)
 				break;
+			paxos_path_doubt(core, to);
 			out->msg.accept.again = true;
 			append_slot(slot, out, ob);
 		}
@@ -415,6 +479,7 @@ void paxos_stream_refused(struct paxos_core *core, u8 from, const struct paxos_m
 	if (peer->prefix >= instance - 1)
 		return;
 	s->next = instance;
+	s->offset = 0;
 	s->batch = instance;
 	s->expected = min(s->expected, instance);
 	s->waits_for = instance - 1;

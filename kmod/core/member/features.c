@@ -33,8 +33,10 @@ void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_m
 {
 	struct paxos_features *f = &paxos_core_peer(core, from)->features;
 
-	if (!same_boot || may_have_restarted(core, msg))
+	if (!same_boot || may_have_restarted(core, msg)) {
 		*f = (struct paxos_features){ .nonce = ++core->features_nonce };
+		paxos_core_peer(core, from)->path = (struct paxos_path){ .nonce = 0 };
+	}
 	if (!f->nonce || core->now < f->ask_at || !send_features(core, from, f->nonce, ob))
 		return;
 	f->wait = f->wait ? min_t(u32, 2 * f->wait, PAXOS_FEATURES_MAX_MS) : PAXOS_HELLO_MS;
@@ -60,15 +62,4 @@ enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct p
 		return PAXOS_REASON_STALE;
 	peer->features = (struct paxos_features){ .release = msg->features.release };
 	return PAXOS_REASON_OK;
-}
-
-/* Get the members to which this node may send what needs all bits of @features. */
-u64 paxos_features_members(const struct paxos_core *core, u64 features)
-{
-	u64 members, able = 0;
-
-	for (members = core->members; members; members &= members - 1)
-		if (!(features & ~core->peer[__ffs64(members)].features.release.features))
-			able |= members & -members;
-	return able;
 }

@@ -15,6 +15,5 @@ void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_m
 			  bool same_boot, struct paxos_outbox *ob);
 enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct paxos_header *header,
 					 const struct paxos_msg *msg, struct paxos_outbox *ob);
-u64 paxos_features_members(const struct paxos_core *core, u64 features);
 
 #endif

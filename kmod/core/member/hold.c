@@ -129,6 +129,44 @@ void paxos_hold_hello(struct paxos_core *core, const struct paxos_header *header
 	paxos_hold_check(core, ob);
 }
 
+/* Take the batch number of an ACCEPTED. Its sender has heard this node, see paxos_hold_report(). */
+void paxos_hold_accepted(struct paxos_core *core, const struct paxos_header *header, u64 batch)
+{
+	if (paxos_peer_is_proved(paxos_core_peer(core, header->sender), header))
+		record_batch(core, header, batch);
+}
+
+/**
+ * paxos_hold_report - tell the members that get an answer in this step a new batch number
+ * @core: the group
+ * @ob: the outbox, which has the answers that waited for the batch
+ *
+ * An ACCEPTED carries the number if its receivers understand that, and if a HELLO would list them
+ * as heard; see paxos_hold_hello(). Otherwise a HELLO follows. The other members get a HELLO soon.
+ *
+ * Context: any, under the group's lock; O(members + messages).
+ */
+void paxos_hold_report(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	const u64 able = paxos_features_members(core, PAXOS_FEATURE_BATCH) & paxos_core_heard(core);
+	struct paxos_out *out;
+	u64 untold = 0;
+
+	for (out = ob->out; out < ob->out + ob->n_out; out++) {
+		const u64 to = out->to & core->members;
+
+		if (out->msg.type != PAXOS_WIRE_ACCEPTED || !to || to & ~able ||
+		    out->size + sizeof(core->batch) > out->limit) {
+			untold |= to;
+			continue;
+		}
+		out->msg.accepted.batch = core->batch;
+		out->size += sizeof(core->batch);
+	}
+	paxos_core_send_hello(core, untold, false, ob);
+	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
+}
+
 /**
  * paxos_hold_strangers - get the members that have another identity than this node
  * @core: the group

@@ -9,6 +9,8 @@ void paxos_hold_begin(struct paxos_core *core, u8 hold, u8 witness, struct paxos
 u64 paxos_hold_seen(const struct paxos_core *core, const struct paxos_header *header);
 void paxos_hold_hello(struct paxos_core *core, const struct paxos_header *header,
 		      const struct paxos_msg *msg, bool answers, struct paxos_outbox *ob);
+void paxos_hold_accepted(struct paxos_core *core, const struct paxos_header *header, u64 batch);
+void paxos_hold_report(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_hold_strangers(const struct paxos_core *core);
 void paxos_hold_check(struct paxos_core *core, struct paxos_outbox *ob);
 const char *paxos_hold_why(const struct paxos_core *core);

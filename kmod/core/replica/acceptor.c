@@ -284,7 +284,7 @@ static enum paxos_reason prepare_pages(struct paxos_core *core, u8 from,
 	int n;
 
 	for (n = own ? 1 : MAX_PAGES; n; n--) {
-		reason = ob->n_entries + room > PAXOS_OUTBOX_ENTRIES ?
+		reason = ob->n_entries + room > ob->max_entries ?
 			 PAXOS_REASON_OUTBOX_FULL :
 			 prepare_page(core, from, msg, page, &out, ob);
 		if (reason != PAXOS_REASON_OK)
@@ -386,6 +386,24 @@ static bool is_too_low(const struct paxos_core *core, const struct paxos_slot *s
 	return ballot < promised && (paxos_ballot_outbids(promised, ballot) || ballot < slot->vbal);
 }
 
+/*
+ * P8: do not vote in an instance that belongs to an earlier membership, because that membership
+ * might not name this node's incarnation.
+ */
+static bool is_before_membership(const struct paxos_core *core, u64 instance)
+{
+	const struct paxos_membership *m = &core->membership;
+
+	return m->version != core->first.version && instance < m->version + m->options.alpha;
+}
+
+static inline void note_vote(struct paxos_core *core, struct paxos_slot *slot, u64 ballot)
+{
+	record_slot(core, slot);
+	core->highest_promised = max(core->highest_promised, ballot);
+	core->transfer.voted_at = core->now;
+}
+
 /**
  * paxos_acceptor_vote - vote for a value if the promise allows it
  * @core: the group
@@ -405,15 +423,9 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 				      struct paxos_slot *slot, u64 ballot,
 				      struct paxos_value *value, struct paxos_outbox *ob)
 {
-	const struct paxos_membership *m = &core->membership;
-
 	if (may_vote(core) != PAXOS_REASON_OK)
 		return PAXOS_REASON_NON_VOTING;
-	/*
-	 * P8: do not vote in an instance that belongs to an earlier membership, because that
-	 * membership might not name this node's incarnation.
-	 */
-	if (m->version != core->first.version && slot->instance < m->version + m->options.alpha)
+	if (is_before_membership(core, slot->instance))
 		return PAXOS_REASON_NON_VOTING;
 	/*
 	 * P3: this node has already cast the same vote. That vote stays valid, even if this node
@@ -435,9 +447,7 @@ enum paxos_reason paxos_acceptor_vote(struct paxos_core *core, u8 from,
 			   paxos_ballot_outbids(slot->promised, ballot)))
 		return PAXOS_REASON_STALE;
 	paxos_log_set_vote(&core->log, slot, ballot, value);
-	record_slot(core, slot);
-	core->highest_promised = max(core->highest_promised, ballot);
-	core->transfer.voted_at = core->now;
+	note_vote(core, slot, ballot);
 	/* After this vote, fragments are useless unless they belong to a higher ballot. */
 	if (slot->reassembly.value && slot->reassembly.ballot <= ballot)
 		paxos_log_set_reassembly(&core->log, slot, NULL);
@@ -537,11 +547,11 @@ __flatten
 void paxos_acceptor_answer_range(struct paxos_core *core, u8 to, u64 ballot, u64 first,
 				 u64 end, struct paxos_outbox *ob)
 {
+	const struct paxos_slot *slot = NULL;
 	struct paxos_out *last = NULL;
 
 	for (; first < end; first++) {
-		const struct paxos_slot *slot = paxos_log_find(&core->log, first);
-
+		slot = paxos_log_after(&core->log, slot, first - 1);
 		if (PAXOS_VIOLATED(!slot || slot->vbal != ballot))
 			return;
 		answer_vote(core, paxos_node_bit(to), ballot, slot, &last, ob);
@@ -557,14 +567,14 @@ static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob
 {
 	struct paxos_delayed_answer *d = &core->delayed_answer;
 	const u8 to = (u8)paxos_ballot_node(d->ballot);
+	const struct paxos_slot *slot = NULL;
 	struct paxos_out *last = NULL;
 	u64 s;
 
 	if (!d->ballot)
 		return;
 	for (s = d->first; s < d->end; s++) {
-		const struct paxos_slot *slot = paxos_log_find(&core->log, s);
-
+		slot = paxos_log_after(&core->log, slot, s - 1);
 		if (slot && slot->vbal == d->ballot)
 			answer_vote(core, paxos_node_bit(to), d->ballot, slot, &last, ob);
 	}
@@ -575,7 +585,8 @@ static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob
  * Delay the answer to a vote, so that votes in consecutive instances share one ACCEPTED. The votes
  * may answer one ACCEPT, or they may answer several ACCEPTs that arrive together.
  */
-static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance, struct paxos_outbox *ob)
+static inline void delay_answer(struct paxos_core *core, u64 ballot, u64 instance,
+				struct paxos_outbox *ob)
 {
 	struct paxos_delayed_answer *d = &core->delayed_answer;
 
@@ -588,6 +599,33 @@ static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance, stru
 	d->first = instance;
 	d->end = instance + 1;
 	d->at = core->now + PAXOS_TELL_MS;
+}
+
+/*
+ * Store a part of the value that the slot reassembles, and vote if the value is complete. The
+ * result is as for accept_one().
+ */
+static enum paxos_reason accept_part(struct paxos_core *core, u8 from, struct paxos_slot *slot,
+				     const struct paxos_entry *entry, const struct paxos_msg *msg,
+				     struct paxos_outbox *ob)
+{
+	struct paxos_reassembly *r = &slot->reassembly;
+
+	/* If more than this vote waits for the value, leave it to the requested FRAGMENTs. */
+	if (r->flags != PAXOS_REASSEMBLY_ACCEPT || r->ballot != msg->accept.ballot)
+		return PAXOS_REASON_DUPLICATE;
+	paxos_fragment_store(r, entry->offset, entry->bytes, entry->part, !msg->accept.kept);
+	if (r->missing) {
+		/* Parts are sent in order. So after the last one, the missing bytes are lost. */
+		if (entry->offset + entry->part == entry->length)
+			paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
+		return PAXOS_REASON_STALE;
+	}
+	if (r->doubted && !paxos_value_is_intact(r->value, core->descent.origin)) {
+		paxos_fragment_fetch_again(core, slot, from, ob);
+		return PAXOS_REASON_DIGEST;
+	}
+	return paxos_acceptor_vote(core, from, slot, r->ballot, r->value, ob);
 }
 
 /*
@@ -629,11 +667,50 @@ static enum paxos_reason accept_one(struct paxos_core *core, u8 from,
 	if (reason != PAXOS_REASON_OK)
 		return reason;
 	reason = paxos_fragment_begin(core, slot, entry, ballot, PAXOS_REASSEMBLY_ACCEPT, from);
+	if (entry->part && (reason == PAXOS_REASON_OK || reason == PAXOS_REASON_DUPLICATE))
+		return accept_part(core, from, slot, entry, msg, ob);
 	/* A repeated ACCEPT comes without fragments, so ask for the missing ones. */
 	if (reason == PAXOS_REASON_DUPLICATE ||
 	    (reason == PAXOS_REASON_OK && msg->accept.again))
 		paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
 	return reason == PAXOS_REASON_OK ? PAXOS_REASON_STALE : reason;
+}
+
+/*
+ * Vote for the first entries of an ACCEPT as long as they are the usual case: a short, new value
+ * for the next empty slot, at a ballot that no promise exceeds. Returns their number. accept_one()
+ * would do the same at three times the cost.
+ */
+static u16 accept_usual(struct paxos_core *core, const struct paxos_msg *msg,
+			struct paxos_outbox *ob)
+{
+	const struct paxos_entry *entry = msg->entry, *end = entry + msg->n_entries;
+	const u64 ballot = msg->accept.ballot;
+	struct paxos_log *log = &core->log;
+	enum paxos_reason reason;
+	struct paxos_slot *slot;
+
+	if (msg->accept.kept || ballot < core->highest_promised || !entry->carried ||
+	    is_before_membership(core, entry->instance))
+		return 0;
+	slot = paxos_log_slot(log, entry->instance, &reason);
+	while (slot && paxos_log_is_bare(slot) && paxos_log_has_room(log, slot, entry->length)) {
+		struct paxos_value *value = paxos_value_alloc(log->pool, entry->length, entry->kind,
+							      NULL);
+
+		if (!value)
+			break;
+		value->id = entry->id;
+		memcpy(paxos_value_short(value), entry->bytes, entry->length);
+		paxos_log_first_vote(log, slot, ballot, value);
+		note_vote(core, slot, ballot);
+		if (slot->record <= core->durable)
+			delay_answer(core, ballot, entry->instance, ob);
+		if (++entry == end || !entry->carried || entry->instance != slot->instance + 1)
+			break;
+		slot = paxos_log_slot_after(log, slot, &reason);
+	}
+	return (u16)(entry - msg->entry);
 }
 
 /**
@@ -659,7 +736,7 @@ enum paxos_reason paxos_acceptor_accept(struct paxos_core *core, u8 from,
 	if (may_vote(core) != PAXOS_REASON_OK)
 		return paxos_acceptor_refuse(core, from, ballot, msg->entry[0].instance,
 					     PAXOS_REASON_NON_VOTING, ob);
-	for (i = 0; i < msg->n_entries; i++) {
+	for (i = accept_usual(core, msg, ob); i < msg->n_entries; i++) {
 		const struct paxos_entry *entry = &msg->entry[i];
 		enum paxos_reason reason;
 		struct paxos_slot *slot;
@@ -752,8 +829,8 @@ bool paxos_acceptor_durable(struct paxos_core *core, struct paxos_durable *d,
 		 * If this node is the proposer, it receives its own ACCEPTED in this step, and may
 		 * then send further messages. Leave room in the outbox for those.
 		 */
-		if (!n-- || ob->n_out > PAXOS_OUTBOX_MESSAGES / 4 ||
-		    ob->n_entries > PAXOS_OUTBOX_ENTRIES / 3)
+		if (!n-- || ob->n_out > ob->max_out / 4 ||
+		    ob->n_entries > ob->max_entries / 3)
 			return false;
 		/*
 		 * The journal has the chosen values up to d->prefix. Raise core->saved for each

@@ -531,7 +531,7 @@ static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 	if (!req || (busy && !c->several))
 		return false;
 	n = min_t(u64, free_room(core, in_flight), PAXOS_LEARN_MAX);
-	least = c->class == PAXOS_CHUNK_SMALL ? PAXOS_LEARN_MAX : LEARN_LEAST;
+	least = c->class <= PAXOS_CHUNK_SMALL ? PAXOS_LEARN_MAX : LEARN_LEAST;
 	s = busy ? max(c->next, core->log.prefix + 1) : core->log.prefix + 1;
 	while (s <= limit && has_value(core, s))
 		s++;

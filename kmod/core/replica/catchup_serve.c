@@ -360,7 +360,7 @@ enum paxos_reason paxos_transfer_receive_learn(struct paxos_core *core, u8 from,
 static void send_fragments(struct paxos_core *core, struct paxos_queued *w, u64 to,
 			   struct paxos_outbox *ob)
 {
-	for (; w->fragments && to; w->fragments &= w->fragments - 1) {
+	while (w->fragments && to) {
 		const u64 open = paxos_transfer_open(core, to, ob);
 
 		for (to &= ~open; to; to &= to - 1) {
@@ -369,8 +369,8 @@ static void send_fragments(struct paxos_core *core, struct paxos_queued *w, u64 
 		}
 		to = open;
 		if (to)
-			paxos_fragment_send(core, w->from, w->ballot, w->value,
-					    (u32)__ffs64(w->fragments), to, ob);
+			w->fragments = paxos_fragment_send(core, w->from, w->ballot, w->value,
+							   w->fragments, to, ob);
 	}
 }
 
@@ -439,11 +439,9 @@ static bool send_queued(struct paxos_core *core, struct paxos_queued *w, int *an
 	const u64 to = paxos_node_bit(w->node);
 
 	if (w->value) {
-		while (w->fragments && paxos_flow_open(core, to, ob)) {
-			paxos_fragment_send(core, w->from, w->ballot, w->value,
-					    (u32)__ffs64(w->fragments), to, ob);
-			w->fragments &= w->fragments - 1;
-		}
+		while (w->fragments && paxos_flow_open(core, to, ob))
+			w->fragments = paxos_fragment_send(core, w->from, w->ballot, w->value,
+							   w->fragments, to, ob);
 		return !w->fragments || paxos_flow_is_dead(&peer->flow);
 	}
 	if (!paxos_flow_open(core, to, ob))

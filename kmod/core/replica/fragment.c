@@ -6,6 +6,7 @@
 
 #include "fragment.h"
 #include "state/flow.h"
+#include "state/path.h"
 #include "types/ballot.h"
 
 /**
@@ -16,9 +17,7 @@
  */
 u32 paxos_fragment_mask(u32 length)
 {
-	u32 fragments = paxos_value_fragments(length);
-
-	return fragments == 32 ? U32_MAX : (1U << fragments) - 1;
+	return paxos_fragment_range(0, paxos_value_fragments(length));
 }
 
 /**
@@ -85,7 +84,9 @@ struct paxos_value *paxos_fragment_find_value(struct paxos_core *core, struct pa
 	*reason = PAXOS_REASON_OK;
 	if (value)
 		return paxos_value_get(value);
-	return entry->carried ? paxos_fragment_copy_inline(core, entry, vouched, reason) : NULL;
+	if (entry->carried || (vouched && entry->part && entry->part == entry->length))
+		return paxos_fragment_copy_inline(core, entry, vouched, reason);
+	return NULL;
 }
 
 /*
@@ -173,6 +174,31 @@ enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slo
 }
 
 /**
+ * paxos_fragment_store - copy bytes into a reassembly
+ * @r: the reassembly
+ * @offset: offset of the bytes in the value, a multiple of eight
+ * @bytes: the bytes
+ * @n: their number; a multiple of eight unless they end the value
+ * @vouched: as for paxos_fragment_copy_inline()
+ *
+ * A part may begin and end within fragments. Those count only if their parts come in order.
+ */
+void paxos_fragment_store(struct paxos_reassembly *r, u32 offset, const u8 *bytes, u32 n,
+			  bool vouched)
+{
+	const u32 unit = PAXOS_WIRE_FRAGMENT_SIZE, end = offset + n, length = r->value->length;
+	const u32 first = offset == 8U * r->reach ? offset / unit : DIV_ROUND_UP(offset, unit);
+	const u32 above = end == length ? paxos_value_fragments(length) : end / unit;
+
+	paxos_value_write(r->value, offset, bytes, n);
+	if (first < above)
+		r->missing &= ~paxos_fragment_range(first, above - first);
+	r->reach = first * unit <= end ? end / 8 & 0x3fff : 0;
+	r->doubted |= !vouched;
+	r->contested = false;
+}
+
+/**
  * paxos_fragment_request - send FETCH
  * @ob: the outbox
  * @to: members that may have the value, bit node - 1 for each
@@ -244,18 +270,43 @@ void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 
 				       reassembly->missing);
 }
 
-/**
- * paxos_fragment_fetch_elsewhere - fetch a damaged value from all members except its sender
- * @core: the group
- * @slot: the instance
- * @from: the member that sent the damaged bytes
- * @ob: the outbox
- */
-void paxos_fragment_fetch_elsewhere(struct paxos_core *core, struct paxos_slot *slot, u8 from,
-				    struct paxos_outbox *ob)
+/* Fetch a damaged value from all members except @from, which has sent the damaged bytes. */
+static void fetch_elsewhere(struct paxos_core *core, struct paxos_slot *slot, u8 from,
+			    struct paxos_outbox *ob)
 {
 	slot->reassembly.flags |= PAXOS_REASSEMBLY_DAMAGED;
 	paxos_fragment_fetch(core, slot, paxos_core_members(core) & ~paxos_node_bit(from), ob);
+}
+
+static bool fetches_widely(const struct paxos_outbox *ob)
+{
+	u16 i;
+
+	for (i = 0; i < ob->n_out; i++)
+		if (ob->out[i].msg.type == PAXOS_WIRE_FETCH && hweight64(ob->out[i].to) > 1)
+			return true;
+	return false;
+}
+
+/**
+ * paxos_fragment_fetch_again - begin a reassembly anew, because its digest is wrong
+ * @core: the group
+ * @slot: the instance
+ * @from: the member that sent the last bytes
+ * @ob: the outbox
+ *
+ * Request the value from the other members. If their bytes are damaged too, do not ask again,
+ * because each answer would then cause another request to every member. Some message made this node
+ * fetch the value, and this node tries again when that message is retransmitted.
+ */
+void paxos_fragment_fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
+				struct paxos_outbox *ob)
+{
+	struct paxos_reassembly *reassembly = &slot->reassembly;
+
+	reassembly->missing = paxos_fragment_mask(reassembly->value->length);
+	if (!(reassembly->flags & PAXOS_REASSEMBLY_DAMAGED) && !fetches_widely(ob))
+		fetch_elsewhere(core, slot, from, ob);
 }
 
 /**
@@ -283,25 +334,36 @@ void paxos_fragment_fetch_others(struct paxos_core *core, struct paxos_slot *slo
 				 struct paxos_outbox *ob)
 {
 	enum paxos_reason reason;
-	u16 i;
 
-	for (i = 0; i < ob->n_out; i++)
-		if (ob->out[i].msg.type == PAXOS_WIRE_FETCH && hweight64(ob->out[i].to) > 1)
-			return;
+	if (fetches_widely(ob))
+		return;
 	reason = paxos_fragment_begin(core, slot, entry, ballot, flags, from);
 	if (reason == PAXOS_REASON_OK || reason == PAXOS_REASON_DUPLICATE)
-		paxos_fragment_fetch_elsewhere(core, slot, from, ob);
+		fetch_elsewhere(core, slot, from, ob);
 }
 
-/* Send fragment @index of a value. The caller has found room with paxos_flow_open(). */
-void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
-			 struct paxos_value *value, u32 index, u64 to, struct paxos_outbox *ob)
+/* Get the number of fragments that one datagram to @to has room for. */
+static u32 fragments_that_fit(const struct paxos_core *core, u64 to)
+{
+	const size_t frame = PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_fragment);
+
+	return (u32)(paxos_path_limit(core, to) - frame) / PAXOS_WIRE_FRAGMENT_SIZE;
+}
+
+/*
+ * Send the first of @fragments, a mask, and as many of those directly after it as fit into the
+ * datagram. The caller has found room with paxos_flow_open(). Returns the fragments that are left.
+ */
+u32 paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
+			struct paxos_value *value, u32 fragments, u64 to, struct paxos_outbox *ob)
 {
 	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_FRAGMENT, to);
 	struct paxos_entry *entry = out ? paxos_outbox_entry(ob, &out->msg) : NULL;
+	const u32 index = (u32)__ffs64(fragments);
+	const u32 n = min_t(u32, __ffs64(~(u64)(fragments >> index)), fragments_that_fit(core, to));
 
 	if (PAXOS_VIOLATED(!entry))
-		return;
+		return 0;
 	entry->instance = instance;
 	entry->ballot = ballot;
 	entry->id = value->id;
@@ -310,5 +372,8 @@ void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
 	entry->carried = true;
 	entry->value = paxos_value_get(value);
 	out->msg.fragment.index = (u8)index;
-	paxos_flow_charge(core, to, paxos_fragment_size(value, index));
+	out->msg.fragment.further = (u8)(n - 1);
+	out->size = paxos_wire_size(&out->msg);
+	paxos_flow_charge(core, to, out->size);
+	return fragments & ~paxos_fragment_range(index, n);
 }

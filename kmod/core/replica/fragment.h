@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A value that is longer than PAXOS_INLINE_MAX is sent in fragments. Each slot can collect the
- * fragments of one value for one ballot. FETCH asks for missing fragments. An incomplete value is
- * not stored as the slot's vote, because this node must not vote for the value yet.
+ * A value that is longer than PAXOS_INLINE_MAX is sent in fragments, or as parts of ACCEPTs. Each
+ * slot can collect one value for one ballot. FETCH asks for missing fragments. An incomplete value
+ * is not stored as the slot's vote, because this node must not vote for the value yet.
  */
 #ifndef _PAXOS_CORE_FRAGMENT_H
 #define _PAXOS_CORE_FRAGMENT_H
@@ -24,6 +24,25 @@ static inline size_t paxos_fragment_size(const struct paxos_value *value, u32 in
 	       paxos_wire_padded(paxos_value_fragment_length(value->length, index));
 }
 
+/* Get the mask of @n fragments, 1 to 32, that begin with fragment @first. */
+static inline u32 paxos_fragment_range(u32 first, u32 n)
+{
+	return U32_MAX >> (32 - n) << first;
+}
+
+/* Get the mask of the fragments in a FRAGMENT. */
+static inline u32 paxos_fragment_carried(const struct paxos_msg *msg)
+{
+	return paxos_fragment_range(msg->fragment.index, msg->fragment.further + 1U);
+}
+
+/* Does a FRAGMENT end with the last fragment of its value? */
+static inline bool paxos_fragment_is_last(const struct paxos_msg *msg)
+{
+	return msg->fragment.index + msg->fragment.further + 1U ==
+	       paxos_value_fragments(msg->entry[0].length);
+}
+
 u32 paxos_fragment_mask(u32 length);
 struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 					       const struct paxos_entry *entry, bool vouched,
@@ -34,8 +53,10 @@ struct paxos_value *paxos_fragment_find_value(struct paxos_core *core, struct pa
 enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slot *slot,
 				       const struct paxos_entry *entry, u64 ballot, u8 flags,
 				       u8 from);
-void paxos_fragment_fetch_elsewhere(struct paxos_core *core, struct paxos_slot *slot, u8 from,
-				    struct paxos_outbox *ob);
+void paxos_fragment_store(struct paxos_reassembly *r, u32 offset, const u8 *bytes, u32 n,
+			  bool vouched);
+void paxos_fragment_fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
+				struct paxos_outbox *ob);
 void paxos_fragment_fetch_others(struct paxos_core *core, struct paxos_slot *slot,
 				 const struct paxos_entry *entry, u64 ballot, u8 flags, u8 from,
 				 struct paxos_outbox *ob);
@@ -45,7 +66,7 @@ bool paxos_fragment_check_change(struct paxos_core *core, u64 instance, struct p
 				 struct paxos_outbox *ob);
 void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 to,
 			  struct paxos_outbox *ob);
-void paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
-			 struct paxos_value *value, u32 index, u64 to, struct paxos_outbox *ob);
+u32 paxos_fragment_send(struct paxos_core *core, u64 instance, u64 ballot,
+			struct paxos_value *value, u32 fragments, u64 to, struct paxos_outbox *ob);
 
 #endif

@@ -77,16 +77,16 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 	u64 s = max(d->first, core->log.prefix + 1);
 	u64 upto = min(d->upto, paxos_log_window_end(&core->log));
 	bool complete = s == core->log.prefix + 1 && upto == d->upto;
+	struct paxos_slot *slot = NULL;
 
 	if (d->upto <= core->log.prefix)
 		return PAXOS_REASON_DUPLICATE;
 	if (!paxos_ballot_is_classic(d->ballot))
 		return PAXOS_REASON_FAST;
 	for (; s <= upto; s++) {
-		struct paxos_slot *slot = paxos_log_find(&core->log, s);
-
+		slot = paxos_log_after(&core->log, slot, s - 1);
 		if (slot && !slot->chosen && slot->vval && slot->vbal == d->ballot)
-			paxos_learner_chosen(core, slot, slot->vval, ob);
+			paxos_learner_vote_chosen(core, slot, ob);
 		/* The decided prefix stops at a damaged change of the membership. */
 		complete &= slot && slot->chosen && slot->chosen->kind != PAXOS_KIND_MEMBERSHIP;
 	}

@@ -7,6 +7,23 @@
 
 enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slot *slot,
 				       struct paxos_value *value, struct paxos_outbox *ob);
+
+/* Like paxos_learner_chosen() for this node's vote, in a slot without a chosen value. */
+static inline void paxos_learner_vote_chosen(struct paxos_core *core, struct paxos_slot *slot,
+					     struct paxos_outbox *ob)
+{
+	const struct paxos_proposal *p = core->proposals;
+
+	/* A leader's own proposal rarely waits for an instance. */
+	if (slot->reassembly.value ||
+	    (p && (p->next || p->single || p->instance == slot->instance))) {
+		paxos_learner_chosen(core, slot, slot->vval, ob);
+		return;
+	}
+	slot->chosen = paxos_value_get(slot->vval);
+	paxos_core_record(core);
+}
+
 enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 					const struct paxos_decided *d, struct paxos_outbox *ob);
 enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,

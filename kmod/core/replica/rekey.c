@@ -82,15 +82,6 @@ bool paxos_rekey_is_over(const struct paxos_core *core)
 	return true;
 }
 
-/*
- * The key ring has two places. One place holds the key that this node sends with. Get the index of
- * the other place, which takes the next key.
- */
-static u8 next_place(const struct paxos_keyring *ring)
-{
-	return ring->sends ? 0 : 1;
-}
-
 /**
  * paxos_rekey_prepare - make room for another key
  * @core: the group
@@ -109,13 +100,13 @@ void paxos_rekey_prepare(struct paxos_core *core, struct paxos_event *ev)
 	u8 bit;
 
 	paxos_rekey_go_on(core);
-	bit = (u8)(1 << next_place(ring));
+	bit = (u8)(1 << paxos_keyring_spare(ring));
 	/* Refuse to replace a key that a member still sends with, unless the operator forces it. */
 	for (members = awaited_members(core); ring->accepts & bit && !ev->key.force && members;
 	     members &= members - 1) {
 		const u8 node = (u8)(__ffs64(members) + 1);
 
-		if (core->peer[node - 1].sends != ring->key[next_place(ring)].id)
+		if (core->peer[node - 1].sends != ring->key[paxos_keyring_spare(ring)].id)
 			continue;
 		ev->error = -EBUSY;
 		ev->why = "the last change is not over: a member sends with the other key";
@@ -146,7 +137,7 @@ void paxos_rekey_begin(struct paxos_core *core, struct paxos_event *ev)
 {
 	struct paxos_keyring *ring = &core->keys;
 	const struct paxos_key *old = &ring->key[ring->sends];
-	const u8 place = next_place(ring);
+	const u8 place = paxos_keyring_spare(ring);
 
 	/*
 	 * Refuse a new key that differs from the present key but has the same id. HELLOs report
@@ -215,7 +206,7 @@ bool paxos_rekey_derive(const struct paxos_core *core, u32 id, const u8 nonces[P
 			u8 key[PAXOS_KEY_LEN])
 {
 	const struct paxos_keyring *ring = &core->keys;
-	const u8 place = ring->key[ring->sends].id == id ? ring->sends : next_place(ring);
+	const u8 place = ring->key[ring->sends].id == id ? ring->sends : paxos_keyring_spare(ring);
 	struct {
 		char purpose[16];
 		__be64 secret[4];

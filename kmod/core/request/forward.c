@@ -237,7 +237,7 @@ static struct paxos_submission *send_submit(struct paxos_core *core, struct paxo
 		if (numbered != repeated ||
 		    (repeated ? s->number : all->number) != last->number + 1 ||
 		    out->msg.n_entries == PAXOS_LEADER_VALUES ||
-		    ob->n_entries >= PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE ||
+		    ob->n_entries >= ob->max_entries - PAXOS_FLOW_RESERVE ||
 		    exceeds_window(core, s) || !paxos_outbox_append(ob, out, 0, 0, s->value, false))
 			break;
 		number_submission(all, s);

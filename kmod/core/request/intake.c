@@ -200,7 +200,6 @@ enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from
 {
 	struct paxos_intake *in = &core->intake[from - 1];
 	const struct paxos_entry *entry = &msg->entry[0];
-	const u32 index = msg->fragment.index;
 
 	if (!is_reached(core, entry->ballot))
 		return PAXOS_REASON_STALE;
@@ -208,18 +207,18 @@ enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from
 		return PAXOS_REASON_UNWANTED;
 	if (in->value->length != entry->length || in->value->kind != entry->kind)
 		return PAXOS_REASON_FIELD;
-	if (!(in->missing & 1U << index))
+	if (!(in->missing & paxos_fragment_carried(msg)))
 		return PAXOS_REASON_DUPLICATE;
-	paxos_value_write(in->value, index * PAXOS_WIRE_FRAGMENT_SIZE, entry->bytes,
-			  paxos_value_fragment_length(entry->length, index));
-	in->missing &= ~(1U << index);
+	paxos_value_write(in->value, msg->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE, entry->bytes,
+			  paxos_wire_fragment_bytes(msg));
+	in->missing &= ~paxos_fragment_carried(msg);
 	if (!in->missing)
 		return take_whole(core, from, ob);
 	/*
 	 * Fragments are sent in order. So if the final fragment has arrived, assume that the
 	 * missing ones are lost.
 	 */
-	if (index + 1 == paxos_value_fragments(entry->length))
+	if (paxos_fragment_is_last(msg))
 		intake_fetch(core, from, ob);
 	return PAXOS_REASON_OK;
 }

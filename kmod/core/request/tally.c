@@ -40,10 +40,9 @@ static struct paxos_value *counted_value(struct paxos_core *core, struct paxos_s
 }
 
 static enum paxos_reason count_vote(struct paxos_core *core, u8 from, u64 ballot,
-				    const struct paxos_entry *entry, struct paxos_out **decided,
-				    struct paxos_outbox *ob)
+				    const struct paxos_entry *entry, struct paxos_slot *slot,
+				    struct paxos_out **decided, struct paxos_outbox *ob)
 {
-	struct paxos_slot *slot = paxos_log_find(&core->log, entry->instance);
 	struct paxos_value *value;
 
 	/* P18: only votes for the same value at the same ballot add up. */
@@ -59,6 +58,10 @@ static enum paxos_reason count_vote(struct paxos_core *core, u8 from, u64 ballot
 		paxos_leader_counted(core, entry->instance);
 	else
 		announce_decided(core, ballot, entry->instance, decided, ob);
+	if (slot->vval && paxos_vid_equal(&slot->vval->id, &entry->id)) {
+		paxos_learner_vote_chosen(core, slot, ob);
+		return PAXOS_REASON_OK;
+	}
 	value = counted_value(core, slot);
 	if (value)
 		return paxos_learner_chosen(core, slot, value, ob);
@@ -86,6 +89,7 @@ enum paxos_reason paxos_tally_accepted(struct paxos_core *core, u8 from,
 {
 	enum paxos_reason first = PAXOS_REASON_OK;
 	struct paxos_out *decided = NULL;
+	struct paxos_slot *slot = NULL;
 	u16 i;
 
 	if (paxos_ballot_node(msg->accepted.ballot) != core->config.node)
@@ -93,10 +97,15 @@ enum paxos_reason paxos_tally_accepted(struct paxos_core *core, u8 from,
 	if (from != core->config.node && msg->n_entries &&
 	    paxos_core_leads(core, msg->accepted.ballot))
 		paxos_stream_voted(core, from, msg->entry[0].instance, msg->n_entries);
+	/* The votes of the slower voters come too late. */
+	if (msg->n_entries && msg->entry[msg->n_entries - 1].instance <= core->log.prefix)
+		return PAXOS_REASON_STALE;
 	for (i = 0; i < msg->n_entries; i++) {
+		const struct paxos_entry *entry = &msg->entry[i];
 		enum paxos_reason reason;
 
-		reason = count_vote(core, from, msg->accepted.ballot, &msg->entry[i], &decided, ob);
+		slot = paxos_log_after(&core->log, slot, entry->instance - 1);
+		reason = count_vote(core, from, msg->accepted.ballot, entry, slot, &decided, ob);
 		if (first == PAXOS_REASON_OK)
 			first = reason;
 	}

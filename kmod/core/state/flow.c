@@ -11,6 +11,7 @@
  * Times in a flow are the low 32 bits of &paxos_core.now.
  */
 #include "flow.h"
+#include "path.h"
 
 #define DATAGRAM	PAXOS_FLOW_DATAGRAM
 
@@ -493,6 +494,7 @@ void paxos_flow_lost(struct paxos_core *core, u8 node)
 	/* Slow start has overshot by up to half. A large window takes long to grow back. */
 	const u32 tenths = f->window < f->threshold ? 5 : f->window < RESTING ? 7 : 8;
 
+	paxos_path_doubt(core, paxos_node_bit(node));
 	if (f->window && flow_elapsed(core, f->shrunk_at) > f->calm_ms)
 		shrink_window(core, f, tenths, PAXOS_FLOW_MIN);
 }

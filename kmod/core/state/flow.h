@@ -42,8 +42,8 @@ static inline u64 paxos_flow_open(struct paxos_core *core, u64 nodes, const stru
 
 	if (nodes & ~all->measured)
 		paxos_flow_measure(core, nodes & ~all->measured);
-	if (ob->n_out < PAXOS_OUTBOX_MESSAGES - PAXOS_FLOW_RESERVE &&
-	    ob->n_entries < PAXOS_OUTBOX_ENTRIES - PAXOS_FLOW_RESERVE)
+	if (ob->n_out < ob->max_out - PAXOS_FLOW_RESERVE &&
+	    ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE)
 		open = nodes & ~all->closed;
 	all->waiting |= nodes & ~open;
 	return open;
@@ -58,6 +58,8 @@ static inline void paxos_flow_charge(struct paxos_core *core, u64 nodes, size_t 
 
 	if (nodes & ~all->measured)
 		paxos_flow_measure(core, nodes & ~all->measured);
+	if (size > PAXOS_INLINE_MAX)
+		all->filled |= nodes;
 	for (left = nodes; left; left &= left - 1) {
 		struct paxos_flow *f = &core->peer[__ffs64(left)].flow;
 

@@ -258,26 +258,30 @@ static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
  * Context: any, under the group's lock; O(instances that the prefix passes).
  * Return: number of instances that the prefix has passed.
  */
+__flatten
 u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], u64 change)
 {
-	struct paxos_slot *slot;
-	u64 key[2], n = 0;
+	const u64 before = log->prefix;
+	struct paxos_slot *slot = paxos_log_find(log, before + 1);
+	u64 key[2], prefix = before, hash = log->hash, bytes = 0;
 
 	paxos_digest_key(key, identity);
-	while ((slot = paxos_log_find(log, log->prefix + 1)) && slot->chosen) {
-		if (slot->chosen->kind != PAXOS_KIND_VALUE) {
-			if (slot->chosen->kind == PAXOS_KIND_MEMBERSHIP && slot->instance != change)
+	for (; slot && slot->chosen; slot = paxos_log_after(log, slot, prefix)) {
+		const struct paxos_value *value = slot->chosen;
+
+		if (value->kind != PAXOS_KIND_VALUE) {
+			if (value->kind == PAXOS_KIND_MEMBERSHIP && slot->instance != change)
 				break;
 			log_note_kind(log, slot);
 		}
-		log->hash = paxos_chain_next(log->hash, key, slot->instance, &slot->chosen->id);
-		slot->hash = log->hash;
-		log->open_bytes -= has_no_other(slot, slot->chosen) ? slot->chosen->length :
-								      paxos_log_slot_bytes(slot);
-		log->prefix++;
-		n++;
+		hash = paxos_chain_next(hash, key, ++prefix, &value->id);
+		slot->hash = hash;
+		bytes += has_no_other(slot, value) ? value->length : paxos_log_slot_bytes(slot);
 	}
-	return n;
+	log->prefix = prefix;
+	log->hash = hash;
+	log->open_bytes -= bytes;
+	return prefix - before;
 }
 
 static void slot_release(struct paxos_slot *slot)

@@ -36,6 +36,10 @@ struct paxos_tally {
  *	ACCEPT, and this node answers the ACCEPT when the value is complete.
  * @flags: PAXOS_REASSEMBLY_*
  * @contested: another value was needed in the instance, and no fragment has arrived since
+ * @doubted: some of the bytes came without a promise that they are undamaged, so the digest must be
+ *	checked; see paxos_fragment_copy_inline()
+ * @reach: the last bytes that came ended at this multiple of eight, and their fragment is complete
+ *	up to there; counted in units of eight bytes
  *
  * The reassembly is separate from the vote, because a vote needs the whole value.
  */
@@ -45,7 +49,9 @@ struct paxos_reassembly {
 	u32 missing;
 	u8 from;
 	u8 flags;
-	bool contested;
+	u16 contested : 1;
+	u16 doubted : 1;
+	u16 reach : 14;
 };
 
 /**
@@ -183,6 +189,15 @@ static inline struct paxos_slot *paxos_log_find(const struct paxos_log *log, u64
 	return slot;
 }
 
+/* Find the slot after @slot, whose instance is @instance. Faster than paxos_log_find(). */
+static inline struct paxos_slot *paxos_log_after(const struct paxos_log *log,
+						 const struct paxos_slot *slot, u64 instance)
+{
+	if (slot && instance % PAXOS_SLOTS_PER_PAGE && slot[1].instance == instance + 1)
+		return (struct paxos_slot *)slot + 1;
+	return paxos_log_find(log, instance + 1);
+}
+
 /*
  * Get the running hash at @instance. The instance must be at least the trim point and at most the
  * decided prefix.
@@ -258,11 +273,36 @@ static inline void paxos_log_fill(struct paxos_log *log, struct paxos_slot *slot
 	slot->chosen = value;
 }
 
+/* Like paxos_log_set_vote(), for a bare slot above the prefix. It takes the caller's reference. */
+static inline void paxos_log_first_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ballot,
+					struct paxos_value *value)
+{
+	log->open_bytes += value->length;
+	slot->vbal = ballot;
+	slot->vval = value;
+}
+
 u32 paxos_log_dir_size(u64 log_size, u32 window);
 void paxos_log_init(struct paxos_log *log, struct paxos_pool *pool,
 		    struct paxos_slot **dir, u32 dir_size);
 struct paxos_slot *paxos_log_slot(struct paxos_log *log, u64 instance,
 				  enum paxos_reason *reason);
+
+/* Like paxos_log_slot() for the instance after @slot, which is above the trim point. */
+static inline struct paxos_slot *paxos_log_slot_after(struct paxos_log *log,
+						      struct paxos_slot *slot,
+						      enum paxos_reason *reason)
+{
+	const u64 instance = slot->instance + 1;
+
+	if (slot->instance % PAXOS_SLOTS_PER_PAGE == 0 || slot->instance != log->top ||
+	    instance > paxos_log_window_end(log))
+		return paxos_log_slot(log, instance, reason);
+	log->top = instance;
+	slot[1].instance = instance;
+	return slot + 1;
+}
+
 void paxos_log_set_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ballot,
 			struct paxos_value *value);
 void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,

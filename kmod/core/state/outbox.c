@@ -4,22 +4,6 @@
 #include "outbox.h"
 
 /**
- * paxos_outbox_init - make an outbox empty
- * @ob: the outbox; the contents of its arrays are left as they are
- */
-void paxos_outbox_init(struct paxos_outbox *ob)
-{
-	ob->n_out = 0;
-	ob->n_entries = 0;
-	ob->n_notes = 0;
-	ob->lost = 0;
-	ob->barriers = NULL;
-	ob->done = NULL;
-	ob->last_done = NULL;
-	ob->decided = NULL;
-}
-
-/**
  * paxos_outbox_message - append a message
  * @ob: the outbox
  * @type: enum paxos_wire_type
@@ -34,7 +18,7 @@ struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
 
 	if (!to)
 		return NULL;
-	if (ob->n_out == PAXOS_OUTBOX_MESSAGES) {
+	if (ob->n_out == ob->max_out) {
 		ob->lost++;
 		return NULL;
 	}
@@ -43,6 +27,7 @@ struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
 	out->msg.entry = &ob->entry[ob->n_entries];
 	out->to = to;
 	out->size = 0;
+	out->limit = PAXOS_WIRE_MAX;
 	return out;
 }
 
@@ -57,7 +42,7 @@ struct paxos_entry *paxos_outbox_entry(struct paxos_outbox *ob, struct paxos_msg
 {
 	struct paxos_entry *entry;
 
-	if (ob->n_entries == PAXOS_OUTBOX_ENTRIES || msg->n_entries == PAXOS_ENTRIES_MAX) {
+	if (ob->n_entries == ob->max_entries || msg->n_entries == PAXOS_ENTRIES_MAX) {
 		ob->lost++;
 		return NULL;
 	}
@@ -86,6 +71,32 @@ bool paxos_outbox_append(struct paxos_outbox *ob, struct paxos_out *out, u64 ins
 			 u64 ballot, struct paxos_value *value, bool chosen)
 {
 	return paxos_outbox_put(ob, out, instance, ballot, value, chosen);
+}
+
+/**
+ * paxos_outbox_part - append as many bytes of a long value as the last message has room for
+ * @ob: the outbox
+ * @out: the last message, an ACCEPT; the rules of paxos_outbox_append() apply
+ * @instance: instance of the value
+ * @value: the value; the message takes a reference
+ * @offset: offset of the first byte, a multiple of eight
+ *
+ * Return: the number of bytes, 0 = there is no room.
+ */
+u32 paxos_outbox_part(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
+		      struct paxos_value *value, u32 offset)
+{
+	const u64 ballot = out->msg.accept.ballot;
+	struct paxos_entry *entry = &ob->entry[ob->n_entries];
+
+	if (paxos_outbox_size_with(out, instance, ballot, &value->id) >= out->limit ||
+	    !paxos_outbox_put(ob, out, instance, ballot, value, false))
+		return 0;
+	entry->offset = (u16)offset;
+	entry->part = (u16)min_t(size_t, value->length - offset, out->limit - out->size);
+	entry->value = paxos_value_get(value);
+	out->size += paxos_wire_padded(entry->part);
+	return entry->part;
 }
 
 /**
@@ -143,7 +154,7 @@ bool paxos_outbox_note_entries(struct paxos_outbox *ob, struct paxos_note *note,
 	struct paxos_entry *entry = &ob->entry[ob->n_entries];
 	u16 i;
 
-	if (msg->n_entries > PAXOS_OUTBOX_ENTRIES - ob->n_entries) {
+	if (msg->n_entries > ob->max_entries - ob->n_entries) {
 		ob->n_notes--;
 		ob->lost++;
 		return false;

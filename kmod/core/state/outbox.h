@@ -14,16 +14,25 @@ struct paxos_submission;
 #define PAXOS_OUTBOX_ENTRIES	192
 #define PAXOS_OUTBOX_NOTES	32
 
+/*
+ * A step that takes a program's values has room for more. Values that leave in a later step have
+ * their digests checked once more.
+ */
+#define PAXOS_OUTBOX_WIDE_MESSAGES	(3 * PAXOS_OUTBOX_MESSAGES)
+#define PAXOS_OUTBOX_WIDE_ENTRIES	(2 * PAXOS_OUTBOX_ENTRIES)
+
 /**
  * struct paxos_out - a message to send
  * @to: receivers of the message, as a mask in which bit n - 1 stands for node n
  * @size: length of the datagram in bytes, 0 = the length is computed when the message is encoded;
  *	paxos_outbox_append() and paxos_outbox_vote() keep this field up to date
+ * @limit: these functions let @size grow up to this length
  * @msg: the message
  */
 struct paxos_out {
 	u64 to;
 	size_t size;
+	size_t limit;
 	struct paxos_msg msg;
 };
 
@@ -111,6 +120,10 @@ struct paxos_barrier {
  * @n_notes: number of notes
  * @lost: number of messages, entries and notes that did not fit into the outbox; for the other
  *	nodes, such a message is like a lost datagram
+ * @max_out: limit of @n_out
+ * @max_entries: limit of @n_entries
+ * @universal: members that can check a tag with the universal hash, bit node - 1 for each; 0 if no
+ *	message is long enough for that hash
  * @barriers: barriers that have ended; the caller notifies the owner of each barrier that has
  *	&paxos_barrier.done set, and frees all barriers
  * @done: submissions that have ended, in the order of the log; the caller notifies their owners and
@@ -127,25 +140,46 @@ struct paxos_outbox {
 	u16 n_entries;
 	u16 n_notes;
 	u16 lost;
+	u16 max_out;
+	u16 max_entries;
+	u64 universal;
 	struct paxos_barrier *barriers;
 	struct paxos_submission *done;
 	struct paxos_submission *last_done;
 	struct paxos_note *decided;
-	struct paxos_out out[PAXOS_OUTBOX_MESSAGES];
-	struct paxos_entry entry[PAXOS_OUTBOX_ENTRIES];
+	struct paxos_out out[PAXOS_OUTBOX_WIDE_MESSAGES];
+	struct paxos_entry entry[PAXOS_OUTBOX_WIDE_ENTRIES];
 	struct paxos_note note[PAXOS_OUTBOX_NOTES];
 };
 
+/* Make an outbox empty. The contents of its arrays are left as they are. */
+static inline void paxos_outbox_init(struct paxos_outbox *ob)
+{
+	ob->n_out = 0;
+	ob->n_entries = 0;
+	ob->n_notes = 0;
+	ob->lost = 0;
+	ob->max_out = PAXOS_OUTBOX_MESSAGES;
+	ob->max_entries = PAXOS_OUTBOX_ENTRIES;
+	ob->universal = 0;
+	ob->barriers = NULL;
+	ob->done = NULL;
+	ob->last_done = NULL;
+	ob->decided = NULL;
+}
+
 /*
- * Get the place for the next entry of @msg, which must be the last message. @size is the length
+ * Get the place for the next entry of @out, which must be the last message. @size is the length
  * that the datagram would have with this entry. Return NULL if there is no room.
  */
 static inline struct paxos_entry *paxos_outbox_place(struct paxos_outbox *ob,
-						     const struct paxos_msg *msg, size_t size)
+						     const struct paxos_out *out, size_t size)
 {
-	if (size > PAXOS_WIRE_MAX || msg->n_entries == PAXOS_ENTRIES_MAX)
+	const struct paxos_msg *msg = &out->msg;
+
+	if (size > out->limit || msg->n_entries == PAXOS_ENTRIES_MAX)
 		return NULL;
-	if (ob->n_entries == PAXOS_OUTBOX_ENTRIES) {
+	if (ob->n_entries == ob->max_entries) {
 		ob->lost++;
 		return NULL;
 	}
@@ -185,7 +219,7 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 		      id->sequence == last->sequence + 1 && id->client == last->client;
 	}
 	size = paxos_wire_accepted_size(n + 1, run);
-	at = paxos_outbox_place(ob, msg, size);
+	at = paxos_outbox_place(ob, out, size);
 	if (!at)
 		return false;
 	paxos_entry_vote(at, instance, id->client, id->sequence, id->digest);
@@ -195,26 +229,33 @@ static inline bool paxos_outbox_vote(struct paxos_outbox *ob, struct paxos_out *
 	return true;
 }
 
+/* Get the length that @out would have with a further entry, without the bytes of its value. */
+static inline size_t paxos_outbox_size_with(const struct paxos_out *out, u64 instance, u64 ballot,
+					    const struct paxos_vid *id)
+{
+	const struct paxos_msg *msg = &out->msg;
+	const u16 n = msg->n_entries;
+
+	if (!n)
+		return paxos_wire_size(msg) + sizeof(struct paxos_wire_entry);
+	if (paxos_wire_goes_on(&msg->entry[n - 1], instance, ballot, id))
+		return out->size + PAXOS_ENTRY_NEXT_SIZE;
+	return out->size + sizeof(struct paxos_wire_entry);
+}
+
 /* The inline body of paxos_outbox_append(), for callers that append many values. */
 static inline bool paxos_outbox_put(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
 				    u64 ballot, struct paxos_value *value, bool chosen)
 {
 	const u32 length = value->length;
 	const bool carried = length <= PAXOS_INLINE_MAX;
+	size_t size = paxos_outbox_size_with(out, instance, ballot, &value->id);
 	struct paxos_msg *msg = &out->msg;
-	const u16 n = msg->n_entries;
 	struct paxos_entry *at;
-	size_t size;
 
-	if (!n)
-		size = paxos_wire_size(msg) + sizeof(struct paxos_wire_entry);
-	else if (paxos_wire_goes_on(&msg->entry[n - 1], instance, ballot, &value->id))
-		size = out->size + PAXOS_ENTRY_NEXT_SIZE;
-	else
-		size = out->size + sizeof(struct paxos_wire_entry);
 	if (carried)
 		size += paxos_wire_padded(length);
-	at = paxos_outbox_place(ob, msg, size);
+	at = paxos_outbox_place(ob, out, size);
 	if (!at)
 		return false;
 	/*
@@ -228,6 +269,8 @@ static inline bool paxos_outbox_put(struct paxos_outbox *ob, struct paxos_out *o
 	at->kind = value->kind;
 	at->chosen = chosen;
 	at->carried = carried;
+	at->offset = 0;
+	at->part = 0;
 	at->bytes = NULL;
 	at->value = NULL;
 	if (carried) {
@@ -240,11 +283,12 @@ static inline bool paxos_outbox_put(struct paxos_outbox *ob, struct paxos_out *o
 	return true;
 }
 
-void paxos_outbox_init(struct paxos_outbox *ob);
 struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to);
 struct paxos_entry *paxos_outbox_entry(struct paxos_outbox *ob, struct paxos_msg *msg);
 bool paxos_outbox_append(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
 			 u64 ballot, struct paxos_value *value, bool chosen);
+u32 paxos_outbox_part(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
+		      struct paxos_value *value, u32 offset);
 struct paxos_note *paxos_outbox_note(struct paxos_outbox *ob, u8 type);
 bool paxos_outbox_note_entries(struct paxos_outbox *ob, struct paxos_note *note,
 			       const struct paxos_msg *msg);

@@ -132,6 +132,7 @@ struct paxos_flow {
  * @closed: those of @measured that have no room left
  * @unmarked: the flow may need a probe at the end of this step
  * @waiting: values wait for room in the flow or in the outbox
+ * @filled: this step sends a datagram that is nearly full
  */
 struct paxos_flows {
 	const u32 *queued;
@@ -139,6 +140,7 @@ struct paxos_flows {
 	u64 closed;
 	u64 unmarked;
 	u64 waiting;
+	u64 filled;
 };
 
 /**
@@ -149,6 +151,7 @@ struct paxos_flows {
  *	&paxos_announcements.waiting
  * @awaits_last: highest such instance. The fields below are only for voters.
  * @next: instance of the next ACCEPT
+ * @offset: bytes of that instance's value that earlier ACCEPTs have had as parts
  * @batch: first instance of the last ACCEPT, whose fragments may still wait
  * @expected: instance of the voter's next answer, if nothing is lost
  * @waits_for: the stream rests until the voter's decided prefix reaches this instance, 0 = it runs
@@ -164,6 +167,7 @@ struct paxos_stream {
 	u64 awaits;
 	u64 awaits_last;
 	u64 next;
+	u32 offset;
 	u64 batch;
 	u64 expected;
 	u64 waits_for;
@@ -187,6 +191,28 @@ struct paxos_features {
 	u64 nonce;
 	u64 ask_at;
 	u32 wait;
+};
+
+/**
+ * struct paxos_path - what this node knows about long datagrams to a member, see path.c
+ * @nonce: nonce of the last probes, 0 = their answers do not count
+ * @probed_at: time of the last probes
+ * @probe_at: time from which the next probes may be sent
+ * @until: @length is valid before this time
+ * @length: longest probe with @nonce that has arrived, or else the last such length
+ * @answered: a probe with @nonce has arrived
+ * @narrow: the longest of the last probes has not arrived
+ * @jumbo: that probe asked for PAXOS_WIRE_LONG
+ */
+struct paxos_path {
+	u64 nonce;
+	u64 probed_at;
+	u64 probe_at;
+	u64 until;
+	u16 length;
+	bool answered;
+	bool narrow;
+	bool jumbo;
 };
 
 /**
@@ -244,6 +270,7 @@ struct paxos_features {
  * @flow: congestion control for values to it
  * @stream: ACCEPTs and announcements to it; valid while this node leads
  * @features: what its release can do
+ * @path: the longest datagram that reaches it
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
  * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
@@ -292,6 +319,7 @@ struct paxos_peer {
 	struct paxos_flow flow;
 	struct paxos_stream stream;
 	struct paxos_features features;
+	struct paxos_path path;
 };
 
 /* Does @header have the same incarnation and boot as the member's last answer to a question? */

@@ -230,7 +230,7 @@ void paxos_core_end_proposal(struct paxos_core *core, u64 ballot)
 }
 
 /* Get the members whose HELLOs this node has received lately. */
-static u64 heard_members(const struct paxos_core *core)
+u64 paxos_core_heard(const struct paxos_core *core)
 {
 	u64 members, heard = 0;
 
@@ -265,7 +265,7 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 	out->msg.hello.hash = core->log.hash;
 	out->msg.hello.highest = core->highest_seen;
 	out->msg.hello.follows = core->leader.ballot;
-	out->msg.hello.hears = heard_members(core);
+	out->msg.hello.hears = paxos_core_heard(core);
 	out->msg.hello.state = paxos_core_hangs(core) ? PAXOS_STATE_NON_VOTING : core->state;
 	out->msg.hello.manual = core->config.manual;
 	out->msg.hello.journal = !core->volatile_store;
@@ -277,4 +277,17 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 	if (ask)
 		out->msg.hello.nonce = ++core->nonce;
 	return out;
+}
+
+/* Get the members to which this node may send what needs all bits of @features. P41 */
+u64 paxos_features_members(const struct paxos_core *core, u64 features)
+{
+	u64 members, able = 0;
+
+	if (features & ~core->config.release.features)
+		return 0;
+	for (members = core->members; members; members &= members - 1)
+		if (!(features & ~core->peer[__ffs64(members)].features.release.features))
+			able |= members & -members;
+	return able;
 }

@@ -231,7 +231,7 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @epoch_over: the liveness epoch must end. This node has sent a heartbeat or an answer during the
  *	epoch, and its role has changed since then.
  * @nonce: nonce of the last HELLO that asked a question
- * @features_nonce: last nonce for a question in a FEATURES
+ * @features_nonce: last nonce for a question in a FEATURES or PATH
  * @hello_at: time of the next HELLO
  * @asked_at: time when a program last asked which leader the members follow, 0 = never
  * @init_at: this node repeats the message INIT until all voters have adopted the identity. This is
@@ -488,5 +488,7 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 					struct paxos_outbox *ob);
 void paxos_core_alarm(struct paxos_core *core, u8 alarm, u8 node, u64 instance,
 		      struct paxos_outbox *ob);
+u64 paxos_features_members(const struct paxos_core *core, u64 features);
+u64 paxos_core_heard(const struct paxos_core *core);
 
 #endif

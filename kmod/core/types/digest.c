@@ -96,6 +96,12 @@ u64 paxos_digest_bytes(const u8 identity[16], const void *data, size_t len)
 	struct sip s;
 
 	sip_begin(&s, identity);
+	for (; tail - at >= 32; at += 32) {
+		sip_mix(&s, read_le64(at));
+		sip_mix(&s, read_le64(at + 8));
+		sip_mix(&s, read_le64(at + 16));
+		sip_mix(&s, read_le64(at + 24));
+	}
 	for (; at != tail; at += 8)
 		sip_mix(&s, read_le64(at));
 	return sip_end(&s, last_word(at, len));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The pool has chunks of three sizes. Its owner adds chunks, and the core takes them. */
+/* The pool has chunks of four sizes. Its owner adds chunks, and the core takes them. */
 
 #include "pool.h"
 
@@ -20,6 +20,7 @@ static const struct {
 	u32 least;
 	u32 most;
 } classes[PAXOS_CHUNK_CLASSES] = {
+	[PAXOS_CHUNK_TINY]	= { 256, 32, 4096 },
 	[PAXOS_CHUNK_SMALL]	= { 128, 64, 4096 },
 	[PAXOS_CHUNK_MIDDLE]	= { 32, 16, 512 },
 	[PAXOS_CHUNK_PAGE]	= { 128, 16, 512 },
@@ -57,12 +58,12 @@ static u32 largest_reserve(const struct paxos_pool *pool, enum paxos_chunk_class
 }
 
 /*
- * A whole window of short values may arrive at once, and each of them needs a small chunk. Get the
- * number of chunks to keep free for this case.
+ * A whole window of short values may arrive at once, and each of them needs a tiny or small chunk.
+ * Get the number of chunks to keep free for this case.
  */
 static u32 for_window(const struct paxos_pool *pool, enum paxos_chunk_class class)
 {
-	return class == PAXOS_CHUNK_SMALL ? min(pool->window, largest_reserve(pool, class)) : 0;
+	return class <= PAXOS_CHUNK_SMALL ? min(pool->window, largest_reserve(pool, class)) : 0;
 }
 
 /**

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The pool is the memory of a group. It consists of chunks of three sizes. Each size is called a
+ * The pool is the memory of a group. It consists of chunks of four sizes. Each size is called a
  * class. The core takes chunks from the pool and never allocates memory itself. The pool's owner
  * (kmod/group/memory.c in the module) has a worker that may sleep. This worker adds chunks before
  * they are needed, up to a limit on their total size. P36
@@ -11,6 +11,7 @@
 #include "port.h"
 
 enum paxos_chunk_class {
+	PAXOS_CHUNK_TINY,
 	PAXOS_CHUNK_SMALL,
 	PAXOS_CHUNK_MIDDLE,
 	PAXOS_CHUNK_PAGE,
@@ -58,6 +59,7 @@ struct paxos_pool {
 static inline size_t paxos_pool_chunk_size(enum paxos_chunk_class class)
 {
 	static const u16 size[PAXOS_CHUNK_CLASSES] = {
+		[PAXOS_CHUNK_TINY] = 128,
 		[PAXOS_CHUNK_SMALL] = 256,
 		[PAXOS_CHUNK_MIDDLE] = 2048,
 		[PAXOS_CHUNK_PAGE] = PAXOS_CHUNK_PAGE_SIZE,
@@ -154,7 +156,8 @@ static inline bool paxos_pool_has_reserve(const struct paxos_pool *pool,
  */
 static inline bool paxos_pool_is_steady(const struct paxos_pool *pool)
 {
-	return paxos_pool_has_reserve(pool, PAXOS_CHUNK_SMALL) &&
+	return paxos_pool_has_reserve(pool, PAXOS_CHUNK_TINY) &&
+	       paxos_pool_has_reserve(pool, PAXOS_CHUNK_SMALL) &&
 	       paxos_pool_has_reserve(pool, PAXOS_CHUNK_MIDDLE) &&
 	       paxos_pool_has_reserve(pool, PAXOS_CHUNK_PAGE);
 }

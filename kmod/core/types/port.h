@@ -60,6 +60,13 @@ static inline u64 paxos_siphash_4u64(const u64 key[2], u64 a, u64 b, u64 c, u64 
 	return siphash_4u64(a, b, c, d, &k);
 }
 
+static inline u64 paxos_siphash_3u64(const u64 key[2], u64 a, u64 b, u64 c)
+{
+	const siphash_key_t k = { { key[0], key[1] } };
+
+	return siphash_3u64(a, b, c, &k);
+}
+
 static inline void paxos_blake2s(u8 out[32], const void *data, size_t len)
 {
 	blake2s(NULL, 0, data, len, out, 32);
@@ -103,6 +110,8 @@ typedef uint64_t u64;
 #define max_t(t, a, b)		max((t)(a), (t)(b))
 #define fallthrough		__attribute__((__fallthrough__))
 #define __flatten		__attribute__((__flatten__))
+#define noinline		__attribute__((__noinline__))
+#define swab64			__builtin_bswap64
 #define __packed		__attribute__((__packed__))
 #ifndef static_assert
 #define static_assert		_Static_assert
@@ -199,6 +208,13 @@ u64 paxos_siphash(const u64 key[2], const void *data, size_t len);
 static inline u64 paxos_siphash_4u64(const u64 key[2], u64 a, u64 b, u64 c, u64 d)
 {
 	const u64 in[] = { htole64(a), htole64(b), htole64(c), htole64(d) };
+
+	return paxos_siphash(key, in, sizeof(in));
+}
+
+static inline u64 paxos_siphash_3u64(const u64 key[2], u64 a, u64 b, u64 c)
+{
+	const u64 in[] = { htole64(a), htole64(b), htole64(c) };
 
 	return paxos_siphash(key, in, sizeof(in));
 }

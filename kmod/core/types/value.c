@@ -6,7 +6,7 @@
 
 #define INLINE_OFFSET	offsetof(struct paxos_value, bytes)
 
-static_assert(sizeof(struct paxos_value) <= 256, "a value's head fits a small chunk");
+static_assert(sizeof(struct paxos_value) <= 128, "a value's head fits a tiny chunk");
 static_assert(PAXOS_CHUNK_PAGE_SIZE % PAXOS_WIRE_FRAGMENT_SIZE == 0, "no fragment crosses a page");
 static_assert(offsetof(struct paxos_value, head) + 8 == INLINE_OFFSET,
 	      "head and bytes are hashed in one piece");
@@ -37,17 +37,8 @@ static struct paxos_value *with_pages(struct paxos_value *value, u32 pages, bool
 	return value;
 }
 
-/**
- * paxos_value_alloc - make a value with room for its bytes
- * @pool: pool for its chunks
- * @length: length in bytes, 0 to PAXOS_VALUE_MAX
- * @kind: enum paxos_kind
- * @full: after a failure, tells the caller whether the pool is at its limit; may be NULL
- *
- * Context: any, under the group's lock.
- * Return: the value with one reference and no id yet, or NULL.
- */
-struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 kind, bool *full)
+/* Like paxos_value_alloc(), if that finds no tiny chunk that holds the whole value. */
+struct paxos_value *paxos_value_alloc_any(struct paxos_pool *pool, u32 length, u8 kind, bool *full)
 {
 	enum paxos_chunk_class class = PAXOS_CHUNK_SMALL;
 	struct paxos_value *value;
@@ -55,41 +46,18 @@ struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 ki
 
 	if (PAXOS_VIOLATED(length > PAXOS_VALUE_MAX))
 		return NULL;
-	if (length > paxos_pool_chunk_size(PAXOS_CHUNK_MIDDLE) - INLINE_OFFSET)
+	if (length > paxos_value_room(PAXOS_CHUNK_MIDDLE))
 		pages = DIV_ROUND_UP(length, PAXOS_CHUNK_PAGE_SIZE);
-	else if (length > paxos_pool_chunk_size(PAXOS_CHUNK_SMALL) - INLINE_OFFSET)
+	else if (length > paxos_value_room(PAXOS_CHUNK_SMALL))
 		class = PAXOS_CHUNK_MIDDLE;
+	if (pages && pool->free[PAXOS_CHUNK_TINY])
+		class = PAXOS_CHUNK_TINY;
 
 	value = paxos_pool_take(pool, class);
 	if (!value)
 		return no_value(pool, class, full);
-	/*
-	 * Initialise individual fields instead of clearing the whole chunk. The bytes and the page
-	 * pointers need no clearing, because they are written before they are read.
-	 */
-	memset(&value->id, 0, sizeof(value->id));
-	value->pool = pool;
-	paxos_ref_set(&value->ref, 1);
-	value->length = length;
-	value->kind = kind;
-	value->class = (u8)class;
-	value->pages = 0;
+	paxos_value_init(value, pool, class, length, kind);
 	return pages ? with_pages(value, pages, full) : value;
-}
-
-/**
- * paxos_value_put - release a reference
- * @value: the value, or NULL
- *
- * Releasing the last reference only puts the value on a list, so this function needs no lock.
- * Later, paxos_pool_drain() frees the value's chunks under the group's lock.
- *
- * Context: any, with or without the group's lock; the pool must still exist.
- */
-void paxos_value_put(struct paxos_value *value)
-{
-	if (value && paxos_ref_put(&value->ref))
-		llist_add(&value->node, &value->pool->returned);
 }
 
 /**
@@ -143,6 +111,7 @@ static u8 *byte_at(struct paxos_value *value, u32 offset)
  * @src: the bytes
  * @length: number of bytes; @offset + @length is at most the value's length
  */
+__flatten
 void paxos_value_write(struct paxos_value *value, u32 offset, const u8 *src, u32 length)
 {
 	if (PAXOS_VIOLATED(offset > value->length || length > value->length - offset))
@@ -166,6 +135,7 @@ void paxos_value_write(struct paxos_value *value, u32 offset, const u8 *src, u32
  *
  * Context: any; the caller has a reference, so this needs no lock.
  */
+__flatten
 void paxos_value_read(struct paxos_value *value, u32 offset, u8 *dst, u32 length)
 {
 	if (PAXOS_VIOLATED(offset > value->length || length > value->length - offset))

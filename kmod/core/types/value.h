@@ -79,9 +79,72 @@ static inline struct paxos_value *paxos_value_get(struct paxos_value *value)
 	return value;
 }
 
-struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 kind,
-				      bool *full);
-void paxos_value_put(struct paxos_value *value);
+/**
+ * paxos_value_put - release a reference
+ * @value: the value, or NULL
+ *
+ * Releasing the last reference only puts the value on a list, so this function needs no lock.
+ * Later, paxos_pool_drain() frees the value's chunks under the group's lock.
+ *
+ * Context: any, with or without the group's lock; the pool must still exist.
+ */
+static inline void paxos_value_put(struct paxos_value *value)
+{
+	if (value && paxos_ref_put(&value->ref))
+		llist_add(&value->node, &value->pool->returned);
+}
+
+/* Get the length of the longest value that one chunk holds. */
+static inline size_t paxos_value_room(enum paxos_chunk_class class)
+{
+	return paxos_pool_chunk_size(class) - offsetof(struct paxos_value, bytes);
+}
+
+/* Get the bytes of a value that has no pages. */
+static inline u8 *paxos_value_short(struct paxos_value *value)
+{
+	return (u8 *)value + offsetof(struct paxos_value, bytes);
+}
+
+/* The bytes and the page pointers need no clearing: they are written before they are read. */
+static inline void paxos_value_init(struct paxos_value *value, struct paxos_pool *pool,
+				    enum paxos_chunk_class class, u32 length, u8 kind)
+{
+	memset(&value->id, 0, sizeof(value->id));
+	value->pool = pool;
+	paxos_ref_set(&value->ref, 1);
+	value->length = length;
+	value->kind = kind;
+	value->class = (u8)class;
+	value->pages = 0;
+}
+
+struct paxos_value *paxos_value_alloc_any(struct paxos_pool *pool, u32 length, u8 kind, bool *full);
+
+/**
+ * paxos_value_alloc - make a value with room for its bytes
+ * @pool: pool for its chunks
+ * @length: length in bytes, 0 to PAXOS_VALUE_MAX
+ * @kind: enum paxos_kind
+ * @full: after a failure, tells the caller whether the pool is at its limit; may be NULL
+ *
+ * A small chunk stands in for a tiny one if none is free.
+ *
+ * Context: any, under the group's lock.
+ * Return: the value with one reference and no id yet, or NULL.
+ */
+static inline struct paxos_value *paxos_value_alloc(struct paxos_pool *pool, u32 length, u8 kind,
+						    bool *full)
+{
+	struct paxos_value *value;
+
+	if (length > paxos_value_room(PAXOS_CHUNK_TINY) || !pool->free[PAXOS_CHUNK_TINY])
+		return paxos_value_alloc_any(pool, length, kind, full);
+	value = paxos_pool_take(pool, PAXOS_CHUNK_TINY);
+	paxos_value_init(value, pool, PAXOS_CHUNK_TINY, length, kind);
+	return value;
+}
+
 void paxos_value_free(struct paxos_value *value);
 void paxos_pool_drain_all(struct paxos_pool *pool);
 u8 *paxos_value_fragment(struct paxos_value *value, u32 index);

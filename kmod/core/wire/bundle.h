@@ -22,6 +22,13 @@ static inline bool paxos_bundle_takes(u8 type)
 	return type == PAXOS_WIRE_HEARTBEAT;
 }
 
+/* A quick test before paxos_bundle_split(). */
+static inline bool paxos_bundle_may_be(const u8 *buf, size_t len)
+{
+	return len > PAXOS_BUNDLE_UNIT &&
+	       paxos_bundle_takes(buf[offsetof(struct paxos_wire_header, type)]);
+}
+
 enum paxos_reason paxos_bundle_split(const u8 *buf, size_t len, size_t *unit);
 
 #endif

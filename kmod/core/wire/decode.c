@@ -229,7 +229,7 @@ static const struct entry_rule promise_rule = {
 };
 
 static const struct entry_rule accept_rule = {
-	.may = PAXOS_WIRE_ENTRY_INLINE,
+	.may = PAXOS_WIRE_ENTRY_INLINE | PAXOS_WIRE_ENTRY_PART,
 };
 
 static const struct entry_rule submit_rule = {
@@ -254,6 +254,28 @@ static void check_kind(struct reader *r, const struct paxos_entry *e)
 		reader_check(r, !e->length);
 }
 
+/* Take @n bytes of a value and their padding. */
+static const u8 *take_value(struct reader *r, u32 n)
+{
+	const u8 *bytes = reader_take(r, paxos_wire_padded(n));
+
+	if (bytes && n % 8)
+		reader_check_zero(r, bytes + n, 8 - n % 8);
+	return bytes;
+}
+
+/* A part ends with its value, or else with the message. */
+static void decode_part(struct reader *r, struct paxos_entry *e, u16 offset)
+{
+	reader_check(r, !e->carried && e->length > PAXOS_INLINE_MAX);
+	reader_check(r, offset < e->length && offset % 8 == 0);
+	if (!r->left)
+		reader_fail(r, PAXOS_REASON_LENGTH);
+	e->offset = offset;
+	e->part = (u16)min_t(size_t, e->length - offset, r->left);
+	e->bytes = take_value(r, e->part);
+}
+
 static void decode_entry(struct reader *r, struct paxos_entry *e,
 			 const struct paxos_entry *before, struct entry_rule rule)
 {
@@ -263,6 +285,8 @@ static void decode_entry(struct reader *r, struct paxos_entry *e,
 	if (!p)
 		return;
 	flags = p->w.flags & (u8)~PAXOS_WIRE_ENTRY_NEXT;
+	e->offset = 0;
+	e->part = 0;
 	e->bytes = NULL;
 	e->value = NULL;
 	e->id.digest = be64_to_cpu(p->w.digest);
@@ -299,15 +323,59 @@ static void decode_entry(struct reader *r, struct paxos_entry *e,
 	check_kind(r, e);
 	reader_check(r, e->length <= PAXOS_VALUE_MAX);
 	reader_check(r, !(flags & ~rule.may) && (flags & rule.must) == rule.must);
-	if (p->w.pad)
+	if (flags & PAXOS_WIRE_ENTRY_PART)
+		return decode_part(r, e, be16_to_cpu(p->w.offset));
+	if (p->w.offset)
 		reader_fail(r, PAXOS_REASON_PADDING);
 	if (!e->carried)
 		return;
 	reader_check(r, e->length <= PAXOS_INLINE_MAX);
-	e->bytes = reader_take(r, paxos_wire_padded(e->length));
-	if (e->bytes)
-		reader_check_zero(r, e->bytes + e->length,
-				  paxos_wire_padded(e->length) - e->length);
+	e->bytes = take_value(r, e->length);
+}
+
+/*
+ * Decode the entries after @e as long as they are the usual case: in the short form, with a whole
+ * value, and of the same kind and flags as @e, which is valid. Returns the last valid entry.
+ */
+static struct paxos_entry *decode_alike(struct reader *r, struct paxos_entry *e,
+					const struct paxos_entry *last)
+{
+	const u8 flags = PAXOS_WIRE_ENTRY_NEXT | PAXOS_WIRE_ENTRY_INLINE |
+			 (e->chosen ? PAXOS_WIRE_ENTRY_CHOSEN : 0);
+	const u8 *at = r->at, *end = at + r->left;
+	const u64 step = !!e->instance;
+
+	if (!e->carried || e->instance >= U64_MAX - PAXOS_ENTRIES_MAX ||
+	    (e->kind != PAXOS_KIND_VALUE && e->kind != PAXOS_KIND_TOPIC))
+		return e;
+	for (; e < last && (size_t)(end - at) >= PAXOS_ENTRY_NEXT_SIZE; e++) {
+		const struct entry_at *p = (const void *)at;
+		const u8 *bytes = at + PAXOS_ENTRY_NEXT_SIZE;
+		const u32 length = be32_to_cpu(p->w.length);
+		const size_t padded = paxos_wire_padded(length);
+		__le64 tail;
+
+		if (p->w.kind != e->kind || p->w.flags != flags || p->w.offset ||
+		    length > PAXOS_INLINE_MAX || padded > (size_t)(end - bytes))
+			break;
+		if (length % 8) {
+			memcpy(&tail, bytes + padded - sizeof(tail), sizeof(tail));
+			if (le64_to_cpu(tail) >> 8 * (length % 8))
+				break;
+		}
+		paxos_entry_vote(e + 1, e->instance + step, e->id.client, e->id.sequence + 1,
+				 be64_to_cpu(p->w.digest));
+		e[1].ballot = e->ballot;
+		e[1].length = length;
+		e[1].kind = e->kind;
+		e[1].chosen = e->chosen;
+		e[1].carried = true;
+		e[1].bytes = bytes;
+		at = bytes + padded;
+	}
+	r->at = at;
+	r->left = (size_t)(end - at);
+	return e;
 }
 
 static void decode_entries(struct reader *r, struct paxos_msg *m, u16 n, struct entry_rule rule)
@@ -319,6 +387,8 @@ static void decode_entries(struct reader *r, struct paxos_msg *m, u16 n, struct 
 	for (i = 0; r->reason == PAXOS_REASON_OK && i < n; i++) {
 		decode_entry(r, &m->entry[i], i ? &m->entry[i - 1] : NULL, rule);
 		reader_check(r, rule.nowhere || m->entry[i].instance > last);
+		if (i + 1 < n && r->reason == PAXOS_REASON_OK)
+			i = (u16)(decode_alike(r, &m->entry[i], &m->entry[n - 1]) - m->entry);
 		last = m->entry[i].instance;
 	}
 	m->n_entries = n;
@@ -413,35 +483,30 @@ static void decode_vid(struct paxos_wire_vid w, struct paxos_vid *id)
 
 static void decode_votes(struct reader *r, struct paxos_msg *m, u64 first, bool run)
 {
+	const size_t n = m->n_entries, whole = run ? 1 : n;
+	const struct vid_at *p = reader_take(r, whole * sizeof(*p));
+	const u8 *at = reader_take(r, (n - whole) * sizeof(__be64));
 	struct paxos_entry *e = m->entry;
-	u16 i;
+	__be64 digest;
 
-	for (i = 0; i < m->n_entries; i++, e++) {
-		const struct vid_at *p;
-		const void *at;
-		__be64 digest;
-
-		if (i && run) {
-			at = reader_take(r, sizeof(digest));
-			if (!at)
-				return;
-			memcpy(&digest, at, sizeof(digest));
-			paxos_entry_vote(e, first + i, e[-1].id.client, e[-1].id.sequence + 1,
-					 be64_to_cpu(digest));
-		} else {
-			p = reader_take(r, sizeof(*p));
-			if (!p)
-				return;
-			paxos_entry_vote(e, first + i, be64_to_cpu(p->w.client),
-					 be64_to_cpu(p->w.sequence), be64_to_cpu(p->w.digest));
-		}
+	if (!at)
+		return;
+	for (; e < m->entry + whole; e++, p++)
+		paxos_entry_vote(e, first++, be64_to_cpu(p->w.client), be64_to_cpu(p->w.sequence),
+				 be64_to_cpu(p->w.digest));
+	for (; e < m->entry + n; e++, at += sizeof(digest)) {
+		memcpy(&digest, at, sizeof(digest));
+		paxos_entry_vote(e, first++, e[-1].id.client, e[-1].id.sequence + 1,
+				 be64_to_cpu(digest));
 	}
 }
 
 static void decode_accepted(struct reader *r, struct paxos_msg *m)
 {
 	const struct accepted_at *p = reader_take(r, sizeof(*p));
+	__be64 batch;
 	u64 first;
+	bool run;
 	u16 n;
 
 	if (!p)
@@ -451,13 +516,19 @@ static void decode_accepted(struct reader *r, struct paxos_msg *m)
 	n = be16_to_cpu(p->w.values);
 	reader_check(r, paxos_ballot_is_valid(m->accepted.ballot));
 	check_instance(r, first);
-	reader_check(r, !(p->w.flags & ~PAXOS_WIRE_ACCEPTED_RUN));
+	run = p->w.flags & PAXOS_WIRE_ACCEPTED_RUN;
+	reader_check(r, !(p->w.flags & ~(PAXOS_WIRE_ACCEPTED_RUN | PAXOS_WIRE_ACCEPTED_BATCH)));
 	reader_check_zero(r, p->w.pad, sizeof(p->w.pad));
 	reader_check(r, n && n <= PAXOS_ENTRIES_MAX && first <= U64_MAX - n);
 	if (r->reason != PAXOS_REASON_OK)
 		return;
 	m->n_entries = n;
-	decode_votes(r, m, first, p->w.flags);
+	decode_votes(r, m, first, run);
+	if (p->w.flags & PAXOS_WIRE_ACCEPTED_BATCH) {
+		reader_get(r, &batch, sizeof(batch));
+		m->accepted.batch = be64_to_cpu(batch);
+		reader_check(r, m->accepted.batch);
+	}
 	/*
 	 * Each message must have only one encoding. So a sender must set the flag
 	 * PAXOS_WIRE_ACCEPTED_RUN if the votes form a run, and must not set it otherwise. See
@@ -465,7 +536,7 @@ static void decode_accepted(struct reader *r, struct paxos_msg *m)
 	 * in that case the votes form a run unless there is only one vote.
 	 */
 	if (r->reason == PAXOS_REASON_OK)
-		reader_check(r, p->w.flags ? n > 1 : !is_run(m));
+		reader_check(r, run ? n > 1 : !is_run(m));
 }
 
 static void decode_refused(struct reader *r, struct paxos_msg *m)
@@ -556,7 +627,6 @@ static void decode_fragment(struct reader *r, struct paxos_msg *m)
 {
 	struct paxos_entry *e = &m->entry[0];
 	struct paxos_wire_fragment w;
-	u32 n = 0;
 
 	memset(e, 0, sizeof(*e));
 	reader_get(r, &w, sizeof(w));
@@ -566,17 +636,13 @@ static void decode_fragment(struct reader *r, struct paxos_msg *m)
 	e->length = be32_to_cpu(w.length);
 	e->kind = w.kind;
 	m->fragment.index = w.index;
+	m->fragment.further = (u8)be16_to_cpu(w.further);
 	check_key(r, e);
 	check_kind(r, e);
 	reader_check(r, e->length <= PAXOS_VALUE_MAX);
-	reader_check(r, w.index < paxos_value_fragments(e->length));
-	reader_check_zero(r, &w.pad, sizeof(w.pad));
-	if (r->reason == PAXOS_REASON_OK)
-		n = paxos_value_fragment_length(e->length, w.index);
+	reader_check(r, (u32)w.index + be16_to_cpu(w.further) < paxos_value_fragments(e->length));
 	e->carried = true;
-	e->bytes = reader_take(r, paxos_wire_padded(n));
-	if (e->bytes)
-		reader_check_zero(r, e->bytes + n, paxos_wire_padded(n) - n);
+	e->bytes = take_value(r, paxos_wire_fragment_bytes(m));
 	m->n_entries = 1;
 }
 
@@ -688,6 +754,29 @@ static void decode_features(struct reader *r, struct paxos_msg *m)
 	reader_check_zero(r, w.pad, sizeof(w.pad));
 }
 
+static bool is_long(size_t length)
+{
+	return length > PAXOS_WIRE_MAX && length <= PAXOS_WIRE_LONG && length % 8 == 0;
+}
+
+static void decode_path(struct reader *r, struct paxos_msg *m)
+{
+	const size_t length = PAXOS_WIRE_FRAME + r->left;
+	struct paxos_wire_path w;
+
+	if (!reader_get(r, &w, sizeof(w)))
+		return;
+	m->path.nonce = be64_to_cpu(w.nonce);
+	m->path.answer = w.arrived;
+	m->path.length = m->path.answer ? be16_to_cpu(w.arrived) : (u16)length;
+	reader_check(r, m->path.nonce && is_long(m->path.length));
+	reader_check_zero(r, w.pad, sizeof(w.pad));
+	if (m->path.answer)
+		return;
+	reader_check_zero(r, r->at, r->left);
+	reader_take(r, r->left);
+}
+
 /*
  * P23: only the leader may propose a change of the membership, and only in a classic round. So a
  * FAST_ACCEPT must not contain such a change.
@@ -742,6 +831,8 @@ static void decode_body(struct reader *r, struct paxos_msg *m)
 		return check_fast_accept(r, m);
 	case PAXOS_WIRE_FEATURES:
 		return decode_features(r, m);
+	case PAXOS_WIRE_PATH:
+		return decode_path(r, m);
 	default:
 		reader_fail(r, PAXOS_REASON_TYPE);
 	}
@@ -763,7 +854,7 @@ enum paxos_reason paxos_wire_peek(const u8 *buf, size_t len, u32 *group, u8 *sen
 
 	if (len < PAXOS_WIRE_FRAME)
 		return PAXOS_REASON_SHORT;
-	if (len > PAXOS_WIRE_MAX)
+	if (len > PAXOS_WIRE_MAX && len > paxos_wire_longest(p->w.type))
 		return PAXOS_REASON_LARGE;
 	if (p->w.version != PAXOS_WIRE_VERSION)
 		return PAXOS_REASON_VERSION;
@@ -805,7 +896,8 @@ enum paxos_reason paxos_wire_decode(const u8 *buf, size_t len, struct paxos_head
 	if (reason != PAXOS_REASON_OK)
 		return reason;
 	reader_take(&r, sizeof(*p));
-	reader_check_zero(&r, &p->w.pad, sizeof(p->w.pad));
+	if (p->w.flags & ~PAXOS_WIRE_HEADER_UNIVERSAL)
+		return PAXOS_REASON_PADDING;
 	header->key = be16_to_cpu(p->w.key);
 	header->type = p->w.type;
 	header->boot = be32_to_cpu(p->w.boot);

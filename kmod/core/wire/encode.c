@@ -33,6 +33,21 @@ static u8 *put_bytes(u8 *at, const void *src, size_t n)
 	return at + n;
 }
 
+/* Write @n bytes of a value, padded to a multiple of eight. */
+static u8 *put_value(u8 *at, struct paxos_value *value, u32 offset, u32 n)
+{
+	const size_t padded = paxos_wire_padded(n);
+
+	if (!n)
+		return at;
+	memset(at + padded - sizeof(u64), 0, sizeof(u64));
+	if (value->pages)
+		paxos_value_read(value, offset, at, n);
+	else
+		memcpy(at, paxos_value_short(value) + offset, n);
+	return at + padded;
+}
+
 static u8 *encode_hello(u8 *at, const struct paxos_msg *m)
 {
 	struct paxos_wire_hello w = {
@@ -104,12 +119,10 @@ static u8 *encode_prepare(u8 *at, const struct paxos_msg *m)
 
 static u8 *encode_entries(u8 *at, const struct paxos_msg *m)
 {
-	const u8 *start = at;
-	u16 i;
+	const struct paxos_entry *first = m->entry, *end = first + m->n_entries, *e;
 
-	for (i = 0; i < m->n_entries; i++) {
-		const struct paxos_entry *e = &m->entry[i];
-		const bool next = i && paxos_wire_is_next(e, e - 1);
+	for (e = first; e < end; e++) {
+		const bool next = e > first && paxos_wire_is_next(e, e - 1);
 		struct entry_at *p = (void *)at;
 
 		p->w.digest = cpu_to_be64(e->id.digest);
@@ -117,8 +130,9 @@ static u8 *encode_entries(u8 *at, const struct paxos_msg *m)
 		p->w.kind = e->kind;
 		p->w.flags = (e->chosen ? PAXOS_WIRE_ENTRY_CHOSEN : 0) |
 			     (e->carried ? PAXOS_WIRE_ENTRY_INLINE : 0) |
+			     (e->part ? PAXOS_WIRE_ENTRY_PART : 0) |
 			     (next ? PAXOS_WIRE_ENTRY_NEXT : 0);
-		p->w.pad = 0;
+		p->w.offset = cpu_to_be16(e->offset);
 		at += PAXOS_ENTRY_NEXT_SIZE;
 		if (!next) {
 			p->w.instance = cpu_to_be64(e->instance);
@@ -127,12 +141,7 @@ static u8 *encode_entries(u8 *at, const struct paxos_msg *m)
 			p->w.sequence = cpu_to_be64(e->id.sequence);
 			at += sizeof(*p) - PAXOS_ENTRY_NEXT_SIZE;
 		}
-		if (!e->carried || !e->length)
-			continue;
-		memcpy(at, paxos_value_fragment(e->value, 0), e->length);
-		at += e->length;
-		for (; (at - start) & 7; at++)
-			*at = 0;
+		at = put_value(at, e->value, e->offset, e->carried ? e->length : e->part);
 	}
 	return at;
 }
@@ -187,31 +196,36 @@ static struct paxos_wire_vid encode_vid(const struct paxos_vid *id)
 	};
 }
 
-static u8 *encode_accepted(u8 *at, const struct paxos_msg *m, bool run)
+static size_t batch_size(const struct paxos_msg *m)
 {
+	return m->accepted.batch ? sizeof(__be64) : 0;
+}
+
+/* A run of votes has a shorter encoding, see is_run(). So @length shows whether they form one. */
+static u8 *encode_accepted(u8 *at, const struct paxos_msg *m, size_t length)
+{
+	const bool run = m->n_entries > 1 &&
+			 length == paxos_wire_accepted_size(m->n_entries, true) + batch_size(m);
+	const __be64 batch = cpu_to_be64(m->accepted.batch);
+	const struct paxos_entry *e = m->entry, *end = e + m->n_entries;
 	struct accepted_at *p = (void *)at;
-	u16 i;
 
 	p->w = (struct paxos_wire_accepted){
 		.ballot = cpu_to_be64(m->accepted.ballot),
 		.first = cpu_to_be64(m->entry[0].instance),
 		.values = cpu_to_be16(m->n_entries),
-		.flags = run ? PAXOS_WIRE_ACCEPTED_RUN : 0,
+		.flags = (run ? PAXOS_WIRE_ACCEPTED_RUN : 0) |
+			 (batch ? PAXOS_WIRE_ACCEPTED_BATCH : 0),
 	};
 	at += sizeof(*p);
-	for (i = 0; i < m->n_entries; i++) {
-		struct paxos_wire_vid v = encode_vid(&m->entry[i].id);
+	for (; e < end && (!run || e == m->entry); e++, at += sizeof(struct vid_at))
+		((struct vid_at *)at)->w = encode_vid(&e->id);
+	for (; e < end; e++) {
+		const __be64 digest = cpu_to_be64(e->id.digest);
 
-		/* Both lengths are constants, so that the compiler does not call memcpy(). */
-		if (i && run) {
-			memcpy(at, &v.digest, sizeof(v.digest));
-			at += sizeof(v.digest);
-		} else {
-			memcpy(at, &v, sizeof(v));
-			at += sizeof(v);
-		}
+		at = put_bytes(at, &digest, sizeof(digest));
 	}
-	return at;
+	return batch ? put_bytes(at, &batch, sizeof(batch)) : at;
 }
 
 static u8 *encode_refused(u8 *at, const struct paxos_msg *m)
@@ -256,7 +270,6 @@ static u8 *encode_fetch(u8 *at, const struct paxos_msg *m)
 static u8 *encode_fragment(u8 *at, const struct paxos_msg *m)
 {
 	const struct paxos_entry *e = &m->entry[0];
-	u32 n = paxos_value_fragment_length(e->length, m->fragment.index);
 	struct paxos_wire_fragment w = {
 		.instance = cpu_to_be64(e->instance),
 		.ballot = cpu_to_be64(e->ballot),
@@ -264,13 +277,12 @@ static u8 *encode_fragment(u8 *at, const struct paxos_msg *m)
 		.length = cpu_to_be32(e->length),
 		.kind = e->kind,
 		.index = m->fragment.index,
+		.further = cpu_to_be16(m->fragment.further),
 	};
 
-	at = put_bytes(at, &w, sizeof(w));
-	if (n)
-		at = put_bytes(at, paxos_value_fragment(e->value, m->fragment.index), n);
-	memset(at, 0, paxos_wire_padded(n) - n);
-	return at + paxos_wire_padded(n) - n;
+	return put_value(put_bytes(at, &w, sizeof(w)), e->value,
+			 m->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE,
+			 paxos_wire_fragment_bytes(m));
 }
 
 static u8 *encode_heartbeat(u8 *at, const struct paxos_msg *m)
@@ -342,6 +354,19 @@ static u8 *encode_features(u8 *at, const struct paxos_msg *m)
 	return put_bytes(at, &w, sizeof(w));
 }
 
+static u8 *encode_path(u8 *at, const struct paxos_msg *m, size_t length)
+{
+	const struct paxos_wire_path w = {
+		.nonce = cpu_to_be64(m->path.nonce),
+		.arrived = cpu_to_be16(m->path.answer ? m->path.length : 0),
+	};
+	const size_t zeros = length - PAXOS_WIRE_FRAME - sizeof(w);
+
+	at = put_bytes(at, &w, sizeof(w));
+	memset(at, 0, zeros);
+	return at + zeros;
+}
+
 static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 {
 	struct paxos_wire_decided decided;
@@ -360,12 +385,7 @@ static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 	case PAXOS_WIRE_FAST_ACCEPT:
 		return encode_accept(at, m);
 	case PAXOS_WIRE_ACCEPTED:
-		/*
-		 * A run of votes has a shorter encoding, see is_run(). So the length of the message
-		 * shows whether the votes form a run. A single vote is never a run.
-		 */
-		return encode_accepted(at, m, m->n_entries > 1 &&
-				       length == paxos_wire_accepted_size(m->n_entries, true));
+		return encode_accepted(at, m, length);
 	case PAXOS_WIRE_REFUSED:
 		return encode_refused(at, m);
 	case PAXOS_WIRE_DECIDED:
@@ -389,6 +409,8 @@ static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 		return encode_any(at, m);
 	case PAXOS_WIRE_FEATURES:
 		return encode_features(at, m);
+	case PAXOS_WIRE_PATH:
+		return encode_path(at, m, length);
 	default:
 		return encode_fragment(at, m);
 	}
@@ -431,6 +453,7 @@ const char *paxos_wire_type_name(u8 type)
 		[PAXOS_WIRE_ANY] = "ANY",
 		[PAXOS_WIRE_FAST_ACCEPT] = "FAST_ACCEPT",
 		[PAXOS_WIRE_FEATURES] = "FEATURES",
+		[PAXOS_WIRE_PATH] = "PATH",
 	};
 
 	if (type == PAXOS_WIRE_LIVENESS)
@@ -464,7 +487,7 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
 	case PAXOS_WIRE_FAST_ACCEPT:
 		return frame + sizeof(struct paxos_wire_accept) + entries_size(msg);
 	case PAXOS_WIRE_ACCEPTED:
-		return paxos_wire_accepted_size(msg->n_entries, is_run(msg));
+		return paxos_wire_accepted_size(msg->n_entries, is_run(msg)) + batch_size(msg);
 	case PAXOS_WIRE_REFUSED:
 		return frame + sizeof(struct paxos_wire_refused);
 	case PAXOS_WIRE_DECIDED:
@@ -477,8 +500,7 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
 		return frame + sizeof(struct paxos_wire_fetch);
 	case PAXOS_WIRE_FRAGMENT:
 		return frame + sizeof(struct paxos_wire_fragment) +
-		       paxos_wire_padded(paxos_value_fragment_length(msg->entry[0].length,
-								     msg->fragment.index));
+		       paxos_wire_padded(paxos_wire_fragment_bytes(msg));
 	case PAXOS_WIRE_HEARTBEAT:
 		return frame + sizeof(struct paxos_wire_heartbeat);
 	case PAXOS_WIRE_BARRIER:
@@ -489,6 +511,8 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
 		return frame + sizeof(struct paxos_wire_any);
 	case PAXOS_WIRE_FEATURES:
 		return frame + sizeof(struct paxos_wire_features);
+	case PAXOS_WIRE_PATH:
+		return msg->path.answer ? frame + sizeof(struct paxos_wire_path) : msg->path.length;
 	default:
 		return 0;
 	}
@@ -497,7 +521,7 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
 /**
  * paxos_wire_write - write a message whose length is known
  * @buf: a buffer of @length bytes
- * @length: the result of paxos_wire_size(), at most PAXOS_WIRE_MAX
+ * @length: the result of paxos_wire_size(), at most paxos_wire_longest()
  * @header: header of the sender; the type is taken from @msg
  * @msg: the message; each entry that carries bytes must have &paxos_entry.value set
  *
@@ -541,7 +565,7 @@ size_t paxos_wire_encode(u8 *buf, size_t size, const struct paxos_header *header
 {
 	const size_t length = paxos_wire_size(msg);
 
-	if (PAXOS_VIOLATED(!length || length > PAXOS_WIRE_MAX || length > size))
+	if (PAXOS_VIOLATED(!length || length > paxos_wire_longest(msg->type) || length > size))
 		return 0;
 	paxos_wire_write(buf, length, header, msg);
 	return length;

@@ -15,6 +15,10 @@
  * more than half the time of SipHash-2-4. Using this weaker hash is safe, because the SipHash-1-3
  * key is used for nothing else, and because the 8 bytes are never sent. They are only input for
  * SipHash-2-4.
+ *
+ * Between nodes that have it, the universal hash NHPoly1305 (Crowley and Biggers, 2018) takes the
+ * place of SipHash-1-3. A universal hash under a pseudorandom function needs no nonce, which a
+ * cloned machine would repeat.
  */
 
 #include "tag.h"
@@ -65,6 +69,18 @@ void paxos_key_make(struct paxos_key *key, const u8 secret[PAXOS_KEY_LEN])
 	key->id = (u16)(1 + paxos_siphash(key->half[1], NULL, 0) % U16_MAX);
 }
 
+/* Derive the key of the universal hash. No other input of @key->half[1] has 16 bytes. */
+void paxos_key_expand(const struct paxos_key *key, u8 out[PAXOS_UNIVERSAL_KEY])
+{
+	u8 in[2 * sizeof(u64)] = { };
+	size_t i;
+
+	for (i = 0; i < PAXOS_UNIVERSAL_KEY / sizeof(u64); i++) {
+		write_be64(in + sizeof(u64), i);
+		write_be64(out + i * sizeof(u64), paxos_siphash(key->half[1], in, sizeof(in)));
+	}
+}
+
 /* Compare without a loop, because this runs for every datagram that is sent or received. */
 static bool is_sender(const struct paxos_subkey *subkey, const u8 *buf)
 {
@@ -77,16 +93,11 @@ static bool is_sender(const struct paxos_subkey *subkey, const u8 *buf)
 		 (word[3] ^ known[3]) | (word[4] ^ known[4]) | (word[5] ^ known[5]));
 }
 
-static struct paxos_subkey *subkey_of(const struct paxos_key *key, struct paxos_subkeys *subkeys,
-				      const u8 *buf)
+static noinline void derive_subkey(const struct paxos_key *key, struct paxos_subkey *subkey,
+				   const u8 *buf)
 {
-	const u32 sender = buf[offsetof(struct paxos_wire_header, sender)];
-	const u32 group = buf[offsetof(struct paxos_wire_header, group) + 3];
-	struct paxos_subkey *subkey = &subkeys->subkey[(sender + 8 * group) % PAXOS_SUBKEYS];
 	u8 derived[sizeof(u64)];
 
-	if (subkey->used && subkey->mark == key->mark && is_sender(subkey, buf))
-		return subkey;
 	memcpy(subkey->sender, buf, PAXOS_WIRE_SENDER);
 	subkey->mark = key->mark;
 	subkey->key[0] = paxos_siphash(key->half[0], buf, PAXOS_WIRE_SENDER);
@@ -96,24 +107,58 @@ static struct paxos_subkey *subkey_of(const struct paxos_key *key, struct paxos_
 	write_be64(subkey->body + sizeof(u64),
 		   paxos_siphash(key->half[1], derived, sizeof(derived)));
 	subkey->used = true;
+}
+
+static const struct paxos_subkey *subkey_of(const struct paxos_key *key,
+					    struct paxos_subkeys *subkeys, const u8 *buf)
+{
+	const u32 sender = buf[offsetof(struct paxos_wire_header, sender)];
+	const u32 group = buf[offsetof(struct paxos_wire_header, group) + 3];
+	struct paxos_subkey *subkey = &subkeys->subkey[(sender + 8 * group) % PAXOS_SUBKEYS];
+
+	if (!subkey->used || subkey->mark != key->mark || !is_sender(subkey, buf))
+		derive_subkey(key, subkey, buf);
 	return subkey;
 }
 
-__flatten
 static u64 tag_of(const struct paxos_key *key, struct paxos_subkeys *subkeys, const u8 *buf,
 		  size_t len)
 {
 	const struct paxos_subkey *subkey = subkey_of(key, subkeys, buf);
 	const size_t head = sizeof(struct paxos_wire_header);
-	u8 rest[sizeof(struct paxos_wire_header) - PAXOS_WIRE_SENDER + sizeof(u64)];
+	__le64 rest[2];
 
 	if (len <= PAXOS_TAG_SHORT)
 		return paxos_siphash(subkey->key, buf + PAXOS_WIRE_SENDER,
 				     len - PAXOS_WIRE_SENDER - PAXOS_WIRE_TAG);
 	memcpy(rest, buf + PAXOS_WIRE_SENDER, head - PAXOS_WIRE_SENDER);
-	write_be64(rest + sizeof(rest) - sizeof(u64),
-		   paxos_digest_bytes(subkey->body, buf + head, len - head - PAXOS_WIRE_TAG));
-	return paxos_siphash(subkey->key, rest, sizeof(rest));
+	return paxos_siphash_3u64(subkey->key, le64_to_cpu(rest[0]), le64_to_cpu(rest[1]),
+				  swab64(paxos_digest_bytes(subkey->body, buf + head,
+							    len - head - PAXOS_WIRE_TAG)));
+}
+
+/* The bytes after the last whole unit of the body go to SipHash-2-4 as they are. */
+static noinline u64 universal_tag_of(const struct paxos_key *key,
+				     const struct paxos_universal *universal,
+				     struct paxos_subkeys *subkeys, const u8 *buf, size_t len)
+{
+	const size_t head = sizeof(struct paxos_wire_header), rest = head - PAXOS_WIRE_SENDER;
+	const size_t body = len - PAXOS_WIRE_FRAME, left = body % PAXOS_UNIVERSAL_UNIT;
+	u8 in[sizeof(struct paxos_wire_header) - PAXOS_WIRE_SENDER + PAXOS_UNIVERSAL_HASH +
+	      PAXOS_UNIVERSAL_UNIT];
+
+	memcpy(in, buf + PAXOS_WIRE_SENDER, rest);
+	universal->hash(universal, buf + head, body - left, in + rest);
+	memcpy(in + rest + PAXOS_UNIVERSAL_HASH, buf + head + body - left, left);
+	return paxos_siphash(subkey_of(key, subkeys, buf)->key, in,
+			     rest + PAXOS_UNIVERSAL_HASH + left);
+}
+
+static void write_key_id(u8 *buf, const struct paxos_key *key)
+{
+	const __be16 id = cpu_to_be16(key->id);
+
+	memcpy(buf + offsetof(struct paxos_wire_header, key), &id, sizeof(id));
 }
 
 /**
@@ -125,27 +170,39 @@ static u64 tag_of(const struct paxos_key *key, struct paxos_subkeys *subkeys, co
  *
  * Context: any.
  */
+__flatten
 void paxos_tag_seal(const struct paxos_key *key, struct paxos_subkeys *subkeys, u8 *buf,
 		    size_t len)
 {
-	const __be16 id = cpu_to_be16(key->id);
-
-	memcpy(buf + offsetof(struct paxos_wire_header, key), &id, sizeof(id));
+	write_key_id(buf, key);
 	write_be64(buf + len - PAXOS_WIRE_TAG, tag_of(key, subkeys, buf, len));
+}
+
+/* Like paxos_tag_seal(), with the key that this node sends with and its universal hash. */
+void paxos_tag_seal_universal(const struct paxos_keyring *ring, struct paxos_subkeys *subkeys,
+			      u8 *buf, size_t len)
+{
+	const struct paxos_key *key = paxos_keyring_sends(ring);
+
+	write_key_id(buf, key);
+	buf[offsetof(struct paxos_wire_header, flags)] = PAXOS_WIRE_HEADER_UNIVERSAL;
+	write_be64(buf + len - PAXOS_WIRE_TAG,
+		   universal_tag_of(key, ring->universal[key - ring->key], subkeys, buf, len));
 }
 
 /*
  * The tags are compared as 64-bit numbers, so the time of the comparison does not reveal which
  * bytes differ.
  */
-static enum paxos_reason tag_check(const struct paxos_key *key, struct paxos_subkeys *subkeys,
-				   const u8 *buf, size_t len)
+static bool tag_holds(const struct paxos_keyring *ring, int i, struct paxos_subkeys *subkeys,
+		      const u8 *buf, size_t len)
 {
-	if (key_id(buf) != key->id)
-		return PAXOS_REASON_AUTH;
-	if (tag_of(key, subkeys, buf, len) != read_be64(buf + len - PAXOS_WIRE_TAG))
-		return PAXOS_REASON_TAG;
-	return PAXOS_REASON_OK;
+	const u64 tag = read_be64(buf + len - PAXOS_WIRE_TAG);
+
+	if (!(buf[offsetof(struct paxos_wire_header, flags)] & PAXOS_WIRE_HEADER_UNIVERSAL))
+		return tag_of(&ring->key[i], subkeys, buf, len) == tag;
+	return ring->universal[i] &&
+	       universal_tag_of(&ring->key[i], ring->universal[i], subkeys, buf, len) == tag;
 }
 
 /**
@@ -172,6 +229,7 @@ void paxos_keyring_init(struct paxos_keyring *ring, const struct paxos_key *key)
  * accepted keys; PAXOS_REASON_TAG if the message was changed, or if its tag was not made with the
  * matching key.
  */
+__flatten
 enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 				      struct paxos_subkeys *subkeys, const u8 *buf, size_t len)
 {
@@ -181,15 +239,12 @@ enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 	int i;
 
 	for (i = 0; i < PAXOS_KEYS; i++) {
-		if (!(accepts & 1 << i))
+		if (!(accepts & 1 << i) || key_id(buf) != ring->key[i].id)
 			continue;
+		if (tag_holds(ring, i, subkeys, buf, len))
+			return PAXOS_REASON_OK;
 		/* Two keys may have the same id, so try both. */
-		if (reason != PAXOS_REASON_TAG)
-			reason = PAXOS_REASON_AUTH;
-		if (key_id(buf) == ring->key[i].id)
-			reason = tag_check(&ring->key[i], subkeys, buf, len);
-		if (reason == PAXOS_REASON_OK)
-			break;
+		reason = PAXOS_REASON_TAG;
 	}
 	return reason;
 }

@@ -25,6 +25,23 @@ struct paxos_key {
 /* If a message has more bytes than this, its body is first hashed with the faster SipHash-1-3. */
 #define PAXOS_TAG_SHORT		160
 
+/* Below this length, setting up the universal hash costs more than the hash saves. */
+#define PAXOS_TAG_LONG		1024
+
+/* NHPoly1305: the lengths of its key, of the units of its input, and of its result, in bytes. */
+#define PAXOS_UNIVERSAL_KEY	1088
+#define PAXOS_UNIVERSAL_UNIT	16
+#define PAXOS_UNIVERSAL_HASH	16
+
+/**
+ * struct paxos_universal - NHPoly1305 with one key; the caller of the core provides it
+ * @hash: hashes @len bytes, a multiple of PAXOS_UNIVERSAL_UNIT; runs on several CPUs at once
+ */
+struct paxos_universal {
+	void (*hash)(const struct paxos_universal *universal, const u8 *data, size_t len,
+		     u8 out[PAXOS_UNIVERSAL_HASH]);
+};
+
 /**
  * struct paxos_subkey - the keys for the datagrams of one sender
  * @sender: first bytes of the sender's headers, which rarely change
@@ -46,6 +63,7 @@ struct paxos_subkey {
 /**
  * struct paxos_keyring - the keys of a group
  * @key: the keys
+ * @universal: for each key, the hash with the result of paxos_key_expand(); NULL = there is none
  * @accepts: keys that a received datagram may use, bit i for @key[i]
  * @sends: index of the key that this node sends with
  * @newest: index of the newest key; it differs from @sends while a member may still lack the newest
@@ -56,6 +74,7 @@ struct paxos_subkey {
  */
 struct paxos_keyring {
 	struct paxos_key key[PAXOS_KEYS];
+	struct paxos_universal *universal[PAXOS_KEYS];
 	u8 accepts;
 	u8 sends;
 	u8 newest;
@@ -101,12 +120,21 @@ static inline const struct paxos_key *paxos_keyring_newest(const struct paxos_ke
 	return &ring->key[ring->newest];
 }
 
+/* Get the index of the key that this node does not send with. The next key replaces it. */
+static inline u8 paxos_keyring_spare(const struct paxos_keyring *ring)
+{
+	return ring->sends ? 0 : 1;
+}
+
+void paxos_key_expand(const struct paxos_key *key, u8 out[PAXOS_UNIVERSAL_KEY]);
 void paxos_key_make(struct paxos_key *key, const u8 secret[PAXOS_KEY_LEN]);
 void paxos_keyring_init(struct paxos_keyring *ring, const struct paxos_key *key);
 enum paxos_reason paxos_keyring_check(const struct paxos_keyring *ring,
 				      struct paxos_subkeys *subkeys, const u8 *buf, size_t len);
 void paxos_tag_seal(const struct paxos_key *key, struct paxos_subkeys *subkeys, u8 *buf,
 		    size_t len);
+void paxos_tag_seal_universal(const struct paxos_keyring *ring, struct paxos_subkeys *subkeys,
+			      u8 *buf, size_t len);
 void paxos_tag_seal_liveness(const struct paxos_key *key, u8 *buf);
 enum paxos_reason paxos_tag_check_liveness(const struct paxos_key *key, const u8 *buf);
 

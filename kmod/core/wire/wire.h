@@ -29,7 +29,7 @@
 /* Maximum number of entries in a message of any type. */
 #define PAXOS_ENTRIES_MAX	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME) / PAXOS_ENTRY_NEXT_SIZE)
 
-/* A value up to this length is sent in the message itself. Longer values need FRAGMENTs. */
+/* A value up to this length is sent in the message itself. Longer ones come in pieces. */
 #define PAXOS_INLINE_MAX	PAXOS_WIRE_FRAGMENT_SIZE
 
 /* Maximum number of instances that one DECIDED announces. */
@@ -87,7 +87,9 @@ struct paxos_options {
  * @kind: enum paxos_kind
  * @chosen: true if the value is known to be chosen
  * @carried: true if the message carries the bytes of the value
- * @bytes: in a received message, points to the bytes of the value within the datagram
+ * @offset: offset of the part in the value
+ * @part: length of the part of a long value that an ACCEPT has, 0 = none; @carried is then false
+ * @bytes: in a received message, points to the bytes of the value or part within the datagram
  * @value: in a message to send, the value; the entry holds a reference to it
  */
 struct paxos_entry {
@@ -98,6 +100,8 @@ struct paxos_entry {
 	u8 kind;
 	bool chosen;
 	bool carried;
+	u16 offset;
+	u16 part;
 	const u8 *bytes;
 	struct paxos_value *value;
 };
@@ -118,6 +122,8 @@ static inline void paxos_entry_vote(struct paxos_entry *e, u64 instance, u64 cli
 	e->kind = 0;
 	e->chosen = false;
 	e->carried = false;
+	e->offset = 0;
+	e->part = 0;
 	e->bytes = NULL;
 	e->value = NULL;
 }
@@ -206,6 +212,7 @@ struct paxos_release {
  * @submit: &struct paxos_wire_submit
  * @any: &struct paxos_wire_any
  * @features: &struct paxos_wire_features
+ * @path: &struct paxos_wire_path; @path.length is the length of the question
  */
 struct paxos_msg {
 	u8 type;
@@ -264,6 +271,7 @@ struct paxos_msg {
 		} accept;
 		struct {
 			u64 ballot;
+			u64 batch;
 		} accepted;
 		struct {
 			u64 ballot;
@@ -289,6 +297,7 @@ struct paxos_msg {
 		} fetch;
 		struct {
 			u8 index;
+			u8 further;
 		} fragment;
 		struct {
 			u64 ballot;
@@ -321,6 +330,11 @@ struct paxos_msg {
 			struct paxos_release release;
 			bool answer;
 		} features;
+		struct {
+			u64 nonce;
+			u16 length;
+			bool answer;
+		} path;
 	};
 };
 
@@ -349,6 +363,13 @@ static inline void paxos_msg_clear(struct paxos_msg *msg, u8 type)
 static inline bool paxos_wire_is_greeting(u8 type)
 {
 	return type == PAXOS_WIRE_HELLO || type == PAXOS_WIRE_INIT || type == PAXOS_WIRE_FEATURES;
+}
+
+/* Get the greatest length of a message. */
+static inline size_t paxos_wire_longest(u8 type)
+{
+	return type == PAXOS_WIRE_ACCEPT || type == PAXOS_WIRE_FRAGMENT || type == PAXOS_WIRE_PATH ?
+	       PAXOS_WIRE_LONG : PAXOS_WIRE_MAX;
 }
 
 /*
@@ -402,7 +423,14 @@ static inline size_t paxos_wire_entry_size(const struct paxos_entry *e,
 	size_t size = before && paxos_wire_is_next(e, before) ? PAXOS_ENTRY_NEXT_SIZE :
 			       sizeof(struct paxos_wire_entry);
 
-	return size + (e->carried ? paxos_wire_padded(e->length) : 0);
+	return size + paxos_wire_padded(e->carried ? e->length : e->part);
+}
+
+/* Get the number of the value's bytes in a FRAGMENT. */
+static inline u32 paxos_wire_fragment_bytes(const struct paxos_msg *msg)
+{
+	return min_t(u32, msg->entry[0].length - msg->fragment.index * PAXOS_WIRE_FRAGMENT_SIZE,
+		     (msg->fragment.further + 1) * PAXOS_WIRE_FRAGMENT_SIZE);
 }
 
 /*

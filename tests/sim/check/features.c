@@ -10,7 +10,7 @@ static void state(struct sim *sim, struct sim_node *node)
 {
 	uint32_t i;
 
-	if (!sim->plan.upgraded || sim->plan.lie)
+	if ((!sim->plan.upgraded && !sim->plan.mtu) || sim->plan.lie)
 		return;
 	for (i = 0; i < sim->n_nodes; i++) {
 		const struct paxos_peer *peer = &node->core.peer[i];
@@ -24,7 +24,7 @@ static void state(struct sim *sim, struct sim_node *node)
 		if (paxos_peer_is_proved(peer, &header) &&
 		    member->core.answered & paxos_node_bit(node->id))
 			sim_fail(sim, "features: node %u knows node %u from start %llu, not %u",
-				 node->id, member->id, (unsigned long long)features,
+				 node->id, member->id, (unsigned long long)features >> 32,
 				 member->starts);
 	}
 }
