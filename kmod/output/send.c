@@ -69,6 +69,7 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
 /* Get the bytes that a train to @to may have, and count @bytes as sent to these members. */
 static u32 train_room(struct paxos_group *group, u64 to, u32 bytes)
 {
+	/* A step may advance the time meanwhile. An old time only makes this estimate late. */
 	const u32 period = (u32)data_race(group->core.now) / PERIOD_MS;
 	u32 lately = U32_MAX;
 

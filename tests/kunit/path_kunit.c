@@ -8,7 +8,7 @@
 #define ETHERNET	1472
 #define VOTERS		(paxos_node_bit(2) | paxos_node_bit(3))
 
-/* What the network of the running test does, and what it has seen. */
+/* The faults and the statistics of the network in the running test. */
 static struct {
 	size_t longest;		/* longer datagrams vanish, 0 = none do */
 	int lose;		/* the ACCEPT with this number is lost, from 1 */

@@ -23,7 +23,7 @@
 #define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
 #define PAXOS_CHANNEL_MAY_READ		2	/* the calls STATUS, READ and BARRIER */
 
-/* Limits, so that a program cannot take what the group's other programs need. */
+/* Limits of one channel. All channels of a group share the room for values and for barriers. */
 #define PAXOS_CHANNEL_FAMILY_MAX	32	/* a channel and all that come from it */
 #define PAXOS_CHANNEL_BARRIERS_MAX	16	/* waiting barriers of one channel */
 #define PAXOS_CHANNEL_PINNED_MAX	65536	/* bytes of values that a read keeps from a trim */

@@ -397,7 +397,7 @@ static bool is_before_membership(const struct paxos_core *core, u64 instance)
 	return m->version != core->first.version && instance < m->version + m->options.alpha;
 }
 
-static inline void note_vote(struct paxos_core *core, struct paxos_slot *slot, u64 ballot)
+static void note_vote(struct paxos_core *core, struct paxos_slot *slot, u64 ballot)
 {
 	record_slot(core, slot);
 	core->highest_promised = max(core->highest_promised, ballot);
@@ -585,8 +585,8 @@ static void send_delayed_answer(struct paxos_core *core, struct paxos_outbox *ob
  * Delay the answer to a vote, so that votes in consecutive instances share one ACCEPTED. The votes
  * may answer one ACCEPT, or they may answer several ACCEPTs that arrive together.
  */
-static inline void delay_answer(struct paxos_core *core, u64 ballot, u64 instance,
-				struct paxos_outbox *ob)
+static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance,
+			 struct paxos_outbox *ob)
 {
 	struct paxos_delayed_answer *d = &core->delayed_answer;
 
