@@ -95,7 +95,8 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		event->why = "the group is being deleted";
 		return;
 	}
-	event->now = paxos_timer_now();
+	core->now_ns = paxos_timer_clock();
+	event->now = div_u64(core->now_ns, NSEC_PER_MSEC);
 	event->epoch_id = paxos_remote_epoch(group->home);
 	event->queued = paxos_backlog_queued(group->backlog);
 	event->heard = NULL;

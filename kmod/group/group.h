@@ -56,6 +56,7 @@ struct paxos_trimming {
  * @write_at: time in ms at which the work @write is to run; U64_MAX = the work is not queued;
  *	0 = the work is due or running, or no journal is open
  * @journal_size: length of the journal in bytes, 0 = no journal has been read
+ * @write_time: durations of the writes to the journal
  * @trimming: when the log is to be trimmed
  * @sequence: sequence number of the last datagram that this node sent
  * @outputs: scratch memory of the steps whose outboxes wait to be sent, newest first; entries are
@@ -104,6 +105,7 @@ struct paxos_group {
 	const char *offline;
 	u64 write_at;
 	u64 journal_size;
+	struct paxos_histogram write_time;
 	struct paxos_trimming trimming;
 	u64 sequence;
 	struct llist_head outputs;

@@ -14,16 +14,10 @@
 /* Permitted delay of a tick, so that the CPU can run several timers in one interrupt. */
 #define SLACK_NS	(NSEC_PER_MSEC / 2)
 
-/**
- * paxos_timer_now - read the clock of the core
- *
- * The clock is monotonic, and also runs while the machine is suspended.
- *
- * Return: the time in ms.
- */
+/* Returns the time of the core in ms. */
 u64 paxos_timer_now(void)
 {
-	return ktime_to_ms(ktime_get_boottime());
+	return ktime_to_ms(paxos_timer_clock());
 }
 
 /**

@@ -9,6 +9,12 @@
 struct paxos_group;
 struct paxos_timer;
 
+/* The clock of the core is monotonic, and also runs while the machine is suspended. */
+static inline ktime_t paxos_timer_clock(void)
+{
+	return ktime_get_boottime();
+}
+
 u64 paxos_timer_now(void);
 u64 paxos_timer_elapsed(u64 then);
 void paxos_timer_restart(struct paxos_timer *timer, ktime_t rests_until);

@@ -163,6 +163,7 @@ static int store_write(struct journal_store *store)
 	struct paxos_journal *j = &store->journal;
 	struct paxos_group *group = store->group;
 	struct paxos_event event __uninitialized;
+	ktime_t began, ended;
 	u64 block;
 	int err;
 	u32 n;
@@ -175,7 +176,12 @@ static int store_write(struct journal_store *store)
 	}
 	paxos_stats_add(group->stats, PAXOS_COUNTER_JOURNAL_WRITES, 1);
 	spin_unlock_bh(&group->lock);
-	err = paxos_journal_seal(j, paxos_timer_now(), &block, &n) ? : disk->write(disk, block, n);
+	began = paxos_timer_clock();
+	err = paxos_journal_seal(j, ktime_to_ms(began), &block, &n) ? : disk->write(disk, block, n);
+	ended = paxos_timer_clock();
+	spin_lock_bh(&group->lock);
+	paxos_histogram_add(&group->write_time, ended - began);
+	spin_unlock_bh(&group->lock);
 	trace_paxos_journal(group->id, block, n, err);
 	if (err == -ESTALE)
 		pr_err("group %s: the journal's file was deleted or truncated, so this node stops voting: replace the journal\n",
@@ -183,7 +189,7 @@ static int store_write(struct journal_store *store)
 	else if (err)
 		pr_err("group %s: a write to the journal failed (%pe), so this node stops voting\n",
 		       group->name, ERR_PTR(err));
-	paxos_journal_done(j, err, paxos_timer_now(), &event);
+	paxos_journal_done(j, err, ktime_to_ms(ended), &event);
 	while (!paxos_group_step(group, &event) && event.more)
 		cond_resched();
 	return err;

@@ -13,7 +13,7 @@
 #include "netlink_gen.h"
 #include "output/nlmsg.h"
 
-/* Space for all counters of a group; each takes about 40 bytes. */
+/* Space for all counters of a group; each takes about 40 bytes, and a histogram 300. */
 #define COUNTERS_SIZE	8192
 
 static int emit_counter(void *ctx, const char *name, u64 value)
@@ -47,11 +47,34 @@ static int put_fast_counters(struct sk_buff *skb, struct paxos_group *group)
 	return error;
 }
 
+static int put_histogram(struct sk_buff *skb, struct paxos_group *group, const char *name,
+			 const struct paxos_histogram *live)
+{
+	struct nlattr *nest = nla_nest_start(skb, PAXOS_A_COUNTER_HISTOGRAM);
+	struct paxos_histogram h;
+	int i;
+
+	spin_lock_bh(&group->lock);
+	h = *live;
+	spin_unlock_bh(&group->lock);
+	if (!nest || nla_put_string(skb, PAXOS_A_HISTOGRAM_NAME, name) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_HISTOGRAM_SUM, h.sum) ||
+	    nla_put_u32(skb, PAXOS_A_HISTOGRAM_LIMIT, PAXOS_HISTOGRAM_FIRST))
+		return -EMSGSIZE;
+	for (i = 0; i < PAXOS_HISTOGRAM_BUCKETS; i++)
+		if (paxos_nlmsg_put_u64(skb, PAXOS_A_HISTOGRAM_BUCKET, h.count[i]))
+			return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
 static int put_counters(struct sk_buff *skb, struct paxos_group *group)
 {
 	return paxos_nlmsg_put_group(skb, group) ? :
 	       paxos_stats_read(group->stats, emit_counter, skb) ? :
-	       put_fast_counters(skb, group);
+	       put_fast_counters(skb, group) ? :
+	       put_histogram(skb, group, "commit", &group->core.commit_time) ? :
+	       put_histogram(skb, group, "journal-write", &group->write_time);
 }
 
 int paxos_nl_counter_get_doit(struct sk_buff *skb, struct genl_info *info)

@@ -384,6 +384,9 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 	    (peer->journal &&
 	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer->saved)) ||
 	    (version[0] && nla_put_string(skb, PAXOS_A_MEMBER_VERSION, version)) ||
+	    (peer->flow.sampled &&
+	     nla_put_u32(skb, PAXOS_A_MEMBER_ROUND_TRIP, peer->flow.round_trip_us)) ||
+	    (peer->silenced && nla_put_flag(skb, PAXOS_A_MEMBER_NO_JOURNAL)) ||
 	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
 	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
 	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))

@@ -63,6 +63,14 @@ static int entry_cb(const struct paxosnl_entry *entry, void *data)
 	return maybe_stop();
 }
 
+static int histogram_cb(const struct paxosnl_histogram *histogram, void *data)
+{
+	(void)data;
+	fuzz_check(histogram->name && histogram->buckets);
+	read_string(histogram->name);
+	return 0;
+}
+
 static int counter_cb(const struct paxosnl_counter *counter, void *data)
 {
 	(void)data;
@@ -199,7 +207,8 @@ static int ask_log(struct paxosnl *nl, uint8_t what)
 	case 13:
 		return paxosnl_entry_dump(nl, "g1", 1, 9, entry_cb, NULL);
 	case 14:
-		return paxosnl_counter_get(nl, "g1", counter_cb, NULL);
+		return paxosnl_counter_get(nl, "g1", counter_cb, NULL) ? :
+		       paxosnl_histogram_get(nl, "g1", histogram_cb, NULL);
 	default:
 		return paxosnl_counter_dump(nl, counter_cb, NULL);
 	}

@@ -742,6 +742,18 @@ attribute-sets:
         doc: >-
           A change has removed the member from the voters, and this node will soon
           forget it.
+      -
+        name: round-trip
+        type: u32
+        doc: >-
+          Last measured round-trip time to the member in microseconds; absent if none
+          was measured.
+      -
+        name: no-journal
+        type: flag
+        doc: >-
+          The member reports that it cannot use its journal. For example, its disk hangs
+          or has failed.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -1142,6 +1154,37 @@ attribute-sets:
         type: nest
         nested-attributes: count
         multi-attr: true
+      -
+        name: histogram
+        type: nest
+        nested-attributes: histogram
+        multi-attr: true
+  -
+    name: histogram
+    name-prefix: paxos-a-histogram-
+    doc: Durations in a group at this node, in microseconds.
+    attributes:
+      -
+        name: name
+        type: string
+        doc: >-
+          "commit" for the time from the submission of a value at this node to its
+          decision at this node, or "journal-write" for a write with its flush.
+      -
+        name: sum
+        type: u64
+        doc: Sum of all durations.
+      -
+        name: limit
+        type: u32
+        doc: >-
+          Upper limit of the first bucket. Each further bucket doubles the limit, and
+          the last bucket has none.
+      -
+        name: bucket
+        type: u64
+        multi-attr: true
+        doc: Number of durations in one bucket; the shortest durations come first.
   -
     name: count
     name-prefix: paxos-a-count-
@@ -1424,6 +1467,8 @@ operations:
             - twins
             - version
             - leaves
+            - round-trip
+            - no-journal
       dump:
         request:
           attributes:
@@ -1672,6 +1717,7 @@ operations:
             - group-id
             - group-name
             - counter
+            - histogram
       dump:
         reply: *counter-reply
     -

@@ -2045,6 +2045,31 @@ int paxosnl_member_dump(struct paxosnl *nl, const char *group,
 const char *paxosnl_member_version(const struct paxosnl *nl);
 
 /**
+ * struct paxosnl_member_status - further state of a member
+ * @size: the caller sets this to the size of the structure
+ * @has_round_trip: this node has measured a round trip to the member, and @round_trip is valid
+ * @no_journal: the member reports that it cannot use its journal, for example as its disk hangs
+ * @round_trip: the last measured round-trip time in microseconds
+ */
+struct paxosnl_member_status {
+	uint32_t size;
+	bool has_round_trip;
+	bool no_journal;
+	uint32_t round_trip;
+};
+
+/**
+ * paxosnl_member_status - get further state of the member that the handle has delivered last
+ * @nl: the handle
+ * @status: filled in; fields that this library does not know are set to 0
+ *
+ * Call it after paxosnl_member_get(), or in the callback of a dump or an event.
+ *
+ * Return: 0, or -EINVAL if the size in @status is too small.
+ */
+int paxosnl_member_status(const struct paxosnl *nl, struct paxosnl_member_status *status);
+
+/**
  * paxosnl_member_new - add a member
  * @nl: the handle
  * @member: group, node, address and role
@@ -2137,6 +2162,41 @@ int paxosnl_counter_get(struct paxosnl *nl, const char *group,
  * Return: 0, a negative errno, or the value that @cb returned.
  */
 int paxosnl_counter_dump(struct paxosnl *nl, paxosnl_counter_cb cb, void *data);
+
+/**
+ * struct paxosnl_histogram - durations in a group at this node, in microseconds
+ * @size: size of this structure in the library that has filled it in
+ * @buckets: number of entries in @count
+ * @name: "commit" for the time from the submission of a value at this node to its decision at this
+ *	node, or "journal-write" for a write with its flush
+ * @sum: sum of all durations
+ * @limit: upper limit of the first bucket. Each further bucket doubles the limit, and the last
+ *	bucket has none.
+ * @count: number of durations in each bucket
+ */
+struct paxosnl_histogram {
+	uint32_t size;
+	uint32_t buckets;
+	const char *name;
+	uint64_t sum;
+	uint64_t limit;
+	const uint64_t *count;
+};
+
+typedef int (*paxosnl_histogram_cb)(const struct paxosnl_histogram *histogram, void *data);
+
+/**
+ * paxosnl_histogram_get - get the histograms of a group
+ * @nl: the handle
+ * @group: name of the group
+ * @cb: called for each histogram, which is valid during the call; a return value other than 0 ends
+ *	the request. The module of version 0.1 has no histograms.
+ * @data: passed to @cb
+ *
+ * Return: 0, a negative errno, or the value that @cb returned.
+ */
+int paxosnl_histogram_get(struct paxosnl *nl, const char *group, paxosnl_histogram_cb cb,
+			  void *data);
 
 /* Leaders */
 

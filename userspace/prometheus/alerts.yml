@@ -84,6 +84,20 @@ groups:
         annotations:
           summary: "This node of {{ $labels.group }} does not catch up."
 
+      - alert: PaxosSlowDisk
+        expr: histogram_quantile(0.99, rate(paxos_journal_write_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The journal of {{ $labels.group }} is on a slow or busy disk."
+
+      - alert: PaxosSlowCommits
+        expr: histogram_quantile(0.99, rate(paxos_commit_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Commits of {{ $labels.group }} are slow: check the disks and the round trips."
+
       - alert: PaxosBadDatagrams
         expr: rate(paxos_drops_total{reason=~"auth|tag|address|checksum|identity"}[5m]) > 0
         for: 15m

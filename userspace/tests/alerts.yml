@@ -27,6 +27,12 @@ tests:
       - {series: 'paxos_drops_total{group="g",reason="duplicate"}', values: 0+100x30}
       - {series: 'paxos_drops_total{group="g",reason="auth"}', values: 5+0x30}
       - {series: 'paxos_send_failures_total{group="g",reason="no-route"}', values: 5+0x30}
+      - {series: 'paxos_journal_write_seconds_bucket{group="g",le="0.065536"}', values: 0+995x30}
+      - {series: 'paxos_journal_write_seconds_bucket{group="g",le="4.194304"}', values: 0+1000x30}
+      - {series: 'paxos_journal_write_seconds_bucket{group="g",le="+Inf"}', values: 0+1000x30}
+      - {series: 'paxos_commit_seconds_bucket{group="g",le="0.262144"}', values: 0+995x30}
+      - {series: 'paxos_commit_seconds_bucket{group="g",le="4.194304"}', values: 0+1000x30}
+      - {series: 'paxos_commit_seconds_bucket{group="g",le="+Inf"}', values: 0+1000x30}
     promql_expr_test:
       - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -120,3 +126,19 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="PaxosBehind"}', value: 2}
+
+  - name: the disk and the commits are slow
+    interval: 1m
+    input_series:
+      - {series: 'paxos_journal_write_seconds_bucket{group="g",le="0.065536"}', values: 0+900x30}
+      - {series: 'paxos_journal_write_seconds_bucket{group="g",le="4.194304"}', values: 0+1000x30}
+      - {series: 'paxos_journal_write_seconds_bucket{group="g",le="+Inf"}', values: 0+1000x30}
+      - {series: 'paxos_commit_seconds_bucket{group="g",le="0.262144"}', values: 0+900x30}
+      - {series: 'paxos_commit_seconds_bucket{group="g",le="4.194304"}', values: 0+1000x30}
+      - {series: 'paxos_commit_seconds_bucket{group="g",le="+Inf"}', values: 0+1000x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PaxosSlowDisk"}', value: 1}
+          - {labels: '{alertname="PaxosSlowCommits"}', value: 1}

@@ -328,6 +328,7 @@ void paxos_flow_mark(struct paxos_core *core, struct paxos_flow *f, u8 type, u64
 	}
 	m->sent = f->marked;
 	f->n_marks++;
+	f->marked_ns = core->now_ns;
 }
 
 /*
@@ -481,6 +482,9 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	}
 	if (m.number != (u32)number)
 		return;
+	/* Only the newest probe has a precise time. On a short path no other one is under way. */
+	f->round_trip_us = f->n_marks ? 1000U * (u16)((u16)core->now - m.at) :
+					(u32)div_u64(core->now_ns - f->marked_ns, 1000);
 	delay = sample_rtt(core, f, (u16)((u16)core->now - m.at));
 	if (!m.outdated && f->window)
 		follow_delay(core, f, &m, acked, delay);

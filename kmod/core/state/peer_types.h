@@ -84,6 +84,8 @@ struct paxos_mark {
  * @base_at: time when @next_base was last reset
  * @local_at: time when @lowest was last reset
  * @late_at: time of the first answer in a row of late answers to light probes
+ * @round_trip_us: the last measured round-trip time in microseconds, only for statistics
+ * @marked_ns: &paxos_core.now_ns of the newest probe
  * @mark: the probes, oldest first
  */
 struct paxos_flow {
@@ -121,6 +123,8 @@ struct paxos_flow {
 	u32 base_at;
 	u32 local_at;
 	u32 late_at;
+	u32 round_trip_us;
+	u64 marked_ns;
 	struct paxos_mark mark[PAXOS_FLOW_MARKS];
 };
 

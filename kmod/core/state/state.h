@@ -30,6 +30,7 @@
 #include "peer_types.h"
 #include "proposal_types.h"
 #include "submit_types.h"
+#include "types/histogram.h"
 #include "types/pool.h"
 #include "wire/replay.h"
 #include "wire/tag.h"
@@ -225,6 +226,8 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @intake: values that the members submit, indexed by node id - 1
  * @fast: fast rounds
  * @now: time of the step
+ * @now_ns: that time in ns, only for statistics; the caller of paxos_step() may set it
+ * @commit_time: times from the submission of a program's value to its decision at this node
  * @epoch_id: epoch id in this node's LIVENESS messages, 0 = it sends none
  * @epoch_ballot: lowest ballot among the heartbeats that this node has answered in the present
  *	epoch, 0 = none; the epoch ends if this node promises a higher ballot
@@ -297,6 +300,8 @@ struct paxos_core {
 	struct paxos_intake intake[PAXOS_NODE_MAX];
 	struct paxos_fast fast;
 	u64 now;
+	u64 now_ns;
+	struct paxos_histogram commit_time;
 	u64 epoch_id;
 	u64 epoch_ballot;
 	bool epoch_over;

@@ -47,6 +47,7 @@ static void submission_append(struct paxos_core *core, struct paxos_submission *
 	s->ballot = 0;
 	s->number = 0;
 	s->instance = 0;
+	s->taken_ns = core->now_ns;
 	if (all->youngest)
 		all->youngest->younger = s;
 	else
@@ -290,6 +291,8 @@ void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 		if (!*link)
 			continue;
 		(*link)->instance = first;
+		if ((*link)->owner != PAXOS_OWNER_RELAYED)
+			paxos_histogram_add(&core->commit_time, core->now_ns - (*link)->taken_ns);
 		take_out(core, link, ob);
 		any = true;
 	}

@@ -27,6 +27,7 @@
  * @number: position of the value among the values sent to that leader. In a fast round, this is the
  *	instance for which the value was sent.
  * @instance: instance where the value was decided, 0 = unknown
+ * @taken_ns: &paxos_core.now_ns when the core took the value
  *
  * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
  * that this node relays, the core takes the memory from the pool.
@@ -40,6 +41,7 @@ struct paxos_submission {
 	u64 ballot;
 	u64 number;
 	u64 instance;
+	u64 taken_ns;
 };
 
 /**

@@ -18,6 +18,7 @@
 #include <linux/errno.h>
 #include <linux/kernel.h>
 #include <linux/llist.h>
+#include <linux/math64.h>
 #include <linux/minmax.h>
 #include <linux/refcount.h>
 #include <linux/siphash.h>
@@ -128,6 +129,16 @@ typedef uint64_t u64;
 #define hweight64(x)		((unsigned int)__builtin_popcountll(x))
 #define hweight32(x)		((unsigned int)__builtin_popcount(x))
 #define __ffs64(x)		((unsigned int)__builtin_ctzll(x))
+
+static inline int fls64(u64 x)
+{
+	return x ? 64 - __builtin_clzll(x) : 0;
+}
+
+static inline u64 div_u64(u64 dividend, u32 divisor)
+{
+	return dividend / divisor;
+}
 
 static inline u64 rol64(u64 word, unsigned int shift)
 {

@@ -3,8 +3,11 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "nl.h"
+
+#define STATUS_SIZE_MIN	12	/* of the first release of struct paxosnl_member_status */
 
 struct member_dump {
 	paxosnl_member_cb cb;
@@ -44,6 +47,21 @@ void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosn
 	nl->member_leaves = tb[PAXOS_A_MEMBER_LEAVES];
 	snprintf(nl->member_version, sizeof(nl->member_version), "%s",
 		 nl_string(tb[PAXOS_A_MEMBER_VERSION]) ? : "");
+	nl->member_status.has_round_trip = tb[PAXOS_A_MEMBER_ROUND_TRIP];
+	nl->member_status.round_trip = nl_u32(tb[PAXOS_A_MEMBER_ROUND_TRIP]);
+	nl->member_status.no_journal = tb[PAXOS_A_MEMBER_NO_JOURNAL];
+}
+
+int paxosnl_member_status(const struct paxosnl *nl, struct paxosnl_member_status *status)
+{
+	const uint32_t size = status->size;
+
+	if (size < STATUS_SIZE_MIN)
+		return -EINVAL;
+	memset(status, 0, size);
+	memcpy(status, &nl->member_status, MIN(size, sizeof(*status)));
+	status->size = size;
+	return 0;
 }
 
 const char *paxosnl_member_version(const struct paxosnl *nl)

@@ -94,6 +94,7 @@ struct paxosnl {
 	struct paxosnl_path path;	/* of the group that was decoded last */
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
+	struct paxosnl_member_status member_status;	/* of that member */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
 	bool socketless;		/* the handle was made from a channel, and has no socket */

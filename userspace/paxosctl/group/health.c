@@ -57,6 +57,7 @@ static void health_fault(struct health *h, const char *text, uint32_t node)
 
 static int health_member(const struct paxosnl_member *member, void *data)
 {
+	struct paxosnl_member_status status = { .size = sizeof(status) };
 	struct health *h = data;
 
 	/*
@@ -80,6 +81,9 @@ static int health_member(const struct paxosnl_member *member, void *data)
 		return 0;
 	if (member_is_silent(member))
 		health_fault(h, "no message from voter node", member->node);
+	else if (!paxosnl_member_status(h->ctl->nl, &status) && status.no_journal)
+		health_fault(h, "its disk hangs, or it cannot use its journal: voter node",
+			     member->node);
 	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
 		health_fault(h, "no vote yet, or its state was lost: voter node",
 			     member->node);

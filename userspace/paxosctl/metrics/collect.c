@@ -19,7 +19,8 @@ enum metric {
 	INFO, STATE, REMOVED, VOTERS, MAY_FAIL,
 	LEADER, LEADS, BALLOT,
 	DECIDED, TRIMMED, LAG, NEEDS, LOG_SIZE, LOG_USED,
-	MEMBER_UP, MEMBER_VOTES, MEMBER_KEY, MEMBER_LAG,
+	MEMBER_UP, MEMBER_VOTES, MEMBER_KEY, MEMBER_LAG, ROUND_TRIP,
+	COMMIT, WRITE,
 	INSTANCES, MESSAGES, BYTES, DROPS, UNSENT, EVENTS,
 	METRICS
 };
@@ -49,6 +50,10 @@ static const struct {
 	[MEMBER_KEY] = { "member_other_key", "gauge", "1 if the member lacks this node's key." },
 	[MEMBER_LAG] = { "member_lag_instances", "gauge",
 			 "Instances that this node has and the member lacks." },
+	[ROUND_TRIP] = { "member_round_trip_seconds", "gauge", "Last measured round-trip time." },
+	[COMMIT] = { "commit_seconds", "histogram",
+		     "Time from the submission of a value at this node to its decision." },
+	[WRITE] = { "journal_write_seconds", "histogram", "Time of a write with its flush." },
 	[INSTANCES] = { "decided_total", "counter", "Instances that this node has decided." },
 	[MESSAGES] = { "messages_total", "counter", "Messages that were accepted or sent." },
 	[BYTES] = { "message_bytes_total", "counter", "Bytes of these messages." },
@@ -112,6 +117,34 @@ static void sample(struct collection *c, enum metric m, const char *labels, uint
 	fprintf(sample_begin(c, m, "", labels), "%" PRIu64 "\n", value);
 }
 
+static void sample_seconds(struct collection *c, enum metric m, const char *suffix,
+			   const char *labels, uint64_t us)
+{
+	fprintf(sample_begin(c, m, suffix, labels), "%.6f\n", (double)us / 1e6);
+}
+
+static int collect_histogram(const struct paxosnl_histogram *h, void *data)
+{
+	const enum metric m = !strcmp(h->name, "commit") ? COMMIT :
+			      !strcmp(h->name, "journal-write") ? WRITE : METRICS;
+	struct collection *c = data;
+	char labels[LABELS_MAX];
+	uint64_t count = 0;
+	uint32_t i;
+
+	if (m == METRICS)
+		return 0;
+	for (i = 0; i < h->buckets; i++) {
+		count += h->count[i];
+		snprintf(labels, sizeof(labels), ",le=\"%.9g\"", (double)(h->limit << i) / 1e6);
+		fprintf(sample_begin(c, m, "_bucket", i + 1 < h->buckets ? labels : ",le=\"+Inf\""),
+			"%" PRIu64 "\n", count);
+	}
+	sample_seconds(c, m, "_sum", "", h->sum);
+	fprintf(sample_begin(c, m, "_count", ""), "%" PRIu64 "\n", count);
+	return 0;
+}
+
 static int collect_counter(const struct paxosnl_counter *counter, void *data)
 {
 	struct collection *c = data;
@@ -137,6 +170,7 @@ static int collect_member(const struct paxosnl_member *member, void *data)
 {
 	const bool up = !member_is_silent(member) && !member->stranger;
 	const bool votes = up && member->counts && member->state == PAXOS_STATE_VOTING;
+	struct paxosnl_member_status status = { .size = sizeof(status) };
 	struct collection *c = data;
 	char labels[LABELS_MAX];
 
@@ -148,6 +182,8 @@ static int collect_member(const struct paxosnl_member *member, void *data)
 	if (!up)
 		return 0;
 	sample(c, MEMBER_LAG, labels, member->lag);
+	if (!paxosnl_member_status(c->nl, &status) && status.has_round_trip)
+		sample_seconds(c, ROUND_TRIP, "", labels, status.round_trip);
 	c->voting += votes;
 	c->highest = MAX(c->highest, member->prefix);
 	return 0;
@@ -206,7 +242,7 @@ static int collect_group(struct collection *c, const char *name)
 	fprintf(sample_begin(c, MAY_FAIL, "", ""), "%d\n",
 		(int)c->voting - (int)MAX(g.quorum_1, g.quorum_2));
 	sample(c, LAG, "", c->highest - g.prefix);
-	return collect_leader(c);
+	return collect_leader(c) ? : paxosnl_histogram_get(c->nl, name, collect_histogram, c);
 }
 
 static int collect_all(struct collection *c)
