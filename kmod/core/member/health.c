@@ -120,6 +120,21 @@ const char *paxos_bootstrap_why_never(const struct paxos_core *core)
 	return NULL;
 }
 
+/* The members of a running group do not answer a node that they have not added yet. */
+static bool is_new(const struct paxos_core *core)
+{
+	u64 members;
+
+	for (members = core->members; members; members &= members - 1) {
+		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
+
+		if (peer->role == PAXOS_ROLE_VOTER &&
+		    (!peer->heard || !paxos_id_is_zero(peer->identity)))
+			return false;
+	}
+	return true;
+}
+
 /**
  * paxos_bootstrap_why_not - get the reason why this node may not propose
  * @core: the group
@@ -142,7 +157,8 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 	case PAXOS_STATE_VOTING:
 		return NULL;
 	case PAXOS_STATE_CONFIGURED:
-		return "the group has not started: add it on all nodes, then run group init on one";
+		return is_new(core) ? "the group has not started: run group init on one node" :
+		       "the group has not started here: it waits for its members to answer";
 	case PAXOS_STATE_ADOPTED:
 		return "not every voter is known to have adopted the group's identity";
 	case PAXOS_STATE_LEARNING:
