@@ -88,18 +88,27 @@ static int service_add(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+/* The key stays. It may be the only copy, and "group show batch" names it. */
 static int service_del(struct ctl *ctl, int argc, char **argv)
 {
+	char path[PATH_MAX];
 	const char *name;
-	const int rc = args_group(&argc, &argv, &name) ? : args_none(argc, argv);
+	int lock, rc = args_group(&argc, &argv, &name) ? : args_none(argc, argv);
 
-	(void)ctl;
 	if (rc)
 		return rc;
-	if (stored_exists(name))
-		return stored_remove(name);
-	fail("group \"%s\" is not stored, see \"paxosctl service show\"", name);
-	return EXIT_REFUSED;
+	if (!stored_exists(name)) {
+		fail("group \"%s\" is not stored, see \"paxosctl service show\"", name);
+		return EXIT_REFUSED;
+	}
+	lock = stored_lock(name);
+	if (lock < 0)
+		return EXIT_USAGE;
+	rc = stored_unlink(name, STORED_CONF) ? : stored_unlink(name, STORED_OLD_KEY);
+	stored_unlock(lock);
+	if (!rc && stored_has(name, STORED_KEY))
+		note(ctl, "the key stays in \"%s\"", stored_path(name, STORED_KEY, path));
+	return rc;
 }
 
 static const struct command commands[] = {
@@ -116,7 +125,7 @@ static const struct command commands[] = {
 	  "       Store the configuration and the key of a running group." },
 	{ "del", service_del,
 	  "del GROUP\n"
-	  "       Delete the stored configuration and key. The group keeps running." },
+	  "       Delete the stored configuration. The group keeps running, and its key stays." },
 };
 
 int do_service(struct ctl *ctl, int argc, char **argv)
