@@ -52,6 +52,7 @@ struct task {
  * @name: its name
  * @task: its processes; the index is the job, or TASK_KEEPER
  * @runs: the kernel has it
+ * @ran: the kernel had it at the previous look, or since
  * @state: its enum paxos_state, if it runs
  * @stored: it has a stored configuration
  * @was_stored: it had one at the previous look
@@ -67,6 +68,7 @@ struct served {
 	char name[PAXOS_NAME_MAX + 1];
 	struct task task[TASKS];
 	bool runs;
+	bool ran;
 	uint32_t state;
 	bool stored;
 	bool was_stored;
@@ -266,6 +268,37 @@ static void look_stored(const char *name, void *data)
 		g->stored = true;
 }
 
+static int look_event(const struct paxosnl_event *event, void *data)
+{
+	struct served *g = NULL;
+
+	if (event->type == PAXOS_CMD_GROUP_NTF || event->type == PAXOS_CMD_GROUP_DEL_NTF)
+		g = served_find(data, event->group.name);
+	if (g)
+		g->ran = true;
+	return 0;
+}
+
+static void service_read_events(struct service *s)
+{
+	const int error = s->events ? paxosnl_event_read(s->events, 0, look_event, s) : 0;
+
+	if (error && error != -ENOBUFS)
+		service_disconnect(s);
+}
+
+/*
+ * Has a file appeared for a group that did not run? A group that the operator has stopped stays
+ * stopped, even if it was stored only a moment before.
+ */
+static bool served_is_new(struct service *s, const struct served *g)
+{
+	if (g->was_stored || g->runs)
+		return false;
+	service_read_events(s);
+	return !g->ran;
+}
+
 static void service_look(struct service *s)
 {
 	json_t *units = old_units_read();
@@ -289,12 +322,12 @@ static void service_look(struct service *s)
 		if (error)
 			g->stored = g->was_stored;
 		g->old = old_units_of(units, g->name, g->stored);
-		/* A group that the operator has stopped stays stopped. */
-		if (g->stored && (s->restarts || (!g->was_stored && !g->runs))) {
+		if (g->stored && (s->restarts || served_is_new(s, g))) {
 			g->wants_start = true;
 			task_hurry(&g->task[TASK_KEEPER]);
 		}
 		g->wants_start &= g->stored;
+		g->ran = g->runs;
 	}
 	s->restarts = false;
 	json_decref(units);
@@ -433,13 +466,6 @@ static void service_report(struct service *s)
 	memcpy(s->told, text, sizeof(text));
 }
 
-static int ignore_event(const struct paxosnl_event *event, void *data)
-{
-	(void)event;
-	(void)data;
-	return 0;
-}
-
 /* Sleep until a signal or an event comes. */
 static void service_wait(struct service *s)
 {
@@ -448,13 +474,10 @@ static void service_wait(struct service *s)
 		{ .fd = s->events ? paxosnl_fd(s->events) : -1, .events = POLLIN },
 	};
 	struct signalfd_siginfo info;
-	int error;
 
 	poll(fds, 1, LOOK_MIN);
 	poll(fds, ARRAY_SIZE(fds), LOOK_MAX - LOOK_MIN);
-	error = s->events ? paxosnl_event_read(s->events, 0, ignore_event, NULL) : 0;
-	if (error && error != -ENOBUFS)
-		service_disconnect(s);
+	service_read_events(s);
 	while (read(s->signals, &info, sizeof(info)) > 0) {
 		if (info.ssi_signo == SIGHUP) {
 			s->restarts = true;
