@@ -118,6 +118,11 @@ arch:
 userspace:
 	@$(MAKE) -s -C userspace all check
 
+#: make dissector test the Wireshark dissector with tshark
+.PHONY: dissector
+dissector:
+	@$(call ktap,tests/dissector/run)
+
 #: make sim       simulate clusters with random faults, for SEEDS=20000 seeds from FROM=1 on;
 #:                SEED=N runs one seed and prints its events; SEED=N SHRINK=1 prints a smaller run
 #:                that has the same failure; SET="nodes=3 loss=0" replaces random settings;

@@ -22,6 +22,7 @@ MANDIR ?= $(PREFIX)/share/man
 COMPLETIONDIR ?= $(PREFIX)/share/bash-completion/completions
 DATADIR ?= $(PREFIX)/share/paxos
 UNITDIR ?= $(PREFIX)/lib/systemd/system
+WIRESHARKDIR ?= $(LIBDIR)/wireshark/plugins
 
 SANITIZE ?=
 V ?=
@@ -178,6 +179,7 @@ install: all
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(DATADIR) $(here)prometheus/alerts.yml
+	$(INSTALL) -D -m 644 -t $(DESTDIR)$(WIRESHARKDIR) $(here)wireshark/paxos.lua
 	for unit in $(units); do \
 		sed 's|@SBINDIR@|$(SBINDIR)|' $(here)systemd/$$unit.service.in \
 			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
@@ -192,6 +194,7 @@ install: all
 uninstall:
 	rm -f $(DESTDIR)$(SBINDIR)/paxosctl $(DESTDIR)$(COMPLETIONDIR)/paxosctl \
 		$(DESTDIR)$(DATADIR)/alerts.yml \
+		$(DESTDIR)$(WIRESHARKDIR)/paxos.lua \
 		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
 			pkgconfig/libpaxosnl.pc) \
 		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h linux/paxos.h linux/paxos_channel.h) \
