@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster/cluster.h"
 #include "fuzz.h"
 #include "kernel.h"
 #include "metrics/metrics.h"
@@ -110,6 +111,13 @@ int do_service(struct ctl *ctl, int argc, char **argv)
 {
 	(void)ctl, (void)argc, (void)argv;
 	return fail("cannot run the service");
+}
+
+/* This function replaces cluster/, which would look up names, and write and delete files. */
+int do_cluster(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl, (void)argc, (void)argv;
+	return fail("cannot set up a group");
 }
 
 /* Read the next word. Returns false at the end of the list. */

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "cluster/cluster.h"
 #include "metrics/metrics.h"
 #include "service/service.h"
 #include "util/paxosctl.h"
@@ -17,7 +18,7 @@ static const char options_help[] =
 	"  -b, --batch FILE    read commands from FILE, one on each line\n"
 	"  -V, --Version       print the version         -h, --help       print this text\n"
 	"\n"
-	"To begin, see \"paxosctl group add help\" and the examples in \"man paxosctl\".\n";
+	"To begin, see \"paxosctl cluster help\" and the examples in \"man paxosctl\".\n";
 
 /**
  * struct object - an object, such as "group", and its commands
@@ -30,6 +31,7 @@ static const struct object {
 	int (*run)(struct ctl *ctl, int argc, char **argv);
 	const char *summary;
 } objects[] = {
+	{ "cluster", do_cluster, "set up a group on its hosts, add and remove hosts" },
 	{ "group", do_group, "add, start, show, change and delete groups on this host" },
 	{ "member", do_member, "add, show, change and delete the other nodes of a group" },
 	{ "leader", do_leader, "run a candidate, show the leader, make the leader resign" },

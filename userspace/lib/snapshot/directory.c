@@ -22,7 +22,7 @@
 
 #define INSTALL_TRIES	100	/* each takes 10 ms */
 
-static const char *store_root(void)
+const char *store_root(void)
 {
 	return secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
 }

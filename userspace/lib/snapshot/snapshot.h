@@ -158,6 +158,7 @@ static inline uint64_t store_covered(const struct store *st, const struct snapsh
 	return s->has_state || !store_has_application(st, s) ? s->instance : 0;
 }
 
+const char *store_root(void);
 int store_init(struct store *st, struct paxosnl *nl, const char *name);
 int store_update(struct store *st);
 const char *store_path(const struct store *st, const char *file, char path[PATH_MAX]);

@@ -26,6 +26,17 @@ static uint64_t default_log_size(const struct paxosnl_group *group)
 	return MAX(LOG_SIZE, MAX((values + slots) * 3 / 2, values + LOG_WINDOWS * slots));
 }
 
+/* Get the log size that "group add" gives to @group. */
+uint64_t group_log_size(const struct paxosnl_group *group)
+{
+	const struct paxosnl_group full = {
+		.window = group->window ? : WINDOW,
+		.window_bytes = group->window_bytes ? : WINDOW_BYTES,
+	};
+
+	return group->log_size ? : default_log_size(&full);
+}
+
 static uint32_t default_quorum_fast(const struct paxosnl_group *group)
 {
 	const uint32_t least = (2 * group->voters - group->quorum_1) / 2 + 1;

@@ -337,6 +337,42 @@ static int journal_create(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+/*
+ * Make a journal for a log of @log_size bytes, unless @path is a file, or a device that is not
+ * blank. A new file gets its name when it is complete, so an interrupted call can be repeated.
+ * @made is set if this call has made a file.
+ */
+int journal_provide(const char *path, uint64_t log_size, bool *made)
+{
+	const uint64_t size = paxos_ring_least(log_size) + BLOCK - 1;
+	char part[PATH_MAX + 8];
+	struct stat status;
+	struct journal j;
+	bool is_new;
+	int rc;
+
+	is_new = stat(path, &status);
+	if (!is_new && !S_ISBLK(status.st_mode))
+		return EXIT_DONE;
+	if (is_new_in_memory(path))
+		return fail("\"%s\" is no device, and its directory is not on a local disk", path);
+	snprintf(part, sizeof(part), "%s%s", path, is_new ? ".part" : "");
+	rc = journal_open(&j, part, O_RDWR | O_CREAT);
+	if (rc)
+		return rc;
+	if (is_new || journal_is_blank(&j))
+		rc = journal_make(&j, size / BLOCK * BLOCK, true);
+	close(j.fd);
+	if (!is_new)
+		return rc;
+	if (!rc && (renameat2(AT_FDCWD, part, AT_FDCWD, path, RENAME_NOREPLACE) ||
+		    sync_directory(path)))
+		rc = fail("cannot make journal \"%s\": %s", path, strerror(errno));
+	unlink(part);
+	*made = !rc;
+	return rc;
+}
+
 static void journal_print(struct print *p, const struct journal *j,
 			  const struct paxos_journal_node *node)
 {

@@ -367,6 +367,7 @@ int group_init(struct ctl *ctl, int argc, char **argv);
 
 #define DIFFERS_MAX	24
 
+uint64_t group_log_size(const struct paxosnl_group *group);
 int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 		  const struct paxosnl_member *members, char differs[DIFFERS_MAX]);
 
@@ -382,6 +383,7 @@ int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 
 int do_journal(struct ctl *ctl, int argc, char **argv);
 int journal_for_group(struct paxosnl_group *group);
+int journal_provide(const char *path, uint64_t log_size, bool *made);
 int journal_wait_closed(const char *path);
 
 /* health.c */

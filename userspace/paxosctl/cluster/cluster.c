@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl cluster: set up a group with one command on each host. This file has the commands that
+ * run at a member of the group.
+ */
+#include <errno.h>
+#include <string.h>
+#include <time.h>
+
+#include "cluster.h"
+
+/* Read the running group. Only a node that has the log knows the hosts. */
+static int read_group(struct ctl *ctl, const char *name, struct stored *s)
+{
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (group.state == PAXOS_STATE_VOTING ||
+	    (group.state == PAXOS_STATE_LEARNING && !group_is_removed(&group)))
+		return stored_from_kernel(ctl, name, s);
+	fail("this host does not vote in group \"%s\": run the command on one that does", name);
+	return EXIT_REFUSED;
+}
+
+static int resolve(const struct stored *s, const char *host, struct paxosnl_address *address)
+{
+	return host_resolve(host, s->spec.group.local.family, s->spec.group.local.port, address);
+}
+
+/* Reads "NAME HOST", and the keywords. */
+static int begin_with_host(struct ctl *ctl, int argc, char **argv, const char **name,
+			   const char **host, struct arg *args, size_t count)
+{
+	const int rc = args_group(&argc, &argv, name);
+
+	if (rc)
+		return rc;
+	if (!argc)
+		return fail("the host is missing, try \"%s\"", ctl_help());
+	*host = *argv;
+	return args_parse(argc - 1, argv + 1, args, count) ? : ctl_open(ctl);
+}
+
+static void print_result(struct ctl *ctl, const char *name, uint32_t node, const char *state,
+			 const char *path)
+{
+	struct print *p = &ctl->print;
+
+	print_list_begin(p);
+	print_begin(p);
+	print_string(p, "name", "group", name);
+	if (state) {
+		if (node)
+			print_number(p, "node", "node", node);
+		print_string(p, "state", node ? "is" : ", the host is", state);
+	}
+	if (path)
+		file_print(p, path);
+	print_end(p);
+	print_list_end(p);
+}
+
+/*
+ * Get the node that has @address, or else a free id, preferably above all others; 0 = none. Ask the
+ * kernel, because @s lacks a removed voter that still holds its id.
+ */
+static uint32_t node_for(struct ctl *ctl, const struct stored *s,
+			 const struct paxosnl_address *address)
+{
+	struct paxosnl_member member;
+	uint32_t node, found = 0;
+	bool settled = false;
+
+	if (address_equal(&s->spec.group.local, address))
+		return s->spec.group.node;
+	for (node = PAXOS_NODE_MAX; node; node--) {
+		if (!paxosnl_member_get(ctl->nl, s->spec.name, node, &member)) {
+			if (address_equal(&member.address, address))
+				return node;
+			settled = found;
+		} else if (node == s->spec.group.node) {
+			settled = found;
+		} else if (!settled) {
+			found = node;
+		}
+	}
+	return found;
+}
+
+/* Does a HELLO come from now on? An earlier one may be from a host that has just left. */
+static bool answers(struct ctl *ctl, const char *name, uint32_t node)
+{
+	const struct timespec pause = { 0, 100000000 };
+	const uint64_t start = now_ms();
+	struct paxosnl_member member;
+
+	while (!paxosnl_member_get(ctl->nl, name, node, &member) && !member_is_silent(&member)) {
+		if (member.heard + 100 < now_ms() - start)
+			return true;
+		nanosleep(&pause, NULL);
+	}
+	return false;
+}
+
+/* Make all members know a node as a learner, and promote it at once if it has joined already. */
+static int invite(struct ctl *ctl, const struct paxosnl_member *member, bool promote,
+		  uint32_t timeout)
+{
+	int rc = paxosnl_member_new(ctl->nl, member);
+
+	if (rc && rc != -EEXIST)
+		return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node,
+				   member->group);
+	note(ctl, "waiting for the voters to record node %u", member->node);
+	rc = voters_introduce(ctl, member->group, member->node, timeout);
+	if (!rc && promote && answers(ctl, member->group, member->node)) {
+		note(ctl, "waiting for node %u to catch up and vote", member->node);
+		rc = voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
+	}
+	return rc ? : stored_update(ctl, member->group);
+}
+
+static int cluster_add(struct ctl *ctl, int argc, char **argv)
+{
+	struct paxosnl_member member = { .role = PAXOS_ROLE_LEARNER };
+	uint32_t timeout = CLUSTER_TIMEOUT;
+	char path[PATH_MAX] = "";
+	const char *host = NULL;
+	bool learner = false;
+	struct arg args[] = {
+		{ "file", ARG_PATH, path },
+		{ "learner", ARG_FLAG, &learner },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
+	};
+	struct stored s;
+	bool votes;
+	int rc;
+
+	rc = begin_with_host(ctl, argc, argv, &member.group, &host, args, ARRAY_SIZE(args)) ? :
+	     read_group(ctl, member.group, &s) ? : resolve(&s, host, &member.address);
+	if (rc)
+		return rc;
+	member.node = node_for(ctl, &s, &member.address);
+	if (!member.node)
+		return fail("group \"%s\" has %d nodes already", member.group, PAXOS_NODE_MAX);
+	votes = voters_include(ctl, member.group, member.node);
+	if (!votes && member.node == s.spec.group.node)
+		return fail("this host is the learner %s: run the command on a voter", host);
+	if (!votes)
+		s.member[member.node - 1] = member;
+	rc = file_export(&s, path, votes || learner ? 0 : member.node);
+	if (!rc && !votes)
+		rc = invite(ctl, &member, !learner, timeout);
+	if (!rc)
+		print_result(ctl, member.group, member.node,
+			     voters_include(ctl, member.group, member.node) ? "voting" : "invited",
+			     path);
+	return rc;
+}
+
+static int cluster_export(struct ctl *ctl, int argc, char **argv)
+{
+	char path[PATH_MAX] = "";
+	struct arg args[] = {
+		{ "file", ARG_PATH, path },
+	};
+	const char *name;
+	struct stored s;
+	int rc;
+
+	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args)) ? :
+	     read_group(ctl, name, &s) ? : file_export(&s, path, 0);
+	if (!rc)
+		print_result(ctl, name, 0, NULL, path);
+	return rc;
+}
+
+/* A removed node may repeat its own removal, so the hosts are not read by read_group(). */
+static int cluster_remove(struct ctl *ctl, int argc, char **argv)
+{
+	uint32_t timeout = CLUSTER_TIMEOUT, node;
+	const char *name = NULL, *host = NULL;
+	struct paxosnl_address address;
+	struct arg args[] = {
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
+	};
+	struct paxosnl_group group;
+	struct stored s;
+	int rc;
+
+	rc = begin_with_host(ctl, argc, argv, &name, &host, args, ARRAY_SIZE(args));
+	if (rc)
+		return rc;
+	if (!paxosnl_group_get(ctl->nl, name, &group) && group_is_removed(&group))
+		rc = stored_from_kernel(ctl, name, &s);
+	else
+		rc = read_group(ctl, name, &s);
+	rc = rc ? : resolve(&s, host, &address);
+	if (rc)
+		return rc;
+	node = host_node(&s, &address);
+	if (node && voters_include(ctl, name, node)) {
+		note(ctl, "waiting for the voters to remove node %u", node);
+		rc = voters_change(ctl, name, node, 0, timeout);
+	} else if (node && node != s.spec.group.node) {
+		note(ctl, "node %u is no voter: repeat this on each host whose \"member show\" lists it",
+		     node);
+		rc = member_remove(ctl, name, node, timeout);
+	}
+	rc = rc ? : stored_update(ctl, name);
+	if (!rc)
+		print_result(ctl, name, node, node ? "removed" : "unknown", NULL);
+	return rc;
+}
+
+static const struct command commands[] = {
+	{ "create", cluster_create,
+	  "create NAME HOST... [ file FILE ] [ id N ] [ log-size N ] [ trim POLICY ]\n"
+	  "                        [ window N ] [ window-bytes N ] [ fast ]\n"
+	  "                        [ heartbeat MS ] [ timeout MIN MAX ]\n"
+	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
+	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\"." },
+	{ "join", cluster_join,
+	  "join FILE [ journal PATH ] [ node N ] [ wait ] [ alone ] [ timeout MS ]\n"
+	  "       Make a journal, store the configuration, and enable the service. A new group\n"
+	  "       starts when its last host joins.\n"
+	  "       wait: wait for the other hosts of a new group. alone: found a group of one." },
+	{ "add", cluster_add,
+	  "add NAME HOST [ learner ] [ file FILE ] [ timeout MS ]\n"
+	  "       Invite a host, and write the file for \"cluster join\" on that host." },
+	{ "export", cluster_export,
+	  "export NAME [ file FILE ]\n"
+	  "       Write the file for \"cluster join\" on a host that has lost its disk." },
+	{ "remove", cluster_remove,
+	  "remove NAME HOST [ timeout MS ]\n"
+	  "       Take a host out of the group. Then run \"cluster leave\" on that host." },
+	{ "leave", cluster_leave,
+	  "leave NAME [ force ]\n"
+	  "       Delete the group on this host, with its journal, its snapshots and its key." },
+};
+
+int do_cluster(struct ctl *ctl, int argc, char **argv)
+{
+	return ctl_command(ctl, "cluster", commands, ARRAY_SIZE(commands), argc, argv);
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Declarations that the files of "paxosctl cluster" share.
+ */
+#ifndef PAXOSCTL_CLUSTER_H
+#define PAXOSCTL_CLUSTER_H
+
+#include "service/stored.h"
+#include "util/paxosctl.h"
+
+#define CLUSTER_TIMEOUT	120000u	/* ms that a command waits for the other hosts */
+
+/* cluster.c */
+
+int do_cluster(struct ctl *ctl, int argc, char **argv);
+
+/* host.c */
+
+int host_resolve(const char *text, int family, uint16_t port, struct paxosnl_address *address);
+uint32_t host_node(const struct stored *s, const struct paxosnl_address *address);
+int host_find_own(const struct stored *s, uint32_t *node);
+
+/* file.c */
+
+int cluster_create(struct ctl *ctl, int argc, char **argv);
+int file_export(struct stored *s, char path[PATH_MAX], uint32_t joining);
+void file_print(struct print *p, const char *path);
+
+/* await.c */
+
+#define AWAIT_FOUND	1u	/* found the group if all hosts answer and are empty */
+#define AWAIT_LEAVE	2u	/* succeed if the group is new, and some hosts do not answer */
+#define AWAIT_REFUSE	4u	/* fail if the hosts that answer give this node no identity */
+#define AWAIT_PROMOTE	8u	/* make this node a voter if it is a learner */
+
+#define AWAIT_OTHER_KEY	(-2)	/* not an exit code; only with AWAIT_REFUSE */
+
+int await_node(struct ctl *ctl, const char *name, unsigned int flags, uint32_t timeout);
+
+/* Wait until this node votes, or has caught up as a learner that is not to be promoted. */
+int cluster_await(struct ctl *ctl, const char *name, bool promote, uint32_t timeout);
+
+/* join.c */
+
+/*
+ * Run the group of the group file @s on this host: find the node, make a journal, store the
+ * configuration, and enable the service. An existing journal or configuration stays as it is, and
+ * the group is never founded. @s becomes the configuration of the node.
+ */
+int cluster_install(struct ctl *ctl, struct stored *s);
+int cluster_join(struct ctl *ctl, int argc, char **argv);
+
+/* leave.c */
+
+int cluster_leave(struct ctl *ctl, int argc, char **argv);
+
+#endif /* PAXOSCTL_CLUSTER_H */

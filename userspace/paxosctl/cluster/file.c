@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Writes the group file, which is the same for all hosts: for a new group, and for a running one.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "cluster.h"
+
+#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
+
+void file_print(struct print *p, const char *path)
+{
+	print_break(p);
+	print_string(p, "file", "the file for \"paxosctl cluster join\" is", path);
+}
+
+static void default_path(const struct stored *s, char path[PATH_MAX])
+{
+	if (!*path)
+		snprintf(path, PATH_MAX, "%s.cluster", s->spec.name);
+}
+
+/* Returns the content of the group file, which the caller frees, or NULL after an error. */
+static char *file_text(const struct stored *s)
+{
+	char *text = NULL;
+	size_t length;
+	FILE *file = open_memstream(&text, &length);
+	const int rc = file ? stored_print_shared(file, s) : EXIT_USAGE;
+
+	if (file && !fclose(file) && !rc)
+		return text;
+	free(text);
+	fail("out of memory");
+	return NULL;
+}
+
+static int file_write(const struct stored *s, const char *path)
+{
+	char *text = file_text(s);
+	const int rc = text ? stored_replace_file(path, text, strlen(text)) : EXIT_USAGE;
+
+	free(text);
+	return rc;
+}
+
+static int fail_exists(const char *path)
+{
+	fail("\"%s\" exists, and describes something else: delete it, or add \"file FILE\"", path);
+	return EXIT_REFUSED;
+}
+
+/* Write the file of the running group @s. It replaces only a file of the same group. */
+int file_export(struct stored *s, char path[PATH_MAX], uint32_t joining)
+{
+	struct stored old;
+
+	default_path(s, path);
+	s->joining = joining;
+	if (!access(path, F_OK) &&
+	    (stored_read_shared(path, &old) || old.spec.group.id != s->spec.group.id ||
+	     strcmp(old.spec.name, s->spec.name)))
+		return fail_exists(path);
+	return file_write(s, path);
+}
+
+/* Hosts may have joined with the existing file, so a repeated command keeps its id and its key. */
+static int file_keep(struct stored *s, const char *path)
+{
+	char *have, *want;
+	struct stored old;
+	int rc;
+
+	if (stored_read_shared(path, &old))
+		return fail_exists(path);
+	s->spec.group.id = s->spec.group.id ? : old.spec.group.id;
+	memcpy(s->spec.key.bytes, old.spec.key.bytes, PAXOS_KEY_LEN);
+	have = file_text(&old);
+	want = file_text(s);
+	rc = !have || !want ? EXIT_USAGE : strcmp(have, want) ? fail_exists(path) : EXIT_DONE;
+	free(have);
+	free(want);
+	return rc;
+}
+
+/* With a random id, hosts that hold files of different runs of the command ignore each other. */
+static int file_new(struct stored *s, const char *path)
+{
+	uint32_t id;
+
+	if (getentropy(&id, sizeof(id)) || getentropy(s->spec.key.bytes, PAXOS_KEY_LEN))
+		return fail("cannot get random bytes: %s", strerror(errno));
+	s->spec.group.id = s->spec.group.id ? : id % INT32_MAX + 1;
+	return file_write(s, path);
+}
+
+static int add_hosts(struct stored *s, int count, char **hosts)
+{
+	struct paxosnl_address address;
+	int family = 0, i, rc;
+
+	if (!count)
+		return fail("the hosts are missing, try \"%s\"", ctl_help());
+	if (count > PAXOS_VOTERS_MAX)
+		return fail("%d hosts are too many: a group has at most %d voters", count,
+			    PAXOS_VOTERS_MAX);
+	for (i = 0; i < count && !family; i++)
+		if (address_parse(hosts[i], &address))
+			family = address.family;
+	for (i = 0; i < count; i++) {
+		rc = host_resolve(hosts[i], family, PAXOS_DEFAULT_PORT, &address);
+		if (rc)
+			return rc;
+		if (host_node(s, &address))
+			return fail("hosts \"%s\" and \"%s\" have the same address",
+				    hosts[host_node(s, &address) - 1], hosts[i]);
+		family = address.family;
+		s->member[i] = (struct paxosnl_member){
+			.group = s->spec.name, .node = (uint32_t)i + 1, .address = address,
+			.role = PAXOS_ROLE_VOTER,
+		};
+	}
+	return EXIT_DONE;
+}
+
+/* The hosts end at the first keyword. */
+static int count_hosts(int argc, char **argv, const struct arg *args, size_t count)
+{
+	int hosts;
+	size_t i;
+
+	for (hosts = 0; hosts < argc; hosts++)
+		for (i = 0; i < count; i++)
+			if (!strcmp(argv[hosts], args[i].name))
+				return hosts;
+	return hosts;
+}
+
+static void print_created(struct print *p, const struct stored *s, int hosts, const char *path)
+{
+	int i;
+
+	print_list_begin(p);
+	print_begin(p);
+	print_string(p, "name", "group", s->spec.name);
+	print_number(p, "id", "id", s->spec.group.id);
+	print_text(p, "has the hosts");
+	print_array_begin(p, "hosts");
+	for (i = 0; i < hosts; i++)
+		print_address(p, NULL, NULL, &s->member[i].address);
+	print_array_end(p);
+	file_print(p, path);
+	print_end(p);
+	print_list_end(p);
+}
+
+int cluster_create(struct ctl *ctl, int argc, char **argv)
+{
+	uint32_t timeout[2] = { 0, 0 };
+	char path[PATH_MAX] = "";
+	uint64_t window_bytes = 0;
+	struct stored s;
+	struct paxosnl_group *group = &s.spec.group;
+	struct arg args[] = {
+		{ "file", ARG_PATH, path },
+		{ "id", ARG_U32, &group->id, false, 1, UINT32_MAX },
+		{ "log-size", ARG_BYTES, &group->log_size, false, 1, 256ull << 30 },
+		{ "window", ARG_U32, &group->window, false, 1, UINT32_MAX },
+		{ "window-bytes", ARG_BYTES, &window_bytes, false, 1, UINT32_MAX },
+		{ "trim", ARG_TRIM, group, false, 0, UINT64_MAX },
+		{ "heartbeat", ARG_MS, &group->heartbeat, false, 1, TIMING_MAX },
+		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
+		{ "fast", ARG_FLAG, &group->fast },
+	};
+	const char *name;
+	int hosts, rc;
+
+	rc = args_group(&argc, &argv, &name);
+	if (rc)
+		return rc;
+	stored_init(&s, name);
+	hosts = count_hosts(argc, argv, args, ARRAY_SIZE(args));
+	rc = args_parse(argc - hosts, argv + hosts, args, ARRAY_SIZE(args)) ? :
+	     add_hosts(&s, hosts, argv);
+	if (rc)
+		return rc;
+	group->trim_policy = group->trim_policy ? : PAXOS_TRIM_AUTO;
+	group->window_bytes = (uint32_t)window_bytes;
+	group->timeout_min = timeout[0];
+	group->timeout_max = timeout[1];
+	default_path(&s, path);
+	rc = access(path, F_OK) ? file_new(&s, path) : file_keep(&s, path);
+	if (!rc)
+		print_created(&ctl->print, &s, hosts, path);
+	return rc;
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl cluster join: run the group of a group file on this host.
+ *
+ * The file counts only on a host that has no configuration of the group. After that the stored
+ * configuration counts, because its key and its hosts may be newer.
+ */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cluster.h"
+#include "snapshot/snapshot.h"
+
+/**
+ * struct join - one run of the command
+ * @node: this host's node, 0 = find it
+ * @journal: path of its journal, empty = the default
+ * @fresh: this run has stored the configuration
+ * @made: this run has made the journal's file
+ */
+struct join {
+	uint32_t node;
+	char journal[PATH_MAX];
+	bool fresh;
+	bool made;
+};
+
+/* Turn the group file @s into the configuration of this host. */
+static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
+{
+	const char *name = s->spec.name;
+	struct paxosnl_group group;
+	char path[PATH_MAX];
+	int rc;
+
+	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
+	if (!paxosnl_group_get(ctl->nl, name, &group) || !access(path, F_OK)) {
+		fail("this host has a group \"%s\" that was set up by hand", name);
+		return EXIT_REFUSED;
+	}
+	rc = j->node ? EXIT_DONE : host_find_own(s, &j->node);
+	if (rc)
+		return rc;
+	if (!s->member[j->node - 1].node)
+		return fail("the file lists no node %u", j->node);
+	if (!*j->journal) {
+		mkdir(store_root(), 0755);
+		snprintf(j->journal, PATH_MAX, "%s/%s.journal", store_root(), name);
+	}
+	if (s->joining != j->node)
+		s->joining = 0;
+	j->fresh = true;
+	return stored_choose_node(s, j->node, j->journal);
+}
+
+/* Replace the group file @s by the stored configuration, which must be of the same node. */
+static int read_own(struct stored *s, const struct join *j)
+{
+	const char *differs = NULL;
+	char name[PAXOS_NAME_MAX + 1];
+	struct stored own;
+	uint32_t node;
+	int rc;
+
+	memcpy(name, s->spec.name, sizeof(name));
+	rc = stored_read(name, &own);
+	if (rc)
+		return rc;
+	node = j->node ? : host_node(s, &own.spec.group.local);
+	if (own.spec.group.id != s->spec.group.id)
+		differs = "id";
+	else if (node && node != own.spec.group.node)
+		differs = "node";
+	else if (*j->journal && strcmp(j->journal, own.spec.journal))
+		differs = "journal";
+	if (!differs)
+		return stored_read(name, s);
+	fail("this host has a group \"%s\" with another %s: \"paxosctl cluster leave %s\" deletes it",
+	     name, differs, name);
+	return EXIT_REFUSED;
+}
+
+/* A running node keeps its journal. A failed one starts again, because its disk may be new. */
+static int provide_journal(struct ctl *ctl, const struct stored *s, struct join *j)
+{
+	struct paxosnl_group group;
+	int rc = EXIT_DONE;
+
+	if (!paxosnl_group_get(ctl->nl, s->spec.name, &group)) {
+		if (group.state != PAXOS_STATE_FAILED)
+			return EXIT_DONE;
+		rc = group_remove(ctl, s->spec.name, group.journal_file);
+	}
+	if (rc || !*s->spec.journal)
+		return rc;
+	return journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
+}
+
+/* Take back a first run that has failed, so that the next one can use a better file. */
+static void undo(struct ctl *ctl, const struct stored *s, const struct join *j)
+{
+	const int lock = stored_lock(s->spec.name);
+	struct paxosnl_group group = { .has_identity = false };
+
+	if (lock < 0)
+		return;
+	if ((paxosnl_group_get(ctl->nl, s->spec.name, &group) ||
+	     !group_remove(ctl, s->spec.name, s->spec.journal)) &&
+	    !stored_remove(s->spec.name) && j->made && !group.has_identity)
+		unlink(s->spec.journal);
+	stored_unlock(lock);
+}
+
+/* The unit serves the network namespace of systemd, and the default directories. */
+static bool unit_serves_here(void)
+{
+	struct stat own, init;
+
+	return !access("/run/systemd/system", F_OK) && !getenv("PAXOS_CONFIG_DIR") &&
+	       !stat("/proc/self/ns/net", &own) && !stat("/proc/1/ns/net", &init) &&
+	       own.st_dev == init.st_dev && own.st_ino == init.st_ino;
+}
+
+static int enable_service(struct ctl *ctl)
+{
+	static const char * const enable[] = {
+		"systemctl", "enable", "--now", "paxosd.service", NULL
+	};
+	char said[SAID_MAX];
+
+	if (!unit_serves_here()) {
+		note(ctl, "no unit of systemd serves this group: keep \"paxosctl service run\" running");
+		return EXIT_DONE;
+	}
+	if (program_run(enable, STDERR_FILENO, said))
+		return EXIT_DONE;
+	return fail("cannot enable paxosd.service: %s", said);
+}
+
+static int install(struct ctl *ctl, struct stored *s, struct join *j)
+{
+	const int lock = stored_lock(s->spec.name);
+	int rc;
+
+	if (lock < 0)
+		return EXIT_USAGE;
+	rc = stored_exists(s->spec.name) ? read_own(s, j) : choose_node(ctl, s, j);
+	rc = rc ? : provide_journal(ctl, s, j);
+	if (!rc && j->fresh)
+		rc = stored_write(s);
+	rc = rc ? : stored_start(ctl, s->spec.name);
+	if (rc && j->fresh)
+		undo(ctl, s, j);
+	stored_unlock(lock);
+	return rc ? : enable_service(ctl);
+}
+
+int cluster_install(struct ctl *ctl, struct stored *s)
+{
+	struct join j = { .node = 0 };
+
+	return install(ctl, s, &j);
+}
+
+static int fail_key(struct ctl *ctl, const struct stored *s, const struct join *j)
+{
+	const char *name = s->spec.name;
+
+	if (j->fresh) {
+		undo(ctl, s, j);
+		fail("group \"%s\" has another key than the file: use a file from \"paxosctl cluster export %s\"",
+		     name, name);
+	} else {
+		fail("group \"%s\" has another key than this host: run \"paxosctl group set %s key FILE\" here",
+		     name, name);
+	}
+	return EXIT_REFUSED;
+}
+
+static int print_joined(struct ctl *ctl, const char *name)
+{
+	struct print *p = &ctl->print;
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	print_list_begin(p);
+	print_begin(p);
+	print_string(p, "name", "group", name);
+	print_number(p, "node", "node", group.node);
+	print_string(p, "state", "is", group.state == PAXOS_STATE_CONFIGURED ? "waiting" :
+		     paxosnl_state_name(group.state));
+	print_end(p);
+	print_list_end(p);
+	return EXIT_DONE;
+}
+
+static unsigned int count_members(const struct stored *s)
+{
+	unsigned int i, count = 0;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		count += !!s->member[i].node;
+	return count;
+}
+
+/*
+ * With one host, no other can tell a new group from a replaced disk. The group may have grown
+ * since the file was written, so the operator must say which it is.
+ */
+static int check_alone(const struct stored *s, bool alone)
+{
+	const unsigned int hosts = count_members(s);
+
+	if (alone && hosts > 1)
+		return fail("\"alone\" is for a group of one host, and the file lists %u", hosts);
+	if (!alone && hosts == 1 && !s->founded && !stored_exists(s->spec.name))
+		return fail("the file lists one host: add \"alone\" to found a group of one, or use a file from \"paxosctl cluster export %s\"",
+			    s->spec.name);
+	return EXIT_DONE;
+}
+
+int cluster_join(struct ctl *ctl, int argc, char **argv)
+{
+	bool wait = false, alone = false, founded;
+	uint32_t timeout = CLUSTER_TIMEOUT;
+	unsigned int flags = AWAIT_REFUSE;
+	struct join j = { .node = 0 };
+	struct arg args[] = {
+		{ "journal", ARG_PATH, j.journal },
+		{ "node", ARG_U32, &j.node, false, 1, PAXOS_NODE_MAX },
+		{ "wait", ARG_FLAG, &wait },
+		{ "alone", ARG_FLAG, &alone },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
+	};
+	struct stored s;
+	const char *name = s.spec.name;
+	int rc;
+
+	rc = args_path(argc, argv, args, ARRAY_SIZE(args)) ? : stored_read_shared(*argv, &s) ? :
+	     check_alone(&s, alone) ? : ctl_open(ctl);
+	if (rc)
+		return rc;
+	founded = s.founded;
+	rc = install(ctl, &s, &j);
+	if (rc)
+		return rc;
+	if (!founded && !s.founded)
+		flags |= AWAIT_FOUND | (wait ? 0 : AWAIT_LEAVE);
+	if (s.joining == s.spec.group.node)
+		flags |= AWAIT_PROMOTE;
+	rc = await_node(ctl, name, flags, timeout);
+	if (rc == AWAIT_OTHER_KEY)
+		return fail_key(ctl, &s, &j);
+	return rc ? : stored_update(ctl, name) ? : print_joined(ctl, name);
+}
