@@ -120,6 +120,13 @@ int do_cluster(struct ctl *ctl, int argc, char **argv)
 	return fail("cannot set up a group");
 }
 
+/* This function replaces backup/, which would write files, and needs cluster/. */
+int do_backup(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl, (void)argc, (void)argv;
+	return fail("cannot back up a group");
+}
+
 /* Read the next word. Returns false at the end of the list. */
 static bool word(const uint8_t **at, const uint8_t *end, char *text, size_t size)
 {

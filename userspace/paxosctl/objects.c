@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "backup/backup.h"
 #include "cluster/cluster.h"
 #include "metrics/metrics.h"
 #include "service/service.h"
@@ -41,6 +42,7 @@ static const struct object {
 	{ "election", do_election, "run a command on one node at a time, show which node runs it" },
 	{ "journal", do_journal, "make, show and check the file where a node keeps its state" },
 	{ "snapshot", do_snapshot, "save and install snapshots, which replace trimmed entries" },
+	{ "backup", do_backup, "save a group into one file, verify that file, restore the group" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
 	{ "bench", do_bench, "measure how many values a group decides, and how fast" },
 	{ "metrics", do_metrics, "print metrics for Prometheus, or serve them" },

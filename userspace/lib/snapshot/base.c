@@ -38,7 +38,7 @@ int base_get(struct paxosnl *nl, const char *group, uint64_t instance, struct pa
 	return nl_talk(nl, nlh, base_get_cb, base);
 }
 
-/* Pass the base of a snapshot to the kernel, with PAXOS_CMD_BASE_CHECK or PAXOS_CMD_BASE_SET. */
+/* Pass the base of a snapshot to the kernel, with PAXOS_CMD_BASE_CHECK, _SET or _ADOPT. */
 int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struct snapshot *s)
 {
 	struct nlmsghdr *nlh = base_request(nl, command, group);
@@ -48,6 +48,20 @@ int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struc
 		return watch_check_hash(nl, s->instance, be64toh(s->base->hash));
 	mnl_attr_put_u64(nlh, PAXOS_A_SNAPSHOT_INSTANCE, s->instance);
 	mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_BASE, sizeof(*s->base), s->base);
+	return nl_talk(nl, nlh, NULL, NULL);
+}
+
+/* Append an entry from a backup to the log. */
+int base_put_entry(struct paxosnl *nl, const char *group, const struct paxosnl_entry *entry)
+{
+	struct nlmsghdr *nlh = nl_request(nl, PAXOS_CMD_ENTRY_RESTORE, 0);
+
+	mnl_attr_put_strz(nlh, PAXOS_A_ENTRY_GROUP_NAME, group);
+	mnl_attr_put_u64(nlh, PAXOS_A_ENTRY_INSTANCE, entry->instance);
+	mnl_attr_put_u64(nlh, PAXOS_A_ENTRY_CLIENT, entry->client);
+	mnl_attr_put_u64(nlh, PAXOS_A_ENTRY_SEQUENCE, entry->sequence);
+	mnl_attr_put_u32(nlh, PAXOS_A_ENTRY_KIND, entry->kind);
+	mnl_attr_put(nlh, PAXOS_A_ENTRY_VALUE, entry->length, entry->value);
 	return nl_talk(nl, nlh, NULL, NULL);
 }
 

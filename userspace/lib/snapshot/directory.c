@@ -69,7 +69,7 @@ static int store_error(struct store *st, int error, const char *verb, const char
 			 error == -ECANCELED ? "the application has failed" : strerror(-error));
 }
 
-static int store_sync(const char *dir)
+int store_sync(const char *dir)
 {
 	const int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	const int rc = fd < 0 || fsync(fd) ? -errno : 0;

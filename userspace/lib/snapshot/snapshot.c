@@ -258,7 +258,7 @@ static int snapshot_read_index(struct snapshot *s, uint64_t size)
 
 	if (size < sizeof(trailer))
 		return -EBADMSG;
-	rc = snapshot_read_at(s->fd, &trailer, sizeof(trailer), size - sizeof(trailer));
+	rc = snapshot_read_at(s->fd, &trailer, sizeof(trailer), s->offset + size - sizeof(trailer));
 	if (rc)
 		return rc;
 	memcpy(trailer.magic, SNAPSHOT_MAGIC, sizeof(trailer.magic));
@@ -269,8 +269,8 @@ static int snapshot_read_index(struct snapshot *s, uint64_t size)
 	if (!s->index)
 		return -ENOMEM;
 	memcpy(s->index + s->index_length - sizeof(trailer), &trailer, sizeof(trailer));
-	return snapshot_read_at(s->fd, s->index, s->index_length - sizeof(trailer), s->body) ? :
-	       snapshot_parse(s);
+	return snapshot_read_at(s->fd, s->index, s->index_length - sizeof(trailer),
+				s->offset + s->body) ? : snapshot_parse(s);
 }
 
 /*
@@ -279,17 +279,22 @@ static int snapshot_read_index(struct snapshot *s, uint64_t size)
  */
 int snapshot_open(struct snapshot *s, int fd)
 {
-	char magic[sizeof(SNAPSHOT_MAGIC) - 1];
-	const size_t digit = sizeof(magic) - 1, end = sizeof(magic) + SNAPSHOT_SUM;
 	struct stat file;
-	uint64_t size;
-	int rc;
 
 	*s = (struct snapshot){ .fd = fd };
-	if (fstat(fd, &file))
-		return -errno;
-	size = (uint64_t)file.st_size;
-	rc = size < end ? -EBADMSG : snapshot_read_at(fd, magic, sizeof(magic), size - end);
+	return fstat(fd, &file) ? -errno : snapshot_open_part(s, fd, 0, (uint64_t)file.st_size);
+}
+
+/* Like snapshot_open(), for the @size bytes at @offset. */
+int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size)
+{
+	char magic[sizeof(SNAPSHOT_MAGIC) - 1];
+	const size_t digit = sizeof(magic) - 1, end = sizeof(magic) + SNAPSHOT_SUM;
+	int rc;
+
+	*s = (struct snapshot){ .fd = fd, .offset = offset };
+	rc = size < end ? -EBADMSG :
+			  snapshot_read_at(fd, magic, sizeof(magic), offset + size - end);
 	if (rc)
 		return rc;
 	s->version = (unsigned int)(magic[digit] - '0');
@@ -330,7 +335,7 @@ bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const vo
 int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes)
 {
 	const int rc = snapshot_read_at(fd, bytes, snapshot_block_length(s, block),
-					block * SNAPSHOT_BLOCK);
+					s->offset + block * SNAPSHOT_BLOCK);
 
 	return rc || snapshot_block_is_intact(s, block, bytes) ? rc : -EBADMSG;
 }

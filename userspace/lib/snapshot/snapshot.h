@@ -51,6 +51,7 @@ struct snapshot_trailer {
 /**
  * struct snapshot - an open snapshot, whose index has been verified
  * @fd: its file, -1 = none
+ * @offset: where it begins in that file; only a backup has something before it
  * @index: the index, allocated
  * @index_length: its length in bytes
  * @base: the kernel's part, in @index
@@ -67,6 +68,7 @@ struct snapshot_trailer {
  */
 struct snapshot {
 	int fd;
+	uint64_t offset;
 	uint8_t *index;
 	size_t index_length;
 	const struct paxos_base *base;
@@ -93,6 +95,7 @@ int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_s
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
 int snapshot_parse(struct snapshot *s);
 int snapshot_open(struct snapshot *s, int fd);
+int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 void snapshot_close(struct snapshot *s);
 size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
 bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
@@ -120,6 +123,7 @@ struct transfer_key {
 
 int base_get(struct paxosnl *nl, const char *group, uint64_t instance, struct paxos_base *base);
 int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struct snapshot *s);
+int base_put_entry(struct paxosnl *nl, const char *group, const struct paxosnl_entry *entry);
 int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key);
 
 /* directory.c: the directory of a node */
@@ -163,6 +167,7 @@ int store_init(struct store *st, struct paxosnl *nl, const char *name);
 int store_update(struct store *st);
 const char *store_path(const struct store *st, const char *file, char path[PATH_MAX]);
 int store_lock(struct store *st, const char *file, int how);
+int store_sync(const char *dir);
 int store_flush(struct store *st);
 int store_find(struct store *st, struct snapshot *s);
 bool store_is_later(const struct store *st);

@@ -42,6 +42,12 @@ int cluster_await(struct ctl *ctl, const char *name, bool promote, uint32_t time
 
 /* join.c */
 
+/* Refuse a name without a stored configuration if the kernel or the old units have it. */
+int cluster_check_name(struct ctl *ctl, const char *name);
+
+/* Get the default path of a group's journal, and make its directory. */
+void cluster_journal(const char *name, char path[PATH_MAX]);
+
 /*
  * Run the group of the group file @s on this host: find the node, make a journal, store the
  * configuration, and enable the service. An existing journal or configuration stays as it is, and

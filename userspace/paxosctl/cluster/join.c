@@ -27,28 +27,38 @@ struct join {
 	bool made;
 };
 
+int cluster_check_name(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
+	if (paxosnl_group_get(ctl->nl, name, &group) && access(path, F_OK))
+		return EXIT_DONE;
+	fail("this host has a group \"%s\" that was set up by hand", name);
+	return EXIT_REFUSED;
+}
+
+void cluster_journal(const char *name, char path[PATH_MAX])
+{
+	mkdir(store_root(), 0755);
+	snprintf(path, PATH_MAX, "%s/%s.journal", store_root(), name);
+}
+
 /* Turn the group file @s into the configuration of this host. */
 static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 {
 	const char *name = s->spec.name;
-	struct paxosnl_group group;
-	char path[PATH_MAX];
-	int rc;
+	int rc = cluster_check_name(ctl, name);
 
-	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
-	if (!paxosnl_group_get(ctl->nl, name, &group) || !access(path, F_OK)) {
-		fail("this host has a group \"%s\" that was set up by hand", name);
-		return EXIT_REFUSED;
-	}
-	rc = j->node ? EXIT_DONE : host_find_own(s, &j->node);
+	if (!rc && !j->node)
+		rc = host_find_own(s, &j->node);
 	if (rc)
 		return rc;
 	if (!s->member[j->node - 1].node)
 		return fail("the file lists no node %u", j->node);
-	if (!*j->journal) {
-		mkdir(store_root(), 0755);
-		snprintf(j->journal, PATH_MAX, "%s/%s.journal", store_root(), name);
-	}
+	if (!*j->journal)
+		cluster_journal(name, j->journal);
 	if (s->joining != j->node)
 		s->joining = 0;
 	j->fresh = true;

@@ -96,6 +96,13 @@ static void snapshot_print(struct print *p, const char *path, const struct snaps
 	print_list_end(p);
 }
 
+/* People copy a snapshot for a backup. */
+static void snapshot_note_stale(struct ctl *ctl, const struct snapshot *s)
+{
+	note(ctl, "a snapshot lacks the values after instance %" PRIu64
+	     "; \"paxosctl backup save\" saves them too", s->instance);
+}
+
 static int snapshot_show(struct ctl *ctl, int argc, char **argv)
 {
 	const bool file = argc == 2 && !strcmp(*argv, "file");
@@ -108,6 +115,8 @@ static int snapshot_show(struct ctl *ctl, int argc, char **argv)
 		    snapshot_begin(ctl, argc, argv, NULL, 0, &st) ? : snapshot_own(&st, &s, "show");
 	if (!rc)
 		snapshot_print(&ctl->print, file ? argv[1] : store_path(&st, "snapshot", path), &s);
+	if (!rc && (file || s.instance < st.group.prefix || !leader_of(ctl, st.name)))
+		snapshot_note_stale(ctl, &s);
 	snapshot_close(&s);
 	return rc;
 }
@@ -278,6 +287,8 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 	if (*path)
 		rc = snapshot_open_state(&state, path, args[0].seen);
 	rc = rc ? : snapshot_make(&st, instance ? : st.group.prefix, &state, force);
+	if (!rc && !instance && !leader_of(ctl, st.name))
+		note(ctl, "the snapshot may be stale, because this node follows no leader");
 	if (state.file)
 		fclose(state.file);
 	return rc;
@@ -305,6 +316,8 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 			note(ctl, "the log of \"%s\" has reached instance %" PRIu64 " already",
 			     st.name, s.instance);
 			error = 0;
+		} else if (!error && *path) {
+			snapshot_note_stale(ctl, &s);
 		}
 	}
 	snapshot_close(&s);

@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Hosts that restore a backup. Host I has its configuration in $work/etc.I, and its journal and
+# snapshots in $work/disk/I. A test must source disk.sh before this file.
+
+# shellcheck disable=SC2154	# lib.sh shares its variables
+
+# on I COMMAND...
+on() {
+	PAXOS_CONFIG_DIR=$work/etc.$1 PAXOS_STATE_DIR=$work/disk/$1 ip netns exec "n$1" "${@:2}"
+}
+
+# mount_hosts DISK: a journal needs a real file system
+mount_hosts() {
+	modprobe -a crc32c_generic ext4
+	disk "$1"
+	mkfs.ext4 -Fq "/dev/mapper/disk$1"
+	mount -m "/dev/mapper/disk$1" "$work/disk"
+}
+
+unmount_hosts() {
+	delete_groups
+	wait_for 60 umount "$work/disk"
+}

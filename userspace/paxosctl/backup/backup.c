@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: GPL-2.0
+/* paxosctl backup: save a whole group into one file, verify that file, and restore the group. */
+#include "backup.h"
+#include "file.h"
+
+static int backup_verify(struct ctl *ctl, int argc, char **argv)
+{
+	struct backup b;
+	int rc = args_path(argc, argv, NULL, 0);
+
+	if (rc)
+		return rc;
+	rc = backup_open(&b, *argv, *argv);
+	if (!rc)
+		backup_print(&ctl->print, &b);
+	backup_close(&b);
+	return rc;
+}
+
+static const struct command commands[] = {
+	{ "save", backup_save,
+	  "save GROUP FILE [ timeout MS ] [ stale ]\n"
+	  "       Write all that is decided into FILE, with the hosts and the key, and verify FILE.\n"
+	  "       stale: if no leader answers, save what this node has, and mark the file." },
+	{ "verify", backup_verify, "verify FILE" },
+	{ "restore", backup_restore,
+	  "restore FILE [ hosts GROUPFILE ] [ jump N ] [ timeout MS ]\n"
+	  "       Run this on each host, first on the voter with the lowest node id.\n"
+	  "       hosts: take name, hosts and key from a file of \"paxosctl cluster create\".\n"
+	  "       jump: the first new instance; by default its number comes from the clock." },
+};
+
+int do_backup(struct ctl *ctl, int argc, char **argv)
+{
+	return ctl_command(ctl, "backup", commands, ARRAY_SIZE(commands), argc, argv);
+}

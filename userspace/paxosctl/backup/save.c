@@ -1,0 +1,363 @@
+// SPDX-License-Identifier: GPL-2.0
+/* paxosctl backup save: write a backup while the group runs, and while its log is trimmed. */
+#include <endian.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "file.h"
+#include "group/recover.h"
+#include "snapshot/auto.h"
+#include "util/progress.h"
+
+#define SAVE_TIMEOUT	10000u	/* ms */
+#define SAVE_TRIES	20
+#define SAVE_AGAIN	(-1)	/* not an exit code: a trim or a new snapshot came in between */
+
+/**
+ * struct save - a run of "backup save"
+ * @ctl: the context
+ * @st: the node's group and directory
+ * @group: the hosts, the settings and the key
+ * @path: the backup
+ * @temporary: the file that gets the name @path once it is verified
+ * @file: the open @temporary
+ * @hash: checksum of the bytes in @file
+ * @written: their number
+ * @trailer: the trailer
+ * @next: the next entry follows this instance
+ */
+struct save {
+	struct ctl *ctl;
+	struct store st;
+	struct stored group;
+	const char *path;
+	char temporary[PATH_MAX];
+	FILE *file;
+	crypto_generichash_state hash;
+	uint64_t written;
+	struct backup_trailer trailer;
+	uint64_t next;
+};
+
+static int save_fail(const struct save *s)
+{
+	return fail("cannot write \"%s\": %s", s->path, strerror(errno));
+}
+
+static int save_write(struct save *s, const void *bytes, size_t length)
+{
+	if (stop_asked())
+		return fail("interrupted: \"%s\" is unchanged", s->path);
+	crypto_generichash_update(&s->hash, bytes, length);
+	s->written += length;
+	progress_show("saving the backup", s->written, 0, PROGRESS_BYTES);
+	return fwrite(bytes, 1, length, s->file) == length ? EXIT_DONE : save_fail(s);
+}
+
+static int save_part(struct save *s, enum backup_part part, const void *bytes, size_t length)
+{
+	s->trailer.length[part] = htobe64(be64toh(s->trailer.length[part]) + length);
+	return save_write(s, bytes, length);
+}
+
+/* Returns a positive number after an error that it has printed. */
+static int save_entry_cb(const struct paxosnl_entry *entry, void *data)
+{
+	const struct backup_entry head = {
+		htobe64(entry->instance), htobe64(entry->client), htobe64(entry->sequence),
+		htobe32(entry->kind), htobe32(entry->length),
+	};
+	struct save *s = data;
+
+	/* A range that begins in the gap of a recovery may go on beyond its end. */
+	if (s->next == be64toh(s->trailer.instance))
+		return 0;
+	if (!entry->instance || entry->previous != s->next)
+		return -ERANGE;
+	s->next = entry->instance;
+	return save_part(s, BACKUP_ENTRIES, &head, sizeof(head)) ? :
+	       save_part(s, BACKUP_ENTRIES, entry->value, entry->length);
+}
+
+static int save_entries(struct save *s, uint64_t start, uint64_t end)
+{
+	int rc = base_get(s->st.nl, s->st.name, end, &s->trailer.base);
+
+	memset(&s->trailer.start_base, 0, sizeof(s->trailer.start_base));
+	if (!rc && start)
+		rc = base_get(s->st.nl, s->st.name, start, &s->trailer.start_base);
+	s->trailer.start = htobe64(start);
+	s->trailer.instance = htobe64(end);
+	s->next = start;
+	if (!rc && start < end)
+		rc = watch_entries(s->st.nl, s->st.name, start + 1, end, save_entry_cb, s);
+	if (rc == -EAGAIN || rc == -ERANGE || (!rc && s->next != end))
+		return SAVE_AGAIN;
+	return rc < 0 ? fail_kernel(s->st.nl, "log of \"%s\"", s->st.name) : rc;
+}
+
+static int save_snapshot(struct save *s, enum backup_part part, struct snapshot *from)
+{
+	static uint8_t bytes[SNAPSHOT_BLOCK];
+	int rc = EXIT_DONE, error;
+	uint64_t i;
+
+	for (i = 0; i < from->blocks && !rc; i++) {
+		error = snapshot_read_block(from, from->fd, i, bytes);
+		if (error) {
+			store_unreadable(&s->st, from, error);
+			fail_kernel(s->st.nl, "cannot back up \"%s\"", s->st.name);
+			return EXIT_REFUSED;
+		}
+		rc = save_part(s, part, bytes, snapshot_block_length(from, i));
+	}
+	return rc || !from->base ? rc : save_part(s, part, from->index, from->index_length);
+}
+
+static int save_group(struct save *s)
+{
+	size_t length = 0;
+	char *text = NULL;
+	FILE *file = open_memstream(&text, &length);
+	int rc;
+
+	if (!file)
+		return fail("out of memory");
+	rc = stored_print_shared(file, &s->group) ? : save_part(s, BACKUP_GROUP, text, length);
+	fclose(file);
+	if (text)
+		explicit_bzero(text, length);
+	free(text);
+	return rc;
+}
+
+static int save_end(struct save *s)
+{
+	uint8_t sum[SNAPSHOT_SUM];
+	const int rc = save_write(s, &s->trailer, sizeof(s->trailer));
+
+	if (rc)
+		return rc;
+	crypto_generichash_final(&s->hash, sum, sizeof(sum));
+	if (!fwrite(sum, sizeof(sum), 1, s->file) || fflush(s->file) || fsync(fileno(s->file)))
+		return save_fail(s);
+	/* Verify what the disk has, and not the page cache. */
+	posix_fadvise(fileno(s->file), 0, 0, POSIX_FADV_DONTNEED);
+	return EXIT_DONE;
+}
+
+/* Open the node's snapshot, and check that it replaces the trimmed entries. */
+static int save_find(struct save *s, struct snapshot *snapshot)
+{
+	struct store *st = &s->st;
+	const int error = store_find(st, snapshot);
+	char other[32] = "another node";
+	uint32_t node;
+
+	if (error && error != -ENODATA) {
+		fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
+		return EXIT_REFUSED;
+	}
+	if (snapshot->instance > st->group.prefix)
+		return SAVE_AGAIN;
+	if (snapshot->instance < st->group.trim) {
+		fail("cannot back up \"%s\": no snapshot on this node replaces the trimmed entries; use another node",
+		     st->name);
+		return EXIT_REFUSED;
+	}
+	if (snapshot->has_state)
+		return EXIT_DONE;
+	node = auto_find_application(st);
+	if (!node && !store_needs_state(st) && !store_lacks_state(st, snapshot))
+		return EXIT_DONE;
+	if (!st->group.trim) {
+		s->trailer.flags |= htobe64(BACKUP_APPLICATION);
+		return EXIT_DONE;
+	}
+	if (node)
+		snprintf(other, sizeof(other), "node %u", node);
+	fail("cannot back up \"%s\": this node lacks the state of the application; use %s",
+	     st->name, other);
+	return EXIT_REFUSED;
+}
+
+/*
+ * Write the whole file. The entries come first, because a trim may take them, whereas an open
+ * snapshot stays. With @all, the entries below the snapshot are saved too, for plain readers.
+ */
+static int save_try(struct save *s, bool all)
+{
+	struct snapshot snapshot = { .fd = -1 }, sessions = { .fd = -1 };
+	const struct paxosnl_group *g = &s->st.group;
+	uint64_t start;
+	int rc;
+
+	if (store_init(&s->st, s->ctl->nl, s->st.name))
+		return fail_kernel(s->ctl->nl, "group \"%s\"", s->st.name);
+	rewind(s->file);
+	if (ftruncate(fileno(s->file), 0))
+		return save_fail(s);
+	crypto_generichash_init(&s->hash, NULL, 0, SNAPSHOT_SUM);
+	memset(s->trailer.length, 0, sizeof(s->trailer.length));
+	s->trailer.log_used = htobe64(g->log_used);
+	s->written = 0;
+	rc = save_find(s, &snapshot);
+	if (!rc && all && g->trim && g->trim < snapshot.instance) {
+		reader_keep_sessions(&s->st, g->trim);
+		if (!store_find_sessions(&s->st, &sessions) &&
+		    (sessions.instance >= snapshot.instance || snapshot_copy(&sessions, -1)))
+			snapshot_close(&sessions);
+	}
+	start = all || !g->trim ? g->trim : snapshot.instance;
+	rc = rc ? : save_write(s, BACKUP_MAGIC, strlen(BACKUP_MAGIC)) ? :
+	     save_entries(s, start, g->prefix) ? : save_snapshot(s, BACKUP_SESSIONS, &sessions) ? :
+	     save_snapshot(s, BACKUP_SNAPSHOT, &snapshot) ? : save_group(s) ? : save_end(s);
+	snapshot_close(&sessions);
+	snapshot_close(&snapshot);
+	return rc;
+}
+
+static int save_rename(struct save *s)
+{
+	char copy[PATH_MAX];
+
+	if (rename(s->temporary, s->path))
+		return save_fail(s);
+	snprintf(copy, sizeof(copy), "%s", s->path);
+	errno = -store_sync(dirname(copy));
+	return errno ? save_fail(s) : EXIT_DONE;
+}
+
+static int save_finish(struct save *s)
+{
+	struct backup b;
+	const int rc = backup_open(&b, s->temporary, s->path) ? : save_rename(s);
+
+	if (!rc)
+		backup_print(&s->ctl->print, &b);
+	backup_close(&b);
+	return rc;
+}
+
+static int save_file(struct save *s)
+{
+	int fd, tries, rc = SAVE_AGAIN;
+
+	if (snprintf(s->temporary, PATH_MAX, "%s.XXXXXX", s->path) >= PATH_MAX)
+		return fail("the path of the backup is too long");
+	stop_on_signals();
+	fd = mkostemp(s->temporary, O_CLOEXEC);
+	if (fd < 0)
+		return save_fail(s);
+	s->file = fdopen(fd, "w");
+	for (tries = 0; s->file && rc == SAVE_AGAIN && tries < SAVE_TRIES; tries++) {
+		poll(NULL, 0, 10 * tries);
+		rc = save_try(s, tries < SAVE_TRIES / 2);
+	}
+	if (rc == SAVE_AGAIN)
+		rc = s->file ? fail("the log of \"%s\" is trimmed faster than it is saved: raise its log-size",
+				    s->st.name) : save_fail(s);
+	if ((s->file ? fclose(s->file) : close(fd)) && !rc)
+		rc = save_fail(s);
+	rc = rc ? : save_finish(s);
+	if (rc)
+		unlink(s->temporary);
+	return rc;
+}
+
+/* A mistyped name must not destroy a journal, a key or a device. */
+static int save_check_target(const char *path)
+{
+	char magic[sizeof(BACKUP_MAGIC) - 2] = "";
+	struct stat file;
+	FILE *old;
+
+	if (!strcmp(path, "-"))
+		return fail("a backup cannot go to standard output, because it is read again: name a file");
+	if (lstat(path, &file) || (S_ISREG(file.st_mode) && !file.st_size))
+		return EXIT_DONE;
+	old = S_ISREG(file.st_mode) ? fopen(path, "re") : NULL;
+	if (old) {
+		(void)!fread(magic, sizeof(magic), 1, old);
+		fclose(old);
+	}
+	if (!memcmp(magic, BACKUP_MAGIC, sizeof(magic)))
+		return EXIT_DONE;
+	fail("\"%s\" exists, and is no backup: choose another name", path);
+	return EXIT_REFUSED;
+}
+
+/* The kernel has no base for an empty log, so decide an entry that no program sees. */
+static int save_first_entry(struct save *s, uint32_t timeout)
+{
+	const uint64_t end = now_ms() + timeout;
+	struct store *st = &s->st;
+	uint64_t client;
+
+	randombytes_buf(&client, sizeof(client));
+	if (paxosnl_submit_close(st->nl, st->name, client | 1, 1, NULL))
+		return fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
+	while (!store_update(st) && !st->group.prefix && now_ms() < end)
+		poll(NULL, 0, 10);
+	return EXIT_DONE;
+}
+
+/* Wait until this node has all that the group has decided. */
+static int save_catch_up(struct save *s, uint32_t timeout, bool stale)
+{
+	struct store *st = &s->st;
+	uint64_t instance = 0;
+	const int error = watch_sync(st->nl, st->name, timeout, &instance);
+
+	if (error == -ETIME && !stale) {
+		fail("cannot tell whether this node has all values of \"%s\": no leader has answered within %u ms; to save what the node has, add \"stale\"",
+		     st->name, timeout);
+		return EXIT_UNKNOWN;
+	}
+	if (error && !stale)
+		return fail_kernel(st->nl, "cannot back up \"%s\" without \"stale\"", st->name);
+	s->trailer.flags = htobe64(error ? BACKUP_STALE : 0);
+	if (store_update(st))
+		return fail_kernel(st->nl, "group \"%s\"", st->name);
+	if (!error && !st->group.prefix && save_first_entry(s, timeout))
+		return EXIT_REFUSED;
+	if (st->group.prefix)
+		return EXIT_DONE;
+	fail("cannot back up \"%s\": this node has no entries", st->name);
+	return EXIT_REFUSED;
+}
+
+int backup_save(struct ctl *ctl, int argc, char **argv)
+{
+	struct save s = { .ctl = ctl, .trailer.time = htobe64(recover_clock()) };
+	uint32_t timeout = SAVE_TIMEOUT;
+	bool stale = false;
+	struct arg args[] = {
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
+		{ "stale", ARG_FLAG, &stale },
+	};
+	const char *name;
+	int rc;
+
+	rc = args_group(&argc, &argv, &name) ? : args_path(argc, argv, args, ARRAY_SIZE(args)) ? :
+	     save_check_target(*argv) ? : ctl_open(ctl);
+	if (rc)
+		return rc;
+	s.path = *argv;
+	if (sodium_init() < 0)
+		return fail("cannot start libsodium");
+	if (store_init(&s.st, ctl->nl, name))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	watch_keep(ctl->nl, name);
+	rc = save_catch_up(&s, timeout, stale) ? : stored_from_kernel(ctl, name, &s.group) ? :
+	     save_file(&s);
+	explicit_bzero(&s.group, sizeof(s.group));
+	return rc;
+}
