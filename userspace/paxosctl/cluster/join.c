@@ -92,6 +92,30 @@ static int read_own(struct stored *s, const struct join *j)
 	return EXIT_REFUSED;
 }
 
+static int count_voting(const struct paxosnl_member *member, void *count)
+{
+	*(uint32_t *)count += member->counts && member->state == PAXOS_STATE_VOTING &&
+			      !member_is_silent(member);
+	return 0;
+}
+
+/* The journal of a failed node may be gone, so only a quorum of the others can replace its log. */
+static int remove_failed(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+	uint32_t voting = 0;
+
+	if (paxosnl_member_dump(ctl->nl, name, count_voting, &voting) ||
+	    paxosnl_group_get(ctl->nl, name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (!group.has_identity || !group.prefix ||
+	    (voting >= group.quorum_1 && voting >= group.quorum_2))
+		return group_remove(ctl, name, group.journal_file);
+	fail("this node has failed and hears no quorum, so its memory may have the last copy of the log: run \"paxosctl backup save %s FILE stale\", and only then \"paxosctl group stop %s\"",
+	     name, name);
+	return EXIT_REFUSED;
+}
+
 /* A running node keeps its journal. A failed one starts again, because its disk may be new. */
 static int provide_journal(struct ctl *ctl, const struct stored *s, struct join *j)
 {
@@ -101,7 +125,7 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 	if (!paxosnl_group_get(ctl->nl, s->spec.name, &group)) {
 		if (group.state != PAXOS_STATE_FAILED)
 			return EXIT_DONE;
-		rc = group_remove(ctl, s->spec.name, group.journal_file);
+		rc = remove_failed(ctl, s->spec.name);
 	}
 	if (rc || !*s->spec.journal)
 		return rc;
