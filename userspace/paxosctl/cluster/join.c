@@ -45,11 +45,24 @@ void cluster_journal(const char *name, char path[PATH_MAX])
 	snprintf(path, PATH_MAX, "%s/%s.journal", store_root(), name);
 }
 
+/* "service del" leaves the key, which may be newer than the file's, and the only copy. */
+static int check_kept_key(const struct stored *s)
+{
+	const char *name = s->spec.name;
+	char path[PATH_MAX];
+
+	if (!stored_has(name, STORED_KEY) || stored_key_equals(name, s->spec.key.bytes))
+		return EXIT_DONE;
+	fail("\"%s\" has another key than the file: use a file from \"paxosctl cluster export %s\", or move that key away",
+	     stored_path(name, STORED_KEY, path), name);
+	return EXIT_REFUSED;
+}
+
 /* Turn the group file @s into the configuration of this host. */
 static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 {
 	const char *name = s->spec.name;
-	int rc = cluster_check_name(ctl, name);
+	int rc = cluster_check_name(ctl, name) ? : check_kept_key(s);
 
 	if (!rc && !j->node)
 		rc = host_find_own(s, &j->node);

@@ -210,7 +210,7 @@ static const char *key_format(const uint8_t key[PAXOS_KEY_LEN], char text[KEY_TE
 	return text;
 }
 
-static bool key_is_stored(const char *name, const uint8_t key[PAXOS_KEY_LEN])
+bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN])
 {
 	char text[KEY_TEXT], path[PATH_MAX];
 	const bool stored = file_equals(stored_path(name, STORED_KEY, path), key_format(key, text),
@@ -254,7 +254,7 @@ static int write_locked(const struct stored *s, const char *text, size_t length)
 	const char *name = s->spec.name;
 	int rc = EXIT_DONE;
 
-	if (s->spec.group.auth == PAXOS_AUTH_KEY && !key_is_stored(name, s->spec.key.bytes))
+	if (s->spec.group.auth == PAXOS_AUTH_KEY && !stored_key_equals(name, s->spec.key.bytes))
 		rc = stored_unlink(name, STORED_OLD_KEY) ? :
 		     stored_write_key(name, STORED_KEY, s->spec.key.bytes);
 	return rc ? : write_if_changed(name, STORED_CONF, text, length);

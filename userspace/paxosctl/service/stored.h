@@ -48,6 +48,7 @@ int stored_lock(const char *name);
 bool stored_is_locked(const char *name);
 void stored_unlock(int lock);
 int stored_replace_file(const char *path, const void *bytes, size_t length);
+bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
 int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN]);
 int stored_unlink(const char *name, const char *suffix);
 int stored_read(const char *name, struct stored *s);
