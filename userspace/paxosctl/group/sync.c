@@ -277,6 +277,8 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
  *
  * A power cut may fall between a change and the writing of the configuration. The journal then has
  * a later membership. Do not bring back the voters or the addresses that this one has replaced.
+ * But no entry has the address of a recovered group's first voter. So if the journal names no
+ * member, the node needs those of the configuration to reach the group.
  *
  * Return: an exit code.
  */
@@ -288,6 +290,7 @@ int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_
 	struct wanted w = { .spec.group = spec->group };
 	json_t *added = ctl->added;
 	struct paxosnl_member known;
+	uint64_t logged = 0;
 	bool outdated;
 	uint32_t i;
 	int rc;
@@ -296,7 +299,9 @@ int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_
 	rc = rc ? : group_wait(ctl, spec->name, PAXOS_STATE_READING, &have);
 	if (rc)
 		return rc;
-	outdated = have.has_identity && have.membership > membership;
+	if (paxosnl_member_dump(ctl->nl, spec->name, sync_note_member, &logged))
+		return fail_kernel(ctl->nl, "members of \"%s\"", spec->name);
+	outdated = logged && have.has_identity && have.membership > membership;
 	memcpy(w.spec.name, spec->name, sizeof(w.spec.name));
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
 		if (!members[i].node)
