@@ -27,6 +27,7 @@
  * struct restore - a run of "backup restore"
  * @ctl: the context
  * @b: the backup; its group becomes the description of the new group
+ * @old: the backup's own description of the group if "hosts" replaces it, otherwise empty
  * @name: name of the group
  * @node: this host's node
  * @first: the voter with the lowest id
@@ -41,6 +42,7 @@
 struct restore {
 	struct ctl *ctl;
 	struct backup b;
+	struct stored old;
 	const char *name;
 	uint32_t node;
 	uint32_t first;
@@ -53,13 +55,15 @@ struct restore {
 	bool repeated;
 };
 
-static int restore_take_hosts(struct stored *s, const char *path)
+static int restore_take_hosts(struct restore *r, const char *path)
 {
-	struct stored hosts;
+	struct stored *s = &r->b.group, hosts;
 	const int rc = stored_read_shared(path, &hosts);
 	size_t i;
 
 	if (!rc) {
+		r->old = *s;
+		r->old.spec.group.key = s->spec.group.key ? r->old.spec.key.bytes : NULL;
 		memcpy(s->spec.name, hosts.spec.name, sizeof(s->spec.name));
 		s->spec.key = hosts.spec.key;
 		s->spec.group.auth = hosts.spec.group.auth;
@@ -196,17 +200,19 @@ static int restore_check_host(struct restore *r, bool *stopped)
 	return EXIT_REFUSED;
 }
 
-static int probe_add(struct restore *r)
+static int probe_add(struct restore *r, const struct stored *s, uint32_t node)
 {
-	const struct stored *s = &r->b.group;
 	struct group_spec spec = s->spec;
 	struct paxosnl_member member;
 	uint32_t i;
 	int rc;
 
 	spec.group.name = r->probe;
-	spec.group.node = r->node;
-	spec.group.local = s->member[r->node - 1].address;
+	spec.group.node = node;
+	spec.group.local = s->member[node - 1].address;
+	spec.group.quorum_1 = 0;
+	spec.group.quorum_2 = 0;
+	spec.group.quorum_fast = 0;
 	spec.group.role = PAXOS_ROLE_LEARNER;
 	spec.group.store = PAXOS_STORE_VOLATILE;
 	spec.group.journal_file = NULL;
@@ -216,8 +222,7 @@ static int probe_add(struct restore *r)
 		member = s->member[i];
 		member.group = r->probe;
 		member.role = PAXOS_ROLE_LEARNER;
-		if (member.node && member.node != r->node &&
-		    paxosnl_member_new(r->ctl->nl, &member))
+		if (member.node && member.node != node && paxosnl_member_new(r->ctl->nl, &member))
 			rc = fail_kernel(r->ctl->nl, "cannot ask node %u", member.node);
 	}
 	return rc;
@@ -230,29 +235,28 @@ static int probe_member_cb(const struct paxosnl_member *member, void *started)
 	return 0;
 }
 
-/* The first voter needs silence from all that are not empty, and the others need its group. */
-static int probe_look(struct restore *r, uint64_t waited)
+/* With @silence, all that are not empty must be silent. Otherwise wait for the restored group. */
+static int probe_look(struct restore *r, bool silence, uint64_t waited)
 {
-	const bool first = r->node == r->first;
 	struct paxosnl_group group;
 	uint32_t node = 0;
 
 	if (paxosnl_member_dump(r->ctl->nl, r->probe, probe_member_cb, &node) ||
 	    paxosnl_group_get(r->ctl->nl, r->probe, &group))
 		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
-	if (!first && restore_is_done(r, r->probe, &group))
+	if (!silence && restore_is_done(r, r->probe, &group))
 		return EXIT_DONE;
 	if (!node && group.key_missing)
 		node = (uint32_t)__builtin_ctzll(group.key_missing) + 1;
 	/* A restored node admits the probe at once. An old one may never do so. */
 	if (!node)
 		r->quiet = waited;
-	if (group.has_identity || (node && (first || waited - r->quiet > ADMIT_MS))) {
+	if (group.has_identity || (node && (silence || waited - r->quiet > ADMIT_MS))) {
 		fail("node %u still has group \"%s\"%s: join it with \"paxosctl cluster join\", recover it there, or destroy it there with \"paxosctl cluster leave %s force\"",
 		     node, r->name, group.key_missing ? ", with another key" : "", r->name);
 		return EXIT_REFUSED;
 	}
-	if (first)
+	if (silence)
 		return waited > SILENT_MS ? EXIT_DONE : GO_ON;
 	if (waited < r->timeout)
 		return GO_ON;
@@ -261,25 +265,60 @@ static int probe_look(struct restore *r, uint64_t waited)
 	return EXIT_UNKNOWN;
 }
 
-static int probe_run(struct restore *r)
+static int probe_ask(struct restore *r, const struct stored *s, uint32_t node, bool silence)
 {
-	const struct paxosnl_member *first = &r->b.group.member[r->first - 1];
+	int rc = probe_add(r, s, node);
 	const uint64_t begun = now_ms();
-	char address[ADDRESS_MAX];
-	int rc = probe_add(r);
 
-	if (!rc && r->node == r->first)
-		note(r->ctl, "waiting for any host that still has the group");
-	else if (!rc)
-		note(r->ctl, "waiting for node %u at %s to restore the group", r->first,
-		     address_format(&first->address, address));
-	while (!rc && (rc = probe_look(r, now_ms() - begun)) == GO_ON) {
+	while (!rc && (rc = probe_look(r, silence, now_ms() - begun)) == GO_ON) {
 		progress_show("asking the other hosts", 0, 0, NULL);
 		poll(NULL, 0, 100);
 		rc = EXIT_DONE;
 	}
 	paxosnl_group_del(r->ctl->nl, r->probe);
 	return rc;
+}
+
+/*
+ * A node drops datagrams whose id and address do not fit its members. So if "hosts" renumbers the
+ * nodes, ask with the backup's ids and key, too. Two kinds of hosts are left out, because an old
+ * probe and a new one would take each other for a group with another key: those that the new probe
+ * hears anyway, and the first voter, which checks its own host.
+ */
+static int probe_old(struct restore *r)
+{
+	const struct paxosnl_member *new = r->b.group.member;
+	struct paxosnl_member *old = r->old.member;
+	uint32_t node = 0, other, i, count = 0;
+	const int rc = host_find_local(&r->old, &node, &other);
+	bool stays;
+
+	if (rc || !node)
+		return rc;
+	stays = address_equal(&old[node - 1].address, &new[r->node - 1].address);
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		if (!old[i].node || i + 1 == node)
+			continue;
+		if ((stays && address_equal(&old[i].address, &new[i].address)) ||
+		    address_equal(&old[i].address, &new[r->first - 1].address))
+			old[i].node = 0;
+		else
+			count++;
+	}
+	return count ? probe_ask(r, &r->old, node, true) : EXIT_DONE;
+}
+
+static int probe_run(struct restore *r)
+{
+	const struct paxosnl_member *first = &r->b.group.member[r->first - 1];
+	char address[ADDRESS_MAX];
+
+	if (r->node == r->first)
+		note(r->ctl, "waiting for any host that still has the group; a host counts as empty if it is unreachable, has stopped the group, or still reads its journal");
+	else
+		note(r->ctl, "waiting for node %u at %s to restore the group", r->first,
+		     address_format(&first->address, address));
+	return probe_old(r) ? : probe_ask(r, &r->b.group, r->node, r->node == r->first);
 }
 
 /* @replaces: the journal's name belongs to an empty journal. */
@@ -376,8 +415,9 @@ int backup_restore(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	rc = backup_open(&r.b, *argv, *argv);
 	if (!rc && *hosts)
-		rc = restore_take_hosts(&r.b.group, hosts);
+		rc = restore_take_hosts(&r, hosts);
 	rc = rc ? : restore_run(&r);
 	backup_close(&r.b);
+	explicit_bzero(&r.old, sizeof(r.old));
 	return rc;
 }

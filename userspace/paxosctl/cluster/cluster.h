@@ -18,6 +18,7 @@ int do_cluster(struct ctl *ctl, int argc, char **argv);
 
 int host_resolve(const char *text, int family, uint16_t port, struct paxosnl_address *address);
 uint32_t host_node(const struct stored *s, const struct paxosnl_address *address);
+int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other);
 int host_find_own(const struct stored *s, uint32_t *node);
 
 /* file.c */

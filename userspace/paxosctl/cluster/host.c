@@ -116,22 +116,34 @@ static bool is_local(const struct ifaddrs *list, const struct paxosnl_address *a
 	return false;
 }
 
-/* Find the member of a group file whose address belongs to this host. */
-int host_find_own(const struct stored *s, uint32_t *node)
+/* Find the last two members of a group file whose addresses belong to this host, 0 = none. */
+int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other)
 {
-	uint32_t i, other = 0;
 	struct ifaddrs *list;
+	uint32_t i;
 
 	if (getifaddrs(&list))
 		return fail("cannot read the addresses of this host: %s", strerror(errno));
 	*node = 0;
+	*other = 0;
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
 		if (s->member[i].node && is_local(list, &s->member[i].address)) {
-			other = *node;
+			*other = *node;
 			*node = i + 1;
 		}
 	}
 	freeifaddrs(list);
+	return EXIT_DONE;
+}
+
+/* Find the one member of a group file whose address belongs to this host. */
+int host_find_own(const struct stored *s, uint32_t *node)
+{
+	uint32_t other = 0;
+	const int rc = host_find_local(s, node, &other);
+
+	if (rc)
+		return rc;
 	if (other)
 		return fail("this host has the addresses of the nodes %u and %u: add \"node N\"",
 			    other, *node);
