@@ -87,7 +87,7 @@ static int backup_check_sum(struct backup *b, uint64_t size)
 	return EXIT_REFUSED;
 }
 
-static int backup_read_trailer(struct backup *b, uint64_t size)
+static bool backup_find_trailer(struct backup *b, uint64_t size)
 {
 	const struct backup_trailer *t = &b->trailer;
 	const uint64_t at = size - SNAPSHOT_SUM - sizeof(*t);
@@ -98,9 +98,31 @@ static int backup_read_trailer(struct backup *b, uint64_t size)
 	for (i = 0; i < BACKUP_PARTS; i++)
 		valid &= be64toh(t->length[i]) < size;
 	b->flags = be64toh(t->flags);
-	if (!valid || backup_offset(b, BACKUP_PARTS) != at ||
-	    b->flags & ~(uint64_t)(BACKUP_STALE | BACKUP_APPLICATION) ||
-	    be64toh(t->length[BACKUP_GROUP]) > GROUP_MAX)
+	return valid && backup_offset(b, BACKUP_PARTS) == at &&
+	       !(b->flags & ~(uint64_t)(BACKUP_STALE | BACKUP_APPLICATION)) &&
+	       be64toh(t->length[BACKUP_GROUP]) <= GROUP_MAX;
+}
+
+/* Get the trailer without verifying the file. Returns false if there is none. Prints nothing. */
+bool backup_peek(const char *path, struct backup_trailer *trailer)
+{
+	struct backup b = { .file = fopen(path, "re") };
+	struct stat file;
+	bool found;
+
+	if (!b.file)
+		return false;
+	found = !fstat(fileno(b.file), &file) && backup_find_trailer(&b, (uint64_t)file.st_size);
+	fclose(b.file);
+	*trailer = b.trailer;
+	return found;
+}
+
+static int backup_read_trailer(struct backup *b, uint64_t size)
+{
+	const struct backup_trailer *t = &b->trailer;
+
+	if (!backup_find_trailer(b, size))
 		return backup_damaged(b, "its trailer is invalid");
 	b->end.base = &t->base;
 	b->end.instance = be64toh(t->instance);

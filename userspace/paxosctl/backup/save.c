@@ -235,10 +235,30 @@ static int save_rename(struct save *s)
 	return errno ? save_fail(s) : EXIT_DONE;
 }
 
+/* A file without a trailer cannot be restored, so any backup is better. */
+static int save_check_better(const struct save *s)
+{
+	struct backup_trailer old;
+
+	if (!backup_peek(s->path, &old))
+		return EXIT_DONE;
+	if (memcmp(old.base.origin, s->trailer.base.origin, sizeof(old.base.origin)))
+		fail("\"%s\" is the backup of another group, or of an earlier one with this name: choose another name, or move it away",
+		     s->path);
+	else if (be64toh(old.instance) > be64toh(s->trailer.instance))
+		fail("\"%s\" goes up to instance %" PRIu64 ", and this node only to %" PRIu64
+		     ": use another node, or choose another name", s->path, be64toh(old.instance),
+		     be64toh(s->trailer.instance));
+	else
+		return EXIT_DONE;
+	return EXIT_REFUSED;
+}
+
 static int save_finish(struct save *s)
 {
 	struct backup b;
-	const int rc = backup_open(&b, s->temporary, s->path) ? : save_rename(s);
+	const int rc = backup_open(&b, s->temporary, s->path) ? : save_check_better(s) ? :
+		       save_rename(s);
 
 	if (!rc)
 		backup_print(&s->ctl->print, &b);
@@ -275,7 +295,7 @@ static int save_file(struct save *s)
 /* A mistyped name must not destroy a journal, a key or a device. */
 static int save_check_target(const char *path)
 {
-	char magic[sizeof(BACKUP_MAGIC) - 2] = "";
+	char magic[sizeof(BACKUP_MAGIC) - 1] = "";
 	struct stat file;
 	FILE *old;
 
@@ -290,7 +310,7 @@ static int save_check_target(const char *path)
 	}
 	if (!memcmp(magic, BACKUP_MAGIC, sizeof(magic)))
 		return EXIT_DONE;
-	fail("\"%s\" exists, and is no backup: choose another name", path);
+	fail("\"%s\" exists, and is no backup that this release reads: choose another name", path);
 	return EXIT_REFUSED;
 }
 
