@@ -21,6 +21,7 @@
 
 #define CLOCK_SLACK	3600000000ull	/* microseconds by which two good clocks may differ */
 #define ADMIT_MS	(3 * SILENT_MS)
+#define SOURCE_MAX	160
 #define GO_ON		(-1)		/* not an exit code */
 
 /**
@@ -36,6 +37,8 @@
  * @probe: name of the probe; the service ignores it, because it begins with a dot
  * @journal: path of the journal
  * @draft: its name while it is made; it keeps that name too, until the configuration is stored
+ * @label: path of a symbolic link whose text says what the draft was made from
+ * @source: that text for this run
  * @quiet: when the probe last heard of no running node, in ms since its start
  * @repeated: this host had the restored group before
  */
@@ -51,6 +54,8 @@ struct restore {
 	char probe[PAXOS_NAME_MAX + 1];
 	char journal[PATH_MAX];
 	char draft[PATH_MAX + 16];
+	char label[PATH_MAX + 16];
+	char source[SOURCE_MAX];
 	uint64_t quiet;
 	bool repeated;
 };
@@ -114,6 +119,10 @@ static int restore_plan(struct restore *r)
 	snprintf(r->probe, sizeof(r->probe), ".restore-%u", g->id);
 	cluster_journal(r->name, r->journal);
 	snprintf(r->draft, sizeof(r->draft), "%s.restore", r->journal);
+	snprintf(r->label, sizeof(r->label), "%s.source", r->journal);
+	snprintf(r->source, sizeof(r->source),
+		 "hash %016" PRIx64 " time %" PRIu64 " jump %" PRIu64 " node %u first %u",
+		 (uint64_t)be64toh(r->b.end.base->hash), r->b.time, r->jump, r->node, r->first);
 	return EXIT_DONE;
 }
 
@@ -178,13 +187,21 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 	return group_remove(r->ctl, r->name, *own.spec.journal ? own.spec.journal : NULL);
 }
 
-/* Has an interrupted run finished the journal? */
+/* Has an interrupted run with the same arguments finished the journal? */
 static bool restore_has_journal(const struct restore *r)
 {
+	char source[SOURCE_MAX] = "";
 	struct stat journal, draft;
 
 	return !stat(r->journal, &journal) && !stat(r->draft, &draft) &&
-	       journal.st_dev == draft.st_dev && journal.st_ino == draft.st_ino;
+	       journal.st_dev == draft.st_dev && journal.st_ino == draft.st_ino &&
+	       readlink(r->label, source, sizeof(source) - 1) > 0 && !strcmp(source, r->source);
+}
+
+static void restore_drop_draft(const struct restore *r)
+{
+	unlink(r->draft);
+	unlink(r->label);
 }
 
 static int restore_check_host(struct restore *r, bool *stopped)
@@ -196,7 +213,8 @@ static int restore_check_host(struct restore *r, bool *stopped)
 	rc = cluster_check_name(r->ctl, r->name);
 	if (rc || access(r->journal, F_OK) || restore_has_journal(r))
 		return rc;
-	fail("the journal \"%s\" may have later values: move it away", r->journal);
+	fail("the journal \"%s\" may have later values, or is from a restore with other arguments: move it away",
+	     r->journal);
 	return EXIT_REFUSED;
 }
 
@@ -329,17 +347,17 @@ static int restore_journal(struct restore *r, bool replaces)
 
 	if (!replaces && restore_has_journal(r))
 		return EXIT_DONE;
-	unlink(r->draft);
+	restore_drop_draft(r);
 	rc = journal_provide(r->draft, r->b.group.spec.group.log_size, &made);
 	if (!rc && r->node == r->first)
 		rc = backup_load(&r->b, r->node, r->draft, r->jump);
 	if (!rc && replaces)
 		unlink(r->journal);
 	rc = rc ? : stored_remove(r->name);
-	if (!rc && link(r->draft, r->journal))
+	if (!rc && (symlink(r->source, r->label) || link(r->draft, r->journal)))
 		rc = fail("cannot make journal \"%s\": %s", r->journal, strerror(errno));
 	if (rc)
-		unlink(r->draft);
+		restore_drop_draft(r);
 	else if (store_sync(store_root()))
 		rc = fail("cannot flush \"%s\"", store_root());
 	return rc;
@@ -395,7 +413,7 @@ static int restore_run(struct restore *r)
 	     restore_prepare(r) ? : cluster_install(r->ctl, s);
 	if (rc)
 		return rc;
-	unlink(r->draft);
+	restore_drop_draft(r);
 	return cluster_await(r->ctl, r->name, s->joining == r->node, r->timeout) ? :
 	       stored_update(r->ctl, r->name) ? : restore_print(r);
 }
