@@ -23,6 +23,7 @@ static struct paxosnl_group group;
 static uint64_t durable;	/* instance of the snapshot that a power cut would leave */
 static uint64_t at_risk;	/* trim point that was above @durable, 0 = none */
 static bool flush_fails, deleted;
+static bool saves_meanwhile;	/* a snapshot is saved just before the trim */
 
 int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosnl_group *to)
 {
@@ -47,6 +48,8 @@ int __wrap_paxosnl_entry_dump(struct paxosnl *nl, const char *name, uint64_t fro
 
 int __wrap_paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to, bool force)
 {
+	if (saves_meanwhile)
+		check(!paxosnl_snapshot_save(nl, name, group.prefix, NULL, NULL));
 	group.trim = to;
 	if (to > durable)
 		at_risk = to;
@@ -141,6 +144,7 @@ static void begin(uint32_t policy)
 	at_risk = 0;
 	flush_fails = false;
 	deleted = false;
+	saves_meanwhile = false;
 }
 
 /* Leave a snapshot like that of an application that was killed between rename() and fsync(). */
@@ -182,6 +186,20 @@ static void failed_flush_prevents_the_trim(void)
 	check(!group.trim);
 }
 
+static void save_during_a_trim_keeps_the_sessions_of_the_trim_point(void)
+{
+	struct snapshot s;
+	struct store st;
+
+	begin(PAXOS_TRIM_AUTO);
+	saves_meanwhile = true;
+	run_helper();
+	deleted = false;
+	check(group.trim && group.trim < group.prefix && !store_init(&st, &handle, "g"));
+	check(!store_find_sessions(&st, &s) && s.instance == group.trim);
+	snapshot_close(&s);
+}
+
 static void snapshot_of_a_later_version_ends_the_helper(void)
 {
 	char name[] = "g", *argv[] = { name };
@@ -201,6 +219,7 @@ int main(void)
 	run(snapshot_of_an_application_is_flushed_before_a_trim);
 	run(own_snapshot_is_flushed_before_a_trim);
 	run(failed_flush_prevents_the_trim);
+	run(save_during_a_trim_keeps_the_sessions_of_the_trim_point);
 	run(snapshot_of_a_later_version_ends_the_helper);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

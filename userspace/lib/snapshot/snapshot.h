@@ -182,10 +182,26 @@ int store_install(struct store *st, const struct snapshot *s);
 
 /* want.c: who waits for the state of an application */
 
+/**
+ * struct answers - the search for an application before the first trim; bit N - 1 is node N
+ * @identity: identity of the group
+ * @ever: members that have ever answered that they know of no application
+ * @awaited: voters for whose answer the trim waits
+ */
+struct answers {
+	uint8_t identity[16];
+	uint64_t ever;
+	uint64_t awaited;
+};
+
+struct answers store_answers(const struct store *st);
+void store_note_answers(const struct store *st, const struct answers *a);
+bool store_needs_answers(const struct store *st);
 void store_ask_save(const struct store *st);
 bool store_save_is_asked(const struct store *st);
 bool store_save_is_overdue(const struct store *st);
 void store_note_application(const struct store *st);
+void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);
 bool store_waits_for_save(struct store *st);

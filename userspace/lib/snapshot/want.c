@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Two files in the store say who waits for the state of an application. "wanted" tells the
+ * Three files in the store say who waits for the state of an application. "wanted" tells the
  * application that a member waits for a newer snapshot. "application" tells the helper that the
- * node needs a state, even if the snapshot that showed this is gone. Errors are ignored, because
- * the program that waits writes the file again.
+ * node needs a state, even if the snapshot that showed this is gone. "answers" says which members
+ * have told the helper that they know of no application. Errors are ignored, because the program
+ * that waits writes the file again.
  */
 #include <fcntl.h>
 #include <string.h>
@@ -21,6 +22,15 @@
 struct wanted {
 	uint64_t first;
 	uint64_t last;
+};
+
+/*
+ * The file "application" names its group, because a later group may get the same directory. A
+ * recovery changes the identity and a lost state the incarnation, but only a new group has neither.
+ */
+struct mark {
+	uint8_t identity[16];
+	uint8_t incarnation[16];
 };
 
 static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
@@ -78,20 +88,73 @@ bool store_save_is_overdue(const struct store *st)
 	return want_is_recent(st, &w) && w.last - w.first >= ASK_OVERDUE;
 }
 
-/* The file contains the group's identity, because a later group may get the same directory. */
+/* Count the parts of the mark that fit the group. An earlier release wrote only the identity. */
+static int want_mark_fits(const struct store *st)
+{
+	const struct paxosnl_group *g = &st->group;
+	struct mark m;
+	const bool whole = want_read(st, "application", &m, sizeof(m));
+
+	if (!whole && !want_read(st, "application", m.identity, sizeof(m.identity)))
+		return 0;
+	return !memcmp(m.identity, g->identity, sizeof(m.identity)) +
+	       (whole && g->has_incarnation &&
+		!memcmp(m.incarnation, g->incarnation, sizeof(m.incarnation)));
+}
+
 static bool want_has_application(const struct store *st)
 {
-	uint8_t identity[sizeof(st->group.identity)];
+	return want_mark_fits(st) > 0;
+}
 
-	return want_read(st, "application", identity, sizeof(identity)) &&
-	       !memcmp(identity, st->group.identity, sizeof(identity));
+static void want_write_mark(const struct store *st)
+{
+	struct mark m;
+
+	memcpy(m.identity, st->group.identity, sizeof(m.identity));
+	memcpy(m.incarnation, st->group.incarnation, sizeof(m.incarnation));
+	want_write(st, "application", &m, sizeof(m));
 }
 
 /* Record that the node needs snapshots with an application's state. This needs the identity. */
 void store_note_application(const struct store *st)
 {
 	if (!st->nl->socketless && !want_has_application(st))
-		want_write(st, "application", st->group.identity, sizeof(st->group.identity));
+		want_write_mark(st);
+}
+
+/* Update a mark of which one part has changed, before the other one changes too. */
+void store_renew_application(const struct store *st)
+{
+	if (want_mark_fits(st) == 1)
+		want_write_mark(st);
+}
+
+/* Read the file "answers". That of another group counts as empty. */
+struct answers store_answers(const struct store *st)
+{
+	struct answers a;
+
+	if (!want_read(st, "answers", &a, sizeof(a)) ||
+	    memcmp(a.identity, st->group.identity, sizeof(a.identity)))
+		a = (struct answers){ .ever = 0 };
+	memcpy(a.identity, st->group.identity, sizeof(a.identity));
+	return a;
+}
+
+void store_note_answers(const struct store *st, const struct answers *a)
+{
+	const struct answers old = store_answers(st);
+
+	if (old.ever != a->ever || old.awaited != a->awaited)
+		want_write(st, "answers", a, sizeof(*a));
+}
+
+/* Would "trim auto" trim for the first time, and without the state of an application? */
+bool store_needs_answers(const struct store *st)
+{
+	return st->group.trim_policy == PAXOS_TRIM_AUTO && !st->group.trim &&
+	       !want_has_application(st);
 }
 
 /* Does the node need a state that its snapshot @s lacks? @s need not be open. */

@@ -22,6 +22,7 @@
  * @warnings: array of the texts about things that do not keep the group from working
  * @trim: trim point of this node
  * @key_missing: the members that lack this node's key, bit N - 1 for node N
+ * @awaited: the voters for whose answer the trim of a filling log waits, likewise
  * @window: the group's window; a voter that is more than this many instances behind cannot vote
  */
 struct health {
@@ -30,6 +31,7 @@ struct health {
 	json_t *warnings;
 	uint64_t trim;
 	uint64_t key_missing;
+	uint64_t awaited;
 	uint32_t window;
 };
 
@@ -59,6 +61,7 @@ static int health_member(const struct paxosnl_member *member, void *data)
 {
 	struct paxosnl_member_status status = { .size = sizeof(status) };
 	struct health *h = data;
+	const bool awaited = h->awaited >> (member->node - 1) & 1;
 
 	/*
 	 * A replayed HELLO can look like a second host with the member's id. So print a warning for
@@ -79,6 +82,12 @@ static int health_member(const struct paxosnl_member *member, void *data)
 	}
 	if (member->role != PAXOS_ROLE_VOTER)
 		return 0;
+	if (awaited && member_is_silent(member))
+		health_fault(h, "the first trim waits for a host that may have an application: start it, or run \"paxosctl log trim\" once if it has none: voter node",
+			     member->node);
+	else if (awaited)
+		health_fault(h, "the first trim waits for a host that may have an application: start its helper, and allow TCP at the group's port: voter node",
+			     member->node);
 	if (member_is_silent(member))
 		health_fault(h, "no message from voter node", member->node);
 	else if (!paxosnl_member_status(h->ctl->nl, &status) && status.no_journal)
@@ -117,6 +126,8 @@ static void health_store(struct health *h, const char *group)
 	    store_waits_for_save(&st))
 		health_fault(h, "the application has stalled: nothing is trimmed until it saves a snapshot",
 			     0);
+	if (group_filling(&st.group) && store_needs_answers(&st))
+		h->awaited = store_answers(&st).awaited;
 	if (store_save_is_overdue(&st))
 		health_fault(h, "a member waits for a newer snapshot: let the application save one",
 			     0);

@@ -11,17 +11,28 @@
 /* Seconds. The helper trims nothing while it waits for an answer. */
 #define AUTO_PATIENCE	2
 
+/**
+ * struct sources - a search for an application; bit N - 1 is node N
+ * @member: the members that are up
+ * @count: their number
+ * @up: the same members
+ * @voters: the other voters, up or not
+ * @denied: members that have answered that they know of no application
+ */
 struct sources {
 	struct paxosnl_member member[PAXOS_NODE_MAX];
 	size_t count;
+	uint64_t up;
+	uint64_t voters;
+	uint64_t denied;
 };
 
 /* The memory that an entry takes, see "Sizes" in Documentation/admin/operating.rst. */
 static uint64_t auto_cost(uint32_t length)
 {
 	if (length > 1984)
-		return 128 + 256 + howmany(length, 4096) * 4096;
-	return 128 + (length > 192 ? 2048 : 256);
+		return 128 + 128 + howmany(length, 4096) * 4096;
+	return 128 + (length > 192 ? 2048 : length > 64 ? 256 : 128);
 }
 
 static int auto_count_cb(const struct paxosnl_entry *entry, void *data)
@@ -58,10 +69,37 @@ uint64_t auto_unkept(struct eighths *e, const struct store *st)
 
 static int auto_source_cb(const struct paxosnl_member *member, void *data)
 {
+	const uint64_t bit = 1ull << (member->node - 1);
 	struct sources *sources = data;
 
-	if (!member_is_silent(member) && !member->stranger && sources->count < PAXOS_NODE_MAX)
-		sources->member[sources->count++] = *member;
+	if (member->role == PAXOS_ROLE_VOTER)
+		sources->voters |= bit;
+	if (member_is_silent(member) || member->stranger || sources->count == PAXOS_NODE_MAX)
+		return 0;
+	sources->member[sources->count++] = *member;
+	sources->up |= bit;
+	return 0;
+}
+
+static uint32_t auto_ask(struct store *st, struct sources *sources)
+{
+	const struct paxosnl_member *m;
+	struct transfer t;
+	int found;
+
+	if (paxosnl_member_dump(st->nl, st->name, auto_source_cb, sources))
+		sources->voters = UINT64_MAX;
+	for (m = sources->member; m < sources->member + sources->count; m++) {
+		t = (struct transfer){ tcp_connect(st->nl, st->name, &m->address, AUTO_PATIENCE) };
+		if (t.fd < 0)
+			continue;
+		found = transfer_finds_application(&t, st);
+		close(t.fd);
+		if (found > 0)
+			return m->node;
+		if (!found)
+			sources->denied |= 1ull << (m->node - 1);
+	}
 	return 0;
 }
 
@@ -69,21 +107,27 @@ static int auto_source_cb(const struct paxosnl_member *member, void *data)
 uint32_t auto_find_application(struct store *st)
 {
 	struct sources sources = { .count = 0 };
-	struct transfer t;
-	bool found;
-	size_t i;
 
-	paxosnl_member_dump(st->nl, st->name, auto_source_cb, &sources);
-	for (i = 0; i < sources.count; i++) {
-		t = (struct transfer){
-			tcp_connect(st->nl, st->name, &sources.member[i].address, AUTO_PATIENCE),
-		};
-		if (t.fd < 0)
-			continue;
-		found = transfer_finds_application(&t, st);
-		close(t.fd);
-		if (found)
-			return sources.member[i].node;
-	}
-	return 0;
+	return auto_ask(st, &sources);
+}
+
+/*
+ * Ask the members, and mark an application that one of them knows. Returns false if the first trim
+ * must wait, because a voter that has not answered may have one. For a voter that is down, an
+ * earlier answer counts: the group must outlive the loss of a host.
+ */
+bool auto_search(struct store *st)
+{
+	struct sources sources = { .count = 0 };
+	struct answers a;
+
+	if (!store_needs_state(st) && auto_ask(st, &sources))
+		store_note_application(st);
+	if (!store_needs_answers(st))
+		return true;
+	a = store_answers(st);
+	a.ever |= sources.denied;
+	a.awaited = sources.voters & ~sources.denied & (sources.up | ~a.ever);
+	store_note_answers(st, &a);
+	return !a.awaited;
 }

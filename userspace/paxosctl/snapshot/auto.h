@@ -24,5 +24,6 @@ struct eighths {
 
 uint64_t auto_unkept(struct eighths *e, const struct store *st);
 uint32_t auto_find_application(struct store *st);
+bool auto_search(struct store *st);
 
 #endif /* PAXOSCTL_AUTO_H */

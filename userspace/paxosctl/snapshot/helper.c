@@ -66,7 +66,7 @@
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
- * @searched: decided prefix at the last search for an application
+ * @answered: the last search for an application has got all answers that a trim needs
  * @search_at: earliest time of the next search
  * @searched_crowded: a search has run while the log was crowded
  * @mark: decided prefix at @mark_at
@@ -93,7 +93,7 @@ struct helper {
 	uint64_t limit;
 	uint64_t trimmed_at;
 	struct eighths eighths;
-	uint64_t searched;
+	bool answered;
 	uint64_t search_at;
 	bool searched_crowded;
 	uint64_t mark;
@@ -409,6 +409,7 @@ static void helper_catch_up(struct helper *h)
 	const bool lacks = g->needs_snapshot || store_covered(&h->st, &s) < g->trim;
 	char path[PATH_MAX];
 
+	store_renew_application(&h->st);
 	if (s.has_state)
 		store_note_application(&h->st);
 	/* "trim auto" marks an application before it has a state. A whole log needs none. */
@@ -477,23 +478,20 @@ static uint64_t helper_unkept(struct helper *h)
 
 /*
  * Under "trim auto", find out whether a member has an application. A node that trimmed without the
- * application's state could not replace that member. Ask before the first trim, and then at
- * intervals while the log grows or a program waits for a state. Ask seldom if a firewall makes the
- * search slow.
+ * application's state could not replace that member. Ask before the first trim, and in each round
+ * while that waits for an answer. Also ask at intervals, even if the log is idle, because the
+ * member may be down when the log is crowded. Ask seldom if a firewall makes the search slow.
  */
 static void helper_search(struct helper *h, bool round)
 {
-	const struct paxosnl_group *g = &h->st.group;
-	const bool first = !h->searched_crowded && helper_is_crowded(h);
+	const bool crowded = helper_is_crowded(h), first = crowded && !h->searched_crowded;
 	const uint64_t now = now_ms();
+	const bool due = now >= h->search_at || (crowded && !h->answered);
 
-	if (g->trim_policy != PAXOS_TRIM_AUTO || !(first || (round && now >= h->search_at)) ||
-	    (!first && g->prefix == h->searched && !store_save_is_asked(&h->st)))
+	if (h->st.group.trim_policy != PAXOS_TRIM_AUTO || !(first || (round && due)))
 		return;
 	h->searched_crowded |= first;
-	h->searched = g->prefix;
-	if (!store_needs_state(&h->st) && auto_find_application(&h->st))
-		store_note_application(&h->st);
+	h->answered = auto_search(&h->st);
 	h->search_at = now_ms() + ASK_AGAIN + 20 * (now_ms() - now);
 }
 
@@ -538,6 +536,8 @@ static void helper_trim(struct helper *h, bool round)
 
 	if (g->trim_policy == PAXOS_TRIM_MANUAL || !(crowded || (round && !by_bytes)))
 		return;
+	if (!h->answered && store_needs_answers(&h->st))
+		return;
 	limit = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
 	store_find(&h->st, &s);
 	if (store_has_application(&h->st, &s))
@@ -550,7 +550,8 @@ static void helper_trim(struct helper *h, bool round)
 	if (round)
 		h->limit = limit;
 	if (to > g->trim) {
-		if (to < s.instance)
+		/* Another program may replace the snapshot at @to before the trim. */
+		if (to < s.instance || by_bytes)
 			reader_keep_sessions(&h->st, to);
 		if (to > s.instance)
 			rc = paxosnl_snapshot_save(h->st.nl, h->st.name, to, NULL, NULL);

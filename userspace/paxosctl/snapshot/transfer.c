@@ -278,14 +278,17 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 	return transfer_get(t, s->index, s->index_length) ? : snapshot_parse(s);
 }
 
-/* Does the source know of an application? An earlier release answers with an index's length. */
-bool transfer_finds_application(struct transfer *t, struct store *st)
+/*
+ * Does the source know of an application? Returns 1, 0 or a negative errno. An earlier release
+ * answers with an index's length.
+ */
+int transfer_finds_application(struct transfer *t, struct store *st)
 {
 	const struct transfer_want want = { .state = htobe64(WANT_ANSWER) };
 	uint64_t answer;
 
-	return !transfer_greet(t, st) && !transfer_put(t, &want, sizeof(want)) &&
-	       !transfer_get(t, &answer, sizeof(answer)) && answer;
+	return transfer_greet(t, st) ? : transfer_put(t, &want, sizeof(want)) ? :
+	       transfer_get(t, &answer, sizeof(answer)) ? : answer != 0;
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */

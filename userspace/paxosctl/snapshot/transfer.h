@@ -52,7 +52,7 @@ int transfer_read(struct transfer *t, void *bytes, size_t length);
 
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
-bool transfer_finds_application(struct transfer *t, struct store *st);
+int transfer_finds_application(struct transfer *t, struct store *st);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 
 /* tcp.c */
