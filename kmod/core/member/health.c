@@ -157,8 +157,9 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 	case PAXOS_STATE_VOTING:
 		return NULL;
 	case PAXOS_STATE_CONFIGURED:
-		return is_new(core) ? "the group has not started: run group init on one node" :
-		       "the group has not started here: it waits for its members to answer";
+		if (is_new(core))
+			return "the group has not started: run group init on one node";
+		return "the group has not started here: it waits for its members to answer; only a new group needs group init";
 	case PAXOS_STATE_ADOPTED:
 		return "not every voter is known to have adopted the group's identity";
 	case PAXOS_STATE_LEARNING:
