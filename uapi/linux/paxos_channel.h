@@ -255,7 +255,7 @@ struct paxos_channel_barrier {
  * @group_name: its name on this host, zero-terminated
  *
  * A channel never moves to another group, not even to one with the same name and journal. It does
- * not tell the group's key, its identity, or an incarnation.
+ * not tell the group's key or its identity. Entries that change the voters contain incarnations.
  */
 struct paxos_channel_info {
 	struct paxos_channel_call call;
