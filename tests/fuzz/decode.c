@@ -241,7 +241,7 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 	w.type = (uint8_t)(1 + (w.type - 1u) % (__PAXOS_WIRE_MAX - 1));
 	w.length = htobe16((uint16_t)size);
 	w.sender = (uint8_t)(1 + (w.sender - 1u) % PAXOS_NODE_MAX);
-	w.pad = 0;
+	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL;
 	if (fuzz_random(&random) % 16 == 0)
 		size = make_bundle(data, size, max_size, &w);
 	memcpy(data, &w, sizeof(w));
