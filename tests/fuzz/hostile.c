@@ -494,8 +494,12 @@ static void make_fast(struct host *host, struct paxos_msg *m, const struct progr
 		m->type = PAXOS_WIRE_FAST_ACCEPT;
 		memset(&m->accept, 0, sizeof(m->accept));
 		m->accept.ballot = ballot;
-		for (i = 0; i < m->n_entries; i++)
+		for (i = 0; i < m->n_entries; i++) {
 			m->entry[i].ballot = ballot;
+			/* Only an ACCEPT has parts. */
+			m->entry[i].offset = 0;
+			m->entry[i].part = 0;
+		}
 	}
 }
 
