@@ -88,11 +88,17 @@ powercut:
 upgrade:
 	@$(call ktap,SEED=$(SEED) tests/machines/upgrade)
 
-#: make packages  boot a bare Debian 12 and 13, follow the README's five-minute start, and install,
-#:                upgrade and remove the packages; T=bookworm or T=trixie selects one
+#: make packages  boot a bare Debian 12 and 13, and install, upgrade and remove the packages;
+#:                T=bookworm or T=trixie selects one
 .PHONY: packages
 packages:
 	@$(call ktap,tests/packages/run $(T))
+
+#: make hosts     boot three hosts with the packages, and run the manual's commands from the set-up
+#:                to a restore
+.PHONY: hosts
+hosts:
+	@$(call ktap,tests/packages/hosts)
 
 #: make lintian   build the Debian packages, and check them without installing them
 .PHONY: lintian

@@ -99,7 +99,8 @@ machine_boot() {
 
 	shift 2
 	rm -f "$dir"/{in,out,vmlinuz}
-	/sbin/debugfs -R "cat /boot/vmlinuz-$release" "$dir/disk" >"$dir/vmlinuz"
+	# With -c, debugfs skips the bitmaps, whose checksums may be wrong after a power cut.
+	/sbin/debugfs -c -R "cat /boot/vmlinuz-$release" "$dir/disk" >"$dir/vmlinuz"
 	accel=${ACCEL:-$("$top/tests/vm/accel" "$dir/vmlinuz")}
 	[ "$accel" != kvm ] || cpu=host
 	mkfifo "$dir/in" "$dir/out"
@@ -109,7 +110,7 @@ machine_boot() {
 		-device nvme,drive=disk,serial=root -serial "file:$dir/console" -serial stdio \
 		-kernel "$dir/vmlinuz" -append "root=/dev/nvme0n1 rootwait rw console=ttyS0 \
 			loglevel=5 panic=-1 mitigations=off init_on_alloc=0 cryptomgr.notests \
-			no_timer_check watchdog_thresh=60 \
+			no_timer_check watchdog_thresh=60 nokaslr norandmaps \
 			systemd.getty_auto=no" "$@" <"$dir/in" >"$dir/out" &
 	machine_pid[$dir]=$!
 	exec {in}<>"$dir/in" {out}<"$dir/out"
@@ -119,16 +120,27 @@ machine_boot() {
 		machine_run "$dir" 'systemctl is-system-running --wait || ! systemctl --failed'
 }
 
-# machine_off DIR: shut the machine down. Fail if its kernel has reported an error.
-machine_off() {
+# machine_gone DIR: fail if the kernel of a machine that has ended has reported an error
+machine_gone() {
 	local in=${machine_in[$1]} out=${machine_out[$1]}
 
-	printf '%q\n' 'systemctl poweroff' >&"$in"
-	timeout $machine_patience cat <&"$out" >/dev/null || return
-	wait "${machine_pid[$1]}" || return
 	unset 'machine_pid[$1]'
 	exec {in}>&- {out}<&-
 	! grep -E -A 30 'cut here|WARNING: |BUG[ :]|Kernel panic' "$1/console"
+}
+
+# machine_off DIR: shut the machine down
+machine_off() {
+	printf '%q\n' 'systemctl poweroff' >&"${machine_in[$1]}"
+	timeout $machine_patience cat <&"${machine_out[$1]}" >/dev/null &&
+		wait "${machine_pid[$1]}" && machine_gone "$1"
+}
+
+# machine_cut DIR: cut the machine's power
+machine_cut() {
+	kill -KILL "${machine_pid[$1]}"
+	wait "${machine_pid[$1]}"
+	machine_gone "$1"
 }
 
 machines_kill() {
