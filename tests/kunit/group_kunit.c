@@ -537,6 +537,7 @@ static void begin_race(struct kunit *test, struct race *race)
 	prepare.prepare.ballot = grant.grant.ballot;
 	KUNIT_EXPECT_EQ(test, paxos_group_step(group, &prepare), 0);
 
+	paxos_outbox_init(&race->other->outbox);
 	spin_lock_bh(&group->lock);
 	grant.now = paxos_timer_now();
 	paxos_step(&group->core, &grant, &race->other->outbox);

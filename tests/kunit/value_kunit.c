@@ -102,14 +102,18 @@ static void value_takes_no_more_chunks_than_it_needs(struct kunit *test)
 
 static void shortest_values_take_tiny_chunks_while_there_are_some(struct kunit *test)
 {
-	static const struct {
+	const u32 room = paxos_value_room(PAXOS_CHUNK_TINY);
+	const struct {
 		u32 length;
 		u32 memory;
-	} row[] = { { 65, 256 }, { 64, 128 }, { 4096, 128 + 4096 }, { 0, 128 }, { 1, 256 } };
+	} row[] = {
+		{ room + 1, 256 }, { room, 128 }, { 4096, 128 + 4096 }, { 0, 128 }, { 1, 256 },
+	};
 	struct paxos_pool *pool = new_pool(test, 2, 0, 1);
 	u64 used = 0;
 	size_t i;
 
+	KUNIT_EXPECT_GE(test, room, 64);
 	cluster_give(test, pool, PAXOS_CHUNK_TINY, 3);
 	for (i = 0; i < ARRAY_SIZE(row); i++) {
 		new_value(test, pool, row[i].length);
