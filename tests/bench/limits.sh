@@ -22,9 +22,9 @@ limits=(
 	'channel-long-9000 3 4096 64 57750'
 )
 reached=(
-	'paxos-volatile 3 64 1 38700'
-	'paxos-volatile 3 64 256 9500'
-	'app-append 3 64 1 80000'
+	'paxos-volatile 3 64 1 37500'
+	'paxos-volatile 3 64 256 7200'
+	'app-append 3 64 1 68000'
 )
 [ -z "${SHORT:-}" ] || limits=("${reached[@]}")
 
