@@ -200,6 +200,7 @@ uninstall:
 		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h linux/paxos.h linux/paxos_channel.h) \
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
 		$(units:%=$(DESTDIR)$(UNITDIR)/%.service)
+	[ ! -d $(DESTDIR)$(DATADIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DATADIR)
 	$(if $(DESTDIR),,ldconfig)
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
 
