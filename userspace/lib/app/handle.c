@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * The handle for applications. log_step() does all the work and never waits. Each blocking function
  * calls log_step() in a loop. So the handle keeps renewing locks and applying values, no matter

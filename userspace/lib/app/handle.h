@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Internal definition of struct paxosnl_log. Times are in microseconds. */
 #ifndef PAXOSNL_HANDLE_H
 #define PAXOSNL_HANDLE_H

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Candidates. This file uses two netlink sockets and a clock to drive the state machine of
  * election.c. One socket holds the ballots and receives their events. The other socket receives the

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * The client's side of a session. The kernel tells the client at which instance a value was
  * decided. But a decided value is applied only if its session is still open, so the client must

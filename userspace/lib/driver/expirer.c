@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Expirers. An expirer ends a claim when the claim's time to live has run out. The claim's owner
  * measures this time with a timer, and each expirer measures it with a separate timer. The owner

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* An expirer ends claims that their owners no longer renew. Each candidate has an expirer. */
 #ifndef PAXOSNL_EXPIRER_H
 #define PAXOSNL_EXPIRER_H

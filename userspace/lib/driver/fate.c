@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * The fate of a value: the snapshot and the log of this node show whether the value is applied. A
  * value that is not applied yet may still be applied later. This becomes impossible only when an

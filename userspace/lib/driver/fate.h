@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * Fates. If the outcome of a submission is unknown, this code finds out whether the value is
  * applied.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Proposing a value. This file either submits the value to the leader or runs Basic Paxos. For
  * Basic Paxos, it connects the state machine of proposer.c to a netlink socket and a clock.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * A reader delivers each value of the log exactly once to an application. It starts with the first
  * value after the node's snapshot. The reader also saves the application's snapshots. A view reads

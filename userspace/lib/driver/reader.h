@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file declares readers and views. A reader passes the values of the log to an application. A
  * view reads the log to keep track of the claims for locks. Neither a reader nor a view waits for

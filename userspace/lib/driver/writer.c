@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * A writer submits values. Its submitter (submitter.c) decides which values are due. The writer
  * keeps the deadlines, and passes the values to the kernel through a descriptor, the channel. The

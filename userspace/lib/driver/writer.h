@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * A writer submits the values of a program. It makes sure that they are applied once and in order,
  * even if the leader changes.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Claims: the queues of all locks and elections. An election here is a lock whose holder publishes
  * a value. The first claim of a queue holds the lock (P27). The queues depend only on the log, so

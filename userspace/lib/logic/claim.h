@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The state of all locks and elections at one point of the log: Documentation/spec/storage.rst. */
 #ifndef PAXOSNL_CLAIM_H
 #define PAXOSNL_CLAIM_H

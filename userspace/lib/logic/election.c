@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Elections. This file determines when a candidate gets a ballot, and how the candidate uses the
  * ballot to make its node the leader. These are the main phases of a candidate, in order:

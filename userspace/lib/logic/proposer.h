@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * The proposer of Basic Paxos as a pure state machine: it takes events and returns actions.
  * It does no I/O, reads no clock, and takes its random numbers from a seed. Times are

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * The value rule (P13) takes the promises of a quorum and decides which value may be proposed. The
  * code does no I/O and keeps no state.

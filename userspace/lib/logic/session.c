@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Sessions: apply each value exactly once, although the log may hold it twice (P28).
  * Whether an entry is applied depends only on the entries before it, so all nodes that read

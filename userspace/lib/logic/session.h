@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Internal functions for sessions and their table, which snapshots and expiry need. */
 #ifndef PAXOSNL_SESSION_H
 #define PAXOSNL_SESSION_H

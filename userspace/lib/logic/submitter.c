@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * A submitter decides which values of a session to submit, and which values to submit again. It
  * does no I/O and reads no clock.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Ballots. The kernel gives a ballot to one socket. Only that socket may make requests with the
  * ballot. When the socket is closed, the kernel drops the ballot.

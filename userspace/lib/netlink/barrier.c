@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Barriers. When a barrier is reached, this node's log contains every value that any node reported
  * as decided before the barrier began.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Channels. A channel is a file descriptor through which a program submits values to a group and
  * reads the results of these submissions. One system call can both submit and read.

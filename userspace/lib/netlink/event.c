@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Events. If an event concerns a ballot, a barrier or a submission, only the handle that owns that
  * object gets the event. The kernel sends the other events to all handles that have subscribed.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /* Requests that add, delete, change, initialise, trim or get a group. */
 #include <errno.h>
 #include <inttypes.h>

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * This file makes the requests that concern leaders. They get the leader of a group, make this node
  * resign, or ask the members which leader they follow.

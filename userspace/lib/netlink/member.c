@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /* Members: the other nodes of a group. */
 #include <errno.h>
 #include <stdio.h>

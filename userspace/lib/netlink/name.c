@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /* Names for the enums of the netlink specification, and for the library's verdicts. */
 #include "nl.h"
 

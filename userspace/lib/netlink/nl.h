@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * Internals of a handle (struct paxosnl): requests, replies, and the events that arrive between
  * them on the same socket.

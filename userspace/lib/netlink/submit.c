@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * This file builds the requests that submit values to the kernel. The kernel sends the values to
  * the leader, and later reports in events at which instances the values were decided. This file

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /* Reads the state and the entries of a group through a channel, see watch.h. */
 #include <errno.h>
 #include <poll.h>

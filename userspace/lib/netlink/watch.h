@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * A watch is a channel through which a handle reads one group, at a fraction of netlink's cost.
  * Without a watch, the functions that take the group's name use netlink. A handle has none while

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * This file makes the netlink requests that concern snapshots. They get, check or install a base
  * (the kernel's part of a snapshot). One more request gets the key that is needed to transfer a

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * The store is the directory that contains the snapshot of a node. A new snapshot gets the file
  * name "snapshot" only after its contents are complete and durable. So a program that finds this

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * These functions write and read a snapshot file. They treat the file as a stream, so the file need
  * not fit into memory. The checksum of each block is verified before a program gets any byte of

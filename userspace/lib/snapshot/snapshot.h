@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * Internal functions for snapshots, used by the library and by paxosctl. If a function of type int
  * fails, it returns a negative errno. If the function takes a netlink handle (struct paxosnl) or a

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * Three files in the store say who waits for the state of an application. "wanted" tells the
  * application that a member waits for a newer snapshot. "application" tells the helper that the
