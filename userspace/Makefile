@@ -45,7 +45,7 @@ flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
 lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
-lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium)
+lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium) -pthread
 jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
 jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 

@@ -9,6 +9,8 @@
  *	append many values		paxosnl_log_submit(), paxosnl_log_flush()
  *	settle an unknown outcome	paxosnl_log_resolve()
  *	apply each value once		paxosnl_log_follow(), paxosnl_log_run()
+ *	resume, save in the background	paxosnl_log_serve()
+ *	get the result of a command	paxosnl_log_execute(), paxosnl_log_request()
  *	read the latest state		paxosnl_log_sync()
  *	take a lock			paxosnl_lock_open(), paxosnl_lock_wait()
  *	elect one process		paxosnl_election_open(), paxosnl_log_claims()
@@ -18,8 +20,12 @@
  * blocks from which part 1 is made.
  *
  * Only one thread at a time may use an object, unless a function says otherwise. The library has no
- * threads, no signal handlers and no state outside its objects. Its file descriptors are closed on
- * exec. After fork(), either the parent or the child may use or close an object, but not both.
+ * signal handlers, no state outside its objects, and no threads unless a service asks for one. Its
+ * file descriptors are closed on exec.
+ *
+ * After fork(), either the parent or the child may use or close an object, but not both. A struct
+ * paxosnl_log or a proposer belongs to the first of them that uses it. In the other process, its
+ * calls fail with EBADFD, its locks count as lost, and closing it only frees it.
  */
 #ifndef PAXOSNL_H
 #define PAXOSNL_H
@@ -44,9 +50,9 @@ extern "C" {
  * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN, or a channel
  * from a process that has it. The voters of the group must run "paxosctl leader run".
  *
- * The handle does nothing in the background. It sends values, renews locks and calls callbacks only
- * while the program is in paxosnl_log_run() or in a function that blocks. The comments below say
- * that the handle "runs" during these calls.
+ * The handle sends values, renews locks and calls callbacks only while the program is in
+ * paxosnl_log_run() or in a function that blocks. The comments below say that the handle "runs"
+ * during these calls. The one exception is &paxosnl_service.freeze.
  *
  * A callback must not call paxosnl_log_run(), a function that blocks, paxosnl_log_save() or
  * paxosnl_log_claims(). Such a call fails with EDEADLK. A callback must not close the handle
@@ -63,6 +69,8 @@ extern "C" {
  * @PAXOSNL_NOT_KNOWN: the group has not answered. If the call tried to append a value, the value
  *	may have been applied, or may be applied later. Append the value again only after
  *	paxosnl_log_resolve() has returned PAXOSNL_REFUSED.
+ * @PAXOSNL_NO_RESULT: the command is applied, so do not repeat it, but this process has not
+ *	computed its result. Only paxosnl_log_execute() and its variant end in this way.
  *
  * After any result other than PAXOSNL_OK, errno is set to the cause, and paxosnl_log_error()
  * returns a text that explains it.
@@ -72,6 +80,7 @@ enum paxosnl_status {
 	PAXOSNL_FAILED,
 	PAXOSNL_REFUSED,
 	PAXOSNL_NOT_KNOWN,
+	PAXOSNL_NO_RESULT,
 };
 
 #define PAXOSNL_IN_FLIGHT	1024	/* at most this many values of a handle await a result */
@@ -161,8 +170,10 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  *
  * - ECANCELED: a callback of the application has failed.
  * - EBADMSG: the snapshot is damaged.
+ * - EMEDIUMTYPE: the node's snapshot belongs to an application with another name or topic.
  * - ENODEV: the handle was made from a channel, whose group was stopped or deleted.
- * - ESTALE: the group was replaced by another group with the same name.
+ * - ESTALE: the group was replaced by another group with the same name, or the state of a service
+ *   does not come from this log.
  * - ERANGE: values were trimmed before the application got them, and the application has no
  *   callback that could load a snapshot instead.
  *
@@ -253,7 +264,7 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 				       void *data);
 
 /**
- * paxosnl_log_flush - block until each value and each lock release has a result
+ * paxosnl_log_flush - block until each value, command and lock release has a result
  * @log: the handle
  *
  * Return: PAXOSNL_OK, or the first error since the last flush. The function reports an error only
@@ -280,6 +291,19 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log);
  * * PAXOSNL_FAILED if the client or the sequence in @receipt is 0, or if the caller is a callback.
  */
 enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_receipt *receipt);
+
+/**
+ * paxosnl_log_resolve_begin - do the same as paxosnl_log_resolve() without waiting
+ * @log: any handle of the group
+ * @client: from the receipt of the value
+ * @sequence: from the receipt of the value
+ * @done: called once with the result, unless this function fails
+ * @data: passed to @done
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_resolve_begin(struct paxosnl_log *log, uint64_t client,
+					      uint64_t sequence, paxosnl_done_cb done, void *data);
 
 /*
  * Following the log
@@ -335,8 +359,9 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  * @apply: apply one value; this must have the same effect on all nodes. The entry is valid until
  *	the function returns.
  * @save: write the state into a snapshot; NULL = this process makes no snapshots. A node has only
- *	one snapshot. So if several applications with different states follow one group, only one of
- *	them may set @save. An application that sets @save must also set @load.
+ *	one snapshot, so only one application of a group may have a state. The snapshot records
+ *	@topic, and an application with another topic can neither load nor replace it. An
+ *	application that sets @save must also set @load.
  * @load: replace the state with a state that @save wrote. @save may have run on another node. The
  *	handle may call @load at any time. NULL = the application has no state.
  * @topic: @apply gets only the values with this topic; NULL = only the values without a topic;
@@ -369,13 +394,75 @@ struct paxosnl_application {
 enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
 				       const struct paxosnl_application *app, void *data);
 
+/* Writes or reads the whole state of a service. Returns 0 on success. Must not close @fd. */
+typedef int (*paxosnl_file_cb)(int fd, void *data);
+
+/**
+ * struct paxosnl_service - an application with more options; each function returns 0 on success
+ * @size: zero the structure, and set this field to its sizeof
+ * @name: recorded in each snapshot, like @topic. A service with another name can neither load nor
+ *	replace the snapshot. NULL = none, as in struct paxosnl_application.
+ * @topic: as in struct paxosnl_application
+ * @instance: the state that the service already has includes the log up to this instance,
+ *	0 = the state is empty
+ * @hash: running hash at @instance, which shows that the state comes from this log; 0 = no check
+ * @apply: as in struct paxosnl_application
+ * @save: write the state into an empty regular file; NULL = this process makes no snapshots
+ * @load: replace the state with one that @save wrote. The file is regular, verified, at offset 0,
+ *	and contains nothing else. NULL = fail with ERANGE if the log does not reach back to
+ *	@instance. A service that sets @save must also set @load.
+ * @freeze: NULL = the handle waits for @save. Otherwise it calls @freeze, which quickly fixes a
+ *	copy of the state, for example by a read transaction or by fork(). A thread of the library
+ *	then calls @save with the same file, while the handle goes on applying values. Each
+ *	successful @freeze is followed by one @save, before any other @freeze or @load, and before
+ *	paxosnl_log_close() returns. In that thread all signals are blocked, and @save must not use
+ *	the handle.
+ *
+ * A service that keeps its state on disk stores paxosnl_log_instance() and paxosnl_log_hash() in
+ * the same transaction as each change by @apply or @load, and passes them here at its next start.
+ */
+struct paxosnl_service {
+	uint32_t size;
+	const char *name;
+	const char *topic;
+	uint64_t instance;
+	uint64_t hash;
+	paxosnl_entry_cb apply;
+	paxosnl_file_cb save;
+	paxosnl_file_cb load;
+	paxosnl_file_cb freeze;
+};
+
+/**
+ * paxosnl_log_serve - like paxosnl_log_follow(), for a struct paxosnl_service
+ * @log: the handle; it can have only one application or service
+ * @service: the service; the function copies this struct and its strings
+ * @data: passed to the functions of @service
+ *
+ * A service with an instance gets the values after that instance, and loads a snapshot only if the
+ * node cannot deliver them any more. All that this header says of applications holds for services.
+ *
+ * Return: PAXOSNL_OK or an error. A call that fails changes nothing.
+ */
+enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
+				      const struct paxosnl_service *service, void *data);
+
 /**
  * paxosnl_log_instance - tell how far the application has got in the log
  * @log: the handle
  *
- * Return: the last instance that was applied or skipped, 0 = none.
+ * Return: the last instance that was applied or skipped, 0 = none. In the functions "apply" and
+ * "load" of the application, the instance of the entry or the snapshot.
  */
 uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_hash - get the running hash of the log at paxosnl_log_instance()
+ * @log: the handle
+ *
+ * Return: the hash, for &paxosnl_service.hash; 0 = none.
+ */
+uint64_t paxosnl_log_hash(const struct paxosnl_log *log);
 
 /**
  * paxosnl_log_stalled - tell why the application gets no values
@@ -416,9 +503,77 @@ enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb
  * paxosnl_log_save - save a snapshot of the application now, for example for a backup
  * @log: the handle
  *
+ * If the service has the function "freeze", the handle runs until the snapshot is complete.
+ *
  * Return: PAXOSNL_OK if the snapshot is durable, or an error.
  */
 enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_save_begin - let the handle do paxosnl_log_save() when it runs
+ * @log: the handle
+ * @done: called once with the result, unless this function fails. With PAXOSNL_OK, the receipt has
+ *	the instance of the snapshot.
+ * @data: passed to @done
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_save_begin(struct paxosnl_log *log, paxosnl_done_cb done,
+					   void *data);
+
+/*
+ * Commands: values with a result
+ *
+ * A command is a value whose result the handle's own application computes. The caller passes a
+ * pointer of its own, the "request". The function "apply" gets the request from
+ * paxosnl_log_request(), and stores the result there. In the log, a command is an ordinary value.
+ */
+
+/**
+ * paxosnl_log_execute - append a value, and block until the handle's application has applied it
+ * @log: the handle
+ * @topic: as in paxosnl_log_append(); the application must get this topic
+ * @value: bytes of the value
+ * @length: as in paxosnl_log_append()
+ * @request: see paxosnl_log_request(); the handle forgets it when the command has ended
+ * @receipt: set to the outcome, or NULL
+ *
+ * Return:
+ * * PAXOSNL_OK if "apply" has run for the command.
+ * * PAXOSNL_NO_RESULT with ENOMSG if a snapshot has replaced the entry. The state includes the
+ *   command's effect, but "apply" never sees the command. This happens only at a node that lags.
+ * * PAXOSNL_NO_RESULT with ETIMEDOUT or an error of paxosnl_log_run(), if the application has not
+ *   reached the entry. It may still apply the entry later, without the request.
+ * * Otherwise the errors of paxosnl_log_append(). After PAXOSNL_NOT_KNOWN, paxosnl_log_resolve()
+ *   tells whether the command is applied, but not its result.
+ */
+enum paxosnl_status paxosnl_log_execute(struct paxosnl_log *log, const char *topic,
+					const void *value, size_t length, void *request,
+					struct paxosnl_receipt *receipt);
+
+/**
+ * paxosnl_log_execute_begin - do the same as paxosnl_log_execute() without waiting
+ * @log: the handle
+ * @topic: as in paxosnl_log_execute()
+ * @value: bytes of the value; the function copies them
+ * @length: as in paxosnl_log_append()
+ * @done: called once with the outcome, unless this function fails. Commands end in the order in
+ *	which they began.
+ * @request: see paxosnl_log_request(); also passed to @done
+ *
+ * Return: as paxosnl_log_submit().
+ */
+enum paxosnl_status paxosnl_log_execute_begin(struct paxosnl_log *log, const char *topic,
+					      const void *value, size_t length,
+					      paxosnl_done_cb done, void *request);
+
+/**
+ * paxosnl_log_request - tell "apply" whether its entry is a command of this handle
+ * @log: the handle
+ *
+ * Return: the request of that command; NULL if no caller waits for the entry, and outside "apply".
+ */
+void *paxosnl_log_request(const struct paxosnl_log *log);
 
 /*
  * Locks and elections

@@ -1,15 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tests of the library's handle for applications (struct paxosnl_log): values, barriers, locks and
- * the expiry of locks. The linker replaces the functions that call the kernel or read a clock. The
- * replacements are in this file, and simulate a group of three nodes in memory. Snapshots are real
- * files.
+ * Tests of the library's handle for applications (struct paxosnl_log): values, commands, services,
+ * barriers, locks and the expiry of locks. The linker replaces the functions that call the kernel
+ * or read a clock. The replacements are in this file, and simulate a group of three nodes in
+ * memory. Snapshots are real files.
  */
+#include <endian.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
+#include <semaphore.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "app/handle.h"
 #include "driver/expirer.h"
@@ -111,6 +118,7 @@ static void decide(struct paxosnl_entry entry)
 	entries[decided] = entry;
 	entries[decided].instance = decided;
 	entries[decided].previous = decided - 1;
+	entries[decided].hash = decided * 0x9e3779b97f4a7c15;
 	entries[decided].value = memcpy(malloc(entry.length + 1), entry.value ? : "", entry.length);
 	locked = entry.kind == PAXOS_KIND_LOCK ? decided : locked;
 	closed = entry.kind == PAXOS_KIND_CLOSE ? decided : closed;
@@ -237,7 +245,7 @@ int __wrap_paxosnl_submit_close(struct paxosnl *nl, const char *name, uint64_t c
 int __wrap_base_get(struct paxosnl *nl, const char *name, uint64_t instance,
 		    struct paxos_base *base)
 {
-	*base = (struct paxos_base){ .instance = instance };
+	*base = (struct paxos_base){ instance, htobe64(entries[instance].hash) };
 	return 0;
 }
 
@@ -308,7 +316,7 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 
 		*to = (struct paxos_channel_entry){
 			sizeof(*to), (uint16_t)e->kind, e->length, e->instance, e->previous,
-			e->client, e->sequence,
+			e->client, e->sequence, .hash = e->hash,
 		};
 		memcpy(to + 1, e->value, e->length);
 		r->used += (uint32_t)sizeof(*to) + (e->length + 7) / 8 * 8;
@@ -675,6 +683,521 @@ static void later_snapshot_hides_no_value_of_the_log(void)
 	check(!paxosnl_log_flush(at(0)));
 	check(!paxosnl_snapshot_save(at(0)->nl, "g", decided, NULL, NULL));
 	check(!paxosnl_log_sync(follow(1, NULL, 3)) && !strcmp(applied, "cd"));
+}
+
+/* Services and commands */
+
+/* A service whose state is the sum of its values, which are digits. "!" makes it fail. */
+static struct sum {
+	struct paxosnl_log *log;
+	uint64_t total;
+	uint64_t frozen;
+	uint64_t instance;
+	uint64_t hash;
+	unsigned int applies;
+	unsigned int requests;
+	unsigned int loads;
+	unsigned int freezes;
+	bool fails;
+} sums[NODES];
+
+/* A save in the background ends only after a post. */
+static sem_t may_save;
+
+static void sum_note(struct sum *s)
+{
+	s->instance = paxosnl_log_instance(s->log);
+	s->hash = paxosnl_log_hash(s->log);
+}
+
+static int sum_apply(const struct paxosnl_entry *entry, void *data)
+{
+	struct sum *s = data;
+	uint64_t *result = paxosnl_log_request(s->log);
+	const char digit = *(const char *)entry->value;
+
+	s->total += (uint64_t)(digit - '0');
+	s->applies++;
+	s->requests += !!result;
+	sum_note(s);
+	if (result)
+		*result = s->total;
+	return digit == '!';
+}
+
+static int sum_save(int fd, void *data)
+{
+	const struct sum *s = data;
+
+	return dprintf(fd, "%" PRIu64, s->total) < 0 || s->fails;
+}
+
+static int sum_freeze(int fd, void *data)
+{
+	struct sum *s = data;
+
+	s->frozen = s->total;
+	s->freezes++;
+	return 0;
+}
+
+static int sum_save_frozen(int fd, void *data)
+{
+	const struct sum *s = data;
+
+	return sem_wait(&may_save) || dprintf(fd, "%" PRIu64, s->frozen) < 0 || s->fails;
+}
+
+/* Fails unless the file has only the number. */
+static int sum_load(int fd, void *data)
+{
+	struct sum *s = data;
+	char text[64] = "", *rest;
+	const ssize_t n = read(fd, text, sizeof(text) - 1);
+
+	s->total = strtoull(text, &rest, 10);
+	s->loads++;
+	sum_note(s);
+	return n <= 0 || rest != text + n;
+}
+
+static const struct paxosnl_service loader = { sizeof(loader), .apply = sum_apply,
+					       .load = sum_load };
+static const struct paxosnl_service saver = { sizeof(saver), .apply = sum_apply, .load = sum_load,
+					      .save = sum_save };
+static const struct paxosnl_service freezer = { sizeof(freezer), .apply = sum_apply,
+						.load = sum_load, .save = sum_save_frozen,
+						.freeze = sum_freeze };
+
+/* Restart the program of @node, with the state that @from has stored, NULL = an empty state. */
+static struct sum *serve(int node, struct paxosnl_service service, const struct sum *from)
+{
+	const struct sum stored = from ? *from : (struct sum){ NULL };
+
+	paxosnl_log_close(at(node));
+	check(!paxosnl_log_open(&here->log, "g"));
+	paxosnl_log_set_timeout(here->log, 3 * TTL);
+	sums[node] = (struct sum){ here->log, stored.total, 0, stored.instance, stored.hash };
+	service.instance = stored.instance;
+	service.hash = stored.hash;
+	check(!paxosnl_log_serve(here->log, &service, &sums[node]));
+	return &sums[node];
+}
+
+static void append_each(int node, const char *digits)
+{
+	for (; *digits; digits++)
+		check(!paxosnl_log_append(at(node), NULL, digits, 1, NULL));
+}
+
+/* Trim the log up to @instance as the helper does, after the service of @node has saved it all. */
+static void save_and_trim(int node, uint64_t instance)
+{
+	struct store st;
+
+	check(!paxosnl_log_sync(at(node)) && !paxosnl_log_save(at(node)));
+	check(!store_init(&st, at(node)->nl, "g"));
+	reader_keep_sessions(&st, instance);
+	trim = instance;
+}
+
+static void execute_each(int node, const char *digits, uint64_t *results)
+{
+	for (n_receipts = 0; *digits; digits++)
+		check(!paxosnl_log_execute_begin(at(node), NULL, digits, 1, keep_receipt,
+						 results++));
+}
+
+static void command_gets_its_own_result(void)
+{
+	struct paxosnl_receipt receipt;
+	uint64_t results[3] = { 0 };
+	struct sum *a, *b;
+
+	begin();
+	a = serve(0, loader, NULL);
+	b = serve(1, loader, NULL);
+	append_each(1, "1");
+	append_each(0, "1");
+	check(!paxosnl_log_execute(at(0), NULL, "2", 1, results, &receipt));
+	check(*results == 4 && receipt.instance == 3 && !paxosnl_log_request(at(0)));
+	repeats = true;
+	swaps = true;
+	execute_each(0, "123", results);
+	check(!paxosnl_log_flush(at(0)) && n_receipts == 3);
+	check(results[0] == 5 && results[1] == 7 && results[2] == 10);
+	check(!receipts[0].status && !receipts[2].status && receipts[2].sequence == 5);
+	check(!paxosnl_log_sync(at(1)) && b->total == 10 && !b->requests && a->requests == 4);
+}
+
+/* The reader of node 0 gets the entry while the writer has no completion. */
+static void command_is_known_before_its_completion(void)
+{
+	uint64_t result = 0;
+
+	begin();
+	serve(0, loader, NULL);
+	nodes[0].deaf = true;
+	execute_each(0, "7", &result);
+	pass(2, 1, 0);
+	at(0)->values.channel->reported = decided;
+	nodes[0].deaf = false;
+	check(!paxosnl_log_flush(at(0)) && n_receipts == 1 && !receipts[0].status);
+	check(result == 7 && receipts[0].instance == 1);
+}
+
+static void command_in_a_snapshot_has_no_result(void)
+{
+	uint64_t results[3] = { 0 };
+	struct sum *a;
+
+	begin();
+	a = serve(0, loader, NULL);
+	serve(1, saver, NULL);
+	nodes[0].deaf = true;
+	execute_each(0, "12", results);
+	pass(2, 1, 0);
+	save_and_trim(1, 2);
+	check(!paxosnl_log_execute_begin(at(0), NULL, "3", 1, keep_receipt, &results[2]));
+	nodes[0].deaf = false;
+	check(!paxosnl_log_flush(at(0)) && n_receipts == 3 && a->total == 6 && a->loads == 1);
+	check(receipts[0].status == PAXOSNL_NO_RESULT && receipts[0].error == ENOMSG);
+	check(receipts[1].status == PAXOSNL_NO_RESULT && receipts[1].instance == 2);
+	check(!results[0] && !results[1] && !receipts[2].status && results[2] == 6);
+}
+
+static void command_that_has_ended_leaves_no_request(void)
+{
+	struct paxosnl_receipt receipt;
+	uint64_t result = 0;
+	struct sum *a;
+
+	begin();
+	a = serve(0, loader, NULL);
+	nodes[0].deaf = true;
+	check(paxosnl_log_execute(at(0), NULL, "1", 1, &result, &receipt) == PAXOSNL_NOT_KNOWN);
+	check(strstr(receipt.why, "not decided"));
+	nodes[0].deaf = false;
+	check(!paxosnl_log_resolve(at(0), &receipt) && !paxosnl_log_sync(at(0)));
+	check(a->total == 1 && !result);
+	check(paxosnl_log_execute(at(0), "t", "1", 1, &result, NULL) == PAXOSNL_FAILED);
+	check(paxosnl_log_execute(at(1), NULL, "1", 1, &result, NULL) == PAXOSNL_FAILED);
+	check(paxosnl_log_execute_begin(at(0), NULL, "1", 1, NULL, NULL) == PAXOSNL_FAILED);
+	check(paxosnl_log_execute(at(0), NULL, "!", 1, &result, NULL) == PAXOSNL_NO_RESULT);
+	check(errno == ECANCELED && decided == 2);
+	check(paxosnl_log_execute(at(0), NULL, "1", 1, &result, NULL) == PAXOSNL_FAILED);
+	serve(1, loader, NULL);
+	execute_each(1, "1", &result);
+}
+
+static void command_of_a_stalled_application_times_out(void)
+{
+	uint64_t result = 0;
+
+	begin();
+	append_each(0, "1");
+	trim_all();
+	serve(0, loader, NULL);
+	check(paxosnl_log_execute(at(0), NULL, "2", 1, &result, NULL) == PAXOSNL_NO_RESULT);
+	check(errno == ETIMEDOUT && strstr(paxosnl_log_error(at(0)), "only sessions"));
+}
+
+static void resolve_again(const struct paxosnl_receipt *receipt, void *log)
+{
+	if (++n_receipts < 100)
+		check(!paxosnl_log_resolve_begin(log, receipt->client, receipt->sequence,
+						 resolve_again, log));
+}
+
+static void resolving_lets_the_handle_go_on(void)
+{
+	struct paxosnl_receipt lost, late;
+
+	begin();
+	check(!paxosnl_log_append(at(0), NULL, "a", 1, &late));
+	nodes[0].cut = true;
+	check(paxosnl_log_append(at(0), NULL, "b", 1, &lost) == PAXOSNL_NOT_KNOWN);
+	n_receipts = 0;
+	check(!paxosnl_log_resolve_begin(at(0), lost.client, lost.sequence, keep_receipt, NULL));
+	check(!paxosnl_log_resolve_begin(at(0), late.client, late.sequence, keep_receipt, NULL));
+	pass(TTL, 1, 0);
+	check(n_receipts == 1 && !receipts[0].status && receipts[0].instance == 1);
+	nodes[0].cut = false;
+	pass(TTL + 100, 1, 0);
+	check(n_receipts == 2 && receipts[1].status == PAXOSNL_REFUSED);
+	check(receipts[1].client == lost.client && receipts[1].sequence == lost.sequence);
+	check(paxosnl_log_resolve_begin(at(0), 0, 1, keep_receipt, NULL) == PAXOSNL_FAILED);
+	check(!paxosnl_log_resolve_begin(at(0), late.client, 1, resolve_again, at(0)));
+	pass(1, 1, 0);
+	check(n_receipts == 3);
+}
+
+/* The log has a copy of an early value, which only the sessions show to be a copy. */
+static void service_resumes_while_the_log_reaches_back(void)
+{
+	struct sum *a, stored;
+
+	begin();
+	a = serve(0, saver, NULL);
+	append_each(2, "123");
+	check(!paxosnl_log_sync(at(0)) && a->instance == 3 && a->hash == entries[3].hash);
+	stored = *a;
+	decide(entries[1]);
+	append_each(2, "4");
+	a = serve(1, saver, &stored);
+	check(paxosnl_log_instance(at(1)) == 3 && paxosnl_log_hash(at(1)) == stored.hash);
+	check(!paxosnl_log_sync(at(1)) && a->total == 10 && a->applies == 1 && !a->loads);
+	save_and_trim(0, 3);
+	a = serve(1, saver, &stored);
+	check(!paxosnl_log_sync(at(1)) && a->total == 10 && a->applies == 1 && !a->loads);
+	save_and_trim(0, 4);
+	a = serve(1, saver, &stored);
+	check(!paxosnl_log_sync(at(1)) && a->total == 10 && !a->applies && a->loads == 1);
+	check(a->instance == 5 && a->hash == entries[5].hash);
+	append_each(2, "5");
+	check(!system("rm \"$PAXOS_STATE_DIR\"/g.node1/sessions"));
+	a = serve(1, saver, a);
+	check(!paxosnl_log_sync(at(1)) && a->total == 15 && a->applies == 1 && !a->loads);
+	serve(1, (struct paxosnl_service){ sizeof(saver), .apply = sum_apply }, &stored);
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ERANGE);
+}
+
+static void service_ahead_of_its_node_waits(void)
+{
+	struct sum *a, *b;
+
+	begin();
+	a = serve(0, loader, NULL);
+	append_each(0, "1");
+	check(!paxosnl_log_sync(at(1)));
+	nodes[1].deaf = true;
+	append_each(0, "2");
+	check(!paxosnl_log_sync(at(0)));
+	b = serve(1, saver, a);
+	pass(10, 2, 0);
+	check(strstr(paxosnl_log_stalled(at(1)), "only up to 1"));
+	check(paxosnl_log_save(at(1)) == PAXOSNL_FAILED && errno == ENODATA);
+	check(system("test -e \"$PAXOS_STATE_DIR\"/g.node1/snapshot"));
+	nodes[1].deaf = false;
+	append_each(0, "3");
+	check(!paxosnl_log_sync(at(1)) && b->total == 6 && b->applies == 1);
+}
+
+static void state_from_another_log_is_refused(void)
+{
+	struct sum *a;
+
+	begin();
+	append_each(0, "123");
+	a = serve(1, saver, &(struct sum){ .instance = 2, .hash = 5 });
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ESTALE && !a->applies);
+	serve(1, saver, &(struct sum){ .instance = 4 });
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ESTALE);
+	serve(0, saver, NULL);
+	save_and_trim(0, 3);
+	serve(1, saver, &(struct sum){ .instance = 3, .hash = 5 });
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ESTALE);
+}
+
+static void wrong_service_is_refused(void)
+{
+	struct {
+		struct paxosnl_service known;
+		uint64_t later;
+	} grown = { saver, 1 };
+	struct paxosnl_service wrong[] = { saver, saver, saver, saver, freezer, saver };
+	size_t i;
+
+	begin();
+	wrong[0].size--;
+	wrong[1].name = "";
+	wrong[2].hash = 1;
+	wrong[3].load = NULL;
+	wrong[4].save = NULL;
+	wrong[5].instance = UINT64_MAX;
+	for (i = 0; i < ARRAY_SIZE(wrong); i++)
+		check(paxosnl_log_serve(at(0), &wrong[i], NULL) && errno == EINVAL);
+	grown.known.size = sizeof(grown);
+	check(paxosnl_log_serve(at(0), &grown.known, NULL) && errno == E2BIG);
+	grown.later = 0;
+	check(!paxosnl_log_serve(at(0), &grown.known, NULL));
+}
+
+static void failed_save_tells_a_full_disk_from_the_application(void)
+{
+	struct rlimit before;
+	struct sum *a;
+	int error;
+
+	begin();
+	a = serve(0, saver, NULL);
+	append_each(0, "9");
+	check(!paxosnl_log_sync(at(0)));
+	append_each(0, "9");
+	check(!paxosnl_log_sync(at(0)));
+	a->fails = true;
+	check(paxosnl_log_save(at(0)) == PAXOSNL_FAILED && errno == ECANCELED);
+	a->fails = false;
+	signal(SIGXFSZ, SIG_IGN);
+	check(!getrlimit(RLIMIT_FSIZE, &before));
+	check(!setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 1, before.rlim_max }));
+	error = paxosnl_log_save(at(0)) ? errno : 0;
+	check(!setrlimit(RLIMIT_FSIZE, &before) && error == EFBIG);
+	check(!paxosnl_log_save(at(0)));
+}
+
+static void service_goes_on_during_a_save(void)
+{
+	struct paxosnl_lock *lock;
+	uint64_t result;
+	struct sum *a, *b;
+
+	begin();
+	check(!paxosnl_lock_open(at(2), "x", 100 * TTL, &lock) && !paxosnl_lock_wait(lock, -1));
+	append_each(2, "1");
+	a = serve(0, freezer, NULL);
+	check(!paxosnl_log_sync(at(0)) && a->freezes == 1);
+	n_receipts = 0;
+	check(!paxosnl_log_save_begin(at(0), keep_receipt, NULL));
+	check(!paxosnl_log_execute(at(0), NULL, "2", 1, &result, NULL) && result == 3);
+	decide(entries[2]);
+	pass(2 * TTL, 1, 0);
+	check(!n_receipts && a->freezes == 1 && !sem_post(&may_save));
+	while (!n_receipts)
+		check(!paxosnl_log_run(at(0), 1000));
+	check(!receipts[0].status && receipts[0].instance == 2);
+	trim = 2;
+	b = serve(1, loader, NULL);
+	check(!paxosnl_log_sync(at(1)) && b->loads == 1 && b->applies == 1 && b->total == 3);
+	check(sessions_claims(at(1)->reader->sessions)->holders);
+	a->fails = true;
+	check(!sem_post(&may_save) && paxosnl_log_save(at(0)) && errno == ECANCELED);
+	a->fails = false;
+	check(!sem_post(&may_save) && !paxosnl_log_save(at(0)) && at(0)->reader->saved == 4);
+}
+
+/* The store stays unlocked while the service writes its state, so node 1 can save meanwhile. */
+static void load_waits_for_the_end_of_a_save(void)
+{
+	struct sum *a;
+
+	begin();
+	append_each(2, "1");
+	a = serve(0, freezer, NULL);
+	check(!paxosnl_log_sync(at(0)) && a->freezes == 1);
+	append_each(2, "2");
+	serve(1, saver, NULL);
+	save_and_trim(1, 2);
+	pass(2 * TTL, 1, 0);
+	check(!a->loads && !sem_post(&may_save));
+	while (!a->loads)
+		check(!paxosnl_log_run(at(0), 1000));
+	check(a->total == 3);
+}
+
+static void close_waits_for_a_save(void)
+{
+	struct sum *a;
+
+	begin();
+	append_each(2, "1");
+	serve(0, freezer, NULL);
+	check(!paxosnl_log_sync(at(0)) && !sem_post(&may_save));
+	a = serve(0, loader, NULL);
+	check(!paxosnl_log_sync(at(0)) && a->loads == 1 && a->total == 1);
+}
+
+static int load_nothing(FILE *file, void *data)
+{
+	return 0;
+}
+
+static void second_application_is_refused(void)
+{
+	struct paxosnl_application other = { .apply = apply, .load = load_nothing, .topic = "t" };
+	struct paxosnl_service named = saver;
+	struct sum *a;
+
+	begin();
+	named.name = "second";
+	serve(0, saver, NULL);
+	serve(1, named, NULL);
+	check(!paxosnl_log_sync(at(1)));
+	append_each(2, "1");
+	check(!paxosnl_log_sync(at(0)) && !paxosnl_log_sync(at(1)));
+	check(paxosnl_log_run(at(1), 0) == PAXOSNL_FAILED && errno == EMEDIUMTYPE);
+	a = serve(1, named, NULL);
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == EMEDIUMTYPE && !a->loads);
+	check(strstr(paxosnl_log_error(at(1)), "\"second\""));
+	serve(1, named, &sums[0]);
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == EMEDIUMTYPE);
+	check(!paxosnl_log_follow(at(2), &other, NULL));
+	check(paxosnl_log_sync(at(2)) == PAXOSNL_FAILED && errno == EMEDIUMTYPE);
+	a = serve(1, saver, NULL);
+	check(!paxosnl_log_sync(at(1)) && a->loads == 1);
+	check(!sessions_claims(at(1)->reader->sessions)->holders);
+	/* A snapshot without a label, as from an earlier release, suits any application. */
+	check(!paxosnl_snapshot_save(at(1)->nl, "g", 1, load_nothing, NULL));
+	paxosnl_log_close(at(2));
+	check(!paxosnl_log_open(&here->log, "g") && !paxosnl_log_follow(at(2), &other, NULL));
+	check(!paxosnl_log_sync(at(2)));
+}
+
+/* Fork */
+
+static bool child_succeeds(pid_t pid)
+{
+	int status;
+
+	return pid > 0 && waitpid(pid, &status, 0) == pid && !status;
+}
+
+static void handle_belongs_to_its_first_user_after_fork(void)
+{
+	struct paxosnl_lock *lock, *more;
+	struct paxosnl_receipt receipt;
+	uint64_t before;
+	pid_t pid;
+
+	begin();
+	check(!paxosnl_log_append(at(0), NULL, "a", 1, &receipt));
+	pid = fork();
+	if (!pid) {
+		paxosnl_log_close(at(0));
+		_exit(0);
+	}
+	check(child_succeeds(pid) && !paxosnl_log_append(at(0), NULL, "b", 1, NULL));
+	check(!paxosnl_lock_open(at(0), "x", TTL, &lock) && !paxosnl_lock_wait(lock, -1));
+	pid = fork();
+	if (!pid)
+		_exit((int)paxosnl_log_append(at(0), NULL, "c", 1, NULL));
+	check(child_succeeds(pid));
+	before = decided;
+	check(paxosnl_log_append(at(0), NULL, "d", 1, NULL) == PAXOSNL_FAILED && errno == EBADFD);
+	check(strstr(paxosnl_log_error(at(0)), "fork()"));
+	check(paxosnl_log_submit(at(0), NULL, "d", 1, NULL, NULL) && errno == EBADFD);
+	check(paxosnl_log_barrier(at(0), keep_receipt, NULL) && errno == EBADFD);
+	check(paxosnl_log_resolve_begin(at(0), 1, 1, keep_receipt, NULL) && errno == EBADFD);
+	check(paxosnl_lock_open(at(0), "y", TTL, &more) && paxosnl_log_run(at(0), 0));
+	check(!paxosnl_lock_left(lock) && paxosnl_lock_state(lock) == PAXOSNL_LOCK_LOST);
+	paxosnl_log_close(at(0));
+	check(!paxosnl_log_open(&here->log, "g") && decided == before);
+}
+
+static void child_saves_although_a_save_stays_in_the_parent(void)
+{
+	pid_t pid;
+
+	begin();
+	append_each(2, "1");
+	serve(0, freezer, NULL);
+	check(!paxosnl_log_sync(at(0)));
+	pid = fork();
+	if (!pid) {
+		alarm(60);
+		_exit(sem_init(&may_save, 0, 1) || paxosnl_log_save(at(0)) || sums[0].freezes != 2);
+	}
+	check(child_succeeds(pid) & !sem_post(&may_save));
 }
 
 /* Locks */
@@ -1132,6 +1655,23 @@ static void run_all(void)
 	run(application_never_misses_a_trimmed_value_silently);
 	run(application_that_began_after_a_trim_misses_no_value);
 	run(later_snapshot_hides_no_value_of_the_log);
+	run(command_gets_its_own_result);
+	run(command_is_known_before_its_completion);
+	run(command_in_a_snapshot_has_no_result);
+	run(command_that_has_ended_leaves_no_request);
+	run(command_of_a_stalled_application_times_out);
+	run(resolving_lets_the_handle_go_on);
+	run(service_resumes_while_the_log_reaches_back);
+	run(service_ahead_of_its_node_waits);
+	run(state_from_another_log_is_refused);
+	run(wrong_service_is_refused);
+	run(failed_save_tells_a_full_disk_from_the_application);
+	run(service_goes_on_during_a_save);
+	run(load_waits_for_the_end_of_a_save);
+	run(close_waits_for_a_save);
+	run(second_application_is_refused);
+	run(handle_belongs_to_its_first_user_after_fork);
+	run(child_saves_although_a_save_stays_in_the_parent);
 	run(queue_is_fair_and_tokens_are_instances);
 	run(try_leaves_no_claim);
 	run(try_after_a_long_log_gets_a_free_lock);
@@ -1164,7 +1704,7 @@ static void run_all(void)
 
 int main(void)
 {
-	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
+	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1) || sem_init(&may_save, 0, 0))
 		return 2;
 	run_all();
 	run(barrier_whose_event_is_lost_is_repeated);

@@ -15,7 +15,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "driver/fate.h"
+#include "driver/saver.h"
 #include "handle.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
@@ -49,13 +49,6 @@ struct log_barrier {
 	void *data;
 };
 
-/* The result that a blocking function waits for. */
-struct log_wait {
-	struct paxosnl_receipt receipt;
-	struct failure failure;
-	bool done;
-};
-
 struct log_show {
 	paxosnl_claim_cb cb;
 	void *data;
@@ -73,7 +66,7 @@ void failure_set(struct failure *f, enum paxosnl_status status, int error, const
 }
 
 /* Fill @f with the error of the last call on @nl. */
-static struct failure *failure_of(struct failure *f, const struct paxosnl *nl, int error)
+struct failure *failure_of(struct failure *f, const struct paxosnl *nl, int error)
 {
 	failure_set(f, paxosnl_refused(nl) ? PAXOSNL_REFUSED : PAXOSNL_FAILED, -error, "%s",
 		    paxosnl_error(nl));
@@ -103,22 +96,32 @@ static enum paxosnl_status log_request_failed(struct paxosnl_log *log, int error
 	return log_return(log, failure_of(&log->last, log->nl, error));
 }
 
+enum paxosnl_status log_need_callback(struct paxosnl_log *log, paxosnl_done_cb done)
+{
+	return done ? PAXOSNL_OK : log_fail(log, EINVAL, "the callback must not be NULL");
+}
+
+enum paxosnl_status log_may_use(struct paxosnl_log *log)
+{
+	return owner_take(&log->owner) ? PAXOSNL_OK : log_fail(log, EBADFD, OWNER_LOST);
+}
+
 enum paxosnl_status log_may_wait(struct paxosnl_log *log)
 {
 	return log->busy ? log_fail(log, EDEADLK, "a callback must not call this function") :
-			   PAXOSNL_OK;
+			   log_may_use(log);
 }
 
 enum paxosnl_status log_may_submit(struct paxosnl_log *log)
 {
 	if (!log->reads_only)
-		return PAXOSNL_OK;
+		return log_may_use(log);
 	failure_set(&log->last, PAXOSNL_REFUSED, EPERM,
 		    "the channel was opened for reading only: get one with the right to submit");
 	return log_return(log, &log->last);
 }
 
-static uint64_t log_deadline(const struct paxosnl_log *log)
+uint64_t log_deadline(const struct paxosnl_log *log)
 {
 	return nl_now() + (uint64_t)log->values.timeout * 1000;
 }
@@ -138,6 +141,10 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 		return 0;
 	for (b = log->barriers; b; b = b->next)
 		wake = MIN(wake, b->begun ? b->deadline : b->begin_at);
+	if (log->errands)
+		wake = MIN(wake, log->errands_at);
+	if (!STAILQ_EMPTY(&log->commands))
+		wake = MIN(wake, commands_wake(log));
 	return MIN(MIN(wake, log->look_at), locks_wake(log));
 }
 
@@ -186,8 +193,17 @@ static int log_event_cb(const struct paxosnl_event *event, void *data)
 static bool log_step_reader(struct paxosnl_log *log)
 {
 	struct reader *r = log->reader;
-	const int rc = reader_step(r);
+	int rc;
 
+	if (r->saver && saver_has_finished(r->saver)) {
+		rc = reader_end_save(r);
+		log->unsaved.status = PAXOSNL_OK;
+		if (rc)
+			failure_of(&log->unsaved, log->nl, rc);
+		if (r->unsaved)
+			log->unreported = log->unsaved;
+	}
+	rc = reader_step(r);
 	/*
 	 * A broken reader returns the same error in every step, but it sets the error text only in
 	 * the first of these steps. So do not overwrite that text.
@@ -265,9 +281,13 @@ static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
 	const struct failure *stuck = rc ? failure_of(refusal, log->nl, rc) : &log->stuck;
 
 	*receipt = (struct paxosnl_receipt){ .instance = b->instance, .why = "" };
-	if (b->reached && !stuck->status &&
-	    (!log->reader || reader_instance(log->reader) >= b->instance))
+	if (b->reached && log->reader && reader_is_ahead(log->reader)) {
+		if (reader_doubt(log->reader, b->instance))
+			log->look_at = 0;
+	} else if (b->reached && !stuck->status &&
+		   (!log->reader || reader_instance(log->reader) >= b->instance)) {
 		return true;
+	}
 	*receipt = (struct paxosnl_receipt){ stuck->status, stuck->error, .why = stuck->why };
 	if (stuck->status && stuck->error != ENODATA)
 		return true;
@@ -468,7 +488,13 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 	}
 	watch_offer(log->nl, NULL);
 	locks_step(log);
+	if (!STAILQ_EMPTY(&log->commands))
+		commands_step(log);
 	log_step_barriers(log);
+	if (log->errands)
+		errands_step(log);
+	if (log->reader && log->reader->saver)
+		log->look_at = MIN(log->look_at, nl_now() + SAVER_LOOK);
 	log->busy = false;
 	log_arm(log);
 }
@@ -514,8 +540,11 @@ static struct paxosnl_log *log_alloc(size_t name_size)
 {
 	struct paxosnl_log *log = calloc(1, sizeof(*log) + name_size);
 
-	if (!log)
+	if (!log || owner_open(&log->owner)) {
+		free(log);
 		return NULL;
+	}
+	STAILQ_INIT(&log->commands);
 	log->epoll = -1;
 	log->timer = -1;
 	log->look_at = UINT64_MAX;
@@ -602,12 +631,18 @@ void paxosnl_log_close(struct paxosnl_log *log)
 		log->barriers = b->next;
 		free(b);
 	}
+	errands_free(log);
+	commands_free(log);
+	/* After fork(), the other process may still use the epoll set, so leave it as it is. */
+	log_close_fd(log);
 	writer_clear(&log->values);
-	locks_close(log);
-	paxosnl_log_flush(log);
+	if (!TAILQ_EMPTY(&log->locks) || !TAILQ_EMPTY(&log->resting)) {
+		locks_close(log);
+		paxosnl_log_flush(log);
+	}
 	writer_clear(&log->requests);
 	locks_free(log);
-	log_close_fd(log);
+	owner_close(&log->owner);
 	paxosnl_sessions_close(log->view.sessions);
 	paxosnl_close(log->events);
 	if (log->nl)
@@ -708,16 +743,18 @@ static enum paxosnl_status log_check_topic(struct paxosnl_log *log, const char *
 	return log_fail(log, EINVAL, "invalid topic: expected 1 to 255 bytes");
 }
 
-enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
-				       const struct paxosnl_application *app, void *data)
+/* @service is NULL, or the service that @app stands for. */
+static enum paxosnl_status log_follow(struct paxosnl_log *log,
+				      const struct paxosnl_application *app,
+				      const struct paxosnl_service *service, void *data)
 {
-	enum paxosnl_status status = log_check_topic(log, app->topic);
+	enum paxosnl_status status = log_may_use(log) ? : log_check_topic(log, app->topic);
 
 	if (status)
 		return status;
 	if (log->reader)
 		return log_fail(log, EEXIST, "the handle has an application already");
-	if (app->save && log->nl->socketless)
+	if ((app->save || (service && service->save)) && log->nl->socketless)
 		return log_fail(log, EOPNOTSUPP,
 				"a handle that was made from a channel cannot save snapshots: leave save NULL");
 	if (!app->apply || (app->save && !app->load) || (app->from && app->load))
@@ -726,34 +763,60 @@ enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
 	status = log_subscribe(log);
 	if (!status && reader_open(&log->reader, log->nl, log->group, app, data))
 		return log_fail(log, ENOMEM, NULL);
+	if (!status && service)
+		reader_serve(log->reader, service);
 	log_arm(log);
 	return status;
 }
 
+enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
+				       const struct paxosnl_application *app, void *data)
+{
+	return log_follow(log, app, NULL, data);
+}
+
+enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
+				      const struct paxosnl_service *service, void *data)
+{
+	const struct paxosnl_service *s = service;
+	struct paxosnl_application app;
+	size_t i;
+
+	if (s->size < sizeof(*s))
+		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_service)");
+	for (i = sizeof(*s); i < s->size; i++)
+		if (((const char *)s)[i])
+			return log_fail(log, E2BIG, "the service needs a later library");
+	if (s->name && (!*s->name || strlen(s->name) > PAXOSNL_NAME_MAX))
+		return log_fail(log, EINVAL, "invalid name: expected 1 to 255 bytes");
+	if (s->instance > INT64_MAX || (s->hash && !s->instance))
+		return log_fail(log, EINVAL, "invalid instance: expected paxosnl_log_instance()");
+	if (!s->apply || (s->save && !s->load) || (s->freeze && !s->save))
+		return log_fail(log, EINVAL,
+				"a service needs apply, save needs load, and freeze needs save");
+	app = (struct paxosnl_application){ .apply = s->apply, .topic = s->topic };
+	return log_follow(log, &app, s, data);
+}
+
 uint64_t paxosnl_log_instance(const struct paxosnl_log *log)
 {
-	return log->reader ? reader_instance(log->reader) : 0;
+	const struct reader *r = log->reader;
+
+	return r ? MAX(reader_instance(r), r->service.instance) : 0;
+}
+
+uint64_t paxosnl_log_hash(const struct paxosnl_log *log)
+{
+	const struct reader *r = log->reader;
+
+	if (!r)
+		return 0;
+	return reader_is_ahead(r) ? r->service.hash : r->hash;
 }
 
 const char *paxosnl_log_stalled(const struct paxosnl_log *log)
 {
 	return log->stuck.status ? log->stuck.why : NULL;
-}
-
-enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log)
-{
-	const enum paxosnl_status status = log_may_wait(log);
-	int rc;
-
-	if (status)
-		return status;
-	if (!log->reader || !log->reader->app.save)
-		return log_fail(log, EINVAL, "the handle has no application that saves");
-	log->busy = true;
-	rc = reader_save(log->reader);
-	log->busy = false;
-	log_arm(log);
-	return rc ? log_request_failed(log, rc) : PAXOSNL_OK;
 }
 
 /*
@@ -791,6 +854,11 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 	return log_return(log, &log->last);
 }
 
+static bool log_has_values(const struct paxosnl_log *log)
+{
+	return log->values.count || !STAILQ_EMPTY(&log->commands);
+}
+
 enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
 {
 	enum paxosnl_status status = log_may_wait(log);
@@ -802,8 +870,8 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
 	 * Wait for the releases of locks, but do not wait for renewals. Open locks keep submitting
 	 * renewals, so a wait for renewals might never end.
 	 */
-	while (log->values.count || (log->releases && nl_now() < end))
-		log_turn(log, log->values.count ? UINT64_MAX : end);
+	while (log_has_values(log) || (log->releases && nl_now() < end))
+		log_turn(log, log_has_values(log) ? UINT64_MAX : end);
 	if (log->releases && !log->unflushed.status)
 		failure_set(&log->unflushed, PAXOSNL_NOT_KNOWN, ETIMEDOUT,
 			    "the release of a lock was not decided in time");
@@ -812,7 +880,7 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
 	return status;
 }
 
-static void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
+void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
 {
 	struct log_wait *wait = data;
 
@@ -823,7 +891,7 @@ static void log_wait_cb(const struct paxosnl_receipt *receipt, void *data)
 }
 
 /* An initializer would also clear the long text, which only a failure needs. */
-static void log_wait_init(struct log_wait *wait)
+void log_wait_init(struct log_wait *wait)
 {
 	wait->receipt = (struct paxosnl_receipt){ .status = PAXOSNL_OK };
 	wait->failure.status = PAXOSNL_OK;
@@ -834,8 +902,8 @@ static void log_wait_init(struct log_wait *wait)
  * Wait for the result of a value or a barrier. @status is the result of the call that submitted the
  * value or began the barrier. If that call has failed, do not wait.
  */
-static enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
-				      struct log_wait *wait, struct paxosnl_receipt *receipt)
+enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
+			       struct log_wait *wait, struct paxosnl_receipt *receipt)
 {
 	while (!status && !wait->done)
 		log_turn(log, UINT64_MAX);
@@ -849,24 +917,35 @@ static enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_stat
 	return status;
 }
 
+/* Wait until the handle can take another value. */
+enum paxosnl_status log_make_room(struct paxosnl_log *log)
+{
+	const enum paxosnl_status status = log_may_wait(log);
+
+	while (!status && log->values.count == PAXOSNL_IN_FLIGHT)
+		log_turn(log, UINT64_MAX);
+	return status;
+}
+
 enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topic,
 				       const void *value, size_t length,
 				       struct paxosnl_receipt *receipt)
 {
-	const enum paxosnl_status status = log_may_wait(log);
+	const enum paxosnl_status status = log_make_room(log);
 	struct log_wait wait;
 
 	log_wait_init(&wait);
-	while (!status && log->values.count == PAXOSNL_IN_FLIGHT)
-		log_turn(log, UINT64_MAX);
 	return log_finish(log, status ? : paxosnl_log_submit(log, topic, value, length, log_wait_cb,
 							     &wait), &wait, receipt);
 }
 
 enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb done, void *data)
 {
-	struct log_barrier *b = malloc(sizeof(*b));
+	struct log_barrier *b;
 
+	if (log_may_use(log))
+		return PAXOSNL_FAILED;
+	b = malloc(sizeof(*b));
 	if (!b)
 		return log_fail(log, ENOMEM, NULL);
 	*b = (struct log_barrier){ .deadline = log_deadline(log), .done = done, .data = data };
@@ -883,30 +962,4 @@ enum paxosnl_status paxosnl_log_sync(struct paxosnl_log *log)
 	log_wait_init(&wait);
 	return log_finish(log, log_may_wait(log) ? : paxosnl_log_barrier(log, log_wait_cb, &wait),
 			  &wait, NULL);
-}
-
-enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_receipt *receipt)
-{
-	struct fate fate = { .session.client = receipt->client, .sequence = receipt->sequence };
-	struct log_wait wait = { *receipt, .done = true };
-	const uint64_t end = log_deadline(log);
-	int rc;
-
-	if (log_may_wait(log))
-		return PAXOSNL_FAILED;
-	if (!receipt->client || !receipt->sequence)
-		return log_fail(log, EINVAL, "the receipt names no value");
-	while (!(rc = fate_step(log->nl, log->group, &fate, true)) && !fate_is_known(&fate) &&
-	       nl_now() < end)
-		log_turn(log, nl_now() + 1000 * FATE_PAUSE);
-	paxosnl_channel_close(fate.channel);
-	log_arm(log);
-	wait.receipt.instance = fate.instance;
-	if (!fate_is_known(&fate))
-		failure_set(&wait.failure, PAXOSNL_NOT_KNOWN, -rc ? : ETIMEDOUT, "%s",
-			    rc ? paxosnl_error(log->nl) : "its session could not be closed in time");
-	else if (!fate.applied)
-		failure_set(&wait.failure, PAXOSNL_REFUSED, ESHUTDOWN,
-			    "the value is not applied and never will be");
-	return log_finish(log, PAXOSNL_OK, &wait, receipt);
 }

@@ -7,6 +7,7 @@
 
 #include "driver/reader.h"
 #include "driver/writer.h"
+#include "netlink/owner.h"
 
 /**
  * struct failure - an error that the program gets later
@@ -20,11 +21,20 @@ struct failure {
 	char why[1024];
 };
 
+/* The result that a blocking function waits for. */
+struct log_wait {
+	struct paxosnl_receipt receipt;
+	struct failure failure;
+	bool done;
+};
+
 TAILQ_HEAD(lock_list, paxosnl_lock);
+STAILQ_HEAD(command_list, command);
 
 /**
  * struct paxosnl_log - a program's handle for one group
  * @nl: the socket for requests, with the watch (see watch.h) if the handle has one
+ * @owner: tells whether another process has used the handle
  * @reads_only: the handle was made from a channel without the right to submit
  * @follows: the handle reads new log entries
  * @events: the socket for events about them; NULL unless the handle follows without a watch
@@ -37,6 +47,12 @@ TAILQ_HEAD(lock_list, paxosnl_lock);
  * @reader: passes the log to the application, NULL = there is no application
  * @stuck: why the reader cannot go on
  * @unreported: error of the reader that the next paxosnl_log_run() will return
+ * @unsaved: result of the last save in the background
+ * @commands: the commands that have no outcome yet, the oldest first
+ * @expected: no command before this one can be in an entry that the reader has yet to read
+ * @request: the request of the command that the application is applying, NULL = none
+ * @errands: list of the errands (see errand.c) that have no result yet
+ * @errands_at: time of their next step
  * @barriers: list of the barriers that have no result yet
  * @watches: the handle keeps @view up to date
  * @view: the claims of all locks in the group
@@ -55,6 +71,7 @@ TAILQ_HEAD(lock_list, paxosnl_lock);
  */
 struct paxosnl_log {
 	struct paxosnl *nl;
+	struct owner owner;
 	bool reads_only;
 	bool follows;
 	struct paxosnl *events;
@@ -65,6 +82,12 @@ struct paxosnl_log {
 	struct reader *reader;
 	struct failure stuck;
 	struct failure unreported;
+	struct failure unsaved;
+	struct command_list commands;
+	struct command *expected;
+	void *request;
+	struct errand *errands;
+	uint64_t errands_at;
 	struct log_barrier *barriers;
 	bool watches;
 	struct view view;
@@ -86,14 +109,34 @@ struct paxosnl_log {
 
 void failure_set(struct failure *f, enum paxosnl_status status, int error, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));
+struct failure *failure_of(struct failure *f, const struct paxosnl *nl, int error);
 enum paxosnl_status log_return(struct paxosnl_log *log, const struct failure *f);
 enum paxosnl_status log_fail(struct paxosnl_log *log, int error, const char *why);
+enum paxosnl_status log_need_callback(struct paxosnl_log *log, paxosnl_done_cb done);
+enum paxosnl_status log_may_use(struct paxosnl_log *log);
 enum paxosnl_status log_may_wait(struct paxosnl_log *log);
 enum paxosnl_status log_may_submit(struct paxosnl_log *log);
 enum paxosnl_status log_watch_locks(struct paxosnl_log *log);
 void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
 void log_arm(struct paxosnl_log *log);
 int log_turn(struct paxosnl_log *log, uint64_t until);
+uint64_t log_deadline(const struct paxosnl_log *log);
+enum paxosnl_status log_make_room(struct paxosnl_log *log);
+void log_wait_init(struct log_wait *wait);
+void log_wait_cb(const struct paxosnl_receipt *receipt, void *wait);
+enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
+			       struct log_wait *wait, struct paxosnl_receipt *receipt);
+
+/* command.c */
+
+void commands_step(struct paxosnl_log *log);
+uint64_t commands_wake(const struct paxosnl_log *log);
+void commands_free(struct paxosnl_log *log);
+
+/* errand.c */
+
+void errands_step(struct paxosnl_log *log);
+void errands_free(struct paxosnl_log *log);
 
 /* lock.c */
 

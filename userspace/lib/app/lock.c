@@ -183,6 +183,8 @@ static void lock_check_time(struct paxosnl_lock *lock)
 {
 	char why[sizeof(lock->failure.why) + 32];
 
+	if (lock_is_live(lock) && owner_is_lost(&lock->log->owner))
+		lock_end(lock, EBADFD, OWNER_LOST);
 	if (lock->state != PAXOSNL_LOCK_HELD || nl_uptime() < lock->until)
 		return;
 	snprintf(why, sizeof(why), "it was not renewed in time%s%s",
@@ -395,7 +397,8 @@ uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock)
 /* Get the time until which the lock is held, on the clock nl_uptime(). 0 = it is not held. */
 uint64_t lock_until(const struct paxosnl_lock *lock)
 {
-	return lock->state == PAXOSNL_LOCK_HELD ? lock->until : 0;
+	return lock->state == PAXOSNL_LOCK_HELD && !owner_is_lost(&lock->log->owner) ?
+	       lock->until : 0;
 }
 
 unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock)
@@ -411,6 +414,8 @@ void paxosnl_lock_close(struct paxosnl_lock *lock)
 		return;
 	lock_rouse(lock);
 	lock->closed = true;
+	if (!owner_take(&lock->log->owner))
+		return;
 	/*
 	 * Release the claim, unless a CLAIM_TRY made no claim because the lock had another holder.
 	 * If the release fails, the claim will expire instead.

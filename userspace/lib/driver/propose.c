@@ -12,6 +12,7 @@
 
 #include "logic/proposer.h"
 #include "netlink/nl.h"
+#include "netlink/owner.h"
 
 /* Longest time in microseconds before a proposer checks whether the program has to end. */
 #define STOP_LATE	500000u
@@ -21,6 +22,7 @@
 
 struct paxosnl_proposer {
 	struct paxosnl *nl;
+	struct owner owner;
 	struct proposer machine;
 	struct proposer_outbox out;
 	struct paxosnl_session session;
@@ -250,11 +252,15 @@ static void propose_confirm(struct paxosnl_proposer *p, bool twice, struct paxos
 	}
 }
 
-static void propose_reset(struct paxosnl_proposer *p)
+static int propose_reset(struct paxosnl_proposer *p)
 {
 	p->error = 0;
 	p->refused = false;
 	p->text[0] = '\0';
+	if (owner_take(&p->owner))
+		return 0;
+	snprintf(p->text, sizeof(p->text), OWNER_LOST);
+	return -EBADFD;
 }
 
 /*
@@ -344,7 +350,7 @@ int paxosnl_proposer_open(struct paxosnl_proposer **pp, const char *group)
 	if (!p)
 		return -ENOMEM;
 	memcpy(p->group, group, length);
-	rc = paxosnl_open(&p->nl);
+	rc = owner_open(&p->owner) ? : paxosnl_open(&p->nl);
 	if (rc)
 		goto fail;
 	if (getrandom(&seed, sizeof(seed), 0) < 0) {
@@ -363,6 +369,7 @@ void paxosnl_proposer_close(struct paxosnl_proposer *p)
 {
 	if (!p)
 		return;
+	owner_close(&p->owner);
 	paxosnl_close(p->nl);
 	free(p);
 }
@@ -394,10 +401,10 @@ int paxosnl_propose_basic(struct paxosnl_proposer *p, const void *value,
 	uint64_t now = nl_now();
 	int rc;
 
-	propose_reset(p);
 	if (instance)
 		p->session.client = 0;
-	rc = propose_check_length(p, length) ? : propose_begin_session(p, timeout);
+	rc = propose_reset(p) ? : propose_check_length(p, length) ? :
+	     propose_begin_session(p, timeout);
 	if (rc)
 		return rc;
 	p->value = value ? value : "";
@@ -546,7 +553,9 @@ int paxosnl_propose(struct paxosnl_proposer *p, const void *value,
 	struct propose_led led = { 0 };
 	int rc;
 
-	propose_reset(p);
+	rc = propose_reset(p);
+	if (rc)
+		return rc;
 	if (!propose_is_led(p)) {
 		p->yields = true;
 		rc = paxosnl_propose_basic(p, value, length, 0, timeout, outcome);
@@ -587,8 +596,7 @@ int paxosnl_propose_again(struct paxosnl_proposer *p, uint64_t client,
 	uint64_t now = nl_now();
 	int rc;
 
-	propose_reset(p);
-	rc = propose_check_length(p, length);
+	rc = propose_reset(p) ? : propose_check_length(p, length);
 	if (rc)
 		return rc;
 	p->value = value ? value : "";
@@ -607,8 +615,10 @@ int paxosnl_propose_close(struct paxosnl_proposer *p, uint64_t client,
 			  struct paxosnl_outcome *outcome)
 {
 	uint64_t now = nl_now();
+	const int rc = propose_reset(p);
 
-	propose_reset(p);
+	if (rc)
+		return rc;
 	p->value = "";
 	p->length = 0;
 	proposer_start_close(&p->machine, now, client, sequence,

@@ -4,6 +4,7 @@
  * value after the node's snapshot. The reader also saves the application's snapshots. A view reads
  * the log in the same way, but keeps track of the claims for locks. See P20 and P28.
  */
+#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,6 +15,7 @@
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 #include "reader.h"
+#include "saver.h"
 
 /*
  * A snapshot is due when the entries above the last snapshot fill this fraction of the log's
@@ -191,8 +193,9 @@ void reader_keep_sessions(struct store *st, uint64_t trim)
 	paxosnl_sessions_close(t);
 }
 
-int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
-			  paxosnl_state_cb save, void *data)
+/* Like paxosnl_snapshot_save(), with a label, which may be NULL. */
+int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
+		     const struct label *label, paxosnl_state_cb save, void *data)
 {
 	struct paxosnl_sessions *t = NULL;
 	struct store st;
@@ -217,9 +220,23 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 	 */
 	if (!rc && (save || instance + st.group.keep > st.group.prefix || !st.group.keep))
 		reader_keep_sessions(&st, st.group.trim);
-	rc = rc ? : store_save(&st, t, save, data);
+	rc = rc ? : store_save(&st, t, label, save, data);
 	paxosnl_sessions_close(t);
 	return rc;
+}
+
+int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
+			  paxosnl_state_cb save, void *data)
+{
+	return snapshot_save_as(nl, group, instance, NULL, save, data);
+}
+
+/* Like snapshot_save_as(), for a caller that has the sessions, and so needs no earlier snapshot. */
+int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
+			const struct label *label, paxosnl_state_cb save, void *data)
+{
+	reader_keep_sessions(st, st->group.trim);
+	return store_save(st, t, label, save, data);
 }
 
 /*
@@ -258,8 +275,8 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 		return -ENOMEM;
 	*r = (struct reader){ .st.nl = nl, .st.name = group, .app = *app, .data = data };
 	if (app->topic) {
-		snprintf(r->topic, sizeof(r->topic), "%s", app->topic);
-		r->app.topic = r->topic;
+		snprintf(r->label.topic, sizeof(r->label.topic), "%s", app->topic);
+		r->app.topic = r->label.topic;
 	}
 	if (paxosnl_sessions_open(&r->sessions, 1)) {
 		free(r);
@@ -269,11 +286,29 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 	return 0;
 }
 
+/* Make a new reader, whose application has only "apply" and a topic, work for a service. */
+void reader_serve(struct reader *r, const struct paxosnl_service *service)
+{
+	snprintf(r->label.name, sizeof(r->label.name), "%s", service->name ? : "");
+	r->service = *service;
+	r->service.name = NULL;
+	r->service.topic = NULL;
+	r->app.from = service->instance || !service->load ? service->instance + 1 : 0;
+}
+
 void reader_close(struct reader *r)
 {
-	if (r)
-		paxosnl_sessions_close(r->sessions);
+	if (!r)
+		return;
+	if (r->saver)
+		reader_end_save(r);
+	paxosnl_sessions_close(r->sessions);
 	free(r);
+}
+
+static bool reader_loads(const struct reader *r)
+{
+	return r->app.load || r->service.load;
 }
 
 /*
@@ -307,7 +342,7 @@ static int reader_look(struct reader *r)
  */
 static bool reader_misses(const struct reader *r, uint64_t instance)
 {
-	return !r->app.load && r->app.from && r->app.from <= instance;
+	return !reader_loads(r) && r->app.from && r->app.from <= instance;
 }
 
 /*
@@ -317,16 +352,110 @@ static bool reader_misses(const struct reader *r, uint64_t instance)
  */
 static void reader_ask_state(struct reader *r)
 {
-	const bool overtaken = reader_instance(r) < r->st.group.trim;
+	const bool overtaken = MAX(reader_instance(r), r->service.instance) < r->st.group.trim;
 
 	if (r->st.group.trim_policy != PAXOS_TRIM_AUTO) {
 		if (overtaken)
 			store_note_application(&r->st);
 	} else if (overtaken) {
 		store_ask_save(&r->st);
-	} else if (r->app.save) {
+	} else if (reader_saves(r)) {
 		store_announce_application(&r->st);
 	}
+}
+
+/* Note the running hash at the reader's instance. Returns @r->broken. */
+static int reader_note_hash(struct reader *r, uint64_t instance, uint64_t hash)
+{
+	r->hash = hash;
+	if (instance == r->service.instance && r->service.hash && hash != r->service.hash)
+		r->broken = nl_errorf(r->st.nl, -ESTALE, "the state of instance %" PRIu64
+				      " comes from another log: its hash differs", instance);
+	return r->broken;
+}
+
+/* @latest is the instance of a barrier. Returns true if the next step will fail because of it. */
+bool reader_doubt(struct reader *r, uint64_t latest)
+{
+	if (r->doubted || latest >= r->service.instance)
+		return false;
+	r->doubted = true;
+	return true;
+}
+
+/* The reader has read this node's whole log, and the state of its service is further still. */
+static int reader_await_log(struct reader *r)
+{
+	const int rc = nl_errorf(r->st.nl, r->doubted ? -ESTALE : -ENODATA,
+				 "the state is of instance %" PRIu64 ", but %s only up to %" PRIu64,
+				 r->service.instance,
+				 r->doubted ? "the group has decided" : "the node has the log",
+				 reader_instance(r));
+
+	r->broken = r->doubted ? rc : 0;
+	return rc;
+}
+
+/*
+ * A service that resumes lacks only the sessions. Take them from @s, unless the entries between its
+ * state and @s would be lost. @rc is the result of opening @s. Closes @s.
+ */
+static bool reader_skip(struct reader *r, struct snapshot *s, int rc)
+{
+	const bool skips = !rc && s->instance > reader_instance(r) &&
+			   s->instance <= r->service.instance &&
+			   !snapshot_read_sessions(s, r->sessions);
+
+	if (skips)
+		reader_note_hash(r, s->instance, be64toh(s->base->hash));
+	snapshot_close(s);
+	return skips;
+}
+
+/* A service that resumes does not load the snapshot, but must not replace another's. */
+static int reader_resume(struct reader *r)
+{
+	struct snapshot s;
+	int rc = store_find(&r->st, &s);
+
+	if (rc == -ENODATA || (!rc && !s.has_state))
+		reader_ask_state(r);
+	if (!rc && s.has_state) {
+		rc = store_check_label(&r->st, &s, &r->label);
+		r->broken = rc == -EMEDIUMTYPE ? rc : 0;
+		r->saved = rc ? 0 : s.instance;
+		rc = r->broken;
+	}
+	snapshot_close(&s);
+	return rc;
+}
+
+/* Replace the state and the sessions with those of @s. After most errors the reader is broken. */
+static int reader_load_state(struct reader *r, struct snapshot *s)
+{
+	int rc = store_check_label(&r->st, s, &r->label), spool = -1;
+
+	if (!rc && r->service.load) {
+		spool = spool_load(r->st.dir, s);
+		if (spool < 0 && !s->error)
+			return spool_error(r->st.nl, spool);
+		rc = s->error;
+	}
+	rc = rc ? : snapshot_read_sessions(s, r->sessions);
+	if (!rc) {
+		r->hash = be64toh(s->base->hash);
+		r->saved = s->instance;
+		r->service.instance = 0;
+		r->app.from = s->instance + 1;
+		if (spool < 0)
+			rc = snapshot_read_state(s, r->app.load, r->data);
+		else if (r->service.load(spool, r->data))
+			rc = -ECANCELED;
+	}
+	if (spool >= 0)
+		close(spool);
+	r->broken = rc && rc != -EMEDIUMTYPE ? store_unreadable(&r->st, s, rc) : rc;
+	return r->broken;
 }
 
 /*
@@ -339,8 +468,15 @@ static int reader_load(struct reader *r)
 	struct snapshot s;
 	int rc;
 
-	if (!r->app.load) {
+	if (reader_is_ahead(r) && (reader_skip(r, &s, store_find_sessions(&r->st, &s)) ||
+				   reader_skip(r, &s, reader_find(&r->st, r->sessions, &s))))
+		return r->broken;
+	if (r->saver)
+		return nl_error(r->st.nl, -ENODATA, "a snapshot is loaded after the present save");
+	if (!reader_loads(r)) {
 		rc = paxosnl_sessions_load(r->st.nl, r->st.name, r->sessions);
+		if (!rc)
+			r->hash = 0;
 		if (!rc && !r->app.from)
 			r->app.from = reader_instance(r) + 1;
 		if (!rc && reader_misses(r, reader_instance(r)))
@@ -355,14 +491,9 @@ static int reader_load(struct reader *r)
 			       r->st.dir);
 	if (rc == -ENODATA)
 		reader_ask_state(r);
-	if (!rc) {
-		rc = snapshot_read_sessions(&s, r->sessions) ? :
-		     snapshot_read_state(&s, r->app.load, r->data);
-		r->broken = rc ? store_unreadable(&r->st, &s, rc) : 0;
-		r->saved = s.instance;
-	}
+	rc = rc ? : reader_load_state(r, &s);
 	snapshot_close(&s);
-	return r->broken ? : rc;
+	return rc;
 }
 
 static int reader_apply_cb(const struct paxosnl_entry *entry,
@@ -377,29 +508,72 @@ static int reader_apply_cb(const struct paxosnl_entry *entry,
 				      entry->previous);
 		return r->broken;
 	}
+	if (reader_note_hash(r, entry->instance, entry->hash))
+		return r->broken;
 	r->app.from = r->app.from ? : entry->instance;
 	if (delivery->verdict == PAXOSNL_DELIVER && entry->instance >= r->app.from &&
-	    entry_has_topic(entry, r->app.topic, &value, topic) && r->app.apply(&value, r->data))
+	    entry_has_topic(entry, r->app.topic, &value, topic) &&
+	    (r->deliver ? r->deliver(&value, r->deliver_data) : r->app.apply(&value, r->data)))
 		r->broken = nl_errorf(r->st.nl, -ECANCELED,
 				      "the application has failed at instance %" PRIu64,
 				      entry->instance);
 	return r->broken;
 }
 
+/*
+ * A save can fail for harmless reasons: the node already has a later snapshot, the instance is
+ * trimmed, or the kernel asks to try again. A service has then written its whole state in vain.
+ */
+static int reader_note_save(struct reader *r, uint64_t instance, int rc)
+{
+	r->unsaved = rc == -EEXIST || rc == -ERANGE || rc == -EAGAIN ? 0 : rc;
+	if (r->unsaved)
+		r->checked_at = nl_now();
+	if (rc && r->service.save)
+		r->save_at = nl_now() + 1000 * READER_LOOK;
+	if (!rc)
+		r->saved = instance;
+	return rc;
+}
+
+static int reader_save_spool(struct reader *r)
+{
+	int spool = spool_open(r->st.dir);
+	int rc = spool < 0 ? spool : spool_fill(spool, r->service.save, r->data);
+
+	rc = rc ? spool_error(r->st.nl, rc) :
+		  snapshot_save_table(&r->st, r->sessions, &r->label, spool_save_cb, &spool);
+	if (spool >= 0)
+		close(spool);
+	return rc;
+}
+
+/* @r->saver must be NULL. If it is set afterwards, the save goes on in the background. */
 int reader_save(struct reader *r)
 {
 	int rc = reader_look(r);
 
+	if (!rc && reader_is_ahead(r))
+		rc = nl_error(r->st.nl, -ENODATA, "the log has not reached the state's instance");
 	if (rc || r->saved == reader_instance(r))
 		return rc;
-	reader_keep_sessions(&r->st, r->st.group.trim);
-	rc = store_save(&r->st, r->sessions, r->app.save, r->data);
-	r->unsaved = rc == -EEXIST || rc == -ERANGE || rc == -EAGAIN ? 0 : rc;
-	if (r->unsaved)
-		r->checked_at = nl_now();
-	if (!rc)
-		r->saved = reader_instance(r);
-	return rc;
+	if (r->service.freeze)
+		rc = saver_begin(&r->saver, r);
+	else if (r->service.save)
+		rc = reader_save_spool(r);
+	else
+		rc = snapshot_save_table(&r->st, r->sessions, &r->label, r->app.save, r->data);
+	return r->saver ? 0 : reader_note_save(r, reader_instance(r), rc);
+}
+
+/* Wait for @r->saver, and return its result. */
+int reader_end_save(struct reader *r)
+{
+	uint64_t instance;
+	const int rc = saver_end(r->saver, r->st.nl, &instance);
+
+	r->saver = NULL;
+	return reader_note_save(r, instance, rc);
 }
 
 /*
@@ -440,7 +614,8 @@ static bool reader_is_due(struct reader *r)
 	const uint64_t instance = reader_instance(r);
 	const struct paxosnl_group *g = &r->st.group;
 
-	if (!r->app.save || r->unsaved || instance == r->saved || instance > g->prefix)
+	if (!reader_saves(r) || r->unsaved || r->saver || instance <= r->saved ||
+	    instance > g->prefix || (r->save_at && nl_now() < r->save_at))
 		return false;
 	return !r->saved || reader_is_asked(r) ||
 	       (double)g->log_used * (double)(instance - r->saved) >=
@@ -457,8 +632,8 @@ int reader_step(struct reader *r)
 	const struct paxosnl_group *g = &r->st.group;
 	int rc = reader_look(r);
 
-	if (!rc && !r->begun && r->app.load) {
-		rc = reader_load(r);
+	if (!rc && !r->begun && reader_loads(r)) {
+		rc = reader_is_ahead(r) ? reader_resume(r) : reader_load(r);
 		rc = rc == -ENODATA ? 0 : rc;
 		r->begun = !rc;
 	}
@@ -471,15 +646,12 @@ int reader_step(struct reader *r)
 		return reader_look(r) ? : reader_load(r) ? : 1;
 	if (rc || reader_instance(r) < r->target)
 		return rc ? : 1;
+	if (reader_is_ahead(r))
+		return reader_instance(r) < g->prefix ? 1 : reader_await_log(r);
 	/* A reader that has seen the empty log must not skip the first values. */
 	if (!r->app.from && g->trim_policy == PAXOS_TRIM_AUTO && !g->needs_snapshot)
 		r->app.from = reader_instance(r) + 1;
 	reader_check_file(r);
-	/*
-	 * A save can fail for harmless reasons: the node already has a later snapshot, the instance
-	 * is trimmed, or the kernel asks to try again. reader_save() leaves @r->unsaved at 0 in
-	 * these cases, so they are not reported.
-	 */
 	if (reader_is_due(r) && reader_save(r) && r->unsaved)
 		return r->unsaved;
 	return reader_instance(r) < g->prefix;

@@ -31,7 +31,15 @@ struct origin {
  * @sessions: the table of sessions; it is at the same instance as the application's state
  * @app: the application
  * @data: passed to the functions of @app
- * @topic: copy of the application's topic
+ * @label: the application's name and topic
+ * @service: the service that @app stands for, without its strings; size 0 = none. Its instance
+ *	becomes 0 when a snapshot replaces the state.
+ * @deliver: if set, this gets the values in place of the application, and passes them on
+ * @deliver_data: passed to @deliver
+ * @hash: running hash at the instance of @sessions, 0 = not known
+ * @doubted: a barrier has shown that the group has not decided the instance of @service
+ * @saver: the save that runs in the background, NULL = none
+ * @save_at: a service begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @broken: error that left the application's state unknown, 0 = none
@@ -46,7 +54,14 @@ struct reader {
 	struct paxosnl_sessions *sessions;
 	struct paxosnl_application app;
 	void *data;
-	char topic[PAXOSNL_NAME_MAX + 1];
+	struct label label;
+	struct paxosnl_service service;
+	paxosnl_entry_cb deliver;
+	void *deliver_data;
+	uint64_t hash;
+	bool doubted;
+	struct saver *saver;
+	uint64_t save_at;
 	uint64_t target;
 	bool begun;
 	int broken;
@@ -93,11 +108,25 @@ static inline uint64_t reader_instance(const struct reader *r)
 	return paxosnl_sessions_next(r->sessions) - 1;
 }
 
+static inline bool reader_saves(const struct reader *r)
+{
+	return r->app.save || r->service.save;
+}
+
+/* Does the state of a service include entries that the reader has not read yet? */
+static inline bool reader_is_ahead(const struct reader *r)
+{
+	return reader_instance(r) < r->service.instance;
+}
+
 int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 		const struct paxosnl_application *app, void *data);
+void reader_serve(struct reader *r, const struct paxosnl_service *service);
+bool reader_doubt(struct reader *r, uint64_t latest);
 void reader_close(struct reader *r);
 int reader_step(struct reader *r);
 int reader_save(struct reader *r);
+int reader_end_save(struct reader *r);
 
 int view_step(struct view *v, struct paxosnl *nl, const char *group);
 

@@ -30,6 +30,14 @@ static struct writer_value *writer_at(struct writer *w, uint64_t place)
 	return &w->values[(w->first + place) % PAXOSNL_IN_FLIGHT];
 }
 
+/* Get a value that has a sequence but no result, NULL = the writer has no such value. */
+const struct writer_value *writer_find(struct writer *w, uint64_t client, uint64_t sequence)
+{
+	const uint64_t place = sequence - w->session.applied - 1;
+
+	return client == w->session.client && place < w->numbered ? writer_at(w, place) : NULL;
+}
+
 static bool writer_in_doubt(const struct writer *w)
 {
 	return w->numbered && w->taken > w->session.applied && !w->session.closed;

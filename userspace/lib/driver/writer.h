@@ -87,6 +87,7 @@ void writer_init(struct writer *w, struct paxosnl *nl, const char *group, uint32
 void writer_clear(struct writer *w);
 int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *bytes, size_t length,
 	       paxosnl_done_cb done, void *data);
+const struct writer_value *writer_find(struct writer *w, uint64_t client, uint64_t sequence);
 int writer_resend(struct writer *w);
 void writer_step(struct writer *w);
 void writer_give_up(struct writer *w, int error, const char *why);

@@ -429,6 +429,37 @@ bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
 	return false;
 }
 
+struct claims_copy {
+	struct claims *to;
+	int error;
+};
+
+static void sessions_copy_claim(struct claim *claim, void *data)
+{
+	struct claims_copy *copy = data;
+	struct claim_record record;
+
+	claim_export(claim, &record);
+	copy->error = copy->error ? : claims_import(copy->to, &record);
+}
+
+/* Copy all that a snapshot has of @t. The caller must close the copy, even after -ENOMEM. */
+int sessions_copy(const struct paxosnl_sessions *t, struct paxosnl_sessions **copy)
+{
+	struct claims_copy claims = { .error = paxosnl_sessions_open(copy, 1) };
+	struct paxosnl_session session;
+	size_t cursor = 0;
+
+	if (claims.error)
+		return claims.error;
+	sessions_reset(*copy, t->next - 1, t->horizon);
+	while (!claims.error && sessions_each(t, &cursor, &session))
+		claims.error = sessions_put(*copy, &session);
+	claims.to = &(*copy)->claims;
+	claims_each(&t->claims, sessions_copy_claim, &claims);
+	return claims.error;
+}
+
 void paxosnl_sessions_close(struct paxosnl_sessions *t)
 {
 	if (!t)

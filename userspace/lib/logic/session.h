@@ -29,6 +29,7 @@ struct claims *sessions_claims(const struct paxosnl_sessions *t);
 void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t horizon);
 uint64_t sessions_horizon(const struct paxosnl_sessions *t);
 int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *session);
+int sessions_copy(const struct paxosnl_sessions *t, struct paxosnl_sessions **copy);
 bool sessions_each(const struct paxosnl_sessions *t, size_t *cursor,
 		   struct paxosnl_session *session);
 

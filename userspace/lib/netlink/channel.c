@@ -73,6 +73,12 @@ int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
 	return 0;
 }
 
+/* Open a second handle that reaches the group in the same way as @nl, for another thread. */
+int nl_open_like(struct paxosnl *nl, struct paxosnl **copy)
+{
+	return nl_need_socket(nl) ? : paxosnl_open(copy);
+}
+
 static int channel_open_further(struct paxosnl *nl, uint32_t rights, struct paxosnl_channel *ch)
 {
 	struct paxos_channel_open o = { .call.size = sizeof(o), .rights = rights };

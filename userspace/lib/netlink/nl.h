@@ -136,6 +136,7 @@ int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
 
 int nl_open_socketless(struct paxosnl **nlp);
+int nl_open_like(struct paxosnl *nl, struct paxosnl **copy);
 int nl_need_socket(struct paxosnl *nl);
 int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info);
 int channel_refused(struct paxosnl *nl, const struct paxosnl_channel *ch, int error);

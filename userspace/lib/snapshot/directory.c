@@ -114,6 +114,13 @@ int store_lock(struct store *st, const char *file, int how)
 	return rc;
 }
 
+/* Closing is not enough if another thread has called fork() meanwhile. */
+static void store_unlock(int lock)
+{
+	flock(lock, LOCK_UN);
+	close(lock);
+}
+
 /*
  * Report that the snapshot cannot be read. If it is damaged, rename it to "damaged". Programs then
  * do not trim the log up to the damaged snapshot, and the helper gets a new snapshot.
@@ -143,7 +150,7 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 	if (!stat(store_path(st, "snapshot", path), &named) && !fstat(s->fd, &opened) &&
 	    named.st_ino == opened.st_ino)
 		rename(path, aside);
-	close(lock);
+	store_unlock(lock);
 	return nl_errorf(st->nl, -EBADMSG, "the snapshot is damaged, and is now %s", aside);
 }
 
@@ -217,12 +224,28 @@ static void store_set_aside(struct store *st)
 	rename(path, store_path(st, name, aside));
 }
 
+/* Returns -EMEDIUMTYPE if @s has another label than @own. An error of reading leaves no text. */
+int store_check_label(struct store *st, struct snapshot *s, const struct label *own)
+{
+	struct label found;
+	const int rc = snapshot_read_label(s, &found);
+
+	if (rc <= 0)
+		return rc;
+	if (!strcmp(found.name, own->name) && !strcmp(found.topic, own->topic))
+		return 0;
+	return nl_errorf(st->nl, -EMEDIUMTYPE,
+			 "the snapshot belongs to another application (name \"%s\", topic \"%s\"): give this one (name \"%s\", topic \"%s\") a group of its own",
+			 found.name, found.topic, own->name, own->topic);
+}
+
 /*
  * Check whether a new snapshot may replace the present one. Refuse it if it is older than the
  * present snapshot. Also refuse it if the node has an application and the new snapshot lacks the
- * application's state. The caller has locked the store.
+ * application's state, or has another label. The caller has locked the store.
  */
-static int store_admit(struct store *st, uint64_t instance, bool has_state)
+static int store_admit(struct store *st, uint64_t instance, bool has_state,
+		       const struct label *label)
 {
 	struct snapshot old;
 	int rc;
@@ -240,7 +263,9 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state)
 		store_set_aside(st);
 		return 0;
 	}
-	if (!rc && old.instance > instance)
+	if (!rc && label && store_check_label(st, &old, label) == -EMEDIUMTYPE)
+		rc = -EMEDIUMTYPE;
+	else if (!rc && old.instance > instance)
 		rc = nl_errorf(st->nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
 			       old.instance);
 	else if (!rc && old.has_state && !has_state)
@@ -272,7 +297,7 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 	if (lock < 0)
 		return lock;
 	rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s) ? :
-	     store_admit(st, s->instance, s->has_state);
+	     store_admit(st, s->instance, s->has_state, NULL);
 	if (!rc) {
 		rc = store_rename(st, file, s->fd);
 		/*
@@ -284,12 +309,13 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 			store_error(st, rc, "write", file);
 		}
 	}
-	close(lock);
+	store_unlock(lock);
 	return rc;
 }
 
 /* Lock the store and make the file "new". Returns its descriptor or a negative errno. */
-static int store_begin(struct store *st, uint64_t instance, bool has_state, int *lock)
+static int store_begin(struct store *st, uint64_t instance, bool has_state,
+		       const struct label *label, int *lock)
 {
 	char path[PATH_MAX];
 	int fd, rc;
@@ -297,7 +323,7 @@ static int store_begin(struct store *st, uint64_t instance, bool has_state, int 
 	*lock = store_lock(st, "lock", LOCK_EX);
 	if (*lock < 0)
 		return *lock;
-	rc = store_admit(st, instance, has_state);
+	rc = store_admit(st, instance, has_state, label);
 	if (!rc) {
 		unlink(store_path(st, "new", path));
 		fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
@@ -305,7 +331,7 @@ static int store_begin(struct store *st, uint64_t instance, bool has_state, int 
 			return fd;
 		rc = store_error(st, -errno, "make", "new");
 	}
-	close(*lock);
+	store_unlock(*lock);
 	return rc;
 }
 
@@ -323,7 +349,7 @@ static int store_end(struct store *st, int fd, int lock, int rc)
 		store_error(st, rc, "write", "new");
 	}
 	close(fd);
-	close(lock);
+	store_unlock(lock);
 	return rc;
 }
 
@@ -335,13 +361,13 @@ int store_import(struct store *st, struct snapshot *s)
 
 	if (rc)
 		return rc;
-	fd = store_begin(st, s->instance, s->has_state, &lock);
+	fd = store_begin(st, s->instance, s->has_state, NULL, &lock);
 	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_copy(s, fd));
 }
 
 /* Make a new snapshot of the node, see snapshot_write(). */
-int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state_cb save,
-	       void *data)
+int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
+	       paxosnl_state_cb save, void *data)
 {
 	const uint64_t instance = paxosnl_sessions_next(t) - 1;
 	struct paxos_base base;
@@ -350,8 +376,10 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state
 
 	if (rc)
 		return rc;
-	fd = store_begin(st, instance, save, &lock);
-	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_write(fd, &base, t, save, data));
+	fd = store_begin(st, instance, save, label, &lock);
+	if (fd < 0)
+		return fd;
+	return store_end(st, fd, lock, snapshot_write(fd, &base, t, label, save, data));
 }
 
 /*
@@ -371,12 +399,12 @@ void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 	unlink(store_path(st, "new", path));
 	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
 	if (fd < 0 || base_get(st->nl, st->name, paxosnl_sessions_next(t) - 1, &base) ||
-	    snapshot_write(fd, &base, t, NULL, NULL) || fsync(fd) ||
+	    snapshot_write(fd, &base, t, NULL, NULL, NULL) || fsync(fd) ||
 	    rename(path, store_path(st, "sessions", to)))
 		unlink(path);
 	if (fd >= 0)
 		close(fd);
-	close(lock);
+	store_unlock(lock);
 }
 
 /*

@@ -23,6 +23,16 @@ struct snapshot_session {
 	uint64_t closed;
 };
 
+#define LABEL_MARK	"application"
+
+/* A label follows the claims, and looks like an invalid claim, which every release ignores. */
+struct label_record {
+	char mark[offsetof(struct claim_record, entry) + sizeof(struct claim_head)];
+	struct label label;
+};
+
+_Static_assert(sizeof(struct label_record) == sizeof(struct claim_record), "it counts as a claim");
+
 /**
  * struct stream - a position in the body
  * @s: the snapshot
@@ -155,7 +165,7 @@ static void snapshot_write_claim(struct claim *claim, void *data)
 }
 
 static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *trailer,
-			       const struct paxosnl_sessions *t)
+			       const struct paxosnl_sessions *t, const struct label *label)
 {
 	struct paxosnl_session session;
 	struct snapshot *s = w->s;
@@ -172,6 +182,12 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 		stream_write(w, (const char *)&out, sizeof(out));
 	}
 	claims_each(sessions_claims(t), snapshot_write_claim, w);
+	if (label) {
+		const struct label_record record = { LABEL_MARK, *label };
+
+		stream_write(w, (const char *)&record, sizeof(record));
+		s->claims++;
+	}
 	trailer->sessions = htobe64(s->sessions);
 	trailer->claims = htobe64(s->claims);
 	rc = s->error;
@@ -187,11 +203,11 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 
 /*
  * Write a snapshot into an empty file. The snapshot covers the log up to the last entry that was
- * fed to @t. @save writes the application's state, NULL = there is no state. Returns -ECANCELED if
- * @save fails.
+ * fed to @t. @save writes the application's state, NULL = there is no state. @label may be NULL.
+ * Returns -ECANCELED if @save fails.
  */
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
-		   paxosnl_state_cb save, void *data)
+		   const struct label *label, paxosnl_state_cb save, void *data)
 {
 	struct snapshot_trailer trailer = {
 		.base = *base,
@@ -207,7 +223,8 @@ int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_s
 		return -ENOMEM;
 	memcpy(trailer.magic, SNAPSHOT_MAGIC, sizeof(trailer.magic));
 	w->s = &s;
-	rc = (save ? stream_call(w, "w", save, data) : 0) ? : snapshot_write_rest(w, &trailer, t);
+	rc = (save ? stream_call(w, "w", save, data) : 0) ? :
+	     snapshot_write_rest(w, &trailer, t, label);
 	free(s.index);
 	free(w);
 	return rc;
@@ -400,6 +417,29 @@ int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 	if (rc)
 		sessions_reset(t, 0, 0);
 	return rc == -ECANCELED ? -ENOMEM : rc;
+}
+
+static int snapshot_label_cb(FILE *file, void *record)
+{
+	return !fread(record, sizeof(struct label_record), 1, file);
+}
+
+/* Returns 1 if the snapshot has a label, 0 if it has none, or a negative errno. */
+int snapshot_read_label(struct snapshot *s, struct label *label)
+{
+	static const struct label_record empty = { LABEL_MARK };
+	struct label_record record;
+	int rc;
+
+	if (!s->has_state || !s->claims)
+		return 0;
+	rc = snapshot_read(s, s->body - sizeof(record), s->body, snapshot_label_cb, &record);
+	if (rc || memcmp(record.mark, empty.mark, sizeof(record.mark)))
+		return rc;
+	*label = record.label;
+	label->name[PAXOSNL_NAME_MAX] = '\0';
+	label->topic[PAXOSNL_NAME_MAX] = '\0';
+	return 1;
 }
 
 /* Check all blocks, and copy the snapshot into the empty file @to. If @to is -1, do not copy. */

@@ -26,7 +26,7 @@
  * @instance: last instance that the snapshot covers
  * @state: length of the application's state in bytes
  * @sessions: number of sessions
- * @claims: number of claims for locks
+ * @claims: number of claims for locks, plus 1 if the snapshot has a label
  * @horizon: a value can begin a session only if its sequence is above this number
  * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
  * @magic: SNAPSHOT_MAGIC
@@ -46,6 +46,16 @@ struct snapshot_trailer {
 	uint64_t flags;
 	char magic[8];
 	uint8_t checksum[SNAPSHOT_SUM];
+};
+
+/**
+ * struct label - tells which application a state belongs to; strings are padded with zeros
+ * @name: name of the service, empty = none
+ * @topic: topic that the application follows, empty = none
+ */
+struct label {
+	char name[PAXOSNL_NAME_MAX + 1];
+	char topic[PAXOSNL_NAME_MAX + 1];
 };
 
 /**
@@ -91,7 +101,7 @@ struct snapshot {
 /* snapshot.c: one file */
 
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
-		   paxosnl_state_cb save, void *data);
+		   const struct label *label, paxosnl_state_cb save, void *data);
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
 int snapshot_parse(struct snapshot *s);
 int snapshot_open(struct snapshot *s, int fd);
@@ -102,7 +112,16 @@ bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const vo
 int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes);
 int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data);
 int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t);
+int snapshot_read_label(struct snapshot *s, struct label *label);
 int snapshot_copy(struct snapshot *s, int to);
+
+/* spool.c: the state of a service in a file of its own; only spool_error() leaves a text */
+
+int spool_open(const char *dir);
+int spool_error(struct paxosnl *nl, int error);
+int spool_fill(int fd, paxosnl_file_cb cb, void *data);
+int spool_save_cb(FILE *to, void *fd);
+int spool_load(const char *dir, struct snapshot *s);
 
 /* base.c: requests to the kernel */
 
@@ -176,8 +195,9 @@ void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
 int store_commit(struct store *st, const char *file, const struct snapshot *s);
 int store_import(struct store *st, struct snapshot *s);
-int store_save(struct store *st, const struct paxosnl_sessions *t, paxosnl_state_cb save,
-	       void *data);
+int store_check_label(struct store *st, struct snapshot *s, const struct label *own);
+int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
+	       paxosnl_state_cb save, void *data);
 int store_install(struct store *st, const struct snapshot *s);
 
 /* want.c: who waits for the state of an application */
@@ -212,5 +232,9 @@ int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *
 		paxosnl_delivery_cb cb, void *data);
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp);
 void reader_keep_sessions(struct store *st, uint64_t trim);
+int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
+		     const struct label *label, paxosnl_state_cb save, void *data);
+int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
+			const struct label *label, paxosnl_state_cb save, void *data);
 
 #endif /* PAXOSNL_SNAPSHOT_H */

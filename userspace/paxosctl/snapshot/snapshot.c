@@ -72,9 +72,10 @@ static uint64_t snapshot_voters(const struct paxos_base_change *change, uint64_t
 	return be64toh(change->instance ? w.options.voters : otherwise);
 }
 
-static void snapshot_print(struct print *p, const char *path, const struct snapshot *s)
+static void snapshot_print(struct print *p, const char *path, struct snapshot *s)
 {
 	const struct paxos_base *base = s->base;
+	struct label label = { "", "" };
 
 	print_list_begin(p);
 	print_begin(p);
@@ -87,6 +88,11 @@ static void snapshot_print(struct print *p, const char *path, const struct snaps
 	print_number(p, "horizon", ", horizon", s->horizon);
 	if (s->has_state)
 		print_number(p, "state", ", bytes of the application", s->state);
+	snapshot_read_label(s, &label);
+	if (*label.name)
+		print_string(p, "application", ", name", label.name);
+	if (*label.topic)
+		print_string(p, "topic", ", topic", label.topic);
 	print_break(p);
 	print_nodes(p, "voters", "voters",
 		    snapshot_voters(&base->change[PAXOS_BASE_IN_FORCE], base->options.voters));
@@ -212,7 +218,7 @@ static int snapshot_forget(struct store *st, uint64_t instance, struct copy *sta
 	if (rc)
 		return rc;
 	sessions_reset(table, instance, session_floor(instance));
-	rc = store_save(st, table, state->file ? snapshot_to_cb : NULL, state);
+	rc = store_save(st, table, NULL, state->file ? snapshot_to_cb : NULL, state);
 	paxosnl_sessions_close(table);
 	return rc;
 }

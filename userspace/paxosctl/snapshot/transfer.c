@@ -134,7 +134,7 @@ static int transfer_make(struct store *st, struct snapshot *s)
 	s->fd = fd;
 	rc = reader_sessions(st, 0, &table) ? :
 	     base_get(st->nl, st->name, paxosnl_sessions_next(table) - 1, &base) ? :
-	     snapshot_write(fd, &base, table, NULL, NULL) ? : snapshot_open(s, fd);
+	     snapshot_write(fd, &base, table, NULL, NULL, NULL) ? : snapshot_open(s, fd);
 	paxosnl_sessions_close(table);
 	return rc;
 }

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* The thread of a saver shares nothing with the reader: it has its own socket and sessions. */
+#include <errno.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "netlink/watch.h"
+#include "saver.h"
+
+/**
+ * struct saver - a snapshot that is being written
+ * @st: the node's store, with the saver's own socket, as it was when the state was frozen
+ * @sessions: copy of the reader's table
+ * @label: the service's label
+ * @save: the service's function
+ * @data: passed to @save
+ * @spool: the file that @save writes
+ * @pid: the process that has @thread, 0 = there is no thread
+ * @thread: the thread
+ * @checked_at: when @pid was last compared with this process, in microseconds
+ * @error: the result, a negative errno with a text in the socket
+ * @finished: the thread has set @error; atomic
+ */
+struct saver {
+	struct store st;
+	struct paxosnl_sessions *sessions;
+	struct label label;
+	paxosnl_file_cb save;
+	void *data;
+	int spool;
+	pid_t pid;
+	pthread_t thread;
+	uint64_t checked_at;
+	int error;
+	bool finished;
+};
+
+static int saver_write(struct saver *s)
+{
+	uint8_t identity[sizeof(s->st.group.identity)];
+	int rc = spool_fill(s->spool, s->save, s->data);
+
+	if (rc)
+		return spool_error(s->st.nl, rc);
+	memcpy(identity, s->st.group.identity, sizeof(identity));
+	rc = store_init(&s->st, s->st.nl, s->st.name);
+	if (!rc && memcmp(identity, s->st.group.identity, sizeof(identity)))
+		rc = nl_error(s->st.nl, -EAGAIN, "the group got another identity during the save");
+	return rc ? : snapshot_save_table(&s->st, s->sessions, &s->label, spool_save_cb, &s->spool);
+}
+
+static void *saver_run(void *saver)
+{
+	struct saver *s = saver;
+
+	s->error = saver_write(s);
+	__atomic_store_n(&s->finished, true, __ATOMIC_RELEASE);
+	return NULL;
+}
+
+static void saver_free(struct saver *s)
+{
+	if (s->spool >= 0)
+		close(s->spool);
+	paxosnl_sessions_close(s->sessions);
+	if (s->st.nl)
+		watch_close(s->st.nl);
+	paxosnl_close(s->st.nl);
+	free(s);
+}
+
+/* Without a thread, save at once: only @s->save releases the frozen state. */
+static void saver_start(struct saver *s)
+{
+	sigset_t all, before;
+
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	s->pid = getpid();
+	if (pthread_create(&s->thread, NULL, saver_run, s))
+		s->pid = 0;
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	if (!s->pid)
+		saver_run(s);
+}
+
+/* Freeze the state of @r, and begin to save it. The text of an error is in the reader's socket. */
+int saver_begin(struct saver **sp, const struct reader *r)
+{
+	struct saver *s = malloc(sizeof(*s));
+	int rc;
+
+	if (!s)
+		return nl_error(r->st.nl, -ENOMEM, NULL);
+	*s = (struct saver){
+		.st = r->st, .label = r->label, .save = r->service.save, .data = r->data,
+		.spool = spool_open(r->st.dir), .checked_at = nl_now(),
+	};
+	s->st.nl = NULL;
+	rc = nl_open_like(r->st.nl, &s->st.nl) ? : sessions_copy(r->sessions, &s->sessions);
+	if (rc) {
+		nl_errorf(r->st.nl, rc, "cannot begin to save a snapshot: %s", strerror(-rc));
+	} else {
+		rc = s->spool < 0 ? s->spool : spool_fill(s->spool, r->service.freeze, r->data);
+		rc = rc ? spool_error(r->st.nl, rc) : 0;
+	}
+	if (rc) {
+		saver_free(s);
+		return rc;
+	}
+	saver_start(s);
+	*sp = s;
+	return 0;
+}
+
+/* A child of fork() does not have the thread, so there the saver would never finish. */
+bool saver_has_finished(struct saver *s)
+{
+	if (__atomic_load_n(&s->finished, __ATOMIC_ACQUIRE))
+		return true;
+	if (nl_now() - s->checked_at < 1000 * READER_LOOK)
+		return false;
+	s->checked_at = nl_now();
+	return s->pid != getpid();
+}
+
+/* Wait for the saver, and free it. Returns its result, with a text in @nl. */
+int saver_end(struct saver *s, struct paxosnl *nl, uint64_t *instance)
+{
+	int rc;
+
+	if (s->pid == getpid())
+		pthread_join(s->thread, NULL);
+	*instance = paxosnl_sessions_next(s->sessions) - 1;
+	if (!s->finished)
+		rc = nl_error(nl, -EAGAIN, "the save has stayed in the parent of this process");
+	else
+		rc = s->error ? nl_error(nl, s->error, paxosnl_error(s->st.nl)) : 0;
+	saver_free(s);
+	return rc;
+}
