@@ -103,9 +103,17 @@ struct batch {
 	u64 hash[ENTRIES_AT_ONCE];
 };
 
+/* The rest of a change has the voters' incarnations, which need CAP_NET_ADMIN. */
+static u32 shown_length(const struct paxos_value *value)
+{
+	if (unlikely(value->kind == PAXOS_KIND_MEMBERSHIP))
+		return min_t(u32, value->length, sizeof(struct paxos_wire_change));
+	return value->length;
+}
+
 static u32 entry_size(const struct paxos_value *value)
 {
-	return sizeof(struct paxos_channel_entry) + ALIGN(value->length, 8);
+	return sizeof(struct paxos_channel_entry) + ALIGN(shown_length(value), 8);
 }
 
 /*
@@ -153,7 +161,11 @@ static bool find_batch(struct paxos_group *group, const struct paxos_channel_rea
 	return !dead;
 }
 
-/* Copy the batch, except for the bytes of long values. Returns false after a bad address. */
+/*
+ * Copy the batch, except for the bytes of long values. Returns false after a bad address. No
+ * function may be called while user memory is open.
+ */
+__flatten
 static bool copy_short(const struct batch *b, u8 __user *to)
 {
 	/* With an index, UBSAN would call out while user memory is open. */
@@ -167,7 +179,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 	for (i = 0; i < b->n; i++) {
 		struct paxos_channel_entry __user *e = (void __user *)to;
 		const struct paxos_value *value = *next++;
-		const u32 length = value->length;
+		const u32 length = shown_length(value);
 
 		unsafe_put_user(sizeof(*e), &e->size, fault);
 		unsafe_put_user(value->kind, &e->kind, fault);
@@ -178,7 +190,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 		unsafe_put_user(value->id.sequence, &e->sequence, fault);
 		unsafe_put_user(value->id.digest, &e->digest, fault);
 		unsafe_put_user(hash[i], &e->hash, fault);
-		if (length <= PAXOS_SHORT_COPY)
+		if (value->length <= PAXOS_SHORT_COPY)
 			unsafe_copy_to_user(to + sizeof(*e), value->bytes, length, fault);
 		previous = b->number + i;
 		to += sizeof(*e) + ALIGN(length, 8);
@@ -194,10 +206,11 @@ static_assert(PAXOS_SHORT_COPY <= PAXOS_INLINE_MAX, "a short value has no pages"
 
 static bool copy_long(struct paxos_value *value, u8 __user *to)
 {
+	const u32 length = shown_length(value);
 	u32 at, n;
 
-	for (at = 0; at < value->length; at += n) {
-		n = min_t(u32, value->length - at, PAXOS_CHUNK_PAGE_SIZE);
+	for (at = 0; at < length; at += n) {
+		n = min_t(u32, length - at, PAXOS_CHUNK_PAGE_SIZE);
 		if (copy_to_user(to + at,
 				 paxos_value_fragment(value, at / PAXOS_WIRE_FRAGMENT_SIZE), n))
 			return false;

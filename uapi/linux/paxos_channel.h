@@ -190,6 +190,9 @@ struct paxos_channel_status {
  * @sequence: number that the client gave the value
  * @digest: keyed hash of the value
  * @hash: running hash of the log at @instance
+ *
+ * Of a value of PAXOS_KIND_MEMBERSHIP, a channel gives only the struct paxos_wire_change at its
+ * beginning, and @length is the size of that. Netlink gives the whole value.
  */
 struct paxos_channel_entry {
 	__u16 size;
@@ -255,7 +258,7 @@ struct paxos_channel_barrier {
  * @group_name: its name on this host, zero-terminated
  *
  * A channel never moves to another group, not even to one with the same name and journal. It does
- * not tell the group's key or its identity. Entries that change the voters contain incarnations.
+ * not tell the group's key, its identity or an incarnation.
  */
 struct paxos_channel_info {
 	struct paxos_channel_call call;

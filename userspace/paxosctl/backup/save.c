@@ -96,8 +96,9 @@ static int save_entries(struct save *s, uint64_t start, uint64_t end)
 	s->trailer.start = htobe64(start);
 	s->trailer.instance = htobe64(end);
 	s->next = start;
+	/* A channel would omit the seats of a change. */
 	if (!rc && start < end)
-		rc = watch_entries(s->st.nl, s->st.name, start + 1, end, save_entry_cb, s);
+		rc = paxosnl_entry_dump(s->st.nl, s->st.name, start + 1, end, save_entry_cb, s);
 	if (rc == -EAGAIN || rc == -ERANGE || (!rc && s->next != end))
 		return SAVE_AGAIN;
 	return rc < 0 ? fail_kernel(s->st.nl, "log of \"%s\"", s->st.name) : rc;
