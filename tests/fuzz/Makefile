@@ -44,6 +44,7 @@ asked := connect sendto recvfrom recvmsg poll clock_gettime nanosleep getrandom 
 	open close mkdir ioctl fopen setns mnl_socket_open2 mnl_socket_bind mnl_socket_setsockopt \
 	mnl_socket_get_fd mnl_socket_close
 $(O)/netlink $(O)/args: CPPFLAGS += $(foreach f,$(asked),-D$(f)=fuzz_$(f)) -Dmain=paxosctl_main
+$(O)/args: LDLIBS += -Wl,--wrap=access_choose
 
 .SECONDEXPANSION:
 $(fuzzers:%=$(O)/%): $(O)/%: $$($$*) $(headers) Makefile

@@ -127,6 +127,14 @@ int do_backup(struct ctl *ctl, int argc, char **argv)
 	return fail("cannot back up a group");
 }
 
+/* The tool must not find the sockets of a service on this host. */
+int __wrap_access_choose(struct paxosnl **nlp, int opened, const char *group)
+{
+	(void)nlp;
+	(void)group;
+	return opened;
+}
+
 /* Read the next word. Returns false at the end of the list. */
 static bool word(const uint8_t **at, const uint8_t *end, char *text, size_t size)
 {

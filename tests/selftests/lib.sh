@@ -19,7 +19,7 @@ set -uo pipefail
 
 test=${0##*/}
 work=$(mktemp -d "/tmp/$test.XXXXXX")
-export PAXOS_STATE_DIR=$work/snapshots
+export PAXOS_STATE_DIR=$work/snapshots PAXOS_RUN_DIR=$work/run
 group=g
 id=7
 family=4

@@ -47,8 +47,9 @@ extern "C" {
 /*
  * Part 1: the log, locks and elections for applications
  *
- * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN, or a channel
- * from a process that has it. The voters of the group must run "paxosctl leader run".
+ * A struct paxosnl_log is the handle for one group. The process needs CAP_NET_ADMIN, the permission
+ * for a socket of the service (see "paxosctl service allow"), or a channel from another process.
+ * The voters of the group must run the service or "paxosctl leader run".
  *
  * The handle sends values, renews locks and calls callbacks only while the program is in
  * paxosnl_log_run() or in a function that blocks. The comments below say that the handle "runs"
@@ -91,14 +92,21 @@ enum paxosnl_status {
 struct paxosnl_log;
 
 /**
- * paxosnl_log_open - open a group in the network namespace of the calling thread
+ * paxosnl_log_open - open a group
  * @logp: set to the handle, or to NULL if there is no memory
  * @group: name of the group
+ *
+ * If the network namespace of the calling thread lacks the group, or the process lacks
+ * CAP_NET_ADMIN, the handle uses the service's socket /run/paxos/GROUP/write. If it may use only
+ * /run/paxos/GROUP/read, values, locks and an application that saves are refused with EPERM.
+ * PAXOS_RUN_DIR replaces /run/paxos. The handle asks the service for a channel and for snapshots,
+ * and any call may then wait for the answer, as it would for a disk.
  *
  * @logp is set even if the call fails. In that case, get the reason from paxosnl_log_error(), and
  * then call paxosnl_log_close(). Both functions accept NULL.
  *
- * Return: PAXOSNL_OK; PAXOSNL_REFUSED if there is no such group; or PAXOSNL_FAILED.
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED if there is no such group, or with EACCES or EPERM if the
+ * process may not use it; or PAXOSNL_FAILED.
  */
 enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *group);
 
@@ -811,6 +819,27 @@ struct paxosnl;
  * Return: 0, -ENOENT if the module is not loaded, or another negative errno.
  */
 int paxosnl_open(struct paxosnl **nlp);
+
+/**
+ * paxosnl_open_group - open a handle for one group, with or without privileges
+ * @nlp: as in paxosnl_open()
+ * @group: name of the group
+ *
+ * This is paxosnl_open() if the process can use the group through netlink. Otherwise the handle
+ * goes through the service, like one from paxosnl_log_open(). Its first request reports a missing
+ * group or permission. It has no descriptor and no events, and only these functions work:
+ *
+ * - paxosnl_channel_open(), paxosnl_channel_open_rights() and paxosnl_entry_dump();
+ * - paxosnl_session_begin(), paxosnl_session_is_open() and paxosnl_session_read();
+ * - paxosnl_sessions_load() and paxosnl_snapshot_save();
+ * - paxosnl_group_get(). It sets the id, the name and the fields that struct paxos_channel_status
+ *   has. The identity and the incarnation are replaced by hashes of them.
+ *
+ * All other requests fail with -EPERM.
+ *
+ * Return: as paxosnl_open().
+ */
+int paxosnl_open_group(struct paxosnl **nlp, const char *group);
 
 /**
  * paxosnl_close - close a handle

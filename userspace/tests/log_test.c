@@ -201,7 +201,8 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 
 	*g = (struct paxosnl_group){
 		.node = 1, .has_identity = true, .identity = { identity },
-		.incarnation = { identity }, .prefix = prefix, .trim = trim,
+		.has_incarnation = true, .incarnation = { identity },
+		.prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
 		.log_size = 1 << 30, .trim_policy = PAXOS_TRIM_MANUAL,
 	};

@@ -17,11 +17,13 @@
 
 #include "driver/saver.h"
 #include "handle.h"
+#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 
 #define LOG_TIMEOUT	10000	/* ms */
 #define BARRIER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
+#define STUCK_PAUSE	100000	/* microseconds until a stuck reader asks the service again */
 
 /**
  * struct log_barrier - a call of paxosnl_log_barrier()
@@ -114,6 +116,8 @@ enum paxosnl_status log_may_wait(struct paxosnl_log *log)
 
 enum paxosnl_status log_may_submit(struct paxosnl_log *log)
 {
+	if (access_need_write(log->nl))
+		return log_request_failed(log, -EPERM);
 	if (!log->reads_only)
 		return log_may_use(log);
 	failure_set(&log->last, PAXOSNL_REFUSED, EPERM,
@@ -203,7 +207,13 @@ static bool log_step_reader(struct paxosnl_log *log)
 		if (r->unsaved)
 			log->unreported = log->unsaved;
 	}
+	if (log->stuck.status && nl_now() < log->stuck_until) {
+		log->look_at = log->stuck_until;
+		return false;
+	}
 	rc = reader_step(r);
+	if (rc == -ENODATA && log->nl->access)
+		log->stuck_until = nl_now() + STUCK_PAUSE;
 	/*
 	 * A broken reader returns the same error in every step, but it sets the error text only in
 	 * the first of these steps. So do not overwrite that text.
@@ -233,6 +243,7 @@ static bool log_step_view(struct paxosnl_log *log)
 /* Each attempt needs a new cookie, because the event for an earlier attempt may still arrive. */
 static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 {
+	struct paxosnl_group g;
 	int rc;
 
 	if (b->begun || nl_now() < b->begin_at)
@@ -240,6 +251,8 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	b->cookie = 0;
 	if (log->nl->watch)
 		rc = watch_barrier(log->nl, &b->cookie);
+	else if (log->nl->access)
+		rc = paxosnl_group_get(log->nl, log->group, &g) ? : -EAGAIN;
 	else if (getrandom(&b->cookie, sizeof(b->cookie), 0) < 0)
 		rc = nl_error(log->nl, -errno, NULL);
 	else
@@ -582,7 +595,7 @@ enum paxosnl_status paxosnl_log_open(struct paxosnl_log **logp, const char *grou
 	if (!log)
 		return PAXOSNL_FAILED;
 	memcpy(log->group, group, strlen(group));
-	return log_init(log, paxosnl_open(&log->nl)) ? : log_find_node(log);
+	return log_init(log, paxosnl_open_group(&log->nl, group)) ? : log_find_node(log);
 }
 
 enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd)
@@ -689,10 +702,11 @@ int paxosnl_log_fd(struct paxosnl_log *log)
 static enum paxosnl_status log_subscribe(struct paxosnl_log *log)
 {
 	log->look_at = 0;
-	if (!log->events && !log->nl->watch)
+	if (!log->events && !log->nl->watch && !log->nl->access) {
 		log_listen(log, &log->last);
-	if (!log->events && !log->nl->watch)
-		return log_return(log, &log->last);
+		if (!log->events)
+			return log_return(log, &log->last);
+	}
 	log->follows = true;
 	return PAXOSNL_OK;
 }
@@ -749,12 +763,15 @@ static enum paxosnl_status log_follow(struct paxosnl_log *log,
 				      const struct paxosnl_service *service, void *data)
 {
 	enum paxosnl_status status = log_may_use(log) ? : log_check_topic(log, app->topic);
+	const bool saves = app->save || (service && service->save);
 
 	if (status)
 		return status;
 	if (log->reader)
 		return log_fail(log, EEXIST, "the handle has an application already");
-	if ((app->save || (service && service->save)) && log->nl->socketless)
+	if (saves && access_need_write(log->nl))
+		return log_request_failed(log, -EPERM);
+	if (saves && log->nl->socketless && !log->nl->access)
 		return log_fail(log, EOPNOTSUPP,
 				"a handle that was made from a channel cannot save snapshots: leave save NULL");
 	if (!app->apply || (app->save && !app->load) || (app->from && app->load))

@@ -46,6 +46,7 @@ STAILQ_HEAD(command_list, command);
  *	count: values that have no callback, and releases of locks.
  * @reader: passes the log to the application, NULL = there is no application
  * @stuck: why the reader cannot go on
+ * @stuck_until: earliest time of its next attempt
  * @unreported: error of the reader that the next paxosnl_log_run() will return
  * @unsaved: result of the last save in the background
  * @commands: the commands that have no outcome yet, the oldest first
@@ -81,6 +82,7 @@ struct paxosnl_log {
 	struct failure unflushed;
 	struct reader *reader;
 	struct failure stuck;
+	uint64_t stuck_until;
 	struct failure unreported;
 	struct failure unsaved;
 	struct command_list commands;

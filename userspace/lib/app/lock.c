@@ -81,17 +81,18 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
  * Record an error. The error ends the claim only if the claim comes from paxosnl_lock_try() and has
  * not got the lock yet. All other claims stay active. They stay active even if the group is
  * missing, because the group may be in the middle of a restart. But a handle that was made from a
- * channel does not reach the restarted group.
+ * channel does not reach the restarted group, and neither does one that has lost its permission.
  */
 static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
 			      const char *why)
 {
 	const struct paxosnl *nl = lock->log->nl;
+	const bool final = nl->access ? error == EACCES : nl->socketless && !nl->source;
 
 	if (!lock_is_live(lock))
 		return;
 	failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT, "%s", why);
-	if (!lock->token && (lock->verb == CLAIM_TRY || (nl->socketless && !nl->source))) {
+	if (!lock->token && (lock->verb == CLAIM_TRY || final)) {
 		lock_end(lock, error, why);
 		lock->failure.status = status;
 	}

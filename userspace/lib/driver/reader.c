@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
+#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 #include "reader.h"
@@ -201,6 +201,8 @@ int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
 	struct store st;
 	int rc = store_init(&st, nl, group);
 
+	if (!rc && nl->access)
+		return remote_save(&st, instance, label, save, data);
 	if (!rc && (!instance || instance > st.group.prefix))
 		rc = nl_errorf(nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
 			       instance);
@@ -235,6 +237,8 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
 			const struct label *label, paxosnl_state_cb save, void *data)
 {
+	if (st->nl->access)
+		return remote_save(st, paxosnl_sessions_next(t) - 1, label, save, data);
 	reader_keep_sessions(st, st->group.trim);
 	return store_save(st, t, label, save, data);
 }
@@ -522,18 +526,25 @@ static int reader_apply_cb(const struct paxosnl_entry *entry,
 
 /*
  * A save can fail for harmless reasons: the node already has a later snapshot, the instance is
- * trimmed, or the kernel asks to try again. A service has then written its whole state in vain.
+ * trimmed, or the kernel asks to try again. A service has then written its whole state in vain,
+ * and a request through the socket has cost a process.
  */
 static int reader_note_save(struct reader *r, uint64_t instance, int rc)
 {
-	r->unsaved = rc == -EEXIST || rc == -ERANGE || rc == -EAGAIN ? 0 : rc;
+	/* The service needs an earlier snapshot for the sessions, which the helper will fetch. */
+	const bool waits = rc == -EAGAIN || (rc == -ENODATA && r->st.nl->access);
+
+	r->unsaved = rc == -EEXIST || rc == -ERANGE || waits ? 0 : rc;
 	if (r->unsaved)
 		r->checked_at = nl_now();
-	if (rc && r->service.save)
+	if (rc && (r->service.save || r->st.nl->access))
 		r->save_at = nl_now() + 1000 * READER_LOOK;
-	if (!rc)
-		r->saved = instance;
-	return rc;
+	if (rc)
+		return rc;
+	r->saved = instance;
+	if (r->st.nl->access)
+		access_forget_news(r->st.nl->access);
+	return 0;
 }
 
 static int reader_save_spool(struct reader *r)
@@ -583,13 +594,11 @@ int reader_end_save(struct reader *r)
  */
 static void reader_check_file(struct reader *r)
 {
-	char path[PATH_MAX];
-
-	if (nl_now() - r->checked_at < 1000 * READER_LOOK)
+	if (!r->app.save || nl_now() - r->checked_at < 1000 * READER_LOOK)
 		return;
 	r->checked_at = nl_now();
 	r->unsaved = 0;
-	if (access(store_path(&r->st, "snapshot", path), F_OK))
+	if (store_is_empty(&r->st))
 		r->saved = 0;
 }
 

@@ -39,7 +39,7 @@ struct origin {
  * @hash: running hash at the instance of @sessions, 0 = not known
  * @doubted: a barrier has shown that the group has not decided the instance of @service
  * @saver: the save that runs in the background, NULL = none
- * @save_at: a service begins no save by itself before this time, in microseconds
+ * @save_at: the reader begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @broken: error that left the application's state unknown, 0 = none

@@ -48,6 +48,8 @@ static int saver_write(struct saver *s)
 		return spool_error(s->st.nl, rc);
 	memcpy(identity, s->st.group.identity, sizeof(identity));
 	rc = store_init(&s->st, s->st.nl, s->st.name);
+	if (s->st.nl->access && remote_is_away(rc))
+		return -EAGAIN;
 	if (!rc && memcmp(identity, s->st.group.identity, sizeof(identity)))
 		rc = nl_error(s->st.nl, -EAGAIN, "the group got another identity during the save");
 	return rc ? : snapshot_save_table(&s->st, s->sessions, &s->label, spool_save_cb, &s->spool);

@@ -11,6 +11,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "access.h"
 #include "nl.h"
 
 struct paxosnl_channel {
@@ -33,12 +34,12 @@ static int channel_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 
 /*
  * Store the error of a call on @ch in the handle, and return it. If the group is gone, programs get
- * the same error as from netlink. But a handle without a socket can reach no later group, so it
- * gets a final error, and stops keeping the module loaded.
+ * the same error as from netlink. But a handle that was made from a descriptor can reach no later
+ * group, so it gets a final error, and stops keeping the module loaded.
  */
 int channel_refused(struct paxosnl *nl, const struct paxosnl_channel *ch, int error)
 {
-	if (error == -ENODEV && nl->socketless) {
+	if (error == -ENODEV && nl->socketless && !nl->access) {
 		paxosnl_channel_close(nl->source);
 		nl->source = NULL;
 		return nl_need_socket(nl);
@@ -76,6 +77,8 @@ int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
 /* Open a second handle that reaches the group in the same way as @nl, for another thread. */
 int nl_open_like(struct paxosnl *nl, struct paxosnl **copy)
 {
+	if (nl->access)
+		return access_open_like(nl->access, copy);
 	return nl_need_socket(nl) ? : paxosnl_open(copy);
 }
 
@@ -86,6 +89,15 @@ static int channel_open_further(struct paxosnl *nl, uint32_t rights, struct paxo
 
 	ch->fd = o.fd;
 	return rc ? channel_refused(nl, nl->source, rc) : 0;
+}
+
+/* Make sure that the handle has a source with these rights. */
+static int channel_ask_service(struct paxosnl *nl, const char *group, uint32_t rights)
+{
+	struct paxosnl_group g;
+
+	return access_group_get(nl, group, &g) ? :
+	       rights & PAXOS_CHANNEL_MAY_SUBMIT ? access_need_write(nl) : 0;
 }
 
 int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t rights,
@@ -102,7 +114,10 @@ int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t 
 	/* A module before 0.2 refuses the attribute. */
 	if (rights != PAXOS_CHANNEL_MAY_SUBMIT)
 		mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
-	rc = nl->source ? channel_open_further(nl, rights, ch) : nl_talk(nl, nlh, channel_cb, ch);
+	rc = nl->access ? channel_ask_service(nl, group, rights) : 0;
+	if (!rc)
+		rc = nl->source ? channel_open_further(nl, rights, ch) :
+				  nl_talk(nl, nlh, channel_cb, ch);
 	if (rc) {
 		free(ch);
 		return rc;

@@ -16,6 +16,7 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 
+#include "access.h"
 #include "nl.h"
 
 /*
@@ -394,6 +395,12 @@ int nl_need_socket(struct paxosnl *nl)
 {
 	if (!nl->socketless)
 		return 0;
+	if (nl->access) {
+		nl_error(nl, -EPERM,
+			 "no permission, CAP_NET_ADMIN in the group's network namespace is needed");
+		nl->refused = true;
+		return -EPERM;
+	}
 	if (nl->source)
 		return nl_error(nl, -EOPNOTSUPP, "a handle that was made from a channel cannot do this");
 	nl_error(nl, -ENODEV, "the channel's group was stopped or deleted: get a new channel");
@@ -710,6 +717,7 @@ void paxosnl_close(struct paxosnl *nl)
 	if (nl->socket)
 		mnl_socket_close(nl->socket);
 	paxosnl_channel_close(nl->source);
+	access_free(nl->access);
 	while ((event = nl_event_take(nl)))
 		free(event);
 	free(nl->event);

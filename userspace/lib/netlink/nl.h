@@ -99,6 +99,7 @@ struct paxosnl {
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
 	bool socketless;		/* the handle was made from a channel, and has no socket */
 	struct paxosnl_channel *source;	/* that channel, NULL after its group has ended */
+	struct access *access;		/* see access.h; NULL = the service is not used */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];
 	/*

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "access.h"
 #include "nl.h"
 #include "watch.h"
 
@@ -16,7 +17,7 @@
  * @channel: the channel
  * @name: name of the group; it belongs to the caller of watch_open()
  * @ended: the group was deleted
- * @lineage: lineage_of() the status to which @known belongs, 0 = none
+ * @lineage: watch_lineage() the status to which @known belongs, 0 = none
  * @known: the fields of the group that the channel does not tell
  * @offered: see watch_offer()
  * @entries: buffer for entries, with room for the longest
@@ -65,6 +66,7 @@ void watch_close(struct paxosnl *nl)
 		paxosnl_channel_close(nl->watch->channel);
 	free(nl->watch);
 	nl->watch = NULL;
+	access_drop_ended(nl);
 }
 
 int watch_fd(const struct paxosnl *nl)
@@ -135,10 +137,12 @@ int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t 
 	struct pollfd fd = { watch_fd(nl), POLLIN };
 	struct paxos_channel_status s;
 	uint64_t number = 0, now;
+	struct paxosnl_group g;
 	int rc;
 
 	if (!watch_of(nl, name))
-		return paxosnl_barrier(nl, name, timeout, instance);
+		return (nl->access ? paxosnl_group_get(nl, name, &g) : 0) ? :
+		       paxosnl_barrier(nl, name, timeout, instance);
 	rc = watch_barrier(nl, &number);
 	while (!rc && !(rc = watch_status(nl, PAXOS_CHANNEL_CLEAR, &s)) && s.barrier < number) {
 		now = nl_now() / 1000;
@@ -154,7 +158,7 @@ int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t 
 }
 
 /* Get a number that changes whenever the identity or the incarnation of a running group does. */
-static uint32_t lineage_of(const struct paxos_channel_status *s)
+uint32_t watch_lineage(const struct paxos_channel_status *s)
 {
 	return s->state & PAXOS_CHANNEL_JOINED ? 2u + s->recoveries : 1;
 }
@@ -169,7 +173,7 @@ static int watch_learn(struct paxosnl *nl, uint32_t lineage, struct paxosnl_grou
 	const int rc = paxosnl_group_get(nl, w->name, g);
 	struct paxos_channel_status after;
 
-	if (rc || watch_status(nl, 0, &after) || lineage_of(&after) != lineage)
+	if (rc || watch_status(nl, 0, &after) || watch_lineage(&after) != lineage)
 		return rc;
 	w->lineage = lineage;
 	w->known.id = g->id;
@@ -179,9 +183,28 @@ static int watch_learn(struct paxosnl *nl, uint32_t lineage, struct paxosnl_grou
 	return 0;
 }
 
+void watch_describe(struct paxosnl_group *g, const struct paxosnl_group *known,
+		    const struct paxos_channel_status *s)
+{
+	*g = *known;
+	g->has_identity = s->state & PAXOS_CHANNEL_JOINED;
+	g->needs_snapshot = s->state & PAXOS_CHANNEL_NEEDS_SNAPSHOT;
+	g->node = s->node;
+	g->trim_policy = s->trim_policy;
+	g->keep = s->keep;
+	g->prefix = s->prefix;
+	g->trim = s->trim;
+	g->closed = s->closed;
+	g->locked = s->locked;
+	g->horizon = s->horizon;
+	g->log_used = s->log_used;
+	g->log_size = s->log_size;
+}
+
 /*
  * Like paxosnl_group_get(). But only id, name, identity, incarnation and the fields of
- * struct paxos_channel_status are valid. Without a socket, identity and incarnation are zero.
+ * struct paxos_channel_status are valid. A handle that goes through the service gets aliases for
+ * identity and incarnation, and one that was made from a descriptor gets zeros.
  */
 int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 {
@@ -193,21 +216,9 @@ int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 	else if (!w || watch_status(nl, 0, &s))
 		return paxosnl_group_get(nl, name, g);
 	w->offered = NULL;
-	if (w->lineage != lineage_of(&s) && !nl->socketless)
-		return watch_learn(nl, lineage_of(&s), g);
-	*g = w->known;
-	g->has_identity = s.state & PAXOS_CHANNEL_JOINED;
-	g->needs_snapshot = s.state & PAXOS_CHANNEL_NEEDS_SNAPSHOT;
-	g->node = s.node;
-	g->trim_policy = s.trim_policy;
-	g->keep = s.keep;
-	g->prefix = s.prefix;
-	g->trim = s.trim;
-	g->closed = s.closed;
-	g->locked = s.locked;
-	g->horizon = s.horizon;
-	g->log_used = s.log_used;
-	g->log_size = s.log_size;
+	if (w->lineage != watch_lineage(&s) && (!nl->socketless || nl->access))
+		return watch_learn(nl, watch_lineage(&s), g);
+	watch_describe(g, &w->known, &s);
 	return 0;
 }
 
@@ -270,7 +281,10 @@ static int watch_deliver(struct paxos_channel_read *r, uint64_t last, struct pax
 	return rc;
 }
 
-/* Like paxosnl_entry_dump(), which also moves a range that begins in the gap of a recovery. */
+/*
+ * Like paxosnl_entry_dump(), which also moves a range that begins in the gap of a recovery. But a
+ * change of the membership may lack its seats, see struct paxos_channel_entry.
+ */
 int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 		  paxosnl_entry_cb cb, void *data)
 {
@@ -308,4 +322,19 @@ int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t 
 		return rc;
 	return cb(&(struct paxosnl_entry){ entry.group_id, w->name, .trimmed = entry.trimmed },
 		  data);
+}
+
+/* Like watch_entries(), with a watch for this call alone. The handle's own may have ended. */
+int watch_entries_once(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+		       paxosnl_entry_cb cb, void *data)
+{
+	struct watch *own = nl->watch;
+	int rc;
+
+	nl->watch = NULL;
+	nl->watch_at = 0;
+	rc = watch_open(nl, name, 0) ? : watch_entries(nl, name, from, upto, cb, data);
+	watch_close(nl);
+	nl->watch = own;
+	return rc;
 }

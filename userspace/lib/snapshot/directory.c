@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 #include "snapshot.h"
@@ -136,6 +137,8 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 				 s->version, SNAPSHOT_VERSION);
 	if (error != -EBADMSG && error != -EIO)
 		return store_error(st, error, "read", "snapshot");
+	if (s->remote)
+		return nl_error(st->nl, -EBADMSG, "the snapshot is damaged");
 	/* @s->has_state can be trusted only if the index is intact. */
 	if (s->base && s->has_state)
 		store_note_application(st);
@@ -161,9 +164,11 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 int store_find(struct store *st, struct snapshot *s)
 {
 	char path[PATH_MAX];
-	const int fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-	int rc;
+	int fd, rc;
 
+	if (st->nl->access)
+		return remote_find(st, ACCESS_FIND, s);
+	fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
 	if (fd < 0 && errno == ENOENT)
 		return nl_errorf(st->nl, -ENODATA, "there is no snapshot in %s", st->dir);
@@ -174,6 +179,16 @@ int store_find(struct store *st, struct snapshot *s)
 	if (rc)
 		snapshot_close(s);
 	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
+}
+
+/* Is the file "snapshot" missing? */
+bool store_is_empty(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	if (st->nl->access)
+		return access_take_news(st->nl, ACCESS_MISSING);
+	return access(store_path(st, "snapshot", path), F_OK);
 }
 
 /* Has a later release written the node's snapshot? Unlike store_find(), this renames no file. */
@@ -195,8 +210,11 @@ bool store_is_later(const struct store *st)
 int store_find_sessions(struct store *st, struct snapshot *s)
 {
 	char path[PATH_MAX];
-	const int fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	int fd;
 
+	if (st->nl->access)
+		return remote_find(st, ACCESS_FIND_SESSIONS, s);
+	fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
 	if (fd >= 0 && !snapshot_open(s, fd) && s->instance >= st->group.trim &&
 	    !base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s))

@@ -267,6 +267,25 @@ int snapshot_parse(struct snapshot *s)
 	return 0;
 }
 
+/* Keep only those fields of the base that tell no identity and no incarnation. */
+void snapshot_hide_secrets(struct snapshot *s)
+{
+	struct snapshot_trailer *trailer = (void *)(s->index + s->index_length - sizeof(*trailer));
+	const struct paxos_base all = trailer->base;
+	int i;
+
+	memset(&trailer->base, 0, sizeof(trailer->base));
+	trailer->base.hash = all.hash;
+	trailer->base.group = all.group;
+	trailer->base.options = all.options;
+	for (i = 0; i < PAXOS_BASE_CHANGES; i++) {
+		trailer->base.change[i].instance = all.change[i].instance;
+		memcpy(trailer->base.change[i].bytes, all.change[i].bytes,
+		       sizeof(struct paxos_wire_change));
+	}
+	snapshot_sum(trailer->checksum, s->index, s->index_length - SNAPSHOT_SUM);
+}
+
 /* Read the index as if the file had this release's version. */
 static int snapshot_read_index(struct snapshot *s, uint64_t size)
 {
@@ -351,7 +370,8 @@ bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const vo
  */
 int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes)
 {
-	const int rc = snapshot_read_at(fd, bytes, snapshot_block_length(s, block),
+	const int rc = s->remote ? remote_read_block(s, block, bytes) :
+		       snapshot_read_at(fd, bytes, snapshot_block_length(s, block),
 					s->offset + block * SNAPSHOT_BLOCK);
 
 	return rc || snapshot_block_is_intact(s, block, bytes) ? rc : -EBADMSG;

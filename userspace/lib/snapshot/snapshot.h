@@ -62,6 +62,7 @@ struct label {
  * struct snapshot - an open snapshot, whose index has been verified
  * @fd: its file, -1 = none
  * @offset: where it begins in that file; only a backup has something before it
+ * @remote: @fd is a connection to the service, which has the file
  * @index: the index, allocated
  * @index_length: its length in bytes
  * @base: the kernel's part, in @index
@@ -79,6 +80,7 @@ struct label {
 struct snapshot {
 	int fd;
 	uint64_t offset;
+	bool remote;
 	uint8_t *index;
 	size_t index_length;
 	const struct paxos_base *base;
@@ -104,6 +106,7 @@ int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_s
 		   const struct label *label, paxosnl_state_cb save, void *data);
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
 int snapshot_parse(struct snapshot *s);
+void snapshot_hide_secrets(struct snapshot *s);
 int snapshot_open(struct snapshot *s, int fd);
 int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 void snapshot_close(struct snapshot *s);
@@ -189,6 +192,7 @@ int store_lock(struct store *st, const char *file, int how);
 int store_sync(const char *dir);
 int store_flush(struct store *st);
 int store_find(struct store *st, struct snapshot *s);
+bool store_is_empty(const struct store *st);
 bool store_is_later(const struct store *st);
 int store_find_sessions(struct store *st, struct snapshot *s);
 void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
@@ -225,6 +229,15 @@ void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);
 bool store_waits_for_save(struct store *st);
+
+/* remote.c: the store of a handle that goes through the service; @op is an enum access_op */
+
+bool remote_is_away(int error);
+int remote_find(struct store *st, uint32_t op, struct snapshot *s);
+int remote_read_block(const struct snapshot *s, uint64_t block, void *bytes);
+int remote_save(struct store *st, uint64_t instance, const struct label *label,
+		paxosnl_state_cb save, void *data);
+void remote_mark(const struct store *st, uint32_t op);
 
 /* reader.c: the log after a snapshot */
 

@@ -11,6 +11,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "snapshot.h"
 
@@ -67,6 +68,8 @@ void store_ask_save(const struct store *st)
 {
 	struct wanted w;
 
+	if (st->nl->access)
+		return remote_mark(st, ACCESS_ASK);
 	if (!want_is_recent(st, &w))
 		w.first = nl_now();
 	w.last = nl_now();
@@ -77,6 +80,8 @@ bool store_save_is_asked(const struct store *st)
 {
 	char path[PATH_MAX];
 
+	if (st->nl->access)
+		return access_take_news(st->nl, ACCESS_WANTED);
 	return !access(store_path(st, "wanted", path), F_OK);
 }
 
@@ -119,7 +124,9 @@ static void want_write_mark(const struct store *st)
 /* Record that the node needs snapshots with an application's state. This needs the identity. */
 void store_note_application(const struct store *st)
 {
-	if (!st->nl->socketless && !want_has_application(st))
+	if (st->nl->access)
+		remote_mark(st, ACCESS_NOTE);
+	else if (!st->nl->socketless && !want_has_application(st))
 		want_write_mark(st);
 }
 
@@ -166,8 +173,11 @@ bool store_lacks_state(const struct store *st, const struct snapshot *s)
 /* Like store_note_application(), but the directory may be missing. */
 void store_announce_application(struct store *st)
 {
-	const int fd = store_lock(st, "application", LOCK_SH);
+	int fd;
 
+	if (st->nl->access)
+		return remote_mark(st, ACCESS_ANNOUNCE);
+	fd = store_lock(st, "application", LOCK_SH);
 	if (fd >= 0)
 		close(fd);
 	store_note_application(st);

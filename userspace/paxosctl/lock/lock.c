@@ -65,10 +65,17 @@ static int claimant_fail(const struct claimant *c, enum paxosnl_status status)
 
 static int claimant_open(struct claimant *c)
 {
-	const int rc = ctl_open(c->ctl);
-	const enum paxosnl_status status = rc ? PAXOSNL_OK : paxosnl_log_open(&c->log, c->group);
+	const int rc = ctl_open_group(c->ctl, c->group);
+	enum paxosnl_status status;
+	struct paxosnl_group group;
 
-	return status ? claimant_fail(c, status) : rc;
+	if (rc)
+		return rc;
+	/* The library would go on to the service's socket, which option -n excludes. */
+	if (*c->ctl->netns && paxosnl_group_get(c->ctl->nl, c->group, &group))
+		return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
+	status = paxosnl_log_open(&c->log, c->group);
+	return status ? claimant_fail(c, status) : EXIT_DONE;
 }
 
 /* Parse the arguments GROUP and NAME. NAME may be missing unless @required is set. */
@@ -183,6 +190,7 @@ static void claimant_warn_untrimmed(struct claimant *c)
 	    group.trim_policy == PAXOS_TRIM_MANUAL && group.log_used > group.log_size / 2)
 		fail("warning: the log is half full, and locks end when it is full; try \"paxosctl group set %s trim auto\"",
 		     c->group);
+	ctl_unwatch(c->ctl);
 }
 
 static int claimant_run(struct claimant *c, int argc, char **argv, struct arg *args, size_t count)

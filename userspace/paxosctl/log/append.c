@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "netlink/access.h"
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
@@ -152,15 +153,35 @@ static int bulk_settle(struct ctl *ctl, struct bulk *b, const struct submit_orde
 	return position_write(&b->file, true);
 }
 
+/* A user without privileges cannot enter the node's directory. */
+static int bulk_name_at_home(const struct store *st, const char *name, char path[PATH_MAX])
+{
+	const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
+	const bool has_state = state && *state == '/';
+	char *slash;
+
+	if ((!has_state && (!home || *home != '/')) ||
+	    snprintf(path, PATH_MAX, "%s%s/paxos/%s.node%u/%s", has_state ? state : home,
+		     has_state ? "" : "/.local/state", st->name, st->group.node, name) >= PATH_MAX)
+		return fail("cannot keep the position, so add \"state FILE\": HOME is not valid");
+	for (slash = path; (slash = strchr(slash + 1, '/')); *slash = '/') {
+		*slash = '\0';
+		if (mkdir(path, 0700) && errno != EEXIST)
+			return fail("cannot keep the position, so add \"state FILE\": cannot make %s: %s",
+				    path, strerror(errno));
+	}
+	return EXIT_DONE;
+}
+
 /*
  * Called if the user has named no state file. Choose a path for the state file, in the directory
- * where this node keeps its snapshot. Do so only if standard input is a regular file, because only
- * then can the next run read the same input again.
+ * where this node keeps its snapshot, or at @home. Do so only if standard input is a regular file,
+ * because only then can the next run read the same input again.
  *
  * The name of the state file is a hash of the topic and of the input's path, offset and first line.
  * So a new input file at the same path gets its own state file if its first line differs.
  */
-static int bulk_name_file(struct store *st, struct bulk *b, const char *topic)
+static int bulk_name_file(struct store *st, struct bulk *b, const char *topic, bool home)
 {
 	const off_t start = lseek(STDIN_FILENO, 0, SEEK_CUR);
 	char path[PATH_MAX], name[32], first[4096] = "";
@@ -177,6 +198,8 @@ static int bulk_name_file(struct store *st, struct bulk *b, const char *topic)
 		return fail("cannot read standard input: %s", strerror(errno));
 	snprintf(name, sizeof(name), "append.%016" PRIx64,
 		 bulk_hash(hash, first, strcspn(first, "\n")));
+	if (home)
+		return bulk_name_at_home(st, name, b->file.path);
 	/* The lock is not needed. Call store_lock() because it creates the node's directory. */
 	fd = store_lock(st, "append", LOCK_SH);
 	if (fd < 0)
@@ -238,16 +261,16 @@ static int append_run(struct ctl *ctl, struct bulk *b, const struct submit_order
 	struct store st;
 	int rc;
 
-	if (store_init(&st, ctl->nl, order->group))
+	if (store_init(&st, ctl->nl, order->group) || access_need_write(ctl->nl))
 		return fail_kernel(ctl->nl, "cannot append to \"%s\"", order->group);
 	if (!st.group.has_identity) {
-		fail("cannot append to \"%s\": this node has not joined the group, or CAP_NET_ADMIN is missing",
+		fail("cannot append to \"%s\": this node has not joined the group",
 		     order->group);
 		return EXIT_REFUSED;
 	}
 	b->target = bulk_hash(bulk_hash(0, st.group.identity, sizeof(st.group.identity)), topic,
 			      strlen(topic));
-	rc = named ? EXIT_DONE : bulk_name_file(&st, b, topic);
+	rc = named ? EXIT_DONE : bulk_name_file(&st, b, topic, ctl_uses_service(ctl));
 	if (!rc && *b->file.path)
 		rc = position_open(&b->file);
 	rc = rc ? : bulk_run(ctl, b, order);
@@ -283,7 +306,7 @@ int log_append(struct ctl *ctl, int argc, char **argv)
 		rc = fail("\"-\" cannot read values, because standard input has the commands");
 	if (!rc && order.topic && !strcmp(order.topic, PAXOSNL_ALL_TOPICS))
 		rc = fail("invalid topic \"*\": it stands for all topics in \"log follow\"");
-	rc = rc ? : ctl_open(ctl);
+	rc = rc ? : ctl_open_group(ctl, order.group);
 	if (rc)
 		return rc;
 	b.file.fields = fields;

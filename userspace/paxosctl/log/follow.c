@@ -276,6 +276,8 @@ static int follow_listen(struct follow *follow, struct paxosnl **events)
 	if (!watch_open(nl, follow->group, 0) && !watch_status(nl, FOLLOW_NEWS, &s))
 		return EXIT_DONE;
 	watch_close(nl);
+	if (ctl_uses_service(follow->ctl))
+		return fail_kernel(nl, "log of \"%s\"", follow->group);
 	rc = paxosnl_open(events);
 	if (rc)
 		return fail_open(rc);
@@ -366,7 +368,7 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 	     args_parse(argc, argv, args, ARRAY_SIZE(args));
 	if (!rc && *follow.file.path && !once)
 		rc = fail("\"state\" works only with \"once\"");
-	rc = rc ? : ctl_open(ctl);
+	rc = rc ? : ctl_open_group(ctl, follow.group);
 	if (!rc && *follow.file.path)
 		rc = position_open(&follow.file);
 	rc = rc ? : follow_begin(&follow, once);

@@ -151,7 +151,7 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
 		rc = fail("invalid range: \"to %" PRIu64 "\" is below \"from %" PRIu64 "\"",
 			  to, from);
 	if (!rc)
-		rc = ctl_open(ctl);
+		rc = ctl_open_group(ctl, group);
 	if (rc)
 		return rc;
 	show.explicit = args[0].seen || args[1].seen;
@@ -201,7 +201,7 @@ static int log_barrier(struct ctl *ctl, int argc, char **argv)
 	};
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
+	rc = ctl_begin_use(ctl, argc, argv, &group, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
 	watch_keep(ctl->nl, group);

@@ -83,8 +83,8 @@ int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool clo
 
 	watch_keep(ctl->nl, group);
 	rc = fate_step(ctl->nl, group, fate, false);
-	if (!rc && close && !fate_is_known(fate) && !leader_of(ctl, group) &&
-	    outcome_close_basic(group, fate, timeout)) {
+	if (!rc && close && !fate_is_known(fate) && !ctl_uses_service(ctl) &&
+	    !leader_of(ctl, group) && outcome_close_basic(group, fate, timeout)) {
 		close = false;
 		deadline = MAX(deadline, now_ms() + ARRIVE_TIMEOUT);
 	}
@@ -93,6 +93,8 @@ int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool clo
 		if (!rc && !fate_is_known(fate))
 			poll(NULL, 0, FATE_PAUSE);
 	}
+	paxosnl_channel_close(fate->channel);
+	fate->channel = NULL;
 	if (!rc)
 		return EXIT_DONE;
 	fail_kernel(ctl->nl, "log of \"%s\"", group);
@@ -197,7 +199,7 @@ int log_outcome(struct ctl *ctl, int argc, char **argv)
 	};
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &o.group, args, ARRAY_SIZE(args));
+	rc = ctl_begin_use(ctl, argc, argv, &o.group, args, ARRAY_SIZE(args));
 	/* Here EXIT_REFUSED means "the value is not applied", so do not return it for an error. */
 	if (rc)
 		return rc == EXIT_REFUSED ? EXIT_UNKNOWN : rc;

@@ -638,7 +638,7 @@ static bool propose_find(struct propose *propose, struct paxosnl_outcome *outcom
 
 static int propose_run(struct propose *propose, int argc, char **argv)
 {
-	bool basic = false, force = false;
+	bool basic = false, force = false, led;
 	struct arg args[] = {
 		{ "basic", ARG_FLAG, &basic },
 		{ "instance", ARG_U64, &propose->instance, false, 1,
@@ -662,7 +662,10 @@ static int propose_run(struct propose *propose, int argc, char **argv)
 		rc = propose_check(propose, basic, force);
 	if (rc)
 		return rc;
-	rc = ctl_open(propose->ctl);
+	/* Basic Paxos needs netlink, so a value from the service's socket needs a leader. */
+	propose->yields = !basic && !propose->instance;
+	rc = propose->yields ? ctl_open_group(propose->ctl, propose->group) :
+			       ctl_open(propose->ctl);
 	if (rc)
 		return rc;
 	/*
@@ -673,15 +676,15 @@ static int propose_run(struct propose *propose, int argc, char **argv)
 	signal(SIGPIPE, SIG_IGN);
 	print_list_begin(&propose->ctl->print);
 	leader = leader_of(propose->ctl, propose->group);
-	propose->yields = !basic && !propose->instance;
+	led = leader || ctl_uses_service(propose->ctl);
 	if (propose->instance && propose_find(propose, &outcome))
 		rc = propose_other(propose, &outcome);
 	else if (leader && !force && (basic || propose->instance))
 		rc = propose_depose(propose, basic ? "basic" : "instance",
 				    leader);
 	else if (propose->client)
-		rc = propose_again(propose, leader && !basic);
-	else if (basic || propose->instance || !leader)
+		rc = propose_again(propose, led && !basic);
+	else if (basic || propose->instance || !led)
 		rc = propose_basic(propose);
 	else
 		rc = propose_submit(propose);

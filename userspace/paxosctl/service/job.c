@@ -12,6 +12,7 @@
 
 #include "metrics/metrics.h"
 #include "service.h"
+#include "socket.h"
 #include "util/resident.h"
 
 #define REAL_TIME_PRIORITY	10
@@ -52,6 +53,14 @@ static int job_helper(struct ctl *ctl, const char *name)
 	       helper_run(ctl, 1, &word);
 }
 
+static int job_access(const char *name)
+{
+	int fd[SOCKETS];
+
+	return sockets_open(name, fd) ? : keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
+	       sockets_serve(name, fd);
+}
+
 static int job_start(struct ctl *ctl, const char *name)
 {
 	struct paxosnl_group group;
@@ -86,6 +95,7 @@ int job_run(struct ctl *ctl, enum job job, const char *name, const struct servic
 		[JOB_CANDIDATE] = "paxos-leader",
 		[JOB_EXPIRER] = "paxos-locks",
 		[JOB_HELPER] = "paxos-snapshot",
+		[JOB_ACCESS] = "paxos-access",
 		[JOB_START] = "paxos-start",
 		[JOB_SAVE] = "paxos-save",
 		[JOB_STOP] = "paxos-stop",
@@ -103,6 +113,8 @@ int job_run(struct ctl *ctl, enum job job, const char *name, const struct servic
 		       candidate_expire(ctl, name);
 	case JOB_HELPER:
 		return job_helper(ctl, name);
+	case JOB_ACCESS:
+		return job_access(name);
 	case JOB_START:
 		return job_start(ctl, name);
 	case JOB_SAVE:

@@ -8,6 +8,7 @@
 
 #include "metrics/metrics.h"
 #include "service.h"
+#include "socket.h"
 
 static void show_group(const char *name, void *data)
 {
@@ -126,6 +127,10 @@ static const struct command commands[] = {
 	{ "del", service_del,
 	  "del GROUP\n"
 	  "       Delete the stored configuration. The group keeps running, and its key stays." },
+	{ "allow", service_allow,
+	  "allow GROUP [ read ] [ user USER ] [ group USERGROUP ] [ mode OCTAL ]\n"
+	  "                              [ size BYTES ]\n"
+	  "       Say who may use the group without privileges, or only read it." },
 };
 
 int do_service(struct ctl *ctl, int argc, char **argv)

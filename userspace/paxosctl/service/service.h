@@ -11,6 +11,7 @@ enum job {
 	JOB_CANDIDATE,
 	JOB_EXPIRER,
 	JOB_HELPER,
+	JOB_ACCESS,
 	JOB_START,
 	JOB_SAVE,
 	JOB_STOP,
@@ -38,6 +39,7 @@ int job_run(struct ctl *ctl, enum job job, const char *name, const struct servic
 
 /* host.c */
 
+bool module_is_loaded(void);
 int service_claim(void);
 pid_t service_pid(void);
 void service_notify(const char *text);

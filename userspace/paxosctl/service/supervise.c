@@ -122,12 +122,11 @@ static void service_disconnect(struct service *s)
 	s->events = NULL;
 }
 
-/* Opening a handle would load the module, which the operator may just have unloaded. */
 static bool service_connect(struct service *s)
 {
 	if (s->events)
 		return true;
-	if (access("/sys/module/paxos", F_OK) && !access("/sys/module", F_OK))
+	if (!module_is_loaded())
 		return false;
 	if (paxosnl_open(&s->ctl->nl) || paxosnl_open(&s->events) ||
 	    paxosnl_subscribe(s->events, PAXOS_MCGRP_EVENTS))
@@ -408,8 +407,8 @@ static void served_keep(struct service *s, struct served *g)
 
 static void served_drive(struct service *s, struct served *g)
 {
-	const bool runs = g->runs && g->state != PAXOS_STATE_READING && !(g->old & OLD_GROUP) &&
-			  !s->stopping;
+	const bool serves = (g->runs || g->stored) && !(g->old & OLD_GROUP) && !s->stopping;
+	const bool runs = serves && g->runs && g->state != PAXOS_STATE_READING;
 	const bool leads = runs && !(g->old & OLD_CANDIDATE);
 
 	/* A list that was interrupted may lack a group that runs. */
@@ -418,6 +417,7 @@ static void served_drive(struct service *s, struct served *g)
 		task_keep(s, &g->task[JOB_EXPIRER], JOB_EXPIRER, g->name, leads);
 		task_keep(s, &g->task[JOB_HELPER], JOB_HELPER, g->name,
 			  runs && !(g->old & OLD_HELPER));
+		task_keep(s, &g->task[JOB_ACCESS], JOB_ACCESS, g->name, serves);
 	}
 	served_keep(s, g);
 }

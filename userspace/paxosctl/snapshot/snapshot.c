@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "netlink/nl.h"
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
@@ -30,7 +31,7 @@ static int snapshot_begin(struct ctl *ctl, int argc, char **argv, struct arg *ar
 			  struct store *st)
 {
 	const char *name;
-	const int rc = ctl_begin(ctl, argc, argv, &name, args, count);
+	const int rc = ctl_begin_use(ctl, argc, argv, &name, args, count);
 
 	if (!rc && store_init(st, ctl->nl, name))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
@@ -311,6 +312,7 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 	struct store st;
 
 	rc = snapshot_begin(ctl, argc, argv, args, ARRAY_SIZE(args), &st) ? :
+	     nl_need_socket(st.nl) ? snapshot_fail(&st, -EPERM, "install") :
 	     *path ? snapshot_other(path, &s) : snapshot_own(&st, &s, "install");
 	if (!rc && *path)
 		error = store_import(&st, &s);

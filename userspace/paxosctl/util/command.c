@@ -99,6 +99,14 @@ int ctl_begin(struct ctl *ctl, int argc, char **argv, const char **group,
 	return rc ? rc : ctl_open(ctl);
 }
 
+/* Like ctl_begin(), but with ctl_open_group(). */
+int ctl_begin_use(struct ctl *ctl, int argc, char **argv, const char **group, struct arg *args,
+		  size_t count)
+{
+	return args_group(&argc, &argv, group) ? : args_parse(argc, argv, args, count) ? :
+	       ctl_open_group(ctl, *group);
+}
+
 /**
  * ctl_begin_any - begin a command on one group or on all groups
  * @ctl: the context

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "paxosctl.h"
 #include "progress.h"
@@ -124,6 +125,24 @@ int ctl_open(struct ctl *ctl)
 	return rc ? fail_open(rc) : EXIT_DONE;
 }
 
+/*
+ * Like ctl_open(), for a command that also works through the service's socket. A socket does not
+ * show its network namespace, so option -n excludes it.
+ */
+int ctl_open_group(struct ctl *ctl, const char *name)
+{
+	int rc = ctl->nl ? 0 : paxosnl_open(&ctl->nl);
+
+	if (!*ctl->netns)
+		rc = access_choose(&ctl->nl, rc, name);
+	return rc ? fail_open(rc) : EXIT_DONE;
+}
+
+bool ctl_uses_service(const struct ctl *ctl)
+{
+	return ctl->nl->access;
+}
+
 /* The next command of a batch file may name another group, or unload the module. */
 void ctl_unwatch(struct ctl *ctl)
 {
@@ -131,6 +150,10 @@ void ctl_unwatch(struct ctl *ctl)
 		return;
 	watch_close(ctl->nl);
 	ctl->nl->watch_at = 0;
+	if (!ctl_uses_service(ctl))
+		return;
+	paxosnl_close(ctl->nl);
+	ctl->nl = NULL;
 }
 
 /**

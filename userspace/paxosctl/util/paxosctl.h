@@ -174,6 +174,8 @@ int ctl_command(struct ctl *ctl, const char *object,
 		char **argv);
 int ctl_begin(struct ctl *ctl, int argc, char **argv, const char **group,
 	      struct arg *args, size_t count);
+int ctl_begin_use(struct ctl *ctl, int argc, char **argv, const char **group, struct arg *args,
+		  size_t count);
 int ctl_begin_any(struct ctl *ctl, int argc, char **argv, const char **group);
 
 /* error.c */
@@ -187,6 +189,8 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 int fail_unwatched(const struct paxosnl *nl, const char *group);
 void warn_interrupted(const struct paxosnl *nl);
 int ctl_open(struct ctl *ctl);
+int ctl_open_group(struct ctl *ctl, const char *name);
+bool ctl_uses_service(const struct ctl *ctl);
 void ctl_unwatch(struct ctl *ctl);
 const char *ctl_unwritten(struct ctl *ctl);
 int ctl_flush(struct ctl *ctl, int rc);

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl service allow: set who may use the sockets of a group. The file NAME.access keeps that
+ * for the sockets that the service makes later.
+ */
+#include <errno.h>
+#include <grp.h>
+#include <inttypes.h>
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "socket.h"
+#include "stored.h"
+
+#define STORED_ACCESS	".access"
+#define SIZE_DEFAULT	(1024 * 1024 * 1024)
+#define ID_MAX		(UINT32_MAX - 1)	/* chown() ignores the next number */
+
+/**
+ * struct change - the words of one "allow"
+ * @kind: the socket
+ * @has_permission: @permission is given
+ * @permission: for that socket
+ * @size: see &struct allowed, 0 = not given
+ */
+struct change {
+	enum socket_kind kind;
+	bool has_permission;
+	struct permission permission;
+	uint64_t size;
+};
+
+int socket_address(const char *name, const char *file, struct sockaddr_un *address)
+{
+	const int error = access_address(name, file, address);
+
+	if (error == -EINVAL)
+		return fail("a group with the name \"%s\" can have no sockets", name);
+	return error ? fail("PAXOS_RUN_DIR is too long for the path of a socket") : EXIT_DONE;
+}
+
+/* Returns 0 or a negative errno. After chown(), chmod() would need CAP_FOWNER. */
+int permission_apply(const char *path, const struct permission *p)
+{
+	return chmod(path, p->mode) || lchown(path, p->user, p->group) ? -errno : 0;
+}
+
+static int parse_id(const char *text, bool is_user, uint32_t *id)
+{
+	const struct passwd *user;
+	const struct group *group;
+	uint64_t number = 0;
+
+	if (!text || number_parse(text, 0, ID_MAX, &number)) {
+		*id = (uint32_t)number;
+		return EXIT_DONE;
+	}
+	user = is_user ? getpwnam(text) : NULL;
+	group = is_user ? NULL : getgrnam(text);
+	if (!user && !group)
+		return fail("invalid %s \"%s\": expected a number, or a name that this host knows",
+			    is_user ? "user" : "group", text);
+	*id = user ? user->pw_uid : group->gr_gid;
+	return EXIT_DONE;
+}
+
+static int parse_mode(const char *text, uint32_t *mode)
+{
+	const unsigned long number = strtoul(text, NULL, 8);
+
+	if (text[strspn(text, "01234567")] || number > 0777)
+		return fail("invalid mode \"%s\": expected an octal number up to 0777, as in 0660",
+			    text);
+	*mode = (uint32_t)number;
+	return EXIT_DONE;
+}
+
+static int change_parse(struct change *c, int argc, char **argv)
+{
+	const char *user = NULL, *group = NULL, *mode = NULL;
+	bool reads = false;
+	struct arg args[] = {
+		{ "read", ARG_FLAG, &reads },
+		{ "user", ARG_TEXT, &user, false, 1, NAME_MAX },
+		{ "group", ARG_TEXT, &group, false, 1, NAME_MAX },
+		{ "mode", ARG_TEXT, &mode, false, 1, NAME_MAX },
+		{ "size", ARG_BYTES, &c->size, false, 1, INT64_MAX },
+	};
+
+	*c = (struct change){ .size = 0 };
+	if (args_parse(argc, argv, args, ARRAY_SIZE(args)))
+		return EXIT_USAGE;
+	c->kind = reads ? SOCKET_READ : SOCKET_WRITE;
+	c->has_permission = user || group || mode;
+	c->permission.mode = group ? 0660 : 0600;
+	if (!c->has_permission && !c->size)
+		return fail("\"user\", \"group\", \"mode\" or \"size\" is missing");
+	if (reads && c->size)
+		return fail("\"read\" takes no \"size\", because a reader saves no state");
+	return parse_id(user, true, &c->permission.user) ? :
+	       parse_id(group, false, &c->permission.group) ? :
+	       mode ? parse_mode(mode, &c->permission.mode) : EXIT_DONE;
+}
+
+static void allowed_change(struct allowed *a, const struct change *c)
+{
+	if (c->has_permission)
+		a->socket[c->kind] = c->permission;
+	a->size = c->size ? : a->size;
+}
+
+static int allowed_line(void *a, int argc, char **argv)
+{
+	struct change c;
+
+	if (strcmp(*argv, "allow"))
+		return fail("unexpected command \"%s\": expected \"allow\"", *argv);
+	if (change_parse(&c, argc - 1, argv + 1))
+		return EXIT_USAGE;
+	allowed_change(a, &c);
+	return EXIT_DONE;
+}
+
+/* Without a file, only root may use the sockets. */
+int allowed_read(const char *name, struct allowed *a)
+{
+	char path[PATH_MAX];
+
+	*a = (struct allowed){ { { .mode = 0600 }, { .mode = 0600 } }, SIZE_DEFAULT };
+	if (!stored_has(name, STORED_ACCESS))
+		return EXIT_DONE;
+	return batch_each(stored_path(name, STORED_ACCESS, path), allowed_line, a,
+			  "correct the file or delete it");
+}
+
+static int allowed_write(const char *name, const struct allowed *a)
+{
+	const struct permission *w = &a->socket[SOCKET_WRITE], *r = &a->socket[SOCKET_READ];
+	char path[PATH_MAX], text[256];
+
+	snprintf(text, sizeof(text),
+		 "allow user %u group %u mode %04o size %" PRIu64 "\n"
+		 "allow read user %u group %u mode %04o\n",
+		 w->user, w->group, w->mode, a->size, r->user, r->group, r->mode);
+	return stored_replace_file(stored_path(name, STORED_ACCESS, path), text, strlen(text));
+}
+
+/* Write the file first. sockets_open() reads it again after it has replaced the sockets. */
+static int allow_locked(const char *name, const struct change *c, const char *path)
+{
+	struct allowed a;
+	int error;
+
+	if (allowed_read(name, &a))
+		return EXIT_USAGE;
+	allowed_change(&a, c);
+	if (allowed_write(name, &a))
+		return EXIT_USAGE;
+	error = c->has_permission ? permission_apply(path, &c->permission) : 0;
+	if (error && error != -ENOENT)
+		return fail("cannot change \"%s\": %s", path, strerror(-error));
+	return EXIT_DONE;
+}
+
+int service_allow(struct ctl *ctl, int argc, char **argv)
+{
+	struct sockaddr_un address;
+	const char *name;
+	struct change c;
+	int lock, rc = args_group(&argc, &argv, &name) ? : change_parse(&c, argc, argv) ? :
+		       socket_address(name, socket_name(c.kind), &address);
+
+	if (rc)
+		return rc;
+	lock = stored_lock(name);
+	rc = lock < 0 ? EXIT_USAGE : allow_locked(name, &c, address.sun_path);
+	stored_unlock(lock);
+	if (!rc && access(address.sun_path, F_OK))
+		note(ctl, "%s will appear when the service runs the group", address.sun_path);
+	return rc;
+}

@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Answers one request of a program without privileges, in a process of its own. A request has a
+ * fixed size, and names no path and no group. The service takes no descriptor from a peer, and
+ * holds no lock that the helper needs while it waits for one.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <linux/sockios.h>
+#include <poll.h>
+#include <sodium.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/ioctl.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "service.h"
+#include "snapshot/snapshot.h"
+#include "socket.h"
+
+#define WAIT_LOOK	50	/* ms between two looks at the files for ACCESS_WAIT */
+
+/* The rest of a user's connections stay free for requests that end. */
+#define WAITS_MAX	(CONNECTIONS_USER / 2)
+
+/**
+ * struct peer - a connection
+ * @fd: its descriptor
+ * @kind: the socket through which it came
+ * @others: number of the user's other connections to that socket
+ * @request: what the peer has sent
+ * @st: the group and its directory
+ */
+struct peer {
+	int fd;
+	enum socket_kind kind;
+	unsigned int others;
+	struct access_request request;
+	struct store st;
+};
+
+/* The answer_*() functions return 0 if they have replied, and otherwise the error for the reply. */
+
+static uint8_t block[SNAPSHOT_BLOCK];
+
+static bool peer_send(const struct peer *p, const void *bytes, size_t length)
+{
+	return !access_send(p->fd, bytes, length, -1, ACCESS_PATIENT);
+}
+
+static int peer_receive(const struct peer *p, void *bytes, size_t length)
+{
+	return access_receive(p->fd, bytes, length, NULL, ACCESS_PATIENT);
+}
+
+static bool peer_accept(const struct peer *p, uint64_t number)
+{
+	const struct access_reply reply = { .number = number };
+
+	return peer_send(p, &reply, sizeof(reply));
+}
+
+static void peer_fail(const struct peer *p, int error, bool refused, const char *why)
+{
+	struct access_reply reply = { .error = (uint32_t)-error, .refused = refused };
+
+	snprintf(reply.why, sizeof(reply.why), "%.460s", why);
+	peer_send(p, &reply, sizeof(reply));
+}
+
+static void make_alias(uint8_t alias[ACCESS_ALIAS], const uint8_t secret[16])
+{
+	static const uint8_t text[] = "paxos alias";
+
+	crypto_generichash(alias, ACCESS_ALIAS, text, sizeof(text) - 1, secret, 16);
+}
+
+/*
+ * The kernel limits the descriptors that a user has sent and no process has read. So the connection
+ * keeps its place until the peer has taken the channel or has closed its end.
+ */
+static void peer_await_reading(const struct peer *p)
+{
+	int unread, pause;
+
+	for (pause = 1; !ioctl(p->fd, SIOCOUTQ, &unread) && unread; pause = MIN(2 * pause, 500))
+		poll(NULL, 0, pause);
+}
+
+/* The status before and after the request shows that the aliases belong to the channel's group. */
+static int describe_channel(struct store *st, struct paxosnl_channel *ch,
+			    struct access_reply *reply)
+{
+	struct paxos_channel_status s[2] = { { { sizeof(*s) } }, { { sizeof(*s) } } };
+	int rc = paxosnl_channel_call(ch, PAXOS_CHANNEL_STATUS, &s[0].call);
+
+	if (!rc && paxosnl_group_get(st->nl, st->name, &st->group))
+		rc = -ENODEV;
+	rc = rc ? : paxosnl_channel_call(ch, PAXOS_CHANNEL_STATUS, &s[1].call);
+	if (rc)
+		return channel_refused(st->nl, ch, rc);
+	reply->number = watch_lineage(&s[0]) == watch_lineage(&s[1]) ? watch_lineage(s) : 0;
+	make_alias(reply->identity, st->group.identity);
+	make_alias(reply->incarnation, st->group.incarnation);
+	return 0;
+}
+
+static int answer_channel(struct peer *p)
+{
+	const uint32_t submit = p->kind == SOCKET_WRITE ? PAXOS_CHANNEL_MAY_SUBMIT : 0;
+	struct access_reply reply = { .error = 0 };
+	struct paxosnl_channel *ch;
+	int rc = paxosnl_channel_open_rights(p->st.nl, p->st.name, PAXOS_CHANNEL_MAY_READ | submit,
+					     &ch) ? : describe_channel(&p->st, ch, &reply);
+
+	if (!rc && access_send(p->fd, &reply, sizeof(reply), paxosnl_channel_fd(ch), ACCESS_PROMPT))
+		rc = nl_error(p->st.nl, -EAGAIN, "the service cannot pass a channel");
+	paxosnl_channel_close(ch);
+	if (!rc)
+		peer_await_reading(p);
+	return rc;
+}
+
+/* Get the state of the group, and check that the peer has read the log that the group has now. */
+static int peer_look(struct peer *p)
+{
+	const int rc = store_init(&p->st, p->st.nl, p->st.name);
+	uint8_t alias[ACCESS_ALIAS];
+
+	if (rc)
+		return rc;
+	make_alias(alias, p->st.group.identity);
+	if (!p->st.group.has_identity || memcmp(alias, p->request.identity, sizeof(alias)))
+		return nl_error(p->st.nl, -EAGAIN,
+				"the node has not joined its group yet, or the group has just changed");
+	return 0;
+}
+
+static void peer_send_blocks(struct peer *p, struct snapshot *s)
+{
+	uint32_t error = 0;
+	uint64_t n;
+
+	while (!error && !peer_receive(p, &n, sizeof(n)) && n < s->blocks) {
+		error = (uint32_t)-snapshot_read_block(s, s->fd, n, block);
+		if (error && p->request.op == ACCESS_FIND)
+			store_unreadable(&p->st, s, -(int)error);
+		if (!peer_send(p, &error, sizeof(error)) ||
+		    (!error && !peer_send(p, block, snapshot_block_length(s, n))))
+			return;
+	}
+}
+
+static int answer_find(struct peer *p)
+{
+	struct snapshot s;
+	const int rc = p->request.op == ACCESS_FIND ? store_find(&p->st, &s) :
+						      store_find_sessions(&p->st, &s);
+
+	if (rc)
+		return rc;
+	snapshot_hide_secrets(&s);
+	if (peer_accept(p, s.index_length) && peer_send(p, s.index, s.index_length))
+		peer_send_blocks(p, &s);
+	snapshot_close(&s);
+	return 0;
+}
+
+/* Receive the pieces of a state into the file @to. */
+static int peer_receive_state(struct peer *p, int to, uint64_t limit)
+{
+	uint64_t size = 0;
+	uint32_t length;
+	int rc;
+
+	while (!(rc = peer_receive(p, &length, sizeof(length))) && length) {
+		if (length > sizeof(block) || p->request.op == ACCESS_SAVE_SESSIONS)
+			return nl_error(p->st.nl, -EPROTO, "invalid piece of a state");
+		if (length > limit - size)
+			return nl_errorf(p->st.nl, -EFBIG, "the state exceeds %" PRIu64
+					 " bytes: root must run \"paxosctl service allow %s size BYTES\"",
+					 limit, p->st.name);
+		rc = peer_receive(p, block, length) ? : snapshot_write_at(to, block, length, size);
+		if (rc)
+			break;
+		size += length;
+	}
+	if (rc)
+		nl_errorf(p->st.nl, rc, "the service cannot take the state: %s", strerror(-rc));
+	return rc;
+}
+
+/* Saving locks the store, so it begins only when the whole state is here. */
+static int peer_save(struct peer *p, int file, uint64_t limit)
+{
+	const int rc = peer_accept(p, 0) ? peer_receive_state(p, file, limit) ? : peer_look(p) :
+					   -ECONNRESET;
+	const uint32_t op = p->request.op;
+	struct label label;
+
+	if (rc)
+		return rc;
+	memcpy(&label, p->request.label, sizeof(label));
+	label.name[PAXOSNL_NAME_MAX] = '\0';
+	label.topic[PAXOSNL_NAME_MAX] = '\0';
+	watch_keep(p->st.nl, p->st.name);
+	return snapshot_save_as(p->st.nl, p->st.name, p->request.instance,
+				op == ACCESS_SAVE_AS ? &label : NULL,
+				op == ACCESS_SAVE_SESSIONS ? NULL : spool_save_cb, &file);
+}
+
+/* The service takes one state at a time, which bounds the space on the disk. */
+static int answer_save(struct peer *p)
+{
+	const int lock = store_lock(&p->st, "receive", LOCK_EX | LOCK_NB);
+	char path[PATH_MAX];
+	struct allowed a;
+	int file, rc;
+
+	if (lock == -EWOULDBLOCK)
+		return nl_error(p->st.nl, -EAGAIN, "another program is saving: try again");
+	if (lock < 0)
+		return lock;
+	if (allowed_read(p->st.name, &a))
+		return nl_error(p->st.nl, -EINVAL, "the service cannot read its settings");
+	unlink(store_path(&p->st, "received", path));
+	file = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (file < 0 || unlink(path))
+		return nl_errorf(p->st.nl, -errno, "cannot make %s: %m", path);
+	rc = peer_save(p, file, a.size);
+	/* The peer may save again as soon as it has the reply. */
+	close(file);
+	close(lock);
+	if (!rc)
+		peer_accept(p, 0);
+	return rc;
+}
+
+static int answer_mark(struct peer *p)
+{
+	if (p->request.op == ACCESS_NOTE)
+		store_note_application(&p->st);
+	else if (p->request.op == ACCESS_ANNOUNCE)
+		store_announce_application(&p->st);
+	else
+		store_ask_save(&p->st);
+	peer_accept(p, 0);
+	return 0;
+}
+
+/* Pause before the first look, too, because the peer asks again at once. */
+static int answer_wait(struct peer *p)
+{
+	const int rc = p->others >= WAITS_MAX ?
+		       nl_error(p->st.nl, -EUSERS, "this user has too many connections") :
+		       store_init(&p->st, p->st.nl, p->st.name);
+	uint64_t news = 0;
+
+	if (rc)
+		return rc;
+	while (!news && !poll(&(struct pollfd){ p->fd, POLLIN }, 1, WAIT_LOOK))
+		news = (store_save_is_asked(&p->st) ? ACCESS_WANTED : 0) |
+		       (store_is_empty(&p->st) ? ACCESS_MISSING : 0);
+	peer_accept(p, news);
+	return 0;
+}
+
+static int answer_request(struct peer *p)
+{
+	switch (p->request.op) {
+	case ACCESS_CHANNEL:
+		return answer_channel(p);
+	case ACCESS_FIND:
+	case ACCESS_FIND_SESSIONS:
+		return peer_look(p) ? : answer_find(p);
+	case ACCESS_SAVE:
+	case ACCESS_SAVE_AS:
+	case ACCESS_SAVE_SESSIONS:
+		return peer_look(p) ? : answer_save(p);
+	case ACCESS_NOTE:
+	case ACCESS_ANNOUNCE:
+	case ACCESS_ASK:
+		return peer_look(p) ? : answer_mark(p);
+	case ACCESS_WAIT:
+		return answer_wait(p);
+	default:
+		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
+	}
+}
+
+/* The process must end afterwards, which closes all that is still open. */
+void answer_connection(int fd, const char *name, enum socket_kind kind, unsigned int others)
+{
+	struct peer p = { fd, kind, others, .st.name = name };
+	int rc;
+
+	if (others >= CONNECTIONS_USER)
+		return peer_fail(&p, -EUSERS, true, "this user has too many connections");
+	if (access_receive(fd, &p.request, sizeof(p.request), NULL, ACCESS_PROMPT))
+		return;
+	if (p.request.version != ACCESS_VERSION)
+		return peer_fail(&p, -EPROTONOSUPPORT, false,
+				 "the service is older than the library: upgrade and restart it");
+	if (kind == SOCKET_READ && p.request.op > ACCESS_FIND_SESSIONS)
+		return peer_fail(&p, -EPERM, true, "this socket is for reading only");
+	rc = module_is_loaded() ? paxosnl_open(&p.st.nl) : -ENOENT;
+	if (rc)
+		return peer_fail(&p, rc, false,
+				 rc == -ENOENT ? "the kernel module is not loaded" : strerror(-rc));
+	rc = answer_request(&p);
+	if (rc)
+		peer_fail(&p, rc, paxosnl_refused(p.st.nl), paxosnl_error(p.st.nl));
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The sockets through which programs without privileges use a group. */
+#ifndef PAXOSCTL_SOCKET_H
+#define PAXOSCTL_SOCKET_H
+
+#include "netlink/access.h"
+#include "util/paxosctl.h"
+
+enum socket_kind { SOCKET_WRITE, SOCKET_READ, SOCKETS };
+
+/* Connections of one socket: of all users, and of one. */
+#define CONNECTIONS_MAX		64
+#define CONNECTIONS_USER	32
+
+struct permission {
+	uint32_t user;
+	uint32_t group;
+	uint32_t mode;
+};
+
+/**
+ * struct allowed - the result of "service allow"
+ * @socket: owner, group and mode of each socket
+ * @size: bytes of the largest state that the service saves
+ */
+struct allowed {
+	struct permission socket[SOCKETS];
+	uint64_t size;
+};
+
+static inline const char *socket_name(enum socket_kind kind)
+{
+	return kind == SOCKET_WRITE ? ACCESS_WRITE : ACCESS_READ;
+}
+
+/* allow.c */
+
+int socket_address(const char *name, const char *file, struct sockaddr_un *address);
+int permission_apply(const char *path, const struct permission *p);
+int allowed_read(const char *name, struct allowed *a);
+int service_allow(struct ctl *ctl, int argc, char **argv);
+
+/* listen.c */
+
+int sockets_open(const char *name, int fd[SOCKETS]);
+int sockets_serve(const char *name, const int fd[SOCKETS]);
+
+/* answer.c */
+
+void answer_connection(int fd, const char *name, enum socket_kind kind, unsigned int others);
+
+#endif /* PAXOSCTL_SOCKET_H */
