@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Makes requests at a socket of the service without the checks of the library.
+ *
+ *	bare dump SOCKET	print each byte that the socket and its channel give
+ *	bare refusals SOCKET	make the requests that this socket and its channel must refuse
+ *	bare netlink GROUP	print the changes of the voters; one must be short and one long
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "netlink/access.h"
+
+#define SHORT_COPY	256	/* PAXOS_SHORT_COPY of the module */
+
+#define expect(holds)	expect_at(holds, #holds, __LINE__)
+
+static struct sockaddr_un address = { .sun_family = AF_UNIX };
+static struct access_request request = { .version = ACCESS_VERSION };
+static struct access_reply reply;
+static char bytes[1 << 20];
+static int channel = -1;
+
+static void expect_at(bool holds, const char *what, int line)
+{
+	if (holds)
+		return;
+	fprintf(stderr, "line %d: expected %s (request %u: %s)\n", line, what, request.op,
+		reply.why);
+	exit(1);
+}
+
+static void print(const void *from, size_t length)
+{
+	expect(fwrite(from, 1, length, stdout) == length);
+}
+
+/* Returns the connection. */
+static int ask(uint32_t op)
+{
+	const int fd = socket(AF_UNIX, SOCK_STREAM, 0);
+	struct cmsghdr control[2] = { 0 };
+	struct iovec iov = { &reply, sizeof(reply) };
+	struct msghdr msg = {
+		.msg_iov = &iov, .msg_iovlen = 1,
+		.msg_control = control, .msg_controllen = sizeof(control),
+	};
+
+	request.op = op;
+	expect(!connect(fd, (struct sockaddr *)&address, sizeof(address)));
+	expect(write(fd, &request, sizeof(request)) == sizeof(request));
+	expect(recvmsg(fd, &msg, MSG_WAITALL) == sizeof(reply));
+	expect(!msg.msg_controllen == (op != ACCESS_CHANNEL));
+	if (op == ACCESS_CHANNEL) {
+		memcpy(&channel, CMSG_DATA(control), sizeof(channel));
+		memcpy(request.identity, reply.identity, sizeof(reply.identity));
+	}
+	return fd;
+}
+
+/* The snapshot must have one block. A request for a second one ends the connection. */
+static void dump_snapshot(void)
+{
+	const int fd = ask(ACCESS_FIND);
+	const uint64_t blocks[] = { 0, 1 };
+	ssize_t n;
+
+	print(&reply, sizeof(reply));
+	expect(!reply.error && write(fd, blocks, sizeof(blocks)) == sizeof(blocks));
+	while ((n = read(fd, bytes, sizeof(bytes))) > 0)
+		print(bytes, n);
+}
+
+static void dump(void)
+{
+	struct paxos_channel_status status = { .call.size = sizeof(status) };
+	struct paxos_channel_info info = { .call.size = sizeof(info) };
+	struct paxos_channel_read r = {
+		.call.size = sizeof(r), .entries = (uintptr_t)bytes, .length = sizeof(bytes),
+		.max_entries = UINT32_MAX,
+	};
+
+	print(&reply, sizeof(reply));
+	expect(!ioctl(channel, PAXOS_CHANNEL_INFO, &info));
+	expect(!ioctl(channel, PAXOS_CHANNEL_STATUS, &status));
+	r.from = status.trim + 1;
+	expect(!ioctl(channel, PAXOS_CHANNEL_READ, &r) && r.n_entries == r.prefix - r.trim);
+	print(&info, sizeof(info));
+	print(&status, sizeof(status));
+	print(&r, sizeof(r));
+	print(bytes, r.used + 4096);
+	dump_snapshot();
+}
+
+static int submit(uint32_t kind)
+{
+	struct paxos_channel_value value = { .addr = (uintptr_t)bytes, .length = 48 };
+	struct paxos_channel_enter e = {
+		.client = 1, .sequence = 1, .values = (uintptr_t)&value, .n_values = 1,
+		.kind = kind,
+	};
+
+	return ioctl(channel, PAXOS_CHANNEL_ENTER, &e) ? errno : 0;
+}
+
+static void refusals(bool reads)
+{
+	struct paxos_channel_open further = {
+		.call.size = sizeof(further), .rights = PAXOS_CHANNEL_MAY_SUBMIT,
+	};
+	uint32_t op;
+
+	expect(submit(PAXOS_KIND_MEMBERSHIP) == (reads ? EPERM : EINVAL));
+	expect(submit(PAXOS_KIND_EXPIRE) == (reads ? EPERM : EINVAL));
+	close(ask(ACCESS_WAIT + 1));
+	expect(reply.error == (reads ? EPERM : EOPNOTSUPP));
+	if (!reads)
+		return;
+	expect(submit(PAXOS_KIND_VALUE) == EPERM);
+	expect(ioctl(channel, PAXOS_CHANNEL_OPEN, &further) && errno == EPERM);
+	for (op = ACCESS_SAVE; op <= ACCESS_WAIT; op++) {
+		close(ask(op));
+		expect(reply.error == EPERM);
+	}
+}
+
+static int print_change(const struct paxosnl_entry *entry, void *found)
+{
+	if (entry->kind != PAXOS_KIND_MEMBERSHIP)
+		return 0;
+	((bool *)found)[entry->length > SHORT_COPY] = true;
+	print(entry->value, entry->length);
+	return 0;
+}
+
+static int dump_changes(const char *group)
+{
+	bool found[2] = { false };
+	struct paxosnl *nl;
+
+	expect(!paxosnl_open(&nl) && !paxosnl_entry_dump(nl, group, 1, 0, print_change, found));
+	expect(found[0] && found[1]);
+	return 0;
+}
+
+int main(int argc, char **argv)
+{
+	expect(argc == 3);
+	if (!strcmp(argv[1], "netlink"))
+		return dump_changes(argv[2]);
+	snprintf(address.sun_path, sizeof(address.sun_path), "%s", argv[2]);
+	close(ask(ACCESS_CHANNEL));
+	if (!strcmp(argv[1], "dump"))
+		dump();
+	else
+		refusals(!strcmp(basename(argv[2]), ACCESS_READ));
+	return 0;
+}
