@@ -189,8 +189,8 @@ mutants:
 coverage:
 	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
 
-#: make style     run checkpatch, kernel-doc, codespell, shellcheck, flake8, yamllint, mandoc,
-#:                doc-check and scripts/tidy
+#: make style     run checkpatch, kernel-doc, codespell, shellcheck, flake8, mypy, yamllint,
+#:                mandoc, doc-check and scripts/tidy
 .PHONY: style
 style:
 	@$(call ktap,scripts/style)

@@ -137,11 +137,18 @@ $(build)/progress_test: override LDFLAGS += \
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv)
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
 	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll)
-$(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll group_explain \
-	$(addprefix paxosnl_, \
+kernel := group_explain $(addprefix paxosnl_, \
 	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
 	channel_open channel_open_rights channel_call \
-	channel_close channel_fd channel_error channel_enter))
+	channel_close channel_fd channel_error channel_enter)
+$(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))
+
+# The library on a simulated group, for the tests of the Python package.
+simulated := $(build)/simulated/$(notdir $(shared))
+$(simulated): $(here)tests/simulated.c $(lib_objects)
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) -fPIC -shared -Wl,-soname,$(@F) $(call wrap,$(kernel)) \
+		$(LDFLAGS) -o $@ $< $(lib_objects) $(lib_libs)
 
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
@@ -151,7 +158,7 @@ tests: all $(tests:%=$(build)/%)
 
 # The tests that need no kernel module.
 .PHONY: check
-check:
+check: $(simulated)
 	@$(MAKE) --no-print-directory -f $(here)Makefile SANITIZE=1 tests
 	@$(here)tests/run $(build)-sanitize
 

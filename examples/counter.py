@@ -1,0 +1,21 @@
+# SPDX-License-Identifier: GPL-2.0
+from typing import BinaryIO
+import paxos
+
+
+class Counter(paxos.StateMachine):
+    count = 0
+
+    def apply(self, entry: paxos.Entry) -> int:
+        self.count += entry.value == b'+'
+        return self.count
+
+    def save(self, file: BinaryIO) -> None:
+        file.write(b'%d\n' % self.count)
+
+    def load(self, file: BinaryIO, position: paxos.Position) -> None:
+        self.count = int(file.read())
+
+
+with paxos.Log('demo', Counter()) as log:
+    print(log.execute(b'+'))

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The interface for asyncio."""
+from asyncio import wrap_future
+from collections.abc import Callable
+from typing import Any, Self, TypeVar
+
+from ._handle import Handle
+from ._lock import BaseLock
+from ._types import Application, Claim, Receipt
+
+T = TypeVar('T')
+
+
+class AsyncLock(BaseLock):
+    """Like Lock, for an "async with" block. A cancelled task leaves the queue."""
+
+    async def __aenter__(self) -> Self:
+        acquired = self._acquire()
+        try:
+            await wrap_future(acquired)
+        except BaseException:
+            self._release(check=False)
+            raise
+        return self
+
+    async def __aexit__(self, kind: object, *_: object) -> None:
+        self._release(check=kind is None)
+
+
+class AsyncLog:
+    """Like Log, which explains the methods. The application runs in the log's thread here too.
+
+    The value of a cancelled call may still be applied.
+    """
+
+    def __init__(self, group: str | int, application: Application | None = None, *,
+                 timeout: float = 10) -> None:
+        self._handle = Handle(group, application, timeout)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def append(self, value: bytes, *, topic: str | None = None) -> Receipt:
+        return await wrap_future(self._handle.append(value, topic))
+
+    async def execute(self, value: bytes, *, topic: str | None = None) -> Any:
+        return await wrap_future(self._handle.execute(value, topic))
+
+    async def read(self, function: Callable[[], T]) -> T:
+        return await wrap_future(self._handle.read(function))
+
+    async def sync(self) -> None:
+        await self.read(lambda: None)
+
+    async def resolve(self, receipt: Receipt) -> bool:
+        return await wrap_future(self._handle.resolve(receipt))
+
+    async def save(self) -> int:
+        return await wrap_future(self._handle.save())
+
+    def lock(self, name: str, *, ttl: float = 10, timeout: float | None = None) -> AsyncLock:
+        return AsyncLock(self._handle, name, None, ttl, timeout)
+
+    def election(self, name: str, value: str = '', *, ttl: float = 10,
+                 timeout: float | None = None) -> AsyncLock:
+        return AsyncLock(self._handle, name, value, ttl, timeout)
+
+    async def claims(self) -> list[Claim]:
+        return await wrap_future(self._handle.claims())
+
+    async def wait(self) -> None:
+        await wrap_future(self._handle.ended)
+
+    async def close(self) -> None:
+        await wrap_future(self._handle.close())

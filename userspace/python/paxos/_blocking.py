@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The interface for threads."""
+from collections.abc import Callable
+from concurrent.futures import Future
+from typing import Any, Self, TypeVar
+
+from ._handle import Handle
+from ._lock import BaseLock
+from ._types import Application, Claim, Receipt
+
+T = TypeVar('T')
+
+
+class Lock(BaseLock):
+    """A lock or an election, held inside a "with" block. The log's thread renews it."""
+
+    def __enter__(self) -> Self:
+        self._handle.may_wait()
+        acquired = self._acquire()
+        try:
+            acquired.result()
+        except BaseException:
+            self._release(check=False)
+            raise
+        return self
+
+    def __exit__(self, kind: object, *_: object) -> None:
+        self._release(check=kind is None)
+
+
+class Log:
+    """The log of a group. Any number of threads may use it at once.
+
+    group is the group's name, or the descriptor of a channel. A call raises NotKnown if the group
+    has not answered within timeout seconds. Close the log, or use it in a "with" block.
+    """
+
+    def __init__(self, group: str | int, application: Application | None = None, *,
+                 timeout: float = 10) -> None:
+        self._handle = Handle(group, application, timeout)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _waiting(self) -> Handle:
+        self._handle.may_wait()
+        return self._handle
+
+    def append(self, value: bytes, *, topic: str | None = None) -> Receipt:
+        """Append a value, and wait until it is decided."""
+        return self._waiting().append(value, topic).result()
+
+    def submit(self, value: bytes, *, topic: str | None = None) -> Future[Receipt]:
+        """Append a value without waiting. Values are applied in the order of the calls."""
+        return self._handle.append(value, topic)
+
+    def execute(self, value: bytes, *, topic: str | None = None) -> Any:
+        """Append a value with the application's topic, and return what apply() returns for it."""
+        return self._waiting().execute(value, topic).result()
+
+    def read(self, function: Callable[[], T]) -> T:
+        """Read linearizably: call function() on the latest state, while no apply() runs."""
+        return self._waiting().read(function).result()
+
+    def sync(self) -> None:
+        """Wait until the application has each value that was decided before the call."""
+        self.read(lambda: None)
+
+    def resolve(self, receipt: Receipt) -> bool:
+        """Settle a NotKnown: True if the value is applied, False if it never will be."""
+        return self._waiting().resolve(receipt).result()
+
+    def save(self) -> int:
+        """Save a snapshot of the state machine, and return its instance."""
+        return self._waiting().save().result()
+
+    def lock(self, name: str, *, ttl: float = 10, timeout: float | None = None) -> Lock:
+        """Return a lock for a "with" block, which raises Refused if others hold it for too long.
+
+        With timeout 0, the block begins only if the lock is free.
+        """
+        return Lock(self._handle, name, None, ttl, timeout)
+
+    def election(self, name: str, value: str = '', *, ttl: float = 10,
+                 timeout: float | None = None) -> Lock:
+        """Like lock(), with a value that claims() shows to others. The timeout must not be 0."""
+        return Lock(self._handle, name, value, ttl, timeout)
+
+    def claims(self) -> list[Claim]:
+        """List the queues of all locks and elections. Call sync() first to get the latest."""
+        return self._waiting().claims().result()
+
+    def wait(self) -> None:
+        """Wait until the log is closed. Raises the error that ends the application, if one does."""
+        self._waiting().ended.result()
+
+    def close(self) -> None:
+        """Wait for the calls in progress, release the locks, and end the log's thread."""
+        closed = self._handle.close()
+        if not closed.done():
+            self._handle.may_wait()
+            closed.result()

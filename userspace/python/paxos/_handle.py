@@ -1,0 +1,319 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""A struct paxosnl_log and the thread that runs it. Other threads queue jobs, and get futures.
+
+The main thread must not run the handle. Python runs signal handlers there, and ctypes would drop a
+KeyboardInterrupt at the start of a callback, together with the entry that was to be applied.
+"""
+import contextlib
+import ctypes
+import errno
+import itertools
+import logging
+import os
+import select
+import threading
+import time
+from collections import deque
+from collections.abc import Callable
+from concurrent.futures import Future
+from dataclasses import dataclass
+from typing import Any, TypeVar
+
+from . import _c
+from ._errors import Error, Failed, NoResult, NotKnown, Refused
+from ._types import ALL_TOPICS, Application, Claim, Entry, Position, Receipt, StateMachine
+
+T = TypeVar('T')
+ERRORS = {_c.FAILED: Failed, _c.REFUSED: Refused, _c.NOT_KNOWN: NotKnown, _c.NO_RESULT: NoResult}
+# See paxosnl_log_run(). After these errors, the application gets no more values.
+FINAL = {errno.ECANCELED, errno.EBADMSG, errno.EMEDIUMTYPE, errno.ENODEV, errno.ESTALE,
+         errno.ERANGE}
+logger = logging.getLogger('paxos')
+
+
+def now() -> float:
+    """The library's clock for locks, which goes on while the machine is suspended."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME)
+
+
+@dataclass
+class Call:
+    """A call that the library has begun. If it succeeds, finish() makes its result."""
+
+    future: Future[Any]
+    finish: Callable[['Call', Receipt], Any]
+    refusal_is_false: bool = False
+    applied: Any = None
+
+
+class Handle:
+    def __init__(self, group: str | int, application: Application | None, timeout: float) -> None:
+        self.lib = _c.library()
+        self.log = ctypes.c_void_p()
+        self.application = application
+        self.pid = os.getpid()
+        #: the thread calls each of these after each run, and with True before it closes the handle
+        self.watchers: list[Callable[[bool], None]] = []
+        #: the thread calls the watchers at the earliest of these times (see now()), too
+        self.deadlines: dict[object, float] = {}
+        #: done when the application has failed for good, or when the handle is closed
+        self.ended: Future[None] = Future()
+        self.closed: Future[None] = Future()
+        self.ended.set_running_or_notify_cancel()
+        self.closed.set_running_or_notify_cancel()
+        self._mutex = threading.RLock()  # for _closing and _wake; a signal handler may reenter
+        self._closing = False
+        self._jobs: deque[tuple[Future[Any], Callable[[Future[Any]], None]]] = deque()
+        self._calls: dict[int, Call] = {}
+        self._keys = itertools.count(1)
+        self._raised: BaseException | None = None
+        self._warned = ''
+        self._done_cb = _c.DoneCb(self._done)
+        self._thread = threading.Thread(target=self._main, name=f'paxos {group}', daemon=True)
+        try:
+            self._open(group, _c.milliseconds('timeout', timeout))
+            self._woken, self._wake = os.pipe2(os.O_CLOEXEC | os.O_NONBLOCK)
+        except BaseException:
+            self.lib.paxosnl_log_close(self.log)
+            raise
+        self._thread.start()
+
+    def _open(self, group: str | int, timeout: int) -> None:
+        lib, log = self.lib, self.log
+        if isinstance(group, int):
+            fd = _c.unsigned('descriptor', group, 31)
+            self.check(lib.paxosnl_log_open_channel(ctypes.byref(log), fd))
+        else:
+            self.check(lib.paxosnl_log_open(ctypes.byref(log), _c.text('group', group) or b''))
+        lib.paxosnl_log_set_timeout(log, timeout)
+        self._fd = lib.paxosnl_log_fd(log)
+        self.check(_c.FAILED if self._fd < 0 else _c.OK)
+        if isinstance(self.application, StateMachine):
+            self._serve(self.application)
+        elif isinstance(self.application, Application):
+            self._follow(self.application)
+        elif self.application is not None:
+            raise TypeError(f'invalid application {self.application!r}: expected an instance of '
+                            'paxos.Application or paxos.StateMachine')
+
+    # The application
+
+    def _guard(self, function: Callable[[Any], None]) -> Callable[[Any, Any], int]:
+        def callback(argument: Any, _: Any) -> int:
+            try:
+                function(argument)
+                return 0
+            except BaseException as error:
+                self._raised = error
+                return 1
+        return callback
+
+    def _apply(self, pointer: Any) -> None:
+        assert self.application is not None
+        raw = pointer[0]
+        call = self._calls.get(self.lib.paxosnl_log_request(self.log))
+        result = self.application.apply(Entry(
+            ctypes.string_at(raw.value, raw.length), raw.topic and _c.string(raw.topic),
+            Position(raw.instance, raw.hash)))
+        if call:
+            call.applied = result
+
+    def _follow(self, application: Application) -> None:
+        # The structure keeps the callback alive.
+        self._follower = _c.Application(
+            _c.EntryCb(self._guard(self._apply)), None, None, _c.text('topic', application.topic),
+            _c.unsigned('start', application.start))
+        self.check(self.lib.paxosnl_log_follow(self.log, self._follower, None))
+
+    def _serve(self, machine: StateMachine) -> None:
+        def save(fd: int) -> None:
+            with open(fd, 'wb', closefd=False) as file:
+                machine.save(file)
+
+        def load(fd: int) -> None:
+            with open(fd, 'rb', closefd=False) as file:
+                machine.load(file, Position(self.lib.paxosnl_log_instance(self.log),
+                                            self.lib.paxosnl_log_hash(self.log)))
+
+        if machine.start:
+            raise ValueError('a state machine has no "start": override resume()')
+        instance, running_hash = machine.resume()
+        self._service = _c.Service(
+            ctypes.sizeof(_c.Service), _c.text('name', machine.name),
+            _c.text('topic', machine.topic), _c.unsigned('instance', instance),
+            _c.unsigned('hash', running_hash), _c.EntryCb(self._guard(self._apply)),
+            _c.FileCb(self._guard(save)), _c.FileCb(self._guard(load)))
+        if type(machine).freeze is not StateMachine.freeze:
+            self._service.freeze = _c.FileCb(self._guard(lambda _: machine.freeze()))
+        self.check(self.lib.paxosnl_log_serve(self.log, self._service, None))
+
+    # The handle's thread
+
+    def _error(self, status: int, number: int, why: bytes) -> Error:
+        error = ERRORS[status](number, why.decode(errors='replace'))
+        if number == errno.ECANCELED:
+            error.__cause__ = self._raised
+        return error
+
+    def error(self, status: int) -> Error:
+        """Make the exception for the status that the library has just returned."""
+        return self._error(status, ctypes.get_errno(), self.lib.paxosnl_log_error(self.log))
+
+    def check(self, status: int) -> None:
+        if status:
+            raise self.error(status)
+
+    def _done(self, pointer: Any, key: int) -> None:
+        raw, call = pointer[0], self._calls.pop(key)
+        receipt = Receipt(raw.instance, raw.client, raw.sequence)
+        try:
+            if raw.status == _c.REFUSED and call.refusal_is_false:
+                result = False
+            elif raw.status:
+                error = self._error(raw.status, raw.error, raw.why)
+                error.receipt = receipt if receipt.client else None
+                raise error
+            else:
+                result = call.finish(call, receipt)
+        except BaseException as failure:
+            call.future.set_exception(failure)
+        else:
+            call.future.set_result(result)
+
+    def _start_jobs(self) -> None:
+        while self._jobs and len(self._calls) < _c.IN_FLIGHT:
+            future, job = self._jobs.popleft()
+            try:
+                if future.set_running_or_notify_cancel():
+                    job(future)
+            except Exception as error:
+                future.set_exception(error)
+
+    # A failed application does not end the thread, because the program still relies on its locks.
+    def _run(self) -> None:
+        status = self.lib.paxosnl_log_run(self.log, 0)
+        if not status or self.ended.done():
+            return
+        error = self.error(status)
+        final = error.errno in FINAL and self.lib.paxosnl_log_stalled(self.log)
+        if final or str(error) != self._warned:
+            self._warned = str(error)
+            logger.log(logging.ERROR if final else logging.WARNING, '%s: %s', self._thread.name,
+                       error.strerror, exc_info=error.__cause__)
+        if final:
+            self.ended.set_exception(error)
+
+    def _patience(self) -> float | None:
+        if self._jobs and len(self._calls) < _c.IN_FLIGHT:
+            return 0
+        if not self.deadlines:
+            return None
+        return min(max(min(self.deadlines.values()) - now(), 0), 60) * 1000
+
+    def _is_finished(self) -> bool:
+        with self._mutex:
+            return self._closing and not self._jobs and not self._calls
+
+    def _main(self) -> None:
+        poll = select.poll()
+        poll.register(self._fd, select.POLLIN)
+        poll.register(self._woken, select.POLLIN)
+        while not self._is_finished():
+            if any(fd == self._woken for fd, _ in poll.poll(self._patience())):
+                os.read(self._woken, 65536)
+            self._start_jobs()
+            self._run()
+            for watcher in list(self.watchers):
+                watcher(False)
+        for watcher in list(self.watchers):
+            watcher(True)
+        self.lib.paxosnl_log_close(self.log)
+        os.close(self._wake)
+        os.close(self._woken)
+        if not self.ended.done():
+            self.ended.set_result(None)
+        self.closed.set_result(None)
+
+    # Any thread
+
+    def may_wait(self) -> None:
+        self._check_process()
+        if threading.current_thread() is self._thread:
+            raise Failed(errno.EDEADLK, "a function that runs in the log's thread must not wait")
+
+    def _check_process(self) -> None:
+        if os.getpid() != self.pid:
+            raise Failed(errno.EBADFD, 'the log was opened before fork(): open it in this process')
+
+    def _wake_thread(self) -> None:
+        with contextlib.suppress(BlockingIOError):
+            os.write(self._wake, b'.')
+
+    def queue(self, job: Callable[[Future[T]], None]) -> Future[T]:
+        """Let the thread call job(), which sees to it that the future gets a result."""
+        self._check_process()
+        future: Future[T] = Future()
+        with self._mutex:
+            if self._closing:
+                raise Failed(errno.EBADF, 'the log is closed')
+            self._jobs.append((future, job))
+            self._wake_thread()
+        return future
+
+    def _begin(self, function: Any, arguments: tuple[Any, ...],
+               finish: Callable[[Call, Receipt], T], refusal_is_false: bool = False) -> Future[T]:
+        def job(future: Future[T]) -> None:
+            key = next(self._keys)
+            self.check(function(self.log, *arguments, self._done_cb, key))
+            self._calls[key] = Call(future, finish, refusal_is_false)
+        return self.queue(job)
+
+    @staticmethod
+    def _value(value: bytes, topic: str | None) -> tuple[bytes | None, bytes, int]:
+        value = bytes(memoryview(value))
+        return _c.text('topic', topic), value, len(value)
+
+    def append(self, value: bytes, topic: str | None) -> Future[Receipt]:
+        return self._begin(self.lib.paxosnl_log_submit, self._value(value, topic),
+                           lambda _, receipt: receipt)
+
+    def execute(self, value: bytes, topic: str | None) -> Future[Any]:
+        if topic is None and self.application is not None and self.application.topic != ALL_TOPICS:
+            topic = self.application.topic
+        return self._begin(self.lib.paxosnl_log_execute_begin, self._value(value, topic),
+                           lambda call, _: call.applied)
+
+    def resolve(self, receipt: Receipt) -> Future[bool]:
+        value = _c.unsigned('client', receipt.client), _c.unsigned('sequence', receipt.sequence)
+        return self._begin(self.lib.paxosnl_log_resolve_begin, value, lambda *_: True, True)
+
+    def read(self, function: Callable[[], T]) -> Future[T]:
+        return self._begin(self.lib.paxosnl_log_barrier, (), lambda *_: function())
+
+    def save(self) -> Future[int]:
+        return self._begin(self.lib.paxosnl_log_save_begin, (), lambda _, saved: saved.instance)
+
+    def claims(self) -> Future[list[Claim]]:
+        found: list[Claim] = []
+
+        def add(pointer: Any, _: Any) -> None:
+            raw = pointer[0]
+            found.append(Claim(raw.election, _c.string(raw.name), _c.string(raw.value), raw.node,
+                               raw.pid, raw.ttl / 1000, raw.token))
+
+        def job(future: Future[list[Claim]]) -> None:
+            self.check(self.lib.paxosnl_log_claims(self.log, _c.ClaimCb(add), None))
+            future.set_result(found)
+        return self.queue(job)
+
+    def close(self) -> Future[None]:
+        """In the child of a fork(), do nothing: the sessions and locks are the parent's."""
+        if os.getpid() != self.pid:
+            nothing: Future[None] = Future()
+            nothing.set_result(None)
+            return nothing
+        with self._mutex:
+            if not self._closing:
+                self._closing = True
+                self._wake_thread()
+        return self.closed

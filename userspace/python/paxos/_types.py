@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The values that the package returns, and the classes that a program derives from."""
+from abc import ABC, abstractmethod
+from typing import Any, BinaryIO, NamedTuple
+
+ALL_TOPICS = '*'
+
+
+class Position(NamedTuple):
+    """A place in the log. The running hash, of 64 bits, tells this log from others."""
+
+    instance: int = 0
+    hash: int = 0
+
+
+class Entry(NamedTuple):
+    """A decided value."""
+
+    value: bytes
+    topic: str | None
+    position: Position
+
+
+class Receipt(NamedTuple):
+    """Client and sequence identify a value on each node. The instance is 0 if it is not known."""
+
+    instance: int
+    client: int
+    sequence: int
+
+
+class Claim(NamedTuple):
+    """A place in the queue of a lock or an election. The token is 0 while the claim waits."""
+
+    election: bool
+    name: str
+    value: str
+    node: int
+    pid: int
+    ttl: float
+    token: int
+
+
+class Application(ABC):
+    """Gets each value once, in the order of the log. Its methods run in the log's thread."""
+
+    #: None = only the values without a topic; ALL_TOPICS = all values
+    topic: str | None = None
+    #: the first instance to get; 0 = the oldest one that the node has
+    start: int = 0
+
+    @abstractmethod
+    def apply(self, entry: Entry) -> Any:
+        """Return the result for Log.execute(). An exception ends the application."""
+
+
+class StateMachine(Application):
+    """An application with a state, which snapshots carry to other nodes and across restarts."""
+
+    #: a state machine with another name or topic can neither load nor replace the snapshots
+    name: str | None = None
+
+    @abstractmethod
+    def save(self, file: BinaryIO) -> None:
+        """Write the whole state."""
+
+    @abstractmethod
+    def load(self, file: BinaryIO, position: Position) -> None:
+        """Replace the whole state by one that save() wrote, perhaps on another node."""
+
+    def resume(self) -> Position:
+        """Return the position of the state that exists at the start, if it is kept on disk."""
+        return Position()
+
+    def freeze(self) -> None:
+        """Fix a copy of the state for the next save().
+
+        If a class overrides this method, save() runs in a further thread while apply() goes on.
+        """

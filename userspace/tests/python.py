@@ -1,0 +1,542 @@
+# SPDX-License-Identifier: GPL-2.0
+"""python.py BUILD [NAME...]: tests of the Python package and its examples. Prints TAP.
+
+They use the real library on the group of simulated.c. BUILD is the library's build directory.
+"""
+import asyncio
+import contextlib
+import ctypes
+import errno
+import faulthandler
+import glob
+import io
+import json
+import logging
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import textwrap
+import threading
+import time
+import traceback
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from urllib.parse import quote
+
+TOP = Path(__file__).resolve().parents[2]
+BUILD = Path(sys.argv[1]).resolve()
+SOURCE = TOP / 'userspace/python'
+sys.path[:0] = [str(SOURCE), str(TOP / 'tests/selftests')]
+import paxos  # noqa: E402
+from paxos import _c  # noqa: E402
+from sqlite_client import request  # noqa: E402
+
+PATIENT = 60   # seconds; for calls that must not time out
+check = unittest.TestCase()
+raises = check.assertRaises
+state = Path()
+children = []
+
+
+def wait_for(condition):
+    end = time.monotonic() + PATIENT
+    while not condition():
+        assert time.monotonic() < end, 'still false after the time limit'
+        time.sleep(0.01)
+
+
+def at(node, application=None, timeout=PATIENT, kind=paxos.Log):
+    os.environ['PAXOS_TEST_NODE'] = str(node)
+    return kind('demo', application, timeout=timeout)
+
+
+def trim(instance):
+    (state / 'trim').touch()
+    os.truncate(state / 'trim', instance)
+
+
+def start(*words, node=0, **options):
+    children.append(subprocess.Popen([sys.executable, '-B', *map(str, words)], text=True,
+                                     env=os.environ | {'PAXOS_TEST_NODE': str(node)}, **options))
+    return children[-1]
+
+
+def output(*words, **options):
+    return subprocess.run(list(map(str, words)), text=True, check=True, stdout=subprocess.PIPE,
+                          **options).stdout
+
+
+class Sum(paxos.StateMachine):
+    def __init__(self, total=0, position=paxos.Position()):
+        self.total, self.position, self.loads = total, position, 0
+
+    def resume(self):
+        return self.position
+
+    def apply(self, entry):
+        self.total += int(entry.value)
+        self.position = entry.position
+        return self.total
+
+    def save(self, file):
+        file.write(b'%d' % self.total)
+
+    def load(self, file, position):
+        self.total, self.position = int(file.read()), position
+        self.loads += 1
+
+
+class Reader(paxos.Application):
+    def __init__(self, topic=None, start=0):
+        self.topic, self.start, self.got = topic, start, []
+
+    def apply(self, entry):
+        self.got.append((entry.topic, entry.value))
+
+
+def test_declarations_match_the_header():
+    lines = []
+    for struct in _c.Receipt, _c.Entry, _c.Claim, _c.Application, _c.Service:
+        name = 'struct paxosnl_' + struct.__name__.lower()
+        lines.append(f'sizeof({name}) == {ctypes.sizeof(struct)}')
+        for member, _ in struct._fields_:
+            field = getattr(struct, member)
+            lines.append(f'offsetof({name}, {member}) == {field.offset}')
+            lines.append(f'sizeof((({name} *)0)->{member}) == {field.size}')
+    lines += [f'PAXOSNL_{name} == {value}' for name, value in vars(_c).items()
+              if name.isupper() and isinstance(value, int)]
+    output('cc', '-fsyntax-only', '-xc', f'-I{TOP}/uapi', f'-I{TOP}/userspace/lib', '-',
+           input='#include <paxosnl.h>\n' + ''.join(f'_Static_assert({x}, "");\n' for x in lines))
+    header = (TOP / 'userspace/lib/paxosnl.h').read_text()
+    for name, types in _c.FUNCTIONS.items():
+        arguments = re.search(rf'^\w.*paxosnl_{name}\(([^)]*)\);', header, re.M).group(1)
+        assert arguments.count(',') + 2 == len(types), name
+
+
+def test_readers_get_the_bytes_of_their_topic_in_order():
+    values = [(None, b'a\0b'), ('t\xe4', b'\xff'), (None, b''), (None, bytes(32768))]
+    with at(0) as log:
+        receipts = [log.append(bytearray(value), topic=topic) for topic, value in values]
+    assert [receipt.instance for receipt in receipts] == [1, 2, 3, 4]
+    for reader, expected in [(Reader('*'), values), (Reader('t\xe4'), values[1:2]),
+                             (Reader(start=3), values[2:])]:
+        with at(1, reader) as log:
+            log.sync()
+            assert reader.got == expected
+
+
+def test_submit_has_no_limit_and_close_waits_for_it():
+    with at(0) as log:
+        futures = [log.submit(b'%d' % i) for i in range(3000)]
+    assert [future.result(0).instance for future in futures] == list(range(1, 3001))
+    with at(1, reader := Reader()) as log:
+        assert log.read(lambda: reader.got) == [(None, b'%d' % i) for i in range(3000)]
+
+
+def test_each_thread_gets_the_result_of_its_own_command():
+    class Echo(paxos.Application):
+        topic = 'echo'
+
+        def apply(self, entry):
+            return entry.value
+
+    values = [b'%d' % i for i in range(200)]
+    with at(0, Echo()) as a, at(1, Echo()) as b, ThreadPoolExecutor(16) as pool:
+        assert list(pool.map(lambda v: (a, b)[int(v) % 2].execute(v), values)) == values
+
+
+def test_not_known_is_resolved_either_way():
+    (state / 'cut.0').touch()
+    (state / 'deaf.1').touch()
+    with at(0, timeout=0.1) as cut, at(1, timeout=0.1) as deaf, at(2, total := Sum()) as log:
+        with raises(paxos.NotKnown) as lost:
+            cut.append(b'1')
+        with raises(paxos.NotKnown) as late:
+            deaf.append(b'2')
+        assert lost.exception.errno == errno.ETIMEDOUT and 'no leader' in str(lost.exception)
+        raises(paxos.NotKnown, cut.sync)
+        raises(paxos.NotKnown, cut.resolve, lost.exception.receipt)
+        assert log.resolve(lost.exception.receipt) is False
+        assert log.resolve(late.exception.receipt) is True
+        assert log.read(lambda: total.total) == 2
+
+
+def test_command_in_a_snapshot_has_no_result():
+    (state / 'deaf.0').touch()
+    with at(0, behind := Sum()) as a, at(1, total := Sum()) as b, ThreadPoolExecutor() as pool:
+        result = pool.submit(a.execute, b'5')
+        wait_for(lambda: total.total == 5)
+        trim(b.save())
+        (state / 'deaf.0').unlink()
+        raises(paxos.NoResult, result.result)
+        assert a.execute(b'1') == 6 and behind.loads == 1
+
+
+def test_state_on_disk_loads_a_snapshot_only_after_a_trim():
+    with at(0, old := Sum()) as log:
+        log.execute(b'1')
+    with at(0, Sum()) as log:
+        log.execute(b'2')
+        saved = log.save()
+    with at(0, total := Sum(old.total, old.position)) as log:
+        assert log.read(lambda: (total.total, total.loads)) == (3, 0)
+    trim(saved)
+    with at(0, loaded := Sum(old.total, old.position)) as log:
+        assert log.read(lambda: (loaded.total, loaded.loads)) == (3, 1)
+        assert loaded.position == total.position
+    with at(0, Sum(3, paxos.Position(saved, 1))) as log, raises(paxos.Failed) as caught:
+        log.append(b'1')
+        log.wait()
+    assert caught.exception.errno == errno.ESTALE
+
+
+def test_commands_go_on_during_a_frozen_save():
+    class Frozen(Sum):
+        def freeze(self):
+            self.frozen = self.total
+
+        def save(self, file):
+            saving.set()
+            assert may_save.wait(PATIENT)
+            file.write(b'%d' % self.frozen)
+
+    saving, may_save = threading.Event(), threading.Event()
+    with at(0, Frozen()) as log:
+        log.execute(b'1')
+        assert saving.wait(PATIENT) and log.execute(b'2') == 3
+        may_save.set()
+        trim(log.save())
+    with at(1, Sum()) as log:
+        assert log.execute(b'0') == 3
+
+
+def test_exception_in_apply_ends_the_application_but_not_its_lock():
+    with at(0, Sum()) as log, log.lock('a', ttl=PATIENT) as lock, at(1) as other:
+        with raises(paxos.NoResult) as caught:
+            log.execute(b'no number')
+        assert isinstance(caught.exception.__cause__, ValueError)
+        for call in log.wait, log.sync, lambda: log.execute(b'1'):
+            with raises(paxos.Failed) as caught:
+                call()
+            assert isinstance(caught.exception.__cause__, ValueError)
+        assert lock.held and len(other.claims()) == 1
+
+
+def test_exception_in_save_or_read_reaches_only_its_caller():
+    class Unsaved(Sum):
+        def save(self, file):
+            raise KeyError
+
+    with at(0, Unsaved()) as log:
+        log.execute(b'1')
+        with raises(paxos.Failed) as caught:
+            log.save()
+        assert isinstance(caught.exception.__cause__, KeyError)
+        raises(ZeroDivisionError, log.read, lambda: 1 / 0)
+        assert log.execute(b'1') == 2
+    log.wait()
+
+
+def test_wrong_use_fails_without_an_effect():
+    raises(paxos.Error, paxos.Log, 'other')
+    raises(ValueError, paxos.Log, 'demo\0')
+    raises(ValueError, paxos.Log, 'demo', timeout=-1)
+    raises(TypeError, paxos.Log, 'demo', Sum)
+    raises(ValueError, paxos.Log, 'demo', Reader(start=-1))
+    with at(0) as log:
+        raises(TypeError, log.append, 'text')
+        raises(TypeError, log.append, 5)
+        raises(ValueError, log.append, b'', topic='a\0b')
+        raises(ValueError, log.lock, 'a', ttl=2**32)
+        raises(ValueError, log.election, 'a', timeout=0)
+        for call, number in [(lambda: log.append(bytes(32769)), errno.EMSGSIZE),
+                             (lambda: log.execute(b''), errno.EINVAL),
+                             (log.save, errno.EINVAL), (log.lock('').__enter__, errno.EINVAL),
+                             (lambda: log.read(log.sync), errno.EDEADLK)]:
+            with raises(paxos.Failed) as caught:
+                call()
+            assert caught.exception.errno == number, caught.exception
+        assert log.append(b'').instance == 1
+    raises(paxos.Failed, log.append, b'')
+    log.close()
+
+
+def test_closed_log_leaves_no_thread_and_no_descriptor():
+    at(0).close()
+    before = os.listdir('/proc/self/fd')
+    with at(0, Sum()) as log, log.lock('a', ttl=PATIENT):
+        log.execute(b'1')
+    raises(paxos.Error, paxos.Log, 'other')
+    assert os.listdir('/proc/self/fd') == before
+    wait_for(lambda: threading.active_count() == 1)
+
+
+def test_child_of_a_fork_gets_an_error_and_releases_nothing():
+    script = '''if True:
+        import os, paxos
+        with paxos.Log('demo', timeout=120) as log, log.lock('a', ttl=120) as lock:
+            if not os.fork():
+                print(lock.held)
+                log.append(b'')
+            os.wait()
+            log.sync()
+            print(lock.held, len(log.claims()), log.append(b'').instance)'''
+    said, errors = start('-uc', script, stdout=subprocess.PIPE,
+                         stderr=subprocess.PIPE).communicate()
+    assert said == 'False\nTrue 1 2\n' and 'before fork()' in errors, (said, errors)
+
+
+def test_interrupt_loses_no_value():
+    def interrupt():
+        wait_for(lambda: total.total >= 100)
+        os.kill(os.getpid(), signal.SIGINT)
+
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    with at(0, total := Sum()) as log:
+        futures = [log.submit(b'1') for _ in range(2000)]
+        with raises(KeyboardInterrupt):
+            threading.Thread(target=interrupt).start()
+            while True:
+                log.sync()
+        futures[-1].result()
+        assert log.execute(b'0') == 2000
+
+
+def test_lock_has_one_holder_and_rising_tokens():
+    with at(0) as a, at(1) as b:
+        with a.lock('l', ttl=PATIENT) as first:
+            raises(paxos.Refused, b.lock('l', timeout=0, ttl=PATIENT).__enter__)
+            raises((paxos.Refused, paxos.NotKnown), b.lock('l', timeout=0.1).__enter__)
+            with b.election('l', 'h\xf6st', ttl=PATIENT) as elected:
+                a.sync()
+                assert [(c.election, c.name, c.value, c.ttl, c.token) for c in a.claims()] == [
+                    (False, 'l', '', PATIENT, first.token),
+                    (True, 'l', 'h\xf6st', PATIENT, elected.token)]
+            assert 0 < first.left <= PATIENT + 0.01
+        assert not first.held
+        raises(paxos.Failed, first.__enter__)
+        with b.lock('l', ttl=PATIENT) as second:
+            assert second.token > first.token > 0
+
+
+def test_lock_is_renewed_until_its_node_is_cut_off():
+    with at(0, timeout=1) as log, raises(paxos.LockLost), log.lock('l', ttl=4) as lock:
+        end = time.monotonic() + lock.left
+        wait_for(lambda: time.monotonic() + lock.left > end + 0.5 and lock.held)
+        (state / 'cut.0').touch()
+        wait_for(lambda: not lock.held)
+
+
+def test_asyncio_has_results_errors_and_cancellation():
+    async def hold(log):
+        async with log.lock('l', ttl=PATIENT):
+            pass
+
+    async def claims(log, count):
+        while len(await log.claims()) != count:
+            await asyncio.sleep(0.01)
+
+    async def main():
+        async with at(0, total := Sum(), kind=paxos.AsyncLog) as log:
+            results = await asyncio.gather(*[log.execute(b'1') for _ in range(1500)])
+            assert results == list(range(1, 1501))
+            receipt = await log.append(b'1')
+            assert await log.resolve(receipt) and await log.read(lambda: total.total) == 1501
+            assert await log.save() == 1501
+            async with log.lock('l', ttl=PATIENT), log.election('e', ttl=PATIENT):
+                waiter = asyncio.create_task(hold(log))
+                await claims(log, 3)
+                waiter.cancel()
+                await claims(log, 2)
+            await claims(log, 0)
+            with raises(TimeoutError):
+                await asyncio.wait_for(log.wait(), 0.01)
+        await log.wait()
+        (state / 'cut.1').touch()
+        async with at(1, timeout=0.1, kind=paxos.AsyncLog) as log:
+            with raises(paxos.NotKnown):
+                await log.sync()
+
+    asyncio.run(main())
+
+
+def test_counter_of_the_manual_counts():
+    program = (TOP / 'examples/counter.py').read_text().split('\n', 1)[1]
+    assert program.count('\n') <= 20
+    assert textwrap.indent(program, '    ') in (TOP / 'Documentation/api/python.rst').read_text()
+    for count in '123':
+        assert output(sys.executable, '-B', TOP / 'examples/counter.py') == count + '\n'
+
+
+def test_pip_installs_from_the_url_of_a_clone():
+    clone = state / 'clone'
+    shutil.copytree(SOURCE, clone / 'userspace/python')
+    for name in 'pyproject.toml', 'VERSION', 'COPYING.LIB':
+        shutil.copy(TOP / name, clone)
+    # A hook of git would set GIT_DIR, and the commands below would then change the real tree.
+    for name in [name for name in os.environ if name.startswith('GIT_')]:
+        del os.environ[name]
+    os.environ['GIT_CONFIG_GLOBAL'] = os.devnull
+    for words in 'init -q', 'add .', '-c user.name=test -c user.email=test commit -qm test':
+        output('git', '-C', clone, *words.split())
+    output('/usr/bin/python3', '-m', 'pip', 'install', '--quiet', '--no-build-isolation',
+           '--no-index', '--no-cache-dir', '--root-user-action=ignore', '--target', state / 'site',
+           f'git+{clone.as_uri()}')
+    assert (state / 'site/paxos/py.typed').exists()
+    assert glob.glob(f'{state}/site/paxos-{(TOP / "VERSION").read_text().strip()}.dist-info')
+    assert output(sys.executable, TOP / 'examples/counter.py',
+                  env=os.environ | {'PYTHONPATH': str(state / 'site')}) == '1\n'
+
+
+class Replica:
+    def __init__(self, node, timeout=PATIENT):
+        self.said, self.errors = state / f'port.{node}', state / f'errors.{node}'
+        with open(self.said, 'w') as said, open(self.errors, 'w') as errors:
+            self.process = start(TOP / 'examples/sqlite_http.py', 'demo', state / f'{node}.db',
+                                 '--port', 0, '--timeout', timeout, node=node, stdout=said,
+                                 stderr=errors)
+        wait_for(lambda: self.said.read_text().endswith('\n') or self.process.poll() is not None)
+
+    def ask(self, key, body=None):
+        return request(int(self.said.read_text().split()[-1]), 'GET' if body is None else 'PUT',
+                       '/' + quote(key, safe=''),
+                       json.dumps(body).encode() if isinstance(body, dict) else body)
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+
+    def has_loaded(self):
+        return 'loaded the snapshot' in self.errors.read_text()
+
+
+def save_and_trim_table():
+    """The simulated log never fills, so a replica of the test's own has to save."""
+    sys.path.insert(0, str(TOP / 'examples'))
+    from sqlite_http import Table
+    table = Table(str(state / 'saver.db'))
+    with table.lock, contextlib.redirect_stderr(io.StringIO()), at(0, table) as log:
+        log.sync()
+        trim(log.save())
+    table.db.close()
+
+
+def test_sqlite_keeps_text_as_text_and_refuses_bad_input():
+    assert (TOP / 'examples/sqlite_http.py').read_text().count('\n') <= 200
+    a, b = Replica(1), Replica(2)
+    text = "'); DROP TABLE item; --\0/\xe4\U0001f600 ?%"
+    assert a.ask(text) == (404, {'value': None})
+    assert a.ask(text, {'value': text, 'if': None}) == (200, {'previous': None, 'instance': 1})
+    assert b.ask(text, {'value': '1', 'if': None}) == (412, {'value': text})
+    assert b.ask(text.split('\0')[0])[0] == 404
+    assert b.ask('n', {'value': '01'})[0] == 200 and a.ask('n') == (200, {'value': '01'})
+    assert a.ask('n', {'value': None})[1]['previous'] == '01' and b.ask('n')[0] == 404
+    bad = [b'', b'[]', b'{}', b'\xff', b'[' * 20000, b'{"value": 1}', b'{"value": "\\ud800"}',
+           b'{"value": "", "iff": ""}', b'{"key": "k", "value": "\\ud800"}',
+           b'{"key": null, "value": ""}']
+    assert {a.ask('k', body)[0] for body in bad} == {400}
+    assert a.ask('k', {'value': 'x' * 32750})[0] == 413
+    with at(0) as log:
+        for body in bad:
+            log.append(body, topic='sqlite')
+    assert a.ask(text) == b.ask(text) == (200, {'value': text})
+    second = Replica(1)
+    assert second.process.wait() == 1 and 'another process' in second.errors.read_text()
+    b.process.terminate()
+    assert b.process.wait() == 0
+
+
+def test_sqlite_resumes_or_catches_up_by_snapshot():
+    a, b = Replica(1), Replica(2)
+    assert b.ask('gone', {'value': '1'})[0] == 200
+    b.kill()
+    assert a.ask('k', {'value': '2'})[0] == 200
+    b = Replica(2)
+    assert b.ask('k') == (200, {'value': '2'}) and not b.has_loaded()
+    b.kill()
+    assert a.ask('gone', {'value': None})[0] == a.ask('k', {'value': '3\n'})[0] == 200
+    save_and_trim_table()
+    for loads in True, False:
+        b = Replica(2)
+        assert b.ask('k') == (200, {'value': '3\n'}) and b.ask('gone')[0] == 404
+        assert b.has_loaded() == loads
+        b.kill()
+
+
+def test_sqlite_histories_are_linearizable():
+    def lines(node, word):
+        return (state / f'history.{node}').read_text().count(word)
+
+    def progress(node, word=' = ok', more=10):
+        goal = lines(node, word) + more
+        wait_for(lambda: lines(node, word) >= goal)
+
+    replicas, clients = {node: Replica(node, 0.3) for node in (1, 2, 3)}, []
+    for node, replica in replicas.items():
+        with open(state / f'history.{node}', 'a') as history:
+            clients.append(start(TOP / 'tests/selftests/sqlite_client.py', replica.said, node,
+                                 state / 'stop', stdout=history))
+    for node, fault in (1, 'cut'), (2, 'deaf'), (3, 'cut'):
+        other = node % 3 + 1
+        progress(node)
+        (state / f'{fault}.{node}').touch()
+        progress(node, 'maybe', 2)
+        replicas[other].kill()
+        replicas[other] = Replica(other, 0.3)
+        progress(other)
+        save_and_trim_table()
+        (state / f'{fault}.{node}').unlink()
+        progress(node)
+        assert replicas[node].has_loaded()
+    (state / 'stop').touch()
+    assert [client.wait() for client in clients] == [0, 0, 0]
+    history = ''.join((state / f'history.{node}').read_text() for node in replicas)
+    (state / 'history').write_text(history)
+    output('make', '-s', '-C', TOP / 'tests/lin', f'O={BUILD}', BUILD / 'lin')
+    output(BUILD / 'lin', 'register', state / 'history')
+    print(f'# {history.count("=")} operations, {history.count("maybe")} of them without a result')
+
+
+def main():
+    global state
+    os.environ.update(PYTHONPATH=str(SOURCE), LD_LIBRARY_PATH=str(BUILD / 'simulated'))
+    os.environ.pop('MAKEFLAGS', None)
+    ctypes.CDLL(str(BUILD / 'simulated/libpaxosnl.so.0'))
+    logging.disable()
+    tests = [name for name in globals() if name.startswith(
+        tuple('test_' + prefix for prefix in sys.argv[2:] or ['']))]
+    for number, name in enumerate(tests, 1):
+        with tempfile.TemporaryDirectory() as directory:
+            state = Path(directory)
+            os.environ['PAXOS_STATE_DIR'] = directory
+            with open(state / 'log', 'w') as log:
+                log.truncate(1 << 25)
+            sys.stdout.flush()
+            # A process maps the simulated group once, so each test needs a process of its own.
+            if not os.fork():
+                os._exit(run(globals()[name]))
+            print(f'{"not " if os.wait()[1] else ""}ok {number} - {name[5:].replace("_", " ")}')
+    print(f'1..{len(tests)}')
+
+
+def run(test):
+    faulthandler.dump_traceback_later(2 * PATIENT, exit=True)
+    try:
+        test()
+        return 0
+    except BaseException:
+        print(textwrap.indent(traceback.format_exc(), '# '), end='')
+        return 1
+    finally:
+        for child in children:
+            child.kill()
+            child.wait()
+        sys.stdout.flush()
+
+
+main()
