@@ -132,7 +132,8 @@ def test_readers_get_the_bytes_of_their_topic_in_order():
 
 def test_submit_has_no_limit_and_close_waits_for_it():
     with at(0) as log:
-        futures = [log.submit(b'%d' % i) for i in range(3000)]
+        # The log's thread queues them all before it can send the first.
+        futures = log.read(lambda: [log.submit(b'%d' % i) for i in range(3000)])
     assert [future.result(0).instance for future in futures] == list(range(1, 3001))
     with at(1, reader := Reader()) as log:
         assert log.read(lambda: reader.got) == [(None, b'%d' % i) for i in range(3000)]
