@@ -72,13 +72,14 @@ app_begin() {
 	done
 }
 
-# app_row NAME NODE VERB COUNT N: run "app" at NODE, see app/main.c. A run with many values in
-# flight must include a trim.
+# app_row NAME NODE VERB COUNT N: run "app" at NODE, see app/main.c. A long run with many values in
+# flight must include a trim. $as is a command that starts "app".
 app_row() {
-	ip netns exec "n$2" timeout 600 app "$3" "$1" "$4" "$5" >/tmp/run &&
+	# shellcheck disable=SC2086	# split into words
+	ip netns exec "n$2" timeout 600 ${as:-} app "$3" "$1" "$4" "$5" >/tmp/run &&
 		paxosctl -j -n n1 leader show g1 | jq -e '.[0].node == 1' >&2 &&
 		jq -c --argjson group "$(paxosctl -j -n n1 group show g1)" '.auth = "key" |
-			if .outstanding == 1 or $group[0].trim > 0 then .
+			if .outstanding == 1 or .commits < 16384 or $group[0].trim > 0 then .
 			else error("the log was not trimmed") end' /tmp/run
 }
 
@@ -125,4 +126,58 @@ app-lock-60_run() {
 
 app-lock-950_run() {
 	app_run app-lock-950 1 lock 500 950
+}
+
+# socket-*: the service runs at each node. "app" appends at node 1, as root through netlink or as an
+# ordinary user through the service's socket.
+
+# socket_run NAME USER COUNT OUTSTANDING
+socket_run() {
+	local rc=0 i
+
+	export PAXOS_STATE_DIR=/tmp/state
+	mkdir -p /tmp/state
+	# "app" reads the idle time from this file.
+	chmod 444 /proc/timer_list
+	paxos-key_begin
+	auth='key /tmp/key' groups 3 1 trim after-snapshot || rc=1
+	for i in 1 2 3; do
+		PAXOS_CONFIG_DIR=/tmp/state/etc$i PAXOS_RUN_DIR=/tmp/state/run$i \
+			at $i paxosctl service run
+		[ $i = 1 ] || at $i app follow
+		sleep 1
+	done
+	export PAXOS_CONFIG_DIR=/tmp/state/etc1 PAXOS_RUN_DIR=/tmp/state/run1
+	[ $rc = 0 ] && paxosctl service allow g1 user 65534 &&
+		as="prlimit --memlock=unlimited setpriv --reuid $2 --regid $2 --clear-groups" \
+			app_row "$1" 1 append "$3" "$4" || rc=1
+	unset PAXOS_CONFIG_DIR PAXOS_RUN_DIR
+	app_end
+	return $rc
+}
+
+socket-append-root_run() {
+	socket_run socket-append-root 0 8000 1
+}
+
+socket-append-user_run() {
+	socket_run socket-append-user 65534 8000 1
+}
+
+# These runs end before the second snapshot is due.
+socket-stream-root_run() {
+	socket_run socket-stream-root 0 12000 256
+}
+
+socket-stream-user_run() {
+	socket_run socket-stream-user 65534 12000 256
+}
+
+# For a user's snapshots, the service reads each entry once more to get the sessions.
+socket-saves-root_run() {
+	socket_run socket-saves-root 0 100000 256
+}
+
+socket-saves-user_run() {
+	socket_run socket-saves-user 65534 100000 256
 }
