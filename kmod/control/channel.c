@@ -395,7 +395,7 @@ static int open_further(struct paxos_channel *ch, u32 rights, s32 __user *to, co
 	*why = "the group was deleted";
 	if (!group)
 		return -ENODEV;
-	file = channel_open(group, rights, ch->family, why);
+	file = channel_open(group, rights | (ch->rights & PAXOS_CHANNEL_MASKED), ch->family, why);
 	paxos_group_put(group);
 	if (IS_ERR(file))
 		return PTR_ERR(file);
@@ -430,7 +430,7 @@ static long ioctl_open(struct paxos_channel *ch, struct paxos_channel_open __use
 	if (copy_from_user(&call.head, user, sizeof(call.head)))
 		return -EFAULT;
 	err = get_call(&call, sizeof(*user), user, &why) ? :
-	      check_rights(ch, call.open.rights, &why) ? :
+	      check_rights(ch, call.open.rights & ~PAXOS_CHANNEL_MASKED, &why) ? :
 	      open_further(ch, call.open.rights, &user->fd, &why);
 	if (err)
 		copy_text(call.head.text, call.head.text_length, why);

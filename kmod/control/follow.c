@@ -6,6 +6,7 @@
 #include <linux/uaccess.h>
 
 #include "core/replica/catchup.h"
+#include "core/types/digest.h"
 #include "follow.h"
 #include "group/group.h"
 #include "output/complete.h"
@@ -238,7 +239,19 @@ static bool copy_batch(struct paxos_channel_read *r, const struct batch *b)
 	return copied;
 }
 
-static int read_entries(struct paxos_group *group, struct paxos_channel_read *r, const char **why)
+/* The original identity never changes once a log has a hash, so this needs no lock. */
+static void mask_batch(const struct paxos_group *group, struct batch *b)
+{
+	const u8 *identity = group->core.descent.origin;
+	u32 i;
+
+	b->trim_hash = paxos_digest_mask(identity, b->trim_hash);
+	for (i = 0; i < b->n; i++)
+		b->hash[i] = paxos_digest_mask(identity, b->hash[i]);
+}
+
+static int read_entries(struct paxos_group *group, struct paxos_channel_read *r, bool masked,
+			const char **why)
 {
 	struct batch b __uninitialized;
 
@@ -247,6 +260,8 @@ static int read_entries(struct paxos_group *group, struct paxos_channel_read *r,
 	do {
 		if (!find_batch(group, r, &b))
 			return follow_refuse(why, -ENODEV, "the group was deleted");
+		if (masked)
+			mask_batch(group, &b);
 		if (!copy_batch(r, &b))
 			return follow_refuse(why, -EFAULT, "entries: bad address");
 		cond_resched();
@@ -272,7 +287,7 @@ int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
 	if (!mutex_trylock(&ch->read_mutex))
 		return follow_refuse(why, -EBUSY,
 				     "another thread reads from this channel: open a further one");
-	err = read_entries(group, &call->read, why);
+	err = read_entries(group, &call->read, ch->rights & PAXOS_CHANNEL_MASKED, why);
 	mutex_unlock(&ch->read_mutex);
 	return err;
 }

@@ -50,7 +50,7 @@ struct paxos_completion {
  * @read_mutex: held during a read; a second read is refused
  * @family: number of open channels that come from the same netlink request
  * @number: index in &paxos_group.channels
- * @rights: PAXOS_CHANNEL_MAY_*
+ * @rights: PAXOS_CHANNEL_MAY_*, PAXOS_CHANNEL_MASKED
  * @watch: entry in &paxos_group.watchers; guarded by the group's output lock
  * @wait: processes that wait for completions
  * @rcu: frees the channel after a grace period, because steps look up the channel without a lock

@@ -79,12 +79,18 @@ static void dump(void)
 {
 	struct paxos_channel_status status = { .call.size = sizeof(status) };
 	struct paxos_channel_info info = { .call.size = sizeof(info) };
+	struct paxos_channel_open further = {
+		.call.size = sizeof(further), .rights = PAXOS_CHANNEL_MAY_READ,
+	};
 	struct paxos_channel_read r = {
 		.call.size = sizeof(r), .entries = (uintptr_t)bytes, .length = sizeof(bytes),
 		.max_entries = UINT32_MAX,
 	};
 
 	print(&reply, sizeof(reply));
+	/* A further channel must not tell more. */
+	expect(!ioctl(channel, PAXOS_CHANNEL_OPEN, &further));
+	channel = further.fd;
 	expect(!ioctl(channel, PAXOS_CHANNEL_INFO, &info));
 	expect(!ioctl(channel, PAXOS_CHANNEL_STATUS, &status));
 	r.from = status.trim + 1;

@@ -23,6 +23,13 @@
 #define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
 #define PAXOS_CHANNEL_MAY_READ		2	/* the calls STATUS, READ and BARRIER */
 
+/*
+ * The running hash lets a program compute the group's identity. With this bit among its rights, a
+ * channel tells a keyed hash of each running hash instead, which is also equal on all nodes.
+ * PAXOS_CHANNEL_OPEN can set the bit, and all further channels inherit it.
+ */
+#define PAXOS_CHANNEL_MASKED		4
+
 /* Limits of one channel. All channels of a group share the room for values and for barriers. */
 #define PAXOS_CHANNEL_FAMILY_MAX	32	/* a channel and all that come from it */
 #define PAXOS_CHANNEL_BARRIERS_MAX	16	/* waiting barriers of one channel */
@@ -253,12 +260,12 @@ struct paxos_channel_barrier {
 /**
  * struct paxos_channel_info - get what never changes in a channel
  * @call: see &struct paxos_channel_call; the kernel sets all later fields
- * @rights: PAXOS_CHANNEL_MAY_*
+ * @rights: PAXOS_CHANNEL_MAY_*, PAXOS_CHANNEL_MASKED
  * @group_id: id of the group
  * @group_name: its name on this host, zero-terminated
  *
  * A channel never moves to another group, not even to one with the same name and journal. It does
- * not tell the group's key, its identity or an incarnation.
+ * not tell the group's key, its identity or an incarnation; but see PAXOS_CHANNEL_MASKED.
  */
 struct paxos_channel_info {
 	struct paxos_channel_call call;

@@ -468,6 +468,8 @@ uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
  * paxosnl_log_hash - get the running hash of the log at paxosnl_log_instance()
  * @log: the handle
  *
+ * A handle that goes through the service's socket has other hashes than a privileged one.
+ *
  * Return: the hash, for &paxosnl_service.hash; 0 = none.
  */
 uint64_t paxosnl_log_hash(const struct paxosnl_log *log);

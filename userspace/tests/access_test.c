@@ -219,7 +219,7 @@ static int channel_call(struct channel *ch, unsigned long request, void *arg)
 		*info = (struct paxos_channel_info){ info->call, ch->rights, 7, "g" };
 		return 0;
 	default:
-		if (o->rights & ~ch->rights)
+		if (o->rights & ~ch->rights & ~(uint32_t)PAXOS_CHANNEL_MASKED)
 			return -EPERM;
 		o->fd = channel_make(o->rights);
 		return 0;

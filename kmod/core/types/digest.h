@@ -20,4 +20,15 @@ static inline void paxos_digest_key(u64 key[2], const u8 identity[16])
 u64 paxos_digest_bytes(const u8 identity[16], const void *data, size_t len);
 u64 paxos_digest_copy(const u8 identity[16], __be64 head, u8 *to, const u8 *from, size_t len);
 
+/*
+ * Get a running hash as programs without privileges see it. The hash itself would let them compute
+ * @identity. No value has this first word, and 0 stays the hash of the empty log.
+ */
+static inline u64 paxos_digest_mask(const u8 identity[16], u64 hash)
+{
+	const __be64 words[] = { cpu_to_be64(U64_MAX), cpu_to_be64(hash) };
+
+	return hash ? paxos_digest_bytes(identity, words, sizeof(words)) : 0;
+}
+
 #endif

@@ -374,7 +374,8 @@ static int reader_note_hash(struct reader *r, uint64_t instance, uint64_t hash)
 	r->hash = hash;
 	if (instance == r->service.instance && r->service.hash && hash != r->service.hash)
 		r->broken = nl_errorf(r->st.nl, -ESTALE, "the state of instance %" PRIu64
-				      " comes from another log: its hash differs", instance);
+				      " comes from another log: its hash differs%s", instance,
+				      r->st.nl->access ? " (or root has stored it)" : "");
 	return r->broken;
 }
 

@@ -267,15 +267,15 @@ int snapshot_parse(struct snapshot *s)
 	return 0;
 }
 
-/* Keep only those fields of the base that tell no identity and no incarnation. */
-void snapshot_hide_secrets(struct snapshot *s)
+/* Keep only those fields of the base that tell no identity and no incarnation, and set @hash. */
+void snapshot_hide_secrets(struct snapshot *s, uint64_t hash)
 {
 	struct snapshot_trailer *trailer = (void *)(s->index + s->index_length - sizeof(*trailer));
 	const struct paxos_base all = trailer->base;
 	int i;
 
 	memset(&trailer->base, 0, sizeof(trailer->base));
-	trailer->base.hash = all.hash;
+	trailer->base.hash = htobe64(hash);
 	trailer->base.group = all.group;
 	trailer->base.options = all.options;
 	for (i = 0; i < PAXOS_BASE_CHANGES; i++) {

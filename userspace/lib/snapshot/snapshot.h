@@ -106,7 +106,7 @@ int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_s
 		   const struct label *label, paxosnl_state_cb save, void *data);
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
 int snapshot_parse(struct snapshot *s);
-void snapshot_hide_secrets(struct snapshot *s);
+void snapshot_hide_secrets(struct snapshot *s, uint64_t hash);
 int snapshot_open(struct snapshot *s, int fd);
 int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 void snapshot_close(struct snapshot *s);

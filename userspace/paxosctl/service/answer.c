@@ -20,6 +20,7 @@
 #include "service.h"
 #include "snapshot/snapshot.h"
 #include "socket.h"
+#include "types/digest.h"
 
 #define WAIT_LOOK	50	/* ms between two looks at the files for ACCESS_WAIT */
 
@@ -108,16 +109,32 @@ static int describe_channel(struct store *st, struct paxosnl_channel *ch,
 	return 0;
 }
 
+/* Pass a further channel of @ch, which masks the running hashes. */
+static int peer_pass_channel(struct peer *p, struct paxosnl_channel *ch, uint32_t rights,
+			     const struct access_reply *reply)
+{
+	struct paxos_channel_open o = {
+		.call.size = sizeof(o), .rights = rights | PAXOS_CHANNEL_MASKED,
+	};
+	int rc = paxosnl_channel_call(ch, PAXOS_CHANNEL_OPEN, &o.call);
+
+	if (rc)
+		return channel_refused(p->st.nl, ch, rc);
+	rc = access_send(p->fd, reply, sizeof(*reply), o.fd, ACCESS_PROMPT);
+	close(o.fd);
+	return rc ? nl_error(p->st.nl, -EAGAIN, "the service cannot pass a channel") : 0;
+}
+
 static int answer_channel(struct peer *p)
 {
-	const uint32_t submit = p->kind == SOCKET_WRITE ? PAXOS_CHANNEL_MAY_SUBMIT : 0;
+	const uint32_t rights = PAXOS_CHANNEL_MAY_READ |
+				(p->kind == SOCKET_WRITE ? PAXOS_CHANNEL_MAY_SUBMIT : 0);
 	struct access_reply reply = { .error = 0 };
 	struct paxosnl_channel *ch;
-	int rc = paxosnl_channel_open_rights(p->st.nl, p->st.name, PAXOS_CHANNEL_MAY_READ | submit,
-					     &ch) ? : describe_channel(&p->st, ch, &reply);
+	const int rc = paxosnl_channel_open_rights(p->st.nl, p->st.name, rights, &ch) ? :
+		       describe_channel(&p->st, ch, &reply) ? :
+		       peer_pass_channel(p, ch, rights, &reply);
 
-	if (!rc && access_send(p->fd, &reply, sizeof(reply), paxosnl_channel_fd(ch), ACCESS_PROMPT))
-		rc = nl_error(p->st.nl, -EAGAIN, "the service cannot pass a channel");
 	paxosnl_channel_close(ch);
 	if (!rc)
 		peer_await_reading(p);
@@ -162,7 +179,7 @@ static int answer_find(struct peer *p)
 
 	if (rc)
 		return rc;
-	snapshot_hide_secrets(&s);
+	snapshot_hide_secrets(&s, paxos_digest_mask(s.base->origin, be64toh(s.base->hash)));
 	if (peer_accept(p, s.index_length) && peer_send(p, s.index, s.index_length))
 		peer_send_blocks(p, &s);
 	snapshot_close(&s);
