@@ -29,10 +29,17 @@ SCHEMA = '''
 '''
 
 
+def unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """A repeated field could hide a value that is too deep for the Python of only some nodes."""
+    if len(dict(pairs)) != len(pairs):
+        raise ValueError('expected each field once')
+    return dict(pairs)
+
+
 def parse(text: bytes, fields: set[str]) -> dict[str, Any]:
     """Return a JSON object of these fields, and perhaps "if", or raise ValueError."""
     try:
-        command = json.loads(text)
+        command = json.loads(text, object_pairs_hook=unique)
     except RecursionError:
         command = None
     if not isinstance(command, dict) or command.keys() - {'if'} != fields:
