@@ -216,6 +216,36 @@ def test_commands_go_on_during_a_frozen_save():
         assert log.execute(b'0') == 3
 
 
+def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
+    class Unsaved(Sum):
+        def freeze(self):
+            pass
+
+        def save(self, file):
+            saving.set()
+            assert may_fail.wait(PATIENT)
+            raise KeyError
+
+    def is_stalled(handle):
+        return handle.queue(lambda future: future.set_result(
+            handle.lib.paxosnl_log_stalled(handle.log))).result()
+
+    saving, may_fail = threading.Event(), threading.Event()
+    with at(0, Unsaved()) as a, at(1, Sum()) as b:
+        b.execute(b'1')
+        assert saving.wait(PATIENT)
+        (state / 'deaf.0').touch()
+        assert [b.execute(b'1'), b.execute(b'1')] == [2, 3]
+        trim(3)
+        (state / 'deaf.0').unlink()
+        wait_for(lambda: is_stalled(a._handle))
+        may_fail.set()
+        wait_for(lambda: a._handle._warned)
+        b.save()
+        assert a.execute(b'1') == 4
+    a.wait()
+
+
 def test_exception_in_apply_ends_the_application_but_not_its_lock():
     with at(0, Sum()) as log, log.lock('a', ttl=PATIENT) as lock, at(1) as other:
         with raises(paxos.NoResult) as caught:
@@ -439,7 +469,7 @@ def test_sqlite_keeps_text_as_text_and_refuses_bad_input():
     assert a.ask('n', {'value': None})[1]['previous'] == '01' and b.ask('n')[0] == 404
     bad = [b'', b'[]', b'{}', b'\xff', b'[' * 20000, b'{"value": 1}', b'{"value": "\\ud800"}',
            b'{"value": "", "iff": ""}', b'{"key": "k", "value": "\\ud800"}',
-           b'{"key": null, "value": ""}']
+           b'{"key": null, "value": ""}', b'{"value": [], "value": ""}']
     assert {a.ask('k', body)[0] for body in bad} == {400}
     assert a.ask('k', {'value': 'x' * 32750})[0] == 413
     with at(0) as log:

@@ -195,7 +195,9 @@ class Handle:
         if not status or self.ended.done():
             return
         error = self.error(status)
-        final = error.errno in FINAL and self.lib.paxosnl_log_stalled(self.log)
+        # A failed save has ECANCELED too, but it is not what stalls the application.
+        final = error.errno in FINAL and (self.lib.paxosnl_log_stalled(self.log) ==
+                                          self.lib.paxosnl_log_error(self.log))
         if final or str(error) != self._warned:
             self._warned = str(error)
             logger.log(logging.ERROR if final else logging.WARNING, '%s: %s', self._thread.name,
