@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: GPL-2.0
-from typing import BinaryIO
 import paxos
 
 
@@ -10,10 +9,10 @@ class Counter(paxos.StateMachine):
         self.count += entry.value == b'+'
         return self.count
 
-    def save(self, file: BinaryIO) -> None:
+    def save(self, file: paxos.File) -> None:
         file.write(b'%d\n' % self.count)
 
-    def load(self, file: BinaryIO, position: paxos.Position) -> None:
+    def load(self, file: paxos.File, position: paxos.Position) -> None:
         self.count = int(file.read())
 
 

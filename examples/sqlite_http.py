@@ -13,7 +13,7 @@ import sqlite3
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, BinaryIO
+from typing import Any
 from urllib.parse import unquote
 
 import paxos
@@ -100,14 +100,14 @@ class Table(paxos.StateMachine):
         self.frozen.execute('BEGIN')
         self.frozen.execute('SELECT * FROM position').fetchall()
 
-    def save(self, file: BinaryIO) -> None:
+    def save(self, file: paxos.File) -> None:
         try:
             for row in self.frozen.execute('SELECT key, value FROM item'):
                 file.write(json.dumps(row).encode() + b'\n')
         finally:
             self.frozen.close()
 
-    def load(self, file: BinaryIO, position: paxos.Position) -> None:
+    def load(self, file: paxos.File, position: paxos.Position) -> None:
         with self.db:
             self.db.execute('DELETE FROM item')
             self.db.executemany('INSERT INTO item VALUES (?, ?)', map(json.loads, file))

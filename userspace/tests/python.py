@@ -397,8 +397,9 @@ def test_asyncio_has_results_errors_and_cancellation():
 
 
 def test_counter_of_the_manual_counts():
-    program = (TOP / 'examples/counter.py').read_text().split('\n', 1)[1]
+    program = (TOP / 'examples/counter.py').read_text()
     assert program.count('\n') <= 20
+    program = program.split('\n', 1)[1]
     assert textwrap.indent(program, '    ') in (TOP / 'Documentation/api/python.rst').read_text()
     for count in '123':
         assert output(sys.executable, '-B', TOP / 'examples/counter.py') == count + '\n'

@@ -4,6 +4,7 @@ from abc import ABC, abstractmethod
 from typing import Any, BinaryIO, NamedTuple
 
 ALL_TOPICS = '*'
+File = BinaryIO
 
 
 class Position(NamedTuple):
@@ -61,11 +62,11 @@ class StateMachine(Application):
     name: str | None = None
 
     @abstractmethod
-    def save(self, file: BinaryIO) -> None:
+    def save(self, file: File) -> None:
         """Write the whole state."""
 
     @abstractmethod
-    def load(self, file: BinaryIO, position: Position) -> None:
+    def load(self, file: File, position: Position) -> None:
         """Replace the whole state by one that save() wrote, perhaps on another node."""
 
     def resume(self) -> Position:
