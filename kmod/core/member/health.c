@@ -5,6 +5,9 @@
 #include "hold.h"
 #include "state/submission.h"
 
+#define WHY_AWAITS_MEMBERS \
+	"the group has not started here: it waits for its members; a new group needs cluster join everywhere, or group init"
+
 /*
  * Get the voters that may still have their state. A voter is known to have lost its state if its
  * incarnation differs from the incarnation that the membership lists for it.
@@ -159,7 +162,7 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 	case PAXOS_STATE_CONFIGURED:
 		if (is_new(core))
 			return "the group has not started: run group init on one node";
-		return "the group has not started here: it waits for its members to answer; only a new group needs group init";
+		return WHY_AWAITS_MEMBERS;
 	case PAXOS_STATE_ADOPTED:
 		return "not every voter is known to have adopted the group's identity";
 	case PAXOS_STATE_LEARNING:
