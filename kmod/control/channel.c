@@ -23,6 +23,7 @@
 #include <linux/paxos_channel.h>
 
 #include "channel.h"
+#include "core/state/submission.h"
 #include "follow.h"
 #include "group/group.h"
 #include "group/slab.h"
@@ -61,15 +62,16 @@ static struct paxos_group *get_group(struct paxos_channel *ch)
 }
 
 /*
- * Returns how many of @n values to submit next. If the window is full, returns 1 and not 0, so that
- * the group refuses that value and supplies the right error. The caller holds the channel's lock,
- * which keeps @group valid.
+ * Returns how many of @n values to submit next, whatever their lengths are. If there is no room,
+ * returns 1 and not 0, so that the group refuses that value and supplies the right error. The
+ * caller holds the channel's lock, which keeps @group valid.
  */
 static u32 submit_room(const struct paxos_group *group, u32 n)
 {
 	u32 size = group->core.log.window, count = READ_ONCE(group->core.submissions.count);
 
-	return min3(n, (u32)VALUES_AT_ONCE, max(1U, size - min(size, count)));
+	n = min3(n, (u32)VALUES_AT_ONCE, size - min(size, count));
+	return clamp_t(u64, paxos_submission_room(&group->core) / PAXOS_VALUE_MAX, 1, max(n, 1U));
 }
 
 /*

@@ -53,6 +53,7 @@ static void submission_append(struct paxos_core *core, struct paxos_submission *
 	else
 		all->oldest = s;
 	all->youngest = s;
+	all->memory += paxos_value_memory(s->value);
 	if (s->owner == PAXOS_OWNER_RELAYED)
 		all->relayed++;
 	else
@@ -70,6 +71,7 @@ static struct paxos_submission *submission_detach(struct paxos_core *core,
 	struct paxos_submission *s = *link;
 
 	*link = s->next;
+	all->memory -= paxos_value_memory(s->value);
 	if (s->older)
 		s->older->younger = s->younger;
 	else
@@ -157,6 +159,7 @@ static void submission_give_back(struct paxos_core *core, struct paxos_submissio
 	for (s = first; s != end; s = s->younger) {
 		*submission_find(core, &s->value->id) = s->next;
 		all->count--;
+		all->memory -= paxos_value_memory(s->value);
 	}
 }
 
@@ -166,7 +169,8 @@ static void submission_give_back(struct paxos_core *core, struct paxos_submissio
  * @ev: PAXOS_EVENT_SUBMIT; either all values are taken or none
  *
  * Values are taken even while there is no leader. For flow control, the number of submissions from
- * this node's programs is limited to the size of the window.
+ * this node's programs is limited to the size of the window, and their memory by
+ * paxos_submission_room().
  *
  * Context: any, under the group's lock; O(values).
  */
@@ -184,7 +188,7 @@ void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev)
 	if (all->full && paxos_pool_is_full(core->log.pool, PAXOS_CHUNK_PAGE))
 		return paxos_refuse(ev, -ENOSPC,
 				    "the log is full: trim it, or raise its log-size");
-	if (ev->submit.count > core->log.window - all->count)
+	if (ev->submit.count > core->log.window - all->count || !paxos_submission_room(core))
 		return paxos_refuse(ev, -EAGAIN,
 				    "too many undecided values: wait until some are decided");
 	for (s = ev->submit.first; s; s = next) {

@@ -5,6 +5,24 @@
 
 #include "event.h"
 
+/*
+ * Get the bytes that further submissions may take; one request may go beyond them. A follower
+ * stores each value a second time when it votes. If its submissions filled the log, it could not
+ * learn of their decision, and would keep them for ever. So they get a quarter.
+ *
+ * Context: any; without the group's lock, the result is only a hint.
+ */
+static inline u64 paxos_submission_room(const struct paxos_core *core)
+{
+	u64 share, memory;
+
+	if (READ_ONCE(core->grant.ballot))
+		return U64_MAX;
+	share = READ_ONCE(core->log.pool->limit) / 4;
+	memory = READ_ONCE(core->submissions.memory);
+	return share - min(share, memory);
+}
+
 void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev);
 void paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob);
 void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob);

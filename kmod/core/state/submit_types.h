@@ -54,6 +54,7 @@ struct paxos_submission {
  * @fresh: first submission that came in this step, NULL = none
  * @count: number of submissions from this node's programs
  * @relayed: number of submissions that this node relays for other members
+ * @memory: bytes that the values of all submissions take from the pool
  * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
  * @avoid: relays that have failed, bit node - 1 for each. A relay has failed if this node sent
  *	values through it and none of them was decided in time. This node tries other relays first.
@@ -88,6 +89,7 @@ struct paxos_submissions {
 	struct paxos_submission *fresh;
 	u32 count;
 	u32 relayed;
+	u64 memory;
 	u8 relay;
 	u64 avoid;
 	u64 unreached;

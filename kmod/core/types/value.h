@@ -100,6 +100,12 @@ static inline size_t paxos_value_room(enum paxos_chunk_class class)
 	return paxos_pool_chunk_size(class) - offsetof(struct paxos_value, bytes);
 }
 
+/* Get the bytes that a value takes from its pool. */
+static inline size_t paxos_value_memory(const struct paxos_value *value)
+{
+	return paxos_pool_chunk_size(value->class) + value->pages * PAXOS_CHUNK_PAGE_SIZE;
+}
+
 /* Get the bytes of a value that has no pages. */
 static inline u8 *paxos_value_short(struct paxos_value *value)
 {
