@@ -130,7 +130,8 @@ replaced := paxosnl_group_get paxosnl_entry_dump base_get base_put fsync
 wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(replaced) $(1))
 comma := ,
 $(build)/access_test: override LDFLAGS += \
-	$(addprefix -Wl$(comma)--wrap=,paxosnl_open nl_talk ioctl module_is_loaded)
+	$(addprefix -Wl$(comma)--wrap=,paxosnl_open nl_talk ioctl module_is_loaded \
+		remote_read_block)
 $(build)/path_test: override LDFLAGS += -Wl,--wrap=nl_talk
 $(build)/progress_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,now_ms paxosnl_group_get paxosnl_member_dump)

@@ -69,12 +69,20 @@ static pid_t service;
 static struct paxosnl_log *handle;
 static char state[256];
 static size_t ballast;
-static int saves;
+static int saves, good_blocks = -1;
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
 
 typeof(nl_talk) __real_nl_talk;
 typeof(ioctl) __real_ioctl;
+typeof(remote_read_block) __real_remote_read_block;
+
+/* The connection breaks once, after @good_blocks. */
+int __wrap_remote_read_block(const struct snapshot *s, uint64_t block, void *bytes)
+{
+	return good_blocks >= 0 && !good_blocks-- ? -ECONNRESET :
+						    __real_remote_read_block(s, block, bytes);
+}
 
 bool __wrap_module_is_loaded(void)
 {
@@ -653,6 +661,21 @@ static void handle_outlives_group_and_service(void)
 	check(paxosnl_log_save(handle) && errno == EAGAIN && says("has just changed"));
 }
 
+static void load_outlives_a_broken_connection(void)
+{
+	int blocks;
+
+	begin();
+	ballast = BALLAST;
+	check(!follow(save) && !append("a") && synced("a") && !paxosnl_log_save(handle));
+	kernel->trim = kernel->prefix;
+	for (blocks = 0; blocks < 3; blocks++) {
+		check(!follow(save));
+		good_blocks = blocks;
+		check(synced("a") && good_blocks < 0);
+	}
+}
+
 /* A failed save may leave its process for a moment. */
 static int save_patiently(struct paxosnl *nl, uint64_t instance, void *fails)
 {
@@ -836,6 +859,7 @@ int main(void)
 	run(reader_loads_and_changes_nothing);
 	run(handle_outlives_group_and_service);
 	run(failed_large_or_early_state_is_not_saved);
+	run(load_outlives_a_broken_connection);
 	run(damaged_snapshot_is_set_aside);
 	run(invalid_requests_are_refused);
 	run(stalled_save_holds_up_only_other_saves);

@@ -1047,6 +1047,20 @@ static void failed_save_tells_a_full_disk_from_the_application(void)
 	check(!paxosnl_log_save(at(0)));
 }
 
+static void service_saves_again_after_a_failure(void)
+{
+	struct sum *a;
+
+	begin();
+	a = serve(0, saver, NULL);
+	a->fails = true;
+	append_each(1, "9");
+	check(paxosnl_log_run(at(0), 0) && errno == ECANCELED && !at(0)->reader->saved);
+	a->fails = false;
+	pass(2 * READER_LOOK, 1, 0);
+	check(at(0)->reader->saved == 1);
+}
+
 static void service_goes_on_during_a_save(void)
 {
 	struct paxosnl_lock *lock;
@@ -1667,6 +1681,7 @@ static void run_all(void)
 	run(state_from_another_log_is_refused);
 	run(wrong_service_is_refused);
 	run(failed_save_tells_a_full_disk_from_the_application);
+	run(service_saves_again_after_a_failure);
 	run(service_goes_on_during_a_save);
 	run(load_waits_for_the_end_of_a_save);
 	run(close_waits_for_a_save);

@@ -435,30 +435,43 @@ static int reader_resume(struct reader *r)
 	return rc;
 }
 
-/* Replace the state and the sessions with those of @s. After most errors the reader is broken. */
+/* Replace the state and the sessions with those of @s. A service gets the spool of @s. */
+static int reader_replace(struct reader *r, struct snapshot *s)
+{
+	const int rc = snapshot_read_sessions(s, r->sessions);
+
+	if (rc)
+		return rc;
+	r->hash = be64toh(s->base->hash);
+	r->saved = s->instance;
+	r->service.instance = 0;
+	r->app.from = s->instance + 1;
+	if (!r->service.load)
+		return snapshot_read_state(s, r->app.load, r->data);
+	if (ftruncate(s->fd, (off_t)s->state))
+		return -errno;
+	return r->service.load(s->fd, r->data) ? -ECANCELED : 0;
+}
+
+/*
+ * The host's service may end while it sends a snapshot. So get the whole snapshot before anything
+ * is replaced. After most other errors the reader is broken.
+ */
 static int reader_load_state(struct reader *r, struct snapshot *s)
 {
-	int rc = store_check_label(&r->st, s, &r->label), spool = -1;
+	int rc = store_check_label(&r->st, s, &r->label);
+	struct snapshot copy = *s;
 
-	if (!rc && r->service.load) {
-		spool = spool_load(r->st.dir, s);
-		if (spool < 0 && !s->error)
-			return spool_error(r->st.nl, spool);
-		rc = s->error;
+	if (!rc && (r->service.load || s->remote)) {
+		rc = spool_copy(r->st.dir, s, &copy);
+		if (rc && !s->error)
+			return spool_error(r->st.nl, rc);
 	}
-	rc = rc ? : snapshot_read_sessions(s, r->sessions);
-	if (!rc) {
-		r->hash = be64toh(s->base->hash);
-		r->saved = s->instance;
-		r->service.instance = 0;
-		r->app.from = s->instance + 1;
-		if (spool < 0)
-			rc = snapshot_read_state(s, r->app.load, r->data);
-		else if (r->service.load(spool, r->data))
-			rc = -ECANCELED;
-	}
-	if (spool >= 0)
-		close(spool);
+	if (s->remote && remote_is_away(rc))
+		return nl_error(r->st.nl, -ENODATA, "the service has not sent the whole snapshot");
+	rc = rc ? : reader_replace(r, &copy);
+	if (copy.fd != s->fd)
+		close(copy.fd);
 	r->broken = rc && rc != -EMEDIUMTYPE ? store_unreadable(&r->st, s, rc) : rc;
 	return r->broken;
 }
@@ -595,7 +608,7 @@ int reader_end_save(struct reader *r)
  */
 static void reader_check_file(struct reader *r)
 {
-	if (!r->app.save || nl_now() - r->checked_at < 1000 * READER_LOOK)
+	if (!reader_saves(r) || nl_now() - r->checked_at < 1000 * READER_LOOK)
 		return;
 	r->checked_at = nl_now();
 	r->unsaved = 0;

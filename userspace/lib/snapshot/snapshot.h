@@ -124,7 +124,7 @@ int spool_open(const char *dir);
 int spool_error(struct paxosnl *nl, int error);
 int spool_fill(int fd, paxosnl_file_cb cb, void *data);
 int spool_save_cb(FILE *to, void *fd);
-int spool_load(const char *dir, struct snapshot *s);
+int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy);
 
 /* base.c: requests to the kernel */
 

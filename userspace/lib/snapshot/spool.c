@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
- * A spool is a file without a name that holds only the state of a service. The service cannot get
+ * A spool is a file without a name through which a service saves and loads its state. It cannot get
  * the snapshot's own descriptor: that file goes on behind the state, and is not verified yet.
  */
 #include <errno.h>
@@ -59,40 +59,29 @@ int spool_save_cb(FILE *to, void *fd)
 	return n != 0;
 }
 
-struct spool {
-	int fd;
-	int error;
-};
-
-static int spool_load_cb(FILE *from, void *data)
-{
-	struct spool *spool = data;
-	char bytes[SPOOL_CHUNK];
-	uint64_t at;
-	size_t n;
-
-	for (at = 0; !spool->error && (n = fread(bytes, 1, sizeof(bytes), from)); at += n)
-		spool->error = snapshot_write_at(spool->fd, bytes, n, at);
-	return 0;
-}
-
 /*
- * Copy the state of @s into a new spool. Returns its descriptor or a negative errno. If the
- * snapshot is at fault, @s->error is set.
+ * Verify @s, and copy it into a new spool, which thus begins with the state. After success, @copy
+ * reads from the spool, and shares the index of @s. If the snapshot is at fault, @s->error is set.
  */
-int spool_load(const char *dir, struct snapshot *s)
+int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy)
 {
-	struct spool spool = { spool_open(dir) };
+	const int fd = spool_open(dir);
 	int rc;
 
-	if (spool.fd < 0)
-		return spool.fd;
+	if (fd < 0)
+		return fd;
 	/* The caller tries again and again, so notice a full disk before the work. */
-	if (fallocate(spool.fd, 0, 0, (off_t)s->state) && (errno == ENOSPC || errno == EDQUOT))
+	if (fallocate(fd, 0, 0, (off_t)s->body) && (errno == ENOSPC || errno == EDQUOT))
 		rc = -errno;
 	else
-		rc = snapshot_read_state(s, spool_load_cb, &spool) ? : spool.error;
-	if (rc)
-		close(spool.fd);
-	return rc ? : spool.fd;
+		rc = snapshot_copy(s, fd);
+	if (rc) {
+		close(fd);
+		return rc;
+	}
+	*copy = *s;
+	copy->fd = fd;
+	copy->offset = 0;
+	copy->remote = false;
+	return 0;
 }
