@@ -11,7 +11,6 @@
 #include "core/member/bootstrap.h"
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
-#include "core/types/digest.h"
 #include "group/group.h"
 #include "group/socket.h"
 #include "group/timer.h"
@@ -218,11 +217,10 @@ static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
-static int put_state(struct sk_buff *skb, const struct paxos_group *group, bool admin)
+static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
 	const struct paxos_log *log = &core->log;
-	const u64 hash = admin ? log->hash : paxos_digest_mask(core->descent.origin, log->hash);
 	const char *why = group->offline ? : paxos_bootstrap_why_not(core);
 
 	if (paxos_core_hangs(core))
@@ -232,7 +230,7 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group, bool 
 				     core->membership.version) ||
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_PREFIX, log->prefix) ||
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_TRIM, log->trim) ||
-	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_HASH, hash) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_HASH, log->hash) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_PROMISED, core->promise.ballot) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_HIGHEST, core->highest_seen))
 		return -EMSGSIZE;
@@ -303,7 +301,7 @@ static int put_secrets(struct sk_buff *skb, const struct paxos_group *group)
  * @skb: the message
  * @group: the group
  * @admin: true if the receiver has CAP_NET_ADMIN. The message then also gets the identity, the
- *	incarnation, the paths of the key and the journal, and the running hash without a mask.
+ *	incarnation, and the paths of the key and the journal.
  *
  * Context: any, not under the group's lock.
  * Return: 0, -ENODEV if the group is being deleted, or -EMSGSIZE.
@@ -321,7 +319,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_path(skb, group) ? :
 			put_config(skb, &group->core) ? :
 			put_key(skb, group) ? :
-			put_state(skb, group, admin) ? :
+			put_state(skb, group) ? :
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->log_size) ? :
