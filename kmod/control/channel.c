@@ -387,6 +387,31 @@ refuse:
 static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t *family,
 				 const char **why);
 
+/*
+ * A program without privileges can ask the service for any number of families, and a step wakes all
+ * channels that watch. So the group limits its masked channels. Readers have a limit of their own,
+ * and cannot keep writers out.
+ */
+static struct file *open_counted(struct paxos_group *group, const struct paxos_channel *from,
+				 u32 rights, const char **why)
+{
+	atomic_t *counted = from->counted;
+	struct file *file;
+
+	if (!(rights & PAXOS_CHANNEL_MASKED))
+		return channel_open(group, rights, from->family, why);
+	counted = counted ? : &group->masked[!!(rights & PAXOS_CHANNEL_MAY_SUBMIT)];
+	*why = "programs without privileges have too many channels of this group: end some";
+	if (!atomic_add_unless(counted, 1, PAXOS_CHANNEL_MASKED_MAX))
+		return ERR_PTR(-EMFILE);
+	file = channel_open(group, rights, from->family, why);
+	if (IS_ERR(file))
+		atomic_dec(counted);
+	else
+		((struct paxos_channel *)file->private_data)->counted = counted;
+	return file;
+}
+
 /* Installs the descriptor only after the process has its number, because that cannot be undone. */
 static int open_further(struct paxos_channel *ch, u32 rights, s32 __user *to, const char **why)
 {
@@ -397,7 +422,7 @@ static int open_further(struct paxos_channel *ch, u32 rights, s32 __user *to, co
 	*why = "the group was deleted";
 	if (!group)
 		return -ENODEV;
-	file = channel_open(group, rights | (ch->rights & PAXOS_CHANNEL_MASKED), ch->family, why);
+	file = open_counted(group, ch, rights | (ch->rights & PAXOS_CHANNEL_MASKED), why);
 	paxos_group_put(group);
 	if (IS_ERR(file))
 		return PTR_ERR(file);
@@ -501,6 +526,8 @@ static void leave_group(struct paxos_channel *ch)
 	paxos_group_step(group, &event);
 	paxos_complete_unwatch(group, ch);
 	xa_erase(&group->channels, ch->number);
+	if (ch->counted)
+		atomic_dec(ch->counted);
 	paxos_group_put(group);
 }
 

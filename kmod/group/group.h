@@ -85,6 +85,7 @@ struct paxos_trimming {
  * @owners: sockets that hold ballots, wait for barriers or submit values; see owner.c
  * @channels: descriptors of programs, by channel number; see channel.c
  * @next_channel: where the search for the next channel number begins
+ * @masked: number of masked channels that come from one without and with the right to submit
  * @ending: entry in the list of groups that are deleted together
  * @stats: the group's counters
  */
@@ -127,6 +128,7 @@ struct paxos_group {
 	struct list_head owners;
 	struct xarray channels;
 	u32 next_channel;
+	atomic_t masked[2];
 	struct list_head ending;
 	struct paxos_stats __percpu *stats;
 };

@@ -49,6 +49,7 @@ struct paxos_completion {
  * @barriers: number of the last barrier that was begun
  * @read_mutex: held during a read; a second read is refused
  * @family: number of open channels that come from the same netlink request
+ * @counted: the counter of &paxos_group.masked that includes this channel, NULL = none
  * @number: index in &paxos_group.channels
  * @rights: PAXOS_CHANNEL_MAY_*, PAXOS_CHANNEL_MASKED
  * @watch: entry in &paxos_group.watchers; guarded by the group's output lock
@@ -70,6 +71,7 @@ struct paxos_channel {
 	u64 barriers;
 	struct mutex read_mutex;	/* allows one read at a time */
 	atomic_t *family;
+	atomic_t *counted;
 	u32 number;
 	u32 rights;
 	struct hlist_node watch;

@@ -4,6 +4,7 @@
  *
  *	bare dump SOCKET	print each byte that the socket and its channel give
  *	bare refusals SOCKET	make the requests that this socket and its channel must refuse
+ *	bare hoard SOCKET	take channels until the service refuses, and print their number
  *	bare netlink GROUP	print the changes of the voters; one must be short and one long
  */
 #include <errno.h>
@@ -54,8 +55,8 @@ static int ask(uint32_t op)
 	expect(!connect(fd, (struct sockaddr *)&address, sizeof(address)));
 	expect(write(fd, &request, sizeof(request)) == sizeof(request));
 	expect(recvmsg(fd, &msg, MSG_WAITALL) == sizeof(reply));
-	expect(!msg.msg_controllen == (op != ACCESS_CHANNEL));
-	if (op == ACCESS_CHANNEL) {
+	expect(!msg.msg_controllen == (op != ACCESS_CHANNEL || reply.error));
+	if (msg.msg_controllen) {
 		memcpy(&channel, CMSG_DATA(control), sizeof(channel));
 		memcpy(request.identity, reply.identity, sizeof(reply.identity));
 	}
@@ -134,6 +135,24 @@ static void refusals(bool reads)
 	}
 }
 
+static void hoard(void)
+{
+	struct paxos_channel_open further = {
+		.call.size = sizeof(further), .rights = PAXOS_CHANNEL_MAY_READ,
+	};
+	int n;
+
+	for (n = 1; !reply.error && n < 2 * PAXOS_CHANNEL_MASKED_MAX; n += !reply.error) {
+		if (!ioctl(channel, PAXOS_CHANNEL_OPEN, &further))
+			continue;
+		expect(errno == EMFILE);
+		close(ask(ACCESS_CHANNEL));
+	}
+	expect(reply.error == EMFILE);
+	dprintf(1, "%d\n", n);
+	pause();
+}
+
 static int print_change(const struct paxosnl_entry *entry, void *found)
 {
 	if (entry->kind != PAXOS_KIND_MEMBERSHIP)
@@ -162,6 +181,8 @@ int main(int argc, char **argv)
 	close(ask(ACCESS_CHANNEL));
 	if (!strcmp(argv[1], "dump"))
 		dump();
+	else if (!strcmp(argv[1], "hoard"))
+		hoard();
 	else
 		refusals(!strcmp(basename(argv[2]), ACCESS_READ));
 	return 0;

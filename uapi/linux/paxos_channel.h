@@ -32,6 +32,7 @@
 
 /* Limits of one channel. All channels of a group share the room for values and for barriers. */
 #define PAXOS_CHANNEL_FAMILY_MAX	32	/* a channel and all that come from it */
+#define PAXOS_CHANNEL_MASKED_MAX	1024	/* of a group's writers, and of its readers */
 #define PAXOS_CHANNEL_BARRIERS_MAX	16	/* waiting barriers of one channel */
 #define PAXOS_CHANNEL_PINNED_MAX	65536	/* bytes of values that a read keeps from a trim */
 
