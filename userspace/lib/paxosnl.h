@@ -554,6 +554,8 @@ enum paxosnl_status paxosnl_log_save_begin(struct paxosnl_log *log, paxosnl_done
  *   command's effect, but "apply" never sees the command. This happens only at a node that lags.
  * * PAXOSNL_NO_RESULT with ETIMEDOUT or an error of paxosnl_log_run(), if the application has not
  *   reached the entry. It may still apply the entry later, without the request.
+ * * PAXOSNL_FAILED with EMEDIUMTYPE if the node's snapshot belongs to another application, or with
+ *   the error that has ended the application. The command is not submitted.
  * * Otherwise the errors of paxosnl_log_append(). After PAXOSNL_NOT_KNOWN, paxosnl_log_resolve()
  *   tells whether the command is applied, but not its result.
  */
@@ -571,7 +573,7 @@ enum paxosnl_status paxosnl_log_execute(struct paxosnl_log *log, const char *top
  *	which they began.
  * @request: see paxosnl_log_request(); also passed to @done
  *
- * Return: as paxosnl_log_submit().
+ * Return: as paxosnl_log_submit(), or an error of paxosnl_log_execute() that submits nothing.
  */
 enum paxosnl_status paxosnl_log_execute_begin(struct paxosnl_log *log, const char *topic,
 					      const void *value, size_t length,

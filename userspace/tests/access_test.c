@@ -554,6 +554,9 @@ static void background_save_has_label_and_waits_for_service(void)
 	kernel->trim = kernel->prefix;
 	check(!serve("one") && synced("ab"));
 	check(!serve("two") && paxosnl_log_sync(handle) && errno == EMEDIUMTYPE);
+	check(!serve("two"));
+	check(paxosnl_log_execute(handle, NULL, "c", 1, NULL, NULL) == PAXOSNL_FAILED);
+	check(errno == EMEDIUMTYPE && !serve("one") && synced("ab"));
 	permit("", "0");
 	refused(serve("one"), EPERM, "reading only");
 }

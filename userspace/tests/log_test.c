@@ -1158,6 +1158,28 @@ static void second_application_is_refused(void)
 	check(!paxosnl_log_sync(at(2)));
 }
 
+static void command_of_a_second_application_is_not_submitted(void)
+{
+	struct paxosnl_service named = saver, other = saver;
+
+	begin();
+	named.name = "second";
+	other.topic = "t";
+	append_each(2, "1");
+	serve(0, saver, NULL);
+	check(!paxosnl_log_sync(at(0)));
+	serve(1, named, NULL);
+	check(paxosnl_log_execute(at(1), NULL, "2", 1, NULL, NULL) == PAXOSNL_FAILED);
+	check(errno == EMEDIUMTYPE && strstr(paxosnl_log_error(at(1)), "\"second\""));
+	serve(1, other, &sums[0]);
+	check(paxosnl_log_execute_begin(at(1), "t", "2", 1, keep_receipt, NULL) == PAXOSNL_FAILED);
+	check(errno == EMEDIUMTYPE && paxosnl_log_sync(at(1)) == PAXOSNL_FAILED);
+	check(paxosnl_log_execute(at(1), "t", "2", 1, NULL, NULL) == PAXOSNL_FAILED);
+	check(errno == EMEDIUMTYPE && decided == 1);
+	serve(1, saver, NULL);
+	check(!paxosnl_log_execute(at(1), NULL, "2", 1, NULL, NULL) && sums[1].total == 3);
+}
+
 /* Fork */
 
 static bool child_succeeds(pid_t pid)
@@ -1686,6 +1708,7 @@ static void run_all(void)
 	run(load_waits_for_the_end_of_a_save);
 	run(close_waits_for_a_save);
 	run(second_application_is_refused);
+	run(command_of_a_second_application_is_not_submitted);
 	run(handle_belongs_to_its_first_user_after_fork);
 	run(child_saves_although_a_save_stays_in_the_parent);
 	run(queue_is_fair_and_tokens_are_instances);

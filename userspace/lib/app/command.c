@@ -162,6 +162,17 @@ static bool topic_reaches(const char *topic, const char *followed)
 	return !strcmp(followed, PAXOSNL_ALL_TOPICS) || (topic && !strcmp(topic, followed));
 }
 
+/* The application that owns the snapshot would apply the command of another one. */
+static enum paxosnl_status command_check_label(struct paxosnl_log *log)
+{
+	const int rc = reader_check_label(log->reader);
+
+	if (!rc)
+		return PAXOSNL_OK;
+	log_arm(log);
+	return log_return(log, failure_of(&log->last, log->nl, rc));
+}
+
 static enum paxosnl_status command_begin(struct paxosnl_log *log, const char *topic,
 					 const void *value, size_t length, struct command like)
 {
@@ -173,6 +184,9 @@ static enum paxosnl_status command_begin(struct paxosnl_log *log, const char *to
 				"a command needs an application that gets its topic from this handle");
 	if (log->reader->broken)
 		return log_fail(log, -log->reader->broken, log->stuck.why);
+	status = log_may_submit(log) ? : command_check_label(log);
+	if (status)
+		return status;
 	c = malloc(sizeof(*c));
 	if (!c)
 		return log_fail(log, ENOMEM, NULL);

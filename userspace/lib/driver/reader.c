@@ -435,6 +435,25 @@ static int reader_resume(struct reader *r)
 	return rc;
 }
 
+/*
+ * Before its first step, check that the node's snapshot is not another application's. The step
+ * finds all other faults of the snapshot. Calls no function of the application.
+ */
+int reader_check_label(struct reader *r)
+{
+	struct snapshot s = { .fd = -1 };
+	int rc;
+
+	if (r->begun || r->label_checked || !reader_loads(r))
+		return 0;
+	rc = reader_look(r) ? : store_find(&r->st, &s);
+	if (!rc && s.has_state && store_check_label(&r->st, &s, &r->label) == -EMEDIUMTYPE)
+		rc = -EMEDIUMTYPE;
+	snapshot_close(&s);
+	r->label_checked = !rc || rc == -ENODATA;
+	return r->label_checked ? 0 : rc;
+}
+
 /* Replace the state and the sessions with those of @s. A service gets the spool of @s. */
 static int reader_replace(struct reader *r, struct snapshot *s)
 {

@@ -42,6 +42,7 @@ struct origin {
  * @save_at: the reader begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
+ * @label_checked: reader_check_label() has succeeded
  * @broken: error that left the application's state unknown, 0 = none
  * @saved: instance of the last snapshot that contains the application's state, 0 = none
  * @checked_at: when the reader last looked for the snapshot file or failed to save, in microseconds
@@ -64,6 +65,7 @@ struct reader {
 	uint64_t save_at;
 	uint64_t target;
 	bool begun;
+	bool label_checked;
 	int broken;
 	uint64_t saved;
 	uint64_t checked_at;
@@ -124,6 +126,7 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 void reader_serve(struct reader *r, const struct paxosnl_service *service);
 bool reader_doubt(struct reader *r, uint64_t latest);
 void reader_close(struct reader *r);
+int reader_check_label(struct reader *r);
 int reader_step(struct reader *r);
 int reader_save(struct reader *r);
 int reader_end_save(struct reader *r);
