@@ -836,6 +836,21 @@ static void tool_uses_the_socket(void)
 	check(tool("log outcome g client 5 sequence 1") == EXIT_UNKNOWN && kernel->prefix == 4);
 }
 
+static void backup_needs_the_capability(void)
+{
+	char words[160];
+	int stale;
+
+	begin();
+	place = USER;
+	for (stale = 0; stale < 2; stale++) {
+		snprintf(words, sizeof(words), "backup save g %s %s", path_of("home/backup"),
+			 stale ? "stale" : "");
+		check(tool(words) == EXIT_REFUSED && !exists("home/backup"));
+		check(strstr(said, "CAP_NET_ADMIN") && !strstr(said, "stale"));
+	}
+}
+
 int main(void)
 {
 	snprintf(root, sizeof(root), "/tmp/access_test.XXXXXX");
@@ -868,6 +883,7 @@ int main(void)
 	run(stalled_save_holds_up_only_other_saves);
 	run(unread_channels_count_as_connections);
 	run(tool_uses_the_socket);
+	run(backup_needs_the_capability);
 	clean();
 	rmdir(root);
 	return finish();

@@ -337,6 +337,9 @@ static int save_catch_up(struct save *s, uint32_t timeout, bool stale)
 	uint64_t instance = 0;
 	const int error = watch_sync(st->nl, st->name, timeout, &instance);
 
+	/* Only a process with CAP_NET_ADMIN gets the incarnation. */
+	if (error == -EPERM && !st->group.has_incarnation)
+		return fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
 	if (error == -ETIME && !stale) {
 		fail("cannot tell whether this node has all values of \"%s\": no leader has answered within %u ms; to save what the node has, add \"stale\"",
 		     st->name, timeout);
