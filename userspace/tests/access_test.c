@@ -627,6 +627,7 @@ static void reader_loads_and_changes_nothing(void)
 	kernel->trim = 1;
 	permit("", "0");
 	refused(follow(save), EPERM, "reading only: root must run");
+	check(says("leave out the application's \"save\""));
 	check(!follow(NULL) && synced("a"));
 	refused(append("b"), EPERM, "reading only");
 	refused(paxosnl_lock_open(handle, "door", PATIENCE, &lock), EPERM, "reading only");

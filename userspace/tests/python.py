@@ -196,6 +196,21 @@ def test_state_on_disk_loads_a_snapshot_only_after_a_trim():
     assert caught.exception.errno == errno.ESTALE
 
 
+def test_state_machine_without_save_only_loads():
+    class Mirror(Sum):
+        save = paxos.StateMachine.save
+
+    with at(0, Sum()) as log:
+        log.execute(b'1')
+        trim(log.save())
+        log.execute(b'2')
+    with at(1, mirror := Mirror()) as log:
+        assert log.read(lambda: (mirror.total, mirror.loads)) == (3, 1)
+        with raises(paxos.Failed) as caught:
+            log.save()
+        assert caught.exception.errno == errno.EINVAL
+
+
 def test_commands_go_on_during_a_frozen_save():
     class Frozen(Sum):
         def freeze(self):

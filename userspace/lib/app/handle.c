@@ -769,8 +769,12 @@ static enum paxosnl_status log_follow(struct paxosnl_log *log,
 		return status;
 	if (log->reader)
 		return log_fail(log, EEXIST, "the handle has an application already");
-	if (saves && access_need_write(log->nl))
-		return log_request_failed(log, -EPERM);
+	if (saves && access_need_write(log->nl)) {
+		failure_set(&log->last, PAXOSNL_REFUSED, EPERM,
+			    "%s; to only load snapshots, leave out the application's \"save\"",
+			    paxosnl_error(log->nl));
+		return log_return(log, &log->last);
+	}
 	if (saves && log->nl->socketless && !log->nl->access)
 		return log_fail(log, EOPNOTSUPP,
 				"a handle that was made from a channel cannot save snapshots: leave save NULL");

@@ -142,7 +142,9 @@ class Handle:
             ctypes.sizeof(_c.Service), _c.text('name', machine.name),
             _c.text('topic', machine.topic), _c.unsigned('instance', instance),
             _c.unsigned('hash', running_hash), _c.EntryCb(self._guard(self._apply)),
-            _c.FileCb(self._guard(save)), _c.FileCb(self._guard(load)))
+            load=_c.FileCb(self._guard(load)))
+        if type(machine).save is not StateMachine.save:
+            self._service.save = _c.FileCb(self._guard(save))
         if type(machine).freeze is not StateMachine.freeze:
             self._service.freeze = _c.FileCb(self._guard(lambda _: machine.freeze()))
         self.check(self.lib.paxosnl_log_serve(self.log, self._service, None))

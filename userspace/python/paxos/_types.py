@@ -61,9 +61,8 @@ class StateMachine(Application):
     #: a state machine with another name or topic can neither load nor replace the snapshots
     name: str | None = None
 
-    @abstractmethod
     def save(self, file: File) -> None:
-        """Write the whole state."""
+        """Write the whole state. A class that does not override this only loads snapshots."""
 
     @abstractmethod
     def load(self, file: File, position: Position) -> None:
