@@ -19,7 +19,8 @@
 #define WAIT_PAUSE	1000000	/* microseconds until the next ACCESS_WAIT after a failed one */
 #define CHANGES_MAX	3	/* sources that one request tries while the group keeps changing */
 
-#define GRANT		"root must run \"paxosctl service allow %s user USER\""
+#define GRANT \
+	"root must run \"paxosctl service allow %s user USER\", which replaces the present user; for several, give \"group USERGROUP\""
 
 /* Like nl_errorf(), for a refusal. */
 #define access_refuse(nl, error, ...) \
