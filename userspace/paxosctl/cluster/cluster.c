@@ -25,7 +25,8 @@ static int read_group(struct ctl *ctl, const char *name, struct stored *s)
 
 static int resolve(const struct stored *s, const char *host, struct paxosnl_address *address)
 {
-	return host_resolve(host, s->spec.group.local.family, s->spec.group.local.port, address);
+	return host_resolve(host, s->spec.group.local.family, s->spec.group.local.port, "",
+			    address);
 }
 
 /* Reads "NAME HOST", and the keywords. */

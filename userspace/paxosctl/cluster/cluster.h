@@ -16,7 +16,8 @@ int do_cluster(struct ctl *ctl, int argc, char **argv);
 
 /* host.c */
 
-int host_resolve(const char *text, int family, uint16_t port, struct paxosnl_address *address);
+int host_resolve(const char *text, int family, uint16_t port, const char *hint,
+		 struct paxosnl_address *address);
 uint32_t host_node(const struct stored *s, const struct paxosnl_address *address);
 int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other);
 int host_find_own(const struct stored *s, uint32_t *node);

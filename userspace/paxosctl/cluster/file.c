@@ -112,7 +112,9 @@ static int add_hosts(struct stored *s, int count, char **hosts)
 		if (address_parse(hosts[i], &address))
 			family = address.family;
 	for (i = 0; i < count; i++) {
-		rc = host_resolve(hosts[i], family, PAXOS_DEFAULT_PORT, &address);
+		rc = host_resolve(hosts[i], family, PAXOS_DEFAULT_PORT,
+				  "; it is no option either, try \"paxosctl cluster create help\"",
+				  &address);
 		if (rc)
 			return rc;
 		if (host_node(s, &address))

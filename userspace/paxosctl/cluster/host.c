@@ -57,8 +57,12 @@ static int choose_address(const char *name, const struct addrinfo *list, int fam
 	return fail("host \"%s\" has only a loopback address here: give its address", name);
 }
 
-/* @family is the family that the address must have, 0 = any. @port is used if @text has none. */
-int host_resolve(const char *text, int family, uint16_t port, struct paxosnl_address *address)
+/*
+ * @family is the family that the address must have, 0 = any. @port is used if @text has none.
+ * @hint ends the error for an unknown name.
+ */
+int host_resolve(const char *text, int family, uint16_t port, const char *hint,
+		 struct paxosnl_address *address)
 {
 	const struct addrinfo hints = { .ai_family = family, .ai_socktype = SOCK_DGRAM };
 	const char *colon = strchr(text, ':');
@@ -84,9 +88,9 @@ int host_resolve(const char *text, int family, uint16_t port, struct paxosnl_add
 	snprintf(name, sizeof(name), "%.*s", length, text);
 	rc = getaddrinfo(name, NULL, &hints, &list);
 	if (rc)
-		return fail("cannot find the %saddress of host \"%s\": %s",
+		return fail("cannot find the %saddress of host \"%s\": %s%s",
 			    !family ? "" : family == AF_INET ? "IPv4 " : "IPv6 ", name,
-			    gai_strerror(rc));
+			    gai_strerror(rc), hint);
 	rc = choose_address(name, list, family, (uint16_t)number, address);
 	freeaddrinfo(list);
 	return rc;

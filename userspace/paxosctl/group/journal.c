@@ -355,7 +355,8 @@ int journal_provide(const char *path, uint64_t log_size, bool *made)
 	if (!is_new && !S_ISBLK(status.st_mode))
 		return EXIT_DONE;
 	if (is_new_in_memory(path))
-		return fail("\"%s\" is no device, and its directory is not on a local disk", path);
+		return fail("\"%s\" is no device, and its directory is not on a local disk: mount one there, or give \"cluster join\" another place with \"journal PATH\"",
+			    path);
 	snprintf(part, sizeof(part), "%s%s", path, is_new ? ".part" : "");
 	rc = journal_open(&j, part, O_RDWR | O_CREAT);
 	if (rc)
