@@ -54,6 +54,8 @@ int main(int argc, char **argv)
 	int opt, rc, words = argc;
 
 	keep_standard_files();
+	/* One write for each line, so that the messages of parallel commands do not mix. */
+	setlinebuf(stderr);
 	print_init(&ctl.print, stdout, false, false);
 	opterr = 0;
 	while ((opt = getopt_long(argc, argv, "+:ab:hjn:pstV", options,

@@ -114,6 +114,7 @@ void progress_show(const char *what, uint64_t done, uint64_t total, const char *
 	width = progress_width();
 	if (width)
 		fprintf(stderr, "\r%.*s\033[K", width, line);
+	fflush(stderr);
 	work.shown = width;
 	errno = error;
 }
@@ -122,8 +123,10 @@ void progress_end(void)
 {
 	const int error = errno;
 
-	if (work.shown)
+	if (work.shown) {
 		fputs("\r\033[K", stderr);
+		fflush(stderr);
+	}
 	work.shown = false;
 	work.what[0] = '\0';
 	errno = error;
