@@ -164,8 +164,9 @@ static int access_unanswered(struct paxosnl *nl, int error)
 	const char *root = access_root();
 
 	if (error == -EACCES)
-		return access_refuse(nl, error, "no permission for %s/%s/%s: " GRANT, root, a->name,
-				     a->socket ? : ACCESS_WRITE, a->name);
+		return access_refuse(nl, error, "no permission for %s/%s/%s%s: " GRANT, root,
+				     a->name, a->socket ? : ACCESS_WRITE,
+				     a->local_id ? ", and no CAP_NET_ADMIN" : "", a->name);
 	if (error != -ENOENT && error != -ECONNREFUSED)
 		return nl_errorf(nl, error, "no answer from the service at %s/%s: %s", root,
 				 a->name, strerror(-error));
