@@ -228,7 +228,7 @@ static void further(void)
 
 	expect(open_from(first, PAXOS_CHANNEL_MAY_SUBMIT) == -EPERM && strstr(reason, "reading"));
 	expect(open_from(paxosnl_channel_fd(writer), PAXOS_CHANNEL_MAY_READ) == -EPERM);
-	expect(open_from(first, 0) == -EINVAL && open_from(first, 6) == -EINVAL);
+	expect(open_from(first, 0) == -EINVAL && open_from(first, 10) == -EINVAL);
 	/* Each channel comes from the one before, so the limit must hold across generations. */
 	for (; count < 100 && (fd = open_from(last, PAXOS_CHANNEL_MAY_READ)) >= 0; count++)
 		last = fd;
