@@ -496,6 +496,18 @@ int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, co
 /* If the mutex is busy or memory is short, paxos_peer_update() tries again after this time. */
 #define UPDATE_MS	10
 
+/* Does @link, which may be NULL, match what the log says? The caller holds the group's lock. */
+static bool link_is_current(const struct paxos_group *group, const struct paxos_peer *peer,
+			    const struct paxos_peer_link *link)
+{
+	struct paxos_addr addr;
+
+	if (!peer->present)
+		return !link;
+	return !paxos_addr_from_place(&peer->place, &addr) || addr.family != group->local.family ||
+	       (link && paxos_addr_equal(&addr, &link->addr));
+}
+
 /*
  * Makes the link to a member match what the log says. Returns false if there is no memory.
  * Skips check_addr(), because other nodes have already accepted the addresses in the log.
@@ -506,14 +518,14 @@ static bool update_link(struct paxos_group *group, u8 node)
 	struct paxos_peer_link *link = link_of(group, node), *fresh = NULL;
 	const struct paxos_peer *peer = &group->core.peer[node - 1];
 	struct paxos_addr addr;
-	bool present, known;
+	bool present, matches;
 
 	spin_lock_bh(&group->lock);
+	matches = link_is_current(group, peer, link);
 	present = peer->present;
-	known = paxos_addr_from_place(&peer->place, &addr);
+	paxos_addr_from_place(&peer->place, &addr);
 	spin_unlock_bh(&group->lock);
-	if (present && (!known || addr.family != group->local.family ||
-			(link && paxos_addr_equal(&addr, &link->addr))))
+	if (matches)
 		return true;
 	if (present) {
 		fresh = link_alloc(group, node, &addr, link ? &link->addr : NULL);
@@ -525,7 +537,7 @@ static bool update_link(struct paxos_group *group, u8 node)
 	/* Makes the core send a HELLO to the new address. */
 	if (present)
 		paxos_group_step(group, &event);
-	else if (link)
+	else
 		paxos_notify_member_del(group, node);
 	return true;
 }
@@ -560,6 +572,46 @@ void paxos_peer_update(struct work_struct *work)
 	mutex_unlock(&home->mutex);
 	if (!done)
 		paxos_run_update_peers(group, UPDATE_MS);
+}
+
+static bool links_are_current(struct paxos_group *group)
+{
+	bool match = true;
+	u8 i;
+
+	rcu_read_lock();
+	spin_lock_bh(&group->lock);
+	for (i = 0; i < PAXOS_NODE_MAX && match; i++)
+		match = link_is_current(group, &group->core.peer[i],
+					rcu_dereference(group->peer[i]));
+	spin_unlock_bh(&group->lock);
+	rcu_read_unlock();
+	return match;
+}
+
+/**
+ * paxos_peer_settle - update a group's links now, if paxos_peer_update() has not done so yet
+ * @group: the group
+ *
+ * Requests for members work on the links. A program that has seen a new membership, or the end of
+ * the reading of the journal, must not find the members from before that.
+ *
+ * Context: process; the caller has a reference to @group. Takes the namespace's mutex only if a
+ * link is out of date.
+ * Return: 0 or -ENOMEM.
+ */
+int paxos_peer_settle(struct paxos_group *group)
+{
+	bool done = true;
+	u8 node;
+
+	if (paxos_group_why_offline(group) || links_are_current(group))
+		return 0;
+	mutex_lock(&group->home->mutex);
+	for (node = 1; node <= PAXOS_NODE_MAX && done && !group->dead; node++)
+		done = update_link(group, node);
+	mutex_unlock(&group->home->mutex);
+	return done ? 0 : -ENOMEM;
 }
 
 /**

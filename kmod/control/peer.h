@@ -20,6 +20,7 @@ int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, co
 		    bool force, struct netlink_ext_ack *extack);
 void paxos_peer_set_marks(struct paxos_group *group, const struct paxos_marks *marks);
 void paxos_peer_update(struct work_struct *work);
+int paxos_peer_settle(struct paxos_group *group);
 void paxos_peer_relink(struct paxos_group *group);
 void paxos_peer_detach(struct paxos_group *group);
 void paxos_peer_forget(struct paxos_group *group);

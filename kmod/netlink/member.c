@@ -17,6 +17,14 @@
 #include "output/nlmsg.h"
 #include "output/notify.h"
 
+static int settle(struct paxos_group *group, struct netlink_ext_ack *extack)
+{
+	const int error = paxos_peer_settle(group);
+
+	return error ? paxos_nl_refuse(extack, error, NULL, "no memory for the group's members") : 0;
+}
+
+/* Every request for one member begins here, so this also brings the members up to date. */
 static int get_node(struct genl_info *info, u8 *node)
 {
 	struct nlattr *attr = info->attrs[PAXOS_A_MEMBER_NODE];
@@ -24,7 +32,7 @@ static int get_node(struct genl_info *info, u8 *node)
 	if (!attr)
 		return paxos_nl_missing(info->extack, PAXOS_A_MEMBER_NODE, "the node is missing");
 	*node = nla_get_u32(attr);
-	return 0;
+	return settle(paxos_nl_group(info), info->extack);
 }
 
 static int no_member(struct genl_info *info, u8 node)
@@ -62,6 +70,9 @@ static int dump_members(struct sk_buff *skb, struct netlink_callback *cb,
 	void *head;
 	int error;
 
+	error = settle(group, cb->extack);
+	if (error)
+		return error;
 	for (; c->node < PAXOS_NODE_MAX; c->node++) {
 		head = paxos_nl_dump_message(skb, cb, PAXOS_CMD_MEMBER_GET);
 		if (!head)
