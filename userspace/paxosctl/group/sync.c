@@ -280,6 +280,9 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
  * But no entry has the address of a recovered group's first voter. So if the journal names no
  * member, the node needs those of the configuration to reach the group.
  *
+ * A change that is still pending has replaced the addresses too. But the voters that it removes are
+ * needed until it takes effect.
+ *
  * Return: an exit code.
  */
 int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_member *members,
@@ -307,7 +310,8 @@ int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_
 		if (!members[i].node)
 			continue;
 		if (paxosnl_member_get(ctl->nl, spec->name, i + 1, &known) ?
-		    outdated && members[i].role == PAXOS_ROLE_VOTER : outdated || ran)
+		    outdated && members[i].role == PAXOS_ROLE_VOTER :
+		    outdated || ran || have.next_membership)
 			continue;
 		w.member[i] = members[i];
 		w.timeout[i] = CHANGE_TIMEOUT;
