@@ -149,10 +149,9 @@ check_all() {
 	check_durable
 	check_ratio latency_instructions app-append-far app-append 2
 	check_ratio instructions_per_commit app-lock-950 app-lock-60 1.2
-	for what in append stream; do
+	for what in append stream saves; do
 		check_ratio instructions_per_commit "socket-$what-user" "socket-$what-root" 1.03
 	done
-	check_ratio instructions_per_commit socket-saves-user socket-saves-root 1.12
 	check_sizes
 	for what in log groups sessions locks; do
 		check_ratio instructions_per_commit "level-$what-tenfold" "level-$what-usual" 1.2
