@@ -2,6 +2,7 @@
 /* Peers: the other members of a group, with their addresses and roles. */
 
 #include <linux/netlink.h>
+#include <linux/sched/mm.h>
 #include <linux/slab.h>
 
 #include "group/addr.h"
@@ -602,15 +603,20 @@ static bool links_are_current(struct paxos_group *group)
  */
 int paxos_peer_settle(struct paxos_group *group)
 {
+	struct mem_cgroup *old;
 	bool done = true;
 	u8 node;
 
 	if (paxos_group_why_offline(group) || links_are_current(group))
 		return 0;
+	/* The caller may be any reader, which should not pay for the links. */
+	old = set_active_memcg(group->memcg);
 	mutex_lock(&group->home->mutex);
 	for (node = 1; node <= PAXOS_NODE_MAX && done && !group->dead; node++)
 		done = update_link(group, node);
+	paxos_net_changed(group->home);
 	mutex_unlock(&group->home->mutex);
+	set_active_memcg(old);
 	return done ? 0 : -ENOMEM;
 }
 

@@ -67,12 +67,18 @@ static int store_refill(struct paxos_disk *disk)
 				   __GFP_RETRY_MAYFAIL);
 }
 
-/* Let datagrams and requests use the state that was read from the journal. */
-static void store_go_online(struct paxos_group *group)
+/*
+ * Let datagrams and requests use the state that was read from the journal. Programs see all of it
+ * at once, because some take the journal's size as the sign that it is read.
+ */
+static void store_go_online(struct journal_store *store, const struct paxos_core *core)
 {
 	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };
+	struct paxos_group *group = store->group;
 
 	spin_lock_bh(&group->lock);
+	group->core = *core;
+	group->journal_size = paxos_ring_bytes(&store->journal.ring);
 	/*
 	 * A node that starts from an old copy of its journal reuses a boot number. If it reused its
 	 * sequence numbers, too, the members would drop its datagrams as replays. The node would
@@ -120,11 +126,7 @@ static int store_read(struct journal_store *store)
 			pr_err("group %s: the journal has version %u, and this module reads version %u\n",
 			       group->name, r->restore.reader.version, PAXOS_JOURNAL_VERSION);
 	} else {
-		spin_lock_bh(&group->lock);
-		group->core = r->core;
-		group->journal_size = paxos_ring_bytes(&store->journal.ring);
-		spin_unlock_bh(&group->lock);
-		store_go_online(group);
+		store_go_online(store, &r->core);
 	}
 	kvfree_sensitive(r, sizeof(*r));
 	return err;
