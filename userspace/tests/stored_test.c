@@ -86,9 +86,11 @@ static void stored_node_gives_the_group_file_back(void)
 	check(!read_shared(SHARED) && stored_write(&s) && stored_choose_node(&s, 3, NULL));
 	check(!stored_choose_node(&s, 4, "/a \"b\" #c") && !stored_exists("demo"));
 	s.membership = 17;
+	s.pending = 90;
 	check(!stored_write(&s) && !stored_read("demo", &back) && prints_as(&back, SHARED));
 	check(back.spec.group.node == 4 && back.spec.group.role == PAXOS_ROLE_LEARNER);
 	check(!strcmp(back.spec.journal, "/a \"b\" #c") && back.membership == 17);
+	check(back.pending == 90);
 	check(!stat(stored_path("demo", STORED_KEY, path), &status) && !(status.st_mode & 077));
 	check(count_files() == 2 && !stored_remove("demo") && !count_files());
 }

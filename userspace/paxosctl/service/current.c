@@ -63,6 +63,7 @@ int stored_observe(struct paxosnl *nl, const char *name, struct stored *s)
 	group_omit_default_quorums(group);
 	s->founded = group->has_identity;
 	s->membership = group->membership;
+	s->pending = group->next_membership;
 	error = paxosnl_member_dump(nl, name, observe_member, &(struct observer){ nl, s }) ? :
 		paxosnl_group_get(nl, name, &after);
 	return error ? : after.membership != s->membership ? -EAGAIN : 0;
@@ -163,7 +164,7 @@ static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
 		/* key_read() resolves links, but this path tells which key the kernel has. */
 		memcpy(s->spec.key.path, path, sizeof(path));
 	}
-	return rc ? : group_resume(ctl, &s->spec, s->member, s->membership);
+	return rc ? : group_resume(ctl, s);
 }
 
 /* Adds the group and the members that the kernel lacks. It founds no group and makes no journal. */

@@ -94,6 +94,7 @@ static int parse_state(struct parser *p, int argc, char **argv)
 		{ "founded", ARG_FLAG, &p->s->founded },
 		{ "joining", ARG_U32, &p->s->joining, false, 1, PAXOS_NODE_MAX },
 		{ "membership", ARG_U64, &p->s->membership, false, 0, UINT64_MAX },
+		{ "pending", ARG_U64, &p->s->pending, false, 0, UINT64_MAX },
 	};
 
 	if (p->has_state)
@@ -156,15 +157,17 @@ int stored_read_shared(const char *path, struct stored *s)
 	return fail("\"%s\" has no \"member add\" for a voter", path);
 }
 
-static void print_state(FILE *file, const struct stored *s, uint64_t membership)
+static void print_state(FILE *file, const struct stored *s, uint64_t membership, uint64_t pending)
 {
-	if (!s->founded && !s->joining && !membership)
+	if (!s->founded && !s->joining && !membership && !pending)
 		return;
 	fputs(s->founded ? "state founded" : "state", file);
 	if (s->joining)
 		fprintf(file, " joining %u", s->joining);
 	if (membership)
 		fprintf(file, " membership %" PRIu64, membership);
+	if (pending)
+		fprintf(file, " pending %" PRIu64, pending);
 	putc('\n', file);
 }
 
@@ -199,7 +202,7 @@ void stored_print(FILE *file, const struct stored *s)
 	      file);
 	group_batch_add(file, &group, &s->spec.path);
 	print_members(file, s, false);
-	print_state(file, s, s->membership);
+	print_state(file, s, s->membership, s->pending);
 }
 
 /* Prints a group file, key included. If @s is the configuration of a node, that is a member. */
@@ -217,7 +220,7 @@ int stored_print_shared(FILE *file, const struct stored *s)
 			sodium_bin2hex(key, sizeof(key), s->spec.key.bytes, PAXOS_KEY_LEN));
 	explicit_bzero(key, sizeof(key));
 	print_members(file, s, true);
-	print_state(file, s, 0);
+	print_state(file, s, 0, 0);
 	if (fflush(file) || ferror(file))
 		return fail("cannot write the group file: %s", strerror(errno));
 	return EXIT_DONE;

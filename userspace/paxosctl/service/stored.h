@@ -20,6 +20,7 @@
  * @founded: the group has had an identity, so it must not be founded again
  * @joining: a node that is to become a voter, 0 = none
  * @membership: the membership in force when @member was read, see &paxosnl_group.membership
+ * @pending: the change that was pending then, 0 = none
  */
 struct stored {
 	struct group_spec spec;
@@ -27,6 +28,7 @@ struct stored {
 	bool founded;
 	uint32_t joining;
 	uint64_t membership;
+	uint64_t pending;
 };
 
 /* format.c */

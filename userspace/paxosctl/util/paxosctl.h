@@ -377,9 +377,10 @@ int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 
 /* sync.c */
 
+struct stored;
+
 int group_sync(struct ctl *ctl, int argc, char **argv);
-int group_resume(struct ctl *ctl, struct group_spec *spec, const struct paxosnl_member *members,
-		 uint64_t membership);
+int group_resume(struct ctl *ctl, struct stored *s);
 int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 		       char differs[DIFFERS_MAX]);
 
