@@ -21,7 +21,9 @@ static int settle(struct paxos_group *group, struct netlink_ext_ack *extack)
 {
 	const int error = paxos_peer_settle(group);
 
-	return error ? paxos_nl_refuse(extack, error, NULL, "no memory for the group's members") : 0;
+	if (error)
+		return paxos_nl_refuse(extack, error, NULL, "no memory for the group's members");
+	return 0;
 }
 
 /* Every request for one member begins here, so this also brings the members up to date. */
