@@ -49,9 +49,12 @@ check() {
 
 	shift
 	: >"$work/notes"
+	: >"$work/where"
 	set -m
 	(
-		set -e
+		set -eE
+		# shellcheck disable=SC2064	# the process of the case, not of a later subshell
+		trap "note_failure $BASHPID" ERR
 		"$@"
 	) >"$work/said" 2>&1 &
 	pid=$!
@@ -74,7 +77,19 @@ check() {
 	print_result $rc "$name" "$((SECONDS - start)) s"
 }
 
-# print_result STATUS NAME [TEXT]: print one result with its notes
+# note_failure PID: record where the case with this process has failed
+note_failure() {
+	local i where=
+
+	[ "$BASHPID" = "$1" ] || return 0
+	for ((i = 1; i < ${#FUNCNAME[@]} - 2; i++)); do
+		where+=" ${FUNCNAME[i]}:${BASH_LINENO[i - 1]}"
+	done
+	echo "failed at$where" >"$work/where"
+}
+
+# print_result STATUS NAME [TEXT]: print one result with its notes. The cause of a failure comes
+# last, because "make check" shows only the lines just before a result.
 print_result() {
 	local text
 
@@ -90,9 +105,11 @@ print_result() {
 	failures=$((failures + 1))
 	echo "# status $1:"
 	{
-		tail -n 40 "$work/said"
 		show_nodes
 		tail -n 12 "$work"/{helper,application}.* 2>/dev/null
+		echo "output of the case:"
+		tail -n 40 "$work/said"
+		cat "$work/where" 2>/dev/null
 	} | cut -c 1-600 | sed 's/^/#   /'
 	echo "not ok $results - $2"
 }
