@@ -49,7 +49,6 @@ check() {
 
 	shift
 	: >"$work/notes"
-	: >"$work/where"
 	set -m
 	(
 		set -eE
@@ -111,6 +110,7 @@ print_result() {
 		tail -n 40 "$work/said"
 		cat "$work/where" 2>/dev/null
 	} | cut -c 1-600 | sed 's/^/#   /'
+	rm -f "$work/where"
 	echo "not ok $results - $2"
 }
 
