@@ -148,6 +148,28 @@ static int allowed_write(const char *name, const struct allowed *a)
 	return stored_replace_file(stored_path(name, STORED_ACCESS, path), text, strlen(text));
 }
 
+/* Add one line for each socket to the open item, with the words of the file. */
+void allowed_print(struct print *p, const struct allowed *a)
+{
+	const struct permission *socket;
+	enum socket_kind kind;
+	char mode[16];
+
+	for (kind = SOCKET_WRITE; kind < SOCKETS; kind++) {
+		socket = &a->socket[kind];
+		snprintf(mode, sizeof(mode), "%04o", socket->mode);
+		print_break(p);
+		print_text(p, kind == SOCKET_READ ? "allow read" : "allow");
+		print_object_begin(p, socket_name(kind));
+		print_number(p, "user", "user", socket->user);
+		print_number(p, "group", "group", socket->group);
+		print_string(p, "mode", "mode", mode);
+		if (kind == SOCKET_WRITE)
+			print_number(p, "size", "size", a->size);
+		print_object_end(p);
+	}
+}
+
 /* Write the file first. sockets_open() reads it again after it has replaced the sockets. */
 static int allow_locked(const char *name, const struct change *c, const char *path)
 {
@@ -178,7 +200,12 @@ int service_allow(struct ctl *ctl, int argc, char **argv)
 	lock = stored_lock(name);
 	rc = lock < 0 ? EXIT_USAGE : allow_locked(name, &c, address.sun_path);
 	stored_unlock(lock);
-	if (!rc && access(address.sun_path, F_OK))
+	if (rc || !access(address.sun_path, F_OK))
+		return rc;
+	if (stored_exists(name))
 		note(ctl, "%s will appear when the service runs the group", address.sun_path);
-	return rc;
+	else
+		note(ctl, "this host stores no group \"%s\": the setting waits for one of that name",
+		     name);
+	return EXIT_DONE;
 }

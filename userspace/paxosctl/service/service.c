@@ -10,13 +10,22 @@
 #include "service.h"
 #include "socket.h"
 
+struct show {
+	struct ctl *ctl;
+	int rc;
+};
+
 static void show_group(const char *name, void *data)
 {
-	struct ctl *ctl = data;
+	struct show *show = data;
+	struct ctl *ctl = show->ctl;
 	struct print *p = &ctl->print;
 	struct paxosnl_group group;
+	struct allowed allowed;
 	char path[PATH_MAX];
+	const int rc = allowed_read(name, &allowed);
 
+	show->rc = show->rc ? : rc;
 	print_begin(p);
 	print_string(p, "name", NULL, name);
 	print_string(p, "state", "state",
@@ -26,25 +35,28 @@ static void show_group(const char *name, void *data)
 	print_bool(p, "key-changes", "(the key is being changed)",
 		   stored_has(name, STORED_OLD_KEY));
 	print_bool(p, "left-alone", "(left to the unit paxos@)", service_leaves_alone(name));
+	if (!rc)
+		allowed_print(p, &allowed);
 	print_end(p);
 }
 
 static int service_show(struct ctl *ctl, int argc, char **argv)
 {
 	const int rc = args_none(argc, argv) ? : ctl_open(ctl);
+	struct show show = { ctl };
 	char path[PATH_MAX];
 	int error;
 
 	if (rc)
 		return rc;
 	print_list_begin(&ctl->print);
-	error = stored_each(show_group, ctl);
+	error = stored_each(show_group, &show);
 	print_list_end(&ctl->print);
 	if (error)
 		return fail("cannot read \"%s\": %s", stored_path("", "", path), strerror(-error));
 	if (!service_pid())
 		note(ctl, "the service does not run, try \"systemctl enable --now paxosd\"");
-	return EXIT_DONE;
+	return show.rc;
 }
 
 static int service_run(struct ctl *ctl, int argc, char **argv)

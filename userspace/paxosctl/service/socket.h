@@ -38,6 +38,7 @@ static inline const char *socket_name(enum socket_kind kind)
 int socket_address(const char *name, const char *file, struct sockaddr_un *address);
 int permission_apply(const char *path, const struct permission *p);
 int allowed_read(const char *name, struct allowed *a);
+void allowed_print(struct print *p, const struct allowed *a);
 int service_allow(struct ctl *ctl, int argc, char **argv);
 
 /* listen.c */
