@@ -205,7 +205,7 @@ int service_allow(struct ctl *ctl, int argc, char **argv)
 	if (stored_exists(name))
 		note(ctl, "%s will appear when the service runs the group", address.sun_path);
 	else
-		note(ctl, "this host stores no group \"%s\": the setting waits for one of that name",
+		note(ctl, "this host stores no group \"%s\": the setting applies once one runs",
 		     name);
 	return EXIT_DONE;
 }
