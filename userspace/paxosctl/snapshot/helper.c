@@ -29,6 +29,7 @@
 #define LOOK_IDLE	100	/* between two checks of any other log */
 #define ROUND		1000	/* between two rounds */
 #define PAUSE_MAX	5000	/* longest pause in a transfer */
+#define LOCK_PATIENCE	2000	/* wait for the lock that only one helper can hold */
 /*
  * Lowest value for "idle". For one second after a client has used its session, the client assumes
  * that the session has not expired. So "idle" must be longer than that.
@@ -677,6 +678,20 @@ static int helper_loop(struct helper *h, pid_t listener)
 	return EXIT_DONE;
 }
 
+/* Retry for a while, because helper_is_missing() holds the lock for a moment. */
+static int helper_lock(struct store *st)
+{
+	const uint64_t end = now_ms() + LOCK_PATIENCE;
+	int lock;
+
+	for (;;) {
+		lock = store_lock(st, "helper", LOCK_EX | LOCK_NB);
+		if (lock != -EWOULDBLOCK || now_ms() >= end)
+			return lock;
+		poll(NULL, 0, 10);
+	}
+}
+
 /**
  * helper_run - run "paxosctl snapshot run"
  * @ctl: the context
@@ -698,7 +713,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
-	lock = store_init(&h.st, ctl->nl, name) ? : store_lock(&h.st, "helper", LOCK_EX | LOCK_NB);
+	lock = store_init(&h.st, ctl->nl, name) ? : helper_lock(&h.st);
 	if (lock == -EWOULDBLOCK)
 		return fail("group \"%s\" has a helper in %s already", name, h.st.dir);
 	if (lock < 0)
