@@ -67,6 +67,7 @@ enum paxos_wire_type {
  * @boot: how often the sender has started with this incarnation, at least 1
  * @type: enum paxos_wire_type
  * @flags: PAXOS_WIRE_HEADER_UNIVERSAL
+ * @pad: the name of @flags in release 0.1
  * @length: length of the message in bytes, with header and tag
  * @sequence: number of the message; within one boot it rises with each message, but may skip
  *	numbers
@@ -81,7 +82,10 @@ struct paxos_wire_header {
 	__be64	membership;
 	__be32	boot;
 	__u8	type;
-	__u8	flags;
+	union {
+		__u8	flags;
+		__u8	pad;
+	};
 	__be16	length;
 	__be64	sequence;
 };
@@ -282,6 +286,7 @@ struct paxos_wire_prepare {
  * @kind: enum paxos_kind
  * @flags: PAXOS_WIRE_ENTRY_*
  * @offset: with PAXOS_WIRE_ENTRY_PART: offset in the value of the bytes that follow; else 0
+ * @pad: the name of @offset in release 0.1
  * @instance: the instance
  * @ballot: in a PROMISE: ballot of the vote; in an ACCEPT or FAST_ACCEPT: ballot of the message;
  *	else 0
@@ -298,7 +303,10 @@ struct paxos_wire_entry {
 	__be32	length;
 	__u8	kind;
 	__u8	flags;
-	__be16	offset;
+	union {
+		__be16	offset;
+		__be16	pad;
+	};
 	__be64	instance;
 	__be64	ballot;
 	__be64	client;
@@ -480,6 +488,7 @@ struct paxos_wire_fetch {
  * @kind: enum paxos_kind
  * @index: number of the fragment, from 0
  * @further: number of fragments after it whose bytes follow, too
+ * @pad: the name of @further in release 0.1
  */
 struct paxos_wire_fragment {
 	__be64	instance;
@@ -488,7 +497,10 @@ struct paxos_wire_fragment {
 	__be32	length;
 	__u8	kind;
 	__u8	index;
-	__be16	further;
+	union {
+		__be16	further;
+		__be16	pad;
+	};
 };
 
 #define PAXOS_WIRE_HEARTBEAT_ANSWER	1	/* a voter's answer to the leader */
