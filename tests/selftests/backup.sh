@@ -6,9 +6,10 @@
 
 # shellcheck disable=SC2154	# lib.sh shares its variables
 
-# on I COMMAND...
+# on I COMMAND...: with EXEC=exec, the pid of a background job is that of the command
 on() {
-	PAXOS_CONFIG_DIR=$work/etc.$1 PAXOS_STATE_DIR=$work/disk/$1 ip netns exec "n$1" "${@:2}"
+	PAXOS_CONFIG_DIR=$work/etc.$1 PAXOS_STATE_DIR=$work/disk/$1 PAXOS_RUN_DIR=$work/sockets.$1 \
+		${EXEC:-} nsenter --net="/run/netns/n$1" "${@:2}"
 }
 
 # mount_hosts DISK: a journal needs a real file system
