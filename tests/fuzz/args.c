@@ -13,9 +13,9 @@
 #include "cluster/cluster.h"
 #include "fuzz.h"
 #include "kernel.h"
+#include "lock/lock.h"
 #include "metrics/metrics.h"
 #include "service/service.h"
-#include "util/paxosctl.h"
 
 #define WORDS		32	/* maximum number of words on the command line */
 #define TEXT_MAX	6000

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "util/paxosctl.h"
+#include "objects.h"
 
 /*
  * A program may start with standard input, output or error closed. The first file that the tool

@@ -6,9 +6,14 @@
 
 #include "backup/backup.h"
 #include "cluster/cluster.h"
+#include "group/group.h"
+#include "lock/lock.h"
+#include "log/log.h"
 #include "metrics/metrics.h"
+#include "module/module.h"
+#include "objects.h"
 #include "service/service.h"
-#include "util/paxosctl.h"
+#include "snapshot/commands.h"
 
 static const char options_help[] =
 	"OPTIONS, before the OBJECT:\n"

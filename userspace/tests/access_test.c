@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "netlink/nl.h"
+#include "objects.h"
 #include "service/service.h"
 #include "service/socket.h"
 #include "snapshot/snapshot.h"

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "netlink/nl.h"
+#include "snapshot/commands.h"
 #include "snapshot/transfer.h"
 #include "tap.h"
 

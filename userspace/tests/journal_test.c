@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "util/paxosctl.h"
+#include "config/config.h"
+#include "tap.h"
 #include "journal/ring.h"
 #include "types/digest.h"
-#include "tap.h"
 
 /* Run a command of "paxosctl journal". Its errors go to the file "said". */
 static int journal(const char *line)

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "log/log.h"
 #include "tap.h"
-#include "util/paxosctl.h"
 
 static char *output;
 static size_t output_size;

@@ -9,9 +9,9 @@
 #include <unistd.h>
 #include <utmp.h>
 
-#include "util/paxosctl.h"
-#include "util/progress.h"
+#include "config/config.h"
 #include "tap.h"
+#include "util/progress.h"
 
 #define LINE(text)	"\r" text "\033[K"
 #define ERASED		LINE("")

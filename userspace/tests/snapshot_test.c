@@ -15,6 +15,7 @@
 
 #include "driver/reader.h"
 #include "netlink/nl.h"
+#include "snapshot/commands.h"
 #include "snapshot/transfer.h"
 #include "tap.h"
 

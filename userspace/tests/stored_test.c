@@ -8,7 +8,7 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "service/stored.h"
+#include "config/stored.h"
 #include "tap.h"
 
 #define KEY	"key 00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff\n"

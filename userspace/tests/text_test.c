@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "log/log.h"
 #include "tap.h"
-#include "util/paxosctl.h"
 #include "util/text.h"
 
 #define BYTES(text)	((struct bytes){ text, sizeof(text) - 1 })

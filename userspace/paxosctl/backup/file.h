@@ -8,7 +8,7 @@
 
 #include <sodium.h>
 
-#include "service/stored.h"
+#include "config/stored.h"
 #include "snapshot/snapshot.h"
 
 #define BACKUP_MAGIC	"paxosbk1"	/* the last character is the version */

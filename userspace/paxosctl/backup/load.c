@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "file.h"
+#include "group/group.h"
 #include "group/recover.h"
 #include "util/progress.h"
 

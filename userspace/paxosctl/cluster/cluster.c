@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "cluster.h"
+#include "group/group.h"
 
 /* Read the running group. Only a node that has the log knows the hosts. */
 static int read_group(struct ctl *ctl, const char *name, struct stored *s)

@@ -5,7 +5,7 @@
 #ifndef PAXOSCTL_CLUSTER_H
 #define PAXOSCTL_CLUSTER_H
 
-#include "service/stored.h"
+#include "config/stored.h"
 #include "util/paxosctl.h"
 
 #define CLUSTER_TIMEOUT	120000u	/* ms that a command waits for the other hosts */

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cluster.h"
+#include "group/group.h"
 #include "snapshot/snapshot.h"
 
 /**

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "cluster.h"
+#include "group/group.h"
 #include "snapshot/snapshot.h"
 
 /* Can the group do without this host's state? A node that does not run cannot tell. */

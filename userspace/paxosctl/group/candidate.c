@@ -10,7 +10,8 @@
 #include <string.h>
 
 #include "driver/expirer.h"
-#include "util/paxosctl.h"
+#include "group.h"
+#include "lock/lock.h"
 #include "util/resident.h"
 
 /* The default priority. A candidate with a lower priority waits longer before it tries to lead. */

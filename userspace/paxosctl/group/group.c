@@ -6,183 +6,13 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "config/stored.h"
+#include "group.h"
 #include "recover.h"
-#include "service/stored.h"
-#include "util/paxosctl.h"
+#include "snapshot/commands.h"
 #include "util/progress.h"
 
-#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
 #define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */
-#define ADDRESS_TRIES	50	/* each takes a tenth of a second */
-
-static void group_take_key(struct paxosnl_group *group, const struct arg *arg)
-{
-	const struct key *key = arg->to;
-
-	if (!arg->seen)
-		return;
-	group->auth = PAXOS_AUTH_KEY;
-	group->key = key->bytes;
-	group->key_file = *key->path ? key->path : NULL;
-}
-
-/* @args are the keywords "dev", "dscp" and "fwmark". */
-static void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args)
-{
-	path->size = sizeof(*path);
-	snprintf(path->dev, sizeof(path->dev), "%s", dev);
-	path->has_dev = args[0].seen;
-	path->has_dscp = args[1].seen;
-	path->has_fwmark = args[2].seen;
-}
-
-/*
- * When this host gets a new IPv6 address, Linux checks for about a second that no other host has
- * the same address. During that check the module cannot bind its socket to the address, so repeat
- * the request.
- */
-static int group_try(struct ctl *ctl,
-		     int (*request)(struct paxosnl *nl, const struct paxosnl_group *group,
-				    const struct paxosnl_path *path),
-		     const struct paxosnl_group *group, const struct paxosnl_path *path)
-{
-	const struct timespec pause = { 0, 100000000 };
-	int tries = ADDRESS_TRIES, rc;
-
-	while ((rc = request(ctl->nl, group, path)) == -EAGAIN && --tries)
-		nanosleep(&pause, NULL);
-	return rc;
-}
-
-/* With @shared, the words describe the group for all nodes, so they name no node and no file. */
-static int group_parse_words(int argc, char **argv, struct group_spec *spec, bool shared)
-{
-	static const char * const auths[] = { "none", NULL };
-	struct paxosnl_group *group = &spec->group;
-	bool is_volatile = false, learner = false;
-	uint32_t timeout[2] = { 0, 0 };
-	uint64_t window_bytes = 0;
-	const char *dev = "";
-	struct arg args[] = {
-		{ "id", ARG_U32, &group->id, true, 1, UINT32_MAX },
-		{ "node", ARG_U32, &group->node, !shared, 1, PAXOS_NODE_MAX },
-		{ "local", ARG_ADDRESS, &group->local, !shared },
-		{ "journal", ARG_PATH, spec->journal, !shared, .or = "volatile" },
-		{ "key", ARG_KEY, &spec->key, !shared, .or = "auth" },
-		{ "auth", ARG_WORD, &group->auth, .words = auths },
-		{ "volatile", ARG_FLAG, &is_volatile },
-		{ "learner", ARG_FLAG, &learner },
-		{ "window", ARG_U32, &group->window, false, 1, UINT32_MAX },
-		{ "window-bytes", ARG_BYTES, &window_bytes, false, 1, UINT32_MAX },
-		{ "log-size", ARG_BYTES, &group->log_size, false, 1, UINT64_MAX },
-		{ "quorum 1", ARG_U32, &group->quorum_1, false, 1,
-		  PAXOS_VOTERS_MAX },
-		{ "quorum 2", ARG_U32, &group->quorum_2, false, 1,
-		  PAXOS_VOTERS_MAX },
-		{ "quorum fast", ARG_U32, &group->quorum_fast, false, 1, PAXOS_VOTERS_MAX },
-		{ "fast", ARG_FLAG, &group->fast },
-		{ "heartbeat", ARG_MS, &group->heartbeat, false, 1,
-		  TIMING_MAX },
-		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
-		{ "manual-return", ARG_FLAG, &group->manual_return },
-		{ "trim", ARG_TRIM, group, false, 0, UINT64_MAX },
-		{ "dev", ARG_TEXT, &dev, false, 1, PAXOS_DEV_MAX },
-		{ "dscp", ARG_BITS, &spec->path.dscp, false, 0, PAXOS_DSCP_MAX },
-		{ "fwmark", ARG_BITS, &spec->path.fwmark, false, 0, UINT32_MAX },
-	};
-	int rc;
-
-	rc = args_group(&argc, &argv, &group->name);
-	if (!rc)
-		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (rc)
-		return rc;
-	if (shared && (group->node || group->local.family || *spec->journal || is_volatile ||
-		       args[4].seen || learner || *dev))
-		return fail("a file for all hosts cannot have node, local, journal, volatile, key, learner or dev in \"group add\"");
-	if (args[4].seen && args[5].seen)
-		return fail("\"key\" and \"auth none\" exclude each other");
-	if (*spec->journal && is_volatile)
-		return fail("\"journal\" and \"volatile\" exclude each other");
-	snprintf(spec->name, sizeof(spec->name), "%s", group->name);
-	group->name = spec->name;
-	group->window_bytes = (uint32_t)window_bytes;
-	group->store = is_volatile ? PAXOS_STORE_VOLATILE : PAXOS_STORE_JOURNAL;
-	group->journal_file = is_volatile ? NULL : spec->journal;
-	group_take_key(group, &args[4]);
-	group_take_path(&spec->path, dev, &args[ARRAY_SIZE(args) - 3]);
-	group->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
-	group->timeout_min = timeout[0];
-	group->timeout_max = timeout[1];
-	return EXIT_DONE;
-}
-
-/* Reads the arguments of "group add". The caller must zero @spec first. */
-int group_parse(int argc, char **argv, struct group_spec *spec)
-{
-	return group_parse_words(argc, argv, spec, false);
-}
-
-int group_parse_shared(int argc, char **argv, struct group_spec *spec)
-{
-	return group_parse_words(argc, argv, spec, true);
-}
-
-/**
- * group_create - add a group, without waiting for its journal
- * @ctl: the context
- * @spec: the group, from group_parse()
- *
- * Return: an exit code.
- */
-int group_create(struct ctl *ctl, struct group_spec *spec)
-{
-	struct paxosnl_group *group = &spec->group;
-	int rc = group->journal_file ? journal_for_group(group) : EXIT_DONE;
-	char local[ADDRESS_MAX];
-
-	if (rc)
-		return rc;
-	if (group_try(ctl, paxosnl_group_new_path, group, &spec->path))
-		rc = fail_kernel(ctl->nl, "cannot add group \"%s\" at %s", group->name,
-				 address_format(&group->local, local));
-	if (group->journal_file)
-		close(group->journal_fd);
-	return rc;
-}
-
-/**
- * group_wait - wait until a group has left a state
- * @ctl: the context
- * @name: name of the group
- * @state: the state
- * @group: set to the group
- *
- * There is no timeout, so @state must be a state in which the node waits only for its own disk.
- * That is true of PAXOS_STATE_READING. It is also true of PAXOS_STATE_STARTING if this node is the
- * only voter.
- *
- * Return: an exit code, EXIT_REFUSED if the journal has failed.
- */
-int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group)
-{
-	const struct timespec pause = { 0, 10000000 };
-	int error;
-
-	while (!(error = paxosnl_group_get(ctl->nl, name, group)) && group->state == state) {
-		progress_show(state == PAXOS_STATE_READING ? "reading the journal" :
-			      "starting the group", 0, 0, NULL);
-		nanosleep(&pause, NULL);
-	}
-	progress_end();
-	if (error)
-		return fail_kernel(ctl->nl, "group \"%s\"", name);
-	if (group->state != PAXOS_STATE_FAILED)
-		return EXIT_DONE;
-	fail("group \"%s\" is in state \"failed\" until \"paxosctl group stop %s\": %s", name, name,
-	     group->why ? : "see the kernel's log");
-	return EXIT_REFUSED;
-}
 
 static int group_add(struct ctl *ctl, int argc, char **argv)
 {
@@ -235,15 +65,6 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 			return fail_unwatched(ctl->nl, name);
 	}
 	return rc;
-}
-
-/* Sends the request of group_change() to the kernel. */
-int group_request(struct ctl *ctl, const struct paxosnl_group *group,
-		  const struct paxosnl_path *path)
-{
-	if (group_try(ctl, paxosnl_group_set_path, group, path))
-		return fail_kernel(ctl->nl, "cannot set group \"%s\"", group->name);
-	return EXIT_DONE;
 }
 
 /**

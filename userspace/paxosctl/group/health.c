@@ -2,8 +2,9 @@
 /*
  * paxosctl group health: tell whether groups work, and list their faults.
  */
+#include "group.h"
+#include "snapshot/commands.h"
 #include "snapshot/snapshot.h"
-#include "util/paxosctl.h"
 
 /*
  * Report a fault if no message has come from the leader for this time, in ms. On the leader, report

@@ -4,7 +4,7 @@
  */
 #include <errno.h>
 
-#include "util/paxosctl.h"
+#include "group.h"
 
 #define INIT_TIMEOUT	5000u	/* milliseconds */
 #define INIT_RETRY	100	/* milliseconds between two attempts */

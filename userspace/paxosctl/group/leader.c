@@ -2,7 +2,7 @@
 /*
  * paxosctl leader: show the leader of a group, or make it resign. For "leader run" see candidate.c.
  */
-#include "util/paxosctl.h"
+#include "group.h"
 
 static void leader_print(struct ctl *ctl, const struct paxosnl_leader *leader)
 {

@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "util/paxosctl.h"
+#include "group.h"
 
 /**
  * struct monitor - a run of "monitor"

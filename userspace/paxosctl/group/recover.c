@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <time.h>
 
+#include "config/config.h"
 #include "netlink/nl.h"
 #include "recover.h"
 #include "util/progress.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "util/paxosctl.h"
+#include "group.h"
 
 /*
  * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
@@ -256,105 +256,6 @@ static int group_show_one(const struct paxosnl_group *group, void *data)
 	print_end(&ctl->print);
 	list->shown++;
 	return 0;
-}
-
-/* Prints a "member add" command to @file, which is a FILE. */
-int group_batch_member(const struct paxosnl_member *member, void *file)
-{
-	char address[ADDRESS_MAX];
-
-	fprintf(file, "member add %s node %u addr %s%s\n", member->group, member->node,
-		address_format(&member->address, address),
-		member->role == PAXOS_ROLE_LEARNER ? " learner" : "");
-	return 0;
-}
-
-/*
- * Put the path in double quotes, because it may contain spaces. A batch file has no escape for a
- * double quote, so put that character in single quotes. The path a"b becomes "a"'"'"b".
- */
-static void group_batch_path(FILE *file, const char *keyword, const char *path)
-{
-	fprintf(file, " %s \"", keyword);
-	for (; *path; path++)
-		if (*path == '"')
-			fputs("\"'\"'\"", file);
-		else
-			putc(*path, file);
-	putc('"', file);
-}
-
-static void group_batch_number(FILE *file, const char *keyword, uint64_t number)
-{
-	if (number)
-		fprintf(file, " %s %" PRIu64, keyword, number);
-}
-
-static void group_batch_packets(FILE *file, const struct paxosnl_path *path)
-{
-	if (strpbrk(path->dev, "\"'#\\"))
-		group_batch_path(file, "dev", path->dev);
-	else if (*path->dev)
-		fprintf(file, " dev %s", path->dev);
-	group_batch_number(file, "dscp", path->dscp);
-	if (path->fwmark)
-		fprintf(file, " fwmark %#x", path->fwmark);
-}
-
-/* Prints a "group add" command without the settings that are 0. Node 0 stands for all nodes. */
-void group_batch_add(FILE *file, const struct paxosnl_group *group, const struct paxosnl_path *path)
-{
-	char address[ADDRESS_MAX];
-
-	fprintf(file, "group add %s id %u", group->name, group->id);
-	if (group->node)
-		fprintf(file, " node %u local %s", group->node,
-			address_format(&group->local, address));
-	group_batch_packets(file, path);
-	if (group->node && group->store == PAXOS_STORE_JOURNAL)
-		group_batch_path(file, "journal", group->journal_file);
-	else if (group->node)
-		fputs(" volatile", file);
-	if (group->auth != PAXOS_AUTH_KEY)
-		fputs(" auth none", file);
-	else if (group->node)
-		group_batch_path(file, "key", group->key_file);
-	if (group->node && group->role == PAXOS_ROLE_LEARNER)
-		fputs(" learner", file);
-	if (group->manual_return)
-		fputs(" manual-return", file);
-	group_batch_number(file, "window", group->window);
-	group_batch_number(file, "window-bytes", group->window_bytes);
-	group_batch_number(file, "log-size", group->log_size);
-	group_batch_number(file, "heartbeat", group->heartbeat);
-	if (group->timeout_min)
-		fprintf(file, " timeout %u %u", group->timeout_min, group->timeout_max);
-	if (group->trim_policy > PAXOS_TRIM_MANUAL)
-		fprintf(file, " trim %s", paxosnl_trim_policy_name(group->trim_policy));
-	if (group->trim_policy == PAXOS_TRIM_KEEP)
-		fprintf(file, " %" PRIu64, group->keep);
-	group_batch_number(file, "quorum 1", group->quorum_1);
-	group_batch_number(file, "quorum 2", group->quorum_2);
-	if (group->fast)
-		fputs(" fast", file);
-	group_batch_number(file, "quorum fast", group->quorum_fast);
-	putc('\n', file);
-}
-
-/*
- * Sets the quorums of a running group to 0 if they have their default sizes. So if a user later
- * adds voters to the file, the group gets the default sizes for the new number of voters.
- */
-void group_omit_default_quorums(struct paxosnl_group *group)
-{
-	const uint32_t majority = group->voters / 2 + 1;
-
-	if (group->quorum_1 == majority && group->quorum_2 == majority) {
-		group->quorum_1 = 0;
-		group->quorum_2 = 0;
-	}
-	if (group->quorum_fast == (3 * group->voters + 3) / 4)
-		group->quorum_fast = 0;
 }
 
 /* Prints the commands that add the group again, for use as a batch file. */

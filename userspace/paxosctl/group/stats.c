@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "util/paxosctl.h"
+#include "group.h"
 
 /**
  * struct stats - a run of "stats show"

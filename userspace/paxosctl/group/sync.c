@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "service/stored.h"
-#include "util/paxosctl.h"
+#include "config/stored.h"
+#include "group.h"
 
 /**
  * struct wanted - a group in the file
@@ -266,100 +266,6 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
 		rc = voters_change(ctl, want->name, want->node, want->role, CHANGE_TIMEOUT);
 	rc = rc ? : sync_members(ctl, w, PAXOS_ROLE_LEARNER, keep, &have);
 	return rc || keep ? rc : sync_remove_others(ctl, w);
-}
-
-/**
- * struct resumed - what a node knows right after it has read its journal
- * @group: the group, read after @member
- * @member: its members, at index N - 1 for node N; node id 0 = no member
- * @count: number of members
- * @ran: the group was running already
- */
-struct resumed {
-	struct paxosnl_group group;
-	struct paxosnl_member member[PAXOS_NODE_MAX];
-	uint32_t count;
-	bool ran;
-};
-
-static int resume_note_member(const struct paxosnl_member *member, void *data)
-{
-	struct resumed *r = data;
-
-	r->member[member->node - 1] = *member;
-	r->count++;
-	return 0;
-}
-
-/*
- * A power cut may fall between a change and the writing of the configuration. The journal then has
- * a later membership. Do not bring back the voters or the addresses that this one has replaced.
- * But no entry has the address of a recovered group's first voter. So if the journal names no
- * member, the node needs those of the configuration to reach the group.
- *
- * A change that is still pending has replaced the addresses too. But the voters that it removes are
- * needed until it takes effect.
- *
- * The node catches up meanwhile, and may learn a new address. So compare only with @r.
- */
-static int resume_member(struct ctl *ctl, const struct stored *s, const struct resumed *r,
-			 struct paxosnl_member want)
-{
-	const bool outdated = r->count && r->group.has_identity &&
-			      r->group.membership > s->membership;
-	const struct paxosnl_member *have = &r->member[want.node - 1];
-
-	if (!have->node)
-		return outdated && want.role == PAXOS_ROLE_VOTER ? EXIT_DONE :
-		       member_put(ctl, &want, CHANGE_TIMEOUT);
-	if (r->ran || outdated || r->group.next_membership > s->pending ||
-	    r->group.store != PAXOS_STORE_JOURNAL || address_equal(&have->address, &want.address) ||
-	    !paxosnl_member_set(ctl->nl, &want))
-		return EXIT_DONE;
-	return fail_kernel(ctl->nl, "cannot set member %u of \"%s\"", want.node, want.group);
-}
-
-static int resume_members(struct ctl *ctl, const struct stored *s, const struct resumed *r,
-			  uint32_t role)
-{
-	int rc = EXIT_DONE;
-	uint32_t i;
-
-	for (i = 0; i < PAXOS_NODE_MAX && !rc; i++)
-		if (s->member[i].node && s->member[i].role == role)
-			rc = resume_member(ctl, s, r, s->member[i]);
-	return rc;
-}
-
-/**
- * group_resume - like "group sync FILE keep", for a configuration whose age is known
- * @ctl: the context
- * @s: the configuration
- *
- * Return: an exit code.
- */
-int group_resume(struct ctl *ctl, struct stored *s)
-{
-	const char *name = s->spec.name;
-	struct resumed r = { .count = 0 };
-	json_t *added = ctl->added;
-	int rc;
-
-	r.ran = paxosnl_group_get(ctl->nl, name, &r.group) != -ENOENT;
-	rc = r.ran ? EXIT_DONE : group_create(ctl, &s->spec);
-	rc = rc ? : group_wait(ctl, name, PAXOS_STATE_READING, &r.group);
-	if (rc)
-		return rc;
-	if (paxosnl_member_dump(ctl->nl, name, resume_note_member, &r) ||
-	    paxosnl_group_get(ctl->nl, name, &r.group))
-		return fail_kernel(ctl->nl, "members of \"%s\"", name);
-	ctl->added = json_pack("{sb}", name, true);
-	rc = ctl->added ? EXIT_DONE : fail("out of memory");
-	rc = rc ? : resume_members(ctl, s, &r, PAXOS_ROLE_VOTER);
-	rc = rc ? : resume_members(ctl, s, &r, PAXOS_ROLE_LEARNER);
-	json_decref(ctl->added);
-	ctl->added = added;
-	return rc;
 }
 
 /**

@@ -23,8 +23,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lock.h"
 #include "netlink/nl.h"
-#include "util/paxosctl.h"
 #include "util/resident.h"
 
 #define GUARD_NAME	"paxos-guard"

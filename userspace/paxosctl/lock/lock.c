@@ -13,7 +13,7 @@
 #include <sys/param.h>
 
 #include "app/handle.h"
-#include "util/paxosctl.h"
+#include "lock.h"
 
 /* All times are in ms. */
 #define TTL_DEFAULT	10000

@@ -17,9 +17,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "log.h"
 #include "netlink/access.h"
 #include "snapshot/snapshot.h"
-#include "util/paxosctl.h"
 
 #define APPEND_TIMEOUT	10000u	/* milliseconds */
 

@@ -9,7 +9,7 @@
 
 #include "driver/reader.h"
 #include "driver/writer.h"
-#include "util/paxosctl.h"
+#include "log.h"
 #include "util/progress.h"
 
 #define TOPIC		"paxosctl-bench"

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "driver/reader.h"
-#include "util/paxosctl.h"
+#include "log.h"
 
 /* Read the log in parts, so that a signal takes effect between two of them. */
 #define FOLLOW_CHUNK	1024u

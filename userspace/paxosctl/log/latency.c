@@ -5,7 +5,7 @@
  */
 #include <sys/param.h>
 
-#include "util/paxosctl.h"
+#include "log.h"
 
 void latencies_add(struct latencies *l, uint64_t time)
 {

@@ -11,7 +11,9 @@
 #include <linux/paxos_wire.h>
 
 #include "driver/reader.h"
-#include "util/paxosctl.h"
+#include "lock/lock.h"
+#include "log.h"
+#include "snapshot/commands.h"
 
 #define BARRIER_TIMEOUT	10000u	/* milliseconds */
 

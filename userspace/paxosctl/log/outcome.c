@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "util/paxosctl.h"
+#include "log.h"
 
 #define CLOSE_TIMEOUT	10000u	/* milliseconds */
 

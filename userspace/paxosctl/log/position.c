@@ -15,7 +15,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "util/paxosctl.h"
+#include "log.h"
 #include "util/text.h"
 
 #define POSITION_MAX	512

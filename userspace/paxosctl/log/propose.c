@@ -13,8 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "log.h"
 #include "logic/session.h"
-#include "util/paxosctl.h"
 #include "util/text.h"
 
 #define PROPOSE_TIMEOUT	10000u	/* milliseconds */

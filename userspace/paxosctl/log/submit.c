@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "driver/writer.h"
-#include "util/paxosctl.h"
+#include "log.h"
 #include "util/text.h"
 
 /**

@@ -11,6 +11,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "group/group.h"
 #include "reload.h"
 #include "service/service.h"
 

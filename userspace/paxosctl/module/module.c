@@ -2,6 +2,7 @@
 /*
  * paxosctl module: show the versions of the kernel module. For "module reload" see reload.c.
  */
+#include "module.h"
 #include "reload.h"
 
 #define RELOAD_TIMEOUT	300000u	/* milliseconds */

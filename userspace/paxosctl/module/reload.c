@@ -14,6 +14,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "group/group.h"
 #include "reload.h"
 
 #define LOCK_FILE	"/run/paxos-reload.lock"

@@ -10,8 +10,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "group/group.h"
 #include "metrics/metrics.h"
 #include "service.h"
+#include "snapshot/commands.h"
 #include "socket.h"
 #include "util/resident.h"
 

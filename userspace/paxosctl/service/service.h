@@ -5,7 +5,7 @@
 
 #include <sys/types.h>
 
-#include "stored.h"
+#include "config/stored.h"
 
 enum job {
 	JOB_CANDIDATE,

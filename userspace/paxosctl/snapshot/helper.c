@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "auto.h"
+#include "commands.h"
 #include "transfer.h"
 #include "util/progress.h"
 

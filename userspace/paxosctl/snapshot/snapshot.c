@@ -11,9 +11,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "commands.h"
 #include "netlink/nl.h"
 #include "snapshot/snapshot.h"
-#include "util/paxosctl.h"
 
 /*
  * Print the error, and return its exit code. The errors in the return statement give EXIT_REFUSED

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "util/paxosctl.h"
+#include "config.h"
 
 /* The module does not report its defaults. These follow set_defaults() in kmod/control/config.c. */
 #define WINDOW		1024u

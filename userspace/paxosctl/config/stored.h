@@ -7,7 +7,7 @@
 #ifndef PAXOSCTL_STORED_H
 #define PAXOSCTL_STORED_H
 
-#include "util/paxosctl.h"
+#include "config.h"
 
 #define STORED_CONF	".conf"
 #define STORED_KEY	".key"

@@ -21,7 +21,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "util/paxosctl.h"
+#include "config.h"
 #include "util/progress.h"
 #include "journal/ring.h"
 

@@ -5,7 +5,7 @@
  */
 #include <errno.h>
 
-#include "util/paxosctl.h"
+#include "config.h"
 #include "util/progress.h"
 
 #define RETRY	100	/* milliseconds until a refused change is tried again */

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The settings and members of a group, and how the kernel gets them. See also stored.h. */
+#ifndef PAXOSCTL_CONFIG_H
+#define PAXOSCTL_CONFIG_H
+
+#include "util/paxosctl.h"
+
+/* settings.c */
+
+#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
+#define CHANGE_TIMEOUT	30000u	/* milliseconds for a change of the voters */
+
+/**
+ * struct group_spec - the arguments of "group add"
+ * @group: the group; its pointers point to the other fields of this structure
+ * @path: its device and marks
+ * @name: its name
+ * @key: its key
+ * @journal: absolute path of its journal
+ */
+struct group_spec {
+	struct paxosnl_group group;
+	struct paxosnl_path path;
+	char name[PAXOS_NAME_MAX + 1];
+	struct key key;
+	char journal[PATH_MAX];
+};
+
+void group_take_key(struct paxosnl_group *group, const struct arg *arg);
+void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args);
+int group_parse(int argc, char **argv, struct group_spec *spec);
+int group_parse_shared(int argc, char **argv, struct group_spec *spec);
+int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout);
+void group_batch_add(FILE *file, const struct paxosnl_group *group,
+		     const struct paxosnl_path *path);
+int group_batch_member(const struct paxosnl_member *member, void *file);
+void group_omit_default_quorums(struct paxosnl_group *group);
+
+/* compare.c */
+
+#define DIFFERS_MAX	24
+
+uint64_t group_log_size(const struct paxosnl_group *group);
+int group_compare(struct paxosnl *nl, const struct group_spec *spec,
+		  const struct paxosnl_member *members, char differs[DIFFERS_MAX]);
+
+/* node.c */
+
+struct stored;
+
+int group_create(struct ctl *ctl, struct group_spec *spec);
+int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
+int group_request(struct ctl *ctl, const struct paxosnl_group *group,
+		  const struct paxosnl_path *path);
+int group_resume(struct ctl *ctl, struct stored *s);
+
+/* member.c */
+
+int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
+
+/* voters.c */
+
+bool voters_include(struct ctl *ctl, const char *name, uint32_t node);
+int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
+int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout);
+int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t role,
+		  uint32_t timeout);
+
+/* journal.c */
+
+int do_journal(struct ctl *ctl, int argc, char **argv);
+int journal_for_group(struct paxosnl_group *group);
+int journal_provide(const char *path, uint64_t log_size, bool *made);
+int journal_wait_closed(const char *path);
+
+#endif /* PAXOSCTL_CONFIG_H */

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Adds a member to a group, on this host or through the log.
+ */
+#include <errno.h>
+
+#include "config.h"
+
+/*
+ * Get the present settings of a member. Returns false if the group has not been initialised, or if
+ * it has no such member.
+ */
+static bool member_runs(struct ctl *ctl, const struct paxosnl_member *member,
+			struct paxosnl_member *now)
+{
+	struct paxosnl_group group;
+
+	return !paxosnl_group_get(ctl->nl, member->group, &group) && group.has_identity &&
+	       !paxosnl_member_get(ctl->nl, member->group, member->node, now);
+}
+
+/* Is the node a member of a running group, with a role other than the requested one? */
+static bool member_changes_role(struct ctl *ctl, const struct paxosnl_member *member)
+{
+	struct paxosnl_member now;
+
+	return member_runs(ctl, member, &now) && now.role != member->role;
+}
+
+/*
+ * Does the running group already have @member, with the same role and address?
+ *
+ * After a reboot, a batch file adds all members again. While the file runs, this node may find a
+ * member in the log and add that member by itself. The "member add" for that member must still
+ * succeed.
+ */
+static bool member_is_there(struct ctl *ctl, const struct paxosnl_member *member)
+{
+	struct paxosnl_member now;
+
+	return member_runs(ctl, member, &now) && now.role == member->role &&
+	       address_equal(&now.address, &member->address);
+}
+
+/*
+ * Add a member on this host only, typically after this node has restarted and lost its state.
+ *
+ * Only the log says whether the member is a voter, and this node may not have the log yet. So add
+ * the member as a learner, and do not ask the group to change its role. If this node has already
+ * found the member in the log, keep the address from the log, because the address in the batch file
+ * may be old.
+ */
+static int member_add_after_restart(struct ctl *ctl, struct paxosnl_member *member)
+{
+	int rc;
+
+	member->role = PAXOS_ROLE_LEARNER;
+	rc = paxosnl_member_new(ctl->nl, member);
+	if (!rc || rc == -EEXIST)
+		return EXIT_DONE;
+	return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node, member->group);
+}
+
+/*
+ * Should "member add" only configure this host, and leave the voters of the running group alone? It
+ * should in two cases:
+ *
+ * - The command is part of a batch file that also adds the group. That file may be older than the
+ *   last change of the voters.
+ * - This node has no vote at the moment, although it is not configured as a learner.
+ */
+static bool member_is_local(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, name, &group) || !group.has_identity)
+		return false;
+	if (json_object_get(ctl->added, name))
+		return true;
+	if (group.state < PAXOS_STATE_NON_VOTING)
+		return false;
+	note(ctl, "this node has no vote yet, so the member is added only here; to change the voters, use another node");
+	return true;
+}
+
+/* Is @member this node itself, in a running group? */
+static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
+{
+	struct paxosnl_group group;
+
+	return !paxosnl_group_get(ctl->nl, member->group, &group) && group.has_identity &&
+	       group.node == member->node && address_equal(&group.local, &member->address) &&
+	       !json_object_get(ctl->added, member->group);
+}
+
+/*
+ * Make a node a voter of a running group. This takes two log entries. The first makes the node
+ * known to all members as a learner, and the second makes it a voter.
+ *
+ * A new voter that has no contact with the other voters could stop the group. So the kernel refuses
+ * the second entry until a quorum receives HELLOs from the node. For that, the voters must already
+ * know the node as a member.
+ */
+static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
+{
+	const uint64_t end = now_ms() + timeout;
+	bool added;
+	int rc;
+
+	member->role = PAXOS_ROLE_LEARNER;
+	rc = paxosnl_member_new(ctl->nl, member);
+	added = !rc;
+	if (rc == -EEXIST)
+		rc = paxosnl_member_set(ctl->nl, member);
+	if (rc)
+		return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node,
+				   member->group);
+	rc = voters_introduce(ctl, member->group, member->node, timeout);
+	if (rc == EXIT_REFUSED && added)
+		paxosnl_member_del(ctl->nl, member->group, member->node);
+	if (rc || voters_include(ctl, member->group, member->node))
+		return rc;
+	timeout = now_ms() < end ? (uint32_t)(end - now_ms()) : 0;
+	return voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
+}
+
+/**
+ * member_put - add a member, or give it another role
+ * @ctl: the context
+ * @member: the member; its role may be overwritten
+ * @timeout: time in ms to wait for a change of the voters
+ *
+ * Return: an exit code.
+ */
+int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
+{
+	const bool learner = member->role == PAXOS_ROLE_LEARNER;
+	int rc;
+
+	if (member_is_self(ctl, member))
+		return voters_include(ctl, member->group, member->node) != learner ? EXIT_DONE :
+		       voters_change(ctl, member->group, member->node, member->role, timeout);
+	rc = paxosnl_member_new(ctl->nl, member);
+	if (!rc || (rc == -EEXIST && member_is_there(ctl, member)))
+		return EXIT_DONE;
+	if ((rc == -EBUSY || rc == -EEXIST) && member_is_local(ctl, member->group))
+		return member_add_after_restart(ctl, member);
+	/* After "group init" the kernel refuses to add a voter, and a log entry must do it. */
+	if (!learner && (rc == -EBUSY || (rc == -EEXIST && member_changes_role(ctl, member))))
+		return member_grow(ctl, member, timeout);
+	if (learner && rc == -EEXIST && member_changes_role(ctl, member))
+		return voters_change(ctl, member->group, member->node, PAXOS_ROLE_LEARNER, timeout);
+	return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node, member->group);
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The commands for groups, members, leaders, counters and events. */
+#ifndef PAXOSCTL_GROUP_H
+#define PAXOSCTL_GROUP_H
+
+#include "config/config.h"
+
+/* group.c */
+
+int group_change(struct ctl *ctl, const struct paxosnl_group *group,
+		 const struct paxosnl_path *path);
+int group_remove(struct ctl *ctl, const char *name, const char *journal);
+int do_group(struct ctl *ctl, int argc, char **argv);
+
+/* show.c */
+
+/**
+ * struct group_missing - voters that do not vote now, bit N - 1 for node N
+ * @silent: no HELLO has come from them for SILENT_MS
+ * @lost: they are up but cannot vote, for example because they have lost their state
+ */
+struct group_missing {
+	uint64_t silent;
+	uint64_t lost;
+};
+
+int group_show(struct ctl *ctl, int argc, char **argv);
+bool group_would_lose_votes(const struct paxosnl_group *group);
+uint64_t group_silent_voters(struct ctl *ctl, const char *name);
+void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
+		 const struct group_missing *missing);
+
+/* init.c */
+
+int group_init(struct ctl *ctl, int argc, char **argv);
+
+/* sync.c */
+
+int group_sync(struct ctl *ctl, int argc, char **argv);
+int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
+		       char differs[DIFFERS_MAX]);
+
+/* health.c */
+
+int group_health(struct ctl *ctl, int argc, char **argv);
+
+/* member.c */
+
+int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
+int do_member(struct ctl *ctl, int argc, char **argv);
+void member_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_member *member);
+
+/* leader.c */
+
+int do_leader(struct ctl *ctl, int argc, char **argv);
+
+/* candidate.c */
+
+int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool expires);
+int candidate_expire(struct ctl *ctl, const char *group);
+int leader_run(struct ctl *ctl, int argc, char **argv);
+
+/* stats.c */
+
+int do_stats(struct ctl *ctl, int argc, char **argv);
+
+/* monitor.c */
+
+int do_monitor(struct ctl *ctl, int argc, char **argv);
+
+#endif /* PAXOSCTL_GROUP_H */

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The commands that write and read the log. */
+#ifndef PAXOSCTL_LOG_H
+#define PAXOSCTL_LOG_H
+
+#include "util/paxosctl.h"
+
+/* propose.c */
+
+int do_propose(struct ctl *ctl, int argc, char **argv);
+
+/* bench.c */
+
+int do_bench(struct ctl *ctl, int argc, char **argv);
+
+/* latency.c */
+
+#define LATENCY_STEPS	128	/* buckets for each power of two */
+
+/**
+ * struct latencies - a histogram of times
+ * @count: number of times
+ * @max: the longest
+ * @bucket: number of times in each range, see latency.c
+ */
+struct latencies {
+	uint64_t count;
+	uint64_t max;
+	uint64_t bucket[58 * LATENCY_STEPS];
+};
+
+void latencies_add(struct latencies *l, uint64_t time);
+uint64_t latencies_percentile(const struct latencies *l, unsigned int percent);
+
+/* position.c */
+
+struct position_field {
+	const char *name;
+	uint64_t *number;
+};
+
+/**
+ * struct position - a state file
+ * @path: its path
+ * @fd: its descriptor, -1 = it is not open
+ * @fields: name and address of each number that the file stores
+ * @count: number of @fields
+ */
+struct position {
+	char path[PATH_MAX];
+	int fd;
+	const struct position_field *fields;
+	size_t count;
+};
+
+int position_open(struct position *p);
+int position_write(const struct position *p, bool durable);
+void position_close(struct position *p);
+
+/* append.c */
+
+/*
+ * Not an exit code: "log append" cannot continue the earlier run that its state file describes.
+ * Either the input does not begin with the lines of that run, or the group or the topic differs.
+ */
+#define BULK_DIFFERS	(-1)
+
+struct bulk;
+
+bool bulk_continues(const struct bulk *b);
+bool bulk_is_applied(const struct bulk *b, uint64_t line);
+bool bulk_is_verified(const struct bulk *b);
+int bulk_line(struct bulk *b, const char *bytes, size_t length);
+void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt);
+int bulk_save(struct bulk *b, const struct paxosnl_session *session);
+int log_append(struct ctl *ctl, int argc, char **argv);
+
+/* submit.c */
+
+/**
+ * struct submit_order - the values that submit_values() submits
+ * @group: name of the group
+ * @timeout: longest wait for each value in ms
+ * @value: the first value, NULL for none
+ * @length: length of @value in bytes
+ * @lines: further values are lines of standard input
+ * @line: number of the input line that @value comes from, 0 for none
+ * @session: state of the session before the first value; client 0 = begin a new session
+ * @sent: the first value was proposed before, so it may be in the log or may get there later
+ * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
+ * @topic: topic of the values, NULL = none
+ * @bulk: state of "log append", NULL for "propose". If @bulk is set, the results are counted there
+ *	and are not printed.
+ */
+struct submit_order {
+	const char *group;
+	uint32_t timeout;
+	const char *value;
+	size_t length;
+	bool lines;
+	uint64_t line;
+	struct paxosnl_session session;
+	bool sent;
+	uint64_t deadline;
+	const char *topic;
+	struct bulk *bulk;
+};
+
+int fail_unwritten(const struct ctl *ctl, const char *why, const char *group, uint64_t client,
+		   uint64_t first, uint64_t last);
+int submit_values(struct ctl *ctl, const struct submit_order *order);
+
+/* follow.c */
+
+int log_follow(struct ctl *ctl, int argc, char **argv);
+
+/* log.c */
+
+#define NO_LEADER \
+	"there is no leader (start one with \"paxosctl leader run %s\"), or it reaches no quorum (see \"paxosctl group show\")"
+
+void log_print(struct ctl *ctl, const struct paxosnl_entry *entry);
+int do_log(struct ctl *ctl, int argc, char **argv);
+
+/* outcome.c */
+
+int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool close,
+		 uint32_t timeout);
+void print_applied(struct print *p, uint64_t instance);
+int fail_unknown(const struct ctl *ctl, const char *where, const char *why, const char *group,
+		 uint64_t client, uint64_t first, uint64_t last);
+int log_outcome(struct ctl *ctl, int argc, char **argv);
+
+#endif /* PAXOSCTL_LOG_H */

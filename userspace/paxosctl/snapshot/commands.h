@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The commands for snapshots, and what higher folders ask of them. */
+#ifndef PAXOSCTL_COMMANDS_H
+#define PAXOSCTL_COMMANDS_H
+
+#include "util/paxosctl.h"
+
+/* snapshot.c */
+
+int do_snapshot(struct ctl *ctl, int argc, char **argv);
+bool snapshot_is_missing(struct ctl *ctl, const char *name);
+int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
+
+/* helper.c */
+
+int helper_run(struct ctl *ctl, int argc, char **argv);
+bool helper_is_missing(struct ctl *ctl, const char *name);
+
+#endif /* PAXOSCTL_COMMANDS_H */
