@@ -103,6 +103,23 @@ static void group_grows_and_is_replaced_node_by_node(struct kunit *test)
 	cluster_no_alarm(c);
 }
 
+/* The log is shorter than a window, so the node's lag does not keep it out. */
+static void node_without_the_identity_becomes_no_voter(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 4, 1);
+
+	cluster_restart(c, 4);
+	cluster_add_members(c, 4, 1);
+	c->losing = BIT_ULL(PAXOS_WIRE_INIT);
+	cluster_pass(c, 3 * PAXOS_HELLO_MS);
+	cluster_lead(c, 1);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), -ENOTCONN);
+	c->losing = 0;
+	cluster_pass(c, 3 * PAXOS_HELLO_MS);
+	cluster_lead(c, 1);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 4, PAXOS_ROLE_VOTER), 0);
+}
+
 /* P12: a ballot that was prepared for the old membership is void. */
 static void ballot_is_void_after_a_change(struct kunit *test)
 {
@@ -1623,6 +1640,7 @@ static void values_wait_although_the_group_was_recovered(struct kunit *test)
 static struct kunit_case change_cases[] = {
 	KUNIT_CASE(change_is_in_force_a_window_later),
 	KUNIT_CASE(group_grows_and_is_replaced_node_by_node),
+	KUNIT_CASE(node_without_the_identity_becomes_no_voter),
 	KUNIT_CASE(ballot_is_void_after_a_change),
 	KUNIT_CASE(promises_are_void_after_a_change),
 	KUNIT_CASE(ballot_is_handed_out_for_one_membership),

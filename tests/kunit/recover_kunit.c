@@ -695,6 +695,70 @@ static void only_a_new_node_without_contact_takes_a_backup(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, restore(c, 3, 1, core->log.prefix + 1), -EPERM);
 }
 
+static int lead_and_change(struct cluster *c, u8 at, u8 node, u8 role)
+{
+	cluster_lead(c, at);
+	return cluster_change(c, at, node, role);
+}
+
+/* The log is shorter than a window, so the lag of the old voter does not keep it out. */
+static void member_of_the_old_group_becomes_no_voter(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	decide(c, 1, 3);
+	c->node[0]->down = true;
+	c->node[1]->down = true;
+	KUNIT_ASSERT_EQ(test, recover(c, 3, NULL), 0);
+	c->node[1]->down = false;
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 3, 2, PAXOS_ROLE_VOTER), -ENOTCONN);
+	cluster_restart(c, 2);
+	cluster_add_members(c, 2, 0);
+	cluster_pass(c, 4 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 3, 2, PAXOS_ROLE_VOTER), 0);
+}
+
+/* The last voter is cut off and recovers a group of its own. It keeps its incarnation. */
+static struct cluster *new_split(struct kunit *test, u8 voters, u8 learners)
+{
+	struct cluster *c = cluster_new(test, voters + learners);
+	u8 id;
+
+	for (id = 1; id <= c->n; id++)
+		cluster_add_members(c, id, learners);
+	cluster_pass(c, 10);
+	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	for (id = 1; id <= c->n; id++)
+		c->cut[id - 1] = id == voters ? U64_MAX : paxos_node_bit(voters);
+	KUNIT_ASSERT_EQ(test, recover(c, voters, NULL), 0);
+	memset(c->cut, 0, sizeof(c->cut));
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	return c;
+}
+
+static void voter_in_another_group_is_not_up_for_a_removal(struct kunit *test)
+{
+	struct cluster *c = new_split(test, 3, 0);
+
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 1, 2, 0), -EBUSY);
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 1, 3, PAXOS_ROLE_VOTER), -ENOTCONN);
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 1, 3, 0), 0);
+}
+
+static void voter_in_another_group_gives_a_new_voter_no_contact(struct kunit *test)
+{
+	struct cluster *c = new_split(test, 3, 1);
+
+	c->cut[3] = paxos_node_bit(2);
+	cluster_pass(c, PAXOS_SILENT_MS + 2 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 1, 4, PAXOS_ROLE_VOTER), -ENOTCONN);
+	c->cut[3] = 0;
+	cluster_pass(c, 3 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_EQ(test, lead_and_change(c, 1, 4, PAXOS_ROLE_VOTER), 0);
+}
+
 static struct kunit_case recover_cases[] = {
 	KUNIT_CASE(log_of_one_node_goes_on),
 	KUNIT_CASE(volatile_clones_do_not_vote_and_can_be_recovered),
@@ -720,6 +784,9 @@ static struct kunit_case recover_cases[] = {
 	KUNIT_CASE(old_change_has_no_effect_in_the_new_group),
 	KUNIT_CASE(jump_of_the_request_is_taken_if_it_is_unused),
 	KUNIT_CASE(only_a_new_node_without_contact_takes_a_backup),
+	KUNIT_CASE(member_of_the_old_group_becomes_no_voter),
+	KUNIT_CASE(voter_in_another_group_is_not_up_for_a_removal),
+	KUNIT_CASE(voter_in_another_group_gives_a_new_voter_no_contact),
 	{}
 };
 

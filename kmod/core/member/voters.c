@@ -48,9 +48,15 @@ static const u8 *incarnation_of(const struct paxos_core *core, u8 node)
 					   core->peer[node - 1].incarnation;
 }
 
+static bool shares_identity(const struct paxos_core *core, u8 node)
+{
+	return !memcmp(core->peer[node - 1].identity, core->identity, PAXOS_ID_BYTES);
+}
+
+/* A member of another group sends HELLOs too, and a recovery keeps its incarnation. */
 static bool is_heard(const struct paxos_core *core, u8 node)
 {
-	return paxos_core_hears(core, &core->peer[node - 1]);
+	return paxos_core_hears(core, &core->peer[node - 1]) && shares_identity(core, node);
 }
 
 /*
@@ -78,7 +84,7 @@ static bool is_late(const struct paxos_core *core, u8 node)
 {
 	if (node == core->config.node)
 		return core->catchup.target > core->log.prefix + core->log.window;
-	return core->peer[node - 1].lag > core->log.window;
+	return core->peer[node - 1].lag > core->log.window || !shares_identity(core, node);
 }
 
 /*
@@ -217,6 +223,9 @@ static void options_with(const struct paxos_core *core, u8 node, u8 role,
 /* Get the reason why a node must not become a voter, or NULL if it may become one. */
 static const char *why_no_voter(const struct paxos_core *core, u8 node, int *error)
 {
+	*error = -ENOTCONN;
+	if (paxos_core_is_stranger(core, &core->peer[node - 1]))
+		return "the node belongs to another group with this id: delete that group there";
 	*error = -EEXIST;
 	if (node == core->config.node ? paxos_core_is_silenced(core) :
 					core->peer[node - 1].silenced)
@@ -332,8 +341,7 @@ static bool is_returning(const struct paxos_core *core, const struct paxos_voter
 
 	return voter->node != core->config.node && is_heard(core, voter->node) &&
 	       memcmp(peer->incarnation, voter->incarnation, PAXOS_ID_BYTES) &&
-	       peer->state == PAXOS_STATE_NON_VOTING && !peer->silenced &&
-	       !memcmp(peer->identity, core->identity, PAXOS_ID_BYTES);
+	       peer->state == PAXOS_STATE_NON_VOTING && !peer->silenced;
 }
 
 static bool may_return(const struct paxos_core *core, const struct paxos_voter *voter)
