@@ -56,7 +56,7 @@ units := paxosd paxos@ paxos-leader@ paxos-snapshot@
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
 ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \
-	       $(build)/obj/core/types/digest.o $(build)/obj/core/journal/ring.o
+	       $(addprefix $(build)/obj/core/,types/digest.o types/quorum.o journal/ring.o)
 # The test programs link all objects of the tool except main.o.
 ctl_parts := $(filter-out %/main.o,$(ctl_objects))
 
@@ -79,7 +79,7 @@ $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
 		-I$(top)/kmod/core -c -o $@ $<
 
-# The tool uses the code of the module to read journals.
+# The tool uses the code of the module to read journals and to check quorums.
 $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) -I$(top)/kmod/core -c -o $@ $<

@@ -35,7 +35,7 @@ netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c)
 args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
 	$(filter-out %/stop.c %/guard.c %/program.c %/http.c %/service.c $(CTL)/cluster/% \
 		$(CTL)/backup/%, $(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
-	$(CORE)/types/digest.c $(CORE)/journal/ring.c
+	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c
 
 all: $(fuzzers:%=$(O)/%)
 

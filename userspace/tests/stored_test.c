@@ -16,7 +16,9 @@
 #define MEMBERS	"member add demo node 1 addr 10.0.0.1:3577\n" \
 		"member add demo node 2 addr 10.0.0.2:9\n" \
 		"member add demo node 4 addr 10.0.0.4:3577 learner\n"
-#define SHARED	GROUP KEY MEMBERS "state founded joining 4\n"
+#define STATE	"state founded joining 4\n"
+#define SHARED	GROUP STATE MEMBERS KEY
+#define KEYLESS	"group add demo id 7 auth none window 64\n" MEMBERS STATE
 
 static const char *root;
 static struct stored s, back;
@@ -58,6 +60,84 @@ static void group_file_prints_as_it_was_read(void)
 {
 	check(!read_shared(SHARED) && prints_as(&s, SHARED));
 	check(s.founded && s.joining == 4 && s.spec.key.bytes[1] == 0x11 && !s.spec.group.node);
+}
+
+static void files_of_0_2_are_read(void)
+{
+	static const char conf[] =
+		"# The service paxosd rewrites this file. Edit it only while the group is stopped.\n"
+		"group add demo id 7 node 3 local 10.0.0.3:3577 journal \"/j\" auth none\n" MEMBERS
+		"state founded membership 5\n";
+	char path[PATH_MAX];
+
+	check(!read_shared(GROUP KEY MEMBERS STATE) && prints_as(&s, SHARED));
+	check(!read_shared(KEYLESS) && s.founded);
+	stored_unlock(stored_lock("demo"));
+	check(!stored_replace_file(stored_path("demo", STORED_CONF, path), conf, strlen(conf)));
+	check(!stored_read("demo", &back) && back.membership == 5 && !stored_remove("demo"));
+}
+
+static void each_setting_prints_as_it_was_read(void)
+{
+	static const char * const lines[] = {
+		"group add g id 1 node 2 local 10.0.0.2:9 dev eth0 dscp 46 fwmark 0x1f journal \"/a b\" auth none learner manual-return window 3 window-bytes 40000 log-size 5000000000 heartbeat 6 timeout 20 30 trim keep 0 quorum 1 4 quorum 2 2 fast quorum fast 5\n",
+		"group add g id 1 node 2 local [fd00::2]:9 dev \"a#\" volatile key \"/k\" trim auto\n",
+	};
+	char text[512], **argv;
+	FILE *file;
+	size_t i;
+	int argc;
+
+	for (i = 0; i < ARRAY_SIZE(lines); i++) {
+		memset(&s, 0, sizeof(s));
+		snprintf(text, sizeof(text), "%.*s", (int)strlen(lines[i]) - 1, lines[i]);
+		check(!batch_split(text, &argv, &argc));
+		check(!group_parse_as(argc - 2, argv + 2, &s.spec, SETTINGS_STORED));
+		free(argv);
+		file = fmemopen(text, sizeof(text), "w");
+		group_batch_add(file, &s.spec.group, &s.spec.path);
+		check(!fclose(file) && !strcmp(text, lines[i]));
+	}
+}
+
+static int print_node(FILE *file, const struct stored *config)
+{
+	stored_print(file, config);
+	return EXIT_DONE;
+}
+
+/* Only the last line break may be missing. */
+static void check_prefixes(int (*print)(FILE *file, const struct stored *s),
+			   int (*parse)(const char *path, struct stored *s))
+{
+	char path[PATH_MAX];
+	FILE *file;
+	long size, n;
+
+	snprintf(path, sizeof(path), "%s/cut", root);
+	file = fopen(path, "w");
+	check(!print(file, &s));
+	size = ftell(file);
+	check(!fclose(file) && size > 200);
+	for (n = size; n >= 0; n--) {
+		snprintf(tap_note, sizeof(tap_note), "%ld of %ld bytes: ", n, size);
+		check(!truncate(path, n) && !parse(path, &back) == (n >= size - 1));
+		check(n < size - 1 || (back.founded && back.member[3].role == PAXOS_ROLE_LEARNER));
+	}
+	unlink(path);
+}
+
+static void truncated_files_are_refused(void)
+{
+	static const char * const texts[] = { SHARED, KEYLESS };
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(texts); i++) {
+		check(!read_shared(texts[i]));
+		check_prefixes(stored_print_shared, stored_read_shared);
+		check(!stored_choose_node(&s, 1, "/journal"));
+		check_prefixes(print_node, stored_parse);
+	}
 }
 
 static void bad_group_files_are_refused(void)
@@ -132,6 +212,9 @@ int main(void)
 	    !freopen("/dev/null", "w", stderr))
 		return 1;
 	run(group_file_prints_as_it_was_read);
+	run(files_of_0_2_are_read);
+	run(each_setting_prints_as_it_was_read);
+	run(truncated_files_are_refused);
 	run(bad_group_files_are_refused);
 	run(stored_node_gives_the_group_file_back);
 	run(failed_write_keeps_the_old_file);

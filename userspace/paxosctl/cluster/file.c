@@ -2,15 +2,15 @@
 /*
  * Writes the group file, which is the same for all hosts: for a new group, and for a running one.
  */
+#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <unistd.h>
 
 #include "cluster.h"
 
-#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
+#define LOG_SIZE_MAX	(256ull << 30)
 
 void file_print(struct print *p, const char *path)
 {
@@ -61,7 +61,7 @@ int file_export(struct stored *s, char path[PATH_MAX], uint32_t joining)
 
 	default_path(s, path);
 	s->joining = joining;
-	if (!access(path, F_OK) &&
+	if (path_may_exist(path) &&
 	    (stored_read_shared(path, &old) || old.spec.group.id != s->spec.group.id ||
 	     strcmp(old.spec.name, s->spec.name)))
 		return fail_exists(path);
@@ -129,16 +129,18 @@ static int add_hosts(struct stored *s, int count, char **hosts)
 	return EXIT_DONE;
 }
 
-/* The hosts end at the first keyword. */
+/* The hosts end at the first keyword. In "quorum fast" without a number, "quorum" is a host. */
 static int count_hosts(int argc, char **argv, const struct arg *args, size_t count)
 {
-	int hosts;
-	size_t i;
+	int hosts, words;
+	size_t index;
 
-	for (hosts = 0; hosts < argc; hosts++)
-		for (i = 0; i < count; i++)
-			if (!strcmp(argv[hosts], args[i].name))
-				return hosts;
+	for (hosts = 0; hosts < argc; hosts++) {
+		words = args_match(args, count, argc - hosts, argv + hosts, &index);
+		if (words == 1 ||
+		    (words && hosts + words < argc && isdigit((unsigned char)*argv[hosts + words])))
+			break;
+	}
 	return hosts;
 }
 
@@ -162,40 +164,34 @@ static void print_created(struct print *p, const struct stored *s, int hosts, co
 
 int cluster_create(struct ctl *ctl, int argc, char **argv)
 {
-	uint32_t timeout[2] = { 0, 0 };
 	char path[PATH_MAX] = "";
-	uint64_t window_bytes = 0;
+	struct arg args[1 + SETTINGS] = {
+		{ "file", ARG_PATH, path },
+	};
+	const char *name, *broken;
 	struct stored s;
 	struct paxosnl_group *group = &s.spec.group;
-	struct arg args[] = {
-		{ "file", ARG_PATH, path },
-		{ "id", ARG_U32, &group->id, false, 1, UINT32_MAX },
-		{ "log-size", ARG_BYTES, &group->log_size, false, 1, 256ull << 30 },
-		{ "window", ARG_U32, &group->window, false, 1, UINT32_MAX },
-		{ "window-bytes", ARG_BYTES, &window_bytes, false, 1, UINT32_MAX },
-		{ "trim", ARG_TRIM, group, false, 0, UINT64_MAX },
-		{ "heartbeat", ARG_MS, &group->heartbeat, false, 1, TIMING_MAX },
-		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
-		{ "fast", ARG_FLAG, &group->fast },
-	};
-	const char *name;
+	size_t count = 1;
 	int hosts, rc;
 
 	rc = args_group(&argc, &argv, &name);
 	if (rc)
 		return rc;
 	stored_init(&s, name);
-	hosts = count_hosts(argc, argv, args, ARRAY_SIZE(args));
-	rc = args_parse(argc - hosts, argv + hosts, args, ARRAY_SIZE(args)) ? :
+	settings_args(&s.spec, SETTINGS_CREATE, args, &count);
+	args_find(args, count, "log-size")->max = LOG_SIZE_MAX;
+	hosts = count_hosts(argc, argv, args, count);
+	rc = settings_parse(argc - hosts, argv + hosts, &s.spec, args, count) ? :
 	     add_hosts(&s, hosts, argv);
 	if (rc)
 		return rc;
+	broken = group_check_quorums(group, (uint32_t)hosts);
+	if (broken)
+		return fail("invalid quorums for %d host%s: %s", hosts, hosts > 1 ? "s" : "",
+			    broken);
 	group->trim_policy = group->trim_policy ? : PAXOS_TRIM_AUTO;
-	group->window_bytes = (uint32_t)window_bytes;
-	group->timeout_min = timeout[0];
-	group->timeout_max = timeout[1];
 	default_path(&s, path);
-	rc = access(path, F_OK) ? file_new(&s, path) : file_keep(&s, path);
+	rc = path_may_exist(path) ? file_keep(&s, path) : file_new(&s, path);
 	if (!rc)
 		print_created(&ctl->print, &s, hosts, path);
 	return rc;

@@ -3,96 +3,81 @@
  * Tells whether a configuration would start a node as it runs. A start gives each omitted setting
  * its default, whereas "group sync" of a running group leaves such a setting alone.
  */
-#include <string.h>
 #include <sys/param.h>
 
 #include "config.h"
+#include "types/quorum.h"
 
 /* The module does not report its defaults. These follow set_defaults() in kmod/control/config.c. */
-#define WINDOW		1024u
-#define WINDOW_BYTES	(8u << 20)
 #define LOG_SIZE	(16ull << 20)
-#define HEARTBEAT	10u
-#define TIMEOUT_MIN	50u
-#define TIMEOUT_MAX	100u
 #define SLOT_BYTES	384ull
 #define LOG_WINDOWS	8
-
-static uint64_t default_log_size(const struct paxosnl_group *group)
-{
-	const uint64_t values = (uint64_t)group->window_bytes + PAXOS_VALUE_MAX;
-	const uint64_t slots = group->window * SLOT_BYTES;
-
-	return MAX(LOG_SIZE, MAX((values + slots) * 3 / 2, values + LOG_WINDOWS * slots));
-}
 
 /* Get the log size that "group add" gives to @group. */
 uint64_t group_log_size(const struct paxosnl_group *group)
 {
-	const struct paxosnl_group full = {
-		.window = group->window ? : WINDOW,
-		.window_bytes = group->window_bytes ? : WINDOW_BYTES,
-	};
+	struct group_spec full = { .group = *group };
+	uint64_t values, slots;
 
-	return group->log_size ? : default_log_size(&full);
+	settings_fill(&full);
+	values = (uint64_t)full.group.window_bytes + PAXOS_VALUE_MAX;
+	slots = full.group.window * SLOT_BYTES;
+	return group->log_size ? :
+	       MAX(LOG_SIZE, MAX((values + slots) * 3 / 2, values + LOG_WINDOWS * slots));
 }
 
-static uint32_t default_quorum_fast(const struct paxosnl_group *group)
+/* Get the quorums that "group add" gives to @group. */
+static struct paxos_quorum quorums_of(const struct paxosnl_group *group, uint32_t voters)
 {
-	const uint32_t least = (2 * group->voters - group->quorum_1) / 2 + 1;
+	struct paxos_quorum q;
 
-	return MIN(group->voters, MAX((3 * group->voters + 3) / 4, least));
+	paxos_quorum_default(&q, voters);
+	q.phase_1 = (u8)group->quorum_1 ? : q.phase_1;
+	q.phase_2 = (u8)group->quorum_2 ? : q.phase_2;
+	paxos_quorum_raise_fast(&q);
+	q.fast = (u8)group->quorum_fast ? : q.fast;
+	return q;
 }
 
-static bool same_text(const char *a, const char *b)
+/* Returns NULL if @group can be founded with so many voters, and otherwise the broken rule. */
+const char *group_check_quorums(const struct paxosnl_group *group, uint32_t voters)
 {
-	return !strcmp(a ? : "", b ? : "");
+	const struct paxos_quorum q = quorums_of(group, voters);
+
+	return paxos_quorum_check(&q);
 }
 
-static const char *compare_settings(const struct group_spec *spec, const struct paxosnl_group *have,
-				    const struct paxosnl_path *path)
+/*
+ * Sets the quorums of a running group to 0 if they have their default sizes. So if a user later
+ * adds voters to the file, the group gets the default sizes for the new number of voters.
+ */
+void group_omit_default_quorums(struct paxosnl_group *group)
 {
-	const struct paxosnl_group *want = &spec->group;
-	const uint32_t majority = have->voters / 2 + 1;
-	const struct {
-		const char *keyword;
-		bool same;
-	} settings[] = {
-		{ "id", want->id == have->id },
-		{ "node", want->node == have->node },
-		{ "local", address_equal(&want->local, &have->local) },
-		/* The module knows the paths of journal and key only if it was told them. */
-		{ "journal", want->store == have->store &&
-			     (!have->journal_file ||
-			      same_text(want->journal_file, have->journal_file)) },
-		{ "key", want->auth == have->auth &&
-			 (!have->key_file || same_text(want->key_file, have->key_file)) },
-		{ "learner", want->role == have->role },
-		{ "manual-return", want->manual_return == have->manual_return },
-		{ "window", (want->window ? : WINDOW) == have->window },
-		{ "window-bytes", (want->window_bytes ? : WINDOW_BYTES) == have->window_bytes },
-		{ "log-size", (want->log_size ? : default_log_size(have)) == have->log_size },
-		{ "trim", (want->trim_policy ? : PAXOS_TRIM_MANUAL) == have->trim_policy &&
-			  (have->trim_policy != PAXOS_TRIM_KEEP || want->keep == have->keep) },
-		{ "heartbeat", (want->heartbeat ? : HEARTBEAT) == have->heartbeat },
-		{ "timeout", (want->timeout_min ? : TIMEOUT_MIN) == have->timeout_min &&
-			     (want->timeout_max ? : TIMEOUT_MAX) == have->timeout_max },
-		{ "quorum 1", (want->quorum_1 ? : majority) == have->quorum_1 },
-		{ "quorum 2", (want->quorum_2 ? : majority) == have->quorum_2 },
-		{ "quorum fast", (want->quorum_fast ? : default_quorum_fast(have)) ==
-				 have->quorum_fast },
-		/* After "group init", the node takes this option from the log. */
-		{ "fast", want->fast == have->fast || have->has_identity },
-		{ "dev", same_text(spec->path.dev, path->dev) },
-		{ "dscp", spec->path.dscp == path->dscp },
-		{ "fwmark", spec->path.fwmark == path->fwmark },
-	};
-	size_t i;
+	struct paxos_quorum q;
 
-	for (i = 0; i < ARRAY_SIZE(settings); i++)
-		if (!settings[i].same)
-			return settings[i].keyword;
-	return NULL;
+	paxos_quorum_default(&q, group->voters);
+	if (group->quorum_1 == q.phase_1 && group->quorum_2 == q.phase_2) {
+		group->quorum_1 = 0;
+		group->quorum_2 = 0;
+	}
+	if (group->quorum_fast == q.fast)
+		group->quorum_fast = 0;
+}
+
+static const char *compare_settings(const struct group_spec *spec, const struct group_spec *have)
+{
+	const struct paxos_quorum q = quorums_of(&spec->group, have->group.voters);
+	struct group_spec want = { .group = spec->group, .path = spec->path };
+
+	settings_fill(&want);
+	want.group.log_size = group_log_size(&want.group);
+	want.group.quorum_1 = q.phase_1;
+	want.group.quorum_2 = q.phase_2;
+	want.group.quorum_fast = q.fast;
+	/* After "group init", the node takes this option from the log. */
+	if (have->group.has_identity)
+		want.group.fast = have->group.fast;
+	return settings_compare(&want, have, false);
 }
 
 static int compare_note_member(const struct paxosnl_member *member, void *members)
@@ -120,15 +105,14 @@ int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 		  const struct paxosnl_member *members, char differs[DIFFERS_MAX])
 {
 	struct paxosnl_member running[PAXOS_NODE_MAX] = { 0 };
-	struct paxosnl_path path = { .size = sizeof(path) };
-	struct paxosnl_group have;
+	struct group_spec have = { .path.size = sizeof(have.path) };
 	unsigned int i;
 
 	if (paxosnl_member_dump(nl, spec->name, compare_note_member, running) ||
-	    paxosnl_group_get(nl, spec->name, &have))
+	    paxosnl_group_get(nl, spec->name, &have.group))
 		return fail_kernel(nl, "group \"%s\"", spec->name);
-	paxosnl_group_path(nl, &path);
-	snprintf(differs, DIFFERS_MAX, "%s", compare_settings(spec, &have, &path) ? : "");
+	paxosnl_group_path(nl, &have.path);
+	snprintf(differs, DIFFERS_MAX, "%s", compare_settings(spec, &have) ? : "");
 	for (i = 0; i < PAXOS_NODE_MAX && !*differs; i++)
 		if (!same_member(&members[i], &running[i]))
 			snprintf(differs, DIFFERS_MAX, "member %u", i + 1);

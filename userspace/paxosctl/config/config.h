@@ -7,8 +7,15 @@
 
 /* settings.c */
 
-#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
-#define CHANGE_TIMEOUT	30000u	/* milliseconds for a change of the voters */
+#define SETTINGS	22	/* number of the keywords of "group add" */
+
+enum settings_use {
+	SETTINGS_ADD,		/* "group add" */
+	SETTINGS_STORED,	/* likewise, but only the path of the key is read */
+	SETTINGS_SHARED,	/* "group add" in a group file: it describes no host */
+	SETTINGS_CREATE,	/* "cluster create" */
+	SETTINGS_SET,		/* "group set" */
+};
 
 /**
  * struct group_spec - the arguments of "group add"
@@ -26,21 +33,30 @@ struct group_spec {
 	char journal[PATH_MAX];
 };
 
-void group_take_key(struct paxosnl_group *group, const struct arg *arg);
-void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args);
+void settings_args(struct group_spec *spec, enum settings_use use, struct arg *args, size_t *count);
+int settings_parse(int argc, char **argv, struct group_spec *spec, struct arg *args, size_t count);
+void settings_fill(struct group_spec *spec);
+const char *settings_compare(const struct group_spec *want, const struct group_spec *have,
+			     bool fixed);
+int group_parse_as(int argc, char **argv, struct group_spec *spec, enum settings_use use);
 int group_parse(int argc, char **argv, struct group_spec *spec);
-int group_parse_shared(int argc, char **argv, struct group_spec *spec);
-int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout);
 void group_batch_add(FILE *file, const struct paxosnl_group *group,
 		     const struct paxosnl_path *path);
-int group_batch_member(const struct paxosnl_member *member, void *file);
-void group_omit_default_quorums(struct paxosnl_group *group);
+
+/* take.c */
+
+#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
+
+void group_take_key(struct paxosnl_group *group, const struct arg *arg);
+void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args);
 
 /* compare.c */
 
 #define DIFFERS_MAX	24
 
 uint64_t group_log_size(const struct paxosnl_group *group);
+const char *group_check_quorums(const struct paxosnl_group *group, uint32_t voters);
+void group_omit_default_quorums(struct paxosnl_group *group);
 int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 		  const struct paxosnl_member *members, char differs[DIFFERS_MAX]);
 
@@ -50,12 +66,17 @@ struct stored;
 
 int group_create(struct ctl *ctl, struct group_spec *spec);
 int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl_group *group);
+bool group_has_changes(const struct paxosnl_group *group, const struct paxosnl_path *path);
 int group_request(struct ctl *ctl, const struct paxosnl_group *group,
 		  const struct paxosnl_path *path);
 int group_resume(struct ctl *ctl, struct stored *s);
 
 /* member.c */
 
+#define CHANGE_TIMEOUT	30000u	/* milliseconds for a change of the voters */
+
+int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout);
+int group_batch_member(const struct paxosnl_member *member, void *file);
 int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
 
 /* voters.c */

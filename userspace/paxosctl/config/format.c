@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The text of a stored configuration and of a group file: a batch file with two more commands.
+ * The text of a stored configuration, of a group file, and of a file for "group sync". All are
+ * batch files; the first two have further commands, and are refused if they have lost their end.
  */
 #include <errno.h>
 #include <inttypes.h>
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "stored.h"
 
 /**
  * struct parser - a file that is being read
- * @s: the result
- * @shared: it is a group file
+ * @s: the result; for "group sync" a list, which begins empty
+ * @use: the kind of file; SETTINGS_ADD is one for "group sync"
  * @has_state: the command "state" has come
  */
 struct parser {
 	struct stored *s;
-	bool shared;
+	enum settings_use use;
 	bool has_state;
 };
 
@@ -54,21 +56,55 @@ int stored_choose_node(struct stored *s, uint32_t node, const char *journal)
 	return EXIT_DONE;
 }
 
-static int parse_member(struct stored *s, int argc, char **argv)
+struct stored *stored_find(struct stored *list, const char *name)
+{
+	while (list && strcmp(list->spec.name, name))
+		list = list->next;
+	return list;
+}
+
+void stored_free_list(struct stored *list)
+{
+	struct stored *s;
+
+	while ((s = list)) {
+		list = s->next;
+		explicit_bzero(s, sizeof(*s));
+		free(s);
+	}
+}
+
+static int parse_group(struct parser *p, int argc, char **argv)
+{
+	struct stored **link = &p->s;
+
+	if (p->use == SETTINGS_ADD) {
+		if (argc && stored_find(p->s, *argv))
+			return fail("group \"%s\" is added twice", *argv);
+		while (*link)
+			link = &(*link)->next;
+		*link = calloc(1, sizeof(**link));
+	}
+	return *link ? group_parse_as(argc, argv, &(*link)->spec, p->use) : fail("out of memory");
+}
+
+static int parse_member(struct parser *p, int argc, char **argv)
 {
 	struct paxosnl_member member;
 	uint32_t timeout;
+	struct stored *s;
 	const int rc = member_parse(argc, argv, &member, &timeout);
 
 	if (rc)
 		return rc;
-	if (strcmp(member.group, s->spec.name))
-		return fail("a member of \"%s\" is in the file of \"%s\"", member.group,
-			    s->spec.name);
+	s = stored_find(p->s, member.group);
+	if (!s)
+		return fail("\"group add %s\" must come before its members", member.group);
 	if (s->member[member.node - 1].node || member.node == s->spec.group.node)
 		return fail("node %u is in group \"%s\" twice", member.node, member.group);
 	member.group = s->spec.name;
 	s->member[member.node - 1] = member;
+	s->timeout[member.node - 1] = timeout;
 	return EXIT_DONE;
 }
 
@@ -107,26 +143,39 @@ static int parse_line(void *data, int argc, char **argv)
 {
 	const bool adds = argc > 1 && !strcmp(argv[1], "add");
 	struct parser *p = data;
-	struct stored *s = p->s;
+	const bool many = p->use == SETTINGS_ADD, shared = p->use == SETTINGS_SHARED;
 
-	if (!*s->spec.name && (!adds || strcmp(*argv, "group")))
+	if (adds && !strcmp(*argv, "group") && (many || !*p->s->spec.name))
+		return parse_group(p, argc - 2, argv + 2);
+	if (!many && !*p->s->spec.name)
 		return fail("the first command must be \"group add\"");
-	if (!*s->spec.name)
-		return (p->shared ? group_parse_shared : group_parse)(argc - 2, argv + 2, &s->spec);
 	if (adds && !strcmp(*argv, "member"))
-		return parse_member(s, argc - 2, argv + 2);
-	if (p->shared && !strcmp(*argv, "key"))
-		return parse_key(&s->spec, argc - 1, argv + 1);
+		return parse_member(p, argc - 2, argv + 2);
+	if (many)
+		return fail("unexpected command \"%s\": expected \"group add\" or \"member add\"",
+			    *argv);
+	if (shared && !strcmp(*argv, "key"))
+		return parse_key(&p->s->spec, argc - 1, argv + 1);
 	if (!strcmp(*argv, "state"))
 		return parse_state(p, argc - 1, argv + 1);
 	/* The word may be a key on a line of its own, so print only its beginning. */
 	return fail("unexpected command \"%.8s\": expected \"member add\"%s or \"state\"", *argv,
-		    p->shared ? ", \"key\"" : "");
+		    shared ? ", \"key\"" : "");
 }
 
-static int parse_file(const char *path, struct stored *s, bool shared)
+/* Reads a file for "group sync". Always free @list afterwards. For @effect, see batch_each(). */
+int stored_read_list(const char *path, struct stored **list, const char *effect)
 {
-	struct parser p = { .s = s, .shared = shared };
+	struct parser p = { .use = SETTINGS_ADD };
+	const int rc = batch_each(path, parse_line, &p, effect);
+
+	*list = p.s;
+	return rc;
+}
+
+static int parse_file(const char *path, struct stored *s, enum settings_use use)
+{
+	struct parser p = { .s = s, .use = use };
 	int rc;
 
 	memset(s, 0, sizeof(*s));
@@ -136,21 +185,24 @@ static int parse_file(const char *path, struct stored *s, bool shared)
 	return rc;
 }
 
-/* Reads the configuration of a node, and its key. */
+/* Reads the configuration of a node. Of the key it has only the path, and group.key is NULL. */
 int stored_parse(const char *path, struct stored *s)
 {
-	return parse_file(path, s, false);
+	const int rc = parse_file(path, s, SETTINGS_STORED);
+
+	s->spec.group.key = NULL;
+	return rc;
 }
 
 int stored_read_shared(const char *path, struct stored *s)
 {
-	const int rc = parse_file(path, s, true);
+	const int rc = parse_file(path, s, SETTINGS_SHARED);
 	size_t i;
 
 	if (rc)
 		return rc;
 	if (!s->spec.group.auth)
-		return fail("\"%s\" has no \"key\"", path);
+		return fail("\"%s\" has no \"key\": if it has lost its end, copy it again", path);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		if (s->member[i].role == PAXOS_ROLE_VOTER)
 			return EXIT_DONE;
@@ -198,29 +250,36 @@ void stored_print(FILE *file, const struct stored *s)
 	char key[PATH_MAX];
 
 	group.key_file = stored_path(s->spec.name, STORED_KEY, key);
-	fputs("# The service paxosd rewrites this file. Edit it only while the group is stopped.\n",
-	      file);
+	fputs("# The service paxosd rewrites this file. Edit it only while the group is stopped.\n"
+	      BATCH_BEGIN "\n", file);
 	group_batch_add(file, &group, &s->spec.path);
-	print_members(file, s, false);
 	print_state(file, s, s->membership, s->pending);
+	print_members(file, s, false);
+	fputs(BATCH_END "\n", file);
 }
 
-/* Prints a group file, key included. If @s is the configuration of a node, that is a member. */
+/*
+ * Prints a group file. If @s is the configuration of a node, that is a member. The key comes last,
+ * because each release refuses a file that lacks a digit of it.
+ */
 int stored_print_shared(FILE *file, const struct stored *s)
 {
+	const bool has_key = s->spec.group.auth == PAXOS_AUTH_KEY;
 	struct paxosnl_group group = s->spec.group;
-	struct paxosnl_path path = s->spec.path;
 	char key[2 * PAXOS_KEY_LEN + 1];
 
 	group.node = 0;
-	*path.dev = '\0';
-	group_batch_add(file, &group, &path);
-	if (group.auth == PAXOS_AUTH_KEY)
+	if (!has_key)
+		fputs(BATCH_BEGIN "\n", file);
+	group_batch_add(file, &group, &s->spec.path);
+	print_state(file, s, 0, 0);
+	print_members(file, s, true);
+	if (has_key)
 		fprintf(file, "key %s\n",
 			sodium_bin2hex(key, sizeof(key), s->spec.key.bytes, PAXOS_KEY_LEN));
+	else
+		fputs(BATCH_END "\n", file);
 	explicit_bzero(key, sizeof(key));
-	print_members(file, s, true);
-	print_state(file, s, 0, 0);
 	if (fflush(file) || ferror(file))
 		return fail("cannot write the group file: %s", strerror(errno));
 	return EXIT_DONE;

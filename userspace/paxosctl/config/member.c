@@ -1,10 +1,51 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Adds a member to a group, on this host or through the log.
+ * Reads and prints "member add", and adds a member, on this host or through the log.
  */
 #include <errno.h>
+#include <string.h>
 
 #include "config.h"
+
+/**
+ * member_parse - read the arguments of "member add"
+ * @argc: number of words
+ * @argv: the words
+ * @member: filled in
+ * @timeout: set to the time in ms to wait for a change of the voters
+ *
+ * Return: an exit code.
+ */
+int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout)
+{
+	bool learner = false;
+	struct arg args[] = {
+		{ "node", ARG_U32, &member->node, true, 1, PAXOS_NODE_MAX },
+		{ "addr", ARG_ADDRESS, &member->address, true },
+		{ "learner", ARG_FLAG, &learner },
+		{ "timeout", ARG_MS, timeout, false, 1, UINT32_MAX },
+	};
+	int rc;
+
+	memset(member, 0, sizeof(*member));
+	*timeout = CHANGE_TIMEOUT;
+	rc = args_group(&argc, &argv, &member->group);
+	if (!rc)
+		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+	member->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
+	return rc;
+}
+
+/* Prints a "member add" command to @file, which is a FILE. */
+int group_batch_member(const struct paxosnl_member *member, void *file)
+{
+	char address[ADDRESS_MAX];
+
+	fprintf(file, "member add %s node %u addr %s%s\n", member->group, member->node,
+		address_format(&member->address, address),
+		member->role == PAXOS_ROLE_LEARNER ? " learner" : "");
+	return 0;
+}
 
 /*
  * Get the present settings of a member. Returns false if the group has not been initialised, or if

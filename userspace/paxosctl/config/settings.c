@@ -1,231 +1,309 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The words of "group add" and "member add": reads them, and prints them.
+ * The table of a group's settings, from which all commands and files read, print and compare them.
  */
 #include <inttypes.h>
 #include <string.h>
 
 #include "config.h"
 
-void group_take_key(struct paxosnl_group *group, const struct arg *arg)
-{
-	const struct key *key = arg->to;
+#define NEEDED	1u	/* "group add" has no default for it */
+#define OF_HOST	2u	/* it differs between hosts, so a group file lacks it */
+#define CHANGES	4u	/* "group set" changes it; the others are fixed while the group runs */
 
-	if (!arg->seen)
-		return;
-	group->auth = PAXOS_AUTH_KEY;
-	group->key = key->bytes;
-	group->key_file = *key->path ? key->path : NULL;
-}
-
-/* @args are the keywords "dev", "dscp" and "fwmark". */
-void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args)
-{
-	path->size = sizeof(*path);
-	snprintf(path->dev, sizeof(path->dev), "%s", dev);
-	path->has_dev = args[0].seen;
-	path->has_dscp = args[1].seen;
-	path->has_fwmark = args[2].seen;
-}
-
-/* With @shared, the words describe the group for all nodes, so they name no node and no file. */
-static int group_parse_words(int argc, char **argv, struct group_spec *spec, bool shared)
-{
-	static const char * const auths[] = { "none", NULL };
-	struct paxosnl_group *group = &spec->group;
-	bool is_volatile = false, learner = false;
-	uint32_t timeout[2] = { 0, 0 };
-	uint64_t window_bytes = 0;
-	const char *dev = "";
-	struct arg args[] = {
-		{ "id", ARG_U32, &group->id, true, 1, UINT32_MAX },
-		{ "node", ARG_U32, &group->node, !shared, 1, PAXOS_NODE_MAX },
-		{ "local", ARG_ADDRESS, &group->local, !shared },
-		{ "journal", ARG_PATH, spec->journal, !shared, .or = "volatile" },
-		{ "key", ARG_KEY, &spec->key, !shared, .or = "auth" },
-		{ "auth", ARG_WORD, &group->auth, .words = auths },
-		{ "volatile", ARG_FLAG, &is_volatile },
-		{ "learner", ARG_FLAG, &learner },
-		{ "window", ARG_U32, &group->window, false, 1, UINT32_MAX },
-		{ "window-bytes", ARG_BYTES, &window_bytes, false, 1, UINT32_MAX },
-		{ "log-size", ARG_BYTES, &group->log_size, false, 1, UINT64_MAX },
-		{ "quorum 1", ARG_U32, &group->quorum_1, false, 1,
-		  PAXOS_VOTERS_MAX },
-		{ "quorum 2", ARG_U32, &group->quorum_2, false, 1,
-		  PAXOS_VOTERS_MAX },
-		{ "quorum fast", ARG_U32, &group->quorum_fast, false, 1, PAXOS_VOTERS_MAX },
-		{ "fast", ARG_FLAG, &group->fast },
-		{ "heartbeat", ARG_MS, &group->heartbeat, false, 1,
-		  TIMING_MAX },
-		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
-		{ "manual-return", ARG_FLAG, &group->manual_return },
-		{ "trim", ARG_TRIM, group, false, 0, UINT64_MAX },
-		{ "dev", ARG_TEXT, &dev, false, 1, PAXOS_DEV_MAX },
-		{ "dscp", ARG_BITS, &spec->path.dscp, false, 0, PAXOS_DSCP_MAX },
-		{ "fwmark", ARG_BITS, &spec->path.fwmark, false, 0, UINT32_MAX },
-	};
-	int rc;
-
-	rc = args_group(&argc, &argv, &group->name);
-	if (!rc)
-		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (rc)
-		return rc;
-	if (shared && (group->node || group->local.family || *spec->journal || is_volatile ||
-		       args[4].seen || learner || *dev))
-		return fail("a file for all hosts cannot have node, local, journal, volatile, key, learner or dev in \"group add\"");
-	if (args[4].seen && args[5].seen)
-		return fail("\"key\" and \"auth none\" exclude each other");
-	if (*spec->journal && is_volatile)
-		return fail("\"journal\" and \"volatile\" exclude each other");
-	snprintf(spec->name, sizeof(spec->name), "%s", group->name);
-	group->name = spec->name;
-	group->window_bytes = (uint32_t)window_bytes;
-	group->store = is_volatile ? PAXOS_STORE_VOLATILE : PAXOS_STORE_JOURNAL;
-	group->journal_file = is_volatile ? NULL : spec->journal;
-	group_take_key(group, &args[4]);
-	group_take_path(&spec->path, dev, &args[ARRAY_SIZE(args) - 3]);
-	group->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
-	group->timeout_min = timeout[0];
-	group->timeout_max = timeout[1];
-	return EXIT_DONE;
-}
-
-/* Reads the arguments of "group add". The caller must zero @spec first. */
-int group_parse(int argc, char **argv, struct group_spec *spec)
-{
-	return group_parse_words(argc, argv, spec, false);
-}
-
-int group_parse_shared(int argc, char **argv, struct group_spec *spec)
-{
-	return group_parse_words(argc, argv, spec, true);
-}
+#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
 
 /**
- * member_parse - read the arguments of "member add"
- * @argc: number of words
- * @argv: the words
- * @member: filled in
- * @timeout: set to the time in ms to wait for a change of the voters
- *
- * Return: an exit code.
+ * struct setting - a keyword of "group add"
+ * @keyword: as in &struct arg, like @type, @min, @max and @or
+ * @type: type of its value
+ * @offset: place of the value in &struct group_spec
+ * @flags: NEEDED, OF_HOST, CHANGES
+ * @min: lowest value
+ * @max: highest value
+ * @fallback: the module's default, two numbers for a range; 0 = none, or compare.c computes it
+ * @or: the keyword that may replace it
  */
-int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout)
-{
-	bool learner = false;
-	struct arg args[] = {
-		{ "node", ARG_U32, &member->node, true, 1, PAXOS_NODE_MAX },
-		{ "addr", ARG_ADDRESS, &member->address, true },
-		{ "learner", ARG_FLAG, &learner },
-		{ "timeout", ARG_MS, timeout, false, 1, UINT32_MAX },
-	};
-	int rc;
+struct setting {
+	const char *keyword;
+	enum arg_type type;
+	size_t offset;
+	unsigned int flags;
+	uint64_t min;
+	uint64_t max;
+	uint32_t fallback[2];
+	const char *or;
+};
 
-	memset(member, 0, sizeof(*member));
-	*timeout = CHANGE_TIMEOUT;
-	rc = args_group(&argc, &argv, &member->group);
-	if (!rc)
-		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	member->role = learner ? PAXOS_ROLE_LEARNER : PAXOS_ROLE_VOTER;
+#define AT(field)	offsetof(struct group_spec, field)
+
+_Static_assert(AT(group.timeout_max) == AT(group.timeout_min) + sizeof(uint32_t), "no range");
+
+/* In the order in which they are printed. */
+static const struct setting settings[] = {
+	{ "id", ARG_U32, AT(group.id), NEEDED, 1, UINT32_MAX },
+	{ "node", ARG_U32, AT(group.node), NEEDED | OF_HOST, 1, PAXOS_NODE_MAX },
+	{ "local", ARG_ADDRESS, AT(group.local), NEEDED | OF_HOST | CHANGES },
+	{ "dev", ARG_CHARS, AT(path.dev), OF_HOST | CHANGES, 1, PAXOS_DEV_MAX },
+	{ "dscp", ARG_BITS, AT(path.dscp), CHANGES, 0, PAXOS_DSCP_MAX },
+	{ "fwmark", ARG_BITS, AT(path.fwmark), CHANGES, 0, UINT32_MAX },
+	{ "journal", ARG_PATH, AT(journal), NEEDED | OF_HOST, .or = "volatile" },
+	{ "volatile", ARG_CONST, AT(group.store), OF_HOST, PAXOS_STORE_VOLATILE },
+	{ "key", ARG_KEY, AT(key), NEEDED | OF_HOST | CHANGES, .or = "auth" },
+	{ "auth", ARG_WORD, AT(group.auth) },
+	{ "learner", ARG_CONST, AT(group.role), OF_HOST, PAXOS_ROLE_LEARNER },
+	{ "manual-return", ARG_FLAG, AT(group.manual_return) },
+	{ "window", ARG_U32, AT(group.window), 0, 1, UINT32_MAX, { 1024 } },
+	{ "window-bytes", ARG_BYTES32, AT(group.window_bytes), 0, 1, UINT32_MAX, { 8 << 20 } },
+	{ "log-size", ARG_BYTES, AT(group.log_size), CHANGES, 1, UINT64_MAX },
+	{ "heartbeat", ARG_MS, AT(group.heartbeat), CHANGES, 1, TIMING_MAX, { 10 } },
+	{ "timeout", ARG_RANGE, AT(group.timeout_min), CHANGES, 1, TIMING_MAX, { 50, 100 } },
+	{ "trim", ARG_TRIM, AT(group), CHANGES, 0, UINT64_MAX },
+	{ "quorum 1", ARG_U32, AT(group.quorum_1), 0, 1, PAXOS_VOTERS_MAX },
+	{ "quorum 2", ARG_U32, AT(group.quorum_2), 0, 1, PAXOS_VOTERS_MAX },
+	{ "fast", ARG_FLAG, AT(group.fast) },
+	{ "quorum fast", ARG_U32, AT(group.quorum_fast), 0, 1, PAXOS_VOTERS_MAX },
+};
+
+_Static_assert(ARRAY_SIZE(settings) == SETTINGS, "SETTINGS is wrong");
+
+static bool setting_is_taken(const struct setting *s, enum settings_use use)
+{
+	if (use == SETTINGS_CREATE)
+		return !(s->flags & OF_HOST) && strcmp(s->keyword, "auth");
+	return use != SETTINGS_SET || s->flags & CHANGES;
+}
+
+static bool setting_is_required(const struct setting *s, enum settings_use use)
+{
+	return s->flags & NEEDED && (use == SETTINGS_ADD || use == SETTINGS_STORED ||
+				     (use == SETTINGS_SHARED && !(s->flags & OF_HOST)));
+}
+
+/* Append to @args, which has room for SETTINGS more, the keywords that fill in @spec. */
+void settings_args(struct group_spec *spec, enum settings_use use, struct arg *args, size_t *count)
+{
+	static const char * const auths[] = { "none", NULL };
+	const struct setting *s;
+	struct arg *arg;
+
+	for (s = settings; s < settings + SETTINGS; s++) {
+		if (!setting_is_taken(s, use))
+			continue;
+		arg = &args[(*count)++];
+		*arg = (struct arg){
+			s->keyword, s->type, (char *)spec + s->offset, setting_is_required(s, use),
+			s->min, s->max, auths, s->or,
+		};
+		if (s->type == ARG_KEY && use == SETTINGS_STORED) {
+			arg->type = ARG_PATH;
+			arg->to = spec->key.path;
+		}
+	}
+}
+
+static bool is_seen(struct arg *args, size_t count, const char *keyword)
+{
+	const struct arg *arg = args_find(args, count, keyword);
+
+	return arg && arg->seen;
+}
+
+/* Like args_parse(), for keywords from settings_args(). */
+int settings_parse(int argc, char **argv, struct group_spec *spec, struct arg *args, size_t count)
+{
+	const int rc = args_parse(argc, argv, args, count);
+
+	spec->path.size = sizeof(spec->path);
+	spec->path.has_dev = is_seen(args, count, "dev");
+	spec->path.has_dscp = is_seen(args, count, "dscp");
+	spec->path.has_fwmark = is_seen(args, count, "fwmark");
+	if (is_seen(args, count, "key")) {
+		spec->group.auth = PAXOS_AUTH_KEY;
+		spec->group.key = spec->key.bytes;
+		spec->group.key_file = *spec->key.path ? spec->key.path : NULL;
+	}
 	return rc;
 }
 
-/* Prints a "member add" command to @file, which is a FILE. */
-int group_batch_member(const struct paxosnl_member *member, void *file)
+/* Reads the arguments of "group add". The caller must zero @spec first. */
+int group_parse_as(int argc, char **argv, struct group_spec *spec, enum settings_use use)
 {
-	char address[ADDRESS_MAX];
+	struct paxosnl_group *group = &spec->group;
+	struct arg args[SETTINGS];
+	size_t count = 0, i;
+	int rc;
 
-	fprintf(file, "member add %s node %u addr %s%s\n", member->group, member->node,
-		address_format(&member->address, address),
-		member->role == PAXOS_ROLE_LEARNER ? " learner" : "");
-	return 0;
+	settings_args(spec, use, args, &count);
+	rc = args_group(&argc, &argv, &group->name) ? :
+	     settings_parse(argc, argv, spec, args, count);
+	if (rc)
+		return rc;
+	for (i = 0; i < count && use == SETTINGS_SHARED; i++)
+		if (args[i].seen && settings[i].flags & OF_HOST)
+			return fail("a file for all hosts cannot have \"%s\" in \"group add\"",
+				    args[i].name);
+	for (i = 0; i < count; i++)
+		if (args[i].seen && args[i].or && is_seen(args, count, args[i].or))
+			return fail("\"%s\" and \"%s%s\" exclude each other", args[i].name,
+				    args[i].or, settings[i].type == ARG_KEY ? " none" : "");
+	snprintf(spec->name, sizeof(spec->name), "%s", group->name);
+	group->name = spec->name;
+	group->journal_file = group->store ? NULL : spec->journal;
+	group->store = group->store ? : PAXOS_STORE_JOURNAL;
+	group->role = group->role ? : PAXOS_ROLE_VOTER;
+	return EXIT_DONE;
+}
+
+int group_parse(int argc, char **argv, struct group_spec *spec)
+{
+	return group_parse_as(argc, argv, spec, SETTINGS_ADD);
+}
+
+/* Returns the value as a number, of a range the lower one. 0 = the keyword is not given. */
+static uint64_t setting_number(const struct setting *s, const struct group_spec *spec)
+{
+	const void *value = (const char *)spec + s->offset;
+
+	switch (s->type) {
+	case ARG_FLAG:
+		return *(const bool *)value;
+	case ARG_CONST:
+		return *(const uint32_t *)value == s->min;
+	case ARG_BYTES:
+		return *(const uint64_t *)value;
+	case ARG_ADDRESS:
+		return spec->group.local.family != 0;
+	case ARG_CHARS:
+		return *(const uint8_t *)value;
+	case ARG_PATH:
+		return spec->group.store == PAXOS_STORE_JOURNAL;
+	case ARG_KEY:
+		return spec->group.auth == PAXOS_AUTH_KEY;
+	case ARG_WORD:
+		return spec->group.auth == PAXOS_AUTH_NONE;
+	case ARG_TRIM:
+		return spec->group.trim_policy > PAXOS_TRIM_MANUAL ? spec->group.trim_policy : 0;
+	default:
+		return *(const uint32_t *)value;
+	}
 }
 
 /*
- * Put the path in double quotes, because it may contain spaces. A batch file has no escape for a
+ * Put the text in double quotes, because it may contain spaces. A batch file has no escape for a
  * double quote, so put that character in single quotes. The path a"b becomes "a"'"'"b".
  */
-static void group_batch_path(FILE *file, const char *keyword, const char *path)
+static void print_quoted(FILE *file, const char *text)
 {
-	fprintf(file, " %s \"", keyword);
-	for (; *path; path++)
-		if (*path == '"')
+	fputs(" \"", file);
+	for (; *text; text++)
+		if (*text == '"')
 			fputs("\"'\"'\"", file);
 		else
-			putc(*path, file);
+			putc(*text, file);
 	putc('"', file);
 }
 
-static void group_batch_number(FILE *file, const char *keyword, uint64_t number)
+static void setting_print(FILE *file, const struct setting *s, const struct group_spec *spec)
 {
-	if (number)
-		fprintf(file, " %s %" PRIu64, keyword, number);
-}
+	const struct paxosnl_group *group = &spec->group;
+	const uint64_t number = setting_number(s, spec);
+	char address[ADDRESS_MAX];
 
-static void group_batch_packets(FILE *file, const struct paxosnl_path *path)
-{
-	if (strpbrk(path->dev, "\"'#\\"))
-		group_batch_path(file, "dev", path->dev);
-	else if (*path->dev)
-		fprintf(file, " dev %s", path->dev);
-	group_batch_number(file, "dscp", path->dscp);
-	if (path->fwmark)
-		fprintf(file, " fwmark %#x", path->fwmark);
+	if (!number)
+		return;
+	fprintf(file, " %s", s->keyword);
+	if (s->type == ARG_ADDRESS)
+		fprintf(file, " %s", address_format(&group->local, address));
+	else if (s->type == ARG_CHARS && strpbrk(spec->path.dev, "\"'#\\"))
+		print_quoted(file, spec->path.dev);
+	else if (s->type == ARG_CHARS)
+		fprintf(file, " %s", spec->path.dev);
+	else if (s->type == ARG_PATH || s->type == ARG_KEY)
+		print_quoted(file, s->type == ARG_KEY ? group->key_file : group->journal_file);
+	else if (s->type == ARG_WORD)
+		fputs(" none", file);
+	else if (s->type == ARG_RANGE)
+		fprintf(file, " %u %u", group->timeout_min, group->timeout_max);
+	else if (s->type == ARG_TRIM && number == PAXOS_TRIM_KEEP)
+		fprintf(file, " keep %" PRIu64, group->keep);
+	else if (s->type == ARG_TRIM)
+		fprintf(file, " %s", paxosnl_trim_policy_name(group->trim_policy));
+	else if (s->offset == AT(path.fwmark))
+		fprintf(file, " %#" PRIx64, number);
+	else if (s->type != ARG_FLAG && s->type != ARG_CONST)
+		fprintf(file, " %" PRIu64, number);
 }
 
 /* Prints a "group add" command without the settings that are 0. Node 0 stands for all nodes. */
 void group_batch_add(FILE *file, const struct paxosnl_group *group, const struct paxosnl_path *path)
 {
-	char address[ADDRESS_MAX];
+	const struct group_spec spec = { .group = *group, .path = *path };
+	const struct setting *s;
 
-	fprintf(file, "group add %s id %u", group->name, group->id);
-	if (group->node)
-		fprintf(file, " node %u local %s", group->node,
-			address_format(&group->local, address));
-	group_batch_packets(file, path);
-	if (group->node && group->store == PAXOS_STORE_JOURNAL)
-		group_batch_path(file, "journal", group->journal_file);
-	else if (group->node)
-		fputs(" volatile", file);
-	if (group->auth != PAXOS_AUTH_KEY)
-		fputs(" auth none", file);
-	else if (group->node)
-		group_batch_path(file, "key", group->key_file);
-	if (group->node && group->role == PAXOS_ROLE_LEARNER)
-		fputs(" learner", file);
-	if (group->manual_return)
-		fputs(" manual-return", file);
-	group_batch_number(file, "window", group->window);
-	group_batch_number(file, "window-bytes", group->window_bytes);
-	group_batch_number(file, "log-size", group->log_size);
-	group_batch_number(file, "heartbeat", group->heartbeat);
-	if (group->timeout_min)
-		fprintf(file, " timeout %u %u", group->timeout_min, group->timeout_max);
-	if (group->trim_policy > PAXOS_TRIM_MANUAL)
-		fprintf(file, " trim %s", paxosnl_trim_policy_name(group->trim_policy));
-	if (group->trim_policy == PAXOS_TRIM_KEEP)
-		fprintf(file, " %" PRIu64, group->keep);
-	group_batch_number(file, "quorum 1", group->quorum_1);
-	group_batch_number(file, "quorum 2", group->quorum_2);
-	if (group->fast)
-		fputs(" fast", file);
-	group_batch_number(file, "quorum fast", group->quorum_fast);
+	fprintf(file, "group add %s", group->name);
+	for (s = settings; s < settings + SETTINGS; s++)
+		if (group->node || !(s->flags & OF_HOST))
+			setting_print(file, s, &spec);
 	putc('\n', file);
 }
 
-/*
- * Sets the quorums of a running group to 0 if they have their default sizes. So if a user later
- * adds voters to the file, the group gets the default sizes for the new number of voters.
- */
-void group_omit_default_quorums(struct paxosnl_group *group)
+/* Gives the omitted settings that have a constant default this value. */
+void settings_fill(struct group_spec *spec)
 {
-	const uint32_t majority = group->voters / 2 + 1;
+	const struct setting *s;
 
-	if (group->quorum_1 == majority && group->quorum_2 == majority) {
-		group->quorum_1 = 0;
-		group->quorum_2 = 0;
+	for (s = settings; s < settings + SETTINGS; s++)
+		if (*s->fallback && !setting_number(s, spec))
+			memcpy((char *)spec + s->offset, s->fallback,
+			       sizeof(*s->fallback) * (s->type == ARG_RANGE ? 2 : 1));
+}
+
+/* The module knows the paths of journal and key only if it was told them. */
+static bool same_path(const char *want, const char *have)
+{
+	return !have || !strcmp(want ? : "", have);
+}
+
+static bool setting_is_same(const struct setting *s, const struct group_spec *want,
+			    const struct group_spec *have)
+{
+	const struct paxosnl_group *a = &want->group, *b = &have->group;
+
+	if (setting_number(s, want) != setting_number(s, have))
+		return false;
+	switch (s->type) {
+	case ARG_ADDRESS:
+		return address_equal(&a->local, &b->local);
+	case ARG_CHARS:
+		return !strcmp(want->path.dev, have->path.dev);
+	case ARG_PATH:
+		return same_path(a->journal_file, b->journal_file);
+	case ARG_KEY:
+		return same_path(a->key_file, b->key_file);
+	case ARG_RANGE:
+		return a->timeout_max == b->timeout_max;
+	case ARG_TRIM:
+		return a->trim_policy != PAXOS_TRIM_KEEP || a->keep == b->keep;
+	default:
+		return true;
 	}
-	if (group->quorum_fast == (3 * group->voters + 3) / 4)
-		group->quorum_fast = 0;
+}
+
+/*
+ * Returns the keyword of the first setting that differs, or NULL. With @fixed, only those count
+ * that "group set" cannot change, and one whose value @want omits does not.
+ */
+const char *settings_compare(const struct group_spec *want, const struct group_spec *have,
+			     bool fixed)
+{
+	const struct setting *s;
+	bool given;
+
+	for (s = settings; s < settings + SETTINGS; s++) {
+		given = s->type == ARG_FLAG || s->type == ARG_CONST || setting_number(s, want);
+		if ((!fixed || (given && !(s->flags & CHANGES))) && !setting_is_same(s, want, have))
+			return s->keyword;
+	}
+	return NULL;
 }

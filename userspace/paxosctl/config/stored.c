@@ -46,11 +46,12 @@ const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX
 	return path;
 }
 
+/* A file that cannot be reached counts as present, so that reading it gives the error. */
 bool stored_has(const char *name, const char *suffix)
 {
 	char path[PATH_MAX];
 
-	return !access(stored_path(name, suffix, path), F_OK);
+	return path_may_exist(stored_path(name, suffix, path));
 }
 
 bool stored_exists(const char *name)
@@ -239,7 +240,8 @@ int stored_unlink(const char *name, const char *suffix)
 	return fail("cannot delete \"%s\": %s", path, strerror(-error));
 }
 
-int stored_read(const char *name, struct stored *s)
+/* Like stored_read(), but it works if the key file is lost. See stored_parse(). */
+int stored_read_keyless(const char *name, struct stored *s)
 {
 	char path[PATH_MAX];
 	const int rc = stored_parse(stored_path(name, STORED_CONF, path), s);
@@ -247,6 +249,25 @@ int stored_read(const char *name, struct stored *s)
 	if (!rc && strcmp(s->spec.name, name))
 		return fail("\"%s\" describes the group \"%s\"", path, s->spec.name);
 	return rc;
+}
+
+/* Adds the key, if the group has one, to the result of stored_read_keyless(). */
+int stored_read_key(struct stored *s)
+{
+	char path[PATH_MAX];
+
+	if (s->spec.group.auth != PAXOS_AUTH_KEY)
+		return EXIT_DONE;
+	memcpy(path, s->spec.key.path, sizeof(path));
+	if (key_read(path, &s->spec.key))
+		return EXIT_USAGE;
+	s->spec.group.key = s->spec.key.bytes;
+	return EXIT_DONE;
+}
+
+int stored_read(const char *name, struct stored *s)
+{
+	return stored_read_keyless(name, s) ? : stored_read_key(s);
 }
 
 static int write_locked(const struct stored *s, const char *text, size_t length)

@@ -21,6 +21,8 @@
  * @joining: a node that is to become a voter, 0 = none
  * @membership: the membership in force when @member was read, see &paxosnl_group.membership
  * @pending: the change that was pending then, 0 = none
+ * @timeout: for each member from a file, the longest time in ms that its change may take
+ * @next: the next group of a file for "group sync"
  */
 struct stored {
 	struct group_spec spec;
@@ -29,6 +31,8 @@ struct stored {
 	uint32_t joining;
 	uint64_t membership;
 	uint64_t pending;
+	uint32_t timeout[PAXOS_NODE_MAX];
+	struct stored *next;
 };
 
 /* format.c */
@@ -39,6 +43,9 @@ int stored_parse(const char *path, struct stored *s);
 void stored_print(FILE *file, const struct stored *s);
 int stored_read_shared(const char *path, struct stored *s);
 int stored_print_shared(FILE *file, const struct stored *s);
+int stored_read_list(const char *path, struct stored **list, const char *effect);
+struct stored *stored_find(struct stored *list, const char *name);
+void stored_free_list(struct stored *list);
 
 /* stored.c */
 
@@ -53,6 +60,8 @@ int stored_replace_file(const char *path, const void *bytes, size_t length);
 bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
 int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN]);
 int stored_unlink(const char *name, const char *suffix);
+int stored_read_keyless(const char *name, struct stored *s);
+int stored_read_key(struct stored *s);
 int stored_read(const char *name, struct stored *s);
 int stored_write(const struct stored *s);
 int stored_remove(const char *name);

@@ -5,135 +5,37 @@
  * wrong.
  */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "config/stored.h"
 #include "group.h"
 
-/**
- * struct wanted - a group in the file
- * @next: the next group
- * @spec: arguments of its "group add" command
- * @member: arguments of its "member add" commands, at index N - 1 for node N; the node id is 0 in
- *	unused entries
- * @timeout: for each of these members, the longest time in ms that its change may take
- */
-struct wanted {
-	struct wanted *next;
-	struct group_spec spec;
-	struct paxosnl_member member[PAXOS_NODE_MAX];
-	uint32_t timeout[PAXOS_NODE_MAX];
-};
-
-/*
- * Find the link that points to the group @name. If there is no such group, return the NULL link at
- * the end of the list.
- */
-static struct wanted **wanted_find(struct wanted **list, const char *name)
-{
-	while (*list && strcmp((*list)->spec.name, name))
-		list = &(*list)->next;
-	return list;
-}
-
-static void wanted_free(struct wanted *list)
-{
-	struct wanted *w;
-
-	while ((w = list)) {
-		list = w->next;
-		explicit_bzero(w, sizeof(*w));
-		free(w);
-	}
-}
-
-static int sync_read_group(struct wanted **list, int argc, char **argv)
-{
-	list = wanted_find(list, argc ? *argv : "");
-	if (*list)
-		return fail("group \"%s\" is added twice", *argv);
-	*list = calloc(1, sizeof(**list));
-	return *list ? group_parse(argc, argv, &(*list)->spec) : fail("out of memory");
-}
-
-static int sync_read_member(struct wanted **list, int argc, char **argv)
-{
-	struct paxosnl_member member;
-	struct wanted *w;
-	uint32_t timeout;
-	const int rc = member_parse(argc, argv, &member, &timeout);
-
-	if (rc)
-		return rc;
-	w = *wanted_find(list, member.group);
-	if (!w)
-		return fail("\"group add %s\" must come before its members", member.group);
-	if (w->member[member.node - 1].node || member.node == w->spec.group.node)
-		return fail("node %u is in group \"%s\" twice", member.node, member.group);
-	member.group = w->spec.name;
-	w->member[member.node - 1] = member;
-	w->timeout[member.node - 1] = timeout;
-	return EXIT_DONE;
-}
-
-static int sync_read_line(void *list, int argc, char **argv)
-{
-	if (argc > 1 && !strcmp(argv[0], "group") && !strcmp(argv[1], "add"))
-		return sync_read_group(list, argc - 2, argv + 2);
-	if (argc > 1 && !strcmp(argv[0], "member") && !strcmp(argv[1], "add"))
-		return sync_read_member(list, argc - 2, argv + 2);
-	return fail("unexpected command \"%s\": expected \"group add\" or \"member add\"", *argv);
-}
-
-/*
- * Some settings cannot be changed while the group runs. Returns the name of such a setting if it
- * differs between @want and @have, and NULL if none differs.
- */
-static const char *sync_find_fixed(const struct paxosnl_group *want,
-				   const struct paxosnl_group *have)
-{
-	if (want->id != have->id)
-		return "id";
-	if (want->node != have->node)
-		return "node";
-	if (want->store != have->store ||
-	    (have->journal_file && strcmp(want->journal_file ? : "", have->journal_file)))
-		return "journal";
-	if (want->auth == PAXOS_AUTH_NONE && have->auth != PAXOS_AUTH_NONE)
-		return "auth";
-	if (want->window && want->window != have->window)
-		return "window";
-	if (want->window_bytes && want->window_bytes != have->window_bytes)
-		return "window-bytes";
-	if ((want->quorum_1 && want->quorum_1 != have->quorum_1) ||
-	    (want->quorum_2 && want->quorum_2 != have->quorum_2) ||
-	    (want->quorum_fast && want->quorum_fast != have->quorum_fast))
-		return "quorum";
-	/*
-	 * The option "fast" and the role cannot be changed before "group init". After "group init",
-	 * a log entry can change them.
-	 */
-	if (want->fast != have->fast && !have->has_identity)
-		return "fast";
-	if (want->role != have->role && !have->has_identity)
-		return "learner";
-	return want->manual_return != have->manual_return ? "manual-return" : NULL;
-}
-
 /* Like group_compare(), for the group @name in a file. Fails if "group sync" would refuse it. */
 int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 		       char differs[DIFFERS_MAX])
 {
-	struct wanted *list = NULL;
-	int rc = batch_each(path, sync_read_line, &list, "the file is invalid");
-	const struct wanted *w = *wanted_find(&list, name);
+	struct stored *list;
+	int rc = stored_read_list(path, &list, "the file is invalid");
+	const struct stored *w = stored_find(list, name);
 
 	snprintf(differs, DIFFERS_MAX, "group add");
 	if (!rc && w)
 		rc = group_compare(nl, &w->spec, w->member, differs);
-	wanted_free(list);
+	stored_free_list(list);
 	return rc;
+}
+
+/* Returns the keyword of a setting that differs, and cannot change while the group runs. */
+static const char *sync_find_fixed(const struct group_spec *spec, const struct paxosnl_group *group)
+{
+	struct group_spec have = { .group = *group };
+
+	/* After "group init", a log entry can change these two. */
+	if (group->has_identity) {
+		have.group.fast = spec->group.fast;
+		have.group.role = spec->group.role;
+	}
+	return settings_compare(spec, &have, true);
 }
 
 /* @have is the group that the handle has delivered last. */
@@ -143,7 +45,7 @@ static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 	const struct paxosnl_group *want = &spec->group;
 	const bool moves = !address_equal(&want->local, &have->local);
 	const struct paxosnl_group move = { .name = want->name, .local = want->local };
-	const char *fixed = sync_find_fixed(want, have);
+	const char *fixed = sync_find_fixed(spec, have);
 	struct paxosnl_group change = *want;
 	struct paxosnl_path marks = spec->path, dev = spec->path;
 	struct paxosnl_path path = { .size = sizeof(path) };
@@ -160,8 +62,7 @@ static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 	marks.has_dev = false;
 	dev.has_dscp = false;
 	dev.has_fwmark = false;
-	if (change.log_size || change.heartbeat || change.timeout_min || change.key ||
-	    change.trim_policy || marks.has_dscp || marks.has_fwmark)
+	if (group_has_changes(&change, &marks))
 		rc = group_change(ctl, &change, &marks);
 	if (!rc && (have->moving || moves))
 		rc = group_change(ctl, &move, &dev);
@@ -200,7 +101,7 @@ static int sync_member(struct ctl *ctl, struct paxosnl_member want, uint32_t tim
 	return member_put(ctl, &want, timeout);
 }
 
-static int sync_members(struct ctl *ctl, const struct wanted *w, uint32_t role, bool keep,
+static int sync_members(struct ctl *ctl, const struct stored *w, uint32_t role, bool keep,
 			const struct paxosnl_group *group)
 {
 	const char *name = w->spec.name;
@@ -229,7 +130,7 @@ static int sync_note_member(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-static int sync_remove_others(struct ctl *ctl, const struct wanted *w)
+static int sync_remove_others(struct ctl *ctl, const struct stored *w)
 {
 	uint64_t members = 0;
 	int rc = EXIT_DONE;
@@ -244,7 +145,7 @@ static int sync_remove_others(struct ctl *ctl, const struct wanted *w)
 }
 
 /* Add new voters before removing old ones, so that the group does not shrink in between. */
-static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
+static int sync_group(struct ctl *ctl, struct stored *w, bool keep)
 {
 	struct paxosnl_group *want = &w->spec.group, have;
 	int rc = EXIT_DONE;
@@ -280,7 +181,7 @@ static int sync_group(struct ctl *ctl, struct wanted *w, bool keep)
  */
 int group_sync(struct ctl *ctl, int argc, char **argv)
 {
-	struct wanted *list = NULL, *w;
+	struct stored *list = NULL, *w;
 	json_t *added = ctl->added;
 	bool keep = false, valid;
 	struct arg args[] = {
@@ -289,7 +190,7 @@ int group_sync(struct ctl *ctl, int argc, char **argv)
 	int rc, one;
 
 	rc = args_path(argc, argv, args, ARRAY_SIZE(args)) ? :
-	     batch_each(*argv, sync_read_line, &list, "no group was changed");
+	     stored_read_list(*argv, &list, "no group was changed");
 	if (!rc && !list)
 		rc = fail("\"%s\" has no \"group add\"", *argv);
 	rc = rc ? : ctl_open(ctl);
@@ -299,7 +200,7 @@ int group_sync(struct ctl *ctl, int argc, char **argv)
 		one = sync_group(ctl, w, keep) ? : stored_note(ctl, w->spec.name);
 		rc = one > rc ? one : rc;
 	}
-	wanted_free(list);
+	stored_free_list(list);
 	json_decref(ctl->added);
 	ctl->added = added;
 	return rc;

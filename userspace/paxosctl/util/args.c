@@ -218,7 +218,10 @@ static int arg_bytes(const struct arg *arg, const char *text)
 	if (rc || number < arg->min)
 		return fail("invalid %s \"%s\": expected at %s %" PRIu64 " bytes", arg->name, text,
 			    rc ? "most" : "least", rc ? arg->max : arg->min);
-	*(uint64_t *)arg->to = number;
+	if (arg->type == ARG_BYTES32)
+		*(uint32_t *)arg->to = (uint32_t)number;
+	else
+		*(uint64_t *)arg->to = number;
 	return EXIT_DONE;
 }
 
@@ -318,14 +321,19 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 	case ARG_BITS:
 		return arg_bits(arg, text);
 	case ARG_BYTES:
+	case ARG_BYTES32:
 		return arg_bytes(arg, text);
 	case ARG_MS:
 		return arg_ms(arg, text, arg->to);
 	case ARG_TEXT:
+	case ARG_CHARS:
 		if (strlen(text) < arg->min || strlen(text) > arg->max)
 			return fail("invalid %s \"%s\": expected %" PRIu64 " to %" PRIu64 " bytes",
 				    arg->name, text, arg->min, arg->max);
-		*(const char **)arg->to = text;
+		if (arg->type == ARG_CHARS)
+			memcpy(arg->to, text, strlen(text) + 1);
+		else
+			*(const char **)arg->to = text;
 		break;
 	case ARG_PATH:
 		return arg_path(arg, text);
@@ -334,23 +342,38 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 	case ARG_TRIM:
 		return arg_trim(arg, argc, argv);
 	case ARG_FLAG:
+	case ARG_CONST:
 		break;
 	}
 	return EXIT_DONE;
 }
 
-static bool arg_seen(const struct arg *args, size_t count, const char *name)
+/* Returns the keyword @name, or NULL. */
+struct arg *args_find(struct arg *args, size_t count, const char *name)
 {
 	size_t i;
 
 	for (i = 0; i < count; i++)
 		if (!strcmp(args[i].name, name))
-			return args[i].seen;
-	return false;
+			return &args[i];
+	return NULL;
+}
+
+/* If @argv begins with a keyword, sets @index and returns its number of words. Otherwise 0. */
+int args_match(const struct arg *args, size_t count, int argc, char **argv, size_t *index)
+{
+	int words;
+
+	for (*index = 0; *index < count; ++*index) {
+		words = arg_match(&args[*index], argc, argv);
+		if (words)
+			return words;
+	}
+	return 0;
 }
 
 /* Prints one error that lists all missing arguments: "id, node and key or auth are missing". */
-static int args_missing(const struct arg *args, size_t count)
+static int args_missing(struct arg *args, size_t count)
 {
 	const struct arg *missing[16];
 	char text[256] = "";
@@ -358,9 +381,9 @@ static int args_missing(const struct arg *args, size_t count)
 
 	for (i = 0; i < count; i++) {
 		const struct arg *arg = &args[i];
+		const struct arg *other = arg->or ? args_find(args, count, arg->or) : NULL;
 
-		if (arg->required && !arg->seen && n < ARRAY_SIZE(missing) &&
-		    !(arg->or && arg_seen(args, count, arg->or)))
+		if (arg->required && !arg->seen && n < ARRAY_SIZE(missing) && !(other && other->seen))
 			missing[n++] = arg;
 	}
 	if (!n)
@@ -390,13 +413,7 @@ int args_parse(int argc, char **argv, struct arg *args, size_t count)
 	size_t i;
 
 	while (argc) {
-		words = 0;
-		/* @args is NULL for a command that takes no keyword. */
-		for (i = 0; i < count; i++) {
-			words = arg_match(&args[i], argc, argv);
-			if (words)
-				break;
-		}
+		words = args_match(args, count, argc, argv, &i);
 		if (!words)
 			return fail_unexpected(*argv);
 		arg = &args[i];
@@ -407,6 +424,10 @@ int args_parse(int argc, char **argv, struct arg *args, size_t count)
 		argv += words;
 		if (arg->type == ARG_FLAG) {
 			*(bool *)arg->to = true;
+			continue;
+		}
+		if (arg->type == ARG_CONST) {
+			*(uint32_t *)arg->to = (uint32_t)arg->min;
 			continue;
 		}
 		if (!argc)

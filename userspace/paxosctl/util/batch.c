@@ -126,7 +126,7 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 {
 	bool is_stdin = !strcmp(path, "-");
 	FILE *file = is_stdin ? stdin : fopen(path, "re");
-	bool commented = false;
+	bool commented = false, lacks_end = false;
 	char buffer[BUFSIZ];
 	int rc = EXIT_DONE;
 	struct text t;
@@ -142,6 +142,8 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 		char **argv = NULL;
 		int argc;
 
+		if (!strcmp(t.line, lacks_end ? BATCH_END : BATCH_BEGIN))
+			lacks_end = !lacks_end;
 		switch (batch_split(t.line, &argv, &argc)) {
 		case 0:
 			if (argc)
@@ -160,6 +162,9 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 	}
 	if (t.error)
 		rc = fail("cannot read \"%s\": line %lu: %s", path, t.number, t.error);
+	else if (!rc && lacks_end)
+		rc = fail("\"%s\" has lost its end, because no line is \"" BATCH_END "\": %s", path,
+			  effect);
 	text_end(&t);
 	if (!is_stdin)
 		fclose(file);

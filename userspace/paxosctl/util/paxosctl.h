@@ -193,10 +193,12 @@ int ctl_flush(struct ctl *ctl, int rc);
 
 enum arg_type {
 	ARG_FLAG,	/* bool *: the keyword has no value */
+	ARG_CONST,	/* uint32_t *: the keyword has no value, and stands for @min */
 	ARG_U32,	/* uint32_t * */
 	ARG_U64,	/* uint64_t * */
 	ARG_BITS,	/* uint32_t *: a decimal number, or a hexadecimal one after 0x */
 	ARG_BYTES,	/* uint64_t *: a size, as in 4096 or 64M */
+	ARG_BYTES32,	/* uint32_t *: likewise */
 	ARG_MS,		/* uint32_t *: a time in ms, as in 500, 500ms or 5s */
 	ARG_HEX64,	/* uint64_t *: hexadecimal digits, not 0 */
 	ARG_RANGE,	/* uint32_t [2]: two times in ms, the lower one first */
@@ -204,6 +206,7 @@ enum arg_type {
 	ARG_WORD,	/* uint32_t *: position of the word in @words, counted from 1 */
 	ARG_KEY,	/* struct key *: path of a file that holds a key */
 	ARG_TEXT,	/* const char **: @min and @max limit its length */
+	ARG_CHARS,	/* char [@max + 1]: likewise, but a copy */
 	ARG_PATH,	/* char [PATH_MAX]: set to the absolute path */
 	ARG_TRIM,	/* struct paxosnl_group *: a trim policy, and the number after "keep" */
 };
@@ -236,6 +239,8 @@ bool number_parse(const char *text, uint64_t min, uint64_t max,
 		  uint64_t *number);
 bool name_valid(const char *name);
 int args_group(int *argc, char ***argv, const char **name);
+struct arg *args_find(struct arg *args, size_t count, const char *name);
+int args_match(const struct arg *args, size_t count, int argc, char **argv, size_t *index);
 int args_parse(int argc, char **argv, struct arg *args, size_t count);
 int args_path(int argc, char **argv, struct arg *args, size_t count);
 int args_none(int argc, char **argv);
@@ -262,9 +267,17 @@ int netns_each(struct ctl *ctl, int (*run)(struct ctl *ctl));
 
 /* batch.c */
 
+/* A file that has the first of these lines is refused unless it also has the second. */
+#define BATCH_BEGIN	"# This file is complete only with its line \"# end\"."
+#define BATCH_END	"# end"
+
 int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
 	       const char *effect);
 int batch_split(char *line, char ***argv, int *argc);
+
+/* path.c */
+
+bool path_may_exist(const char *path);
 
 /* clock.c */
 
