@@ -43,10 +43,11 @@ pause() {
 # check NAME FUNCTION [ARG...]: run one test case and print its result. The case fails at the first
 # command that fails, or after LIMIT seconds. If the case leaves processes running, they are killed.
 # The output of the case is shown only if the case fails. Text that the case passes to the function
-# "note" is always shown.
+# "note" is always shown. CASE=REGEX selects cases by their names or functions.
 check() {
 	local name=$1 limit=${LIMIT:-120} start=$SECONDS rc=0 pid dog
 
+	[[ $1 =~ ${CASE:-.} || $2 =~ ${CASE:-.} ]] || return 0
 	shift
 	: >"$work/notes"
 	set -m
