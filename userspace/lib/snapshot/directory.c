@@ -227,19 +227,25 @@ int store_find_sessions(struct store *st, struct snapshot *s)
  * Called if this node cannot use its snapshot file. Rename the file. Do not delete it, because it
  * may be the last copy of another group's data.
  */
-static void store_set_aside(struct store *st)
+static int store_set_aside(struct store *st)
 {
-	char path[PATH_MAX], aside[PATH_MAX], name[32] = "damaged";
+	char path[PATH_MAX], aside[PATH_MAX], name[48] = "damaged";
 	const int fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	struct snapshot s = { .fd = -1 };
 	uint64_t identity;
+	size_t length;
 
 	if (fd >= 0 && !snapshot_open(&s, fd)) {
 		memcpy(&identity, s.base->identity, sizeof(identity));
 		snprintf(name, sizeof(name), "foreign.%016" PRIx64, be64toh(identity));
+		length = strlen(name);
+		if (!access(store_path(st, name, aside), F_OK))
+			snprintf(name + length, sizeof(name) - length, ".%" PRIu64, s.instance);
 	}
 	snapshot_close(&s);
-	rename(path, store_path(st, name, aside));
+	if (rename(path, store_path(st, name, aside)) && errno != ENOENT)
+		return store_error(st, -errno, "rename", "snapshot");
+	return 0;
 }
 
 /* Returns -EMEDIUMTYPE if @s has another label than @own. An error of reading leaves no text. */
@@ -277,10 +283,8 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 		return nl_error(st->nl, -EBUSY,
 				"the group has an application, whose state this node lacks");
 	}
-	if (rc == -ENODATA) {
-		store_set_aside(st);
-		return 0;
-	}
+	if (rc == -ENODATA)
+		return store_set_aside(st);
 	if (!rc && label && store_check_label(st, &old, label) == -EMEDIUMTYPE)
 		rc = -EMEDIUMTYPE;
 	else if (!rc && old.instance > instance)
@@ -425,6 +429,19 @@ void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 	store_unlock(lock);
 }
 
+/* Rename @file to "sessions". The file must be complete, and must be open as @s. */
+int store_commit_sessions(struct store *st, const char *file, const struct snapshot *s)
+{
+	const int rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
+	char from[PATH_MAX], to[PATH_MAX];
+
+	if (rc)
+		return rc;
+	if (fsync(s->fd) || rename(store_path(st, file, from), store_path(st, "sessions", to)))
+		return store_error(st, -errno, "write", file);
+	return 0;
+}
+
 /*
  * Install the node's snapshot in the kernel, so that the log continues after the snapshot's
  * instance. Returns -EEXIST if the log has already reached that instance.
@@ -432,8 +449,11 @@ void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
 int store_install(struct store *st, const struct snapshot *s)
 {
 	const struct timespec pause = { 0, 10000000 };
-	int tries = INSTALL_TRIES, rc = store_flush(st);
+	int tries = INSTALL_TRIES, rc;
 
+	if (s->instance > st->group.prefix)
+		store_note_skipped(st, s->instance);
+	rc = store_flush(st);
 	if (rc)
 		return rc;
 	while ((rc = base_put(st->nl, PAXOS_CMD_BASE_SET, st->name, s)) == -EAGAIN && --tries)

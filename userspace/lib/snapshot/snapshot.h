@@ -198,13 +198,14 @@ int store_find_sessions(struct store *st, struct snapshot *s);
 void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
 int store_commit(struct store *st, const char *file, const struct snapshot *s);
+int store_commit_sessions(struct store *st, const char *file, const struct snapshot *s);
 int store_import(struct store *st, struct snapshot *s);
 int store_check_label(struct store *st, struct snapshot *s, const struct label *own);
 int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
 	       paxosnl_state_cb save, void *data);
 int store_install(struct store *st, const struct snapshot *s);
 
-/* want.c: who waits for the state of an application */
+/* want.c: who waits for the state of an application, and which entries the node has skipped */
 
 /**
  * struct answers - the search for an application before the first trim; bit N - 1 is node N
@@ -229,6 +230,9 @@ void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);
 bool store_waits_for_save(struct store *st);
+int store_check_mark(const struct store *st);
+void store_note_skipped(const struct store *st, uint64_t instance);
+uint64_t store_skipped(const struct store *st);
 
 /* remote.c: the store of a handle that goes through the service; @op is an enum access_op */
 

@@ -4,8 +4,9 @@
  * application that a member waits for a newer snapshot. "application" tells the helper that the
  * node needs a state, even if the snapshot that showed this is gone. "answers" says which members
  * have told the helper that they know of no application. Errors are ignored, because the program
- * that waits writes the file again.
+ * that waits writes the file again. A fourth file, "skipped", says where the log has begun late.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/file.h>
@@ -34,6 +35,12 @@ struct mark {
 	uint8_t incarnation[16];
 };
 
+/* The file "skipped": the instance of the last snapshot that was installed with this journal. */
+struct skipped {
+	uint8_t incarnation[16];
+	uint64_t instance;
+};
+
 static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
 {
 	char path[PATH_MAX];
@@ -46,7 +53,8 @@ static bool want_read(const struct store *st, const char *file, void *bytes, siz
 	return whole;
 }
 
-static void want_write(const struct store *st, const char *file, const void *bytes, size_t length)
+static void want_write(const struct store *st, const char *file, const void *bytes, size_t length,
+		       bool flush)
 {
 	char path[PATH_MAX];
 	const int fd = open(store_path(st, file, path),
@@ -54,7 +62,8 @@ static void want_write(const struct store *st, const char *file, const void *byt
 
 	if (fd < 0)
 		return;
-	snapshot_write_at(fd, bytes, length, 0);
+	if (!snapshot_write_at(fd, bytes, length, 0) && flush)
+		fdatasync(fd);
 	close(fd);
 }
 
@@ -73,7 +82,7 @@ void store_ask_save(const struct store *st)
 	if (!want_is_recent(st, &w))
 		w.first = nl_now();
 	w.last = nl_now();
-	want_write(st, "wanted", &w, sizeof(w));
+	want_write(st, "wanted", &w, sizeof(w), false);
 }
 
 bool store_save_is_asked(const struct store *st)
@@ -118,7 +127,7 @@ static void want_write_mark(const struct store *st)
 
 	memcpy(m.identity, st->group.identity, sizeof(m.identity));
 	memcpy(m.incarnation, st->group.incarnation, sizeof(m.incarnation));
-	want_write(st, "application", &m, sizeof(m));
+	want_write(st, "application", &m, sizeof(m), true);
 }
 
 /* Record that the node needs snapshots with an application's state. This needs the identity. */
@@ -154,7 +163,7 @@ void store_note_answers(const struct store *st, const struct answers *a)
 	const struct answers old = store_answers(st);
 
 	if (old.ever != a->ever || old.awaited != a->awaited)
-		want_write(st, "answers", a, sizeof(*a));
+		want_write(st, "answers", a, sizeof(*a), false);
 }
 
 /* Would "trim auto" trim for the first time, and without the state of an application? */
@@ -200,4 +209,42 @@ bool store_waits_for_save(struct store *st)
 	waits = store_has_application(st, &s) && store_covered(st, &s) <= st->group.trim;
 	snapshot_close(&s);
 	return waits;
+}
+
+/* The other functions take a file "application" that cannot be read for none. This one fails. */
+int store_check_mark(const struct store *st)
+{
+	char path[PATH_MAX], byte;
+	const int fd = open(store_path(st, "application", path),
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const int error = fd < 0 || read(fd, &byte, 1) < 0 ? errno : 0;
+
+	if (fd >= 0)
+		close(fd);
+	if (!error || error == ENOENT)
+		return 0;
+	return nl_errorf(st->nl, -error, "cannot read %s: %s", path, strerror(error));
+}
+
+void store_note_skipped(const struct store *st, uint64_t instance)
+{
+	struct skipped s = { .instance = instance };
+
+	memcpy(s.incarnation, st->group.incarnation, sizeof(s.incarnation));
+	want_write(st, "skipped", &s, sizeof(s), true);
+}
+
+/*
+ * Get the trim point if the node has skipped the entries up to it, and 0 if it has trimmed them.
+ * "trim after-snapshot" keeps no entry below a snapshot, so nothing counts as skipped.
+ */
+uint64_t store_skipped(const struct store *st)
+{
+	const struct paxosnl_group *g = &st->group;
+	struct skipped s;
+
+	if (g->trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT || !want_read(st, "skipped", &s, sizeof(s)))
+		return 0;
+	return s.instance == g->trim && !memcmp(s.incarnation, g->incarnation, sizeof(s.incarnation)) ?
+	       s.instance : 0;
 }

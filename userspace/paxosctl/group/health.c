@@ -2,7 +2,11 @@
 /*
  * paxosctl group health: tell whether groups work, and list their faults.
  */
+#include <inttypes.h>
+#include <poll.h>
+
 #include "group.h"
+#include "snapshot/ask.h"
 #include "snapshot/commands.h"
 #include "snapshot/snapshot.h"
 
@@ -12,6 +16,9 @@
  * use the election timeout instead.
  */
 #define LOST_MS	1000
+
+/* Longest wait for the entries that the members have reported, in ms. */
+#define FETCH_MS	1000
 
 /* Warn if the last write to the journal took this long, in ms. */
 #define SLOW_MS	100
@@ -117,12 +124,66 @@ static void health_leader(struct health *h, const char *group, uint32_t timeout)
 			     "no message from the leader, node", leader.leads ? 0 : leader.node);
 }
 
+/* Returns false if the state of the application is not lost. */
+static bool health_state(struct health *h, struct store *st)
+{
+	static const char * const texts[] = {
+		[STATE_COMES] = "no snapshot has the state of the application: the service fetches it from node",
+		[STATE_OLDER] = "no snapshot has the state of the application, and the members' are too old for this log: follow \"Replace a disk\" in the manual here, or run the application on node",
+		[STATE_OVERTAKEN] = "a trim has overtaken the state of the application, which only this host has: to go on without the values in between, take it with \"paxosctl snapshot read\", and give it to \"paxosctl snapshot save\" on node",
+		[STATE_NOWHERE] = "no snapshot has the state of the application, here or at a member that answers: start a host that has it, save one on any node, or restore a backup",
+	};
+	uint32_t node;
+	const enum state_loss loss = state_find_loss(st, &node);
+
+	if (loss)
+		health_fault(h, texts[loss], node);
+	return loss;
+}
+
+static int health_highest_cb(const struct paxosnl_member *member, void *data)
+{
+	uint64_t *highest = data;
+
+	if (!member_is_silent(member) && !member->stranger && member->prefix > *highest)
+		*highest = member->prefix;
+	return 0;
+}
+
+/* A busy node is always a little behind some member, but reaches that point in a moment. */
+static void health_fetching(struct health *h, struct store *st)
+{
+	const uint64_t end = now_ms() + FETCH_MS;
+	uint64_t highest = 0;
+
+	if (!st->group.has_identity || st->group.needs_snapshot)
+		return;
+	paxosnl_member_dump(st->nl, st->name, health_highest_cb, &highest);
+	while (!store_update(st) && st->group.prefix < highest) {
+		if (now_ms() >= end)
+			return health_fault(h, "this node is still fetching the log", 0);
+		poll(NULL, 0, 20);
+	}
+}
+
 static void health_store(struct health *h, const char *group)
 {
+	uint32_t keeper;
 	struct store st;
 
 	if (store_init(&st, h->ctl->nl, group))
 		return;
+	health_fetching(h, &st);
+	if (st.group.needs_snapshot)
+		health_fault(h, NEEDS_SNAPSHOT, 0);
+	if (!health_state(h, &st) && !st.group.needs_snapshot && snapshot_is_missing(h->ctl, group))
+		health_fault(h, "no snapshot has the state of the trimmed entries: save one on any node",
+			     0);
+	keeper = snapshot_kept_elsewhere(&st);
+	if (keeper)
+		health_warn(h, "only other hosts have the entries up to instance %" PRIu64
+			    ", such as node %u: back up there, and keep its disk", st.group.trim,
+			    keeper);
 	if (st.group.trim_policy != PAXOS_TRIM_MANUAL && group_filling(&st.group) &&
 	    store_waits_for_save(&st))
 		health_fault(h, "the application has stalled: nothing is trimmed until it saves a snapshot",
@@ -157,11 +218,6 @@ static void health_check(struct health *h, const char *name, const struct paxosn
 		health_fault(h, group->trim_policy == PAXOS_TRIM_MANUAL ?
 			     "the log is filling: trim it on this host" :
 			     "the log is filling: the snapshot is too old, or the policy keeps too much",
-			     0);
-	if (group->needs_snapshot)
-		health_fault(h, NEEDS_SNAPSHOT, 0);
-	else if (snapshot_is_missing(ctl, name))
-		health_fault(h, "no snapshot has the state of the trimmed entries: save one on any node",
 			     0);
 	health_store(h, name);
 	if (helper_is_missing(ctl, name))

@@ -13,13 +13,15 @@
 
 /**
  * struct sources - a search for an application; bit N - 1 is node N
+ * @nl: the handle
  * @member: the members that are up
  * @count: their number
- * @up: the same members
+ * @up: those of them whose disk works
  * @voters: the other voters, up or not
  * @denied: members that have answered that they know of no application
  */
 struct sources {
+	struct paxosnl *nl;
 	struct paxosnl_member member[PAXOS_NODE_MAX];
 	size_t count;
 	uint64_t up;
@@ -28,7 +30,7 @@ struct sources {
 };
 
 /* The memory that an entry takes, see "Sizes" in Documentation/admin/operating.rst. */
-static uint64_t auto_cost(uint32_t length)
+uint64_t auto_cost(uint32_t length)
 {
 	if (length > 1984)
 		return 128 + 128 + howmany(length, 4096) * 4096;
@@ -69,6 +71,7 @@ uint64_t auto_unkept(struct eighths *e, const struct store *st)
 
 static int auto_source_cb(const struct paxosnl_member *member, void *data)
 {
+	struct paxosnl_member_status status = { .size = sizeof(status) };
 	const uint64_t bit = 1ull << (member->node - 1);
 	struct sources *sources = data;
 
@@ -77,7 +80,9 @@ static int auto_source_cb(const struct paxosnl_member *member, void *data)
 	if (member_is_silent(member) || member->stranger || sources->count == PAXOS_NODE_MAX)
 		return 0;
 	sources->member[sources->count++] = *member;
-	sources->up |= bit;
+	if (member->state != PAXOS_STATE_FAILED &&
+	    (paxosnl_member_status(sources->nl, &status) || !status.no_journal))
+		sources->up |= bit;
 	return 0;
 }
 
@@ -87,6 +92,7 @@ static uint32_t auto_ask(struct store *st, struct sources *sources)
 	struct transfer t;
 	int found;
 
+	sources->nl = st->nl;
 	if (paxosnl_member_dump(st->nl, st->name, auto_source_cb, sources))
 		sources->voters = UINT64_MAX;
 	for (m = sources->member; m < sources->member + sources->count; m++) {
@@ -113,8 +119,8 @@ uint32_t auto_find_application(struct store *st)
 
 /*
  * Ask the members, and mark an application that one of them knows. Returns false if the first trim
- * must wait, because a voter that has not answered may have one. For a voter that is down, an
- * earlier answer counts: the group must outlive the loss of a host.
+ * must wait, because a voter that has not answered may have one. For a voter that is down or
+ * whose disk has failed, an earlier answer counts: the group must outlive the loss of a host.
  */
 bool auto_search(struct store *st)
 {

@@ -22,6 +22,13 @@ struct eighths {
 	uint64_t end[AUTO_EIGHTHS + 1];
 };
 
+/* A log of @log_size bytes is crowded if it uses more than this. */
+static inline uint64_t auto_crowded(uint64_t log_size)
+{
+	return log_size / 8 * 5;
+}
+
+uint64_t auto_cost(uint32_t length);
 uint64_t auto_unkept(struct eighths *e, const struct store *st);
 uint32_t auto_find_application(struct store *st);
 bool auto_search(struct store *st);

@@ -11,6 +11,10 @@ int do_snapshot(struct ctl *ctl, int argc, char **argv);
 bool snapshot_is_missing(struct ctl *ctl, const char *name);
 int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
+/* lost.c */
+
+int snapshot_catch_up(struct ctl *ctl, const char *name);
+
 /* helper.c */
 
 int helper_run(struct ctl *ctl, int argc, char **argv);

@@ -57,6 +57,7 @@
  * @fetching: instance of the last snapshot that was asked for, 0 = the node has caught up
  * @hurries: true if transfers no longer pause. It is set when the members have trimmed entries that
  *	follow the snapshot at @fetching.
+ * @start: the search for the start of the members' logs
  * @lacked: the node needed a snapshot in the last round
  * @stateless: in the last round, the node lacked the state of its application
  * @copied: instance of the snapshot that the helper last fetched, or found at its start. Any other
@@ -85,6 +86,7 @@ struct helper {
 	int errors[PAXOS_NODE_MAX];
 	uint64_t fetching;
 	bool hurries;
+	struct start start;
 	bool lacked;
 	bool stateless;
 	uint64_t copied;
@@ -185,7 +187,7 @@ static struct members helper_members(struct helper *h)
 
 static bool helper_is_crowded(const struct helper *h)
 {
-	return h->st.group.log_used > h->st.group.log_size / 8 * 5;
+	return h->st.group.log_used > auto_crowded(h->st.group.log_size);
 }
 
 /*
@@ -250,16 +252,26 @@ static bool helper_pause(uint64_t took, void *data)
 	return stop_asked() || !helper_still_needs(h);
 }
 
-static void helper_install(struct helper *h, const struct snapshot *s)
+/*
+ * The node needs a snapshot, and its own one, @own, is ahead of its log. Begin below that if the
+ * members keep older entries. The kernel needs no snapshot while any member has the next entry.
+ */
+static void helper_install(struct helper *h, const struct snapshot *own)
 {
-	const int rc = store_install(&h->st, s);
+	struct snapshot start;
+	int rc = start_find(&h->start, &h->st, own->instance, &start);
+	const struct snapshot *s = rc ? own : &start;
 
-	if (rc && rc != -EEXIST)
-		helper_complain(h, "install the snapshot");
-	if (rc)
-		return;
-	helper_event(h, "installed", s->instance);
-	helper_event_end(h);
+	if (rc != -EAGAIN && !store_update(&h->st) && h->st.group.needs_snapshot) {
+		rc = store_install(&h->st, s);
+		if (rc && rc != -EEXIST)
+			helper_complain(h, "install the snapshot");
+		if (!rc) {
+			helper_event(h, "installed", s->instance);
+			helper_event_end(h);
+		}
+	}
+	snapshot_close(&start);
 }
 
 static const char *helper_why(int error)
@@ -394,14 +406,19 @@ static void helper_renew(struct helper *h)
 	h->asks_at = now_ms() + MIN(ASK_MIN + (now - h->wants_since) / 2, ROUND);
 }
 
+static bool helper_can_install(struct helper *h, const struct snapshot *s)
+{
+	const uint64_t covered = store_covered(&h->st, s);
+
+	return covered > h->st.group.prefix && covered >= helper_members(h).trim;
+}
+
 /*
  * Install or fetch a snapshot if the node needs one.
  *
- * After a reboot, a volatile node has lost its log, but still has its snapshot on the disk. So if
- * that snapshot is ahead of the log, install the snapshot first.
- *
- * If the node still needs a snapshot, wait one round before fetching one. A member may still have
- * the missing instances, and may just not have answered yet.
+ * Wait one round first. A member may still have the missing instances, and may just not have
+ * answered yet. After a reboot, a volatile node has lost its log, but still has its snapshot on the
+ * disk. It fetches none if a member has the entries that follow that one.
  */
 static void helper_catch_up(struct helper *h)
 {
@@ -419,7 +436,7 @@ static void helper_catch_up(struct helper *h)
 		       (g->trim || g->trim_policy != PAXOS_TRIM_AUTO);
 	if (rc && rc != -ENODATA)
 		helper_complain(h, "read the snapshot");
-	else if (store_covered(&h->st, &s) > g->prefix)
+	else if (g->needs_snapshot && h->lacked && helper_can_install(h, &s))
 		helper_install(h, &s);
 	else if (lacks && h->lacked)
 		helper_fetch_any(h, g->trim, false);
@@ -428,7 +445,8 @@ static void helper_catch_up(struct helper *h)
 		 helper_members(h).lowest <= g->prefix)
 		unlink(path);
 	h->lacked = lacks;
-	if (!lacks && g->prefix > h->fetching) {
+	if (!lacks && g->prefix >= s.instance && g->prefix > h->fetching) {
+		h->start = (struct start){ .tries = 0 };
 		h->fetching = 0;
 		h->hurries = false;
 	}
@@ -534,14 +552,19 @@ static void helper_trim(struct helper *h, bool round)
 	const bool crowded = helper_is_crowded(h), by_bytes = g->trim_policy == PAXOS_TRIM_AUTO;
 	uint64_t limit, to = 0;
 	struct snapshot s;
-	int rc = 0;
+	int rc;
 
 	if (g->trim_policy == PAXOS_TRIM_MANUAL || !(crowded || (round && !by_bytes)))
 		return;
 	if (!h->answered && store_needs_answers(&h->st))
 		return;
 	limit = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
-	store_find(&h->st, &s);
+	rc = store_find(&h->st, &s);
+	/* A file that cannot be read may be all that shows an application. */
+	if ((rc && rc != -ENODATA) || store_check_mark(&h->st)) {
+		helper_complain(h, "trim the log");
+		limit = 0;
+	}
 	if (store_has_application(&h->st, &s))
 		limit = MIN(limit, store_covered(&h->st, &s));
 	if (!crowded && store_lacks_state(&h->st, &s))

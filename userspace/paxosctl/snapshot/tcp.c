@@ -6,6 +6,9 @@
  * Each helper listens at the address and port of its group. Several groups can share an address and
  * port. In that case the helper that gets the port serves all these groups, and the other helpers
  * try again later to get the port.
+ *
+ * A stranger, that is, a host at no member's address, gets no snapshot. Anyone may ask whether this
+ * host runs a group, and a stranger with the group's key may ask what the node has. See ask.h.
  */
 #include <endian.h>
 #include <errno.h>
@@ -29,6 +32,7 @@
 #define TCP_GREET_S	10	/* seconds in which a receiver must prove that it has the key */
 #define TCP_HELLO_MS	100	/* ms to wait for a valid hello, see tcp_make_room() */
 #define TCP_SERVERS	64	/* maximum number of connections; each has its own process */
+#define TCP_STRANGERS	4	/* further connections, for hosts at no member's address */
 
 union tcp_address {
 	struct sockaddr any;
@@ -41,21 +45,25 @@ union tcp_address {
  * @address: its address
  * @dev: device of the listener that accepted the connection, empty = any
  * @group_id: id of the group that it asks for, 0 = any
- * @group: set to the name of that group, if the group has a member at @address
+ * @group: set to the name of that group
+ * @runs: set if this host has a log of that group, or may be reading one
  */
 struct tcp_peer {
 	union tcp_address address;
 	const char *dev;
 	uint32_t group_id;
 	char group[PAXOS_NAME_MAX + 1];
+	bool runs;
 };
 
 /**
  * struct tcp_servers - the processes that serve connections
+ * @limit: their highest number
  * @count: their number
  * @each: the pid of each process, and its start time from now_ms()
  */
 struct tcp_servers {
+	int limit;
 	int count;
 	struct {
 		pid_t pid;
@@ -147,6 +155,17 @@ int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_addre
 	return connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
 }
 
+/* Begin a connection from any address. Returns a socket that never blocks. */
+int tcp_connect_begin(const struct paxosnl_address *to)
+{
+	const int fd = socket(to->family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	const union tcp_address remote = tcp_address(to, to->port);
+
+	if (fd < 0)
+		return -errno;
+	return connect(fd, &remote.any, sizeof(remote)) && errno != EINPROGRESS ? tcp_fail(fd) : fd;
+}
+
 static int tcp_member_cb(const struct paxosnl_member *member, void *data)
 {
 	struct tcp_peer *peer = data;
@@ -166,6 +185,36 @@ static int tcp_member_cb(const struct paxosnl_member *member, void *data)
 static bool tcp_is_member(struct paxosnl *nl, struct tcp_peer *peer)
 {
 	return paxosnl_member_dump(nl, NULL, tcp_member_cb, peer) > 0;
+}
+
+/* A name that begins with a dot belongs to the probe of a restore. */
+static int tcp_group_cb(const struct paxosnl_group *group, void *data)
+{
+	struct tcp_peer *peer = data;
+
+	if (group->id != peer->group_id || *group->name == '.')
+		return 0;
+	snprintf(peer->group, sizeof(peer->group), "%s", group->name);
+	peer->runs = group->state != PAXOS_STATE_CONFIGURED;
+	return 1;
+}
+
+/* Returns false if it is not known whether this host has the group that @peer asks for. */
+static bool tcp_find_group(struct paxosnl *nl, struct tcp_peer *peer)
+{
+	int rc;
+
+	*peer->group = '\0';
+	rc = paxosnl_group_dump(nl, tcp_group_cb, peer);
+	return rc > 0 || (!rc && !paxosnl_interrupted(nl));
+}
+
+static int tcp_tell_presence(int fd, bool runs)
+{
+	struct presence_answer answer = { .runs = htobe64(runs) };
+
+	memcpy(answer.magic, PRESENCE_MAGIC, sizeof(answer.magic));
+	return send(fd, &answer, sizeof(answer), MSG_NOSIGNAL) < 0 ? EXIT_USAGE : EXIT_DONE;
 }
 
 /*
@@ -198,10 +247,16 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 	if (transfer_read(&t, &hello, sizeof(hello)) || paxosnl_open(&nl))
 		return EXIT_USAGE;
 	peer->group_id = be32toh(hello.group);
-	if (!tcp_is_member(nl, peer) || !tcp_adopt(fd, nl, peer) ||
+	if (!memcmp(hello.magic, PRESENCE_MAGIC, sizeof(hello.magic)))
+		return tcp_find_group(nl, peer) ? tcp_tell_presence(fd, peer->runs) : EXIT_USAGE;
+	t.stranger = !tcp_is_member(nl, peer);
+	if ((t.stranger && !(tcp_find_group(nl, peer) && peer->runs)) || !tcp_adopt(fd, nl, peer) ||
 	    store_init(&st, nl, peer->group))
 		return EXIT_REFUSED;
 	rc = transfer_serve(&t, &st, &hello);
+	/* Strangers must not fill the service's log. */
+	if (t.stranger)
+		return rc ? EXIT_REFUSED : EXIT_DONE;
 	return rc ? fail("cannot send the snapshot of \"%s\": %s", peer->group,
 			 rc == -EBADMSG ? paxosnl_error(nl) : strerror(-rc)) : EXIT_DONE;
 }
@@ -216,17 +271,51 @@ static pid_t tcp_fork(void)
 	return child;
 }
 
+/* Returns the number of processes that still run. */
+static int tcp_reap(struct tcp_servers *servers)
+{
+	int i, left = 0;
+
+	for (i = 0; i < servers->count; i++)
+		if (!waitpid(servers->each[i].pid, NULL, WNOHANG))
+			servers->each[left++] = servers->each[i];
+	servers->count = left;
+	return left;
+}
+
+/*
+ * Returns true if there is room for another connection.
+ *
+ * Any user on a member's host can open connections and send nothing on them. Such connections would
+ * fill all places and block real transfers. So if there is no room, end the server
+ * processes that have waited longer than TCP_HELLO_MS for a valid first message (struct
+ * transfer_hello).
+ */
+static bool tcp_make_room(struct tcp_servers *servers)
+{
+	const int left = tcp_reap(servers);
+	int i;
+
+	for (i = 0; left == servers->limit && i < left; i++)
+		if (now_ms() - servers->each[i].began > TCP_HELLO_MS)
+			kill(servers->each[i].pid, TRANSFER_EVICT);
+	return left < servers->limit;
+}
+
+/* Strangers have places of their own, so that they cannot keep a member out. */
 static void tcp_accept(struct paxosnl *nl, int listener, const char *dev,
-		       struct tcp_servers *servers)
+		       struct tcp_servers *members, struct tcp_servers *strangers)
 {
 	struct tcp_peer peer = { .dev = dev };
 	socklen_t length = sizeof(peer.address);
 	const int fd = accept(listener, &peer.address.any, &length);
+	struct tcp_servers *servers;
 	pid_t child = -1;
 
 	if (fd < 0)
 		return;
-	if (tcp_is_member(nl, &peer))
+	servers = tcp_is_member(nl, &peer) ? members : strangers;
+	if (servers == members || tcp_make_room(strangers))
 		child = tcp_fork();
 	if (!child) {
 		close(listener);
@@ -237,28 +326,6 @@ static void tcp_accept(struct paxosnl *nl, int listener, const char *dev,
 		return;
 	servers->each[servers->count].pid = child;
 	servers->each[servers->count++].began = now_ms();
-}
-
-/*
- * Returns true if there is room for another connection.
- *
- * Any user on a member's host can open connections and send nothing on them. Such connections would
- * fill all TCP_SERVERS places and block real transfers. So if there is no room, end the server
- * processes that have waited longer than TCP_HELLO_MS for a valid first message (struct
- * transfer_hello).
- */
-static bool tcp_make_room(struct tcp_servers *servers)
-{
-	int i, left = 0;
-
-	for (i = 0; i < servers->count; i++)
-		if (!waitpid(servers->each[i].pid, NULL, WNOHANG))
-			servers->each[left++] = servers->each[i];
-	servers->count = left;
-	for (i = 0; left == TCP_SERVERS && i < left; i++)
-		if (now_ms() - servers->each[i].began > TCP_HELLO_MS)
-			kill(servers->each[i].pid, TRANSFER_EVICT);
-	return left < TCP_SERVERS;
 }
 
 /*
@@ -284,7 +351,8 @@ static int tcp_run_listener(const char *name)
 {
 	struct pollfd listener = { .fd = -EBADF, .events = POLLIN };
 	struct paxosnl_address local = { .family = 0 };
-	struct tcp_servers servers = { .count = 0 };
+	struct tcp_servers servers = { .limit = TCP_SERVERS };
+	struct tcp_servers strangers = { .limit = TCP_STRANGERS };
 	unsigned int bound = 0, ifindex;
 	struct paxosnl_group group;
 	struct paxosnl_path path = { .size = sizeof(path) };
@@ -313,10 +381,11 @@ static int tcp_run_listener(const char *name)
 			bound = ifindex;
 			listener.fd = tcp_open_listener(&local, &path, listener.fd);
 		}
+		tcp_reap(&strangers);
 		if (!tcp_make_room(&servers))
 			poll(NULL, 0, 20);
 		else if (poll(&listener, 1, 1000) > 0)
-			tcp_accept(nl, listener.fd, path.dev, &servers);
+			tcp_accept(nl, listener.fd, path.dev, &servers, &strangers);
 	}
 	return EXIT_REFUSED;
 }

@@ -15,26 +15,44 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "ask.h"
 #include "transfer.h"
 #include "util/progress.h"
 
 #define TRANSFER_TAG	16		/* bytes */
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
-#define WANT_ANSWER	2		/* see &transfer_want.state */
+
+/* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
+#define WANT_ANSWER	2	/* does the source know of an application? */
+#define WANT_HOLDINGS	3	/* what does it have? */
+#define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
+
+/* Added to that size, so that an earlier release finds no snapshot and asks for no save. */
+#define START_BIAS	(1ull << 63)
+
+/* In place of an index's length: a &struct transfer_holdings follows. */
+#define HAS_HOLDINGS	UINT64_MAX
 
 /*
- * The receiver asks for a snapshot whose instance is @least or higher. If @state is not 0, the
- * snapshot must have an application's state. If it is WANT_ANSWER, the receiver only asks whether
- * the source knows of an application.
+ * The receiver asks for a snapshot whose instance is @least or higher. If @state is 1, the snapshot
+ * must have an application's state.
  */
 struct transfer_want {
 	uint64_t least;
 	uint64_t state;
+};
+
+/* See &struct holdings. */
+struct transfer_holdings {
+	uint64_t trim;
+	uint64_t prefix;
+	uint64_t state;
+	uint64_t application;
+	uint64_t skipped;
 };
 
 /* The receiver asks for blocks. A count of 0 ends the transfer. */
@@ -114,60 +132,27 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 	return transfer_read(t, bytes, length) ? : transfer_check(t, bytes, length);
 }
 
-/*
- * Make a new snapshot in memory. It contains the state of the sessions at the decided prefix. This
- * function is called on a node where no application makes the snapshots.
- *
- * The snapshot on the disk of such a node is at the trim point, which is too old for a transfer.
- * The receiver also needs the log entries that follow the snapshot, and this node would trim these
- * entries before the receiver gets them.
- */
-static int transfer_make(struct store *st, struct snapshot *s)
-{
-	const int fd = memfd_create("snapshot", MFD_CLOEXEC);
-	struct paxosnl_sessions *table;
-	struct paxos_base base;
-	int rc;
-
-	if (fd < 0)
-		return -errno;
-	s->fd = fd;
-	rc = reader_sessions(st, 0, &table) ? :
-	     base_get(st->nl, st->name, paxosnl_sessions_next(table) - 1, &base) ? :
-	     snapshot_write(fd, &base, table, NULL, NULL, NULL) ? : snapshot_open(s, fd);
-	paxosnl_sessions_close(table);
-	return rc;
-}
-
-/*
- * Open a snapshot for a receiver. @s is left closed if no snapshot of this node meets @want. The
- * application is then asked for one, so that the receiver's next attempt succeeds.
- */
-static void transfer_choose(struct store *st, const struct transfer_want *want, struct snapshot *s)
-{
-	const uint64_t least = be64toh(want->least);
-	int rc = store_find(st, s);
-
-	if ((!rc || rc == -ENODATA) && !store_has_application(st, s)) {
-		snapshot_close(s);
-		rc = want->state ? -ENODATA : transfer_make(st, s);
-	}
-	if (!rc && s->instance >= least && (!want->state || s->has_state))
-		return;
-	snapshot_close(s);
-	if (least <= st->group.prefix)
-		store_ask_save(st);
-}
-
+/* A node that merely waits for a state under "trim keep" must not make the members wait too. */
 static int transfer_answer(struct transfer *t, struct store *st)
 {
-	struct snapshot s;
-	uint64_t answer;
+	struct holdings h;
+	const int rc = offer_holdings(st, false, &h);
+	const uint64_t answer = htobe64(h.state || store_needs_state(st));
 
-	store_find(st, &s);
-	answer = htobe64(store_has_application(st, &s));
-	snapshot_close(&s);
-	return transfer_put(t, &answer, sizeof(answer));
+	return rc ? : transfer_put(t, &answer, sizeof(answer));
+}
+
+static int transfer_tell_holdings(struct transfer *t, struct store *st)
+{
+	const uint64_t length = HAS_HOLDINGS;
+	struct holdings h;
+	const int rc = offer_holdings(st, true, &h);
+	const struct transfer_holdings w = {
+		htobe64(h.trim), htobe64(h.prefix), htobe64(h.state), htobe64(h.application),
+		htobe64(h.skipped),
+	};
+
+	return rc ? : transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
 }
 
 static int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
@@ -225,9 +210,16 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 		return rc;
 	/* The receiver has proved that it has the key, so cancel the alarm from tcp_serve(). */
 	alarm(0);
+	if (be64toh(want.state) == WANT_HOLDINGS)
+		return transfer_tell_holdings(t, st);
+	if (t->stranger)
+		return -EPERM;
 	if (be64toh(want.state) == WANT_ANSWER)
 		return transfer_answer(t, st);
-	transfer_choose(st, &want, &s);
+	if (be64toh(want.state) == WANT_START)
+		offer_start(st, be64toh(want.least) - START_BIAS, &s);
+	else
+		offer_snapshot(st, be64toh(want.least), want.state, &s);
 	length = htobe64(s.index_length);
 	rc = transfer_put(t, &length, sizeof(length));
 	if (!rc && length)
@@ -252,23 +244,17 @@ static int transfer_greet(struct transfer *t, struct store *st)
 	       transfer_check(t, t->key.nonces[1], sizeof(hello.nonce));
 }
 
-/*
- * Ask for a snapshot whose instance is @least or higher, and get the snapshot's index. Returns
- * -ENODATA if the source has no such snapshot. The caller closes @s, also after an error.
- */
-int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s)
+/* Send @least and @state as a &struct transfer_want, and get the number that answers it. */
+static int transfer_want(struct transfer *t, uint64_t least, uint64_t state, uint64_t *answer)
 {
-	struct transfer_want want = { .least = htobe64(least) };
-	uint64_t length;
-	int rc;
+	const struct transfer_want want = { htobe64(least), htobe64(state) };
 
-	store_find(st, s);
-	want.state = htobe64(t->needs_state || store_has_application(st, s));
-	snapshot_close(s);
-	rc = transfer_greet(t, st) ? : transfer_put(t, &want, sizeof(want)) ? :
-	     transfer_get(t, &length, sizeof(length));
-	if (rc)
-		return rc;
+	return transfer_put(t, &want, sizeof(want)) ? : transfer_get(t, answer, sizeof(*answer));
+}
+
+/* @length is as the source has sent it. */
+static int transfer_get_index(struct transfer *t, uint64_t length, struct snapshot *s)
+{
 	if (!length || be64toh(length) > INDEX_MAX)
 		return length ? -EFBIG : -ENODATA;
 	s->index_length = be64toh(length);
@@ -279,16 +265,77 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 }
 
 /*
+ * Ask for a snapshot whose instance is @least or higher, and get the snapshot's index. Returns
+ * -ENODATA if the source has no such snapshot. The caller closes @s, also after an error.
+ */
+int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s)
+{
+	uint64_t length;
+	bool state;
+
+	store_find(st, s);
+	state = t->needs_state || store_has_application(st, s);
+	snapshot_close(s);
+	return transfer_greet(t, st) ? : transfer_want(t, least, state, &length) ? :
+	       transfer_get_index(t, length, s);
+}
+
+/* Like transfer_ask(), for the earliest snapshot after which the source's entries fit this node. */
+int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
+{
+	uint64_t length;
+
+	*s = (struct snapshot){ .fd = -1 };
+	return transfer_greet(t, st) ? :
+	       transfer_want(t, START_BIAS + st->group.log_size, WANT_START, &length) ? :
+	       transfer_get_index(t, length, s);
+}
+
+/* An earlier release answers with the index of its state. */
+static int transfer_guess_holdings(struct transfer *t, uint64_t length, struct holdings *h)
+{
+	const struct transfer_request end = { 0, 0 };
+	struct snapshot s = { .fd = -1 };
+	int rc = transfer_get_index(t, length, &s);
+
+	if (!rc)
+		rc = transfer_put(t, &end, sizeof(end));
+	h->state = s.has_state ? s.instance : 0;
+	h->application = s.has_state;
+	snapshot_close(&s);
+	return rc == -ENODATA ? 0 : rc;
+}
+
+/* Wait for up to @patience seconds. Fields that the source does not tell stay as they are. */
+int transfer_ask_holdings(struct transfer *t, struct store *st, int patience, struct holdings *h)
+{
+	const struct timeval silent = { patience, 0 };
+	struct transfer_holdings w;
+	int rc = transfer_greet(t, st);
+	uint64_t length;
+
+	setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
+	rc = rc ? : transfer_want(t, 0, WANT_HOLDINGS, &length);
+	if (!rc && length != HAS_HOLDINGS)
+		return transfer_guess_holdings(t, length, h);
+	rc = rc ? : transfer_get(t, &w, sizeof(w));
+	if (!rc)
+		*h = (struct holdings){
+			be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application,
+			w.skipped,
+		};
+	return rc;
+}
+
+/*
  * Does the source know of an application? Returns 1, 0 or a negative errno. An earlier release
  * answers with an index's length.
  */
 int transfer_finds_application(struct transfer *t, struct store *st)
 {
-	const struct transfer_want want = { .state = htobe64(WANT_ANSWER) };
 	uint64_t answer;
 
-	return transfer_greet(t, st) ? : transfer_put(t, &want, sizeof(want)) ? :
-	       transfer_get(t, &answer, sizeof(answer)) ? : answer != 0;
+	return transfer_greet(t, st) ? : transfer_want(t, 0, WANT_ANSWER, &answer) ? : answer != 0;
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */
@@ -370,21 +417,21 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 			continue;
 		begun = now_us() + trip;
 		rc = transfer_fetch(t, s, i, count, bytes) ? : transfer_flush(s);
-		if (!rc && t->pause(MAX(now_us(), begun) - begun, t->data))
+		if (!rc && t->pause && t->pause(MAX(now_us(), begun) - begun, t->data))
 			rc = -EINTR;
 	}
 	return rc;
 }
 
-/* Receive the snapshot @s into the file "partial". transfer_ask() has set the index of @s. */
+/* Receive the snapshot @s into @t->file. transfer_ask() has set the index of @s. */
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	char path[PATH_MAX];
 	struct snapshot old;
 	int rc;
 
-	s->fd = open(store_path(st, "partial", path), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC,
-		     0644);
+	s->fd = open(store_path(st, t->file ? : "partial", path),
+		     O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (s->fd < 0)
 		return -errno;
 	store_find(st, &old);

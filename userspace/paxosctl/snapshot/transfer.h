@@ -20,29 +20,43 @@ struct transfer_hello {
 	uint8_t nonce[PAXOS_NONCES_LEN / 2];
 };
 
+/* A hello with this text only asks whether the host runs the group. It has no key and no tag. */
+#define PRESENCE_MAGIC	"paxosrun"
+
+struct presence_answer {
+	char magic[8];
+	uint64_t runs;
+};
+
 /**
  * struct transfer - one end of a connection
  * @fd: the socket
  * @source: this end is the source, which sends the snapshot; the other end is the receiver
+ * @stranger: the receiver is no member, so it gets no snapshot
  * @needs_state: the receiver takes only a snapshot with an application's state, even if its present
  *	snapshot and its trim policy do not demand one
+ * @file: name of the file in the node's directory that gets the blocks, NULL = "partial"
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
  * @received: total size in bytes of the blocks that came over this connection
  * @pause: called after each request for blocks. Its argument is the time that the blocks took, in
- *	microseconds. The function may sleep. It returns true to abort the transfer.
+ *	microseconds. The function may sleep. It returns true to abort the transfer. May be NULL.
  * @data: passed to @pause
  */
 struct transfer {
 	int fd;
 	bool source;
+	bool stranger;
 	bool needs_state;
+	const char *file;
 	struct transfer_key key;
 	uint64_t messages;
 	uint64_t received;
 	bool (*pause)(uint64_t took, void *data);
 	void *data;
 };
+
+struct holdings;
 
 /* transfer.c */
 
@@ -52,13 +66,36 @@ int transfer_read(struct transfer *t, void *bytes, size_t length);
 
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
+int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
+int transfer_ask_holdings(struct transfer *t, struct store *st, int patience, struct holdings *h);
 int transfer_finds_application(struct transfer *t, struct store *st);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+
+/* offer.c */
+
+void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);
+void offer_start(struct store *st, uint64_t log_size, struct snapshot *s);
+int offer_holdings(struct store *st, bool verify, struct holdings *h);
+
+/* start.c */
+
+/**
+ * struct start - the search for the start of the members' logs
+ * @tries: how many starts the node has got since it fell behind
+ * @since: when the present search began, see now_ms(); 0 = there is none
+ */
+struct start {
+	unsigned int tries;
+	uint64_t since;
+};
+
+int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s);
 
 /* tcp.c */
 
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience);
+int tcp_connect_begin(const struct paxosnl_address *to);
 int tcp_listen(const char *group);
 
 #endif /* PAXOSCTL_TRANSFER_H */

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Questions to the helpers of other hosts, before a command deletes or founds something. */
+#include <endian.h>
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "ask.h"
+#include "transfer.h"
+
+#define PRESENCE_MS	3000	/* longest wait for all hosts; a lost SYN is repeated after 1 s */
+#define PRESENCE_TRIES	3	/* a helper that is busy with other strangers closes, too */
+#define PRESENCE_PAUSE	150	/* ms after which such a helper has made room */
+#define CONNECT_S	3
+#define VERIFY_S	120	/* the member reads its whole snapshot before it answers */
+
+/* Go on with a connection that poll() has reported. Returns true if it has ended. */
+static bool presence_step(struct pollfd *p, uint32_t group_id, enum presence *answer)
+{
+	struct transfer_hello hello = { .group = htobe32(group_id) };
+	socklen_t length = sizeof(int);
+	struct presence_answer got;
+	int error = 0;
+
+	if (p->events == POLLIN) {
+		if (recv(p->fd, &got, sizeof(got), 0) == sizeof(got) &&
+		    !memcmp(got.magic, PRESENCE_MAGIC, sizeof(got.magic)))
+			*answer = got.runs ? PRESENCE_RUNS : PRESENCE_NONE;
+		return true;
+	}
+	getsockopt(p->fd, SOL_SOCKET, SO_ERROR, &error, &length);
+	if (error && error != ECONNRESET && error != EPIPE)
+		return true;
+	*answer = PRESENCE_UNKNOWN;
+	p->events = POLLIN;
+	memcpy(hello.magic, PRESENCE_MAGIC, sizeof(hello.magic));
+	return send(p->fd, &hello, sizeof(hello), MSG_NOSIGNAL) < 0;
+}
+
+/* Ask the members whose answer is @those so far. */
+static void presence_round(uint32_t group_id, const struct paxosnl_member *member,
+			   enum presence *answer, enum presence those)
+{
+	const uint64_t end = now_ms() + PRESENCE_MS;
+	struct pollfd p[PAXOS_NODE_MAX];
+	int i, open = 0;
+	uint64_t now;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		p[i] = (struct pollfd){ .fd = -1, .events = POLLOUT };
+		if (member[i].node && answer[i] == those)
+			p[i].fd = tcp_connect_begin(&member[i].address);
+		open += p[i].fd >= 0;
+	}
+	while (open && (now = now_ms()) < end) {
+		if (poll(p, PAXOS_NODE_MAX, (int)(end - now)) <= 0)
+			continue;
+		for (i = 0; i < PAXOS_NODE_MAX; i++) {
+			if (!p[i].revents || !presence_step(&p[i], group_id, &answer[i]))
+				continue;
+			close(p[i].fd);
+			p[i].fd = -1;
+			open--;
+		}
+	}
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (p[i].fd >= 0)
+			close(p[i].fd);
+}
+
+static bool presence_has_unknown(const enum presence *answer)
+{
+	int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (answer[i] == PRESENCE_UNKNOWN)
+			return true;
+	return false;
+}
+
+void ask_presence(uint32_t group_id, const struct paxosnl_member member[PAXOS_NODE_MAX],
+		  enum presence answer[PAXOS_NODE_MAX])
+{
+	int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		answer[i] = PRESENCE_SILENT;
+	presence_round(group_id, member, answer, PRESENCE_SILENT);
+	for (i = 1; i < PRESENCE_TRIES && presence_has_unknown(answer); i++) {
+		poll(NULL, 0, PRESENCE_PAUSE);
+		presence_round(group_id, member, answer, PRESENCE_UNKNOWN);
+	}
+}
+
+int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h)
+{
+	struct transfer t = { tcp_connect(st->nl, st->name, &member->address, CONNECT_S) };
+	int rc;
+
+	if (t.fd < 0)
+		return t.fd;
+	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
+	rc = transfer_ask_holdings(&t, st, VERIFY_S, h);
+	close(t.fd);
+	return rc;
+}
+
+/* The helper may be writing "partial", so use another file. */
+int transfer_copy_state(struct store *st, const struct paxosnl_member *member)
+{
+	const int lock = store_lock(st, "copying", LOCK_EX);
+	struct transfer t = { .needs_state = true, .file = "copy" };
+	struct snapshot s = { .fd = -1 };
+	char path[PATH_MAX];
+	int rc;
+
+	if (lock < 0)
+		return lock;
+	t.fd = tcp_connect(st->nl, st->name, &member->address, 0);
+	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, 0, &s) ? : transfer_receive(&t, st, &s) ? :
+	     store_commit(st, t.file, &s);
+	if (rc)
+		unlink(store_path(st, t.file, path));
+	if (t.fd >= 0)
+		close(t.fd);
+	snapshot_close(&s);
+	close(lock);
+	return rc;
+}
+
+static int kept_cb(const struct paxosnl_member *member, void *skipped)
+{
+	if (member_is_silent(member) || member->stranger || member->trim >= member->prefix)
+		return 0;
+	return member->trim < *(uint64_t *)skipped ? (int)member->node : 0;
+}
+
+uint32_t snapshot_kept_elsewhere(const struct store *st)
+{
+	uint64_t skipped = store_skipped(st);
+	const int node = skipped ? paxosnl_member_dump(st->nl, st->name, kept_cb, &skipped) : 0;
+
+	return node > 0 ? (uint32_t)node : 0;
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Questions to the helpers of other hosts, before a command deletes or founds something. */
+#ifndef PAXOSCTL_ASK_H
+#define PAXOSCTL_ASK_H
+
+#include "snapshot/snapshot.h"
+
+enum presence {
+	PRESENCE_SILENT,	/* nothing takes a connection */
+	PRESENCE_NONE,		/* the host runs only other groups, or this one without a log */
+	PRESENCE_RUNS,
+	PRESENCE_UNKNOWN,	/* it took the connection without an answer, as release 0.2 does */
+};
+
+/**
+ * struct holdings - what a member has
+ * @trim: its trim point
+ * @prefix: its decided prefix
+ * @state: instance of its snapshot if that is intact and has an application's state, otherwise 0
+ * @application: it knows of an application
+ * @skipped: its log begins late, see store_skipped()
+ */
+struct holdings {
+	uint64_t trim;
+	uint64_t prefix;
+	uint64_t state;
+	bool application;
+	bool skipped;
+};
+
+/* Ask all members at once whether they run the group. This needs neither a group nor its key. */
+void ask_presence(uint32_t group_id, const struct paxosnl_member member[PAXOS_NODE_MAX],
+		  enum presence answer[PAXOS_NODE_MAX]);
+
+/*
+ * Returns 0, or a negative errno if the answer is not known. A node that was removed may ask too,
+ * except at a helper of 0.2. Such a helper does not verify its state either.
+ */
+int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h);
+
+/* Make the member's state this node's snapshot. Returns 0 or a negative errno, without a text. */
+int transfer_copy_state(struct store *st, const struct paxosnl_member *member);
+
+/* Get a member that is up and keeps entries that this node has skipped, 0 = none. */
+uint32_t snapshot_kept_elsewhere(const struct store *st);
+
+/* lost.c */
+
+/* From the best to the worst. */
+enum state_loss {
+	STATE_FINE,
+	STATE_COMES,		/* the state is lost, and a member has one that fits this log */
+	STATE_OLDER,		/* a member has only an older one, or none, and the log after it */
+	STATE_OVERTAKEN,	/* all members have trimmed beyond the state, which only this node has */
+	STATE_NOWHERE,		/* it is lost, and no member that answers can help */
+};
+
+/* Asks the members only if there is a loss. @node is set to the one that can help, 0 = none. */
+enum state_loss state_find_loss(struct store *st, uint32_t *node);
+
+#endif /* PAXOSCTL_ASK_H */

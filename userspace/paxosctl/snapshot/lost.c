@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Finds out why a node has no usable state for its application, and which member can help. */
+#include <errno.h>
+#include <poll.h>
+
+#include "ask.h"
+#include "commands.h"
+
+struct up {
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	size_t count;
+};
+
+static int up_cb(const struct paxosnl_member *member, void *data)
+{
+	struct up *up = data;
+
+	if (!member_is_silent(member) && !member->stranger && up->count < PAXOS_NODE_MAX)
+		up->member[up->count++] = *member;
+	return 0;
+}
+
+/* What does a member with @h offer to a node whose state is missing, or else too old? */
+static enum state_loss loss_with(const struct store *st, bool missing, const struct holdings *h)
+{
+	if (!missing)
+		return h->state || h->application ? STATE_FINE : STATE_OVERTAKEN;
+	if (h->state >= st->group.trim)
+		return STATE_COMES;
+	return h->state >= h->trim ? STATE_OLDER : STATE_NOWHERE;
+}
+
+enum state_loss state_find_loss(struct store *st, uint32_t *node)
+{
+	enum state_loss loss, best = STATE_NOWHERE;
+	struct up up = { .count = 0 };
+	struct holdings h;
+	struct snapshot s;
+	const int rc = store_find(st, &s);
+	const bool has_state = s.has_state && !rc;
+	const bool missing = (!rc || rc == -ENODATA) && !has_state && st->group.trim &&
+			     (store_lacks_state(st, &s) || store_needs_state(st));
+	size_t i;
+
+	snapshot_close(&s);
+	*node = 0;
+	if (st->group.needs_snapshot ? !has_state : !missing)
+		return STATE_FINE;
+	paxosnl_member_dump(st->nl, st->name, up_cb, &up);
+	for (i = 0; i < up.count; i++) {
+		if (!ask_holdings(st, &up.member[i], &h))
+			loss = loss_with(st, missing, &h);
+		else
+			loss = missing ? STATE_NOWHERE : STATE_FINE;
+		if (loss < best) {
+			best = loss;
+			*node = up.member[i].node;
+		}
+	}
+	return missing || *node ? best : STATE_FINE;
+}
+
+static int ahead_cb(const struct paxosnl_member *member, void *prefix)
+{
+	return !member_is_silent(member) && !member->stranger && member->prefix > *(uint64_t *)prefix;
+}
+
+/* Returns false if a member that is ahead stays up, and the log is still below @instance. */
+static bool members_are_gone(struct store *st, uint64_t instance)
+{
+	const uint64_t end = now_ms() + 2 * SILENT_MS;
+
+	while (!store_update(st) && st->group.prefix < instance &&
+	       paxosnl_member_dump(st->nl, st->name, ahead_cb, &st->group.prefix)) {
+		if (now_ms() >= end)
+			return false;
+		poll(NULL, 0, 100);
+	}
+	return true;
+}
+
+/*
+ * While a node fetches older entries, its snapshot is ahead of its log. A recovery would make that
+ * snapshot foreign, and so lose its state. Install it first. Returns an exit code.
+ */
+int snapshot_catch_up(struct ctl *ctl, const char *name)
+{
+	struct snapshot s;
+	struct store st;
+	int rc;
+
+	if (store_init(&st, ctl->nl, name) || !st.group.has_identity)
+		return EXIT_DONE;
+	rc = store_find(&st, &s);
+	if (!rc && store_covered(&st, &s) > st.group.prefix)
+		rc = members_are_gone(&st, s.instance) ? store_install(&st, &s) : -EINPROGRESS;
+	snapshot_close(&s);
+	if (rc == -EINPROGRESS) {
+		fail("this node is still fetching the log of \"%s\" from a member: wait for that, or run the command there",
+		     name);
+		return EXIT_REFUSED;
+	}
+	if (!rc || rc == -ENODATA || rc == -EEXIST)
+		return EXIT_DONE;
+	return fail_kernel(ctl->nl, "cannot use the snapshot of \"%s\"", name);
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What a source offers to a receiver: a snapshot, the start of its log, or facts about both. */
+#include <errno.h>
+#include <sys/mman.h>
+
+#include "ask.h"
+#include "auto.h"
+#include "transfer.h"
+
+#define START_TRIES	3	/* a trim may come in between */
+
+/*
+ * Open the node's snapshot, if it has one. Returns an error if the directory cannot tell whether
+ * there is an application, because the receiver would take an answer without one for the truth.
+ */
+static int offer_find(struct store *st, struct snapshot *s)
+{
+	const int rc = store_find(st, s);
+
+	return rc && rc != -ENODATA ? rc : store_check_mark(st);
+}
+
+/* Make a snapshot without a state in memory, at @upto or later; 0 = at the decided prefix. */
+static int offer_make(struct store *st, uint64_t upto, struct snapshot *s)
+{
+	struct paxosnl_sessions *table;
+	struct paxos_base base;
+	int rc;
+
+	*s = (struct snapshot){ .fd = memfd_create("snapshot", MFD_CLOEXEC) };
+	if (s->fd < 0)
+		return -errno;
+	rc = reader_sessions(st, upto, &table) ? :
+	     base_get(st->nl, st->name, paxosnl_sessions_next(table) - 1, &base) ? :
+	     snapshot_write(s->fd, &base, table, NULL, NULL, NULL) ? : snapshot_open(s, s->fd);
+	paxosnl_sessions_close(table);
+	if (rc)
+		snapshot_close(s);
+	return rc;
+}
+
+/*
+ * Open a snapshot of instance @least or higher, with an application's state if @state is true. @s
+ * is left closed if this node has none. The application is then asked for one, so that the
+ * receiver's next attempt succeeds.
+ *
+ * Without an application, the snapshot is made at the end of the log. The receiver falls back on it
+ * if this node trims faster than the receiver gets the older entries.
+ */
+void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s)
+{
+	int rc = offer_find(st, s);
+
+	if (!rc && !store_has_application(st, s)) {
+		snapshot_close(s);
+		rc = state ? -ENODATA : offer_make(st, 0, s);
+	}
+	if (!rc && s->base && s->instance >= least && (!state || s->has_state))
+		return;
+	snapshot_close(s);
+	if (least <= st->group.prefix)
+		store_ask_save(st);
+}
+
+/**
+ * struct excess - the oldest entries, for which a receiver has no room
+ * @bytes: memory that the entries after @last take beyond that room
+ * @last: last instance of these entries
+ */
+struct excess {
+	int64_t bytes;
+	uint64_t last;
+};
+
+static int excess_add_cb(const struct paxosnl_entry *entry, void *data)
+{
+	((struct excess *)data)->bytes += (int64_t)auto_cost(entry->length);
+	return 0;
+}
+
+static int excess_drop_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct excess *e = data;
+
+	if (e->bytes > 0 && entry->instance) {
+		e->bytes -= (int64_t)auto_cost(entry->length);
+		e->last = entry->instance;
+	}
+	return 0;
+}
+
+/* Get the lowest instance after which the entries do not crowd a smaller log of @log_size bytes. */
+static uint64_t offer_oldest(struct store *st, uint64_t log_size)
+{
+	const struct paxosnl_group *g = &st->group;
+	struct excess e = { .last = g->trim };
+
+	if (log_size >= g->log_size)
+		return g->trim;
+	e.bytes = -(int64_t)auto_crowded(log_size);
+	if (!paxosnl_entry_dump(st->nl, st->name, g->trim + 1, g->prefix, excess_add_cb, &e))
+		paxosnl_entry_dump(st->nl, st->name, g->trim + 1, g->prefix, excess_drop_cb, &e);
+	return e.last;
+}
+
+/* Open a snapshot without a state at the start of the log. @s is left closed if there is none. */
+void offer_start(struct store *st, uint64_t log_size, struct snapshot *s)
+{
+	uint64_t start;
+	int tries;
+
+	*s = (struct snapshot){ .fd = -1 };
+	for (tries = 0; tries < START_TRIES && !store_update(st); tries++) {
+		start = offer_oldest(st, log_size);
+		if (!start || !offer_make(st, start, s))
+			return;
+	}
+}
+
+/* With @verify, a state counts only if all of it is intact. Returns 0 or a negative errno. */
+int offer_holdings(struct store *st, bool verify, struct holdings *h)
+{
+	struct snapshot s;
+	int rc = offer_find(st, &s), damage = 0;
+
+	if (!rc && verify && s.has_state)
+		damage = snapshot_copy(&s, -1);
+	if (damage && store_unreadable(st, &s, damage) != -EBADMSG)
+		rc = damage;
+	rc = rc ? : store_update(st);
+	*h = (struct holdings){
+		.trim = st->group.trim, .prefix = st->group.prefix,
+		.state = s.has_state && !damage ? s.instance : 0,
+		.application = store_has_application(st, &s) || store_lacks_state(st, &s),
+		.skipped = store_skipped(st),
+	};
+	snapshot_close(&s);
+	return rc;
+}
