@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Clears what a killed "backup restore" or "cluster join" has left.
+ *
+ * A restore takes effect when it stores the configuration. Its journal keeps the name of the draft
+ * until then, and loses it before the node starts. So a journal with both names and without a
+ * configuration has nothing but the backup. It must go, because it would run as a second group.
+ */
+#include <errno.h>
+#include <sodium.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "leftover.h"
+#include "snapshot/snapshot.h"
+
+const char *leftover_path(const char *name, const char *suffix, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, "%s/%s.journal%s", store_root(), name, suffix);
+	return path;
+}
+
+/* The service ignores a group whose name begins with a dot. @name is too long to be a part. */
+const char *leftover_probe(const char *name, char probe[PAXOS_NAME_MAX + 1])
+{
+	uint8_t hash[crypto_generichash_BYTES_MIN];
+	char text[17];
+
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)name, strlen(name), NULL, 0);
+	snprintf(probe, PAXOS_NAME_MAX + 1, ".restore-%s",
+		 sodium_bin2hex(text, sizeof(text), hash, sizeof(text) / 2));
+	return probe;
+}
+
+static int leftover_unlink(const char *name, const char *suffix)
+{
+	char path[PATH_MAX];
+	struct stat status;
+
+	if (lstat(leftover_path(name, suffix, path), &status))
+		return EXIT_DONE;
+	errno = unlink(path) ? errno : -store_sync(store_root());
+	return errno ? fail("cannot delete \"%s\": %s", path, strerror(errno)) : EXIT_DONE;
+}
+
+static bool leftover_has_journal(const char *name)
+{
+	struct stat journal, draft;
+	char path[PATH_MAX];
+
+	return !stored_exists(name) &&
+	       !lstat(leftover_path(name, LEFTOVER_JOURNAL, path), &journal) &&
+	       !lstat(leftover_path(name, LEFTOVER_DRAFT, path), &draft) &&
+	       journal.st_dev == draft.st_dev && journal.st_ino == draft.st_ino;
+}
+
+int leftover_clear(struct ctl *ctl, const char *name)
+{
+	/* journal_provide() makes the files ".part", and release 0.2 has made ".source". */
+	static const char * const suffixes[] = {
+		LEFTOVER_DRAFT, LEFTOVER_DRAFT ".part", ".part", ".source",
+	};
+	char probe[PAXOS_NAME_MAX + 1];
+	int rc = EXIT_DONE;
+	size_t i;
+
+	paxosnl_group_del(ctl->nl, leftover_probe(name, probe));
+	if (leftover_has_journal(name))
+		rc = stored_remove(name) ? : leftover_unlink(name, LEFTOVER_JOURNAL);
+	for (i = 0; !rc && i < ARRAY_SIZE(suffixes); i++)
+		rc = leftover_unlink(name, suffixes[i]);
+	if (!rc && !stored_has(name, STORED_KEY))
+		rc = leftover_unlink(name, LEFTOVER_UNTRIED);
+	return rc;
+}
