@@ -9,6 +9,8 @@
 #include <unistd.h>
 
 #include "config/stored.h"
+#include "service/service.h"
+#include "service/socket.h"
 #include "tap.h"
 
 #define KEY	"key 00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff\n"
@@ -97,6 +99,45 @@ static void each_setting_prints_as_it_was_read(void)
 		file = fmemopen(text, sizeof(text), "w");
 		group_batch_add(file, &s.spec.group, &s.spec.path);
 		check(!fclose(file) && !strcmp(text, lines[i]));
+	}
+}
+
+static void parse_spec(struct group_spec *spec, const char *words)
+{
+	char text[256], **argv;
+	int argc;
+
+	memset(spec, 0, sizeof(*spec));
+	snprintf(text, sizeof(text), "g id 1 node 2 local 10.0.0.2 %s", words);
+	check(!batch_split(text, &argv, &argc));
+	check(!group_parse_as(argc, argv, spec, SETTINGS_STORED));
+	free(argv);
+}
+
+static void first_difference_is_named(void)
+{
+	static const struct {
+		const char *want, *have, *any, *fixed;
+	} cases[] = {
+		{ "volatile auth none", "volatile auth none trim manual", "", "" },
+		{ "volatile auth none", "volatile auth none window 5", "window", "" },
+		{ "volatile auth none window 4", "volatile auth none window 5", "window", "window" },
+		{ "volatile auth none", "volatile auth none learner", "learner", "learner" },
+		{ "volatile auth none", "volatile auth none fast", "fast", "fast" },
+		{ "volatile auth none timeout 1 2", "volatile auth none timeout 1 3", "timeout", "" },
+		{ "volatile auth none", "volatile key /k", "key", "auth" },
+		{ "volatile key /k", "volatile auth none", "key", "" },
+		{ "journal /a auth none", "journal /b auth none", "journal", "journal" },
+		{ "volatile auth none", "journal /b auth none", "journal", "volatile" },
+	};
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(cases); i++) {
+		snprintf(tap_note, sizeof(tap_note), "case %zu: ", i);
+		parse_spec(&s.spec, cases[i].want);
+		parse_spec(&back.spec, cases[i].have);
+		check(!strcmp(settings_compare(&s.spec, &back.spec, false) ? : "", cases[i].any));
+		check(!strcmp(settings_compare(&s.spec, &back.spec, true) ? : "", cases[i].fixed));
 	}
 }
 
@@ -203,22 +244,128 @@ static void lock_lasts_until_the_outer_unlock(void)
 	check(!count_files());
 }
 
+static void store_demo(void)
+{
+	check(!read_shared(SHARED) && !stored_choose_node(&s, 1, NULL) && !stored_write(&s));
+}
+
+static void rename_file(const char *from, const char *to)
+{
+	char path[2][PATH_MAX];
+
+	check(!rename(stored_path("demo", from, path[0]), stored_path("demo", to, path[1])));
+}
+
+static void configuration_is_read_without_its_key(void)
+{
+	store_demo();
+	check(!stored_unlink("demo", STORED_KEY) && stored_read("demo", &back));
+	check(!stored_read_keyless("demo", &back) && back.founded && !back.spec.group.key);
+	check(!stored_write(&back) && !stored_has("demo", STORED_KEY) && !stored_remove("demo"));
+}
+
+static void killed_writers_leave_nothing(void)
+{
+	char path[PATH_MAX];
+
+	store_demo();
+	check(!stored_replace_file(stored_path("demo", ".new", path), "half", 4));
+	s.spec.group.heartbeat = 20;
+	check(!stored_write(&s) && count_files() == 2);
+	rename_file(STORED_CONF, ".removed");
+	stored_unlock(stored_lock("demo"));
+	check(!count_files());
+}
+
+/* A directory in the place of the key lets the removal fail midway. */
+static void interrupted_removal_is_finished(void)
+{
+	char path[PATH_MAX];
+
+	store_demo();
+	check(!mkdir(stored_path("demo", STORED_OLD_KEY, path), 0700) && stored_remove("demo"));
+	check(!rmdir(path) && !stored_exists("demo") && stored_has("demo", STORED_KEY));
+	stored_unlock(stored_lock("demo"));
+	check(!count_files());
+}
+
+static void keys_that_are_set_aside_stay(void)
+{
+	const uint8_t other[PAXOS_KEY_LEN] = { 1 };
+
+	store_demo();
+	check(!stored_spare_key("demo", s.spec.key.bytes) && count_files() == 2);
+	check(!stored_spare_key("demo", other) && !stored_write_key("demo", STORED_KEY, other));
+	check(!stored_spare_key("demo", s.spec.key.bytes) && !stored_remove("demo"));
+	rename_file(".key.1", STORED_KEY);
+	check(stored_key_equals("demo", s.spec.key.bytes));
+	rename_file(".key.2", STORED_KEY);
+	check(stored_key_equals("demo", other) && !stored_remove("demo") && !count_files());
+}
+
+static void visit_none(const char *name, void *data)
+{
+	(void)data;
+	check(!name);
+}
+
+static void unreachable_files_are_not_absent(void)
+{
+	char path[PATH_MAX];
+
+	check(!stored_exists("demo") && !symlink("away", stored_path("demo", STORED_CONF, path)));
+	check(stored_exists("demo") && !unlink(path));
+	snprintf(path, sizeof(path), "%s/service", root);
+	check(!rmdir(path) && !stored_exists("demo") && !stored_each(visit_none, NULL));
+	check(!symlink("away", path) && stored_exists("demo") && stored_each(visit_none, NULL));
+	check(!unlink(path) && !symlink("service", path) && stored_exists("demo"));
+	check(!unlink(path) && !mkdir(path, 0700));
+}
+
+/* "mode 066" would let all users in. */
+static void truncated_access_file_allows_nothing(void)
+{
+	char line[] = "demo group 8 size 5", path[PATH_MAX], **argv;
+	struct ctl ctl = { .nl = NULL };
+	struct stat status;
+	struct allowed a;
+	off_t n;
+	int argc;
+
+	check(!batch_split(line, &argv, &argc) && !service_allow(&ctl, argc, argv));
+	free(argv);
+	check(!allowed_read("demo", &a) && a.socket[SOCKET_WRITE].mode == 0660 && a.size == 5);
+	check(!stat(stored_path("demo", ".access", path), &status));
+	for (n = status.st_size - 2; n >= 0; n--)
+		check(!truncate(path, n) &&
+		      (allowed_read("demo", &a) || (a.socket[SOCKET_WRITE].mode == 0600 &&
+						    !a.socket[SOCKET_WRITE].group)));
+	unlink(path);
+}
+
 int main(void)
 {
 	char path[PATH_MAX], pattern[] = "/tmp/stored_test.XXXXXX";
 
 	root = mkdtemp(pattern);
-	if (!root || setenv("PAXOS_CONFIG_DIR", root, 1) ||
+	if (!root || setenv("PAXOS_CONFIG_DIR", root, 1) || setenv("PAXOS_RUN_DIR", root, 1) ||
 	    !freopen("/dev/null", "w", stderr))
 		return 1;
 	run(group_file_prints_as_it_was_read);
 	run(files_of_0_2_are_read);
 	run(each_setting_prints_as_it_was_read);
+	run(first_difference_is_named);
 	run(truncated_files_are_refused);
 	run(bad_group_files_are_refused);
 	run(stored_node_gives_the_group_file_back);
 	run(failed_write_keeps_the_old_file);
 	run(lock_lasts_until_the_outer_unlock);
+	run(configuration_is_read_without_its_key);
+	run(killed_writers_leave_nothing);
+	run(interrupted_removal_is_finished);
+	run(keys_that_are_set_aside_stay);
+	run(unreachable_files_are_not_absent);
+	run(truncated_access_file_allows_nothing);
 	rmdir(stored_path("", "", path));
 	rmdir(root);
 	return finish();

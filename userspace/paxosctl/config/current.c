@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "leftover.h"
 #include "netlink/nl.h"
 #include "stored.h"
 
@@ -89,14 +90,25 @@ static bool is_same_node(const struct paxosnl_group *a, const struct paxosnl_gro
 
 /*
  * Does this network namespace run the stored node? Another namespace may have another node of the
- * same name. If the answer is true, @s is the stored configuration.
+ * same name. If @runs is set, @s is the stored configuration, without the key. The function fails
+ * if it cannot tell.
  */
-bool stored_runs(struct ctl *ctl, const char *name, struct stored *s)
+int stored_runs(struct ctl *ctl, const char *name, struct stored *s, bool *runs)
 {
 	struct paxosnl_group group;
+	int error;
 
-	return stored_exists(name) && !paxosnl_group_get(ctl->nl, name, &group) &&
-	       !stored_read(name, s) && is_same_node(&s->spec.group, &group);
+	*runs = false;
+	if (!stored_exists(name))
+		return EXIT_DONE;
+	error = paxosnl_group_get(ctl->nl, name, &group);
+	if (error)
+		return group_is_gone(error) ? EXIT_DONE : fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (stored_read_keyless(name, s))
+		return fail("the stored configuration of \"%s\" is unusable: correct it, or run \"paxosctl service add %s\"",
+			    name, name);
+	*runs = is_same_node(&s->spec.group, &group);
+	return EXIT_DONE;
 }
 
 /* Copies what only the file knows. */
@@ -125,7 +137,10 @@ static int take_key(struct stored *s)
 		memcpy(path, s->spec.key.path, sizeof(path));
 	else
 		stored_path(s->spec.name, STORED_KEY, path);
-	return key_read(path, &s->spec.key);
+	if (key_read(path, &s->spec.key))
+		return fail("the key of \"%s\" is lost: get the file from another host, and run \"paxosctl group set %s key FILE\"",
+			    s->spec.name, s->spec.name);
+	return EXIT_DONE;
 }
 
 /* Reads the configuration of a running group, stored or not, with its newest key. */
@@ -133,11 +148,16 @@ int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s)
 {
 	const int rc = ctl_open(ctl) ? : observe_or_fail(ctl, name, s) ? : take_key(s);
 	struct stored before;
+	bool runs;
 
-	if (!rc && stored_runs(ctl, name, &before))
+	/* A backup must not depend on the file. But a file that cannot be read may say "founded". */
+	if (rc || stored_is_hidden(name))
+		return rc;
+	if (stored_runs(ctl, name, &before, &runs))
+		s->founded = true;
+	else if (runs)
 		inherit_state(s, &before);
-	explicit_bzero(&before, sizeof(before));
-	return rc;
+	return EXIT_DONE;
 }
 
 static int fail_other_node(const struct paxosnl_group *stored, const struct paxosnl_group *running)
@@ -151,7 +171,7 @@ static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
 {
 	struct paxosnl_group running;
 	char path[PATH_MAX];
-	int rc = stored_read(name, s) ? : ctl_open(ctl);
+	int rc = stored_read(name, s) ? : ctl_open(ctl) ? : leftover_clear(ctl, name);
 
 	if (rc)
 		return rc;
@@ -182,11 +202,8 @@ int stored_start(struct ctl *ctl, const char *name)
 /* Does the kernel name a key file that is not among the stored files? */
 static bool has_foreign_key(const struct stored *s)
 {
-	char path[PATH_MAX];
-
 	return s->spec.group.auth == PAXOS_AUTH_KEY &&
-	       strcmp(s->spec.key.path, stored_path(s->spec.name, STORED_KEY, path)) &&
-	       strcmp(s->spec.key.path, stored_path(s->spec.name, STORED_OLD_KEY, path));
+	       !stored_names_key(s->spec.name, s->spec.key.path);
 }
 
 /* Let the kernel name the copy of its key file, unless it has got another key meanwhile. */
@@ -203,18 +220,22 @@ static int take_over_key(struct ctl *ctl, const struct stored *s)
 
 static int update_locked(struct ctl *ctl, const char *name, struct stored *before, struct stored *s)
 {
-	int rc = stored_read(name, before) ? : ctl_open(ctl) ? : observe_or_fail(ctl, name, s);
+	int rc = stored_read_keyless(name, before) ? : ctl_open(ctl) ? :
+		 observe_or_fail(ctl, name, s);
 
 	if (rc)
 		return rc;
 	if (!is_same_node(&before->spec.group, &s->spec.group))
 		return fail_other_node(&before->spec.group, &s->spec.group);
 	inherit_state(s, before);
-	if (!has_foreign_key(s))
-		return take_key(s) ? : stored_write(s) ? : stored_settle_key(ctl, s);
 	if (!take_key(s))
-		return stored_write(s) ? : take_over_key(ctl, s);
+		return stored_write(s) ? : has_foreign_key(s) ? take_over_key(ctl, s) :
+								stored_settle_key(ctl, s);
+	/* A file that was edited may name another key file, which has to be copied. */
+	if (!stored_names_key(name, before->spec.key.path))
+		stored_read_key(before);
 	s->spec.key = before->spec.key;
+	s->spec.group.key = before->spec.group.key;
 	s->spec.group.auth = before->spec.group.auth;
 	return stored_write(s) ? :
 	       fail("the key of \"%s\" is not stored, so the next boot may lock this node out: run \"paxosctl group set %s key FILE\"",
@@ -239,14 +260,18 @@ int stored_update(struct ctl *ctl, const char *name)
 	return rc;
 }
 
-/* A command that has changed a group calls this, so that a power cut cannot undo its success. */
+/*
+ * A command that has changed a group calls this, so that a power cut cannot undo its success. The
+ * service stores the change of a user who cannot see the files.
+ */
 int stored_note(struct ctl *ctl, const char *name)
 {
 	struct stored s;
-	const bool runs = stored_runs(ctl, name, &s);
+	bool runs;
 
-	explicit_bzero(&s, sizeof(s));
-	if (runs && stored_update(ctl, name))
+	if (stored_is_hidden(name))
+		return EXIT_DONE;
+	if (stored_runs(ctl, name, &s, &runs) || (runs && stored_update(ctl, name)))
 		return fail("group \"%s\" is changed, but its stored configuration is not current",
 			    name);
 	return EXIT_DONE;
@@ -254,16 +279,20 @@ int stored_note(struct ctl *ctl, const char *name)
 
 static int adopt_locked(struct ctl *ctl, const char *name, struct stored *before, struct stored *s)
 {
-	const int rc = observe_or_fail(ctl, name, s) ? : take_key(s);
+	int rc = observe_or_fail(ctl, name, s) ? : take_key(s);
 
 	if (rc)
 		return rc;
-	if (stored_exists(name) && !stored_read(name, before)) {
+	if (stored_exists(name) && !stored_read_keyless(name, before)) {
 		if (!is_same_node(&before->spec.group, &s->spec.group))
 			return fail_other_node(&before->spec.group, &s->spec.group);
 		inherit_state(s, before);
+	} else {
+		s->founded |= stored_exists(name);
+		if (s->spec.group.key)
+			rc = stored_spare_key(name, s->spec.key.bytes);
 	}
-	return stored_write(s) ? : has_foreign_key(s) ? take_over_key(ctl, s) : EXIT_DONE;
+	return rc ? : stored_write(s) ? : has_foreign_key(s) ? take_over_key(ctl, s) : EXIT_DONE;
 }
 
 /* Stores a running group. This also replaces stored files that are damaged. */

@@ -54,6 +54,15 @@ static bool survey_is_over(const struct survey *v)
 	return !v->began_old && (!v->members || (v->up && !(v->up & v->differ)));
 }
 
+/* Is @path, which may be NULL, one of the stored key files of the group? */
+bool stored_names_key(const char *name, const char *path)
+{
+	char own[PATH_MAX];
+
+	return path && (!strcmp(path, stored_path(name, STORED_KEY, own)) ||
+			!strcmp(path, stored_path(name, STORED_OLD_KEY, own)));
+}
+
 /* Gives the kernel the stored key and its path. If it has that key, only the path is new. */
 int stored_push_key(struct ctl *ctl, const struct stored *s)
 {
@@ -101,6 +110,7 @@ static int change_locked(struct ctl *ctl, const struct stored *s, struct paxosnl
 	const uint8_t *before = s->spec.group.key;
 	const bool is_new = !before || memcmp(before, change.key, PAXOS_KEY_LEN);
 	const char *name = s->spec.name;
+	const bool was_stored = stored_key_equals(name, change.key);
 	char file[PATH_MAX];
 	bool keeps_old;
 	struct survey v;
@@ -112,16 +122,32 @@ static int change_locked(struct ctl *ctl, const struct stored *s, struct paxosnl
 	keeps_old = !is_new || (stored_has(name, STORED_OLD_KEY) && !survey_is_over(&v));
 	if (before && !keeps_old)
 		rc = stored_write_key(name, STORED_OLD_KEY, before);
+	else if (!before)
+		rc = stored_spare_key(name, change.key);
+	if (rc)
+		return rc;
 	change.key_file = stored_path(name, STORED_KEY, file);
-	rc = rc ? : stored_write_key(name, STORED_KEY, change.key) ? :
-	     group_request(ctl, &change, path);
+	rc = stored_write_key(name, STORED_KEY, change.key) ? : group_request(ctl, &change, path);
 	if (!rc)
 		return change.force ? stored_unlink(name, STORED_OLD_KEY) : EXIT_DONE;
-	if (!before)
+	if (!before && !was_stored)
 		stored_unlink(name, STORED_KEY);
-	else if (!stored_write_key(name, STORED_KEY, before) && !keeps_old)
+	else if (before && !stored_write_key(name, STORED_KEY, before) && !keeps_old)
 		stored_unlink(name, STORED_OLD_KEY);
 	return rc;
+}
+
+/* A user who cannot see the stored files can tell only by the key's path that there are any. */
+static int change_hidden(struct ctl *ctl, const struct paxosnl_group *change,
+			 const struct paxosnl_path *path)
+{
+	struct paxosnl_group group;
+
+	if (!paxosnl_group_get(ctl->nl, change->name, &group) &&
+	    stored_names_key(change->name, group.key_file))
+		return fail("cannot store the key in \"%s\": run the command as root",
+			    group.key_file);
+	return group_request(ctl, change, path);
 }
 
 /* Like group_request(), for a change with a key. If the key cannot be stored, nothing changes. */
@@ -130,14 +156,21 @@ int stored_change_key(struct ctl *ctl, const struct paxosnl_group *change,
 {
 	struct stored s;
 	int lock, rc;
+	bool runs;
 
 	if (!stored_exists(change->name))
 		return group_request(ctl, change, path);
+	if (stored_is_hidden(change->name))
+		return change_hidden(ctl, change, path);
 	lock = stored_lock(change->name);
 	if (lock < 0)
 		return EXIT_USAGE;
-	rc = stored_runs(ctl, change->name, &s) ? change_locked(ctl, &s, *change, path) :
-						  group_request(ctl, change, path);
+	rc = stored_runs(ctl, change->name, &s, &runs);
+	/* The new key also replaces one whose file is lost. */
+	if (runs && stored_read_key(&s))
+		note(ctl, "storing the new key without the previous one");
+	if (!rc)
+		rc = runs ? change_locked(ctl, &s, *change, path) : group_request(ctl, change, path);
 	explicit_bzero(&s, sizeof(s));
 	stored_unlock(lock);
 	return rc;

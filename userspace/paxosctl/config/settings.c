@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "config.h"
+#include "util/text.h"
 
 #define NEEDED	1u	/* "group add" has no default for it */
 #define OF_HOST	2u	/* it differs between hosts, so a group file lacks it */
@@ -95,7 +96,7 @@ void settings_args(struct group_spec *spec, enum settings_use use, struct arg *a
 			s->keyword, s->type, (char *)spec + s->offset, setting_is_required(s, use),
 			s->min, s->max, auths, s->or,
 		};
-		if (s->type == ARG_KEY && use == SETTINGS_STORED) {
+		if (s->type == ARG_KEY && (use == SETTINGS_STORED || use == SETTINGS_SHARED)) {
 			arg->type = ARG_PATH;
 			arg->to = spec->key.path;
 		}
@@ -215,7 +216,7 @@ static void setting_print(FILE *file, const struct setting *s, const struct grou
 	fprintf(file, " %s", s->keyword);
 	if (s->type == ARG_ADDRESS)
 		fprintf(file, " %s", address_format(&group->local, address));
-	else if (s->type == ARG_CHARS && strpbrk(spec->path.dev, "\"'#\\"))
+	else if (s->type == ARG_CHARS && strpbrk(spec->path.dev, TEXT_BLANKS "\"'#\\"))
 		print_quoted(file, spec->path.dev);
 	else if (s->type == ARG_CHARS)
 		fprintf(file, " %s", spec->path.dev);

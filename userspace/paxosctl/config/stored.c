@@ -16,6 +16,10 @@
 
 #define KEY_TEXT	(2 * PAXOS_KEY_LEN + 1)
 
+/* These files exist only while a process holds the lock, or after it was killed. */
+#define FRESH		".new"		/* any file, until it is complete */
+#define REMOVED		".removed"	/* the configuration, until its keys are deleted too */
+
 /* The lock that this process holds, and how often it has taken it. */
 static struct {
 	char path[PATH_MAX];
@@ -57,6 +61,15 @@ bool stored_has(const char *name, const char *suffix)
 bool stored_exists(const char *name)
 {
 	return stored_has(name, STORED_CONF);
+}
+
+/* Only root can see the stored files, but CAP_NET_ADMIN is enough to change a group. */
+bool stored_is_hidden(const char *name)
+{
+	char path[PATH_MAX];
+	struct stat status;
+
+	return lstat(stored_path(name, STORED_CONF, path), &status) && errno == EACCES;
 }
 
 static int sync_parent(const char *path)
@@ -102,6 +115,20 @@ static int lock_file(const char *path)
 	}
 }
 
+static int remove_keys(const char *name)
+{
+	return stored_unlink(name, STORED_OLD_KEY) ? : stored_unlink(name, STORED_KEY);
+}
+
+/* Finishes the work of a holder of the lock that was killed. */
+static int tidy(const char *name)
+{
+	const bool removes = stored_has(name, REMOVED);
+	const int rc = removes && !stored_exists(name) ? remove_keys(name) : EXIT_DONE;
+
+	return rc ? : stored_unlink(name, REMOVED) ? : stored_unlink(name, FRESH);
+}
+
 /**
  * stored_lock - keep other processes from starting a group, and from writing its configuration
  * @name: the group; a process can lock only one group at a time, but several times
@@ -124,8 +151,10 @@ int stored_lock(const char *name)
 			return -fail("cannot lock \"%s\": %s", path, strerror(-held.fd));
 		memcpy(held.path, path, sizeof(path));
 	}
-	held.depth++;
-	return held.fd;
+	if (held.depth++ || !tidy(name))
+		return held.fd;
+	stored_unlock(held.fd);
+	return -1;
 }
 
 bool stored_is_locked(const char *name)
@@ -174,14 +203,11 @@ static int write_all(int fd, const char *bytes, size_t length)
 	return fsync(fd) ? -errno : 0;
 }
 
-/* Replaces a file atomically and durably. Only its owner can read the new one. */
-int stored_replace_file(const char *path, const void *bytes, size_t length)
+/* @fd is the result of creating the file @fresh. */
+static int replace_by(const char *path, int fd, const char *fresh, const void *bytes, size_t length)
 {
-	char fresh[PATH_MAX + 8];
-	int fd, error;
+	int error;
 
-	snprintf(fresh, sizeof(fresh), "%s~XXXXXX", path);
-	fd = mkostemp(fresh, O_CLOEXEC);
 	if (fd < 0)
 		return fail("cannot write \"%s\": %s", path, strerror(errno));
 	error = write_all(fd, bytes, length);
@@ -194,14 +220,25 @@ int stored_replace_file(const char *path, const void *bytes, size_t length)
 	return error ? fail("cannot write \"%s\": %s", path, strerror(-error)) : EXIT_DONE;
 }
 
-static int write_if_changed(const char *name, const char *suffix, const void *bytes, size_t length)
+/* Replaces a file atomically and durably. Only its owner can read the new one. */
+int stored_replace_file(const char *path, const void *bytes, size_t length)
 {
-	char path[PATH_MAX];
+	char fresh[PATH_MAX + 8];
 
-	stored_path(name, suffix, path);
-	if (file_equals(path, bytes, length))
+	snprintf(fresh, sizeof(fresh), "%s~XXXXXX", path);
+	return replace_by(path, mkostemp(fresh, O_CLOEXEC), fresh, bytes, length);
+}
+
+/* Likewise for a stored file, unless it has this content. The caller holds the lock. */
+int stored_write_file(const char *name, const char *suffix, const void *bytes, size_t length)
+{
+	char path[PATH_MAX], fresh[PATH_MAX];
+
+	if (file_equals(stored_path(name, suffix, path), bytes, length))
 		return EXIT_DONE;
-	return stored_replace_file(path, bytes, length);
+	stored_path(name, FRESH, fresh);
+	return replace_by(path, open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), fresh,
+			  bytes, length);
 }
 
 static const char *key_format(const uint8_t key[PAXOS_KEY_LEN], char text[KEY_TEXT])
@@ -224,10 +261,37 @@ bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN])
 int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN])
 {
 	char text[KEY_TEXT];
-	const int rc = write_if_changed(name, suffix, key_format(key, text), sizeof(text));
+	const int rc = stored_write_file(name, suffix, key_format(key, text), sizeof(text));
 
 	explicit_bzero(text, sizeof(text));
 	return rc;
+}
+
+/* Renames a key file that may be the last copy to NAME.key.N. The caller holds the lock. */
+int stored_set_aside(const char *name, const char *suffix)
+{
+	char from[PATH_MAX], to[PATH_MAX], aside[32];
+	unsigned int n = 0;
+	struct stat status;
+	int error;
+
+	if (!stored_has(name, suffix))
+		return EXIT_DONE;
+	do
+		snprintf(aside, sizeof(aside), STORED_KEY ".%u", ++n);
+	while (!lstat(stored_path(name, aside, to), &status));
+	error = errno != ENOENT || rename(stored_path(name, suffix, from), to) ? -errno :
+										 sync_parent(to);
+	if (error)
+		return fail("cannot make \"%s\": %s", to, strerror(-error));
+	fail("warning: \"%s\" may be the last copy of a key, and is kept as \"%s\"", from, to);
+	return EXIT_DONE;
+}
+
+/* Makes room for @key, if it is not known that the stored keys are those of the running node. */
+int stored_spare_key(const char *name, const uint8_t key[PAXOS_KEY_LEN])
+{
+	return stored_key_equals(name, key) ? EXIT_DONE : stored_set_aside(name, STORED_KEY);
 }
 
 int stored_unlink(const char *name, const char *suffix)
@@ -275,13 +339,13 @@ static int write_locked(const struct stored *s, const char *text, size_t length)
 	const char *name = s->spec.name;
 	int rc = EXIT_DONE;
 
-	if (s->spec.group.auth == PAXOS_AUTH_KEY && !stored_key_equals(name, s->spec.key.bytes))
+	if (s->spec.group.key && !stored_key_equals(name, s->spec.key.bytes))
 		rc = stored_unlink(name, STORED_OLD_KEY) ? :
 		     stored_write_key(name, STORED_KEY, s->spec.key.bytes);
-	return rc ? : write_if_changed(name, STORED_CONF, text, length);
+	return rc ? : stored_write_file(name, STORED_CONF, text, length);
 }
 
-/* Stores the configuration of a node and its key, in place of those that are there. */
+/* Stores the configuration of a node and its key, if @s has it, in place of the old ones. */
 int stored_write(const struct stored *s)
 {
 	char *text = NULL;
@@ -312,12 +376,17 @@ int stored_write(const struct stored *s)
 int stored_remove(const char *name)
 {
 	const int lock = stored_lock(name);
-	int rc;
+	char conf[PATH_MAX], removed[PATH_MAX];
+	int error, rc;
 
 	if (lock < 0)
 		return EXIT_USAGE;
-	rc = stored_unlink(name, STORED_CONF) ? : stored_unlink(name, STORED_OLD_KEY) ? :
-	     stored_unlink(name, STORED_KEY);
+	error = rename(stored_path(name, STORED_CONF, conf), stored_path(name, REMOVED, removed)) ?
+		-errno : sync_parent(conf);
+	if (error && error != -ENOENT)
+		rc = fail("cannot delete \"%s\": %s", conf, strerror(-error));
+	else
+		rc = remove_keys(name) ? : stored_unlink(name, REMOVED);
 	stored_unlock(lock);
 	return rc;
 }

@@ -53,12 +53,16 @@ const char *stored_root(void);
 const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX]);
 bool stored_has(const char *name, const char *suffix);
 bool stored_exists(const char *name);
+bool stored_is_hidden(const char *name);
 int stored_lock(const char *name);
 bool stored_is_locked(const char *name);
 void stored_unlock(int lock);
 int stored_replace_file(const char *path, const void *bytes, size_t length);
+int stored_write_file(const char *name, const char *suffix, const void *bytes, size_t length);
 bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
 int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN]);
+int stored_set_aside(const char *name, const char *suffix);
+int stored_spare_key(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
 int stored_unlink(const char *name, const char *suffix);
 int stored_read_keyless(const char *name, struct stored *s);
 int stored_read_key(struct stored *s);
@@ -72,12 +76,13 @@ int stored_observe(struct paxosnl *nl, const char *name, struct stored *s);
 int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s);
 int stored_start(struct ctl *ctl, const char *name);
 int stored_update(struct ctl *ctl, const char *name);
-bool stored_runs(struct ctl *ctl, const char *name, struct stored *s);
+int stored_runs(struct ctl *ctl, const char *name, struct stored *s, bool *runs);
 int stored_note(struct ctl *ctl, const char *name);
 int stored_adopt(struct ctl *ctl, const char *name);
 
 /* key.c */
 
+bool stored_names_key(const char *name, const char *path);
 int stored_push_key(struct ctl *ctl, const struct stored *s);
 int stored_settle_key(struct ctl *ctl, const struct stored *s);
 int stored_change_key(struct ctl *ctl, const struct paxosnl_group *change,

@@ -46,10 +46,12 @@ static void check_module(struct reload *r)
 static bool check_service(struct reload *r, struct local *g)
 {
 	struct stored s;
-	const bool stored = host_enter(r, g) && stored_runs(&r->ctl, g->name, &s) &&
-			    !service_leaves_alone(g->name);
+	bool stored = false;
 
-	explicit_bzero(&s, sizeof(s));
+	if (!host_enter(r, g) || service_leaves_alone(g->name))
+		return false;
+	if (stored_runs(&r->ctl, g->name, &s, &stored))
+		return obstacle(r, "%s would not start again from its stored files", g->label);
 	if (!stored)
 		return false;
 	g->service = service_pid();

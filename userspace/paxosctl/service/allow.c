@@ -139,13 +139,15 @@ int allowed_read(const char *name, struct allowed *a)
 static int allowed_write(const char *name, const struct allowed *a)
 {
 	const struct permission *w = &a->socket[SOCKET_WRITE], *r = &a->socket[SOCKET_READ];
-	char path[PATH_MAX], text[256];
+	char text[256];
 
 	snprintf(text, sizeof(text),
+		 BATCH_BEGIN "\n"
 		 "allow user %u group %u mode %04o size %" PRIu64 "\n"
-		 "allow read user %u group %u mode %04o\n",
+		 "allow read user %u group %u mode %04o\n"
+		 BATCH_END "\n",
 		 w->user, w->group, w->mode, a->size, r->user, r->group, r->mode);
-	return stored_replace_file(stored_path(name, STORED_ACCESS, path), text, strlen(text));
+	return stored_write_file(name, STORED_ACCESS, text, strlen(text));
 }
 
 /* Add one line for each socket to the open item, with the words of the file. */

@@ -106,10 +106,11 @@ int stored_each(void (*visit)(const char *name, void *data), void *data)
 	struct dirent **entries;
 	char path[PATH_MAX];
 	const int count = scandir(stored_path("", "", path), &entries, NULL, alphasort);
+	const int error = -errno;
 	int i;
 
 	if (count < 0)
-		return errno == ENOENT ? 0 : -errno;
+		return error == -ENOENT && !stored_exists("") ? 0 : error;
 	for (i = 0; i < count; i++) {
 		if (cut_to_name(entries[i]->d_name, STORED_CONF))
 			visit(entries[i]->d_name, data);
@@ -163,7 +164,7 @@ unsigned int old_units_of(const json_t *units, const char *name, bool stored)
 	if (stored)
 		return old;
 	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
-	return old || *name == '.' || !access(path, F_OK) ? OLD_GROUP : 0;
+	return old || *name == '.' || path_may_exist(path) ? OLD_GROUP : 0;
 }
 
 bool service_leaves_alone(const char *name)

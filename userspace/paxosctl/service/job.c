@@ -79,15 +79,25 @@ static int job_start(struct ctl *ctl, const char *name)
 	return rc;
 }
 
-/* A volatile group stays, because it would lose its votes. */
+/*
+ * A volatile group stays, because it would lose its votes. So does one that could not start again,
+ * because the kernel may have the last copy of its configuration or of its key.
+ */
 static int job_stop(struct ctl *ctl, const char *name)
 {
+	struct paxosnl_group group;
 	struct stored s;
+	bool runs;
 	int rc = ctl_open(ctl);
 
-	if (rc || !stored_runs(ctl, name, &s) || s.spec.group.store != PAXOS_STORE_JOURNAL)
+	if (rc || (!paxosnl_group_get(ctl->nl, name, &group) && group.store != PAXOS_STORE_JOURNAL))
 		return rc;
-	return group_remove(ctl, name, s.spec.journal);
+	rc = stored_runs(ctl, name, &s, &runs) ? : runs ? stored_read_key(&s) : EXIT_DONE;
+	explicit_bzero(&s.spec.key, sizeof(s.spec.key));
+	if (rc)
+		return fail("group \"%s\" keeps running, because it could not start again: repair it, or run \"paxosctl group stop %s\"",
+			    name, name);
+	return runs ? group_remove(ctl, name, s.spec.journal) : EXIT_DONE;
 }
 
 /* Runs a job for the group @name in a new process. Returns an exit code. */

@@ -23,15 +23,21 @@ static void show_group(const char *name, void *data)
 	struct paxosnl_group group;
 	struct allowed allowed;
 	char path[PATH_MAX];
-	const int rc = allowed_read(name, &allowed);
+	struct stored s;
+	const int rc = allowed_read(name, &allowed), damaged = stored_read(name, &s);
+	const int error = paxosnl_group_get(ctl->nl, name, &group);
+	const bool unknown = error && !group_is_gone(error);
 
-	show->rc = show->rc ? : rc;
+	explicit_bzero(&s, sizeof(s));
+	if (unknown)
+		show->rc = fail_kernel(ctl->nl, "group \"%s\"", name);
+	show->rc = show->rc ? : rc ? : damaged;
 	print_begin(p);
 	print_string(p, "name", NULL, name);
 	print_string(p, "state", "state",
-		     paxosnl_group_get(ctl->nl, name, &group) ? "stopped" :
-		     paxosnl_state_name(group.state));
+		     unknown ? "unknown" : error ? "stopped" : paxosnl_state_name(group.state));
 	print_string(p, "file", "file", stored_path(name, STORED_CONF, path));
+	print_bool(p, "damaged", "(DAMAGED: it would not start)", damaged);
 	print_bool(p, "key-changes", "(the key is being changed)",
 		   stored_has(name, STORED_OLD_KEY));
 	print_bool(p, "left-alone", "(left to the unit paxos@)", service_leaves_alone(name));
@@ -101,7 +107,7 @@ static int service_add(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* The key stays. It may be the only copy, and "group show batch" names it. */
+/* The keys stay. They may be the only copies, and "group show batch" names the newest. */
 static int service_del(struct ctl *ctl, int argc, char **argv)
 {
 	char path[PATH_MAX];
@@ -117,7 +123,7 @@ static int service_del(struct ctl *ctl, int argc, char **argv)
 	lock = stored_lock(name);
 	if (lock < 0)
 		return EXIT_USAGE;
-	rc = stored_unlink(name, STORED_CONF) ? : stored_unlink(name, STORED_OLD_KEY);
+	rc = stored_set_aside(name, STORED_OLD_KEY) ? : stored_unlink(name, STORED_CONF);
 	stored_unlock(lock);
 	if (!rc && stored_has(name, STORED_KEY))
 		note(ctl, "the key stays in \"%s\"", stored_path(name, STORED_KEY, path));

@@ -352,7 +352,8 @@ static bool served_digest(struct service *s, const struct served *g, uint8_t *di
 		return false;
 	stat(stored_path(g->name, STORED_CONF, path), &file);
 	stored_print(stream, &config);
-	fprintf(stream, "%s %u %ju %jd.%ld %ju", config.spec.key.path, g->state,
+	fprintf(stream, "%s %d %u %ju %jd.%ld %ju", config.spec.key.path,
+		stored_has(g->name, STORED_KEY), g->state,
 		(uintmax_t)file.st_ino, (intmax_t)file.st_mtim.tv_sec, file.st_mtim.tv_nsec,
 		(uintmax_t)(stored_has(g->name, STORED_OLD_KEY) ? now_ms() / LOOK_MAX : 0));
 	done = !fclose(stream) && !crypto_generichash(digest, sizeof(g->saving), (uint8_t *)text,
@@ -402,6 +403,8 @@ static void served_keep(struct service *s, struct served *g)
 	if (s->stopping && s->events && !served_is_busy(g)) {
 		task_hurry(keeper);
 		g->stopped = task_begin(s, keeper, JOB_STOP, g->name);
+		if (!g->stopped)
+			s->rc = EXIT_UNKNOWN;
 	}
 }
 
@@ -544,5 +547,6 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 	if (s.signals >= 0)
 		close(s.signals);
 	sigprocmask(SIG_SETMASK, &s.mask, NULL);
-	return lock < 0 ? EXIT_USAGE : s.rc;
+	/* A group that was never listed was not stopped either. */
+	return lock < 0 ? EXIT_USAGE : s.unlisted ? EXIT_UNKNOWN : s.rc;
 }
