@@ -118,3 +118,21 @@ is_trimmed() {
 		[ "$(field "$i" trim)" -gt 0 ] || return
 	done
 }
+
+# start_kv HOST: run the example "kv"; its pid is put in $kv
+start_kv() {
+	EXEC=exec on "$1" kv "$group" >>"$work/application.$1" 2>&1 &
+	kv=$!
+}
+
+stop_kv() {
+	kill "$kv"
+	wait "$kv" || :
+}
+
+# knows HOST: the application there has applied "put first precious"
+knows() {
+	: >"$work/application.$1"
+	wait_for 30 eval "ctl $1 propose $group 'get first'; pause 0.2
+		grep precious $work/application.$1"
+}

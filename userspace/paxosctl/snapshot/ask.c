@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "ask.h"
@@ -114,13 +115,17 @@ int transfer_copy_state(struct store *st, const struct paxosnl_member *member)
 	struct transfer t = { .needs_state = true, .file = "copy" };
 	struct snapshot s = { .fd = -1 };
 	char path[PATH_MAX];
+	uint64_t least;
 	int rc;
 
 	if (lock < 0)
 		return lock;
+	store_find(st, &s);
+	least = MAX(st->group.trim, s.instance);
+	snapshot_close(&s);
 	t.fd = tcp_connect(st->nl, st->name, &member->address, 0);
-	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, 0, &s) ? : transfer_receive(&t, st, &s) ? :
-	     store_commit(st, t.file, &s);
+	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, least, &s) ? : transfer_receive(&t, st, &s) ? :
+	     transfer_keep(&t, st, &s);
 	if (rc)
 		unlink(store_path(st, t.file, path));
 	if (t.fd >= 0)

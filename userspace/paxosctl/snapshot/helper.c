@@ -321,7 +321,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
 		     helper_why(rc));
 	h->errors[source->node - 1] = rc;
-	if (!rc && store_commit(&h->st, "partial", &s)) {
+	if (!rc && transfer_keep(&t, &h->st, &s)) {
 		helper_complain(h, "keep the snapshot");
 		rc = -EIO;
 	} else if (!rc) {

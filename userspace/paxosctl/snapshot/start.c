@@ -60,7 +60,9 @@ static int start_fetch(struct store *st, const struct paxosnl_member *member, ui
 		return t.fd;
 	rc = transfer_ask_start(&t, st, s) ? : transfer_receive(&t, st, s);
 	close(t.fd);
-	if (!rc && (s->has_state || s->instance <= st->group.prefix || s->instance >= before))
+	rc = rc ? : store_update(st);
+	if (!rc && (!st->group.needs_snapshot || s->has_state || s->instance <= st->group.prefix ||
+		    s->instance >= before))
 		rc = -ENODATA;
 	rc = rc ? : store_commit_sessions(st, t.file, s);
 	if (rc)

@@ -448,3 +448,10 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 		return -errno;
 	return snapshot_write_at(s->fd, s->index, s->index_length, s->body);
 }
+
+/* Make @s the node's snapshot. The one that it replaces may have the sessions of the trim point. */
+int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s)
+{
+	reader_keep_sessions(st, st->group.trim);
+	return store_commit(st, t->file ? : "partial", s);
+}

@@ -70,6 +70,7 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 int transfer_ask_holdings(struct transfer *t, struct store *st, int patience, struct holdings *h);
 int transfer_finds_application(struct transfer *t, struct store *st);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
 
 /* offer.c */
 
