@@ -219,8 +219,9 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 static const struct command commands[] = {
 	{ "create", cluster_create,
 	  "create NAME HOST... [ file FILE ] [ id N ] [ log-size N ] [ trim POLICY ]\n"
-	  "                        [ window N ] [ window-bytes N ] [ fast ]\n"
-	  "                        [ heartbeat MS ] [ timeout MIN MAX ]\n"
+	  "                        [ window N ] [ window-bytes N ] [ fast ] [ quorum fast N ]\n"
+	  "                        [ quorum 1 N ] [ quorum 2 N ] [ dscp N ] [ fwmark N ]\n"
+	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
 	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
 	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\"." },
 	{ "join", cluster_join,
