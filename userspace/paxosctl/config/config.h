@@ -43,13 +43,6 @@ int group_parse(int argc, char **argv, struct group_spec *spec);
 void group_batch_add(FILE *file, const struct paxosnl_group *group,
 		     const struct paxosnl_path *path);
 
-/* take.c */
-
-#define TIMING_MAX	(3600 * 1000)	/* milliseconds */
-
-void group_take_key(struct paxosnl_group *group, const struct arg *arg);
-void group_take_path(struct paxosnl_path *path, const char *dev, const struct arg *args);
-
 /* compare.c */
 
 #define DIFFERS_MAX	24

@@ -88,57 +88,41 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 static int group_set(struct ctl *ctl, int argc, char **argv)
 {
 	static const char * const switches[] = { "off", "on", NULL };
-	struct paxosnl_group group = { .id = 0 };
-	uint32_t timeout[2] = { 0, 0 }, fast = 0;
-	struct paxosnl_path path = { .dscp = 0 };
-	const char *dev = "";
-	bool no_dev = false;
-	struct key key;
-	struct arg args[] = {
-		{ "key", ARG_KEY, &key },
-		{ "force", ARG_FLAG, &group.force },
-		{ "log-size", ARG_BYTES, &group.log_size, false, 1, UINT64_MAX },
-		{ "heartbeat", ARG_MS, &group.heartbeat, false, 1,
-		  TIMING_MAX },
-		{ "timeout", ARG_RANGE, timeout, false, 1, TIMING_MAX },
-		{ "local", ARG_ADDRESS, &group.local },
-		{ "trim", ARG_TRIM, &group, false, 0, UINT64_MAX },
+	struct group_spec spec = { .name = "" };
+	struct paxosnl_group *group = &spec.group;
+	struct paxosnl_path *path = &spec.path;
+	bool no_dev = false, settings;
+	uint32_t fast = 0;
+	struct arg args[3 + SETTINGS] = {
+		{ "force", ARG_FLAG, &group->force },
 		{ "fast", ARG_WORD, &fast, .words = switches },
-		{ "dev", ARG_TEXT, &dev, false, 1, PAXOS_DEV_MAX },
-		{ "dscp", ARG_BITS, &path.dscp, false, 0, PAXOS_DSCP_MAX },
-		{ "fwmark", ARG_BITS, &path.fwmark, false, 0, UINT32_MAX },
 		{ "nodev", ARG_FLAG, &no_dev },
 	};
-	bool settings;
+	size_t count = 3;
 	int rc;
 
-	rc = args_group(&argc, &argv, &group.name);
-	if (!rc)
-		rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
-	group_take_key(&group, &args[0]);
-	group_take_path(&path, dev, &args[8]);
-	if (!rc && path.has_dev && no_dev)
+	settings_args(&spec, SETTINGS_SET, args, &count);
+	rc = args_group(&argc, &argv, &group->name) ? :
+	     settings_parse(argc, argv, &spec, args, count);
+	if (!rc && path->has_dev && no_dev)
 		rc = fail("\"dev\" and \"nodev\" exclude each other");
-	path.has_dev |= no_dev;
-	if (!rc && path.has_dev && !args[5].seen)
+	path->has_dev |= no_dev;
+	if (!rc && path->has_dev && !group->local.family)
 		rc = fail("\"dev\" and \"nodev\" work only with \"local\"");
-	settings = group.log_size || group.heartbeat || timeout[0] || group.key || args[5].seen ||
-		   group.trim_policy || path.has_dscp || path.has_fwmark;
-	if (!rc && !settings && !args[7].seen)
+	settings = group_has_changes(group, path);
+	if (!rc && !settings && !fast)
 		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, dscp, fwmark, local or fast");
-	if (!rc && group.force && !group.key && !args[5].seen)
+	if (!rc && group->force && !group->key && !group->local.family)
 		rc = fail("\"force\" works only with \"key\" or \"local\"");
 	if (!rc)
 		rc = ctl_open(ctl);
 	if (rc)
 		return rc;
-	group.timeout_min = timeout[0];
-	group.timeout_max = timeout[1];
-	rc = settings ? group_change(ctl, &group, &path) : EXIT_DONE;
-	if (!rc && args[7].seen)
-		rc = voters_set_fast(ctl, group.name, fast == 2, MOVE_TIMEOUT);
-	if (!rc && group.trim_policy && helper_is_missing(ctl, group.name))
-		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs", group.name);
+	rc = settings ? group_change(ctl, group, path) : EXIT_DONE;
+	if (!rc && fast)
+		rc = voters_set_fast(ctl, group->name, fast == 2, MOVE_TIMEOUT);
+	if (!rc && group->trim_policy && helper_is_missing(ctl, group->name))
+		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs", group->name);
 	return rc;
 }
 
