@@ -90,7 +90,10 @@ static uint32_t node_for(struct ctl *ctl, const struct stored *s,
 	return found;
 }
 
-/* Does a HELLO come from now on? An earlier one may be from a host that has just left. */
+/*
+ * Does a HELLO of this group come from now on? An earlier one may be from a host that has just
+ * left.
+ */
 static bool answers(struct ctl *ctl, const char *name, uint32_t node)
 {
 	const struct timespec pause = { 0, 100000000 };
@@ -99,7 +102,7 @@ static bool answers(struct ctl *ctl, const char *name, uint32_t node)
 
 	while (!paxosnl_member_get(ctl->nl, name, node, &member) && !member_is_silent(&member)) {
 		if (member.heard + 100 < now_ms() - start)
-			return true;
+			return !member.stranger;
 		nanosleep(&pause, NULL);
 	}
 	return false;
@@ -121,6 +124,16 @@ static int invite(struct ctl *ctl, const struct paxosnl_member *member, bool pro
 		rc = voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
 	}
 	return rc ? : stored_update(ctl, member->group);
+}
+
+static void note_stranger(struct ctl *ctl, const char *name, uint32_t node)
+{
+	struct paxosnl_member member;
+
+	if (!paxosnl_member_get(ctl->nl, name, node, &member) && member.stranger &&
+	    !member_is_silent(&member))
+		note(ctl, "node %u has another group with this id, and cannot join before \"paxosctl cluster leave %s force\" destroys that one",
+		     node, name);
 }
 
 static int cluster_add(struct ctl *ctl, int argc, char **argv)
@@ -154,11 +167,12 @@ static int cluster_add(struct ctl *ctl, int argc, char **argv)
 	rc = file_export(&s, path, votes || learner ? 0 : member.node);
 	if (!rc && !votes)
 		rc = invite(ctl, &member, !learner, timeout);
-	if (!rc)
-		print_result(ctl, member.group, member.node,
-			     voters_include(ctl, member.group, member.node) ? "voting" : "invited",
-			     path);
-	return rc;
+	if (rc)
+		return rc;
+	note_stranger(ctl, member.group, member.node);
+	print_result(ctl, member.group, member.node,
+		     voters_include(ctl, member.group, member.node) ? "voting" : "invited", path);
+	return EXIT_DONE;
 }
 
 static int cluster_export(struct ctl *ctl, int argc, char **argv)
@@ -184,8 +198,10 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	uint32_t timeout = CLUSTER_TIMEOUT, node;
 	const char *name = NULL, *host = NULL;
 	struct paxosnl_address address;
+	bool force = false;
 	struct arg args[] = {
 		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
+		{ "force", ARG_FLAG, &force },
 	};
 	struct paxosnl_group group;
 	struct stored s;
@@ -202,6 +218,10 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	node = host_node(&s, &address);
+	if (node && !force && (node != s.spec.group.node || voters_include(ctl, name, node)))
+		rc = copies_allow_removal(ctl, name, node);
+	if (rc)
+		return rc;
 	if (node && voters_include(ctl, name, node)) {
 		note(ctl, "waiting for the voters to remove node %u", node);
 		rc = voters_change(ctl, name, node, 0, timeout);
@@ -236,11 +256,13 @@ static const struct command commands[] = {
 	  "export NAME [ file FILE ]\n"
 	  "       Write the file for \"cluster join\" on a host that has lost its disk." },
 	{ "remove", cluster_remove,
-	  "remove NAME HOST [ timeout MS ]\n"
-	  "       Take a host out of the group. Then run \"cluster leave\" on that host." },
+	  "remove NAME HOST [ timeout MS ] [ force ]\n"
+	  "       Take a host out of the group. Then run \"cluster leave\" on that host.\n"
+	  "       force: even if only that host has an application's state, or some entries." },
 	{ "leave", cluster_leave,
 	  "leave NAME [ force ]\n"
-	  "       Delete the group on this host, with its journal, its snapshots and its key." },
+	  "       Delete the group on this host, with its journal, its snapshots and its key.\n"
+	  "       force: check nothing, even if this host votes or has the last copy." },
 };
 
 int do_cluster(struct ctl *ctl, int argc, char **argv)

@@ -60,6 +60,8 @@ int cluster_join(struct ctl *ctl, int argc, char **argv);
 
 /* leave.c */
 
+/* Delete what a killed "cluster leave" has left. The group has no stored configuration. */
+int cluster_finish_leave(struct ctl *ctl, const char *name);
 int cluster_leave(struct ctl *ctl, int argc, char **argv);
 
 #endif /* PAXOSCTL_CLUSTER_H */

@@ -4,21 +4,24 @@
  */
 #include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "cluster.h"
+#include "config/leftover.h"
 #include "group/group.h"
 #include "snapshot/snapshot.h"
 
-/* Can the group do without this host's state? A node that does not run cannot tell. */
+/* Can the group do without this host's votes? A node that does not run cannot tell. */
 static bool is_spare(struct ctl *ctl, const struct stored *s)
 {
 	struct paxosnl_group group;
 
-	if (paxosnl_group_get(ctl->nl, s->spec.name, &group))
+	if (paxosnl_group_get(ctl->nl, s->spec.name, &group) || group.id != s->spec.group.id ||
+	    group.node != s->spec.group.node)
 		return false;
 	if (group.state == PAXOS_STATE_CONFIGURED)
 		return group.role == PAXOS_ROLE_LEARNER || !s->founded;
@@ -36,7 +39,7 @@ static int await_spare(struct ctl *ctl, const struct stored *s)
 		note(ctl, "waiting for the voters to remove this host");
 	while (!is_spare(ctl, s)) {
 		if (now_ms() >= end) {
-			fail("group \"%s\" may need this host: run \"paxosctl cluster remove %s HOST\" first, or add \"force\" to destroy its journal",
+			fail("group \"%s\" may need this host: run \"paxosctl cluster remove %s HOST\" first and keep the group running here, or add \"force\" to destroy its journal",
 			     name, name);
 			return EXIT_REFUSED;
 		}
@@ -57,41 +60,117 @@ static int delete_journal(struct ctl *ctl, const char *path)
 	return EXIT_DONE;
 }
 
-/* The directory itself stays if it is a link or a mount point, or has directories in it. */
-static int delete_snapshots(const struct stored *s)
+/*
+ * The directory itself stays if it is a link or a mount point, or has directories in it. No member
+ * is known to have the snapshots of other groups, so only @force deletes them. The progress of an
+ * interrupted "log append" always stays, because without it the append would repeat its lines.
+ */
+static int delete_snapshots(struct ctl *ctl, const char *name, uint32_t node, bool force)
 {
 	const struct dirent *entry;
 	char path[PATH_MAX];
 	int rc = EXIT_DONE;
 	DIR *dir;
 
-	snprintf(path, sizeof(path), "%s/%s.node%u", store_root(), s->spec.name,
-		 s->spec.group.node);
+	snprintf(path, sizeof(path), "%s/%s.node%u", store_root(), name, node);
 	dir = opendir(path);
 	if (!dir)
 		return errno == ENOENT ? rc : fail("cannot open \"%s\": %s", path, strerror(errno));
-	while (!rc && (entry = readdir(dir)))
-		if (unlinkat(dirfd(dir), entry->d_name, 0) && errno != EISDIR && errno != ENOENT)
+	while (!rc && (entry = readdir(dir))) {
+		if (!fnmatch("append.*", entry->d_name, 0))
+			continue;
+		if (!force && !fnmatch("foreign.*", entry->d_name, 0))
+			note(ctl, "\"%s/%s\" stays, because it is the snapshot of another group",
+			     path, entry->d_name);
+		else if (unlinkat(dirfd(dir), entry->d_name, 0) && errno != EISDIR &&
+			 errno != ENOENT)
 			rc = fail("cannot delete \"%s/%s\": %s", path, entry->d_name,
 				  strerror(errno));
+	}
 	closedir(dir);
 	rmdir(path);
 	return rc;
 }
 
-/* The configuration goes last, so that a repeated command finds the rest. */
-static int leave(struct ctl *ctl, const char *name, bool force)
+/*
+ * Find the journal and the node if the stored file is damaged. @spec has what was read of it. That
+ * path may be cut short, so it counts only if it names the node's journal.
+ */
+static void guess_files(struct ctl *ctl, const char *name, struct group_spec *spec)
 {
 	struct paxosnl_group group;
-	struct stored s;
-	int rc = stored_read(name, &s);
+	uint32_t id, node;
 
-	if (!rc && !force)
-		rc = await_spare(ctl, &s);
-	if (!rc && !paxosnl_group_get(ctl->nl, name, &group))
+	if (!paxosnl_group_get(ctl->nl, name, &group)) {
+		snprintf(spec->journal, sizeof(spec->journal), "%s", group.journal_file ? : "");
+		spec->group.node = group.node;
+	} else if (!journal_owner(spec->journal, &id, &node) || id != spec->group.id ||
+		   node != spec->group.node) {
+		cluster_journal(name, spec->journal);
+		if (journal_owner(spec->journal, &id, &node) && node)
+			spec->group.node = node;
+		else
+			note(ctl, "the journal of \"%s\" is not known: it stays unless it is \"%s\", and so may its snapshots",
+			     name, spec->journal);
+	}
+}
+
+/* The file STORED_LEAVING goes last, so that a repeated command finds the rest. */
+static int erase(struct ctl *ctl, const char *name, bool force)
+{
+	struct paxosnl_group group;
+	char path[PATH_MAX];
+	struct stored s;
+	int error, rc = EXIT_DONE;
+
+	if (stored_parse(stored_path(name, STORED_LEAVING, path), &s) || strcmp(s.spec.name, name))
+		guess_files(ctl, name, &s.spec);
+	error = paxosnl_group_get(ctl->nl, name, &group);
+	if (!error)
 		rc = group_remove(ctl, name, group.journal_file);
-	return rc ? : delete_journal(ctl, s.spec.journal) ? : delete_snapshots(&s) ? :
-	       stored_remove(name);
+	else if (!group_is_gone(error))
+		rc = fail_kernel(ctl->nl, "group \"%s\"", name);
+	return rc ? : delete_journal(ctl, s.spec.journal) ? :
+	       delete_snapshots(ctl, name, s.spec.group.node, force) ? : stored_remove(name) ? :
+	       stored_unlink(name, STORED_LEAVING);
+}
+
+int cluster_finish_leave(struct ctl *ctl, const char *name)
+{
+	if (!stored_has(name, STORED_LEAVING))
+		return EXIT_DONE;
+	note(ctl, "finishing an interrupted \"cluster leave %s\"", name);
+	return erase(ctl, name, false);
+}
+
+static int check_spare(struct ctl *ctl, const char *name)
+{
+	struct stored s;
+
+	if (stored_read_keyless(name, &s))
+		return fail("it is not known whether group \"%s\" needs this host: correct the file, or add \"force\" to destroy its journal",
+			    name);
+	return await_spare(ctl, &s) ? : copies_allow_deletion(ctl, name, true);
+}
+
+/*
+ * The checks need the running group, so a repeated command could not make them again. Renaming the
+ * configuration records that they have passed, and keeps the service from starting the node.
+ */
+static int leave(struct ctl *ctl, const char *name, bool force)
+{
+	const int rc = force ? EXIT_DONE : check_spare(ctl, name);
+	char from[PATH_MAX], to[PATH_MAX];
+	int error;
+
+	if (rc)
+		return rc;
+	stored_path(name, STORED_CONF, from);
+	stored_path(name, STORED_LEAVING, to);
+	error = rename(from, to) ? -errno : store_sync(stored_path("", "", to));
+	if (error)
+		return fail("cannot rename \"%s\": %s", from, strerror(-error));
+	return erase(ctl, name, force);
 }
 
 int cluster_leave(struct ctl *ctl, int argc, char **argv)
@@ -112,6 +191,8 @@ int cluster_leave(struct ctl *ctl, int argc, char **argv)
 		return EXIT_USAGE;
 	if (stored_exists(name)) {
 		rc = leave(ctl, name, force);
+	} else if (stored_has(name, STORED_LEAVING)) {
+		rc = erase(ctl, name, force);
 	} else if (!paxosnl_group_get(ctl->nl, name, &group)) {
 		fail("group \"%s\" was set up by hand: delete it with \"paxosctl group del %s\"",
 		     name, name);
@@ -119,6 +200,7 @@ int cluster_leave(struct ctl *ctl, int argc, char **argv)
 	} else {
 		note(ctl, "this host has no group \"%s\"", name);
 	}
+	rc = rc ? : leftover_clear(ctl, name);
 	stored_unlock(lock);
 	return rc;
 }

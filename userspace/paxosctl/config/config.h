@@ -85,6 +85,7 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 int do_journal(struct ctl *ctl, int argc, char **argv);
 int journal_for_group(struct paxosnl_group *group);
 int journal_provide(const char *path, uint64_t log_size, bool *made);
+bool journal_owner(const char *path, uint32_t *id, uint32_t *node);
 int journal_wait_closed(const char *path);
 
 #endif /* PAXOSCTL_CONFIG_H */

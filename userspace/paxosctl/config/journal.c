@@ -165,6 +165,22 @@ int journal_for_group(struct paxosnl_group *group)
 	return EXIT_REFUSED;
 }
 
+/* Get the group id and the node of a journal. Returns false, silently, if there is none. */
+bool journal_owner(const char *path, uint32_t *id, uint32_t *node)
+{
+	struct journal j = { .disk.read = journal_read, .reader.disk = &j.disk, .path = path };
+	bool found;
+
+	if (journal_wait(&j, O_RDONLY, OPEN_MS))
+		return false;
+	j.disk.blocks = (uint64_t)lseek(j.fd, 0, SEEK_END) / BLOCK;
+	found = !paxos_ring_open(&j.ring, &j.reader);
+	close(j.fd);
+	*id = j.ring.group;
+	*node = j.ring.node;
+	return found;
+}
+
 /**
  * journal_wait_closed - wait until the kernel has closed the journal of a deleted group
  * @path: the journal

@@ -10,6 +10,7 @@
 #include "config.h"
 
 #define STORED_CONF	".conf"
+#define STORED_LEAVING	".leaving"	/* the configuration, during "cluster leave" */
 #define STORED_KEY	".key"
 #define STORED_OLD_KEY	".key.old"
 

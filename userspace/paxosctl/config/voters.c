@@ -27,6 +27,7 @@
  * @last: last instance for which the old membership is in force
  * @know: number of voters that know the new membership
  * @submitted: the change is submitted, and the kernel has not reported its result yet
+ * @waited: the kernel has refused the change for a passing reason
  * @instance: instance at which the change was decided, 0 = none yet
  */
 struct change {
@@ -42,6 +43,7 @@ struct change {
 	uint64_t last;
 	uint32_t know;
 	bool submitted;
+	bool waited;
 	uint64_t instance;
 };
 
@@ -97,16 +99,16 @@ static bool change_may_retry(int error)
 
 /*
  * Called if the kernel has refused the change. Has the change taken effect all the same, for
- * example through an earlier attempt?
+ * example through an earlier attempt, or through a command that was killed?
  */
-static bool change_is_done(const struct change *c, const struct paxosnl_group *group)
+static bool change_is_done(const struct change *c, const struct paxosnl_group *group, int error)
 {
 	struct paxosnl_member member = { .node = 0 };
 	bool votes;
 
 	if (!c->node)
 		return group->has_identity && group->fast == c->fast && !group->next_membership;
-	if (!c->instance)
+	if (!c->instance && !(c->role ? c->waited && error == -EEXIST : error == -EINVAL))
 		return false;
 	if (group->node == c->node) {
 		votes = group->role == PAXOS_ROLE_VOTER;
@@ -192,12 +194,13 @@ static int change_run(struct change *c)
 		c->base = group.membership;
 		error = c->node ? paxosnl_member_role(c->events, c->group, c->node, c->role) :
 				  paxosnl_group_fast(c->events, c->group, c->fast);
-		if (error && change_is_done(c, &group))
+		if (error && change_is_done(c, &group, error))
 			return EXIT_DONE;
 		if (error && (!change_may_retry(error) || now_ms() >= c->end))
 			return fail_kernel(c->events, "cannot change %s of \"%s\"",
 					   change_name(c, name), c->group);
 		if (error) {
+			c->waited = true;
 			if (c->role == PAXOS_ROLE_VOTER)
 				progress_catch_up(c->ctl, c->group, c->node);
 			paxosnl_event_read(c->events, RETRY, change_decided, c);

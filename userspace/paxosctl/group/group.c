@@ -3,6 +3,7 @@
  * paxosctl group: add, change and delete groups on this host.
  */
 #include <errno.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -122,7 +123,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (!rc && fast)
 		rc = voters_set_fast(ctl, group->name, fast == 2, MOVE_TIMEOUT);
 	if (!rc && group->trim_policy && helper_is_missing(ctl, group->name))
-		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs", group->name);
+		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs",
+		     group->name);
 	return rc;
 }
 
@@ -165,6 +167,16 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 }
 
 /*
+ * Is the log only in this node's memory? After a removal or a recovery, the members no longer show
+ * this node that they have it, and the kernel's text says to delete the group.
+ */
+static bool group_would_lose_log(const struct paxosnl_group *group)
+{
+	return (group->store == PAXOS_STORE_VOLATILE || group->state == PAXOS_STATE_FAILED) &&
+	       !group_is_removed(group) && !(group->why && strstr(group->why, "was recovered on"));
+}
+
+/*
  * Deleting the group at a volatile voter destroys the voter's promises and votes. If too many
  * voters lose their state at the same time, the group can never decide again. So the command
  * requires the word "force" if group_would_lose_votes() is true.
@@ -172,6 +184,7 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 static int group_del(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group;
+	char journal[PATH_MAX];
 	bool force = false;
 	const char *name;
 	struct arg args[] = {
@@ -189,7 +202,10 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 		     name, group.voters, name, group.node);
 		return EXIT_REFUSED;
 	}
-	rc = group_remove(ctl, name, group.journal_file);
+	snprintf(journal, sizeof(journal), "%s", group.journal_file ? : "");
+	if (!force && group_would_lose_log(&group))
+		rc = copies_allow_deletion(ctl, name, false);
+	rc = rc ? : group_remove(ctl, name, journal);
 	if (!rc && stored_exists(name))
 		note(ctl, "the next boot adds \"%s\" again, unless you run \"paxosctl service del %s\"",
 		     name, name);

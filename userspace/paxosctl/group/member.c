@@ -106,16 +106,17 @@ static int member_add(struct ctl *ctl, int argc, char **argv)
 	       member_put(ctl, &member, timeout) ? : stored_note(ctl, member.group);
 }
 
-/* Reads "GROUP node N [ timeout MS ]". */
+/* Reads "GROUP node N [ timeout MS ]", and "force" unless @force is NULL. */
 static int member_named(struct ctl *ctl, int argc, char **argv, const char **group,
-			uint32_t *node, uint32_t *timeout)
+			uint32_t *node, uint32_t *timeout, bool *force)
 {
 	struct arg args[] = {
 		{ "node", ARG_U32, node, true, 1, PAXOS_NODE_MAX },
 		{ "timeout", ARG_MS, timeout, false, 1, UINT32_MAX },
+		{ "force", ARG_FLAG, force },
 	};
 
-	return ctl_begin(ctl, argc, argv, group, args, ARRAY_SIZE(args));
+	return ctl_begin(ctl, argc, argv, group, args, ARRAY_SIZE(args) - !force);
 }
 
 /*
@@ -127,7 +128,7 @@ static int member_replace(struct ctl *ctl, int argc, char **argv)
 	const char *group;
 	int rc;
 
-	rc = member_named(ctl, argc, argv, &group, &node, &timeout);
+	rc = member_named(ctl, argc, argv, &group, &node, &timeout, NULL);
 	return rc ? rc : voters_change(ctl, group, node, PAXOS_ROLE_VOTER, timeout);
 }
 
@@ -174,10 +175,13 @@ int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t ti
 static int member_del(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t node = 0, timeout = CHANGE_TIMEOUT;
+	bool force = false;
 	const char *group;
 	int rc;
 
-	rc = member_named(ctl, argc, argv, &group, &node, &timeout);
+	rc = member_named(ctl, argc, argv, &group, &node, &timeout, &force);
+	if (!rc && !force)
+		rc = copies_allow_removal(ctl, group, node);
 	return rc ? : member_remove(ctl, group, node, timeout) ? : stored_note(ctl, group);
 }
 
@@ -193,7 +197,7 @@ static const struct command commands[] = {
 	  "       Use this command if a voter has lost its state. It lets the voter vote at once.\n"
 	  "       Otherwise the voter waits some seconds, or for ever with manual-return." },
 	{ "del", member_del,
-	  "del GROUP node N [ timeout MS ]\n"
+	  "del GROUP node N [ timeout MS ] [ force ]\n"
 	  "       To delete a learner, run this command on every node.\n"
 	  "       To delete a voter of a running group, run the command on just one node." },
 };

@@ -8,9 +8,10 @@
 #include <errno.h>
 #include <time.h>
 
-#include "config/config.h"
+#include "group.h"
 #include "netlink/nl.h"
 #include "recover.h"
+#include "snapshot/commands.h"
 #include "util/progress.h"
 
 #define RECOVER_TRIES	50	/* each takes a fifth of a second */
@@ -74,9 +75,11 @@ int group_recover(struct ctl *ctl, int argc, char **argv)
 	const char *name;
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
+	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args)) ? :
+	     snapshot_catch_up(ctl, name);
 	if (rc)
 		return rc;
+	copies_collect(ctl, name);
 	if (jump ? recover_ask(ctl->nl, name, jump, instance) :
 		   recover_by_clock(ctl->nl, name, instance))
 		return fail_kernel(ctl->nl, "cannot recover group \"%s\"", name);

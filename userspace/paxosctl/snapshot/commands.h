@@ -3,11 +3,13 @@
 #ifndef PAXOSCTL_COMMANDS_H
 #define PAXOSCTL_COMMANDS_H
 
+#include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
 /* snapshot.c */
 
 int do_snapshot(struct ctl *ctl, int argc, char **argv);
+bool snapshot_is_damaged(const struct store *st);
 bool snapshot_is_missing(struct ctl *ctl, const char *name);
 int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 

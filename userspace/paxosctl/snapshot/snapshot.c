@@ -10,6 +10,7 @@
 #include <sodium.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "commands.h"
 #include "netlink/nl.h"
@@ -221,6 +222,8 @@ static int snapshot_forget(struct store *st, uint64_t instance, struct copy *sta
 	sessions_reset(table, instance, session_floor(instance));
 	rc = store_save(st, table, NULL, state->file ? snapshot_to_cb : NULL, state);
 	paxosnl_sessions_close(table);
+	if (!rc)
+		fail("warning: this snapshot has no sessions and no locks: an earlier value can be applied again, and a lock that a program still holds can be granted to another");
 	return rc;
 }
 
@@ -301,6 +304,22 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+/* A node without a log takes any snapshot for its own, so the store would replace another log's. */
+static int snapshot_keep_foreign(struct store *st, const struct snapshot *s)
+{
+	struct snapshot own;
+	const bool foreign = !store_find(st, &own) && own.has_state && !st->group.has_identity &&
+			     memcmp(own.base->identity, s->base->identity,
+				    sizeof(s->base->identity));
+
+	snapshot_close(&own);
+	if (!foreign)
+		return EXIT_DONE;
+	fail("\"%s/snapshot\" has a state of another group, or from before a recovery: move it away first",
+	     st->dir);
+	return EXIT_REFUSED;
+}
+
 static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 {
 	struct snapshot s = { .fd = -1 };
@@ -313,7 +332,8 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 
 	rc = snapshot_begin(ctl, argc, argv, args, ARRAY_SIZE(args), &st) ? :
 	     nl_need_socket(st.nl) ? snapshot_fail(&st, -EPERM, "install") :
-	     *path ? snapshot_other(path, &s) : snapshot_own(&st, &s, "install");
+	     *path ? snapshot_other(path, &s) ? : snapshot_keep_foreign(&st, &s) :
+	     snapshot_own(&st, &s, "install");
 	if (!rc && *path)
 		error = store_import(&st, &s);
 	if (error == -EEXIST)
@@ -327,9 +347,41 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 		} else if (!error && *path) {
 			snapshot_note_stale(ctl, &s);
 		}
+		if (!error && *path && !st.group.has_identity &&
+		    st.group.trim_policy == PAXOS_TRIM_MANUAL)
+			note(ctl, "a snapshot has no trim policy, and this node has \"manual\": \"paxosctl group set %s trim auto\" keeps its log from filling",
+			     st.name);
 	}
 	snapshot_close(&s);
 	return error ? snapshot_fail(&st, error, "install") : rc;
+}
+
+/* Was a damaged snapshot set aside, and has none replaced it? It may have had a state. */
+bool snapshot_is_damaged(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	return store_is_empty(st) && !access(store_path(st, "damaged", path), F_OK);
+}
+
+/* Without an intact state, the log may be all from which an application can build it again. */
+static int snapshot_check_state(struct store *st, struct snapshot *s)
+{
+	int rc = store_find(st, s);
+
+	if (!rc && s->has_state) {
+		rc = snapshot_copy(s, -1);
+		rc = rc ? store_unreadable(st, s, rc) : 0;
+	}
+	if ((rc && rc != -ENODATA) || store_check_mark(st)) {
+		fail_kernel(st->nl, "cannot trim the log of \"%s\"", st->name);
+		return EXIT_REFUSED;
+	}
+	if (store_needs_state(st) || !(store_lacks_state(st, s) || snapshot_is_damaged(st)))
+		return EXIT_DONE;
+	fail("the snapshot of \"%s\" is damaged or lacks the state of the application, which may need the log: save a snapshot, or add \"force\"",
+	     st->name);
+	return EXIT_REFUSED;
 }
 
 /**
@@ -361,11 +413,13 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	}
 	if (to <= st.group.trim)
 		return EXIT_DONE;
-	store_find(&st, &s);
+	rc = snapshot_check_state(&st, &s);
 	covered = store_covered(&st, &s) >= to;
-	if (to < s.instance)
+	if (!rc && to < s.instance)
 		reader_keep_sessions(&st, to);
 	snapshot_close(&s);
+	if (rc)
+		return rc;
 	if (!covered && store_needs_state(&st)) {
 		fail("no snapshot of \"%s\" covers instance %" PRIu64, name, to);
 		return EXIT_REFUSED;

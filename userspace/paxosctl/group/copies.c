@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Finds out whether the other hosts have what one node has: its log, and a state of the application
+ * from which their logs go on. A host that does not answer has nothing.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <sys/param.h>
+
+#include "group.h"
+#include "netlink/nl.h"
+#include "snapshot/ask.h"
+#include "snapshot/commands.h"
+#include "snapshot/transfer.h"
+
+#define AGAIN_MS	500	/* between two surveys */
+
+enum purpose {
+	FOR_REMOVAL,	/* the node keeps its files, so a doubt does not stop the command */
+	FOR_DELETION,	/* the node loses its log; the members may run no helpers */
+	FOR_ERASURE,	/* it loses its log and its snapshots */
+};
+
+enum lack {
+	LACKS_NOTHING,
+	LACKS_LOG,
+	LACKS_START,	/* the other logs begin late */
+	LACKS_STATE,
+};
+
+/**
+ * struct copies - a survey of the group without one node
+ * @st: this node
+ * @purpose: what becomes of the node
+ * @node: the node, which may be this one
+ * @own: what it has
+ * @has_state: it has the state of an application, or a file that may be one
+ * @end: the other logs must reach this instance
+ * @began: start of the command, see now_ms()
+ * @member: the members, except @node and those that were removed
+ * @members: their number
+ * @other: what the hosts that have answered have
+ * @others: their number
+ */
+struct copies {
+	struct store st;
+	enum purpose purpose;
+	uint32_t node;
+	struct holdings own;
+	bool has_state;
+	uint64_t end;
+	uint64_t began;
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	size_t members;
+	struct holdings other[PAXOS_NODE_MAX];
+	size_t others;
+};
+
+static int copies_member_cb(const struct paxosnl_member *member, void *data)
+{
+	struct copies *c = data;
+
+	if (member->node != c->node && !c->st.nl->member_leaves && !member->stranger &&
+	    c->members < PAXOS_NODE_MAX)
+		c->member[c->members++] = *member;
+	return 0;
+}
+
+/* Do the other logs have all entries after @from? */
+static bool copies_go_on(const struct copies *c, uint64_t from)
+{
+	const struct holdings *h = c->other;
+
+	while (h < c->other + c->others && from < c->end) {
+		if (h->trim <= from && from < h->prefix) {
+			from = h->prefix;
+			h = c->other;
+		} else {
+			h++;
+		}
+	}
+	return from >= c->end;
+}
+
+/* Entries that a host has trimmed are given up. Those that it has skipped are not. */
+static enum lack copies_judge(const struct copies *c)
+{
+	bool log = false, start = false, state = !c->has_state;
+	const struct holdings *h;
+
+	for (h = c->other; h < c->other + c->others; h++) {
+		if (!copies_go_on(c, h->trim))
+			continue;
+		log = true;
+		start |= !h->skipped || h->trim <= c->own.trim;
+		state |= h->state && copies_go_on(c, h->state);
+	}
+	return !log ? LACKS_LOG : !state ? LACKS_STATE : !start ? LACKS_START : LACKS_NOTHING;
+}
+
+/* A helper of 0.2 closes the connection of a removed node. It had the log at the removal. */
+static bool copies_trusts_old(const struct copies *c, const struct paxosnl_member *member)
+{
+	struct paxosnl_member list[PAXOS_NODE_MAX] = { *member };
+	enum presence answer[PAXOS_NODE_MAX];
+
+	if (!member->has_heard || member->prefix < c->st.group.membership)
+		return false;
+	ask_presence(c->st.group.id, list, answer);
+	return *answer == PRESENCE_UNKNOWN;
+}
+
+/* Without a helper's answer, a HELLO tells of the log. An old one may be of a deleted node. */
+static bool copies_ask(struct copies *c, const struct paxosnl_member *member, struct holdings *h)
+{
+	const bool silent = member_is_silent(member);
+	const int error = silent && c->purpose != FOR_ERASURE ? -ENOTCONN :
+			  ask_holdings(&c->st, member, h);
+
+	if (!error)
+		return true;
+	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
+	if (silent) {
+		h->prefix = MAX(h->prefix, c->end);
+		return error == -ECONNRESET && copies_trusts_old(c, member);
+	}
+	h->skipped = c->purpose == FOR_ERASURE;
+	return c->purpose == FOR_REMOVAL || member->heard < now_ms() - c->began;
+}
+
+static enum lack copies_survey(struct copies *c)
+{
+	size_t i;
+
+	c->members = 0;
+	c->others = c->node != c->st.group.node && !offer_holdings(&c->st, true, c->other);
+	if (paxosnl_member_dump(c->st.nl, c->st.name, copies_member_cb, c))
+		c->members = 0;
+	/* A removal makes the others learn the end of the node's log. */
+	if (c->purpose == FOR_REMOVAL) {
+		c->end = c->others ? c->other->prefix : 0;
+		for (i = 0; i < c->members; i++)
+			if (!member_is_silent(&c->member[i]))
+				c->end = MAX(c->end, c->member[i].prefix);
+	}
+	for (i = 0; i < c->members && copies_judge(c); i++)
+		c->others += copies_ask(c, &c->member[i], &c->other[c->others]);
+	return copies_judge(c);
+}
+
+/* Take the state of @source, if that is not NULL and the others lack one. */
+static enum lack copies_await(struct ctl *ctl, struct copies *c,
+			      const struct paxosnl_member *source)
+{
+	const uint64_t end = c->began + SILENT_MS;
+	bool copied = false;
+	enum lack lack;
+
+	while ((lack = copies_survey(c))) {
+		if (lack == LACKS_STATE && source && !copied &&
+		    !transfer_copy_state(&c->st, source)) {
+			note(ctl, "this host has taken the state of the application from node %u, and trims nothing beyond it until an application saves again",
+			     source->node);
+			copied = true;
+			continue;
+		}
+		if (now_ms() >= end || (lack == LACKS_LOG && c->purpose == FOR_REMOVAL))
+			break;
+		poll(NULL, 0, AGAIN_MS);
+	}
+	return lack;
+}
+
+static int copies_begin(struct ctl *ctl, struct copies *c, const char *name)
+{
+	if (store_init(&c->st, ctl->nl, name))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	c->began = now_ms();
+	c->node = c->node ? : c->st.group.node;
+	c->end = c->st.group.prefix;
+	c->own = (struct holdings){ .trim = c->st.group.trim, .prefix = c->st.group.prefix };
+	return EXIT_DONE;
+}
+
+/* A file that this node cannot judge may have a state, of this log or of another. */
+static int copies_read_own(struct copies *c)
+{
+	struct snapshot s;
+	const int error = store_find(&c->st, &s);
+
+	c->has_state = error ? snapshot_is_damaged(&c->st) : s.has_state;
+	snapshot_close(&s);
+	if (error ? error == -ENODATA && store_is_empty(&c->st) : c->st.group.has_identity)
+		return EXIT_DONE;
+	fail("\"%s/snapshot\" may be the last state of an application, and cannot be compared with the members': move it away, or add \"force\"",
+	     c->st.dir);
+	return EXIT_REFUSED;
+}
+
+/* Refuse if only this node may have its log. With @snapshots, also if only it may have a state. */
+int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots)
+{
+	struct copies c = { .purpose = snapshots ? FOR_ERASURE : FOR_DELETION };
+	const int rc = copies_begin(ctl, &c, name) ? : snapshots ? copies_read_own(&c) : EXIT_DONE;
+
+	if (rc || !(c.end || c.has_state))
+		return rc;
+	switch (copies_await(ctl, &c, NULL)) {
+	case LACKS_NOTHING:
+		return EXIT_DONE;
+	case LACKS_LOG:
+		fail("this host may have the last copy of the log of \"%s\", because no member answers that it has it: start one, or run \"paxosctl backup save %s FILE stale\" and add \"force\"",
+		     name, name);
+		break;
+	case LACKS_START:
+		fail("this host may have the last copy of the oldest entries of \"%s\", because the members' logs begin later: run \"paxosctl backup save %s FILE stale\" and add \"force\"",
+		     name, name);
+		break;
+	default:
+		fail("this host may have the last state of the application of \"%s\", because no member's service answers that it has one: copy \"%s/snapshot\" to a member for \"paxosctl snapshot install %s file PATH\", or run \"paxosctl backup save %s FILE stale\" and add \"force\"",
+		     name, c.st.dir, name, name);
+	}
+	return EXIT_REFUSED;
+}
+
+/* Returns false if it is not known what the node has. */
+static bool copies_read_node(struct ctl *ctl, struct copies *c, struct paxosnl_member *member)
+{
+	if (c->node == c->st.group.node)
+		return !offer_holdings(&c->st, true, &c->own);
+	if (paxosnl_member_get(ctl->nl, c->st.name, c->node, member) || member_is_silent(member) ||
+	    member->stranger || member->state == PAXOS_STATE_CONFIGURED)
+		return false;
+	if (!ask_holdings(&c->st, member, &c->own))
+		return true;
+	if (c->st.group.trim_policy > PAXOS_TRIM_MANUAL)
+		note(ctl, "the helper of node %u does not answer, so it is not known whether only that node has the state of an application",
+		     c->node);
+	return false;
+}
+
+/* No member can fetch anything from a removed node. So take its state first, or refuse. */
+int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node)
+{
+	struct copies c = { .purpose = FOR_REMOVAL, .node = node };
+	struct paxosnl_member member = { .node = 0 };
+	const int rc = copies_begin(ctl, &c, name);
+	enum lack lack;
+
+	if (rc || !c.st.group.has_identity || !copies_read_node(ctl, &c, &member))
+		return rc;
+	c.has_state = c.own.state;
+	lack = copies_await(ctl, &c, member.node ? &member : NULL);
+	/* The kernel refuses the change if too few voters are up. */
+	if (lack == LACKS_NOTHING || lack == LACKS_LOG)
+		return EXIT_DONE;
+	if (lack == LACKS_START)
+		fail("only node %u has the oldest entries of \"%s\": wait for the others' next trim, or run \"paxosctl backup save\" there and add \"force\"",
+		     node, name);
+	else if (member.node)
+		fail("only node %u has the state of the application of \"%s\", and this host cannot take it, or has trimmed beyond it: start the application there and repeat this, or add \"force\"",
+		     node, name);
+	else
+		fail("only this host may have the state of the application of \"%s\": run the command on another voter, which takes the state, or add \"force\"",
+		     name);
+	return EXIT_REFUSED;
+}
+
+/*
+ * After a recovery the members belong to another group, and the operator deletes it. So take the
+ * state now, and name what only they keep. The group is down, so nothing here may stop the command.
+ */
+void copies_collect(struct ctl *ctl, const char *name)
+{
+	struct copies c = { .purpose = FOR_REMOVAL };
+	uint32_t keeper = 0, i;
+	struct holdings h;
+
+	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || leader_of(ctl, name) ||
+	    paxosnl_member_dump(ctl->nl, name, copies_member_cb, &c))
+		return;
+	if (offer_holdings(&c.st, true, &c.own))
+		c.own.state = 0;
+	for (i = 0; i < c.members && !c.own.state; i++) {
+		if (member_is_silent(&c.member[i]) || ask_holdings(&c.st, &c.member[i], &h) ||
+		    !h.state)
+			continue;
+		keeper = c.member[i].node;
+		if (h.state <= c.st.group.prefix && !transfer_copy_state(&c.st, &c.member[i]))
+			c.own.state = h.state;
+	}
+	if (keeper && !c.own.state)
+		fail("warning: this node lacks the state of the application, and cannot take that of node %u: run \"paxosctl backup save %s FILE stale\" there before you delete the old group",
+		     keeper, name);
+	keeper = snapshot_kept_elsewhere(&c.st);
+	if (keeper)
+		fail("warning: this node lacks the oldest entries of node %u: run \"paxosctl backup save %s FILE stale\" there before you delete the old group",
+		     keeper, name);
+}
