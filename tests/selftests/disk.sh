@@ -14,13 +14,18 @@ sectors=262144
 # With these group options, the log fits into a journal of the minimum size.
 small=(window 64 window-bytes 131072 log-size 1048576)
 
+# Later tests in this guest get the same ramdisks, so these have the largest size that any needs.
+load_ramdisks() {
+	[ -e /dev/ram1 ] || modprobe brd rd_nr=8 rd_size=524288
+}
+
 # disk I [TARGET WORD...]: create disk I with this target of the device mapper (default: linear). If
 # the disk exists, switch it to the target at once.
 disk() {
 	local table="${*:2}"
 
 	table="0 $sectors ${table:-linear /dev/ram$1 0}"
-	[ -e /dev/ram1 ] || modprobe brd rd_nr=6 rd_size=$((sectors / 2))
+	load_ramdisks
 	[ -e /dev/mapper/control ] || modprobe dm_mod
 	if [ -e "/dev/mapper/disk$1" ]; then
 		dmsetup load "disk$1" --table "$table" && dmsetup resume --nolockfs "disk$1"
