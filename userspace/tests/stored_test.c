@@ -20,7 +20,8 @@
 		"member add demo node 4 addr 10.0.0.4:3577 learner\n"
 #define STATE	"state founded joining 4\n"
 #define SHARED	GROUP STATE MEMBERS KEY
-#define KEYLESS	"group add demo id 7 auth none window 64\n" MEMBERS STATE
+#define NO_AUTH	"group add demo id 7 auth none window 64\n"
+#define KEYLESS	NO_AUTH MEMBERS STATE
 
 static const char *root;
 static struct stored s, back;
@@ -121,10 +122,12 @@ static void first_difference_is_named(void)
 	} cases[] = {
 		{ "volatile auth none", "volatile auth none trim manual", "", "" },
 		{ "volatile auth none", "volatile auth none window 5", "window", "" },
-		{ "volatile auth none window 4", "volatile auth none window 5", "window", "window" },
+		{ "volatile auth none window 4", "volatile auth none window 5",
+		  "window", "window" },
 		{ "volatile auth none", "volatile auth none learner", "learner", "learner" },
 		{ "volatile auth none", "volatile auth none fast", "fast", "fast" },
-		{ "volatile auth none timeout 1 2", "volatile auth none timeout 1 3", "timeout", "" },
+		{ "volatile auth none timeout 1 2", "volatile auth none timeout 1 3",
+		  "timeout", "" },
 		{ "volatile auth none", "volatile key /k", "key", "auth" },
 		{ "volatile key /k", "volatile auth none", "key", "" },
 		{ "journal /a auth none", "journal /b auth none", "journal", "journal" },

@@ -103,7 +103,8 @@ int stored_runs(struct ctl *ctl, const char *name, struct stored *s, bool *runs)
 		return EXIT_DONE;
 	error = paxosnl_group_get(ctl->nl, name, &group);
 	if (error)
-		return group_is_gone(error) ? EXIT_DONE : fail_kernel(ctl->nl, "group \"%s\"", name);
+		return group_is_gone(error) ? EXIT_DONE :
+		       fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (stored_read_keyless(name, s))
 		return fail("the stored configuration of \"%s\" is unusable: correct it, or run \"paxosctl service add %s\"",
 			    name, name);
@@ -150,9 +151,9 @@ int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s)
 	struct stored before;
 	bool runs;
 
-	/* A backup must not depend on the file. But a file that cannot be read may say "founded". */
 	if (rc || stored_is_hidden(name))
 		return rc;
+	/* A damaged file must not stop a backup, but it may have said "founded". */
 	if (stored_runs(ctl, name, &before, &runs))
 		s->founded = true;
 	else if (runs)
@@ -292,6 +293,8 @@ static int adopt_locked(struct ctl *ctl, const char *name, struct stored *before
 		if (s->spec.group.key)
 			rc = stored_spare_key(name, s->spec.key.bytes);
 	}
+	/* The next join would finish an interrupted "cluster leave", and so delete this node. */
+	rc = rc ? : stored_unlink(name, STORED_LEAVING);
 	return rc ? : stored_write(s) ? : has_foreign_key(s) ? take_over_key(ctl, s) : EXIT_DONE;
 }
 

@@ -170,7 +170,8 @@ int stored_change_key(struct ctl *ctl, const struct paxosnl_group *change,
 	if (runs && stored_read_key(&s))
 		note(ctl, "storing the new key without the previous one");
 	if (!rc)
-		rc = runs ? change_locked(ctl, &s, *change, path) : group_request(ctl, change, path);
+		rc = runs ? change_locked(ctl, &s, *change, path) :
+			    group_request(ctl, change, path);
 	explicit_bzero(&s, sizeof(s));
 	stored_unlock(lock);
 	return rc;

@@ -79,23 +79,29 @@ static int job_start(struct ctl *ctl, const char *name)
 	return rc;
 }
 
-/*
- * A volatile group stays, because it would lose its votes. So does one that could not start again,
- * because the kernel may have the last copy of its configuration or of its key.
- */
+/* The module's memory may have the last copy of the key, or of the log. */
+static int check_stop(struct ctl *ctl, struct stored *s, uint32_t state)
+{
+	const int rc = stored_read_key(s);
+
+	explicit_bzero(&s->spec.key, sizeof(s->spec.key));
+	if (rc || (state != PAXOS_STATE_FAILED && !access(s->spec.journal, F_OK)))
+		return rc;
+	return copies_allow_deletion(ctl, s->spec.name, false);
+}
+
+/* A volatile group stays, because it would lose its votes. */
 static int job_stop(struct ctl *ctl, const char *name)
 {
-	struct paxosnl_group group;
+	struct paxosnl_group group = { .state = 0 };
 	struct stored s;
 	bool runs;
-	int rc = ctl_open(ctl);
+	const int rc = ctl_open(ctl);
 
 	if (rc || (!paxosnl_group_get(ctl->nl, name, &group) && group.store != PAXOS_STORE_JOURNAL))
 		return rc;
-	rc = stored_runs(ctl, name, &s, &runs) ? : runs ? stored_read_key(&s) : EXIT_DONE;
-	explicit_bzero(&s.spec.key, sizeof(s.spec.key));
-	if (rc)
-		return fail("group \"%s\" keeps running, because it could not start again: repair it, or run \"paxosctl group stop %s\"",
+	if (stored_runs(ctl, name, &s, &runs) || (runs && check_stop(ctl, &s, group.state)))
+		return fail("group \"%s\" keeps running, because it could not start again as it is: repair it, or run \"paxosctl group stop %s\"",
 			    name, name);
 	return runs ? group_remove(ctl, name, s.spec.journal) : EXIT_DONE;
 }

@@ -383,7 +383,8 @@ static int args_missing(struct arg *args, size_t count)
 		const struct arg *arg = &args[i];
 		const struct arg *other = arg->or ? args_find(args, count, arg->or) : NULL;
 
-		if (arg->required && !arg->seen && n < ARRAY_SIZE(missing) && !(other && other->seen))
+		if (arg->required && !arg->seen && n < ARRAY_SIZE(missing) &&
+		    !(other && other->seen))
 			missing[n++] = arg;
 	}
 	if (!n)
