@@ -12,7 +12,7 @@ CTL := $(top)/userspace/paxosctl
 CC := clang
 COVERAGE :=
 
-fuzzers := decode cluster journal proposer netlink args
+fuzzers := decode cluster journal proposer netlink args config backup socket
 
 libs := libsodium libb2
 CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_VERSION='"fuzzed"'
@@ -36,6 +36,14 @@ args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
 	$(filter-out %/stop.c %/guard.c %/program.c %/http.c %/service.c $(CTL)/cluster/% \
 		$(CTL)/backup/%, $(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
 	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c
+config := config.c scratch.c $(O)/tool.a
+backup := backup.c scratch.c $(O)/tool.a
+socket := socket.c scratch.c $(O)/tool.a
+
+# These three share the unchanged library and the lower parts of the tool.
+tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup/file.c \
+	$(addprefix $(CTL)/service/,allow.c answer.c) \
+	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
 all: $(fuzzers:%=$(O)/%)
 
@@ -46,10 +54,23 @@ asked := connect sendto recvfrom recvmsg poll clock_gettime nanosleep getrandom 
 $(O)/netlink $(O)/args: CPPFLAGS += $(foreach f,$(asked),-D$(f)=fuzz_$(f)) -Dmain=paxosctl_main
 $(O)/args: LDLIBS += -Wl,--wrap=access_choose
 
+wrap = $(foreach f,$(1),-Wl,--wrap=$(f))
+$(O)/config: LDLIBS += $(call wrap,key_read getpwnam getgrnam)
+$(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_get \
+	paxosnl_entry_dump base_get base_put access_send)
+
+$(O)/tool/%.o: /%.c $(headers) Makefile
+	@mkdir -p $(@D)
+	$(CC) $(CPPFLAGS) $(CFLAGS) -O1 -c -o $@ $<
+
+$(O)/tool.a: $(patsubst /%.c,$(O)/tool/%.o,$(abspath $(tool)))
+	rm -f $@
+	$(AR) rcs $@ $^
+
 .SECONDEXPANSION:
 $(fuzzers:%=$(O)/%): $(O)/%: $$($$*) $(headers) Makefile
 	@mkdir -p $(@D)
-	$(CC) $(CPPFLAGS) $(CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
+	$(CC) $(CPPFLAGS) $(CFLAGS) -o $@ $(filter %.c %.a,$^) $(LDLIBS)
 
 # The simulator links this file, see record.c.
 $(O)/record.o: record.c $(headers) Makefile
