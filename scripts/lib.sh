@@ -20,8 +20,8 @@ export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 # run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
-# The commits of the earlier releases, whose programs must keep working.
-releases=(193a4f17)
+# The commits of the releases 0.1 and 0.2, whose programs must keep working.
+releases=(193a4f17 3a49ef62)
 
 results=0
 

@@ -1,12 +1,34 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Functions for the tests "stored" and "stored-make", which look into the journals. The offsets are
-# those of version 1 in uapi/linux/paxos_journal.h. A test must source disk.sh before this file.
+# Functions for the tests of stored files. The offsets in the journals are those of version 1 in
+# uapi/linux/paxos_journal.h. A test must source disk.sh before this file.
 
-# shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
+# shellcheck disable=SC2016,SC2034,SC2154	# jq expands its variables; lib.sh shares its own
 
 ring=2046	# blocks in the ring of a journal of 8M
+
+# prints FILE COMMAND...: each field of the JSON in the file has the same value in the output of the
+# command. The command may print new fields; with older=true, the file may have new fields instead.
+# The path of a snapshot is not compared.
+prints() {
+	local pair=("$1" "$work/now")
+
+	"${@:2}" >"$work/now"
+	! ${older:-false} || pair=("$work/now" "$1")
+	jq -en --slurpfile old "${pair[0]}" --slurpfile now "${pair[1]}" '[$old[0], $now[0]] |
+		(.[0] | length) > 0 and (transpose | all(all(. != null) and
+		.[1] + (.[0] | del(.file)) == .[1]))' \
+		>/dev/null || fail "${*:2} differs from ${1#"$work"/}: $(head -c 400 "$work/now")"
+}
+
+# says TEXT COMMAND...
+says() {
+	local said
+
+	said=$("${@:2}")
+	[ "$said" = "$1" ] || fail "${*:2} says '$said' instead of '$1'"
+}
 
 # number_at NODE OFFSET: print a number of 64 bits from the node's journal
 number_at() {

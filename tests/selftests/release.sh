@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Functions for the tests that run the programs of earlier releases. Each file in $RELEASES names a
+# release's directory, see scripts/release. A test must source lib.sh before this file.
+#
+# Some tests make a list or an archive for later releases. With FROM_RELEASE, they use the module and
+# the tool of an earlier release for that:
+#
+#	FROM_RELEASE=$(scripts/release COMMIT "$(tests/vm/kernel stock-6.12)/build") \
+#		KERNELS=6.12 make selftest T=NAME
+
+# shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
+
+tests=$(readlink -f "$(dirname "$0")")
+
+releases=()
+serving=()	# the releases that have the service and "cluster join"
+for release in "$RELEASES"/*; do
+	releases+=("${release##*/}")
+	[ "${release##*/}" = 193a4f17 ] || serving+=("${release##*/}")
+done
+
+# check_release COMMIT NAME FUNCTION [ARG...]: like check, with the release's directory in $old
+check_release() {
+	old=$(<"$RELEASES/$1")
+	if [ -n "$old" ]; then
+		check "$1: $2" "${@:3}"
+	else
+		check "$1: $2 # SKIP this tree lacks the commit; use a full clone" true
+	fi
+}
+
+# use_tool DIRECTORY: let "paxosctl" be the tool of this release. tests/selftests/guest explains why
+# it must be a copy.
+use_tool() {
+	install -D -t "$work/${1##*/}" "$1/bin/paxosctl"
+	PATH=$work/${1##*/}:$PATH
+}
+
+if [ -n "${FROM_RELEASE:-}" ]; then
+	use_tool "$FROM_RELEASE"
+	PAXOS_KO=$FROM_RELEASE/module/$(uname -r).ko
+fi
