@@ -57,6 +57,7 @@ int fate_step(struct paxosnl *nl, const char *group, struct fate *fate, bool clo
 	struct paxosnl_session *s = &fate->session;
 	int rc = paxosnl_session_read(nl, group, s, fate->sequence, fate_entry_cb, fate);
 
+	fate->forgotten = rc == -ESTALE;
 	fate->applied = s->applied >= fate->sequence;
 	fate->instance = s->applied == fate->sequence ? s->instance : 0;
 	if (fate_is_known(fate))

@@ -20,6 +20,7 @@
  *	no longer known
  * @skipped: first instance where the value is in the log but was skipped, 0 = none
  * @verdict: why the value is not applied at @skipped
+ * @forgotten: the session has expired and its entries are trimmed, so no later call knows more
  * @close_at: time in microseconds at which fate_step() may again submit an entry that closes the
  *	session
  * @channel: carries that entry if the handle has no socket; the caller closes it
@@ -31,6 +32,7 @@ struct fate {
 	uint64_t instance;
 	uint64_t skipped;
 	enum paxosnl_verdict verdict;
+	bool forgotten;
 	uint64_t close_at;
 	struct paxosnl_channel *channel;
 };

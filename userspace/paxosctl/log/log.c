@@ -17,6 +17,15 @@
 
 #define BARRIER_TIMEOUT	10000u	/* milliseconds */
 
+/* Has the group a recovery or a restore in its history? */
+bool log_was_recovered(struct ctl *ctl, const char *group)
+{
+	struct paxos_channel_status s;
+
+	watch_keep(ctl->nl, group);
+	return watch_fd(ctl->nl) >= 0 && !watch_status(ctl->nl, 0, &s) && s.recoveries;
+}
+
 static void log_print_change(struct print *p, const struct paxosnl_entry *entry)
 {
 	struct paxos_wire_change change;
@@ -83,7 +92,7 @@ void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
  * @explicit: the user gave "from" or "to"
  * @next: the next instance expected, 0 before the first entry
  * @hole: instances were trimmed while the log was read
- * @shown: at least one entry or one error was printed
+ * @shown: at least one entry was printed
  */
 struct log_show {
 	struct ctl *ctl;
@@ -98,11 +107,9 @@ static int log_show_cb(const struct paxosnl_entry *entry, void *data)
 	struct log_show *show = data;
 
 	if (entry->trimmed && !show->next) {
-		if (show->explicit) {
-			show->shown = true;
+		if (show->explicit)
 			fail("instances up to %" PRIu64 " are trimmed on this node",
 			     entry->trimmed);
-		}
 	} else if (entry->trimmed && entry->trimmed >= show->next) {
 		fail("instances %" PRIu64 " to %" PRIu64 " were trimmed while the log was read",
 		     show->next, entry->trimmed);
@@ -128,7 +135,10 @@ static void log_note_end(struct ctl *ctl, const char *name)
 
 	if (paxosnl_group_get(ctl->nl, name, &group))
 		return;
-	if (group.prefix)
+	if (group.prefix && group.trim == group.prefix)
+		note(ctl, "nothing to show: \"%s\" is decided and trimmed up to instance %" PRIu64
+		     " on this node", name, group.prefix);
+	else if (group.prefix)
 		note(ctl, "nothing to show: \"%s\" is decided up to instance %" PRIu64 " on this node",
 		     name, group.prefix);
 	else
@@ -161,7 +171,7 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
 	watch_keep(ctl->nl, group);
 	if (watch_entries(ctl->nl, group, from, to, log_show_cb, &show))
 		rc = fail_kernel(ctl->nl, "log of \"%s\"", group);
-	else if (show.hole)
+	else if (show.hole || (show.explicit && show.next && !show.shown))
 		rc = EXIT_REFUSED;
 	else if (!show.shown)
 		log_note_end(ctl, group);
@@ -235,7 +245,8 @@ static const struct command commands[] = {
 	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ once ]\n"
 	  "                           [ state FILE ] [ numbered ]" },
 	{ "append", log_append,
-	  "append GROUP [ topic NAME ] [ state FILE ] [ timeout MS ] -\n"
+	  "append GROUP [ topic NAME ] [ state FILE ] [ from LINE ]\n"
+	  "                           [ timeout MS ] -\n"
 	  "       Append each line of standard input to the log exactly once." },
 	{ "outcome", log_outcome,
 	  "outcome GROUP client HEX sequence N [ close ] [ timeout MS ]" },

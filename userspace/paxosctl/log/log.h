@@ -45,35 +45,33 @@ struct position_field {
  * @fd: its descriptor, -1 = it is not open
  * @fields: name and address of each number that the file stores
  * @count: number of @fields
+ * @notes: further numbers, in a line that release 0.2 takes for a comment; the last has no name
  */
 struct position {
 	char path[PATH_MAX];
 	int fd;
 	const struct position_field *fields;
 	size_t count;
+	const struct position_field *notes;
 };
 
+uint64_t position_hash(uint64_t before, const void *bytes, size_t length);
 int position_open(struct position *p);
 int position_write(const struct position *p, bool durable);
 void position_close(struct position *p);
 
 /* append.c */
 
-/*
- * Not an exit code: "log append" cannot continue the earlier run that its state file describes.
- * Either the input does not begin with the lines of that run, or the group or the topic differs.
- */
-#define BULK_DIFFERS	(-1)
+int log_append(struct ctl *ctl, int argc, char **argv);
+
+/* record.c */
 
 struct bulk;
 
 bool bulk_continues(const struct bulk *b);
-bool bulk_is_applied(const struct bulk *b, uint64_t line);
-bool bulk_is_verified(const struct bulk *b);
-int bulk_line(struct bulk *b, const char *bytes, size_t length);
+void bulk_line(struct bulk *b, const char *bytes, size_t length, bool open);
 void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt);
 int bulk_save(struct bulk *b, const struct paxosnl_session *session);
-int log_append(struct ctl *ctl, int argc, char **argv);
 
 /* submit.c */
 
@@ -84,7 +82,10 @@ int log_append(struct ctl *ctl, int argc, char **argv);
  * @value: the first value, NULL for none
  * @length: length of @value in bytes
  * @lines: further values are lines of standard input
- * @line: number of the input line that @value comes from, 0 for none
+ * @line: number of lines that the caller has used, including that of @value
+ * @input: further bytes of standard input that the caller has read
+ * @input_length: their number
+ * @whole: the input may grow, so leave a last line that has no newline
  * @session: state of the session before the first value; client 0 = begin a new session
  * @sent: the first value was proposed before, so it may be in the log or may get there later
  * @deadline: time to stop waiting for the first value, see now_ms(); 0 = after @timeout
@@ -99,6 +100,9 @@ struct submit_order {
 	size_t length;
 	bool lines;
 	uint64_t line;
+	const char *input;
+	size_t input_length;
+	bool whole;
 	struct paxosnl_session session;
 	bool sent;
 	uint64_t deadline;
@@ -117,8 +121,9 @@ int log_follow(struct ctl *ctl, int argc, char **argv);
 /* log.c */
 
 #define NO_LEADER \
-	"there is no leader (start one with \"paxosctl leader run %s\"), or it reaches no quorum (see \"paxosctl group show\")"
+	"there is no leader, or it reaches no quorum (see \"paxosctl group health %s\")"
 
+bool log_was_recovered(struct ctl *ctl, const char *group);
 void log_print(struct ctl *ctl, const struct paxosnl_entry *entry);
 int do_log(struct ctl *ctl, int argc, char **argv);
 

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * State files, in which "log follow" and "log append" keep their position. A state file has one
- * line. The line has a fixed length and fits into one disk sector. So the line can be overwritten
- * in place, and a crash leaves either the old line or the new one. If an editor has saved the file,
- * position_open() moves that line back to the start.
+ * State files, in which "log follow" and "log append" keep their position. A state file has a line
+ * of numbers, and a second one with notes, which release 0.2 takes for a comment. Both have a fixed
+ * length and fit into one disk sector. So they can be overwritten in place, and a crash leaves
+ * either the old lines or the new ones. If an editor has saved the file, position_open() moves
+ * these lines back to the start.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <libgen.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
@@ -21,22 +23,49 @@
 #define POSITION_MAX	512
 #define POSITION_DIGITS	20
 #define POSITION_SAVED	16384	/* bytes of a file with comments */
+#define POSITION_NOTES	"#: paxosctl"
+
+uint64_t position_hash(uint64_t before, const void *bytes, size_t length)
+{
+	const uint64_t key[2] = { before };
+	uint64_t hash;
+
+	crypto_shorthash((uint8_t *)&hash, bytes, length, (const uint8_t *)key);
+	return hash;
+}
 
 static int position_fail(const struct position *p, const char *verb)
 {
 	return fail("cannot %s \"%s\": %s", verb, p->path, strerror(errno));
 }
 
-static size_t position_format(const struct position *p, char text[POSITION_MAX])
+static size_t position_count_notes(const struct position *p)
 {
-	int at = sprintf(text, "paxosctl");
+	size_t count = 0;
+
+	while (p->notes && p->notes[count].name)
+		count++;
+	return count;
+}
+
+static char *position_format_line(char *at, const char *head, const struct position_field *fields,
+				  size_t count)
+{
 	size_t i;
 
-	for (i = 0; i < p->count; i++)
-		at += sprintf(text + at, " %s %020" PRIu64, p->fields[i].name,
-			      *p->fields[i].number);
-	text[at++] = '\n';
-	return (size_t)at;
+	at = stpcpy(at, head);
+	for (i = 0; i < count; i++)
+		at += sprintf(at, " %s %020" PRIu64, fields[i].name, *fields[i].number);
+	return stpcpy(at, "\n");
+}
+
+static size_t position_format(const struct position *p, char text[POSITION_MAX], bool notes)
+{
+	char *at = position_format_line(text, "paxosctl", p->fields, p->count);
+
+	if (notes && p->notes)
+		at = position_format_line(at, POSITION_NOTES, p->notes, position_count_notes(p));
+	return (size_t)(at - text);
 }
 
 static const char *position_word(char *line, char **rest)
@@ -48,7 +77,7 @@ static const char *position_word(char *line, char **rest)
  * Accept only the words that position_format() writes. So a file that is cut short is not misread,
  * and if the user gives the path of some other file by mistake, that file is not overwritten.
  */
-static bool position_parse(const struct position *p, char *line)
+static bool position_parse(char *line, const struct position_field *fields, size_t count)
 {
 	const char *digits;
 	char *rest;
@@ -56,12 +85,12 @@ static bool position_parse(const struct position *p, char *line)
 
 	if (strcmp(position_word(line, &rest), "paxosctl"))
 		return false;
-	for (i = 0; i < p->count; i++) {
-		if (strcmp(position_word(NULL, &rest), p->fields[i].name))
+	for (i = 0; i < count; i++) {
+		if (strcmp(position_word(NULL, &rest), fields[i].name))
 			return false;
 		digits = position_word(NULL, &rest);
 		if (strlen(digits) != POSITION_DIGITS ||
-		    !number_parse(digits, 0, UINT64_MAX, p->fields[i].number))
+		    !number_parse(digits, 0, UINT64_MAX, fields[i].number))
 			return false;
 	}
 	return !*position_word(NULL, &rest);
@@ -73,33 +102,49 @@ static int position_refuse(const struct position *p, const char *why)
 		    why ? ": " : "", why ? : "");
 }
 
+/* The file may come from mktemp, but it may also have lost its content. */
+static void position_warn_empty(const struct position *p)
+{
+	fail("warning: \"%s\" is empty, so \"%s\" begins as without an earlier run", p->path,
+	     ctl_running());
+}
+
 /*
- * Reads the numbers from @file, and writes its usual form to @clean: the line, then the comments.
+ * Reads the numbers from @file, and writes its usual form to @clean: the lines, then the comments.
  * A blank file is a new one, whose usual form is empty.
  */
 static int position_read(const struct position *p, FILE *file, char *clean)
 {
-	char line[POSITION_MAX], *comments = clean + position_format(p, line), *end = comments;
-	bool found = false, good = true;
+	char *const comments = clean + POSITION_MAX, *end = comments;
+	bool found = false, noted = false, good = true;
 	struct text t;
 
 	text_begin(&t, file);
 	while (good && text_line(&t)) {
 		char *comment = strchrnul(t.line, '#');
 
+		if (p->notes && !strncmp(t.line, POSITION_NOTES, strlen(POSITION_NOTES))) {
+			good = found && !noted && position_parse(strchr(t.line, ' '), p->notes,
+								 position_count_notes(p));
+			noted = true;
+			continue;
+		}
 		end = stpcpy(stpcpy(end, comment), *comment ? "\n" : "");
 		*comment = '\0';
 		if (!t.line[strspn(t.line, TEXT_BLANKS)])
 			continue;
-		good = !found && position_parse(p, t.line);
+		good = !found && position_parse(t.line, p->fields, p->count);
 		found = true;
 	}
 	text_end(&t);
 	if (t.error || !good || (!found && end != comments))
 		return position_refuse(p, t.error);
-	*clean = '\0';
+	/* The notes must have their place before the comments, which they would overwrite. */
 	if (found)
-		memcpy(clean, line, position_format(p, line));
+		memmove(clean + position_format(p, clean, noted || end != comments), comments,
+			(size_t)(end - comments) + 1);
+	else
+		position_warn_empty(p);
 	return EXIT_DONE;
 }
 
@@ -152,8 +197,12 @@ int position_open(struct position *p)
 {
 	char text[POSITION_SAVED];
 	ssize_t length;
+	bool is_new;
 
-	p->fd = open(p->path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+	p->fd = open(p->path, O_RDWR | O_CLOEXEC);
+	is_new = p->fd < 0 && errno == ENOENT;
+	if (is_new)
+		p->fd = open(p->path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
 	if (p->fd < 0)
 		return position_fail(p, "open");
 	if (flock(p->fd, LOCK_EX | LOCK_NB))
@@ -164,7 +213,11 @@ int position_open(struct position *p)
 		return position_fail(p, "read");
 	if (length == sizeof(text))
 		return position_refuse(p, "it is too long");
-	return length ? position_load(p, text, (size_t)length) : position_sync_name(p);
+	if (length)
+		return position_load(p, text, (size_t)length);
+	if (!is_new)
+		position_warn_empty(p);
+	return position_write(p, false) ? : position_sync_name(p);
 }
 
 /**
@@ -177,9 +230,10 @@ int position_open(struct position *p)
 int position_write(const struct position *p, bool durable)
 {
 	char text[POSITION_MAX];
-	const size_t length = position_format(p, text);
+	const size_t length = position_format(p, text, true);
 
-	if (pwrite(p->fd, text, length, 0) != (ssize_t)length || (durable && fdatasync(p->fd)))
+	if (pwrite(p->fd, text, length, 0) != (ssize_t)length ||
+	    (durable && fdatasync(p->fd) && errno != EINVAL))
 		return position_fail(p, "write");
 	return EXIT_DONE;
 }

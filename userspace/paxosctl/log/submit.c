@@ -23,6 +23,7 @@
  * @writer: submits the values
  * @input: bytes that were read and do not form a line yet
  * @used: number of bytes in @input
+ * @taken: number of bytes of &submit_order.input that were moved to @input
  * @line: number of lines that were read
  * @told: number of the last line that has a result
  * @ended: there is no more input
@@ -41,6 +42,7 @@ struct submit {
 	struct writer writer;
 	char input[2 * (PAXOS_VALUE_MAX + 1)];
 	size_t used;
+	size_t taken;
 	uint64_t line;
 	uint64_t told;
 	bool ended;
@@ -113,18 +115,22 @@ static int submit_add(struct submit *s, const char *bytes, size_t length)
 	return rc ? fail("out of memory") : EXIT_DONE;
 }
 
-static int submit_line(struct submit *s, const char *bytes, size_t length)
+/* @open: the line has no newline. */
+static int submit_line(struct submit *s, const char *bytes, size_t length, bool open)
 {
-	struct bulk *bulk = s->order->bulk;
-	int rc = EXIT_DONE;
+	int rc;
 
+	if (open && s->order->whole && length <= PAXOS_VALUE_MAX) {
+		fail("warning: line %" PRIu64 " is not appended until it ends with a newline",
+		     s->line + 1);
+		return EXIT_DONE;
+	}
 	s->line++;
 	text_warn_utf16(bytes, length, &s->checked);
-	if (bulk && bulk_is_applied(bulk, s->line))
-		s->told = s->line;
-	else
-		rc = submit_add(s, bytes, length);
-	return rc || !bulk ? rc : bulk_line(bulk, bytes, length);
+	rc = submit_add(s, bytes, length);
+	if (!rc && s->order->bulk)
+		bulk_line(s->order->bulk, bytes, length, open);
+	return rc;
 }
 
 /* Ends the input after an error. The outcome of earlier lines is still reported. */
@@ -148,7 +154,7 @@ static void submit_lines(struct submit *s)
 		/* The last line may have no newline. */
 		if (!end && !s->ended && length <= PAXOS_VALUE_MAX)
 			break;
-		rc = submit_line(s, s->input + at, length);
+		rc = submit_line(s, s->input + at, length, !end);
 		at += length + (end ? 1 : 0);
 	}
 	memmove(s->input, s->input + at, s->used - at);
@@ -158,7 +164,7 @@ static void submit_lines(struct submit *s)
 }
 
 /* Waits until input arrives or the writer has work to do. Then reads any input. */
-static void submit_wait(struct submit *s, bool writes)
+static void submit_wait(struct submit *s)
 {
 	const bool wants = !s->ended && s->writer.count < PAXOSNL_IN_FLIGHT &&
 			   s->used < sizeof(s->input);
@@ -166,9 +172,16 @@ static void submit_wait(struct submit *s, bool writes)
 		{ .fd = writer_fd(&s->writer), .events = POLLIN },
 		{ .fd = wants ? STDIN_FILENO : -1, .events = POLLIN },
 	};
-	const uint64_t now = now_us(), wake = writes ? writer_wake(&s->writer) : UINT64_MAX;
+	const uint64_t now = now_us(), wake = writer_wake(&s->writer);
+	const size_t left = MIN(s->order->input_length - s->taken, sizeof(s->input) - s->used);
 	ssize_t length;
 
+	if (wants && left) {
+		memcpy(s->input + s->used, s->order->input + s->taken, left);
+		s->used += left;
+		s->taken += left;
+		return;
+	}
 	if (poll(fds, 2, wake > now ? (int)MIN((wake - now) / 1000 + 1, 1000) : 0) <= 0 ||
 	    !fds[1].revents)
 		return;
@@ -225,8 +238,6 @@ static void submit_interrupt(struct submit *s)
 
 static int submit_loop(struct submit *s)
 {
-	struct bulk *bulk = s->order->bulk;
-	bool writes;
 	int rc;
 
 	for (;;) {
@@ -234,15 +245,7 @@ static int submit_loop(struct submit *s)
 			submit_interrupt(s);
 		if (!s->failure.status)
 			submit_lines(s);
-		/*
-		 * When "log append" continues an earlier run, the input must begin with the lines
-		 * of that run. Submit nothing until this is verified.
-		 */
-		writes = !bulk || bulk_is_verified(bulk);
-		if (!writes && s->ended && !s->used)
-			return s->rc ? : BULK_DIFFERS;
-		if (writes)
-			writer_step(&s->writer);
+		writer_step(&s->writer);
 		/* Only the writer's channel wakes this loop when the group ends. */
 		if (s->writer.channel)
 			watch_keep(s->ctl->nl, s->order->group);
@@ -257,7 +260,7 @@ static int submit_loop(struct submit *s)
 			return submit_fail(s);
 		if (s->ended && !s->used && !s->writer.count)
 			return s->rc;
-		submit_wait(s, writes);
+		submit_wait(s);
 	}
 }
 
@@ -288,7 +291,7 @@ static int submit_first(struct submit *s)
  * @ctl: the context
  * @order: describes what to submit: one value, lines of standard input, or both
  *
- * Return: an exit code, or BULK_DIFFERS.
+ * Return: an exit code.
  */
 int submit_values(struct ctl *ctl, const struct submit_order *order)
 {
