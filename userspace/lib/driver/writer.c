@@ -25,6 +25,8 @@
 #define WRITER_RUNS	64u	/* most completions that one call reads */
 #define WRITER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
 
+#define WRITER_SEE_HEALTH	"\"paxosctl group health\" on each node says what the trim waits for"
+
 static struct writer_value *writer_at(struct writer *w, uint64_t place)
 {
 	return &w->values[(w->first + place) % PAXOSNL_IN_FLIGHT];
@@ -354,6 +356,9 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 		    (error == -ENOSPC && !watch_group(w->nl, w->group, &group) &&
 		     group.trim_policy != PAXOS_TRIM_MANUAL);
 	if (w->paused) {
+		/* The kernel advises a trim, but the helper has a reason to wait with that. */
+		if (error == -ENOSPC)
+			snprintf(w->why, sizeof(w->why), "the log is full: " WRITER_SEE_HEALTH);
 		w->error = 0;
 		return;
 	}
@@ -468,8 +473,10 @@ static void writer_explain_timeout(struct writer *w)
 	const bool full = !watch_group(w->nl, w->group, &group) &&
 			  group.log_used > group.log_size - group.log_size / 8;
 
-	if (full)
+	if (full && group.trim_policy == PAXOS_TRIM_MANUAL)
 		hint = ", and the log is nearly full, so trim it on every node";
+	else if (full)
+		hint = ", and the log is nearly full: " WRITER_SEE_HEALTH;
 	else if (!paxosnl_leader_get(w->nl, w->group, &leader) && !leader.node && !leader.followed)
 		hint = ", and this node knows no leader";
 	snprintf(w->why, sizeof(w->why), "not decided within %u ms%s", w->timeout, hint);

@@ -36,6 +36,9 @@
  *	token is the instance at which the holder got the lock, so each new holder has a higher
  *	token.
  * @now: these tokens at the current check
+ * @shown: a claim was printed
+ * @namesake: a claim of the other kind, lock or election, has the name
+ * @blind: "election watch" has said that it cannot read the claims yet
  */
 struct claimant {
 	struct ctl *ctl;
@@ -50,6 +53,9 @@ struct claimant {
 	char **command;
 	json_t *before;
 	json_t *now;
+	bool shown;
+	bool namesake;
+	bool blind;
 };
 
 static const char *claimant_noun(const struct claimant *c)
@@ -76,6 +82,18 @@ static int claimant_open(struct claimant *c)
 		return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
 	status = paxosnl_log_open(&c->log, c->group);
 	return status ? claimant_fail(c, status) : EXIT_DONE;
+}
+
+/* A removed node learns nothing further, so waiting cannot help. Prints an error if true. */
+static bool claimant_is_removed(struct claimant *c)
+{
+	struct paxosnl_group g;
+	const bool removed = c->ctl->nl && !paxosnl_group_get(c->ctl->nl, c->group, &g) &&
+			     group_is_removed(&g);
+
+	if (removed)
+		fail("this node was removed from \"%s\": run the command on a member", c->group);
+	return removed;
 }
 
 /* Parse the arguments GROUP and NAME. NAME may be missing unless @required is set. */
@@ -112,6 +130,8 @@ static int claimant_wait(struct claimant *c, struct paxosnl_lock *lock)
 		if (status != PAXOSNL_NOT_KNOWN) {
 			answered = now;
 		} else if (now - MIN(answered, now) >= SILENCE) {
+			if (claimant_is_removed(c))
+				return EXIT_REFUSED;
 			fail("still waiting for the %s \"%s\": %s", claimant_noun(c), c->name,
 			     paxosnl_log_error(c->log));
 			answered = now + 60000;
@@ -284,11 +304,13 @@ static bool claimant_wants(const struct claimant *c, const struct paxosnl_claim 
 
 static void claimant_show_cb(const struct paxosnl_claim *claim, void *data)
 {
-	const struct claimant *c = data;
+	struct claimant *c = data;
 	struct print *p = &c->ctl->print;
 
+	c->namesake |= c->name && !strcmp(claim->name, c->name);
 	if (!claimant_wants(c, claim))
 		return;
+	c->shown = true;
 	print_begin(p);
 	print_string(p, "state", NULL, claim->token ? "holds" : "waits");
 	claim_print(p, claim);
@@ -309,6 +331,10 @@ static int claimant_list(struct claimant *c)
 	print_list_end(&c->ctl->print);
 	if (status)
 		return claimant_fail(c, status);
+	if (c->name && !c->shown)
+		note(c->ctl, "no process holds or waits for the %s \"%s\"%s", claimant_noun(c),
+		     c->name, !c->namesake ? "" : c->election ? "; a lock has this name" :
+								"; an election has this name");
 	if (synced)
 		fail("no leader has answered within %d ms, so this may be out of date",
 		     SHOW_TIMEOUT);
@@ -338,8 +364,13 @@ static enum paxosnl_status claimant_look(struct claimant *c)
 	json_t *gone = c->before;
 	void *at;
 
+	if (status && errno != ENODATA)
+		return status;
+	if (status && !c->blind)
+		note(c->ctl, "waiting for \"%s\": %s", c->group, paxosnl_log_error(c->log));
+	c->blind = status;
 	if (status)
-		return errno == ENODATA ? PAXOSNL_OK : status;
+		return PAXOSNL_OK;
 	for (at = json_object_iter(gone); at; at = json_object_iter_next(gone, at)) {
 		event_begin(c->ctl, "vacant");
 		claim_print_text(&c->ctl->print, "election", "election", json_object_iter_key(at));
@@ -353,6 +384,7 @@ static enum paxosnl_status claimant_look(struct claimant *c)
 
 static int claimant_watch(struct claimant *c)
 {
+	uint64_t look_at = now_ms() + SILENCE;
 	enum paxosnl_status status;
 	int rc = EXIT_DONE;
 
@@ -364,6 +396,10 @@ static int claimant_watch(struct claimant *c)
 	while (!rc && !stop_asked() && !stop_unread(c->ctl)) {
 		status = claimant_look(c);
 		rc = ctl_flush(c->ctl, status ? claimant_fail(c, status) : EXIT_DONE);
+		if (!rc && now_ms() >= look_at) {
+			rc = claimant_is_removed(c) ? EXIT_REFUSED : EXIT_DONE;
+			look_at = now_ms() + SILENCE;
+		}
 		if (!rc)
 			paxosnl_log_run(c->log, 1000);
 	}

@@ -13,6 +13,13 @@
 /* Read the log in parts, so that a signal takes effect between two of them. */
 #define FOLLOW_CHUNK	1024u
 
+#define FOLLOW_BARRIER	1000u	/* longest wait for a leader's answer in ms */
+#define FOLLOW_IDLE	3000u	/* ms without news until the next look at the node's state */
+
+#define FOLLOW_GO_ON \
+	"; read the missing values on a node that has them, or go on without them by giving \"from %" \
+	PRIu64 "\""
+
 #define FOLLOW_NEWS	(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH)
 
 /**
@@ -38,7 +45,15 @@
  * @kept: the value of @passed that was last saved in the state file
  * @printed: a value was printed since the state file was last written
  * @foreign: the state file belongs to another log
- * @lost: a recovery has lost the instances before @from; @next is the first of them
+ * @lost: a recovery has lost the instances before @from, and this one follows them; @next is the
+ *	first lost one. 0 = none is lost.
+ * @resume: the user's "from", which counts only if the state file's position is trimmed or lost
+ * @topic_hash: hash of the topic of the state file, 0 = not known
+ * @start: the first instance for a state file whose reader has passed none yet, 0 = any
+ * @caught_up: the command has read all of the log once
+ * @matched: a value has had the topic, or an earlier run has used it
+ * @others: the command has read a value of any topic
+ * @recovered: the log ends before @passed because of a recovery
  */
 struct follow {
 	struct ctl *ctl;
@@ -61,7 +76,14 @@ struct follow {
 	uint64_t kept;
 	bool printed;
 	bool foreign;
-	bool lost;
+	uint64_t lost;
+	uint64_t resume;
+	uint64_t topic_hash;
+	uint64_t start;
+	bool caught_up;
+	bool matched;
+	bool others;
+	bool recovered;
 };
 
 /*
@@ -74,15 +96,17 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 	struct print *p = &follow->ctl->print;
 	char topic[PAXOSNL_NAME_MAX + 1];
 	struct paxosnl_entry value;
+	const bool matches = entry_has_topic(entry, follow->topic, &value, topic);
 
+	follow->matched |= matches;
+	follow->others |= entry->kind == PAXOS_KIND_VALUE || entry->kind == PAXOS_KIND_TOPIC;
 	follow->confused = follow->sessions &&
 			   paxosnl_sessions_feed(follow->sessions, entry, &delivery);
 	if (follow->confused || entry->instance < follow->from)
 		return false;
 	follow->passed = entry->instance;
 	follow->hash = entry->hash;
-	if (delivery.verdict != PAXOSNL_DELIVER ||
-	    !entry_has_topic(entry, follow->topic, &value, topic))
+	if (delivery.verdict != PAXOSNL_DELIVER || !matches)
 		return false;
 	follow->printed = true;
 	if (p->json) {
@@ -102,6 +126,8 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
  */
 static int follow_keep_position(struct follow *follow)
 {
+	const bool first = !follow->kept;
+
 	if (ctl_flush(follow->ctl, EXIT_DONE))
 		return EXIT_USAGE;
 	if (follow->file.fd < 0 || follow->passed == follow->kept)
@@ -110,7 +136,7 @@ static int follow_keep_position(struct follow *follow)
 		return fail("cannot write the result: %s", strerror(errno));
 	follow->printed = false;
 	follow->kept = follow->passed;
-	return position_write(&follow->file, false);
+	return position_write(&follow->file, first);
 }
 
 static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
@@ -122,12 +148,16 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 			follow->trimmed = entry->trimmed;
 			return 1;
 		}
+		if (follow->caught_up)
+			fail("warning: instances %" PRIu64 " to %" PRIu64
+			     " were trimmed before they could be read", follow->next,
+			     entry->trimmed);
 		follow->next = entry->trimmed + 1;
 	}
 	if (!entry->instance)
 		return 0;
 	if (entry_skips(entry, follow->from)) {
-		follow->lost = true;
+		follow->lost = entry->instance;
 		follow->next = entry->previous + 1;
 		return 1;
 	}
@@ -162,36 +192,71 @@ static int follow_event_cb(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
+/* The instances from @follow->from to just below @next are gone. Does the user skip them? */
+static bool follow_skips(struct follow *follow, uint64_t next)
+{
+	if (follow->resume < next)
+		return false;
+	fail("warning: leaving out instances %" PRIu64 " to %" PRIu64
+	     ", because the position in \"%s\" is no longer in the log",
+	     MAX(follow->from, follow->passed + 1), follow->resume - 1, follow->file.path);
+	follow->from = follow->resume;
+	follow->resume = 0;
+	return true;
+}
+
 /*
- * Called if the next instance to read is trimmed. Without the keyword "once", that is an error.
- * With "once", load the sessions from the snapshot and continue after the snapshot, but fail if
- * this would skip an instance that the user wants to see.
+ * Called if the next instance to read is trimmed. With "once", load the sessions from the snapshot,
+ * and continue after it. Fail if this would skip an instance that the user wants to see.
  */
 static int follow_trimmed(struct follow *follow)
 {
 	const uint64_t wanted = follow->from ? MAX(follow->next, follow->from) : 0;
+	const uint64_t trimmed = follow->trimmed, missed = wanted ? : follow->next;
 	struct ctl *ctl = follow->ctl;
 
-	if (!follow->sessions || (wanted && wanted <= follow->trimmed)) {
-		fail("instance %" PRIu64
-		     " is trimmed on this node: its log begins at instance %" PRIu64,
-		     wanted ? : follow->next, follow->trimmed + 1);
-		return EXIT_REFUSED;
-	}
-	if (paxosnl_sessions_load(ctl->nl, follow->group, follow->sessions)) {
-		fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
-		return EXIT_REFUSED;
-	}
 	follow->trimmed = 0;
-	follow->next = paxosnl_sessions_next(follow->sessions);
-	if (wanted && wanted < follow->next) {
-		fail("\"once\" cannot begin before instance %" PRIu64 ", which follows the snapshot",
-		     follow->next);
-		return EXIT_REFUSED;
+	follow->next = trimmed + 1;
+	if (follow->sessions) {
+		if (paxosnl_sessions_load(ctl->nl, follow->group, follow->sessions)) {
+			fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
+			return EXIT_REFUSED;
+		}
+		follow->next = paxosnl_sessions_next(follow->sessions);
+		if (!wanted && follow->caught_up)
+			fail("warning: instances %" PRIu64 " to %" PRIu64
+			     " were trimmed before they could be read", missed, follow->next - 1);
+		else if (!wanted)
+			note(ctl, "beginning at instance %" PRIu64 ", after the snapshot",
+			     follow->next);
+		if (!wanted || wanted >= follow->next || follow_skips(follow, follow->next))
+			return EXIT_DONE;
 	}
-	if (!wanted)
-		note(ctl, "beginning at instance %" PRIu64 ", after the snapshot", follow->next);
-	return EXIT_DONE;
+	if (missed <= trimmed)
+		fail("instance %" PRIu64 " is trimmed on this node: its log begins at instance %"
+		     PRIu64 FOLLOW_GO_ON, missed, trimmed + 1, follow->next);
+	else
+		fail("\"once\" cannot begin before instance %" PRIu64 ", which follows the snapshot"
+		     FOLLOW_GO_ON, follow->next, follow->next);
+	return EXIT_REFUSED;
+}
+
+static int follow_lost(struct follow *follow)
+{
+	const uint64_t next = follow->lost;
+
+	follow->lost = 0;
+	if (follow_skips(follow, next))
+		return EXIT_DONE;
+	fail("log of \"%s\": " READER_LOST "; to go on with the new values, give \"from %" PRIu64
+	     "\"", follow->group, follow->from - 1, follow->next - 1, next);
+	return EXIT_REFUSED;
+}
+
+static int follow_refuse_file(const struct follow *follow)
+{
+	return fail("\"%s\" belongs to another log, or only one of its readers is root: name another state file",
+		    follow->file.path);
 }
 
 /* Prints all decided instances. Returns an exit code, or -1 to continue. */
@@ -199,6 +264,7 @@ static int follow_read(struct follow *follow)
 {
 	struct ctl *ctl = follow->ctl;
 	uint64_t before;
+	bool again;
 	int rc;
 
 	do {
@@ -209,16 +275,11 @@ static int follow_read(struct follow *follow)
 			return EXIT_USAGE;
 		if (rc < 0)
 			return fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
-		if (follow->lost) {
-			fail("log of \"%s\": " READER_LOST, follow->group, follow->from - 1,
-			     follow->next - 1);
-			return EXIT_REFUSED;
-		}
 		if (follow->foreign)
-			return fail("\"%s\" belongs to another log; remove it to begin anew",
-				    follow->file.path);
-		if (follow->trimmed) {
-			rc = follow_trimmed(follow);
+			return follow_refuse_file(follow);
+		again = follow->lost || follow->trimmed;
+		if (again) {
+			rc = follow->lost ? follow_lost(follow) : follow_trimmed(follow);
 			if (rc)
 				return rc;
 		}
@@ -227,7 +288,7 @@ static int follow_read(struct follow *follow)
 				    paxosnl_sessions_error(follow->sessions));
 		if (rc)
 			return EXIT_DONE;
-	} while (follow->next != before && !stop_asked());
+	} while ((again || follow->next != before) && !stop_asked());
 	return -1;
 }
 
@@ -241,14 +302,30 @@ static int follow_wait_news(struct follow *follow)
 	return watch_status(follow->ctl->nl, follow->more ? FOLLOW_NEWS : 0, &s);
 }
 
+static bool follow_is_removed(const struct follow *follow)
+{
+	struct paxosnl_group g;
+
+	return !paxosnl_group_get(follow->ctl->nl, follow->group, &g) && group_is_removed(&g);
+}
+
 /* @events is NULL if the command has a watch. */
 static int follow_wait(struct follow *follow, struct paxosnl *events)
 {
+	uint64_t look_at = now_ms() + FOLLOW_IDLE;
 	int rc;
 
 	while (!follow->more && !stop_asked()) {
 		if (stop_unread(follow->ctl))
 			return EXIT_DONE;
+		if (now_ms() >= look_at) {
+			if (follow_is_removed(follow)) {
+				fail("this node was removed from \"%s\": read the log on a member",
+				     follow->group);
+				return EXIT_REFUSED;
+			}
+			look_at = now_ms() + FOLLOW_IDLE;
+		}
 		rc = events ? paxosnl_event_read(events, 1000, follow_event_cb, follow) :
 			      follow_wait_news(follow);
 		/* A lost event may have announced new instances, so read the log again. */
@@ -288,15 +365,53 @@ static int follow_listen(struct follow *follow, struct paxosnl **events)
 }
 
 /* A reader that has seen the empty log must not skip the first values. */
-static void follow_fix_start(struct follow *follow)
+static int follow_fix_start(struct follow *follow)
 {
 	struct paxosnl_group g;
 
 	if (follow->from || watch_group(follow->ctl->nl, follow->group, &g) ||
 	    g.trim_policy != PAXOS_TRIM_AUTO || !g.has_identity || g.needs_snapshot)
-		return;
+		return EXIT_DONE;
 	follow->from = follow->next;
+	follow->start = follow->next;
 	follow->explicit = true;
+	return follow->file.fd < 0 ? EXIT_DONE : position_write(&follow->file, true);
+}
+
+/* A mistyped topic would look like a quiet one. */
+static void follow_note_topic(const struct follow *follow)
+{
+	if (follow->matched)
+		return;
+	if (follow->topic)
+		note(follow->ctl, "no value has the topic \"%s\" so far", follow->topic);
+	else if (follow->others)
+		note(follow->ctl, "all values so far have a topic, and only \"topic NAME\" prints them");
+}
+
+/*
+ * The state file's position is beyond this node's log. Waiting helps only if the node is behind, so
+ * ask the leader. Returns an exit code, or -1 to continue.
+ */
+static int follow_confirm(struct follow *follow)
+{
+	struct ctl *ctl = follow->ctl;
+	struct paxosnl_group g;
+	uint64_t latest;
+	int rc;
+
+	if (watch_group(ctl->nl, follow->group, &g) || g.prefix >= follow->passed)
+		return -1;
+	rc = watch_sync(ctl->nl, follow->group, FOLLOW_BARRIER, &latest);
+	/* The barrier has taken the channel's news. */
+	follow->more = !rc || rc == -ETIME;
+	if (rc || latest >= follow->passed)
+		return -1;
+	if (!log_was_recovered(ctl, follow->group))
+		return follow_refuse_file(follow);
+	/* The first new entry will show which instances the recovery has lost. */
+	follow->recovered = true;
+	return -1;
 }
 
 static int follow_run(struct follow *follow, struct paxosnl *events)
@@ -306,12 +421,42 @@ static int follow_run(struct follow *follow, struct paxosnl *events)
 	stop_after_writes();
 	while (!stop_asked()) {
 		rc = follow_read(follow);
-		follow_fix_start(follow);
+		if (rc >= 0)
+			return rc;
+		if (follow_fix_start(follow))
+			return EXIT_USAGE;
+		if (!follow->caught_up)
+			follow_note_topic(follow);
+		follow->caught_up = true;
+		rc = follow->next <= follow->passed && !follow->recovered ?
+		     follow_confirm(follow) : -1;
 		if (rc < 0 && !stop_asked())
 			rc = follow_wait(follow, events);
 		if (rc >= 0)
 			return rc;
 	}
+	return EXIT_DONE;
+}
+
+/* A position also passes the values of other topics, so it is valid for only one topic. */
+static int follow_open(struct follow *follow)
+{
+	const char *topic = follow->topic ? : "";
+	const uint64_t hash = position_hash(0, topic, strlen(topic));
+
+	if (position_open(&follow->file))
+		return EXIT_USAGE;
+	if (follow->passed && follow->topic_hash && follow->topic_hash != hash)
+		return fail("\"%s\" is the position for another topic than %s%s%s: give that topic, or name another state file",
+			    follow->file.path, *topic ? "\"" : "none", topic, *topic ? "\"" : "");
+	follow->matched = follow->passed && follow->topic_hash;
+	follow->topic_hash = hash;
+	follow->kept = follow->passed;
+	if (follow->passed) {
+		follow->resume = follow->from;
+		follow->from = follow->passed + 1;
+	}
+	follow->from = follow->from ? : follow->start;
 	return EXIT_DONE;
 }
 
@@ -322,9 +467,6 @@ static int follow_begin(struct follow *follow, bool once)
 	struct paxosnl *events = NULL;
 	int rc;
 
-	follow->kept = follow->passed;
-	if (follow->passed)
-		follow->from = follow->passed + 1;
 	/*
 	 * With "once", read from instance 1 even if the output starts later. The earlier entries
 	 * are needed to recognise a repeated value, which must be skipped.
@@ -350,6 +492,8 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 	struct follow follow = { .ctl = ctl, .file.fd = -1 };
 	const struct position_field fields[] = {
 		{ "instance", &follow.passed }, { "hash", &follow.hash },
+	}, notes[] = {
+		{ "topic", &follow.topic_hash }, { "start", &follow.start }, { NULL },
 	};
 	bool once = false;
 	struct arg args[] = {
@@ -364,13 +508,14 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 
 	follow.file.fields = fields;
 	follow.file.count = ARRAY_SIZE(fields);
+	follow.file.notes = notes;
 	rc = args_group(&argc, &argv, &follow.group) ? :
 	     args_parse(argc, argv, args, ARRAY_SIZE(args));
 	if (!rc && *follow.file.path && !once)
 		rc = fail("\"state\" works only with \"once\"");
 	rc = rc ? : ctl_open_group(ctl, follow.group);
 	if (!rc && *follow.file.path)
-		rc = position_open(&follow.file);
+		rc = follow_open(&follow);
 	rc = rc ? : follow_begin(&follow, once);
 	if (follow.file.fd >= 0)
 		fdatasync(follow.file.fd);
