@@ -334,8 +334,10 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 	     nl_need_socket(st.nl) ? snapshot_fail(&st, -EPERM, "install") :
 	     *path ? snapshot_other(path, &s) ? : snapshot_keep_foreign(&st, &s) :
 	     snapshot_own(&st, &s, "install");
-	if (!rc && *path)
+	if (!rc && *path) {
+		reader_keep_sessions(&st, st.group.trim);
 		error = store_import(&st, &s);
+	}
 	if (error == -EEXIST)
 		note(ctl, "to restore an older backup, first move %s away", st.dir);
 	if (!rc && !error) {
