@@ -122,7 +122,7 @@ static bool copies_ask(struct copies *c, const struct paxosnl_member *member, st
 	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
 	if (silent) {
 		h->prefix = MAX(h->prefix, c->end);
-		return error == -ECONNRESET && copies_trusts_old(c, member);
+		return (error == -ECONNRESET || error == -EPIPE) && copies_trusts_old(c, member);
 	}
 	h->skipped = c->purpose == FOR_ERASURE;
 	return c->purpose == FOR_REMOVAL || member->heard < now_ms() - c->began;
