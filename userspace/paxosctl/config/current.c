@@ -127,18 +127,22 @@ static void inherit_state(struct stored *s, const struct stored *before)
 /* The kernel never returns a key, so read the file that the kernel names. */
 static int take_key(struct stored *s)
 {
-	char path[PATH_MAX];
+	char named[PATH_MAX], path[PATH_MAX];
+	int rc;
 
 	if (s->spec.group.auth != PAXOS_AUTH_KEY)
 		return EXIT_DONE;
 	if (!*s->spec.key.path)
 		return fail("the key of \"%s\" came from no file, try \"paxosctl group set %s key FILE\"",
 			    s->spec.name, s->spec.name);
-	if (strcmp(s->spec.key.path, stored_path(s->spec.name, STORED_OLD_KEY, path)))
-		memcpy(path, s->spec.key.path, sizeof(path));
+	/* key_read() resolves links, but the kernel's path tells whether the key is a stored one. */
+	memcpy(named, s->spec.key.path, sizeof(named));
+	if (strcmp(named, stored_path(s->spec.name, STORED_OLD_KEY, path)))
+		rc = key_read(named, &s->spec.key);
 	else
-		stored_path(s->spec.name, STORED_KEY, path);
-	if (key_read(path, &s->spec.key))
+		rc = key_read(stored_path(s->spec.name, STORED_KEY, path), &s->spec.key);
+	memcpy(s->spec.key.path, named, sizeof(named));
+	if (rc)
 		return fail("the key of \"%s\" is lost: get the file from another host, and run \"paxosctl group set %s key FILE\"",
 			    s->spec.name, s->spec.name);
 	return EXIT_DONE;
