@@ -12,6 +12,11 @@ on() {
 		${EXEC:-} nsenter --net="/run/netns/n$1" "${@:2}"
 }
 
+# saved FILE KEY: one field of "backup verify"
+saved() {
+	value "$2" "$(paxosctl -j backup verify "$1")"
+}
+
 # mount_hosts DISK: a journal needs a real file system
 mount_hosts() {
 	modprobe -a crc32c_generic ext4

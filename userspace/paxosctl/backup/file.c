@@ -87,60 +87,70 @@ static int backup_check_sum(struct backup *b, uint64_t size)
 	return EXIT_REFUSED;
 }
 
-static bool backup_find_trailer(struct backup *b, uint64_t size)
+/* Returns 0, -ENODATA if there is none, -EPROTONOSUPPORT for unknown flags, or another errno. */
+static int backup_find_trailer(struct backup *b, uint64_t size)
 {
 	const struct backup_trailer *t = &b->trailer;
 	const uint64_t at = size - SNAPSHOT_SUM - sizeof(*t);
-	bool valid = at < size && !fseeko(b->file, (off_t)at, SEEK_SET) &&
-		     fread(&b->trailer, sizeof(*t), 1, b->file);
+	bool valid = true;
 	int i;
 
+	if (at >= size)
+		return -ENODATA;
+	if (fseeko(b->file, (off_t)at, SEEK_SET) || !fread(&b->trailer, sizeof(*t), 1, b->file))
+		return -EIO;
 	for (i = 0; i < BACKUP_PARTS; i++)
 		valid &= be64toh(t->length[i]) < size;
-	b->flags = be64toh(t->flags);
-	return valid && backup_offset(b, BACKUP_PARTS) == at &&
-	       !(b->flags & ~(uint64_t)(BACKUP_STALE | BACKUP_APPLICATION)) &&
-	       be64toh(t->length[BACKUP_GROUP]) <= GROUP_MAX;
-}
-
-/* Get the trailer without verifying the file. Returns false if there is none. Prints nothing. */
-bool backup_peek(const char *path, struct backup_trailer *trailer)
-{
-	struct backup b = { .file = fopen(path, "re") };
-	struct stat file;
-	bool found;
-
-	if (!b.file)
-		return false;
-	found = !fstat(fileno(b.file), &file) && backup_find_trailer(&b, (uint64_t)file.st_size);
-	fclose(b.file);
-	*trailer = b.trailer;
-	return found;
-}
-
-static int backup_read_trailer(struct backup *b, uint64_t size)
-{
-	const struct backup_trailer *t = &b->trailer;
-
-	if (!backup_find_trailer(b, size))
-		return backup_damaged(b, "its trailer is invalid");
+	if (!valid || backup_offset(b, BACKUP_PARTS) != at ||
+	    be64toh(t->length[BACKUP_GROUP]) > GROUP_MAX)
+		return -ENODATA;
 	b->end.base = &t->base;
 	b->end.instance = be64toh(t->instance);
 	b->start.instance = be64toh(t->start);
 	b->start.base = b->start.instance ? &t->start_base : NULL;
 	b->time = be64toh(t->time);
-	return EXIT_DONE;
+	b->flags = be64toh(t->flags);
+	return b->flags & ~(uint64_t)(BACKUP_STALE | BACKUP_APPLICATION) ? -EPROTONOSUPPORT : 0;
+}
+
+static int backup_open_part(struct backup *b, enum backup_part part, struct snapshot *s)
+{
+	return snapshot_open_part(s, fcntl(fileno(b->file), F_DUPFD_CLOEXEC, 0),
+				  backup_offset(b, part), be64toh(b->trailer.length[part]));
+}
+
+/*
+ * Read only the trailer and the index of the snapshot, and print nothing. Returns 0 or a negative
+ * errno, see backup_find_trailer(). Always close @b afterwards.
+ */
+int backup_peek(struct backup *b, const char *path)
+{
+	struct stat file;
+	int error;
+
+	*b = (struct backup){ .path = path, .sessions.fd = -1, .snapshot.fd = -1 };
+	b->file = fopen(path, "re");
+	if (!b->file || fstat(fileno(b->file), &file))
+		return -errno;
+	error = backup_find_trailer(b, (uint64_t)file.st_size);
+	if (error || !b->trailer.length[BACKUP_SNAPSHOT])
+		return error;
+	return backup_open_part(b, BACKUP_SNAPSHOT, &b->snapshot);
+}
+
+static int backup_read_trailer(struct backup *b, uint64_t size)
+{
+	return backup_find_trailer(b, size) ? backup_damaged(b, "its trailer is invalid") :
+	       EXIT_DONE;
 }
 
 static int backup_read_snapshot(struct backup *b, enum backup_part part, struct snapshot *s)
 {
-	const uint64_t length = be64toh(b->trailer.length[part]);
 	int error;
 
-	if (!length)
+	if (!b->trailer.length[part])
 		return EXIT_DONE;
-	error = snapshot_open_part(s, fcntl(fileno(b->file), F_DUPFD_CLOEXEC, 0),
-				   backup_offset(b, part), length) ? : snapshot_copy(s, -1);
+	error = backup_open_part(b, part, s) ? : snapshot_copy(s, -1);
 	if (error == -EPROTONOSUPPORT) {
 		fail("the snapshot in \"%s\" " SNAPSHOT_IS_LATER, b->path, s->version,
 		     SNAPSHOT_VERSION);

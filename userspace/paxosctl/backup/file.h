@@ -80,7 +80,7 @@ struct backup {
 };
 
 int backup_open(struct backup *b, const char *path, const char *name);
-bool backup_peek(const char *path, struct backup_trailer *trailer);
+int backup_peek(struct backup *b, const char *path);
 void backup_close(struct backup *b);
 int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data);
 void backup_warn(const struct backup *b);

@@ -8,12 +8,11 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include "file.h"
 #include "group/recover.h"
 #include "snapshot/auto.h"
+#include "target.h"
 #include "util/progress.h"
 
 #define SAVE_TIMEOUT	10000u	/* ms */
@@ -26,11 +25,13 @@
  * @st: the node's group and directory
  * @group: the hosts, the settings and the key
  * @path: the backup
+ * @force: replace @path even if it is the better backup
  * @temporary: the file that gets the name @path once it is verified
  * @file: the open @temporary
  * @hash: checksum of the bytes in @file
  * @written: their number
  * @trailer: the trailer
+ * @ahead: instance of the node's snapshot if its log has not reached that, otherwise 0
  * @next: the next entry follows this instance
  */
 struct save {
@@ -38,11 +39,13 @@ struct save {
 	struct store st;
 	struct stored group;
 	const char *path;
+	bool force;
 	char temporary[PATH_MAX];
 	FILE *file;
 	crypto_generichash_state hash;
 	uint64_t written;
 	struct backup_trailer trailer;
+	uint64_t ahead;
 	uint64_t next;
 };
 
@@ -166,7 +169,8 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 		fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
 		return EXIT_REFUSED;
 	}
-	if (snapshot->instance > st->group.prefix)
+	s->ahead = snapshot->instance > st->group.prefix ? snapshot->instance : 0;
+	if (s->ahead)
 		return SAVE_AGAIN;
 	if (snapshot->instance < st->group.trim) {
 		fail("cannot back up \"%s\": no snapshot on this node replaces the trimmed entries; use another node",
@@ -225,94 +229,65 @@ static int save_try(struct save *s, bool all)
 	return rc;
 }
 
-static int save_rename(struct save *s)
+static int save_rename(struct save *s, const char *path)
 {
 	char copy[PATH_MAX];
 
-	if (rename(s->temporary, s->path))
-		return save_fail(s);
-	snprintf(copy, sizeof(copy), "%s", s->path);
+	if (rename(s->temporary, path))
+		return fail("cannot write \"%s\": %s", path, strerror(errno));
+	*s->temporary = '\0';
+	snprintf(copy, sizeof(copy), "%s", path);
 	errno = -store_sync(dirname(copy));
 	return errno ? save_fail(s) : EXIT_DONE;
 }
 
-/* A file without a trailer cannot be restored, so any backup is better. */
-static int save_check_better(const struct save *s)
-{
-	struct backup_trailer old;
-
-	if (!backup_peek(s->path, &old))
-		return EXIT_DONE;
-	if (memcmp(old.base.origin, s->trailer.base.origin, sizeof(old.base.origin)))
-		fail("\"%s\" is the backup of another group, or of an earlier one with this name: choose another name, or move it away",
-		     s->path);
-	else if (be64toh(old.instance) > be64toh(s->trailer.instance))
-		fail("\"%s\" goes up to instance %" PRIu64 ", and this node only to %" PRIu64
-		     ": use another node, or choose another name", s->path, be64toh(old.instance),
-		     be64toh(s->trailer.instance));
-	else
-		return EXIT_DONE;
-	return EXIT_REFUSED;
-}
-
 static int save_finish(struct save *s)
 {
+	char path[PATH_MAX];
 	struct backup b;
-	const int rc = backup_open(&b, s->temporary, s->path) ? : save_check_better(s) ? :
-		       save_rename(s);
+	int rc = backup_open(&b, s->temporary, s->path);
 
+	snprintf(path, sizeof(path), "%s", s->path);
+	if (!rc && !s->force)
+		rc = target_choose(&s->st, &b, path);
+	rc = rc ? : save_rename(s, path);
+	b.path = path;
+	if (!rc && b.start.instance && !b.snapshot.has_state)
+		backup_warn_unasked(&s->st);
 	if (!rc)
 		backup_print(&s->ctl->print, &b);
 	backup_close(&b);
-	return rc;
+	if (rc || !strcmp(path, s->path))
+		return rc;
+	fail("\"%s\" stays, and the new backup is \"%s\": move the old one away, or add \"force\" to replace it",
+	     s->path, path);
+	return EXIT_REFUSED;
 }
 
 static int save_file(struct save *s)
 {
-	int fd, tries, rc = SAVE_AGAIN;
+	int tries, rc = target_open_draft(s->path, s->temporary, &s->file);
 
-	if (snprintf(s->temporary, PATH_MAX, "%s.XXXXXX", s->path) >= PATH_MAX)
-		return fail("the path of the backup is too long");
+	if (rc)
+		return rc;
 	stop_on_signals();
-	fd = mkostemp(s->temporary, O_CLOEXEC);
-	if (fd < 0)
-		return save_fail(s);
-	s->file = fdopen(fd, "w");
-	for (tries = 0; s->file && rc == SAVE_AGAIN && tries < SAVE_TRIES; tries++) {
+	for (tries = 0, rc = SAVE_AGAIN; rc == SAVE_AGAIN && tries < SAVE_TRIES; tries++) {
 		poll(NULL, 0, 10 * tries);
 		rc = save_try(s, tries < SAVE_TRIES / 2);
 	}
-	if (rc == SAVE_AGAIN)
-		rc = s->file ? fail("the log of \"%s\" is trimmed faster than it is saved: raise its log-size",
-				    s->st.name) : save_fail(s);
-	if ((s->file ? fclose(s->file) : close(fd)) && !rc)
-		rc = save_fail(s);
-	rc = rc ? : save_finish(s);
-	if (rc)
-		unlink(s->temporary);
-	return rc;
-}
-
-/* A mistyped name must not destroy a journal, a key or a device. */
-static int save_check_target(const char *path)
-{
-	char magic[sizeof(BACKUP_MAGIC) - 1] = "";
-	struct stat file;
-	FILE *old;
-
-	if (!strcmp(path, "-"))
-		return fail("a backup cannot go to standard output, because it is read again: name a file");
-	if (lstat(path, &file) || (S_ISREG(file.st_mode) && !file.st_size))
-		return EXIT_DONE;
-	old = S_ISREG(file.st_mode) ? fopen(path, "re") : NULL;
-	if (old) {
-		(void)!fread(magic, sizeof(magic), 1, old);
-		fclose(old);
+	if (rc == SAVE_AGAIN && s->ahead) {
+		fail("cannot back up \"%s\": this node still fetches the log up to instance %"
+		     PRIu64 "; wait, or use another node", s->st.name, s->ahead);
+		rc = EXIT_REFUSED;
 	}
-	if (!memcmp(magic, BACKUP_MAGIC, sizeof(magic)))
-		return EXIT_DONE;
-	fail("\"%s\" exists, and is no backup that this release reads: choose another name", path);
-	return EXIT_REFUSED;
+	if (rc == SAVE_AGAIN)
+		rc = fail("the log of \"%s\" is trimmed faster than it is saved: raise its log-size",
+			  s->st.name);
+	rc = rc ? : save_finish(s);
+	if (*s->temporary)
+		unlink(s->temporary);
+	fclose(s->file);
+	return rc;
 }
 
 /* The kernel has no base for an empty log, so decide an entry that no program sees. */
@@ -366,12 +341,13 @@ int backup_save(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 		{ "stale", ARG_FLAG, &stale },
+		{ "force", ARG_FLAG, &s.force },
 	};
 	const char *name;
 	int rc;
 
 	rc = args_group(&argc, &argv, &name) ? : args_path(argc, argv, args, ARRAY_SIZE(args)) ? :
-	     save_check_target(*argv) ? : ctl_open(ctl);
+	     target_check(*argv) ? : ctl_open(ctl);
 	if (rc)
 		return rc;
 	s.path = *argv;
