@@ -23,6 +23,8 @@
  * @what: what the node waits for
  * @since: time at which @what last changed
  * @said: @what was printed
+ * @heard: the members that have answered with this node's identity, bit N - 1 for node N
+ * @goal: the highest prefix in their first answers; a busy group is always ahead of later ones
  */
 struct await {
 	struct ctl *ctl;
@@ -32,38 +34,47 @@ struct await {
 	char what[WHAT_MAX];
 	uint64_t since;
 	bool said;
+	uint64_t heard;
+	uint64_t goal;
 };
 
 /**
  * struct survey - what the members report
+ * @a: the wait
+ * @has_identity: this node had an identity before they reported, so strangers are marked
  * @silent: the members that do not answer, bit N - 1 for node N
  * @addresses: their addresses, each after a space
  * @started: a member that answers and is not empty, 0 = none
- * @prefix: the highest decided prefix of those that answer
  */
 struct survey {
+	struct await *a;
+	bool has_identity;
 	uint64_t silent;
 	char addresses[PAXOS_NODE_MAX * (ADDRESS_MAX + 1)];
 	uint32_t started;
-	uint64_t prefix;
 };
 
 static int survey_member(const struct paxosnl_member *member, void *data)
 {
 	struct survey *s = data;
+	const uint64_t bit = 1ull << (member->node - 1);
 	const size_t used = strlen(s->addresses);
 	char address[ADDRESS_MAX];
 
 	if (member_is_silent(member)) {
-		s->silent |= 1ull << (member->node - 1);
+		s->silent |= bit;
 		snprintf(s->addresses + used, sizeof(s->addresses) - used, " %s",
 			 address_format(&member->address, address));
 		return 0;
 	}
-	if (member->state != PAXOS_STATE_CONFIGURED)
-		s->started = member->node;
-	if (member->prefix > s->prefix)
-		s->prefix = member->prefix;
+	if (member->state == PAXOS_STATE_CONFIGURED)
+		return 0;
+	s->started = member->node;
+	if (!s->has_identity || member->stranger || s->a->heard & bit)
+		return 0;
+	s->a->heard |= bit;
+	if (member->prefix > s->a->goal)
+		s->a->goal = member->prefix;
 	return 0;
 }
 
@@ -151,10 +162,11 @@ static int await_learner(struct await *a, const struct paxosnl_group *group)
 
 static int await_step(struct await *a)
 {
-	struct survey s = { .silent = 0 };
+	struct survey s = { .a = a };
 	struct paxosnl_group group;
 	uint64_t other_key;
 
+	s.has_identity = !paxosnl_group_get(a->ctl->nl, a->name, &group) && group.has_identity;
 	if (paxosnl_member_dump(a->ctl->nl, a->name, survey_member, &s) ||
 	    paxosnl_group_get(a->ctl->nl, a->name, &group))
 		return fail_kernel(a->ctl->nl, "group \"%s\"", a->name);
@@ -167,15 +179,19 @@ static int await_step(struct await *a)
 		       a->flags & AWAIT_REFUSE ? AWAIT_OTHER_KEY : GO_ON;
 	if (group.state == PAXOS_STATE_CONFIGURED)
 		return await_identity(a, &group, &s);
-	if (group.state == PAXOS_STATE_VOTING && !group.why)
-		return EXIT_DONE;
+	if (!s.has_identity)
+		return GO_ON;
 	if (group.needs_snapshot)
 		waits(a, "a snapshot, which the service fetches over TCP port %u",
 		      group.local.port);
-	else if (group.prefix < s.prefix && group.state != PAXOS_STATE_STARTING)
+	else if (group.prefix < a->goal && group.state != PAXOS_STATE_STARTING)
 		waits(a, "the log");
+	else if (group.state == PAXOS_STATE_VOTING && !group.why)
+		return EXIT_DONE;
 	else if (group.state != PAXOS_STATE_LEARNING)
 		waits(a, "its vote: %s", group.why ? : paxosnl_state_name(group.state));
+	else if (!a->heard && s.silent && !group_is_removed(&group))
+		waits(a, "an answer from%s", s.addresses);
 	else
 		return await_learner(a, &group);
 	progress_catch_up(a->ctl, a->name, group.node);
