@@ -19,15 +19,17 @@ static int backup_verify(struct ctl *ctl, int argc, char **argv)
 
 static const struct command commands[] = {
 	{ "save", backup_save,
-	  "save GROUP FILE [ timeout MS ] [ stale ]\n"
+	  "save GROUP FILE [ timeout MS ] [ stale ] [ force ]\n"
 	  "       Write all that is decided into FILE, with the hosts and the key, and verify FILE.\n"
-	  "       stale: if no leader answers, save what this node has, and mark the file." },
+	  "       stale: if no leader answers, save what this node has, and mark the file.\n"
+	  "       force: replace FILE even if it is the better backup." },
 	{ "verify", backup_verify, "verify FILE" },
 	{ "restore", backup_restore,
-	  "restore FILE [ hosts GROUPFILE ] [ jump N ] [ timeout MS ]\n"
+	  "restore FILE [ hosts GROUPFILE ] [ jump N ] [ timeout MS ] [ force ]\n"
 	  "       Run this on each host, first on the voter with the lowest node id.\n"
 	  "       hosts: take name, hosts and key from a file of \"paxosctl cluster create\".\n"
-	  "       jump: the first new instance; by default its number comes from the clock." },
+	  "       jump: the first new instance; by default its number comes from the clock.\n"
+	  "       force: restore although another host may still run the old group." },
 };
 
 int do_backup(struct ctl *ctl, int argc, char **argv)

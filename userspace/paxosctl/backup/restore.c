@@ -3,63 +3,22 @@
  * paxosctl backup restore: make this host a node of the group that goes on from a backup.
  *
  * Two hosts that loaded the backup would make two groups. So only the first voter loads it, and the
- * others join that node. Before a host changes anything, a probe (a volatile learner) finds out
- * what the other hosts run.
+ * others join that node. Before a host changes anything, it asks what the other hosts run, see
+ * probe.c. config/leftover.c clears what a killed run leaves.
  */
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster/cluster.h"
-#include "file.h"
+#include "config/leftover.h"
 #include "group/group.h"
 #include "group/recover.h"
-#include "util/progress.h"
+#include "restore.h"
 
 #define CLOCK_SLACK	3600000000ull	/* microseconds by which two good clocks may differ */
-#define ADMIT_MS	(3 * SILENT_MS)
-#define SOURCE_MAX	160
-#define GO_ON		(-1)		/* not an exit code */
-
-/**
- * struct restore - a run of "backup restore"
- * @ctl: the context
- * @b: the backup; its group becomes the description of the new group
- * @old: the backup's own description of the group if "hosts" replaces it, otherwise empty
- * @name: name of the group
- * @node: this host's node
- * @first: the voter with the lowest id
- * @jump: first new instance, 0 = from the clock
- * @timeout: longest wait for the other hosts in ms
- * @probe: name of the probe; the service ignores it, because it begins with a dot
- * @journal: path of the journal
- * @draft: its name while it is made; it keeps that name too, until the configuration is stored
- * @label: path of a symbolic link whose text says what the draft was made from
- * @source: that text for this run
- * @quiet: when the probe last heard of no running node, in ms since its start
- * @repeated: this host had the restored group before
- */
-struct restore {
-	struct ctl *ctl;
-	struct backup b;
-	struct stored old;
-	const char *name;
-	uint32_t node;
-	uint32_t first;
-	uint64_t jump;
-	uint32_t timeout;
-	char probe[PAXOS_NAME_MAX + 1];
-	char journal[PATH_MAX];
-	char draft[PATH_MAX + 16];
-	char label[PATH_MAX + 16];
-	char source[SOURCE_MAX];
-	uint64_t quiet;
-	bool repeated;
-};
 
 static int restore_take_hosts(struct restore *r, const char *path)
 {
@@ -95,6 +54,8 @@ static int restore_plan(struct restore *r)
 		note(r->ctl, "to restore on other hosts, add \"hosts FILE\" with a file from \"paxosctl cluster create\"");
 		return rc;
 	}
+	probe_list(r, &r->old);
+	probe_list(r, s);
 	s->founded = true;
 	s->joining = 0;
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
@@ -117,13 +78,7 @@ static int restore_plan(struct restore *r)
 		     g->log_size);
 	}
 	r->name = s->spec.name;
-	snprintf(r->probe, sizeof(r->probe), ".restore-%u", g->id);
 	cluster_journal(r->name, r->journal);
-	snprintf(r->draft, sizeof(r->draft), "%s.restore", r->journal);
-	snprintf(r->label, sizeof(r->label), "%s.source", r->journal);
-	snprintf(r->source, sizeof(r->source),
-		 "hash %016" PRIx64 " time %" PRIu64 " jump %" PRIu64 " node %u first %u",
-		 (uint64_t)be64toh(r->b.end.base->hash), r->b.time, r->jump, r->node, r->first);
 	return EXIT_DONE;
 }
 
@@ -144,14 +99,6 @@ static int restore_check_jump(const struct restore *r)
 	return EXIT_REFUSED;
 }
 
-/* Was the group @name recovered from a log that has all of the backup? */
-static bool restore_is_done(struct restore *r, const char *name, const struct paxosnl_group *g)
-{
-	return g->has_identity &&
-	       memcmp(g->identity, r->b.end.base->identity, sizeof(g->identity)) &&
-	       !base_put(r->ctl->nl, PAXOS_CMD_BASE_CHECK, name, &r->b.end);
-}
-
 static int restore_refuse_own(const struct restore *r)
 {
 	fail("this host has a group \"%s\" that may have later values: \"paxosctl cluster leave %s force\" destroys it",
@@ -167,6 +114,7 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 {
 	struct paxosnl_group group;
 	struct stored own;
+	bool runs;
 	int rc = stored_read(r->name, &own);
 
 	explicit_bzero(&own.spec.key, sizeof(own.spec.key));
@@ -174,35 +122,22 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 		return rc;
 	if (own.spec.group.id != r->b.group.spec.group.id)
 		return restore_refuse_own(r);
-	if (paxosnl_group_get(r->ctl->nl, r->name, &group) && access(own.spec.journal, F_OK))
-		return access(r->journal, F_OK) ? EXIT_DONE : restore_refuse_own(r);
+	probe_list(r, &own);
+	rc = cluster_find(r->ctl, r->name, &group, &runs);
+	if (rc)
+		return rc;
+	if (!runs && !path_may_exist(own.spec.journal))
+		return path_may_exist(r->journal) ? restore_refuse_own(r) : EXIT_DONE;
 	if (stored_start(r->ctl, r->name) || paxosnl_group_get(r->ctl->nl, r->name, &group))
 		return restore_refuse_own(r);
-	r->repeated = restore_is_done(r, r->name, &group);
+	r->repeated = probe_is_restored(r, r->name, &group);
 	if (r->repeated)
 		return EXIT_DONE;
 	if (group.state != PAXOS_STATE_CONFIGURED ||
-	    (strcmp(own.spec.journal, r->journal) && !access(r->journal, F_OK)))
+	    (strcmp(own.spec.journal, r->journal) && path_may_exist(r->journal)))
 		return restore_refuse_own(r);
 	*stopped = true;
 	return group_remove(r->ctl, r->name, *own.spec.journal ? own.spec.journal : NULL);
-}
-
-/* Has an interrupted run with the same arguments finished the journal? */
-static bool restore_has_journal(const struct restore *r)
-{
-	char source[SOURCE_MAX] = "";
-	struct stat journal, draft;
-
-	return !stat(r->journal, &journal) && !stat(r->draft, &draft) &&
-	       journal.st_dev == draft.st_dev && journal.st_ino == draft.st_ino &&
-	       readlink(r->label, source, sizeof(source) - 1) > 0 && !strcmp(source, r->source);
-}
-
-static void restore_drop_draft(const struct restore *r)
-{
-	unlink(r->draft);
-	unlink(r->label);
 }
 
 static int restore_check_host(struct restore *r, bool *stopped)
@@ -212,155 +147,42 @@ static int restore_check_host(struct restore *r, bool *stopped)
 	if (stored_exists(r->name))
 		return restore_check_stored(r, stopped);
 	rc = cluster_check_name(r->ctl, r->name);
-	if (rc || access(r->journal, F_OK) || restore_has_journal(r))
+	if (rc || !path_may_exist(r->journal))
 		return rc;
-	fail("the journal \"%s\" may have later values, or is from a restore with other arguments: move it away",
-	     r->journal);
+	fail("the journal \"%s\" may have later values: move it away", r->journal);
 	return EXIT_REFUSED;
 }
 
-static int probe_add(struct restore *r, const struct stored *s, uint32_t node)
+/* Delete the old configuration. Its key may be newer than the backup, and the last copy. */
+static int restore_forget(const struct restore *r)
 {
-	struct group_spec spec = s->spec;
-	struct paxosnl_member member;
-	uint32_t i;
-	int rc;
+	char mark[PATH_MAX];
+	int rc = EXIT_DONE;
 
-	spec.group.name = r->probe;
-	spec.group.node = node;
-	spec.group.local = s->member[node - 1].address;
-	spec.group.quorum_1 = 0;
-	spec.group.quorum_2 = 0;
-	spec.group.quorum_fast = 0;
-	spec.group.role = PAXOS_ROLE_LEARNER;
-	spec.group.store = PAXOS_STORE_VOLATILE;
-	spec.group.journal_file = NULL;
-	rc = group_create(r->ctl, &spec);
-	explicit_bzero(&spec, sizeof(spec));
-	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
-		member = s->member[i];
-		member.group = r->probe;
-		member.role = PAXOS_ROLE_LEARNER;
-		if (member.node && member.node != node && paxosnl_member_new(r->ctl->nl, &member))
-			rc = fail_kernel(r->ctl->nl, "cannot ask node %u", member.node);
-	}
-	return rc;
-}
-
-static int probe_member_cb(const struct paxosnl_member *member, void *started)
-{
-	if (member->has_heard && member->state != PAXOS_STATE_CONFIGURED)
-		*(uint32_t *)started = member->node;
-	return 0;
-}
-
-/* With @silence, all that are not empty must be silent. Otherwise wait for the restored group. */
-static int probe_look(struct restore *r, bool silence, uint64_t waited)
-{
-	struct paxosnl_group group;
-	uint32_t node = 0;
-
-	if (paxosnl_member_dump(r->ctl->nl, r->probe, probe_member_cb, &node) ||
-	    paxosnl_group_get(r->ctl->nl, r->probe, &group))
-		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
-	if (!silence && restore_is_done(r, r->probe, &group))
-		return EXIT_DONE;
-	if (!node && group.key_missing)
-		node = (uint32_t)__builtin_ctzll(group.key_missing) + 1;
-	/* A restored node admits the probe at once. An old one may never do so. */
-	if (!node)
-		r->quiet = waited;
-	if (group.has_identity || (node && (silence || waited - r->quiet > ADMIT_MS))) {
-		fail("node %u still has group \"%s\"%s: join it with \"paxosctl cluster join\", recover it there, or destroy it there with \"paxosctl cluster leave %s force\"",
-		     node, r->name, group.key_missing ? ", with another key" : "", r->name);
-		return EXIT_REFUSED;
-	}
-	if (silence)
-		return waited > SILENT_MS ? EXIT_DONE : GO_ON;
-	if (waited < r->timeout)
-		return GO_ON;
-	fail("node %u has not restored \"%s\": run this command there, and then again here",
-	     r->first, r->name);
-	return EXIT_UNKNOWN;
-}
-
-static int probe_ask(struct restore *r, const struct stored *s, uint32_t node, bool silence)
-{
-	int rc = probe_add(r, s, node);
-	const uint64_t begun = now_ms();
-
-	while (!rc && (rc = probe_look(r, silence, now_ms() - begun)) == GO_ON) {
-		progress_show("asking the other hosts", 0, 0, NULL);
-		poll(NULL, 0, 100);
-		rc = EXIT_DONE;
-	}
-	paxosnl_group_del(r->ctl->nl, r->probe);
-	return rc;
-}
-
-/*
- * A node drops datagrams whose id and address do not fit its members. So if "hosts" renumbers the
- * nodes, ask with the backup's ids and key, too. Two kinds of hosts are left out, because an old
- * probe and a new one would take each other for a group with another key: those that the new probe
- * hears anyway, and the first voter, which checks its own host.
- */
-static int probe_old(struct restore *r)
-{
-	const struct paxosnl_member *new = r->b.group.member;
-	struct paxosnl_member *old = r->old.member;
-	uint32_t node = 0, other, i, count = 0;
-	const int rc = host_find_local(&r->old, &node, &other);
-	bool stays;
-
-	if (rc || !node)
-		return rc;
-	stays = address_equal(&old[node - 1].address, &new[r->node - 1].address);
-	for (i = 0; i < PAXOS_NODE_MAX; i++) {
-		if (!old[i].node || i + 1 == node)
-			continue;
-		if ((stays && address_equal(&old[i].address, &new[i].address)) ||
-		    address_equal(&old[i].address, &new[r->first - 1].address))
-			old[i].node = 0;
-		else
-			count++;
-	}
-	return count ? probe_ask(r, &r->old, node, true) : EXIT_DONE;
-}
-
-static int probe_run(struct restore *r)
-{
-	const struct paxosnl_member *first = &r->b.group.member[r->first - 1];
-	char address[ADDRESS_MAX];
-
-	if (r->node == r->first)
-		note(r->ctl, "waiting for any host that still has the group; a host counts as empty if it is unreachable, has stopped the group, or still reads its journal");
-	else
-		note(r->ctl, "waiting for node %u at %s to restore the group", r->first,
-		     address_format(&first->address, address));
-	return probe_old(r) ? : probe_ask(r, &r->b.group, r->node, r->node == r->first);
+	unlink(leftover_path(r->name, LEFTOVER_UNTRIED, mark));
+	if (!stored_key_equals(r->name, r->b.group.spec.key.bytes))
+		rc = stored_unlink(r->name, STORED_CONF) ? : stored_set_aside(r->name, STORED_KEY);
+	return rc ? : stored_remove(r->name);
 }
 
 /* @replaces: the journal's name belongs to an empty journal. */
 static int restore_journal(struct restore *r, bool replaces)
 {
+	char draft[PATH_MAX];
 	bool made;
 	int rc;
 
-	if (!replaces && restore_has_journal(r))
-		return EXIT_DONE;
-	restore_drop_draft(r);
-	rc = journal_provide(r->draft, r->b.group.spec.group.log_size, &made);
+	leftover_path(r->name, LEFTOVER_DRAFT, draft);
+	rc = journal_provide(draft, r->b.group.spec.group.log_size, &made);
 	if (!rc && r->node == r->first)
-		rc = backup_load(&r->b, r->node, r->draft, r->jump);
+		rc = backup_load(&r->b, r->node, draft, r->jump);
 	if (!rc && replaces)
 		unlink(r->journal);
-	rc = rc ? : stored_remove(r->name);
-	if (!rc && (symlink(r->source, r->label) || link(r->draft, r->journal)))
-		rc = fail("cannot make journal \"%s\": %s", r->journal, strerror(errno));
-	if (rc)
-		restore_drop_draft(r);
-	else if (store_sync(store_root()))
-		rc = fail("cannot flush \"%s\"", store_root());
+	rc = rc ? : restore_forget(r);
+	if (!rc && link(draft, r->journal))
+		return fail("cannot make journal \"%s\": %s", r->journal, strerror(errno));
+	if (!rc && store_sync(store_root()))
+		return fail("cannot flush \"%s\"", store_root());
 	return rc;
 }
 
@@ -368,20 +190,21 @@ static int restore_journal(struct restore *r, bool replaces)
 static int restore_prepare(struct restore *r)
 {
 	const int lock = stored_lock(r->name);
+	struct stored *s = &r->b.group;
 	bool stopped = false;
-	int rc;
+	int rc, cleared;
 
 	if (lock < 0)
 		return EXIT_USAGE;
-	/* An interrupted run may have left its probe. */
-	paxosnl_group_del(r->ctl->nl, r->probe);
-	rc = restore_check_host(r, &stopped);
+	rc = cluster_tidy(r->ctl, r->name) ? : restore_check_host(r, &stopped);
 	if (!rc && !r->repeated)
-		rc = probe_run(r) ? : restore_journal(r, stopped);
+		rc = probe_run(r) ? : restore_journal(r, stopped) ? :
+		     stored_choose_node(s, r->node, r->journal) ? : stored_write(s);
+	cleared = leftover_clear(r->ctl, r->name);
 	if (rc && stopped && stored_exists(r->name))
 		stored_start(r->ctl, r->name);
 	stored_unlock(lock);
-	return rc;
+	return rc ? : cleared;
 }
 
 static int restore_print(struct restore *r)
@@ -391,6 +214,11 @@ static int restore_print(struct restore *r)
 
 	if (paxosnl_group_get(r->ctl->nl, r->name, &group))
 		return fail_kernel(r->ctl->nl, "group \"%s\"", r->name);
+	if (!probe_is_restored(r, r->name, &group)) {
+		fail("this host has joined the old group \"%s\", which another host still runs: see \"paxosctl member show %s\"",
+		     r->name, r->name);
+		return EXIT_REFUSED;
+	}
 	print_list_begin(p);
 	print_begin(p);
 	print_string(p, "name", "group", r->name);
@@ -399,6 +227,7 @@ static int restore_print(struct restore *r)
 	print_number(p, "instance", ", restored up to instance", r->b.end.instance);
 	print_number(p, "voters", ", voters so far", group.voters);
 	print_bool(p, "repeated", ", HAD THIS LOG BEFORE AND KEEPS ITS LATER VALUES", r->repeated);
+	probe_print_silent(r, p);
 	print_end(p);
 	print_list_end(p);
 	return EXIT_DONE;
@@ -414,7 +243,6 @@ static int restore_run(struct restore *r)
 	     restore_prepare(r) ? : cluster_install(r->ctl, s);
 	if (rc)
 		return rc;
-	restore_drop_draft(r);
 	return cluster_await(r->ctl, r->name, s->joining == r->node, r->timeout) ? :
 	       stored_update(r->ctl, r->name) ? : restore_print(r);
 }
@@ -427,6 +255,7 @@ int backup_restore(struct ctl *ctl, int argc, char **argv)
 		{ "hosts", ARG_PATH, hosts },
 		{ "jump", ARG_U64, &r.jump, false, 1, JUMP_MAX },
 		{ "timeout", ARG_MS, &r.timeout, false, 1, UINT32_MAX },
+		{ "force", ARG_FLAG, &r.force },
 	};
 	int rc = args_path(argc, argv, args, ARRAY_SIZE(args));
 

@@ -19,6 +19,7 @@ int do_cluster(struct ctl *ctl, int argc, char **argv);
 int host_resolve(const char *text, int family, uint16_t port, const char *hint,
 		 struct paxosnl_address *address);
 uint32_t host_node(const struct stored *s, const struct paxosnl_address *address);
+int host_is_own(const struct paxosnl_address *address, bool *own);
 int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other);
 int host_find_own(const struct stored *s, uint32_t *node);
 
@@ -39,10 +40,16 @@ void file_print(struct print *p, const char *path);
 
 int await_node(struct ctl *ctl, const char *name, unsigned int flags, uint32_t timeout);
 
-/* Wait until this node votes, or has caught up as a learner that is not to be promoted. */
+/* Wait until this node has the log, and votes or is a learner that is not to be promoted. */
 int cluster_await(struct ctl *ctl, const char *name, bool promote, uint32_t timeout);
 
 /* join.c */
+
+/* Read a group that this host need not run. An error other than its absence is printed. */
+int cluster_find(struct ctl *ctl, const char *name, struct paxosnl_group *group, bool *runs);
+
+/* Finish or take back what a killed command has begun. The caller holds stored_lock(). */
+int cluster_tidy(struct ctl *ctl, const char *name);
 
 /* Refuse a name without a stored configuration if the kernel or the old units have it. */
 int cluster_check_name(struct ctl *ctl, const char *name);
@@ -51,8 +58,8 @@ int cluster_check_name(struct ctl *ctl, const char *name);
 void cluster_journal(const char *name, char path[PATH_MAX]);
 
 /*
- * Run the group of the group file @s on this host: find the node, make a journal, store the
- * configuration, and enable the service. An existing journal or configuration stays as it is, and
+ * Run the group of the group file @s on this host: find the node, store the configuration, make a
+ * journal, and enable the service. An existing journal or configuration stays as it is, and
  * the group is never founded. @s becomes the configuration of the node.
  */
 int cluster_install(struct ctl *ctl, struct stored *s);

@@ -109,34 +109,40 @@ uint32_t host_node(const struct stored *s, const struct paxosnl_address *address
 	return 0;
 }
 
-static bool is_local(const struct ifaddrs *list, const struct paxosnl_address *address)
+/* Does @address belong to this host? Returns an exit code. */
+int host_is_own(const struct paxosnl_address *address, bool *own)
 {
-	struct paxosnl_address own;
+	struct paxosnl_address one;
+	struct ifaddrs *list, *at;
 
-	for (; list; list = list->ifa_next)
-		if (from_socket(list->ifa_addr, address->port, &own) &&
-		    address_equal(&own, address))
-			return true;
-	return false;
+	*own = false;
+	if (getifaddrs(&list))
+		return fail("cannot read the addresses of this host: %s", strerror(errno));
+	for (at = list; at && !*own; at = at->ifa_next)
+		*own = from_socket(at->ifa_addr, address->port, &one) &&
+		       address_equal(&one, address);
+	freeifaddrs(list);
+	return EXIT_DONE;
 }
 
 /* Find the last two members of a group file whose addresses belong to this host, 0 = none. */
 int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other)
 {
-	struct ifaddrs *list;
 	uint32_t i;
+	bool own;
 
-	if (getifaddrs(&list))
-		return fail("cannot read the addresses of this host: %s", strerror(errno));
 	*node = 0;
 	*other = 0;
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
-		if (s->member[i].node && is_local(list, &s->member[i].address)) {
+		if (!s->member[i].node)
+			continue;
+		if (host_is_own(&s->member[i].address, &own))
+			return EXIT_USAGE;
+		if (own) {
 			*other = *node;
 			*node = i + 1;
 		}
 	}
-	freeifaddrs(list);
 	return EXIT_DONE;
 }
 

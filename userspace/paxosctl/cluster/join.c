@@ -5,37 +5,61 @@
  * The file counts only on a host that has no configuration of the group. After that the stored
  * configuration counts, because its key and its hosts may be newer.
  */
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster.h"
+#include "config/leftover.h"
 #include "group/group.h"
 #include "snapshot/snapshot.h"
+
+#define MARK_MAX	(2 * crypto_generichash_BYTES_MIN + 1)
 
 /**
  * struct join - one run of the command
  * @node: this host's node, 0 = find it
  * @journal: path of its journal, empty = the default
  * @fresh: this run has stored the configuration
+ * @kept: the host had the key before
  * @made: this run has made the journal's file
  */
 struct join {
 	uint32_t node;
 	char journal[PATH_MAX];
 	bool fresh;
+	bool kept;
 	bool made;
 };
+
+int cluster_find(struct ctl *ctl, const char *name, struct paxosnl_group *group, bool *runs)
+{
+	const int error = paxosnl_group_get(ctl->nl, name, group);
+
+	*runs = !error;
+	return !error || group_is_gone(error) ? EXIT_DONE :
+	       fail_kernel(ctl->nl, "group \"%s\"", name);
+}
+
+int cluster_tidy(struct ctl *ctl, const char *name)
+{
+	const int rc = stored_exists(name) ? EXIT_DONE : cluster_finish_leave(ctl, name);
+
+	return rc ? : leftover_clear(ctl, name);
+}
 
 int cluster_check_name(struct ctl *ctl, const char *name)
 {
 	struct paxosnl_group group;
 	char path[PATH_MAX];
+	bool runs;
+	const int rc = cluster_find(ctl, name, &group, &runs);
 
 	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
-	if (paxosnl_group_get(ctl->nl, name, &group) && access(path, F_OK))
-		return EXIT_DONE;
+	if (rc || (!runs && !path_may_exist(path)))
+		return rc;
 	fail("this host has a group \"%s\" that was set up by hand", name);
 	return EXIT_REFUSED;
 }
@@ -43,16 +67,17 @@ int cluster_check_name(struct ctl *ctl, const char *name)
 void cluster_journal(const char *name, char path[PATH_MAX])
 {
 	mkdir(store_root(), 0755);
-	snprintf(path, PATH_MAX, "%s/%s.journal", store_root(), name);
+	leftover_path(name, LEFTOVER_JOURNAL, path);
 }
 
 /* "service del" leaves the key, which may be newer than the file's, and the only copy. */
-static int check_kept_key(const struct stored *s)
+static int check_kept_key(const struct stored *s, struct join *j)
 {
 	const char *name = s->spec.name;
 	char path[PATH_MAX];
 
-	if (!stored_has(name, STORED_KEY) || stored_key_equals(name, s->spec.key.bytes))
+	j->kept = stored_has(name, STORED_KEY);
+	if (!j->kept || stored_key_equals(name, s->spec.key.bytes))
 		return EXIT_DONE;
 	fail("\"%s\" has another key than the file: use a file from \"paxosctl cluster export %s\", or move that key away",
 	     stored_path(name, STORED_KEY, path), name);
@@ -63,7 +88,7 @@ static int check_kept_key(const struct stored *s)
 static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 {
 	const char *name = s->spec.name;
-	int rc = cluster_check_name(ctl, name) ? : check_kept_key(s);
+	int rc = cluster_check_name(ctl, name) ? : check_kept_key(s, j);
 
 	if (!rc && !j->node)
 		rc = host_find_own(s, &j->node);
@@ -134,13 +159,13 @@ static int remove_failed(struct ctl *ctl, const char *name)
 static int provide_journal(struct ctl *ctl, const struct stored *s, struct join *j)
 {
 	struct paxosnl_group group;
-	int rc = EXIT_DONE;
+	bool runs;
+	int rc = cluster_find(ctl, s->spec.name, &group, &runs);
 
-	if (!paxosnl_group_get(ctl->nl, s->spec.name, &group)) {
-		if (group.state != PAXOS_STATE_FAILED)
-			return EXIT_DONE;
+	if (runs && group.state != PAXOS_STATE_FAILED)
+		return EXIT_DONE;
+	if (runs)
 		rc = remove_failed(ctl, s->spec.name);
-	}
 	if (rc || !*s->spec.journal)
 		return rc;
 	return journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
@@ -149,16 +174,95 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 /* Take back a first run that has failed, so that the next one can use a better file. */
 static void undo(struct ctl *ctl, const struct stored *s, const struct join *j)
 {
-	const int lock = stored_lock(s->spec.name);
-	struct paxosnl_group group = { .has_identity = false };
+	const char *name = s->spec.name;
+	const int lock = stored_lock(name);
+	struct paxosnl_group group;
+	bool runs = false;
+	int rc = lock < 0 ? EXIT_USAGE : cluster_find(ctl, name, &group, &runs);
 
-	if (lock < 0)
-		return;
-	if ((paxosnl_group_get(ctl->nl, s->spec.name, &group) ||
-	     !group_remove(ctl, s->spec.name, s->spec.journal)) &&
-	    !stored_remove(s->spec.name) && j->made && !group.has_identity)
+	if (runs)
+		rc = group_remove(ctl, name, s->spec.journal);
+	if (!rc && j->made && !(runs && group.has_identity))
 		unlink(s->spec.journal);
+	if (!rc)
+		rc = j->kept ? stored_unlink(name, STORED_CONF) : stored_remove(name);
+	if (!rc)
+		leftover_clear(ctl, name);
 	stored_unlock(lock);
+}
+
+/*
+ * The mark of an untried key is a symbolic link, whose text is a hash of that key. It lets the next
+ * run take back a first one that was killed. So it fits no key that the operator sets later.
+ */
+static const char *mark_text(const struct key *key, char text[MARK_MAX])
+{
+	uint8_t hash[MARK_MAX / 2];
+
+	crypto_generichash(hash, sizeof(hash), NULL, 0, key->bytes, sizeof(key->bytes));
+	return sodium_bin2hex(text, MARK_MAX, hash, sizeof(hash));
+}
+
+static void mark_drop(const char *name)
+{
+	char path[PATH_MAX];
+
+	unlink(leftover_path(name, LEFTOVER_UNTRIED, path));
+}
+
+/* Without the mark the key only stays, so errors are ignored. */
+static void mark_key(const struct stored *s, const char *suffix)
+{
+	char path[PATH_MAX], text[MARK_MAX];
+
+	mkdir(store_root(), 0755);
+	(void)!symlink(mark_text(&s->spec.key, text), leftover_path(s->spec.name, suffix, path));
+}
+
+static bool has_untried_key(const char *name)
+{
+	char path[PATH_MAX], text[MARK_MAX], mark[MARK_MAX] = "";
+	struct key key;
+	const bool untried =
+		readlink(leftover_path(name, LEFTOVER_UNTRIED, path), mark, sizeof(mark) - 1) > 0 &&
+		!key_read(stored_path(name, STORED_KEY, path), &key) &&
+		!strcmp(mark, mark_text(&key, text));
+
+	explicit_bzero(&key, sizeof(key));
+	return untried;
+}
+
+/* The key of the file @s replaces an untried one, if the node has never had a log. */
+static int replace_untried_key(struct ctl *ctl, const struct stored *s, const struct join *j)
+{
+	const char *name = s->spec.name;
+	struct paxosnl_group group;
+	struct stored own = *s;
+	int rc;
+
+	if (!stored_exists(name) || stored_key_equals(name, s->spec.key.bytes) ||
+	    !has_untried_key(name))
+		return EXIT_DONE;
+	rc = read_own(&own, j);
+	if (rc || !path_may_exist(own.spec.journal))
+		return rc;
+	rc = stored_start(ctl, name) ? : group_wait(ctl, name, PAXOS_STATE_READING, &group);
+	if (rc || group.has_identity)
+		return rc;
+	return group_remove(ctl, name, own.spec.journal) ? : stored_remove(name) ? :
+	       leftover_clear(ctl, name);
+}
+
+/* The configuration comes before the journal, so that each command knows whose journal that is. */
+static int store_first(struct ctl *ctl, struct stored *s, struct join *j)
+{
+	const int rc = choose_node(ctl, s, j);
+
+	if (!rc && !j->kept && s->spec.group.auth == PAXOS_AUTH_KEY) {
+		mark_key(s, LEFTOVER_STORING);
+		mark_key(s, LEFTOVER_UNTRIED);
+	}
+	return rc ? : stored_write(s);
 }
 
 /* The unit serves the network namespace of systemd, and the default directories. */
@@ -189,16 +293,19 @@ static int enable_service(struct ctl *ctl)
 
 static int install(struct ctl *ctl, struct stored *s, struct join *j)
 {
-	const int lock = stored_lock(s->spec.name);
+	const char *name = s->spec.name;
+	const int lock = stored_lock(name);
 	int rc;
 
 	if (lock < 0)
 		return EXIT_USAGE;
-	rc = stored_exists(s->spec.name) ? read_own(s, j) : choose_node(ctl, s, j);
+	rc = cluster_tidy(ctl, name) ? : replace_untried_key(ctl, s, j) ? :
+	     stored_exists(name) ? read_own(s, j) : store_first(ctl, s, j);
 	rc = rc ? : provide_journal(ctl, s, j);
-	if (!rc && j->fresh)
-		rc = stored_write(s);
-	rc = rc ? : stored_start(ctl, s->spec.name);
+	/* The lost journal may have had a log. */
+	if (j->made && !j->fresh)
+		mark_drop(name);
+	rc = rc ? : stored_start(ctl, name);
 	if (rc && j->fresh)
 		undo(ctl, s, j);
 	stored_unlock(lock);
@@ -216,8 +323,9 @@ static int fail_key(struct ctl *ctl, const struct stored *s, const struct join *
 {
 	const char *name = s->spec.name;
 
-	if (j->fresh) {
-		undo(ctl, s, j);
+	if (j->fresh || has_untried_key(name)) {
+		if (j->fresh)
+			undo(ctl, s, j);
 		fail("group \"%s\" has another key than the file: use a file from \"paxosctl cluster export %s\"",
 		     name, name);
 	} else {
@@ -302,5 +410,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	rc = await_node(ctl, name, flags, timeout);
 	if (rc == AWAIT_OTHER_KEY)
 		return fail_key(ctl, &s, &j);
+	if (!rc)
+		mark_drop(name);
 	return rc ? : stored_update(ctl, name) ? : print_joined(ctl, name);
 }

@@ -59,15 +59,18 @@ int leftover_clear(struct ctl *ctl, const char *name)
 {
 	/* journal_provide() makes the files ".part", and release 0.2 has made ".source". */
 	static const char * const suffixes[] = {
-		LEFTOVER_DRAFT, LEFTOVER_DRAFT ".part", ".part", ".source",
+		LEFTOVER_DRAFT, LEFTOVER_DRAFT ".part", LEFTOVER_STORING, ".part", ".source",
 	};
-	char probe[PAXOS_NAME_MAX + 1];
+	char probe[PAXOS_NAME_MAX + 1], path[PATH_MAX];
+	struct stat mark;
 	int rc = EXIT_DONE;
 	size_t i;
 
 	paxosnl_group_del(ctl->nl, leftover_probe(name, probe));
 	if (leftover_has_journal(name))
 		rc = stored_remove(name) ? : leftover_unlink(name, LEFTOVER_JOURNAL);
+	else if (!stored_exists(name) && !lstat(leftover_path(name, LEFTOVER_STORING, path), &mark))
+		rc = stored_remove(name);
 	for (i = 0; !rc && i < ARRAY_SIZE(suffixes); i++)
 		rc = leftover_unlink(name, suffixes[i]);
 	if (!rc && !stored_has(name, STORED_KEY))

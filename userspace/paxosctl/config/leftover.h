@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What a killed "backup restore" or "cluster join" leaves. Callers hold stored_lock(). */
+/* The remains of a killed "backup restore" or "cluster join". Callers hold stored_lock(). */
 #ifndef PAXOSCTL_LEFTOVER_H
 #define PAXOSCTL_LEFTOVER_H
 
@@ -8,6 +8,7 @@
 /* Suffixes for leftover_path(). */
 #define LEFTOVER_JOURNAL	""		/* the journal in its default place */
 #define LEFTOVER_DRAFT		".restore"	/* its other name until it has a configuration */
+#define LEFTOVER_STORING	".storing"	/* a join is storing a key and its configuration */
 #define LEFTOVER_UNTRIED	".untried"	/* names a key that no member has accepted yet */
 
 const char *leftover_path(const char *name, const char *suffix, char path[PATH_MAX]);

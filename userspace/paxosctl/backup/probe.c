@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Finds out whether another host runs the group of a backup. Over TCP, a host's service tells
+ * anybody whether it has a log of the group, but not which one. Over UDP, its kernel answers only a
+ * member, but says more, and needs no service. So a volatile learner, the probe, asks too.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cluster/cluster.h"
+#include "config/leftover.h"
+#include "restore.h"
+#include "util/progress.h"
+
+#define ADMIT_MS	(3 * SILENT_MS)
+#define GO_ON		(-1)		/* not an exit code */
+
+/**
+ * struct probe - the probe, and what it has heard last
+ * @r: the restore
+ * @name: name of its group in the kernel
+ * @restored: it has the identity of the restored group
+ * @started: a member that has a log, and may not run the restored group; 0 = none
+ * @quiet: when there last was no such member, in ms since the probe's start
+ */
+struct probe {
+	struct restore *r;
+	char name[PAXOS_NAME_MAX + 1];
+	bool restored;
+	uint32_t started;
+	uint64_t quiet;
+};
+
+static struct restore_host *host_at(struct restore *r, const struct paxosnl_address *address)
+{
+	size_t i;
+
+	for (i = 0; i < r->hosts; i++)
+		if (address_equal(&r->host[i].address, address))
+			return &r->host[i];
+	return NULL;
+}
+
+/* Add the members of @s to the hosts that are asked. */
+void probe_list(struct restore *r, const struct stored *s)
+{
+	const struct paxosnl_member *m;
+
+	for (m = s->member; m < s->member + PAXOS_NODE_MAX; m++)
+		if (m->node && !host_at(r, &m->address))
+			r->host[r->hosts++] = (struct restore_host){ m->node, m->address };
+}
+
+/* This host asks its own kernel instead, see probe_check_id(). */
+static int hosts_drop_own(struct restore *r)
+{
+	size_t i, left = 0;
+	bool own;
+
+	for (i = 0; i < r->hosts; i++) {
+		if (host_is_own(&r->host[i].address, &own))
+			return EXIT_USAGE;
+		if (!own)
+			r->host[left++] = r->host[i];
+	}
+	r->hosts = left;
+	return EXIT_DONE;
+}
+
+static void hosts_ask(struct restore *r)
+{
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	enum presence answer[PAXOS_NODE_MAX];
+	size_t at, i;
+
+	progress_show("asking the other hosts", 0, 0, NULL);
+	for (at = 0; at < r->hosts; at += PAXOS_NODE_MAX) {
+		memset(member, 0, sizeof(member));
+		for (i = 0; i < PAXOS_NODE_MAX && at + i < r->hosts; i++) {
+			member[i].node = (uint32_t)i + 1;
+			member[i].address = r->host[at + i].address;
+		}
+		ask_presence(r->b.group.spec.group.id, member, answer);
+		while (i--)
+			r->host[at + i].presence = answer[i];
+	}
+}
+
+static bool host_may_run(const struct restore_host *host)
+{
+	return host->presence == PRESENCE_RUNS || host->presence == PRESENCE_UNKNOWN;
+}
+
+static bool hosts_object(const struct restore *r)
+{
+	size_t i;
+
+	for (i = 0; i < r->hosts; i++)
+		if (host_may_run(&r->host[i]))
+			return !r->force;
+	return false;
+}
+
+/* Name each host that may run the old group. Returns an exit code. */
+static int hosts_judge(const struct restore *r)
+{
+	const struct restore_host *host;
+	char address[ADDRESS_MAX];
+
+	for (host = r->host; host < r->host + r->hosts; host++)
+		if (host_may_run(host))
+			fail(host->presence == PRESENCE_RUNS ?
+			     "%snode %u still has group \"%s\", at %s" :
+			     "%snode %u may still have group \"%s\": %s closes the connection, as release 0.2 does",
+			     r->force ? "warning: " : "", host->node, r->name,
+			     address_format(&host->address, address));
+	if (!hosts_object(r))
+		return EXIT_DONE;
+	fail("a restore would make a second group: join that one with \"paxosctl cluster add\" and \"cluster join\", destroy it with \"paxosctl cluster leave %s force\" on its hosts, or add \"force\"",
+	     r->name);
+	return EXIT_REFUSED;
+}
+
+void probe_print_silent(const struct restore *r, struct print *p)
+{
+	const char *label = "silent, and taken for empty:";
+	size_t i;
+
+	print_array_begin(p, "silent");
+	for (i = 0; !r->repeated && i < r->hosts; i++) {
+		if (r->host[i].presence != PRESENCE_SILENT)
+			continue;
+		if (label)
+			print_break(p);
+		print_address(p, NULL, label, &r->host[i].address);
+		label = NULL;
+	}
+	print_array_end(p);
+}
+
+/* Was the group @name recovered from a log that has all of the backup? */
+bool probe_is_restored(struct restore *r, const char *name, const struct paxosnl_group *g)
+{
+	return g->has_identity &&
+	       memcmp(g->identity, r->b.end.base->identity, sizeof(g->identity)) &&
+	       !base_put(r->ctl->nl, PAXOS_CMD_BASE_CHECK, name, &r->b.end);
+}
+
+static int probe_add(struct probe *p, const struct stored *s, uint32_t node)
+{
+	struct group_spec spec = s->spec;
+	struct ctl *ctl = p->r->ctl;
+	struct paxosnl_member member;
+	uint32_t i;
+	int rc;
+
+	spec.group.name = p->name;
+	spec.group.node = node;
+	spec.group.local = s->member[node - 1].address;
+	spec.group.quorum_1 = 0;
+	spec.group.quorum_2 = 0;
+	spec.group.quorum_fast = 0;
+	spec.group.role = PAXOS_ROLE_LEARNER;
+	spec.group.store = PAXOS_STORE_VOLATILE;
+	spec.group.journal_file = NULL;
+	rc = group_create(ctl, &spec);
+	explicit_bzero(&spec, sizeof(spec));
+	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
+		member = s->member[i];
+		member.group = p->name;
+		member.role = PAXOS_ROLE_LEARNER;
+		if (member.node && member.node != node && paxosnl_member_new(ctl->nl, &member))
+			rc = fail_kernel(ctl->nl, "cannot ask node %u", member.node);
+	}
+	return rc;
+}
+
+static int probe_member_cb(const struct paxosnl_member *member, void *data)
+{
+	struct probe *p = data;
+	struct restore_host *host = host_at(p->r, &member->address);
+
+	if (!member->has_heard)
+		return 0;
+	if (member->state != PAXOS_STATE_CONFIGURED && (!p->restored || member->stranger))
+		p->started = member->node;
+	else if (host)
+		host->presence = PRESENCE_NONE;
+	return 0;
+}
+
+/* With @silence, all that are not empty must be silent. Otherwise wait for the restored group. */
+static int probe_look(struct probe *p, bool silence, uint64_t waited)
+{
+	struct restore *r = p->r;
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(r->ctl->nl, p->name, &group))
+		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
+	p->restored = !silence && probe_is_restored(r, p->name, &group);
+	p->started = 0;
+	if (paxosnl_member_dump(r->ctl->nl, p->name, probe_member_cb, p))
+		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
+	if (!p->started && group.key_missing && !p->restored && !r->force)
+		p->started = (uint32_t)__builtin_ctzll(group.key_missing) + 1;
+	/* A restored node admits the probe at once. An old one may never do so. */
+	if (!p->started)
+		p->quiet = waited;
+	if (p->started && (silence || group.has_identity || waited - p->quiet > ADMIT_MS)) {
+		fail("node %u still has group \"%s\"%s: join it with \"paxosctl cluster join\", recover it there, or destroy it there with \"paxosctl cluster leave %s force\"",
+		     p->started, r->name, group.key_missing ? ", with another key" : "", r->name);
+		return EXIT_REFUSED;
+	}
+	if (silence)
+		return waited > SILENT_MS ? EXIT_DONE : GO_ON;
+	/* Only the probe can tell whether such a host runs the restored group. */
+	if (hosts_object(r))
+		return waited > ADMIT_MS ? hosts_judge(r) : GO_ON;
+	if (p->restored)
+		return EXIT_DONE;
+	if (waited < r->timeout)
+		return GO_ON;
+	fail("node %u has not restored \"%s\": run this command there, and then again here",
+	     r->first, r->name);
+	return EXIT_UNKNOWN;
+}
+
+/*
+ * The kernel keeps a probe whose command is killed, and the old group would take it for this host.
+ * So a process of its own deletes it when @ends[1] is closed. That process shares stored_lock(), so
+ * it cannot delete the probe of the next run. Returns its id, or -1 after an error.
+ */
+static pid_t probe_guard(const struct probe *p, int ends[2])
+{
+	const pid_t child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
+	struct paxosnl *nl;
+	sigset_t all;
+	char byte;
+
+	if (child)
+		return child > 0 ? child : -fail("cannot make a process: %s", strerror(errno));
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, NULL);
+	setsid();
+	close(ends[1]);
+	_exit(read(ends[0], &byte, 1) || paxosnl_open(&nl) || paxosnl_group_del(nl, p->name));
+}
+
+static int probe_ask(struct restore *r, const struct stored *s, uint32_t node, bool silence)
+{
+	struct probe p = { .r = r };
+	int ends[2] = { -1, -1 }, rc;
+	uint64_t begun;
+	pid_t guard;
+
+	leftover_probe(r->name, p.name);
+	guard = probe_guard(&p, ends);
+	rc = guard < 0 ? EXIT_USAGE : probe_add(&p, s, node);
+	begun = now_ms();
+	while (!rc && (rc = probe_look(&p, silence, now_ms() - begun)) == GO_ON) {
+		progress_show("asking the other hosts", 0, 0, NULL);
+		poll(NULL, 0, 100);
+		rc = EXIT_DONE;
+	}
+	close(ends[0]);
+	close(ends[1]);
+	if (guard > 0)
+		waitpid(guard, NULL, 0);
+	return rc;
+}
+
+/*
+ * A node drops datagrams whose id and address do not fit its members. So if "hosts" renumbers the
+ * nodes, ask with the backup's ids and key, too. Two kinds of hosts are left out, because an old
+ * probe and a new one would take each other for a group with another key: those that the new probe
+ * hears anyway, and the first voter, which checks its own host.
+ */
+static int probe_old(struct restore *r)
+{
+	const struct paxosnl_member *new = r->b.group.member;
+	struct paxosnl_member *old = r->old.member;
+	uint32_t node = 0, other, i, count = 0;
+	const int rc = host_find_local(&r->old, &node, &other);
+	bool stays;
+
+	if (rc || !node)
+		return rc;
+	stays = address_equal(&old[node - 1].address, &new[r->node - 1].address);
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		if (!old[i].node || i + 1 == node)
+			continue;
+		if ((stays && address_equal(&old[i].address, &new[i].address)) ||
+		    address_equal(&old[i].address, &new[r->first - 1].address))
+			old[i].node = 0;
+		else
+			count++;
+	}
+	return count ? probe_ask(r, &r->old, node, true) : EXIT_DONE;
+}
+
+/* "hosts" may have given the group a new name. */
+static int probe_check_id(const struct paxosnl_group *group, void *data)
+{
+	const struct restore *r = data;
+
+	if (group->id != r->b.group.spec.group.id)
+		return 0;
+	fail("this host has the backup's group id %u as group \"%s\", which may have later values: \"paxosctl cluster leave %s force\" destroys it",
+	     group->id, group->name, group->name);
+	return EXIT_REFUSED;
+}
+
+/* Refuse if a host may run the old group. All but the first voter wait for the restored one. */
+int probe_run(struct restore *r)
+{
+	const struct paxosnl_member *first = &r->b.group.member[r->first - 1];
+	int rc = paxosnl_group_dump(r->ctl->nl, probe_check_id, r) ? : hosts_drop_own(r);
+	char address[ADDRESS_MAX];
+
+	if (rc)
+		return rc < 0 ? fail_kernel(r->ctl->nl, "cannot list the groups") : rc;
+	if (r->node == r->first)
+		note(r->ctl, "waiting for any host that still has the group; a host counts as empty if it is unreachable or has stopped the group");
+	else
+		note(r->ctl, "waiting for node %u at %s to restore the group", r->first,
+		     address_format(&first->address, address));
+	hosts_ask(r);
+	if (!r->force)
+		rc = probe_old(r);
+	if (!rc && (!r->force || r->node != r->first))
+		rc = probe_ask(r, &r->b.group, r->node, r->node == r->first);
+	return rc ? : hosts_judge(r);
+}
