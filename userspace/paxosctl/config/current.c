@@ -135,7 +135,7 @@ static int take_key(struct stored *s)
 	if (!*s->spec.key.path)
 		return fail("the key of \"%s\" came from no file, try \"paxosctl group set %s key FILE\"",
 			    s->spec.name, s->spec.name);
-	/* key_read() resolves links, but the kernel's path tells whether the key is a stored one. */
+	/* key_read() resolves links, but only the kernel's path tells a stored key. */
 	memcpy(named, s->spec.key.path, sizeof(named));
 	if (strcmp(named, stored_path(s->spec.name, STORED_OLD_KEY, path)))
 		rc = key_read(named, &s->spec.key);
