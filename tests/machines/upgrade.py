@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """
 The test that tests/machines/upgrade runs. Each machine runs the module, the tool and the library of
-one release, "old" or "new": a candidate, a helper, a monitor, the application tally.c, and a client
-whose values come from this program. machine.py explains the arguments.
+one release, $RELEASE or "new": a candidate, a helper, a monitor, the application tally.c, and a
+client whose values come from this program. machine.py explains the arguments. The group of 193a4f17
+is set up by hand. With a later release the hosts join, and the service runs candidate and helper.
 
 Before a machine changes its release, its client gets all outstanding results. The other two clients
 go on. The values are the numbers from 1 on, so tally.c can tell whether it got each exactly once.
@@ -24,9 +25,10 @@ from machine import DIRECTORY, NODES, PATIENCE, SEED, Machine, wait_until
 
 TIMEOUT = 8         # seconds; the upper bound of the election timeout
 LONGEST = 2 * TIMEOUT
+OLD = os.environ['RELEASE']
 KEY, CONF = '/var/lib/paxos/key', '/var/lib/paxos/conf'
-GROUP = f'journal /dev/vda key {KEY} window 64 window-bytes 131072 log-size 3145728 ' \
-    f'heartbeat 100 timeout {TIMEOUT - 1}000 {TIMEOUT}000 trim after-snapshot'
+SETTINGS = f'window 64 window-bytes 131072 heartbeat 100 timeout {TIMEOUT - 1}000 {TIMEOUT}000'
+GROUP = f'journal /dev/vda key {KEY} {SETTINGS} log-size 3145728 trim after-snapshot'
 LENGTHS = [0] * 10 + [500] * 3 + [5000] * 2 + [32768]
 # A node asks a peer for its version after 0, 1, 3, 7... seconds, and 193a4f17 drops each question.
 DROPS = 16          # for each start of either node, within the time limit of the test
@@ -75,7 +77,10 @@ class Client(threading.Thread):
 
 
 class Host(Machine):
+    """A host whose group is set up by hand."""
+
     release = version = load = None
+    candidate, helper = 'candidate', 'helper'   # the programs that do these jobs
     meetings = 0    # starts of this node or of a peer, after which the peer asks for its version
 
     def spawn(self, name, command, files=None):
@@ -104,14 +109,37 @@ class Host(Machine):
         return {name: sum(part.get(name, 0) for part in parts) for each in parts for name in each}
 
     def install(self, release):
-        self.run(f'ln -sf /{release}/paxosctl /{release}/tally /bin && insmod /{release}/paxos.ko')
+        self.run(f'ln -sf /{release}/paxosctl /{release}/tally /bin && '
+                 f'ln -sf /{release}/paxos.ko /lib/modules/$(uname -r)')
         self.release = release
+
+    def load_module(self):
+        self.run(f'insmod /{self.release}/paxos.ko')
+        self.watch_module()
+
+    def watch_module(self):
         self.version = self.run('cat /sys/module/paxos/version 2>/dev/null; true').strip() or None
-        if release == 'new' and not self.version:
-            sys.exit('the new module has no version')
+        if self.release != '193a4f17' and self.version != self.run('paxosctl -V').split()[1][:-1]:
+            sys.exit(f'the module of {self.release} has the version {self.version}')
         self.spawn('monitor', 'paxosctl -j monitor', '>>/monitor.log 2>&1')
         wait_until('the monitor', lambda: self.succeeds(
             "awk '$2 == 16 { print $4 }' /proc/net/netlink | grep -v '^0000[08]000$'"))
+
+    def store_conf(self):
+        self.run(f'paxosctl group show g batch >{CONF} && sync')
+
+    def start_group(self):
+        self.run(f'paxosctl group sync {CONF} keep')
+        self.start_programs()
+
+    def stop_group(self):
+        self.kill('candidate')
+        self.run('paxosctl group stop g')
+
+    def last_snapshot(self):
+        """Returns a command that shows the snapshot, which stays until the group starts again."""
+        self.kill('helper')
+        return f'snapshot show file /var/lib/paxos/g.node{self.node}/snapshot'
 
     def start_programs(self):
         self.spawn('candidate', 'paxosctl leader run g')
@@ -140,9 +168,9 @@ class Host(Machine):
     def stop(self, cut):
         """End the release in good order, or by a power cut. Returns what it says of its files."""
         self.load.end()
-        self.run(f'paxosctl group show g batch >{CONF} && sync')
-        self.kill('application', 'helper')
-        snapshot = f'snapshot show file /var/lib/paxos/g.node{self.node}/snapshot'
+        self.store_conf()
+        self.kill('application')
+        snapshot = self.last_snapshot()
         files = {snapshot: self.show(snapshot)[0]}
         self.check_drops()
         self.read_events()
@@ -153,23 +181,61 @@ class Host(Machine):
             self.begin_host('true')
             self.end()
         else:
-            self.kill('candidate', 'monitor')
-            self.run('paxosctl group stop g')
+            self.kill('monitor')
+            self.stop_group()
             files['journal show /dev/vda'] = self.show('journal show /dev/vda')[0]
             wait_until('rmmod', lambda: self.succeeds('rmmod paxos'))
         return files
 
     def start(self, release, files):
         self.install(release)
+        self.load_module()
         for command, before in files.items():
             after = self.show(command)[0]
             if any(before[name] != after[name] for name in before.keys() & after.keys()):
                 sys.exit(f'the releases differ in "{command}": {before}, {after}')
-        self.run(f'paxosctl journal check /dev/vda && paxosctl group sync {CONF} keep')
-        self.start_programs()
+        self.run('paxosctl journal check /dev/vda')
+        self.start_group()
         self.meetings = sum(bool(peer.version) for peer in others(self))
         for peer in others(self):
             peer.meetings += bool(self.version)
+
+
+class JoinedHost(Host):
+    """A host that has joined. Its /etc/paxos is on the disk, and the service keeps it current."""
+
+    candidate = helper = 'service'
+
+    def begin_host(self, command):
+        super().begin_host('mkdir -p /etc/paxos /var/lib/paxos/etc && '
+                           f'mount --bind /var/lib/paxos/etc /etc/paxos && {command}')
+
+    def store_conf(self):
+        pass
+
+    def start_group(self):
+        self.spawn('service', 'paxosctl service run')
+        wait_until('a vote', lambda: self.succeeds('paxosctl group show g | grep "state voting"'))
+        self.spawn('application', 'tally g')
+
+    def stop_group(self):
+        self.kill('service')
+
+    def last_snapshot(self):
+        """The helper may replace the snapshot until the service ends, so keep a link to it."""
+        self.run(f'cd /var/lib/paxos && ln -f g.node{self.node}/snapshot last && cd / && sync')
+        return 'snapshot show file /var/lib/paxos/last'
+
+    def reload(self):
+        """Upgrade as the manual says. The old service goes on, with the new module."""
+        self.install('new')
+        self.load.end()
+        self.check_drops()
+        self.read_events()
+        self.kill('application', 'monitor')
+        self.run(f'PATH=/sbin:/bin paxosctl module reload timeout {PATIENCE}000')
+        self.watch_module()
+        self.spawn('application', 'tally g')
 
 
 def others(host):
@@ -214,7 +280,7 @@ def end_step(text, elections):
     settle()
     check_versions()
     for host in hosts:
-        host.check_running('monitor', 'candidate', 'helper', 'application')
+        host.check_running('monitor', host.candidate, host.helper, 'application')
         host.read_events()
         host.check_drops()
     new, longest = ballots - earlier, max(host.load.longest for host in hosts)
@@ -248,7 +314,7 @@ def switch(host, release, cut=False, away=False):
         wait_under_load('trims', lambda: all(peer.group()['trim'] > end for peer in others(host)))
     host.start(release, files)
     if away:
-        wait_under_load('a snapshot', lambda: host.succeeds('grep installed /helper.log'))
+        wait_under_load('a snapshot', lambda: host.succeeds(f'grep installed /{host.helper}.log'))
 
 
 def use_fast_rounds():
@@ -277,28 +343,69 @@ def check_values():
     print('ok each node has applied each value once')
 
 
-def begin():
-    hosts[0].boot_once()
-    key = draw.randbytes(32).hex()
+def boot():
+    if not os.path.exists('memory'):
+        hosts[0].boot_once()
     for host in hosts:
         host.resume()
     for host in hosts:
-        host.begin_host(f'(umask 077; echo {key} >{KEY})')
+        host.begin_host('true')
         host.end()
-        host.install('old')
+        host.install(OLD)
+        host.load_module()
+
+
+def await_trims():
+    settle()
+    wait_under_load('trims', lambda: all(host.group()['trim'] for host in hosts))
+
+
+def set_up_by_hand():
+    key = draw.randbytes(32).hex()
+    for host in hosts:
+        host.run(f'(umask 077; echo {key} >{KEY})')
         host.run(f"paxosctl journal create /dev/vda size 16M && echo '{host.conf(GROUP)}' | "
                  'paxosctl group sync -')
     hosts[0].run(f'paxosctl group init g timeout {PATIENCE}000')
     for host in hosts:
         host.start_programs()
         wait_until('a leader', lambda: host.leader() == 1)
-    settle()
-    wait_under_load('trims', lambda: all(host.group()['trim'] for host in hosts))
 
 
-def main():
+def join():
+    text = hosts[0].run(f'paxosctl cluster create g 10.0.0.1 10.0.0.2 10.0.0.3 {SETTINGS} '
+                        'log-size 2097152 file /first >/dev/null && base64 -w 0 /first && echo')
+    for host in hosts:
+        host.run(f'(umask 077; echo {text.strip()} | base64 -d >/g.cluster) && '
+                 f'paxosctl cluster join /g.cluster journal /dev/vda timeout {PATIENCE}000')
+    for host in hosts:
+        host.start_group()
+        wait_until('a leader', lambda: host.leader() == 1)
+
+
+def upgrade_joined():
     one, two, three = hosts
-    begin()
+    join()
+    await_trims()
+    end_step('three old hosts join, decide values, and trim their logs', 1)
+    switch(three, 'new', away=True)
+    end_step('a follower starts the new service, and gets a snapshot from an old one', 0)
+    two.reload()
+    end_step('a follower reloads the module under its old service', 0)
+    one.reload()
+    end_step('the leader reloads the module, and hands the lead over', 1)
+    leads = three.leader() == three.node
+    three.run('paxosctl group set g dscp 8')
+    switch(three, OLD, cut=True, away=True)
+    if three.group()['dscp'] != 8:
+        sys.exit('the old service has not read the configuration that the new release has stored')
+    end_step('a host goes back after a power cut, and gets a snapshot from a new node', int(leads))
+
+
+def upgrade_by_hand():
+    one, two, three = hosts
+    set_up_by_hand()
+    await_trims()
     end_step('three old nodes decide values, and trim their logs', 1)
     switch(three, 'new', away=True)
     end_step('a follower is upgraded, and gets a snapshot from an old node', 0)
@@ -311,22 +418,24 @@ def main():
     switch(one, 'new')
     end_step('the leader is upgraded', 1)
     back = hosts[one.leader() - 1]
-    switch(back, 'old', cut=True, away=True)
+    switch(back, OLD, cut=True, away=True)
     end_step('the leader goes back after a power cut, and gets a snapshot from a new node', 1)
     use_fast_rounds()
     end_step('both releases vote in fast rounds', None)
     leads = back.leader() == back.node
     switch(back, 'new')
     end_step('the old node is upgraded again', int(leads))
-    check_values()
 
 
 os.chdir(DIRECTORY)
-hosts = [Host(node) for node in NODES]
+kind, upgrade = (Host, upgrade_by_hand) if OLD == '193a4f17' else (JoinedHost, upgrade_joined)
+hosts = [kind(node) for node in NODES]
 draw, numbers = random.Random(int(SEED)), itertools.count(1)
 acknowledged, ballots, earlier = {}, set(), set()
 try:
-    main()
+    boot()
+    upgrade()
+    check_values()
 finally:
     for each in hosts:
         each.power_off()
