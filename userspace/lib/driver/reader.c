@@ -524,7 +524,8 @@ static int reader_load(struct reader *r)
 	}
 	rc = reader_find(&r->st, r->sessions, &s);
 	if (!rc && !s.has_state)
-		rc = nl_errorf(r->st.nl, -ENODATA, "the snapshot in %s has only sessions",
+		rc = nl_errorf(r->st.nl, -ENODATA,
+			       "the snapshot in %s has only sessions: unless a member has a state, save a first one with \"paxosctl snapshot save\"",
 			       r->st.dir);
 	if (rc == -ENODATA)
 		reader_ask_state(r);
