@@ -17,6 +17,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -42,6 +43,7 @@
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define ASK_AGAIN	10000	/* between two searches for an application at the members */
+#define DIRECTORY_GONE	(-1)	/* not an exit code */
 #define SHARE_DEFAULT	5	/* percent */
 
 /**
@@ -663,10 +665,11 @@ static void helper_expire(struct helper *h)
 		helper_complain(h, "end the idle sessions");
 }
 
-static int helper_loop(struct helper *h, pid_t listener)
+static int helper_loop(struct helper *h, pid_t listener, int lock)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	uint64_t round_at = 0;
+	struct stat file;
 	struct snapshot s;
 	bool round, busy;
 
@@ -683,6 +686,8 @@ static int helper_loop(struct helper *h, pid_t listener)
 		if (store_update(&h->st))
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
 		round = g->has_identity && now_ms() >= round_at;
+		if (round && !fstat(lock, &file) && !file.st_nlink)
+			return DIRECTORY_GONE;
 		helper_note_prefix(h, g->prefix);
 		helper_search(h, round);
 		helper_trim(h, round);
@@ -747,7 +752,16 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	listener = sodium_init() < 0 ? -EIO : tcp_listen(name);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
-			    helper_loop(&h, listener);
+			    helper_loop(&h, listener, lock);
+	/* The host has left the group and joined again, so all that the helper knows is outdated. */
+	while (rc == DIRECTORY_GONE) {
+		close(lock);
+		h = (struct helper){ .ctl = ctl, .st = h.st, .idle = h.idle, .share = h.share };
+		lock = helper_lock(&h.st);
+		if (lock < 0)
+			return fail_kernel(ctl->nl, "group \"%s\"", name);
+		rc = helper_loop(&h, listener, lock);
+	}
 	close(lock);
 	return rc;
 }
