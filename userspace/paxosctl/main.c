@@ -3,7 +3,6 @@
  * paxosctl - configure groups, propose values and read the log of paxos.ko
  */
 #include <fcntl.h>
-#include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,18 +35,6 @@ static int fail_no_object(int argc)
 
 int main(int argc, char **argv)
 {
-	static const struct option options[] = {
-		{ "all",	no_argument,		NULL, 'a' },
-		{ "batch",	required_argument,	NULL, 'b' },
-		{ "help",	no_argument,		NULL, 'h' },
-		{ "json",	no_argument,		NULL, 'j' },
-		{ "netns",	required_argument,	NULL, 'n' },
-		{ "pretty",	no_argument,		NULL, 'p' },
-		{ "statistics",	no_argument,		NULL, 's' },
-		{ "timestamp",	no_argument,		NULL, 't' },
-		{ "Version",	no_argument,		NULL, 'V' },
-		{ NULL, 0, NULL, 0 }
-	};
 	const char *batch = NULL, *netns = NULL;
 	bool json = false, pretty = false;
 	struct ctl ctl = { .nl = NULL };
@@ -58,8 +45,7 @@ int main(int argc, char **argv)
 	setlinebuf(stderr);
 	print_init(&ctl.print, stdout, false, false);
 	opterr = 0;
-	while ((opt = getopt_long(argc, argv, "+:ab:hjn:pstV", options,
-				  NULL)) != -1) {
+	while ((opt = getopt_long(argc, argv, "+:ab:hjn:pstV", args_options, NULL)) != -1) {
 		switch (opt) {
 		case 'a':
 			ctl.all = true;

@@ -105,7 +105,6 @@ int ctl_run(struct ctl *ctl, int argc, char **argv)
 	size_t i;
 	int rc;
 
-	ctl_set_object(NULL);
 	if (!strcmp(*argv, "help")) {
 		ctl_usage(stdout);
 		return ctl_flush(ctl, EXIT_DONE);
@@ -113,8 +112,7 @@ int ctl_run(struct ctl *ctl, int argc, char **argv)
 	for (i = 0; i < ARRAY_SIZE(objects); i++) {
 		if (strcmp(*argv, objects[i].name))
 			continue;
-		ctl_set_object(objects[i].name);
-		rc = objects[i].run(ctl, argc - 1, argv + 1);
+		rc = ctl_object(ctl, objects[i].name, objects[i].run, argc - 1, argv + 1);
 		ctl_unwatch(ctl);
 		return ctl_flush(ctl, rc);
 	}

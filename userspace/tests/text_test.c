@@ -148,6 +148,10 @@ static void batch_file_gives_its_commands_or_names_its_fault(void)
 		{ BYTES("\xff\xfex\0\0\xd8"), "", "invalid UTF-16" },
 		{ BYTES("\xff\xfe\0\xdc\0\xdc"), "", "invalid UTF-16" },
 		{ BYTES("# a\rb\r"), "", "CR alone" },
+		{ BYTES("a\nb # c\rd\ne\n"), "a;", "goes on after a carriage return" },
+		{ BYTES("# a\r # b\nc '#\rd'\n"), "c,#\rd;" },
+		{ BYTES("a '\u00a0\033' \u00e0 # \u00a0\n"), "a,\u00a0\033,\u00e0;" },
+		{ BYTES(BATCH_BEGIN "\n#\u00a0end\n"), "", "line 2 has a no-break space" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -157,6 +161,13 @@ static void batch_file_gives_its_commands_or_names_its_fault(void)
 		check(!strcmp(words, cases[i].words));
 		check(!cases[i].error || strstr(said, cases[i].error));
 	}
+}
+
+static void odd_character_in_a_word_is_kept_and_named(void)
+{
+	save(BYTES("a\nb /c\u00a0\n"));
+	check(!read_batch() && !strcmp(words, "a;b,/c\u00a0;"));
+	check(strstr(said, ":2: warning: the line has a no-break space (U+00A0)"));
 }
 
 static void line_above_1_mib_is_refused(void)
@@ -235,6 +246,12 @@ static void state_file_reads_the_same_in_each_form_and_keeps_its_comment(void)
 	}
 }
 
+static void pasted_state_file_is_refused_with_its_character(void)
+{
+	save(BYTES("\033[32m" STATE(1)));
+	check(use_state(0) && strstr(said, ": line 1 has an escape character"));
+}
+
 static void blank_state_file_is_a_new_one(void)
 {
 	save(BYTES("\xff\xfe\r\0\n\0"));
@@ -303,10 +320,12 @@ int main(void)
 	close(mkstemp(path));
 	run(batch_file_reads_the_same_in_each_form);
 	run(batch_file_gives_its_commands_or_names_its_fault);
+	run(odd_character_in_a_word_is_kept_and_named);
 	run(line_above_1_mib_is_refused);
 	run(line_is_read_without_the_next_byte);
 	run(key_file_reads_the_same_in_each_form);
 	run(state_file_reads_the_same_in_each_form_and_keeps_its_comment);
+	run(pasted_state_file_is_refused_with_its_character);
 	run(blank_state_file_is_a_new_one);
 	run(other_file_is_refused_as_state_and_not_changed);
 	run(only_lines_like_utf16_cause_a_warning);

@@ -101,8 +101,8 @@ static int restore_check_jump(const struct restore *r)
 
 static int restore_refuse_own(const struct restore *r)
 {
-	fail("this host has a group \"%s\" that may have later values: \"paxosctl cluster leave %s force\" destroys it",
-	     r->name, r->name);
+	fail("this host has a group \"%s\" that may have later values: keep them with \"paxosctl backup save %s FILE stale\", then \"paxosctl cluster leave %s force\" destroys it",
+	     r->name, r->name, r->name);
 	return EXIT_REFUSED;
 }
 

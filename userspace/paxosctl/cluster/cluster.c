@@ -41,6 +41,8 @@ static int begin_with_host(struct ctl *ctl, int argc, char **argv, const char **
 	if (!argc)
 		return fail("the host is missing, try \"%s\"", ctl_help());
 	*host = *argv;
+	if (**host == '-')
+		return args_none(argc, argv);
 	return args_parse(argc - 1, argv + 1, args, count) ? : ctl_open(ctl);
 }
 

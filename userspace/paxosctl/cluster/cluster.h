@@ -22,6 +22,7 @@ uint32_t host_node(const struct stored *s, const struct paxosnl_address *address
 int host_is_own(const struct paxosnl_address *address, bool *own);
 int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other);
 int host_find_own(const struct stored *s, uint32_t *node);
+int host_check_all(const struct stored *s);
 
 /* file.c */
 

@@ -10,8 +10,6 @@
 
 #include "cluster.h"
 
-#define LOG_SIZE_MAX	(256ull << 30)
-
 void file_print(struct print *p, const char *path)
 {
 	print_break(p);
@@ -50,7 +48,7 @@ static int file_write(const struct stored *s, const char *path)
 
 static int fail_exists(const char *path)
 {
-	fail("\"%s\" exists, and describes something else: delete it, or add \"file FILE\"", path);
+	fail("\"%s\" exists, and describes something else: add \"file FILE\", or delete it if no host is to join with it", path);
 	return EXIT_REFUSED;
 }
 
@@ -137,7 +135,7 @@ static int count_hosts(int argc, char **argv, const struct arg *args, size_t cou
 
 	for (hosts = 0; hosts < argc; hosts++) {
 		words = args_match(args, count, argc - hosts, argv + hosts, &index);
-		if (words == 1 ||
+		if (words == 1 || *argv[hosts] == '-' ||
 		    (words && hosts + words < argc && isdigit((unsigned char)*argv[hosts + words])))
 			break;
 	}
@@ -168,27 +166,27 @@ int cluster_create(struct ctl *ctl, int argc, char **argv)
 	struct arg args[1 + SETTINGS] = {
 		{ "file", ARG_PATH, path },
 	};
-	const char *name, *broken;
+	struct paxosnl_address address;
+	const char *name;
 	struct stored s;
 	struct paxosnl_group *group = &s.spec.group;
 	size_t count = 1;
 	int hosts, rc;
 
+	if (argc && address_parse(*argv, &address))
+		return fail("the name of the group is missing before the address \"%s\", try \"%s\"",
+			    *argv, ctl_help());
 	rc = args_group(&argc, &argv, &name);
 	if (rc)
 		return rc;
 	stored_init(&s, name);
 	settings_args(&s.spec, SETTINGS_CREATE, args, &count);
-	args_find(args, count, "log-size")->max = LOG_SIZE_MAX;
 	hosts = count_hosts(argc, argv, args, count);
 	rc = settings_parse(argc - hosts, argv + hosts, &s.spec, args, count) ? :
-	     add_hosts(&s, hosts, argv);
+	     add_hosts(&s, hosts, argv) ? : host_check_all(&s) ? :
+	     group_check(group, (uint32_t)hosts);
 	if (rc)
 		return rc;
-	broken = group_check_quorums(group, (uint32_t)hosts);
-	if (broken)
-		return fail("invalid quorums for %d host%s: %s", hosts, hosts > 1 ? "s" : "",
-			    broken);
 	group->trim_policy = group->trim_policy ? : PAXOS_TRIM_AUTO;
 	default_path(&s, path);
 	rc = path_may_exist(path) ? file_keep(&s, path) : file_new(&s, path);

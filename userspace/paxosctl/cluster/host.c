@@ -162,3 +162,53 @@ int host_find_own(const struct stored *s, uint32_t *node)
 			    s->spec.name);
 	return EXIT_DONE;
 }
+
+static bool is_broadcast(const struct ifaddrs *list, in_addr_t address)
+{
+	struct paxosnl_address own, mask;
+
+	for (; list; list = list->ifa_next)
+		if (from_socket(list->ifa_addr, 0, &own) && own.family == AF_INET &&
+		    from_socket(list->ifa_netmask, 0, &mask) && ntohl(~mask.v4.s_addr) > 1 &&
+		    address == (own.v4.s_addr | ~mask.v4.s_addr))
+			return true;
+	return address == INADDR_BROADCAST;
+}
+
+/* Follows paxos_addr_check() in kmod/group/addr.c. Returns NULL if a node can have @address. */
+static const char *address_fault(const struct ifaddrs *list, const struct paxosnl_address *address)
+{
+	const bool v4 = address->family == AF_INET;
+
+	if (v4 ? !(ntohl(address->v4.s_addr) >> 24) : IN6_IS_ADDR_UNSPECIFIED(&address->v6))
+		return "a wildcard";
+	if (v4 ? IN_MULTICAST(ntohl(address->v4.s_addr)) : IN6_IS_ADDR_MULTICAST(&address->v6))
+		return "a multicast";
+	if (v4)
+		return is_broadcast(list, address->v4.s_addr) ? "a broadcast" : NULL;
+	if (IN6_IS_ADDR_V4MAPPED(&address->v6))
+		return "an IPv4-mapped";
+	return IN6_IS_ADDR_LINKLOCAL(&address->v6) ? "a link-local" : NULL;
+}
+
+/* Refuse the addresses that the module would. This host's subnets count only if it is a member. */
+int host_check_all(const struct stored *s)
+{
+	const char *fault = NULL;
+	char text[ADDRESS_MAX];
+	struct ifaddrs *list;
+	uint32_t own = 0, other, i;
+
+	if (getifaddrs(&list))
+		list = NULL;
+	else
+		host_find_local(s, &own, &other);
+	for (i = 0; s->member[i].node && !fault; i++)
+		fault = address_fault(own ? list : NULL, &s->member[i].address);
+	if (list)
+		freeifaddrs(list);
+	if (!fault)
+		return EXIT_DONE;
+	return fail("invalid host %s: that is %s address; expected a plain, global address of one host",
+		    address_format(&s->member[i - 1].address, text), fault);
+}

@@ -107,7 +107,6 @@ static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 /* Replace the group file @s by the stored configuration, which must be of the same node. */
 static int read_own(struct stored *s, const struct join *j)
 {
-	const char *differs = NULL;
 	char name[PAXOS_NAME_MAX + 1];
 	struct stored own;
 	uint32_t node;
@@ -119,15 +118,16 @@ static int read_own(struct stored *s, const struct join *j)
 		return rc;
 	node = j->node ? : host_node(s, &own.spec.group.local);
 	if (own.spec.group.id != s->spec.group.id)
-		differs = "id";
+		fail("this host has a group \"%s\" with another id: use that group's file, create the new group with another name, or delete this one with \"paxosctl cluster leave %s\"",
+		     name, name);
 	else if (node && node != own.spec.group.node)
-		differs = "node";
+		fail("this host has a group \"%s\" with another node, %u: add \"node %u\" to go on as that node",
+		     name, own.spec.group.node, own.spec.group.node);
 	else if (*j->journal && strcmp(j->journal, own.spec.journal))
-		differs = "journal";
-	if (!differs)
+		fail("this host has a group \"%s\" with another journal, \"%s\": leave out \"journal\" to go on with that one",
+		     name, own.spec.journal);
+	else
 		return stored_read(name, s);
-	fail("this host has a group \"%s\" with another %s: \"paxosctl cluster leave %s\" deletes it",
-	     name, differs, name);
 	return EXIT_REFUSED;
 }
 

@@ -198,7 +198,7 @@ int cluster_leave(struct ctl *ctl, int argc, char **argv)
 		     name, name);
 		rc = EXIT_REFUSED;
 	} else {
-		note(ctl, "this host has no group \"%s\"", name);
+		fail("this host has no group \"%s\"", name);
 	}
 	rc = rc ? : leftover_clear(ctl, name);
 	stored_unlock(lock);

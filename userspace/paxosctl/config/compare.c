@@ -1,15 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tells whether a configuration would start a node as it runs. A start gives each omitted setting
- * its default, whereas "group sync" of a running group leaves such a setting alone.
+ * Tells whether a configuration would start a node, and as it runs. A start gives each omitted
+ * setting its default, whereas "group sync" of a running group leaves such a setting alone.
  */
+#include <inttypes.h>
 #include <sys/param.h>
 
 #include "config.h"
 #include "types/quorum.h"
 
-/* The module does not report its defaults. These follow set_defaults() in kmod/control/config.c. */
+/*
+ * The module reports neither its defaults nor its limits, and "cluster create" runs without it.
+ * These follow kmod/control/config.c. The cluster test "create" compares the two.
+ */
 #define LOG_SIZE	(16ull << 20)
+#define LOG_SIZE_MIN	(1ull << 20)
+#define LOG_SIZE_MAX	(256ull << 30)
+#define WINDOW_MAX	65536
 #define SLOT_BYTES	384ull
 #define LOG_WINDOWS	8
 
@@ -39,12 +46,40 @@ static struct paxos_quorum quorums_of(const struct paxosnl_group *group, uint32_
 	return q;
 }
 
-/* Returns NULL if @group can be founded with so many voters, and otherwise the broken rule. */
-const char *group_check_quorums(const struct paxosnl_group *group, uint32_t voters)
+static int check_sizes(const struct paxosnl_group *g)
+{
+	const uint64_t least = MAX(LOG_SIZE_MIN, g->window * SLOT_BYTES + g->window_bytes +
+						 PAXOS_VALUE_MAX);
+
+	if (g->window > WINDOW_MAX)
+		return fail("invalid window %u: expected at most %d", g->window, WINDOW_MAX);
+	if (g->window_bytes < PAXOS_VALUE_MAX)
+		return fail("invalid window-bytes %u: expected at least %d", g->window_bytes,
+			    PAXOS_VALUE_MAX);
+	if (g->log_size > LOG_SIZE_MAX)
+		return fail("invalid log-size %" PRIu64 ": expected at most 256G", g->log_size);
+	if (g->log_size && g->log_size < least)
+		return fail("invalid log-size %" PRIu64 ": expected at least %" PRIu64
+			    " bytes with window %u and window-bytes %u", g->log_size, least,
+			    g->window, g->window_bytes);
+	return EXIT_DONE;
+}
+
+/* Fails unless the module would add @group, and found it with so many voters. */
+int group_check(const struct paxosnl_group *group, uint32_t voters)
 {
 	const struct paxos_quorum q = quorums_of(group, voters);
+	const char *broken = paxos_quorum_check(&q);
+	struct group_spec full = { .group = *group };
 
-	return paxos_quorum_check(&q);
+	if (broken)
+		return fail("invalid quorums for %u host%s: %s", voters, voters > 1 ? "s" : "",
+			    broken);
+	settings_fill(&full);
+	if (full.group.heartbeat > full.group.timeout_min / 2)
+		return fail("heartbeat %u ms is above half of the lower timeout, %u ms: change \"heartbeat\" or \"timeout\"",
+			    full.group.heartbeat, full.group.timeout_min);
+	return check_sizes(&full.group);
 }
 
 /*

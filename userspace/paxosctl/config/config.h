@@ -48,7 +48,7 @@ void group_batch_add(FILE *file, const struct paxosnl_group *group,
 #define DIFFERS_MAX	24
 
 uint64_t group_log_size(const struct paxosnl_group *group);
-const char *group_check_quorums(const struct paxosnl_group *group, uint32_t voters);
+int group_check(const struct paxosnl_group *group, uint32_t voters);
 void group_omit_default_quorums(struct paxosnl_group *group);
 int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 		  const struct paxosnl_member *members, char differs[DIFFERS_MAX]);

@@ -303,7 +303,8 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 	if (j->device && size / BLOCK > j->disk.blocks)
 		return fail("\"%s\" has only %" PRIu64 " bytes", j->path, j->disk.blocks * BLOCK);
 	if (!force && !journal_is_blank(j)) {
-		fail("\"%s\" is not empty: add \"force\" to destroy its content", j->path);
+		fail("\"%s\" is not empty: use another path, or add \"force\" to destroy its content",
+		     j->path);
 		return EXIT_REFUSED;
 	}
 	error = journal_format(j, size / BLOCK);

@@ -122,10 +122,14 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	rc = settings ? group_change(ctl, group, path) : EXIT_DONE;
 	if (!rc && fast)
 		rc = voters_set_fast(ctl, group->name, fast == 2, MOVE_TIMEOUT);
-	if (!rc && group->trim_policy && helper_is_missing(ctl, group->name))
+	if (rc || !group->trim_policy || !helper_is_missing(ctl, group->name))
+		return rc;
+	if (stored_exists(group->name))
+		note(ctl, "nothing is trimmed until the service runs: \"systemctl start paxosd\"");
+	else
 		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs",
 		     group->name);
-	return rc;
+	return EXIT_DONE;
 }
 
 /*
@@ -161,7 +165,7 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (!rc && group.store == PAXOS_STORE_JOURNAL)
 		return group_remove(ctl, name, group.journal_file);
-	note(ctl, "group \"%s\" %s", name,
+	fail("group \"%s\" %s", name,
 	     rc ? "does not run" : "is volatile, so it goes on; \"group del\" deletes it");
 	return EXIT_DONE;
 }

@@ -220,7 +220,8 @@ static int claimant_run(struct claimant *c, int argc, char **argv, struct arg *a
 	while (!rc && words < argc && strcmp(argv[words], "--"))
 		words++;
 	if (!rc && words + 1 >= argc)
-		rc = fail("the command is missing: expected \"-- COMMAND\" at the end");
+		rc = argc && ctl_asks_help(argv[argc - 1]) ? EXIT_USAGE :
+		     fail("the command is missing: expected \"-- COMMAND\" at the end");
 	rc = rc ? : args_parse(words, argv, args, count) ? : guard_check() ? : claimant_open(c);
 	c->command = rc ? NULL : calloc((size_t)(argc - words), sizeof(*argv));
 	if (c->command) {

@@ -138,7 +138,7 @@ static int position_read(const struct position *p, FILE *file, char *clean)
 	}
 	text_end(&t);
 	if (t.error || !good || (!found && end != comments))
-		return position_refuse(p, t.error);
+		return position_refuse(p, t.error ? : t.odd ? t.hint + strlen("; ") : NULL);
 	/* The notes must have their place before the comments, which they would overwrite. */
 	if (found)
 		memmove(clean + position_format(p, clean, noted || end != comments), comments,

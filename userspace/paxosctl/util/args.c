@@ -68,13 +68,34 @@ bool name_valid(const char *name)
 	       strspn(name, allowed) == length;
 }
 
-/*
- * A command begins with its object, such as "group" in "paxosctl group show". Options must come
- * before the object. If the unexpected word looks like an option, tell the user so.
- */
+const struct option args_options[] = {
+	{ "all",	no_argument,		NULL, 'a' },
+	{ "batch",	required_argument,	NULL, 'b' },
+	{ "help",	no_argument,		NULL, 'h' },
+	{ "json",	no_argument,		NULL, 'j' },
+	{ "netns",	required_argument,	NULL, 'n' },
+	{ "pretty",	no_argument,		NULL, 'p' },
+	{ "statistics",	no_argument,		NULL, 's' },
+	{ "timestamp",	no_argument,		NULL, 't' },
+	{ "Version",	no_argument,		NULL, 'V' },
+	{ NULL, 0, NULL, 0 }
+};
+
+static bool is_option(const char *word)
+{
+	const struct option *o;
+
+	for (o = args_options; *word == '-' && o->name; o++)
+		if (word[1] == o->val || (word[1] == '-' && !strcmp(word + 2, o->name)))
+			return true;
+	return false;
+}
+
 static int fail_unexpected(const char *word)
 {
-	if (word[0] == '-' && word[1])
+	if (ctl_asks_help(word))
+		return EXIT_USAGE;
+	if (is_option(word))
 		return fail("option \"%s\" must stand before the object, as in \"paxosctl %s ...\"",
 			    word, word);
 	return fail("unexpected argument \"%s\", try \"%s\"", word, ctl_help());
@@ -289,6 +310,12 @@ static int arg_trim(const struct arg *arg, int argc, char **argv)
 						       EXIT_DONE;
 }
 
+static bool arg_takes_any_word(const struct arg *arg)
+{
+	return arg->type == ARG_KEY || arg->type == ARG_TEXT || arg->type == ARG_CHARS ||
+	       arg->type == ARG_PATH;
+}
+
 static int arg_take(const struct arg *arg, int argc, char **argv)
 {
 	const char *text = *argv;
@@ -433,11 +460,14 @@ int args_parse(int argc, char **argv, struct arg *args, size_t count)
 		}
 		if (!argc)
 			return fail("\"%s\" needs a value, try \"%s\"", arg->name, ctl_help());
+		words = arg->type == ARG_RANGE ||
+			(arg->type == ARG_TRIM && !strcmp(*argv, "keep")) ? 2 : 1;
+		if (!arg_takes_any_word(arg) &&
+		    (ctl_asks_help(*argv) || (words == 2 && argc > 1 && ctl_asks_help(argv[1]))))
+			return EXIT_USAGE;
 		rc = arg_take(arg, argc, argv);
 		if (rc)
 			return rc;
-		words = arg->type == ARG_RANGE ||
-			(arg->type == ARG_TRIM && !strcmp(*argv, "keep")) ? 2 : 1;
 		argc -= words;
 		argv += words;
 	}

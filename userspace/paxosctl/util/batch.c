@@ -64,17 +64,32 @@ int batch_split(char *line, char ***argv, int *argc)
 	return 0;
 }
 
-static bool batch_has_comment(const char *line)
+/* Returns the comment, or NULL. Sets @odd to an odd character before it that no quotes enclose. */
+static const char *batch_scan(const char *line, const char **odd)
 {
 	const char *at;
 	char quote = '\0';
 
+	*odd = NULL;
 	for (at = line; *at; at++) {
 		if (quote)
 			quote = *at == quote ? '\0' : quote;
 		else if (*at == '"' || *at == '\'')
 			quote = *at;
 		else if (*at == '#' && (at == line || strchr(TEXT_BLANKS, at[-1])))
+			return at;
+		else if (!*odd)
+			*odd = text_odd(line, at);
+	}
+	return NULL;
+}
+
+/* An editor may show the text after a CR as a line of its own, which the comment would hide. */
+static bool batch_hides_command(const char *comment)
+{
+	while (comment && (comment = strchr(comment, '\r'))) {
+		comment += strspn(comment, TEXT_BLANKS);
+		if (*comment && *comment != '#')
 			return true;
 	}
 	return false;
@@ -95,6 +110,8 @@ static bool batch_cut_backslash(struct text *t)
  */
 static bool batch_line(struct text *t, bool *commented)
 {
+	const char *odd;
+
 	for (;;) {
 		if (!text_line(t))
 			return false;
@@ -104,11 +121,23 @@ static bool batch_line(struct text *t, bool *commented)
 	}
 	*commented = false;
 	while (batch_cut_backslash(t)) {
-		*commented = batch_has_comment(t->line);
+		*commented = batch_scan(t->line, &odd);
 		if (*commented || !text_continue(t))
 			break;
 	}
 	return !t->error;
+}
+
+/* A value or a path may have any character, so the command runs with it. */
+static int batch_check(const struct text *t, const char *path)
+{
+	const char *odd;
+
+	if (batch_hides_command(batch_scan(t->line, &odd)))
+		return fail("the comment goes on after a carriage return (CR): end each line with LF or CRLF");
+	if (odd)
+		fail("%s:%lu: warning: the line has %s", path, t->number, odd);
+	return EXIT_DONE;
 }
 
 /**
@@ -127,6 +156,7 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 	bool is_stdin = !strcmp(path, "-");
 	FILE *file = is_stdin ? stdin : fopen(path, "re");
 	bool commented = false, lacks_end = false;
+	unsigned long done = 0;
 	char buffer[BUFSIZ];
 	int rc = EXIT_DONE;
 	struct text t;
@@ -144,9 +174,10 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 
 		if (!strcmp(t.line, lacks_end ? BATCH_END : BATCH_BEGIN))
 			lacks_end = !lacks_end;
+		rc = batch_check(&t, path);
 		switch (batch_split(t.line, &argv, &argc)) {
 		case 0:
-			if (argc)
+			if (argc && !rc)
 				rc = run(data, argc, argv);
 			break;
 		case -EINVAL:
@@ -158,13 +189,15 @@ int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), 
 		}
 		free(argv);
 		if (rc)
-			fail("%s:%lu: command failed, %s", path, t.number, effect);
+			fail("%s:%lu: command failed, %s%s", path, t.number, effect,
+			     t.odd > done ? t.hint : "");
+		done = t.number;
 	}
 	if (t.error)
 		rc = fail("cannot read \"%s\": line %lu: %s", path, t.number, t.error);
 	else if (!rc && lacks_end)
-		rc = fail("\"%s\" has lost its end, because no line is \"" BATCH_END "\": %s", path,
-			  effect);
+		rc = fail("\"%s\" has lost its end, because no line is \"" BATCH_END "\": %s%s",
+			  path, effect, t.hint);
 	text_end(&t);
 	if (!is_stdin)
 		fclose(file);

@@ -34,10 +34,54 @@ static const struct {
 /* Names of the current object and the current command, for error texts. */
 static const char *running[2];
 
-void ctl_set_object(const char *name)
+/* The words after the object, and whether one of them has asked for help. */
+static struct {
+	int argc;
+	char **argv;
+	bool help;
+} typed;
+
+static bool is_help_option(const char *word)
 {
+	return !strcmp(word, "--help") || !strcmp(word, "-h");
+}
+
+static bool is_help(const char *word)
+{
+	return !strcmp(word, "help") || is_help_option(word);
+}
+
+/*
+ * Call this for a word that can be no value. If it returns true, end the command with an error code
+ * and no message. The same word in a file that the command reads asks for nothing.
+ */
+bool ctl_asks_help(const char *word)
+{
+	int i;
+
+	for (i = 0; i < typed.argc; i++)
+		typed.help |= typed.argv[i] == word && is_help_option(word);
+	return typed.help;
+}
+
+/* Runs a command of the object @name, or prints the help that one of the words asks for. */
+int ctl_object(struct ctl *ctl, const char *name, int (*run)(struct ctl *, int, char **), int argc,
+	       char **argv)
+{
+	char *help[] = { argc ? *argv : NULL, "help", NULL };
+	int rc;
+
 	running[0] = name;
+	typed.argc = argc;
+	typed.argv = argv;
+	rc = run(ctl, argc, argv);
+	typed.argc = 0;
+	if (typed.help)
+		rc = running[1] ? run(ctl, 2, help) : run(ctl, 1, help + 1);
+	typed.help = false;
+	running[0] = NULL;
 	running[1] = NULL;
+	return rc;
 }
 
 /**
@@ -68,14 +112,14 @@ const char *ctl_running(void)
 	return line;
 }
 
-const char *ctl_synonym(const char *typed)
+const char *ctl_synonym(const char *word)
 {
 	size_t i;
 
 	for (i = 0; i < ARRAY_SIZE(synonyms); i++)
-		if (!strcmp(synonyms[i].typed, typed))
+		if (!strcmp(synonyms[i].typed, word))
 			return synonyms[i].command;
-	return typed;
+	return word;
 }
 
 /**
@@ -161,7 +205,7 @@ int ctl_command(struct ctl *ctl, const char *object,
 
 	if (!argc)
 		return command->run(ctl, 0, argv);
-	if (!strcmp(*argv, "help")) {
+	if (is_help(*argv)) {
 		for (i = 0; i < count; i++)
 			printf("%s paxosctl %s %s\n", i ? "      " : "Usage:",
 			       object, commands[i].usage);
@@ -175,7 +219,7 @@ int ctl_command(struct ctl *ctl, const char *object,
 				    object, command->name);
 		return fail("unknown command \"%s\", try \"paxosctl %s help\"", *argv, object);
 	}
-	if (argc > 1 && !strcmp(argv[1], "help")) {
+	if (argc > 1 && is_help(argv[1])) {
 		printf("Usage: paxosctl %s %s\n", object, command->usage);
 		return EXIT_DONE;
 	}

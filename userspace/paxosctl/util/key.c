@@ -108,8 +108,8 @@ int key_read(const char *path, struct key *key)
 	if (t.error)
 		return fail("cannot read key file \"%s\": %s", path, t.error);
 	if (!good)
-		return fail("invalid key file \"%s\": expected 64 hexadecimal digits, as \"paxosctl genkey\" prints them",
-			    path);
+		return fail("invalid key file \"%s\": expected 64 hexadecimal digits, as \"paxosctl genkey\" prints them%s",
+			    path, t.hint);
 	if (key_is_zero(key->bytes))
 		return fail("invalid key file \"%s\": the key is all zeros, make one with \"paxosctl genkey\"",
 			    path);

@@ -6,6 +6,7 @@
 #ifndef PAXOSCTL_H
 #define PAXOSCTL_H
 
+#include <getopt.h>
 #include <jansson.h>
 #include <limits.h>
 #include <stdarg.h>
@@ -30,7 +31,8 @@
  */
 #define SILENT_MS	3500
 
-#define NEEDS_SNAPSHOT	"this node needs a snapshot: see the output of \"paxosctl snapshot run\""
+#define NEEDS_SNAPSHOT \
+	"this node needs a snapshot: see \"journalctl -u paxosd\", or the output of its own helper"
 
 #define ARRAY_SIZE(array)	(sizeof(array) / sizeof((array)[0]))
 
@@ -159,8 +161,10 @@ int group_names(struct paxosnl *nl, json_t *names);
 
 /* command.c */
 
-void ctl_set_object(const char *name);
-const char *ctl_synonym(const char *typed);
+int ctl_object(struct ctl *ctl, const char *name, int (*run)(struct ctl *, int, char **), int argc,
+	       char **argv);
+bool ctl_asks_help(const char *word);
+const char *ctl_synonym(const char *word);
 const char *ctl_help(void);
 const char *ctl_running(void);
 int ctl_command(struct ctl *ctl, const char *object,
@@ -234,6 +238,9 @@ struct arg {
 	const char *or;
 	bool seen;
 };
+
+/* The options, which stand before the object. */
+extern const struct option args_options[];
 
 bool number_parse(const char *text, uint64_t min, uint64_t max,
 		  uint64_t *number);

@@ -121,6 +121,56 @@ static int text_next(struct text *t)
 	return first;
 }
 
+/* Names the character at @at if a paste may have brought it, and a reader would not see that. */
+const char *text_odd(const char *line, const char *at)
+{
+	static const struct {
+		const char *first;
+		const char *last;
+		const char *name;
+	} odd[] = {
+		{ "\r", "\r", "a carriage return (CR) that ends no line" },
+		{ "\033", "\033", "an escape character (ESC), as in a colour code" },
+		{ "\001", "\010", "a control character" },
+		{ "\013", "\037", "a control character" },
+		{ "\u00a0", "\u00a0", "a no-break space (U+00A0)" },
+		{ "\u00ad", "\u00ad", "a soft hyphen (U+00AD)" },
+		{ "\u2000", "\u200a", "a typographic space (U+2000 to U+200A)" },
+		{ "\u200b", "\u200f", "a zero-width character (U+200B to U+200F)" },
+		{ "\u2010", "\u2015", "a typographic hyphen (U+2010 to U+2015)" },
+		{ "\u2018", "\u201f", "a typographic quote (U+2018 to U+201F)" },
+		{ "\u2028", "\u202e", "an invisible character (U+2028 to U+202E)" },
+		{ "\u202f", "\u202f", "a narrow no-break space (U+202F)" },
+		{ "\u2060", "\u2060", "a word joiner (U+2060)" },
+		{ "\u2212", "\u2212", "a minus sign (U+2212)" },
+		{ "\u3000", "\u3000", "an ideographic space (U+3000)" },
+		{ UTF8_MARK, UTF8_MARK, "a zero-width no-break space (U+FEFF)" },
+	};
+	size_t i;
+
+	if (*at >= ' ' && *at <= '~')
+		return NULL;
+	if (*at == '\xa0' && (at == line || !(at[-1] & 0x80)))
+		return "a no-break space (byte 0xA0)";
+	for (i = 0; i < sizeof(odd) / sizeof(*odd); i++)
+		if (strncmp(at, odd[i].first, strlen(odd[i].first)) >= 0 &&
+		    strncmp(at, odd[i].last, strlen(odd[i].last)) <= 0)
+			return odd[i].name;
+	return NULL;
+}
+
+static void text_note_odd(struct text *t, const char *at)
+{
+	const char *name = NULL;
+
+	while (*at && !name)
+		name = text_odd(t->line, at++);
+	if (!name)
+		return;
+	t->odd = t->number;
+	snprintf(t->hint, sizeof(t->hint), "; line %lu has %s", t->odd, name);
+}
+
 /* Appends the next line to the first @t->length bytes. Returns false at the end or on an error. */
 bool text_continue(struct text *t)
 {
@@ -147,6 +197,7 @@ bool text_continue(struct text *t)
 	if (t->error)
 		return false;
 	t->length--;
+	text_note_odd(t, t->line + start);
 	/* If such a file begins with a comment, all of it would pass for that comment. */
 	if (c == EOF && t->number == 1 && strchr(t->line, '\r'))
 		text_fail(t, "the lines end with CR alone; save the file with LF or CRLF");

@@ -24,6 +24,8 @@ enum text_encoding {
  * @size: bytes allocated for @line
  * @number: number of the current line, counted from 1
  * @error: why the file cannot be read further, NULL = no error
+ * @odd: the last line so far with a character that text_odd() names, 0 = none
+ * @hint: says that, for the end of an error message; empty = none
  */
 struct text {
 	FILE *file;
@@ -33,12 +35,15 @@ struct text {
 	size_t size;
 	unsigned long number;
 	const char *error;
+	unsigned long odd;
+	char hint[96];
 };
 
 void text_begin(struct text *t, FILE *file);
 bool text_line(struct text *t);
 bool text_continue(struct text *t);
 void text_end(struct text *t);
+const char *text_odd(const char *line, const char *at);
 void text_warn_utf16(const char *line, size_t length, bool *checked);
 
 #endif /* PAXOSCTL_TEXT_H */
