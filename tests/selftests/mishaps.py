@@ -8,6 +8,7 @@ a "wrong" step may end as they like. The same checks follow both, see mishaps_mo
 import os
 import random
 import sys
+import time
 
 from mishaps_hosts import GROUP, Failure, Host, Process, Writer, delete, record
 from mishaps_model import KEEP, LOG_SIZE, Group, StateLost, await_none
@@ -123,6 +124,12 @@ class Operator:
         host.lose_disk(with_etc=self.chance(0.5) or host not in self.group.voters)
         self.group.lose(host)
         host.boot()
+
+    def forgotten(self, host):
+        """The members answer a removed host for some seconds, which would hide a mistake."""
+        if host not in self.group.voters:
+            time.sleep(4)
+        return host
 
     def bring_back(self, host):
         host.boot()
@@ -264,7 +271,7 @@ class Operator:
         group, backup = self.group, self.backup
         if not right:
             hosts = backup.voters[:1] if backup.voters[0] not in group.live else self.hosts
-            self.run(self.pick(hosts), f"backup restore backup {SHORT}", False, 4)
+            self.run(self.forgotten(self.pick(hosts)), f"backup restore backup {SHORT}", False, 4)
             return False
         for host in backup.voters:
             restored = self.run(host, "backup restore backup", True, 6 if not group.live else 2)
@@ -282,9 +289,8 @@ class Operator:
     def recover(self, right):
         group = self.group
         if not right:
-            hosts = [host for host in self.hosts if group.shown[host]]
-            self.run(self.pick(self.others(group.live) if self.chance(0.5) and
-                               len(group.live) < 4 else hosts), f"group recover {GROUP}", False)
+            hosts = [host for host in self.others(group.live) if group.shown[host]] or group.live
+            self.run(self.forgotten(self.pick(hosts)), f"group recover {GROUP}", False)
             return False
         # One of the hosts that are taken for destroyed may come back with the old group.
         away = []
@@ -331,7 +337,7 @@ class Operator:
     def lose_one(self, right):
         group = self.group
         junk = [host for host in self.others(group.voters) if not host.is_empty()]
-        host = self.pick(junk or group.live)
+        host = self.pick(junk if junk and (len(group.live) < 3 or self.chance(0.5)) else group.live)
         self.pause(host)
         self.lose(host)
         return True
@@ -356,7 +362,7 @@ class Operator:
         few = len(voters) < 3
         restorable = backup and backup.recoveries < RECOVERIES
         return [
-            ("join", self.join, True, 14 * (works and len(live) < len(voters))),
+            ("join", self.join, True, 20 * (works and len(live) < len(voters))),
             ("join", self.join, False, 1),
             ("add", self.add, True, (3 + 9 * few) * (works and any(h.is_empty() for h in spare))),
             ("add", self.add, False, 1 + junk),
@@ -374,9 +380,9 @@ class Operator:
              (1 if backup.voters[0] in live else 6)),
             ("recover", self.recover, True, (1.5 if works else 20) *
              (len(voters) > 1 and bool(live) and self.recoveries < RECOVERIES)),
-            ("recover", self.recover, False, 1 * works),
+            ("recover", self.recover, False, (1 + 2 * junk) * works),
             ("restart", self.restart, True, 3 * works),
-            ("lose", self.lose_one, True, 4 if junk else 3 * (len(live) > 1)),
+            ("lose", self.lose_one, True, 3 * junk + (0, 0, 1, 7, 7)[len(live)]),
             ("lose-all", self.lose_all, True, 1.5 * bool(restorable and live)),
         ]
 
