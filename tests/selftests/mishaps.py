@@ -152,8 +152,9 @@ class Operator:
             host.lose_disk(with_etc=True)
             open(f"application.{host}", "w").close()
             host.boot()
-        for name in "backup", "first", "file":
-            delete(name)
+        for name in os.listdir():
+            if name.startswith(("backup", "first", "file")):
+                delete(name)
         self.group = group = Group(self.hosts, founders, self.policy, self.placement)
         self.backup, self.recoveries = None, 0
         addresses = " ".join(host.address for host in founders)
