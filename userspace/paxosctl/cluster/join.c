@@ -168,6 +168,8 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 		rc = remove_failed(ctl, s->spec.name);
 	if (rc || !*s->spec.journal)
 		return rc;
+	/* A new disk may lack the directory, although the configuration has survived. */
+	mkdir(store_root(), 0755);
 	return journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
 }
 
