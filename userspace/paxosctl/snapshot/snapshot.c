@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "ask.h"
 #include "commands.h"
 #include "netlink/nl.h"
 #include "snapshot/snapshot.h"
@@ -386,6 +387,27 @@ static int snapshot_check_state(struct store *st, struct snapshot *s)
 	return EXIT_REFUSED;
 }
 
+/*
+ * A node without the application may have a copy of its state, which no helper renews under "trim
+ * manual". Replace a state below @to by that of a member, or the log could never be trimmed.
+ */
+static void snapshot_renew_state(struct store *st, uint64_t to)
+{
+	struct paxosnl_member member;
+	struct holdings h;
+	struct snapshot s;
+	uint32_t node;
+	bool old;
+
+	old = !store_find(st, &s) && s.has_state && s.instance < to;
+	snapshot_close(&s);
+	for (node = 1; old && node <= PAXOS_NODE_MAX; node++)
+		old = paxosnl_member_get(st->nl, st->name, node, &member) ||
+		      member_is_silent(&member) || member.stranger ||
+		      ask_holdings(st, &member, &h) || h.state < to ||
+		      transfer_copy_state(st, &member);
+}
+
 /**
  * snapshot_cover - before a trim, make sure that the node's snapshot covers the instances to trim
  * @ctl: the context
@@ -415,6 +437,7 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	}
 	if (to <= st.group.trim)
 		return EXIT_DONE;
+	snapshot_renew_state(&st, to);
 	rc = snapshot_check_state(&st, &s);
 	covered = store_covered(&st, &s) >= to;
 	if (!rc && to < s.instance)
