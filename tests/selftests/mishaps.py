@@ -224,6 +224,7 @@ class Operator:
             group.removed.append(host)
             # The next check starts the application elsewhere, which would fetch the state in time.
             if group.may_lose_state(host):
+                group.live.remove(host)
                 self.leave(True, host)
         if done and right and f"{host.address}:3577 voter" in at.ctl(f"member show {GROUP}").out:
             raise Failure(f"host {at} still lists the removed host {host}")

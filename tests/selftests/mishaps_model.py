@@ -8,6 +8,7 @@ from mishaps_hosts import GROUP, Failure, Process, record
 
 LOG_SIZE = 1 << 20
 KEEP = 100
+COST = {300: 2176, 4000: 4352}      # bytes of the log for the lengths of the values
 PATIENCE = 60
 LATE = "only other hosts have"
 STATELESS = "state of the application"
@@ -39,7 +40,7 @@ class Group:
         self.acked = {}                 # the acknowledged values by their instance
         self.trimmed = 0                # the highest instance that the operator has trimmed
         self.gone = 0                   # up to here, the last copy was on a lost disk
-        self.overtaken = {}             # the trim point of each host that had to begin later
+        self.overtaken = {}             # the last value that each host lacks, if it began late
         self.state_excuse = None
 
     def has_quorum(self, without=()):
@@ -179,13 +180,17 @@ class Group:
         return {int(instance): value for instance, _, value in lines}, reader
 
     def policy_lets_go(self, host, instance):
-        """May the policy have trimmed this instance, which the host has trimmed?"""
+        """May this instance be missing from what a reader gets at this host?"""
+        shown = self.shown[host]
         if self.policy == "manual":
             return instance <= self.trimmed
         if self.policy == "keep":
-            return host.ctl(f"log show {GROUP}").out.count(" sequence ") >= KEEP
+            log = host.ctl(f"log show {GROUP} from {max(instance, shown['trim']) + 1}")
+            return log.out.count(" sequence ") >= KEEP
         if self.policy == "auto":
-            return self.shown[host]["log-used"] >= LOG_SIZE * 3 // 8
+            skipped = sum(COST.get(len(value), 256) for i, value in self.acked.items()
+                          if shown["trim"] < i <= instance)
+            return shown["log-used"] - skipped >= LOG_SIZE * 3 // 8
         return any(line.startswith("saves ") and instance <= int(line.split()[1])
                    for other in self.hosts for line in open(f"application.{other}"))
 
@@ -196,21 +201,18 @@ class Group:
             self.shown[host] = host.ask("group show")
             if self.shown[host]["trim"] == trim:
                 break
-        # This policy keeps nothing below the snapshot, so a reader may begin there.
-        if self.policy == "after-snapshot":
-            trim = max(trim, min(got, default=0) - 1)
-        record(f"host {host} has {trim + 1} to {last}{', and began late' * late}")
-        wrong = [i for i, value in self.acked.items() if i > trim and got.get(i) != value]
-        if wrong:
-            raise Failure(f"host {host} is trimmed up to {trim}, and its reader lacks the values "
-                          f"of {len(wrong)} instances, {min(wrong)} to {max(wrong)}: {reader}")
-        newest = max((i for i in self.acked if i <= trim), default=0)
+        first = min(got, default=last)
+        record(f"host {host} has {first} to {last}{', and began late' * late}")
+        if wrong := [i for i, value in self.acked.items() if i >= first and got.get(i) != value]:
+            raise Failure(f"the reader on host {host} lacks the values of {len(wrong)} instances, "
+                          f"{min(wrong)} to {max(wrong)}: {reader.read(1)}")
+        newest = max((i for i in self.acked if i < first), default=0)
         if newest <= self.gone or self.policy_lets_go(host, newest):
             self.overtaken.pop(host, None)
             return
         if late and any(self.shown[other]["trim"] > before[other].get("trim", trim)
                         for other in self.live if other is not host):
-            self.overtaken.setdefault(host, trim)
+            self.overtaken.setdefault(host, newest)
         if not late or newest > self.overtaken.get(host, 0):
             raise Failure(f"host {host} is healthy and lacks the value of instance {newest}, "
                           f"which \"trim {self.policy}\" keeps")
