@@ -186,6 +186,7 @@ int log_append(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "topic", ARG_TEXT, &order->topic, false, 1, PAXOSNL_NAME_MAX },
 		{ "state", ARG_PATH, b.file.path },
+		{ "growing", ARG_FLAG, &order->whole },
 		{ "from", ARG_U64, &b.from, false, 1, INT64_MAX },
 		{ "timeout", ARG_MS, &order->timeout, false, 1, UINT32_MAX },
 		{ "-", ARG_FLAG, &input, true },
@@ -194,6 +195,8 @@ int log_append(struct ctl *ctl, int argc, char **argv)
 
 	rc = args_group(&argc, &argv, &order->group) ? :
 	     args_parse(argc, argv, args, ARRAY_SIZE(args));
+	if (!rc && order->whole && !*b.file.path)
+		rc = fail("\"growing\" needs \"state FILE\", which tells the next run where to go on");
 	if (!rc && ctl->stdin_taken)
 		rc = fail("\"-\" cannot read values, because standard input has the commands");
 	if (!rc && order->topic && !strcmp(order->topic, PAXOSNL_ALL_TOPICS))
@@ -201,7 +204,6 @@ int log_append(struct ctl *ctl, int argc, char **argv)
 	rc = rc ? : ctl_open_group(ctl, order->group);
 	if (rc)
 		return rc;
-	order->whole = *b.file.path;
 	b.file.fields = fields;
 	b.file.count = ARRAY_SIZE(fields);
 	b.file.notes = notes;

@@ -245,9 +245,10 @@ static const struct command commands[] = {
 	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ once ]\n"
 	  "                           [ state FILE ] [ numbered ]" },
 	{ "append", log_append,
-	  "append GROUP [ topic NAME ] [ state FILE ] [ from LINE ]\n"
-	  "                           [ timeout MS ] -\n"
-	  "       Append each line of standard input to the log exactly once." },
+	  "append GROUP [ topic NAME ] [ state FILE [ growing ] ]\n"
+	  "                           [ from LINE ] [ timeout MS ] -\n"
+	  "       Append each line of standard input to the log exactly once.\n"
+	  "       growing: leave a last line without a newline to the next run." },
 	{ "outcome", log_outcome,
 	  "outcome GROUP client HEX sequence N [ close ] [ timeout MS ]" },
 	{ "barrier", log_barrier, "barrier GROUP [ timeout MS ]" },
