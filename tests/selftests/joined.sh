@@ -89,7 +89,7 @@ lose_disk() {
 
 	for i; do
 		[ -z "${served[i]:-}" ] || halt "$i"
-		! ctl "$i" group show "$group" >/dev/null 2>&1 || ctl "$i" group stop "$group"
+		! ctl "$i" group show "$group" >/dev/null 2>&1 || ctl "$i" group stop "$group" force
 		rm -rf "${work:?}/disk/$i"/*
 	done
 }

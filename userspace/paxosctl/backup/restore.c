@@ -128,16 +128,17 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 		return rc;
 	if (!runs && !path_may_exist(own.spec.journal))
 		return path_may_exist(r->journal) ? restore_refuse_own(r) : EXIT_DONE;
-	if (stored_start(r->ctl, r->name) || paxosnl_group_get(r->ctl->nl, r->name, &group))
+	rc = stored_start(r->ctl, r->name);
+	if (paxosnl_group_get(r->ctl->nl, r->name, &group))
 		return restore_refuse_own(r);
-	r->repeated = probe_is_restored(r, r->name, &group);
+	r->repeated = !rc && probe_is_restored(r, r->name, &group);
 	if (r->repeated)
 		return EXIT_DONE;
-	if (group.state != PAXOS_STATE_CONFIGURED ||
-	    (strcmp(own.spec.journal, r->journal) && path_may_exist(r->journal)))
-		return restore_refuse_own(r);
-	*stopped = true;
-	return group_remove(r->ctl, r->name, *own.spec.journal ? own.spec.journal : NULL);
+	*stopped = !rc && group.state == PAXOS_STATE_CONFIGURED &&
+		   (!strcmp(own.spec.journal, r->journal) || !path_may_exist(r->journal));
+	/* Old nodes that stayed up after a refusal could be a quorum beside the restored group. */
+	rc = *stopped || !runs ? group_remove(r->ctl, r->name, own.spec.journal) : EXIT_DONE;
+	return rc ? : *stopped ? EXIT_DONE : restore_refuse_own(r);
 }
 
 static int restore_check_host(struct restore *r, bool *stopped)

@@ -56,11 +56,16 @@ static bool draft_has_name(int fd, const char *draft)
 static int draft_clear(const char *draft)
 {
 	const int fd = open(draft, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	struct stat file;
 	int error;
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : errno;
-	error = flock(fd, LOCK_EX) || (draft_has_name(fd, draft) && unlink(draft)) ? errno : 0;
+	/* Another user could hold the lock for ever. */
+	if (!fstat(fd, &file) && file.st_uid != geteuid() && flock(fd, LOCK_EX | LOCK_NB))
+		error = EEXIST;
+	else
+		error = flock(fd, LOCK_EX) || (draft_has_name(fd, draft) && unlink(draft)) ? errno : 0;
 	close(fd);
 	return error;
 }

@@ -150,7 +150,7 @@ static int remove_failed(struct ctl *ctl, const char *name)
 	if (!group.has_identity || !group.prefix ||
 	    (voting >= group.quorum_1 && voting >= group.quorum_2))
 		return group_remove(ctl, name, group.journal_file);
-	fail("this node has failed and hears no quorum, so its memory may have the last copy of the log: run \"paxosctl backup save %s FILE stale\", and only then \"paxosctl group stop %s\"",
+	fail("this node has failed and hears no quorum, so its memory may have the last copy of the log: run \"paxosctl backup save %s FILE stale\", and only then \"paxosctl group stop %s force\"",
 	     name, name);
 	return EXIT_REFUSED;
 }

@@ -135,12 +135,18 @@ static int erase(struct ctl *ctl, const char *name, bool force)
 	       stored_unlink(name, STORED_LEAVING);
 }
 
+/* If the node still runs, the other hosts may have lost their copies since the checks. */
 int cluster_finish_leave(struct ctl *ctl, const char *name)
 {
+	struct paxosnl_group group;
+
 	if (!stored_has(name, STORED_LEAVING))
 		return EXIT_DONE;
 	note(ctl, "finishing an interrupted \"cluster leave %s\"", name);
-	return erase(ctl, name, false);
+	if (paxosnl_group_get(ctl->nl, name, &group) || !copies_allow_deletion(ctl, name, true))
+		return erase(ctl, name, false);
+	fail("to delete it anyway, repeat \"paxosctl cluster leave %s\"", name);
+	return EXIT_REFUSED;
 }
 
 static int check_spare(struct ctl *ctl, const char *name)

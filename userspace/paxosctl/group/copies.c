@@ -58,8 +58,14 @@ struct copies {
 
 static int copies_member_cb(const struct paxosnl_member *member, void *data)
 {
+	struct paxosnl_member_status status = { .size = sizeof(status) };
 	struct copies *c = data;
 
+	/* A member whose journal has failed may be deleting its own copy at this moment. */
+	if (c->purpose != FOR_REMOVAL &&
+	    (member->state == PAXOS_STATE_FAILED ||
+	     (!paxosnl_member_status(c->st.nl, &status) && status.no_journal)))
+		return 0;
 	if (member->node != c->node && !c->st.nl->member_leaves && !member->stranger &&
 	    c->members < PAXOS_NODE_MAX)
 		c->member[c->members++] = *member;

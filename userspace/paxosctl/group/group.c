@@ -148,36 +148,54 @@ int group_remove(struct ctl *ctl, const char *name, const char *journal)
 }
 
 /*
+ * Is the log only in this node's memory? After a removal or a recovery, the members no longer show
+ * this node that they have it, and the kernel's text says to delete the group.
+ */
+static bool group_would_lose_log(const struct paxosnl_group *group)
+{
+	return (group->store == PAXOS_STORE_VOLATILE || group->state == PAXOS_STATE_FAILED ||
+		(group->journal_file && !path_may_exist(group->journal_file))) &&
+	       !group_is_removed(group) && !(group->why && strstr(group->why, "was recovered on"));
+}
+
+/* Delete @group, unless that may destroy the last copy of its log. */
+static int group_remove_spare(struct ctl *ctl, const char *name, const struct paxosnl_group *group,
+			      bool force)
+{
+	char journal[PATH_MAX];
+	int rc = EXIT_DONE;
+
+	snprintf(journal, sizeof(journal), "%s", group->journal_file ? : "");
+	if (!force && group_would_lose_log(group))
+		rc = copies_allow_deletion(ctl, name, false);
+	return rc ? : group_remove(ctl, name, journal);
+}
+
+/*
  * Delete a group only if it has a journal, because a volatile group would lose its state. systemd
  * runs this command when it stops the unit.
  */
 static int group_stop(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group;
+	bool force = false;
 	const char *name;
+	struct arg args[] = {
+		{ "force", ARG_FLAG, &force },
+	};
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
+	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
 	rc = paxosnl_group_get(ctl->nl, name, &group);
 	if (rc && rc != -ENOENT)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (!rc && group.store == PAXOS_STORE_JOURNAL)
-		return group_remove(ctl, name, group.journal_file);
+		return group_remove_spare(ctl, name, &group, force);
 	fail("group \"%s\" %s", name,
 	     rc ? "does not run" : "is volatile, so it goes on; \"group del\" deletes it");
 	return EXIT_DONE;
-}
-
-/*
- * Is the log only in this node's memory? After a removal or a recovery, the members no longer show
- * this node that they have it, and the kernel's text says to delete the group.
- */
-static bool group_would_lose_log(const struct paxosnl_group *group)
-{
-	return (group->store == PAXOS_STORE_VOLATILE || group->state == PAXOS_STATE_FAILED) &&
-	       !group_is_removed(group) && !(group->why && strstr(group->why, "was recovered on"));
 }
 
 /*
@@ -188,7 +206,6 @@ static bool group_would_lose_log(const struct paxosnl_group *group)
 static int group_del(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group;
-	char journal[PATH_MAX];
 	bool force = false;
 	const char *name;
 	struct arg args[] = {
@@ -206,10 +223,7 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 		     name, group.voters, name, group.node);
 		return EXIT_REFUSED;
 	}
-	snprintf(journal, sizeof(journal), "%s", group.journal_file ? : "");
-	if (!force && group_would_lose_log(&group))
-		rc = copies_allow_deletion(ctl, name, false);
-	rc = rc ? : group_remove(ctl, name, journal);
+	rc = group_remove_spare(ctl, name, &group, force);
 	if (!rc && stored_exists(name))
 		note(ctl, "the next boot adds \"%s\" again, unless you run \"paxosctl service del %s\"",
 		     name, name);
@@ -255,9 +269,9 @@ static const struct command commands[] = {
 	  "       Add or change groups so that they match FILE. \"group show batch\" prints such a file.\n"
 	  "       keep: only add missing groups and members. Do not change voters or settings." },
 	{ "stop", group_stop,
-	  "stop NAME\n"
+	  "stop NAME [ force ]\n"
 	  "       If the group has a journal, delete the group. Wait until the journal\n"
-	  "       is closed." },
+	  "       is closed. force: even if only the node's memory may have the log." },
 	{ "del", group_del, "del NAME [ force ]" },
 };
 

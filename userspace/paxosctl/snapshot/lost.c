@@ -92,6 +92,11 @@ int snapshot_catch_up(struct ctl *ctl, const char *name)
 	if (store_init(&st, ctl->nl, name) || !st.group.has_identity)
 		return EXIT_DONE;
 	rc = store_find(&st, &s);
+	/* The log is worth more than a snapshot that nobody can read. */
+	if (rc && rc != -ENODATA) {
+		fail_kernel(ctl->nl, "warning: the snapshot of \"%s\" may not fit the new group", name);
+		return EXIT_DONE;
+	}
 	if (!rc && store_covered(&st, &s) > st.group.prefix)
 		rc = members_are_gone(&st, s.instance) ? store_install(&st, &s) : -EINPROGRESS;
 	snapshot_close(&s);
