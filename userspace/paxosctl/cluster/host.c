@@ -180,7 +180,7 @@ static const char *address_fault(const struct ifaddrs *list, const struct paxosn
 {
 	const bool v4 = address->family == AF_INET;
 
-	if (v4 ? !(ntohl(address->v4.s_addr) >> 24) : IN6_IS_ADDR_UNSPECIFIED(&address->v6))
+	if (v4 ? !address->v4.s_addr : IN6_IS_ADDR_UNSPECIFIED(&address->v6))
 		return "a wildcard";
 	if (v4 ? IN_MULTICAST(ntohl(address->v4.s_addr)) : IN6_IS_ADDR_MULTICAST(&address->v6))
 		return "a multicast";
