@@ -68,7 +68,7 @@ bool ctl_asks_help(const char *word)
 int ctl_object(struct ctl *ctl, const char *name, int (*run)(struct ctl *, int, char **), int argc,
 	       char **argv)
 {
-	char *help[] = { argc ? *argv : NULL, "help", NULL };
+	char *help[3] = { argc ? *argv : NULL, "help", NULL };
 	int rc;
 
 	running[0] = name;
