@@ -14,11 +14,25 @@ groups:
           summary: "{{ $labels.instance }} serves no metrics: check the host and its service."
 
       - alert: PaxosGroupMissing
-        expr: up{job="paxos"} == 1 unless on (job, instance) paxos_group_info
+        expr: up{job="paxos"} == 1 unless on (job, instance) (paxos_group_info or paxos_healthy)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs no group: read the log of its service."
+          summary: "{{ $labels.instance }} runs no group: run paxosctl group health."
+
+      - alert: PaxosUnhealthy
+        expr: paxos_health_finding{level="fault"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} has the fault {{ $labels.id }}: run paxosctl group health."
+
+      - alert: PaxosUnchecked
+        expr: paxos_health_age_seconds > 120
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The check of {{ $labels.group }} does not end: look at paxosd and its disks."
 
       - alert: PaxosNoLeader
         expr: paxos_leader_node == 0 unless paxos_removed == 1
@@ -55,7 +69,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "This node was removed from {{ $labels.group }}: delete the group here."
+          summary: "This node was removed from {{ $labels.group }}: run paxosctl cluster leave."
 
       - alert: PaxosOtherKey
         expr: paxos_member_other_key == 1

@@ -44,6 +44,9 @@ tests:
       - {series: 'up{job="paxos",instance="a"}', values: 0+0x30}
       - {series: 'up{job="paxos",instance="b"}', values: 1+0x30}
       - {series: 'up{job="other",instance="c"}', values: 0+0x30}
+      # The operator has stopped the only group of this host.
+      - {series: 'up{job="paxos",instance="d"}', values: 1+0x30}
+      - {series: 'paxos_healthy{job="paxos",instance="d",group="g"}', values: 1+0x30}
     promql_expr_test:
       - expr: *firing
         eval_time: 5m
@@ -142,3 +145,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosSlowDisk"}', value: 1}
           - {labels: '{alertname="PaxosSlowCommits"}', value: 1}
+
+  - name: one group has a fault, one a warning, and the check of one hangs
+    interval: 1m
+    input_series:
+      - {series: 'paxos_health_finding{group="g",id="not-started",level="fault"}', values: 1+0x30}
+      - {series: 'paxos_health_finding{group="h",id="stopped",level="warning"}', values: 1+0x30}
+      - {series: 'paxos_health_age_seconds{group="g"}', values: 9+0x30}
+      - {series: 'paxos_health_age_seconds{group="i"}', values: 0+60x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="PaxosUnhealthy"}', value: 1}
+          - {labels: '{alertname="PaxosUnchecked"}', value: 1}

@@ -231,6 +231,8 @@ void store_announce_application(struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);
 bool store_waits_for_save(struct store *st);
 int store_check_mark(const struct store *st);
+void store_note_copy(const struct store *st, uint64_t instance);
+bool store_is_copy(struct store *st);
 void store_note_skipped(const struct store *st, uint64_t instance);
 uint64_t store_skipped(const struct store *st);
 

@@ -4,7 +4,7 @@
  * application that a member waits for a newer snapshot. "application" tells the helper that the
  * node needs a state, even if the snapshot that showed this is gone. "answers" says which members
  * have told the helper that they know of no application. Errors are ignored, because the program
- * that waits writes the file again. A fourth file, "skipped", says where the log has begun late.
+ * that waits writes the file again. "copied" and "skipped" say what came from a member.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -224,6 +224,27 @@ int store_check_mark(const struct store *st)
 	if (!error || error == ENOENT)
 		return 0;
 	return nl_errorf(st->nl, -error, "cannot read %s: %s", path, strerror(error));
+}
+
+/* Record that the snapshot of @instance comes from a member. */
+void store_note_copy(const struct store *st, uint64_t instance)
+{
+	want_write(st, "copied", &instance, sizeof(instance), false);
+}
+
+/* Does the node trim by the states of members, because no application has saved one here? */
+bool store_is_copy(struct store *st)
+{
+	struct snapshot s;
+	uint64_t copied;
+	bool copy;
+
+	store_find(st, &s);
+	copy = store_needs_state(st) &&
+	       (!s.has_state || (want_read(st, "copied", &copied, sizeof(copied)) &&
+				 copied == s.instance));
+	snapshot_close(&s);
+	return copy;
 }
 
 void store_note_skipped(const struct store *st, uint64_t instance)

@@ -12,6 +12,7 @@
 #include "driver/expirer.h"
 #include "group.h"
 #include "lock/lock.h"
+#include "util/report.h"
 #include "util/resident.h"
 
 /* The default priority. A candidate with a lower priority waits longer before it tries to lead. */
@@ -192,14 +193,23 @@ int candidate_expire(struct ctl *ctl, const char *group)
 	struct candidate candidate = { .ctl = ctl };
 	struct expirer e = { .cb = candidate_expiry_cb, .data = &candidate };
 	const int rc = ctl_open(ctl);
+	bool failed = true;
+	int pause;
 
 	if (rc)
 		return rc;
 	ctl->print.oneline = true;
 	expirer_init(&e, ctl->nl, group);
 	stop_on_signals();
-	while (!stop_asked())
-		poll(NULL, 0, expirer_run(&e));
+	while (!stop_asked()) {
+		pause = expirer_run(&e);
+		if (e.error && e.view.group.locked)
+			report_trouble(group, TROUBLE_LOCKS, fail_last());
+		else if (failed)
+			report_mended(group, TROUBLE_LOCKS);
+		failed = e.error;
+		poll(NULL, 0, pause);
+	}
 	expirer_clear(&e);
 	return EXIT_DONE;
 }

@@ -9,6 +9,7 @@
 
 #include "config/stored.h"
 #include "group.h"
+#include "health/health.h"
 #include "recover.h"
 #include "snapshot/commands.h"
 #include "util/progress.h"

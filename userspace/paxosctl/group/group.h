@@ -46,10 +46,6 @@ int group_sync(struct ctl *ctl, int argc, char **argv);
 int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 		       char differs[DIFFERS_MAX]);
 
-/* health.c */
-
-int group_health(struct ctl *ctl, int argc, char **argv);
-
 /* member.c */
 
 int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);

@@ -3,7 +3,8 @@
  * Reads the metrics from the kernel. The kernel reports group by group, but the format wants all
  * samples of a metric together. So each metric collects its samples in a stream of its own.
  *
- * Nothing here reads a file, so a disk that hangs does not stop the metrics.
+ * The only files are the service's reports in /run, so a disk that hangs does not stop the
+ * metrics.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -12,6 +13,7 @@
 #include <sys/param.h>
 
 #include "metrics.h"
+#include "util/report.h"
 
 #define LABELS_MAX	128	/* bytes */
 
@@ -22,6 +24,7 @@ enum metric {
 	MEMBER_UP, MEMBER_VOTES, MEMBER_KEY, MEMBER_LAG, ROUND_TRIP,
 	COMMIT, WRITE,
 	INSTANCES, MESSAGES, BYTES, DROPS, UNSENT, EVENTS,
+	HEALTHY, FINDING, CHECK_AGE,
 	METRICS
 };
 
@@ -60,6 +63,9 @@ static const struct {
 	[DROPS] = { "drops_total", "counter", "Received datagrams that were dropped." },
 	[UNSENT] = { "send_failures_total", "counter", "Datagrams that could not be sent." },
 	[EVENTS] = { "events_total", "counter", "The other counters of paxosctl stats." },
+	[HEALTHY] = { "healthy", "gauge", "1 if the service's last check has found no fault." },
+	[FINDING] = { "health_finding", "gauge", "1 for each kind of fault or warning that it found." },
+	[CHECK_AGE] = { "health_age_seconds", "gauge", "Time since that check." },
 };
 
 /* The first entry whose prefix fits a counter's name wins. The rest of the name is the @label. */
@@ -245,6 +251,24 @@ static int collect_group(struct collection *c, const char *name)
 	return collect_leader(c) ? : paxosnl_histogram_get(c->nl, name, collect_histogram, c);
 }
 
+static void collect_verdict(const char *group, const struct verdict *v, void *data)
+{
+	struct collection *c = data;
+	char labels[LABELS_MAX];
+	bool healthy = true;
+	uint32_t i;
+
+	c->group = group;
+	for (i = 0; i < v->count; i++) {
+		snprintf(labels, sizeof(labels), ",id=\"%s\",level=\"%s\"", v->finding[i].id,
+			 v->finding[i].fault ? "fault" : "warning");
+		sample(c, FINDING, labels, 1);
+		healthy &= !v->finding[i].fault;
+	}
+	sample(c, HEALTHY, "", healthy);
+	sample_seconds(c, CHECK_AGE, "", "", 1000 * (now_ms() - v->time));
+}
+
 static int collect_all(struct collection *c)
 {
 	json_t *names = json_array();
@@ -254,12 +278,14 @@ static int collect_all(struct collection *c)
 	for (i = 0; i < json_array_size(names) && (!rc || group_is_gone(rc)); i++)
 		rc = collect_group(c, json_string_value(json_array_get(names, i)));
 	json_decref(names);
+	report_each_verdict(collect_verdict, c);
 	return rc && !group_is_gone(rc) ? rc : paxosnl_counter_dump(c->nl, collect_counter, c);
 }
 
 int metrics_print(struct paxosnl *nl, const char *group, FILE *file)
 {
 	struct collection c = { .nl = nl };
+	struct verdict v;
 	enum metric m;
 	int rc = 0;
 
@@ -272,6 +298,8 @@ int metrics_print(struct paxosnl *nl, const char *group, FILE *file)
 		     paxosnl_counter_get(nl, group, collect_counter, &c);
 	else if (!rc)
 		rc = collect_all(&c);
+	if (!rc && group && report_read_verdict(group, &v))
+		collect_verdict(group, &v, &c);
 	for (m = 0; m < METRICS && c.samples[m].file; m++) {
 		if (ferror(c.samples[m].file))
 			rc = -ENOMEM;

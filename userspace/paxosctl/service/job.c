@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "group/group.h"
+#include "health/health.h"
 #include "metrics/metrics.h"
 #include "service.h"
 #include "snapshot/commands.h"
@@ -106,14 +107,32 @@ static int job_stop(struct ctl *ctl, const char *name)
 	return runs ? group_remove(ctl, name, s.spec.journal) : EXIT_DONE;
 }
 
-/* Runs a job for the group @name in a new process. Returns an exit code. */
-int job_run(struct ctl *ctl, enum job job, const char *name, const struct service_options *options)
+enum trouble job_trouble(enum job job)
+{
+	static const enum trouble troubles[] = {
+		[JOB_CANDIDATE] = TROUBLE_CANDIDATE,
+		[JOB_EXPIRER] = TROUBLE_LOCKS,
+		[JOB_HELPER] = TROUBLE_HELPER,
+		[JOB_ACCESS] = TROUBLE_ACCESS,
+		[JOB_HEALTH] = TROUBLE_HEALTH,
+		[JOB_START] = TROUBLE_START,
+		[JOB_SAVE] = TROUBLE_SAVE,
+		[JOB_STOP] = TROUBLE_SAVE,
+		[JOB_METRICS] = TROUBLE_METRICS,
+	};
+
+	return troubles[job];
+}
+
+static int job_do(struct ctl *ctl, enum job job, const char *name,
+		  const struct service_options *options)
 {
 	static const char * const titles[] = {
 		[JOB_CANDIDATE] = "paxos-leader",
 		[JOB_EXPIRER] = "paxos-locks",
 		[JOB_HELPER] = "paxos-snapshot",
 		[JOB_ACCESS] = "paxos-access",
+		[JOB_HEALTH] = "paxos-health",
 		[JOB_START] = "paxos-start",
 		[JOB_SAVE] = "paxos-save",
 		[JOB_STOP] = "paxos-stop",
@@ -133,6 +152,9 @@ int job_run(struct ctl *ctl, enum job job, const char *name, const struct servic
 		return job_helper(ctl, name);
 	case JOB_ACCESS:
 		return job_access(name);
+	case JOB_HEALTH:
+		return keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
+		       health_report(ctl, name);
 	case JOB_START:
 		return job_start(ctl, name);
 	case JOB_SAVE:
@@ -143,4 +165,19 @@ int job_run(struct ctl *ctl, enum job job, const char *name, const struct servic
 		return keep_capabilities(CAP(NET_BIND_SERVICE)) ? :
 		       metrics_serve(ctl, &options->metrics);
 	}
+}
+
+/* Runs a job for the group @name, or NULL, in a new process. Returns an exit code. */
+int job_run(struct ctl *ctl, enum job job, const char *name, const struct service_options *options)
+{
+	const char *why;
+	int rc;
+
+	fail_quietly(false);
+	rc = job_do(ctl, job, name, options);
+	/* A job that runs for long may have got over its earlier errors. */
+	why = job < JOB_HEALTH ? fail_last() : fail_first();
+	if (rc && *why)
+		report_trouble(name ? : "", job_trouble(job), why);
+	return rc;
 }

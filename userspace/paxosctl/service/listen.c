@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "socket.h"
+#include "util/report.h"
 
 /* Times are in ms. */
 #define PAUSE		100
@@ -45,13 +46,18 @@ static int directory_claim(const char *name)
 	fd = open(lock.sun_path, O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return fail("cannot make \"%s\": %s", lock.sun_path, strerror(errno));
-	for (waited = 0; flock(fd, LOCK_EX | (waited < LOCK_PATIENCE ? LOCK_NB : 0));) {
-		poll(NULL, 0, PAUSE);
-		waited += PAUSE;
+	for (waited = 0; flock(fd, LOCK_EX | LOCK_NB);) {
 		if (waited == LOCK_PATIENCE)
 			fail("another service has the sockets in %s: give each its own PAXOS_RUN_DIR",
 			     dir.sun_path);
+		if (waited >= LOCK_PATIENCE)
+			report_trouble(name, TROUBLE_ACCESS, fail_last());
+		if (waited <= LOCK_PATIENCE)
+			waited += PAUSE;
+		poll(NULL, 0, PAUSE);
 	}
+	if (waited > LOCK_PATIENCE)
+		report_mended(name, TROUBLE_ACCESS);
 	return EXIT_DONE;
 }
 

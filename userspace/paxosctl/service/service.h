@@ -3,15 +3,15 @@
 #ifndef PAXOSCTL_SERVICE_H
 #define PAXOSCTL_SERVICE_H
 
-#include <sys/types.h>
-
-#include "config/stored.h"
+#include "config/host.h"
+#include "util/report.h"
 
 enum job {
 	JOB_CANDIDATE,
 	JOB_EXPIRER,
 	JOB_HELPER,
 	JOB_ACCESS,
+	JOB_HEALTH,
 	JOB_START,
 	JOB_SAVE,
 	JOB_STOP,
@@ -28,25 +28,10 @@ struct service_options {
 	struct paxosnl_address metrics;
 };
 
-/* The older units that run something of a group. */
-#define OLD_GROUP	1u	/* paxos@ */
-#define OLD_CANDIDATE	2u	/* paxos-leader@ */
-#define OLD_HELPER	4u	/* paxos-snapshot@ */
-
 /* job.c */
 
+enum trouble job_trouble(enum job job);
 int job_run(struct ctl *ctl, enum job job, const char *name, const struct service_options *options);
-
-/* host.c */
-
-bool module_is_loaded(void);
-int service_claim(void);
-pid_t service_pid(void);
-void service_notify(const char *text);
-int stored_each(void (*visit)(const char *name, void *data), void *data);
-json_t *old_units_read(void);
-unsigned int old_units_of(const json_t *units, const char *name, bool stored);
-bool service_leaves_alone(const char *name);
 
 /* supervise.c */
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The main process of the service. It compares the kernel's groups with the stored ones, and starts
- * and ends jobs. It writes no file and waits for no job, so a slow disk does not hold it up.
+ * and ends jobs. It writes to no disk and waits for no job, so a slow disk does not hold it up.
  */
 #include <errno.h>
 #include <poll.h>
@@ -23,12 +23,15 @@
 #define LOOK_MAX	1000	/* some changes cause no event */
 #define RETRY_MIN	250
 #define RETRY_MAX	8000
+#define STEADY		3000	/* a job that fails at its start does not run for so long */
+#define HEALTH_PAUSE	10000	/* between two checks of a group */
 
 /**
  * struct task - a place for one process
  * @pid: the process, 0 = none
  * @job: what it does, or did last
  * @ending: it has been told to end
+ * @troubled: the process before it has failed, and that is reported
  * @began: when it began
  * @next: earliest time for the next process
  * @pause: time between the last failure and @next, 0 = it has not failed
@@ -37,6 +40,7 @@ struct task {
 	pid_t pid;
 	enum job job;
 	bool ending;
+	bool troubled;
 	uint64_t began;
 	uint64_t next;
 	uint32_t pause;
@@ -60,6 +64,9 @@ struct task {
  * @wants_start: JOB_START is due, and nothing may be saved until that has added all members
  * @tried: JOB_START has ended once
  * @stopped: JOB_STOP has begun
+ * @left: it is reported as stopped by the operator
+ * @reported_stored: @stored, as its reports have it
+ * @reported_old: likewise @old
  * @saving: digest of the configuration and its file when the last JOB_SAVE began
  * @saved: that job has succeeded
  */
@@ -76,6 +83,9 @@ struct served {
 	bool wants_start;
 	bool tried;
 	bool stopped;
+	bool left;
+	bool reported_stored;
+	unsigned int reported_old;
 	uint8_t saving[crypto_generichash_BYTES];
 	bool saved;
 };
@@ -167,10 +177,15 @@ static bool task_begin(struct service *s, struct task *t, enum job job, const ch
 	}
 	if (pid < 0) {
 		fail("cannot make a process: %s", strerror(errno));
+		report_trouble(name ? : "", job_trouble(job), fail_last());
+		t->troubled = true;
 		task_back_off(t);
 		return false;
 	}
-	*t = (struct task){ .pid = pid, .job = job, .began = now_ms(), .pause = t->pause };
+	*t = (struct task){
+		.pid = pid, .job = job, .troubled = t->troubled, .began = now_ms(),
+		.pause = t->pause,
+	};
 	return true;
 }
 
@@ -188,6 +203,10 @@ static void task_keep(struct service *s, struct task *t, enum job job, const cha
 		task_begin(s, t, job, name);
 	else
 		task_end(t);
+	if (t->troubled && (!runs || (t->pid && now_ms() - t->began >= STEADY))) {
+		t->troubled = false;
+		report_mended(name ? : "", job_trouble(job));
+	}
 }
 
 /* Returns true if the task had a process, and that has ended. */
@@ -197,15 +216,22 @@ static bool task_reap(struct task *t, const char *name, bool *succeeded)
 
 	if (!t->pid || waitpid(t->pid, &status, WNOHANG) <= 0)
 		return false;
-	if (WIFSIGNALED(status) && !t->ending)
-		fail("process %d of \"%s\" has ended: %s", t->pid, name,
+	if (WIFSIGNALED(status) && !t->ending) {
+		fail("process %d of \"%s\" has ended: %s", t->pid, name ? : "metrics",
 		     strsignal(WTERMSIG(status)));
+		report_trouble(name ? : "", job_trouble(t->job), fail_last());
+	}
+	t->troubled = status;
+	if (!status)
+		report_mended(name ? : "", job_trouble(t->job));
 	t->pid = 0;
 	*succeeded = !status;
 	if (now_ms() - t->began > RETRY_MAX)
 		task_hurry(t);
 	if (!t->ending)
 		task_back_off(t);
+	if (t->job == JOB_HEALTH)
+		t->next = now_ms() + HEALTH_PAUSE;
 	return true;
 }
 
@@ -311,8 +337,14 @@ static void service_look(struct service *s)
 		g->runs = false;
 	}
 	error = stored_each(look_stored, s);
-	if (error && error != s->unlisted)
+	if (error) {
+		fail_quietly(error == s->unlisted);
 		fail("cannot read \"%s\": %s", stored_path("", "", path), strerror(-error));
+		report_trouble("", TROUBLE_START, fail_last());
+		fail_quietly(false);
+	} else if (s->unlisted) {
+		report_mended("", TROUBLE_START);
+	}
 	s->unlisted = error;
 	if (service_connect(s) && paxosnl_group_dump(s->ctl->nl, look_running, s))
 		service_disconnect(s);
@@ -408,6 +440,26 @@ static void served_keep(struct service *s, struct served *g)
 	}
 }
 
+/*
+ * A stored group that has run and is gone stays away until a reload. When the service's tasks for a
+ * group change, nothing would end the errors of the earlier ones.
+ */
+static void served_report(struct served *g)
+{
+	const bool left = g->stored && !g->runs && !g->wants_start && !(g->old & OLD_GROUP);
+
+	if (g->old != g->reported_old || g->stored != g->reported_stored) {
+		report_forget(g->name);
+		task_hurry(&g->task[JOB_HEALTH]);
+		g->reported_old = g->old;
+		g->reported_stored = g->stored;
+		g->left = false;
+	}
+	if (left != g->left)
+		report_stopped(g->name, left);
+	g->left = left;
+}
+
 static void served_drive(struct service *s, struct served *g)
 {
 	const bool serves = (g->runs || g->stored) && !(g->old & OLD_GROUP) && !s->stopping;
@@ -416,11 +468,15 @@ static void served_drive(struct service *s, struct served *g)
 
 	/* A list that was interrupted may lack a group that runs. */
 	if (g->runs || s->certain || !s->events || s->stopping) {
+		served_report(g);
 		task_keep(s, &g->task[JOB_CANDIDATE], JOB_CANDIDATE, g->name, leads);
 		task_keep(s, &g->task[JOB_EXPIRER], JOB_EXPIRER, g->name, leads);
 		task_keep(s, &g->task[JOB_HELPER], JOB_HELPER, g->name,
 			  runs && !(g->old & OLD_HELPER));
 		task_keep(s, &g->task[JOB_ACCESS], JOB_ACCESS, g->name, serves);
+		task_keep(s, &g->task[JOB_HEALTH], JOB_HEALTH, g->name,
+			  serves && (g->tried || !g->wants_start ||
+				     now_ms() - g->task[TASK_KEEPER].began >= STEADY));
 	}
 	served_keep(s, g);
 }
@@ -439,6 +495,7 @@ static bool service_drive(struct service *s)
 			continue;
 		}
 		*link = g->next;
+		report_forget(g->name);
 		json_object_del(s->index, g->name);
 		free(g);
 	}
@@ -499,7 +556,7 @@ static void service_loop(struct service *s)
 	for (;;) {
 		for (g = s->groups; g; g = g->next)
 			served_reap(s, g);
-		task_reap(&s->metrics, "metrics", &succeeded);
+		task_reap(&s->metrics, NULL, &succeeded);
 		service_look(s);
 		if (!service_drive(s) && s->stopping)
 			return;
@@ -535,7 +592,9 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 	if (lock >= 0) {
 		service_disconnect(&s);
 		ctl_unwritten(ctl);
+		report_open();
 		service_loop(&s);
+		report_close();
 		close(lock);
 	}
 	while ((g = s.groups)) {

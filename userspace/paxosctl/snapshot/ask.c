@@ -11,13 +11,15 @@
 #include "ask.h"
 #include "transfer.h"
 
-#define PRESENCE_MS	3000	/* longest wait for all hosts; a lost SYN is repeated after 1 s */
+#define PRESENCE_MS	3500	/* longest wait for all hosts, in which a SYN is repeated twice */
 #define PRESENCE_TRIES	3	/* a helper that is busy with other strangers closes, too */
 #define PRESENCE_PAUSE	150	/* ms after which such a helper has made room */
 #define CONNECT_S	3
-#define VERIFY_S	120	/* the member reads its whole snapshot before it answers */
 
-/* Go on with a connection that poll() has reported. Returns true if it has ended. */
+/*
+ * Go on with a connection that poll() has reported. Returns true if it has ended. With the group
+ * id 0, only connect.
+ */
 static bool presence_step(struct pollfd *p, uint32_t group_id, enum presence *answer)
 {
 	struct transfer_hello hello = { .group = htobe32(group_id) };
@@ -37,11 +39,11 @@ static bool presence_step(struct pollfd *p, uint32_t group_id, enum presence *an
 	*answer = PRESENCE_UNKNOWN;
 	p->events = POLLIN;
 	memcpy(hello.magic, PRESENCE_MAGIC, sizeof(hello.magic));
-	return send(p->fd, &hello, sizeof(hello), MSG_NOSIGNAL) < 0;
+	return !group_id || send(p->fd, &hello, sizeof(hello), MSG_NOSIGNAL) < 0;
 }
 
-/* Ask the members whose answer is @those so far. */
-static void presence_round(uint32_t group_id, const struct paxosnl_member *member,
+/* Ask the members whose answer is @those so far. Connect as the node @st, unless it is NULL. */
+static void presence_round(struct store *st, uint32_t group_id, const struct paxosnl_member *member,
 			   enum presence *answer, enum presence those)
 {
 	const uint64_t end = now_ms() + PRESENCE_MS;
@@ -50,9 +52,12 @@ static void presence_round(uint32_t group_id, const struct paxosnl_member *membe
 	uint64_t now;
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
-		p[i] = (struct pollfd){ .fd = -1, .events = POLLOUT };
+		p[i] = (struct pollfd){ .fd = -EBADF, .events = POLLOUT };
 		if (member[i].node && answer[i] == those)
-			p[i].fd = tcp_connect_begin(&member[i].address);
+			p[i].fd = tcp_connect_begin(st, &member[i].address);
+		/* Only a privileged process can mark its packets as the group does. */
+		if (st && p[i].fd == -EPERM)
+			answer[i] = PRESENCE_UNKNOWN;
 		open += p[i].fd >= 0;
 	}
 	while (open && (now = now_ms()) < end) {
@@ -88,14 +93,27 @@ void ask_presence(uint32_t group_id, const struct paxosnl_member member[PAXOS_NO
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		answer[i] = PRESENCE_SILENT;
-	presence_round(group_id, member, answer, PRESENCE_SILENT);
+	presence_round(NULL, group_id, member, answer, PRESENCE_SILENT);
 	for (i = 1; i < PRESENCE_TRIES && presence_has_unknown(answer); i++) {
 		poll(NULL, 0, PRESENCE_PAUSE);
-		presence_round(group_id, member, answer, PRESENCE_UNKNOWN);
+		presence_round(NULL, group_id, member, answer, PRESENCE_UNKNOWN);
 	}
 }
 
-int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h)
+uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX])
+{
+	enum presence answer[PAXOS_NODE_MAX] = { PRESENCE_SILENT };
+	uint64_t closed = 0;
+	int i;
+
+	presence_round(st, 0, member, answer, PRESENCE_SILENT);
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		closed |= (uint64_t)(member[i].node && answer[i] == PRESENCE_SILENT) << i;
+	return closed;
+}
+
+static int holdings_get(struct store *st, const struct paxosnl_member *member, bool verify,
+			struct holdings *h)
 {
 	struct transfer t = { tcp_connect(st->nl, st->name, &member->address, CONNECT_S) };
 	int rc;
@@ -103,9 +121,19 @@ int ask_holdings(struct store *st, const struct paxosnl_member *member, struct h
 	if (t.fd < 0)
 		return t.fd;
 	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
-	rc = transfer_ask_holdings(&t, st, VERIFY_S, h);
+	rc = transfer_ask_holdings(&t, st, verify, h);
 	close(t.fd);
 	return rc;
+}
+
+int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h)
+{
+	return holdings_get(st, member, true, h);
+}
+
+int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, struct holdings *h)
+{
+	return holdings_get(st, member, false, h);
 }
 
 /* The helper may be writing "partial", so use another file. */

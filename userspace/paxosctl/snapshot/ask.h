@@ -19,6 +19,7 @@ enum presence {
  * @state: instance of its snapshot if that is intact and has an application's state, otherwise 0
  * @application: it knows of an application
  * @skipped: its log begins late, see store_skipped()
+ * @copy: no application has saved that state there, see store_is_copy()
  */
 struct holdings {
 	uint64_t trim;
@@ -26,17 +27,24 @@ struct holdings {
 	uint64_t state;
 	bool application;
 	bool skipped;
+	bool copy;
 };
 
 /* Ask all members at once whether they run the group. This needs neither a group nor its key. */
 void ask_presence(uint32_t group_id, const struct paxosnl_member member[PAXOS_NODE_MAX],
 		  enum presence answer[PAXOS_NODE_MAX]);
 
+/* Get the members whose TCP port this node cannot reach, bit N - 1 for node N. */
+uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX]);
+
 /*
  * Returns 0, or a negative errno if the answer is not known. A node that was removed may ask too,
  * except at a helper of 0.2. Such a helper does not verify its state either.
  */
 int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h);
+
+/* Likewise, but the member does not verify its state, and a helper of 0.2 gives no answer. */
+int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, struct holdings *h);
 
 /* Make the member's state this node's snapshot. Returns 0 or a negative errno, without a text. */
 int transfer_copy_state(struct store *st, const struct paxosnl_member *member);
@@ -49,13 +57,17 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 /* From the best to the worst. */
 enum state_loss {
 	STATE_FINE,
+	STATE_ALONE,		/* no member has a state, or the log that leads to one */
 	STATE_COMES,		/* the state is lost, and a member has one that fits this log */
 	STATE_OLDER,		/* a member has only an older one, or none, and the log after it */
 	STATE_OVERTAKEN,	/* all members have trimmed beyond the state, which only this node has */
 	STATE_NOWHERE,		/* it is lost, and no member that answers can help */
 };
 
-/* Asks the members only if there is a loss. @node is set to the one that can help, 0 = none. */
-enum state_loss state_find_loss(struct store *st, uint32_t *node);
+/* Asks the members, except those in @closed. @node is set to one that can help, 0 = none. */
+enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node);
+
+/* Does the node depend on snapshots that only the members in @closed can give? */
+bool state_lacks_source(struct store *st, uint64_t closed);
 
 #endif /* PAXOSCTL_ASK_H */

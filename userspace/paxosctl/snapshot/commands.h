@@ -20,6 +20,8 @@ int snapshot_catch_up(struct ctl *ctl, const char *name);
 /* helper.c */
 
 int helper_run(struct ctl *ctl, int argc, char **argv);
+struct store;
+int helper_probe(const struct store *st);
 bool helper_is_missing(struct ctl *ctl, const char *name);
 
 #endif /* PAXOSCTL_COMMANDS_H */

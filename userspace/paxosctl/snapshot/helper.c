@@ -25,6 +25,7 @@
 #include "commands.h"
 #include "transfer.h"
 #include "util/progress.h"
+#include "util/report.h"
 
 /* All times are in ms. */
 #define LOOK_BUSY	5	/* between two checks of a growing log that has a trim policy */
@@ -76,6 +77,7 @@
  * @searched_crowded: a search has run while the log was crowded
  * @mark: decided prefix at @mark_at
  * @mark_at: time when sessions were last examined
+ * @troubles: kinds of errors that may be reported to the health, bit N for enum trouble N
  * @said: the last action that failed; the same error is not printed again for a minute
  * @said_at: time when the error for @said was printed
  */
@@ -104,6 +106,7 @@ struct helper {
 	bool searched_crowded;
 	uint64_t mark;
 	uint64_t mark_at;
+	unsigned int troubles;
 	const char *said;
 	uint64_t said_at;
 };
@@ -125,14 +128,33 @@ struct members {
 	struct paxosnl_member source;
 };
 
-/* Print the last error of the handle. The helper goes on, and tries again later. */
-static void helper_complain(struct helper *h, const char *what)
+/* Report the last error, and let later ones be printed. */
+static void helper_trouble(struct helper *h, enum trouble kind)
 {
-	if (h->said == what && now_ms() - h->said_at < 60000)
-		return;
-	h->said = what;
-	h->said_at = now_ms();
+	h->troubles |= 1u << kind;
+	report_trouble(h->st.name, kind, fail_last());
+	fail_quietly(false);
+}
+
+static void helper_mended(struct helper *h, enum trouble kind)
+{
+	if (h->troubles >> kind & 1)
+		report_mended(h->st.name, kind);
+	h->troubles &= ~(1u << kind);
+}
+
+/* Print the last error of the handle. The helper goes on, and tries again later. */
+static void helper_complain(struct helper *h, enum trouble kind, const char *what)
+{
+	const bool repeated = h->said == what && now_ms() - h->said_at < 60000;
+
+	if (!repeated) {
+		h->said = what;
+		h->said_at = now_ms();
+	}
+	fail_quietly(repeated);
 	fail_kernel(h->st.nl, "cannot %s of \"%s\"", what, h->st.name);
+	helper_trouble(h, kind);
 }
 
 static struct print *helper_event(struct helper *h, const char *event, uint64_t instance)
@@ -267,7 +289,7 @@ static void helper_install(struct helper *h, const struct snapshot *own)
 	if (rc != -EAGAIN && !store_update(&h->st) && h->st.group.needs_snapshot) {
 		rc = store_install(&h->st, s);
 		if (rc && rc != -EEXIST)
-			helper_complain(h, "install the snapshot");
+			helper_complain(h, TROUBLE_FETCH, "install the snapshot");
 		if (!rc) {
 			helper_event(h, "installed", s->instance);
 			helper_event_end(h);
@@ -282,7 +304,7 @@ static const char *helper_why(int error)
 	case ENODATA:
 		return "it has no snapshot that fits, see \"paxosctl snapshot show\" there";
 	case ECONNREFUSED:
-		return "\"paxosctl snapshot run\" does not run there";
+		return "its service does not run, or a firewall rejects TCP";
 	case ENOSPC:
 		return "the disk of this node is full";
 	case ETIMEDOUT:
@@ -319,15 +341,19 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	/* The first answer is often no, because the request makes the application there save. */
 	if (rc == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET)
 		return false;
-	if (rc && rc != -EINTR && rc != h->errors[source->node - 1])
+	if (rc && rc != -EINTR) {
+		fail_quietly(rc == h->errors[source->node - 1]);
 		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
 		     helper_why(rc));
+		helper_trouble(h, TROUBLE_FETCH);
+	}
 	h->errors[source->node - 1] = rc;
 	if (!rc && transfer_keep(&t, &h->st, &s)) {
-		helper_complain(h, "keep the snapshot");
+		helper_complain(h, TROUBLE_FETCH, "keep the snapshot");
 		rc = -EIO;
 	} else if (!rc) {
 		h->copied = s.instance;
+		helper_mended(h, TROUBLE_FETCH);
 		print_number(helper_event(h, "fetched", s.instance), "bytes", "bytes", t.received);
 		helper_event_end(h);
 		if (h->st.group.needs_snapshot)
@@ -437,7 +463,7 @@ static void helper_catch_up(struct helper *h)
 	h->stateless = (!rc || rc == -ENODATA) && store_lacks_state(&h->st, &s) &&
 		       (g->trim || g->trim_policy != PAXOS_TRIM_AUTO);
 	if (rc && rc != -ENODATA)
-		helper_complain(h, "read the snapshot");
+		helper_complain(h, TROUBLE_FETCH, "read the snapshot");
 	else if (g->needs_snapshot && h->lacked && helper_can_install(h, &s))
 		helper_install(h, &s);
 	else if (lacks && h->lacked)
@@ -447,6 +473,10 @@ static void helper_catch_up(struct helper *h)
 		 helper_members(h).lowest <= g->prefix)
 		unlink(path);
 	h->lacked = lacks;
+	if ((!rc || rc == -ENODATA) && !lacks && !h->stateless && !h->wants_since) {
+		memset(h->errors, 0, sizeof(h->errors));
+		helper_mended(h, TROUBLE_FETCH);
+	}
 	if (!lacks && g->prefix >= s.instance && g->prefix > h->fetching) {
 		h->start = (struct start){ .tries = 0 };
 		h->fetching = 0;
@@ -556,7 +586,9 @@ static void helper_trim(struct helper *h, bool round)
 	struct snapshot s;
 	int rc;
 
-	if (g->trim_policy == PAXOS_TRIM_MANUAL || !(crowded || (round && !by_bytes)))
+	if (g->trim_policy == PAXOS_TRIM_MANUAL || (by_bytes && !crowded))
+		return helper_mended(h, TROUBLE_TRIM);
+	if (!crowded && !round)
 		return;
 	if (!h->answered && store_needs_answers(&h->st))
 		return;
@@ -564,8 +596,10 @@ static void helper_trim(struct helper *h, bool round)
 	rc = store_find(&h->st, &s);
 	/* A file that cannot be read may be all that shows an application. */
 	if ((rc && rc != -ENODATA) || store_check_mark(&h->st)) {
-		helper_complain(h, "trim the log");
+		helper_complain(h, TROUBLE_TRIM, "trim the log");
 		limit = 0;
+	} else if (limit <= g->trim) {
+		helper_mended(h, TROUBLE_TRIM);
 	}
 	if (store_has_application(&h->st, &s))
 		limit = MIN(limit, store_covered(&h->st, &s));
@@ -586,9 +620,11 @@ static void helper_trim(struct helper *h, bool round)
 			rc = store_flush(&h->st);
 		rc = rc ? : paxosnl_group_trim(h->st.nl, h->st.name, to, false);
 		if (rc && rc != -EBUSY)
-			helper_complain(h, "trim the log");
-		if (!rc)
+			helper_complain(h, TROUBLE_TRIM, "trim the log");
+		if (!rc) {
 			h->trimmed_at = now_ms();
+			helper_mended(h, TROUBLE_TRIM);
+		}
 	}
 	snapshot_close(&s);
 }
@@ -662,7 +698,9 @@ static void helper_expire(struct helper *h)
 	paxosnl_event_read(h->st.nl, 0, helper_ignore, NULL);
 	if (horizon && horizon <= h->mark && leader_of(h->ctl, h->st.name) == h->st.group.node &&
 	    helper_end_sessions(h, horizon))
-		helper_complain(h, "end the idle sessions");
+		helper_complain(h, TROUBLE_SESSIONS, "end the idle sessions");
+	else
+		helper_mended(h, TROUBLE_SESSIONS);
 }
 
 static int helper_loop(struct helper *h, pid_t listener, int lock)
@@ -707,7 +745,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 	return EXIT_DONE;
 }
 
-/* Retry for a while, because helper_is_missing() holds the lock for a moment. */
+/* Retry for a while, because helper_probe() holds the lock for a moment. */
 static int helper_lock(struct store *st)
 {
 	const uint64_t end = now_ms() + LOCK_PATIENCE;
@@ -731,7 +769,8 @@ static int helper_lock(struct store *st)
  */
 int helper_run(struct ctl *ctl, int argc, char **argv)
 {
-	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .share = SHARE_DEFAULT };
+	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .share = SHARE_DEFAULT,
+			    .troubles = UINT_MAX };
 	struct arg args[] = {
 		{ "idle", ARG_MS, &h.idle, false, IDLE_MIN, UINT32_MAX },
 		{ "share", ARG_U32, &h.share, false, 1, 100 },
@@ -766,27 +805,25 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/**
- * helper_is_missing - check whether a group has a trim policy, but no running helper
- * @ctl: the context
- * @name: name of the group
- *
- * Return: true if the helper is missing. False if the helper runs, if no helper is needed, or if
- * the check fails.
- */
-bool helper_is_missing(struct ctl *ctl, const char *name)
+/* Returns 1 if a helper runs for the node, 0 if none does, or a negative errno. */
+int helper_probe(const struct store *st)
 {
 	char path[PATH_MAX];
-	struct store st;
-	bool missing;
-	int fd;
+	const int fd = open(store_path(st, "helper", path), O_RDONLY | O_CLOEXEC);
+	bool runs;
 
-	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
-		return false;
-	fd = open(store_path(&st, "helper", path), O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
-		return errno == ENOENT;
-	missing = !flock(fd, LOCK_SH | LOCK_NB);
+		return errno == ENOENT ? 0 : -errno;
+	runs = flock(fd, LOCK_SH | LOCK_NB);
 	close(fd);
-	return missing;
+	return runs;
+}
+
+/* Is it certain that the group has a trim policy, but no running helper? */
+bool helper_is_missing(struct ctl *ctl, const char *name)
+{
+	struct store st;
+
+	return !store_init(&st, ctl->nl, name) && st.group.trim_policy > PAXOS_TRIM_MANUAL &&
+	       !helper_probe(&st);
 }

@@ -20,44 +20,74 @@ static int up_cb(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* What does a member with @h offer to a node whose state is missing, or else too old? */
+/* What does a member with @h offer to a node whose own state is @missing, too old, or fine? */
 static enum state_loss loss_with(const struct store *st, bool missing, const struct holdings *h)
 {
-	if (!missing)
-		return h->state || h->application ? STATE_FINE : STATE_OVERTAKEN;
-	if (h->state >= st->group.trim)
+	if (missing && h->state >= st->group.trim)
 		return STATE_COMES;
-	return h->state >= h->trim ? STATE_OLDER : STATE_NOWHERE;
+	if (missing)
+		return h->state >= h->trim ? STATE_OLDER : STATE_NOWHERE;
+	if (st->group.needs_snapshot)
+		return h->state || h->application ? STATE_FINE : STATE_OVERTAKEN;
+	return h->state >= h->trim ? STATE_FINE : STATE_ALONE;
 }
 
-enum state_loss state_find_loss(struct store *st, uint32_t *node)
+/* A helper of 0.2 answers only the slow question, which is worth it only if the node is @stuck. */
+static int loss_ask(struct store *st, const struct paxosnl_member *m, bool stuck,
+		    struct holdings *h)
+{
+	const int rc = ask_holdings_quickly(st, m, h);
+
+	return rc == -EOPNOTSUPP && stuck ? ask_holdings(st, m, h) : rc;
+}
+
+enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node)
 {
 	enum state_loss loss, best = STATE_NOWHERE;
 	struct up up = { .count = 0 };
+	const struct paxosnl_member *m;
 	struct holdings h;
 	struct snapshot s;
 	const int rc = store_find(st, &s);
-	const bool has_state = s.has_state && !rc;
+	const bool has_state = s.has_state;
 	const bool missing = (!rc || rc == -ENODATA) && !has_state && st->group.trim &&
+			     !st->group.needs_snapshot &&
 			     (store_lacks_state(st, &s) || store_needs_state(st));
-	size_t i;
 
 	snapshot_close(&s);
 	*node = 0;
-	if (st->group.needs_snapshot ? !has_state : !missing)
+	if (!has_state && !missing)
 		return STATE_FINE;
 	paxosnl_member_dump(st->nl, st->name, up_cb, &up);
-	for (i = 0; i < up.count; i++) {
-		if (!ask_holdings(st, &up.member[i], &h))
+	for (m = up.member; best && m < up.member + up.count; m++) {
+		if (!(closed >> (m->node - 1) & 1) &&
+		    !loss_ask(st, m, missing || st->group.needs_snapshot, &h))
 			loss = loss_with(st, missing, &h);
 		else
 			loss = missing ? STATE_NOWHERE : STATE_FINE;
 		if (loss < best) {
 			best = loss;
-			*node = up.member[i].node;
+			*node = m->node;
 		}
 	}
 	return missing || *node ? best : STATE_FINE;
+}
+
+bool state_lacks_source(struct store *st, uint64_t closed)
+{
+	struct up up = { .count = 0 };
+	const struct paxosnl_member *m;
+	struct holdings h;
+
+	if (!st->group.needs_snapshot && !store_is_copy(st))
+		return false;
+	paxosnl_member_dump(st->nl, st->name, up_cb, &up);
+	for (m = up.member; m < up.member + up.count; m++)
+		if (!(closed >> (m->node - 1) & 1) &&
+		    (st->group.needs_snapshot || ask_holdings_quickly(st, m, &h) ||
+		     (h.state && !h.copy)))
+			return false;
+	return true;
 }
 
 static int ahead_cb(const struct paxosnl_member *member, void *prefix)

@@ -132,7 +132,7 @@ int offer_holdings(struct store *st, bool verify, struct holdings *h)
 		.trim = st->group.trim, .prefix = st->group.prefix,
 		.state = s.has_state && !damage ? s.instance : 0,
 		.application = store_has_application(st, &s) || store_lacks_state(st, &s),
-		.skipped = store_skipped(st),
+		.skipped = store_skipped(st), .copy = store_is_copy(st),
 	};
 	snapshot_close(&s);
 	return rc;

@@ -12,6 +12,7 @@
  */
 #include <endian.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/tcp.h>
 #include <net/if.h>
 #include <poll.h>
@@ -22,6 +23,7 @@
 #include <unistd.h>
 
 #include "transfer.h"
+#include "util/report.h"
 
 #define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
 /*
@@ -130,24 +132,27 @@ static int tcp_bind(const struct paxosnl_address *address, uint16_t port,
 	return bind(fd, &local.any, sizeof(local)) ? tcp_fail(fd) : fd;
 }
 
-/*
- * Connect from this node's address, because a source only answers members. Returns a socket that
- * waits @patience seconds for the source, 0 = the default.
- */
+/* Make a socket at this node's address, because a source only answers members. */
+static int tcp_bind_as_node(struct paxosnl *nl, const char *name)
+{
+	struct paxosnl_path path = { .size = sizeof(path) };
+	struct paxosnl_group group;
+	const int rc = paxosnl_group_get(nl, name, &group);
+
+	if (rc)
+		return rc;
+	paxosnl_group_path(nl, &path);
+	return tcp_bind(&group.local, 0, &path);
+}
+
+/* Returns a socket that waits @patience seconds for the source, 0 = the default. */
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience)
 {
 	const union tcp_address remote = tcp_address(to, to->port);
 	const struct timeval silent = { patience ? : TCP_SILENT_S, 0 };
-	struct paxosnl_group group;
-	struct paxosnl_path path = { .size = sizeof(path) };
-	int fd, rc;
+	const int fd = tcp_bind_as_node(nl, name);
 
-	rc = paxosnl_group_get(nl, name, &group);
-	if (rc)
-		return rc;
-	paxosnl_group_path(nl, &path);
-	fd = tcp_bind(&group.local, 0, &path);
 	if (fd < 0)
 		return fd;
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
@@ -155,14 +160,16 @@ int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_addre
 	return connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
 }
 
-/* Begin a connection from any address. Returns a socket that never blocks. */
-int tcp_connect_begin(const struct paxosnl_address *to)
+/* Begin a connection as the node @st, NULL = from any address. The socket never blocks. */
+int tcp_connect_begin(struct store *st, const struct paxosnl_address *to)
 {
-	const int fd = socket(to->family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	const int fd = st ? tcp_bind_as_node(st->nl, st->name) :
+			    socket(to->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	const union tcp_address remote = tcp_address(to, to->port);
 
 	if (fd < 0)
-		return -errno;
+		return st ? fd : -errno;
+	fcntl(fd, F_SETFL, O_NONBLOCK);
 	return connect(fd, &remote.any, sizeof(remote)) && errno != EINPROGRESS ? tcp_fail(fd) : fd;
 }
 
@@ -257,8 +264,14 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 	/* Strangers must not fill the service's log. */
 	if (t.stranger)
 		return rc ? EXIT_REFUSED : EXIT_DONE;
-	return rc ? fail("cannot send the snapshot of \"%s\": %s", peer->group,
-			 rc == -EBADMSG ? paxosnl_error(nl) : strerror(-rc)) : EXIT_DONE;
+	if (!rc) {
+		report_mended(peer->group, TROUBLE_SEND);
+		return EXIT_DONE;
+	}
+	rc = fail("cannot send the snapshot of \"%s\": %s", peer->group,
+		  rc == -EBADMSG ? paxosnl_error(nl) : strerror(-rc));
+	report_trouble(peer->group, TROUBLE_SEND, fail_last());
+	return rc;
 }
 
 /* Like fork(), but the child ends with its parent. */
@@ -328,22 +341,33 @@ static void tcp_accept(struct paxosnl *nl, int listener, const char *dev,
 	servers->each[servers->count++].began = now_ms();
 }
 
+static int tcp_sharer_cb(const struct paxosnl_group *other, void *data)
+{
+	const struct paxosnl_group *own = data;
+
+	return other->id != own->id && address_equal(&other->local, &own->local);
+}
+
 /*
  * Open the listening socket. @before is the result of the previous attempt. An error is printed
- * only if it differs from @before.
+ * only if it differs from @before. Groups with one address and port share a listener.
  */
-static int tcp_open_listener(const struct paxosnl_address *local, const struct paxosnl_path *path,
-			     int before)
+static int tcp_open_listener(struct paxosnl *nl, const char *name, struct paxosnl_group *group,
+			     const struct paxosnl_path *path, int before)
 {
-	int fd = tcp_bind(local, local->port, path);
+	int fd = tcp_bind(&group->local, group->local.port, path);
 	char text[ADDRESS_MAX];
 
 	if (fd >= 0 && listen(fd, TCP_SERVERS))
 		fd = tcp_fail(fd);
-	if (fd < 0 && fd != before)
-		fail("cannot listen at %s: %s%s", address_format(local, text), strerror(-fd),
-		     fd == -EADDRINUSE ? "; that is harmless if the helper of another group does" :
-					 "");
+	if (fd >= 0 || (fd == -EADDRINUSE && paxosnl_group_dump(nl, tcp_sharer_cb, group) > 0)) {
+		report_mended(name, TROUBLE_LISTEN);
+		return fd >= 0 ? fd : -EALREADY;
+	}
+	fail_quietly(fd == before);
+	fail("cannot listen at %s: %s", address_format(&group->local, text), strerror(-fd));
+	report_trouble(name, TROUBLE_LISTEN, fail_last());
+	fail_quietly(false);
 	return fd;
 }
 
@@ -379,7 +403,7 @@ static int tcp_run_listener(const char *name)
 				close(listener.fd);
 			local = group.local;
 			bound = ifindex;
-			listener.fd = tcp_open_listener(&local, &path, listener.fd);
+			listener.fd = tcp_open_listener(nl, name, &group, &path, listener.fd);
 		}
 		tcp_reap(&strangers);
 		if (!tcp_make_room(&servers))

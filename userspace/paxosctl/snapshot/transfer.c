@@ -28,11 +28,13 @@
 
 /* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
 #define WANT_ANSWER	2	/* does the source know of an application? */
-#define WANT_HOLDINGS	3	/* what does it have? */
+#define WANT_HOLDINGS	3	/* what does it have? Unless @least is 0, do not verify its state */
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
 
-/* Added to that size, so that an earlier release finds no snapshot and asks for no save. */
-#define START_BIAS	(1ull << 63)
+/* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
+#define LEAST_BIAS	(1ull << 63)
+
+#define VERIFY_S	120		/* for the source to read its whole snapshot */
 
 /* In place of an index's length: a &struct transfer_holdings follows. */
 #define HAS_HOLDINGS	UINT64_MAX
@@ -53,6 +55,7 @@ struct transfer_holdings {
 	uint64_t state;
 	uint64_t application;
 	uint64_t skipped;
+	uint64_t copy;
 };
 
 /* The receiver asks for blocks. A count of 0 ends the transfer. */
@@ -142,14 +145,14 @@ static int transfer_answer(struct transfer *t, struct store *st)
 	return rc ? : transfer_put(t, &answer, sizeof(answer));
 }
 
-static int transfer_tell_holdings(struct transfer *t, struct store *st)
+static int transfer_tell_holdings(struct transfer *t, struct store *st, bool verify)
 {
 	const uint64_t length = HAS_HOLDINGS;
 	struct holdings h;
-	const int rc = offer_holdings(st, true, &h);
+	const int rc = offer_holdings(st, verify, &h);
 	const struct transfer_holdings w = {
 		htobe64(h.trim), htobe64(h.prefix), htobe64(h.state), htobe64(h.application),
-		htobe64(h.skipped),
+		htobe64(h.skipped), htobe64(h.copy),
 	};
 
 	return rc ? : transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
@@ -211,13 +214,13 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	/* The receiver has proved that it has the key, so cancel the alarm from tcp_serve(). */
 	alarm(0);
 	if (be64toh(want.state) == WANT_HOLDINGS)
-		return transfer_tell_holdings(t, st);
+		return transfer_tell_holdings(t, st, !want.least);
 	if (t->stranger)
 		return -EPERM;
 	if (be64toh(want.state) == WANT_ANSWER)
 		return transfer_answer(t, st);
 	if (be64toh(want.state) == WANT_START)
-		offer_start(st, be64toh(want.least) - START_BIAS, &s);
+		offer_start(st, be64toh(want.least) - LEAST_BIAS, &s);
 	else
 		offer_snapshot(st, be64toh(want.least), want.state, &s);
 	length = htobe64(s.index_length);
@@ -287,7 +290,7 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 
 	*s = (struct snapshot){ .fd = -1 };
 	return transfer_greet(t, st) ? :
-	       transfer_want(t, START_BIAS + st->group.log_size, WANT_START, &length) ? :
+	       transfer_want(t, LEAST_BIAS + st->group.log_size, WANT_START, &length) ? :
 	       transfer_get_index(t, length, s);
 }
 
@@ -306,23 +309,24 @@ static int transfer_guess_holdings(struct transfer *t, uint64_t length, struct h
 	return rc == -ENODATA ? 0 : rc;
 }
 
-/* Wait for up to @patience seconds. Fields that the source does not tell stay as they are. */
-int transfer_ask_holdings(struct transfer *t, struct store *st, int patience, struct holdings *h)
+/* Fields that the source does not tell stay as they are. */
+int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h)
 {
-	const struct timeval silent = { patience, 0 };
+	const struct timeval silent = { VERIFY_S, 0 };
 	struct transfer_holdings w;
 	int rc = transfer_greet(t, st);
 	uint64_t length;
 
-	setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
-	rc = rc ? : transfer_want(t, 0, WANT_HOLDINGS, &length);
+	if (verify)
+		setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
+	rc = rc ? : transfer_want(t, verify ? 0 : LEAST_BIAS, WANT_HOLDINGS, &length);
 	if (!rc && length != HAS_HOLDINGS)
-		return transfer_guess_holdings(t, length, h);
+		return verify ? transfer_guess_holdings(t, length, h) : -EOPNOTSUPP;
 	rc = rc ? : transfer_get(t, &w, sizeof(w));
 	if (!rc)
 		*h = (struct holdings){
 			be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application,
-			w.skipped,
+			w.skipped, w.copy,
 		};
 	return rc;
 }
@@ -453,5 +457,6 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s)
 {
 	reader_keep_sessions(st, st->group.trim);
+	store_note_copy(st, s->instance);
 	return store_commit(st, t->file ? : "partial", s);
 }

@@ -67,7 +67,7 @@ int transfer_read(struct transfer *t, void *bytes, size_t length);
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
-int transfer_ask_holdings(struct transfer *t, struct store *st, int patience, struct holdings *h);
+int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h);
 int transfer_finds_application(struct transfer *t, struct store *st);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
@@ -96,7 +96,7 @@ int start_find(struct start *start, struct store *st, uint64_t before, struct sn
 
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience);
-int tcp_connect_begin(const struct paxosnl_address *to);
+int tcp_connect_begin(struct store *st, const struct paxosnl_address *to);
 int tcp_listen(const char *group);
 
 #endif /* PAXOSCTL_TRANSFER_H */

@@ -11,6 +11,50 @@
 #include "paxosctl.h"
 #include "progress.h"
 
+static char first[ERROR_MAX], last[ERROR_MAX];
+static bool quiet;
+
+/* Keep errors from being printed, or end that. Either call forgets the errors so far. */
+void fail_quietly(bool quietly)
+{
+	quiet = quietly;
+	*first = '\0';
+	*last = '\0';
+}
+
+/* The first error names the cause, and later ones often only its effect. Empty = there was none. */
+const char *fail_first(void)
+{
+	return first;
+}
+
+const char *fail_last(void)
+{
+	return last;
+}
+
+static void __attribute__((format(printf, 1, 0)))
+fail_print(const char *format, va_list args, const char *why)
+{
+	va_list again;
+	size_t used;
+
+	va_copy(again, args);
+	vsnprintf(last, sizeof(last), format, again);
+	va_end(again);
+	used = strlen(last);
+	if (why)
+		snprintf(last + used, sizeof(last) - used, ": %s", why);
+	if (!*first)
+		memcpy(first, last, sizeof(first));
+	if (quiet)
+		return;
+	progress_end();
+	fputs("paxosctl: ", stderr);
+	vfprintf(stderr, format, args);
+	fprintf(stderr, "%s%s\n", why ? ": " : "", why ? : "");
+}
+
 /**
  * fail - report a wrong command line, or a problem of this host
  * @format: the text, without a newline
@@ -21,12 +65,9 @@ int fail(const char *format, ...)
 {
 	va_list args;
 
-	progress_end();
-	fputs("paxosctl: ", stderr);
 	va_start(args, format);
-	vfprintf(stderr, format, args);
+	fail_print(format, args, NULL);
 	va_end(args);
-	putc('\n', stderr);
 	return EXIT_USAGE;
 }
 
@@ -73,12 +114,9 @@ int fail_kernel(const struct paxosnl *nl, const char *format, ...)
 {
 	va_list args;
 
-	progress_end();
-	fputs("paxosctl: ", stderr);
 	va_start(args, format);
-	vfprintf(stderr, format, args);
+	fail_print(format, args, paxosnl_error(nl));
 	va_end(args);
-	fprintf(stderr, ": %s\n", paxosnl_error(nl));
 	return paxosnl_refused(nl) ? EXIT_REFUSED : EXIT_USAGE;
 }
 

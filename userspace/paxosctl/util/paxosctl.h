@@ -178,6 +178,11 @@ int ctl_begin_any(struct ctl *ctl, int argc, char **argv, const char **group);
 
 /* error.c */
 
+#define ERROR_MAX	512	/* bytes of an error that is kept */
+
+void fail_quietly(bool quietly);
+const char *fail_first(void);
+const char *fail_last(void);
 int fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void note(const struct ctl *ctl, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));

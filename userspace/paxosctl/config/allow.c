@@ -12,8 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "config/stored.h"
-#include "socket.h"
+#include "allow.h"
+#include "stored.h"
 
 #define STORED_ACCESS	".access"
 #define SIZE_DEFAULT	(1024 * 1024 * 1024)

@@ -13,7 +13,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "service.h"
+#include "host.h"
 
 #define UNIT_LINKS	"{/etc/systemd/system/*.wants/,/run/systemd/units/invocation:}"
 #define OLD_UNITS	"paxos{,-leader,-snapshot}@*.service"
@@ -65,6 +65,40 @@ pid_t service_pid(void)
 	held = !fcntl(fd, F_GETLK, &lock) && lock.l_type != F_UNLCK;
 	close(fd);
 	return held && lock.l_pid > 0 ? lock.l_pid : 0;
+}
+
+/* Does the process belong to the unit paxosd, which no boot would start? */
+bool service_is_disabled(pid_t pid)
+{
+	char path[64], text[PATH_MAX] = "";
+	glob_t found;
+	bool enabled;
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	(void)!read(fd, text, sizeof(text) - 1);
+	close(fd);
+	if (!strstr(text, "/paxosd.service\n"))
+		return false;
+	enabled = glob("{/etc,/usr/lib,/lib}/systemd/system/*.{wants,requires}/paxosd.service",
+		       GLOB_BRACE | GLOB_NOSORT, NULL, &found) != GLOB_NOMATCH;
+	globfree(&found);
+	return !enabled;
+}
+
+/* The default directory is for the host's own network namespace, unless a service runs here. */
+bool stored_are_for_here(const struct ctl *ctl)
+{
+	struct stat own, init;
+
+	if (getenv("PAXOS_CONFIG_DIR") || service_pid())
+		return true;
+	if (stat("/proc/self/ns/net", &own) || stat("/proc/1/ns/net", &init))
+		return !*ctl->netns;
+	return own.st_dev == init.st_dev && own.st_ino == init.st_ino;
 }
 
 /* The protocol of sd_notify(3). */

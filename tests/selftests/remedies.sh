@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# Functions for the tests that make a fault, follow the remedy that "group health" prints, and see
+# status 0. A test sources lib.sh before this file. scripts/tidy requires a call of has_fault or
+# has_warning for each id in health/finding.c, except for these:
+#
+#   unreadable: the kernel must fail a request right after it has answered one for the same group
+#   later-format: there is no later release to install; "old-programs" makes the fault
+#   slow-disk: only a warning, which "health" makes
+#   twins: only a warning, which "members" makes
+#   began-late: only a warning, which "renewed-hosts" makes
+
+# shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
+. "$(dirname "${BASH_SOURCE[0]}")/joined.sh"
+
+quiet=("${small[@]}" heartbeat 100 timeout 1000 1500)
+
+# names HOST ID [TEXT]: health fails with this fault now. Sets $remedy, and $node to its member.
+names() {
+	local rc=0 found
+
+	ctl "$1" -j group health "$group" >"$work/report" || rc=$?
+	cat "$work/report"
+	[ $rc = 2 ] || return
+	# shellcheck disable=SC2016	# these are variables of jq
+	found=$(jq -er --arg id "$2" --arg text "${3:-}" 'first(.[0].faults[] |
+		select(.id == $id and (.fault | contains($text)))) | "\(.node // 0) \(.remedy)"' \
+		"$work/report") || return
+	read -r node remedy <<<"$found"
+}
+
+# slowly COMMAND...: for wait_for, because each program that the guest starts costs much time
+slowly() {
+	"$@" || { pause 0.6; false; }
+}
+
+has_fault() {
+	wait_for 25 slowly names "$@"
+}
+
+# works HOST...: wait until each host is healthy
+works() {
+	local i
+
+	for i; do
+		wait_for 40 slowly ctl "$i" group health "$group" || return
+	done
+}
+
+# lacks_fault HOST ID
+lacks_fault() {
+	[[ $(ctl "$1" -j group health "$group") != *"\"$2\""* ]]
+}
+
+# has_metric HOST ID LEVEL: the metrics have this finding
+has_metric() {
+	wait_for 25 slowly eval "ctl $1 metrics |
+		grep -Fx 'paxos_health_finding{group=\"$group\",id=\"$2\",level=\"$3\"} 1'"
+}
+
+# is_healthy HOST 0|1: the metrics say so
+is_healthy() {
+	wait_for 25 slowly eval "ctl $1 metrics | grep -Fx 'paxos_healthy{group=\"$group\"} $2'"
+}
+
+# has_warning HOST ID TEXT: health succeeds with this warning, and the metrics have it too
+has_warning() {
+	wait_for 25 slowly refuses 0 "$3" ctl "$1" group health
+	has_metric "$1" "$2" warning
+}
+
+# follow HOST N [WORD=VALUE...]: run the Nth command of $remedy, with values for its placeholders
+follow() {
+	local command pair
+
+	command=$(grep -oE '"(paxosctl|systemctl) [^"]*"' <<<"$remedy" | sed -n "$2"'s/"//gp')
+	[ -n "$command" ] || fail "the remedy has no command $2: $remedy" || return
+	for pair in "${@:3}"; do
+		[[ $command = *"${pair%%=*}"* ]] || fail "no ${pair%%=*} in: $command" || return
+		command=${command/"${pair%%=*}"/"${pair#*=}"}
+	done
+	if [ "$command" = 'systemctl start paxosd' ]; then
+		serve "$1"
+	else
+		on "$1" bash -c "$command"
+	fi
+}
+
+# crash HOST...: the service dies, and its groups stay
+crash() {
+	local i
+
+	for i; do
+		kill -KILL "${served[i]}"
+		wait "${served[i]}" || :
+		unset "served[i]"
+	done
+}
+
+# job HOST NAME: print the process of this job of the service
+job() {
+	pgrep -P "${served[$1]}" -x "paxos-$2"
+}
+
+# shared "HOST..." FUNCTION: run a case in the group that the previous one has mended. The first
+# case, and one after a failure, gets a new group from the test's function new_group.
+shared() {
+	local hosts
+
+	read -ra hosts <<<"$1"
+	if rm "$work/mended" 2>/dev/null; then
+		serve "${hosts[@]}"
+		works "${hosts[@]}"
+	else
+		new_group
+	fi
+	"$2"
+	works "${hosts[@]}"
+	touch "$work/mended"
+}
+
+# wall HOST RULE: the firewall of the host gets this rule for input, until the case ends
+wall() {
+	on "$1" nft "add table ip wall; add chain ip wall in { type filter hook input priority 0; }
+		add rule ip wall in $2"
+	trap 'no_walls' EXIT
+}
+
+no_walls() {
+	local i
+
+	for i in "${nodes[@]}"; do
+		on "$i" nft flush ruleset
+	done
+}

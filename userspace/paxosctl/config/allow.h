@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Who may use the sockets of a group. */
+#ifndef PAXOSCTL_ALLOW_H
+#define PAXOSCTL_ALLOW_H
+
+#include "netlink/access.h"
+#include "util/paxosctl.h"
+
+enum socket_kind { SOCKET_WRITE, SOCKET_READ, SOCKETS };
+
+struct permission {
+	uint32_t user;
+	uint32_t group;
+	uint32_t mode;
+};
+
+/**
+ * struct allowed - the result of "service allow"
+ * @socket: owner, group and mode of each socket
+ * @size: bytes of the largest state that the service saves
+ */
+struct allowed {
+	struct permission socket[SOCKETS];
+	uint64_t size;
+};
+
+static inline const char *socket_name(enum socket_kind kind)
+{
+	return kind == SOCKET_WRITE ? ACCESS_WRITE : ACCESS_READ;
+}
+
+int socket_address(const char *name, const char *file, struct sockaddr_un *address);
+int permission_apply(const char *path, const struct permission *p);
+int allowed_read(const char *name, struct allowed *a);
+void allowed_print(struct print *p, const struct allowed *a);
+int service_allow(struct ctl *ctl, int argc, char **argv);
+
+#endif /* PAXOSCTL_ALLOW_H */

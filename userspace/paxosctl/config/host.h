@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What runs the groups of this host: the service, or the older units. */
+#ifndef PAXOSCTL_HOST_H
+#define PAXOSCTL_HOST_H
+
+#include <sys/types.h>
+
+#include "stored.h"
+
+/* The older units that run something of a group. */
+#define OLD_GROUP	1u	/* paxos@ */
+#define OLD_CANDIDATE	2u	/* paxos-leader@ */
+#define OLD_HELPER	4u	/* paxos-snapshot@ */
+
+bool module_is_loaded(void);
+int service_claim(void);
+pid_t service_pid(void);
+bool service_is_disabled(pid_t pid);
+void service_notify(const char *text);
+bool stored_are_for_here(const struct ctl *ctl);
+int stored_each(void (*visit)(const char *name, void *data), void *data);
+json_t *old_units_read(void);
+unsigned int old_units_of(const json_t *units, const char *name, bool stored);
+bool service_leaves_alone(const char *name);
+
+#endif /* PAXOSCTL_HOST_H */

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The health of the service: does it run the group, and will it after the next boot? */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "check.h"
+#include "config/allow.h"
+#include "config/host.h"
+#include "snapshot/commands.h"
+
+/* Times are in ms. */
+#define LASTING		2000	/* an error counts when it comes again after this time */
+#define REMEMBERED	900000	/* and it stays a warning for so long after its end */
+#define VERDICT_FRESH	60000	/* an older one is from a service that hangs or has crashed */
+#define NOTICED		1500	/* the service sees that a group was stopped */
+
+static bool trouble_lasts(const char *group, enum trouble kind, struct trouble_report *r)
+{
+	return report_read_trouble(group, kind, r) && r->last - r->began >= LASTING;
+}
+
+static void check_troubles(struct health *h, const char *group)
+{
+	struct trouble_report r;
+	enum trouble kind;
+	uint64_t age;
+
+	for (kind = 0; kind < TROUBLES; kind++) {
+		if (!trouble_lasts(group, kind, &r))
+			continue;
+		age = now_ms() - (r.ended ? : r.last);
+		/* The service's helper fails while the operator runs another one. */
+		if (!r.ended && kind < TROUBLE_LOCKS &&
+		    !(kind == TROUBLE_HELPER && helper_probe(&h->st) > 0))
+			found_fault(h, IS_SERVICE_ERROR, 0, "the service fails: %s", r.text);
+		else if (!r.ended && age < REMEMBERED)
+			found_warning(h, IS_SERVICE_ERROR, 0, "the service fails: %s", r.text);
+		else if (age < REMEMBERED)
+			found_warning(h, IS_ENDED_ERROR, 0, "the service failed until %" PRIu64
+				      " s ago: %s", age / 1000, r.text);
+	}
+}
+
+/* Only root can tell that the service has crashed, and has left its reports. */
+void check_service(struct health *h)
+{
+	const bool serves = service_pid() || geteuid();
+	struct trouble_report r;
+
+	if (!h->offline && helper_is_missing(h->ctl, h->name) &&
+	    !(serves && trouble_lasts(h->name, TROUBLE_HELPER, &r) && !r.ended))
+		found_fault(h, IS_NO_HELPER, 0, "nothing trims the log: %s",
+			    h->stored ? "no helper runs" : "start \"paxosctl snapshot run\"");
+	if (!serves)
+		return;
+	check_troubles(h, h->name);
+	check_troubles(h, "");
+}
+
+/* Report the errors since the last call. The first names the cause, and the last the line. */
+static void found_damage(struct health *h, enum kind kind, const char *effect)
+{
+	const bool one = !strcmp(fail_first(), fail_last());
+
+	found_fault(h, kind, 0, "the next boot %s: %s%s%s", effect, fail_first(), one ? "" : "; ",
+		    one ? "" : fail_last());
+	fail_quietly(true);
+}
+
+static void check_files(struct health *h)
+{
+	struct allowed allowed;
+	char old[PATH_MAX];
+	struct stored s;
+
+	fail_quietly(true);
+	if (stored_read_keyless(h->name, &s))
+		found_damage(h, IS_CONF_DAMAGED, "cannot start the group");
+	else if (*s.spec.journal && access(s.spec.journal, F_OK))
+		found_fault(h, IS_JOURNAL_GONE, 0, "the next boot cannot open \"%s\": %s",
+			    s.spec.journal, strerror(errno));
+	else if (stored_read_key(&s) ||
+		 (stored_has(h->name, STORED_OLD_KEY) &&
+		  key_read(stored_path(h->name, STORED_OLD_KEY, old), &s.spec.key)))
+		found_damage(h, IS_KEY_DAMAGED, "cannot start the group");
+	explicit_bzero(&s, sizeof(s));
+	fail_quietly(true);
+	if (allowed_read(h->name, &allowed))
+		found_damage(h, IS_ACCESS_DAMAGED, "lets no program in");
+	fail_quietly(false);
+}
+
+/* The key's path shows that the group was stored. "service del" may have been meant, though. */
+static void check_unstored(struct health *h)
+{
+	struct paxosnl_group group;
+
+	if (!paxosnl_group_get(h->st.nl, h->name, &group) &&
+	    stored_names_key(h->name, group.key_file) && !service_leaves_alone(h->name))
+		found_warning(h, IS_NOT_STORED, 0,
+			      "the next boot does not start the group, because its stored file is gone");
+}
+
+/* Take what this user cannot see from the last check of the service. */
+static void check_verdict(struct health *h)
+{
+	struct verdict v;
+	enum kind kind;
+	uint32_t i;
+
+	if (!report_read_verdict(h->name, &v) || now_ms() - v.time > VERDICT_FRESH)
+		return found_warning(h, IS_UNCHECKED, 0, "this user cannot check the files");
+	for (i = 0; i < v.count; i++) {
+		for (kind = IS_PRIVATE; kind < KINDS; kind++) {
+			if (strcmp(v.finding[i].id, kind_id(kind)))
+				continue;
+			(v.finding[i].fault ? found_fault : found_warning)(h, IS_UNCHECKED, 0,
+				"the service's last check has found \"%s\"", kind_id(kind));
+		}
+	}
+}
+
+void check_boot(struct health *h)
+{
+	const pid_t service = service_pid();
+
+	if (h->hidden || (h->stored && stored_is_hidden(h->name)))
+		return check_verdict(h);
+	if (!h->stored)
+		return check_unstored(h);
+	if (service_leaves_alone(h->name))
+		return;
+	check_files(h);
+	if (!service)
+		found_warning(h, IS_NO_SERVICE, 0, "the service does not run");
+	else if (service_is_disabled(service))
+		found_fault(h, IS_UNIT_DISABLED, 0, "the next boot does not start the service");
+}
+
+/* The group is stored, and the kernel does not have it. */
+void check_not_running(struct health *h)
+{
+	const uint64_t end = now_ms() + NOTICED;
+	struct trouble_report r;
+	bool fails;
+
+	if (service_leaves_alone(h->name))
+		return found_fault(h, IS_NOT_STARTED, 0,
+				   "the group is left to its own unit: see \"systemctl status paxos@%s\"",
+				   h->name);
+	if (!geteuid() && !service_pid())
+		return found_fault(h, IS_NO_SERVICE, 0,
+				   "the group has not started, because the service does not run");
+	while (!report_is_stopped(h->name)) {
+		fails = report_read_trouble(h->name, TROUBLE_START, &r) && !r.ended;
+		if (fails || now_ms() >= end)
+			return found_fault(h, IS_NOT_STARTED, 0, "the group has not started: %s",
+					   fails ? r.text : "the service has met no error yet");
+		poll(NULL, 0, 50);
+	}
+	found_warning(h, IS_STOPPED, 0, "the group was stopped");
+	check_boot(h);
+}

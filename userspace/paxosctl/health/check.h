@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Declarations that the files of "group health" share. */
+#ifndef PAXOSCTL_CHECK_H
+#define PAXOSCTL_CHECK_H
+
+#include "snapshot/snapshot.h"
+#include "util/report.h"
+
+/* finding.c has the name and the remedy of each kind. */
+enum kind {
+	IS_REMOVED, IS_MAJORITY_LOST, IS_SUPERSEDED, IS_NOT_FOUNDED, IS_RESTARTED, IS_READING,
+	IS_JOURNAL_BAD, IS_JOURNAL_FAILED, IS_DISK_HANGS, IS_NO_VOTE, IS_MOVING, IS_CHANGING,
+	IS_NO_LEADER, IS_LEADER_LOST, IS_SLOW_DISK, IS_DROPS, IS_UNREADABLE, IS_STRANGER,
+	IS_OTHER_KEY, IS_TWINS, IS_VOTER_SILENT, IS_VOTER_DISK, IS_VOTER_NO_VOTE, IS_VOTER_BEHIND,
+	IS_FETCHING, IS_LOG_FILLING, IS_TRIM_LATE, IS_NEEDS_SNAPSHOT, IS_NOT_STARTED, IS_STOPPED,
+	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED,
+	/* The checks for the kinds below need files that only root can read. */
+	IS_PRIVATE,
+	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
+	IS_STATE_OVERTAKEN, IS_STATE_LOST, IS_STATE_ALONE, IS_BEGAN_LATE, IS_LATER_FORMAT,
+	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
+	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE,
+	KINDS
+};
+
+_Static_assert(KINDS <= VERDICT_MAX, "a verdict has room for each kind");
+
+/**
+ * struct finding - something that is wrong with a group
+ * @kind: what it is
+ * @fault: it is a fault, and not only a warning
+ * @node: the member that it concerns, and whose id ends @text; 0 = none
+ * @text: the cause
+ */
+struct finding {
+	enum kind kind;
+	bool fault;
+	uint32_t node;
+	char text[ERROR_MAX];
+};
+
+#define FINDINGS_MAX	(2 * PAXOS_NODE_MAX)
+
+/**
+ * struct watch - what the looks of one check have seen; bit N - 1 is node N
+ * @doubts: the last look has found a fault that a busy group also shows for moments
+ * @target: the highest decided prefix that a member had reported at the first look
+ * @prefix: this node's decided prefix at the previous look
+ * @trim: its trim point at the first look
+ * @led: the group has had a leader
+ * @fetched: this node has caught up
+ * @trimmed: its log has had room, or was trimmed
+ * @near: the voters that have been close behind it
+ */
+struct watch {
+	bool doubts;
+	uint64_t target;
+	uint64_t prefix;
+	uint64_t trim;
+	bool led;
+	bool fetched;
+	bool trimmed;
+	uint64_t near;
+};
+
+/**
+ * struct health - the check of a group
+ * @ctl: the context
+ * @name: name of the group
+ * @stored: the service has a configuration for it, or this user cannot tell
+ * @hidden: this user cannot read the node's directory
+ * @offline: the node has not read its journal, and so knows nothing else
+ * @failing: an earlier group of the same command has a fault
+ * @st: the group and its directory
+ * @watch: the looks so far
+ * @closed: members that are up and take no TCP connection, bit N - 1 for node N
+ * @drops: see &struct verdict
+ * @dropped: likewise
+ * @count: number of findings
+ * @finding: the findings
+ */
+struct health {
+	struct ctl *ctl;
+	const char *name;
+	bool stored;
+	bool hidden;
+	bool offline;
+	bool failing;
+	struct store st;
+	struct watch watch;
+	uint64_t closed;
+	uint64_t drops;
+	uint64_t dropped;
+	size_t count;
+	struct finding finding[FINDINGS_MAX];
+};
+
+/* finding.c */
+
+void found_fault(struct health *h, enum kind kind, uint32_t node, const char *format, ...)
+	__attribute__((format(printf, 4, 5)));
+void found_warning(struct health *h, enum kind kind, uint32_t node, const char *format, ...)
+	__attribute__((format(printf, 4, 5)));
+#define found_doubt(h, ...)	((h)->watch.doubts = true, found_fault(h, __VA_ARGS__))
+const char *kind_id(enum kind kind);
+const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX]);
+
+/* A look consists of these checks, which only ask the kernel and read small files. */
+
+void check_node(struct health *h);
+void check_log(struct health *h);
+void check_members(struct health *h);
+void check_leader(struct health *h);
+
+void check_drops(struct health *h);
+void check_tcp(struct health *h);
+void check_state(struct health *h);
+void check_service(struct health *h);
+void check_boot(struct health *h);
+void check_not_running(struct health *h);
+
+#endif /* PAXOSCTL_CHECK_H */

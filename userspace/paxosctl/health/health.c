@@ -1,0 +1,278 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl group health: tell whether groups work, and list their faults.
+ *
+ * A fault is a condition that holds now, and keeps this node from doing its share now, at the next
+ * trim or after the next boot. All else is a warning.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "check.h"
+#include "config/host.h"
+#include "health.h"
+
+/* Times are in ms. */
+#define WATCH_MS	2200	/* a doubt must last so long; each member sends two HELLOs */
+#define WATCH_PAUSE	100
+
+/* Look until no doubt is left. Returns 0 or the negative errno of the request for the group. */
+static int health_watch(struct health *h)
+{
+	const uint64_t end = now_ms() + WATCH_MS;
+	struct paxosnl_group *g = &h->st.group;
+	int error = store_init(&h->st, h->ctl->nl, h->name);
+
+	h->hidden = !error && access(h->st.dir, X_OK) && errno == EACCES;
+	h->watch = (struct watch){ .prefix = g->prefix, .trim = g->trim };
+	/* Only this request gets the texts of the group. */
+	while (!error && !(error = paxosnl_group_get(h->ctl->nl, h->name, g))) {
+		h->count = 0;
+		h->watch.doubts = false;
+		h->offline = g->store == PAXOS_STORE_JOURNAL && !g->journal_size;
+		check_node(h);
+		if (h->offline)
+			break;
+		check_log(h);
+		check_leader(h);
+		check_members(h);
+		h->watch.prefix = g->prefix;
+		if (!h->watch.doubts || now_ms() >= end)
+			break;
+		poll(NULL, 0, WATCH_PAUSE);
+	}
+	return error;
+}
+
+/*
+ * @listed says that the group is known to be stored. Returns the findings, which the next call
+ * overwrites, or NULL if the group cannot be read.
+ */
+static struct health *health_check(struct ctl *ctl, const char *name, bool listed, bool failing,
+				   int *error)
+{
+	static struct health h;
+
+	memset(&h, 0, sizeof(h));
+	h.ctl = ctl;
+	h.name = name;
+	h.failing = failing;
+	h.stored = stored_are_for_here(ctl) && stored_exists(name);
+	*error = ctl->nl ? health_watch(&h) : -ENOENT;
+	if (*error && !(group_is_gone(*error) && listed))
+		return NULL;
+	if (*error) {
+		check_not_running(&h);
+		return &h;
+	}
+	check_drops(&h);
+	if (!h.hidden && !h.offline) {
+		check_tcp(&h);
+		check_state(&h);
+	}
+	check_service(&h);
+	check_boot(&h);
+	return &h;
+}
+
+static void print_fault(struct print *p, const struct health *h, const struct finding *f)
+{
+	char remedy[ERROR_MAX];
+
+	print_object_begin(p, NULL);
+	print_string(p, "fault", NULL, f->text);
+	if (f->node)
+		print_number(p, "node", NULL, f->node);
+	if (p->json)
+		print_string(p, "id", NULL, kind_id(f->kind));
+	print_break(p);
+	print_string(p, "remedy", "   remedy:", finding_remedy(h, f, remedy));
+	print_object_end(p);
+}
+
+/* In text, a warning goes to standard error. */
+static void print_warning(const struct health *h, const struct finding *f)
+{
+	char text[2 * ERROR_MAX + 16], remedy[ERROR_MAX], node[16] = "";
+	const bool mends = finding_remedy(h, f, remedy);
+
+	if (f->node)
+		snprintf(node, sizeof(node), " %u", f->node);
+	snprintf(text, sizeof(text), "%s%s%s%s", f->text, node, mends ? ": " : "",
+		 mends ? remedy : "");
+	if (h->ctl->print.json)
+		print_string(&h->ctl->print, NULL, NULL, text);
+	else
+		note(h->ctl, "%s: %s", h->name, text);
+}
+
+static void print_warnings(const struct health *h)
+{
+	size_t i;
+
+	for (i = 0; i < h->count; i++)
+		if (!h->finding[i].fault)
+			print_warning(h, &h->finding[i]);
+}
+
+/* An outdated or missing module is no fault, because the group works with the loaded one. */
+static int health_print(const struct health *h, const struct versions *module)
+{
+	char label[PAXOS_NAME_MAX + 2];
+	struct print *p = &h->ctl->print;
+	size_t i, faults = 0;
+
+	print_begin(p);
+	snprintf(label, sizeof(label), "%s:", h->name);
+	print_string(p, "group", NULL, p->json ? h->name : label);
+	print_array_begin(p, "faults");
+	for (i = 0; i < h->count; i++) {
+		if (!h->finding[i].fault)
+			continue;
+		if (faults++)
+			print_break(p);
+		print_fault(p, h, &h->finding[i]);
+	}
+	print_array_end(p);
+	if (!faults)
+		print_text(p, h->count && h->finding->kind == IS_STOPPED ? "stopped" : "works");
+	print_array_begin(p, "warnings");
+	if (p->json)
+		print_warnings(h);
+	print_array_end(p);
+	print_object_begin(p, "module");
+	versions_print(p, module);
+	print_object_end(p);
+	print_end(p);
+	if (!p->json)
+		print_warnings(h);
+	return faults ? EXIT_REFUSED : EXIT_DONE;
+}
+
+static void name_stored(const char *name, void *names)
+{
+	json_object_set_new(names, name, json_true());
+}
+
+static void name_checked(const char *name, const struct verdict *v, void *names)
+{
+	(void)v;
+	name_stored(name, names);
+}
+
+/*
+ * Make the names of all groups the keys of @names, with true for one that ought to run. Without
+ * privileges, only the service's reports tell which are stored. Returns an exit code.
+ */
+static int health_list(struct ctl *ctl, json_t *names)
+{
+	json_t *running = json_array();
+	const int error = group_names(ctl->nl, running);
+	char path[PATH_MAX];
+	int unlisted = 0;
+	size_t i;
+
+	for (i = 0; i < json_array_size(running); i++)
+		json_object_set_new(names, json_string_value(json_array_get(running, i)),
+				    json_false());
+	json_decref(running);
+	if (error)
+		return fail_kernel(ctl->nl, "group health");
+	if (stored_are_for_here(ctl))
+		unlisted = stored_each(name_stored, names);
+	if (unlisted == -EACCES)
+		report_each_verdict(name_checked, names);
+	else if (unlisted)
+		return fail("cannot read \"%s\": %s", stored_path("", "", path), strerror(-unlisted));
+	return EXIT_DONE;
+}
+
+/* Having no group is a fault. Otherwise a host that has lost its groups would pass the check. */
+static int health_all(struct ctl *ctl, const struct versions *module)
+{
+	json_t *names = json_object(), *stored;
+	int rc = health_list(ctl, names), error = 0;
+	const struct health *h;
+	size_t checked = 0;
+	const char *name;
+
+	print_list_begin(&ctl->print);
+	json_object_foreach(names, name, stored) {
+		h = health_check(ctl, name, json_is_true(stored), rc, &error);
+		if (h)
+			rc = health_print(h, module) ? : rc;
+		else if (!group_is_gone(error))
+			rc = fail_kernel(ctl->nl, "group \"%s\"", name);
+		checked += !!h;
+	}
+	print_list_end(&ctl->print);
+	json_decref(names);
+	if (checked || rc)
+		return rc;
+	fail("no groups in this network namespace, try \"paxosctl -a group show\"");
+	return EXIT_REFUSED;
+}
+
+/* Scripts wait for this command after a start, so it fails for a stopped group. */
+static int health_one(struct ctl *ctl, const char *name, const struct versions *module)
+{
+	struct health *h;
+	struct verdict v;
+	int rc, error;
+
+	h = health_check(ctl, name, stored_are_for_here(ctl) &&
+			 (stored_is_hidden(name) ? report_read_verdict(name, &v) :
+						   stored_exists(name)), false, &error);
+	if (!h)
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	h->finding->fault |= h->count && h->finding->kind == IS_STOPPED;
+	print_list_begin(&ctl->print);
+	rc = health_print(h, module);
+	print_list_end(&ctl->print);
+	return rc;
+}
+
+/* Returns an exit code, EXIT_REFUSED if a group has a fault. */
+int group_health(struct ctl *ctl, int argc, char **argv)
+{
+	struct versions module;
+	const char *name;
+	int rc;
+
+	rc = ctl_begin_any(ctl, argc, argv, &name);
+	if (rc)
+		return rc;
+	versions_read(&module, "");
+	rc = name ? health_one(ctl, name, &module) : health_all(ctl, &module);
+	if (module.missing)
+		note(ctl, "no module is installed for the running kernel, so the next boot has none: see \"dkms status\"");
+	return rc;
+}
+
+/* Check a group for the metrics, which must neither wait for a disk nor have privileges. */
+int health_report(struct ctl *ctl, const char *name)
+{
+	const struct finding *f;
+	const struct health *h;
+	struct verdict v;
+	uint32_t i;
+	int error;
+
+	if (module_is_loaded() && ctl_open(ctl))
+		return EXIT_USAGE;
+	h = health_check(ctl, name, stored_exists(name), false, &error);
+	if (!h)
+		return group_is_gone(error) ? EXIT_DONE : fail_kernel(ctl->nl, "group \"%s\"", name);
+	v = (struct verdict){ now_ms(), h->drops, h->dropped };
+	for (f = h->finding; f < h->finding + h->count; f++) {
+		for (i = 0; i < v.count && strcmp(v.finding[i].id, kind_id(f->kind)); i++)
+			;
+		v.count += i == v.count;
+		snprintf(v.finding[i].id, VERDICT_ID_MAX, "%s", kind_id(f->kind));
+		v.finding[i].fault |= f->fault;
+	}
+	report_verdict(name, &v);
+	return EXIT_DONE;
+}

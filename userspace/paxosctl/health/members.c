@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The health of the members, as this node sees them. */
+#include <sys/param.h>
+
+#include "check.h"
+#include "snapshot/ask.h"
+
+/**
+ * struct survey - a look at the members
+ * @h: the check
+ * @awaited: the voters for whose answer the trim of a filling log waits, bit N - 1 for node N
+ * @highest: the highest decided prefix of the members that are up
+ */
+struct survey {
+	struct health *h;
+	uint64_t awaited;
+	uint64_t highest;
+};
+
+static void check_voter(struct survey *s, const struct paxosnl_member *member)
+{
+	struct paxosnl_member_status status = { .size = sizeof(status) };
+	const uint32_t node = member->node;
+	const uint64_t bit = 1ull << (node - 1);
+	struct health *h = s->h;
+
+	/* A member's prefix is up to a second old, but it is fresh at one of the looks. */
+	if (member->lag <= h->st.group.window ||
+	    member->prefix + h->st.group.window >= h->watch.prefix)
+		h->watch.near |= bit;
+	if (s->awaited & bit)
+		found_fault(h, IS_TRIM_WAITS, node,
+			    "the first trim waits for a host that may have an application: %s: voter node",
+			    member_is_silent(member) ?
+			    "start it, or run \"paxosctl log trim\" once if it has none" :
+			    "start its helper, and allow TCP at the group's port");
+	if (member_is_silent(member))
+		found_fault(h, h->st.group.key_missing & bit ? IS_OTHER_KEY : IS_VOTER_SILENT, node,
+			    "no message from voter node");
+	else if (!paxosnl_member_status(h->st.nl, &status) && status.no_journal)
+		found_fault(h, IS_VOTER_DISK, node,
+			    "its disk hangs, or it cannot use its journal: voter node");
+	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
+		found_fault(h, IS_VOTER_NO_VOTE, node,
+			    "no vote yet, or its state was lost: voter node");
+	else if (!(h->watch.near & bit))
+		found_doubt(h, IS_VOTER_BEHIND, node, "far behind, %s: voter node",
+			    member->prefix < h->st.group.trim ? "and may need a snapshot" :
+								"so that it cannot vote");
+}
+
+static int check_member_cb(const struct paxosnl_member *member, void *data)
+{
+	const bool silent = member_is_silent(member), votes = member->role == PAXOS_ROLE_VOTER;
+	const uint32_t node = member->node;
+	struct survey *s = data;
+	struct health *h = s->h;
+
+	/* A replayed HELLO can look like a second host with the member's id. */
+	if (member->twins)
+		found_warning(h, IS_TWINS, 0, "two hosts use the id of node %u: stop one of them",
+			      node);
+	if (member->stranger && !silent) {
+		found_fault(h, IS_STRANGER, node, "belongs to another group with this id: node");
+		return 0;
+	}
+	if (!silent)
+		s->highest = MAX(s->highest, member->prefix);
+	/* During a change of the key, a member that lacks the new key still works. */
+	if (h->st.group.key_missing >> (node - 1) & 1) {
+		if (votes && silent)
+			found_fault(h, IS_OTHER_KEY, node, "has another key: voter node");
+		else
+			found_warning(h, IS_OTHER_KEY, 0, "node %u has another key", node);
+	}
+	if (votes)
+		check_voter(s, member);
+	return 0;
+}
+
+void check_members(struct health *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	struct watch *w = &h->watch;
+	struct survey s = { h };
+
+	if (group_filling(g) && store_needs_answers(&h->st))
+		s.awaited = store_answers(&h->st).awaited;
+	if (paxosnl_member_dump(h->st.nl, h->name, check_member_cb, &s))
+		found_fault(h, IS_UNREADABLE, 0, "cannot read the list of members");
+	/* A busy node is always a little behind some member, but reaches that point in a moment. */
+	w->target = w->target ? : s.highest;
+	w->fetched |= g->prefix >= MIN(w->target, s.highest) && g->prefix + g->window >= s.highest;
+	if (g->has_identity && !g->needs_snapshot && !w->fetched)
+		found_doubt(h, IS_FETCHING, 0, "this node is still fetching the log");
+}
+
+static int list_up_cb(const struct paxosnl_member *member, void *list)
+{
+	if (!member_is_silent(member) && !member->stranger)
+		((struct paxosnl_member *)list)[member->node - 1] = *member;
+	return 0;
+}
+
+/*
+ * The first trim under "auto" waits for each voter's helper. Later, a node without an application
+ * of its own needs the helper of one that runs it. Otherwise only a host that returns needs
+ * TCP.
+ */
+void check_tcp(struct health *h)
+{
+	struct paxosnl_member up[PAXOS_NODE_MAX] = { { 0 } };
+	struct store *st = &h->st;
+	const struct paxosnl_member *m;
+	bool lacks_source, stops;
+
+	if (!st->group.has_identity || (st->group.trim_policy <= PAXOS_TRIM_MANUAL && !h->stored) ||
+	    paxosnl_member_dump(st->nl, h->name, list_up_cb, up))
+		return;
+	h->closed = ask_closed(st, up);
+	lacks_source = h->closed && state_lacks_source(st, h->closed);
+	for (m = up; m < up + PAXOS_NODE_MAX; m++) {
+		if (!m->node || !(h->closed >> (m->node - 1) & 1))
+			continue;
+		stops = lacks_source || (store_needs_answers(st) && m->role == PAXOS_ROLE_VOTER);
+		(stops ? found_fault : found_warning)(h, IS_TCP_CLOSED, m->node,
+			"TCP port %u is closed, so %s: node", m->address.port,
+			stops && !st->group.needs_snapshot ? "the next trim will wait" :
+							     "no snapshot can come from there");
+	}
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The health of this node: its vote, its disk, its leader and its counters. */
+#include <string.h>
+
+#include "check.h"
+
+/*
+ * Report a fault if no message has come from the leader for this time, in ms. On the leader, report
+ * a fault if no quorum has answered for this time. If the election timeout is longer than LOST_MS,
+ * use the election timeout instead.
+ */
+#define LOST_MS		1000
+
+#define SLOW_MS		100	/* warn if the last write to the journal took this long */
+#define RECENT_MS	300000	/* and of drops for this long */
+
+/* Only the kernel's text tells these causes apart. The first that fits counts. */
+static enum kind why_kind(const struct paxosnl_group *group)
+{
+	static const struct {
+		const char *words;
+		enum kind kind;
+	} causes[] = {
+		{ "was removed", IS_REMOVED },
+		{ "too many voters", IS_MAJORITY_LOST },
+		{ "recovered on another", IS_SUPERSEDED },
+		{ "another identity", IS_JOURNAL_BAD },
+		{ "has not started", IS_NOT_FOUNDED },
+		{ "have adopted", IS_NOT_FOUNDED },
+		{ "has restarted", IS_RESTARTED },
+		{ "is reading", IS_READING },
+		{ "has not ended", IS_DISK_HANGS },
+		{ "cloned", IS_JOURNAL_FAILED },
+		{ "replace it", IS_JOURNAL_BAD },
+	};
+	size_t i;
+
+	for (i = 0; group->why && i < ARRAY_SIZE(causes); i++)
+		if (strstr(group->why, causes[i].words))
+			return causes[i].kind;
+	return group->state == PAXOS_STATE_FAILED ? IS_JOURNAL_FAILED : IS_NO_VOTE;
+}
+
+/* An election is no fault. But a host with many groups must not wait at each of them. */
+void check_leader(struct health *h)
+{
+	const uint32_t timeout = h->st.group.timeout_max;
+	const uint32_t lost = timeout > LOST_MS ? timeout : LOST_MS;
+	const size_t before = h->count;
+	struct paxosnl_leader leader;
+
+	if (h->watch.led)
+		return;
+	if (paxosnl_leader_get(h->st.nl, h->name, &leader))
+		found_fault(h, IS_UNREADABLE, 0, "cannot read which leader this node follows");
+	else if (!leader.node && !leader.followed)
+		found_fault(h, IS_NO_LEADER, 0, "no leader");
+	else if (!leader.node)
+		found_fault(h, IS_LEADER_LOST, leader.followed,
+			    "this node does not reach the leader, node");
+	else if (leader.leads && leader.quorum >= lost)
+		found_fault(h, IS_LEADER_LOST, 0, "this leader has no answer from a quorum");
+	else if (!leader.leads && leader.heard >= lost)
+		found_fault(h, IS_LEADER_LOST, leader.node, "no message from the leader, node");
+	h->watch.led = h->count == before;
+	h->watch.doubts |= !h->watch.led && !h->failing && h->st.group.has_identity;
+}
+
+/* The texts of the group are valid only until the next request, so call this first. */
+void check_node(struct health *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	const enum kind kind = why_kind(g);
+
+	/* A learner always has a reason, which is no fault unless it names another cause. */
+	if (g->state == PAXOS_STATE_VOTING ? !!g->why :
+	    g->state != PAXOS_STATE_LEARNING || kind != IS_NO_VOTE)
+		found_fault(h, kind, 0, "%s", g->why ? : "this node does not vote");
+	/* This is no fault, because an idle group would keep it after a single slow write. */
+	if (g->write_time >= SLOW_MS)
+		found_warning(h, IS_SLOW_DISK, 0, "slow disk: the last write to the journal took %u ms",
+			      g->write_time);
+	if (g->moving)
+		found_fault(h, IS_MOVING, g->node, "the log does not have the new address yet: node");
+	if (g->next_membership)
+		found_fault(h, IS_CHANGING, 0, "a change of the voters is under way");
+}
+
+static int drops_cb(const struct paxosnl_counter *counter, void *sum)
+{
+	static const char * const bad[] = {
+		"drop-auth", "drop-tag", "drop-address", "drop-checksum", "drop-identity",
+		"drop-no-memory", "send-no-route", "send-no-memory",
+	};
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(bad); i++)
+		if (!strcmp(counter->name, bad[i]))
+			*(uint64_t *)sum += counter->value;
+	return 0;
+}
+
+/* The counters have no times, so compare them with the service's last check. */
+void check_drops(struct health *h)
+{
+	struct verdict last;
+
+	if (paxosnl_counter_get(h->st.nl, h->name, drops_cb, &h->drops) ||
+	    !report_read_verdict(h->name, &last))
+		return;
+	h->dropped = h->drops > last.drops ? now_ms() : last.dropped;
+	if (h->dropped && now_ms() - h->dropped < RECENT_MS)
+		found_warning(h, IS_DROPS, 0,
+			      "datagrams were dropped or not sent in the last %d minutes: see \"paxosctl stats show %s\"",
+			      RECENT_MS / 60000, h->name);
+}

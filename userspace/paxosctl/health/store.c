@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The health of the log and of the snapshots: can the next trim happen, and what would be lost? */
+#include <errno.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include "check.h"
+#include "snapshot/ask.h"
+#include "snapshot/commands.h"
+
+/* ext4 counts up to this many bytes as free, but does not let even root use them. */
+#define WITHHELD	(16 * 1024 * 1024)
+
+/* Would the log be filling with only the entries that the policy keeps? */
+static bool keeps_too_much(const struct paxosnl_group *g)
+{
+	const uint64_t entries = g->prefix - g->trim;
+
+	return g->trim_policy == PAXOS_TRIM_KEEP &&
+	       (entries <= g->keep || g->log_used / entries * g->keep > g->log_size / 4 * 3);
+}
+
+/* A busy log is nearly full most of the time, which is no fault while it is trimmed. */
+void check_log(struct health *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+
+	if (g->needs_snapshot)
+		found_fault(h, IS_NEEDS_SNAPSHOT, 0, NEEDS_SNAPSHOT);
+	h->watch.trimmed |= !group_filling(g) || (g->trim > h->watch.trim && !keeps_too_much(g));
+	if (h->watch.trimmed)
+		return;
+	if (g->trim_policy <= PAXOS_TRIM_MANUAL) {
+		found_fault(h, IS_LOG_FILLING, 0, "the log is filling: trim it on this host");
+	} else if (keeps_too_much(g)) {
+		found_doubt(h, IS_LOG_FILLING, 0, "the log is filling: the policy keeps too much");
+	} else if (!h->hidden && store_waits_for_save(&h->st)) {
+		found_doubt(h, IS_STALLED, 0, "the log is filling: the snapshot is too old");
+		found_doubt(h, IS_STALLED, 0,
+			    "the application has stalled: nothing is trimmed until it saves a snapshot");
+	} else {
+		found_doubt(h, IS_TRIM_LATE, 0, "the log is filling, and is not being trimmed");
+	}
+}
+
+/* A trim writes a new snapshot beside the old one, and the sessions. */
+static void check_room(struct health *h)
+{
+	struct stat snapshot = { .st_size = 0 };
+	char path[PATH_MAX];
+	struct statvfs fs;
+	uint64_t needed;
+
+	if (h->st.group.trim_policy <= PAXOS_TRIM_MANUAL || statvfs(h->st.dir, &fs) || !fs.f_blocks)
+		return;
+	stat(store_path(&h->st, "snapshot", path), &snapshot);
+	needed = (uint64_t)snapshot.st_size + SNAPSHOT_BLOCK;
+	if (fs.f_flag & ST_RDONLY)
+		found_fault(h, IS_NO_ROOM, 0, "the next trim cannot write to %s: it is read-only",
+			    h->st.dir);
+	else if ((uint64_t)fs.f_bavail * fs.f_frsize < needed &&
+		 (uint64_t)fs.f_bfree * fs.f_frsize < needed + WITHHELD)
+		found_fault(h, IS_NO_ROOM, 0, "the next trim needs %" PRIu64 " free bytes in %s",
+			    needed, h->st.dir);
+}
+
+/* Returns false unless the state of the application is lost. */
+static bool check_loss(struct health *h)
+{
+	static const struct {
+		enum kind kind;
+		const char *text;
+	} losses[] = {
+		[STATE_COMES] = { IS_NEEDS_SNAPSHOT,
+			"no snapshot has the state of the application: the service fetches it from node" },
+		[STATE_OLDER] = { IS_STATE_OLD,
+			"no snapshot has the state of the application, and it is too old for this log at node" },
+		[STATE_OVERTAKEN] = { IS_STATE_OVERTAKEN,
+			"a trim has overtaken the state of the application, which only this host has, at node" },
+		[STATE_NOWHERE] = { IS_STATE_LOST,
+			"no snapshot has the state of the application, here or at a member that answers" },
+	};
+	uint32_t node;
+	const enum state_loss loss = state_find_loss(&h->st, h->closed, &node);
+
+	if (loss == STATE_ALONE)
+		found_warning(h, IS_STATE_ALONE, 0,
+			      "only this host has the state of the application: run it on a second host");
+	else if (loss)
+		found_fault(h, losses[loss].kind, node, "%s", losses[loss].text);
+	return loss > STATE_ALONE;
+}
+
+void check_state(struct health *h)
+{
+	struct store *st = &h->st;
+	uint32_t keeper;
+
+	if (!check_loss(h) && !st->group.needs_snapshot && snapshot_is_missing(h->ctl, h->name))
+		found_fault(h, IS_NO_SESSIONS, 0,
+			    "no snapshot has the state of the trimmed entries: save one on any node");
+	keeper = snapshot_kept_elsewhere(st);
+	if (keeper)
+		found_warning(h, IS_BEGAN_LATE, 0,
+			      "only other hosts have the entries up to instance %" PRIu64
+			      ", such as node %u: back up there, and keep its disk", st->group.trim,
+			      keeper);
+	if (store_save_is_overdue(st))
+		found_fault(h, IS_STALLED, 0,
+			    "a member waits for a newer snapshot: let the application save one");
+	if (store_is_later(st))
+		found_fault(h, IS_LATER_FORMAT, 0,
+			    "the snapshot has a later format: install a later release");
+	check_room(h);
+}

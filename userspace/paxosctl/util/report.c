@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The reports of the service. Each is a file NAME@KIND with one structure. A file of another length
+ * is from another release, and counts as absent.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "netlink/access.h"
+#include "report.h"
+
+#define STOPPED	TROUBLES
+#define VERDICT	(TROUBLES + 1)
+
+#define REFRESH_MS	900
+
+static bool is_open;
+
+/* Services of several network namespaces may share /run. No group's name has an @. */
+static const char *report_dir(void)
+{
+	static char dir[PATH_MAX - 2 * NAME_MAX];
+	struct stat netns = { .st_ino = 0 };
+
+	stat("/proc/self/ns/net", &netns);
+	snprintf(dir, sizeof(dir), "%s/@%ju", access_root(), (uintmax_t)netns.st_ino);
+	return dir;
+}
+
+static const char *report_path(const char *group, int kind, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, "%s/%s@%d", report_dir(), group, kind);
+	return path;
+}
+
+static void report_write(const char *group, int kind, const void *bytes, size_t length)
+{
+	char path[PATH_MAX], fresh[PATH_MAX + 8];
+	int fd;
+
+	if (!is_open)
+		return;
+	snprintf(fresh, sizeof(fresh), "%s~XXXXXX", report_path(group, kind, path));
+	fd = mkostemp(fresh, O_CLOEXEC);
+	if (fd < 0)
+		return;
+	if (fchmod(fd, 0644) || write(fd, bytes, length) != (ssize_t)length || rename(fresh, path))
+		unlink(fresh);
+	close(fd);
+}
+
+static bool report_read(const char *group, int kind, void *bytes, size_t length)
+{
+	char path[PATH_MAX], more;
+	const int fd = open(report_path(group, kind, path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const bool whole = fd >= 0 && read(fd, bytes, length) == (ssize_t)length &&
+			   !read(fd, &more, 1);
+
+	if (fd >= 0)
+		close(fd);
+	return whole;
+}
+
+static void report_remove(const char *group, int kind)
+{
+	char path[PATH_MAX];
+
+	if (is_open)
+		unlink(report_path(group, kind, path));
+}
+
+void report_close(void)
+{
+	DIR *dir = opendir(report_dir());
+	const struct dirent *entry;
+
+	while (dir && (entry = readdir(dir)))
+		unlinkat(dirfd(dir), entry->d_name, 0);
+	if (dir)
+		closedir(dir);
+	rmdir(report_dir());
+	is_open = false;
+}
+
+/* A service that has crashed has left its reports. */
+void report_open(void)
+{
+	const mode_t mask = umask(022);
+
+	report_close();
+	mkdir(access_root(), 0755);
+	is_open = !mkdir(report_dir(), 0755);
+	if (!is_open)
+		fail("cannot make \"%s\", so \"group health\" will miss the errors of the service: %s",
+		     report_dir(), strerror(errno));
+	umask(mask);
+}
+
+bool report_read_trouble(const char *group, enum trouble kind, struct trouble_report *r)
+{
+	const bool found = report_read(group, (int)kind, r, sizeof(*r));
+
+	r->text[sizeof(r->text) - 1] = '\0';
+	return found;
+}
+
+void report_trouble(const char *group, enum trouble kind, const char *text)
+{
+	struct trouble_report old, r = { now_ms(), now_ms() };
+
+	if (!is_open)
+		return;
+	snprintf(r.text, sizeof(r.text), "%s", text);
+	if (report_read_trouble(group, kind, &old) && !old.ended) {
+		if (r.last - old.last < REFRESH_MS && !strcmp(old.text, r.text))
+			return;
+		r.began = old.began;
+	}
+	report_write(group, (int)kind, &r, sizeof(r));
+}
+
+void report_mended(const char *group, enum trouble kind)
+{
+	struct trouble_report r;
+
+	if (!is_open || !report_read_trouble(group, kind, &r) || r.ended)
+		return;
+	r.ended = now_ms();
+	report_write(group, (int)kind, &r, sizeof(r));
+}
+
+void report_stopped(const char *group, bool stopped)
+{
+	if (stopped)
+		report_write(group, STOPPED, &stopped, sizeof(stopped));
+	else
+		report_remove(group, STOPPED);
+}
+
+bool report_is_stopped(const char *group)
+{
+	char byte;
+
+	return report_read(group, STOPPED, &byte, sizeof(byte));
+}
+
+void report_verdict(const char *group, const struct verdict *v)
+{
+	report_write(group, VERDICT, v, sizeof(*v));
+}
+
+bool report_read_verdict(const char *group, struct verdict *v)
+{
+	uint32_t i;
+
+	if (!report_read(group, VERDICT, v, sizeof(*v)) || v->count > VERDICT_MAX)
+		return false;
+	for (i = 0; i < v->count; i++)
+		if (!memchr(v->finding[i].id, 0, VERDICT_ID_MAX) || !name_valid(v->finding[i].id))
+			return false;
+	return true;
+}
+
+void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),
+			 void *data)
+{
+	DIR *dir = opendir(report_dir());
+	struct dirent *entry;
+	struct verdict v;
+	uint64_t kind;
+	char *at;
+
+	while (dir && (entry = readdir(dir))) {
+		at = strchr(entry->d_name, '@');
+		if (!at || !number_parse(at + 1, VERDICT, VERDICT, &kind))
+			continue;
+		*at = '\0';
+		if (name_valid(entry->d_name) && report_read_verdict(entry->d_name, &v))
+			visit(entry->d_name, &v, data);
+	}
+	if (dir)
+		closedir(dir);
+}
+
+void report_forget(const char *group)
+{
+	int kind;
+
+	for (kind = 0; kind <= VERDICT; kind++)
+		report_remove(group, kind);
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * What the service tells "group health" and the metrics: its errors, the groups that it leaves
+ * stopped, and its last check of each group. The files are in PAXOS_RUN_DIR, which is on no disk.
+ */
+#ifndef PAXOSCTL_REPORT_H
+#define PAXOSCTL_REPORT_H
+
+#include "paxosctl.h"
+
+/* The work that an error has hit. */
+enum trouble {
+	TROUBLE_START, TROUBLE_SAVE, TROUBLE_CANDIDATE, TROUBLE_ACCESS, TROUBLE_HELPER,
+	TROUBLE_TRIM, TROUBLE_FETCH, TROUBLE_LISTEN,
+	/* The node does its share without the work below. */
+	TROUBLE_LOCKS, TROUBLE_SESSIONS, TROUBLE_SEND, TROUBLE_HEALTH, TROUBLE_METRICS,
+	TROUBLES
+};
+
+/**
+ * struct trouble_report - the last error of a kind; times are those of now_ms()
+ * @began: when the first of a row of such errors came
+ * @last: when the last one came, to the second
+ * @ended: when the work succeeded again, 0 = not yet
+ * @text: the last error
+ */
+struct trouble_report {
+	uint64_t began;
+	uint64_t last;
+	uint64_t ended;
+	char text[ERROR_MAX];
+};
+
+#define VERDICT_MAX	64
+#define VERDICT_ID_MAX	32
+
+/**
+ * struct verdict - the result of the service's last check of a group
+ * @time: when it ended, see now_ms()
+ * @drops: datagrams that were dropped or not sent because of a fault
+ * @dropped: when that number last rose, 0 = never
+ * @count: number of findings
+ * @finding: the kind of each, once, and whether it is a fault
+ */
+struct verdict {
+	uint64_t time;
+	uint64_t drops;
+	uint64_t dropped;
+	uint32_t count;
+	struct {
+		char id[VERDICT_ID_MAX];
+		bool fault;
+	} finding[VERDICT_MAX];
+};
+
+/* Only the service calls these two. Without them, the functions that write do nothing. */
+void report_open(void);
+void report_close(void);
+
+/* @group is empty for the service as a whole. Report an error again while it lasts. */
+void report_trouble(const char *group, enum trouble kind, const char *text);
+void report_mended(const char *group, enum trouble kind);
+bool report_read_trouble(const char *group, enum trouble kind, struct trouble_report *r);
+
+void report_stopped(const char *group, bool stopped);
+bool report_is_stopped(const char *group);
+
+void report_verdict(const char *group, const struct verdict *v);
+bool report_read_verdict(const char *group, struct verdict *v);
+void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),
+			 void *data);
+
+void report_forget(const char *group);
+
+#endif /* PAXOSCTL_REPORT_H */
