@@ -83,7 +83,8 @@ class Process:
         return json.loads(self.out)[0]
 
     def __str__(self):
-        return f"{self.name} => {self.status}: {self.read(0, 600)}{self.read(1, 900)}".strip()
+        text = f"{self.name} => {self.status}: {self.read(0, 600)}{self.read(1, 900)}"
+        return " ".join(text.split())
 
 
 class Host:
