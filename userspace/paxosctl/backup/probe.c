@@ -85,7 +85,7 @@ static void hosts_ask(struct restore *r)
 			member[i].node = (uint32_t)i + 1;
 			member[i].address = r->host[at + i].address;
 		}
-		ask_presence(r->b.group.spec.group.id, member, answer);
+		ask_presence(r->b.group.spec.group.id, &r->b.group.spec.path, member, answer);
 		while (i--)
 			r->host[at + i].presence = answer[i];
 	}

@@ -112,7 +112,7 @@ static bool copies_trusts_old(const struct copies *c, const struct paxosnl_membe
 
 	if (!member->has_heard || member->prefix < c->st.group.membership)
 		return false;
-	ask_presence(c->st.group.id, list, answer);
+	ask_presence(c->st.group.id, NULL, list, answer);
 	return *answer == PRESENCE_UNKNOWN;
 }
 

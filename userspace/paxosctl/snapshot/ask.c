@@ -42,9 +42,10 @@ static bool presence_step(struct pollfd *p, uint32_t group_id, enum presence *an
 	return !group_id || send(p->fd, &hello, sizeof(hello), MSG_NOSIGNAL) < 0;
 }
 
-/* Ask the members whose answer is @those so far. Connect as the node @st, unless it is NULL. */
-static void presence_round(struct store *st, uint32_t group_id, const struct paxosnl_member *member,
-			   enum presence *answer, enum presence those)
+/* Ask the members whose answer is @those so far. */
+static void presence_round(const struct tcp_caller *from, uint32_t group_id,
+			   const struct paxosnl_member *member, enum presence *answer,
+			   enum presence those)
 {
 	const uint64_t end = now_ms() + PRESENCE_MS;
 	struct pollfd p[PAXOS_NODE_MAX];
@@ -54,9 +55,10 @@ static void presence_round(struct store *st, uint32_t group_id, const struct pax
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
 		p[i] = (struct pollfd){ .fd = -EBADF, .events = POLLOUT };
 		if (member[i].node && answer[i] == those)
-			p[i].fd = tcp_connect_begin(st, &member[i].address);
-		/* Only a privileged process can mark its packets as the group does. */
-		if (st && p[i].fd == -EPERM)
+			p[i].fd = tcp_connect_begin(from, &member[i].address);
+		/* This process may not mark its packets as the group does, or lacks resources. */
+		if (p[i].fd == -EPERM || p[i].fd == -EMFILE || p[i].fd == -ENFILE ||
+		    p[i].fd == -ENOBUFS || p[i].fd == -ENOMEM)
 			answer[i] = PRESENCE_UNKNOWN;
 		open += p[i].fd >= 0;
 	}
@@ -86,17 +88,19 @@ static bool presence_has_unknown(const enum presence *answer)
 	return false;
 }
 
-void ask_presence(uint32_t group_id, const struct paxosnl_member member[PAXOS_NODE_MAX],
+void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
+		  const struct paxosnl_member member[PAXOS_NODE_MAX],
 		  enum presence answer[PAXOS_NODE_MAX])
 {
+	const struct tcp_caller from = { .path = path };
 	int i;
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		answer[i] = PRESENCE_SILENT;
-	presence_round(NULL, group_id, member, answer, PRESENCE_SILENT);
+	presence_round(&from, group_id, member, answer, PRESENCE_SILENT);
 	for (i = 1; i < PRESENCE_TRIES && presence_has_unknown(answer); i++) {
 		poll(NULL, 0, PRESENCE_PAUSE);
-		presence_round(NULL, group_id, member, answer, PRESENCE_UNKNOWN);
+		presence_round(&from, group_id, member, answer, PRESENCE_UNKNOWN);
 	}
 }
 
@@ -106,7 +110,7 @@ uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_N
 	uint64_t closed = 0;
 	int i;
 
-	presence_round(st, 0, member, answer, PRESENCE_SILENT);
+	presence_round(&(struct tcp_caller){ st }, 0, member, answer, PRESENCE_SILENT);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		closed |= (uint64_t)(member[i].node && answer[i] == PRESENCE_SILENT) << i;
 	return closed;

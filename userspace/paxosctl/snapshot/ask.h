@@ -30,8 +30,12 @@ struct holdings {
 	bool copy;
 };
 
-/* Ask all members at once whether they run the group. This needs neither a group nor its key. */
-void ask_presence(uint32_t group_id, const struct paxosnl_member member[PAXOS_NODE_MAX],
+/*
+ * Ask all members at once whether they run the group. This needs neither a group nor its key. Routes
+ * may depend on the marks in @path, which may be NULL.
+ */
+void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
+		  const struct paxosnl_member member[PAXOS_NODE_MAX],
 		  enum presence answer[PAXOS_NODE_MAX]);
 
 /* Get the members whose TCP port this node cannot reach, bit N - 1 for node N. */

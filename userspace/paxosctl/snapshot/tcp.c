@@ -160,15 +160,23 @@ int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_addre
 	return connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
 }
 
-/* Begin a connection as the node @st, NULL = from any address. The socket never blocks. */
-int tcp_connect_begin(struct store *st, const struct paxosnl_address *to)
+/* Like tcp_bind(), at any address. */
+static int tcp_bind_anywhere(int family, const struct paxosnl_path *path)
 {
-	const int fd = st ? tcp_bind_as_node(st->nl, st->name) :
-			    socket(to->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	return fd < 0 ? -errno : path && tcp_mark(fd, family, path) ? tcp_fail(fd) : fd;
+}
+
+/* Begin a connection. The socket never blocks. */
+int tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_address *to)
+{
+	const int fd = from->st ? tcp_bind_as_node(from->st->nl, from->st->name) :
+				  tcp_bind_anywhere(to->family, from->path);
 	const union tcp_address remote = tcp_address(to, to->port);
 
 	if (fd < 0)
-		return st ? fd : -errno;
+		return fd;
 	fcntl(fd, F_SETFL, O_NONBLOCK);
 	return connect(fd, &remote.any, sizeof(remote)) && errno != EINPROGRESS ? tcp_fail(fd) : fd;
 }

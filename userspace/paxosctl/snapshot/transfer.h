@@ -94,9 +94,19 @@ int start_find(struct start *start, struct store *st, uint64_t before, struct sn
 
 /* tcp.c */
 
+/**
+ * struct tcp_caller - who connects
+ * @st: a node, NULL = this host, from any address
+ * @path: without @st, the marks of the packets; NULL = none
+ */
+struct tcp_caller {
+	struct store *st;
+	const struct paxosnl_path *path;
+};
+
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience);
-int tcp_connect_begin(struct store *st, const struct paxosnl_address *to);
+int tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_address *to);
 int tcp_listen(const char *group);
 
 #endif /* PAXOSCTL_TRANSFER_H */
