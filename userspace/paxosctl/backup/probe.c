@@ -212,7 +212,7 @@ static int probe_look(struct probe *p, bool silence, uint64_t waited)
 	if (!p->started)
 		p->quiet = waited;
 	if (p->started && (silence || group.has_identity || waited - p->quiet > ADMIT_MS)) {
-		fail("node %u still has group \"%s\"%s: join it with \"paxosctl cluster join\", recover it there, or destroy it there with \"paxosctl cluster leave %s force\"",
+		fail("node %u still has group \"%s\"%s: join that one with \"paxosctl cluster add\" and \"cluster join\", recover it there if it has lost its majority, or destroy it there with \"paxosctl cluster leave %s force\"",
 		     p->started, r->name, group.key_missing ? ", with another key" : "", r->name);
 		return EXIT_REFUSED;
 	}

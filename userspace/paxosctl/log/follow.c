@@ -227,7 +227,7 @@ static int follow_trimmed(struct follow *follow)
 			fail("warning: instances %" PRIu64 " to %" PRIu64
 			     " were trimmed before they could be read", missed, follow->next - 1);
 		else if (!wanted)
-			note(ctl, "beginning at instance %" PRIu64 ", after the snapshot",
+			note(ctl, "beginning at instance %" PRIu64 ", because the log is trimmed",
 			     follow->next);
 		if (!wanted || wanted >= follow->next || follow_skips(follow, follow->next))
 			return EXIT_DONE;
