@@ -154,8 +154,7 @@ int group_remove(struct ctl *ctl, const char *name, const char *journal)
  */
 static bool group_would_lose_log(const struct paxosnl_group *group)
 {
-	return (group->store == PAXOS_STORE_VOLATILE || group->state == PAXOS_STATE_FAILED ||
-		(group->journal_file && !path_may_exist(group->journal_file))) &&
+	return (group->store == PAXOS_STORE_VOLATILE || group->state == PAXOS_STATE_FAILED) &&
 	       !group_is_removed(group) && !(group->why && strstr(group->why, "was recovered on"));
 }
 
