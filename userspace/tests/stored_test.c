@@ -18,10 +18,10 @@
 #define MEMBERS	"member add demo node 1 addr 10.0.0.1:3577\n" \
 		"member add demo node 2 addr 10.0.0.2:9\n" \
 		"member add demo node 4 addr 10.0.0.4:3577 learner\n"
+#define SHARED	GROUP "state founded joining 4\n" MEMBERS KEY
 #define STATE	"state founded joining 4\n"
-#define SHARED	GROUP STATE MEMBERS KEY
 #define NO_AUTH	"group add demo id 7 auth none window 64\n"
-#define KEYLESS	NO_AUTH MEMBERS STATE
+#define KEYLESS	NO_AUTH MEMBERS "state founded joining 4\n"
 
 static const char *root;
 static struct stored s, back;

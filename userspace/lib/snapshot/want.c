@@ -266,6 +266,7 @@ uint64_t store_skipped(const struct store *st)
 
 	if (g->trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT || !want_read(st, "skipped", &s, sizeof(s)))
 		return 0;
-	return s.instance == g->trim && !memcmp(s.incarnation, g->incarnation, sizeof(s.incarnation)) ?
-	       s.instance : 0;
+	if (memcmp(s.incarnation, g->incarnation, sizeof(s.incarnation)))
+		return 0;
+	return s.instance == g->trim ? s.instance : 0;
 }

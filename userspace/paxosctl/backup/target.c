@@ -57,15 +57,15 @@ static int draft_clear(const char *draft)
 {
 	const int fd = open(draft, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	struct stat file;
-	int error;
+	int error = 0;
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : errno;
 	/* Another user could hold the lock for ever. */
 	if (!fstat(fd, &file) && file.st_uid != geteuid() && flock(fd, LOCK_EX | LOCK_NB))
 		error = EEXIST;
-	else
-		error = flock(fd, LOCK_EX) || (draft_has_name(fd, draft) && unlink(draft)) ? errno : 0;
+	else if (flock(fd, LOCK_EX) || (draft_has_name(fd, draft) && unlink(draft)))
+		error = errno;
 	close(fd);
 	return error;
 }

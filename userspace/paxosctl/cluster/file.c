@@ -48,7 +48,8 @@ static int file_write(const struct stored *s, const char *path)
 
 static int fail_exists(const char *path)
 {
-	fail("\"%s\" exists, and describes something else: add \"file FILE\", or delete it if no host is to join with it", path);
+	fail("\"%s\" exists, and describes something else: add \"file FILE\", or delete it if no host is to join with it",
+	     path);
 	return EXIT_REFUSED;
 }
 

@@ -14,7 +14,7 @@
  * These follow kmod/control/config.c. The cluster test "create" compares the two.
  */
 #define LOG_SIZE	(16ull << 20)
-#define LOG_SIZE_MIN	(1ull << 20)
+#define LOG_SIZE_MIN	1048576ull
 #define LOG_SIZE_MAX	(256ull << 30)
 #define WINDOW_MAX	65536
 #define SLOT_BYTES	384ull

@@ -61,7 +61,7 @@ void check_service(struct health *h)
 }
 
 /* Report the errors since the last call. The first names the cause, and the last the line. */
-static void found_damage(struct health *h, enum kind kind, const char *effect)
+static void found_damage(struct health *h, enum finding_kind kind, const char *effect)
 {
 	const bool one = !strcmp(fail_first(), fail_last());
 
@@ -108,7 +108,7 @@ static void check_unstored(struct health *h)
 static void check_verdict(struct health *h)
 {
 	struct verdict v;
-	enum kind kind;
+	enum finding_kind kind;
 	uint32_t i;
 
 	if (!report_read_verdict(h->name, &v) || now_ms() - v.time > VERDICT_FRESH)

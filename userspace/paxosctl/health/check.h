@@ -7,7 +7,7 @@
 #include "util/report.h"
 
 /* finding.c has the name and the remedy of each kind. */
-enum kind {
+enum finding_kind {
 	IS_REMOVED, IS_MAJORITY_LOST, IS_SUPERSEDED, IS_NOT_FOUNDED, IS_RESTARTED, IS_READING,
 	IS_JOURNAL_BAD, IS_JOURNAL_FAILED, IS_DISK_HANGS, IS_NO_VOTE, IS_MOVING, IS_CHANGING,
 	IS_NO_LEADER, IS_LEADER_LOST, IS_SLOW_DISK, IS_DROPS, IS_UNREADABLE, IS_STRANGER,
@@ -33,7 +33,7 @@ _Static_assert(KINDS <= VERDICT_MAX, "a verdict has room for each kind");
  * @text: the cause
  */
 struct finding {
-	enum kind kind;
+	enum finding_kind kind;
 	bool fault;
 	uint32_t node;
 	char text[ERROR_MAX];
@@ -97,12 +97,12 @@ struct health {
 
 /* finding.c */
 
-void found_fault(struct health *h, enum kind kind, uint32_t node, const char *format, ...)
+void found_fault(struct health *h, enum finding_kind kind, uint32_t node, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));
-void found_warning(struct health *h, enum kind kind, uint32_t node, const char *format, ...)
+void found_warning(struct health *h, enum finding_kind kind, uint32_t node, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));
 #define found_doubt(h, ...)	((h)->watch.doubts = true, found_fault(h, __VA_ARGS__))
-const char *kind_id(enum kind kind);
+const char *kind_id(enum finding_kind kind);
 const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX]);
 
 /* A look consists of these checks, which only ask the kernel and read small files. */

@@ -8,7 +8,6 @@
 #define SERVICE	"\"systemctl start paxosd\""
 #define RETRY	"mend the cause, and the service tries again; see \"journalctl -u paxosd\""
 #define REPLACE	"follow \"Replace a disk\" in the manual"
-#define BACK_UP	"\"paxosctl backup save %g FILE stale\""
 
 /*
  * In a remedy, %g stands for the group, %n for the member, and %i and %a for this node's id and
@@ -22,9 +21,10 @@ static const struct {
 	[IS_REMOVED] = { "removed", "run \"paxosctl cluster leave %g\"",
 		"run \"paxosctl group del %g\"" },
 	[IS_MAJORITY_LOST] = { "majority-lost",
-		"run \"paxosctl group recover %g\" on the host with the longest log, and add the others again" },
+		"run \"paxosctl group recover %g\" on the host with the longest log, and add the others again",
+	},
 	[IS_SUPERSEDED] = { "superseded",
-		"if the members' group is the one to keep, run " BACK_UP " and \"paxosctl cluster leave %g force\" here, \"paxosctl cluster add %g %a\" there, and \"paxosctl cluster join FILE\" here",
+		"if the members' group is the one to keep, run \"paxosctl backup save %g FILE stale\" and \"paxosctl cluster leave %g force\" here, \"paxosctl cluster add %g %a\" there, and \"paxosctl cluster join FILE\" here",
 		"follow \"A majority is lost\" in the manual" },
 	[IS_NOT_FOUNDED] = { "not-founded", "run \"paxosctl cluster join FILE\" on each host",
 		"add the group on each host; if it is new, then run \"paxosctl group init %g\"" },
@@ -33,39 +33,46 @@ static const struct {
 	[IS_READING] = { "reading", "wait until the journal is read" },
 	[IS_JOURNAL_BAD] = { "journal-bad", REPLACE, "follow \"Replace a journal\" in the manual" },
 	[IS_JOURNAL_FAILED] = { "journal-failed",
-		"mend the cause, then run \"paxosctl group stop %g\" and " RELOAD "; if the journal is lost, " REPLACE " instead",
+		"mend the cause, then run \"paxosctl group stop %g\" and \"paxosctl service reload\"; if the journal is lost, follow \"Replace a disk\" in the manual instead",
 		"follow \"When a disk fails\" in the manual" },
 	[IS_DISK_HANGS] = { "disk-hangs", "see \"dmesg\"; the node goes on when the disk does" },
 	[IS_NO_VOTE] = { "no-vote",
 		"wait, or run \"paxosctl member replace %g node %i\" on a voter" },
 	[IS_MOVING] = { "moving",
-		"run \"paxosctl member set %g node %i addr %a\" on each other host, then \"paxosctl group set %g local %a\" here" },
+		"run \"paxosctl member set %g node %i addr %a\" on each other host, then \"paxosctl group set %g local %a\" here",
+	},
 	[IS_CHANGING] = { "changing", "wait; the change needs a leader, and room in the log" },
 	[IS_NO_LEADER] = { "no-leader", "run " SERVICE " on a quorum of the voters",
 		"start the service or \"paxosctl leader run %g\" on a quorum of the voters" },
 	[IS_LEADER_LOST] = { "leader-lost",
-		"allow UDP at the group's port in both directions; \"paxosctl member show %g\" shows who answers" },
+		"allow UDP at the group's port in both directions; \"paxosctl member show %g\" shows who answers",
+	},
 	[IS_SLOW_DISK] = { "slow-disk" },
 	[IS_DROPS] = { "drops" },
 	[IS_UNREADABLE] = { "unreadable", "repeat the command" },
 	[IS_STRANGER] = { "stranger", "see \"paxosctl group health %g\" on node %n" },
 	[IS_OTHER_KEY] = { "other-key",
-		"run \"paxosctl group set %g key FILE\" with the newest key on each host that lacks it" },
+		"run \"paxosctl group set %g key FILE\" with the newest key on each host that lacks it",
+	},
 	[IS_TWINS] = { "twins" },
 	[IS_VOTER_SILENT] = { "voter-silent",
 		"see \"paxosctl group health %g\" on node %n, and allow UDP at the group's port; if that host is gone for good, run \"paxosctl cluster remove %g HOST\"",
-		"start the group on node %n, and allow UDP at its port; if that host is gone for good, run \"paxosctl member del %g node %n\"" },
+		"start the group on node %n, and allow UDP at its port; if that host is gone for good, run \"paxosctl member del %g node %n\"",
+	},
 	[IS_VOTER_DISK] = { "voter-disk", "see \"paxosctl group health %g\" on node %n" },
 	[IS_VOTER_NO_VOTE] = { "voter-no-vote", "see \"paxosctl group health %g\" on node %n" },
 	[IS_VOTER_BEHIND] = { "voter-behind", "see \"paxosctl group health %g\" on node %n" },
 	[IS_FETCHING] = { "fetching",
-		"wait or lower the load; \"paxosctl member show %g\" shows how far the members are" },
+		"wait or lower the load; \"paxosctl member show %g\" shows how far the members are",
+	},
 	[IS_LOG_FILLING] = { "log-filling",
-		"run \"paxosctl log trim %g to N\" with the last instance that all programs have read, or for good \"paxosctl group set %g trim auto\"" },
+		"run \"paxosctl log trim %g to N\" with the last instance that all programs have read, or for good \"paxosctl group set %g trim auto\"",
+	},
 	[IS_TRIM_LATE] = { "trim-late", "mend the other faults; if there is none, lower the load" },
 	[IS_NEEDS_SNAPSHOT] = { "needs-snapshot",
 		"wait while the service fetches it; if the service does not run, run " SERVICE,
-		"wait while the helper fetches it; if none runs, start the service or \"paxosctl snapshot run %g\"" },
+		"wait while the helper fetches it; if none runs, start the service or \"paxosctl snapshot run %g\"",
+	},
 	[IS_NOT_STARTED] = { "not-started", RETRY },
 	[IS_STOPPED] = { "stopped", "run " RELOAD },
 	[IS_NO_SERVICE] = { "no-service", "run " SERVICE },
@@ -73,19 +80,24 @@ static const struct {
 	[IS_ENDED_ERROR] = { "ended-error" },
 	[IS_UNCHECKED] = { "unchecked", "run \"paxosctl group health %g\" as root" },
 	[IS_TRIM_WAITS] = { "trim-waits",
-		"run " SERVICE " on node %n, and allow TCP; if it stays down and has no application, run \"paxosctl log trim %g to N\" once, with the log's first instance" },
+		"run \"systemctl start paxosd\" on node %n, and allow TCP; if it stays down and has no application, run \"paxosctl log trim %g to N\" once, with the log's first instance",
+	},
 	[IS_TCP_CLOSED] = { "tcp-closed",
 		"allow TCP at the group's port on node %n, and run " SERVICE " there",
-		"allow TCP at the group's port on node %n, and start the service or a helper there" },
+		"allow TCP at the group's port on node %n, and start the service or a helper there",
+	},
 	[IS_STALLED] = { "application-stalled", "start the application on any host" },
 	[IS_NO_SESSIONS] = { "no-sessions",
-		"start a host that has a snapshot, and wait; if there is none, stop all clients and run \"paxosctl snapshot save %g force\"" },
+		"start a host that has a snapshot, and wait; if there is none, stop all clients and run \"paxosctl snapshot save %g force\"",
+	},
 	[IS_STATE_OLD] = { "state-old",
 		"run the application on node %n until this node works, or " REPLACE " here" },
 	[IS_STATE_OVERTAKEN] = { "state-overtaken",
-		"to go on without the values in between, run \"paxosctl snapshot read %g >FILE\" here, and \"paxosctl snapshot save %g instance N file FILE\" on node %n, with the last decided instance" },
+		"to go on without the values in between, run \"paxosctl snapshot read %g >FILE\" here, and \"paxosctl snapshot save %g instance N file FILE\" on node %n, with the last decided instance",
+	},
 	[IS_STATE_LOST] = { "state-lost",
-		"start a host that has the state; if there is none, restore a backup, or stop all clients and run \"paxosctl snapshot save %g instance N file FILE force\" with a state of the last decided instance" },
+		"start a host that has the state; if there is none, restore a backup, or stop all clients and run \"paxosctl snapshot save %g instance N file FILE force\" with a state of the last decided instance",
+	},
 	[IS_STATE_ALONE] = { "state-alone" },
 	[IS_BEGAN_LATE] = { "began-late" },
 	[IS_LATER_FORMAT] = { "later-format", "install the release that has written the file" },
@@ -97,14 +109,16 @@ static const struct {
 	[IS_CONF_DAMAGED] = { "conf-damaged",
 		"correct the file, or run \"paxosctl service add %g\" while the group runs" },
 	[IS_KEY_DAMAGED] = { "key-damaged",
-		"put the file back, or run \"paxosctl group set %g key FILE\" with the key of another host while the group runs" },
+		"put the file back, or run \"paxosctl group set %g key FILE\" with the key of another host while the group runs",
+	},
 	[IS_ACCESS_DAMAGED] = { "access-damaged",
 		"correct the file, or delete it and repeat \"paxosctl service allow %g ...\"" },
 	[IS_JOURNAL_GONE] = { "journal-gone", "put the file back; if it is lost, " REPLACE },
 };
 
 static void __attribute__((format(printf, 5, 0)))
-found(struct health *h, enum kind kind, bool fault, uint32_t node, const char *format, va_list args)
+found(struct health *h, enum finding_kind kind, bool fault, uint32_t node, const char *format,
+      va_list args)
 {
 	struct finding *f = &h->finding[h->count];
 
@@ -119,7 +133,7 @@ found(struct health *h, enum kind kind, bool fault, uint32_t node, const char *f
 	vsnprintf(f->text, sizeof(f->text), format, args);
 }
 
-void found_fault(struct health *h, enum kind kind, uint32_t node, const char *format, ...)
+void found_fault(struct health *h, enum finding_kind kind, uint32_t node, const char *format, ...)
 {
 	va_list args;
 
@@ -128,7 +142,7 @@ void found_fault(struct health *h, enum kind kind, uint32_t node, const char *fo
 	va_end(args);
 }
 
-void found_warning(struct health *h, enum kind kind, uint32_t node, const char *format, ...)
+void found_warning(struct health *h, enum finding_kind kind, uint32_t node, const char *format, ...)
 {
 	va_list args;
 
@@ -137,7 +151,7 @@ void found_warning(struct health *h, enum kind kind, uint32_t node, const char *
 	va_end(args);
 }
 
-const char *kind_id(enum kind kind)
+const char *kind_id(enum finding_kind kind)
 {
 	return kinds[kind].id;
 }
@@ -157,7 +171,8 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 			snprintf(text + used, ERROR_MAX - used, "%c", *at);
 		else if (*++at == 'g' || *at == 'a')
 			snprintf(text + used, ERROR_MAX - used, "%s",
-				 *at == 'g' ? h->name : address_format(&h->st.group.local, address));
+				 *at == 'g' ? h->name :
+					      address_format(&h->st.group.local, address));
 		else
 			snprintf(text + used, ERROR_MAX - used, "%u",
 				 *at == 'n' ? f->node : h->st.group.node);

@@ -185,7 +185,8 @@ static int health_list(struct ctl *ctl, json_t *names)
 	if (unlisted == -EACCES)
 		report_each_verdict(name_checked, names);
 	else if (unlisted)
-		return fail("cannot read \"%s\": %s", stored_path("", "", path), strerror(-unlisted));
+		return fail("cannot read \"%s\": %s", stored_path("", "", path),
+			    strerror(-unlisted));
 	return EXIT_DONE;
 }
 
@@ -264,7 +265,8 @@ int health_report(struct ctl *ctl, const char *name)
 		return EXIT_USAGE;
 	h = health_check(ctl, name, stored_exists(name), false, &error);
 	if (!h)
-		return group_is_gone(error) ? EXIT_DONE : fail_kernel(ctl->nl, "group \"%s\"", name);
+		return group_is_gone(error) ? EXIT_DONE :
+		       fail_kernel(ctl->nl, "group \"%s\"", name);
 	v = (struct verdict){ now_ms(), h->drops, h->dropped };
 	for (f = h->finding; f < h->finding + h->count; f++) {
 		for (i = 0; i < v.count && strcmp(v.finding[i].id, kind_id(f->kind)); i++)

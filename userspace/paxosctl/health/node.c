@@ -15,11 +15,11 @@
 #define RECENT_MS	300000	/* and of drops for this long */
 
 /* Only the kernel's text tells these causes apart. The first that fits counts. */
-static enum kind why_kind(const struct paxosnl_group *group)
+static enum finding_kind why_kind(const struct paxosnl_group *group)
 {
 	static const struct {
 		const char *words;
-		enum kind kind;
+		enum finding_kind kind;
 	} causes[] = {
 		{ "was removed", IS_REMOVED },
 		{ "too many voters", IS_MAJORITY_LOST },
@@ -70,7 +70,7 @@ void check_leader(struct health *h)
 void check_node(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
-	const enum kind kind = why_kind(g);
+	const enum finding_kind kind = why_kind(g);
 
 	/* A learner always has a reason, which is no fault unless it names another cause. */
 	if (g->state == PAXOS_STATE_VOTING ? !!g->why :

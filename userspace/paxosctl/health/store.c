@@ -69,17 +69,21 @@ static void check_room(struct health *h)
 static bool check_loss(struct health *h)
 {
 	static const struct {
-		enum kind kind;
+		enum finding_kind kind;
 		const char *text;
 	} losses[] = {
 		[STATE_COMES] = { IS_NEEDS_SNAPSHOT,
-			"no snapshot has the state of the application: the service fetches it from node" },
+			"no snapshot has the state of the application: the service fetches it from node",
+		},
 		[STATE_OLDER] = { IS_STATE_OLD,
-			"no snapshot has the state of the application, and it is too old for this log at node" },
+			"no snapshot has the state of the application, and it is too old for this log at node",
+		},
 		[STATE_OVERTAKEN] = { IS_STATE_OVERTAKEN,
-			"a trim has overtaken the state of the application, which only this host has, at node" },
+			"a trim has overtaken the state of the application, which only this host has, at node",
+		},
 		[STATE_NOWHERE] = { IS_STATE_LOST,
-			"no snapshot has the state of the application, here or at a member that answers" },
+			"no snapshot has the state of the application, here or at a member that answers",
+		},
 	};
 	uint32_t node;
 	const enum state_loss loss = state_find_loss(&h->st, h->closed, &node);

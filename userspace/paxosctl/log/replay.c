@@ -120,7 +120,8 @@ static int replay_lines(struct bulk *b, struct replay *in)
 				return replay_refuse(b, r->applied);
 			if (line == r->applied) {
 				fail("warning: the log has only the beginning of line %" PRIu64
-				     ", which was incomplete, so the whole line follows it; \"growing\" waits for the end of a line", line);
+				     ", which was incomplete, so the whole line follows it; \"growing\" waits for the end of a line",
+				     line);
 				bulk_set_applied(b, line - 1, r->session.instance ? : r->since);
 			}
 		}

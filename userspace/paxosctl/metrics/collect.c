@@ -64,7 +64,8 @@ static const struct {
 	[UNSENT] = { "send_failures_total", "counter", "Datagrams that could not be sent." },
 	[EVENTS] = { "events_total", "counter", "The other counters of paxosctl stats." },
 	[HEALTHY] = { "healthy", "gauge", "1 if the service's last check has found no fault." },
-	[FINDING] = { "health_finding", "gauge", "1 for each kind of fault or warning that it found." },
+	[FINDING] = { "health_finding", "gauge",
+		      "1 for each kind of fault or warning that it found." },
 	[CHECK_AGE] = { "health_age_seconds", "gauge", "Time since that check." },
 };
 

@@ -31,8 +31,8 @@ struct holdings {
 };
 
 /*
- * Ask all members at once whether they run the group. This needs neither a group nor its key. Routes
- * may depend on the marks in @path, which may be NULL.
+ * Ask all members at once whether they run the group. This needs neither a group nor its key.
+ * Routes may depend on the marks in @path, which may be NULL.
  */
 void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
 		  const struct paxosnl_member member[PAXOS_NODE_MAX],
@@ -64,7 +64,7 @@ enum state_loss {
 	STATE_ALONE,		/* no member has a state, or the log that leads to one */
 	STATE_COMES,		/* the state is lost, and a member has one that fits this log */
 	STATE_OLDER,		/* a member has only an older one, or none, and the log after it */
-	STATE_OVERTAKEN,	/* all members have trimmed beyond the state, which only this node has */
+	STATE_OVERTAKEN,	/* the members have trimmed beyond the only state */
 	STATE_NOWHERE,		/* it is lost, and no member that answers can help */
 };
 

@@ -792,7 +792,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
 			    helper_loop(&h, listener, lock);
-	/* The host has left the group and joined again, so all that the helper knows is outdated. */
+	/* The host has left and joined again, so all that the helper knows is outdated. */
 	while (rc == DIRECTORY_GONE) {
 		close(lock);
 		h = (struct helper){ .ctl = ctl, .st = h.st, .idle = h.idle, .share = h.share };

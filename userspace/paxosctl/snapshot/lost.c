@@ -92,7 +92,8 @@ bool state_lacks_source(struct store *st, uint64_t closed)
 
 static int ahead_cb(const struct paxosnl_member *member, void *prefix)
 {
-	return !member_is_silent(member) && !member->stranger && member->prefix > *(uint64_t *)prefix;
+	return !member_is_silent(member) && !member->stranger &&
+	       member->prefix > *(uint64_t *)prefix;
 }
 
 /* Returns false if a member that is ahead stays up, and the log is still below @instance. */
@@ -124,7 +125,8 @@ int snapshot_catch_up(struct ctl *ctl, const char *name)
 	rc = store_find(&st, &s);
 	/* The log is worth more than a snapshot that nobody can read. */
 	if (rc && rc != -ENODATA) {
-		fail_kernel(ctl->nl, "warning: the snapshot of \"%s\" may not fit the new group", name);
+		fail_kernel(ctl->nl, "warning: the snapshot of \"%s\" may not fit the new group",
+			    name);
 		return EXIT_DONE;
 	}
 	if (!rc && store_covered(&st, &s) > st.group.prefix)

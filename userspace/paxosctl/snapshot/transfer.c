@@ -32,7 +32,7 @@
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
 
 /* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
-#define LEAST_BIAS	(1ull << 63)
+#define LEAST_BIAS	0x8000000000000000ull
 
 #define VERIFY_S	120		/* for the source to read its whole snapshot */
 
