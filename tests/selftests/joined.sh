@@ -36,7 +36,7 @@ serve() {
 	local i
 
 	for i; do
-		EXEC=exec ctl "$i" service run >>"$work/helper.$i" 2>&1 &
+		EXEC='exec' ctl "$i" service run >>"$work/helper.$i" 2>&1 &
 		served[i]=$!
 	done
 }
@@ -121,7 +121,7 @@ is_trimmed() {
 
 # start_kv HOST: run the example "kv"; its pid is put in $kv
 start_kv() {
-	EXEC=exec on "$1" kv "$group" >>"$work/application.$1" 2>&1 &
+	EXEC='exec' on "$1" kv "$group" >>"$work/application.$1" 2>&1 &
 	kv=$!
 }
 

@@ -16,6 +16,7 @@ tests=$(readlink -f "$(dirname "$0")")
 
 releases=()
 serving=()	# the releases that have the service and "cluster join"
+# shellcheck disable=SC2153	# tests/selftests/run sets it
 for release in "$RELEASES"/*; do
 	releases+=("${release##*/}")
 	[ "${release##*/}" = 193a4f17 ] || serving+=("${release##*/}")

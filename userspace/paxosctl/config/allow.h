@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Who may use the sockets of a group. */
+/* The permissions of the sockets of a group. */
 #ifndef PAXOSCTL_ALLOW_H
 #define PAXOSCTL_ALLOW_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What runs the groups of this host: the service, or the older units. */
+/* The service and the older units, which run the groups of this host. */
 #ifndef PAXOSCTL_HOST_H
 #define PAXOSCTL_HOST_H
 

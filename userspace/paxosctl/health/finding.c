@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What "group health" can find, and what mends it. Documentation/admin/repair.rst says more. */
+/* The kinds of faults and warnings of "group health", and their remedies. */
 #include <string.h>
 
 #include "check.h"

@@ -123,7 +123,7 @@ int snapshot_catch_up(struct ctl *ctl, const char *name)
 	if (store_init(&st, ctl->nl, name) || !st.group.has_identity)
 		return EXIT_DONE;
 	rc = store_find(&st, &s);
-	/* The log is worth more than a snapshot that nobody can read. */
+	/* The log is worth more than an unreadable snapshot. */
 	if (rc && rc != -ENODATA) {
 		fail_kernel(ctl->nl, "warning: the snapshot of \"%s\" may not fit the new group",
 			    name);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What a source offers to a receiver: a snapshot, the start of its log, or facts about both. */
+/* The answers of a source: a snapshot, the start of its log, or facts about both. */
 #include <errno.h>
 #include <sys/mman.h>
 

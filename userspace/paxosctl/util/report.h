@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * What the service tells "group health" and the metrics: its errors, the groups that it leaves
+ * The service's reports to "group health" and the metrics: its errors, the groups that it leaves
  * stopped, and its last check of each group. The files are in PAXOS_RUN_DIR, which is on no disk.
  */
 #ifndef PAXOSCTL_REPORT_H
