@@ -117,8 +117,8 @@ static const struct {
 };
 
 static void __attribute__((format(printf, 5, 0)))
-found(struct health *h, enum finding_kind kind, bool fault, uint32_t node, const char *format,
-      va_list args)
+finding_add(struct health *h, enum finding_kind kind, bool fault, uint32_t node, const char *format,
+	    va_list args)
 {
 	struct finding *f = &h->finding[h->count];
 
@@ -138,7 +138,7 @@ void found_fault(struct health *h, enum finding_kind kind, uint32_t node, const 
 	va_list args;
 
 	va_start(args, format);
-	found(h, kind, true, node, format, args);
+	finding_add(h, kind, true, node, format, args);
 	va_end(args);
 }
 
@@ -147,7 +147,7 @@ void found_warning(struct health *h, enum finding_kind kind, uint32_t node, cons
 	va_list args;
 
 	va_start(args, format);
-	found(h, kind, false, node, format, args);
+	finding_add(h, kind, false, node, format, args);
 	va_end(args);
 }
 
