@@ -42,7 +42,7 @@ socket := socket.c scratch.c $(O)/tool.a
 
 # These three share the unchanged library and the lower parts of the tool.
 tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup/file.c \
-	$(addprefix $(CTL)/service/,allow.c answer.c) \
+	$(CTL)/service/answer.c \
 	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
 all: $(fuzzers:%=$(O)/%)
