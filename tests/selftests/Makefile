@@ -6,8 +6,8 @@
 top := ../..
 library := $(top)/build/userspace/libpaxosnl.a
 
-vpath %.c $(top)/examples
-programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard *.c $(top)/examples/*.c)))
+vpath %.c programs $(top)/examples
+programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard programs/*.c $(top)/examples/*.c)))
 
 CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror

@@ -31,7 +31,7 @@ from urllib.parse import quote
 TOP = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv[1]).resolve()
 SOURCE = TOP / 'userspace/python'
-sys.path[:0] = [str(SOURCE), str(TOP / 'tests/selftests')]
+sys.path[:0] = [str(SOURCE), str(TOP / 'tests/selftests/programs')]
 import paxos  # noqa: E402
 from paxos import _c  # noqa: E402
 from sqlite_client import request  # noqa: E402
@@ -526,8 +526,8 @@ def test_sqlite_histories_are_linearizable():
     replicas, clients = {node: Replica(node, 0.3) for node in (1, 2, 3)}, []
     for node, replica in replicas.items():
         with open(state / f'history.{node}', 'a') as history:
-            clients.append(start(TOP / 'tests/selftests/sqlite_client.py', replica.said, node,
-                                 state / 'stop', stdout=history))
+            clients.append(start(TOP / 'tests/selftests/programs/sqlite_client.py',
+                                 replica.said, node, state / 'stop', stdout=history))
     for node, fault in (1, 'cut'), (2, 'deaf'), (3, 'cut'):
         other = node % 3 + 1
         progress(node)

@@ -8,7 +8,7 @@ import socket
 import sys
 from struct import iter_unpack, pack, unpack_from
 
-TOP = os.path.join(os.path.dirname(__file__), '..', '..')
+TOP = os.path.join(os.path.dirname(__file__), '..', '..', '..')
 siphash = runpy.run_path(os.path.join(TOP, 'scripts', 'doc-check'))['siphash']
 
 

@@ -70,7 +70,7 @@ check_lists() {
 	LIMIT=300 check "today's tool runs its commands" survey "$OUT/$1.txt"
 	[ -z "${FROM_RELEASE:-}" ] || return 0
 	for release in "${@:2}"; do
-		list=$tests/$1-$release.txt
+		list=$tests/data/$1-$release.txt
 		check "$release: today's tool has its fields, counters and statuses" \
 			holds "$list" "$OUT/$1.txt"
 		LIMIT=300 check_release "$release" "its tool has them on today's module" \

@@ -2,11 +2,11 @@
 # shellcheck shell=bash
 #
 # Functions for the cluster tests: they build a cluster of network namespaces in one machine, inject
-# faults, and compare logs. In this directory, each executable file whose name has no dot is a test,
-# except for "run" and "guest". tests/selftests/run starts each test in a virtual machine, the
-# guest. A test looks like this:
+# faults, and compare logs. In the parent directory, each executable file is a test, except for "run"
+# and "guest". tests/selftests/run starts each test in a virtual machine, the guest.
+# A test looks like this:
 #
-#	. "$(dirname "$0")/lib.sh"
+#	. "$(dirname "$0")/lib/lib.sh"
 #	some_case() { ... }
 #	check "input and expected result" some_case
 #	finish
