@@ -175,7 +175,7 @@ install: all
 	$(INSTALL) -m 644 $(static) $(DESTDIR)$(LIBDIR)/
 	$(INSTALL) -m 644 $(build)/libpaxosnl.pc \
 		$(DESTDIR)$(LIBDIR)/pkgconfig/
-	$(INSTALL) -m 644 $(here)lib/paxosnl.h $(DESTDIR)$(INCLUDEDIR)/
+	$(INSTALL) -m 644 $(here)lib/paxosnl.h $(here)lib/paxosnl_requests.h $(DESTDIR)$(INCLUDEDIR)/
 	$(INSTALL) -m 644 $(top)/uapi/linux/paxos.h $(top)/uapi/linux/paxos_channel.h \
 		$(DESTDIR)$(INCLUDEDIR)/linux/
 	for page in man8/paxosctl.8 man3/libpaxosnl.3; do \
@@ -207,7 +207,8 @@ uninstall:
 		$(DESTDIR)$(WIRESHARKDIR)/paxos.lua \
 		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
 			pkgconfig/libpaxosnl.pc) \
-		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h linux/paxos.h linux/paxos_channel.h) \
+		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h paxosnl_requests.h linux/paxos.h \
+			linux/paxos_channel.h) \
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
 		$(units:%=$(DESTDIR)$(UNITDIR)/%.service)
 	[ ! -d $(DESTDIR)$(DATADIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DATADIR)

@@ -112,7 +112,7 @@ def test_declarations_match_the_header():
               if name.isupper() and isinstance(value, int)]
     output('cc', '-fsyntax-only', '-xc', f'-I{TOP}/uapi', f'-I{TOP}/userspace/lib', '-',
            input='#include <paxosnl.h>\n' + ''.join(f'_Static_assert({x}, "");\n' for x in lines))
-    header = (TOP / 'userspace/lib/paxosnl.h').read_text()
+    header = ''.join(path.read_text() for path in TOP.glob('userspace/lib/paxosnl*.h'))
     for name, types in _c.FUNCTIONS.items():
         arguments = re.search(rf'^\w.*paxosnl_{name}\(([^)]*)\);', header, re.M).group(1)
         assert arguments.count(',') + 2 == len(types), name
