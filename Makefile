@@ -33,7 +33,7 @@ module:
 demo:
 	@scripts/demo
 
-#: make check     run the main tests, within ten minutes, and print the totals
+#: make check     run the main tests, and print the totals
 .PHONY: check
 check:
 	@scripts/check $(PARTS)

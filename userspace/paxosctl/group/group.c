@@ -128,7 +128,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (stored_exists(group->name))
 		note(ctl, "nothing is trimmed until the service runs: \"systemctl start paxosd\"");
 	else
-		note(ctl, "nothing is trimmed until \"paxosctl snapshot run %s\" runs",
+		note(ctl, "nothing is trimmed until the service or \"paxosctl snapshot run %s\" runs",
 		     group->name);
 	return EXIT_DONE;
 }
