@@ -64,10 +64,17 @@ kunit-qemu:
 	@$(call ktap,scripts/kunit --qemu $(T))
 
 #: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
-#:                RUNS=check those of make check, RUNS=rest the others; CPUS=2 runs them on two CPUs
+#:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
+#:                determines each run on one CPU; CPUS=2 runs them on two CPUs
 .PHONY: selftest
 selftest:
-	@$(call ktap,tests/selftests/run $(T))
+	@$(call ktap,tests/selftests/run $(value T))
+
+#: make repeat    run cluster tests twice with SEED=1 and once with the next seed, and check that the
+#:                seed determines each; T=PREFIX selects some
+.PHONY: repeat
+repeat:
+	@$(call ktap,scripts/repeat $(value T))
 
 #: make machines  run a group on three virtual machines, and reset one of them COUNT=3 times;
 #:                SEED determines which machine is reset

@@ -24,6 +24,10 @@ group=g
 id=7
 family=4
 auth="auth none"
+# With these timers, a leader stays while the guest's CPU is busy. A busy host may also stop a guest
+# that runs in the host's time. There "join" adds them, unless the test sets timers.
+patient=(heartbeat 100 timeout 1000 1500)
+[ "${CPUS:-1}" = 1 ] || patient=(heartbeat 100 timeout 2000 4000)
 journals=	# node I has the journal "${journals}I"; empty = groups are volatile
 log_from=	# first instance that log and same_logs read; empty = the whole log
 nodes=()
@@ -74,7 +78,27 @@ check() {
 		kill -0 -- "-$pid" 2>/dev/null || break
 		pause 0.02
 	done
+	[ ! -e "$work/missing" ] || { cat "$work/missing" >>"$work/said" && rc=127; }
+	rm -f "$work/missing"
+	save_counters
 	print_result $rc "$name" "$((SECONDS - start)) s"
+}
+
+# A missing program must not pass for a command that fails as it should.
+# shellcheck disable=SC2317	# bash calls this
+command_not_found_handle() {
+	echo "the guest lacks \"$1\": see scripts/setup" | tee -a "$work/missing" >&2
+	return 127
+}
+
+# Add the counters of all nodes to the file of which tests/selftests/guest prints a hash.
+save_counters() {
+	local i
+
+	[[ -n ${COUNTERS:-} && -d /sys/module/paxos ]] || return 0
+	for i in /run/netns/n[0-9]*; do
+		/tmp/bin/paxosctl -n "${i##*/}" stats show
+	done >>"$COUNTERS" 2>&1 || :
 }
 
 # note_failure PID: record where the case with this process has failed
@@ -269,6 +293,7 @@ join() {
 
 	shift 3
 	[[ " $learners " != *" $node "* ]] || role=learner
+	[[ ${CPUS:-1} == 1 || " $* " =~ \ (heartbeat|timeout)\  ]] || set -- "$@" "${patient[@]}"
 	{
 		echo "group add $group id $id node $node local" \
 			"$(address "$node") ${store:-volatile} $auth $role $*"

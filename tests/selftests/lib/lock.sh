@@ -6,9 +6,9 @@
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
-# Without icount, a busy host can stop the guest for a while. So multiply short times by this factor.
+# A busy host can stop a guest that runs in its time. So multiply short times by this factor.
 stretch=3
-[ "${CPUS:-}" != icount ] || stretch=1
+[ "${CPUS:-}" != 1 ] || stretch=1
 timers=(heartbeat $((50 * stretch)) timeout $((150 * stretch)) $((300 * stretch)))
 
 # seconds MS: print the stretched time in seconds

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Functions for the tests that run the programs of earlier releases. Each file in $RELEASES names a
-# release's directory, see scripts/release. A test must source lib.sh before this file.
+# Functions for the tests that run the programs of earlier releases. Each directory in $RELEASES has
+# those of one release, see scripts/release. A test must source lib.sh before this file.
 #
 # Some tests make a list or an archive for later releases. With FROM_RELEASE, they use the module and
 # the tool of an earlier release for that:
@@ -16,7 +16,7 @@ tests=$(readlink -f "$(dirname "$0")")
 
 releases=()
 serving=()	# the releases that have the service and "cluster join"
-# shellcheck disable=SC2153	# tests/selftests/run sets it
+# shellcheck disable=SC2153	# tests/selftests/guest sets it
 for release in "$RELEASES"/*; do
 	releases+=("${release##*/}")
 	[ "${release##*/}" = 193a4f17 ] || serving+=("${release##*/}")
@@ -24,16 +24,15 @@ done
 
 # check_release COMMIT NAME FUNCTION [ARG...]: like check, with the release's directory in $old
 check_release() {
-	old=$(<"$RELEASES/$1")
-	if [ -n "$old" ]; then
+	old=$RELEASES/$1
+	if [ -d "$old/bin" ]; then
 		check "$1: $2" "${@:3}"
 	else
 		check "$1: $2 # SKIP this tree lacks the commit; use a full clone" true
 	fi
 }
 
-# use_tool DIRECTORY: let "paxosctl" be the tool of this release. tests/selftests/guest explains why
-# it must be a copy.
+# use_tool DIRECTORY: let "paxosctl" be the tool of this release, but not its other programs
 use_tool() {
 	install -D -t "$work/${1##*/}" "$1/bin/paxosctl"
 	PATH=$work/${1##*/}:$PATH

@@ -9,10 +9,6 @@
 declare -A helper=() application=()
 helper_options=
 
-# With these long timeouts, the nodes keep following their leader even while the guest's only CPU is
-# busy copying snapshots.
-patient=(heartbeat 100 timeout 1000 1500)
-
 # start_helpers NODE...: the output goes to $work/helper.NODE
 start_helpers() {
 	local i

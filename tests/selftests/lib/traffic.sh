@@ -6,9 +6,6 @@
 
 # shellcheck disable=SC2034,SC2154	# lib.sh shares its variables
 
-# Encryption is slow on an emulated CPU.
-patient="heartbeat 100 timeout 2000 4000"
-
 # restart_cluster FAMILY: a new network and a new group. Node I also gets the addresses 10.1.0.I and
 # fd01::I, for the ends of tunnels.
 restart_cluster() {
@@ -24,7 +21,7 @@ restart_cluster() {
 			addr add fd01::$i/64 dev eth0 nodad
 		EOF
 	done
-	cluster "1 2 3" "" "$patient"
+	cluster "1 2 3" "" "${patient[@]}"
 }
 
 # outer FAMILY NODE: the address of the node's end of a tunnel
