@@ -203,6 +203,11 @@ coverage:
 style:
 	@$(call ktap,scripts/style)
 
+#: make html      build the manual into build/html, and check its links
+.PHONY: html
+html:
+	@$(call ktap,scripts/html)
+
 #: make install   install the library, the tool and the module; the module is for the kernel in
 #:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR
 .PHONY: install

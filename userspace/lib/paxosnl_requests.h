@@ -2161,7 +2161,7 @@ struct paxosnl_refusal {
 
 /**
  * struct paxosnl_event - an event
- * @type: PAXOS_CMD_..._NTF, or PAXOS_CMD_SUBMIT for a refused request
+ * @type: PAXOS_CMD_*_NTF, or PAXOS_CMD_SUBMIT for a refused request
  * @name: @type as text, spelled as in the netlink specification
  * @group: for PAXOS_CMD_GROUP_NTF and PAXOS_CMD_GROUP_DEL_NTF; in the second case, only id and name
  *	are set
