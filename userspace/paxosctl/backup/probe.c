@@ -310,8 +310,8 @@ static int probe_check_id(const struct paxosnl_group *group, void *data)
 
 	if (group->id != r->b.group.spec.group.id)
 		return 0;
-	fail("this host has the backup's group id %u as group \"%s\", which may have later values: \"paxosctl cluster leave %s force\" destroys it",
-	     group->id, group->name, group->name);
+	fail("this host has the backup's group id %u as group \"%s\", which may have later values: keep them with \"paxosctl backup save %s FILE stale\", then \"paxosctl cluster leave %s force\" destroys it",
+	     group->id, group->name, group->name, group->name);
 	return EXIT_REFUSED;
 }
 

@@ -134,8 +134,8 @@ static void note_stranger(struct ctl *ctl, const char *name, uint32_t node)
 
 	if (!paxosnl_member_get(ctl->nl, name, node, &member) && member.stranger &&
 	    !member_is_silent(&member))
-		note(ctl, "node %u has another group with this id, and cannot join before \"paxosctl cluster leave %s force\" destroys that one",
-		     node, name);
+		note(ctl, "node %u has another group with this id, and cannot join yet: on that host, \"paxosctl backup save %s FILE stale\" keeps its values, and \"paxosctl cluster leave %s force\" destroys it",
+		     node, name, name);
 }
 
 static int cluster_add(struct ctl *ctl, int argc, char **argv)

@@ -80,8 +80,9 @@ int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (group->state != PAXOS_STATE_FAILED)
 		return EXIT_DONE;
-	fail("group \"%s\" is in state \"failed\" until \"paxosctl group stop %s\": %s", name, name,
-	     group->why ? : "see the kernel's log");
+	fail("group \"%s\" is in state \"failed\": %s; run \"paxosctl group stop %s\", mend the cause, and %s",
+	     name, group->why ? : "see the kernel's log", name,
+	     stored_exists(name) ? "run \"paxosctl service reload\"" : "add the group again");
 	return EXIT_REFUSED;
 }
 

@@ -151,7 +151,9 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 	print_hex64(p, "hash", ", hash", group->hash);
 	print_number(p, "log-used", ", log-used", group->log_used);
 	print_text(p, "bytes");
-	print_bool(p, "log-filling", "(three quarters full: trim the log)",
+	print_bool(p, "log-filling",
+		   group->trim_policy > PAXOS_TRIM_MANUAL ? "(three quarters full)" :
+							    "(three quarters full: trim the log)",
 		   group_filling(group));
 	group_print_trimming(p, group);
 	group_print_journal(p, group);

@@ -17,6 +17,8 @@ static int metrics_show(struct ctl *ctl, int argc, char **argv)
 	rc = metrics_print(ctl->nl, group, ctl->print.file);
 	if (rc == -ENOMEM)
 		return fail("out of memory");
+	if (rc && group)
+		return fail_kernel(ctl->nl, "metrics of \"%s\"", group);
 	return rc ? fail_kernel(ctl->nl, "metrics show") : EXIT_DONE;
 }
 
