@@ -7,6 +7,7 @@
 #
 #   unreadable: the kernel must fail a request right after it has answered one for the same group
 #   later-format: there is no later release to install; "old-programs" makes the fault
+#   no-reports: only a warning, which no metric can have; "remedies-service" makes it
 #   slow-disk: only a warning, which "health" makes
 #   twins: only a warning, which "members" makes
 #   began-late: only a warning, which "renewed-hosts" makes
@@ -14,15 +15,16 @@
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
 . "$(dirname "${BASH_SOURCE[0]}")/joined.sh"
 
-quiet=("${small[@]}" heartbeat 100 timeout 1000 1500)
+quiet=("${small[@]}" "${patient[@]}")
 
 # names HOST ID [TEXT]: health fails with this fault now. Sets $remedy, and $node to its member.
 names() {
 	local rc=0 found
 
 	ctl "$1" -j group health "$group" >"$work/report" || rc=$?
-	cat "$work/report"
-	[ $rc = 2 ] || return
+	found=$(<"$work/report")
+	echo "$found"
+	[[ $rc = 2 && $found = *"\"$2\""* && $found = *"${3:-}"* ]] || return
 	# shellcheck disable=SC2016	# these are variables of jq
 	found=$(jq -er --arg id "$2" --arg text "${3:-}" 'first(.[0].faults[] |
 		select(.id == $id and (.fault | contains($text)))) | "\(.node // 0) \(.remedy)"' \
@@ -53,15 +55,26 @@ lacks_fault() {
 	[[ $(ctl "$1" -j group health "$group") != *"\"$2\""* ]]
 }
 
+# in_metrics HOST SAMPLE: for wait_for. Without the sample, wait for the service's next check.
+in_metrics() {
+	local text age=9
+
+	text=$(ctl "$1" metrics) || return
+	[[ $text$'\n' != *$'\n'"$2"$'\n'* ]] || return 0
+	echo "no $2 in: ${text#*TYPE paxos_healthy}"
+	[[ ! $text =~ health_age_seconds\{group=\"$group\"\}\ ([0-9])\. ]] || age=${BASH_REMATCH[1]}
+	pause $((10 - age))
+	return 1
+}
+
 # has_metric HOST ID LEVEL: the metrics have this finding
 has_metric() {
-	wait_for 25 slowly eval "ctl $1 metrics |
-		grep -Fx 'paxos_health_finding{group=\"$group\",id=\"$2\",level=\"$3\"} 1'"
+	wait_for 25 in_metrics "$1" "paxos_health_finding{group=\"$group\",id=\"$2\",level=\"$3\"} 1"
 }
 
 # is_healthy HOST 0|1: the metrics say so
 is_healthy() {
-	wait_for 25 slowly eval "ctl $1 metrics | grep -Fx 'paxos_healthy{group=\"$group\"} $2'"
+	wait_for 25 in_metrics "$1" "paxos_healthy{group=\"$group\"} $2"
 }
 
 # has_warning HOST ID TEXT: health succeeds with this warning, and the metrics have it too
@@ -100,7 +113,11 @@ crash() {
 
 # job HOST NAME: print the process of this job of the service
 job() {
-	pgrep -P "${served[$1]}" -x "paxos-$2"
+	local pid name
+
+	for pid in $(<"/proc/${served[$1]}/task/${served[$1]}/children"); do
+		read -r name <"/proc/$pid/comm" && [ "$name" = "paxos-$2" ] && echo "$pid" && return
+	done
 }
 
 # shared "HOST..." FUNCTION: run a case in the group that the previous one has mended. The first
