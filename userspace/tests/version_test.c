@@ -2,6 +2,7 @@
 /* These tests cover how the tool finds and compares the versions of the module. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "util/paxosctl.h"
@@ -59,6 +60,31 @@ static void only_the_module_paxos_is_found(void)
 	check(!*v.installed);
 }
 
+static bool next_boot_lacks(const char *kernel)
+{
+	struct versions v;
+
+	versions_read(&v, ".");
+	return !strcmp(v.lacks, kernel);
+}
+
+static void newest_kernel_needs_the_module(void)
+{
+	struct utsname running;
+
+	uname(&running);
+	check(!system("mkdir -p boot lib/modules/1.0 lib/modules/99.9 lib/modules/99.10"));
+	check(!system("for d in lib/modules/*; do : >$d/modules.dep; done"));
+	check(next_boot_lacks(running.release));
+	check(!system("echo paxos.ko: >" MODULES "/modules.dep && touch boot/vmlinuz-1.0"));
+	check(next_boot_lacks(""));
+	check(!system("touch boot/vmlinuz-99.9 boot/vmlinuz-99.10"));
+	check(next_boot_lacks("99.10"));
+	check(!system("mv " MODULES "/modules.dep lib/modules/99.10"));
+	check(!system(": >" MODULES "/modules.dep"));
+	check(next_boot_lacks(""));
+}
+
 static void program_gets_its_words_unchanged(void)
 {
 	static const char * const echo[] = { "echo", "a  b", "$HOME;", NULL };
@@ -83,6 +109,7 @@ int main(void)
 	run(missing_module_is_not_outdated);
 	run(loaded_module_without_version_is_0_1);
 	run(only_the_module_paxos_is_found);
+	run(newest_kernel_needs_the_module);
 	run(program_gets_its_words_unchanged);
-	return system("rm -rf lib sys") || rmdir(root) ? 2 : finish();
+	return system("rm -rf boot lib sys") || rmdir(root) ? 2 : finish();
 }

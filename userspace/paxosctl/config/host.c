@@ -101,16 +101,16 @@ bool stored_are_for_here(const struct ctl *ctl)
 	return own.st_dev == init.st_dev && own.st_ino == init.st_ino;
 }
 
-/* The protocol of sd_notify(3). */
-void service_notify(const char *text)
+/* The protocol of sd_notify(3). Returns an exit code. */
+int service_notify(const char *text)
 {
 	const char *path = getenv("NOTIFY_SOCKET");
 	struct sockaddr_un to = { .sun_family = AF_UNIX };
 	size_t length;
-	int fd;
+	int fd, rc = EXIT_DONE;
 
 	if (!path || !*path)
-		return;
+		return rc;
 	length = strnlen(path, sizeof(to.sun_path));
 	memcpy(to.sun_path, path, length);
 	if (*path == '@')
@@ -118,9 +118,10 @@ void service_notify(const char *text)
 	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0 || sendto(fd, text, strlen(text), MSG_NOSIGNAL, (struct sockaddr *)&to,
 			     (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length)) < 0)
-		fail("cannot notify systemd at \"%s\": %s", path, strerror(errno));
+		rc = fail("cannot notify systemd at \"%s\": %s", path, strerror(errno));
 	if (fd >= 0)
 		close(fd);
+	return rc;
 }
 
 /* Cuts @suffix off @text. Returns true if that leaves the name of a group. */

@@ -16,7 +16,7 @@ bool module_is_loaded(void);
 int service_claim(void);
 pid_t service_pid(void);
 bool service_is_disabled(pid_t pid);
-void service_notify(const char *text);
+int service_notify(const char *text);
 bool stored_are_for_here(const struct ctl *ctl);
 int stored_each(void (*visit)(const char *name, void *data), void *data);
 json_t *old_units_read(void);

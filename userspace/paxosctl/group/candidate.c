@@ -38,15 +38,17 @@ static const char * const standings[] = {
 /**
  * struct candidate - a run of "leader run"
  * @ctl: the context
+ * @group: name of the group
  * @reported: at least one state was printed
  * @led: this node has been the leader during this run
- * @unwritten: the last line could not be written, and the error was printed
+ * @unwritten: the error of writing the last line, empty = there was none
  */
 struct candidate {
 	struct ctl *ctl;
+	const char *group;
 	bool reported;
 	bool led;
-	bool unwritten;
+	char unwritten[ERROR_MAX];
 };
 
 /*
@@ -57,9 +59,20 @@ static void candidate_flush(struct candidate *c)
 {
 	const char *why = ctl_unwritten(c->ctl);
 
-	if (why && !c->unwritten)
-		fail("cannot write events: %s", why);
-	c->unwritten = why;
+	if (!why) {
+		*c->unwritten = '\0';
+		report_mended(c->group, TROUBLE_EVENTS);
+	} else if (!*c->unwritten) {
+		snprintf(c->unwritten, sizeof(c->unwritten), "cannot write events: %s", why);
+		fail("%s", c->unwritten);
+	}
+}
+
+/* Events are rare, so the error counts as lasting until one is written. */
+static void candidate_report(const struct candidate *c)
+{
+	if (*c->unwritten)
+		report_trouble(c->group, TROUBLE_EVENTS, c->unwritten);
 }
 
 static int candidate_cb(const struct paxosnl_standing *standing, void *data)
@@ -142,7 +155,7 @@ static int candidate_failed(const struct paxosnl_candidate *c,
 static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
 			 const char *group)
 {
-	struct candidate candidate = { .ctl = ctl };
+	struct candidate candidate = { .ctl = ctl, .group = group };
 	int rc;
 
 	ctl->print.oneline = true;
@@ -157,6 +170,7 @@ static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
 			return candidate_failed(c, group, rc);
 		if (!candidate.reported && !stop_asked())
 			candidate_idle(&candidate, group);
+		candidate_report(&candidate);
 	}
 	/* Tell the members, so that they elect another leader without waiting for a timeout. */
 	paxosnl_candidate_resign(c);
@@ -190,7 +204,7 @@ int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool 
 /* Lets the locks of a group expire, until a signal comes. */
 int candidate_expire(struct ctl *ctl, const char *group)
 {
-	struct candidate candidate = { .ctl = ctl };
+	struct candidate candidate = { .ctl = ctl, .group = group };
 	struct expirer e = { .cb = candidate_expiry_cb, .data = &candidate };
 	const int rc = ctl_open(ctl);
 	bool failed = true;
@@ -208,6 +222,7 @@ int candidate_expire(struct ctl *ctl, const char *group)
 		else if (failed)
 			report_mended(group, TROUBLE_LOCKS);
 		failed = e.error;
+		candidate_report(&candidate);
 		poll(NULL, 0, pause);
 	}
 	expirer_clear(&e);

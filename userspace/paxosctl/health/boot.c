@@ -17,6 +17,8 @@
 #define VERDICT_FRESH	60000	/* an older one is from a service that hangs or has crashed */
 #define NOTICED		1500	/* the service sees that a group was stopped */
 
+#define DKMS_DIR	"/var/lib/dkms/paxos"
+
 static bool trouble_lasts(const char *group, enum trouble kind, struct trouble_report *r)
 {
 	return report_read_trouble(group, kind, r) && r->last - r->began >= LASTING;
@@ -44,6 +46,14 @@ static void check_troubles(struct health *h, const char *group)
 	}
 }
 
+static void check_whole_service(struct health *h)
+{
+	if (service_pid() && !report_exists())
+		found_warning(h, IS_NO_REPORTS, 0,
+			      "the errors of the service are not known, because it cannot write its reports");
+	check_troubles(h, "");
+}
+
 /* Only root can tell that the service has crashed, and has left its reports. */
 void check_service(struct health *h)
 {
@@ -57,7 +67,7 @@ void check_service(struct health *h)
 	if (!serves)
 		return;
 	check_troubles(h, h->name);
-	check_troubles(h, "");
+	check_whole_service(h);
 }
 
 /* Report the errors since the last call. The first names the cause, and the last the line. */
@@ -123,6 +133,15 @@ static void check_verdict(struct health *h)
 	}
 }
 
+/* A module that was never installed is loaded in a way that is not known here. */
+bool module_was_installed(const struct health *h)
+{
+	struct verdict last;
+
+	return *h->module->file || !access(DKMS_DIR, F_OK) ||
+	       (report_read_verdict(h->name, &last) && last.had_module);
+}
+
 void check_boot(struct health *h)
 {
 	const pid_t service = service_pid();
@@ -134,6 +153,9 @@ void check_boot(struct health *h)
 	if (service_leaves_alone(h->name))
 		return;
 	check_files(h);
+	if (*h->module->lacks && module_was_installed(h))
+		found_fault(h, IS_NO_MODULE, 0, "the next boot finds no module for the kernel %s",
+			    h->module->lacks);
 	if (!service)
 		found_warning(h, IS_NO_SERVICE, 0, "the service does not run");
 	else if (service_is_disabled(service))
@@ -162,5 +184,6 @@ void check_not_running(struct health *h)
 		poll(NULL, 0, 50);
 	}
 	found_warning(h, IS_STOPPED, 0, "the group was stopped");
+	check_whole_service(h);
 	check_boot(h);
 }

@@ -13,13 +13,13 @@ enum finding_kind {
 	IS_NO_LEADER, IS_LEADER_LOST, IS_SLOW_DISK, IS_DROPS, IS_UNREADABLE, IS_STRANGER,
 	IS_OTHER_KEY, IS_TWINS, IS_VOTER_SILENT, IS_VOTER_DISK, IS_VOTER_NO_VOTE, IS_VOTER_BEHIND,
 	IS_FETCHING, IS_LOG_FILLING, IS_TRIM_LATE, IS_NEEDS_SNAPSHOT, IS_NOT_STARTED, IS_STOPPED,
-	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED,
+	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED, IS_NO_REPORTS,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
 	IS_STATE_OVERTAKEN, IS_STATE_LOST, IS_STATE_ALONE, IS_BEGAN_LATE, IS_LATER_FORMAT,
 	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
-	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE,
+	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NO_MODULE,
 	KINDS
 };
 
@@ -67,6 +67,7 @@ struct watch {
  * struct health - the check of a group
  * @ctl: the context
  * @name: name of the group
+ * @module: the files of the module
  * @stored: the service has a configuration for it, or this user cannot tell
  * @hidden: this user cannot read the node's directory
  * @offline: the node has not read its journal, and so knows nothing else
@@ -82,6 +83,7 @@ struct watch {
 struct health {
 	struct ctl *ctl;
 	const char *name;
+	const struct versions *module;
 	bool stored;
 	bool hidden;
 	bool offline;
@@ -116,6 +118,7 @@ void check_drops(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_service(struct health *h);
+bool module_was_installed(const struct health *h);
 void check_boot(struct health *h);
 void check_not_running(struct health *h);
 

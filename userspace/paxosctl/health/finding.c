@@ -79,6 +79,9 @@ static const struct {
 	[IS_SERVICE_ERROR] = { "service-error", RETRY },
 	[IS_ENDED_ERROR] = { "ended-error" },
 	[IS_UNCHECKED] = { "unchecked", "run \"paxosctl group health %g\" as root" },
+	[IS_NO_REPORTS] = { "no-reports",
+		"see \"journalctl -u paxosd\", mend the cause, and run \"systemctl restart paxosd\"",
+	},
 	[IS_TRIM_WAITS] = { "trim-waits",
 		"run \"systemctl start paxosd\" on node %n, and allow TCP; if it stays down and has no application, run \"paxosctl log trim %g to N\" once, with the log's first instance",
 	},
@@ -114,6 +117,8 @@ static const struct {
 	[IS_ACCESS_DAMAGED] = { "access-damaged",
 		"correct the file, or delete it and repeat \"paxosctl service allow %g ...\"" },
 	[IS_JOURNAL_GONE] = { "journal-gone", "put the file back; if it is lost, " REPLACE },
+	[IS_NO_MODULE] = { "no-module",
+		"install that kernel's headers and the package paxos-dkms; see \"dkms status\"" },
 };
 
 static void __attribute__((format(printf, 5, 0)))

@@ -50,14 +50,15 @@ static int health_watch(struct health *h)
  * @listed says that the group is known to be stored. Returns the findings, which the next call
  * overwrites, or NULL if the group cannot be read.
  */
-static struct health *health_check(struct ctl *ctl, const char *name, bool listed, bool failing,
-				   int *error)
+static struct health *health_check(struct ctl *ctl, const char *name, const struct versions *module,
+				   bool listed, bool failing, int *error)
 {
 	static struct health h;
 
 	memset(&h, 0, sizeof(h));
 	h.ctl = ctl;
 	h.name = name;
+	h.module = module;
 	h.failing = failing;
 	h.stored = stored_are_for_here(ctl) && stored_exists(name);
 	*error = ctl->nl ? health_watch(&h) : -ENOENT;
@@ -117,8 +118,8 @@ static void print_warnings(const struct health *h)
 			print_warning(h, &h->finding[i]);
 }
 
-/* An outdated or missing module is no fault, because the group works with the loaded one. */
-static int health_print(const struct health *h, const struct versions *module)
+/* An outdated module is no fault, because the group works with the loaded one. */
+static int health_print(const struct health *h)
 {
 	char label[PAXOS_NAME_MAX + 2];
 	struct print *p = &h->ctl->print;
@@ -143,7 +144,7 @@ static int health_print(const struct health *h, const struct versions *module)
 		print_warnings(h);
 	print_array_end(p);
 	print_object_begin(p, "module");
-	versions_print(p, module);
+	versions_print(p, h->module);
 	print_object_end(p);
 	print_end(p);
 	if (!p->json)
@@ -201,9 +202,9 @@ static int health_all(struct ctl *ctl, const struct versions *module)
 
 	print_list_begin(&ctl->print);
 	json_object_foreach(names, name, stored) {
-		h = health_check(ctl, name, json_is_true(stored), rc, &error);
+		h = health_check(ctl, name, module, json_is_true(stored), rc, &error);
 		if (h)
-			rc = health_print(h, module) ? : rc;
+			rc = health_print(h) ? : rc;
 		else if (!group_is_gone(error))
 			rc = fail_kernel(ctl->nl, "group \"%s\"", name);
 		checked += !!h;
@@ -223,14 +224,14 @@ static int health_one(struct ctl *ctl, const char *name, const struct versions *
 	struct verdict v;
 	int rc, error;
 
-	h = health_check(ctl, name, stored_are_for_here(ctl) &&
+	h = health_check(ctl, name, module, stored_are_for_here(ctl) &&
 			 (stored_is_hidden(name) ? report_read_verdict(name, &v) :
 						   stored_exists(name)), false, &error);
 	if (!h)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	h->finding->fault |= h->count && h->finding->kind == IS_STOPPED;
 	print_list_begin(&ctl->print);
-	rc = health_print(h, module);
+	rc = health_print(h);
 	print_list_end(&ctl->print);
 	return rc;
 }
@@ -247,8 +248,9 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	versions_read(&module, "");
 	rc = name ? health_one(ctl, name, &module) : health_all(ctl, &module);
-	if (module.missing)
-		note(ctl, "no module is installed for the running kernel, so the next boot has none: see \"dkms status\"");
+	if (*module.lacks)
+		note(ctl, "no module is installed for %s, the kernel of the next boot: see \"dkms status\"",
+		     module.lacks);
 	return rc;
 }
 
@@ -257,17 +259,19 @@ int health_report(struct ctl *ctl, const char *name)
 {
 	const struct finding *f;
 	const struct health *h;
+	struct versions module;
 	struct verdict v;
 	uint32_t i;
 	int error;
 
 	if (module_is_loaded() && ctl_open(ctl))
 		return EXIT_USAGE;
-	h = health_check(ctl, name, stored_exists(name), false, &error);
+	versions_find_files(&module, "");
+	h = health_check(ctl, name, &module, stored_exists(name), false, &error);
 	if (!h)
 		return group_is_gone(error) ? EXIT_DONE :
 		       fail_kernel(ctl->nl, "group \"%s\"", name);
-	v = (struct verdict){ now_ms(), h->drops, h->dropped };
+	v = (struct verdict){ now_ms(), h->drops, h->dropped, module_was_installed(h) };
 	for (f = h->finding; f < h->finding + h->count; f++) {
 		for (i = 0; i < v.count && strcmp(v.finding[i].id, kind_id(f->kind)); i++)
 			;

@@ -106,6 +106,7 @@ struct served {
  * @stopping: a signal has told the service to end
  * @rc: its exit code
  * @told: the last text for systemd
+ * @unheard: that text has not reached systemd
  */
 struct service {
 	struct ctl *ctl;
@@ -122,6 +123,7 @@ struct service {
 	bool stopping;
 	int rc;
 	char told[256];
+	bool unheard;
 };
 
 static void service_disconnect(struct service *s)
@@ -503,6 +505,18 @@ static bool service_drive(struct service *s)
 	return busy || s->metrics.pid;
 }
 
+/* systemd ends a service that never becomes ready, so repeat a text that has not reached it. */
+static void service_tell(struct service *s)
+{
+	fail_quietly(s->unheard);
+	s->unheard = service_notify(s->told);
+	if (s->unheard)
+		report_trouble("", TROUBLE_NOTIFY, fail_last());
+	else
+		report_mended("", TROUBLE_NOTIFY);
+	fail_quietly(false);
+}
+
 /* Ready means that each stored group was tried once. One broken disk must not hold up the boot. */
 static void service_report(struct service *s)
 {
@@ -521,9 +535,10 @@ static void service_report(struct service *s)
 	snprintf(text, sizeof(text), "READY=1\nSTATUS=%u group%s%s%s", running,
 		 running == 1 ? "" : "s", waits ? ", still starting " : "",
 		 waits ? waits->name : "");
-	if (strcmp(text, s->told))
-		service_notify(text);
+	if (!s->unheard && !strcmp(text, s->told))
+		return;
 	memcpy(s->told, text, sizeof(text));
+	service_tell(s);
 }
 
 /* Sleep until a signal or an event comes. */

@@ -311,15 +311,17 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX]);
  * @loaded: version of the loaded module, empty = none is loaded
  * @installed: version of @file, empty = there is no such file, or it cannot be read
  * @file: the file that modprobe would load, empty = none
- * @missing: the running kernel has a list of modules, which lacks this one; a container has no list
+ * @lacks: the kernel of the next boot, if its list of modules lacks this one; otherwise empty. A
+ *	container has no list.
  */
 struct versions {
 	char loaded[VERSION_MAX];
 	char installed[VERSION_MAX];
 	char file[PATH_MAX];
-	bool missing;
+	char lacks[NAME_MAX + 1];
 };
 
+void versions_find_files(struct versions *v, const char *root);
 void versions_read(struct versions *v, const char *root);
 bool versions_outdated(const struct versions *v);
 void versions_print(struct print *p, const struct versions *v);

@@ -100,6 +100,11 @@ void report_open(void)
 	umask(mask);
 }
 
+bool report_exists(void)
+{
+	return !access(report_dir(), F_OK);
+}
+
 bool report_read_trouble(const char *group, enum trouble kind, struct trouble_report *r)
 {
 	const bool found = report_read(group, (int)kind, r, sizeof(*r));

@@ -11,9 +11,10 @@
 /* The work that an error has hit. */
 enum trouble {
 	TROUBLE_START, TROUBLE_SAVE, TROUBLE_CANDIDATE, TROUBLE_ACCESS, TROUBLE_HELPER,
-	TROUBLE_TRIM, TROUBLE_FETCH, TROUBLE_LISTEN,
+	TROUBLE_TRIM, TROUBLE_FETCH, TROUBLE_LISTEN, TROUBLE_NOTIFY,
 	/* The node does its share without the work below. */
 	TROUBLE_LOCKS, TROUBLE_SESSIONS, TROUBLE_SEND, TROUBLE_HEALTH, TROUBLE_METRICS,
+	TROUBLE_EVENTS,
 	TROUBLES
 };
 
@@ -39,6 +40,7 @@ struct trouble_report {
  * @time: when it ended, see now_ms()
  * @drops: datagrams that were dropped or not sent because of a fault
  * @dropped: when that number last rose, 0 = never
+ * @had_module: this check or an earlier one has seen a module installed for the running kernel
  * @count: number of findings
  * @finding: the kind of each, once, and whether it is a fault
  */
@@ -46,6 +48,7 @@ struct verdict {
 	uint64_t time;
 	uint64_t drops;
 	uint64_t dropped;
+	bool had_module;
 	uint32_t count;
 	struct {
 		char id[VERDICT_ID_MAX];
@@ -56,6 +59,8 @@ struct verdict {
 /* Only the service calls these two. Without them, the functions that write do nothing. */
 void report_open(void);
 void report_close(void);
+
+bool report_exists(void);
 
 /* @group is empty for the service as a whole. Report an error again while it lasts. */
 void report_trouble(const char *group, enum trouble kind, const char *text);

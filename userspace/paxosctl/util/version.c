@@ -3,14 +3,18 @@
  * The versions of the loaded and of the installed module. This file opens no netlink handle,
  * because that would make the kernel load the module.
  */
+#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "paxosctl.h"
 
 #define UNNUMBERED	"0.1"	/* the release whose module has no version */
+#define IMAGE		"vmlinuz-"
 
 static void version_set(char version[VERSION_MAX], const char *text)
 {
@@ -36,35 +40,77 @@ static void versions_read_loaded(struct versions *v, const char *root)
 
 /*
  * A line of modules.dep is "FILE: DEPENDENCY...". modinfo could find the file too, but this way
- * "group health" starts no program on a host where the module is not installed.
+ * "group health" starts no program on a host where the module is not installed. Returns false if
+ * @kernel has no such list.
  */
-static void versions_find_file(struct versions *v, const char *root)
+static bool find_module(const char *root, const char *kernel, char found[PATH_MAX])
 {
 	char path[PATH_MAX], *line = NULL;
-	struct utsname kernel;
 	const char *name;
 	size_t size = 0;
 	FILE *file;
 
-	uname(&kernel);
-	snprintf(path, sizeof(path), "%s/lib/modules/%s/modules.dep", root, kernel.release);
+	*found = '\0';
+	snprintf(path, sizeof(path), "%s/lib/modules/%s/modules.dep", root, kernel);
 	file = fopen(path, "re");
 	if (!file)
-		return;
-	while (!*v->file && getline(&line, &size, file) > 0) {
+		return false;
+	while (!*found && getline(&line, &size, file) > 0) {
 		*strchrnul(line, ':') = '\0';
 		name = basename(line);
 		if (strcmp(name, "paxos.ko") && strncmp(name, "paxos.ko.", strlen("paxos.ko.")))
 			continue;
 		if (*line == '/')
-			snprintf(v->file, sizeof(v->file), "%s%s", root, line);
+			snprintf(found, PATH_MAX, "%s%s", root, line);
 		else
-			snprintf(v->file, sizeof(v->file), "%s/lib/modules/%s/%s", root,
-				 kernel.release, line);
+			snprintf(found, PATH_MAX, "%s/lib/modules/%s/%s", root, kernel, line);
 	}
-	v->missing = !*v->file;
 	free(line);
 	fclose(file);
+	return true;
+}
+
+/*
+ * Replace the running @kernel by that of the next boot. A boot loader prefers the newest, but one
+ * that was there at the last boot has been passed over.
+ */
+static void find_next_kernel(const char *root, char kernel[NAME_MAX + 1])
+{
+	const struct dirent *entry;
+	struct timespec uptime;
+	char path[PATH_MAX];
+	struct stat image;
+	DIR *dir;
+
+	clock_gettime(CLOCK_BOOTTIME, &uptime);
+	snprintf(path, sizeof(path), "%s/boot", root);
+	dir = opendir(path);
+	while (dir && (entry = readdir(dir)))
+		if (!strncmp(entry->d_name, IMAGE, strlen(IMAGE)) &&
+		    strverscmp(entry->d_name + strlen(IMAGE), kernel) > 0 &&
+		    !fstatat(dirfd(dir), entry->d_name, &image, 0) &&
+		    image.st_ctime >= time(NULL) - uptime.tv_sec)
+			snprintf(kernel, NAME_MAX + 1, "%s", entry->d_name + strlen(IMAGE));
+	if (dir)
+		closedir(dir);
+}
+
+/* Like versions_read(), without the versions themselves. */
+void versions_find_files(struct versions *v, const char *root)
+{
+	char next[NAME_MAX + 1], file[PATH_MAX];
+	struct utsname running;
+	bool lacks;
+
+	memset(v, 0, sizeof(*v));
+	uname(&running);
+	lacks = find_module(root, running.release, v->file) && !*v->file;
+	snprintf(next, sizeof(next), "%s", running.release);
+	find_next_kernel(root, next);
+	if (strcmp(next, running.release))
+		lacks = find_module(root, next, file) && !*file;
+	if (lacks)
+		memcpy(v->lacks, next, sizeof(next));
 }
 
 /* @root is "" except in tests. */
@@ -73,9 +119,8 @@ void versions_read(struct versions *v, const char *root)
 	const char * const modinfo[] = { "modinfo", "-F", "version", v->file, NULL };
 	char said[SAID_MAX];
 
-	memset(v, 0, sizeof(*v));
+	versions_find_files(v, root);
 	versions_read_loaded(v, root);
-	versions_find_file(v, root);
 	if (*v->file && program_run(modinfo, STDOUT_FILENO, said))
 		version_set(v->installed, said);
 }
