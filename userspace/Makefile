@@ -4,6 +4,7 @@
 #
 #	make				build
 #	make check			build with sanitizers, and test
+#	make levels			build at each level of optimization
 #	make install			install under DESTDIR and PREFIX
 #	make uninstall			remove these files again
 #	make SANITIZE=1			build with ASan and UBSan
@@ -162,6 +163,10 @@ tests: all $(tests:%=$(build)/%)
 check: $(simulated)
 	@$(MAKE) --no-print-directory -f $(here)Makefile SANITIZE=1 tests
 	@$(here)tests/run $(build)-sanitize
+
+.PHONY: levels
+levels:
+	@$(top)/scripts/levels | $(top)/scripts/ktap
 
 .PHONY: install
 install: all

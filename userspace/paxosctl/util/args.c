@@ -319,7 +319,7 @@ static bool arg_takes_any_word(const struct arg *arg)
 static int arg_take(const struct arg *arg, int argc, char **argv)
 {
 	const char *text = *argv;
-	uint64_t number;
+	uint64_t number = 0;
 
 	switch (arg->type) {
 	case ARG_U32:

@@ -91,7 +91,7 @@ int ctl_object(struct ctl *ctl, const char *name, int (*run)(struct ctl *, int, 
  */
 const char *ctl_help(void)
 {
-	static char line[64];
+	static char line[64 + sizeof(" help")];
 
 	snprintf(line, sizeof(line), "%s help", ctl_running());
 	return line;

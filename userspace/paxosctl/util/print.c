@@ -340,7 +340,7 @@ void print_nodes(struct print *p, const char *key, const char *label, uint64_t n
 void event_begin(struct ctl *ctl, const char *event)
 {
 	struct print *p = &ctl->print;
-	char text[64] = "", stamp[80];
+	char text[32] = "", stamp[64];
 	struct timespec now;
 	struct tm tm;
 
