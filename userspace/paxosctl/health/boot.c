@@ -134,12 +134,9 @@ static void check_verdict(struct health *h)
 }
 
 /* A module that was never installed is loaded in a way that is not known here. */
-bool module_was_installed(const struct health *h)
+static bool module_was_installed(const struct health *h)
 {
-	struct verdict last;
-
-	return *h->module->file || !access(DKMS_DIR, F_OK) ||
-	       (report_read_verdict(h->name, &last) && last.had_module);
+	return *h->module->file || !access(DKMS_DIR, F_OK) || report_had_module();
 }
 
 void check_boot(struct health *h)

@@ -118,7 +118,6 @@ void check_drops(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_service(struct health *h);
-bool module_was_installed(const struct health *h);
 void check_boot(struct health *h);
 void check_not_running(struct health *h);
 

@@ -267,11 +267,13 @@ int health_report(struct ctl *ctl, const char *name)
 	if (module_is_loaded() && ctl_open(ctl))
 		return EXIT_USAGE;
 	versions_find_files(&module, "");
+	if (*module.file)
+		report_module();
 	h = health_check(ctl, name, &module, stored_exists(name), false, &error);
 	if (!h)
 		return group_is_gone(error) ? EXIT_DONE :
 		       fail_kernel(ctl->nl, "group \"%s\"", name);
-	v = (struct verdict){ now_ms(), h->drops, h->dropped, module_was_installed(h) };
+	v = (struct verdict){ now_ms(), h->drops, h->dropped };
 	for (f = h->finding; f < h->finding + h->count; f++) {
 		for (i = 0; i < v.count && strcmp(v.finding[i].id, kind_id(f->kind)); i++)
 			;

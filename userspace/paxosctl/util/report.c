@@ -191,6 +191,27 @@ void report_each_verdict(void (*visit)(const char *group, const struct verdict *
 		closedir(dir);
 }
 
+static const char *module_path(char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, "%s/@module", access_root());
+	return path;
+}
+
+void report_module(void)
+{
+	char path[PATH_MAX];
+
+	if (is_open)
+		mknod(module_path(path), S_IFREG | 0644, 0);
+}
+
+bool report_had_module(void)
+{
+	char path[PATH_MAX];
+
+	return !access(module_path(path), F_OK);
+}
+
 void report_forget(const char *group)
 {
 	int kind;

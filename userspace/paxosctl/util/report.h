@@ -40,7 +40,6 @@ struct trouble_report {
  * @time: when it ended, see now_ms()
  * @drops: datagrams that were dropped or not sent because of a fault
  * @dropped: when that number last rose, 0 = never
- * @had_module: this check or an earlier one has seen a module installed for the running kernel
  * @count: number of findings
  * @finding: the kind of each, once, and whether it is a fault
  */
@@ -48,7 +47,6 @@ struct verdict {
 	uint64_t time;
 	uint64_t drops;
 	uint64_t dropped;
-	bool had_module;
 	uint32_t count;
 	struct {
 		char id[VERDICT_ID_MAX];
@@ -74,6 +72,10 @@ void report_verdict(const char *group, const struct verdict *v);
 bool report_read_verdict(const char *group, struct verdict *v);
 void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),
 			 void *data);
+
+/* A module was installed for the running kernel. This outlasts the service, until the next boot. */
+void report_module(void);
+bool report_had_module(void);
 
 void report_forget(const char *group);
 
