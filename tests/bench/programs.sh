@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# The rows for which the project has a goal (see limits.sh): three nodes with a key. NAME_run prints
-# the row NAME.
+# The rows that show what programs pay, on three nodes with a key. NAME_run prints the row NAME.
 
 # channel-*: the program "load" submits through a channel, and no program reads the log.
 
