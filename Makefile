@@ -151,12 +151,13 @@ sim:
 fuzz:
 	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) scripts/fuzz $(T))
 
-#: make soak      run a test for hours: T=sim (COUNT=1000000 seeds from SEED=1 on), T=fuzz,
+#: make soak      run a test for hours: T=sim (COUNT=1000000 seeds from SEED on), T=fuzz,
 #:                T=flood, T=attrition (COUNT=100 resets), T=powercut (COUNT=100 cuts), T=bitrot
 #:                (COUNT=1000 bits), T=away (a store of COUNT=100 MiB), T=endless
 #:                (COUNT=10000000 values), T=locks (COUNT=100 faults), T=histories (COUNT=10
 #:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values per rate),
 #:                T=mishaps (COUNT=300 steps of an operator), T=mishaps-bugs (it finds known bugs),
+#:                T=seeds (the cluster tests with COUNT=5 new seeds),
 #:                T=kernels (every cluster test on every kernel), or
 #:                T=debian (make demo, check and check-all on a bare Debian 12 and 13)
 .PHONY: soak
