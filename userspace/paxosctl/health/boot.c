@@ -15,7 +15,7 @@
 #define LASTING		2000	/* an error counts when it comes again after this time */
 #define REMEMBERED	900000	/* and it stays a warning for so long after its end */
 #define VERDICT_FRESH	60000	/* an older one is from a service that hangs or has crashed */
-#define NOTICED		1500	/* the service sees that a group was stopped */
+#define NOTICED		1500	/* the service sees that a group was stopped or started */
 
 #define DKMS_DIR	"/var/lib/dkms/paxos"
 
@@ -54,14 +54,27 @@ static void check_whole_service(struct health *h)
 	check_troubles(h, "");
 }
 
+/* The service starts the helper together with its own first check. */
+static bool helper_stays_missing(struct health *h)
+{
+	const uint64_t end = now_ms() + NOTICED;
+
+	while (helper_is_missing(h->ctl, h->name)) {
+		if (!service_pid() || now_ms() >= end)
+			return true;
+		poll(NULL, 0, 50);
+	}
+	return false;
+}
+
 /* Only root can tell that the service has crashed, and has left its reports. */
 void check_service(struct health *h)
 {
 	const bool serves = service_pid() || geteuid();
 	struct trouble_report r;
 
-	if (!h->offline && helper_is_missing(h->ctl, h->name) &&
-	    !(serves && trouble_lasts(h->name, TROUBLE_HELPER, &r) && !r.ended))
+	if (!h->offline && !(serves && trouble_lasts(h->name, TROUBLE_HELPER, &r) && !r.ended) &&
+	    helper_stays_missing(h))
 		found_fault(h, IS_NO_HELPER, 0, "nothing trims the log: %s",
 			    h->stored ? "no helper runs" : "start \"paxosctl snapshot run\"");
 	if (!serves)
