@@ -105,6 +105,21 @@ static void leader_with_lost_liveness_messages_sends_heartbeats(struct kunit *te
 	expect_leader(c, ballot);
 }
 
+/* Soon after a boot, the time 0 is less than a timeout ago. It still means "never". */
+static void liveness_that_never_came_is_not_recent(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 1);
+
+	cluster_send_liveness(c);
+	c->no_liveness = paxos_node_bit(1) | paxos_node_bit(2) | paxos_node_bit(3);
+	cluster_lead(c, 1);
+	core->config.timeout_min = 2 * (c->now + 2000);
+	core->config.timeout_max = core->config.timeout_min;
+	cluster_pass(c, 200);
+	KUNIT_EXPECT_GE(test, count_heartbeats(c, 1000), 4 * 99);
+}
+
 /* When a member goes down, the leader sends heartbeats only for a short time. */
 static void member_that_is_down_does_not_prevent_quiescence(struct kunit *test)
 {
@@ -400,6 +415,7 @@ static struct kunit_case quiesce_cases[] = {
 	KUNIT_CASE(idle_leader_becomes_quiescent),
 	KUNIT_CASE(leader_without_liveness_messages_sends_heartbeats),
 	KUNIT_CASE(leader_with_lost_liveness_messages_sends_heartbeats),
+	KUNIT_CASE(liveness_that_never_came_is_not_recent),
 	KUNIT_CASE(member_that_is_down_does_not_prevent_quiescence),
 	KUNIT_CASE(failure_of_a_quiescent_leader_is_noticed_in_time),
 	KUNIT_CASE(leader_that_was_cut_off_stops_its_liveness_messages),

@@ -200,10 +200,12 @@ static u64 covered_voters(const struct paxos_core *core, const struct paxos_node
 	u64 voters = paxos_core_self(core);
 	int i;
 
-	for (i = 0; heard && i < core->membership.options.quorum.voters; i++)
-		if (g->heartbeat.answered[i] >= g->quiesce.since &&
-		    answered_at(core, i, heard) + fresh >= core->now)
+	for (i = 0; heard && i < core->membership.options.quorum.voters; i++) {
+		const u64 at = answered_at(core, i, heard);
+
+		if (g->heartbeat.answered[i] >= g->quiesce.since && at && at + fresh >= core->now)
 			voters |= paxos_node_bit(core->membership.voter[i].node);
+	}
 	return voters;
 }
 
