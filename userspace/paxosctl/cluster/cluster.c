@@ -8,14 +8,21 @@
 #include <time.h>
 
 #include "cluster.h"
+#include "config/host.h"
 #include "group/group.h"
 
 /* Read the running group. Only a node that has the log knows the hosts. */
 static int read_group(struct ctl *ctl, const char *name, struct stored *s)
 {
 	struct paxosnl_group group;
+	const int rc = paxosnl_group_get(ctl->nl, name, &group);
 
-	if (paxosnl_group_get(ctl->nl, name, &group))
+	if (rc == -ENOENT && stored_are_for_here(ctl) && stored_exists(name)) {
+		fail("group \"%s\" is stored here, but does not run: run the command on a host that votes",
+		     name);
+		return EXIT_REFUSED;
+	}
+	if (rc)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (group.state == PAXOS_STATE_VOTING ||
 	    (group.state == PAXOS_STATE_LEARNING && !group_is_removed(&group)))
@@ -128,12 +135,16 @@ static int invite(struct ctl *ctl, const struct paxosnl_member *member, bool pro
 	return rc ? : stored_update(ctl, member->group);
 }
 
-static void note_stranger(struct ctl *ctl, const char *name, uint32_t node)
+static void note_absence(struct ctl *ctl, const char *name, uint32_t node)
 {
 	struct paxosnl_member member;
 
-	if (!paxosnl_member_get(ctl->nl, name, node, &member) && member.stranger &&
-	    !member_is_silent(&member))
+	if (paxosnl_member_get(ctl->nl, name, node, &member))
+		return;
+	if (member_is_silent(&member) && member.role == PAXOS_ROLE_VOTER)
+		note(ctl, "node %u is a voter already, but does not answer: if it has lost its disk, run \"paxosctl cluster join FILE\" there",
+		     node);
+	else if (member.stranger && !member_is_silent(&member))
 		note(ctl, "node %u has another group with this id, and cannot join yet: on that host, \"paxosctl backup save %s FILE stale\" keeps its values, and \"paxosctl cluster leave %s force\" destroys it",
 		     node, name, name);
 }
@@ -171,7 +182,7 @@ static int cluster_add(struct ctl *ctl, int argc, char **argv)
 		rc = invite(ctl, &member, !learner, timeout);
 	if (rc)
 		return rc;
-	note_stranger(ctl, member.group, member.node);
+	note_absence(ctl, member.group, member.node);
 	print_result(ctl, member.group, member.node,
 		     voters_include(ctl, member.group, member.node) ? "voting" : "invited", path);
 	return EXIT_DONE;

@@ -93,6 +93,15 @@ static void found_damage(struct health *h, enum finding_kind kind, const char *e
 	fail_quietly(true);
 }
 
+static bool found_journal_gone(struct health *h, const struct stored *s)
+{
+	if (!*s->spec.journal || !access(s->spec.journal, F_OK))
+		return false;
+	found_fault(h, IS_JOURNAL_GONE, 0, "the next boot cannot open \"%s\": %s", s->spec.journal,
+		    strerror(errno));
+	return true;
+}
+
 static void check_files(struct health *h)
 {
 	struct allowed allowed;
@@ -102,12 +111,10 @@ static void check_files(struct health *h)
 	fail_quietly(true);
 	if (stored_read_keyless(h->name, &s))
 		found_damage(h, IS_CONF_DAMAGED, "cannot start the group");
-	else if (*s.spec.journal && access(s.spec.journal, F_OK))
-		found_fault(h, IS_JOURNAL_GONE, 0, "the next boot cannot open \"%s\": %s",
-			    s.spec.journal, strerror(errno));
-	else if (stored_read_key(&s) ||
-		 (stored_has(h->name, STORED_OLD_KEY) &&
-		  key_read(stored_path(h->name, STORED_OLD_KEY, old), &s.spec.key)))
+	else if (!found_journal_gone(h, &s) &&
+		 (stored_read_key(&s) ||
+		  (stored_has(h->name, STORED_OLD_KEY) &&
+		   key_read(stored_path(h->name, STORED_OLD_KEY, old), &s.spec.key))))
 		found_damage(h, IS_KEY_DAMAGED, "cannot start the group");
 	explicit_bzero(&s, sizeof(s));
 	fail_quietly(true);
@@ -172,6 +179,18 @@ void check_boot(struct health *h)
 		found_fault(h, IS_UNIT_DISABLED, 0, "the next boot does not start the service");
 }
 
+/* The service's retries do not bring a lost journal back, so that cause gets its own remedy. */
+static void found_not_started(struct health *h, const char *cause)
+{
+	struct stored s;
+
+	found_fault(h, IS_NOT_STARTED, 0, "the group has not started: %s", cause);
+	fail_quietly(true);
+	if (!geteuid() && !stored_read_keyless(h->name, &s))
+		found_journal_gone(h, &s);
+	fail_quietly(false);
+}
+
 /* The group is stored, and the kernel does not have it. */
 void check_not_running(struct health *h)
 {
@@ -189,8 +208,7 @@ void check_not_running(struct health *h)
 	while (!report_is_stopped(h->name)) {
 		fails = report_read_trouble(h->name, TROUBLE_START, &r) && !r.ended;
 		if (fails || now_ms() >= end)
-			return found_fault(h, IS_NOT_STARTED, 0, "the group has not started: %s",
-					   fails ? r.text : "the service has met no error yet");
+			return found_not_started(h, fails ? r.text : "the service has met no error yet");
 		poll(NULL, 0, 50);
 	}
 	found_warning(h, IS_STOPPED, 0, "the group was stopped");
