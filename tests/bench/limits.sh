@@ -80,7 +80,8 @@ figures() {
 			select(.[$a] and .[$b]) |
 			"\($row),\(.[$a].cpu) \((.[$a] | figure) / (.[$b] | figure))"
 		else
-			.[] | ([ .system, .nodes, .bytes, .outstanding, .cpu | values ] | join(",")) as $name |
+			.[] | ([ .system, .nodes, .bytes, .outstanding, .cpu | values ] |
+				join(",")) as $name |
 			select($name | test("^\($row),")) | "\($name) \(figure)"
 		end' "$1"
 }
@@ -98,7 +99,7 @@ check_limits() {
 		fi
 		while read -r name got; do
 			if [[ $figure == cost && $row != */* && -n ${unusual:-} ]]; then
-				skip "$name: cost" 'its limit is for the default COUNT, MTU and KERNEL'
+				skip "$name: cost" 'not the default COUNT, MTU and KERNEL'
 				continue
 			fi
 			[[ $got == [0-9]* ]] && awk "BEGIN { exit !($got $relation $bound) }"
