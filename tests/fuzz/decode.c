@@ -162,6 +162,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (size) {
 		msg.type = data[0];
 		msg.n_entries = 0;
+		/* A question about the path has no size of its own: its sender chooses one. */
+		if (msg.type == PAXOS_WIRE_PATH)
+			msg.path.answer = true;
 		fuzz_check(*paxos_wire_type_name(data[0]));
 		/* A LIVENESS message belongs to no group, so it lacks the usual header. */
 		fuzz_check(paxos_wire_size(&msg) >= PAXOS_WIRE_FRAME ||
