@@ -128,7 +128,7 @@ class Operator:
     def forgotten(self, host):
         """The members answer a removed host for some seconds, which would hide a mistake."""
         if host not in self.group.voters:
-            time.sleep(4)
+            time.sleep(6)
         return host
 
     def bring_back(self, host):
