@@ -9,7 +9,8 @@
  * catch-up	at the leader; then a learner joins, and only its catching up is measured (VALUES)
  *
  * The load runs twice: first on unlimited links, for reference. With the knob "slow", the slow node
- * is another follower, or the learner. All checkers run as usual.
+ * is another follower, or the learner. If the links reorder datagrams, the load also runs on links
+ * that do not, and is compared with that run. All checkers run as usual.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -26,7 +27,7 @@
 #define SHORT_DELAY	20		/* us on an unlimited link */
 
 #define MOST_BYTES	1.15		/* of the reference */
-#define LEAST_USE	0.8		/* of the possible rate */
+#define LEAST_USE	0.8		/* of the possible rate, or of the rate without reordering */
 
 /* Rate of the bottleneck in Mbit/s, 0 = there is none. A slow follower is not in the quorum. */
 static uint64_t bottleneck(const struct sim_plan *plan, enum sim_load load)
@@ -178,7 +179,7 @@ bool bulk_watch(struct sim *sim)
 	return b->level;
 }
 
-/* Make @order a bulk load. Rate, queue, delay and length are left to the seed. */
+/* Make @order a bulk load. The links and the length of the values are left to the seed. */
 bool bulk_order(struct sim_order *order, const char *kind)
 {
 	static const char *const kinds[] = {
@@ -190,7 +191,7 @@ bool bulk_order(struct sim_order *order, const char *kind)
 		"window_bytes=8388608", "log_size=67108864", "candidates=1", "liveness=1", "key=0",
 		"clients=0", "depose=0", "rangers=0", "readers=0", "rogues=0", "submitters=0",
 		"renew=0", "rush=0", "disk=0", "slow=0", "end=86400000", "join=86400000",
-		"faults=none", "upgraded=0", "mtu=1500", "hole=0",
+		"faults=none", "upgraded=0", "hole=0",
 	};
 	enum sim_knob k;
 	size_t i;
@@ -301,6 +302,15 @@ static bool check_use(const struct sim *sim, const struct sim *reference)
 	return verdict(rate >= LEAST_USE * possible);
 }
 
+static bool check_reordered(const struct sim *sim, const struct sim *ordered)
+{
+	const double ratio = (double)ordered->bulk.took / (double)sim->bulk.took;
+
+	printf("rate: %.0f %% of that without reordering, %" PRIu64 " ms for %" PRIu64, 100 * ratio,
+	       sim->bulk.took / 1000, ordered->bulk.took / 1000);
+	return verdict(!ordered->failed && ratio >= LEAST_USE);
+}
+
 static void print_details(const struct sim *sim, const struct sim *reference)
 {
 	uint64_t longest = 0;
@@ -322,7 +332,8 @@ static void print_details(const struct sim *sim, const struct sim *reference)
 	putchar('\n');
 }
 
-static bool judge(const struct sim *sim, const struct sim *reference)
+/* @ordered is the run without reordering, NULL = @sim is that run. */
+static bool judge(const struct sim *sim, const struct sim *reference, const struct sim *ordered)
 {
 	const enum sim_load load = sim->order->load;
 	const struct sim_bulk *b = &sim->bulk, *was = &reference->bulk;
@@ -341,7 +352,7 @@ static bool judge(const struct sim *sim, const struct sim *reference)
 	if (b->at != b->leader)
 		good &= check_bytes("submitter", senders(sim, sim->port, b->at),
 				    senders(reference, reference->port, was->at));
-	good &= check_use(sim, reference);
+	good &= ordered ? check_reordered(sim, ordered) : check_use(sim, reference);
 	if (load == LOAD_FAST) {
 		printf("fast quorums: %" PRIu64 ", in the reference %" PRIu64,
 		       sim->fast[PAXOS_FAST_DECIDED], reference->fast[PAXOS_FAST_DECIDED]);
@@ -355,28 +366,38 @@ static bool judge(const struct sim *sim, const struct sim *reference)
 /* Run the load and its reference, and print the figures. Returns the exit status. */
 int bulk_compare(const struct sim_order *order, enum sim_trace trace)
 {
-	struct sim_order limited = *order, unlimited;
-	struct sim *reference, *sim = NULL;
+	struct sim_order limited = *order, in_order, unlimited;
+	struct sim *reference, *sim = NULL, *ordered = NULL;
 	struct sim_plan plan;
 	bool good = false;
 
 	if (!plan_draw(&plan, order))
 		return 2;
 	size_load(&limited, &plan);
-	unlimited = limited;
+	limited.listed &= !plan.loss;
+	in_order = limited;
+	set(&in_order, KNOB_jitter, 0);
+	set(&in_order, KNOB_reorder, 0);
+	unlimited = in_order;
+	set(&unlimited, KNOB_loss, 0);
 	set(&unlimited, KNOB_rate, 0);
 	set(&unlimited, KNOB_slow, 0);
 	set(&unlimited, KNOB_delay, SHORT_DELAY);
 	printf("rate=%" PRIu64 " slow=%" PRIu64 " queue=%" PRIu64 " delay=%" PRIu64
-	       " length=%" PRIu64 " load=%" PRIu64 "\n", plan.rate, plan.slow, plan.queue,
+	       " length=%" PRIu64 " load=%" PRIu64, plan.rate, plan.slow, plan.queue,
 	       limited.value[KNOB_delay], limited.value[KNOB_length], limited.value[KNOB_load]);
+	printf(" mtu=%" PRIu64 " jitter=%" PRIu64 " reorder=%" PRIu64 "\n", plan.mtu, plan.jitter,
+	       plan.reorder);
 	reference = sim_run(&unlimited, SIM_TRACE_NONE, NULL);
 	if (reference->failed) {
 		printf("on unlimited links: %s -- FAILED\n", reference->what);
 	} else {
+		if (plan.jitter || plan.reorder)
+			ordered = sim_run(&in_order, SIM_TRACE_NONE, NULL);
 		sim = sim_run(&limited, trace, NULL);
-		good = judge(sim, reference);
+		good = judge(sim, reference, ordered);
 	}
+	free(ordered);
 	free(sim);
 	free(reference);
 	return !good;
