@@ -10,19 +10,22 @@
 #include "driver/reader.h"
 #include "driver/writer.h"
 #include "log.h"
+#include "snapshot/commands.h"
 #include "util/progress.h"
 
 #define TOPIC		"paxosctl-bench"
 #define SIZE_DEFAULT	64
 #define TIME_DEFAULT	5000	/* ms */
 #define TIMEOUT_DEFAULT	10000	/* ms */
+#define TRIM_LOOK	2	/* ms between two looks at a log that is about to be trimmed */
 #define OVERHEAD	8192	/* most that the log needs beside the bytes of a value */
 
 static const char usage[] =
 	"Usage: paxosctl bench GROUP [ size BYTES ] [ in-flight N ] [ time MS ] [ count N ]\n"
 	"                            [ timeout MS ] [ force ]\n"
 	"       Append values with the topic \"" TOPIC "\", and print their rate and latency.\n"
-	"       By default 64 bytes, one at a time, for 5 seconds or until the log is half full.\n"
+	"       By default 64 bytes, one at a time, for 5 seconds. If nothing trims the log,\n"
+	"       the run ends when it is half full.\n"
 	"       \"force\" is needed if the group holds other values.\n";
 
 /**
@@ -32,6 +35,9 @@ static const char usage[] =
  * @size: bytes of each value
  * @in_flight: most values that wait for their results
  * @count: most values of the run
+ * @trims: the log has a trim policy, and no helper is known to be missing
+ * @trim: the trim point before the run
+ * @full_since: since when the log has had no room for the next value, 0 = it has room
  * @writer: submits the values
  * @added: number of values that the writer has got
  * @added_at: when the writer got each value in flight
@@ -49,6 +55,9 @@ struct bench {
 	uint64_t size;
 	uint32_t in_flight;
 	uint64_t count;
+	bool trims;
+	uint64_t trim;
+	uint64_t full_since;
 	struct writer writer;
 	uint64_t added;
 	uint64_t added_at[PAXOSNL_IN_FLIGHT];
@@ -90,10 +99,49 @@ static int bench_find_others(struct bench *b)
 	return rc;
 }
 
-/* Get the number of values that surely fit into the lower half of the log. */
-static uint64_t bench_room(const struct bench *b, const struct paxosnl_group *g)
+/*
+ * Get the number of values that surely fit into the part of the log that the bench may use. The
+ * helper trims above five eighths. Until it has done so, stay below the level that is a fault.
+ */
+static uint64_t bench_room(struct bench *b, const struct paxosnl_group *g)
 {
-	return (g->log_size / 2 - MIN(g->log_size / 2, g->log_used)) / (b->size + OVERHEAD);
+	const uint64_t limit = g->log_size / 8 * (!b->trims ? 4 : g->trim == b->trim ? 6 : 7);
+	const uint64_t room = (limit - MIN(limit, g->log_used)) / (b->size + OVERHEAD);
+
+	b->full_since = room ? 0 : b->full_since ? : now_us();
+	return room;
+}
+
+static bool bench_awaits_trim(const struct bench *b)
+{
+	return b->trims && b->full_since && now_us() - b->full_since < 1000ULL * b->writer.timeout;
+}
+
+/* Returns 0 if the log has room or will not get any, or a negative errno. */
+static int bench_await_room(struct bench *b, struct paxosnl_group *g)
+{
+	int rc = 0;
+
+	b->trims = g->trim_policy > PAXOS_TRIM_MANUAL && !helper_is_missing(b->ctl, b->group);
+	b->trim = g->trim;
+	while (!rc && !bench_room(b, g) && bench_awaits_trim(b)) {
+		poll(NULL, 0, TRIM_LOOK);
+		rc = watch_group(b->ctl->nl, b->group, g);
+	}
+	return rc;
+}
+
+static void bench_refuse_log(const struct bench *b, const struct paxosnl_group *g)
+{
+	if (b->trims)
+		fail("the log of \"%s\" has no room, and was not trimmed within %u ms: see \"paxosctl group health %s\"",
+		     b->group, b->writer.timeout, b->group);
+	else if (g->trim_policy > PAXOS_TRIM_MANUAL)
+		fail("the log of \"%s\" is half full, and no helper trims it: start the service, or \"paxosctl snapshot run %s\"",
+		     b->group, b->group);
+	else
+		fail("the log of \"%s\" is half full: raise its log-size, or, if no program needs the old values, run \"paxosctl group set %s trim auto\" on each node",
+		     b->group, b->group);
 }
 
 /* The barrier shows that the group works, and that this node has the other programs' values. */
@@ -106,6 +154,7 @@ static int bench_check(struct bench *b, uint32_t timeout, bool force)
 
 	if (!rc && !force)
 		rc = bench_find_others(b);
+	rc = rc ? : bench_await_room(b, &g);
 	if (rc == -ETIME)
 		fail("no answer from \"%s\" within %u ms: " NO_LEADER, b->group, timeout, b->group);
 	else if (rc < 0)
@@ -113,9 +162,8 @@ static int bench_check(struct bench *b, uint32_t timeout, bool force)
 	else if (rc)
 		fail("group \"%s\" holds other values, whose programs would slow down and share their log with the bench: use another group, or add \"force\"",
 		     b->group);
-	else if (!bench_room(b, &g))
-		fail("the log of \"%s\" is half full: run \"paxosctl log trim %s to %" PRIu64 "\" on each node, or raise its log-size",
-		     b->group, b->group, g.prefix);
+	else if (b->full_since)
+		bench_refuse_log(b, &g);
 	else
 		return EXIT_DONE;
 	return EXIT_REFUSED;
@@ -156,9 +204,9 @@ static int bench_add(struct bench *b)
 		b->stopped = "count";
 	else if (b->added && stop_asked())
 		b->stopped = "signal";
-	else if (b->added && now >= b->deadline)
+	else if (b->added && n && now >= b->deadline)
 		b->stopped = "time";
-	else if (!n)
+	else if (!n && !bench_awaits_trim(b))
 		b->stopped = "log";
 	n = b->stopped ? 0 : MIN(MIN(n, b->count - b->added), b->in_flight - b->writer.count);
 	while (n--) {
@@ -183,7 +231,9 @@ static void bench_wait(struct bench *b)
 	const bool adds = !b->stopped && !b->writer.paused && b->writer.count < b->in_flight;
 
 	progress_show("appending", b->latencies.count, 0, "values");
-	if (wake > now && b->writer.count && !adds)
+	if (wake > now && adds && b->full_since)
+		poll(&fd, 1, TRIM_LOOK);
+	else if (wake > now && b->writer.count && !adds)
 		poll(&fd, 1, (int)MIN((wake - now) / 1000 + 1, PROGRESS_PAUSE));
 }
 
@@ -205,7 +255,8 @@ static void bench_print(const struct bench *b)
 	if (p->json)
 		print_string(p, "stopped", NULL, b->stopped);
 	else if (!strcmp(b->stopped, "log"))
-		print_text(p, "(stopped because the log is half full)");
+		print_text(p, b->trims ? "(stopped because the log was not trimmed)" :
+					 "(stopped because the log is half full)");
 	print_break(p);
 	print_text(p, "latency in microseconds:");
 	print_number(p, "median-us", "median", latencies_percentile(&b->latencies, 50));
