@@ -6,7 +6,11 @@
 # This jq program turns a row into one line of text. The line states the row's result.
 # shellcheck disable=SC2016	# jq expands it
 title='
-	if .idle_instructions_per_second then
+	if .memory_a_node then
+		"\(.system), \(.nodes) nodes: \(.idle_instructions_per_second) instructions " +
+		"a second; a node takes \(.memory_a_node) bytes, " +
+		"\(.process_memory_a_node) of them in processes"
+	elif .idle_instructions_per_second then
 		"\(.groups) idle groups of \(.nodes) nodes, \(.leaders) of them led: " +
 		"\(.idle_instructions_per_second) instructions a second"
 	elif .rates then

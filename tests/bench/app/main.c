@@ -3,11 +3,11 @@
  * An application that uses the library's handle for the group g1 of three nodes.
  *
  *   app follow                          apply the log until killed
- *   app append NAME COUNT OUTSTANDING   apply the log, and add COUNT values of 64 bytes
+ *   app append NAME COUNT OUTSTANDING   apply the log, and add COUNT values
  *   app read NAME COUNT 1               apply the log, and make COUNT linearizable reads
  *   app lock NAME COUNT HELD            hold HELD locks, and take and release another COUNT times
  *
- * The last three print a row for the system NAME.
+ * The last three print a row for the system NAME. A value has $VALUE_BYTES bytes, 64 by default.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,7 +24,7 @@
 
 static struct paxosnl_log *handle;
 static struct report report = { .nodes = 3, .bytes = 64, .outstanding = 1 };
-static const char value[64];
+static const char value[PAXOS_VALUE_MAX];
 static uint64_t applied;
 static uint64_t *begun;
 static uint64_t done;
@@ -41,7 +41,7 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 {
 	(void)data;
 	applied++;
-	return entry->length != sizeof(value);
+	return entry->length != report.bytes;
 }
 
 static int save(FILE *file, void *data)
@@ -58,7 +58,7 @@ static int load(FILE *file, void *data)
 
 static void append(void)
 {
-	check(paxosnl_log_append(handle, NULL, value, sizeof(value), NULL), NULL);
+	check(paxosnl_log_append(handle, NULL, value, report.bytes, NULL), NULL);
 }
 
 static void sync_log(void)
@@ -102,7 +102,7 @@ static void run(void (*operation)(void), uint64_t count)
 	while (done < count) {
 		for (; sent < count && sent - done < report.outstanding; sent++) {
 			begun[sent] = clock_now();
-			check(paxosnl_log_submit(handle, NULL, value, sizeof(value), submitted,
+			check(paxosnl_log_submit(handle, NULL, value, report.bytes, submitted,
 						 NULL), NULL);
 		}
 		check(paxosnl_log_run(handle, 1000), NULL);
@@ -141,6 +141,8 @@ int main(int argc, char **argv)
 	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
 	const char *verb = argc > 1 ? argv[1] : "";
 
+	report.bytes = (unsigned int)strtoul(getenv("VALUE_BYTES") ? : "64", NULL, 10);
+	check(report.bytes > sizeof(value), "VALUE_BYTES is too high");
 	check(argc != (strcmp(verb, "follow") ? 5 : 2), "usage: see tests/bench/app/main.c");
 	clock_check();
 	check(!!mlockall(MCL_CURRENT | MCL_FUTURE), "cannot lock the memory");

@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# joined-*: the group that "cluster join" sets up, with a key, journals and the service. The disks
+# answer at once, and node 1 leads. NAME_run prints the row NAME.
+
+# joined_host NODE COMMAND...: run a command with the directories of a node
+joined_host() {
+	PAXOS_CONFIG_DIR=/tmp/joined/etc$1 PAXOS_STATE_DIR=/tmp/disk.$1 \
+		PAXOS_RUN_DIR=/tmp/joined/run$1 "${@:2}"
+}
+
+# The service lists systemd's directories, which would be read from the host.
+joined_prepare() {
+	network 3 "${MTU:?}" && disk_ms=0 disks_begin 3 && mkdir -p /tmp/joined &&
+		mount -m -t tmpfs none /etc/systemd &&
+		paxosctl cluster create g1 10.0.0.{1,2,3} file /tmp/joined/hosts >&2
+}
+
+joined_start() {
+	local i
+
+	for i in 1 2 3; do
+		joined_host $i paxosctl -n n$i cluster join /tmp/joined/hosts >&2 || return
+	done
+	for i in 1 2 3; do
+		joined_host $i at $i paxosctl service run
+		sleep 1
+	done
+	sleep 2
+	# An election makes the old leader wait, so repeat it until node 1 wins.
+	for i in {1..20}; do
+		i=$(paxosctl -j -n n1 leader show g1 | jq '.[0].node')
+		[ "$i" != 1 ] || return 0
+		paxosctl -n "n$i" leader resign g1 >&2
+		sleep 2
+	done
+	return 1
+}
+
+# Each service stops its group.
+joined_halt() {
+	# shellcheck disable=SC2154	# cluster.sh sets it
+	[ ${#pids[@]} -eq 0 ] || kill "${pids[@]}"
+	wait
+	pids=()
+}
+
+joined_stop() {
+	joined_halt
+	umount /etc/systemd
+	disks_end
+	rm -rf /tmp/joined
+}
+
+# joined_run NAME BYTES OUTSTANDING COUNT: each node has an application, and that of node 1 appends
+joined_run() {
+	local -x VALUE_BYTES=$2
+	local rc=0
+
+	joined_prepare && joined_start &&
+		joined_host 2 at 2 app follow && joined_host 3 at 3 app follow && sleep 1 &&
+		joined_host 1 ip netns exec n1 timeout 600 app append "$1" "$4" "$3" >/tmp/run &&
+		paxosctl -j -n n1 leader show g1 | jq -e '.[0].node == 1' >&2 &&
+		jq -c --argjson group "$(paxosctl -j -n n1 group show g1)" '.auth = "key" |
+			if .outstanding == 1 or $group[0].trim > 0 then .
+			else error("the log was not trimmed") end' /tmp/run || rc=1
+	joined_stop
+	return $rc
+}
+
+joined-append_run() {
+	joined_run joined-append 64 1 1500
+}
+
+joined-long_run() {
+	joined_run joined-long 4096 32 6000
+}
+
+# Print the bytes that the processes of the services have for themselves, without the files' pages.
+joined_process_memory() {
+	local pid
+
+	for pid in $(pgrep '^paxos'); do
+		cat "/proc/$pid/smaps_rollup"
+	done 2>/dev/null | awk '/^Pss_Anon:/ { sum += $2 } END { print sum * 1024 }'
+}
+
+# No application runs. The service looks more often in the seconds after a change, so wait for their
+# end. The 30 s include three checks of the health. The disks take memory until the end.
+joined-idle_run() {
+	local running own rc=0
+
+	joined_prepare && joined_start && sleep 3 && idle 3 1 30 >/tmp/run &&
+		running=$(memory) && own=$(joined_process_memory) &&
+		joined_host 1 paxosctl -n n1 group health g1 >&2 && joined_halt &&
+		jq -c --argjson all $((running - $(memory))) --argjson own "$own" \
+			'. + { system: "joined-idle", auth: "key", leaders: 1,
+			memory_a_node: ($all / 3 | round),
+			process_memory_a_node: ($own / 3 | round) }' \
+			/tmp/run || rc=1
+	joined_stop
+	return $rc
+}
