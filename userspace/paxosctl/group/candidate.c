@@ -186,7 +186,7 @@ int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool 
 	struct paxosnl_candidate *c;
 	int rc;
 
-	resident_lock_memory();
+	resident_lock_used_memory();
 	resident_avoid_oom_killer();
 	rc = paxosnl_candidate_open(&c, group, priority);
 	if (rc && !c)

@@ -4,6 +4,7 @@
  * privileges runs without the protection.
  */
 #include <fcntl.h>
+#include <link.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -35,6 +36,28 @@ void resident_lock_memory(void)
 {
 	if (may_lock_without_limit() && !mlockall(MCL_CURRENT))
 		mlockall(MCL_FUTURE | MCL_ONFAULT);
+}
+
+static int load_file_cb(struct dl_phdr_info *file, size_t size, void *data)
+{
+	typeof(file->dlpi_phdr) part;
+
+	(void)size;
+	(void)data;
+	for (part = file->dlpi_phdr; part < file->dlpi_phdr + file->dlpi_phnum; part++)
+		if (part->p_type == PT_LOAD)
+			mlock((void *)(file->dlpi_addr + part->p_vaddr), part->p_filesz);
+	return 0;
+}
+
+/*
+ * Like resident_lock_memory(), but a buffer takes no memory until its first use. That use may have
+ * to wait for a free page, though not for a read from the program's files.
+ */
+void resident_lock_used_memory(void)
+{
+	if (may_lock_without_limit() && !mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT))
+		dl_iterate_phdr(load_file_cb, NULL);
 }
 
 static void adjust_oom_score(const char *score)

@@ -4,6 +4,7 @@
 #define PAXOSCTL_RESIDENT_H
 
 void resident_lock_memory(void);
+void resident_lock_used_memory(void);
 void resident_avoid_oom_killer(void);
 void resident_allow_oom_killer(void);
 
