@@ -47,9 +47,8 @@ void expirer_clear(struct expirer *e)
 	paxosnl_sessions_close(e->view.sessions);
 }
 
-static void expirer_claim_cb(struct claim *c, void *data)
+static void expirer_check(const struct sweep *sweep, struct claim *c)
 {
-	const struct sweep *sweep = data;
 	struct expirer *e = sweep->e;
 	uint8_t bytes[CLAIM_ENTRY_MAX];
 
@@ -62,6 +61,14 @@ static void expirer_claim_cb(struct claim *c, void *data)
 	c->due = sweep->now + EXPIRE_AGAIN;
 	if (e->cb)
 		e->cb(&c->shown, NULL, e->data);
+}
+
+static void expirer_claim_cb(struct claim *c, void *data)
+{
+	const struct sweep *sweep = data;
+
+	expirer_check(sweep, c);
+	sweep->e->due = MIN(sweep->e->due, c->due);
 }
 
 /* Submit only if the group has a leader. Without a leader, the entries would pile up. */
@@ -86,12 +93,16 @@ void expirer_step(struct expirer *e)
 	if (rc < 0 && rc != e->error && e->view.group.locked && e->cb)
 		e->cb(NULL, paxosnl_error(e->writer.nl), e->data);
 	e->error = MIN(rc, 0);
+	e->due = UINT64_MAX;
 	if (busy)
 		claims_each(sessions_claims(e->view.sessions), expirer_claim_cb,
 			    &(struct sweep){ e, nl_now(), expirer_may_submit(e) });
 	writer_step(&e->writer);
+	/* No event tells of the snapshot that may end an error. */
+	if (rc || e->writer.count || watch_has_ended(e->writer.nl))
+		e->due = 0;
 	/* A watch keeps the module loaded, so have one only while there are entries to read. */
-	if (busy || rc > 0)
+	if (busy || rc > 0 || e->watches)
 		watch_keep(e->writer.nl, e->writer.group);
 	else
 		watch_close(e->writer.nl);

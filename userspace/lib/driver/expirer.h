@@ -11,6 +11,8 @@
  * @view: the claims
  * @writer: submits the log entries that end claims
  * @wake: time of the next step in microseconds
+ * @due: until this time, only a change of the group gives a step work; 0 = it may have work anyway
+ * @watches: the caller waits for such changes, so the watch stays open while there are no claims
  * @error: negative errno if the last step could not read the claims, 0 = no error
  * @cb: see paxosnl_candidate_on_expiry(), or NULL
  * @data: passed to @cb
@@ -19,6 +21,8 @@ struct expirer {
 	struct view view;
 	struct writer writer;
 	uint64_t wake;
+	uint64_t due;
+	bool watches;
 	int error;
 	paxosnl_expiry_cb cb;
 	void *data;

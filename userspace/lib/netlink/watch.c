@@ -106,6 +106,18 @@ int watch_status(struct paxosnl *nl, uint32_t flags, struct paxos_channel_status
 	return watch_call(nl, PAXOS_CHANNEL_STATUS, &status->call);
 }
 
+/*
+ * Make the descriptor readable at the group's next change, so call this before reading the group.
+ * Returns false if the group has changed since the last call, or if there is no watch.
+ */
+bool watch_arm(struct paxosnl *nl)
+{
+	struct paxos_channel_status s;
+
+	return nl->watch && !watch_status(nl, PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH, &s) &&
+	       !(s.state & PAXOS_CHANNEL_NEWS);
+}
+
 /* Let the next watch_group() use a status that the caller has just got. NULL ends the offer. */
 void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status)
 {

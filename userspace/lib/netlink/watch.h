@@ -15,6 +15,7 @@ void watch_close(struct paxosnl *nl);
 int watch_fd(const struct paxosnl *nl);
 bool watch_has_ended(const struct paxosnl *nl);
 int watch_status(struct paxosnl *nl, uint32_t flags, struct paxos_channel_status *status);
+bool watch_arm(struct paxosnl *nl);
 void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status);
 int watch_barrier(struct paxosnl *nl, uint64_t *number);
 int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash);

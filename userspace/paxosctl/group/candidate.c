@@ -8,10 +8,12 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "driver/expirer.h"
 #include "group.h"
 #include "lock/lock.h"
+#include "netlink/watch.h"
 #include "util/report.h"
 #include "util/resident.h"
 
@@ -23,6 +25,9 @@
  * second and check whether a signal has arrived.
  */
 #define WAKE_MS	1000
+
+/* Longest sleep of an expirer that waits for a change of its group, in ms. */
+#define REST_MS	5000
 
 static const char * const standings[] = {
 	[PAXOSNL_IDLE] = "idle",
@@ -201,13 +206,21 @@ int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool 
 	return rc;
 }
 
+/* Get the ms until the expirer's next timer, but at least @pause. */
+static int expirer_rest(const struct expirer *e, int pause)
+{
+	const uint64_t now = now_us();
+
+	return MAX(pause, (int)MIN((e->due - MIN(e->due, now)) / 1000 + 1, REST_MS));
+}
+
 /* Lets the locks of a group expire, until a signal comes. */
 int candidate_expire(struct ctl *ctl, const char *group)
 {
 	struct candidate candidate = { .ctl = ctl, .group = group };
-	struct expirer e = { .cb = candidate_expiry_cb, .data = &candidate };
+	struct expirer e = { .cb = candidate_expiry_cb, .data = &candidate, .watches = true };
 	const int rc = ctl_open(ctl);
-	bool failed = true;
+	bool failed = true, quiet;
 	int pause;
 
 	if (rc)
@@ -216,6 +229,7 @@ int candidate_expire(struct ctl *ctl, const char *group)
 	expirer_init(&e, ctl->nl, group);
 	stop_on_signals();
 	while (!stop_asked()) {
+		quiet = watch_arm(ctl->nl);
 		pause = expirer_run(&e);
 		if (e.error && e.view.group.locked)
 			report_trouble(group, TROUBLE_LOCKS, fail_last());
@@ -223,7 +237,11 @@ int candidate_expire(struct ctl *ctl, const char *group)
 			report_mended(group, TROUBLE_LOCKS);
 		failed = e.error;
 		candidate_report(&candidate);
-		poll(NULL, 0, pause);
+		/* Only a quiet group wakes the process, or else each value would. */
+		if (quiet && e.due)
+			stop_wait(watch_fd(ctl->nl), expirer_rest(&e, pause));
+		else
+			poll(NULL, 0, pause);
 	}
 	expirer_clear(&e);
 	return EXIT_DONE;

@@ -6,7 +6,7 @@
  *
  * The helper does most of its work in rounds, one round each second. The log is called crowded if
  * it is more than five eighths full. For a crowded log, the helper also trims and fetches snapshots
- * between rounds.
+ * between rounds. It polls a group that changes, and sleeps until the next change of any other.
  */
 #include <endian.h>
 #include <errno.h>
@@ -28,8 +28,8 @@
 #include "util/report.h"
 
 /* All times are in ms. */
-#define LOOK_BUSY	5	/* between two checks of a growing log that has a trim policy */
-#define LOOK_IDLE	100	/* between two checks of any other log */
+#define LOOK_BUSY	5	/* between two checks of a log that may soon need a trim */
+#define LOOK_IDLE	100	/* longest time between two checks, unless an event would come */
 #define ROUND		1000	/* between two rounds */
 #define PAUSE_MAX	5000	/* longest pause in a transfer */
 #define LOCK_PATIENCE	2000	/* wait for the lock that only one helper can hold */
@@ -44,6 +44,7 @@
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define ASK_AGAIN	10000	/* between two searches for an application at the members */
+#define BURST_RATE	(256 * 1024)	/* bytes a ms that a log may suddenly grow by */
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
 #define SHARE_DEFAULT	5	/* percent */
 
@@ -69,6 +70,7 @@
  * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
+ * @used: the group's log_used before the last sleep
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
@@ -98,6 +100,7 @@ struct helper {
 	uint64_t asks_at;
 	uint64_t highest;
 	uint64_t rose_at;
+	uint64_t used;
 	uint64_t limit;
 	uint64_t trimmed_at;
 	struct eighths eighths;
@@ -703,13 +706,43 @@ static void helper_expire(struct helper *h)
 		helper_mended(h, TROUBLE_SESSIONS);
 }
 
+/* Get the ms until the next check. A log that grows slowly has time until a burst could fill it. */
+static int helper_interval(const struct helper *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+
+	if (g->trim_policy == PAXOS_TRIM_MANUAL || now_ms() - h->rose_at >= ROUND)
+		return LOOK_IDLE;
+	if (helper_is_crowded(h) || g->log_used > h->used + g->log_size / 64)
+		return LOOK_BUSY;
+	return (int)MAX(LOOK_BUSY,
+			MIN((g->log_size / 4 * 3 - g->log_used) / BURST_RATE, LOOK_IDLE));
+}
+
+/*
+ * @quiet is the result of watch_arm() before the last check. No event tells of a new snapshot, here
+ * or at a member, so a helper that may be waiting for one polls.
+ */
+static void helper_sleep(struct helper *h, bool quiet, uint64_t round_at)
+{
+	const uint64_t now = now_ms();
+	const bool waits = h->wants_since || h->stateless ||
+			   (h->st.group.trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h));
+
+	if (quiet && !waits && round_at > now)
+		stop_wait(watch_fd(h->st.nl), (int)(round_at - now));
+	else
+		poll(NULL, 0, helper_interval(h));
+	h->used = h->st.group.log_used;
+}
+
 static int helper_loop(struct helper *h, pid_t listener, int lock)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	uint64_t round_at = 0;
 	struct stat file;
 	struct snapshot s;
-	bool round, busy;
+	bool round, quiet;
 
 	/* Nothing can replace such a snapshot, so the helper could neither trim nor fetch. */
 	if (store_find(&h->st, &s) == -EPROTONOSUPPORT) {
@@ -721,6 +754,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 	while (!stop_asked()) {
 		/* The listener has its own process by now, which must not inherit the channel. */
 		watch_keep(h->st.nl, h->st.name);
+		quiet = watch_arm(h->st.nl);
 		if (store_update(&h->st))
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
 		round = g->has_identity && now_ms() >= round_at;
@@ -739,8 +773,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 		if (g->has_identity)
 			helper_renew(h);
 		progress_catch_up(h->ctl, h->st.name, g->node);
-		busy = g->trim_policy != PAXOS_TRIM_MANUAL && now_ms() - h->rose_at < ROUND;
-		poll(NULL, 0, busy ? LOOK_BUSY : LOOK_IDLE);
+		helper_sleep(h, quiet, round_at);
 	}
 	return EXIT_DONE;
 }

@@ -331,6 +331,7 @@ void versions_print(struct print *p, const struct versions *v);
 void stop_on_signals(void);
 void stop_after_writes(void);
 bool stop_asked(void);
+void stop_wait(int fd, int ms);
 bool stop_unread(const struct ctl *ctl);
 
 #endif /* PAXOSCTL_H */

@@ -57,6 +57,19 @@ bool stop_asked(void)
 	return stopped;
 }
 
+/* Sleep for @ms, or until @fd is readable, or until stop_asked() is true. */
+void stop_wait(int fd, int ms)
+{
+	const struct timespec time = { ms / 1000, ms % 1000 * 1000000L };
+	sigset_t all, before;
+
+	sigfillset(&all);
+	sigprocmask(SIG_BLOCK, &all, &before);
+	if (!stopped)
+		ppoll(&(struct pollfd){ fd, POLLIN }, 1, &time, &before);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+}
+
 /* Returns true if the output goes to a program, such as "head", and that program has ended. */
 bool stop_unread(const struct ctl *ctl)
 {
