@@ -172,7 +172,7 @@ static void old_units_add(json_t *units, char *path)
 
 /*
  * Lists the older units that are enabled, and may not have started yet, or that run. systemd keeps
- * a link for each. The service asks every second, which would be too often for systemctl.
+ * a link for each. The service asks at each look, which would be too often for systemctl.
  */
 json_t *old_units_read(void)
 {

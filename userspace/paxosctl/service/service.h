@@ -28,6 +28,22 @@ struct service_options {
 	struct paxosnl_address metrics;
 };
 
+/* files.c */
+
+/**
+ * struct files - a watch on the stored groups and on the older units
+ * @fd: readable after a change, -1 = none
+ * @stored: inotify's number for the directory of the stored groups
+ */
+struct files {
+	int fd;
+	int stored;
+};
+
+bool files_watch(struct files *f);
+bool files_have_changed(const struct files *f);
+void files_close(struct files *f);
+
 /* job.c */
 
 enum trouble job_trouble(enum job job);

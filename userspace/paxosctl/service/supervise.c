@@ -20,10 +20,12 @@
 
 /* All times are in ms. */
 #define LOOK_MIN	50	/* between two looks at the groups, however many events come */
-#define LOOK_MAX	1000	/* some changes cause no event */
+#define LOOK_MAX	1000	/* between two looks while the service is restless */
+#define LOOK_SLOW	15000	/* between any two looks: a mount, for example, causes no event */
 #define RETRY_MIN	250
 #define RETRY_MAX	8000
 #define STEADY		3000	/* a job that fails at its start does not run for so long */
+#define RESTLESS	(STEADY + 2 * LOOK_MAX)
 #define HEALTH_PAUSE	10000	/* between two checks of a group */
 
 /**
@@ -95,11 +97,15 @@ struct served {
  * @ctl: the context; its handle is NULL while the module is not loaded
  * @options: the arguments
  * @events: a handle that receives the kernel's events, or NULL
+ * @files: tells of changed files
  * @signals: a signalfd
  * @mask: the signal mask for the jobs
  * @groups: the groups
  * @index: the same groups by name
  * @metrics: the process that serves metrics
+ * @looked: when the last look ended
+ * @due: something has happened since that look
+ * @restless: until this time, the service looks without waiting for an event
  * @certain: the last look has listed all groups of the kernel
  * @restarts: the next look starts all stored groups
  * @unlisted: error of the last attempt to list the stored groups
@@ -112,11 +118,15 @@ struct service {
 	struct ctl *ctl;
 	const struct service_options *options;
 	struct paxosnl *events;
+	struct files files;
 	int signals;
 	sigset_t mask;
 	struct served *groups;
 	json_t *index;
 	struct task metrics;
+	uint64_t looked;
+	bool due;
+	uint64_t restless;
 	bool certain;
 	bool restarts;
 	int unlisted;
@@ -125,6 +135,12 @@ struct service {
 	char told[256];
 	bool unheard;
 };
+
+/* Call this for each change, and at each look that finds something whose end has no event. */
+static void service_stir(struct service *s)
+{
+	s->restless = now_ms() + RESTLESS;
+}
 
 static void service_disconnect(struct service *s)
 {
@@ -164,6 +180,8 @@ static bool task_begin(struct service *s, struct task *t, enum job job, const ch
 	const pid_t parent = getpid();
 	pid_t pid;
 
+	if (!t->pid && job != JOB_HEALTH)
+		service_stir(s);
 	if (t->pid || now_ms() < t->next)
 		return false;
 	pid = fork();
@@ -172,6 +190,7 @@ static bool task_begin(struct service *s, struct task *t, enum job job, const ch
 		if (prctl(PR_SET_PDEATHSIG, SIGTERM) || getppid() != parent)
 			_exit(EXIT_USAGE);
 		service_disconnect(s);
+		files_close(&s->files);
 		close(s->signals);
 		signal(SIGHUP, SIG_IGN);
 		sigprocmask(SIG_SETMASK, &s->mask, NULL);
@@ -212,7 +231,7 @@ static void task_keep(struct service *s, struct task *t, enum job job, const cha
 }
 
 /* Returns true if the task had a process, and that has ended. */
-static bool task_reap(struct task *t, const char *name, bool *succeeded)
+static bool task_reap(struct service *s, struct task *t, const char *name, bool *succeeded)
 {
 	int status;
 
@@ -234,6 +253,7 @@ static bool task_reap(struct task *t, const char *name, bool *succeeded)
 		task_back_off(t);
 	if (t->job == JOB_HEALTH)
 		t->next = now_ms() + HEALTH_PAUSE;
+	s->due |= t->job != JOB_HEALTH || t->ending;
 	return true;
 }
 
@@ -244,8 +264,8 @@ static void served_reap(struct service *s, struct served *g)
 	int i;
 
 	for (i = 0; i < TASK_KEEPER; i++)
-		task_reap(&g->task[i], g->name, &succeeded);
-	if (!task_reap(keeper, g->name, &succeeded))
+		task_reap(s, &g->task[i], g->name, &succeeded);
+	if (!task_reap(s, keeper, g->name, &succeeded))
 		return;
 	if (succeeded)
 		task_hurry(keeper);
@@ -284,6 +304,9 @@ static int look_running(const struct paxosnl_group *group, void *data)
 		return -ENOMEM;
 	g->runs = true;
 	g->state = group->state;
+	if ((g->state != PAXOS_STATE_VOTING && g->state != PAXOS_STATE_LEARNING) ||
+	    group->next_membership || group->moving)
+		service_stir(data);
 	return 0;
 }
 
@@ -297,10 +320,12 @@ static void look_stored(const char *name, void *data)
 
 static int look_event(const struct paxosnl_event *event, void *data)
 {
+	struct service *s = data;
 	struct served *g = NULL;
 
+	s->due = true;
 	if (event->type == PAXOS_CMD_GROUP_NTF || event->type == PAXOS_CMD_GROUP_DEL_NTF)
-		g = served_find(data, event->group.name);
+		g = served_find(s, event->group.name);
 	if (g)
 		g->ran = true;
 	return 0;
@@ -310,6 +335,7 @@ static void service_read_events(struct service *s)
 {
 	const int error = s->events ? paxosnl_event_read(s->events, 0, look_event, s) : 0;
 
+	s->due |= error != 0;
 	if (error && error != -ENOBUFS)
 		service_disconnect(s);
 }
@@ -328,6 +354,7 @@ static bool served_is_new(struct service *s, const struct served *g)
 
 static void service_look(struct service *s)
 {
+	const bool watched = files_watch(&s->files);
 	json_t *units = old_units_read();
 	char path[PATH_MAX];
 	struct served *g;
@@ -351,6 +378,9 @@ static void service_look(struct service *s)
 	if (service_connect(s) && paxosnl_group_dump(s->ctl->nl, look_running, s))
 		service_disconnect(s);
 	s->certain = s->events && !paxosnl_interrupted(s->ctl->nl);
+	if (s->due || error || !s->certain || !watched)
+		service_stir(s);
+	s->due = false;
 	for (g = s->groups; g; g = g->next) {
 		if (error)
 			g->stored = g->was_stored;
@@ -401,9 +431,12 @@ static void served_save(struct service *s, struct served *g)
 {
 	struct task *keeper = &g->task[TASK_KEEPER];
 	uint8_t digest[sizeof(g->saving)];
+	const bool known = served_digest(s, g, digest);
 	bool changed;
 
-	if (!served_digest(s, g, digest))
+	if (!known || stored_has(g->name, STORED_OLD_KEY))
+		service_stir(s);
+	if (!known)
 		return;
 	changed = memcmp(digest, g->saving, sizeof(digest));
 	if (changed)
@@ -541,19 +574,45 @@ static void service_report(struct service *s)
 	service_tell(s);
 }
 
+/* Get the time of the next look, if nothing happens. Checks that are due soon share one look. */
+static uint64_t service_next_look(const struct service *s)
+{
+	const bool restless = s->looked < s->restless || s->stopping || s->unheard;
+	uint64_t at = s->looked + (restless ? LOOK_MAX : LOOK_SLOW);
+	const struct served *g;
+	const struct task *t;
+
+	for (g = s->groups; g; g = g->next) {
+		t = &g->task[JOB_HEALTH];
+		if (!t->pid && roundup(t->next, LOOK_MAX) > s->looked)
+			at = MIN(at, roundup(t->next, LOOK_MAX));
+	}
+	return at;
+}
+
+static int ms_until(uint64_t time)
+{
+	const uint64_t now = now_ms();
+
+	return (int)(time - MIN(time, now));
+}
+
 /* Sleep until a signal or an event comes. */
 static void service_wait(struct service *s)
 {
 	struct pollfd fds[] = {
 		{ .fd = s->signals, .events = POLLIN },
 		{ .fd = s->events ? paxosnl_fd(s->events) : -1, .events = POLLIN },
+		{ .fd = s->files.fd, .events = POLLIN },
 	};
 	struct signalfd_siginfo info;
 
-	poll(fds, 1, LOOK_MIN);
-	poll(fds, ARRAY_SIZE(fds), LOOK_MAX - LOOK_MIN);
+	poll(fds, ARRAY_SIZE(fds), s->due ? 0 : ms_until(service_next_look(s)));
+	poll(fds, 1, ms_until(s->looked + LOOK_MIN));
+	s->due |= files_have_changed(&s->files);
 	service_read_events(s);
 	while (read(s->signals, &info, sizeof(info)) > 0) {
+		s->due |= info.ssi_signo != SIGCHLD;
 		if (info.ssi_signo == SIGHUP) {
 			s->restarts = true;
 		} else if (info.ssi_signo != SIGCHLD && !s->stopping) {
@@ -571,12 +630,15 @@ static void service_loop(struct service *s)
 	for (;;) {
 		for (g = s->groups; g; g = g->next)
 			served_reap(s, g);
-		task_reap(&s->metrics, NULL, &succeeded);
-		service_look(s);
-		if (!service_drive(s) && s->stopping)
-			return;
-		if (!s->stopping)
-			service_report(s);
+		task_reap(s, &s->metrics, NULL, &succeeded);
+		if (s->due || s->stopping || now_ms() >= service_next_look(s)) {
+			service_look(s);
+			if (!service_drive(s) && s->stopping)
+				return;
+			if (!s->stopping)
+				service_report(s);
+			s->looked = now_ms();
+		}
 		service_wait(s);
 	}
 }
@@ -584,7 +646,9 @@ static void service_loop(struct service *s)
 /* Runs the service until SIGTERM or SIGINT. Returns an exit code. */
 int service_supervise(struct ctl *ctl, const struct service_options *options)
 {
-	struct service s = { .ctl = ctl, .options = options, .restarts = true };
+	struct service s = {
+		.ctl = ctl, .options = options, .files.fd = -1, .due = true, .restarts = true,
+	};
 	struct served *g;
 	sigset_t signals;
 	int lock = -1;
@@ -617,6 +681,7 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 		free(g);
 	}
 	service_disconnect(&s);
+	files_close(&s.files);
 	json_decref(s.index);
 	if (s.signals >= 0)
 		close(s.signals);
