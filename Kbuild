@@ -39,7 +39,9 @@ paxos-core := \
 	kmod/core/replica/fragment.o \
 	kmod/core/replica/learner.o \
 	kmod/core/replica/plausible.o \
+	kmod/core/replica/pull.o \
 	kmod/core/replica/rekey.o \
+	kmod/core/replica/supply.o \
 	kmod/core/request/barrier.o \
 	kmod/core/request/forward.o \
 	kmod/core/request/intake.o \

@@ -12,6 +12,7 @@
 #include "replica/catchup_serve.h"
 #include "replica/learner.h"
 #include "replica/plausible.h"
+#include "replica/supply.h"
 #include "request/barrier.h"
 #include "request/forward.h"
 #include "request/intake.h"
@@ -201,9 +202,11 @@ enum paxos_reason paxos_dispatch_message(struct paxos_core *core, u8 from,
 	case PAXOS_WIRE_LEARN:
 		if (!paxos_transfer_may_answer(core, from))
 			return PAXOS_REASON_RATE;
-		return paxos_transfer_receive_learn(core, from, msg, ob);
+		return msg->learn.stream ? paxos_supply_receive(core, from, msg) :
+					   paxos_transfer_receive_learn(core, from, msg, ob);
 	case PAXOS_WIRE_VALUES:
-		return paxos_learner_values(core, from, msg, ob);
+		return msg->values.stream ? paxos_fetch_stream(core, from, msg, ob) :
+					    paxos_learner_values(core, from, msg, ob);
 	case PAXOS_WIRE_FETCH:
 		if (!paxos_transfer_may_answer(core, from))
 			return PAXOS_REASON_RATE;

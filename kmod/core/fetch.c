@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Receives FETCH and FRAGMENT. This node answers a FETCH with the requested fragments. It stores
- * each FRAGMENT. When all fragments of a value have arrived, this node hands the value to the code
- * that needs it.
+ * Receives FETCH, FRAGMENT, and the VALUES of a stream. This node answers a FETCH with the
+ * requested fragments. It stores each fragment and part. When all bytes of a value have arrived,
+ * this node hands the value to the code that needs it.
  */
 
 #include "fast/coordinator.h"
@@ -13,6 +13,7 @@
 #include "replica/catchup_serve.h"
 #include "replica/fragment.h"
 #include "replica/learner.h"
+#include "replica/pull.h"
 #include "request/intake.h"
 #include "request/proposal.h"
 #include "state/submission.h"
@@ -119,6 +120,17 @@ static void fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 fro
 	paxos_fragment_fetch_again(core, slot, from, ob);
 }
 
+/* Called when the last bytes of the slot's reassembly have come from @from. */
+static enum paxos_reason check_value(struct paxos_core *core, struct paxos_slot *slot, u8 from,
+				     struct paxos_outbox *ob)
+{
+	if (!paxos_value_is_intact(slot->reassembly.value, core->descent.origin)) {
+		fetch_again(core, slot, from, ob);
+		return PAXOS_REASON_DIGEST;
+	}
+	return complete_value(core, slot, ob);
+}
+
 /**
  * paxos_fetch_receive - receive FRAGMENT
  * @core: the group
@@ -179,9 +191,74 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 			paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
 		return PAXOS_REASON_OK;
 	}
-	if (!paxos_value_is_intact(reassembly->value, core->descent.origin)) {
-		fetch_again(core, slot, from, ob);
-		return PAXOS_REASON_DIGEST;
+	return check_value(core, slot, from, ob);
+}
+
+/*
+ * Take an entry of a stream. Returns PAXOS_REASON_STALE if the value is not complete yet.
+ *
+ * P36: values above a gap must leave room for the value of the gap, so the limit of the window's
+ * bytes applies unless the entry is @in_order.
+ */
+static enum paxos_reason take_streamed(struct paxos_core *core, u8 from,
+				       const struct paxos_entry *entry, bool in_order,
+				       struct paxos_outbox *ob)
+{
+	enum paxos_reason reason = PAXOS_REASON_OK;
+	struct paxos_slot *slot;
+
+	if (!entry->chosen)
+		return PAXOS_REASON_UNWANTED;
+	if (in_order && entry->carried)
+		return paxos_learner_claim(core, from, entry, ob);
+	slot = paxos_log_slot(&core->log, entry->instance, &reason);
+	if (!slot)
+		return reason;
+	if (!in_order && paxos_log_is_bare(slot) &&
+	    !paxos_log_has_room(&core->log, slot, entry->length))
+		return PAXOS_REASON_WINDOW;
+	reason = paxos_learner_claim(core, from, entry, ob);
+	if (slot->chosen || (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DUPLICATE))
+		return reason;
+	paxos_fragment_store(&slot->reassembly, entry->offset, entry->bytes, entry->part, false);
+	return slot->reassembly.missing ? PAXOS_REASON_STALE : check_value(core, slot, from, ob);
+}
+
+/**
+ * paxos_fetch_stream - receive VALUES that belong to a stream
+ * @core: the group
+ * @from: the member that sent them
+ * @msg: the message
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; O(entries).
+ * Return: as for paxos_learner_values().
+ */
+__flatten
+enum paxos_reason paxos_fetch_stream(struct paxos_core *core, u8 from,
+				     const struct paxos_msg *msg, struct paxos_outbox *ob)
+{
+	enum paxos_reason first = PAXOS_REASON_OK;
+	u16 i;
+
+	paxos_learner_log_seen(core, from, msg);
+	if (msg->values.trim > core->log.prefix)
+		return paxos_catchup_trimmed(core, from, msg, ob);
+	for (i = 0; i < msg->n_entries; i++) {
+		const struct paxos_entry *entry = &msg->entry[i];
+		const bool in_order = entry->instance <= core->log.prefix + 1 + i;
+		const enum paxos_reason reason = take_streamed(core, from, entry, in_order, ob);
+
+		if (reason == PAXOS_REASON_OK)
+			paxos_catchup_learned(core);
+		else if (first == PAXOS_REASON_OK && reason != PAXOS_REASON_STALE)
+			first = reason;
+		if (reason == PAXOS_REASON_POOL_EMPTY)
+			paxos_catchup_no_memory(core);
+		if (reason == PAXOS_REASON_POOL_EMPTY || reason == PAXOS_REASON_FULL ||
+		    reason == PAXOS_REASON_WINDOW)
+			break;
 	}
-	return complete_value(core, slot, ob);
+	paxos_pull_received(core, from, msg, i, ob);
+	return first;
 }

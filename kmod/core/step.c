@@ -25,6 +25,7 @@
 #include "replica/learner.h"
 #include "replica/plausible.h"
 #include "replica/rekey.h"
+#include "replica/supply.h"
 #include "request/barrier.h"
 #include "request/forward.h"
 #include "request/proposal.h"
@@ -274,7 +275,7 @@ static void run_coordinator(struct paxos_core *core, struct paxos_outbox *ob)
  *    work comes last for the following reason. The leader may have closed its span in order to
  *    propose the values and no-ops, and the work for fast rounds tells the members that the span is
  *    closed. If this phase produced messages, repeat phases 5 and 6, so that a leader votes for its
- *    own proposals at once.
+ *    own proposals at once. Members that catch up get the room that is left.
  * 8. When this node has just become the leader, its candidate proposes values for the instances
  *    that earlier leaders left open. These are the instances below &paxos_grant.first. Tell the
  *    candidate the highest of these instances that is in the decided prefix. Also finish the
@@ -335,6 +336,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		core->flows.waiting = 0;
 		if (core->transfer.n)
 			paxos_transfer_push(core, ev->type == PAXOS_EVENT_TICK, ob);
+		if (core->supplies.n)
+			paxos_supply_repair(core, ob);
 		if (paxos_stream_has_work(core))
 			paxos_stream_push(core, ob);
 		if (paxos_client_has_work(core))
@@ -343,6 +346,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 			paxos_leader_fill(core, ob);
 		if (core->membership.options.fast)
 			run_coordinator(core, ob);
+		if (core->supplies.nodes)
+			paxos_supply_push(core, ev, ob);
 	}
 	if (ob->n_out > delivered) {
 		deliver_to_self(core, delivered, ob);

@@ -213,6 +213,8 @@ static void draw_release(struct sim *sim, struct sim_node *node, struct paxos_re
 	release->features = (uint64_t)node->starts << 32;
 	if (sim->plan.mtu)
 		release->features |= PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
+	if (sim->plan.mtu && !rng_chance(&rng, (uint32_t)sim->plan.older))
+		release->features |= PAXOS_FEATURE_STREAM;
 }
 
 static void free_memory(struct sim *sim, struct sim_node *node)

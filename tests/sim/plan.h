@@ -112,7 +112,8 @@ struct story;
 	X(mtu, 0, 9000, HALF, 1280, 9000, "MTU of the routes; 0: no release has extensions") \
 	X(hole, 0, 60000, SELDOM, 200, 5000, "ms for which a link passes or loses long datagrams") \
 	X(jitter, 0, 60000, HALF, 10, 500, "bulk loads: us by which a delay varies, up and down") \
-	X(reorder, 0, 1000, HALF, 1, 20, "bulk loads: no or twice the delay, per mille")
+	X(reorder, 0, 1000, HALF, 1, 20, "bulk loads: no or twice the delay, per mille") \
+	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

@@ -441,7 +441,28 @@ struct paxos_wire_learn {
 	__be64	upto;
 };
 
+#define PAXOS_WIRE_PULL_LOST	1	/* values of the stream were lost */
+#define PAXOS_WIRE_PULL_STOP	2	/* end the stream; the range has no meaning */
+#define PAXOS_WIRE_PULL_VOTES	4	/* for an undecided instance, send the value of the vote */
+
+#define PAXOS_WIRE_PULL_BLOCK	64	/* length of the range if @wanted is not 0 */
+
+/**
+ * struct paxos_wire_pull - follows a &struct paxos_wire_learn that asks for a stream
+ * @wanted: 0 = the stream goes on through the range; else a repair, bit n for instance from + n
+ * @stream: number that the sender gave the stream, not 0; another number begins another stream
+ * @flags: PAXOS_WIRE_PULL_*
+ * @pad: zero
+ */
+struct paxos_wire_pull {
+	__be64	wanted;
+	__be32	stream;
+	__u8	flags;
+	__u8	pad[3];
+};
+
 #define PAXOS_WIRE_VALUES_LAST	1	/* this is the last datagram of the answer */
+#define PAXOS_WIRE_VALUES_STREAM 2	/* part of a stream, whose number is in @asked */
 
 /**
  * struct paxos_wire_values - decided values; entries follow
@@ -449,7 +470,7 @@ struct paxos_wire_learn {
  * @trim: trim point of the sender
  * @asked: low 32 bits of the first instance in the LEARN, 0 = not an answer to a LEARN
  * @entries: number of &struct paxos_wire_entry that follow
- * @flags: PAXOS_WIRE_VALUES_LAST
+ * @flags: PAXOS_WIRE_VALUES_*
  * @pad: zero
  *
  * If the LEARN asks for trimmed instances, no entry follows.
@@ -643,6 +664,7 @@ struct paxos_wire_any {
 #define PAXOS_FEATURE_LONG		1	/* PATH, long datagrams, parts, further fragments */
 #define PAXOS_FEATURE_UNIVERSAL		2	/* PAXOS_WIRE_HEADER_UNIVERSAL */
 #define PAXOS_FEATURE_BATCH		4	/* PAXOS_WIRE_ACCEPTED_BATCH */
+#define PAXOS_FEATURE_STREAM		8	/* struct paxos_wire_pull, and its VALUES */
 
 /* Room for a version, with at least one zero at its end. */
 #define PAXOS_WIRE_RELEASE_SIZE		24

@@ -80,15 +80,10 @@ static struct paxos_out *new_accept(struct paxos_core *core, u64 to, bool kept,
 	return out;
 }
 
-static bool has_entry_room(const struct paxos_outbox *ob)
-{
-	return ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE / 2;
-}
-
 static bool append_slot(const struct paxos_slot *slot, struct paxos_out *out,
 			struct paxos_outbox *ob)
 {
-	return has_entry_room(ob) &&
+	return paxos_flow_has_entry_room(ob) &&
 	       paxos_outbox_put(ob, out, slot->instance, slot->vbal, slot->vval, false);
 }
 
@@ -152,7 +147,7 @@ static u64 carry_values(struct paxos_core *core, const struct paxos_slot *slot, 
 	u64 s = slot->instance;
 
 	out->limit = paxos_path_limit(core, out->to);
-	for (; slot && has_entry_room(ob); slot = next_proposed(core, ++s)) {
+	for (; slot && paxos_flow_has_entry_room(ob); slot = next_proposed(core, ++s)) {
 		struct paxos_value *value = slot->vval;
 
 		if (value->length <= PAXOS_INLINE_MAX) {
@@ -160,7 +155,7 @@ static u64 carry_values(struct paxos_core *core, const struct paxos_slot *slot, 
 				break;
 			continue;
 		}
-		*offset += paxos_outbox_part(ob, out, s, value, *offset);
+		*offset += paxos_outbox_part(ob, out, s, slot->vbal, value, *offset, false);
 		if (*offset < value->length)
 			break;
 		*offset = 0;

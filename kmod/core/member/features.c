@@ -5,6 +5,7 @@
  */
 
 #include "features.h"
+#include "replica/supply.h"
 
 static struct paxos_out *send_features(struct paxos_core *core, u8 to, u64 nonce,
 				       struct paxos_outbox *ob)
@@ -36,6 +37,7 @@ void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_m
 	if (!same_boot || may_have_restarted(core, msg)) {
 		*f = (struct paxos_features){ .nonce = ++core->features_nonce };
 		paxos_core_peer(core, from)->path = (struct paxos_path){ .nonce = 0 };
+		paxos_supply_forget(core, from);
 	}
 	if (!f->nonce || core->now < f->ask_at || !send_features(core, from, f->nonce, ob))
 		return;

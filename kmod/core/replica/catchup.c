@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Catching up: if this node lacks decided instances, it asks a member for them. That member is the
- * source. This node sends LEARN, and the source answers with VALUES. A few requests are in flight
- * at a time, each for a different range of instances. So the next answer is on its way while this
- * node handles the current one. The source's flow sets the rate, see flow.c. P20, P34, P36
+ * source. This node sends LEARN, and the source answers with VALUES. If the source can stream its
+ * values, pull.c asks for them. To a source of release 0.1 or 0.2, a few requests are in flight at
+ * a time, each for a different range. The source's flow sets the rate, see flow.c. P20, P34, P36
  */
 
 #include "catchup.h"
 #include "fragment.h"
 #include "plausible.h"
+#include "pull.h"
 #include "state/flow.h"
 #include "types/ballot.h"
 
@@ -86,6 +87,13 @@ static u8 next_source(struct paxos_core *core)
 	return ahead ? ahead : core->catchup.source;
 }
 
+static bool can_stream(const struct paxos_core *core, u8 node)
+{
+	return node && core->members & paxos_node_bit(node) &&
+	       core->config.release.features & core->peer[node - 1].features.release.features &
+	       PAXOS_FEATURE_STREAM;
+}
+
 /* If many instances are missing, ask a member that does not lead. The leader has other work. */
 static u8 idle_source(struct paxos_core *core, u8 source)
 {
@@ -98,7 +106,7 @@ static u8 idle_source(struct paxos_core *core, u8 source)
 		return source;
 	for (i = 1, node = leader; i < PAXOS_NODE_MAX; i++) {
 		node = (u8)(node % PAXOS_NODE_MAX + 1);
-		if (has_next(core, node) &&
+		if (has_next(core, node) && (can_stream(core, node) || !can_stream(core, leader)) &&
 		    paxos_core_peer(core, node)->prefix - core->log.prefix > PAXOS_LEARN_MAX)
 			return node;
 	}
@@ -128,6 +136,7 @@ static void catchup_begin(struct paxos_core *core, u8 source)
 	struct paxos_catchup *c = &core->catchup;
 
 	memset(c->request, 0, sizeof(c->request));
+	c->pull = (struct paxos_pull){ .stream = 0 };
 	c->next = core->log.prefix + 1;
 	c->retry_ms = paxos_core_retry_ms(core);
 	if (source)
@@ -238,16 +247,24 @@ static void notice_overtaken(struct paxos_core *core, const struct paxos_learn_r
 }
 
 /*
- * Get the time after which the next answer counts as lost. This timeout is twice the time that the
- * answer to @req took, but it has a lower and an upper limit. The source may be slow because it
+ * Get the time after which the next answer counts as lost. This timeout is twice the time since
+ * @asked_at, but it has a lower and an upper limit. The source may be slow because it
  * limits its rate. With a short timeout, this node would repeat its requests more often, and that
  * would only make the source slower.
  */
-static u32 answer_time(const struct paxos_core *core, const struct paxos_learn_request *req)
+u32 paxos_catchup_answer_time(const struct paxos_core *core, u64 asked_at)
 {
-	const u64 took = min_t(u64, 2 * (core->now - req->asked_at), PAXOS_RETRY_MAX_MS);
+	const u64 took = min_t(u64, 2 * (core->now - asked_at), PAXOS_RETRY_MAX_MS);
 
 	return max_t(u32, took, paxos_core_retry_ms(core));
+}
+
+/* A value has come, so the source is worth keeping. */
+void paxos_catchup_learned(struct paxos_core *core)
+{
+	core->catchup.silent = 0;
+	core->catchup.answered = true;
+	core->catchup.pull.cautious = false;
 }
 
 /* @from has sent wanted bytes. Its other answers may wait behind them, so extend their time. */
@@ -257,6 +274,8 @@ void paxos_catchup_progress(struct paxos_core *core, u8 from)
 	const u64 at = core->now + c->retry_ms;
 	int i;
 
+	if (c->pull.source == from)
+		c->pull.retry_at = max(c->pull.retry_at, at);
 	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
 		if (c->request[i].from && c->request[i].source == from)
 			c->request[i].retry_at = max(c->request[i].retry_at, at);
@@ -300,10 +319,9 @@ void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos
 		return;
 	req = &c->request[i];
 	if (progress) {
-		c->silent = 0;
+		paxos_catchup_learned(core);
 		req->again = true;
-		c->answered = true;
-		c->retry_ms = answer_time(core, req);
+		c->retry_ms = paxos_catchup_answer_time(core, req->asked_at);
 		paxos_catchup_progress(core, from);
 	}
 	if (!msg->values.last)
@@ -363,7 +381,7 @@ enum paxos_reason paxos_catchup_trimmed(struct paxos_core *core, u8 from,
 {
 	struct paxos_catchup *c = &core->catchup;
 
-	if (find_request(core, from, msg) < 0)
+	if (find_request(core, from, msg) < 0 && !paxos_pull_is_current(core, from, msg))
 		return PAXOS_REASON_UNWANTED;
 	c->source = next_source(core);
 	if (has_next(core, c->source))
@@ -557,6 +575,18 @@ static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 	return true;
 }
 
+static bool has_timed_out(struct paxos_core *core)
+{
+	const struct paxos_catchup *c = &core->catchup;
+	int i;
+
+	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
+		if (c->request[i].from && c->request[i].upto > core->log.prefix &&
+		    core->now >= c->request[i].retry_at)
+			return true;
+	return paxos_pull_is_late(core);
+}
+
 /*
  * If a LEARN has timed out, back off. Keep the source only if one of its answers has brought
  * progress since the previous timeout. Otherwise choose the next source.
@@ -564,14 +594,10 @@ static bool new_request(struct paxos_core *core, struct paxos_outbox *ob)
 static void notice_silence(struct paxos_core *core)
 {
 	struct paxos_catchup *c = &core->catchup;
-	int i;
 
-	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
-		if (c->request[i].from && c->request[i].upto > core->log.prefix &&
-		    core->now >= c->request[i].retry_at)
-			break;
-	if (i == PAXOS_LEARN_REQUESTS)
+	if (!has_timed_out(core))
 		return;
+	c->pull = (struct paxos_pull){ .lost = !c->pull.blocked, .cautious = !c->answered };
 	/*
 	 * P39: a faulty member may have set the target to an instance that is not decided. Lower
 	 * the target to the highest decided prefix that the members report now. Otherwise this node
@@ -629,6 +655,11 @@ void paxos_catchup_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	if (c->target <= core->log.prefix)
 		return;
 	notice_silence(core);
+	if (can_stream(core, c->source) && c->target > core->log.prefix)
+		choose_source(core);
+	if (can_stream(core, c->source))
+		return paxos_pull_tick(core, ob);
+	c->pull.stream = 0;
 	notice_refill(core);
 	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
 		if (c->request[i].from)
@@ -646,7 +677,7 @@ void paxos_catchup_tick(struct paxos_core *core, struct paxos_outbox *ob)
 u64 paxos_catchup_deadline(const struct paxos_core *core)
 {
 	const struct paxos_catchup *c = &core->catchup;
-	u64 deadline = U64_MAX;
+	u64 deadline = paxos_pull_deadline(core);
 	int i;
 
 	if (c->target <= core->log.prefix)

@@ -13,6 +13,8 @@ static inline bool paxos_catchup_is_behind(const struct paxos_core *core)
 
 void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target);
 bool paxos_catchup_takes(const struct paxos_core *core, u64 instance);
+u32 paxos_catchup_answer_time(const struct paxos_core *core, u64 asked_at);
+void paxos_catchup_learned(struct paxos_core *core);
 void paxos_catchup_progress(struct paxos_core *core, u8 from);
 void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			    bool progress);

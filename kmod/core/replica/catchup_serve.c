@@ -120,6 +120,38 @@ static void charge_answer(struct paxos_core *core, u64 from, u64 instances, u32 
 		t->paid = max(t->paid, core->now * PER_MS) + datagrams;
 }
 
+/* The growth of the log before the first stream is no allowance. */
+void paxos_transfer_stream_begins(struct paxos_core *core)
+{
+	core->transfer.streamed = 2 * core->log.prefix;
+}
+
+/* Does the rate limit allow a stream another datagram at @from? @eager: no vote waits for it. */
+bool paxos_transfer_may_stream(const struct paxos_core *core, u64 from, bool eager)
+{
+	const struct paxos_transfer *t = &core->transfer;
+
+	if (!is_busy(core) || is_near(core, from))
+		return true;
+	return eager && (t->streamed < 2 * core->log.prefix ||
+			 t->paid < core->now * PER_MS + PAXOS_LEARN_DATAGRAMS);
+}
+
+/* Count a datagram of a stream towards the rate limit. */
+void paxos_transfer_streamed(struct paxos_core *core, u64 from, u64 instances, size_t size)
+{
+	struct paxos_transfer *t = &core->transfer;
+	const u64 prefix = core->log.prefix;
+
+	if (!is_busy(core) || is_near(core, from))
+		return;
+	/* One step may decide a whole window, but the allowance of more is not saved up. */
+	if (t->streamed < 2 * prefix)
+		t->streamed = max(t->streamed, 2 * (prefix - core->log.window)) + instances;
+	else
+		t->paid = max(t->paid, core->now * PER_MS) + max_t(u32, size / PAXOS_WIRE_MAX, 1);
+}
+
 /*
  * In one second, a member gets at most this many times the log size in answers. A member that
  * catches up needs far less, because it cannot lack more than one whole log.
@@ -146,7 +178,7 @@ bool paxos_transfer_may_answer(struct paxos_core *core, u8 node)
 	       peer->spent < LOGS_A_SECOND * core->log.pool->limit;
 }
 
-static void spend_answer(struct paxos_core *core, struct paxos_peer *peer, size_t bytes)
+void paxos_transfer_spend(struct paxos_core *core, struct paxos_peer *peer, size_t bytes)
 {
 	const u64 second = core->now / 1000;
 
@@ -159,11 +191,13 @@ static void spend_answer(struct paxos_core *core, struct paxos_peer *peer, size_
 
 /*
  * Messages of these types answer a request, and can be much longer than the request. A FRAGMENT is
- * not always an answer, so paxos_transfer_receive_fetch() counts those that are.
+ * not always an answer, so paxos_transfer_receive_fetch() counts those that are. A stream is
+ * sent in any kind of step, so supply.c counts it.
  */
-static bool transfer_is_answer(u8 type)
+static bool transfer_is_answer(const struct paxos_msg *msg)
 {
-	return type == PAXOS_WIRE_VALUES || type == PAXOS_WIRE_PROMISE;
+	return (msg->type == PAXOS_WIRE_VALUES && !msg->values.stream) ||
+	       msg->type == PAXOS_WIRE_PROMISE;
 }
 
 /**
@@ -181,17 +215,18 @@ void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *
 		const struct paxos_out *out = &ob->out[i];
 
 		/* An answer goes to one member, so skip messages that go to several members. */
-		if (transfer_is_answer(out->msg.type) && hweight64(out->to) == 1)
-			spend_answer(core, &core->peer[__ffs64(out->to)],
-				     paxos_wire_size(&out->msg));
+		if (transfer_is_answer(&out->msg) && hweight64(out->to) == 1)
+			paxos_transfer_spend(core, &core->peer[__ffs64(out->to)],
+					     paxos_wire_size(&out->msg));
 	}
 }
 
 /* Maximum number of FRAGMENTs that count towards the rate limit for one answer. */
 #define LEARN_FRAGMENTS	(PAXOS_FETCH_MAX * (PAXOS_VALUE_MAX / PAXOS_WIRE_FRAGMENT_SIZE))
 
-static struct paxos_out *new_values(struct paxos_core *core, u8 to, u64 asked,
-				    struct paxos_outbox *ob)
+/* Begin a VALUES. Returns NULL if the outbox is full. */
+struct paxos_out *paxos_transfer_values(struct paxos_core *core, u8 to, u64 asked,
+					struct paxos_outbox *ob)
 {
 	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_VALUES, paxos_node_bit(to));
 
@@ -224,7 +259,7 @@ void paxos_transfer_tell(struct paxos_core *core, u8 to, const struct paxos_slot
 
 	if (!paxos_transfer_may_answer(core, to))
 		return;
-	out = new_values(core, to, 0, ob);
+	out = paxos_transfer_values(core, to, 0, ob);
 	if (out && append_value(slot, out, ob))
 		paxos_flow_charge(core, out->to, out->size);
 }
@@ -255,7 +290,7 @@ static enum paxos_reason answer_learn(struct paxos_core *core, struct paxos_queu
 		 * member that the values were trimmed. Without the trim point, the member might
 		 * conclude that no value is chosen for these instances. P6, P22
 		 */
-		out = new_values(core, w->node, w->from, ob);
+		out = paxos_transfer_values(core, w->node, w->from, ob);
 		if (out)
 			out->msg.values.last = true;
 		return PAXOS_REASON_TRIMMED;
@@ -272,7 +307,7 @@ static enum paxos_reason answer_learn(struct paxos_core *core, struct paxos_queu
 				paxos_flow_charge(core, to, out->size);
 			out = NULL;
 			if (paxos_flow_open(core, to, ob))
-				out = new_values(core, w->node, w->from, ob);
+				out = paxos_transfer_values(core, w->node, w->from, ob);
 			if (!out) {
 				w->next = s;
 				break;
@@ -412,8 +447,8 @@ enum paxos_reason paxos_transfer_receive_fetch(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_DUPLICATE;
 	if (!takes_request(&core->transfer, from))
 		return PAXOS_REASON_RATE;
-	spend_answer(core, paxos_core_peer(core, from),
-		     hweight32(w.fragments) * paxos_fragment_size(value, 0));
+	paxos_transfer_spend(core, paxos_core_peer(core, from),
+			     hweight32(w.fragments) * paxos_fragment_size(value, 0));
 	if (w.fragments != all)
 		paxos_flow_lost(core, from);
 	send_fragments(core, &w, paxos_node_bit(from), ob);

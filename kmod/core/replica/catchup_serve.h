@@ -12,7 +12,13 @@ static inline u64 paxos_transfer_open(struct paxos_core *core, u64 nodes,
 	return paxos_flow_open(core, nodes & ~core->transfer.nodes, ob);
 }
 
+void paxos_transfer_stream_begins(struct paxos_core *core);
+bool paxos_transfer_may_stream(const struct paxos_core *core, u64 from, bool eager);
+void paxos_transfer_streamed(struct paxos_core *core, u64 from, u64 instances, size_t size);
+struct paxos_out *paxos_transfer_values(struct paxos_core *core, u8 to, u64 asked,
+					struct paxos_outbox *ob);
 bool paxos_transfer_may_answer(struct paxos_core *core, u8 node);
+void paxos_transfer_spend(struct paxos_core *core, struct paxos_peer *peer, size_t bytes);
 void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *ob);
 void paxos_transfer_tell(struct paxos_core *core, u8 to, const struct paxos_slot *slot,
 			 struct paxos_outbox *ob);

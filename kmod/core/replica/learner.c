@@ -103,7 +103,7 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * If the entry lacks the bytes and this node does not have them, this node begins to fetch them.
- * This node records the value as chosen only when all bytes have arrived.
+ * This node records the value as chosen only when all bytes have arrived. The caller stores a part.
  *
  * Context: any, under the group's lock.
  * Return: PAXOS_REASON_OK, or why this node learned nothing new.
@@ -165,9 +165,17 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 				      PAXOS_REASSEMBLY_CHOSEN, from);
 	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DUPLICATE)
 		return reason;
-	paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
+	if (!entry->part)
+		paxos_fragment_fetch(core, slot, paxos_node_bit(from), ob);
 	/* If this node was fetching the value already, it has learned nothing new. */
 	return coming ? PAXOS_REASON_DUPLICATE : PAXOS_REASON_OK;
+}
+
+/* Record the part of the log that the sender of a VALUES has. */
+void paxos_learner_log_seen(struct paxos_core *core, u8 from, const struct paxos_msg *msg)
+{
+	paxos_core_peer(core, from)->trim = msg->values.trim;
+	paxos_learner_prefix_seen(core, from, msg->values.prefix);
 }
 
 /**
@@ -190,8 +198,7 @@ enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 	bool progress = false;
 	u16 i;
 
-	paxos_core_peer(core, from)->trim = msg->values.trim;
-	paxos_learner_prefix_seen(core, from, msg->values.prefix);
+	paxos_learner_log_seen(core, from, msg);
 	/* In fast rounds the leader sends VALUES unasked, and reports only what it has sent. */
 	if (!msg->values.asked && core->membership.options.fast &&
 	    from == paxos_ballot_node(core->leader.ballot)) {

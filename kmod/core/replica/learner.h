@@ -28,6 +28,7 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 					const struct paxos_decided *d, struct paxos_outbox *ob);
 enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 				      const struct paxos_entry *entry, struct paxos_outbox *ob);
+void paxos_learner_log_seen(struct paxos_core *core, u8 from, const struct paxos_msg *msg);
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob);
 void paxos_learner_prefix_seen(struct paxos_core *core, u8 from, u64 prefix);

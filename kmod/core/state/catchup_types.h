@@ -28,6 +28,44 @@
 /* A node remembers this many answers to LEARNs, in order to notice their loss. */
 #define PAXOS_TRANSFER_ANSWERS	8
 
+/* Room for the repairs of streams. Those of one member cover the default window. */
+#define PAXOS_SUPPLY_REPAIRS	32
+#define PAXOS_SUPPLY_A_NODE	18
+
+/**
+ * struct paxos_supply - values that this node sends to a member that pulls them, see supply.c
+ * @next: next instance
+ * @upto: last instance
+ * @wanted: 0 = this is a stream; else a repair, see &paxos_wire_pull.wanted
+ * @stream: number that the member gave the stream
+ * @offset: bytes of the value at @next that were sent
+ * @node: the member
+ * @votes: the member also wants the values of votes
+ */
+struct paxos_supply {
+	u64 next;
+	u64 upto;
+	u64 wanted;
+	u32 stream;
+	u16 offset;
+	u8 node;
+	bool votes;
+};
+
+/**
+ * struct paxos_supplies - the streams of this node's log, and their repairs
+ * @nodes: members whose &paxos_peer.supply runs, bit node - 1 for each
+ * @last: the member whose stream has had the last datagram
+ * @n: number of entries in @repair
+ * @repair: the repairs that wait, oldest first
+ */
+struct paxos_supplies {
+	u64 nodes;
+	u8 last;
+	u8 n;
+	struct paxos_supply repair[PAXOS_SUPPLY_REPAIRS];
+};
+
 /**
  * struct paxos_queued - fragments of a value, or the answer to a LEARN, waiting to be sent
  * @value: the value, with a reference; NULL = this is an answer to a LEARN
@@ -69,6 +107,7 @@ struct paxos_answered {
  * @grown: the decided prefix up to which the extra allowance is used up. Each instance that is
  *	decided above @grown lets this node send two instances regardless of the rate limit. See
  *	catchup_serve.c.
+ * @streamed: the same for streams, in half instances
  * @nodes: members for which fragments wait, bit node - 1 for each
  * @limited: an answer waits for the rate limit
  * @n: number of entries in @waiting
@@ -80,6 +119,7 @@ struct paxos_transfer {
 	u64 voted_at;
 	u64 paid;
 	u64 grown;
+	u64 streamed;
 	u64 nodes;
 	bool limited;
 	u32 n;
@@ -118,6 +158,46 @@ struct paxos_learn_request {
 };
 
 /**
+ * struct paxos_pull - the stream that this node pulls, see pull.c
+ * @have: this node has all values up to this instance
+ * @checked: it has all values up to this instance, or has asked for them as gaps
+ * @next: lowest instance that the stream has not passed
+ * @upto: the source may send up to this instance
+ * @doubted: values up to this instance count as lost at @doubt_at, 0 = no gap is open
+ * @doubt_at: see @doubted
+ * @resumed: @have when the stream last went on after it was @blocked
+ * @began_at: time of the first LEARN
+ * @asked_at: time of the last LEARN that let the stream go on
+ * @retry_at: time when the stream counts as lost unless the value after @have comes
+ * @stream: number of the stream, 0 = there is none
+ * @arrived: datagrams since @asked_at
+ * @source: the member that sends it
+ * @timed: its first datagram has come
+ * @blocked: the value at @next has found no room
+ * @lost: the next LEARN reports a loss
+ * @cautious: no value has come since the last timeout, so this node asks only for a few
+ */
+struct paxos_pull {
+	u64 have;
+	u64 checked;
+	u64 next;
+	u64 upto;
+	u64 doubted;
+	u64 doubt_at;
+	u64 resumed;
+	u64 began_at;
+	u64 asked_at;
+	u64 retry_at;
+	u32 stream;
+	u32 arrived;
+	u8 source;
+	bool timed;
+	bool blocked;
+	bool lost;
+	bool cautious;
+};
+
+/**
  * struct paxos_catchup - how this node gets decided instances that it lacks
  * @target: highest instance that a member has reported as decided
  * @next: lowest instance that this node has not asked for yet
@@ -136,7 +216,9 @@ struct paxos_learn_request {
  * @no_memory: the pool had no memory for a value, or for a further request
  * @no_memory_at: time when a request first had to wait for memory
  * @free_chunks: lowest number of free chunks in the pool since @no_memory was set
- * @request: requests in flight
+ * @stopped_at: time when this node last told a member to stop a stream
+ * @pull: the stream, if the source has PAXOS_FEATURE_STREAM
+ * @request: requests in flight to any other source
  */
 struct paxos_catchup {
 	u64 target;
@@ -153,6 +235,8 @@ struct paxos_catchup {
 	bool no_memory;
 	u64 no_memory_at;
 	u32 free_chunks;
+	u64 stopped_at;
+	struct paxos_pull pull;
 	struct paxos_learn_request request[PAXOS_LEARN_REQUESTS];
 };
 

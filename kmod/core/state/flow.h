@@ -17,6 +17,12 @@
 /* Senders of values leave room for this many messages and entries in the outbox. */
 #define PAXOS_FLOW_RESERVE	10
 
+/* May a datagram of values that paxos_flow_open() has allowed take another entry? */
+static inline bool paxos_flow_has_entry_room(const struct paxos_outbox *ob)
+{
+	return ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE / 2;
+}
+
 /* Has the member left two probes in a row unanswered? */
 static inline bool paxos_flow_is_dead(const struct paxos_flow *f)
 {

@@ -76,21 +76,22 @@ bool paxos_outbox_append(struct paxos_outbox *ob, struct paxos_out *out, u64 ins
 /**
  * paxos_outbox_part - append as many bytes of a long value as the last message has room for
  * @ob: the outbox
- * @out: the last message, an ACCEPT; the rules of paxos_outbox_append() apply
+ * @out: the last message, an ACCEPT or VALUES; the rules of paxos_outbox_append() apply
  * @instance: instance of the value
+ * @ballot: ballot of the value, 0 = none
  * @value: the value; the message takes a reference
  * @offset: offset of the first byte, a multiple of eight
+ * @chosen: true if the value is known to be chosen
  *
  * Return: the number of bytes, 0 = there is no room.
  */
-u32 paxos_outbox_part(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
-		      struct paxos_value *value, u32 offset)
+u32 paxos_outbox_part(struct paxos_outbox *ob, struct paxos_out *out, u64 instance, u64 ballot,
+		      struct paxos_value *value, u32 offset, bool chosen)
 {
-	const u64 ballot = out->msg.accept.ballot;
 	struct paxos_entry *entry = &ob->entry[ob->n_entries];
 
 	if (paxos_outbox_size_with(out, instance, ballot, &value->id) >= out->limit ||
-	    !paxos_outbox_put(ob, out, instance, ballot, value, false))
+	    !paxos_outbox_put(ob, out, instance, ballot, value, chosen))
 		return 0;
 	entry->offset = (u16)offset;
 	entry->part = (u16)min_t(size_t, value->length - offset, out->limit - out->size);

@@ -287,8 +287,8 @@ struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
 struct paxos_entry *paxos_outbox_entry(struct paxos_outbox *ob, struct paxos_msg *msg);
 bool paxos_outbox_append(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
 			 u64 ballot, struct paxos_value *value, bool chosen);
-u32 paxos_outbox_part(struct paxos_outbox *ob, struct paxos_out *out, u64 instance,
-		      struct paxos_value *value, u32 offset);
+u32 paxos_outbox_part(struct paxos_outbox *ob, struct paxos_out *out, u64 instance, u64 ballot,
+		      struct paxos_value *value, u32 offset, bool chosen);
 struct paxos_note *paxos_outbox_note(struct paxos_outbox *ob, u8 type);
 bool paxos_outbox_note_entries(struct paxos_outbox *ob, struct paxos_note *note,
 			       const struct paxos_msg *msg);

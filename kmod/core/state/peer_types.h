@@ -3,6 +3,7 @@
 #ifndef _PAXOS_CORE_PEER_TYPES_H
 #define _PAXOS_CORE_PEER_TYPES_H
 
+#include "catchup_types.h"
 #include "membership.h"
 #include "wire/replay.h"
 #include "wire/wire.h"
@@ -273,6 +274,7 @@ struct paxos_path {
  * @identity: the group's identity as the member knows it, 0 = none
  * @flow: congestion control for values to it
  * @stream: ACCEPTs and announcements to it; valid while this node leads
+ * @supply: the stream that it pulls from this node
  * @features: what its release can do
  * @path: the longest datagram that reaches it
  *
@@ -322,6 +324,7 @@ struct paxos_peer {
 	u8 identity[PAXOS_ID_BYTES];
 	struct paxos_flow flow;
 	struct paxos_stream stream;
+	struct paxos_supply supply;
 	struct paxos_features features;
 	struct paxos_path path;
 };

@@ -217,6 +217,7 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @proposals: ballots that programs of this node hold
  * @catchup: decided instances that this node lacks
  * @transfer: fragments and answers that wait to be sent
+ * @supplies: values that members pull from this node
  * @flows: congestion control
  * @grant: the state of this node as the leader
  * @read: BARRIER questions of members, indexed by node id - 1; see &paxos_reads.members
@@ -291,6 +292,7 @@ struct paxos_core {
 	struct paxos_proposal *proposals;
 	struct paxos_catchup catchup;
 	struct paxos_transfer transfer;
+	struct paxos_supplies supplies;
 	struct paxos_flows flows;
 	struct paxos_grant grant;
 	struct paxos_read read[PAXOS_NODE_MAX];
@@ -439,6 +441,15 @@ static inline bool paxos_core_is_fed(const struct paxos_core *core)
 static inline void paxos_core_feed(struct paxos_core *core)
 {
 	core->leader.fed_until = core->now + core->config.timeout_max;
+}
+
+/*
+ * Get the number of instances that a stream may run ahead of its receiver. Values that come in
+ * order move the window, but only after their datagram.
+ */
+static inline u64 paxos_pull_reach(const struct paxos_core *core)
+{
+	return core->log.window > PAXOS_ENTRIES_MAX ? 2 * core->log.window : core->log.window;
 }
 
 /* Has the leader with this classic ballot opened a span? Also true if the span is closed now. */

@@ -242,6 +242,10 @@ static const struct entry_rule values_rule = {
 	.must = PAXOS_WIRE_ENTRY_CHOSEN,
 };
 
+static const struct entry_rule stream_rule = {
+	.may = PAXOS_WIRE_ENTRY_CHOSEN | PAXOS_WIRE_ENTRY_INLINE | PAXOS_WIRE_ENTRY_PART,
+};
+
 /*
  * No-ops and close entries have no bytes. A change of the membership always fits into one message.
  */
@@ -566,6 +570,25 @@ static void decode_decided(struct reader *r, struct paxos_msg *m)
 	reader_check(r, m->decided.ballot);
 }
 
+static void decode_pull(struct reader *r, struct paxos_msg *m)
+{
+	const u8 known = PAXOS_WIRE_PULL_LOST | PAXOS_WIRE_PULL_STOP | PAXOS_WIRE_PULL_VOTES;
+	struct paxos_wire_pull w;
+
+	reader_get(r, &w, sizeof(w));
+	m->learn.wanted = be64_to_cpu(w.wanted);
+	m->learn.stream = be32_to_cpu(w.stream);
+	m->learn.lost = w.flags & PAXOS_WIRE_PULL_LOST;
+	m->learn.stop = w.flags & PAXOS_WIRE_PULL_STOP;
+	m->learn.votes = w.flags & PAXOS_WIRE_PULL_VOTES;
+	/* A LEARN without a stream ends before these fields. */
+	if (!m->learn.stream)
+		reader_fail(r, PAXOS_REASON_LENGTH);
+	reader_check(r, !(w.flags & ~known));
+	reader_check(r, !w.wanted || m->learn.upto - m->learn.from == PAXOS_WIRE_PULL_BLOCK - 1);
+	reader_check_zero(r, w.pad, sizeof(w.pad));
+}
+
 static void decode_learn(struct reader *r, struct paxos_msg *m)
 {
 	struct paxos_wire_learn w;
@@ -576,21 +599,30 @@ static void decode_learn(struct reader *r, struct paxos_msg *m)
 	check_instance(r, m->learn.from);
 	check_instance(r, m->learn.upto);
 	reader_check(r, m->learn.upto >= m->learn.from);
+	if (r->left)
+		decode_pull(r, m);
 }
 
 static void decode_values(struct reader *r, struct paxos_msg *m)
 {
 	struct paxos_wire_values w __uninitialized;
+	u16 i;
 
 	reader_get(r, &w, sizeof(w));
 	m->values.prefix = be64_to_cpu(w.prefix);
 	m->values.trim = be64_to_cpu(w.trim);
 	m->values.asked = be32_to_cpu(w.asked);
 	m->values.last = w.flags & PAXOS_WIRE_VALUES_LAST;
+	m->values.stream = w.flags & PAXOS_WIRE_VALUES_STREAM;
 	reader_check(r, m->values.trim <= m->values.prefix && m->values.prefix != U64_MAX);
-	reader_check(r, !(w.flags & ~PAXOS_WIRE_VALUES_LAST));
+	reader_check(r, !(w.flags & ~(PAXOS_WIRE_VALUES_LAST | PAXOS_WIRE_VALUES_STREAM)));
 	reader_check_zero(r, &w.pad, sizeof(w.pad));
-	decode_entries(r, m, be16_to_cpu(w.entries), values_rule);
+	decode_entries(r, m, be16_to_cpu(w.entries), m->values.stream ? stream_rule : values_rule);
+	if (!m->values.stream)
+		return;
+	reader_check(r, m->values.asked);
+	for (i = 0; r->reason == PAXOS_REASON_OK && i < m->n_entries; i++)
+		reader_check(r, m->entry[i].bytes);
 }
 
 /*

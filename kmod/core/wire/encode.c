@@ -242,6 +242,24 @@ static u8 *encode_refused(u8 *at, const struct paxos_msg *m)
 	return put_bytes(at, &w, sizeof(w));
 }
 
+static u8 *encode_learn(u8 *at, const struct paxos_msg *m)
+{
+	const struct paxos_wire_learn w = {
+		.from = cpu_to_be64(m->learn.from),
+		.upto = cpu_to_be64(m->learn.upto),
+	};
+	const struct paxos_wire_pull pull = {
+		.wanted = cpu_to_be64(m->learn.wanted),
+		.stream = cpu_to_be32(m->learn.stream),
+		.flags = (m->learn.lost ? PAXOS_WIRE_PULL_LOST : 0) |
+			 (m->learn.stop ? PAXOS_WIRE_PULL_STOP : 0) |
+			 (m->learn.votes ? PAXOS_WIRE_PULL_VOTES : 0),
+	};
+
+	at = put_bytes(at, &w, sizeof(w));
+	return m->learn.stream ? put_bytes(at, &pull, sizeof(pull)) : at;
+}
+
 static u8 *encode_values(u8 *at, const struct paxos_msg *m)
 {
 	struct paxos_wire_values w = {
@@ -249,7 +267,8 @@ static u8 *encode_values(u8 *at, const struct paxos_msg *m)
 		.trim = cpu_to_be64(m->values.trim),
 		.asked = cpu_to_be32(m->values.asked),
 		.entries = cpu_to_be16(m->n_entries),
-		.flags = m->values.last ? PAXOS_WIRE_VALUES_LAST : 0,
+		.flags = (m->values.last ? PAXOS_WIRE_VALUES_LAST : 0) |
+			 (m->values.stream ? PAXOS_WIRE_VALUES_STREAM : 0),
 	};
 
 	return encode_entries(put_bytes(at, &w, sizeof(w)), m);
@@ -370,7 +389,6 @@ static u8 *encode_path(u8 *at, const struct paxos_msg *m, size_t length)
 static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 {
 	struct paxos_wire_decided decided;
-	struct paxos_wire_learn learn;
 
 	switch (m->type) {
 	case PAXOS_WIRE_HELLO:
@@ -392,9 +410,7 @@ static u8 *encode_body(u8 *at, const struct paxos_msg *m, size_t length)
 		decided = encode_range(&m->decided);
 		return put_bytes(at, &decided, sizeof(decided));
 	case PAXOS_WIRE_LEARN:
-		learn.from = cpu_to_be64(m->learn.from);
-		learn.upto = cpu_to_be64(m->learn.upto);
-		return put_bytes(at, &learn, sizeof(learn));
+		return encode_learn(at, m);
 	case PAXOS_WIRE_VALUES:
 		return encode_values(at, m);
 	case PAXOS_WIRE_FETCH:
@@ -493,7 +509,8 @@ size_t paxos_wire_size(const struct paxos_msg *msg)
 	case PAXOS_WIRE_DECIDED:
 		return frame + sizeof(struct paxos_wire_decided);
 	case PAXOS_WIRE_LEARN:
-		return frame + sizeof(struct paxos_wire_learn);
+		return frame + sizeof(struct paxos_wire_learn) +
+		       (msg->learn.stream ? sizeof(struct paxos_wire_pull) : 0);
 	case PAXOS_WIRE_VALUES:
 		return frame + sizeof(struct paxos_wire_values) + entries_size(msg);
 	case PAXOS_WIRE_FETCH:

@@ -88,7 +88,7 @@ struct paxos_options {
  * @chosen: true if the value is known to be chosen
  * @carried: true if the message carries the bytes of the value
  * @offset: offset of the part in the value
- * @part: length of the part of a long value that an ACCEPT has, 0 = none; @carried is then false
+ * @part: length of the part of a long value that the message has, 0 = none; @carried is then false
  * @bytes: in a received message, points to the bytes of the value or part within the datagram
  * @value: in a message to send, the value; the entry holds a reference to it
  */
@@ -203,7 +203,7 @@ struct paxos_release {
  * @accepted: &struct paxos_wire_accepted
  * @refused: &struct paxos_wire_refused
  * @decided: &struct paxos_wire_decided
- * @learn: &struct paxos_wire_learn
+ * @learn: &struct paxos_wire_learn, and &struct paxos_wire_pull unless @learn.stream is 0
  * @values: &struct paxos_wire_values
  * @fetch: &struct paxos_wire_fetch
  * @fragment: &struct paxos_wire_fragment
@@ -285,12 +285,18 @@ struct paxos_msg {
 		struct {
 			u64 from;
 			u64 upto;
+			u64 wanted;
+			u32 stream;
+			bool lost;
+			bool stop;
+			bool votes;
 		} learn;
 		struct {
 			u64 prefix;
 			u64 trim;
 			u32 asked;
 			bool last;
+			bool stream;
 		} values;
 		struct {
 			u32 missing;
@@ -368,7 +374,8 @@ static inline bool paxos_wire_is_greeting(u8 type)
 /* Get the greatest length of a message. */
 static inline size_t paxos_wire_longest(u8 type)
 {
-	return type == PAXOS_WIRE_ACCEPT || type == PAXOS_WIRE_FRAGMENT || type == PAXOS_WIRE_PATH ?
+	return type == PAXOS_WIRE_ACCEPT || type == PAXOS_WIRE_FRAGMENT ||
+	       type == PAXOS_WIRE_VALUES || type == PAXOS_WIRE_PATH ?
 	       PAXOS_WIRE_LONG : PAXOS_WIRE_MAX;
 }
 

@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Pull: this node catches up from a source that streams its values, see supply.c. The source's flow
+ * sets the rate. This node only says how far the stream may run, and asks for the gaps that it
+ * leaves. catchup.c chooses the source. P20, P36
+ */
+#include "catchup.h"
+#include "fragment.h"
+#include "pull.h"
+#include "state/flow.h"
+
+/* A LEARN follows this many datagrams at the latest, because the source sends only in a step. */
+#define ANSWER_AFTER	32
+
+/* A shorter value is sent again as a whole. */
+#define FETCH_ABOVE	4096
+
+/* One step sends at most this many requests for gaps. The source's queues have room for them. */
+#define STEP_FETCHES	8
+#define STEP_REPAIRS	16
+
+static bool pull_has(const struct paxos_core *core, u64 instance)
+{
+	const struct paxos_slot *slot = paxos_log_find(&core->log, instance);
+
+	return instance <= core->log.prefix || (slot && slot->chosen);
+}
+
+/* Get the slot of a value of which only some fragments are worth asking for. */
+static struct paxos_slot *find_begun(const struct paxos_core *core, u64 instance)
+{
+	struct paxos_slot *slot = paxos_log_find(&core->log, instance);
+
+	return slot && slot->reassembly.flags & PAXOS_REASSEMBLY_CHOSEN &&
+	       slot->reassembly.value->length > FETCH_ABOVE ? slot : NULL;
+}
+
+/* Get the instance before the first one from @from on that this node has, at most @upto. */
+static u64 last_lacking(const struct paxos_core *core, u64 from, u64 upto)
+{
+	for (; from <= min(upto, core->log.top); from++)
+		if (pull_has(core, from))
+			return from - 1;
+	return upto;
+}
+
+static u64 pull_goal(const struct paxos_core *core)
+{
+	return core->catchup.target;
+}
+
+/* Get the instance up to which the stream may run. */
+static u64 pull_limit(const struct paxos_core *core)
+{
+	const struct paxos_pull *p = &core->catchup.pull;
+
+	return p->have + min(pull_goal(core) - p->have,
+			     p->cautious ? PAXOS_FETCH_MAX : paxos_pull_reach(core));
+}
+
+static void renumber_stream(struct paxos_catchup *c)
+{
+	c->pull.stream = (u32)++c->sequence ?: (u32)++c->sequence;
+}
+
+static void pull_begin(struct paxos_core *core)
+{
+	struct paxos_catchup *c = &core->catchup;
+	const u64 prefix = core->log.prefix;
+
+	c->pull = (struct paxos_pull){
+		.have = prefix, .checked = prefix, .next = prefix + 1, .upto = prefix,
+		.began_at = core->now, .retry_at = core->now + c->retry_ms, .source = c->source,
+		.lost = c->pull.lost, .cautious = c->pull.cautious,
+	};
+	memset(c->request, 0, sizeof(c->request));
+	renumber_stream(c);
+}
+
+/* Pass the instances that have come. */
+static void pull_advance(struct paxos_core *core)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	u64 have = max(p->have, core->log.prefix);
+
+	while (pull_has(core, have + 1))
+		have++;
+	if (have > p->have)
+		p->retry_at = core->now + core->catchup.retry_ms;
+	p->have = have;
+	p->next = max(p->next, have + 1);
+	p->checked = max(p->checked, have);
+	while (p->checked + 1 < p->next && pull_has(core, p->checked + 1))
+		p->checked++;
+	if (p->checked >= p->doubted)
+		p->doubted = 0;
+}
+
+static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
+				   struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	struct paxos_out *out = paxos_outbox_message(ob, PAXOS_WIRE_LEARN,
+						     paxos_node_bit(p->source));
+
+	if (!out)
+		return NULL;
+	out->msg.learn.from = from;
+	out->msg.learn.upto = upto;
+	out->msg.learn.stream = p->stream;
+	out->msg.learn.lost = p->lost;
+	p->lost = false;
+	return out;
+}
+
+/* Ask for the values that are missing above &paxos_pull.checked, up to @upto. */
+static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
+{
+	int fetches = STEP_FETCHES, repairs = STEP_REPAIRS;
+	struct paxos_pull *p = &core->catchup.pull;
+	struct paxos_out *out = NULL;
+
+	if (p->checked == p->have)
+		p->retry_at = core->now + core->catchup.retry_ms;
+	for (; p->checked < upto; p->checked++) {
+		const u64 s = p->checked + 1, bit = p->checked % PAXOS_WIRE_PULL_BLOCK;
+		struct paxos_slot *slot = find_begun(core, s);
+
+		if (pull_has(core, s))
+			continue;
+		if (slot && fetches) {
+			fetches--;
+			paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
+			continue;
+		}
+		if (!out || s > out->msg.learn.upto) {
+			out = repairs-- ? send_pull(core, s - bit,
+						    s - bit + PAXOS_WIRE_PULL_BLOCK - 1, ob) : NULL;
+			if (!out)
+				return;
+		}
+		out->msg.learn.wanted |= BIT_ULL(bit);
+	}
+}
+
+/* A gap that the stream has passed is a loss, unless it closes within a quarter of a round trip. */
+static void watch_gaps(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+
+	if (p->doubted && core->now >= p->doubt_at) {
+		p->lost = true;
+		ask_for_gaps(core, p->doubted, ob);
+		p->lost = false;
+		pull_advance(core);
+	}
+	if (p->doubted || p->checked + 1 == p->next)
+		return;
+	p->doubted = p->next - 1;
+	p->doubt_at = core->now + 1 + paxos_flow_rtt(&paxos_core_peer(core, p->source)->flow) / 4;
+}
+
+/* The stream has ended. Ask for short gaps all at once: a stream takes a round trip for each. */
+static void pass_short_gaps(struct paxos_core *core, u64 limit, struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	const bool clean = p->checked + 1 == p->next;
+
+	while (p->next <= limit) {
+		const u64 last = find_begun(core, p->next) ? p->next - 1 :
+							     last_lacking(core, p->next, limit);
+
+		if (last == limit || last + 1 - p->next > PAXOS_WIRE_PULL_BLOCK)
+			break;
+		p->next = last + 2;
+	}
+	p->upto = p->next - 1;
+	if (clean && p->checked < p->upto)
+		ask_for_gaps(core, p->upto, ob);
+}
+
+/*
+ * After a value has found no room, wait until the values below it are complete and the pool is
+ * refilled. Without progress, only a timeout goes on, or the same value would come over and over.
+ */
+static bool stays_blocked(struct paxos_core *core)
+{
+	struct paxos_catchup *c = &core->catchup;
+	struct paxos_pull *p = &c->pull;
+
+	if (!p->blocked)
+		return false;
+	if (p->have + 1 < p->next || p->have == p->resumed || paxos_pool_is_low(core->log.pool))
+		return true;
+	p->resumed = p->have;
+	p->blocked = false;
+	c->no_memory = false;
+	return false;
+}
+
+static void extend_stream(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	const u64 limit = pull_limit(core);
+	const bool ended = p->next > p->upto;
+	u64 upto;
+
+	if (ended)
+		pass_short_gaps(core, limit, ob);
+	upto = max(p->upto, last_lacking(core, p->upto + 1, limit));
+	if (upto < p->next)
+		return;
+	if (!ended && p->arrived < ANSWER_AFTER &&
+	    (upto == p->upto || (core->now == p->asked_at && upto - p->upto < PAXOS_LEARN_MAX)))
+		return;
+	if (!send_pull(core, p->next, upto, ob))
+		return;
+	p->upto = upto;
+	p->arrived = 0;
+	p->asked_at = core->now;
+}
+
+/* Does this VALUES belong to the stream that this node pulls? */
+bool paxos_pull_is_current(const struct paxos_core *core, u8 from, const struct paxos_msg *msg)
+{
+	const struct paxos_pull *p = &core->catchup.pull;
+
+	return msg->values.stream && msg->values.asked == p->stream && from == p->source &&
+	       paxos_catchup_is_behind(core);
+}
+
+/* A stream that this node has left would run on to its end. */
+static void stop_stream(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
+			struct paxos_outbox *ob)
+{
+	struct paxos_out *out;
+
+	if (msg->values.last || core->catchup.stopped_at == core->now)
+		return;
+	core->catchup.stopped_at = core->now;
+	out = paxos_outbox_message(ob, PAXOS_WIRE_LEARN, paxos_node_bit(from));
+	if (!out)
+		return;
+	out->msg.learn.from = 1;
+	out->msg.learn.upto = 1;
+	out->msg.learn.stream = msg->values.asked;
+	out->msg.learn.stop = true;
+}
+
+/* The values from @instance on have to come again, in another stream. */
+static void block_stream(struct paxos_catchup *c, u64 instance)
+{
+	struct paxos_pull *p = &c->pull;
+
+	p->next = min(p->next, instance);
+	p->upto = p->next - 1;
+	p->checked = min(p->checked, p->upto);
+	p->doubted = min(p->doubted, p->upto);
+	p->blocked = true;
+	renumber_stream(c);
+}
+
+/**
+ * paxos_pull_received - follow the stream after VALUES came
+ * @core: the group
+ * @from: the member that sent @msg
+ * @msg: the message, which belongs to a stream
+ * @taken: number of its entries before the first one that has found no room
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; O(1).
+ */
+void paxos_pull_received(struct paxos_core *core, u8 from, const struct paxos_msg *msg, u16 taken,
+			 struct paxos_outbox *ob)
+{
+	struct paxos_catchup *c = &core->catchup;
+	struct paxos_pull *p = &c->pull;
+
+	if (!paxos_pull_is_current(core, from, msg))
+		return stop_stream(core, from, msg, ob);
+	if (taken) {
+		const struct paxos_entry *e = &msg->entry[taken - 1];
+		const bool ends = e->carried || e->offset + e->part == e->length;
+
+		if (!p->timed)
+			c->retry_ms = paxos_catchup_answer_time(core, p->began_at);
+		p->timed = true;
+		p->next = max(p->next, min(e->instance + ends, p->upto + 1));
+		p->arrived++;
+		if (msg->entry[0].instance == p->have + 1)
+			p->retry_at = core->now + c->retry_ms;
+	}
+	if (taken < msg->n_entries)
+		block_stream(c, msg->entry[taken].instance);
+}
+
+/* Has the lowest missing value been silent for too long? Also passes the values that have come. */
+bool paxos_pull_is_late(struct paxos_core *core)
+{
+	const struct paxos_pull *p = &core->catchup.pull;
+
+	if (!p->stream)
+		return false;
+	pull_advance(core);
+	return p->have < pull_goal(core) && core->now >= p->retry_at;
+}
+
+/**
+ * paxos_pull_tick - let the stream go on, and ask for its gaps
+ * @core: the group; paxos_pull_is_late() has run in this step
+ * @ob: the outbox
+ *
+ * Context: any, under the group's lock; O(1) for each instance, at most O(window).
+ */
+void paxos_pull_tick(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_catchup *c = &core->catchup;
+
+	if (!c->pull.stream || c->pull.source != c->source) {
+		pull_begin(core);
+		pull_advance(core);
+	}
+	if (c->pull.have >= pull_goal(core))
+		return;
+	if (!stays_blocked(core))
+		extend_stream(core, ob);
+	watch_gaps(core, ob);
+}
+
+/* Get the time in ms of the next paxos_pull_tick(), U64_MAX = no value is missing. */
+u64 paxos_pull_deadline(const struct paxos_core *core)
+{
+	const struct paxos_pull *p = &core->catchup.pull;
+
+	if (!p->stream || p->have >= pull_goal(core))
+		return U64_MAX;
+	return p->doubted ? min(p->retry_at, p->doubt_at) : p->retry_at;
+}
