@@ -194,6 +194,31 @@ enum paxos_reason paxos_fetch_receive(struct paxos_core *core, u8 from,
 	return check_value(core, slot, from, ob);
 }
 
+static enum paxos_reason take_bytes(struct paxos_core *core, u8 from, struct paxos_slot *slot,
+				    const struct paxos_entry *entry, struct paxos_outbox *ob)
+{
+	paxos_fragment_store(&slot->reassembly, entry->offset, entry->bytes,
+			     entry->carried ? entry->length : entry->part, false);
+	return slot->reassembly.missing ? PAXOS_REASON_STALE : check_value(core, slot, from, ob);
+}
+
+/* Take the value of a member's vote, for this new leader to propose. It is no vote of this node. */
+static enum paxos_reason take_vote(struct paxos_core *core, u8 from, struct paxos_slot *slot,
+				   const struct paxos_entry *entry, struct paxos_outbox *ob)
+{
+	enum paxos_reason reason;
+
+	if (slot->chosen || paxos_log_value(slot, &entry->id))
+		return PAXOS_REASON_DUPLICATE;
+	if (slot->vbal == core->grant.ballot)
+		return PAXOS_REASON_UNWANTED;
+	reason = paxos_fragment_begin(core, slot, entry, core->grant.ballot,
+				      PAXOS_REASSEMBLY_FETCHED, from);
+	if (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DUPLICATE)
+		return reason;
+	return take_bytes(core, from, slot, entry, ob);
+}
+
 /*
  * Take an entry of a stream. Returns PAXOS_REASON_STALE if the value is not complete yet.
  *
@@ -207,9 +232,9 @@ static enum paxos_reason take_streamed(struct paxos_core *core, u8 from,
 	enum paxos_reason reason = PAXOS_REASON_OK;
 	struct paxos_slot *slot;
 
-	if (!entry->chosen)
+	if (!entry->chosen && entry->instance >= core->grant.first)
 		return PAXOS_REASON_UNWANTED;
-	if (in_order && entry->carried)
+	if (in_order && entry->chosen && entry->carried)
 		return paxos_learner_claim(core, from, entry, ob);
 	slot = paxos_log_slot(&core->log, entry->instance, &reason);
 	if (!slot)
@@ -217,11 +242,12 @@ static enum paxos_reason take_streamed(struct paxos_core *core, u8 from,
 	if (!in_order && paxos_log_is_bare(slot) &&
 	    !paxos_log_has_room(&core->log, slot, entry->length))
 		return PAXOS_REASON_WINDOW;
+	if (!entry->chosen)
+		return take_vote(core, from, slot, entry, ob);
 	reason = paxos_learner_claim(core, from, entry, ob);
 	if (slot->chosen || (reason != PAXOS_REASON_OK && reason != PAXOS_REASON_DUPLICATE))
 		return reason;
-	paxos_fragment_store(&slot->reassembly, entry->offset, entry->bytes, entry->part, false);
-	return slot->reassembly.missing ? PAXOS_REASON_STALE : check_value(core, slot, from, ob);
+	return take_bytes(core, from, slot, entry, ob);
 }
 
 /**

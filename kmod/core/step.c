@@ -55,7 +55,7 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 		deadline = min(deadline, paxos_flow_deadline(core));
 	if (core->transfer.limited)
 		deadline = min(deadline, paxos_transfer_deadline(core));
-	if (paxos_catchup_is_behind(core))
+	if (paxos_catchup_has_work(core))
 		deadline = min(deadline, paxos_catchup_deadline(core));
 	if (core->proposals && !paxos_proposal_only_leads(core))
 		deadline = min(deadline, paxos_proposal_deadline(core));
@@ -359,7 +359,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		paxos_barrier_end_step(core, ob);
 	if (core->grant.announce.waiting)
 		paxos_announce_awaited(core, ob);
-	if (paxos_catchup_is_behind(core))
+	if (paxos_catchup_has_work(core))
 		paxos_catchup_tick(core, ob);
 	if (core->flows.unmarked)
 		paxos_probe_send(core, ob);

@@ -549,7 +549,7 @@ void paxos_leader_finishes(struct paxos_core *core, u64 instance, bool sent)
 	g->finishing = max(g->finishing, instance);
 	paxos_quiesce_wake(core);
 	if (!sent)
-		paxos_stream_repeat(core, paxos_core_others(core), instance, instance + 1);
+		paxos_stream_finish(core, instance);
 	if (begins || instance == core->log.prefix + 1)
 		paxos_stream_retry_soon(core);
 }

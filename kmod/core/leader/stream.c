@@ -23,6 +23,10 @@
 /* A step looks at no more than this many instances of a stream that need no ACCEPT. */
 #define SKIP_MAX	256
 
+/* An ACCEPT has room for this many entries without bytes. */
+#define NAMES_MAX	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME - sizeof(struct paxos_wire_accept)) / \
+			 sizeof(struct paxos_wire_entry))
+
 static struct paxos_stream *stream_of(struct paxos_core *core, u64 nodes)
 {
 	return &core->peer[__ffs64(nodes)].stream;
@@ -164,6 +168,44 @@ static u64 carry_values(struct paxos_core *core, const struct paxos_slot *slot, 
 	return s;
 }
 
+static bool is_held(const struct paxos_core *core, u64 to, u64 instance)
+{
+	const struct paxos_streams *all = &core->grant.streams;
+
+	return instance <= all->held_upto && instance >= all->held_from && to == all->holder;
+}
+
+/*
+ * Fill an ACCEPT for the voter that has sent this leader the values, and leave out their bytes. If
+ * it lacks one, the gap in its votes brings a repeated ACCEPT. The result is as for name_values().
+ */
+static u64 name_held(struct paxos_core *core, const struct paxos_slot *slot, struct paxos_out *out,
+		     struct paxos_outbox *ob)
+{
+	u64 s = slot->instance;
+
+	for (; slot && is_held(core, out->to, s); slot = find_proposed(core, ++s)) {
+		struct paxos_entry *entry;
+
+		if (out->msg.n_entries == NAMES_MAX || !paxos_flow_has_entry_room(ob))
+			break;
+		entry = paxos_outbox_entry(ob, &out->msg);
+		if (!entry)
+			break;
+		entry->instance = s;
+		entry->ballot = slot->vbal;
+		entry->id = slot->vval->id;
+		entry->length = slot->vval->length;
+		entry->kind = slot->vval->kind;
+		/* A no-op may fill an instance in which the voter has nothing. */
+		entry->carried = !entry->length;
+		entry->value = entry->carried ? paxos_value_get(slot->vval) : NULL;
+	}
+	out->size = paxos_wire_size(&out->msg);
+	paxos_flow_charge(core, out->to, out->size);
+	return s;
+}
+
 /* Send one ACCEPT that begins with @slot. The result and *@offset are as for carry_values(). */
 static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *slot, u32 *offset,
 		      bool kept, struct paxos_outbox *ob)
@@ -175,6 +217,10 @@ static u64 send_batch(struct paxos_core *core, u64 to, const struct paxos_slot *
 
 	if (out)
 		paxos_announce_take(core, to, &out->msg.accept.decided);
+	if (out && is_held(core, to, slot->instance)) {
+		*offset = 0;
+		return name_held(core, slot, out, ob);
+	}
 	if (out && !alone && !(to & ~paxos_features_members(core, PAXOS_FEATURE_LONG)))
 		return carry_values(core, slot, offset, out, ob);
 	*offset = 0;
@@ -201,9 +247,10 @@ static void send_stream(struct paxos_core *core, u64 voters, u64 fresh, struct p
 	struct paxos_grant *g = &core->grant;
 	u64 next = stream_of(core, voters)->next, nodes;
 	u32 offset = stream_of(core, voters)->offset;
+	const u64 end = g->next > g->first ? g->next : g->finishing + 1;
 	int skips = SKIP_MAX;
 
-	while (next < g->next) {
+	while (next < end) {
 		const struct paxos_slot *slot = find_proposed(core, next);
 		const u64 first = next;
 
@@ -269,6 +316,8 @@ static void send_streams(struct paxos_core *core, u64 voters, u64 fresh, struct 
 				same |= nodes & -nodes;
 			}
 		}
+		if (next <= core->grant.streams.held_upto && same & ~core->grant.streams.holder)
+			same &= ~core->grant.streams.holder;
 		if (same)
 			send_stream(core, same, fresh, ob);
 		voters &= ~same;
@@ -301,6 +350,35 @@ void paxos_stream_send_new(struct paxos_core *core, u64 first, struct paxos_outb
 	else if (others)
 		send_stream(core, others, first, ob);
 	paxos_announce_with_accept(core, ob);
+}
+
+/* The owner has proposed a value below the grant. paxos_stream_push() sends it. */
+void paxos_stream_finish(struct paxos_core *core, u64 instance)
+{
+	struct paxos_streams *all = &core->grant.streams;
+	u64 nodes;
+
+	for (nodes = paxos_core_others(core); nodes; nodes &= nodes - 1) {
+		struct paxos_stream *s = stream_of(core, nodes);
+		const u64 bit = nodes & -nodes;
+
+		if (instance < s->next) {
+			paxos_stream_repeat(core, bit, instance, instance + 1);
+		} else if (!(all->unsent & bit)) {
+			skip_to(s, instance);
+			all->unsent |= bit;
+		}
+	}
+}
+
+/* This leader pulls the values from @from to @upto from @holder, and need not send them back. */
+void paxos_stream_held(struct paxos_core *core, u8 holder, u64 from, u64 upto)
+{
+	struct paxos_streams *all = &core->grant.streams;
+
+	all->holder = paxos_node_bit(holder);
+	all->held_from = from;
+	all->held_upto = min(upto, core->grant.first - 1);
 }
 
 /**

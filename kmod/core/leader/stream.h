@@ -34,6 +34,8 @@ static inline u64 paxos_stream_deadline(const struct paxos_core *core)
 void paxos_stream_begin(struct paxos_core *core);
 bool paxos_stream_answers_heartbeats(const struct paxos_core *core, u8 node);
 void paxos_stream_send_new(struct paxos_core *core, u64 first, struct paxos_outbox *ob);
+void paxos_stream_finish(struct paxos_core *core, u64 instance);
+void paxos_stream_held(struct paxos_core *core, u8 holder, u64 from, u64 upto);
 void paxos_stream_repeat(struct paxos_core *core, u64 voters, u64 first, u64 end);
 void paxos_stream_push(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_stream_voted(struct paxos_core *core, u8 from, u64 first, u64 n);

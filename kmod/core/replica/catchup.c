@@ -137,6 +137,7 @@ static void catchup_begin(struct paxos_core *core, u8 source)
 
 	memset(c->request, 0, sizeof(c->request));
 	c->pull = (struct paxos_pull){ .stream = 0 };
+	c->votes = 0;
 	c->next = core->log.prefix + 1;
 	c->retry_ms = paxos_core_retry_ms(core);
 	if (source)
@@ -162,7 +163,7 @@ void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
 
 	if (target <= core->log.prefix || target <= c->target)
 		return;
-	if (c->target <= core->log.prefix)
+	if (!paxos_catchup_has_work(core))
 		catchup_begin(core, source);
 	c->target = target;
 	/* Near the end, return to the leader. Any other member learns of decisions later. */
@@ -171,6 +172,43 @@ void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target)
 		c->source = source;
 		c->source_chosen = false;
 	}
+}
+
+/**
+ * paxos_catchup_pull_votes - get the values that earlier leaders have left undecided
+ * @core: the group, which this node leads
+ * @holder: the voter that has reported them
+ * @upto: last instance
+ *
+ * The slots keep the values as complete reassemblies, where the owner's proposals find them.
+ *
+ * Context: any, under the group's lock; O(1).
+ * Return: true if a stream begins.
+ */
+bool paxos_catchup_pull_votes(struct paxos_core *core, u8 holder, u64 upto)
+{
+	struct paxos_catchup *c = &core->catchup;
+
+	if (c->votes || !can_stream(core, holder))
+		return false;
+	/* A holder that was silent must not hold up catching up from another member. */
+	if (c->silent & paxos_node_bit(holder) && paxos_catchup_is_behind(core))
+		return false;
+	catchup_begin(core, holder);
+	c->votes = min(upto, paxos_log_window_end(&core->log));
+	return true;
+}
+
+/* The pull of votes ends with the grant, with its last value, or with its source. */
+static void end_votes(struct paxos_core *core)
+{
+	struct paxos_catchup *c = &core->catchup;
+
+	if (core->grant.streams.holder == paxos_node_bit(c->source) &&
+	    can_stream(core, c->source) && c->pull.have < c->votes)
+		return;
+	c->votes = 0;
+	c->pull.stream = 0;
 }
 
 /**
@@ -610,6 +648,7 @@ static void notice_silence(struct paxos_core *core)
 	if (!c->answered) {
 		c->silent |= c->source ? paxos_node_bit(c->source) : 0;
 		c->source = next_source(core);
+		c->votes = 0;
 	}
 	c->answered = false;
 }
@@ -645,17 +684,19 @@ static void notice_refill(struct paxos_core *core)
  * as long for the next answer. This node then also switches to another member, unless an answer
  * from the source has brought progress since the previous timeout.
  *
- * Context: any, under the group's lock, at the end of each step.
+ * Context: any, under the group's lock, at the end of each step if paxos_catchup_has_work().
  */
 void paxos_catchup_tick(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_catchup *c = &core->catchup;
 	int i;
 
-	if (c->target <= core->log.prefix)
-		return;
 	notice_silence(core);
-	if (can_stream(core, c->source) && c->target > core->log.prefix)
+	if (c->votes)
+		end_votes(core);
+	if (c->target <= core->log.prefix && !c->votes)
+		return;
+	if (can_stream(core, c->source) && !c->votes)
 		choose_source(core);
 	if (can_stream(core, c->source))
 		return paxos_pull_tick(core, ob);
@@ -681,7 +722,7 @@ u64 paxos_catchup_deadline(const struct paxos_core *core)
 	int i;
 
 	if (c->target <= core->log.prefix)
-		return U64_MAX;
+		return c->votes ? deadline : U64_MAX;
 	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++)
 		if (c->request[i].from)
 			deadline = min(deadline, c->request[i].retry_at);

@@ -11,6 +11,12 @@ static inline bool paxos_catchup_is_behind(const struct paxos_core *core)
 	return core->catchup.target > core->log.prefix;
 }
 
+static inline bool paxos_catchup_has_work(const struct paxos_core *core)
+{
+	return paxos_catchup_is_behind(core) || core->catchup.votes;
+}
+
+bool paxos_catchup_pull_votes(struct paxos_core *core, u8 holder, u64 upto);
 void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target);
 bool paxos_catchup_takes(const struct paxos_core *core, u64 instance);
 u32 paxos_catchup_answer_time(const struct paxos_core *core, u64 asked_at);

@@ -23,7 +23,10 @@ static bool pull_has(const struct paxos_core *core, u64 instance)
 {
 	const struct paxos_slot *slot = paxos_log_find(&core->log, instance);
 
-	return instance <= core->log.prefix || (slot && slot->chosen);
+	if (instance <= core->log.prefix || (slot && slot->chosen))
+		return true;
+	return slot && instance <= core->catchup.votes &&
+	       (slot->vval || (slot->reassembly.value && !slot->reassembly.missing));
 }
 
 /* Get the slot of a value of which only some fragments are worth asking for. */
@@ -46,7 +49,7 @@ static u64 last_lacking(const struct paxos_core *core, u64 from, u64 upto)
 
 static u64 pull_goal(const struct paxos_core *core)
 {
-	return core->catchup.target;
+	return max(core->catchup.target, core->catchup.votes);
 }
 
 /* Get the instance up to which the stream may run. */
@@ -109,6 +112,7 @@ static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
 	out->msg.learn.upto = upto;
 	out->msg.learn.stream = p->stream;
 	out->msg.learn.lost = p->lost;
+	out->msg.learn.votes = core->catchup.votes;
 	p->lost = false;
 	return out;
 }
@@ -226,7 +230,16 @@ bool paxos_pull_is_current(const struct paxos_core *core, u8 from, const struct 
 	const struct paxos_pull *p = &core->catchup.pull;
 
 	return msg->values.stream && msg->values.asked == p->stream && from == p->source &&
-	       paxos_catchup_is_behind(core);
+	       paxos_catchup_has_work(core);
+}
+
+/* Is the stream of a holder's votes yet to bring a value for @instance? */
+bool paxos_pull_brings(const struct paxos_core *core, u64 instance)
+{
+	const struct paxos_catchup *c = &core->catchup;
+
+	return instance <= c->votes && instance >= c->pull.next && !pull_has(core, instance) &&
+	       !(c->silent & paxos_node_bit(c->source));
 }
 
 /* A stream that this node has left would run on to its end. */

@@ -8,6 +8,7 @@
 bool paxos_pull_is_current(const struct paxos_core *core, u8 from, const struct paxos_msg *msg);
 void paxos_pull_received(struct paxos_core *core, u8 from, const struct paxos_msg *msg, u16 taken,
 			 struct paxos_outbox *ob);
+bool paxos_pull_brings(const struct paxos_core *core, u64 instance);
 bool paxos_pull_is_late(struct paxos_core *core);
 void paxos_pull_tick(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_pull_deadline(const struct paxos_core *core);

@@ -10,10 +10,12 @@
 #include "member/bootstrap.h"
 #include "proposal.h"
 #include "replica/acceptor.h"
+#include "replica/catchup.h"
 #include "replica/catchup_serve.h"
 #include "replica/fragment.h"
 #include "replica/learner.h"
 #include "replica/plausible.h"
+#include "replica/pull.h"
 #include "state/flow.h"
 #include "types/ballot.h"
 
@@ -210,6 +212,10 @@ static void use_report(struct paxos_core *core, struct paxos_proposal *p, u8 fro
 		const struct paxos_entry *entry = &msg->entry[i];
 
 		p->highest = max(p->highest, entry->instance);
+		if (from != core->config.node && entry->instance > p->held) {
+			p->held = entry->instance;
+			p->holder = from;
+		}
 		if (entry->chosen) {
 			paxos_learner_claim(core, from, entry, ob);
 		} else if (entry->instance == p->from && entry->ballot > p->reported) {
@@ -413,10 +419,7 @@ static enum paxos_reason vote_first(struct paxos_core *core, const struct paxos_
 	return PAXOS_REASON_OK;
 }
 
-/*
- * Send ACCEPT for this instance. The proposal repeats the ACCEPT until a value is chosen. If the
- * ballot is granted, leader.c repeats the ACCEPT instead.
- */
+/* Send ACCEPT for this instance. The proposal repeats the ACCEPT until a value is chosen. */
 static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_proposal *p,
 				       struct paxos_slot *slot, struct paxos_value *value,
 				       struct paxos_outbox *ob)
@@ -435,7 +438,6 @@ static enum paxos_reason begin_phase_2(struct paxos_core *core, struct paxos_pro
 						 paxos_core_others(core), ob);
 		p->phase = PAXOS_PHASE_ACCEPTING;
 		proposal_retry_soon(core, p);
-		give_to_leader(core, p);
 		return PAXOS_REASON_OK;
 	}
 	paxos_proposal_forget_value(p);
@@ -455,6 +457,8 @@ static void fetch_value(struct paxos_core *core, const struct paxos_proposal *p,
 {
 	u64 to = paxos_core_others(core);
 
+	if (p->granted && paxos_pull_brings(core, p->instance))
+		return;
 	if (!again && p->reporter && to & paxos_node_bit(p->reporter))
 		to = paxos_node_bit(p->reporter);
 	paxos_fragment_request(ob, to, p->instance, p->ballot, &p->id, U32_MAX);
@@ -466,6 +470,9 @@ static void begin_fetch(struct paxos_core *core, struct paxos_proposal *p, u64 i
 	p->instance = instance;
 	p->id = *id;
 	p->phase = PAXOS_PHASE_FETCHING;
+	/* A new leader that lacks one reported value probably lacks the later ones, too. */
+	if (p->granted && instance < p->held && paxos_catchup_pull_votes(core, p->holder, p->held))
+		paxos_stream_held(core, p->holder, instance, p->held);
 	fetch_value(core, p, false, ob);
 	proposal_retry_soon(core, p);
 }
@@ -622,8 +629,9 @@ void paxos_proposal_have(struct paxos_core *core, u8 from, struct paxos_slot *sl
 		    !paxos_vid_equal(&p->id, &value->id))
 			continue;
 		p->reporter = from;
-		reason = begin_phase_2(core, p, slot, value, ob);
-		if (reason == PAXOS_REASON_OK)
+		reason = p->granted ? finish_instance(core, p, slot, &value->id, value, ob) :
+				      begin_phase_2(core, p, slot, value, ob);
+		if (reason == PAXOS_REASON_OK && !p->granted)
 			continue;
 		paxos_acceptor_refuse(core, core->config.node, p->ballot, p->instance, reason,
 				      ob);

@@ -200,6 +200,7 @@ struct paxos_pull {
 /**
  * struct paxos_catchup - how this node gets decided instances that it lacks
  * @target: highest instance that a member has reported as decided
+ * @votes: this new leader also pulls the values of the source's votes up to this instance, 0 = none
  * @next: lowest instance that this node has not asked for yet
  * @gone: this node raises an alarm if it lacks an instance that all members have trimmed. This is
  *	the instance of the last such alarm, 0 = none.
@@ -222,6 +223,7 @@ struct paxos_pull {
  */
 struct paxos_catchup {
 	u64 target;
+	u64 votes;
 	u64 next;
 	u64 gone;
 	u64 sequence;

@@ -87,6 +87,9 @@ struct paxos_quiescence {
  *	gets only repeated ACCEPTs
  * @repeats: ACCEPTs wait to be repeated
  * @gaps: answers are missing, but may only have been overtaken
+ * @holder: the voter from which this leader has pulled values of earlier leaders
+ * @held_from: first instance of these values
+ * @held_upto: last instance of these values, 0 = there are none
  * @retry_at: time when the leader repeats all ACCEPTs that lack a quorum of votes
  * @retry_ms: interval between these retransmissions
  * @timeout: the first such interval
@@ -96,6 +99,9 @@ struct paxos_streams {
 	u64 non_voting;
 	u64 repeats;
 	u64 gaps;
+	u64 holder;
+	u64 held_from;
+	u64 held_upto;
 	u64 retry_at;
 	u32 retry_ms;
 	u32 timeout;

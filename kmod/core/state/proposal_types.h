@@ -38,6 +38,8 @@ enum paxos_phase {
  * @reported: highest ballot among the votes that the promises report for the instance @from
  * @reporter: node to ask first when a value has to be fetched. At first this is the voter that
  *	reported the vote at @reported. After a fetch, it is the member that sent the value.
+ * @held: highest instance that has a value in the pages of another voter
+ * @holder: that voter, 0 = none
  * @phase: enum paxos_phase
  * @single: true = the PREPARE asks only for the instance @from, false = it also asks for all higher
  *	instances
@@ -65,6 +67,8 @@ struct paxos_proposal {
 	u64 retry_at;
 	u32 retry_ms;
 	u64 reported;
+	u64 held;
+	u8 holder;
 	u8 reporter;
 	u8 phase;
 	bool waits;
