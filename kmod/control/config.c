@@ -189,7 +189,7 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 		.manual = p->manual_return,
 		.release.version = PAXOS_VERSION,
 		.release.features = PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH |
-				    PAXOS_FEATURE_STREAM |
+				    PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR |
 				    (paxos_universal_exists() ? PAXOS_FEATURE_UNIVERSAL : 0),
 	};
 	u32 dir_size = paxos_log_dir_size(p->log_size, p->window);

@@ -184,6 +184,7 @@ static const struct lie_field fields[] = {
 	RANGE(HEARTBEAT, heartbeat),
 	FIELD(HEARTBEAT, heartbeat, epoch_id, NUMBER, 0),
 	FIELD(HEARTBEAT, heartbeat, flags, BITS, 0),
+	FIELD(HEARTBEAT, heartbeat, successor, NUMBER, 0),
 	FIELD(HEARTBEAT, heartbeat, pad, PAD, 0),
 
 	HEADER(BARRIER),

@@ -214,7 +214,7 @@ static void draw_release(struct sim *sim, struct sim_node *node, struct paxos_re
 	if (sim->plan.mtu)
 		release->features |= PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
 	if (sim->plan.mtu && !rng_chance(&rng, (uint32_t)sim->plan.older))
-		release->features |= PAXOS_FEATURE_STREAM;
+		release->features |= PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR;
 }
 
 static void free_memory(struct sim *sim, struct sim_node *node)

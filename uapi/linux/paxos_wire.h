@@ -539,6 +539,7 @@ struct paxos_wire_fragment {
  * @epoch_id: sum of run_id and epoch in the sender's LIVENESS messages; 0 = LIVENESS messages
  *	cannot replace this heartbeat
  * @flags: PAXOS_WIRE_HEARTBEAT_*
+ * @successor: with PAXOS_WIRE_HEARTBEAT_RESIGN: voter that should lead next, 0 = none; else 0
  * @pad: zero
  */
 struct paxos_wire_heartbeat {
@@ -549,7 +550,8 @@ struct paxos_wire_heartbeat {
 	struct paxos_wire_decided decided;
 	__be64	epoch_id;
 	__u8	flags;
-	__u8	pad[7];
+	__u8	successor;
+	__u8	pad[6];
 };
 
 #define PAXOS_WIRE_LIVENESS_ANSWER	1	/* an answer, which is not answered again */
@@ -665,6 +667,7 @@ struct paxos_wire_any {
 #define PAXOS_FEATURE_UNIVERSAL		2	/* PAXOS_WIRE_HEADER_UNIVERSAL */
 #define PAXOS_FEATURE_BATCH		4	/* PAXOS_WIRE_ACCEPTED_BATCH */
 #define PAXOS_FEATURE_STREAM		8	/* struct paxos_wire_pull, and its VALUES */
+#define PAXOS_FEATURE_SUCCESSOR		16	/* &paxos_wire_heartbeat.successor */
 
 /* Room for a version, with at least one zero at its end. */
 #define PAXOS_WIRE_RELEASE_SIZE		24

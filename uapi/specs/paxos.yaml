@@ -1022,6 +1022,12 @@ attribute-sets:
         doc: >-
           Id of the member that forwards this node's values to the leader that is named
           in the attribute followed. Present only if that attribute is present.
+      -
+        name: successor
+        type: u32
+        doc: >-
+          Id of the voter that should lead next. Only in leader-ntf, if the leader was
+          another node and has named a successor when it resigned.
   -
     name: barrier
     name-prefix: paxos-a-barrier-
@@ -1819,6 +1825,7 @@ operations:
           - group-name
           - node
           - ballot
+          - successor
     -
       name: barrier
       doc: >-

@@ -10,7 +10,7 @@
  * leader. A member that has no leader uses these HELLOs to find out whether a quorum has no leader
  * either.
  */
-static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox *ob)
+static void tell_leader(struct paxos_core *core, u64 ballot, u8 successor, struct paxos_outbox *ob)
 {
 	struct paxos_note *note = paxos_outbox_note(ob, PAXOS_NOTE_LEADER);
 
@@ -20,6 +20,7 @@ static void tell_leader(struct paxos_core *core, u64 ballot, struct paxos_outbox
 		return;
 	note->node = ballot ? (u8)paxos_ballot_node(ballot) : 0;
 	note->ballot = ballot;
+	note->successor = successor;
 }
 
 /*
@@ -54,7 +55,7 @@ void paxos_follow_leader(struct paxos_core *core, u64 ballot, u64 number, u64 ep
 	struct paxos_leader *l = &core->leader;
 
 	if (l->ballot != ballot) {
-		tell_leader(core, ballot, ob);
+		tell_leader(core, ballot, 0, ob);
 		l->timeout = election_timeout(core, ballot);
 	}
 	l->last_ballot = ballot;
@@ -67,13 +68,14 @@ void paxos_follow_leader(struct paxos_core *core, u64 ballot, u64 number, u64 ep
 /**
  * paxos_follow_none - follow no leader any more
  * @core: the group
+ * @successor: the voter that the leader has named when it resigned, 0 = none
  * @ob: the outbox
  *
  * Context: any, under the group's lock.
  */
-void paxos_follow_none(struct paxos_core *core, struct paxos_outbox *ob)
+void paxos_follow_none(struct paxos_core *core, u8 successor, struct paxos_outbox *ob)
 {
-	tell_leader(core, 0, ob);
+	tell_leader(core, 0, successor, ob);
 }
 
 /**
@@ -115,5 +117,5 @@ void paxos_follow_tick(struct paxos_core *core, const struct paxos_node_status *
 	if (core->now - l->deadline > core->config.timeout_min / 2)
 		l->deadline = core->now + l->timeout;
 	else
-		paxos_follow_none(core, ob);
+		paxos_follow_none(core, 0, ob);
 }

@@ -8,7 +8,7 @@
 
 void paxos_follow_leader(struct paxos_core *core, u64 ballot, u64 number, u64 epoch_id,
 			 struct paxos_outbox *ob);
-void paxos_follow_none(struct paxos_core *core, struct paxos_outbox *ob);
+void paxos_follow_none(struct paxos_core *core, u8 successor, struct paxos_outbox *ob);
 void paxos_follow_restart_timeout(struct paxos_core *core);
 void paxos_follow_tick(struct paxos_core *core, const struct paxos_node_status *heard,
 		       struct paxos_outbox *ob);

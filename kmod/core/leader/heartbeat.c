@@ -129,6 +129,6 @@ enum paxos_reason paxos_heartbeat_receive(struct paxos_core *core, u8 from,
 	l->last_ballot = ballot;
 	l->number = msg->heartbeat.number;
 	if (l->ballot)
-		paxos_follow_none(core, ob);
+		paxos_follow_none(core, msg->heartbeat.successor, ob);
 	return PAXOS_REASON_OK;
 }

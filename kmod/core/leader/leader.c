@@ -444,6 +444,53 @@ static void send_heartbeat(struct paxos_core *core, u64 left, bool resign, struc
 	}
 }
 
+/*
+ * Choose the voter that should lead next, 0 = none. The one with the longest log has the least to
+ * fetch. Among equals take the next node id, which is not the last leader's.
+ */
+static u8 choose_successor(const struct paxos_core *core, u64 able)
+{
+	u8 node = core->config.node, best = 0;
+	u64 longest = 0;
+	int i;
+
+	for (i = 1; i < PAXOS_NODE_MAX; i++) {
+		const struct paxos_peer *peer = &core->peer[node % PAXOS_NODE_MAX];
+
+		node = (u8)(node % PAXOS_NODE_MAX + 1);
+		if (!(able & paxos_core_others(core) & paxos_node_bit(node)) ||
+		    !paxos_core_hears(core, peer) || peer->state != PAXOS_STATE_VOTING ||
+		    peer->silenced || paxos_flow_is_dead(&peer->flow) ||
+		    peer->prefix + core->log.window <= core->log.prefix)
+			continue;
+		if (!best || peer->prefix > longest) {
+			best = node;
+			longest = peer->prefix;
+		}
+	}
+	return best;
+}
+
+/* Send the last heartbeat. P41: only members that understand it are told of a successor. */
+static void send_resignation(struct paxos_core *core, u8 why, struct paxos_outbox *ob)
+{
+	const u64 able = paxos_features_members(core, PAXOS_FEATURE_SUCCESSOR);
+	const u8 successor = why == PAXOS_GRANT_RESIGNED ? choose_successor(core, able) : 0;
+	struct paxos_out *out = &ob->out[ob->n_out], *named;
+
+	send_heartbeat(core, core->members, true, ob);
+	if (!successor || out == &ob->out[ob->n_out])
+		return;
+	named = out->to & ~able ? paxos_outbox_message(ob, PAXOS_WIRE_HEARTBEAT, able) : out;
+	if (!named)
+		return;
+	if (named != out) {
+		named->msg.heartbeat = out->msg.heartbeat;
+		out->to &= ~able;
+	}
+	named->msg.heartbeat.successor = successor;
+}
+
 /**
  * paxos_leader_end - stop leading
  * @core: the group
@@ -464,10 +511,10 @@ void paxos_leader_end(struct paxos_core *core, u8 why, u64 highest, struct paxos
 	if (!g->ballot)
 		return;
 	g->streams.unsent = 0;
-	send_heartbeat(core, core->members, true, ob);
+	send_resignation(core, why, ob);
 	tell_owner(core, why, highest, ob);
 	if (core->leader.ballot == g->ballot)
-		paxos_follow_none(core, ob);
+		paxos_follow_none(core, 0, ob);
 	paxos_core_end_proposal(core, g->ballot);
 	paxos_core_clear_intake(core);
 	core->epoch_over = true;

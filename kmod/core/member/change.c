@@ -451,7 +451,7 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 	paxos_outbox_note(ob, PAXOS_NOTE_STATE);
 	core->peers_changed = true;
 	core->warned_dead = false;
-	paxos_follow_none(core, ob);
+	paxos_follow_none(core, 0, ob);
 	paxos_quiesce_member_changed(core);
 }
 

@@ -55,6 +55,7 @@ enum paxos_note_type {
  * @node: MEMBER, PROMISE, REFUSED, ALARM: the member; LEADER: the leader, 0 = none
  * @reason: REFUSED: enum paxos_refusal; ALARM: enum paxos_alarm; GRANT: enum paxos_grant_end
  * @kind: CHOSEN: enum paxos_kind
+ * @successor: LEADER: the voter that the leader has named when it resigned, 0 = none
  * @whole: PROMISE: the voter has sent its whole promise. A long promise takes several messages,
  *	which are called pages.
  * @quorum: PROMISE: a quorum of voters has sent whole promises
@@ -80,6 +81,7 @@ struct paxos_note {
 	u8 node;
 	u8 reason;
 	u8 kind;
+	u8 successor;
 	bool whole;
 	bool quorum;
 	u64 owner;

@@ -702,6 +702,8 @@ static void decode_heartbeat(struct reader *r, struct paxos_msg *m)
 		     (m->heartbeat.answer && paxos_ballot_is_valid(m->heartbeat.promised)));
 	decode_range(r, w.decided, &m->heartbeat.decided);
 	reader_check(r, !m->heartbeat.answer || !m->heartbeat.decided.ballot);
+	m->heartbeat.successor = w.successor;
+	reader_check(r, w.successor <= (m->heartbeat.resign ? PAXOS_NODE_MAX : 0));
 	reader_check_zero(r, w.pad, sizeof(w.pad));
 }
 

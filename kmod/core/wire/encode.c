@@ -316,6 +316,7 @@ static u8 *encode_heartbeat(u8 *at, const struct paxos_msg *m)
 		.flags = (m->heartbeat.answer ? PAXOS_WIRE_HEARTBEAT_ANSWER : 0) |
 			 (m->heartbeat.resign ? PAXOS_WIRE_HEARTBEAT_RESIGN : 0) |
 			 (m->heartbeat.full ? PAXOS_WIRE_HEARTBEAT_FULL : 0),
+		.successor = m->heartbeat.successor,
 	};
 
 	return put_bytes(at, &w, sizeof(w));

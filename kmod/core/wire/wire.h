@@ -315,6 +315,7 @@ struct paxos_msg {
 			bool answer;
 			bool resign;
 			bool full;
+			u8 successor;
 		} heartbeat;
 		struct {
 			u64 ballot;

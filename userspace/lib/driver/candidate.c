@@ -151,6 +151,7 @@ static void candidate_leader(struct paxosnl_candidate *c, uint64_t ballot)
 	candidate_step(c, &(struct election_event){
 		.type = ELECTION_LEADER,
 		.leader = ballot,
+		.successor = c->events->successor,
 	});
 }
 

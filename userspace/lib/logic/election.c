@@ -13,7 +13,8 @@
  *
  * WAITING: the candidate backs off for a random time. The time is longer if the candidate has a low
  * priority, or has lost elections. The candidate also keeps waiting while another candidate makes
- * progress.
+ * progress. A successor that the last leader has named skips ASKING and WAITING, unless its
+ * priority is low.
  *
  * PREPARING: phase 1 of Paxos. The candidate gets a new ballot and prepares it for all instances
  * that may be open (undecided). It uses the value rule (P13) to merge the promises. When a quorum
@@ -258,6 +259,7 @@ static uint64_t election_finish_max(const struct election *e)
 static void election_follow(struct election *e, uint64_t now)
 {
 	e->waited = false;
+	e->yields = false;
 	election_enter_phase(e, now, ELECTION_FOLLOWING);
 }
 
@@ -280,6 +282,12 @@ static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 	uint64_t spread = min_u64(max_u64(e->group.timeout_min / 2, MS) << e->losses, most);
 	uint64_t rank = ELECTION_PRIORITY_MAX - e->priority;
 
+	/* Stay within the spread, so that priorities keep their order. */
+	if (e->yields) {
+		spread /= 2;
+		least += spread;
+		e->yields = false;
+	}
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now + least + election_random(e) % spread +
 		  rank * (e->group.timeout_min / 2);
@@ -410,7 +418,7 @@ static void election_handle_member(struct election *e, uint64_t now,
 }
 
 static void election_handle_leader(struct election *e, uint64_t now, uint64_t ballot,
-				   struct election_outbox *out)
+				   uint32_t successor, struct election_outbox *out)
 {
 	e->leader = ballot;
 	e->highest = max_u64(e->highest, ballot);
@@ -425,6 +433,12 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		 */
 		if (now - e->since >= 2 * election_finish_max(e))
 			e->losses = 0;
+		if (successor && successor == e->group.node &&
+		    e->priority == ELECTION_PRIORITY_MAX) {
+			election_begin(e, now, out);
+			break;
+		}
+		e->yields = successor;
 		election_restart(e, now, out);
 		break;
 	case ELECTION_ASKING:
@@ -1002,7 +1016,7 @@ void election_step(struct election *e, uint64_t now,
 		election_handle_member(e, now, &event->member, out);
 		break;
 	case ELECTION_LEADER:
-		election_handle_leader(e, now, event->leader, out);
+		election_handle_leader(e, now, event->leader, event->successor, out);
 		break;
 	case ELECTION_BALLOT:
 		election_handle_ballot(e, &event->ballot, out);

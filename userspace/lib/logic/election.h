@@ -97,6 +97,7 @@ struct election_member {
  * @group: for ELECTION_GROUP
  * @member: for ELECTION_MEMBER
  * @leader: for ELECTION_LEADER: ballot of the leader, 0 = none
+ * @successor: for ELECTION_LEADER: the voter that a leader has named when it resigned, 0 = none
  * @ballot: for ELECTION_BALLOT
  * @promise: for ELECTION_PROMISE
  * @refused: for ELECTION_REFUSED
@@ -111,7 +112,10 @@ struct election_event {
 	union {
 		struct election_group group;
 		struct election_member member;
-		uint64_t leader;
+		struct {
+			uint64_t leader;
+			uint32_t successor;
+		};
 		struct paxosnl_ballot ballot;
 		struct paxosnl_promise promise;
 		struct paxosnl_refused refused;
@@ -256,6 +260,7 @@ struct election_peer {
  *	time, the candidate does not back off a second time.
  * @looks: the back-off is over, and the candidate waits for ELECTION_GROUP to see whether
  *	another candidate was faster
+ * @yields: the last leader has named a successor, which the next back-off leaves time for
  * @losses: number of elections that the candidate has lost since the group last had a stable leader
  * @took: duration of the last phase 1. It is measured until the latest page of a promise arrived,
  *	or until a voter refused because of a higher ballot.
@@ -291,6 +296,7 @@ struct election {
 	uint64_t ask_wait;
 	bool waited;
 	bool looks;
+	bool yields;
 	unsigned int losses;
 	uint64_t took;
 	uint64_t ballot;

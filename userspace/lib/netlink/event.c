@@ -228,7 +228,7 @@ static int event_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		break;
 	case PAXOS_CMD_LEADER_NTF:
 		event->name = "leader-ntf";
-		leader_decode(nlh, &event->leader);
+		leader_decode(nl, nlh, &event->leader);
 		group = event->leader.group;
 		break;
 	case PAXOS_CMD_BARRIER_NTF:

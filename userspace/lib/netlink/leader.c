@@ -13,7 +13,7 @@ struct leader_dump {
 	void *data;
 };
 
-void leader_decode(const struct nlmsghdr *nlh, struct paxosnl_leader *leader)
+void leader_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_leader *leader)
 {
 	const struct nlattr *tb[PAXOS_A_LEADER_MAX + 1];
 
@@ -31,6 +31,7 @@ void leader_decode(const struct nlmsghdr *nlh, struct paxosnl_leader *leader)
 	leader->quorum = nl_u64(tb[PAXOS_A_LEADER_QUORUM]);
 	leader->followed = nl_u32(tb[PAXOS_A_LEADER_FOLLOWED]);
 	leader->relay = nl_u32(tb[PAXOS_A_LEADER_RELAY]);
+	nl->successor = nl_u32(tb[PAXOS_A_LEADER_SUCCESSOR]);
 }
 
 static struct nlmsghdr *leader_request(struct paxosnl *nl, uint8_t command,
@@ -47,7 +48,7 @@ static int leader_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 {
 	struct paxosnl_leader *leader = data;
 
-	leader_decode(nlh, leader);
+	leader_decode(nl, nlh, leader);
 	if (!leader->group)
 		return nl_error(nl, -EBADMSG, NULL);
 	return 0;

@@ -95,6 +95,7 @@ struct paxosnl {
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
+	uint32_t successor;		/* in the leader that was decoded last, 0 = none */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
 	bool socketless;		/* the handle was made from a channel, and has no socket */
@@ -165,7 +166,7 @@ int submitted_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 void barrier_decode(const struct nlmsghdr *nlh,
 		    struct paxosnl_barrier *barrier);
 void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group);
-void leader_decode(const struct nlmsghdr *nlh, struct paxosnl_leader *leader);
+void leader_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_leader *leader);
 void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_member *member);
 
 #endif /* PAXOSNL_NL_H */
