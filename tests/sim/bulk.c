@@ -39,11 +39,15 @@ static uint64_t bottleneck(const struct sim_plan *plan, enum sim_load load)
 
 static uint64_t most_open(const struct sim *sim)
 {
+	if (sim->scene.open)
+		return sim->scene.open;
 	return min(sim->plan.window, sim->order->load == LOAD_FAST ? PAXOS_SPAN_MAX / 2 : U64_MAX);
 }
 
 bool bulk_proposed(const struct sim *sim, uint64_t id, uint64_t sequence)
 {
+	if (scene_proposed(sim, id, sequence))
+		return true;
 	return id == CLIENT && sequence && sequence <= sim->bulk.submitted + BATCH;
 }
 
@@ -64,6 +68,7 @@ void bulk_start(struct sim *sim)
 		return;
 	sim->bulk.count = sim->plan.load;
 	sim->unlimited = true;
+	scene_start(sim);
 	wake(sim, QUIET);
 }
 
@@ -158,12 +163,15 @@ bool bulk_watch(struct sim *sim)
 		b->lost += b->ballot[i] && b->ballot[i] != ballot;
 		b->ballot[i] = ballot;
 	}
+	scene_watch(sim);
 	if (sim->now > b->begun + PATIENCE || has_collapsed(sim)) {
 		end_measuring(sim);
 		sim_fail(sim, "bulk: given up with %" PRIu64 " of %" PRIu64 " values submitted",
 			 b->submitted, b->count);
 	}
 	if (b->submitted < b->count || sim_node(sim, b->at)->core.submissions.count)
+		return false;
+	if (sim->order->load >= LOAD_HAND_OVER && sim->scene.act < 2)
 		return false;
 	if (!b->begun) {
 		if (is_level(sim, plan_voters(&sim->plan))) {
@@ -184,7 +192,9 @@ bool bulk_order(struct sim_order *order, const char *kind)
 {
 	static const char *const kinds[] = {
 		[LOAD_LEADER] = "leader", [LOAD_FOLLOWER] = "follower", [LOAD_FAST] = "fast",
-		[LOAD_CATCH_UP] = "catch-up",
+		[LOAD_CATCH_UP] = "catch-up", [LOAD_IDLE] = "idle", [LOAD_LEARNER] = "learner",
+		[LOAD_RETURN] = "return", [LOAD_HAND_OVER] = "hand-over",
+		[LOAD_HAND_OVER_TWO] = "hand-over-two", [LOAD_PLANNED] = "planned",
 	};
 	static const char *const knobs[] = {
 		"nodes=3", "learners=0", "quorum_2=0", "quorum_fast=0", "window=1024",
@@ -371,6 +381,8 @@ int bulk_compare(const struct sim_order *order, enum sim_trace trace)
 	struct sim_plan plan;
 	bool good = false;
 
+	if (order->load >= LOAD_IDLE)
+		return scene_play(order, trace);
 	if (!plan_draw(&plan, order))
 		return 2;
 	size_load(&limited, &plan);

@@ -30,8 +30,10 @@ static int print_usage(FILE *file)
 	fputs("usage: sim FROM SEEDS [NAME=VALUE]...\n"
 	      "       sim { -t | -r | -s } SEED [NAME=VALUE]...\n"
 	      "       sim -n STORY\n"
-	      "       sim { -b | -B } { leader | follower | fast | catch-up } SEED [NAME=VALUE]...\n"
-	      "       sim -h\n", file);
+	      "       sim { -b | -B } LOAD SEED [NAME=VALUE]...\n"
+	      "       sim -h\n"
+	      "LOAD := { leader | follower | fast | catch-up | idle | learner | return |\n"
+	      "          hand-over | hand-over-two | planned }\n", file);
 	return 2;
 }
 

@@ -136,6 +136,12 @@ enum sim_load {
 	LOAD_FOLLOWER,
 	LOAD_FAST,
 	LOAD_CATCH_UP,
+	LOAD_IDLE,	/* from here on: scenes, see scene.c */
+	LOAD_LEARNER,
+	LOAD_RETURN,
+	LOAD_HAND_OVER,
+	LOAD_HAND_OVER_TWO,
+	LOAD_PLANNED,
 };
 
 /**
