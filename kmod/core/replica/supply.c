@@ -7,6 +7,7 @@
 #include "catchup_serve.h"
 #include "state/path.h"
 #include "supply.h"
+#include "types/ballot.h"
 
 static struct paxos_value *value_at(const struct paxos_supply *s, const struct paxos_slot *slot)
 {
@@ -215,6 +216,15 @@ void paxos_supply_forget(struct paxos_core *core, u8 node)
 		if (all->repair[i].node != node)
 			all->repair[kept++] = all->repair[i];
 	all->n = kept;
+}
+
+/* Does a stream of this node's votes run to its leader? */
+bool paxos_supply_sends_votes(const struct paxos_core *core)
+{
+	const u8 leader = (u8)paxos_ballot_node(core->leader.ballot);
+
+	return leader && core->supplies.nodes & paxos_node_bit(leader) &&
+	       core->peer[leader - 1].supply.votes;
 }
 
 /* Send the repairs that wait, as far as the flows allow. Bounded by the outbox. */

@@ -9,6 +9,7 @@
 #include "leader/leader.h"
 #include "leader/stall.h"
 #include "replica/catchup_serve.h"
+#include "replica/supply.h"
 #include "state/submission.h"
 #include "types/ballot.h"
 
@@ -290,9 +291,13 @@ static void send_submissions(struct paxos_core *core, struct paxos_outbox *ob)
  * submitted values, and this node may still lack their instances. If this node sent the values
  * again, they would be in the log twice. If no member has these instances, the catch-up lowers its
  * target, which ends the wait.
+ *
+ * A new leader that pulls this node's votes takes no values yet, and needs the whole flow.
  */
 static bool waits_for_log(const struct paxos_core *core)
 {
+	if (core->supplies.nodes && paxos_supply_sends_votes(core))
+		return true;
 	return core->log.prefix < min(core->submissions.after, core->catchup.target);
 }
 
