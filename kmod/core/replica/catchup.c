@@ -124,11 +124,34 @@ static void choose_source(struct paxos_core *core)
 	 */
 	if (c->source_chosen || c->target - core->log.prefix <= PAXOS_LEARN_MAX)
 		return;
-	c->source_chosen = true;
 	source = idle_source(core, c->source);
+	/* A learner may never finish. It leaves the leader as soon as another member is ahead. */
+	c->source_chosen = source != c->source || !can_stream(core, source);
 	if (source != c->source)
 		c->answered = false;
 	c->source = source;
+}
+
+/* A voter on a busy link may trail the quorum. Leave it before its log has nothing more to give. */
+static void leave_trailing_source(struct paxos_core *core)
+{
+	const u8 leader = (u8)paxos_ballot_node(core->leader.ballot);
+	struct paxos_catchup *c = &core->catchup;
+	const u64 has = paxos_core_peer(core, c->source)->prefix, window = core->log.window;
+	u64 members;
+
+	if (c->source == leader || has > core->log.prefix + window || c->target <= has + window)
+		return;
+	for (members = core->members & ~c->silent; members; members &= members - 1) {
+		const u8 node = (u8)(__ffs64(members) + 1);
+
+		if (node != leader && can_stream(core, node) && has_next(core, node) &&
+		    paxos_core_peer(core, node)->prefix > has + window) {
+			c->source = node;
+			c->answered = false;
+			return;
+		}
+	}
 }
 
 static void catchup_begin(struct paxos_core *core, u8 source)
@@ -696,8 +719,10 @@ void paxos_catchup_tick(struct paxos_core *core, struct paxos_outbox *ob)
 		end_votes(core);
 	if (c->target <= core->log.prefix && !c->votes)
 		return;
-	if (can_stream(core, c->source) && !c->votes)
+	if (can_stream(core, c->source) && !c->votes) {
+		leave_trailing_source(core);
 		choose_source(core);
+	}
 	if (can_stream(core, c->source))
 		return paxos_pull_tick(core, ob);
 	c->pull.stream = 0;
