@@ -4,6 +4,7 @@
 #include "acceptor.h"
 #include "catchup_serve.h"
 #include "fragment.h"
+#include "learner.h"
 #include "types/ballot.h"
 
 /*
@@ -602,6 +603,28 @@ static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance,
 }
 
 /*
+ * A stream for catching up may have stopped within this value, and nobody sends the rest. Without a
+ * vote, the leader would take the instance for a loss.
+ */
+static enum paxos_reason accept_chosen_part(struct paxos_core *core, u8 from, u64 ballot,
+					    struct paxos_slot *slot,
+					    const struct paxos_entry *entry,
+					    struct paxos_outbox *ob)
+{
+	struct paxos_reassembly *r = &slot->reassembly;
+
+	paxos_fragment_store(r, entry->offset, entry->bytes, entry->part, false);
+	if (r->missing)
+		return PAXOS_REASON_STALE;
+	if (!paxos_value_is_intact(r->value, core->descent.origin)) {
+		paxos_fragment_fetch_again(core, slot, from, ob);
+		return PAXOS_REASON_DIGEST;
+	}
+	paxos_learner_chosen(core, slot, r->value, ob);
+	return paxos_acceptor_vote(core, from, slot, ballot, slot->chosen, ob);
+}
+
+/*
  * Store a part of the value that the slot reassembles, and vote if the value is complete. The
  * result is as for accept_one().
  */
@@ -611,6 +634,8 @@ static enum paxos_reason accept_part(struct paxos_core *core, u8 from, struct pa
 {
 	struct paxos_reassembly *r = &slot->reassembly;
 
+	if (r->flags & PAXOS_REASSEMBLY_CHOSEN)
+		return accept_chosen_part(core, from, msg->accept.ballot, slot, entry, ob);
 	/* If more than this vote waits for the value, leave it to the requested FRAGMENTs. */
 	if (r->flags != PAXOS_REASSEMBLY_ACCEPT || r->ballot != msg->accept.ballot)
 		return PAXOS_REASON_DUPLICATE;
