@@ -461,6 +461,9 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	if (paxos_flow_is_dead(f)) {
 		f->shrunk_at = (u32)core->now;
 		f->calm_ms = 2 * paxos_flow_timeout(core, f);
+		/* Another timeout for the bytes of the outage would end slow start at once. */
+		f->acked = f->sent;
+		f->marked = f->sent;
 	}
 	f->timeouts = 0;
 	while (n && (f->mark[n - 1].type != type || (int)((u32)number - f->mark[n - 1].number) < 0))
