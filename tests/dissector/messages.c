@@ -246,6 +246,19 @@ static void any_fragment(struct paxos_msg *m)
 	show_bytes("entry.bytes", contents[0] + from, min(upto, e->length) - from);
 }
 
+static void any_learn(struct paxos_msg *m)
+{
+	ANY(m->learn, from);
+	ANY(m->learn, upto);
+	if (draw() & 1)
+		return;
+	ANY(m->learn, wanted);
+	show("stream", m->learn.stream = (u32)draw() | 1);
+	FLAG(m->learn, lost);
+	FLAG(m->learn, stop);
+	FLAG(m->learn, votes);
+}
+
 static void any_heartbeat(struct paxos_msg *m)
 {
 	ANY(m->heartbeat, ballot);
@@ -256,6 +269,7 @@ static void any_heartbeat(struct paxos_msg *m)
 	FLAG(m->heartbeat, answer);
 	FLAG(m->heartbeat, resign);
 	FLAG(m->heartbeat, full);
+	ANY(m->heartbeat, successor);
 	any_decided(&m->heartbeat.decided);
 }
 
@@ -304,14 +318,13 @@ static void any_body(struct paxos_msg *m)
 	case PAXOS_WIRE_DECIDED:
 		return any_decided(&m->decided);
 	case PAXOS_WIRE_LEARN:
-		ANY(m->learn, from);
-		ANY(m->learn, upto);
-		return;
+		return any_learn(m);
 	case PAXOS_WIRE_VALUES:
 		ANY(m->values, prefix);
 		ANY(m->values, trim);
 		ANY(m->values, asked);
 		FLAG(m->values, last);
+		FLAG(m->values, stream);
 		return any_entries(m);
 	case PAXOS_WIRE_FETCH:
 		any_entry(m, false);

@@ -52,21 +52,21 @@ end
 
 define(1, "uint8", [[version sender voters jumps voter.node index options.quorum_1
 	options.quorum_2 options.quorum_fast change.seats change.moved change.jumps seat.node
-	seat.family]])
+	seat.family successor]])
 define(1, "uint8", "type", base.DEC, types)
 define(1, "uint8", "state", base.DEC, states)
 define(1, "uint8", "entry.kind", base.DEC, kinds)
 define(1, "uint8", "reason", base.DEC, refusals)
 define(2, "uint16", "length entries values further arrived entry.offset seat.port")
 define(2, "uint16", "key newest_key", base.HEX)
-define(4, "uint32", [[group boot above asked entry.length options.window options.window_bytes
+define(4, "uint32", [[group boot above asked stream entry.length options.window options.window_bytes
 	options.alpha]])
 define(4, "uint32", "missing", base.HEX)
 define(8, "uint64", [[membership sequence prefix trim saved batch seen from page upto first instance
 	number point base epoch echo_number decided.first decided.upto entry.instance entry.sequence
 	jump.last jump.next change.base]])
 define(8, "uint64", [[tag hash nonce echo hears epoch_id run_id echo_run_id features options.voters
-	entry.client entry.digest]], base.HEX)
+	entry.client entry.digest wanted]], base.HEX)
 define(16, "bytes", "incarnation identity origin voter.incarnation seat.incarnation")
 define(nil, "bytes", "entry.bytes")
 define(24, "string", "release")
@@ -75,7 +75,7 @@ define(16, "ipv6", "seat.ipv6")
 define(1, "bool", [[flags.universal flags.manual flags.journal flags.silenced flags.live
 	flags.single flags.more flags.kept flags.again flags.run flags.batch flags.last flags.answer
 	flags.resign flags.full flags.closed flags.drain options.fast entry.chosen entry.inline
-	entry.next entry.part]])
+	entry.next entry.part flags.lost flags.stop flags.votes flags.stream]])
 
 local ballots = "ballot highest follows promised decided.ballot entry.ballot change.highest"
 
@@ -274,6 +274,10 @@ local function read_fragments(r)
 		(r.got.further + 1) * FRAGMENT_SIZE))
 end
 
+local function read_pull(r)
+	read(r, r.at < r.stop and "wanted stream flags(lost,stop,votes) 3" or "")
+end
+
 local function skip_zeros(r)
 	take(r, r.stop - r.at)
 end
@@ -290,13 +294,13 @@ local bodies = {
 	ACCEPTED = { "ballot first values flags(run,batch) 5", read_votes },
 	REFUSED = { "ballot highest instance trim upto reason 7" },
 	DECIDED = { read_decided },
-	LEARN = { "from upto" },
-	VALUES = { "prefix trim asked entries flags(last) 1", read_entries },
+	LEARN = { "from upto", read_pull },
+	VALUES = { "prefix trim asked entries flags(last,stream) 1", read_entries },
 	FETCH = { "entry.instance entry.ballot", VID, "missing 4" },
 	FRAGMENT = { "entry.instance entry.ballot", VID, "entry.length entry.kind index further",
 		read_fragments },
 	HEARTBEAT = { "ballot number promised prefix", read_decided,
-		"epoch_id flags(answer,resign,full) 7" },
+		"epoch_id flags(answer,resign,full) successor 6" },
 	BARRIER = { "ballot number point flags(answer) 7" },
 	SUBMIT = { "ballot number base entries flags(answer,full,again) 5", read_entries },
 	ANY = { "ballot from upto flags(closed,drain) 7" },
