@@ -291,6 +291,20 @@ static void fill_refused(struct cluster *c, struct host *host, struct paxos_msg 
 }
 
 /* Fill a leader's heartbeat, or an answer to a heartbeat. */
+static void fill_learn(struct host *host, struct paxos_msg *m, const struct program_op *op)
+{
+	m->learn.from = hostile_instance(host, op->a);
+	m->learn.upto = op->c & 1 ? hostile_instance(host, op->e) : m->learn.from + op->e;
+	m->learn.stream = op->c >> 6;
+	m->learn.lost = op->c & 2;
+	m->learn.stop = op->c & 4;
+	m->learn.votes = op->c & 8;
+	if (!m->learn.stream || !(op->c & 16))
+		return;
+	m->learn.upto = m->learn.from + PAXOS_WIRE_PULL_BLOCK - 1;
+	m->learn.wanted = (uint64_t)op->f << (op->e & 63);
+}
+
 static void fill_heartbeat(struct cluster *c, struct host *host, struct paxos_msg *m,
 			   uint8_t from, const struct program_op *op)
 {
@@ -299,6 +313,7 @@ static void fill_heartbeat(struct cluster *c, struct host *host, struct paxos_ms
 	m->heartbeat.prefix = hostile_instance(host, op->a);
 	m->heartbeat.answer = op->d & 1;
 	m->heartbeat.resign = (op->d & 3) == 2;
+	m->heartbeat.successor = m->heartbeat.resign ? op->e & 7 : 0;
 	if (op->d & 1)
 		m->heartbeat.promised = op->d & 8 ? hostile_ballot(c, host, from, op->e) : 0;
 	else if (op->f & 128)
@@ -366,9 +381,7 @@ static void fill_body(struct cluster *c, struct host *host, struct paxos_msg *m,
 	case PAXOS_WIRE_DECIDED:
 		return fill_range(c, host, &m->decided, from, op->b, op->a, op->e);
 	case PAXOS_WIRE_LEARN:
-		m->learn.from = hostile_instance(host, op->a);
-		m->learn.upto = op->c & 1 ? hostile_instance(host, op->e) : m->learn.from + op->e;
-		return;
+		return fill_learn(host, m, op);
 	case PAXOS_WIRE_VALUES:
 		m->values.prefix = hostile_instance(host, op->e);
 		m->values.trim = op->f & 64 ? hostile_instance(host, op->b) : 0;
@@ -376,6 +389,9 @@ static void fill_body(struct cluster *c, struct host *host, struct paxos_msg *m,
 		m->values.asked =
 			(u32)host->core.catchup.request[op->c % PAXOS_LEARN_REQUESTS].asked;
 		m->values.last = op->f & 32;
+		m->values.stream = op->c & 128;
+		if (m->values.stream)
+			m->values.asked = host->core.catchup.pull.stream;
 		return;
 	case PAXOS_WIRE_FETCH:
 		m->fetch.missing = op->e ? 1U << (op->e & 31) | op->f : U32_MAX;
@@ -461,7 +477,7 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 			break;
 		}
 		if (m->type == PAXOS_WIRE_VALUES)
-			e->chosen = true;
+			e->chosen |= !m->values.stream;
 		else if (m->type != PAXOS_WIRE_PROMISE)
 			e->chosen = false;
 		if (m->type == PAXOS_WIRE_PROMISE)

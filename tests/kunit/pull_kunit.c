@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: GPL-2.0
+/* P20, P35, P41: catching up in a stream, and the successor of a leader that resigns. */
+
+#include "cluster.h"
+
+#define ALL	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR)
+
+/* The faults and the statistics of the network in the running test. */
+static struct {
+	int lose;		/* the datagram of a stream with this number is lost, from 1 */
+	int streamed;
+	int pulls;
+	u8 successor[3];	/* what each node was told */
+} pulled;
+
+static bool pull_loses(struct cluster *c, u8 to, struct paxos_out *out)
+{
+	const struct paxos_msg *msg = &out->msg;
+
+	(void)c;
+	pulled.pulls += msg->type == PAXOS_WIRE_LEARN && msg->learn.stream;
+	if (msg->type == PAXOS_WIRE_HEARTBEAT && msg->heartbeat.resign)
+		pulled.successor[to - 1] = msg->heartbeat.successor;
+	return msg->type == PAXOS_WIRE_VALUES && msg->values.stream &&
+	       ++pulled.streamed == pulled.lose;
+}
+
+/* Node 1 leads. The nodes in @old have the features of release 0.2. */
+static struct cluster *pull_group(struct kunit *test, u64 old)
+{
+	struct cluster *c = cluster_new(test, 3);
+	u8 id;
+
+	memset(&pulled, 0, sizeof(pulled));
+	c->loses = pull_loses;
+	c->route = 1472;
+	for (id = 1; id <= 3; id++) {
+		c->node[id - 1]->unlimited = true;
+		cluster_core(c, id)->config.release.features =
+			old & paxos_node_bit(id) ? PAXOS_FEATURE_LONG : ALL;
+		cluster_add_members(c, id, 0);
+	}
+	cluster_pass(c, 1100);
+	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
+	cluster_pass(c, 1100);
+	cluster_lead(c, 1);
+	return c;
+}
+
+/* Node 3 misses @n values of @length bytes. It must have them @ms after it hears of them. */
+static void miss_values(struct cluster *c, u32 n, u32 length, u32 ms)
+{
+	struct paxos_core *core = cluster_core(c, 3);
+	const u64 first = core->log.prefix + 1;
+	struct paxos_value *value[8];
+	u32 i;
+
+	c->node[2]->down = true;
+	cluster_values(c, 1, value, n, length);
+	for (i = 0; i < n; i++)
+		value[i]->id.sequence = 1000 + first + i;
+	KUNIT_ASSERT_EQ(c->test, cluster_submit(c, 1, CLUSTER_OWNER + 1, value, n), 0);
+	cluster_pass(c, 5);
+	c->node[2]->down = false;
+	memset(c->delivered, 0, sizeof(c->delivered));
+	pulled.streamed = 0;
+	for (i = 0; i < 30 && !c->delivered[PAXOS_WIRE_LEARN]; i++)
+		cluster_pass(c, 1);
+	cluster_pass(c, ms);
+	KUNIT_ASSERT_EQ(c->test, core->log.prefix, first + n - 1);
+	for (i = 0; i < n; i++) {
+		struct paxos_value *chosen = paxos_log_find(&core->log, first + i)->chosen;
+
+		KUNIT_EXPECT_TRUE(c->test, paxos_value_is_intact(chosen, core->descent.origin));
+	}
+	cluster_no_alarm(c);
+}
+
+static void values_of_any_length_come_unfetched(struct kunit *test)
+{
+	static const u32 length[] = { 8, 1024, 1025, 1320, 4097, 32768 };
+	struct cluster *c = pull_group(test, 0);
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(length); i++) {
+		miss_values(c, 6, length[i], 2);
+		KUNIT_EXPECT_GT(test, pulled.streamed, 0);
+		KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH], 0);
+	}
+}
+
+static void release_without_streams_catches_up_and_serves(struct kunit *test)
+{
+	static const u64 old[] = { 4, 1 | 2 };
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(old); i++) {
+		struct cluster *c = pull_group(test, old[i]);
+
+		miss_values(c, 6, 2000, 2);
+		KUNIT_EXPECT_EQ(test, pulled.pulls + pulled.streamed, 0);
+		KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH], 6);
+	}
+}
+
+static void gap_is_repaired_before_the_timeout(struct kunit *test)
+{
+	struct cluster *c = pull_group(test, 0);
+
+	for (pulled.lose = 1; pulled.lose <= 3; pulled.lose++) {
+		miss_values(c, 4, 1000, 4);
+		KUNIT_EXPECT_EQ(test, pulled.streamed, 5);
+		miss_values(c, 3, 8192, 4);
+		KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH], 1);
+	}
+}
+
+static void lost_end_is_repaired_after_the_timeout(struct kunit *test)
+{
+	struct cluster *c = pull_group(test, 0);
+
+	pulled.lose = 4;
+	miss_values(c, 4, 1000, PAXOS_RETRY_MS + 2);
+	KUNIT_EXPECT_EQ(test, pulled.streamed, 5);
+}
+
+static void streamed_vote_is_not_chosen(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_entry entry;
+	struct paxos_msg msg = { .type = PAXOS_WIRE_VALUES, .entry = &entry, .n_entries = 1 };
+	u8 bytes[8];
+
+	cluster_tick(node, node->core.now + 1);
+	msg.values.asked = 9;
+	msg.values.stream = true;
+	cluster_entry(&entry, 1, cluster_value(node, 1, sizeof(bytes)), bytes);
+	entry.chosen = false;
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &msg), PAXOS_REASON_UNWANTED);
+	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
+	/* This node has not asked for the stream. */
+	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_LEARN), 1);
+	KUNIT_EXPECT_TRUE(test, cluster_out(node, PAXOS_WIRE_LEARN, 0)->msg.learn.stop);
+	KUNIT_EXPECT_EQ(test, cluster_out(node, PAXOS_WIRE_LEARN, 0)->msg.learn.stream, 9);
+	entry.chosen = true;
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &msg), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 1);
+}
+
+static void stream_is_bounded_and_can_be_stopped(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN };
+
+	msg.learn.from = 1;
+	msg.learn.upto = U64_MAX - 1;
+	msg.learn.stream = 9;
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &msg), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, paxos_core_peer(&node->core, 2)->supply.upto, CLUSTER_WINDOW);
+	msg.learn.stop = true;
+	msg.learn.stream = 8;
+	cluster_receive(node, 2, &msg);
+	KUNIT_EXPECT_EQ(test, node->core.supplies.nodes, paxos_node_bit(2));
+	msg.learn.stream = 9;
+	cluster_receive(node, 2, &msg);
+	KUNIT_EXPECT_EQ(test, node->core.supplies.nodes, 0);
+}
+
+static void resign_node_1(struct cluster *c)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_RESIGN };
+
+	cluster_do(c, 1, &ev);
+	KUNIT_ASSERT_EQ(c->test, ev.error, 0);
+	cluster_settle(c);
+	KUNIT_EXPECT_EQ(c->test, cluster_core(c, 2)->leader.ballot, 0);
+	KUNIT_EXPECT_EQ(c->test, cluster_core(c, 3)->leader.ballot, 0);
+}
+
+static void successor_has_the_longest_log(struct kunit *test)
+{
+	struct cluster *c = pull_group(test, 0);
+	struct paxos_value *value;
+
+	c->node[1]->down = true;
+	cluster_values(c, 1, &value, 1, 8);
+	KUNIT_ASSERT_EQ(test, cluster_submit(c, 1, CLUSTER_OWNER + 1, &value, 1), 0);
+	cluster_pass(c, 30);
+	c->node[1]->down = false;
+	resign_node_1(c);
+	KUNIT_EXPECT_EQ(test, pulled.successor[1], 3);
+	KUNIT_EXPECT_EQ(test, pulled.successor[2], 3);
+}
+
+static void earlier_release_is_neither_named_nor_told(struct kunit *test)
+{
+	resign_node_1(pull_group(test, paxos_node_bit(2)));
+	KUNIT_EXPECT_EQ(test, pulled.successor[1], 0);
+	KUNIT_EXPECT_EQ(test, pulled.successor[2], 3);
+}
+
+static struct kunit_case pull_cases[] = {
+	KUNIT_CASE(values_of_any_length_come_unfetched),
+	KUNIT_CASE(release_without_streams_catches_up_and_serves),
+	KUNIT_CASE(gap_is_repaired_before_the_timeout),
+	KUNIT_CASE(lost_end_is_repaired_after_the_timeout),
+	KUNIT_CASE(streamed_vote_is_not_chosen),
+	KUNIT_CASE(stream_is_bounded_and_can_be_stopped),
+	KUNIT_CASE(successor_has_the_longest_log),
+	KUNIT_CASE(earlier_release_is_neither_named_nor_told),
+	{}
+};
+
+static struct kunit_suite pull_suite = {
+	.name = "paxos_pull",
+	.exit = cluster_exit,
+	.test_cases = pull_cases,
+};
+
+kunit_test_suite(pull_suite);
