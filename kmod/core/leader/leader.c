@@ -512,6 +512,7 @@ void paxos_leader_end(struct paxos_core *core, u8 why, u64 highest, struct paxos
 		return;
 	g->streams.unsent = 0;
 	send_resignation(core, why, ob);
+	paxos_flow_probe_again(core, paxos_core_others(core));
 	tell_owner(core, why, highest, ob);
 	if (core->leader.ballot == g->ballot)
 		paxos_follow_none(core, 0, ob);

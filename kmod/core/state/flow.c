@@ -342,6 +342,21 @@ void paxos_flow_asked(struct paxos_core *core, u64 nodes)
 				core->nonce, false);
 }
 
+/*
+ * This node stops leading, and ignores further answers to its heartbeats. Without another probe,
+ * the bytes in flight would time out, just when the next leader needs this node's values.
+ */
+void paxos_flow_probe_again(struct paxos_core *core, u64 nodes)
+{
+	core->flows.unmarked |= nodes;
+	for (; nodes; nodes &= nodes - 1) {
+		struct paxos_flow *f = &core->peer[__ffs64(nodes)].flow;
+
+		f->n_marks = 0;
+		f->marked = f->acked;
+	}
+}
+
 /* Update the estimates (RFC 9002, 5). Returns how long the probe has waited in queues. */
 static u32 sample_rtt(struct paxos_core *core, struct paxos_flow *f, u16 rtt)
 {

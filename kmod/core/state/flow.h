@@ -86,6 +86,7 @@ bool paxos_flow_needs_probe(const struct paxos_core *core, const struct paxos_fl
 void paxos_flow_mark(struct paxos_core *core, struct paxos_flow *f, u8 type, u64 number,
 		     bool counts);
 void paxos_flow_asked(struct paxos_core *core, u64 nodes);
+void paxos_flow_probe_again(struct paxos_core *core, u64 nodes);
 void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number);
 void paxos_flow_lost(struct paxos_core *core, u8 node);
 u32 paxos_flow_timeout(const struct paxos_core *core, const struct paxos_flow *f);
