@@ -288,6 +288,36 @@ static void lower_priority_waits_longer(void)
 	check(last == first + 9 * 25 * MS);
 }
 
+/* Node 2 resigns, and names a successor. */
+static void resigns_for(uint32_t successor, unsigned int priority)
+{
+	begin(priority);
+	leader(BALLOT(1, 2));
+	step((struct election_event){ .type = ELECTION_LEADER, .successor = successor });
+}
+
+static void successor_prepares_at_once_unless_its_priority_is_low(void)
+{
+	resigns_for(1, 10);
+	check(e.phase == ELECTION_PREPARING && did(ELECTION_GET));
+	resigns_for(1, 9);
+	check(e.phase == ELECTION_ASKING);
+}
+
+static void other_candidate_leaves_time_for_the_successor(void)
+{
+	uint64_t seed;
+
+	for (seed = 1; seed <= 20; seed++) {
+		resigns_for(3, 10);
+		e.random = seed;
+		member(2, true, 0, 0);
+		member(3, true, 0, 0);
+		check(election_wake(&e) >= now + 12 * MS && election_wake(&e) <= now + 25 * MS);
+		wait_and_get();
+	}
+}
+
 static bool is_adopted(unsigned int i, uint64_t instance, uint64_t digest)
 {
 	return out.actions[i].type == ELECTION_ADOPT && out.actions[i].instance == instance &&
@@ -452,6 +482,16 @@ static void refused_instances_are_proposed_again_soon(void)
 	/* An error without an instance means that the kernel did not renew the grant. */
 	refused_grant(-ESTALE);
 	check(e.phase != ELECTION_FINISHING && did(ELECTION_DROP));
+}
+
+/* The kernel fetches one value at a time, and leaves a later instance for an earlier one. */
+static void instances_after_a_busy_one_are_proposed_again(void)
+{
+	granted_above(8);
+	check(finishes() == 8);
+	failed(7, -EBUSY);
+	timer();
+	check(finishes() == 6 && begun[6] == 1 && begun[12] == 2);
 }
 
 /*
@@ -868,11 +908,14 @@ int main(void)
 	run(progress_of_another_candidate_extends_back_off);
 	run(candidate_a_window_behind_a_member_learns_first);
 	run(lower_priority_waits_longer);
+	run(successor_prepares_at_once_unless_its_priority_is_low);
+	run(other_candidate_leaves_time_for_the_successor);
 	run(open_instances_get_reported_values_and_no_ops);
 	run(majority_of_fast_votes_is_proposed);
 	run(at_most_256_instances_are_open_at_once);
 	run(instances_without_result_are_proposed_again);
 	run(refused_instances_are_proposed_again_soon);
+	run(instances_after_a_busy_one_are_proposed_again);
 	run(candidate_without_progress_gives_up);
 	run(voter_with_an_unavailable_value_is_ignored);
 	run(lost_election_extends_time_to_finish);

@@ -851,6 +851,9 @@ static void election_handle_failure(struct election *e, uint64_t now, uint64_t i
 		 */
 		if (instance >= e->next && instance < e->first) {
 			election_find_report(e, instance)->asked = false;
+			/* The next attempt may displace the fetch for a later instance. */
+			for (; error == -EBUSY && e->upto > instance; e->upto--)
+				election_find_report(e, e->upto - 1)->asked = false;
 			e->upto = min_u64(e->upto, instance);
 		}
 		e->wake = now + FINISH_SOON;
