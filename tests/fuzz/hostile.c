@@ -290,7 +290,6 @@ static void fill_refused(struct cluster *c, struct host *host, struct paxos_msg 
 	m->refused.reason = (uint8_t)(PAXOS_REFUSAL_BALLOT + op->e % PAXOS_REFUSAL_MEMBERSHIP);
 }
 
-/* Fill a leader's heartbeat, or an answer to a heartbeat. */
 static void fill_learn(struct host *host, struct paxos_msg *m, const struct program_op *op)
 {
 	m->learn.from = hostile_instance(host, op->a);
@@ -305,6 +304,7 @@ static void fill_learn(struct host *host, struct paxos_msg *m, const struct prog
 	m->learn.wanted = (uint64_t)op->f << (op->e & 63);
 }
 
+/* Fill a leader's heartbeat, or an answer to a heartbeat. */
 static void fill_heartbeat(struct cluster *c, struct host *host, struct paxos_msg *m,
 			   uint8_t from, const struct program_op *op)
 {

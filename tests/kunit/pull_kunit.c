@@ -2,6 +2,7 @@
 /* P20, P35, P41: catching up in a stream, and the successor of a leader that resigns. */
 
 #include "cluster.h"
+#include "core/types/ballot.h"
 
 #define ALL	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR)
 
@@ -147,6 +148,86 @@ static void streamed_vote_is_not_chosen(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 1);
 }
 
+/* Node 2 sends the bytes from @offset to @end of a long value, in @msg. */
+static enum paxos_reason send_part(struct cluster_node *node, struct paxos_msg *msg,
+				   struct paxos_value *value, u16 offset, u16 end, bool damaged)
+{
+	struct paxos_entry entry;
+	u8 bytes[600];
+
+	cluster_entry(&entry, 1, value, NULL);
+	paxos_value_read(value, offset, bytes, end - offset);
+	bytes[0] ^= damaged;
+	entry.chosen = msg->type == PAXOS_WIRE_VALUES;
+	entry.ballot = entry.chosen ? 0 : msg->accept.ballot;
+	entry.offset = offset;
+	entry.part = end - offset;
+	entry.bytes = bytes;
+	msg->entry = &entry;
+	msg->n_entries = 1;
+	return cluster_receive(node, 2, msg);
+}
+
+/* A stream begins a chosen value, and a message of @type brings the rest. P19 */
+static struct cluster_node *end_value(struct kunit *test, u8 type, bool damaged)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_value *value = cluster_value(node, 1, 1200);
+	struct paxos_msg msg = { .type = PAXOS_WIRE_VALUES };
+
+	msg.values.asked = 9;
+	msg.values.stream = true;
+	KUNIT_EXPECT_EQ(test, send_part(node, &msg, value, 0, 600, damaged), PAXOS_REASON_OK);
+	if (type == PAXOS_WIRE_ACCEPT) {
+		msg = (struct paxos_msg){ .type = type };
+		msg.accept.ballot = paxos_ballot_above(0, 2);
+	}
+	KUNIT_EXPECT_EQ(test, send_part(node, &msg, value, 600, 1200, false),
+			damaged ? PAXOS_REASON_DIGEST : PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, node->core.log.prefix, !damaged);
+	return node;
+}
+
+static void damaged_part_is_not_learned(struct kunit *test)
+{
+	end_value(test, PAXOS_WIRE_VALUES, false);
+	KUNIT_EXPECT_EQ(test, cluster_outs(end_value(test, PAXOS_WIRE_VALUES, true),
+					   PAXOS_WIRE_FETCH), 1);
+}
+
+static void accept_ends_a_streamed_value_unless_it_is_damaged(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, cluster_outs(end_value(test, PAXOS_WIRE_ACCEPT, false),
+					   PAXOS_WIRE_ACCEPTED), 1);
+	KUNIT_EXPECT_EQ(test, cluster_outs(end_value(test, PAXOS_WIRE_ACCEPT, true),
+					   PAXOS_WIRE_ACCEPTED), 0);
+}
+
+/* P18a */
+static void vote_is_streamed_on_request_and_not_as_chosen(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_entry entry;
+	struct paxos_msg msg = { .type = PAXOS_WIRE_ACCEPT, .entry = &entry, .n_entries = 1 };
+	u8 bytes[8];
+
+	cluster_entry(&entry, 1, cluster_value(node, 1, sizeof(bytes)), bytes);
+	entry.ballot = paxos_ballot_above(0, 2);
+	msg.accept.ballot = entry.ballot;
+	KUNIT_ASSERT_EQ(test, cluster_receive(node, 2, &msg), PAXOS_REASON_OK);
+	msg = (struct paxos_msg){ .type = PAXOS_WIRE_LEARN };
+	msg.learn.from = 1;
+	msg.learn.upto = 1;
+	msg.learn.stream = 8;
+	cluster_receive(node, 3, &msg);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), 0);
+	msg.learn.stream = 9;
+	msg.learn.votes = true;
+	cluster_receive(node, 3, &msg);
+	KUNIT_ASSERT_EQ(test, cluster_outs(node, PAXOS_WIRE_VALUES), 1);
+	KUNIT_EXPECT_FALSE(test, cluster_out(node, PAXOS_WIRE_VALUES, 0)->msg.entry[0].chosen);
+}
+
 static void stream_is_bounded_and_can_be_stopped(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -205,6 +286,9 @@ static struct kunit_case pull_cases[] = {
 	KUNIT_CASE(gap_is_repaired_before_the_timeout),
 	KUNIT_CASE(lost_end_is_repaired_after_the_timeout),
 	KUNIT_CASE(streamed_vote_is_not_chosen),
+	KUNIT_CASE(damaged_part_is_not_learned),
+	KUNIT_CASE(accept_ends_a_streamed_value_unless_it_is_damaged),
+	KUNIT_CASE(vote_is_streamed_on_request_and_not_as_chosen),
 	KUNIT_CASE(stream_is_bounded_and_can_be_stopped),
 	KUNIT_CASE(successor_has_the_longest_log),
 	KUNIT_CASE(earlier_release_is_neither_named_nor_told),
