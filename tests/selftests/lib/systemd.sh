@@ -6,31 +6,20 @@
 
 # shellcheck disable=SC2154	# lib.sh shares its variables
 
-# start_systemd "UNIT...": start systemd with only these units. The units of paxos ask for three
-# things that the guest cannot provide: other services of a full system, real-time priority, and a
-# sandbox. A drop-in file removes these requirements.
+# start_systemd "UNIT...": start systemd with only these units. Those of paxos keep their sandboxes,
+# and lose only the dependencies on other services of a full system.
 start_systemd() {
 	local units=/run/systemd/system name
 
 	ip link set lo up
-	mkdir -p "$units"/service.d /etc/paxos
+	mkdir -p "$units"/service.d /etc/paxos /var/lib/paxos /var/tmp
+	# PrivateTmp would hide /tmp/bin.
+	install -D /tmp/bin/paxosctl /usr/local/sbin/paxosctl
 	for name in paxos{d,@,-leader@,-snapshot@}.service; do
-		sed "s,@SBINDIR@,/tmp/bin,; /^Wants=network/d" \
+		sed "s,@SBINDIR@,/usr/local/sbin,; /^Wants=network/d" \
 			"$(dirname "$0")/../../userspace/systemd/$name.in" >"$units/$name"
 	done
-	cat >"$units/service.d/test.conf" <<-'END'
-		[Unit]
-		DefaultDependencies=no
-		Wants=
-		After=
-		[Service]
-		CPUSchedulingPolicy=other
-		CPUSchedulingPriority=0
-		PrivateTmp=no
-		ProtectSystem=no
-		ProtectHome=no
-		ReadWritePaths=
-	END
+	printf '[Unit]\nDefaultDependencies=no\n' >"$units/service.d/test.conf"
 	printf '[Unit]\nDefaultDependencies=no\nWants=%s\n' "$1" >"$units/only.target"
 	mountpoint -q /sys/fs/cgroup || mount -t cgroup2 cgroup2 /sys/fs/cgroup
 	unshare --cgroup --pid --mount --mount-proc --fork --kill-child \
