@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "metrics.h"
+#include "util/confine.h"
 
 #define CLIENTS		16	/* a further client replaces the oldest one */
 #define IDLE_S		10	/* a client that is silent for this long is dropped */
@@ -174,6 +175,9 @@ int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address)
 	fd = http_listen(address);
 	if (fd < 0)
 		return fail("cannot serve metrics at %s: %s", text, strerror(-fd));
+	rc = confine_to_reports();
+	if (rc)
+		return rc;
 	/* A replaced client counts towards the library's limit until the library has closed it. */
 	daemon = mhd.start_daemon(MHD_USE_EPOLL, 0, NULL, NULL, http_answer, NULL,
 				  MHD_OPTION_LISTEN_SOCKET, fd,

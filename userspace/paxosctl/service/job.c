@@ -2,12 +2,9 @@
 /*
  * The jobs of the service. Each runs in a process of its own, so none can delay another.
  */
-#include <errno.h>
-#include <linux/capability.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "group/group.h"
@@ -16,26 +13,10 @@
 #include "service.h"
 #include "snapshot/commands.h"
 #include "socket.h"
+#include "util/confine.h"
 #include "util/resident.h"
 
 #define REAL_TIME_PRIORITY	10
-
-#define CAP(name)	(1u << CAP_##name)
-
-/* Only the start of a group needs CAP_SYS_ADMIN, so no job that reads from the network keeps it. */
-static int keep_capabilities(uint32_t kept)
-{
-	struct __user_cap_header_struct header = { .version = _LINUX_CAPABILITY_VERSION_3 };
-	struct __user_cap_data_struct have[2], want[2] = { 0 };
-
-	if (!syscall(SYS_capget, &header, have)) {
-		want->permitted = have->permitted & kept;
-		want->effective = want->permitted;
-		if (!prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) && !syscall(SYS_capset, &header, want))
-			return EXIT_DONE;
-	}
-	return fail("cannot give up capabilities: %s", strerror(errno));
-}
 
 static int job_candidate(struct ctl *ctl, const char *name, uint32_t priority)
 {
@@ -44,7 +25,7 @@ static int job_candidate(struct ctl *ctl, const char *name, uint32_t priority)
 	/* Without the privilege, the candidate runs at the usual priority. */
 	sched_setscheduler(0, SCHED_RR, &param);
 	resident_avoid_oom_killer();
-	return keep_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
+	return confine_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
 	       candidate_elect(ctl, name, priority, false);
 }
 
@@ -52,16 +33,16 @@ static int job_helper(struct ctl *ctl, const char *name)
 {
 	char *word = (char *)name;
 
-	return keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE) | CAP(NET_BIND_SERVICE)) ? :
-	       helper_run(ctl, 1, &word);
+	return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE) | CAP(NET_BIND_SERVICE)) ? :
+	       confine_begin() ? : helper_run(ctl, 1, &word);
 }
 
 static int job_access(const char *name)
 {
 	int fd[SOCKETS];
 
-	return sockets_open(name, fd) ? : keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
-	       sockets_serve(name, fd);
+	return sockets_open(name, fd) ? :
+	       confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? : sockets_serve(name, fd);
 }
 
 static int job_start(struct ctl *ctl, const char *name)
@@ -146,14 +127,14 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 	case JOB_CANDIDATE:
 		return job_candidate(ctl, name, options->priority);
 	case JOB_EXPIRER:
-		return keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
+		return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
 		       candidate_expire(ctl, name);
 	case JOB_HELPER:
 		return job_helper(ctl, name);
 	case JOB_ACCESS:
 		return job_access(name);
 	case JOB_HEALTH:
-		return keep_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
+		return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
 		       health_report(ctl, name);
 	case JOB_START:
 		return job_start(ctl, name);
@@ -162,8 +143,8 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 	case JOB_STOP:
 		return job_stop(ctl, name);
 	default:
-		return keep_capabilities(CAP(NET_BIND_SERVICE)) ? :
-		       metrics_serve(ctl, &options->metrics);
+		return confine_capabilities(CAP(NET_BIND_SERVICE) | CAP(SETUID) | CAP(SETGID)) ? :
+		       confine_begin() ? : metrics_serve(ctl, &options->metrics);
 	}
 }
 

@@ -24,6 +24,7 @@
 #include "auto.h"
 #include "commands.h"
 #include "transfer.h"
+#include "util/confine.h"
 #include "util/progress.h"
 #include "util/report.h"
 
@@ -758,6 +759,9 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 		if (store_update(&h->st))
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
 		round = g->has_identity && now_ms() >= round_at;
+		/* The service starts another helper. */
+		if (round && confine_is_outdated(h->st.dir))
+			break;
 		if (round && !fstat(lock, &file) && !file.st_nlink)
 			return DIRECTORY_GONE;
 		helper_note_prefix(h, g->prefix);
@@ -824,7 +828,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	listener = sodium_init() < 0 ? -EIO : tcp_listen(name);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
-			    helper_loop(&h, listener, lock);
+			    confine_to_store(h.st.dir) ? : helper_loop(&h, listener, lock);
 	/* The host has left and joined again, so all that the helper knows is outdated. */
 	while (rc == DIRECTORY_GONE) {
 		close(lock);

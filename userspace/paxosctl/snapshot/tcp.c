@@ -23,6 +23,7 @@
 #include <unistd.h>
 
 #include "transfer.h"
+#include "util/confine.h"
 #include "util/report.h"
 
 #define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
@@ -247,7 +248,10 @@ static bool tcp_adopt(int fd, struct paxosnl *nl, const struct tcp_peer *peer)
 	return !strcmp(path.dev, peer->dev) && !tcp_mark(fd, peer->address.any.sa_family, &path);
 }
 
-/* Serve one connection, in a process of its own. Returns an exit code. */
+/*
+ * Serve one connection, in a process of its own. The hello names the group, so the limit on the
+ * files comes after it, and the listener, which reads nothing, has none. Returns an exit code.
+ */
 static int tcp_serve(int fd, struct tcp_peer *peer)
 {
 	const struct timeval silent = { TCP_PAUSE_S, 0 };
@@ -266,7 +270,7 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 		return tcp_find_group(nl, peer) ? tcp_tell_presence(fd, peer->runs) : EXIT_USAGE;
 	t.stranger = !tcp_is_member(nl, peer);
 	if ((t.stranger && !(tcp_find_group(nl, peer) && peer->runs)) || !tcp_adopt(fd, nl, peer) ||
-	    store_init(&st, nl, peer->group))
+	    store_init(&st, nl, peer->group) || confine_to_store(st.dir))
 		return EXIT_REFUSED;
 	rc = transfer_serve(&t, &st, &hello);
 	/* Strangers must not fill the service's log. */

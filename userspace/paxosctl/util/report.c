@@ -21,7 +21,7 @@
 static bool is_open;
 
 /* Services of several network namespaces may share /run. No group's name has an @. */
-static const char *report_dir(void)
+const char *report_dir(void)
 {
 	static char dir[PATH_MAX - 2 * NAME_MAX];
 	struct stat netns = { .st_ino = 0 };

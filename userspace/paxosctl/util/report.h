@@ -58,6 +58,7 @@ struct verdict {
 void report_open(void);
 void report_close(void);
 
+const char *report_dir(void);
 bool report_exists(void);
 
 /* @group is empty for the service as a whole. Report an error again while it lasts. */
