@@ -72,6 +72,7 @@ paxos-kernel := \
 	kmod/control/channel.o \
 	kmod/control/config.o \
 	kmod/control/follow.o \
+	kmod/control/lend.o \
 	kmod/control/machine.o \
 	kmod/control/owner.o \
 	kmod/control/peer.o \

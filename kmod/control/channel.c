@@ -9,6 +9,8 @@
  */
 
 #include <linux/anon_inodes.h>
+#include <linux/capability.h>
+#include <linux/cred.h>
 #include <linux/file.h>
 #include <linux/fs.h>
 #include <linux/ktime.h>
@@ -27,6 +29,7 @@
 #include "follow.h"
 #include "group/group.h"
 #include "group/slab.h"
+#include "lend.h"
 #include "output/complete.h"
 #include "run.h"
 #include "submit.h"
@@ -48,6 +51,12 @@
 
 #define WHY_READS_ONLY		"the channel was opened for reading only"
 #define WHY_SUBMITS_ONLY	"the channel was opened without the right to read"
+
+static const char *why_ended(const struct paxos_channel *ch)
+{
+	return READ_ONCE(ch->family->revoked) ? "the permission for the group was taken away" :
+						"the group was deleted";
+}
 
 static struct paxos_group *get_group(struct paxos_channel *ch)
 {
@@ -86,16 +95,20 @@ static struct paxos_group *begin_submit(struct paxos_channel *ch, u32 *n,
 	spin_lock_bh(&ch->lock);
 	group = ch->group;
 	if (!group) {
-		paxos_extack_text(extack, "the group was deleted");
-		group = ERR_PTR(-ENODEV);
-	} else if (ch->pending >= PENDING_MAX) {
+		spin_unlock_bh(&ch->lock);
+		paxos_extack_text(extack, why_ended(ch));
+		return ERR_PTR(-ENODEV);
+	}
+	*n = ch->pending < PENDING_MAX ? min(submit_room(group, *n), PENDING_MAX - ch->pending) : 0;
+	if (ch->pending + *n > PAXOS_CHANNEL_PENDING_OWN && ch->rights & PAXOS_CHANNEL_MASKED)
+		*n = paxos_lend_borrow(ch, *n);
+	if (*n) {
+		ch->pending += *n;
+		paxos_group_get(group);
+	} else {
 		paxos_extack_text(extack,
 				  "too many values are in flight or have unread results: read them first");
 		group = ERR_PTR(-EAGAIN);
-	} else {
-		*n = min(submit_room(group, *n), PENDING_MAX - ch->pending);
-		ch->pending += *n;
-		paxos_group_get(group);
 	}
 	spin_unlock_bh(&ch->lock);
 	return group;
@@ -106,6 +119,8 @@ static void end_submit(struct paxos_channel *ch, struct paxos_group *group, u32 
 	if (not_taken) {
 		spin_lock_bh(&ch->lock);
 		ch->pending -= not_taken;
+		if (ch->borrowed)
+			paxos_lend_repay(ch);
 		spin_unlock_bh(&ch->lock);
 	}
 	paxos_group_put(group);
@@ -207,6 +222,8 @@ static u32 take_runs(struct paxos_channel *ch, u32 n, void *memory[RUNS_AT_ONCE]
 	}
 	WRITE_ONCE(ch->done, ch->done - values);
 	ch->pending -= values;
+	if (ch->borrowed)
+		paxos_lend_repay(ch);
 	spin_unlock_bh(&ch->lock);
 	return got;
 }
@@ -289,7 +306,7 @@ static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_en
 	if (woken)
 		return channel_refuse(extack, woken, "interrupted by a signal");
 	if (is_finished(ch))
-		return channel_refuse(extack, -ENODEV, "the group was deleted");
+		return channel_refuse(extack, -ENODEV, why_ended(ch));
 	return 0;
 }
 
@@ -334,6 +351,7 @@ static_assert(sizeof(struct paxos_channel_read) == 72);
 static_assert(sizeof(struct paxos_channel_barrier) == 24);
 static_assert(sizeof(struct paxos_channel_info) == 56);
 static_assert(sizeof(struct paxos_channel_open) == 24);
+static_assert(sizeof(struct paxos_channel_holder) == 24);
 
 static int get_call(union paxos_follow_call *call, size_t size, const void __user *user,
 		    const char **why)
@@ -368,11 +386,12 @@ static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t siz
 	why = WHY_SUBMITS_ONLY;
 	if (needs & ~ch->rights)
 		goto refuse;
-	err = -ENODEV;
-	why = "the group was deleted";
 	group = get_group(ch);
-	if (!group)
+	if (!group) {
+		err = -ENODEV;
+		why = why_ended(ch);
 		goto refuse;
+	}
 	err = run(ch, group, &call, &why);
 	paxos_group_put(group);
 	if (copy_to_user(user, &call, size))
@@ -384,7 +403,7 @@ refuse:
 	return err;
 }
 
-static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t *family,
+static struct file *channel_open(struct paxos_group *group, u32 rights, struct paxos_family *family,
 				 const char **why);
 
 /*
@@ -396,6 +415,7 @@ static struct file *open_counted(struct paxos_group *group, const struct paxos_c
 				 u32 rights, const char **why)
 {
 	atomic_t *counted = from->counted;
+	struct paxos_channel *ch;
 	struct file *file;
 
 	if (!(rights & PAXOS_CHANNEL_MASKED))
@@ -405,10 +425,17 @@ static struct file *open_counted(struct paxos_group *group, const struct paxos_c
 	if (!atomic_add_unless(counted, 1, PAXOS_CHANNEL_MASKED_MAX))
 		return ERR_PTR(-EMFILE);
 	file = channel_open(group, rights, from->family, why);
-	if (IS_ERR(file))
+	if (IS_ERR(file)) {
 		atomic_dec(counted);
-	else
-		((struct paxos_channel *)file->private_data)->counted = counted;
+		return file;
+	}
+	ch = file->private_data;
+	spin_lock_bh(&ch->lock);
+	ch->counted = counted;
+	/* paxos_lend_end() has come before the channel was counted. */
+	if (!ch->group)
+		atomic_dec(counted);
+	spin_unlock_bh(&ch->lock);
 	return file;
 }
 
@@ -419,13 +446,14 @@ static int open_further(struct paxos_channel *ch, u32 rights, s32 __user *to, co
 	struct file *file;
 	int fd, err;
 
-	*why = "the group was deleted";
+	*why = why_ended(ch);
 	if (!group)
 		return -ENODEV;
 	file = open_counted(group, ch, rights | (ch->rights & PAXOS_CHANNEL_MASKED), why);
 	paxos_group_put(group);
 	if (IS_ERR(file))
 		return PTR_ERR(file);
+	((struct paxos_channel *)file->private_data)->further = true;
 	fd = get_unused_fd_flags(O_CLOEXEC);
 	err = fd < 0 ? fd : put_user(fd, to);
 	if (!err) {
@@ -464,6 +492,38 @@ static long ioctl_open(struct paxos_channel *ch, struct paxos_channel_open __use
 	return err;
 }
 
+static int call_lend(struct paxos_channel *ch, struct paxos_group *group,
+		     union paxos_follow_call *call, const char **why)
+{
+	return paxos_lend(ch, &call->holder, why);
+}
+
+static int call_revoke(struct paxos_channel *ch, struct paxos_group *group,
+		       union paxos_follow_call *call, const char **why)
+{
+	paxos_lend_revoke(group, ch->rights, &call->holder);
+	return 0;
+}
+
+/*
+ * The opener of a first channel had CAP_NET_ADMIN over the group, so a caller with that in the
+ * opener's user namespace has it, too. Any user can open a further channel in a new namespace.
+ */
+static long ioctl_holder(struct file *file, unsigned int command, void __user *user)
+{
+	struct paxos_channel *ch = file->private_data;
+	struct paxos_channel_call head;
+
+	if (!ch->further && ns_capable(file->f_cred->user_ns, CAP_NET_ADMIN))
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_holder), 0,
+				    command == PAXOS_CHANNEL_LEND ? call_lend : call_revoke);
+	if (copy_from_user(&head, user, sizeof(head)))
+		return -EFAULT;
+	copy_text(head.text, head.text_length,
+		  "the call needs CAP_NET_ADMIN, and a channel that netlink has opened");
+	return -EPERM;
+}
+
 static long channel_ioctl(struct file *file, unsigned int command, unsigned long arg)
 {
 	struct paxos_channel *ch = file->private_data;
@@ -486,6 +546,9 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 				    paxos_follow_info);
 	case PAXOS_CHANNEL_OPEN:
 		return ioctl_open(ch, user);
+	case PAXOS_CHANNEL_LEND:
+	case PAXOS_CHANNEL_REVOKE:
+		return ioctl_holder(file, command, user);
 	default:
 		return -ENOTTY;
 	}
@@ -519,21 +582,26 @@ static void leave_group(struct paxos_channel *ch)
 		.type = PAXOS_EVENT_DROP_OWNER,
 		.drop = { .owner = PAXOS_CHANNEL_OWNER | ch->number },
 	};
-	struct paxos_group *group = get_group(ch);
+	struct paxos_group *group;
 
+	spin_lock_bh(&ch->lock);
+	if (ch->group)
+		paxos_lend_end(ch);
+	group = ch->listed;
+	if (group)
+		paxos_group_get(group);
+	spin_unlock_bh(&ch->lock);
 	if (!group)
 		return;
 	paxos_group_step(group, &event);
 	paxos_complete_unwatch(group, ch);
 	xa_erase(&group->channels, ch->number);
-	if (ch->counted)
-		atomic_dec(ch->counted);
 	paxos_group_put(group);
 }
 
-static void family_put(atomic_t *family)
+static void family_put(struct paxos_family *family)
 {
-	if (atomic_dec_and_test(family))
+	if (atomic_dec_and_test(&family->count))
 		kfree(family);
 }
 
@@ -586,7 +654,8 @@ static bool is_dead(struct paxos_group *group)
 	return dead;
 }
 
-static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights, atomic_t *family)
+static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights,
+					   struct paxos_family *family)
 {
 	struct paxos_channel *ch = kzalloc(sizeof(*ch), GFP_KERNEL_ACCOUNT);
 
@@ -598,6 +667,7 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights
 	mutex_init(&ch->read_mutex);
 	ch->family = family;
 	ch->group = group;
+	ch->listed = group;
 	ch->rights = rights;
 	/*
 	 * A step may still have completions for a channel that was just closed. Allocate the
@@ -610,15 +680,15 @@ static struct paxos_channel *channel_alloc(struct paxos_group *group, u32 rights
 	return NULL;
 }
 
-/* The caller has a place in @family, so that the counter stays allocated. */
-static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t *family,
+/* The caller has a place in @family, so that it stays allocated. */
+static struct file *channel_open(struct paxos_group *group, u32 rights, struct paxos_family *family,
 				 const char **why)
 {
 	struct paxos_channel *ch;
 	struct file *file;
 
 	*why = "too many channels were opened from one channel: close some";
-	if (!atomic_add_unless(family, 1, PAXOS_CHANNEL_FAMILY_MAX))
+	if (!atomic_add_unless(&family->count, 1, PAXOS_CHANNEL_FAMILY_MAX))
 		return ERR_PTR(-EMFILE);
 	*why = "no memory or no free file for a channel";
 	ch = channel_alloc(group, rights, family);
@@ -629,9 +699,11 @@ static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t
 	file = anon_inode_getfile("[paxos]", &operations, ch, O_RDWR);
 	/*
 	 * The channel is already in group->channels. So if the group is deleted after this check,
-	 * the deletion finds the channel and detaches it.
+	 * the deletion finds the channel and detaches it. Likewise for a revocation, with whose
+	 * barrier in channel_revoke() this one pairs.
 	 */
-	if (!IS_ERR(file) && !is_dead(group))
+	smp_mb();
+	if (!IS_ERR(file) && !is_dead(group) && !READ_ONCE(family->revoked))
 		return file;
 	xa_erase(&group->channels, ch->number);
 	paxos_complete_detach(ch);
@@ -639,8 +711,8 @@ static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t
 		channel_free(ch);
 		return file;
 	}
+	*why = why_ended(ch);
 	fput(file);
-	*why = "the group is being deleted";
 	return ERR_PTR(-ENODEV);
 }
 
@@ -658,13 +730,13 @@ static struct file *channel_open(struct paxos_group *group, u32 rights, atomic_t
 struct file *paxos_channel_open(struct paxos_group *group, u32 rights,
 				struct netlink_ext_ack *extack)
 {
-	atomic_t *family = kmalloc(sizeof(*family), GFP_KERNEL_ACCOUNT);
+	struct paxos_family *family = kzalloc(sizeof(*family), GFP_KERNEL_ACCOUNT);
 	struct file *file;
 	const char *why;
 
 	if (!family)
 		return ERR_PTR(-ENOMEM);
-	atomic_set(family, 1);
+	atomic_set(&family->count, 1);
 	file = channel_open(group, rights, family, &why);
 	family_put(family);
 	if (IS_ERR(file))

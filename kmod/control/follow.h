@@ -16,6 +16,7 @@ union paxos_follow_call {
 	struct paxos_channel_barrier barrier;
 	struct paxos_channel_info info;
 	struct paxos_channel_open open;
+	struct paxos_channel_holder holder;
 };
 
 /*

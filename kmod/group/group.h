@@ -86,6 +86,7 @@ struct paxos_trimming {
  * @channels: descriptors of programs, by channel number; see channel.c
  * @next_channel: where the search for the next channel number begins
  * @masked: number of masked channels that come from one without and with the right to submit
+ * @borrowed: sum of &paxos_channel.borrowed
  * @ending: entry in the list of groups that are deleted together
  * @stats: the group's counters
  */
@@ -129,6 +130,7 @@ struct paxos_group {
 	struct xarray channels;
 	u32 next_channel;
 	atomic_t masked[2];
+	atomic_t borrowed;
 	struct list_head ending;
 	struct paxos_stats __percpu *stats;
 };

@@ -381,6 +381,8 @@ void paxos_complete_detach(struct paxos_channel *ch)
 {
 	spin_lock_bh(&ch->lock);
 	WRITE_ONCE(ch->group, NULL);
+	ch->listed = NULL;
+	ch->borrowed = 0;
 	wake_up_interruptible_poll(&ch->wait, EPOLLIN | EPOLLHUP | EPOLLERR);
 	spin_unlock_bh(&ch->lock);
 }

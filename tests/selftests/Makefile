@@ -8,16 +8,21 @@ library := $(top)/build/userspace/libpaxosnl.a
 
 vpath %.c programs $(top)/examples
 programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard programs/*.c $(top)/examples/*.c)))
+programs := $(filter-out %/reach,$(programs))
 
 CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror
 
 .PHONY: all
-all: $(programs)
+all: $(programs) $(O)/reach.so
 	cp $^ $(BIN)/
 
 $(programs): %: %.o $(library)
 	gcc -o $@ $^ -lmnl -lsodium
+
+$(O)/reach.so: reach.c Makefile
+	@mkdir -p $(@D)
+	gcc $(CPPFLAGS) $(CFLAGS) -shared -fPIC -o $@ $<
 
 $(O)/%.o: %.c Makefile
 	@mkdir -p $(@D)

@@ -10,7 +10,8 @@
  * dropped, but values in flight may still be decided.
  *
  * poll() reports POLLIN while there are completions to read, and while the channel has news, see
- * struct paxos_channel_status. It reports POLLHUP and POLLERR after the group was deleted.
+ * struct paxos_channel_status. It reports POLLHUP and POLLERR after the group was deleted, and
+ * after PAXOS_CHANNEL_REVOKE has ended the channel.
  */
 #ifndef _UAPI_LINUX_PAXOS_CHANNEL_H
 #define _UAPI_LINUX_PAXOS_CHANNEL_H
@@ -35,6 +36,13 @@
 #define PAXOS_CHANNEL_MASKED_MAX	1024	/* of a group's writers, and of its readers */
 #define PAXOS_CHANNEL_BARRIERS_MAX	16	/* waiting barriers of one channel */
 #define PAXOS_CHANNEL_PINNED_MAX	65536	/* bytes of values that a read keeps from a trim */
+
+/*
+ * Values that are in flight or have unread completions: each masked channel may have OWN, and those
+ * of a group together SHARED more. A submission beyond that fails with EAGAIN.
+ */
+#define PAXOS_CHANNEL_PENDING_OWN	256
+#define PAXOS_CHANNEL_PENDING_SHARED	262144
 
 /**
  * struct paxos_channel_value - location of a value
@@ -290,10 +298,34 @@ struct paxos_channel_open {
 	__s32 fd;
 };
 
+#define PAXOS_CHANNEL_NO_ID	0xffffffffU
+
+/**
+ * struct paxos_channel_holder - lend a channel, or revoke lent ones
+ * @call: see &struct paxos_channel_call
+ * @user: a user id, or PAXOS_CHANNEL_NO_ID; the kernel only compares it
+ * @group: likewise, the id of a group of users
+ *
+ * PAXOS_CHANNEL_LEND names the holder of this channel and of all that come from it, once.
+ *
+ * PAXOS_CHANNEL_REVOKE ends the channels that were lent by one with the same rights as this one,
+ * unless their holder has @user or @group. Their calls then fail with ENODEV. Their values in
+ * flight get no completion, and may still be decided.
+ *
+ * Both calls need CAP_NET_ADMIN, and a channel that PAXOS_CMD_CHANNEL has opened.
+ */
+struct paxos_channel_holder {
+	struct paxos_channel_call call;
+	__u32 user;
+	__u32 group;
+};
+
 #define PAXOS_CHANNEL_STATUS	_IO(0xbe, 2)
 #define PAXOS_CHANNEL_READ	_IO(0xbe, 3)
 #define PAXOS_CHANNEL_BARRIER	_IO(0xbe, 4)
 #define PAXOS_CHANNEL_INFO	_IO(0xbe, 5)
 #define PAXOS_CHANNEL_OPEN	_IO(0xbe, 6)
+#define PAXOS_CHANNEL_LEND	_IO(0xbe, 7)
+#define PAXOS_CHANNEL_REVOKE	_IO(0xbe, 8)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

@@ -227,6 +227,10 @@ static int channel_call(struct channel *ch, unsigned long request, void *arg)
 	case PAXOS_CHANNEL_INFO:
 		*info = (struct paxos_channel_info){ info->call, ch->rights, 7, "g" };
 		return 0;
+	case PAXOS_CHANNEL_LEND:
+	case PAXOS_CHANNEL_REVOKE:
+		/* A module of 0.2. */
+		return -ENOTTY;
 	default:
 		if (o->rights & ~ch->rights & ~(uint32_t)PAXOS_CHANNEL_MASKED)
 			return -EPERM;

@@ -41,7 +41,7 @@ allow() {
 	[ $# -gt 0 ] || set -- user $uid
 	wait_for 60 listens "$node"
 	PAXOS_CONFIG_DIR=$work/etc$node PAXOS_RUN_DIR=$work/run$node \
-		paxosctl service allow "$group" "$@"
+		paxosctl -n "n$node" service allow "$group" "$@"
 }
 
 # as_user NODE COMMAND...: without capabilities, in the node's network namespace

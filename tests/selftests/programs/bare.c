@@ -5,9 +5,13 @@
  *	bare dump SOCKET	print each byte that the socket and its channel give
  *	bare refusals SOCKET	make the requests that this socket and its channel must refuse
  *	bare hoard SOCKET	take channels until the service refuses, and print their number
+ *	bare save SOCKET	begin a save; after SIGUSR1, end it, submit, and print both results
+ *	bare unread SOCKET	submit and read no result; print how many values each channel takes
  *	bare netlink GROUP	print the changes of the voters; one must be short and one long
  */
 #include <errno.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -119,8 +123,11 @@ static void refusals(bool reads)
 	struct paxos_channel_open further = {
 		.call.size = sizeof(further), .rights = PAXOS_CHANNEL_MAY_SUBMIT,
 	};
+	struct paxos_channel_holder holder = { .call.size = sizeof(holder) };
 	uint32_t op;
 
+	expect(ioctl(channel, PAXOS_CHANNEL_LEND, &holder) && errno == EPERM);
+	expect(ioctl(channel, PAXOS_CHANNEL_REVOKE, &holder) && errno == EPERM);
 	expect(submit(PAXOS_KIND_MEMBERSHIP) == (reads ? EPERM : EINVAL));
 	expect(submit(PAXOS_KIND_EXPIRE) == (reads ? EPERM : EINVAL));
 	close(ask(ACCESS_WAIT + 1));
@@ -153,6 +160,79 @@ static void hoard(void)
 	pause();
 }
 
+static void save(void)
+{
+	struct paxos_channel_status status = { .call.size = sizeof(status) };
+	struct paxos_channel_open further = {
+		.call.size = sizeof(further), .rights = PAXOS_CHANNEL_MAY_SUBMIT,
+	};
+	const uint32_t pieces[] = { 4, 0x61616161, 0 };
+	sigset_t go;
+	bool saved;
+	int fd;
+
+	sigemptyset(&go);
+	sigaddset(&go, SIGUSR1);
+	sigprocmask(SIG_BLOCK, &go, NULL);
+	expect(!ioctl(channel, PAXOS_CHANNEL_STATUS, &status));
+	expect(!ioctl(channel, PAXOS_CHANNEL_OPEN, &further));
+	channel = further.fd;
+	request.instance = status.prefix;
+	fd = ask(ACCESS_SAVE);
+	expect(!reply.error);
+	dprintf(1, "began\n");
+	sigwaitinfo(&go, NULL);
+	saved = send(fd, pieces, sizeof(pieces), MSG_NOSIGNAL) > 0 &&
+		recv(fd, &reply, sizeof(reply), MSG_WAITALL) == sizeof(reply);
+	expect(!reply.error);
+	printf("%s, %s\n", saved ? "saved" : "cut off", strerror(submit(PAXOS_KIND_VALUE)));
+}
+
+/* Returns the number of values that the channel takes before it says that it has too many. */
+static uint32_t fill(int fd, uint64_t client)
+{
+	static struct paxos_channel_value values[4096];
+	char why[128];
+	struct paxos_channel_enter e = {
+		.client = client, .sequence = 1, .values = (uintptr_t)values, .n_values = 4096,
+		.kind = PAXOS_KIND_VALUE, .text = (uintptr_t)why, .text_length = sizeof(why),
+	};
+	size_t i;
+
+	for (i = 0; i < e.n_values; i++)
+		values[i] = (struct paxos_channel_value){ .addr = (uintptr_t)bytes, .length = 1 };
+	for (;; e.sequence += e.taken) {
+		if (!ioctl(fd, PAXOS_CHANNEL_ENTER, &e))
+			continue;
+		expect(errno == EAGAIN || errno == ENOSPC);
+		if (strstr(why, "unread results"))
+			return e.sequence - 1;
+		poll(NULL, 0, 1);
+	}
+}
+
+/* The room returns when a channel reads its results, and when it is closed. */
+static void unread(void)
+{
+	struct paxos_channel_open further = {
+		.call.size = sizeof(further), .rights = PAXOS_CHANNEL_MAY_SUBMIT,
+	};
+	struct paxos_channel_enter e = { .runs = (uintptr_t)bytes, .max_runs = 32768 };
+	int fd[6], i;
+
+	for (i = 0; i < 6; i++) {
+		expect(!ioctl(channel, PAXOS_CHANNEL_OPEN, &further));
+		fd[i] = further.fd;
+		if (i == 4)
+			expect(!ioctl(fd[2], PAXOS_CHANNEL_ENTER, &e));
+		if (i == 5)
+			close(fd[4]);
+		printf("%u ", fill(fd[i], i + 1));
+		/* Let the last results arrive. */
+		poll(NULL, 0, i == 2 ? 1000 : 0);
+	}
+}
+
 static int print_change(const struct paxosnl_entry *entry, void *found)
 {
 	if (entry->kind != PAXOS_KIND_MEMBERSHIP)
@@ -183,6 +263,10 @@ int main(int argc, char **argv)
 		dump();
 	else if (!strcmp(argv[1], "hoard"))
 		hoard();
+	else if (!strcmp(argv[1], "save"))
+		save();
+	else if (!strcmp(argv[1], "unread"))
+		unread();
 	else
 		refusals(!strcmp(basename(argv[2]), ACCESS_READ));
 	return 0;

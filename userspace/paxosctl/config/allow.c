@@ -189,6 +189,20 @@ static int allow_locked(const char *name, const struct change *c, const char *pa
 	return EXIT_DONE;
 }
 
+/* The connections end by themselves when the socket changes, so they hand out no new channel. */
+static void allow_end_channels(struct ctl *ctl, const char *name, const struct change *c,
+			       const char *path)
+{
+	const int error = holders_revoke(ctl, name, c->kind, &c->permission);
+
+	if (error == -ENOENT && !access(path, F_OK))
+		note(ctl, "\"%s\" does not run in this network namespace; if it runs in another, repeat this there to end the channels of other users",
+		     name);
+	else if (error && error != -ENOENT)
+		note(ctl, "other users keep their channels until you restart \"%s\": %s", name,
+		     error == -ENOTTY ? "the module is older than 0.3" : strerror(-error));
+}
+
 int service_allow(struct ctl *ctl, int argc, char **argv)
 {
 	struct sockaddr_un address;
@@ -201,6 +215,8 @@ int service_allow(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	lock = stored_lock(name);
 	rc = lock < 0 ? EXIT_USAGE : allow_locked(name, &c, address.sun_path);
+	if (!rc && c.has_permission)
+		allow_end_channels(ctl, name, &c, address.sun_path);
 	stored_unlock(lock);
 	if (rc || !access(address.sun_path, F_OK))
 		return rc;

@@ -116,7 +116,8 @@ static int peer_pass_channel(struct peer *p, struct paxosnl_channel *ch, uint32_
 	struct paxos_channel_open o = {
 		.call.size = sizeof(o), .rights = rights | PAXOS_CHANNEL_MASKED,
 	};
-	int rc = paxosnl_channel_call(ch, PAXOS_CHANNEL_OPEN, &o.call);
+	int rc = holder_lend(ch, p->fd, p->st.name, p->kind) ? :
+		 paxosnl_channel_call(ch, PAXOS_CHANNEL_OPEN, &o.call);
 
 	if (rc)
 		return channel_refused(p->st.nl, ch, rc);
@@ -127,8 +128,7 @@ static int peer_pass_channel(struct peer *p, struct paxosnl_channel *ch, uint32_
 
 static int answer_channel(struct peer *p)
 {
-	const uint32_t rights = PAXOS_CHANNEL_MAY_READ |
-				(p->kind == SOCKET_WRITE ? PAXOS_CHANNEL_MAY_SUBMIT : 0);
+	const uint32_t rights = socket_rights(p->kind);
 	struct access_reply reply = { .error = 0 };
 	struct paxosnl_channel *ch;
 	const int rc = paxosnl_channel_open_rights(p->st.nl, p->st.name, rights, &ch) ? :

@@ -14,6 +14,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,14 +25,26 @@
 #define PAUSE		100
 #define LOCK_PATIENCE	5000	/* for the end of the previous service's listener */
 
-/* The connections of a socket. Each socket has its own, so readers cannot keep writers out. */
+/*
+ * The connections of a socket. Each socket has its own, so readers cannot keep writers out. All
+ * that wait for accept() came under the permission @settled, or under a later one. If that is not
+ * known, it has an impossible mode.
+ */
 struct connections {
+	struct permission settled;
 	unsigned int count;
 	struct connection {
 		pid_t pid;
 		uid_t user;
 	} each[CONNECTIONS_MAX];
 };
+
+/* In a child: its peer, the path of the socket, and the permission that has let the peer in. */
+static struct {
+	struct holder holder;
+	struct sockaddr_un address;
+	struct permission admitted;
+} own;
 
 /* Containers mount this directory, so it is never removed. The lock ends with the process. */
 static int directory_claim(const char *name)
@@ -93,22 +106,63 @@ int sockets_open(const char *name, int fd[SOCKETS])
 	return rc ? : memcmp(&a, &after, sizeof(a)) ? EXIT_UNKNOWN : EXIT_DONE;
 }
 
+static struct permission socket_permission(const char *name, enum socket_kind kind)
+{
+	struct sockaddr_un address;
+
+	access_address(name, socket_name(kind), &address);
+	return permission_of(address.sun_path);
+}
+
+/* A capability or an ACL may have let the peer in, so judge it only after a change. */
+static void end_if_shut_out(int number)
+{
+	const int error = errno;
+	const struct permission now = permission_of(own.address.sun_path);
+
+	(void)number;
+	if (memcmp(&now, &own.admitted, sizeof(now)) && !holder_is_admitted(&own.holder, &now))
+		_exit(EXIT_DONE);
+	own.admitted = now;
+	errno = error;
+}
+
+/*
+ * End this process when its peer loses the permission, wherever it waits. The kernel sends the
+ * signal within chmod() and chown(), so a save is not installed after "service allow" has ended.
+ */
+static void connection_guard(const char *name, enum socket_kind kind, struct permission admitted)
+{
+	struct sockaddr_un dir;
+
+	own.admitted = admitted;
+	access_address(name, socket_name(kind), &own.address);
+	access_address(name, "", &dir);
+	signal(SIGIO, end_if_shut_out);
+	if (fcntl(open(dir.sun_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), F_NOTIFY,
+		  DN_ATTRIB | DN_MULTISHOT)) {
+		/* The kernel lacks dnotify, or memory. */
+		signal(SIGALRM, end_if_shut_out);
+		setitimer(ITIMER_REAL, &(struct itimerval){ { 0, 1000 * PAUSE }, { 0, 1 } }, NULL);
+	}
+	end_if_shut_out(0);
+}
+
 /* Runs in the child. It tells the listener the peer's user through @report. */
 static void connection_run(const char *name, const int fd[SOCKETS], enum socket_kind kind,
 			   const struct connections *c, int report)
 {
 	const int peer = accept4(fd[kind], NULL, NULL, SOCK_CLOEXEC);
-	struct ucred creds;
-	socklen_t length = sizeof(creds);
 	unsigned int i, others = 0;
 
-	if (peer < 0 || getsockopt(peer, SOL_SOCKET, SO_PEERCRED, &creds, &length) ||
-	    write(report, &creds.uid, sizeof(creds.uid)) < 0)
+	if (peer < 0 || holder_read(peer, &own.holder) ||
+	    write(report, &own.holder.user, sizeof(own.holder.user)) < 0)
 		return;
 	for (i = 0; i < SOCKETS; i++)
 		close(fd[i]);
 	for (i = 0; i < c->count; i++)
-		others += c->each[i].user == creds.uid;
+		others += c->each[i].user == own.holder.user;
+	connection_guard(name, kind, c->settled);
 	answer_connection(peer, name, kind, others);
 }
 
@@ -149,6 +203,18 @@ static void connections_reap(struct connections all[SOCKETS])
 					c->each[i] = c->each[--c->count];
 }
 
+static void connections_settle(struct connections *c, const char *name, enum socket_kind kind,
+			       int fd)
+{
+	const struct permission now = socket_permission(name, kind);
+
+	if (!memcmp(&now, &c->settled, sizeof(now)))
+		return;
+	c->settled = now;
+	if (poll(&(struct pollfd){ fd, POLLIN }, 1, 0))
+		c->settled.mode = UINT32_MAX;
+}
+
 static void interrupt_poll(int number)
 {
 	(void)number;
@@ -172,10 +238,12 @@ int sockets_serve(const char *name, const int fd[SOCKETS])
 	sigprocmask(SIG_BLOCK, &child, NULL);
 	signal(SIGCHLD, interrupt_poll);
 	for (;;) {
-		for (kind = 0; kind < SOCKETS; kind++)
+		for (kind = 0; kind < SOCKETS; kind++) {
+			connections_settle(&all[kind], name, kind, fd[kind]);
 			fds[kind] = (struct pollfd){
 				all[kind].count < CONNECTIONS_MAX ? fd[kind] : -1, POLLIN,
 			};
+		}
 		if (ppoll(fds, SOCKETS, NULL, &none) < 0 && errno != EINTR)
 			return fail("cannot wait for programs: %s", strerror(errno));
 		connections_reap(all);
