@@ -538,6 +538,9 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 	case PAXOS_CHANNEL_READ:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_read);
+	case PAXOS_CHANNEL_SKIM:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read),
+				    PAXOS_CHANNEL_MAY_READ, paxos_follow_skim);
 	case PAXOS_CHANNEL_BARRIER:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_barrier),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_barrier);

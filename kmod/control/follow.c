@@ -80,6 +80,7 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 
 /**
  * struct batch - entries that a read has looked up
+ * @skims: the read leaves out the bytes of the applications' values
  * @first: instance of the first entry
  * @number: that instance as programs see it; the other entries have the next numbers
  * @previous: the number before it
@@ -92,6 +93,7 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
  * @hash: their running hashes
  */
 struct batch {
+	bool skims;
 	u64 first;
 	u64 number;
 	u64 previous;
@@ -112,9 +114,16 @@ static u32 shown_length(const struct paxos_value *value)
 	return value->length;
 }
 
-static u32 entry_size(const struct paxos_value *value)
+static u32 copied_length(const struct paxos_value *value, bool skims)
 {
-	return sizeof(struct paxos_channel_entry) + ALIGN(shown_length(value), 8);
+	if (unlikely(skims) && (value->kind == PAXOS_KIND_VALUE || value->kind == PAXOS_KIND_TOPIC))
+		return 0;
+	return shown_length(value);
+}
+
+static u32 entry_size(u32 length)
+{
+	return sizeof(struct paxos_channel_entry) + ALIGN(length, 8);
 }
 
 /*
@@ -129,8 +138,10 @@ static bool find_batch(struct paxos_group *group, const struct paxos_channel_rea
 	const u32 room = min_t(u32, r->length - r->used, PAXOS_CHANNEL_PINNED_MAX);
 	u32 most = min_t(u32, r->max_entries - r->n_entries, ENTRIES_AT_ONCE), n, size = 0;
 	const struct paxos_log *log = &group->core.log;
+	const bool skims = b->skims;
 	u64 first;
 	bool dead;
+	u32 more;
 
 	spin_lock_bh(&group->lock);
 	dead = group->dead;
@@ -149,9 +160,12 @@ static bool find_batch(struct paxos_group *group, const struct paxos_channel_rea
 		const struct paxos_slot *slot = paxos_log_find(log, first + n);
 		struct paxos_value *value = slot ? slot->chosen : NULL;
 
-		if (!value || size + entry_size(value) > room)
+		if (!value)
 			break;
-		size += entry_size(value);
+		more = entry_size(copied_length(value, skims));
+		if (size + more > room)
+			break;
+		size += more;
 		b->hash[n] = slot->hash;
 		b->value[n] = paxos_value_get(value);
 	}
@@ -172,6 +186,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 	/* With an index, UBSAN would call out while user memory is open. */
 	struct paxos_value *const *next = b->value;
 	const u64 *hash = b->hash;
+	const bool skims = b->skims;
 	u64 previous = b->previous;
 	u32 i;
 
@@ -180,7 +195,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 	for (i = 0; i < b->n; i++) {
 		struct paxos_channel_entry __user *e = (void __user *)to;
 		const struct paxos_value *value = *next++;
-		const u32 length = shown_length(value);
+		u32 length = shown_length(value);
 
 		unsafe_put_user(sizeof(*e), &e->size, fault);
 		unsafe_put_user(value->kind, &e->kind, fault);
@@ -191,6 +206,7 @@ static bool copy_short(const struct batch *b, u8 __user *to)
 		unsafe_put_user(value->id.sequence, &e->sequence, fault);
 		unsafe_put_user(value->id.digest, &e->digest, fault);
 		unsafe_put_user(hash[i], &e->hash, fault);
+		length = copied_length(value, skims);
 		if (value->length <= PAXOS_SHORT_COPY)
 			unsafe_copy_to_user(to + sizeof(*e), value->bytes, length, fault);
 		previous = b->number + i;
@@ -205,9 +221,8 @@ fault:
 
 static_assert(PAXOS_SHORT_COPY <= PAXOS_INLINE_MAX, "a short value has no pages");
 
-static bool copy_long(struct paxos_value *value, u8 __user *to)
+static bool copy_long(struct paxos_value *value, u32 length, u8 __user *to)
 {
-	const u32 length = shown_length(value);
 	u32 at, n;
 
 	for (at = 0; at < length; at += n) {
@@ -228,10 +243,11 @@ static bool copy_batch(struct paxos_channel_read *r, const struct batch *b)
 
 	for (i = 0; i < b->n; i++) {
 		struct paxos_value *value = b->value[i];
+		const u32 length = copied_length(value, b->skims);
 
 		if (value->length > PAXOS_SHORT_COPY && copied)
-			copied = copy_long(value, to + sizeof(struct paxos_channel_entry));
-		to += entry_size(value);
+			copied = copy_long(value, length, to + sizeof(struct paxos_channel_entry));
+		to += entry_size(length);
 		paxos_value_put(value);
 	}
 	r->used += b->size;
@@ -251,10 +267,11 @@ static void mask_batch(const struct paxos_group *group, struct batch *b)
 }
 
 static int read_entries(struct paxos_group *group, struct paxos_channel_read *r, bool masked,
-			const char **why)
+			bool skims, const char **why)
 {
 	struct batch b __uninitialized;
 
+	b.skims = skims;
 	r->used = 0;
 	r->n_entries = 0;
 	do {
@@ -277,19 +294,31 @@ static int read_entries(struct paxos_group *group, struct paxos_channel_read *r,
 	return follow_refuse(why, -EMSGSIZE, "the first entry does not fit: raise length");
 }
 
-int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
-		      union paxos_follow_call *call, const char **why)
+static int follow_read(struct paxos_channel *ch, struct paxos_group *group,
+		       struct paxos_channel_read *r, bool skims, const char **why)
 {
 	int err;
 
-	if (!call->read.from || !call->read.max_entries)
+	if (!r->from || !r->max_entries)
 		return follow_refuse(why, -EINVAL, "from and max_entries must be at least 1");
 	if (!mutex_trylock(&ch->read_mutex))
 		return follow_refuse(why, -EBUSY,
 				     "another thread reads from this channel: open a further one");
-	err = read_entries(group, &call->read, ch->rights & PAXOS_CHANNEL_MASKED, why);
+	err = read_entries(group, r, ch->rights & PAXOS_CHANNEL_MASKED, skims, why);
 	mutex_unlock(&ch->read_mutex);
 	return err;
+}
+
+int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why)
+{
+	return follow_read(ch, group, &call->read, false, why);
+}
+
+int paxos_follow_skim(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why)
+{
+	return follow_read(ch, group, &call->read, true, why);
 }
 
 static bool has_all_barriers(struct paxos_group *group, u64 owner)

@@ -29,6 +29,8 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 			union paxos_follow_call *call, const char **why);
 int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
 		      union paxos_follow_call *call, const char **why);
+int paxos_follow_skim(struct paxos_channel *ch, struct paxos_group *group,
+		      union paxos_follow_call *call, const char **why);
 int paxos_follow_barrier(struct paxos_channel *ch, struct paxos_group *group,
 			 union paxos_follow_call *call, const char **why);
 

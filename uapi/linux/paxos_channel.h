@@ -238,6 +238,10 @@ struct paxos_channel_entry {
  * The call fails with ERANGE if @from is trimmed, and with EMSGSIZE if its entry does not fit. In
  * both cases the last three fields are valid. It fails with EBUSY while another thread reads from
  * the same channel.
+ *
+ * PAXOS_CHANNEL_SKIM is the same call for a reader that needs no application's bytes. An entry of
+ * PAXOS_KIND_VALUE or PAXOS_KIND_TOPIC has its length, but the next entry follows at once. Release
+ * 0.2 fails with ENOTTY.
  */
 struct paxos_channel_read {
 	struct paxos_channel_call call;
@@ -327,5 +331,6 @@ struct paxos_channel_holder {
 #define PAXOS_CHANNEL_OPEN	_IO(0xbe, 6)
 #define PAXOS_CHANNEL_LEND	_IO(0xbe, 7)
 #define PAXOS_CHANNEL_REVOKE	_IO(0xbe, 8)
+#define PAXOS_CHANNEL_SKIM	_IO(0xbe, 9)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

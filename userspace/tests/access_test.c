@@ -211,6 +211,7 @@ static int channel_call(struct channel *ch, unsigned long request, void *arg)
 	case PAXOS_CHANNEL_ENTER:
 		return ch->rights & PAXOS_CHANNEL_MAY_SUBMIT ? channel_enter(arg) : -EPERM;
 	case PAXOS_CHANNEL_READ:
+	case PAXOS_CHANNEL_SKIM:
 		return channel_read(arg);
 	case PAXOS_CHANNEL_STATUS:
 		*s = (struct paxos_channel_status){

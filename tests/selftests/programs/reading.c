@@ -93,13 +93,14 @@ static uint64_t decide(uint32_t length)
 }
 
 /* Compare the entries of a read with those from netlink, and return the next instance. */
-static uint64_t compare(const struct paxos_channel_read *r)
+static uint64_t compare(const struct paxos_channel_read *r, bool skims)
 {
 	uint64_t instance = r->from;
 	uint32_t at = 0;
 
 	for (; instance < r->from + r->n_entries; instance++) {
 		const struct paxos_channel_entry *e = (void *)((char *)buffer + at);
+		const uint32_t bytes = skims && e->kind == PAXOS_KIND_VALUE ? 0 : e->length;
 		struct paxosnl_entry want;
 
 		expect(!paxosnl_entry_get(nl, group, instance, &want));
@@ -107,8 +108,8 @@ static uint64_t compare(const struct paxos_channel_read *r)
 		       e->previous == instance - 1 &&
 		       e->client == want.client && e->sequence == want.sequence &&
 		       e->digest == want.digest && e->hash == want.hash && e->kind == want.kind &&
-		       e->length == want.length && !memcmp(e + 1, want.value, want.length));
-		at += sizeof(*e) + (e->length + 7) / 8 * 8;
+		       e->length == want.length && !memcmp(e + 1, want.value, bytes));
+		at += sizeof(*e) + (bytes + 7) / 8 * 8;
 	}
 	expect(at == r->used && at <= r->length);
 	return instance;
@@ -129,11 +130,14 @@ static void entries(void)
 
 	for (i = 0; i < 50 + ARRAY_SIZE(lengths); i++)
 		last = decide(i < 50 ? 60 : lengths[i - 50]);
-	for (from = first; from <= last && !wrong; from = compare(&r)) {
+	for (from = first; from <= last && !wrong; from = compare(&r, false)) {
 		r = make_read(from, UINT32_MAX);
 		expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_READ, &r.call));
 		expect(r.n_entries > (from == first ? 50 : 0) && r.prefix == last);
 	}
+	r = make_read(first, UINT32_MAX);
+	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_SKIM, &r.call));
+	expect(compare(&r, true) == last + 1);
 	r = make_read(first, 25);
 	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_READ, &r.call) && r.n_entries == 25);
 	r = make_read(last + 1, 1);
@@ -159,9 +163,11 @@ static void refusals(void)
 	struct paxos_channel_status s[2] = { { .call.size = sizeof(s) } };
 	struct paxos_channel_enter enter = { .n_values = 0 };
 	const uint64_t instance = decide(100);
+	struct paxos_channel_read skim = make_read(instance, 1);
 	struct paxosnl_channel *none;
 
 	REFUSED(writer, EPERM, "right to read", r.from = 1);
+	expect(paxosnl_channel_call(writer, PAXOS_CHANNEL_SKIM, &skim.call) == -EPERM);
 	REFUSED(reader, EINVAL, "size", r.call.size--);
 	REFUSED(reader, EINVAL, "at least 1", r.from = 0);
 	REFUSED(reader, EINVAL, "at least 1", r.max_entries = 0);

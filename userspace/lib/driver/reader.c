@@ -67,6 +67,14 @@ static int feed_entry_cb(const struct paxosnl_entry *entry, void *data)
 	return f->cb ? f->cb(entry, &delivery, f->data) : 0;
 }
 
+/* The sessions do not depend on the bytes of the applications' values. */
+static int feed_run(struct feed *f, const char *group, uint64_t upto)
+{
+	const uint64_t from = paxosnl_sessions_next(f->t);
+
+	return (f->cb ? watch_entries : watch_skim)(f->nl, group, from, upto, feed_entry_cb, f);
+}
+
 /*
  * Feed the table of sessions @t with the log entries that it needs next. Returns -ERANGE if these
  * entries are trimmed.
@@ -78,7 +86,7 @@ int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *
 
 	if (upto && paxosnl_sessions_next(t) > upto)
 		return 0;
-	return watch_entries(nl, group, paxosnl_sessions_next(t), upto, feed_entry_cb, &f);
+	return feed_run(&f, group, upto);
 }
 
 /* Like reader_feed(), but for at most READER_CHUNK entries. @upto must not be 0. */
@@ -87,8 +95,7 @@ static int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxos
 {
 	const uint64_t from = paxosnl_sessions_next(t);
 	struct feed f = { nl, t, upto, cb, data };
-	const int rc = watch_entries(nl, group, from, MIN(upto, from + READER_CHUNK - 1),
-				     feed_entry_cb, &f);
+	const int rc = feed_run(&f, group, MIN(upto, from + READER_CHUNK - 1));
 
 	if (rc || paxosnl_sessions_next(t) > from)
 		return rc;

@@ -17,6 +17,7 @@
  * @channel: the channel
  * @name: name of the group; it belongs to the caller of watch_open()
  * @ended: the group was deleted
+ * @cannot_skim: the module lacks PAXOS_CHANNEL_SKIM
  * @lineage: watch_lineage() the status to which @known belongs, 0 = none
  * @known: the fields of the group that the channel does not tell
  * @offered: see watch_offer()
@@ -26,6 +27,7 @@ struct watch {
 	struct paxosnl_channel *channel;
 	const char *name;
 	bool ended;
+	bool cannot_skim;
 	uint32_t lineage;
 	struct paxosnl_group known;
 	const struct paxos_channel_status *offered;
@@ -266,8 +268,8 @@ int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash)
 }
 
 /* Pass the entries of a read up to @last to @cb, and move @r->from behind them. */
-static int watch_deliver(struct paxos_channel_read *r, uint64_t last, struct paxosnl_entry *entry,
-			 paxosnl_entry_cb cb, void *data)
+static int watch_deliver(struct paxos_channel_read *r, uint64_t last, bool skims,
+			 struct paxosnl_entry *entry, paxosnl_entry_cb cb, void *data)
 {
 	const struct paxos_channel_entry *e = (const void *)(uintptr_t)r->entries;
 	uint32_t i;
@@ -286,21 +288,22 @@ static int watch_deliver(struct paxos_channel_read *r, uint64_t last, struct pax
 		entry->kind = e->kind;
 		entry->length = e->length;
 		entry->value = (const char *)e + e->size;
-		e = (const void *)((const char *)entry->value + (e->length + 7) / 8 * 8);
+		if (skims && (e->kind == PAXOS_KIND_VALUE || e->kind == PAXOS_KIND_TOPIC)) {
+			e = entry->value;
+			entry->value = NULL;
+		} else {
+			e = (const void *)((const char *)entry->value + (e->length + 7) / 8 * 8);
+		}
 		rc = cb(entry, data);
 		entry->trimmed = 0;
 	}
 	return rc;
 }
 
-/*
- * Like paxosnl_entry_dump(), which also moves a range that begins in the gap of a recovery. But a
- * change of the membership may lack its seats, see struct paxos_channel_entry.
- */
-int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
-		  paxosnl_entry_cb cb, void *data)
+static int watch_read(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+		      bool skims, paxosnl_entry_cb cb, void *data)
 {
-	const struct watch *w = watch_of(nl, name);
+	struct watch *w = watch_of(nl, name);
 	uint64_t last = upto && upto < INT64_MAX ? upto : INT64_MAX;
 	const struct paxos_channel_entry *first;
 	struct paxos_channel_read r;
@@ -315,7 +318,13 @@ int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t 
 	first = (const void *)w->entries;
 	for (r = watch_read_from(w, from); !rc && r.from <= last;) {
 		r.max_entries = (uint32_t)MIN(last - r.from + 1, UINT32_MAX);
-		rc = watch_call(nl, PAXOS_CHANNEL_READ, &r.call);
+		skims &= !w->cannot_skim;
+		rc = watch_call(nl, skims ? PAXOS_CHANNEL_SKIM : PAXOS_CHANNEL_READ, &r.call);
+		if (rc == -ENOTTY && skims) {
+			w->cannot_skim = true;
+			rc = 0;
+			continue;
+		}
 		if (!rc && r.n_entries && r.from == from)
 			last += first->instance - from;
 		/* Stop at the first prefix, because it may rise faster than @cb takes entries. */
@@ -328,12 +337,29 @@ int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t 
 		}
 		if (rc || !r.n_entries)
 			break;
-		rc = watch_deliver(&r, last, &entry, cb, data);
+		rc = watch_deliver(&r, last, skims, &entry, cb, data);
 	}
 	if (rc || !entry.trimmed)
 		return rc;
 	return cb(&(struct paxosnl_entry){ entry.group_id, w->name, .trimmed = entry.trimmed },
 		  data);
+}
+
+/*
+ * Like paxosnl_entry_dump(), which also moves a range that begins in the gap of a recovery. But a
+ * change of the membership may lack its seats, see struct paxos_channel_entry.
+ */
+int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+		  paxosnl_entry_cb cb, void *data)
+{
+	return watch_read(nl, name, from, upto, false, cb, data);
+}
+
+/* Like watch_entries(), but the bytes of an application's value may be NULL. */
+int watch_skim(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+	       paxosnl_entry_cb cb, void *data)
+{
+	return watch_read(nl, name, from, upto, true, cb, data);
 }
 
 /* Like watch_entries(), with a watch for this call alone. The handle's own may have ended. */

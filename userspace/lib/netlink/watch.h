@@ -26,6 +26,8 @@ void watch_describe(struct paxosnl_group *g, const struct paxosnl_group *known,
 int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g);
 int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 		  paxosnl_entry_cb cb, void *data);
+int watch_skim(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
+	       paxosnl_entry_cb cb, void *data);
 int watch_entries_once(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 		       paxosnl_entry_cb cb, void *data);
 

@@ -65,7 +65,7 @@ uint64_t auto_unkept(struct eighths *e, const struct store *st)
 		*e = (struct eighths){ .size = g->log_size / 8 };
 	e->read = MAX(e->read, g->trim);
 	if (e->read < g->prefix)
-		watch_entries(st->nl, st->name, e->read + 1, 0, auto_count_cb, e);
+		watch_skim(st->nl, st->name, e->read + 1, 0, auto_count_cb, e);
 	return e->end[AUTO_EIGHTHS];
 }
 

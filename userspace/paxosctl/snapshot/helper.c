@@ -504,7 +504,7 @@ static struct paxosnl_entry helper_entry(struct helper *h, uint64_t from)
 {
 	struct paxosnl_entry entry = { .instance = 0 };
 
-	watch_entries(h->st.nl, h->st.name, from, from, helper_entry_cb, &entry);
+	watch_skim(h->st.nl, h->st.name, from, from, helper_entry_cb, &entry);
 	return entry;
 }
 
