@@ -53,6 +53,7 @@ static void only_the_module_paxos_is_found(void)
 	check(!system("printf '%s\\n' a/xpaxos.ko: 'a/b.ko: a/paxos.ko' >" MODULES "/modules.dep"));
 	versions_read(&v, ".");
 	check(!*v.file);
+	check(!system("seq -f 'a/%g.ko:' 9000 >" MODULES "/modules.dep"));
 	check(!system("echo updates/dkms/paxos.ko.xz: a/udp.ko >>" MODULES "/modules.dep"));
 	versions_read(&v, ".");
 	check(!strcmp(strstr(v.file, "/updates") ? : "", "/updates/dkms/paxos.ko.xz"));

@@ -336,9 +336,15 @@ static void tcp_accept(struct paxosnl *nl, int listener, const char *dev,
 	const int fd = accept(listener, &peer.address.any, &length);
 	struct tcp_servers *servers;
 	pid_t child = -1;
+	char first;
 
 	if (fd < 0)
 		return;
+	/* A check of the health only connects and closes, which is not worth a process. */
+	if (!recv(fd, &first, 1, MSG_PEEK | MSG_DONTWAIT)) {
+		close(fd);
+		return;
+	}
 	servers = tcp_is_member(nl, &peer) ? members : strangers;
 	if (servers == members || tcp_make_room(strangers))
 		child = tcp_fork();
@@ -370,6 +376,9 @@ static int tcp_open_listener(struct paxosnl *nl, const char *name, struct paxosn
 	int fd = tcp_bind(&group->local, group->local.port, path);
 	char text[ADDRESS_MAX];
 
+	/* Accept a connection when its first bytes or its end have come, or after a second. */
+	if (fd >= 0)
+		tcp_set(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, 1);
 	if (fd >= 0 && listen(fd, TCP_SERVERS))
 		fd = tcp_fail(fd);
 	if (fd >= 0 || (fd == -EADDRINUSE && paxosnl_group_dump(nl, tcp_sharer_cb, group) > 0)) {

@@ -38,6 +38,24 @@ static void versions_read_loaded(struct versions *v, const char *root)
 		fclose(file);
 }
 
+/* The service reads the list every ten seconds, and it has thousands of lines. */
+static void skip_other_modules(FILE *file)
+{
+	char block[16384];
+	const char *end;
+	off_t at = 0;
+	ssize_t n;
+
+	while ((n = pread(fileno(file), block, sizeof(block) - 1, at)) > 0) {
+		block[n] = '\0';
+		end = memrchr(block, '\n', (size_t)n);
+		if (!end || strstr(block, "paxos.ko"))
+			break;
+		at += end + 1 - block;
+	}
+	fseeko(file, at, SEEK_SET);
+}
+
 /*
  * A line of modules.dep is "FILE: DEPENDENCY...". modinfo could find the file too, but this way
  * "group health" starts no program on a host where the module is not installed. Returns false if
@@ -55,6 +73,7 @@ static bool find_module(const char *root, const char *kernel, char found[PATH_MA
 	file = fopen(path, "re");
 	if (!file)
 		return false;
+	skip_other_modules(file);
 	while (!*found && getline(&line, &size, file) > 0) {
 		*strchrnul(line, ':') = '\0';
 		name = basename(line);
