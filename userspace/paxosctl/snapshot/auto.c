@@ -11,9 +11,14 @@
 /* Seconds. The helper trims nothing while it waits for an answer. */
 #define AUTO_PATIENCE	2
 
+/* ms for which a promise counts. The member may get another policy, or an earlier release. */
+#define AUTO_PROMISE	300000
+
 /**
  * struct sources - a search for an application; bit N - 1 is node N
  * @nl: the handle
+ * @asking: the question
+ * @settled: see &struct search
  * @member: the members that are up
  * @count: their number
  * @up: those of them whose disk works
@@ -22,6 +27,8 @@
  */
 struct sources {
 	struct paxosnl *nl;
+	enum asking asking;
+	uint64_t settled;
 	struct paxosnl_member member[PAXOS_NODE_MAX];
 	size_t count;
 	uint64_t up;
@@ -90,21 +97,29 @@ static uint32_t auto_ask(struct store *st, struct sources *sources)
 {
 	const struct paxosnl_member *m;
 	struct transfer t;
+	uint64_t bit;
 	int found;
 
 	sources->nl = st->nl;
 	if (paxosnl_member_dump(st->nl, st->name, auto_source_cb, sources))
 		sources->voters = UINT64_MAX;
 	for (m = sources->member; m < sources->member + sources->count; m++) {
+		bit = 1ull << (m->node - 1);
+		if (sources->settled & bit)
+			continue;
 		t = (struct transfer){ tcp_connect(st->nl, st->name, &m->address, AUTO_PATIENCE) };
 		if (t.fd < 0)
 			continue;
-		found = transfer_finds_application(&t, st);
+		found = transfer_finds_application(&t, st, sources->asking);
 		close(t.fd);
-		if (found > 0)
+		if (found < 0)
+			continue;
+		if (found == KNOWS_ONE && sources->asking != ASK_TELLING)
 			return m->node;
-		if (!found)
-			sources->denied |= 1ull << (m->node - 1);
+		if (found == KNOWS_NONE_YET || sources->asking == ASK_TELLING)
+			sources->settled |= bit;
+		else
+			sources->denied |= bit;
 	}
 	return 0;
 }
@@ -112,7 +127,7 @@ static uint32_t auto_ask(struct store *st, struct sources *sources)
 /* Ask the members' helpers. Returns a node that knows of an application, 0 = none answers so. */
 uint32_t auto_find_application(struct store *st)
 {
-	struct sources sources = { .count = 0 };
+	struct sources sources = { .asking = ASK_ONCE };
 
 	return auto_ask(st, &sources);
 }
@@ -121,16 +136,27 @@ uint32_t auto_find_application(struct store *st)
  * Ask the members, and mark an application that one of them knows. Returns false if the first trim
  * must wait, because a voter that has not answered may have one. For a voter that is down or
  * whose disk has failed, an earlier answer counts: the group must outlive the loss of a host.
+ *
+ * While the log is @idle, a node that knows of an application tells each member once, so the others
+ * need not keep asking. At other times it does not, because a closed port would delay its trims.
  */
-bool auto_search(struct store *st)
+bool auto_search(struct search *search, struct store *st, bool idle)
 {
-	struct sources sources = { .count = 0 };
+	const bool knows = store_needs_state(st);
+	struct sources sources = { .asking = knows ? ASK_TELLING : ASK_LASTING };
+	const uint64_t now = now_ms(), prefix = st->group.prefix;
 	struct answers a;
 
-	if (!store_needs_state(st) && auto_ask(st, &sources))
+	if (knows != search->knows ||
+	    (!knows && (!idle || prefix != search->prefix || now >= search->until)))
+		*search = (struct search){ knows, 0, prefix, now + AUTO_PROMISE };
+	sources.settled = search->settled;
+	if ((!knows || idle) && auto_ask(st, &sources))
 		store_note_application(st);
+	search->settled = sources.settled;
 	if (!store_needs_answers(st))
 		return true;
+	sources.denied |= sources.settled;
 	a = store_answers(st);
 	a.ever |= sources.denied;
 	a.awaited = sources.voters & ~sources.denied & (sources.up | ~a.ever);

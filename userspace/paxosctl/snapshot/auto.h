@@ -22,6 +22,20 @@ struct eighths {
 	uint64_t end[AUTO_EIGHTHS + 1];
 };
 
+/**
+ * struct search - the members that a search for an application may skip; zeroed at first
+ * @knows: this node knows of an application
+ * @settled: if so, the members that it has told; else those that have promised to tell it
+ * @prefix: the promises count while this is the decided prefix
+ * @until: and until this time
+ */
+struct search {
+	bool knows;
+	uint64_t settled;
+	uint64_t prefix;
+	uint64_t until;
+};
+
 /* A log of @log_size bytes is crowded if it uses more than this. */
 static inline uint64_t auto_crowded(uint64_t log_size)
 {
@@ -31,6 +45,6 @@ static inline uint64_t auto_crowded(uint64_t log_size)
 uint64_t auto_cost(uint32_t length);
 uint64_t auto_unkept(struct eighths *e, const struct store *st);
 uint32_t auto_find_application(struct store *st);
-bool auto_search(struct store *st);
+bool auto_search(struct search *search, struct store *st, bool idle);
 
 #endif /* PAXOSCTL_AUTO_H */

@@ -75,6 +75,7 @@
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
+ * @search: for "trim auto", the members that need no question
  * @answered: the last search for an application has got all answers that a trim needs
  * @search_at: earliest time of the next search
  * @searched_crowded: a search has run while the log was crowded
@@ -105,6 +106,7 @@ struct helper {
 	uint64_t limit;
 	uint64_t trimmed_at;
 	struct eighths eighths;
+	struct search search;
 	bool answered;
 	uint64_t search_at;
 	bool searched_crowded;
@@ -544,10 +546,12 @@ static void helper_search(struct helper *h, bool round)
 	const uint64_t now = now_ms();
 	const bool due = now >= h->search_at || (crowded && !h->answered);
 
+	if (h->st.group.trim_policy != PAXOS_TRIM_AUTO)
+		h->search.settled = 0;
 	if (h->st.group.trim_policy != PAXOS_TRIM_AUTO || !(first || (round && due)))
 		return;
 	h->searched_crowded |= first;
-	h->answered = auto_search(&h->st);
+	h->answered = auto_search(&h->search, &h->st, !crowded && now - h->rose_at >= ROUND);
 	h->search_at = now_ms() + ASK_AGAIN + 20 * (now_ms() - now);
 }
 

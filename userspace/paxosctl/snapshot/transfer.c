@@ -27,9 +27,12 @@
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
 
 /* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
-#define WANT_ANSWER	2	/* does the source know of an application? */
+#define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
 #define WANT_HOLDINGS	3	/* what does it have? Unless @least is 0, do not verify its state */
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
+
+/* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
+#define LASTING_NO	UINT64_MAX
 
 /* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
 #define LEAST_BIAS	0x8000000000000000ull
@@ -136,12 +139,18 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 }
 
 /* A node that merely waits for a state under "trim keep" must not make the members wait too. */
-static int transfer_answer(struct transfer *t, struct store *st)
+static int transfer_answer(struct transfer *t, struct store *st, uint64_t asking)
 {
+	const bool searches = st->group.trim_policy == PAXOS_TRIM_AUTO && st->group.has_identity;
 	struct holdings h;
 	const int rc = offer_holdings(st, false, &h);
-	const uint64_t answer = htobe64(h.state || store_needs_state(st));
+	uint64_t answer;
 
+	if (searches && asking == ASK_TELLING)
+		store_note_application(st);
+	answer = htobe64(h.state || store_needs_state(st));
+	if (!answer && searches && asking == ASK_LASTING)
+		answer = LASTING_NO;
 	return rc ? : transfer_put(t, &answer, sizeof(answer));
 }
 
@@ -218,7 +227,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	if (t->stranger)
 		return -EPERM;
 	if (be64toh(want.state) == WANT_ANSWER)
-		return transfer_answer(t, st);
+		return transfer_answer(t, st, be64toh(want.least));
 	if (be64toh(want.state) == WANT_START)
 		offer_start(st, be64toh(want.least) - LEAST_BIAS, &s);
 	else
@@ -332,14 +341,15 @@ int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, str
 }
 
 /*
- * Does the source know of an application? Returns 1, 0 or a negative errno. An earlier release
- * answers with an index's length.
+ * Does the source know of an application? Returns an enum knowing or a negative errno. An earlier
+ * release answers with an index's length.
  */
-int transfer_finds_application(struct transfer *t, struct store *st)
+int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking)
 {
 	uint64_t answer;
+	const int rc = transfer_greet(t, st) ? : transfer_want(t, asking, WANT_ANSWER, &answer);
 
-	return transfer_greet(t, st) ? : transfer_want(t, 0, WANT_ANSWER, &answer) ? : answer != 0;
+	return rc ? : answer == LASTING_NO ? KNOWS_NONE_YET : answer ? KNOWS_ONE : KNOWS_NONE;
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */

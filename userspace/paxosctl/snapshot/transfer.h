@@ -60,6 +60,19 @@ struct holdings;
 
 /* transfer.c */
 
+/* Ways to ask for an application. The numbers are sent. */
+enum asking {
+	ASK_ONCE,
+	ASK_LASTING,	/* the source may promise to tell of a later one */
+	ASK_TELLING,	/* this node knows of one */
+};
+
+enum knowing {
+	KNOWS_NONE,
+	KNOWS_NONE_YET,	/* the source has given that promise */
+	KNOWS_ONE,
+};
+
 int transfer_read(struct transfer *t, void *bytes, size_t length);
 /* This signal ends a server process, unless transfer_serve() has already got a valid hello. */
 #define TRANSFER_EVICT	SIGUSR1
@@ -68,7 +81,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h);
-int transfer_finds_application(struct transfer *t, struct store *st);
+int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
 
