@@ -659,12 +659,14 @@ static void nl_enlarge_buffer(struct mnl_socket *socket)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
 }
 
+/* Do not clear the buffers, so that their pages take no memory until they are used. */
 static struct paxosnl *nl_alloc(void)
 {
-	struct paxosnl *nl = calloc(1, sizeof(*nl));
+	struct paxosnl *nl = malloc(sizeof(*nl));
 
 	if (!nl)
 		return NULL;
+	memset(nl, 0, offsetof(struct paxosnl, request));
 	nl->events_end = &nl->events;
 	nl->buffer = nl->buffers[0];
 	return nl;

@@ -102,7 +102,7 @@ struct paxosnl {
 	struct paxosnl_channel *source;	/* that channel, NULL after its group has ended */
 	struct access *access;		/* see access.h; NULL = the service is not used */
 	char error[1024];
-	uint32_t request[NL_REQUEST_MAX / 4];
+	uint32_t request[NL_REQUEST_MAX / 4];	/* the fields from here on are not cleared */
 	/*
 	 * @buffer points to one of the two @buffers, and datagrams are read into it. The other
 	 * buffer holds the events that are being delivered. So if a callback makes a request, the

@@ -41,16 +41,21 @@ struct skipped {
 	uint64_t instance;
 };
 
-static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
+static ssize_t want_read_some(const struct store *st, const char *file, void *bytes, size_t length)
 {
 	char path[PATH_MAX];
 	const int fd = open(store_path(st, file, path),
 			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	const bool whole = fd >= 0 && read(fd, bytes, length) == (ssize_t)length;
+	const ssize_t got = fd < 0 ? -1 : read(fd, bytes, length);
 
 	if (fd >= 0)
 		close(fd);
-	return whole;
+	return got;
+}
+
+static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
+{
+	return want_read_some(st, file, bytes, length) == (ssize_t)length;
 }
 
 static void want_write(const struct store *st, const char *file, const void *bytes, size_t length,
@@ -107,9 +112,10 @@ static int want_mark_fits(const struct store *st)
 {
 	const struct paxosnl_group *g = &st->group;
 	struct mark m;
-	const bool whole = want_read(st, "application", &m, sizeof(m));
+	const ssize_t length = want_read_some(st, "application", &m, sizeof(m));
+	const bool whole = length == sizeof(m);
 
-	if (!whole && !want_read(st, "application", m.identity, sizeof(m.identity)))
+	if (length < (ssize_t)sizeof(m.identity))
 		return 0;
 	return !memcmp(m.identity, g->identity, sizeof(m.identity)) +
 	       (whole && g->has_incarnation &&

@@ -55,7 +55,8 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 {
 	static struct health h;
 
-	memset(&h, 0, sizeof(h));
+	/* The other findings are set when they are added. */
+	memset(&h, 0, offsetof(struct health, finding[1]));
 	h.ctl = ctl;
 	h.name = name;
 	h.module = module;

@@ -24,9 +24,11 @@ static bool is_open;
 const char *report_dir(void)
 {
 	static char dir[PATH_MAX - 2 * NAME_MAX];
-	struct stat netns = { .st_ino = 0 };
+	static struct stat netns;
 
-	stat("/proc/self/ns/net", &netns);
+	/* The service stays in its namespace. */
+	if (!is_open && stat("/proc/self/ns/net", &netns))
+		netns.st_ino = 0;
 	snprintf(dir, sizeof(dir), "%s/@%ju", access_root(), (uintmax_t)netns.st_ino);
 	return dir;
 }
