@@ -39,6 +39,11 @@ limits=(
 	'level-locks-usual		cost <= 10800'
 	'level-locks-tenfold		cost <= 29000'
 	'level-locks-.*			.memory_each <= 4200'
+	'joined-append			cost <= 127000'
+	'joined-long			cost <= 172000'
+	'joined-idle			.idle_instructions_per_second <= 4500000'
+	'joined-idle			.memory_a_node <= 3500000'
+	'joined-idle			.process_memory_a_node <= 1300000'
 	'catchup			.instructions_per_instance <= 2000'
 
 	# A/B is the figure of the row A, divided by that of B.
