@@ -88,6 +88,7 @@ paxos-kernel := \
 	kmod/group/slab.o \
 	kmod/group/socket.o \
 	kmod/group/stats.o \
+	kmod/group/thread.o \
 	kmod/group/timer.o \
 	kmod/group/trace.o \
 	kmod/group/universal.o \

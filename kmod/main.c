@@ -14,10 +14,10 @@
 #include "group/scratch.h"
 #include "group/slab.h"
 #include "group/stats.h"
+#include "group/thread.h"
 #include "group/universal.h"
 #include "input/tick.h"
 #include "netlink/family.h"
-#include "output/disk.h"
 #include "output/remote.h"
 #include "run.h"
 
@@ -93,12 +93,12 @@ static int __init paxos_init(void)
 	err = paxos_run_init();
 	if (err)
 		goto slab;
-	err = paxos_disk_init();
+	err = paxos_thread_init();
 	if (err)
 		goto run;
 	err = paxos_quota_init();
 	if (err)
-		goto disk;
+		goto thread;
 	paxos_universal_init();
 	err = register_pernet_subsys(&net_ops);
 	if (err)
@@ -119,8 +119,8 @@ net:
 quota:
 	paxos_universal_uninit();
 	paxos_quota_uninit();
-disk:
-	paxos_disk_uninit();
+thread:
+	paxos_thread_uninit();
 run:
 	paxos_run_uninit();
 slab:
@@ -139,7 +139,7 @@ static void __exit paxos_exit(void)
 	unregister_pernet_subsys(&net_ops);
 	paxos_universal_uninit();
 	paxos_quota_uninit();
-	paxos_disk_uninit();
+	paxos_thread_uninit();
 	paxos_run_uninit();
 	paxos_slab_uninit();
 	paxos_backlog_uninit();

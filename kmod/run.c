@@ -4,6 +4,7 @@
  * produces are sent after the lock is released, in the order of the steps.
  */
 
+#include <linux/sched.h>
 #include <linux/workqueue.h>
 
 #include "core/journal/journal.h"
@@ -12,10 +13,10 @@
 #include "group/memory.h"
 #include "group/scratch.h"
 #include "group/stats.h"
+#include "group/thread.h"
 #include "group/timer.h"
 #include "group/trace.h"
 #include "output/complete.h"
-#include "output/disk.h"
 #include "output/notify.h"
 #include "output/remote.h"
 #include "output/send.h"
@@ -39,10 +40,12 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
 /**
  * struct step_result - a step's results, for use after the group's lock is released
  * @refill: the pool needs more chunks of memory, or has spare chunks to free
+ * @low: the pool needs more chunks soon; valid if @refill is set
  * @peers: a log entry has changed the list of members
  */
 struct step_result {
 	bool refill;
+	bool low;
 	bool peers;
 };
 
@@ -65,19 +68,28 @@ static u64 next_tick(const struct paxos_group *group, const struct paxos_event *
 }
 
 /**
- * paxos_run_queue_write - queue the journal's worker, so that it writes or closes the journal
- * @group: the group; its &paxos_group.write_at is not 0
+ * paxos_run_plan_write - set the time at which the journal's thread writes, or closes the journal
+ * @group: the group; its &paxos_group.write_at is not 0, or the caller is that thread
+ *
+ * After each commit an idle write is due, and the next commit usually replaces it. So leave the
+ * thread's timer running, rather than start and stop it for each commit. The deadline of an idle
+ * write only rises, so that timer is never late.
  *
  * Context: any, under the group's lock.
  */
-void paxos_run_queue_write(struct paxos_group *group)
+void paxos_run_plan_write(struct paxos_group *group)
 {
 	const u64 at = group->dead ? 0 : paxos_journal_deadline(group->journal, &group->core);
+	u64 now;
 
-	if (at >= group->write_at)
+	if (at && at == group->write_at)
 		return;
-	group->write_at = at;
-	paxos_disk_queue(&group->write, paxos_timer_now(), at);
+	now = at && at != U64_MAX ? paxos_timer_now() : 0;
+	group->write_at = at > now ? at : 0;
+	if (at <= now)
+		wake_up_process(group->writer->task);
+	else if (at != U64_MAX)
+		paxos_thread_wake_after(group->writer, at - now);
 }
 
 static void step_locked(struct paxos_group *group, struct paxos_event *event,
@@ -122,8 +134,9 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
+	result->low = bits & PAXOS_STEP_REFILL;
 	if (group->write_at)
-		paxos_run_queue_write(group);
+		paxos_run_plan_write(group);
 	/* No tick comes sooner than in 1 ms. */
 	if (!group->armed || group->armed > event->now + 1)
 		paxos_timer_arm(group, event->now, next_tick(group, event));
@@ -212,8 +225,12 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
 	if (ob->lost)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	paxos_outbox_release(ob);
-	if (result.refill)
-		queue_work(workqueue, &group->refill);
+	/*
+	 * If the worker is queued already, it has not got the CPU since an earlier step. A burst
+	 * would then empty the pool, and the dropped values would wait for a retransmission.
+	 */
+	if (result.refill && !queue_work(workqueue, &group->refill) && result.low)
+		paxos_memory_top_up(group);
 	if (result.peers)
 		paxos_run_update_peers(group, 0);
 }
@@ -291,8 +308,8 @@ void paxos_run_refill(struct work_struct *work)
  * paxos_run_init - create the workqueue that refills pools
  *
  * The workqueue's workers have a high priority. Incoming values can use up a pool's free memory
- * within a few milliseconds, and further values are then dropped. A worker of normal priority could
- * come too late, because a busy program can keep the CPU for several milliseconds.
+ * within a few milliseconds. Until the worker runs, steps get only memory that the host has at
+ * hand, and further values are dropped.
  *
  * The workers allocate with __GFP_NORETRY, because trying harder to get memory would slow down
  * other programs.

@@ -12,7 +12,7 @@ void __paxos_group_step(struct paxos_group *group, struct paxos_event *event,
 			struct paxos_scratch *scratch);
 int paxos_group_step(struct paxos_group *group, struct paxos_event *event);
 void paxos_run_update_peers(struct paxos_group *group, unsigned int ms);
-void paxos_run_queue_write(struct paxos_group *group);
+void paxos_run_plan_write(struct paxos_group *group);
 void paxos_run_refill(struct work_struct *work);
 int paxos_run_init(void);
 void paxos_run_uninit(void);

@@ -558,7 +558,7 @@ static void make_dead(struct paxos_group *group, struct list_head *ending)
 	if (group->core.grant.ballot || group->core.epoch_ballot)
 		paxos_remote_end_epoch(home);
 	if (group->write_at)
-		paxos_run_queue_write(group);
+		paxos_run_plan_write(group);
 	spin_unlock_bh(&group->lock);
 	paxos_timer_end(group);
 	paxos_peer_detach(group);

@@ -21,6 +21,7 @@ struct paxos_journal;
 struct paxos_net;
 struct paxos_socket;
 struct paxos_stats;
+struct paxos_thread;
 
 /**
  * struct paxos_trimming - when the helper program is to trim the log
@@ -53,8 +54,8 @@ struct paxos_trimming {
  * @offline: a group is offline while it has not loaded its state from its journal. An offline group
  *	has no members and runs no steps. This field is a constant text that says why the group is
  *	offline; NULL = the group has loaded its state, or is volatile.
- * @write_at: time in ms at which the work @write is to run; U64_MAX = the work is not queued;
- *	0 = the work is due or running, or no journal is open
+ * @write_at: time in ms at which @writer is to write; U64_MAX = no write is planned; 0 = @writer is
+ *	woken or busy, or no journal is open
  * @journal_size: length of the journal in bytes, 0 = no journal has been read
  * @write_time: durations of the writes to the journal
  * @trimming: when the log is to be trimmed
@@ -76,9 +77,9 @@ struct paxos_trimming {
  * @due: entry in &paxos_timer.due, while @armed is set
  * @refill: work that allocates memory for @pool
  * @peers_changed: work that updates @peer after the log has changed members or their addresses
- * @write: work that reads and writes @journal, see journal_work.c
- * @journal: the open journal, NULL = none; while @write_at is 0, the journal belongs to the work
- *	@write, and steps must not use it
+ * @writer: thread that reads and writes @journal, see journal_work.c
+ * @journal: the open journal, NULL = none; while @write_at is 0, the journal belongs to @writer,
+ *	and steps must not use it
  * @journal_file: path of the journal, NULL = unknown
  * @memcg: memory cgroup that is charged for @pool
  * @key_file: path of the file with the newest key, NULL = unknown; guarded by @lock
@@ -121,7 +122,7 @@ struct paxos_group {
 	struct timerqueue_node due;
 	struct work_struct refill;
 	struct delayed_work peers_changed;
-	struct delayed_work write;
+	struct paxos_thread *writer;
 	struct paxos_journal *journal;
 	char *journal_file;
 	struct mem_cgroup *memcg;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Memory of groups. A step must not allocate, so it takes chunks from the group's pool. The
- * functions here allocate these chunks in process context.
+ * functions here allocate these chunks, normally in process context.
  */
 
 #include <linux/memcontrol.h>
@@ -19,10 +19,12 @@
 /* Maximum number of chunks to add to or take from a pool in one go, under the group's lock. */
 #define CHUNKS_AT_ONCE		256
 
-static struct paxos_chunk *take_spares(struct paxos_pool *pool)
+/* The same for each class after a step. This covers the values of a usual datagram. */
+#define CHUNKS_AFTER_STEP	64
+
+static struct paxos_chunk *take_spares(struct paxos_pool *pool, u32 left)
 {
 	struct paxos_chunk *chunks = NULL;
-	unsigned int left = CHUNKS_AT_ONCE;
 	int c;
 
 	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
@@ -56,7 +58,7 @@ static struct paxos_chunk *give_chunks(struct paxos_pool *pool, enum paxos_chunk
  * One round of a refill. The group's lock is not held while chunks are freed or allocated. Sets
  * *@again if there was work to do.
  */
-static int refill_once(struct paxos_group *group, gfp_t effort, bool *again)
+static int refill_once(struct paxos_group *group, gfp_t gfp, u32 most, bool *again)
 {
 	struct paxos_chunk *spares, *chunks[PAXOS_CHUNK_CLASSES];
 	u32 wants[PAXOS_CHUNK_CLASSES];
@@ -70,9 +72,9 @@ static int refill_once(struct paxos_group *group, gfp_t effort, bool *again)
 		return -ENODEV;
 	}
 	paxos_pool_drain(pool);
-	spares = take_spares(pool);
+	spares = take_spares(pool, most);
 	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
-		wants[c] = min_t(u32, paxos_pool_wants(pool, c), CHUNKS_AT_ONCE);
+		wants[c] = min(paxos_pool_wants(pool, c), most);
 		if (wants[c])
 			*again = true;
 	}
@@ -84,7 +86,7 @@ static int refill_once(struct paxos_group *group, gfp_t effort, bool *again)
 		return 0;
 	paxos_slab_free_chunks(spares);
 	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
-		chunks[c] = paxos_slab_alloc_chunks(c, wants[c], effort);
+		chunks[c] = paxos_slab_alloc_chunks(c, wants[c], gfp);
 		if (wants[c] && !chunks[c])
 			err = -ENOMEM;
 	}
@@ -104,7 +106,7 @@ static int refill_once(struct paxos_group *group, gfp_t effort, bool *again)
 /**
  * paxos_memory_refill - allocate the chunks that the pool needs, and free its spare chunks
  * @group: the group
- * @effort: see paxos_slab_alloc_chunks()
+ * @effort: __GFP_NORETRY or __GFP_RETRY_MAYFAIL: how hard to try if memory is short
  *
  * Context: process.
  * Return: 0, -ENOMEM, or -ENODEV if the group is dead.
@@ -116,11 +118,26 @@ int paxos_memory_refill(struct paxos_group *group, gfp_t effort)
 	int err;
 
 	do {
-		err = refill_once(group, effort, &again);
+		err = refill_once(group, GFP_KERNEL | effort, CHUNKS_AT_ONCE, &again);
 		cond_resched();
 	} while (!err && again);
 	set_active_memcg(old);
 	return err;
+}
+
+/**
+ * paxos_memory_top_up - add a few chunks to the pool, if the host has memory at hand
+ * @group: the group
+ *
+ * Context: bottom halves off, without the group's lock.
+ */
+void paxos_memory_top_up(struct paxos_group *group)
+{
+	struct mem_cgroup *old = set_active_memcg(group->memcg);
+	bool again;
+
+	refill_once(group, GFP_NOWAIT, CHUNKS_AFTER_STEP, &again);
+	set_active_memcg(old);
 }
 
 static u32 alloc_values(struct paxos_group *group, u8 kind, const u32 *length, u32 n,

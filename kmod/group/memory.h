@@ -11,6 +11,7 @@ struct paxos_slot;
 struct paxos_value;
 
 int paxos_memory_refill(struct paxos_group *group, gfp_t effort);
+void paxos_memory_top_up(struct paxos_group *group);
 int paxos_memory_resize(struct paxos_group *group, u64 log_size, struct netlink_ext_ack *extack);
 struct paxos_slot **paxos_memory_alloc_dir(u32 size);
 int paxos_group_values(struct paxos_group *group, u8 kind, const u32 *length, u32 n,

@@ -76,17 +76,17 @@ void paxos_slab_free_chunks(struct paxos_chunk *chunk)
  * paxos_slab_alloc_chunks - allocate chunks
  * @class: class of the chunks
  * @n: number of chunks
- * @effort: __GFP_NORETRY or __GFP_RETRY_MAYFAIL: how hard to try if memory is short
+ * @gfp: GFP_NOWAIT, or GFP_KERNEL with __GFP_NORETRY or __GFP_RETRY_MAYFAIL
  *
  * Does not invoke the OOM killer, because a failure is harmless: a pool that gets no memory merely
  * refuses new values.
  *
- * Context: process.
+ * Context: process; with GFP_NOWAIT, any except hard interrupts.
  * Return: a list of at most @n chunks, shorter if memory is short; NULL = none.
  */
-struct paxos_chunk *paxos_slab_alloc_chunks(enum paxos_chunk_class class, u32 n, gfp_t effort)
+struct paxos_chunk *paxos_slab_alloc_chunks(enum paxos_chunk_class class, u32 n, gfp_t gfp)
 {
-	const gfp_t flags = GFP_KERNEL_ACCOUNT | effort | __GFP_NOWARN;
+	const gfp_t flags = gfp | __GFP_ACCOUNT | __GFP_NOMEMALLOC | __GFP_NOWARN;
 	struct paxos_chunk *chunks = NULL;
 	void *got[BATCH];
 

@@ -7,7 +7,7 @@
 
 struct paxos_submission;
 
-struct paxos_chunk *paxos_slab_alloc_chunks(enum paxos_chunk_class class, u32 n, gfp_t effort);
+struct paxos_chunk *paxos_slab_alloc_chunks(enum paxos_chunk_class class, u32 n, gfp_t gfp);
 void paxos_slab_free_chunks(struct paxos_chunk *chunk);
 bool paxos_slab_alloc_bulk(void **memory, u32 n);
 void paxos_slab_free_bulk(void **memory, u32 n);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The store: the worker of a group's journal. The worker first reads the journal. After that it
+ * The store: a group's journal and its thread. The thread first reads the journal. After that it
  * writes to the journal, one write at a time. It closes the journal after a failure or when the
- * group is deleted. Only the worker waits for the disk. The worker holds references to the group
- * and the module, but none to the namespace.
+ * group is deleted. Only the thread waits for the disk. It holds references to the group and the
+ * module, but none to the namespace.
  */
 
+#include <linux/freezer.h>
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/netlink.h>
@@ -15,6 +16,7 @@
 #include "group/group.h"
 #include "group/memory.h"
 #include "group/stats.h"
+#include "group/thread.h"
 #include "group/timer.h"
 #include "group/trace.h"
 #include "journal_work.h"
@@ -24,17 +26,17 @@
 
 /**
  * struct journal_store - an open journal and its group
- * @journal: state of the journal; only the worker may use it while &paxos_group.write_at is 0
+ * @journal: state of the journal; only the thread may use it while &paxos_group.write_at is 0
  * @file: the file or block device that contains the journal
  * @group: the group
- * @idle: starts the worker for a write that is not urgent, see store_end_work()
+ * @thread: runs store_run()
  * @entry: entry in the list of all stores
  */
 struct journal_store {
 	struct paxos_journal journal;
 	struct paxos_file file;
 	struct paxos_group *group;
-	struct delayed_work idle;
+	struct paxos_thread thread;
 	struct list_head entry;
 };
 
@@ -134,7 +136,7 @@ static int store_read(struct journal_store *store)
 
 /*
  * Tells programs the result of reading the journal. The events go through the group's namespace,
- * and the worker has no reference to that namespace. So send the events under RCU, and only if the
+ * and the thread has no reference to that namespace. So send the events under RCU, and only if the
  * group is not dead (a group is dead from the moment its deletion begins). That is enough, because
  * the removal of a namespace first makes its groups dead, and then waits for a grace period.
  */
@@ -170,6 +172,7 @@ static int store_write(struct journal_store *store)
 	int err;
 	u32 n;
 
+	paxos_thread_charge(&store->thread);
 	spin_lock_bh(&group->lock);
 	while (!paxos_journal_fill(j, &group->core)) {
 		spin_unlock_bh(&group->lock);
@@ -219,84 +222,51 @@ static void store_write_last(struct journal_store *store)
 }
 
 /*
- * Give the worker exclusive use of the journal, by setting @group->write_at to 0. Returns true if a
- * write is due.
- */
-static bool store_begin_work(struct paxos_group *group)
-{
-	u64 at;
-
-	spin_lock_bh(&group->lock);
-	group->write_at = 0;
-	at = paxos_journal_deadline(group->journal, &group->core);
-	spin_unlock_bh(&group->lock);
-	return !at || at <= paxos_timer_now();
-}
-
-/*
- * Queues the worker for the next write. If the group is dead, queues nothing and returns false.
+ * Wait until a write is due, and return with &paxos_group.write_at 0. Returns false if the group is
+ * dead.
  *
- * After each commit an idle write is due, and the next commit usually replaces it. So leave the
- * timer of @store->idle running, rather than start and stop a timer for each commit. The deadline
- * of an idle write only rises, so that timer is never late.
+ * The thread freezes here. Otherwise it could write votes after a hibernation image was taken, and
+ * the resumed node would not know these votes. P33b
  */
-static bool store_end_work(struct journal_store *store)
+static bool store_wait(struct paxos_group *group)
 {
-	struct paxos_group *group = store->group;
-	bool dead;
-	u64 at;
+	bool due, dead;
 
-	spin_lock_bh(&group->lock);
-	dead = group->dead;
-	if (!dead) {
-		at = paxos_journal_deadline(&store->journal, &group->core);
-		group->write_at = at;
-		if (!at)
-			paxos_disk_queue(&group->write, 0, 0);
-		else if (at != U64_MAX && !delayed_work_pending(&store->idle))
-			paxos_disk_queue(&store->idle, paxos_timer_now(), at);
-	}
-	spin_unlock_bh(&group->lock);
-	return !dead;
-}
-
-static void store_idle(struct work_struct *work)
-{
-	struct paxos_group *group = container_of(work, struct journal_store, idle.work)->group;
-
-	spin_lock_bh(&group->lock);
-	if (group->write_at) {
+	for (;;) {
+		try_to_freeze();
+		spin_lock_bh(&group->lock);
+		/* Plan anew, because the timer may have expired. */
 		group->write_at = 0;
-		paxos_disk_queue(&group->write, 0, 0);
+		paxos_run_plan_write(group);
+		due = !group->write_at;
+		dead = group->dead;
+		if (!due)
+			set_current_state(TASK_INTERRUPTIBLE);
+		spin_unlock_bh(&group->lock);
+		if (due)
+			return !dead;
+		schedule();
 	}
-	spin_unlock_bh(&group->lock);
 }
 
-static void store_work(struct work_struct *work)
+static int store_run(void *data)
 {
-	struct paxos_group *group = container_of(to_delayed_work(work), struct paxos_group, write);
-	struct journal_store *store = store_of(group);
-	int err = 0;
+	struct journal_store *store = data;
+	struct paxos_group *group = store->group;
+	int err;
 
-	if (group->offline) {
-		err = store_read(store);
-		store_report_read(group, err);
-	} else if (store_begin_work(group)) {
+	set_freezable();
+	/* Reading may take seconds of CPU time, so it does not get real-time priority. */
+	err = store_read(store);
+	store_report_read(group, err);
+	paxos_thread_raise(&store->thread);
+	while (!err && store_wait(group))
 		err = store_write(store);
-	}
-	if (!err && store_end_work(store))
-		return;
 	if (!err)
 		store_write_last(store);
-	/* A step may have queued this work again just before store_begin_work() ran. */
-	cancel_delayed_work(&group->write);
 	paxos_store_close(group);
 	paxos_group_put(group);
-	/*
-	 * This may be the last reference to the module. That is safe, because the module's exit
-	 * function waits until this work has ended.
-	 */
-	module_put(THIS_MODULE);
+	module_put_and_kthread_exit(0);
 }
 
 static int store_insert(struct journal_store *store, struct netlink_ext_ack *extack)
@@ -337,8 +307,7 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		return -ENOMEM;
 	store->group = group;
 	INIT_LIST_HEAD(&store->entry);
-	INIT_DELAYED_WORK(&group->write, store_work);
-	INIT_DELAYED_WORK(&store->idle, store_idle);
+	group->writer = &store->thread;
 	group->journal = &store->journal;
 	group->offline = "this node is reading its journal";
 	group->journal_file = kstrdup(path, GFP_KERNEL_ACCOUNT);
@@ -356,12 +325,18 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 	}
 	store->file.cancel = &group->dead;
 	store->journal.buf = store->file.buf;
-	return store_insert(store, extack);
+	err = store_insert(store, extack);
+	if (err)
+		return err;
+	err = paxos_thread_create(&store->thread, store_run, store, group->name);
+	if (err)
+		paxos_extack_text(extack, "cannot start a thread for the journal: try again");
+	return err;
 }
 
 /**
  * paxos_store_close - close the journal of a group, if it has one
- * @group: the group; either its worker has not started yet, or that worker is the caller
+ * @group: the group; either its thread has not started yet, or that thread is the caller
  *
  * Context: process.
  */
@@ -372,7 +347,8 @@ void paxos_store_close(struct paxos_group *group)
 	if (!group->journal)
 		return;
 	store = store_of(group);
-	cancel_delayed_work_sync(&store->idle);
+	paxos_thread_end(&store->thread);
+	group->writer = NULL;
 	group->journal = NULL;
 	mutex_lock(&stores_mutex);
 	list_del(&store->entry);
@@ -391,5 +367,5 @@ void paxos_store_start(struct paxos_group *group)
 {
 	paxos_group_get(group);
 	__module_get(THIS_MODULE);
-	paxos_disk_queue(&group->write, 0, 0);
+	wake_up_process(group->writer->task);
 }

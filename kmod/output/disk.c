@@ -9,15 +9,12 @@
 #include <linux/paxos_fs.h>
 #include <linux/uio.h>
 #include <linux/vmalloc.h>
-#include <linux/workqueue.h>
 
 #include "disk.h"
 
-static struct workqueue_struct *workqueue;
-
 /*
  * Read or write with the credentials of the program that opened the file. This runs in a kernel
- * worker, and the worker's own credentials would grant all privileges.
+ * thread, and the thread's own credentials would grant all privileges.
  */
 static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 block, u32 n)
 {
@@ -36,7 +33,7 @@ static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 bl
 		done = vfs_iter_read(f->file, &iter, &pos, 0);
 	invalidate_kernel_vmap_range(f->buf, bytes);
 	revert_creds(old);
-	/* I/O on a RAM disk never sleeps, so without this call the worker would keep the CPU. */
+	/* I/O on a RAM disk never sleeps, so without this call the thread would keep the CPU. */
 	cond_resched();
 	if (done < 0)
 		return done;
@@ -135,6 +132,10 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
 		f->pages[i].bv_page = vmalloc_to_page(f->buf + i * PAGE_SIZE);
 		f->pages[i].bv_len = PAGE_SIZE;
 	}
+	/* A change of the times would wait for the file system's own journal and its thread. */
+	spin_lock(&f->file->f_lock);
+	f->file->f_mode |= FMODE_NOCMTIME;
+	spin_unlock(&f->file->f_lock);
 	f->disk.blocks = i_size_read(f->file->f_mapping->host) / PAXOS_JOURNAL_BLOCK;
 	f->disk.read = disk_read;
 	f->disk.write = disk_write;
@@ -153,47 +154,4 @@ void paxos_disk_close(struct paxos_file *f)
 	vfree(f->buf);
 	if (f->file)
 		fput(f->file);
-}
-
-/**
- * paxos_disk_queue - run work that may wait for a disk
- * @work: the work; if it is queued already, it is rescheduled to run at @at
- * @now: current time in ms
- * @at: time in ms at which the work is to run
- *
- * Context: any.
- */
-void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at)
-{
-	const unsigned long delay = at > now ? msecs_to_jiffies(at - now) : 0;
-
-	/* The first call is the cheaper one, but does nothing if the work is queued. */
-	if (!queue_delayed_work(workqueue, work, delay))
-		mod_delayed_work(workqueue, work, delay);
-}
-
-/**
- * paxos_disk_init - create the workqueue of the journals
- *
- * The memory pools use another workqueue, so that a hung disk does not block their refills.
- *
- * The workqueue of the journals is frozen during hibernation. If the workqueue kept running, it
- * could write votes to a journal after the hibernation image was taken, and the resumed node would
- * not know these votes.
- *
- * Return: 0 or -ENOMEM.
- */
-int paxos_disk_init(void)
-{
-	workqueue = alloc_workqueue("paxos-journal", WQ_UNBOUND | WQ_HIGHPRI | WQ_FREEZABLE,
-				    WQ_MAX_ACTIVE);
-	return workqueue ? 0 : -ENOMEM;
-}
-
-/**
- * paxos_disk_uninit - undo paxos_disk_init()
- */
-void paxos_disk_uninit(void)
-{
-	destroy_workqueue(workqueue);
 }

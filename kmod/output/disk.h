@@ -7,7 +7,6 @@
 
 #include "core/journal/ring.h"
 
-struct delayed_work;
 struct file;
 struct netlink_ext_ack;
 
@@ -30,8 +29,5 @@ struct paxos_file {
 
 int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack);
 void paxos_disk_close(struct paxos_file *f);
-void paxos_disk_queue(struct delayed_work *work, u64 now, u64 at);
-int paxos_disk_init(void);
-void paxos_disk_uninit(void);
 
 #endif
