@@ -32,6 +32,7 @@ paxos-core := \
 	kmod/core/member/hold.o \
 	kmod/core/member/recover.o \
 	kmod/core/member/voters.o \
+	kmod/core/order.o \
 	kmod/core/probe.o \
 	kmod/core/replica/acceptor.o \
 	kmod/core/replica/catchup.o \

@@ -8,6 +8,7 @@
 #include <linux/workqueue.h>
 
 #include "core/journal/journal.h"
+#include "core/order.h"
 #include "group/backlog.h"
 #include "group/group.h"
 #include "group/memory.h"
@@ -42,11 +43,13 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
  * @refill: the pool needs more chunks of memory, or has spare chunks to free
  * @low: the pool needs more chunks soon; valid if @refill is set
  * @peers: a log entry has changed the list of members
+ * @held: a held datagram is due
  */
 struct step_result {
 	bool refill;
 	bool low;
 	bool peers;
+	bool held;
 };
 
 /*
@@ -133,6 +136,7 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		group->sequence += ob->n_out;
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
+	result->held = bits & PAXOS_STEP_HELD;
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
 	result->low = bits & PAXOS_STEP_REFILL;
 	if (group->write_at)
@@ -203,8 +207,10 @@ static bool needs_flush(const struct paxos_event *event, const struct paxos_outb
 	       (event->type != PAXOS_EVENT_MESSAGE && event->type != PAXOS_EVENT_TICK);
 }
 
-static void step_with(struct paxos_group *group, struct paxos_event *event,
-		      struct paxos_scratch *scratch)
+/* The caller has taken the group's lock, which this releases. Returns &step_result.held. */
+static bool step_and_unlock(struct paxos_group *group, struct paxos_event *event,
+			    struct paxos_scratch *scratch)
+	__releases(&group->lock)
 {
 	struct paxos_outbox *ob = &scratch->outbox;
 	struct step_result result __uninitialized;
@@ -212,8 +218,8 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
 
 	result.refill = false;
 	result.peers = false;
+	result.held = false;
 	paxos_outbox_init(ob);
-	spin_lock(&group->lock);
 	step_locked(group, event, scratch, &result);
 	flush = needs_flush(event, ob);
 	if (flush)
@@ -233,6 +239,38 @@ static void step_with(struct paxos_group *group, struct paxos_event *event,
 		paxos_memory_top_up(group);
 	if (result.peers)
 		paxos_run_update_peers(group, 0);
+	return result.held;
+}
+
+/*
+ * Run a step for each held datagram that is due. Other CPUs may hold more meanwhile; the timer sees
+ * to those. The bytes go to &paxos_scratch.out, because the other buffer may have the rest of a
+ * bundle. A step is done with them before it sends.
+ */
+static noinline void step_held(struct paxos_group *group, struct paxos_scratch *scratch)
+{
+	struct paxos_event event __uninitialized;
+	unsigned int n = PAXOS_HELD_MAX;
+	bool more;
+
+	do {
+		spin_lock(&group->lock);
+		if (group->dead || !paxos_order_take(&group->core, &event, scratch->out,
+						     &scratch->header, &scratch->msg,
+						     scratch->entry)) {
+			spin_unlock(&group->lock);
+			return;
+		}
+		more = step_and_unlock(group, &event, scratch);
+		paxos_stats_add(group->stats, PAXOS_COUNTER_IN_HELD, 1);
+		if (event.reason == PAXOS_REASON_OK) {
+			paxos_stats_in(group->stats, scratch->msg.type, event.message.length);
+			continue;
+		}
+		paxos_stats_drop(group->stats, event.reason);
+		trace_paxos_drop(group->id, scratch->header.sender, event.reason,
+				 event.message.length);
+	} while (more && --n);
 }
 
 /**
@@ -259,7 +297,9 @@ void __paxos_group_step(struct paxos_group *group, struct paxos_event *event,
 		return;
 	}
 	scratch->busy = true;
-	step_with(group, event, scratch);
+	spin_lock(&group->lock);
+	if (unlikely(step_and_unlock(group, event, scratch)))
+		step_held(group, scratch);
 	scratch->busy = false;
 }
 

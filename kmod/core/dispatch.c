@@ -8,6 +8,7 @@
 #include "member/bootstrap.h"
 #include "member/features.h"
 #include "member/hold.h"
+#include "order.h"
 #include "replica/acceptor.h"
 #include "replica/catchup_serve.h"
 #include "replica/learner.h"
@@ -241,8 +242,18 @@ void paxos_dispatch_receive(struct paxos_core *core, struct paxos_event *ev,
 	ev->reason = check_sender(core, h, msg, ob);
 	if (ev->reason == PAXOS_REASON_OK)
 		ev->reason = check_new(core, h, msg);
+	/* A datagram that was held has been new when it arrived. */
+	if (ev->reason == PAXOS_REASON_REPLAY && ev->message.held)
+		ev->reason = PAXOS_REASON_OK;
 	if (ev->reason != PAXOS_REASON_OK)
 		return;
+	/* A greeting may be a replay, or come from another boot. */
+	if (!paxos_wire_is_greeting(msg->type) &&
+	    !paxos_order_is_plain(&paxos_core_peer(core, h->sender)->order, h->sequence)) {
+		ev->reason = paxos_order_receive(core, ev);
+		if (ev->reason != PAXOS_REASON_OK)
+			return;
+	}
 	if (msg->type == PAXOS_WIRE_ACCEPTED && msg->accepted.batch)
 		paxos_hold_accepted(core, h, msg->accepted.batch);
 	if (msg->type == PAXOS_WIRE_HELLO)

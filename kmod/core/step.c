@@ -18,6 +18,7 @@
 #include "member/hold.h"
 #include "member/recover.h"
 #include "member/voters.h"
+#include "order.h"
 #include "probe.h"
 #include "replica/acceptor.h"
 #include "replica/catchup.h"
@@ -53,6 +54,8 @@ u64 paxos_core_deadline(const struct paxos_core *core)
 		deadline = min(deadline, paxos_acceptor_deadline(core));
 	if (core->flows.waiting)
 		deadline = min(deadline, paxos_flow_deadline(core));
+	if (core->holding.nodes)
+		deadline = min(deadline, paxos_order_deadline(core));
 	if (core->transfer.limited)
 		deadline = min(deadline, paxos_transfer_deadline(core));
 	if (paxos_catchup_has_work(core))
@@ -374,6 +377,8 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 		bits |= PAXOS_STEP_EPOCH_OVER;
 	if (paxos_quiesce_wants_liveness(core))
 		bits |= PAXOS_STEP_LIVENESS;
+	if (core->holding.nodes && paxos_order_is_due(core))
+		bits |= PAXOS_STEP_HELD;
 	paxos_pool_drain(core->log.pool);
 	warn_when_filling(core, ob);
 	if (ob->n_out && (ev->type == PAXOS_EVENT_MESSAGE || ev->type == PAXOS_EVENT_TICK))

@@ -32,7 +32,8 @@
 	X(LOST, "lost", "messages and events dropped for lack of space")	\
 	X(JOURNAL_WRITES, "journal-writes", "writes to the journal, each with one flush") \
 	X(REFILLS, "refills", "times that the pool grew or shrank")	\
-	X(REFILL_FAILED, "refill-failed", "failed allocations for the pool")
+	X(REFILL_FAILED, "refill-failed", "failed allocations for the pool")	\
+	X(IN_HELD, "in-held", "messages that waited for others which they had overtaken")
 
 enum paxos_counter {
 #define X(name, text, doc) PAXOS_COUNTER_##name,

@@ -192,7 +192,13 @@ static enum paxos_reason decode_and_step(struct arrival *a)
 	event.type = PAXOS_EVENT_MESSAGE;
 	event.message.header = &scratch->header;
 	event.message.msg = &scratch->msg;
+	event.message.bytes = a->data;
+	event.message.length = a->bytes;
+	event.message.held = false;
 	__paxos_group_step(a->group, &event, scratch);
+	/* A held datagram is counted when it is handled. */
+	if (event.reason != PAXOS_REASON_OK && event.message.held)
+		return PAXOS_REASON_OK;
 	if (event.reason == PAXOS_REASON_OK)
 		paxos_stats_in(a->stats, type, a->bytes);
 	if (event.reason == PAXOS_REASON_OK && a->bundled)

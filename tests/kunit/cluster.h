@@ -136,6 +136,9 @@ struct cluster_datagram {
  * @drop_every: on average, one datagram in @drop_every is lost, 0 = none
  * @duplicate_every: on average, one datagram in @duplicate_every is duplicated, 0 = none
  * @shuffle: deliver in random order
+ * @holds: the nodes may hold datagrams that have overtaken others
+ * @releasing: a held datagram is being delivered
+ * @held: its bytes
  * @seed: state of the random numbers
  * @sent: number of datagrams so far
  * @delivered: number of delivered messages, by type
@@ -172,6 +175,9 @@ struct cluster {
 	u32 drop_every;
 	u32 duplicate_every;
 	bool shuffle;
+	bool holds;
+	bool releasing;
+	u8 held[PAXOS_WIRE_LONG];
 	u32 seed;
 	u64 sent;
 	u32 delivered[__PAXOS_WIRE_MAX];

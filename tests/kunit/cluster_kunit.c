@@ -2,6 +2,7 @@
 /* Helpers for the test suites of kmod/core/, and tests of whole groups. */
 
 #include "cluster.h"
+#include "core/order.h"
 
 /* After this many datagrams, cluster_settle() assumes that the nodes never stop, and fails. */
 #define CLUSTER_STORM	200000
@@ -836,6 +837,16 @@ static u64 deadline(struct cluster *c, unsigned int i)
 	return paxos_core_deadline(core);
 }
 
+static void release_held(struct cluster *c, u8 id)
+{
+	struct paxos_event ev;
+
+	c->releasing = true;
+	while (paxos_order_take(cluster_core(c, id), &ev, c->held, &c->header, &c->msg, c->entry))
+		cluster_do(c, id, &ev);
+	c->releasing = false;
+}
+
 /**
  * cluster_do - run an event at a node and send the resulting datagrams
  * @c: the cluster
@@ -849,20 +860,26 @@ void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev)
 	struct cluster_node *node = c->node[id - 1];
 	unsigned int i;
 	bool ready;
+	u32 bits;
 
 	ev->now = c->now;
+	if (c->holds)
+		node->core.now_ns = 1000000 * c->now;
 	if (c->liveness_on) {
 		for (i = 0; i < c->n; i++)
 			c->heard[i] = c->liveness[id - 1][i].heard;
 		ev->epoch_id = paxos_epoch_id(&c->epoch_id[id - 1]);
 		ev->heard = ev->type == PAXOS_EVENT_TICK ? c->heard : NULL;
 	}
-	update_liveness(c, id - 1, cluster_step(node, ev));
+	bits = cluster_step(node, ev);
+	update_liveness(c, id - 1, bits);
 	check_agreement(c, node);
 	ready = take_notes(node);
 	send_outbox(c, node);
 	if (ready)
 		begin_phase_2(c, id);
+	if (bits & PAXOS_STEP_HELD && !c->releasing)
+		release_held(c, id);
 }
 
 static struct cluster_datagram *next_datagram(struct cluster *c)
@@ -900,6 +917,8 @@ static void deliver(struct cluster *c, const struct cluster_datagram *d)
 	if (reason != PAXOS_REASON_OK)
 		return;
 	c->delivered[c->msg.type]++;
+	ev.message.bytes = c->holds ? d->bytes : NULL;
+	ev.message.length = d->length;
 	cluster_do(c, d->to, &ev);
 }
 

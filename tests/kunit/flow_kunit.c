@@ -101,6 +101,48 @@ static void lost_probe_shrinks_the_window(struct kunit *test)
 	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, before);
 }
 
+/* Make a sender with two probes under way on a path of 8 ms. */
+static struct cluster_node *new_far_sender(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+
+	send_round(node, 8);
+	while (flow_to(&node->core, 2)->n_marks < 2) {
+		node->core.now++;
+		send_step(node);
+	}
+	return node;
+}
+
+static void overtaken_probe_is_lost_only_when_it_is_overdue(struct kunit *test)
+{
+	u32 age;
+
+	for (age = 9; age <= 10; age++) {
+		struct cluster_node *node = new_far_sender(test);
+		const struct paxos_flow *f = flow_to(&node->core, 2);
+		const u32 before = f->window;
+
+		node->core.now = f->mark[0].at + age;
+		paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, node->core.nonce);
+		KUNIT_EXPECT_EQ(test, f->window < before, age == 10);
+	}
+}
+
+static void one_early_probe_does_not_lower_the_base(struct kunit *test)
+{
+	struct cluster_node *node = new_far_sender(test);
+	const struct paxos_flow *f = flow_to(&node->core, 2);
+	const u64 nonce = node->core.nonce;
+
+	paxos_core_peer(&node->core, 2)->order.window = 1000000;
+	node->core.now = f->mark[1].at;
+	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, nonce - 1);
+	KUNIT_EXPECT_EQ(test, f->base, 8);
+	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, nonce);
+	KUNIT_EXPECT_LT(test, f->base, 8);
+}
+
 static void delay_shrinks_the_window(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
@@ -434,6 +476,8 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(window_starts_at_ten_datagrams_and_doubles),
 	KUNIT_CASE(burst_of_losses_shrinks_the_window_once),
 	KUNIT_CASE(lost_probe_shrinks_the_window),
+	KUNIT_CASE(overtaken_probe_is_lost_only_when_it_is_overdue),
+	KUNIT_CASE(one_early_probe_does_not_lower_the_base),
 	KUNIT_CASE(delay_shrinks_the_window),
 	KUNIT_CASE(longer_route_becomes_the_base),
 	KUNIT_CASE(late_first_answer_is_measured_again),

@@ -27,7 +27,7 @@
 #define SHORT_DELAY	20		/* us on an unlimited link */
 
 #define MOST_BYTES	1.15		/* of the reference */
-#define LEAST_USE	0.8		/* of the possible rate, or of the rate without reordering */
+#define LEAST_USE	0.8		/* of the possible rate, or of the rate in order */
 
 /* Rate of the bottleneck in Mbit/s, 0 = there is none. A slow follower is not in the quorum. */
 static uint64_t bottleneck(const struct sim_plan *plan, enum sim_load load)

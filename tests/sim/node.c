@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "lie.h"
+#include "order.h"
 #include "sim.h"
 
 uint64_t node_ms(const struct sim *sim, const struct sim_node *node)
@@ -138,7 +139,7 @@ static bool is_expected(const struct sim *sim, const struct sim_node *node,
 	}
 }
 
-void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event)
+static uint32_t step_once(struct sim *sim, struct sim_node *node, struct paxos_event *event)
 {
 	struct paxos_outbox *ob = &sim->outbox;
 	struct paxos_node_status heard[PAXOS_NODE_MAX];
@@ -147,6 +148,7 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 
 	paxos_outbox_init(ob);
 	event->now = node_ms(sim, node);
+	node->core.now_ns = max(node->core.now_ns, 1000000 * event->now + sim->now % 1000 * 1000);
 	event->epoch_id = sim->plan.liveness ? paxos_epoch_id(&node->epoch) : 0;
 	event->heard = event->type == PAXOS_EVENT_TICK ? remote_status(sim, node, heard) : NULL;
 	event->queued = port_queued(sim, node->id);
@@ -179,6 +181,29 @@ void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event
 	if (event->type != PAXOS_EVENT_DURABLE)
 		disk_write(sim, node);
 	queue_tick(sim, node);
+	return bits;
+}
+
+static void step_held(struct sim *sim, struct sim_node *node)
+{
+	struct paxos_entry entry[PAXOS_ENTRIES_MAX];
+	uint8_t bytes[PAXOS_WIRE_LONG];
+	struct paxos_header header;
+	struct paxos_event event;
+	struct paxos_msg msg;
+
+	while (node->up && paxos_order_take(&node->core, &event, bytes, &header, &msg, entry)) {
+		trace_message(sim, header.sender, node->id, &msg, " -- after it was held");
+		step_once(sim, node, &event);
+		if (event.reason != PAXOS_REASON_OK)
+			trace_dropped(sim, node, &msg, event.reason);
+	}
+}
+
+void node_step(struct sim *sim, struct sim_node *node, struct paxos_event *event)
+{
+	if (step_once(sim, node, event) & PAXOS_STEP_HELD)
+		step_held(sim, node);
 }
 
 void node_tick(struct sim *sim, struct sim_node *node, uint32_t starts)

@@ -194,6 +194,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		return PAXOS_REASON_INCARNATION;
 	if (!known) {
 		memset(&peer->replay, 0, sizeof(peer->replay));
+		memset(&peer->order, 0, sizeof(peer->order));
 		paxos_peer_is_new(peer, header);
 	}
 	record_hello(core, msg, header, same);

@@ -48,7 +48,8 @@ enum paxos_event_type {
  * @heard: TICK: status of the other nodes, as their LIVENESS messages show it; may be NULL. The
  *	index is node id - 1, and only the entries for members of the group are filled in.
  * @queued: see &paxos_flows.queued
- * @message: MESSAGE: header and body
+ * @message: MESSAGE: header and body. With the datagram's @bytes and @length, the core may hold it,
+ *	and then sets @held; see order.c. @held is also set when the datagram comes back.
  * @member: MEMBER: node, role and address. MEMBER_MOVED: the node. If the node's address has
  *	changed, the event also contains the new address. If this node itself moves, @force makes it
  *	use the new address at once. MEMBER_GONE: the node.
@@ -104,6 +105,9 @@ struct paxos_event {
 		struct {
 			const struct paxos_header *header;
 			const struct paxos_msg *msg;
+			const u8 *bytes;
+			u16 length;
+			bool held;
 		} message;
 		struct {
 			u8 node;

@@ -358,13 +358,16 @@ void paxos_flow_probe_again(struct paxos_core *core, u64 nodes)
 }
 
 /* Update the estimates (RFC 9002, 5). Returns how long the probe has waited in queues. */
-static u32 sample_rtt(struct paxos_core *core, struct paxos_flow *f, u16 rtt)
+static u32 sample_rtt(struct paxos_core *core, struct paxos_flow *f, u16 rtt, bool reorders)
 {
+	/* A probe that has overtaken the values says nothing about their path. */
+	const u16 low = reorders ? max(rtt, f->last_rtt) : rtt;
 	const u32 mean = paxos_flow_rtt(f);
 
+	f->last_rtt = rtt;
 	f->sampled_at = (u32)core->now;
 	/* Start anew if even the fastest answer so far was an outlier. */
-	if (!f->sampled || (f->base > PAXOS_RETRY_MS && rtt < f->base / 4)) {
+	if (!f->sampled || (f->base > PAXOS_RETRY_MS && low < f->base / 4)) {
 		f->sampled = true;
 		f->srtt = 8U * rtt;
 		f->rttvar = 2U * rtt;
@@ -377,12 +380,12 @@ static u32 sample_rtt(struct paxos_core *core, struct paxos_flow *f, u16 rtt)
 	f->srtt += rtt - DIV_ROUND_UP(f->srtt, 8);
 	if (flow_elapsed(core, f->base_at) >= BASE_MS) {
 		f->base = f->next_base;
-		f->next_base = rtt;
+		f->next_base = low;
 		f->base_at = (u32)core->now;
 	}
-	f->base = min(f->base, rtt);
-	f->next_base = min(f->next_base, rtt);
-	return (u32)(rtt - f->base);
+	f->base = min(f->base, low);
+	f->next_base = min(f->next_base, low);
+	return rtt > f->base ? (u32)(rtt - f->base) : 0;
 }
 
 /*
@@ -454,6 +457,19 @@ static void follow_delay(struct paxos_core *core, struct paxos_flow *f, const st
 	f->delay = delay;
 }
 
+/*
+ * A later probe was answered. Is the answer to @m overdue, or may it just have been overtaken
+ * (RFC 8985, 6.2)? That may happen on the way there and on the way back.
+ */
+static bool is_overdue(const struct paxos_core *core, const struct paxos_peer *peer,
+		       const struct paxos_mark *m)
+{
+	const u32 window = DIV_ROUND_UP(peer->order.window, 1000000);
+	const u32 rtt = window ? paxos_flow_rtt(&peer->flow) : peer->flow.base;
+
+	return (u16)((u16)core->now - m->at) >= rtt + max(rtt / 4, 2 * window);
+}
+
 /**
  * paxos_flow_answered - take the answer to a probe
  * @core: the group
@@ -467,7 +483,8 @@ static void follow_delay(struct paxos_core *core, struct paxos_flow *f, const st
  */
 void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 {
-	struct paxos_flow *f = &paxos_core_peer(core, node)->flow;
+	struct paxos_peer *peer = paxos_core_peer(core, node);
+	struct paxos_flow *f = &peer->flow;
 	unsigned int n = f->n_marks;
 	struct paxos_mark m;
 	u32 acked = 0, delay;
@@ -488,7 +505,7 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	m = f->mark[n - 1];
 	/* A queue that has dropped a probe has dropped values, too. */
 	if (n > 1 && f->mark[n - 2].type == type && (int)(f->mark[n - 2].sent - f->acked) > 0 &&
-	    !f->mark[n - 2].outdated) {
+	    !f->mark[n - 2].outdated && is_overdue(core, peer, &f->mark[n - 2])) {
 		paxos_flow_lost(core, node);
 		m.outdated = true;
 	}
@@ -503,7 +520,7 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	/* Only the newest probe has a precise time. On a short path no other one is under way. */
 	f->round_trip_us = f->n_marks ? 1000U * (u16)((u16)core->now - m.at) :
 					(u32)div_u64(core->now_ns - f->marked_ns, 1000);
-	delay = sample_rtt(core, f, (u16)((u16)core->now - m.at));
+	delay = sample_rtt(core, f, (u16)((u16)core->now - m.at), peer->order.window);
 	if (!m.outdated && f->window)
 		follow_delay(core, f, &m, acked, delay);
 	follow_route(core, f, &m, delay);

@@ -5,6 +5,7 @@
 
 #include "catchup_types.h"
 #include "membership.h"
+#include "order_types.h"
 #include "wire/replay.h"
 #include "wire/wire.h"
 
@@ -66,6 +67,7 @@ struct paxos_mark {
  * @base: lowest recent round-trip time in ms
  * @next_base: lowest round-trip time since @base_at
  * @new_base: lowest round-trip time since @late_at, 0 = the last probe was not both light and late
+ * @last_rtt: the last round-trip time in ms
  * @rounds: rounds in which @window has grown since it last shrank
  * @timeouts: timeouts since the last answer
  * @delays: probes in a row that were delayed, at most 2
@@ -105,6 +107,7 @@ struct paxos_flow {
 	u16 base;
 	u16 next_base;
 	u16 new_base;
+	u16 last_rtt;
 	u16 rounds;
 	u8 timeouts;
 	u8 delays;
@@ -262,6 +265,7 @@ struct paxos_path {
  * @sends: id of the key that authenticated the member's last HELLO
  * @replay: sequence numbers of the datagrams received from it; unused with "auth none", because one
  *	forged high number would make this node drop all genuine datagrams
+ * @order: how its datagrams arrive
  * @manual: if the member loses its state, the leader must not automatically let it vote again
  * @journal: it has a journal
  * @silenced: it does not vote, either because it is on a hold that does not end by itself, or
@@ -314,6 +318,7 @@ struct paxos_peer {
 	u16 newest;
 	u16 sends;
 	struct paxos_replay replay;
+	struct paxos_order order;
 	bool manual;
 	bool journal;
 	bool silenced;

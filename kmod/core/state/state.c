@@ -78,6 +78,9 @@ void paxos_core_clear(struct paxos_core *core)
 	while (core->transfer.n)
 		paxos_value_put(core->transfer.waiting[--core->transfer.n].value);
 	core->transfer.nodes = 0;
+	while (core->holding.nodes)
+		paxos_holding_drop_first(&core->holding, (u8)(__ffs64(core->holding.nodes) + 1),
+					 core->log.pool);
 	for (i = 0; i < PAXOS_SPAN_MAX; i++) {
 		if (core->fast.tally[i])
 			paxos_pool_put(core->log.pool, PAXOS_CHUNK_SMALL, core->fast.tally[i]);

@@ -219,6 +219,7 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @transfer: fragments and answers that wait to be sent
  * @supplies: values that members pull from this node
  * @flows: congestion control
+ * @holding: datagrams that have overtaken others
  * @grant: the state of this node as the leader
  * @read: BARRIER questions of members, indexed by node id - 1; see &paxos_reads.members
  * @leader: the leader that this node follows
@@ -227,7 +228,7 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @intake: values that the members submit, indexed by node id - 1
  * @fast: fast rounds
  * @now: time of the step
- * @now_ns: that time in ns, only for statistics; the caller of paxos_step() may set it
+ * @now_ns: that time in ns, for statistics and held datagrams; the caller of paxos_step() sets it
  * @commit_time: times from the submission of a program's value to its decision at this node
  * @epoch_id: epoch id in this node's LIVENESS messages, 0 = it sends none
  * @epoch_ballot: lowest ballot among the heartbeats that this node has answered in the present
@@ -294,6 +295,7 @@ struct paxos_core {
 	struct paxos_transfer transfer;
 	struct paxos_supplies supplies;
 	struct paxos_flows flows;
+	struct paxos_holding holding;
 	struct paxos_grant grant;
 	struct paxos_read read[PAXOS_NODE_MAX];
 	struct paxos_leader leader;

@@ -7,9 +7,11 @@
 
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
 
-declare -A queues=([fq_codel]=fq_codel [short]='pfifo limit 50' [long]='pfifo limit 10000')
+declare -A queues=([fq_codel]=fq_codel [short]='pfifo limit 50' [long]='pfifo limit 10000'
+	[usual]='pfifo limit 1000')
 declare -A ballot=() offered=() moved=()
 groups=()
+log_size=128M
 
 # slow_check NAME FUNCTION [ARG...]: like check, but skip the case unless NAME matches $CASE
 slow_check() {
@@ -23,11 +25,13 @@ show_nodes() {
 
 # add_group NAME ID PORT [OPTION...]: a group of the nodes 1, 2 and 3, with node 1 as its leader
 add_group() {
-	local i j
+	local i j store
 
 	for i in 1 2 3; do
+		store=${journals:+journal $journals$i}
 		{
-			echo "group add $1 id $2 node $i local 10.0.0.$i:$3 volatile $auth ${*:4}"
+			echo "group add $1 id $2 node $i local 10.0.0.$i:$3 ${store:-volatile}" \
+				"$auth ${*:4}"
 			for j in 1 2 3; do
 				[ $j = $i ] || echo "member add $1 node $j addr 10.0.0.$j:$3"
 			done
@@ -47,10 +51,9 @@ led_by_1() {
 	[ "$(leader_at 2 "$1")" = 1 ] && [ "$(leader_at 3 "$1")" = 1 ]
 }
 
-# begin DELAY_MS [OPTION...]: a new network with the group g, which gets the options, and the groups
-# h (same port) and k (own port). The election timeouts are the defaults plus one round trip.
-begin() {
-	local timeouts=() pid
+# begin_one [OPTION...]: a new network with the group g
+begin_one() {
+	local pid
 
 	for pid in $(jobs -p); do
 		kill -KILL "$pid" 2>/dev/null || :
@@ -60,8 +63,16 @@ begin() {
 	network_end
 	network 1 2 3 4
 	groups=()
+	add_group g 7 3577 log-size "$log_size" "$@"
+}
+
+# begin DELAY_MS [OPTION...]: a new network with the group g, which gets the options, and the groups
+# h (same port) and k (own port). The election timeouts are the defaults plus one round trip.
+begin() {
+	local timeouts=()
+
 	[ "$1" = 0 ] || timeouts=(timeout $((50 + 2 * $1)) $((100 + 2 * $1)))
-	add_group g 7 3577 log-size 128M "${timeouts[@]}" "${@:2}"
+	begin_one "${timeouts[@]}" "${@:2}"
 	add_group h 8 3577 log-size 128M "${timeouts[@]}"
 	add_group k 9 3578 "${timeouts[@]}"
 }
@@ -123,6 +134,19 @@ traffic() {
 		$1 == "IpExt:" && $9 ~ /^[0-9]/ { offered = $9 }
 		$1 == "eth0:" { received = $2; moved = $10 }
 		END { print offered, moved, received }' /proc/net/netstat /proc/net/dev
+}
+
+# rate SECONDS: print how many values the slowest of the three nodes decides in a second
+rate() {
+	local i from=() begun=()
+
+	for i in 1 2 3; do
+		from[i]=$(field $i prefix) begun[i]=${EPOCHREALTIME/./}
+	done
+	pause "$1"
+	for i in 1 2 3; do
+		echo $((1000000 * ($(field $i prefix) - from[i]) / (${EPOCHREALTIME/./} - begun[i])))
+	done | sort -n | sed -n 1p
 }
 
 # make_values BYTES COUNT: the input for "log append"

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: GPL-2.0
+/* P40: datagrams that overtake others cause no repair, and lost ones still do. */
+
+#include "cluster.h"
+
+#define MS	1000000
+
+/* The datagram to node 2 with this type and number, from 1, is lost. */
+static struct {
+	u8 type;
+	int number;
+} lost;
+
+static bool loses(struct cluster *c, u8 to, struct paxos_out *out)
+{
+	(void)c;
+	return to == 2 && out->msg.type == lost.type && !--lost.number;
+}
+
+static struct paxos_order *order_at(struct cluster *c, u8 at, u8 from)
+{
+	return &paxos_core_peer(cluster_core(c, at), from)->order;
+}
+
+static void submit(struct cluster *c, u8 at, u32 n, u32 length)
+{
+	struct paxos_value *value[CLUSTER_KEPT];
+	const u32 before = c->node[at - 1]->n_values;
+	u32 i;
+
+	memset(c->delivered, 0, sizeof(c->delivered));
+	/* The values have the same bytes. */
+	for (i = 0; i < n; i++) {
+		value[i] = cluster_value(c->node[at - 1], 1, length);
+		value[i]->id.sequence = 1000 * at + before + i;
+	}
+	KUNIT_ASSERT_EQ(c->test, cluster_submit(c, at, CLUSTER_OWNER + 1, value, n), 0);
+}
+
+/* Node 1 leads. With @reorders, the paths from and to it have shuffled datagrams. */
+static struct cluster *new_group(struct kunit *test, u64 features, bool reorders)
+{
+	struct cluster *c = cluster_new(test, 3);
+	u8 id;
+
+	lost.type = 0;
+	c->loses = loses;
+	c->holds = true;
+	c->route = 1472;
+	for (id = 1; id <= 3; id++) {
+		c->node[id - 1]->unlimited = true;
+		cluster_core(c, id)->config.release.features = features;
+		cluster_add_members(c, id, 0);
+	}
+	cluster_pass(c, 10);
+	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
+	cluster_pass(c, 10);
+	cluster_lead(c, 1);
+	cluster_pass(c, 20);
+	c->shuffle = reorders;
+	submit(c, 1, 8, 4000);
+	cluster_settle(c);
+	submit(c, 2, 4, 4000);
+	cluster_settle(c);
+	c->shuffle = false;
+	cluster_pass(c, 200);
+	submit(c, 1, 1, 10);
+	cluster_pass(c, 2);
+	KUNIT_ASSERT_EQ(test, order_at(c, 2, 1)->window > 0, reorders);
+	KUNIT_ASSERT_EQ(test, order_at(c, 1, 2)->window > 0, reorders);
+	return c;
+}
+
+/* Submit values while all datagrams are shuffled, and expect neither a repair nor a wait. */
+static void expect_no_repair(struct kunit *test, u64 features, u8 at, u32 n, u32 length)
+{
+	struct cluster *c = new_group(test, features, true);
+	const u64 prefix = cluster_core(c, 1)->log.prefix + n;
+	const u64 rewound_at = cluster_core(c, 2)->submissions.rewound_at;
+	u8 id;
+
+	c->shuffle = true;
+	submit(c, at, n, length);
+	cluster_settle(c);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, prefix);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.streams.gaps, 0);
+	cluster_pass(c, 2);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH] + c->delivered[PAXOS_WIRE_LEARN], 0);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->submissions.rewound_at, rewound_at);
+	for (id = 1; id <= 3; id++) {
+		KUNIT_EXPECT_EQ(test, cluster_core(c, id)->log.prefix, prefix);
+		KUNIT_EXPECT_EQ(test, cluster_core(c, id)->holding.count, 0);
+		KUNIT_EXPECT_EQ(test, cluster_core(c, id)->holding.bytes, 0);
+	}
+}
+
+static void shuffled_parts_need_no_repair(struct kunit *test)
+{
+	expect_no_repair(test, PAXOS_FEATURE_LONG, 1, 8, 5000);
+}
+
+static void shuffled_fragments_need_no_repair(struct kunit *test)
+{
+	expect_no_repair(test, 0, 1, 8, 5000);
+}
+
+static void shuffled_short_submissions_need_no_repair(struct kunit *test)
+{
+	expect_no_repair(test, PAXOS_FEATURE_LONG, 2, 24, 1000);
+}
+
+static void shuffled_long_submissions_need_no_repair(struct kunit *test)
+{
+	expect_no_repair(test, PAXOS_FEATURE_LONG, 2, 8, 5000);
+}
+
+/* Returns the ms until node 2 asks for a lost part. */
+static u32 time_to_fetch(struct cluster *c)
+{
+	u32 ms = 0;
+
+	lost.type = PAXOS_WIRE_ACCEPT;
+	lost.number = 2;
+	submit(c, 1, 1, 5000);
+	for (cluster_settle(c); !c->delivered[PAXOS_WIRE_FETCH] && ms < 100; ms++)
+		cluster_pass(c, 1);
+	return ms;
+}
+
+static void loss_on_an_ordered_path_is_repaired_at_once(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, time_to_fetch(new_group(test, PAXOS_FEATURE_LONG, false)), 0);
+}
+
+static void loss_on_a_reordering_path_is_repaired_after_the_window(struct kunit *test)
+{
+	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+
+	KUNIT_EXPECT_EQ(test, time_to_fetch(c), 1);
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_LE(test, order_at(c, 2, 1)->until, c->now + 10000);
+	order_at(c, 2, 1)->until = c->now;
+	submit(c, 1, 1, 10);
+	cluster_pass(c, 2);
+	KUNIT_EXPECT_EQ(test, time_to_fetch(c), 0);
+}
+
+/* Submit a long value whose first part reaches node 2 @ms late. Returns the number of FETCHes. */
+static u32 delay_part(struct cluster *c, u32 ms)
+{
+	struct cluster_datagram **at, *late;
+
+	submit(c, 1, 1, 5000);
+	for (at = &c->head; (*at)->to != 2; at = &(*at)->next)
+		;
+	late = *at;
+	*at = late->next;
+	cluster_pass(c, ms);
+	late->next = NULL;
+	*c->tail = late;
+	c->tail = &late->next;
+	cluster_pass(c, 50);
+	return c->delivered[PAXOS_WIRE_FETCH];
+}
+
+static void window_follows_the_reordering(struct kunit *test)
+{
+	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	int i;
+
+	KUNIT_EXPECT_GT(test, delay_part(c, 4), 0);
+	KUNIT_EXPECT_EQ(test, delay_part(c, 4), 0);
+	delay_part(c, 500);
+	KUNIT_EXPECT_EQ(test, order_at(c, 2, 1)->window, 25 * MS);
+	/* Gaps that do not close shrink it again. */
+	for (i = 0; i < 6; i++) {
+		time_to_fetch(c);
+		cluster_pass(c, 60);
+	}
+	KUNIT_EXPECT_LT(test, order_at(c, 2, 1)->window, 13 * MS);
+}
+
+static void submissions_behind_a_loss_are_sent_again_once(struct kunit *test)
+{
+	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	const u64 prefix = cluster_core(c, 1)->log.prefix + 16;
+
+	submit(c, 2, 1, 1000);
+	c->cut[1] = paxos_node_bit(1);
+	submit(c, 2, 1, 1000);
+	c->cut[1] = 0;
+	submit(c, 2, 1, 1000);
+	cluster_settle(c);
+	/* These arrive after the leader has reported the gap, and before the repair. */
+	c->now++;
+	submit(c, 2, 13, 1000);
+	cluster_pass(c, 5);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, prefix);
+	/* The 13, one answer, and 15 again. */
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 13 + 1 + 15);
+}
+
+static void held_datagrams_are_limited_and_freed(struct kunit *test)
+{
+	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	const struct paxos_holding *all = &cluster_core(c, 2)->holding;
+
+	c->node[2]->down = true;
+	lost.type = PAXOS_WIRE_ACCEPT;
+	lost.number = 1;
+	submit(c, 1, 12, 32000);
+	cluster_settle(c);
+	KUNIT_EXPECT_GT(test, all->count, 0);
+	KUNIT_EXPECT_LE(test, all->bytes, CLUSTER_LOG / 32 + PAXOS_CHUNK_PAGE_SIZE);
+	/* cluster_exit() checks the pool. */
+}
+
+static struct kunit_case order_cases[] = {
+	KUNIT_CASE(shuffled_parts_need_no_repair),
+	KUNIT_CASE(shuffled_fragments_need_no_repair),
+	KUNIT_CASE(shuffled_short_submissions_need_no_repair),
+	KUNIT_CASE(shuffled_long_submissions_need_no_repair),
+	KUNIT_CASE(loss_on_an_ordered_path_is_repaired_at_once),
+	KUNIT_CASE(loss_on_a_reordering_path_is_repaired_after_the_window),
+	KUNIT_CASE(window_follows_the_reordering),
+	KUNIT_CASE(submissions_behind_a_loss_are_sent_again_once),
+	KUNIT_CASE(held_datagrams_are_limited_and_freed),
+	{}
+};
+
+static struct kunit_suite order_suite = {
+	.name = "paxos_order",
+	.exit = cluster_exit,
+	.test_cases = order_cases,
+};
+
+kunit_test_suite(order_suite);
