@@ -53,6 +53,7 @@ struct paxos_marks {
  * @marks: marks of the packets; they select the route, so only paxos_xmit_set_marks() changes them
  * @cache: route to the member, one for each CPU
  * @backlog: count of the datagrams to the member that this host still holds, NULL = not counted
+ * @sender_cpu: &sk_buff.sender_cpu of those datagrams
  * @period: number of the present period for @sent, see send.c
  * @sent: bytes of long messages that went to the member in that period and in the one before;
  *	under the group's output lock, as is @period
@@ -72,6 +73,7 @@ struct paxos_peer_link {
 	struct paxos_marks marks;
 	struct dst_cache cache;
 	atomic_t *backlog;
+	u32 sender_cpu;
 	u32 period;
 	u32 sent[2];
 	struct paxos_remote *remote;

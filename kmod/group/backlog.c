@@ -32,12 +32,15 @@ static void release_datagram(struct sk_buff *skb)
 	atomic_dec(datagrams);
 }
 
-/* Count an skb, whose owner skb_set_owner_w() has set, until it leaves this host. */
-void paxos_backlog_add(atomic_t *datagrams, struct sk_buff *skb)
+/*
+ * Count an skb, whose owner skb_set_owner_w() has set, until it leaves this host. Returns true if
+ * the host holds earlier ones.
+ */
+bool paxos_backlog_add(atomic_t *datagrams, struct sk_buff *skb)
 {
-	atomic_inc(datagrams);
 	skb_shinfo(skb)->destructor_arg = datagrams;
 	skb->destructor = release_datagram;
+	return atomic_fetch_inc_relaxed(datagrams);
 }
 
 static bool is_empty(const struct paxos_backlog *backlog)

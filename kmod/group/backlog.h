@@ -28,7 +28,7 @@ static inline const u32 *paxos_backlog_queued(const struct paxos_backlog *backlo
 }
 
 struct paxos_backlog *paxos_backlog_alloc(void);
-void paxos_backlog_add(atomic_t *datagrams, struct sk_buff *skb);
+bool paxos_backlog_add(atomic_t *datagrams, struct sk_buff *skb);
 void paxos_backlog_free(struct paxos_backlog *backlog);
 void paxos_backlog_uninit(void);
 

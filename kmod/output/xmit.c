@@ -25,14 +25,29 @@
 #define ALWAYS_FITS	512
 
 /*
+ * With XPS, the sending CPU selects the transmit queue, and a device serves its queues in any
+ * order. So, as in TCP, a link changes its queue only while none of its datagrams waits. The socket
+ * cannot remember the queue, because all members and groups share it.
+ */
+static void keep_queue(struct sk_buff *skb, struct paxos_peer_link *to, bool follows)
+{
+#ifdef CONFIG_XPS
+	if (follows)
+		skb->sender_cpu = READ_ONCE(to->sender_cpu);
+	else
+		WRITE_ONCE(to->sender_cpu, raw_smp_processor_id() + 1);
+#endif
+}
+
+/*
  * Every skb needs its socket: IPsec follows skb->sk to report an error, and firewalls match on it.
  * The skb keeps the struct sock allocated, so it may stay in a queue after the socket is closed.
  */
-static void set_owner(struct sk_buff *skb, struct sock *sk, const struct paxos_peer_link *to)
+static void set_owner(struct sk_buff *skb, struct sock *sk, struct paxos_peer_link *to)
 {
 	skb_set_owner_w(skb, sk);
 	if (to->backlog)
-		paxos_backlog_add(to->backlog, skb);
+		keep_queue(skb, to, paxos_backlog_add(to->backlog, skb));
 }
 
 /* Other members' packets have the same pages, so the network stack must not write to them. */
@@ -54,7 +69,7 @@ static void attach_pages(struct sk_buff *skb, const struct paxos_payload *p)
  * functions, as drivers do. These functions are cheap, because they reuse the skbs of received
  * datagrams and do not clear the buffer.
  */
-static struct sk_buff *make_skb(struct sock *sk, const struct paxos_peer_link *to,
+static struct sk_buff *make_skb(struct sock *sk, struct paxos_peer_link *to,
 				const struct dst_entry *dst, const struct paxos_payload *p)
 {
 	u32 room = LL_RESERVED_SPACE(dst->dev) + dst->header_len +
