@@ -6,6 +6,7 @@
 #include <net/sock.h>
 
 #include "coalesce.h"
+#include "core/state/share.h"
 #include "group/group.h"
 #include "group/scratch.h"
 #include "group/stats.h"
@@ -69,14 +70,16 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
 /* Get the bytes that a train to @to may have, and count @bytes as sent to these members. */
 static u32 train_room(struct paxos_group *group, u64 to, u32 bytes)
 {
+	const struct paxos_core *core = &group->core;
 	/* A step may advance the time meanwhile. An old time only makes this estimate late. */
-	const u32 period = (u32)data_race(group->core.now) / PERIOD_MS;
+	const u32 period = (u32)data_race(core->now) / PERIOD_MS;
 	u32 lately = U32_MAX;
 
 	for (; to; to &= to - 1) {
 		struct paxos_peer_link *link = link_of(group, to);
 
-		if (!link)
+		/* A flow counts its share of the host's queue in skbs of one datagram. */
+		if (!link || data_race(paxos_share(core, &core->peer[__ffs64(to)].flow)))
 			return 0;
 		if (link->period != period) {
 			link->sent[1] = link->period + 1 == period ? link->sent[0] : 0;

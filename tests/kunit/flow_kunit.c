@@ -255,6 +255,49 @@ static void standing_host_queue_lowers_the_limit(struct kunit *test)
 	KUNIT_EXPECT_GE(test, queued[1], 1);
 }
 
+/*
+ * A link sends @rate datagrams each ms from a FIFO, in which another sender keeps @others. Returns
+ * the flow's percentage of the link in a whole cycle, and its mean queue in @mean.
+ */
+static u32 share_link(struct kunit *test, u32 rate, u32 others, u32 *mean)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	struct paxos_flow *f = flow_to(&node->core, 2);
+	u32 queued[PAXOS_NODE_MAX] = {};
+	u32 sent = 0, area = 0, i;
+	u8 head = 0, tail = (u8)others;
+	bool own[256] = {};
+
+	node->queued = queued;
+	for (node->core.now = 1024; node->core.now < 2048; node->core.now++) {
+		for (i = send_step(node); i; i--, queued[1]++)
+			own[tail++] = true;
+		area += queued[1];
+		for (i = 0; i < rate && head != tail; i++) {
+			if (own[head++]) {
+				queued[1]--;
+				sent++;
+			} else {
+				own[tail++] = false;
+			}
+		}
+		f->acked = f->sent - queued[1] * DATAGRAM;
+		f->marked = f->sent;
+	}
+	*mean = area / 1024;
+	return 100 * sent / (1024 * rate);
+}
+
+static void flow_takes_a_share_only_beside_other_traffic(struct kunit *test)
+{
+	u32 mean, percent = share_link(test, 8, 80, &mean);
+
+	KUNIT_EXPECT_GE(test, percent, 25);
+	KUNIT_EXPECT_LE(test, percent, 50);
+	KUNIT_EXPECT_EQ(test, share_link(test, 1, 0, &mean), 100);
+	KUNIT_EXPECT_LE(test, mean, 4);
+}
+
 static struct cluster *new_led_group(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -486,6 +529,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
 	KUNIT_CASE(host_queue_holds_values_back),
 	KUNIT_CASE(standing_host_queue_lowers_the_limit),
+	KUNIT_CASE(flow_takes_a_share_only_beside_other_traffic),
 	KUNIT_CASE(long_value_leaves_in_portions),
 	KUNIT_CASE(large_window_does_not_overflow_the_queue),
 	KUNIT_CASE(slow_voter_trails_without_slowing_the_quorum),

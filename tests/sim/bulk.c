@@ -28,6 +28,8 @@
 
 #define MOST_BYTES	1.15		/* of the reference */
 #define LEAST_USE	0.8		/* of the possible rate, or of the rate in order */
+#define LEAST_SHARE	0.25		/* of the possible rate, beside TCP */
+#define MOST_SHARE	0.6
 
 /* Rate of the bottleneck in Mbit/s, 0 = there is none. A slow follower is not in the quorum. */
 static uint64_t bottleneck(const struct sim_plan *plan, enum sim_load load)
@@ -309,6 +311,8 @@ static bool check_use(const struct sim *sim, const struct sim *reference)
 
 	printf("use: %.0f %%, %.1f of %.1f Mbit/s for %" PRIu64 " ms", 100 * rate / possible, rate,
 	       possible, took / 1000);
+	if (sim->plan.rival)
+		return verdict(rate >= LEAST_SHARE * possible && rate <= MOST_SHARE * possible);
 	return verdict(rate >= LEAST_USE * possible);
 }
 

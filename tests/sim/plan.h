@@ -113,7 +113,8 @@ struct story;
 	X(hole, 0, 60000, SELDOM, 200, 5000, "ms for which a link passes or loses long datagrams") \
 	X(jitter, 0, 60000, HALF, 10, 500, "bulk loads: us by which a delay varies, up and down") \
 	X(reorder, 0, 1000, HALF, 1, 20, "bulk loads: no or twice the delay, per mille") \
-	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille")
+	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille") \
+	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

@@ -39,10 +39,26 @@ const uint32_t *port_queued(struct sim *sim, uint8_t node)
 	return h->count;
 }
 
+/* TCP keeps a few large packets in its host's queue, and adds one whenever one has left. */
+static void enqueue_rival(struct sim *sim, struct sim_port *port)
+{
+	const size_t n = ARRAY_SIZE(port->rival);
+
+	while (port->rival[0] <= 1000 * sim->now) {
+		port->free_at = max(port->free_at, port->rival[0] ?: 1000 * sim->now) +
+				sim->plan.rival / n * 8000 / sim->plan.rate;
+		memmove(port->rival, port->rival + 1, (n - 1) * sizeof(port->rival[0]));
+		port->rival[n - 1] = port->free_at;
+	}
+}
+
 bool port_send(struct sim *sim, uint8_t from, uint8_t to, uint16_t len, uint64_t *leaves)
 {
 	struct sim_held *h = &sim->held[from - 1];
 
+	if (sim->plan.rival >= 1000 && sim->plan.rate && !sim->unlimited &&
+	    from == sim->bulk.leader)
+		enqueue_rival(sim, &sim->port[from - 1]);
 	if (!enqueue(sim, &sim->port[from - 1], sim->plan.rate, len, leaves))
 		return false;
 	if (port_queued(sim, from) && h->tail - h->head < SIM_HELD) {

@@ -12,6 +12,7 @@
  */
 #include "flow.h"
 #include "path.h"
+#include "share.h"
 
 #define DATAGRAM	PAXOS_FLOW_DATAGRAM
 
@@ -202,6 +203,8 @@ static int paced_room(struct paxos_core *core, struct paxos_flow *f)
  */
 static int local_room(struct paxos_core *core, struct paxos_flow *f, u32 queued)
 {
+	u32 limit;
+
 	if (f->held && !queued)
 		f->local = min(f->local + f->local / 2 + 1, f->window / DATAGRAM);
 	f->held = false;
@@ -212,7 +215,8 @@ static int local_room(struct paxos_core *core, struct paxos_flow *f, u32 queued)
 		f->lowest = queued;
 		f->local_at = (u32)core->now;
 	}
-	return ((int)f->local - (int)min(queued, f->local)) * DATAGRAM;
+	limit = max(f->local, paxos_share(core, f));
+	return (int)(limit - min(queued, limit)) * DATAGRAM;
 }
 
 static void measure_flow(struct paxos_core *core, unsigned int i)
@@ -226,6 +230,8 @@ static void measure_flow(struct paxos_core *core, unsigned int i)
 	/* The queue also has other messages, but they cannot stop the values for good. */
 	if (in_flight(f) && !f->timeouts && core->flows.queued)
 		queued = READ_ONCE(core->flows.queued[i]);
+	if (queued && f->share.seen_at != (u32)core->now)
+		paxos_share_watch(core, f, queued);
 	if ((in_flight(f) >= f->window || queued >= f->local) && !time_left(core, f))
 		flow_time_out(core, f);
 	if (f->window > RESTING && flow_elapsed(core, f->sent_at) >= IDLE_MS)
@@ -487,7 +493,7 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	struct paxos_flow *f = &peer->flow;
 	unsigned int n = f->n_marks;
 	struct paxos_mark m;
-	u32 acked = 0, delay;
+	u32 acked = 0, delay, chosen;
 
 	/* The member will now ask for all that it has missed in the outage. */
 	if (paxos_flow_is_dead(f)) {
@@ -521,8 +527,10 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	f->round_trip_us = f->n_marks ? 1000U * (u16)((u16)core->now - m.at) :
 					(u32)div_u64(core->now_ns - f->marked_ns, 1000);
 	delay = sample_rtt(core, f, (u16)((u16)core->now - m.at), peer->order.window);
+	/* With a share of this host's queue, the flow has chosen the delay there. */
+	chosen = paxos_share(core, f) ? min(f->share.wait_ms, delay) : 0;
 	if (!m.outdated && f->window)
-		follow_delay(core, f, &m, acked, delay);
+		follow_delay(core, f, &m, acked, delay - chosen);
 	follow_route(core, f, &m, delay);
 }
 
@@ -534,6 +542,7 @@ void paxos_flow_lost(struct paxos_core *core, u8 node)
 	const u32 tenths = f->window < f->threshold ? 5 : f->window < RESTING ? 7 : 8;
 
 	paxos_path_doubt(core, paxos_node_bit(node));
+	f->share.limit = 0;
 	if (f->window && flow_elapsed(core, f->shrunk_at) > f->calm_ms)
 		shrink_window(core, f, tenths, PAXOS_FLOW_MIN);
 }

@@ -51,6 +51,28 @@ struct paxos_mark {
 };
 
 /**
+ * struct paxos_share - a flow's share of this host's queue, see share.c
+ * @limit: datagrams that the flow may keep there in this period, 0 = as few as it can
+ * @wait_ms: mean time for which they waited in the last period; valid if @limit is not 0
+ * @period: number of the period
+ * @seen_at: time when the queue last held datagrams of the flow
+ * @sent: &paxos_flow.sent when the period began
+ * @area: datagrams of the flow in the queue, summed over each ms of the period
+ * @least: @area of the period in which the flow kept as few as it could
+ * @datagrams: datagrams that it sent in that period
+ */
+struct paxos_share {
+	u32 limit;
+	u32 wait_ms;
+	u32 period;
+	u32 seen_at;
+	u32 sent;
+	u32 area;
+	u32 least;
+	u32 datagrams;
+};
+
+/**
  * struct paxos_flow - congestion control for the values that go to one member, see flow.c
  * @window: limit on the bytes in flight, 0 = the flow has not been used
  * @threshold: slow start ends when @window reaches this size
@@ -88,6 +110,7 @@ struct paxos_mark {
  * @local_at: time when @lowest was last reset
  * @late_at: time of the first answer in a row of late answers to light probes
  * @round_trip_us: the last measured round-trip time in microseconds, only for statistics
+ * @share: its share of this host's queue
  * @marked_ns: &paxos_core.now_ns of the newest probe
  * @mark: the probes, oldest first
  */
@@ -128,6 +151,7 @@ struct paxos_flow {
 	u32 local_at;
 	u32 late_at;
 	u32 round_trip_us;
+	struct paxos_share share;
 	u64 marked_ns;
 	struct paxos_mark mark[PAXOS_FLOW_MARKS];
 };

@@ -149,6 +149,16 @@ rate() {
 	done | sort -n | sed -n 1p
 }
 
+# listens: has iperf3 started at node 4?
+listens() {
+	ip netns exec n4 grep -q ':1451 00000000:0000 0A' /proc/net/tcp
+}
+
+# received: bytes that node 4 has received. It is not a member, and only gets the TCP flow.
+received() {
+	traffic 4 | awk '{ print $3 }'
+}
+
 # make_values BYTES COUNT: the input for "log append"
 make_values() {
 	local line
