@@ -256,10 +256,10 @@ static void standing_host_queue_lowers_the_limit(struct kunit *test)
 }
 
 /*
- * A link sends @rate datagrams each ms from a FIFO, in which another sender keeps @others. Returns
+ * A link sends @rate datagrams each @ms from a FIFO, in which another sender keeps @others. Returns
  * the flow's percentage of the link in a whole cycle, and its mean queue in @mean.
  */
-static u32 share_link(struct kunit *test, u32 rate, u32 others, u32 *mean)
+static u32 share_link(struct kunit *test, u32 rate, u32 ms, u32 others, u32 *mean)
 {
 	struct cluster_node *node = new_fast_sender(test);
 	struct paxos_flow *f = flow_to(&node->core, 2);
@@ -273,7 +273,7 @@ static u32 share_link(struct kunit *test, u32 rate, u32 others, u32 *mean)
 		for (i = send_step(node); i; i--, queued[1]++)
 			own[tail++] = true;
 		area += queued[1];
-		for (i = 0; i < rate && head != tail; i++) {
+		for (i = 0; i < rate && head != tail && !((u32)node->core.now % ms); i++) {
 			if (own[head++]) {
 				queued[1]--;
 				sent++;
@@ -285,17 +285,17 @@ static u32 share_link(struct kunit *test, u32 rate, u32 others, u32 *mean)
 		f->marked = f->sent;
 	}
 	*mean = area / 1024;
-	return 100 * sent / (1024 * rate);
+	return 100 * sent * ms / (1024 * rate);
 }
 
 static void flow_takes_a_share_only_beside_other_traffic(struct kunit *test)
 {
-	u32 mean, percent = share_link(test, 8, 80, &mean);
+	u32 mean, percent = share_link(test, 8, 1, 80, &mean);
 
 	KUNIT_EXPECT_GE(test, percent, 25);
 	KUNIT_EXPECT_LE(test, percent, 50);
-	KUNIT_EXPECT_EQ(test, share_link(test, 1, 0, &mean), 100);
-	KUNIT_EXPECT_LE(test, mean, 4);
+	KUNIT_EXPECT_EQ(test, share_link(test, 1, 2, 0, &mean), 100);
+	KUNIT_EXPECT_LE(test, mean, 3);
 }
 
 static struct cluster *new_led_group(struct kunit *test)
