@@ -139,7 +139,8 @@ static int check_params(struct net *net, const struct paxos_group_params *p,
 		return err;
 	if (p->node < 1 || p->node > PAXOS_NODE_MAX)
 		return refuse_number(extack, "invalid node: expected 1 to 64", p->node);
-	err = paxos_addr_check(net, &p->local, extack);
+	err = paxos_addr_check(net, &p->local, extack) ? :
+	      paxos_addr_check_public(net, &p->public, &p->local, extack);
 	if (err)
 		return err;
 	if (p->role != PAXOS_ROLE_VOTER && p->role != PAXOS_ROLE_LEARNER) {
@@ -197,7 +198,7 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 
 	if (!dir)
 		return -ENOMEM;
-	paxos_addr_to_place(&p->local, &config.place);
+	paxos_addr_to_place(p->public.family ? &p->public : &p->local, &config.place);
 	make_key(&config.key, p->key);
 	/* P8: a node that lost its memory counts as a new voter, so it needs a new incarnation. */
 	get_random_bytes(config.incarnation, sizeof(config.incarnation));
@@ -219,6 +220,8 @@ static struct paxos_group *alloc_group(struct paxos_net *home,
 	group->id = p->id;
 	strscpy(group->name, p->name, sizeof(group->name));
 	group->local = p->local;
+	if (!paxos_addr_equal(&p->public, &p->local))
+		group->public = p->public;
 	group->marks = p->marks;
 	group->home = home;
 	group->trimming = p->trimming;

@@ -44,6 +44,7 @@ struct paxos_timing {
  * @name: the group's name on this host
  * @node: id of this node
  * @local: address at which this node sends and receives
+ * @public: address that NAT translates to @local; family 0 = none
  * @dev: name of the device or VRF for @local, NULL or empty = any
  * @marks: marks of this node's packets
  * @role: enum paxos_role
@@ -69,6 +70,7 @@ struct paxos_group_params {
 	const char *name;
 	u8 node;
 	struct paxos_addr local;
+	struct paxos_addr public;
 	const char *dev;
 	struct paxos_marks marks;
 	u8 role;

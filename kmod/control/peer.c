@@ -84,7 +84,8 @@ static int check_addr(const struct paxos_group *group, u8 node,
 				  "the group uses IPv6: set an IPv6 address");
 		return -EINVAL;
 	}
-	if (paxos_addr_equal(addr, &group->local)) {
+	if (node != group->core.config.node &&
+	    (paxos_addr_equal(addr, &group->local) || paxos_addr_equal(addr, &group->public))) {
 		paxos_extack_text(extack, "address and port belong to this node");
 		return -EINVAL;
 	}
@@ -373,6 +374,16 @@ static void release_socket(struct paxos_socket *socket)
 	paxos_socket_release(socket);
 }
 
+/* The caller holds the group's lock, and calls paxos_peer_relink() afterwards. */
+static void swap_sockets(struct paxos_group *group)
+{
+	struct paxos_socket *other = group->other_socket;
+
+	group->local = other->addr;
+	WRITE_ONCE(group->other_socket, group->socket);
+	WRITE_ONCE(group->socket, other);
+}
+
 /*
  * Continues a move of this node to another address. During the move, the node has two sockets and
  * receives on both. The node begins to send from the new address when the members know that
@@ -397,14 +408,11 @@ static void finish_move(struct paxos_group *group)
 	 * accept only the old address. So keep sending from the old address until the core sets
 	 * @moves_at to 0.
 	 */
-	use = (!moves_at || moves_at == PAXOS_MOVES) &&
+	use = (!moves_at || moves_at == PAXOS_MOVES) && !group->public.family &&
 	      paxos_addr_from_place(&group->core.config.place, &place) &&
 	      paxos_addr_equal(&place, &other->addr);
-	if (use) {
-		group->local = place;
-		WRITE_ONCE(group->other_socket, group->socket);
-		WRITE_ONCE(group->socket, other);
-	}
+	if (use)
+		swap_sockets(group);
 	spin_unlock_bh(&group->lock);
 	if (use) {
 		paxos_peer_relink(group);
@@ -417,8 +425,40 @@ static void finish_move(struct paxos_group *group)
 	release_socket(other);
 }
 
-static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, const char *dev,
-		     bool force, struct netlink_ext_ack *extack)
+/* Behind NAT, the log does not have the local address, so the node takes a new one at once. */
+static void set_public(struct paxos_group *group, const struct paxos_addr *public, bool new_socket)
+{
+	const bool swaps = new_socket && public->family;
+
+	if (!swaps && paxos_addr_equal(public, &group->public))
+		return;
+	spin_lock_bh(&group->lock);
+	group->public = *public;
+	if (swaps)
+		swap_sockets(group);
+	spin_unlock_bh(&group->lock);
+	if (swaps)
+		paxos_peer_relink(group);
+	paxos_notify_group(group);
+}
+
+/* NAT translates one address at a time, so the node cannot use the old one beside the new one. */
+static int check_public(const struct paxos_group *group, const struct paxos_addr *addr,
+			const struct paxos_addr *public, bool force, struct netlink_ext_ack *extack)
+{
+	int err = paxos_addr_check_public(group->home->net, public, addr, extack);
+
+	if (!err && public->family)
+		err = check_addr(group, group->core.config.node, public, extack);
+	if (err || force || paxos_addr_equal(public, &group->public))
+		return err;
+	paxos_extack_text(extack, "the public address changes only with \"force\"");
+	return -EINVAL;
+}
+
+static int peer_move(struct paxos_group *group, const struct paxos_addr *addr,
+		     struct paxos_addr public, const char *dev, bool force,
+		     struct netlink_ext_ack *extack)
 {
 	const u8 self = group->core.config.node;
 	struct paxos_event event = {
@@ -439,13 +479,24 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, c
 		paxos_extack_text(extack, "dev changes only with a new local address or port");
 		return -EINVAL;
 	}
-	paxos_addr_to_place(addr, &event.member.place);
+	if (!public.family)
+		public = group->public;
+	if (paxos_addr_equal(&public, addr))
+		memset(&public, 0, sizeof(public));
+	err = check_public(group, addr, &public, force, extack);
+	if (err)
+		return err;
+	paxos_addr_to_place(public.family ? &public : addr, &event.member.place);
 	/*
 	 * If the node already uses @addr, no new socket is needed. This happens, for example, when
 	 * the operator cancels a move, or repeats a forced move.
 	 */
-	if (paxos_addr_equal(addr, &group->local))
-		return step_member(group, &event, extack);
+	if (paxos_addr_equal(addr, &group->local)) {
+		err = step_member(group, &event, extack);
+		if (!err)
+			set_public(group, &public, false);
+		return err;
+	}
 	err = check_addr(group, self, addr, extack);
 	if (err)
 		return err;
@@ -462,6 +513,8 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, c
 	if (err) {
 		WRITE_ONCE(group->other_socket, before);
 		before = other;
+	} else {
+		set_public(group, &public, true);
 	}
 	release_socket(before);
 	finish_move(group);
@@ -472,6 +525,7 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, c
  * paxos_peer_move - move this node to another local address
  * @group: the group
  * @addr: the new address
+ * @public: the address that NAT translates to @addr; @addr = none, family 0 = the present one
  * @dev: name of the device for @addr, empty = any, NULL = the present one
  * @force: if true, use @addr at once, although the members do not know the address yet
  * @extack: set to the reason on failure
@@ -483,13 +537,14 @@ static int peer_move(struct paxos_group *group, const struct paxos_addr *addr, c
  * Context: process; the caller has a reference to @group.
  * Return: 0 or a negative errno.
  */
-int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, const char *dev,
-		    bool force, struct netlink_ext_ack *extack)
+int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr,
+		    const struct paxos_addr *public, const char *dev, bool force,
+		    struct netlink_ext_ack *extack)
 {
 	int err;
 
 	mutex_lock(&group->home->mutex);
-	err = peer_move(group, addr, dev, force, extack);
+	err = peer_move(group, addr, *public, dev, force, extack);
 	mutex_unlock(&group->home->mutex);
 	return err;
 }

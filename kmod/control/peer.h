@@ -16,8 +16,9 @@ int paxos_peer_add(struct paxos_group *group, u8 node, u8 role,
 int paxos_peer_set(struct paxos_group *group, u8 node, const struct paxos_addr *addr,
 		   struct netlink_ext_ack *extack);
 int paxos_peer_del(struct paxos_group *group, u8 node, struct netlink_ext_ack *extack);
-int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr, const char *dev,
-		    bool force, struct netlink_ext_ack *extack);
+int paxos_peer_move(struct paxos_group *group, const struct paxos_addr *addr,
+		    const struct paxos_addr *public, const char *dev, bool force,
+		    struct netlink_ext_ack *extack);
 void paxos_peer_set_marks(struct paxos_group *group, const struct paxos_marks *marks);
 void paxos_peer_update(struct work_struct *work);
 int paxos_peer_settle(struct paxos_group *group);

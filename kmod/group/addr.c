@@ -81,6 +81,18 @@ int paxos_addr_check(struct net *net, const struct paxos_addr *addr,
 	return -EINVAL;
 }
 
+/* Like paxos_addr_check(), for the address that NAT translates to @local. Family 0 = none. */
+int paxos_addr_check_public(struct net *net, const struct paxos_addr *public,
+			    const struct paxos_addr *local, struct netlink_ext_ack *extack)
+{
+	if (!public->family)
+		return 0;
+	if (public->family == local->family)
+		return paxos_addr_check(net, public, extack);
+	paxos_extack_text(extack, "the public and the local address must have the same IP version");
+	return -EINVAL;
+}
+
 /**
  * paxos_addr_to_place - convert an address for the core and for the log
  * @addr: the address

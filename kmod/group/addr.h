@@ -88,6 +88,8 @@ bool paxos_addr_equal(const struct paxos_addr *a, const struct paxos_addr *b);
 const char *paxos_addr_text(const struct paxos_addr *addr, char text[PAXOS_ADDR_TEXT]);
 int paxos_addr_check(struct net *net, const struct paxos_addr *addr,
 		     struct netlink_ext_ack *extack);
+int paxos_addr_check_public(struct net *net, const struct paxos_addr *public,
+			    const struct paxos_addr *local, struct netlink_ext_ack *extack);
 void paxos_addr_to_place(const struct paxos_addr *addr, struct paxos_place *place);
 bool paxos_addr_from_place(const struct paxos_place *place, struct paxos_addr *addr);
 bool paxos_addr_is_source(const struct paxos_addr *addr, const struct sk_buff *skb);

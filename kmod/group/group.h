@@ -38,6 +38,8 @@ struct paxos_trimming {
  * @id: the group's id on the wire
  * @name: the group's name on this host, padded with zeros, because it is a hash key
  * @local: address at which this node sends and receives
+ * @public: address at which the members reach @local through NAT, family 0 = none; written like
+ *	@marks
  * @marks: marks of this node's packets; written under both the namespace's mutex and @lock
  * @home: the namespace's state; valid until the group is dead
  * @by_name: entry in &paxos_net.names
@@ -95,6 +97,7 @@ struct paxos_group {
 	u32 id;
 	char name[PAXOS_NAME_MAX + 1];
 	struct paxos_addr local;
+	struct paxos_addr public;
 	struct paxos_marks marks;
 	struct paxos_net *home;
 	struct rhash_head by_name;

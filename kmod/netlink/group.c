@@ -175,6 +175,18 @@ static const void *get_optional(struct genl_info *info, int attr)
 	return info->attrs[attr] ? nla_data(info->attrs[attr]) : NULL;
 }
 
+/* Leaves @addr as it is if the request has no public address. */
+static int get_public(struct genl_info *info, struct paxos_addr *addr)
+{
+	struct nlattr **attrs = info->attrs;
+
+	if (!attrs[PAXOS_A_GROUP_PUBLIC_IPV4] && !attrs[PAXOS_A_GROUP_PUBLIC_IPV6] &&
+	    !attrs[PAXOS_A_GROUP_PUBLIC_PORT])
+		return 0;
+	return paxos_nl_get_addr(info, PAXOS_A_GROUP_PUBLIC_IPV4, PAXOS_A_GROUP_PUBLIC_IPV6,
+				 PAXOS_A_GROUP_PUBLIC_PORT, addr);
+}
+
 static int get_params(struct genl_info *info, struct paxos_group_params *params)
 {
 	struct netlink_ext_ack *extack = info->extack;
@@ -206,6 +218,7 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 	error = get_auth(info, params) ? :
 		paxos_nl_get_addr(info, PAXOS_A_GROUP_IPV4, PAXOS_A_GROUP_IPV6, PAXOS_A_GROUP_PORT,
 				  &params->local) ? :
+		get_public(info, &params->public) ? :
 		get_limited(info, PAXOS_A_GROUP_WINDOW, PAXOS_WINDOW_MAX,
 			    "invalid window: expected 1 to 65536 instances", &params->window) ? :
 		get_limited(info, PAXOS_A_GROUP_WINDOW_BYTES, U32_MAX,
@@ -251,14 +264,15 @@ int paxos_nl_group_new_doit(struct sk_buff *skb, struct genl_info *info)
 
 static int set_local(struct genl_info *info, struct paxos_group *group, bool changes)
 {
-	struct paxos_addr addr;
+	struct paxos_addr addr, public = { };
 
 	if (changes)
 		return paxos_nl_refuse(info->extack, -EINVAL, NULL,
 				       "the local address must be the only change");
 	return paxos_nl_get_addr(info, PAXOS_A_GROUP_IPV4, PAXOS_A_GROUP_IPV6, PAXOS_A_GROUP_PORT,
 				 &addr) ? :
-	       paxos_peer_move(group, &addr, get_optional(info, PAXOS_A_GROUP_DEV),
+	       get_public(info, &public) ? :
+	       paxos_peer_move(group, &addr, &public, get_optional(info, PAXOS_A_GROUP_DEV),
 			       nla_get_flag(info->attrs[PAXOS_A_GROUP_FORCE]), info->extack);
 }
 
@@ -279,6 +293,10 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 	if (attrs[PAXOS_A_GROUP_DEV])
 		return paxos_nl_refuse(info->extack, -EINVAL, attrs[PAXOS_A_GROUP_DEV],
 				       "dev changes only with a new local address or port");
+	if (attrs[PAXOS_A_GROUP_PUBLIC_IPV4] || attrs[PAXOS_A_GROUP_PUBLIC_IPV6] ||
+	    attrs[PAXOS_A_GROUP_PUBLIC_PORT])
+		return paxos_nl_missing(info->extack, PAXOS_A_GROUP_IPV4,
+					"the local address is missing, but a public one is set");
 	if (!changes)
 		return paxos_nl_missing(info->extack, PAXOS_A_GROUP_LOG_SIZE,
 					"no change: set log-size, trim-policy, a time, a mark, the key or the local address");

@@ -18,7 +18,7 @@ static const struct nla_policy paxos_group_get_nl_policy[PAXOS_A_GROUP_NAME + 1]
 };
 
 /* PAXOS_CMD_GROUP_NEW - do */
-static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_FWMARK + 1] = {
+static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_PUBLIC_PORT + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_NODE] = NLA_POLICY_RANGE(NLA_U32, 1, PAXOS_NODE_MAX),
@@ -48,10 +48,13 @@ static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_FWMARK + 
 	[PAXOS_A_GROUP_DEV] = { .type = NLA_NUL_STRING, .len = PAXOS_DEV_MAX, },
 	[PAXOS_A_GROUP_DSCP] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_FWMARK] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_PUBLIC_IPV4] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_PUBLIC_IPV6] = NLA_POLICY_EXACT_LEN(16),
+	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
 };
 
 /* PAXOS_CMD_GROUP_SET - do */
-static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_FWMARK + 1] = {
+static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_PUBLIC_PORT + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_IPV4] = { .type = NLA_U32, },
@@ -69,6 +72,9 @@ static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_FWMARK + 
 	[PAXOS_A_GROUP_DEV] = { .type = NLA_NUL_STRING, .len = PAXOS_DEV_MAX, },
 	[PAXOS_A_GROUP_DSCP] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_FWMARK] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_PUBLIC_IPV4] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_PUBLIC_IPV6] = NLA_POLICY_EXACT_LEN(16),
+	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
 };
 
 /* PAXOS_CMD_GROUP_DEL - do */
@@ -325,14 +331,14 @@ const struct genl_ops paxos_nl_ops[34] = {
 		.cmd		= PAXOS_CMD_GROUP_NEW,
 		.doit		= paxos_nl_group_new_doit,
 		.policy		= paxos_group_new_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_FWMARK,
+		.maxattr	= PAXOS_A_GROUP_PUBLIC_PORT,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
 		.cmd		= PAXOS_CMD_GROUP_SET,
 		.doit		= paxos_nl_group_set_doit,
 		.policy		= paxos_group_set_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_FWMARK,
+		.maxattr	= PAXOS_A_GROUP_PUBLIC_PORT,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{

@@ -9,6 +9,7 @@
 #include <linux/paxos.h>
 
 #include "core/member/bootstrap.h"
+#include "core/member/change.h"
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
 #include "group/group.h"
@@ -130,7 +131,10 @@ static int put_path(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u32(skb, PAXOS_A_GROUP_DSCP, group->marks.dscp) ||
 	    nla_put_u32(skb, PAXOS_A_GROUP_FWMARK, group->marks.fwmark))
 		return -EMSGSIZE;
-	return 0;
+	if (!group->public.family)
+		return 0;
+	return put_addr(skb, PAXOS_A_GROUP_PUBLIC_IPV4, PAXOS_A_GROUP_PUBLIC_IPV6,
+			PAXOS_A_GROUP_PUBLIC_PORT, &group->public);
 }
 
 static int put_config(struct sk_buff *skb, const struct paxos_core *core)
@@ -241,6 +245,8 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_FAST_BALLOT, core->fast.span.ballot))
 		return -EMSGSIZE;
 	if (core->moves_at && nla_put_flag(skb, PAXOS_A_GROUP_MOVING))
+		return -EMSGSIZE;
+	if (paxos_change_is_misplaced(core) && nla_put_flag(skb, PAXOS_A_GROUP_MISPLACED))
 		return -EMSGSIZE;
 	if (core->promise.page &&
 	    nla_put_u32(skb, PAXOS_A_GROUP_PREPARING,

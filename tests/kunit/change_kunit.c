@@ -1474,6 +1474,41 @@ static void last_move_in_the_log_counts(struct kunit *test)
 	expect_place(c, 2, 9);
 }
 
+/* Node 1 has no quorum when it moves, so only the change of node 2 has its new address. */
+static void one_change_records_nodes_that_move_together(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 5, 0);
+
+	KUNIT_EXPECT_EQ(test, move(c, 5, 1, 1, false), 0);
+	c->node[4]->down = true;
+	KUNIT_EXPECT_EQ(test, move(c, 1, 1, 11, true), 0);
+	KUNIT_EXPECT_EQ(test, move(c, 2, 1, 11, false), 0);
+	KUNIT_EXPECT_EQ(test, move(c, 2, 2, 12, true), 0);
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 2, 2, PAXOS_ROLE_VOTER), 0);
+	cluster_pass(c, 2 * PAXOS_SILENT_MS);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->moves_at, 0);
+	/* Node 5 drops the datagrams from the new address of node 1. */
+	c->cut[0] = paxos_node_bit(5);
+	c->node[4]->down = false;
+	cluster_pass(c, 5 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 5)->peer[0].place.addr[3], 11);
+}
+
+static void node_is_misplaced_until_the_log_has_its_address(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+	u8 last;
+
+	for (last = 8; last <= 9; last++) {
+		cluster_lead(c, 1);
+		KUNIT_EXPECT_EQ(test, move(c, 2, 2, last, true), 0);
+		KUNIT_EXPECT_EQ(test, paxos_change_is_misplaced(cluster_core(c, 2)), last == 9);
+		KUNIT_EXPECT_EQ(test, cluster_change(c, 2, 2, PAXOS_ROLE_VOTER), 0);
+		cluster_pass(c, 3 * PAXOS_HELLO_MS);
+		KUNIT_EXPECT_FALSE(test, paxos_change_is_misplaced(cluster_core(c, 2)));
+	}
+}
+
 /*
  * The other nodes do not answer a removed node. The removed node must not conclude that they are
  * gone.
@@ -1692,6 +1727,8 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(move_is_taken_back_by_another_move),
 	KUNIT_CASE(forced_move_is_in_the_log_too),
 	KUNIT_CASE(last_move_in_the_log_counts),
+	KUNIT_CASE(one_change_records_nodes_that_move_together),
+	KUNIT_CASE(node_is_misplaced_until_the_log_has_its_address),
 	KUNIT_CASE(removed_node_does_not_recover_the_group),
 	KUNIT_CASE(move_does_not_wait_for_a_host_outside_the_group),
 	KUNIT_CASE(other_changes_name_the_old_address),

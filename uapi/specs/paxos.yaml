@@ -625,6 +625,31 @@ attribute-sets:
         name: fwmark
         type: u32
         doc: Firewall mark of this node's packets, 0 by default.
+      -
+        name: public-ipv4
+        type: u32
+        byte-order: big-endian
+        display-hint: ipv4
+        doc: >-
+          Address at which the members reach this node, if NAT translates it to the local
+          address. Absent without NAT. In group-set it needs the local address, and stays as
+          it is if the attribute is absent; a value equal to the local address removes it.
+      -
+        name: public-ipv6
+        type: binary
+        checks:
+          exact-len: 16
+        display-hint: ipv6
+        doc: Like public-ipv4.
+      -
+        name: public-port
+        type: u16
+        byte-order: big-endian
+        doc: UDP port of the public address, 3577 by default.
+      -
+        name: misplaced
+        type: flag
+        doc: The last entry of the log that lists this node has another address for it.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1311,6 +1336,10 @@ operations:
             - dev
             - dscp
             - fwmark
+            - public-ipv4
+            - public-ipv6
+            - public-port
+            - misplaced
       dump:
         reply: *group-reply
     -
@@ -1350,6 +1379,9 @@ operations:
             - dev
             - dscp
             - fwmark
+            - public-ipv4
+            - public-ipv6
+            - public-port
     -
       name: group-set
       doc: >-
@@ -1381,6 +1413,9 @@ operations:
             - dev
             - dscp
             - fwmark
+            - public-ipv4
+            - public-ipv6
+            - public-port
     -
       name: group-del
       doc: >-

@@ -14,12 +14,14 @@ struct later_path {
 static const struct paxosnl_group group = { .name = "g" };
 static struct paxosnl nl = { .path.dscp = 46 };
 static int requests;
+static uint32_t length;
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
 
 int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void *data)
 {
-	(void)handle, (void)nlh, (void)cb, (void)data;
+	(void)handle, (void)cb, (void)data;
+	length = nlh->nlmsg_len;
 	requests++;
 	return 0;
 }
@@ -54,10 +56,24 @@ static void unknown_setting_is_refused_unless_zero(void)
 	check(!paxosnl_group_set_path(&nl, &group, &later.path) && requests == 1);
 }
 
+static void public_address_beyond_the_size_is_not_sent(void)
+{
+	struct paxosnl_path path = { .public_address.family = AF_INET };
+	uint32_t bare;
+
+	check(!paxosnl_group_set_path(&nl, &group, NULL));
+	bare = length;
+	path.size = offsetof(struct paxosnl_path, public_address);
+	check(!paxosnl_group_set_path(&nl, &group, &path) && length == bare);
+	path.size = sizeof(path);
+	check(!paxosnl_group_set_path(&nl, &group, &path) && length > bare);
+}
+
 int main(void)
 {
 	run(short_path_is_refused);
 	run(result_ends_at_its_size);
 	run(unknown_setting_is_refused_unless_zero);
+	run(public_address_beyond_the_size_is_not_sent);
 	return finish();
 }

@@ -122,9 +122,9 @@ static bool is_beyond(const struct paxos_core *core, const struct paxos_peer *pe
 	return paxos_core_hears(core, peer) && peer->version >= instance;
 }
 
-/* May a change set the address of a member? */
-static bool may_place(const struct paxos_core *core, const struct paxos_wire_seat *seat, bool moved,
-		      u64 instance)
+/* May a change set the address of a member? @skipped: this node has skipped earlier changes. */
+static bool may_place(const struct paxos_core *core, const struct paxos_wire_seat *seat, u8 moved,
+		      bool skipped, u64 instance)
 {
 	const struct paxos_peer *peer = &core->peer[seat->node - 1];
 
@@ -138,8 +138,14 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 	 * switches to the new membership and then moves. So this node still needs the new address
 	 * in that case.
 	 */
-	if (moved)
+	if (moved == seat->node)
 		return !is_beyond(core, peer, instance + 1);
+	/*
+	 * This may be the only news of a silent member's move: one change records all nodes that
+	 * have moved together, and a base has only the last change.
+	 */
+	if ((moved || skipped) && !paxos_core_hears(core, peer))
+		return true;
 	/*
 	 * In the remaining case, the operator has set the address, and the change may be older than
 	 * that setting. So keep the address if the member is ahead of this node. Also keep the
@@ -149,13 +155,46 @@ static bool may_place(const struct paxos_core *core, const struct paxos_wire_sea
 	       !paxos_membership_names(&core->membership, seat->node, seat->incarnation);
 }
 
+static bool is_same_place(const struct paxos_place *a, const struct paxos_place *b)
+{
+	return !memcmp(a, b, sizeof(*a));
+}
+
+/*
+ * A node that was forced to move may have had no quorum at the time. Its move also ends if another
+ * node's change has the new address, provided that the members take the address from that change.
+ */
+static void seat_self(struct paxos_core *core, const struct paxos_place *place, u8 moved,
+		      bool learner, u64 instance)
+{
+	core->removed = false;
+	core->seat = *place;
+	core->seated_at = instance;
+	if (core->moves_at != PAXOS_MOVES || !is_same_place(&core->next_place, place))
+		return;
+	if (moved == core->config.node) {
+		core->config.place = *place;
+		core->moves_at = instance;
+	} else if ((moved || learner) && is_same_place(&core->config.place, place)) {
+		core->moves_at = 0;
+		core->peers_changed = true;
+	}
+}
+
+/* Would the log give a new member another address for this node than the one that it has? */
+bool paxos_change_is_misplaced(const struct paxos_core *core)
+{
+	return core->seated_at > core->first.version && core->seat.family && core->members &&
+	       !core->removed && !is_same_place(&core->seat, &core->config.place);
+}
+
 /*
  * For each seat in the change, make the seat's node a member, and give the member the seat's
  * address. If a voter has no seat in the change, the voter leaves the group when the change takes
  * effect.
  */
 static void seat_members(struct paxos_core *core, struct paxos_value *value,
-			 const struct paxos_wire_change *w, u64 instance)
+			 const struct paxos_wire_change *w, bool skipped, u64 instance)
 {
 	struct paxos_wire_seat seat;
 	bool changed = false;
@@ -172,17 +211,13 @@ static void seat_members(struct paxos_core *core, struct paxos_value *value,
 		place.port = seat.port;
 		memcpy(place.addr, seat.addr, sizeof(place.addr));
 		if (seat.node == core->config.node) {
-			core->removed = false;
-			if (w->moved != seat.node || core->moves_at != PAXOS_MOVES ||
-			    memcmp(&core->next_place, &place, sizeof(place)))
-				continue;
-			core->config.place = place;
-			core->moves_at = instance;
+			seat_self(core, &place, w->moved, i >= core->next.options.quorum.voters,
+				  instance);
 			continue;
 		}
 		peer = paxos_core_peer(core, seat.node);
 		peer->leaves = 0;
-		if (!may_place(core, &seat, w->moved == seat.node, instance))
+		if (!may_place(core, &seat, w->moved, skipped, instance))
 			continue;
 		if (peer->present &&
 		    (!place.family || !memcmp(&peer->place, &place, sizeof(place))))
@@ -220,7 +255,7 @@ static void change_decided(struct paxos_core *core, u64 instance, struct paxos_v
 		return;
 	if (paxos_ballot_is_valid(be64_to_cpu(w.highest)))
 		paxos_claim_take(core, be64_to_cpu(w.highest));
-	seat_members(core, value, &w, instance);
+	seat_members(core, value, &w, false, instance);
 	if (!w.moved && paxos_options_equal(&next->options, now) &&
 	    !memcmp(next->voter, core->membership.voter, sizeof(next->voter)))
 		return;
@@ -621,7 +656,7 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 	 */
 	if (in_force->instance > before && read_change(core, in_force->value, &w, &core->next)) {
 		core->next.version = in_force->instance;
-		seat_members(core, in_force->value, &w, in_force->instance);
+		seat_members(core, in_force->value, &w, true, in_force->instance);
 		/*
 		 * A change has no seats for earlier learners. So a missing seat proves a removal
 		 * only if this incarnation was a voter until that very change.

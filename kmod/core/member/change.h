@@ -45,6 +45,7 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 void paxos_change_forget_hellos(struct paxos_core *core);
 void paxos_change_add_peer(struct paxos_core *core, u8 node);
 void paxos_change_drop_peer(struct paxos_core *core, u8 node);
+bool paxos_change_is_misplaced(const struct paxos_core *core);
 void paxos_change_tick(struct paxos_core *core, struct paxos_outbox *ob);
 
 #endif

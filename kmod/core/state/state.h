@@ -182,6 +182,8 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * @removed: a change has removed this voter from the group
  * @kept_since: since when the voters have kept this node as a member despite @removed, 0 = they
  *	do not
+ * @seat: this node's address in the last change that lists the node
+ * @seated_at: instance of that change, 0 = none
  * @next_place: address that this node moves to; valid if @moves_at is not 0
  * @moves_at: instance of the change that announces @next_place; this node keeps its old address
  *	until the members know the new address. 0 = this node is not moving, PAXOS_MOVES = the
@@ -266,6 +268,8 @@ struct paxos_core {
 	u64 changes;
 	bool removed;
 	u64 kept_since;
+	struct paxos_place seat;
+	u64 seated_at;
 	struct paxos_place next_place;
 	u64 moves_at;
 	struct paxos_peer peer[PAXOS_NODE_MAX];

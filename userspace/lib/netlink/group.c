@@ -12,6 +12,8 @@
 
 /* Size of the first struct paxosnl_path. A caller may lack each field that follows @fwmark. */
 #define PATH_SIZE_MIN	(offsetof(struct paxosnl_path, fwmark) + sizeof(uint32_t))
+#define PATH_SIZE_PUBLIC \
+	(offsetof(struct paxosnl_path, public_address) + sizeof(struct paxosnl_address))
 
 struct group_dump {
 	paxosnl_group_cb cb;
@@ -27,6 +29,8 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 	snprintf(path->dev, sizeof(path->dev), "%s", nl_string(tb[PAXOS_A_GROUP_DEV]) ? : "");
 	path->dscp = nl_u32(tb[PAXOS_A_GROUP_DSCP]);
 	path->fwmark = nl_u32(tb[PAXOS_A_GROUP_FWMARK]);
+	nl_address(&path->public_address, tb[PAXOS_A_GROUP_PUBLIC_IPV4],
+		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
 }
 
 void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group)
@@ -89,6 +93,7 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	group->horizon = nl_u64(tb[PAXOS_A_GROUP_HORIZON]);
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 	path_decode(tb, &nl->path);
+	nl->misplaced = tb[PAXOS_A_GROUP_MISPLACED];
 }
 
 int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)
@@ -182,6 +187,7 @@ static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group 
 
 static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
 {
+	bool has_public;
 	size_t i;
 	int rc;
 
@@ -205,10 +211,15 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_DSCP, path->dscp);
 	if (path->has_fwmark)
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_FWMARK, path->fwmark);
+	has_public = path->size >= PATH_SIZE_PUBLIC && path->public_address.family;
+	if (has_public)
+		nl_put_address(nlh, PAXOS_A_GROUP_PUBLIC_IPV4, PAXOS_A_GROUP_PUBLIC_IPV6,
+			       PAXOS_A_GROUP_PUBLIC_PORT, &path->public_address);
 	rc = nl_talk(nl, nlh, NULL, NULL);
 	/* This is the text of the kernel's netlink parser. */
 	if (rc == -EINVAL && !strcmp(nl->error, "Unknown attribute type"))
-		snprintf(nl->error, sizeof(nl->error),
+		snprintf(nl->error, sizeof(nl->error), "%s", has_public ?
+			 "the loaded module lacks the public address: it needs version 0.3" :
 			 "the loaded module lacks dev, dscp and fwmark: they need version 0.2");
 	return rc;
 }

@@ -92,6 +92,7 @@ struct paxosnl {
 	size_t runs_max;
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	struct paxosnl_path path;	/* of the group that was decoded last */
+	bool misplaced;			/* its log has another address for this node */
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
