@@ -25,9 +25,11 @@ static const struct command commands[] = {
 	  "       force: replace FILE even if it is the better backup." },
 	{ "verify", backup_verify, "verify FILE" },
 	{ "restore", backup_restore,
-	  "restore FILE [ hosts GROUPFILE ] [ jump N ] [ timeout MS ] [ force ]\n"
+	  "restore FILE [ hosts GROUPFILE ] [ node N [ local ADDR ] ] [ jump N ]\n"
+	  "                       [ timeout MS ] [ force ]\n"
 	  "       Run this on each host, first on the voter with the lowest node id.\n"
 	  "       hosts: take name, hosts and key from a file of \"paxosctl cluster create\".\n"
+	  "       node: this host's node; needed if the file has its public address behind NAT.\n"
 	  "       jump: the first new instance; by default its number comes from the clock.\n"
 	  "       force: restore although another host may still run the old group." },
 };

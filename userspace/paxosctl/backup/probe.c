@@ -56,7 +56,10 @@ void probe_list(struct restore *r, const struct stored *s)
 			r->host[r->hosts++] = (struct restore_host){ m->node, m->address };
 }
 
-/* This host asks its own kernel instead, see probe_check_id(). */
+/*
+ * This host asks its own kernel instead, see probe_check_id(). But it does ask at its public
+ * address, which another host has if "node N" is wrong.
+ */
 static int hosts_drop_own(struct restore *r)
 {
 	size_t i, left = 0;
@@ -126,6 +129,11 @@ static int hosts_judge(const struct restore *r)
 	return EXIT_REFUSED;
 }
 
+static bool is_own_public(const struct restore *r, const struct paxosnl_address *address)
+{
+	return r->bound.family && address_equal(address, &r->known);
+}
+
 void probe_print_silent(const struct restore *r, struct print *p)
 {
 	const char *label = "silent, and taken for empty:";
@@ -133,7 +141,7 @@ void probe_print_silent(const struct restore *r, struct print *p)
 
 	print_array_begin(p, "silent");
 	for (i = 0; !r->repeated && i < r->hosts; i++) {
-		if (r->host[i].presence != PRESENCE_SILENT)
+		if (r->host[i].presence != PRESENCE_SILENT || is_own_public(r, &r->host[i].address))
 			continue;
 		if (label)
 			print_break(p);
@@ -162,6 +170,8 @@ static int probe_add(struct probe *p, const struct stored *s, uint32_t node)
 	spec.group.name = p->name;
 	spec.group.node = node;
 	spec.group.local = s->member[node - 1].address;
+	if (is_own_public(p->r, &spec.group.local))
+		restore_bind(p->r, &spec);
 	spec.group.quorum_1 = 0;
 	spec.group.quorum_2 = 0;
 	spec.group.quorum_fast = 0;
@@ -194,6 +204,15 @@ static int probe_member_cb(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
+/* If "hosts" renumbers this node, the other probe of another host may have its id. */
+static bool probe_is_mistaken(const struct probe *p)
+{
+	const struct restore *r = p->r;
+	const uint32_t old = host_node(&r->old, &r->known);
+
+	return !r->force && (!old || old == r->node) && host_is_mistaken(r->ctl, p->name);
+}
+
 /* With @silence, all that are not empty must be silent. Otherwise wait for the restored group. */
 static int probe_look(struct probe *p, bool silence, uint64_t waited)
 {
@@ -202,6 +221,11 @@ static int probe_look(struct probe *p, bool silence, uint64_t waited)
 
 	if (paxosnl_group_get(r->ctl->nl, p->name, &group))
 		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
+	if (probe_is_mistaken(p)) {
+		fail("this host is not node %u, because it gets that node's datagrams: name the node that has its public address",
+		     group.node);
+		return EXIT_REFUSED;
+	}
 	p->restored = !silence && probe_is_restored(r, p->name, &group);
 	p->started = 0;
 	if (paxosnl_member_dump(r->ctl->nl, p->name, probe_member_cb, p))
@@ -288,6 +312,8 @@ static int probe_old(struct restore *r)
 	const int rc = host_find_local(&r->old, &node, &other);
 	bool stays;
 
+	if (!node && r->bound.family)
+		node = host_node(&r->old, &r->known);
 	if (rc || !node)
 		return rc;
 	stays = address_equal(&old[node - 1].address, &new[r->node - 1].address);

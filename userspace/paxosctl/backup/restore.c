@@ -42,12 +42,33 @@ static int restore_take_hosts(struct restore *r, const char *path)
 	return rc;
 }
 
+static int restore_find_bound(struct restore *r)
+{
+	struct stored own = r->b.group;
+	const int rc = stored_choose_node(&own, r->node, NULL) ? : host_bind(&own, r->local);
+
+	r->known = *spec_address(&own.spec);
+	if (own.spec.path.public_address.family)
+		r->bound = own.spec.group.local;
+	explicit_bzero(&own, sizeof(own));
+	return rc;
+}
+
+/* @spec has the node's address from the file as its local one. */
+void restore_bind(const struct restore *r, struct group_spec *spec)
+{
+	if (!r->bound.family)
+		return;
+	spec->path.public_address = spec->group.local;
+	spec->group.local = r->bound;
+}
+
 /* Describe the group as it begins: with one voter, and the quorums that follow from that. */
 static int restore_plan(struct restore *r)
 {
 	struct stored *s = &r->b.group;
 	struct paxosnl_group *g = &s->spec.group;
-	const int rc = host_find_own(s, &r->node);
+	const int rc = host_choose(s, &r->node, r->local);
 	uint32_t i;
 
 	if (rc) {
@@ -79,7 +100,7 @@ static int restore_plan(struct restore *r)
 	}
 	r->name = s->spec.name;
 	cluster_journal(r->name, r->journal);
-	return EXIT_DONE;
+	return restore_find_bound(r);
 }
 
 static int restore_check_jump(const struct restore *r)
@@ -200,7 +221,11 @@ static int restore_prepare(struct restore *r)
 	rc = cluster_tidy(r->ctl, r->name) ? : restore_check_host(r, &stopped);
 	if (!rc && !r->repeated)
 		rc = probe_run(r) ? : restore_journal(r, stopped) ? :
-		     stored_choose_node(s, r->node, r->journal) ? : stored_write(s);
+		     stored_choose_node(s, r->node, r->journal);
+	if (!rc && !r->repeated) {
+		restore_bind(r, &s->spec);
+		rc = stored_write(s);
+	}
 	cleared = leftover_clear(r->ctl, r->name);
 	if (rc && stopped && stored_exists(r->name))
 		stored_start(r->ctl, r->name);
@@ -254,6 +279,8 @@ int backup_restore(struct ctl *ctl, int argc, char **argv)
 	char hosts[PATH_MAX] = "";
 	struct arg args[] = {
 		{ "hosts", ARG_PATH, hosts },
+		{ "node", ARG_U32, &r.node, false, 1, PAXOS_NODE_MAX },
+		{ "local", ARG_TEXT, &r.local, false, 1, ADDRESS_MAX },
 		{ "jump", ARG_U64, &r.jump, false, 1, JUMP_MAX },
 		{ "timeout", ARG_MS, &r.timeout, false, 1, UINT32_MAX },
 		{ "force", ARG_FLAG, &r.force },

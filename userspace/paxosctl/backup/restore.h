@@ -25,6 +25,9 @@ struct restore_host {
  * @old: the backup's own description of the group if "hosts" replaces it, otherwise empty
  * @name: name of the group
  * @node: this host's node
+ * @local: the value of "local", or NULL
+ * @known: the node's address in the file
+ * @bound: the node's private address if it is behind NAT, otherwise family 0
  * @first: the voter with the lowest id
  * @jump: first new instance, 0 = from the clock
  * @timeout: longest wait for the other hosts in ms
@@ -40,6 +43,9 @@ struct restore {
 	struct stored old;
 	const char *name;
 	uint32_t node;
+	const char *local;
+	struct paxosnl_address known;
+	struct paxosnl_address bound;
 	uint32_t first;
 	uint64_t jump;
 	uint32_t timeout;
@@ -49,6 +55,10 @@ struct restore {
 	struct restore_host host[3 * PAXOS_NODE_MAX];
 	size_t hosts;
 };
+
+/* restore.c */
+
+void restore_bind(const struct restore *r, struct group_spec *spec);
 
 /* probe.c */
 

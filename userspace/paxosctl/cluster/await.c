@@ -125,6 +125,8 @@ static int await_identity(struct await *a, const struct paxosnl_group *group,
 		     s->started, a->name, a->name);
 		return EXIT_REFUSED;
 	}
+	if (s->silent && final && host_is_mistaken(a->ctl, a->name))
+		return AWAIT_MISTAKEN;
 	if (s->silent) {
 		if (!waits(a, "an answer from%s", s->addresses) || !(a->flags & AWAIT_LEAVE))
 			return GO_ON;

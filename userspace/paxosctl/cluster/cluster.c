@@ -33,7 +33,7 @@ static int read_group(struct ctl *ctl, const char *name, struct stored *s)
 
 static int resolve(const struct stored *s, const char *host, struct paxosnl_address *address)
 {
-	return host_resolve(host, s->spec.group.local.family, s->spec.group.local.port, "",
+	return host_resolve(host, s->spec.group.local.family, spec_address(&s->spec)->port, "",
 			    address);
 }
 
@@ -83,7 +83,7 @@ static uint32_t node_for(struct ctl *ctl, const struct stored *s,
 	uint32_t node, found = 0;
 	bool settled = false;
 
-	if (address_equal(&s->spec.group.local, address))
+	if (address_equal(spec_address(&s->spec), address))
 		return s->spec.group.node;
 	for (node = PAXOS_NODE_MAX; node; node--) {
 		if (!paxosnl_member_get(ctl->nl, s->spec.name, node, &member)) {
@@ -103,7 +103,7 @@ static uint32_t node_for(struct ctl *ctl, const struct stored *s,
  * Does a HELLO of this group come from now on? An earlier one may be from a host that has just
  * left.
  */
-static bool answers(struct ctl *ctl, const char *name, uint32_t node)
+bool cluster_answers(struct ctl *ctl, const char *name, uint32_t node)
 {
 	const struct timespec pause = { 0, 100000000 };
 	const uint64_t start = now_ms();
@@ -128,7 +128,7 @@ static int invite(struct ctl *ctl, const struct paxosnl_member *member, bool pro
 				   member->group);
 	note(ctl, "waiting for the voters to record node %u", member->node);
 	rc = voters_introduce(ctl, member->group, member->node, timeout);
-	if (!rc && promote && answers(ctl, member->group, member->node)) {
+	if (!rc && promote && cluster_answers(ctl, member->group, member->node)) {
 		note(ctl, "waiting for node %u to catch up and vote", member->node);
 		rc = voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
 	}
@@ -177,6 +177,8 @@ static int cluster_add(struct ctl *ctl, int argc, char **argv)
 		return fail("this host is the learner %s: run the command on a voter", host);
 	if (!votes)
 		s.member[member.node - 1] = member;
+	if (!votes && host_check(&s, 1ull << (member.node - 1)))
+		return EXIT_REFUSED;
 	rc = file_export(&s, path, votes || learner ? 0 : member.node);
 	if (!rc && !votes)
 		rc = invite(ctl, &member, !learner, timeout);
@@ -258,16 +260,22 @@ static const struct command commands[] = {
 	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
 	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\"." },
 	{ "join", cluster_join,
-	  "join FILE [ journal PATH ] [ node N ] [ wait ] [ alone ] [ timeout MS ]\n"
+	  "join FILE [ journal PATH ] [ node N [ local ADDR ] ] [ wait ] [ alone ]\n"
+	  "                        [ timeout MS ]\n"
 	  "       Make a journal, store the configuration, and enable the service. A new group\n"
 	  "       starts when its last host joins.\n"
-	  "       wait: wait for the other hosts of a new group. alone: found a group of one." },
+	  "       wait: wait for the other hosts of a new group. alone: found a group of one.\n"
+	  "       node: this host's node; needed if the file has its public address behind NAT." },
 	{ "add", cluster_add,
 	  "add NAME HOST [ learner ] [ file FILE ] [ timeout MS ]\n"
 	  "       Invite a host, and write the file for \"cluster join\" on that host." },
 	{ "export", cluster_export,
 	  "export NAME [ file FILE ]\n"
 	  "       Write the file for \"cluster join\" on a host that has lost its disk." },
+	{ "move", cluster_move,
+	  "move NAME [N=]HOST... [ local ADDR ] [ timeout MS ]\n"
+	  "       Run this on each host that has a new address. HOST is that address, and N=HOST\n"
+	  "       that of node N. local: this host's private address, if NAT translates HOST." },
 	{ "remove", cluster_remove,
 	  "remove NAME HOST [ timeout MS ] [ force ]\n"
 	  "       Take a host out of the group. Then run \"cluster leave\" on that host.\n"

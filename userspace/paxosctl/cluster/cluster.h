@@ -13,6 +13,7 @@
 /* cluster.c */
 
 int do_cluster(struct ctl *ctl, int argc, char **argv);
+bool cluster_answers(struct ctl *ctl, const char *name, uint32_t node);
 
 /* host.c */
 
@@ -21,8 +22,12 @@ int host_resolve(const char *text, int family, uint16_t port, const char *hint,
 uint32_t host_node(const struct stored *s, const struct paxosnl_address *address);
 int host_is_own(const struct paxosnl_address *address, bool *own);
 int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other);
-int host_find_own(const struct stored *s, uint32_t *node);
-int host_check_all(const struct stored *s);
+int host_choose(const struct stored *s, uint32_t *node, const char *local);
+int host_bind(struct stored *s, const char *local);
+bool host_is_mistaken(struct ctl *ctl, const char *name);
+int host_check_one(const struct stored *s, const struct paxosnl_address *address);
+int host_check(const struct stored *s, uint64_t nodes);
+int host_count(int argc, char **argv, const struct arg *args, size_t count);
 
 /* file.c */
 
@@ -38,6 +43,7 @@ void file_print(struct print *p, const char *path);
 #define AWAIT_PROMOTE	8u	/* make this node a voter if it is a learner */
 
 #define AWAIT_OTHER_KEY	(-2)	/* not an exit code; only with AWAIT_REFUSE */
+#define AWAIT_MISTAKEN	(-3)	/* likewise, see host_is_mistaken() */
 
 int await_node(struct ctl *ctl, const char *name, unsigned int flags, uint32_t timeout);
 
@@ -65,6 +71,11 @@ void cluster_journal(const char *name, char path[PATH_MAX]);
  */
 int cluster_install(struct ctl *ctl, struct stored *s);
 int cluster_join(struct ctl *ctl, int argc, char **argv);
+
+/* move.c */
+
+int cluster_move(struct ctl *ctl, int argc, char **argv);
+int cluster_check_public(struct ctl *ctl, const char *name);
 
 /* leave.c */
 

@@ -2,7 +2,6 @@
 /*
  * Writes the group file, which is the same for all hosts: for a new group, and for a running one.
  */
-#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -128,21 +127,6 @@ static int add_hosts(struct stored *s, int count, char **hosts)
 	return EXIT_DONE;
 }
 
-/* The hosts end at the first keyword. In "quorum fast" without a number, "quorum" is a host. */
-static int count_hosts(int argc, char **argv, const struct arg *args, size_t count)
-{
-	int hosts, words;
-	size_t index;
-
-	for (hosts = 0; hosts < argc; hosts++) {
-		words = args_match(args, count, argc - hosts, argv + hosts, &index);
-		if (words == 1 || *argv[hosts] == '-' ||
-		    (words && hosts + words < argc && isdigit((unsigned char)*argv[hosts + words])))
-			break;
-	}
-	return hosts;
-}
-
 static void print_created(struct print *p, const struct stored *s, int hosts, const char *path)
 {
 	int i;
@@ -182,9 +166,9 @@ int cluster_create(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	stored_init(&s, name);
 	settings_args(&s.spec, SETTINGS_CREATE, args, &count);
-	hosts = count_hosts(argc, argv, args, count);
+	hosts = host_count(argc, argv, args, count);
 	rc = settings_parse(argc - hosts, argv + hosts, &s.spec, args, count) ? :
-	     add_hosts(&s, hosts, argv) ? : host_check_all(&s) ? :
+	     add_hosts(&s, hosts, argv) ? : host_check(&s, UINT64_MAX) ? :
 	     group_check(group, (uint32_t)hosts);
 	if (rc)
 		return rc;

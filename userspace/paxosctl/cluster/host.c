@@ -3,7 +3,7 @@
  * Hosts as people name them: an address or a name, each with an optional port.
  */
 #include <arpa/inet.h>
-#include <errno.h>
+#include <ctype.h>
 #include <ifaddrs.h>
 #include <netdb.h>
 #include <string.h>
@@ -16,18 +16,6 @@ static bool is_loopback(const struct paxosnl_address *address)
 					    IN6_IS_ADDR_LOOPBACK(&address->v6);
 }
 
-static bool from_socket(const struct sockaddr *from, uint16_t port, struct paxosnl_address *address)
-{
-	if (!from || (from->sa_family != AF_INET && from->sa_family != AF_INET6))
-		return false;
-	*address = (struct paxosnl_address){ .family = from->sa_family, .port = port };
-	if (from->sa_family == AF_INET)
-		address->v4 = ((const struct sockaddr_in *)from)->sin_addr;
-	else
-		address->v6 = ((const struct sockaddr_in6 *)from)->sin6_addr;
-	return true;
-}
-
 /* Without a @family, a name that has addresses of both families stands for its IPv4 address. */
 static int choose_address(const char *name, const struct addrinfo *list, int family, uint16_t port,
 			  struct paxosnl_address *address)
@@ -37,13 +25,13 @@ static int choose_address(const char *name, const struct addrinfo *list, int fam
 	struct paxosnl_address one;
 
 	for (ai = list; ai && !family; ai = ai->ai_next)
-		if (from_socket(ai->ai_addr, port, &one) && one.family == AF_INET &&
+		if (address_from_socket(ai->ai_addr, port, &one) && one.family == AF_INET &&
 		    !is_loopback(&one))
 			family = AF_INET;
 	address->family = 0;
 	for (ai = list; ai; ai = ai->ai_next) {
 		/* Debian's /etc/hosts gives a host's own name the address 127.0.1.1. */
-		if (!from_socket(ai->ai_addr, port, &one) || is_loopback(&one) ||
+		if (!address_from_socket(ai->ai_addr, port, &one) || is_loopback(&one) ||
 		    (family && one.family != family))
 			continue;
 		if (address->family && !address_equal(address, &one))
@@ -101,7 +89,7 @@ uint32_t host_node(const struct stored *s, const struct paxosnl_address *address
 {
 	uint32_t i;
 
-	if (s->spec.group.node && address_equal(&s->spec.group.local, address))
+	if (s->spec.group.node && address_equal(spec_address(&s->spec), address))
 		return s->spec.group.node;
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		if (s->member[i].node && address_equal(&s->member[i].address, address))
@@ -112,17 +100,10 @@ uint32_t host_node(const struct stored *s, const struct paxosnl_address *address
 /* Does @address belong to this host? Returns an exit code. */
 int host_is_own(const struct paxosnl_address *address, bool *own)
 {
-	struct paxosnl_address one;
-	struct ifaddrs *list, *at;
+	const int error = address_is_own(address, own);
 
-	*own = false;
-	if (getifaddrs(&list))
-		return fail("cannot read the addresses of this host: %s", strerror(errno));
-	for (at = list; at && !*own; at = at->ifa_next)
-		*own = from_socket(at->ifa_addr, address->port, &one) &&
-		       address_equal(&one, address);
-	freeifaddrs(list);
-	return EXIT_DONE;
+	return error ? fail("cannot read the addresses of this host: %s", strerror(-error)) :
+		       EXIT_DONE;
 }
 
 /* Find the last two members of a group file whose addresses belong to this host, 0 = none. */
@@ -147,7 +128,7 @@ int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other)
 }
 
 /* Find the one member of a group file whose address belongs to this host. */
-int host_find_own(const struct stored *s, uint32_t *node)
+static int host_find_own(const struct stored *s, uint32_t *node)
 {
 	uint32_t other = 0;
 	const int rc = host_find_local(s, node, &other);
@@ -158,9 +139,88 @@ int host_find_own(const struct stored *s, uint32_t *node)
 		return fail("this host has the addresses of the nodes %u and %u: add \"node N\"",
 			    other, *node);
 	if (!*node)
-		return fail("the file lists no address of this host: for a new host, use the file from \"paxosctl cluster add %s HOST\"",
+		return fail("the file lists no address of this host: for a new host, use the file from \"paxosctl cluster add %s HOST\"; behind NAT, add \"node N\" with the node that has this host's public address",
 			    s->spec.name);
 	return EXIT_DONE;
+}
+
+/*
+ * Find this host's node in a group file, unless @node names it. @local is the value of "local", or
+ * NULL. Without it, a host that has the address of another node is not taken to be behind NAT.
+ */
+int host_choose(const struct stored *s, uint32_t *node, const char *local)
+{
+	uint32_t own, other;
+
+	if (!*node && local)
+		return fail("\"local\" needs \"node N\", with the node that has this host's public address");
+	if (!*node)
+		return host_find_own(s, node);
+	if (!s->member[*node - 1].node)
+		return fail("the file lists no node %u", *node);
+	if (local || !address_is_gone(&s->member[*node - 1].address, ""))
+		return EXIT_DONE;
+	if (host_find_local(s, &own, &other))
+		return EXIT_USAGE;
+	if (!own)
+		return EXIT_DONE;
+	fail("this host has the address of node %u, not that of node %u", own, *node);
+	return EXIT_REFUSED;
+}
+
+/*
+ * Choose the address to which a node binds. @s has the one that the members know as its local
+ * address. That becomes the public one if @local names another, or if this host lacks it.
+ */
+int host_bind(struct stored *s, const char *local)
+{
+	const struct paxosnl_address known = s->spec.group.local, *to = &known;
+	struct paxosnl_address own = known;
+	char text[ADDRESS_MAX];
+	int i, rc;
+
+	for (i = PAXOS_NODE_MAX - 1; i >= 0; i--)
+		if (s->member[i].node && s->member[i].node != s->spec.group.node)
+			to = &s->member[i].address;
+	if (local) {
+		rc = host_resolve(local, known.family, known.port, "", &own) ? :
+		     host_check_one(s, &own);
+		if (rc)
+			return rc;
+		if (address_is_gone(&own, s->spec.path.dev))
+			return fail("invalid local \"%s\": expected an address of this host", local);
+	} else if (address_is_gone(&known, s->spec.path.dev)) {
+		rc = address_route(to, &s->spec.path, &own);
+		if (rc)
+			return fail("cannot find this host's address for the way to %s: %s; add a route, or \"local ADDR\"",
+				    address_format(to, text), strerror(-rc));
+	}
+	s->spec.group.local = own;
+	if (!address_equal(&own, &known))
+		s->spec.path.public_address = known;
+	return EXIT_DONE;
+}
+
+static int count_self_cb(const struct paxosnl_counter *counter, void *count)
+{
+	if (!strcmp(counter->name, "drop-self"))
+		*(uint64_t *)count = counter->value;
+	return 0;
+}
+
+/*
+ * No node sends to its own address. So a host that gets datagrams with its node's id has the
+ * address of another node. Behind NAT, nothing else shows that "node N" was wrong.
+ */
+bool host_is_mistaken(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_path path = { .size = sizeof(path) };
+	struct paxosnl_group group;
+	uint64_t count = 0;
+
+	return !paxosnl_group_get(ctl->nl, name, &group) && !paxosnl_group_path(ctl->nl, &path) &&
+	       path.public_address.family &&
+	       !paxosnl_counter_get(ctl->nl, name, count_self_cb, &count) && count;
 }
 
 static bool is_broadcast(const struct ifaddrs *list, in_addr_t address)
@@ -168,8 +228,8 @@ static bool is_broadcast(const struct ifaddrs *list, in_addr_t address)
 	struct paxosnl_address own, mask;
 
 	for (; list; list = list->ifa_next)
-		if (from_socket(list->ifa_addr, 0, &own) && own.family == AF_INET &&
-		    from_socket(list->ifa_netmask, 0, &mask) && ntohl(~mask.v4.s_addr) > 1 &&
+		if (address_from_socket(list->ifa_addr, 0, &own) && own.family == AF_INET &&
+		    address_from_socket(list->ifa_netmask, 0, &mask) && ntohl(~mask.v4.s_addr) > 1 &&
 		    address == (own.v4.s_addr | ~mask.v4.s_addr))
 			return true;
 	return address == INADDR_BROADCAST;
@@ -191,24 +251,73 @@ static const char *address_fault(const struct ifaddrs *list, const struct paxosn
 	return IN6_IS_ADDR_LINKLOCAL(&address->v6) ? "a link-local" : NULL;
 }
 
-/* Refuse the addresses that the module would. This host's subnets count only if it is a member. */
-int host_check_all(const struct stored *s)
+static int fail_fault(const struct paxosnl_address *address, const char *fault)
 {
-	const char *fault = NULL;
 	char text[ADDRESS_MAX];
+
+	return fail("invalid host %s: that is %s address; expected a plain, global address of one host",
+		    address_format(address, text), fault);
+}
+
+/* Refuse an address that the module would. This host's subnets count only if it is a member. */
+int host_check_one(const struct stored *s, const struct paxosnl_address *address)
+{
+	uint32_t own = s->spec.group.node, other;
 	struct ifaddrs *list;
-	uint32_t own = 0, other, i;
+	const char *fault;
 
 	if (getifaddrs(&list))
 		list = NULL;
-	else
+	else if (!own)
 		host_find_local(s, &own, &other);
-	for (i = 0; s->member[i].node && !fault; i++)
-		fault = address_fault(own ? list : NULL, &s->member[i].address);
+	fault = address_fault(own ? list : NULL, address);
 	if (list)
 		freeifaddrs(list);
-	if (!fault)
-		return EXIT_DONE;
-	return fail("invalid host %s: that is %s address; expected a plain, global address of one host",
-		    address_format(&s->member[i - 1].address, text), fault);
+	return fault ? fail_fault(address, fault) : EXIT_DONE;
+}
+
+/* Returns NULL if @s has no such node. */
+static const struct paxosnl_address *address_of(const struct stored *s, uint32_t node)
+{
+	if (node == s->spec.group.node)
+		return spec_address(&s->spec);
+	return s->member[node - 1].node ? &s->member[node - 1].address : NULL;
+}
+
+/* Check the addresses of the nodes in @nodes, bit N - 1 for node N. */
+int host_check(const struct stored *s, uint64_t nodes)
+{
+	char loopback[ADDRESS_MAX], text[ADDRESS_MAX];
+	const struct paxosnl_address *a, *b;
+	uint32_t i, k;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (nodes >> i & 1 && address_of(s, i + 1) &&
+		    host_check_one(s, address_of(s, i + 1)))
+			return EXIT_USAGE;
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		a = address_of(s, i + 1);
+		for (k = 0; a && is_loopback(a) && k < PAXOS_NODE_MAX; k++) {
+			b = address_of(s, k + 1);
+			if (b && !is_loopback(b) && (nodes >> i | nodes >> k) & 1)
+				return fail("host %s cannot reach the loopback address %s: give each host an address that the others reach",
+					    address_format(b, text), address_format(a, loopback));
+		}
+	}
+	return EXIT_DONE;
+}
+
+/* The hosts end at the first keyword. In "quorum fast" without a number, "quorum" is a host. */
+int host_count(int argc, char **argv, const struct arg *args, size_t count)
+{
+	int hosts, words;
+	size_t index;
+
+	for (hosts = 0; hosts < argc; hosts++) {
+		words = args_match(args, count, argc - hosts, argv + hosts, &index);
+		if (words == 1 || *argv[hosts] == '-' ||
+		    (words && hosts + words < argc && isdigit((unsigned char)*argv[hosts + words])))
+			break;
+	}
+	return hosts;
 }

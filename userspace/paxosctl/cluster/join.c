@@ -21,6 +21,7 @@
 /**
  * struct join - one run of the command
  * @node: this host's node, 0 = find it
+ * @local: its private address, NULL = find it if needed
  * @journal: path of its journal, empty = the default
  * @fresh: this run has stored the configuration
  * @kept: the host had the key before
@@ -28,6 +29,7 @@
  */
 struct join {
 	uint32_t node;
+	const char *local;
 	char journal[PATH_MAX];
 	bool fresh;
 	bool kept;
@@ -87,21 +89,33 @@ static int check_kept_key(const struct stored *s, struct join *j)
 /* Turn the group file @s into the configuration of this host. */
 static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 {
+	char local[ADDRESS_MAX], known[ADDRESS_MAX];
 	const char *name = s->spec.name;
-	int rc = cluster_check_name(ctl, name) ? : check_kept_key(s, j);
+	int rc = cluster_check_name(ctl, name) ? : check_kept_key(s, j) ? :
+		 host_choose(s, &j->node, j->local);
 
-	if (!rc && !j->node)
-		rc = host_find_own(s, &j->node);
 	if (rc)
 		return rc;
-	if (!s->member[j->node - 1].node)
-		return fail("the file lists no node %u", j->node);
 	if (!*j->journal)
 		cluster_journal(name, j->journal);
 	if (s->joining != j->node)
 		s->joining = 0;
-	j->fresh = true;
-	return stored_choose_node(s, j->node, j->journal);
+	rc = stored_choose_node(s, j->node, j->journal) ? : host_bind(s, j->local);
+	j->fresh = !rc;
+	if (!rc && s->spec.path.public_address.family)
+		note(ctl, "this host is behind NAT: it uses %s, and the others must reach that as %s",
+		     address_format(&s->spec.group.local, local),
+		     address_format(&s->spec.path.public_address, known));
+	return rc;
+}
+
+static bool has_other_local(const struct stored *own, const char *local)
+{
+	const struct paxosnl_address *have = &own->spec.group.local;
+	struct paxosnl_address want;
+
+	return local && (host_resolve(local, have->family, have->port, "", &want) ||
+			 !address_equal(&want, have));
 }
 
 /* Replace the group file @s by the stored configuration, which must be of the same node. */
@@ -116,7 +130,7 @@ static int read_own(struct stored *s, const struct join *j)
 	rc = stored_read(name, &own);
 	if (rc)
 		return rc;
-	node = j->node ? : host_node(s, &own.spec.group.local);
+	node = j->node ? : host_node(s, spec_address(&own.spec));
 	if (own.spec.group.id != s->spec.group.id)
 		fail("this host has a group \"%s\" with another id: use that group's file, create the new group with another name, or delete this one with \"paxosctl cluster leave %s\"",
 		     name, name);
@@ -126,6 +140,9 @@ static int read_own(struct stored *s, const struct join *j)
 	else if (*j->journal && strcmp(j->journal, own.spec.journal))
 		fail("this host has a group \"%s\" with another journal, \"%s\": leave out \"journal\" to go on with that one",
 		     name, own.spec.journal);
+	else if (has_other_local(&own, j->local))
+		fail("this host has a group \"%s\" with another local address: change that with \"paxosctl cluster move %s HOST local ADDR\"",
+		     name, name);
 	else
 		return stored_read(name, s);
 	return EXIT_REFUSED;
@@ -337,6 +354,20 @@ static int fail_key(struct ctl *ctl, const struct stored *s, const struct join *
 	return EXIT_REFUSED;
 }
 
+/* The node has never had an identity, so nothing is lost with it. */
+static int fail_mistaken(struct ctl *ctl, const struct stored *s, const struct join *j)
+{
+	if (j->fresh) {
+		undo(ctl, s, j);
+		fail("this host is not node %u, because it gets that node's datagrams: name the node that has its public address",
+		     s->spec.group.node);
+	} else {
+		fail("this host is not node %u, because it gets that node's datagrams: run \"paxosctl cluster leave %s force\", and join as the node that has its public address",
+		     s->spec.group.node, s->spec.name);
+	}
+	return EXIT_REFUSED;
+}
+
 static int print_joined(struct ctl *ctl, const char *name)
 {
 	struct print *p = &ctl->print;
@@ -389,6 +420,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "journal", ARG_PATH, j.journal },
 		{ "node", ARG_U32, &j.node, false, 1, PAXOS_NODE_MAX },
+		{ "local", ARG_TEXT, &j.local, false, 1, ADDRESS_MAX },
 		{ "wait", ARG_FLAG, &wait },
 		{ "alone", ARG_FLAG, &alone },
 		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
@@ -412,7 +444,10 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	rc = await_node(ctl, name, flags, timeout);
 	if (rc == AWAIT_OTHER_KEY)
 		return fail_key(ctl, &s, &j);
+	if (rc == AWAIT_MISTAKEN)
+		return fail_mistaken(ctl, &s, &j);
 	if (!rc)
 		mark_drop(name);
-	return rc ? : stored_update(ctl, name) ? : print_joined(ctl, name);
+	return rc ? : stored_update(ctl, name) ? : cluster_check_public(ctl, name) ? :
+	       print_joined(ctl, name);
 }

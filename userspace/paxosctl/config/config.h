@@ -7,7 +7,7 @@
 
 /* settings.c */
 
-#define SETTINGS	22	/* number of the keywords of "group add" */
+#define SETTINGS	23	/* number of the keywords of "group add" */
 
 enum settings_use {
 	SETTINGS_ADD,		/* "group add" */
@@ -32,6 +32,12 @@ struct group_spec {
 	struct key key;
 	char journal[PATH_MAX];
 };
+
+/* Get the address at which the members reach the node. */
+static inline const struct paxosnl_address *spec_address(const struct group_spec *spec)
+{
+	return spec->path.public_address.family ? &spec->path.public_address : &spec->group.local;
+}
 
 void settings_args(struct group_spec *spec, enum settings_use use, struct arg *args, size_t *count);
 int settings_parse(int argc, char **argv, struct group_spec *spec, struct arg *args, size_t count);
@@ -70,12 +76,14 @@ int group_resume(struct ctl *ctl, struct stored *s);
 
 int member_parse(int argc, char **argv, struct paxosnl_member *member, uint32_t *timeout);
 int group_batch_member(const struct paxosnl_member *member, void *file);
+int member_vacate(struct ctl *ctl, const struct stored *s, uint64_t moving);
 int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
 
 /* voters.c */
 
 bool voters_include(struct ctl *ctl, const char *name, uint32_t node);
 int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
+int voters_record_move(struct ctl *ctl, const char *group, uint32_t timeout);
 int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout);
 int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t role,
 		  uint32_t timeout);

@@ -234,7 +234,7 @@ static void print_members(FILE *file, const struct stored *s, bool with_self)
 		if (node == group->node)
 			member = (struct paxosnl_member){
 				.node = with_self ? node : 0,
-				.address = group->local,
+				.address = *spec_address(&s->spec),
 				.role = group->role,
 			};
 		member.group = s->spec.name;

@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "config.h"
+#include "stored.h"
 
 /**
  * member_parse - read the arguments of "member add"
@@ -127,11 +127,69 @@ static bool member_is_local(struct ctl *ctl, const char *name)
 /* Is @member this node itself, in a running group? */
 static bool member_is_self(struct ctl *ctl, const struct paxosnl_member *member)
 {
-	struct paxosnl_group group;
+	struct group_spec own = { .path.size = sizeof(own.path) };
 
-	return !paxosnl_group_get(ctl->nl, member->group, &group) && group.has_identity &&
-	       group.node == member->node && address_equal(&group.local, &member->address) &&
+	return !paxosnl_group_get(ctl->nl, member->group, &own.group) && own.group.has_identity &&
+	       !paxosnl_group_path(ctl->nl, &own.path) && own.group.node == member->node &&
+	       address_equal(spec_address(&own), &member->address) &&
 	       !json_object_get(ctl->added, member->group);
+}
+
+/* Must the member @have give up its address for another node of @s? @list has all members. */
+static bool member_is_in_the_way(const struct stored *s, const struct paxosnl_member *list,
+				 const struct paxosnl_member *have)
+{
+	const struct paxosnl_address *address = &have->address;
+	uint32_t i;
+
+	if (address_equal(&s->member[have->node - 1].address, address))
+		return false;
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (address_equal(&s->member[i].address, address) &&
+		    !address_equal(&list[i].address, address))
+			return true;
+	return address_equal(spec_address(&s->spec), address) ||
+	       address_equal(&s->spec.group.local, address);
+}
+
+static int member_note_cb(const struct paxosnl_member *member, void *list)
+{
+	((struct paxosnl_member *)list)[member->node - 1] = *member;
+	return 0;
+}
+
+/**
+ * member_vacate - make room for the addresses of a configuration
+ * @ctl: the context
+ * @s: the configuration
+ * @moving: the members to which the caller gives their addresses next, bit N - 1 for node N
+ *
+ * Hosts may have exchanged their addresses, and the kernel gives none to two nodes. So a member of
+ * @moving that is in the way gets a loopback address meanwhile. A former member is deleted.
+ *
+ * Return: an exit code.
+ */
+int member_vacate(struct ctl *ctl, const struct stored *s, uint64_t moving)
+{
+	struct paxosnl_member list[PAXOS_NODE_MAX] = { { 0 } }, *have, parked;
+	const char *name = s->spec.name;
+
+	if (paxosnl_member_dump(ctl->nl, name, member_note_cb, list))
+		return fail_kernel(ctl->nl, "members of \"%s\"", name);
+	for (have = list; have < list + PAXOS_NODE_MAX; have++) {
+		if (!have->node || !member_is_in_the_way(s, list, have))
+			continue;
+		parked = (struct paxosnl_member){ .group = name, .node = have->node };
+		address_parse(have->address.family == AF_INET ? "127.0.0.1" : "::1",
+			      &parked.address);
+		parked.address.port = (uint16_t)have->node;
+		/* If the kernel refuses, the caller's request fails and names the member. */
+		if (!s->member[have->node - 1].node)
+			paxosnl_member_del(ctl->nl, name, have->node);
+		else if (moving >> (have->node - 1) & 1)
+			paxosnl_member_set(ctl->nl, &parked);
+	}
+	return EXIT_DONE;
 }
 
 /*

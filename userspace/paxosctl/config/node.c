@@ -124,6 +124,18 @@ static int resume_note_member(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
+static bool resume_is_outdated(const struct stored *s, const struct resumed *r)
+{
+	return r->count && r->group.has_identity && r->group.membership > s->membership;
+}
+
+/* Do the addresses of the configuration replace those of the journal? */
+static bool resume_sets_addresses(const struct stored *s, const struct resumed *r)
+{
+	return !r->ran && !resume_is_outdated(s, r) && r->group.next_membership <= s->pending &&
+	       r->group.store == PAXOS_STORE_JOURNAL;
+}
+
 /*
  * A power cut may fall between a change and the writing of the configuration. The journal then has
  * a later membership. Do not bring back the voters or the addresses that this one has replaced.
@@ -138,15 +150,12 @@ static int resume_note_member(const struct paxosnl_member *member, void *data)
 static int resume_member(struct ctl *ctl, const struct stored *s, const struct resumed *r,
 			 struct paxosnl_member want)
 {
-	const bool outdated = r->count && r->group.has_identity &&
-			      r->group.membership > s->membership;
 	const struct paxosnl_member *have = &r->member[want.node - 1];
 
 	if (!have->node)
-		return outdated && want.role == PAXOS_ROLE_VOTER ? EXIT_DONE :
+		return resume_is_outdated(s, r) && want.role == PAXOS_ROLE_VOTER ? EXIT_DONE :
 		       member_put(ctl, &want, CHANGE_TIMEOUT);
-	if (r->ran || outdated || r->group.next_membership > s->pending ||
-	    r->group.store != PAXOS_STORE_JOURNAL || address_equal(&have->address, &want.address) ||
+	if (!resume_sets_addresses(s, r) || address_equal(&have->address, &want.address) ||
 	    !paxosnl_member_set(ctl->nl, &want))
 		return EXIT_DONE;
 	return fail_kernel(ctl->nl, "cannot set member %u of \"%s\"", want.node, want.group);
@@ -186,6 +195,9 @@ int group_resume(struct ctl *ctl, struct stored *s)
 	if (paxosnl_member_dump(ctl->nl, name, resume_note_member, &r) ||
 	    paxosnl_group_get(ctl->nl, name, &r.group))
 		return fail_kernel(ctl->nl, "members of \"%s\"", name);
+	rc = resume_sets_addresses(s, &r) ? member_vacate(ctl, s, UINT64_MAX) : EXIT_DONE;
+	if (rc)
+		return rc;
 	ctl->added = json_pack("{sb}", name, true);
 	rc = ctl->added ? EXIT_DONE : fail("out of memory");
 	rc = rc ? : resume_members(ctl, s, &r, PAXOS_ROLE_VOTER);

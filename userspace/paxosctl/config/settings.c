@@ -45,6 +45,7 @@ static const struct setting settings[] = {
 	{ "id", ARG_U32, AT(group.id), NEEDED, 1, UINT32_MAX },
 	{ "node", ARG_U32, AT(group.node), NEEDED | OF_HOST, 1, PAXOS_NODE_MAX },
 	{ "local", ARG_ADDRESS, AT(group.local), NEEDED | OF_HOST | CHANGES },
+	{ "public", ARG_ADDRESS, AT(path.public_address), OF_HOST | CHANGES },
 	{ "dev", ARG_CHARS, AT(path.dev), OF_HOST | CHANGES, 1, PAXOS_DEV_MAX },
 	{ "dscp", ARG_BITS, AT(path.dscp), CHANGES, 0, PAXOS_DSCP_MAX },
 	{ "fwmark", ARG_BITS, AT(path.fwmark), CHANGES, 0, UINT32_MAX },
@@ -153,12 +154,20 @@ int group_parse_as(int argc, char **argv, struct group_spec *spec, enum settings
 	group->journal_file = group->store ? NULL : spec->journal;
 	group->store = group->store ? : PAXOS_STORE_JOURNAL;
 	group->role = group->role ? : PAXOS_ROLE_VOTER;
+	if (address_equal(&spec->path.public_address, &group->local))
+		spec->path.public_address.family = 0;
 	return EXIT_DONE;
 }
 
 int group_parse(int argc, char **argv, struct group_spec *spec)
 {
 	return group_parse_as(argc, argv, spec, SETTINGS_ADD);
+}
+
+static const struct paxosnl_address *setting_address(const struct setting *s,
+						     const struct group_spec *spec)
+{
+	return (const void *)((const char *)spec + s->offset);
 }
 
 /* Returns the value as a number, of a range the lower one. 0 = the keyword is not given. */
@@ -174,7 +183,7 @@ static uint64_t setting_number(const struct setting *s, const struct group_spec 
 	case ARG_BYTES:
 		return *(const uint64_t *)value;
 	case ARG_ADDRESS:
-		return spec->group.local.family != 0;
+		return setting_address(s, spec)->family != 0;
 	case ARG_CHARS:
 		return *(const uint8_t *)value;
 	case ARG_PATH:
@@ -215,7 +224,7 @@ static void setting_print(FILE *file, const struct setting *s, const struct grou
 		return;
 	fprintf(file, " %s", s->keyword);
 	if (s->type == ARG_ADDRESS)
-		fprintf(file, " %s", address_format(&group->local, address));
+		fprintf(file, " %s", address_format(setting_address(s, spec), address));
 	else if (s->type == ARG_CHARS && strpbrk(spec->path.dev, TEXT_BLANKS "\"'#\\"))
 		print_quoted(file, spec->path.dev);
 	else if (s->type == ARG_CHARS)
@@ -275,7 +284,8 @@ static bool setting_is_same(const struct setting *s, const struct group_spec *wa
 		return false;
 	switch (s->type) {
 	case ARG_ADDRESS:
-		return address_equal(&a->local, &b->local);
+		return !setting_number(s, want) ||
+		       address_equal(setting_address(s, want), setting_address(s, have));
 	case ARG_CHARS:
 		return !strcmp(want->path.dev, have->path.dev);
 	case ARG_PATH:

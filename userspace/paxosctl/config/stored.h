@@ -81,6 +81,12 @@ int stored_runs(struct ctl *ctl, const char *name, struct stored *s, bool *runs)
 int stored_note(struct ctl *ctl, const char *name);
 int stored_adopt(struct ctl *ctl, const char *name);
 
+/* stranded.c */
+
+int stranded_start(struct ctl *ctl, const char *name, const struct paxosnl_address *local,
+		   const struct paxosnl_path *path);
+int stranded_set_member(struct ctl *ctl, const struct paxosnl_member *member, bool *done);
+
 /* key.c */
 
 bool stored_names_key(const char *name, const char *path);

@@ -22,6 +22,7 @@
  * @role: new role of @node, enum paxos_role; 0 = the node leaves the group
  * @introduces: the change only announces @node to the members as a learner. The change is skipped
  *	if @node is a voter already.
+ * @moves: the change records the new address of this node, which is @node
  * @end: time to give up, see now_ms()
  * @base: instance at which the old membership (the one before this change) was decided
  * @last: last instance for which the old membership is in force
@@ -38,6 +39,7 @@ struct change {
 	bool fast;
 	uint32_t role;
 	bool introduces;
+	bool moves;
 	uint64_t end;
 	uint64_t base;
 	uint64_t last;
@@ -104,10 +106,15 @@ static bool change_may_retry(int error)
 static bool change_is_done(const struct change *c, const struct paxosnl_group *group, int error)
 {
 	struct paxosnl_member member = { .node = 0 };
+	struct paxosnl_group now;
 	bool votes;
 
 	if (!c->node)
 		return group->has_identity && group->fast == c->fast && !group->next_membership;
+	/* The change of another node that has moved may have had the address. */
+	if (c->moves)
+		return error == -EEXIST && !paxosnl_group_get(c->ctl->nl, c->group, &now) &&
+		       !now.moving;
 	if (!c->instance && !(c->role ? c->waited && error == -EEXIST : error == -EINVAL))
 		return false;
 	if (group->node == c->node) {
@@ -186,10 +193,18 @@ static int change_run(struct change *c)
 			return EXIT_DONE;
 		if (paxosnl_group_get(c->ctl->nl, c->group, &group))
 			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
-		if (!c->node && !group.has_identity) {
+		if (!c->node && !c->moves && !group.has_identity) {
 			fail("group \"%s\" has not started at this node: before \"group init\", only \"group add\" sets the option fast",
 			     c->group);
 			return EXIT_REFUSED;
+		}
+		if (c->moves && group_is_removed(&group)) {
+			fail("this node was removed from group \"%s\"", c->group);
+			return EXIT_REFUSED;
+		}
+		if (c->moves) {
+			c->node = group.node;
+			c->role = group.role;
 		}
 		c->base = group.membership;
 		error = c->node ? paxosnl_member_role(c->events, c->group, c->node, c->role) :
@@ -272,6 +287,14 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 	struct change c = {
 		.ctl = ctl, .group = group, .node = node, .role = role, .end = now_ms() + timeout,
 	};
+
+	return change_open_and_run(&c);
+}
+
+/* Write the new address of this node to the log. The node keeps its role. Returns an exit code. */
+int voters_record_move(struct ctl *ctl, const char *group, uint32_t timeout)
+{
+	struct change c = { .ctl = ctl, .group = group, .moves = true, .end = now_ms() + timeout };
 
 	return change_open_and_run(&c);
 }

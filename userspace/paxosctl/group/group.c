@@ -41,6 +41,7 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 {
 	const struct timespec pause = { 0, 100000000 };
 	const uint64_t end = now_ms() + MOVE_TIMEOUT;
+	struct group_spec own = { .path.size = sizeof(own.path) };
 	struct paxosnl_group group;
 	char local[ADDRESS_MAX];
 	int rc;
@@ -50,11 +51,13 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 	if (!group.moving)
 		return EXIT_DONE;
 	if (force) {
+		own.group = group;
+		paxosnl_group_path(ctl->nl, &own.path);
 		note(ctl, "now run \"paxosctl member set %s node %u addr %s\" on the other members, and then this command without \"force\"",
-		     name, group.node, address_format(&group.local, local));
+		     name, group.node, address_format(spec_address(&own), local));
 		return EXIT_DONE;
 	}
-	rc = voters_change(ctl, name, group.node, group.role, MOVE_TIMEOUT);
+	rc = voters_record_move(ctl, name, MOVE_TIMEOUT);
 	while (!rc && group.moving) {
 		if (now_ms() >= end) {
 			fprintf(stderr,
@@ -87,6 +90,14 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 	return rc ? : stored_note(ctl, group->name);
 }
 
+static bool group_only_moves(struct paxosnl_group change, const struct paxosnl_path *path)
+{
+	const bool moves = change.local.family;
+
+	change.local.family = 0;
+	return moves && !group_has_changes(&change, path);
+}
+
 static int group_set(struct ctl *ctl, int argc, char **argv)
 {
 	static const char * const switches[] = { "off", "on", NULL };
@@ -111,6 +122,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	path->has_dev |= no_dev;
 	if (!rc && path->has_dev && !group->local.family)
 		rc = fail("\"dev\" and \"nodev\" work only with \"local\"");
+	if (!rc && path->public_address.family && !group->local.family)
+		rc = fail("\"public\" works only with \"local\"");
 	settings = group_has_changes(group, path);
 	if (!rc && !settings && !fast)
 		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, dscp, fwmark, local or fast");
@@ -118,6 +131,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		rc = fail("\"force\" works only with \"key\" or \"local\"");
 	if (!rc)
 		rc = ctl_open(ctl);
+	if (!rc && group->force && group_only_moves(*group, path))
+		rc = stranded_start(ctl, group->name, &group->local, path);
 	if (rc)
 		return rc;
 	rc = settings ? group_change(ctl, group, path) : EXIT_DONE;
@@ -239,7 +254,7 @@ static const struct command commands[] = {
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
-	  "                      [ dev NAME ] [ dscp N ] [ fwmark N ]\n"
+	  "                      [ public ADDR[:PORT] ] [ dev NAME ] [ dscp N ] [ fwmark N ]\n"
 	  "       Use the same \"id\" on all nodes. Give each node a different \"node\" number.\n"
 	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
 	  "       volatile: a node keeps its votes in memory, so a reboot erases them. The node votes\n"
@@ -253,7 +268,8 @@ static const struct command commands[] = {
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
 	  "                      [ dscp N ] [ fwmark N ]\n"
-	  "       group set NAME local ADDR[:PORT] [ dev NAME | nodev ] [ force ]\n"
+	  "       group set NAME local ADDR[:PORT] [ public ADDR[:PORT] ]\n"
+	  "                      [ dev NAME | nodev ] [ force ]\n"
 	  "       local: do not remove the old address from this host until the command ends." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,

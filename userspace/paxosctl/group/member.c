@@ -139,10 +139,12 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
 		{ "node", ARG_U32, &member.node, true, 1, PAXOS_NODE_MAX },
 		{ "addr", ARG_ADDRESS, &member.address, true },
 	};
+	bool done = false;
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &member.group, args, ARRAY_SIZE(args));
-	if (rc)
+	rc = ctl_begin(ctl, argc, argv, &member.group, args, ARRAY_SIZE(args)) ? :
+	     stranded_set_member(ctl, &member, &done);
+	if (rc || done)
 		return rc;
 	if (paxosnl_member_set(ctl->nl, &member))
 		return fail_kernel(ctl->nl, "cannot set member %u of \"%s\"",

@@ -94,6 +94,8 @@ static void group_print_path(struct print *p, const struct paxosnl *nl)
 	char mark[16];
 
 	paxosnl_group_path(nl, &path);
+	if (path.public_address.family)
+		print_address(p, "public", "public", &path.public_address);
 	if (*path.dev)
 		print_string(p, "dev", "dev", path.dev);
 	if (p->json || path.dscp)

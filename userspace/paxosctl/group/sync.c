@@ -54,12 +54,16 @@ static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 	paxosnl_group_path(ctl->nl, &path);
 	if (!fixed && !moves && dev.has_dev && strcmp(dev.dev, path.dev))
 		fixed = "dev";
+	if (!fixed && dev.public_address.family &&
+	    !address_equal(&dev.public_address, &path.public_address))
+		fixed = "public";
 	if (fixed) {
 		fail("cannot change \"%s\" of group \"%s\" while it runs", fixed, want->name);
 		return EXIT_REFUSED;
 	}
 	change.local.family = 0;
 	marks.has_dev = false;
+	marks.public_address.family = 0;
 	dev.has_dscp = false;
 	dev.has_fwmark = false;
 	if (group_has_changes(&change, &marks))

@@ -179,15 +179,17 @@ void check_boot(struct health *h)
 		found_fault(h, IS_UNIT_DISABLED, 0, "the next boot does not start the service");
 }
 
-/* The service's retries do not bring a lost journal back, so that cause gets its own remedy. */
+/* The service's retries do not bring a lost journal or address back, so these get remedies. */
 static void found_not_started(struct health *h, const char *cause)
 {
 	struct stored s;
 
 	found_fault(h, IS_NOT_STARTED, 0, "the group has not started: %s", cause);
 	fail_quietly(true);
-	if (!geteuid() && !stored_read_keyless(h->name, &s))
+	if (!geteuid() && !stored_read_keyless(h->name, &s)) {
+		found_address_gone(h, &s.spec.group.local, &s.spec.path);
 		found_journal_gone(h, &s);
+	}
 	fail_quietly(false);
 }
 

@@ -14,6 +14,7 @@ enum finding_kind {
 	IS_OTHER_KEY, IS_TWINS, IS_VOTER_SILENT, IS_VOTER_DISK, IS_VOTER_NO_VOTE, IS_VOTER_BEHIND,
 	IS_FETCHING, IS_LOG_FILLING, IS_TRIM_LATE, IS_NEEDS_SNAPSHOT, IS_NOT_STARTED, IS_STOPPED,
 	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED, IS_NO_REPORTS,
+	IS_ADDRESS_GONE, IS_ADDRESS_OLD,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -73,6 +74,8 @@ struct watch {
  * @offline: the node has not read its journal, and so knows nothing else
  * @failing: an earlier group of the same command has a fault
  * @st: the group and its directory
+ * @path: its path
+ * @misplaced: its log has another address for this node
  * @watch: the looks so far
  * @closed: members that are up and take no TCP connection, bit N - 1 for node N
  * @drops: see &struct verdict
@@ -89,6 +92,8 @@ struct health {
 	bool offline;
 	bool failing;
 	struct store st;
+	struct paxosnl_path path;
+	bool misplaced;
 	struct watch watch;
 	uint64_t closed;
 	uint64_t drops;
@@ -114,6 +119,9 @@ void check_log(struct health *h);
 void check_members(struct health *h);
 void check_leader(struct health *h);
 
+void check_address(struct health *h);
+bool found_address_gone(struct health *h, const struct paxosnl_address *local,
+			const struct paxosnl_path *path);
 void check_drops(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);

@@ -10,8 +10,9 @@
 #define REPLACE	"follow \"Replace a disk\" in the manual"
 
 /*
- * In a remedy, %g stands for the group, %n for the member, and %i and %a for this node's id and
- * address. A group that is not stored gets the second remedy, if there is one.
+ * In a remedy, %g stands for the group, %n for the member, and %i, %a and %l for this node's id,
+ * its address for the members, and its local one. A group that is not stored gets the second
+ * remedy, if there is one.
  */
 static const struct {
 	const char *id;
@@ -39,8 +40,13 @@ static const struct {
 	[IS_NO_VOTE] = { "no-vote",
 		"wait, or run \"paxosctl member replace %g node %i\" on a voter" },
 	[IS_MOVING] = { "moving",
-		"run \"paxosctl member set %g node %i addr %a\" on each other host, then \"paxosctl group set %g local %a\" here",
+		"run \"paxosctl member set %g node %i addr %a\" on each other host, then \"paxosctl group set %g local %l\" here",
 	},
+	[IS_ADDRESS_GONE] = { "address-gone",
+		"bring the address back, or run \"paxosctl cluster move %g HOST\" with the address at which the others reach this host; add N=HOST for each other node N that has a new one",
+		"bring the address back, or run \"paxosctl group set %g local ADDR force\"" },
+	[IS_ADDRESS_OLD] = { "address-old", "run \"paxosctl cluster move %g %a\"",
+		"run \"paxosctl group set %g local %l\"" },
 	[IS_CHANGING] = { "changing", "wait; the change needs a leader, and room in the log" },
 	[IS_NO_LEADER] = { "no-leader", "run " SERVICE " on a quorum of the voters",
 		"start the service or \"paxosctl leader run %g\" on a quorum of the voters" },
@@ -165,6 +171,9 @@ const char *kind_id(enum finding_kind kind)
 const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX])
 {
 	const char *at = (h->stored ? NULL : kinds[f->kind].by_hand) ? : kinds[f->kind].remedy;
+	const struct paxosnl_address *local = &h->st.group.local;
+	const struct paxosnl_address *known = h->path.public_address.family ?
+					      &h->path.public_address : local;
 	char address[ADDRESS_MAX];
 	size_t used;
 
@@ -174,10 +183,10 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 		used = strlen(text);
 		if (*at != '%')
 			snprintf(text + used, ERROR_MAX - used, "%c", *at);
-		else if (*++at == 'g' || *at == 'a')
+		else if (*++at == 'g' || *at == 'a' || *at == 'l')
 			snprintf(text + used, ERROR_MAX - used, "%s",
 				 *at == 'g' ? h->name :
-					      address_format(&h->st.group.local, address));
+					      address_format(*at == 'a' ? known : local, address));
 		else
 			snprintf(text + used, ERROR_MAX - used, "%u",
 				 *at == 'n' ? f->node : h->st.group.node);

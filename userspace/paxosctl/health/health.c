@@ -13,6 +13,7 @@
 #include "check.h"
 #include "config/host.h"
 #include "health.h"
+#include "netlink/nl.h"
 
 /* Times are in ms. */
 #define WATCH_MS	2200	/* a doubt must last so long; each member sends two HELLOs */
@@ -30,6 +31,9 @@ static int health_watch(struct health *h)
 	/* Only this request gets the texts of the group. */
 	while (!error && !(error = paxosnl_group_get(h->ctl->nl, h->name, g))) {
 		h->count = 0;
+		h->path.size = sizeof(h->path);
+		paxosnl_group_path(h->ctl->nl, &h->path);
+		h->misplaced = h->ctl->nl->misplaced;
 		h->watch.doubts = false;
 		h->offline = g->store == PAXOS_STORE_JOURNAL && !g->journal_size;
 		check_node(h);
@@ -69,6 +73,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 		check_not_running(&h);
 		return &h;
 	}
+	check_address(&h);
 	check_drops(&h);
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);

@@ -86,6 +86,44 @@ void check_node(struct health *h)
 		found_fault(h, IS_CHANGING, 0, "a change of the voters is under way");
 }
 
+bool found_address_gone(struct health *h, const struct paxosnl_address *local,
+			const struct paxosnl_path *path)
+{
+	char text[ADDRESS_MAX];
+
+	if (!address_is_gone(local, path->dev))
+		return false;
+	found_fault(h, IS_ADDRESS_GONE, 0, "this host has lost its address %s",
+		    address_format(local, text));
+	return true;
+}
+
+static int count_heard_cb(const struct paxosnl_member *member, void *counts)
+{
+	((uint32_t *)counts)[!member_is_silent(member)]++;
+	return 0;
+}
+
+/* Behind NAT, a host cannot see that its public address is gone. */
+void check_address(struct health *h)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	uint32_t counts[2] = { 0, 0 };
+	char text[ADDRESS_MAX];
+
+	if (found_address_gone(h, &g->local, &h->path))
+		return;
+	if (h->path.public_address.family &&
+	    !paxosnl_member_dump(h->st.nl, h->name, count_heard_cb, counts) && counts[0] &&
+	    !counts[1])
+		found_warning(h, IS_ADDRESS_GONE, 0,
+			      "no member answers, so this host may have lost its public address %s",
+			      address_format(&h->path.public_address, text));
+	else if (h->misplaced && !g->moving && h->watch.fetched)
+		(h->stored ? found_fault : found_warning)(h, IS_ADDRESS_OLD, 0,
+			"the log has an old address of this node, which a new member would get");
+}
+
 static int drops_cb(const struct paxosnl_counter *counter, void *sum)
 {
 	static const char * const bad[] = {

@@ -302,6 +302,9 @@ static int look_running(const struct paxosnl_group *group, void *data)
 
 	if (!g)
 		return -ENOMEM;
+	/* A command may have mended what kept the group from starting, and has started it. */
+	if (g->wants_start && g->state != group->state)
+		task_hurry(&g->task[TASK_KEEPER]);
 	g->runs = true;
 	g->state = group->state;
 	if ((g->state != PAXOS_STATE_VOTING && g->state != PAXOS_STATE_LEARNING) ||

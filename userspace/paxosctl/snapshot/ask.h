@@ -56,6 +56,33 @@ int transfer_copy_state(struct store *st, const struct paxosnl_member *member);
 /* Get a member that is up and keeps entries that this node has skipped, 0 = none. */
 uint32_t snapshot_kept_elsewhere(const struct store *st);
 
+/* moved.c */
+
+/* These numbers are on the wire. */
+enum move_result {
+	MOVE_KNOWN,		/* the member has the address */
+	MOVE_NO_MEMBER,		/* it does not know the node */
+	MOVE_ELSEWHERE,		/* the connection came from another address */
+	MOVE_ANSWERS,		/* it hears the node at another address */
+	MOVE_TAKEN,		/* its kernel refuses the address, which another node may have */
+};
+
+/**
+ * struct move_answer - what a member says to this node's address
+ * @result: enum move_result
+ * @from: the address from which the connection came, with the port that this node has named
+ * @heard: the addresses of the nodes that it hears, at index N - 1 for node N; family 0 = none
+ */
+struct move_answer {
+	uint64_t result;
+	struct paxosnl_address from;
+	struct paxosnl_address heard[PAXOS_NODE_MAX];
+};
+
+/* Tell a member that this node is at @own. Returns 0 or a negative errno, also for release 0.2. */
+int ask_to_move(struct store *st, const struct paxosnl_address *member,
+		const struct paxosnl_address *own, struct move_answer *answer);
+
 /* lost.c */
 
 /* From the best to the worst. */

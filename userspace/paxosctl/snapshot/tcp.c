@@ -8,7 +8,8 @@
  * try again later to get the port.
  *
  * A stranger, that is, a host at no member's address, gets no snapshot. Anyone may ask whether this
- * host runs a group, and a stranger with the group's key may ask what the node has. See ask.h.
+ * host runs a group, and a stranger with the group's key may ask what the node has, or tell that it
+ * is a member with a new address. See ask.h.
  */
 #include <endian.h>
 #include <errno.h>
@@ -159,6 +160,18 @@ int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_addre
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
 	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &silent, sizeof(silent));
 	return connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
+}
+
+/* Get the address of a connection's other end. The port of @address stays. */
+int tcp_peer_address(int fd, struct paxosnl_address *address)
+{
+	union tcp_address peer = { .any.sa_family = 0 };
+	socklen_t length = sizeof(peer);
+
+	if (getpeername(fd, &peer.any, &length))
+		return -errno;
+	address_from_socket(&peer.any, address->port, address);
+	return 0;
 }
 
 /* Like tcp_bind(), at any address. */

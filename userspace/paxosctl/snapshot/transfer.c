@@ -30,6 +30,7 @@
 #define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
 #define WANT_HOLDINGS	3	/* what does it have? Unless @least is 0, do not verify its state */
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
+#define WANT_MOVE	5	/* take the receiver's new address */
 
 /* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
 #define LASTING_NO	UINT64_MAX
@@ -39,7 +40,7 @@
 
 #define VERIFY_S	120		/* for the source to read its whole snapshot */
 
-/* In place of an index's length: a &struct transfer_holdings follows. */
+/* In place of an index's length: a &struct transfer_holdings or a move follows. */
 #define HAS_HOLDINGS	UINT64_MAX
 
 /*
@@ -167,6 +168,16 @@ static int transfer_tell_holdings(struct transfer *t, struct store *st, bool ver
 	return rc ? : transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
 }
 
+static int transfer_take_move(struct transfer *t, struct store *st)
+{
+	const uint64_t length = HAS_HOLDINGS;
+	struct transfer_moved answer;
+	struct transfer_move move;
+
+	return transfer_put(t, &length, sizeof(length)) ? : transfer_get(t, &move, sizeof(move)) ? :
+	       moved_answer(st, t->fd, &move, &answer) ? : transfer_put(t, &answer, sizeof(answer));
+}
+
 static int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
@@ -224,6 +235,8 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	alarm(0);
 	if (be64toh(want.state) == WANT_HOLDINGS)
 		return transfer_tell_holdings(t, st, !want.least);
+	if (be64toh(want.state) == WANT_MOVE)
+		return transfer_take_move(t, st);
 	if (t->stranger)
 		return -EPERM;
 	if (be64toh(want.state) == WANT_ANSWER)
@@ -301,6 +314,17 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 	return transfer_greet(t, st) ? :
 	       transfer_want(t, LEAST_BIAS + st->group.log_size, WANT_START, &length) ? :
 	       transfer_get_index(t, length, s);
+}
+
+int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
+		      struct transfer_moved *answer)
+{
+	uint64_t length;
+	const int rc = transfer_greet(t, st) ? : transfer_want(t, LEAST_BIAS, WANT_MOVE, &length);
+
+	if (rc || length != HAS_HOLDINGS)
+		return rc ? : -EOPNOTSUPP;
+	return transfer_put(t, move, sizeof(*move)) ? : transfer_get(t, answer, sizeof(*answer));
 }
 
 /* An earlier release answers with the index of its state. */

@@ -56,6 +56,29 @@ struct transfer {
 	void *data;
 };
 
+/* An address, as in a seat of a change. Version 0 = none. */
+struct transfer_place {
+	uint8_t version;
+	uint8_t pad;
+	uint16_t port;
+	uint8_t bytes[16];
+};
+
+/* The receiver is @node, and has the address @place. */
+struct transfer_move {
+	uint64_t node;
+	struct transfer_place place;
+	uint32_t pad;
+};
+
+/* See &struct move_answer. */
+struct transfer_moved {
+	uint64_t result;
+	struct transfer_place from;
+	struct transfer_place heard[PAXOS_NODE_MAX];
+	uint32_t pad;
+};
+
 struct holdings;
 
 /* transfer.c */
@@ -82,8 +105,15 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h);
 int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking);
+int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
+		      struct transfer_moved *answer);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
+
+/* moved.c */
+
+int moved_answer(struct store *st, int fd, const struct transfer_move *move,
+		 struct transfer_moved *answer);
 
 /* offer.c */
 
@@ -120,6 +150,7 @@ struct tcp_caller {
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience);
 int tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_address *to);
+int tcp_peer_address(int fd, struct paxosnl_address *address);
 int tcp_listen(const char *group);
 
 #endif /* PAXOSCTL_TRANSFER_H */

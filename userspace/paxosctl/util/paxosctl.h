@@ -106,6 +106,14 @@ char *base64(const void *bytes, size_t length);
 #define ADDRESS_MAX	64	/* bytes for brackets, address, colon, port and the final 0 */
 
 bool address_parse(const char *text, struct paxosnl_address *address);
+struct sockaddr;
+
+bool address_from_socket(const struct sockaddr *from, uint16_t port,
+			 struct paxosnl_address *address);
+int address_is_own(const struct paxosnl_address *address, bool *own);
+bool address_is_gone(const struct paxosnl_address *address, const char *dev);
+int address_route(const struct paxosnl_address *to, const struct paxosnl_path *path,
+		  struct paxosnl_address *from);
 bool address_equal(const struct paxosnl_address *a, const struct paxosnl_address *b);
 const char *address_format(const struct paxosnl_address *address,
 			   char text[ADDRESS_MAX]);
