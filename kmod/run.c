@@ -231,12 +231,12 @@ static bool step_and_unlock(struct paxos_group *group, struct paxos_event *event
 	if (ob->lost)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	paxos_outbox_release(ob);
-	/*
-	 * If the worker is queued already, it has not got the CPU since an earlier step. A burst
-	 * would then empty the pool, and the dropped values would wait for a retransmission.
-	 */
-	if (result.refill && !queue_work(workqueue, &group->refill) && result.low)
-		paxos_memory_top_up(group);
+	if (result.refill) {
+		queue_work(workqueue, &group->refill);
+		/* A burst empties the pool before the worker gets the CPU. */
+		if (result.low)
+			paxos_memory_top_up(group);
+	}
 	if (result.peers)
 		paxos_run_update_peers(group, 0);
 	return result.held;

@@ -195,7 +195,10 @@ void paxos_thread_end(struct paxos_thread *t)
 	rt_mutex_lock(&demoted_mutex);
 	list_del(&t->demoted);
 	rt_mutex_unlock(&demoted_mutex);
-	if (t->task != current)
+	/* The thread may yet have to free a long log. */
+	if (t->task == current)
+		sched_set_normal(current, 0);
+	else
 		kthread_stop(t->task);
 }
 

@@ -235,13 +235,15 @@ static bool store_wait(struct paxos_group *group)
 	for (;;) {
 		try_to_freeze();
 		spin_lock_bh(&group->lock);
+		/* The timer wakes without the lock, so set the state before the plan. */
+		set_current_state(TASK_INTERRUPTIBLE);
 		/* Plan anew, because the timer may have expired. */
 		group->write_at = 0;
 		paxos_run_plan_write(group);
 		due = !group->write_at;
 		dead = group->dead;
-		if (!due)
-			set_current_state(TASK_INTERRUPTIBLE);
+		if (due)
+			__set_current_state(TASK_RUNNING);
 		spin_unlock_bh(&group->lock);
 		if (due)
 			return !dead;
