@@ -15,7 +15,6 @@
 #include "allow.h"
 #include "stored.h"
 
-#define STORED_ACCESS	".access"
 #define SIZE_DEFAULT	(1024 * 1024 * 1024)
 #define ID_MAX		(UINT32_MAX - 1)	/* chown() ignores the next number */
 

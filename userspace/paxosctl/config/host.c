@@ -35,13 +35,23 @@ static int lock_open(int flags)
 	return open(path, flags | O_CLOEXEC, 0600);
 }
 
+/* Release 1.2 is 1002. */
+static off_t own_release(void)
+{
+	char *minor;
+	const long major = strtol(paxosnl_version(), &minor, 10);
+
+	return major * 1000 + strtol(minor + !!*minor, NULL, 10);
+}
+
 /*
  * Become the service of this network namespace. Returns a descriptor, or -1 after an error. Unlike
- * flock(), this kind of lock names its process, and children do not inherit it.
+ * flock(), this kind of lock names its process, and children do not inherit it. Its length is the
+ * service's release, or 0 for release 0.2.
  */
 int service_claim(void)
 {
-	struct flock lock = { .l_type = F_WRLCK };
+	struct flock lock = { .l_type = F_WRLCK, .l_len = own_release() };
 	const int fd = lock_open(O_RDWR | O_CREAT);
 
 	if (fd < 0)
@@ -53,26 +63,57 @@ int service_claim(void)
 		     service_pid());
 }
 
-/* Returns the process of the service of this network namespace, 0 = none is visible. */
-pid_t service_pid(void)
+static bool lock_is_held(struct flock *lock)
 {
-	struct flock lock = { .l_type = F_WRLCK };
 	const int fd = lock_open(O_RDONLY);
 	bool held;
 
 	if (fd < 0)
-		return 0;
-	held = !fcntl(fd, F_GETLK, &lock) && lock.l_type != F_UNLCK;
+		return false;
+	*lock = (struct flock){ .l_type = F_WRLCK };
+	held = !fcntl(fd, F_GETLK, lock) && lock->l_type != F_UNLCK;
 	close(fd);
-	return held && lock.l_pid > 0 ? lock.l_pid : 0;
+	return held;
 }
 
-/* Does the process belong to the unit paxosd, which no boot would start? */
-bool service_is_disabled(pid_t pid)
+/* Returns the process of the service of this network namespace, 0 = none is visible. */
+pid_t service_pid(void)
 {
-	char path[64], text[PATH_MAX] = "";
-	glob_t found;
-	bool enabled;
+	struct flock lock;
+
+	return lock_is_held(&lock) && lock.l_pid > 0 ? lock.l_pid : 0;
+}
+
+bool service_is_of_0_2(void)
+{
+	struct flock lock;
+
+	return lock_is_held(&lock) && !lock.l_len;
+}
+
+/* Is the service of an earlier release than this tool, or has its program been replaced? */
+bool service_is_outdated(void)
+{
+	char path[64], program[PATH_MAX] = "";
+	struct flock lock;
+	const char *end;
+
+	if (!lock_is_held(&lock))
+		return false;
+	if (lock.l_len < own_release())
+		return true;
+	/* A job may not look at the main process, but runs the same program. */
+	snprintf(path, sizeof(path), "/proc/%d/exe",
+		 lock.l_pid == getppid() ? getpid() : lock.l_pid);
+	(void)!readlink(path, program, sizeof(program) - 1);
+	end = strrchr(program, ' ');
+	return end && !strcmp(end, " (deleted)");
+}
+
+/* Finds the systemd service in whose control group the process is. */
+bool unit_of_process(pid_t pid, char unit[NAME_MAX + 1])
+{
+	char path[64], text[PATH_MAX] = "", *end;
 	int fd;
 
 	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
@@ -81,7 +122,22 @@ bool service_is_disabled(pid_t pid)
 		return false;
 	(void)!read(fd, text, sizeof(text) - 1);
 	close(fd);
-	if (!strstr(text, "/paxosd.service\n"))
+	end = strstr(text, ".service\n");
+	if (!end)
+		return false;
+	*strchr(end, '\n') = '\0';
+	snprintf(unit, NAME_MAX + 1, "%.*s", NAME_MAX, basename(text));
+	return true;
+}
+
+/* Does the process belong to the unit paxosd, which no boot would start? */
+bool service_is_disabled(pid_t pid)
+{
+	char unit[NAME_MAX + 1];
+	glob_t found;
+	bool enabled;
+
+	if (!unit_of_process(pid, unit) || strcmp(unit, "paxosd.service"))
 		return false;
 	enabled = glob("{/etc,/usr/lib,/lib}/systemd/system/*.{wants,requires}/paxosd.service",
 		       GLOB_BRACE | GLOB_NOSORT, NULL, &found) != GLOB_NOMATCH;

@@ -15,6 +15,9 @@
 bool module_is_loaded(void);
 int service_claim(void);
 pid_t service_pid(void);
+bool service_is_of_0_2(void);
+bool service_is_outdated(void);
+bool unit_of_process(pid_t pid, char unit[NAME_MAX + 1]);
 bool service_is_disabled(pid_t pid);
 int service_notify(const char *text);
 bool stored_are_for_here(const struct ctl *ctl);

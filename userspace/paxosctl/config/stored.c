@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "stored.h"
+#include "host.h"
 
 #define KEY_TEXT	(2 * PAXOS_KEY_LEN + 1)
 
@@ -233,9 +233,13 @@ int stored_replace_file(const char *path, const void *bytes, size_t length)
 int stored_write_file(const char *name, const char *suffix, const void *bytes, size_t length)
 {
 	char path[PATH_MAX], fresh[PATH_MAX];
+	int rc;
 
 	if (file_equals(stored_path(name, suffix, path), bytes, length))
 		return EXIT_DONE;
+	rc = service_is_of_0_2() ? stored_check_for_0_2(name, suffix, bytes, length) : EXIT_DONE;
+	if (rc)
+		return rc;
 	stored_path(name, FRESH, fresh);
 	return replace_by(path, open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), fresh,
 			  bytes, length);

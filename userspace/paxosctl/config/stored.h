@@ -11,6 +11,7 @@
 
 #define STORED_CONF	".conf"
 #define STORED_LEAVING	".leaving"	/* the configuration, during "cluster leave" */
+#define STORED_ACCESS	".access"
 #define STORED_KEY	".key"
 #define STORED_OLD_KEY	".key.old"
 
@@ -70,6 +71,10 @@ int stored_read_key(struct stored *s);
 int stored_read(const char *name, struct stored *s);
 int stored_write(const struct stored *s);
 int stored_remove(const char *name);
+
+/* readable.c */
+
+int stored_check_for_0_2(const char *name, const char *suffix, const void *bytes, size_t length);
 
 /* current.c */
 

@@ -125,6 +125,8 @@ static const struct {
 	[IS_JOURNAL_GONE] = { "journal-gone", "put the file back; if it is lost, " REPLACE },
 	[IS_NO_MODULE] = { "no-module",
 		"install that kernel's headers and the package paxos-dkms; see \"dkms status\"" },
+	[IS_OLD_SERVICE] = { "old-service",
+		"run \"paxosctl module reload\", on one host at a time" },
 };
 
 static void __attribute__((format(printf, 5, 0)))

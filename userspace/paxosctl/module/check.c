@@ -54,7 +54,7 @@ static bool check_service(struct reload *r, struct local *g)
 		return obstacle(r, "%s would not start again from its stored files", g->label);
 	if (!stored)
 		return false;
-	g->service = service_pid();
+	g->service = services_find(r);
 	if (!g->service)
 		obstacle(r, "%s would not start again, because the service does not run: start paxosd",
 			 g->label);
@@ -312,6 +312,7 @@ void check_all(struct reload *r)
 	struct local *g;
 
 	check_module(r);
+	services_find(r);
 	for (g = r->groups; g; g = g->next)
 		check_restart(r, g);
 	units_each_active(r, check_unit);

@@ -4,7 +4,7 @@
  *
  * The command deletes each group itself, and later restarts its unit paxos@NAME. If it stopped that
  * unit, systemd would also stop the applications that depend on it, and would not start them again.
- * The service keeps running too. It ends the jobs of a deleted group, and starts it on SIGHUP.
+ * The service keeps running too, unless it is outdated. It ends the jobs of a deleted group.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -203,15 +203,11 @@ static bool reload_wait(struct reload *r, uint32_t timeout)
 	return back;
 }
 
-static bool reload_start(struct reload *r)
+static bool reload_start(struct reload *r, bool unloaded)
 {
 	bool groups = units_run(r, "restart", false, is_deleted);
-	const struct local *g;
 
-	for (g = r->groups; g; g = g->next)
-		if (g->service && g->deleted && kill(g->service, SIGHUP))
-			groups = !fail("cannot tell the service to start %s: %s", g->label,
-				       strerror(errno));
+	groups &= services_start(r, unloaded);
 	return units_run(r, "start", false, is_program) && groups;
 }
 
@@ -224,11 +220,11 @@ static int reload_replace(struct reload *r, uint32_t timeout)
 	if (r->interrupted)
 		fail("interrupted, starting the groups again");
 	if (unloaded && !reload_load()) {
-		reload_start(r);
+		reload_start(r, unloaded);
 		return fail("no module is loaded, so this host runs no group: the units keep trying until a module loads");
 	}
 	/* The last step waits for systemd, so that the units are active when the command ends. */
-	back = reload_start(r) && reload_wait(r, timeout) &&
+	back = reload_start(r, unloaded) && reload_wait(r, timeout) &&
 	       units_run(r, "start", true, is_program);
 	if (back && unloaded)
 		return EXIT_DONE;
@@ -279,7 +275,9 @@ static int reload_shielded(struct reload *r, uint32_t timeout)
 		if (!sigaction(signals[i], NULL, &action) && action.sa_handler != SIG_IGN)
 			sigaddset(&r->signals, signals[i]);
 	sigprocmask(SIG_BLOCK, &r->signals, &before);
-	rc = reload_checked(r, timeout);
+	r->outdated = json_object();
+	rc = r->outdated ? reload_checked(r, timeout) : fail("out of memory");
+	json_decref(r->outdated);
 	host_leave(r);
 	host_free_groups(r);
 	host_pause(r, 0);

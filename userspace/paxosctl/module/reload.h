@@ -71,6 +71,7 @@ struct local {
  * @force: the keyword "force"
  * @versions: the modules before the reload
  * @groups: the groups of all network namespaces
+ * @outdated: the services that run an old program; the key is the process, the value its unit
  * @home: descriptor of the namespace in which the command began
  * @netns: descriptor of the namespace that the handle in @ctl belongs to
  * @signals: the signals that interrupt the command; they are blocked
@@ -82,6 +83,7 @@ struct reload {
 	bool force;
 	struct versions versions;
 	struct local *groups;
+	json_t *outdated;
 	int home;
 	int netns;
 	sigset_t signals;
@@ -103,6 +105,11 @@ bool units_read(struct local *g);
 void units_each_active(struct reload *r, void (*visit)(struct reload *r, const char *group));
 bool units_run(const struct reload *r, const char *verb, bool wait,
 	       bool (*selects)(const struct local *g, enum unit_kind kind));
+
+/* service.c */
+
+pid_t services_find(struct reload *r);
+bool services_start(struct reload *r, bool unloaded);
 
 /* check.c */
 
