@@ -23,6 +23,8 @@ MANDIR ?= $(PREFIX)/share/man
 COMPLETIONDIR ?= $(PREFIX)/share/bash-completion/completions
 DATADIR ?= $(PREFIX)/share/paxos
 UNITDIR ?= $(PREFIX)/lib/systemd/system
+# The Debian package has another name for this file, so that "make uninstall" does not delete it.
+NEEDRESTART ?= /etc/needrestart/conf.d/paxos-local.conf
 WIRESHARKDIR ?= $(LIBDIR)/wireshark/plugins
 
 SANITIZE ?=
@@ -54,6 +56,7 @@ lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 units := paxosd paxos@ paxos-leader@ paxos-snapshot@
+wg_dropins := $(UNITDIR)/wg-quick@.service.d
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
 ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \
@@ -200,9 +203,13 @@ install: all
 			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
 		chmod 644 $(DESTDIR)$(UNITDIR)/$$unit.service || exit; \
 	done
+	$(INSTALL) -m 644 $(here)systemd/paxos-tunnels.target $(DESTDIR)$(UNITDIR)/
+	$(INSTALL) -D -m 644 $(here)systemd/wg-quick.conf $(DESTDIR)$(wg_dropins)/paxos.conf
+	$(INSTALL) -D -m 644 $(here)systemd/needrestart.conf $(DESTDIR)$(NEEDRESTART)
 # The dynamic loader finds a new library only after ldconfig has updated its cache. With DESTDIR the
 # files go into a package, whose own scripts update the cache.
 	$(if $(DESTDIR),,ldconfig)
+	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
 
 # After the reload, running units use the packaged files, if there are any.
 .PHONY: uninstall
@@ -215,8 +222,12 @@ uninstall:
 		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h paxosnl_requests.h linux/paxos.h \
 			linux/paxos_channel.h) \
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
-		$(units:%=$(DESTDIR)$(UNITDIR)/%.service)
-	[ ! -d $(DESTDIR)$(DATADIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DATADIR)
+		$(units:%=$(DESTDIR)$(UNITDIR)/%.service) \
+		$(addprefix $(DESTDIR),$(UNITDIR)/paxos-tunnels.target $(wg_dropins)/paxos.conf \
+			$(NEEDRESTART))
+	for dir in $(addprefix $(DESTDIR),$(DATADIR) $(wg_dropins)); do \
+		[ ! -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \
+	done
 	$(if $(DESTDIR),,ldconfig)
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
 
