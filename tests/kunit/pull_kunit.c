@@ -2,6 +2,7 @@
 /* P20, P35, P41: catching up in a stream, and the successor of a leader that resigns. */
 
 #include "cluster.h"
+#include "core/state/flow.h"
 #include "core/types/ballot.h"
 
 #define ALL	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR)
@@ -247,6 +248,27 @@ static void stream_is_bounded_and_can_be_stopped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.supplies.nodes, 0);
 }
 
+static void timeout_shrinks_the_window_unless_it_is_the_first(struct kunit *test)
+{
+	struct cluster *c = pull_group(test, 0);
+	struct paxos_flow *f = &paxos_core_peer(cluster_core(c, 2), 3)->flow;
+	struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN };
+
+	miss_values(c, 1, 8, 2);
+	msg.learn.from = 1;
+	msg.learn.upto = 1;
+	msg.learn.lost = true;
+	c->node[1]->unlimited = false;
+	f->window = PAXOS_FLOW_INITIAL;
+	f->threshold = PAXOS_FLOW_MAX;
+	for (msg.learn.stream = 100; msg.learn.stream < 103; msg.learn.stream++)
+		KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 3, &msg), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, f->threshold, PAXOS_FLOW_MAX);
+	f->window = 4 * PAXOS_FLOW_INITIAL;
+	cluster_receive(c->node[1], 3, &msg);
+	KUNIT_EXPECT_EQ(test, f->threshold, 2 * PAXOS_FLOW_INITIAL);
+}
+
 static void resign_node_1(struct cluster *c)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RESIGN };
@@ -290,6 +312,7 @@ static struct kunit_case pull_cases[] = {
 	KUNIT_CASE(accept_ends_a_streamed_value_unless_it_is_damaged),
 	KUNIT_CASE(vote_is_streamed_on_request_and_not_as_chosen),
 	KUNIT_CASE(stream_is_bounded_and_can_be_stopped),
+	KUNIT_CASE(timeout_shrinks_the_window_unless_it_is_the_first),
 	KUNIT_CASE(successor_has_the_longest_log),
 	KUNIT_CASE(earlier_release_is_neither_named_nor_told),
 	{}

@@ -52,13 +52,29 @@ static u64 pull_goal(const struct paxos_core *core)
 	return max(core->catchup.target, core->catchup.votes);
 }
 
+/*
+ * Get the number of further values that the stream may bring. On a short path no flow paces them,
+ * and short ones would come faster than the pool is refilled.
+ */
+static u64 pull_room(const struct paxos_core *core)
+{
+	const struct paxos_pull *p = &core->catchup.pull;
+	const struct paxos_slot *slot = paxos_log_find(&core->log, p->have);
+
+	if (p->cautious)
+		return PAXOS_FETCH_MAX;
+	if (paxos_flow_rtt(&core->peer[p->source - 1].flow) || !slot || !slot->chosen ||
+	    slot->chosen->length > PAXOS_INLINE_MAX)
+		return paxos_pull_reach(core);
+	return min_t(u64, core->log.pool->n_free[slot->chosen->class] + 1, paxos_pull_reach(core));
+}
+
 /* Get the instance up to which the stream may run. */
 static u64 pull_limit(const struct paxos_core *core)
 {
 	const struct paxos_pull *p = &core->catchup.pull;
 
-	return p->have + min(pull_goal(core) - p->have,
-			     p->cautious ? PAXOS_FETCH_MAX : paxos_pull_reach(core));
+	return p->have + min(pull_goal(core) - p->have, pull_room(core));
 }
 
 static void renumber_stream(struct paxos_catchup *c)
@@ -120,8 +136,9 @@ static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
 /* Ask for the values that are missing above &paxos_pull.checked, up to @upto. */
 static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
 {
-	int fetches = STEP_FETCHES, repairs = STEP_REPAIRS;
 	struct paxos_pull *p = &core->catchup.pull;
+	/* A source takes a FETCH for a loss, but another stream may have left the value begun. */
+	int fetches = p->lost && !p->cautious ? STEP_FETCHES : 0, repairs = STEP_REPAIRS;
 	struct paxos_out *out = NULL;
 
 	if (p->checked == p->have)

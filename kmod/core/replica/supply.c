@@ -160,6 +160,18 @@ static enum paxos_reason queue_repair(struct paxos_supplies *all, const struct p
 	return PAXOS_REASON_OK;
 }
 
+/*
+ * A member whose LEARNs were held up, as by ARP after an outage, times out without a loss. That
+ * must not end slow start in the first window, which is too small to fill a queue.
+ */
+static void notice_loss(struct paxos_core *core, const struct paxos_supply *new)
+{
+	if (!new->wanted && paxos_core_peer(core, new->node)->flow.window <= PAXOS_FLOW_INITIAL)
+		paxos_path_doubt(core, paxos_node_bit(new->node));
+	else
+		paxos_flow_lost(core, new->node);
+}
+
 /**
  * paxos_supply_receive - receive the LEARN of a stream
  * @core: the group
@@ -189,7 +201,7 @@ enum paxos_reason paxos_supply_receive(struct paxos_core *core, u8 from,
 	if (new.wanted)
 		new.next += __ffs64(new.wanted);
 	if (msg->learn.lost && new.next < s->next + !!s->offset)
-		paxos_flow_lost(core, from);
+		notice_loss(core, &new);
 	if (new.wanted)
 		return queue_repair(all, &new);
 	if (new.upto - new.next >= paxos_pull_reach(core))
