@@ -12,6 +12,7 @@ static struct {
 	int lose;		/* the datagram of a stream with this number is lost, from 1 */
 	int streamed;
 	int pulls;
+	int most;		/* all is lost after this many pulls, 0 = no limit */
 	u8 successor[3];	/* what each node was told */
 } pulled;
 
@@ -21,6 +22,8 @@ static bool pull_loses(struct cluster *c, u8 to, struct paxos_out *out)
 
 	(void)c;
 	pulled.pulls += msg->type == PAXOS_WIRE_LEARN && msg->learn.stream;
+	if (pulled.most && pulled.pulls > pulled.most)
+		return true;
 	if (msg->type == PAXOS_WIRE_HEARTBEAT && msg->heartbeat.resign)
 		pulled.successor[to - 1] = msg->heartbeat.successor;
 	return msg->type == PAXOS_WIRE_VALUES && msg->values.stream &&
@@ -124,6 +127,26 @@ static void lost_end_is_repaired_after_the_timeout(struct kunit *test)
 	pulled.lose = 4;
 	miss_values(c, 4, 1000, PAXOS_RETRY_MS + 2);
 	KUNIT_EXPECT_EQ(test, pulled.streamed, 5);
+}
+
+static void trimmed_sources_are_not_asked_in_a_loop(struct kunit *test)
+{
+	struct cluster *c = pull_group(test, 0);
+	struct paxos_value *value[4];
+
+	c->node[2]->down = true;
+	cluster_values(c, 1, value, 4, 8);
+	KUNIT_ASSERT_EQ(test, cluster_submit(c, 1, CLUSTER_OWNER + 1, value, 4), 0);
+	cluster_pass(c, 30);
+	cluster_trim(c, 1, 3, 0);
+	cluster_trim(c, 2, 3, 0);
+	c->node[2]->down = false;
+	/* If the node asked in a loop, the network would never settle. */
+	pulled.most = 100;
+	cluster_pass(c, 2000);
+	KUNIT_EXPECT_GT(test, pulled.pulls, 1);
+	KUNIT_EXPECT_LE(test, pulled.pulls, 20);
+	KUNIT_EXPECT_TRUE(test, paxos_catchup_needs_snapshot(cluster_core(c, 3)));
 }
 
 static void streamed_vote_is_not_chosen(struct kunit *test)
@@ -307,6 +330,7 @@ static struct kunit_case pull_cases[] = {
 	KUNIT_CASE(release_without_streams_catches_up_and_serves),
 	KUNIT_CASE(gap_is_repaired_before_the_timeout),
 	KUNIT_CASE(lost_end_is_repaired_after_the_timeout),
+	KUNIT_CASE(trimmed_sources_are_not_asked_in_a_loop),
 	KUNIT_CASE(streamed_vote_is_not_chosen),
 	KUNIT_CASE(damaged_part_is_not_learned),
 	KUNIT_CASE(accept_ends_a_streamed_value_unless_it_is_damaged),

@@ -441,12 +441,16 @@ enum paxos_reason paxos_catchup_trimmed(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob)
 {
 	struct paxos_catchup *c = &core->catchup;
+	u8 next;
 
 	if (find_request(core, from, msg) < 0 && !paxos_pull_is_current(core, from, msg))
 		return PAXOS_REASON_UNWANTED;
-	c->source = next_source(core);
-	if (has_next(core, c->source))
-		catchup_begin(core, c->source);
+	next = next_source(core);
+	/* A stream from another source would begin at once, so leave that to the timeout. */
+	if (has_next(core, next))
+		catchup_begin(core, next);
+	else if (!msg->values.stream)
+		c->source = next;
 	if (c->gone != core->log.prefix + 1 && paxos_catchup_needs_snapshot(core)) {
 		c->gone = core->log.prefix + 1;
 		paxos_core_alarm(core, PAXOS_ALARM_TRIMMED_AWAY, from, c->gone, ob);

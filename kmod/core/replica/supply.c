@@ -102,9 +102,11 @@ static bool tell_trimmed(struct paxos_core *core, const struct paxos_supply *s,
 
 	if (paxos_flow_open(core, paxos_node_bit(s->node), ob))
 		out = begin_values(core, s, ob);
-	if (out)
-		out->msg.values.last = true;
-	return out;
+	if (!out)
+		return false;
+	out->msg.values.last = true;
+	paxos_transfer_spend(core, paxos_core_peer(core, s->node), paxos_wire_size(&out->msg));
+	return true;
 }
 
 /* Returns false if values are left for a later step. */
