@@ -12,9 +12,11 @@ end_all() {
 	pids=()
 } 2>/dev/null
 
-# at NODE COMMAND...: run a command at a node, in the background
+# at NODE COMMAND...: run a command at a node, in the background. $priority is a command that starts
+# it.
 at() {
-	ip netns exec "n$1" "${@:2}" >>/tmp/background 2>&1 &
+	# shellcheck disable=SC2086	# split into words
+	ip netns exec "n$1" ${priority:-} "${@:2}" >>/tmp/background 2>&1 &
 	pids+=($!)
 }
 
@@ -64,17 +66,17 @@ counters() {
 
 # Disks for etcd-disk and paxos-journal. Each node has ext4 on a disk in memory at /tmp/disk.NODE. A
 # timer ends each request after $disk_ms ms. dm-delay would not do: its threads spin on the one CPU.
-# If $disk_ms is 0, a request ends at once, without a timer.
+# If $disk_ms is 0, a request ends at once, without a timer. $disk_us overrides $disk_ms.
 
 disk_ms=4
 
 disks_begin() {
-	local i
+	local us=${disk_us:-$((disk_ms * 1000))} i
 
-	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=$((disk_ms ? 2 : 0)) \
-		completion_nsec=$((disk_ms * 1000000)) && modprobe -a crc32c_generic ext4 || return
+	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=$((us ? 2 : 0)) \
+		completion_nsec=$((us * 1000)) && modprobe -a crc32c_generic ext4 || return
 	for ((i = 1; i <= $1; i++)); do
-		mkfs.ext4 -q -b 4096 -N 64 "/dev/nullb$i" &&
+		mkfs.ext4 -q -b 4096 -N 512 "/dev/nullb$i" &&
 			mount -m -o noinit_itable "/dev/nullb$i" "/tmp/disk.$i" || return
 	done
 }

@@ -65,6 +65,13 @@ limits=(
 	'paxos-journal,.*,.*,64		.values_per_flush >= 20'
 	'paxos-journal,.*,.*,256	.values_per_flush >= 50'
 
+	# Busy programs do not delay a commit, and neither does an empty pool. Times are in us.
+	'latency-joined			.scenes.quiet.median <= 285'
+	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
+	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
+	'latency-burst			.scenes.quiet.worst <= 6500'
+	'pause-joined			.pauses_ms|.[length/2|floor] <= 120'
+
 	# A learner slows the commits little. It was catching up during the whole run if it is still
 	# behind at the end.
 	'pace				.beside/.alone <= 1.1'

@@ -120,7 +120,8 @@ etcd_begin() {
 			--listen-peer-urls "http://10.0.0.$i:2380" \
 			--initial-advertise-peer-urls "http://10.0.0.$i:2380" \
 			--initial-cluster "${cluster#,}" --initial-cluster-state new \
-			--heartbeat-interval 200 --election-timeout 5000
+			--heartbeat-interval "${etcd_heartbeat:-200}" \
+			--election-timeout "${etcd_timeout:-5000}"
 	done
 }
 

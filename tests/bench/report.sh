@@ -13,6 +13,13 @@ title='
 	elif .idle_instructions_per_second then
 		"\(.groups) idle groups of \(.nodes) nodes, \(.leaders) of them led: " +
 		"\(.idle_instructions_per_second) instructions a second"
+	elif .scenes then
+		"\(.system), median / 99 % / worst in us: " + (.scenes | to_entries |
+		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.worst)")") | join(", ")) +
+		"; the floor is \(.floor_us)"
+	elif .pauses_ms then
+		"\(.system), heartbeat \(.heartbeat_ms) ms, timeout \(.timeout_ms) ms: " +
+		"no commit for \(.pauses_ms | join(" ")) ms"
 	elif .rates then
 		"\(.bytes) bytes, \(.outstanding) outstanding, five runs of \(.commits) commits: " +
 		"\(.rates[0]) to \(.rates[4]) commits a second, 99 % within \(.latency_p99 / 10000 | round / 100) ms"

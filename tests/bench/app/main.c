@@ -8,6 +8,7 @@
  *   app lock NAME COUNT HELD            hold HELD locks, and take and release another COUNT times
  *
  * The last three print a row for the system NAME. A value has $VALUE_BYTES bytes, 64 by default.
+ * With $PAUSE_US, they pause after each measured operation.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,6 +29,7 @@ static const char value[PAXOS_VALUE_MAX];
 static uint64_t applied;
 static uint64_t *begun;
 static uint64_t done;
+static bool measuring;
 
 static void check(enum paxosnl_status status, const char *why)
 {
@@ -98,6 +100,8 @@ static void run(void (*operation)(void), uint64_t count)
 
 		operation();
 		report.latency[done] = clock_now() - start;
+		if (measuring)
+			clock_pause();
 	}
 	while (done < count) {
 		for (; sent < count && sent - done < report.outstanding; sent++) {
@@ -118,6 +122,7 @@ static void measure(void (*operation)(void))
 	begun = calloc(warm + report.commits, sizeof(*begun));
 	check(!report.latency || !begun, "out of memory");
 	run(operation, warm);
+	measuring = true;
 	span_begin(&span);
 	run(operation, report.commits);
 	report.instructions = span_end(&span, &report.elapsed);
@@ -159,11 +164,15 @@ int main(int argc, char **argv)
 		append();
 		measure(sync_log);
 	} else {
+		uint64_t before;
+
 		check(!!strcmp(verb, "append"), "unknown verb");
+		sync_log();
+		before = applied;
 		report.outstanding = (unsigned int)strtoul(argv[4], NULL, 10);
 		measure(report.outstanding > 1 ? NULL : append);
 		sync_log();
-		check(applied != report.commits + WARM + 8 * report.outstanding,
+		check(applied - before != report.commits + WARM + 8 * report.outstanding,
 		      "a value was lost or doubled");
 	}
 	return 0;

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "clock.h"
 #include "mark.h"
@@ -83,6 +84,28 @@ void clock_check(void)
 	fprintf(stderr, "bench: %llu instructions take %llu ns: this is not QEMU with -icount\n",
 		2 * LOOPS, (unsigned long long)best);
 	exit(1);
+}
+
+/* $PAUSE_US is the mean of the client's pauses. Without it, the client makes none. */
+static long mean_pause(void)
+{
+	static long us = -1;
+
+	if (us < 0)
+		us = atol(getenv("PAUSE_US") ? : "0");
+	return us;
+}
+
+bool clock_pauses(void)
+{
+	return mean_pause() > 0;
+}
+
+/* The length is random, so that the client does not fall into step with the scheduler's tick. */
+void clock_pause(void)
+{
+	if (clock_pauses())
+		usleep((useconds_t)(random() % (2 * mean_pause())));
 }
 
 void span_begin(struct span *span)

@@ -3,6 +3,7 @@
 #ifndef _PAXOS_BENCH_CLOCK_H
 #define _PAXOS_BENCH_CLOCK_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /**
@@ -18,6 +19,8 @@ struct span {
 uint64_t clock_now(void);
 uint64_t clock_idle(void);
 void clock_check(void);
+bool clock_pauses(void);
+void clock_pause(void);
 void span_begin(struct span *span);
 uint64_t span_end(const struct span *span, uint64_t *elapsed);
 

@@ -40,6 +40,8 @@ enum frame_type {
 #define FLAG_END_STREAM		1
 #define FLAG_END_HEADERS	4
 
+bool etcd_may_refuse;
+
 static int fd = -1;
 static bool introduced;
 static int64_t window = WINDOW;	/* bytes of data that etcd accepts now */
@@ -226,9 +228,9 @@ static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 	case FRAME_HEADERS:
 		if (!(head[4] & FLAG_END_STREAM))
 			return false;
-		if (answered != *stream)
+		if (answered != *stream && !etcd_may_refuse)
 			die("etcd refused a Put");
-		return true;
+		return answered == *stream;
 	case FRAME_SETTINGS:
 		if (!(head[4] & FLAG_ACK))
 			echo(head, 0);

@@ -8,6 +8,9 @@
  * for "etcd", the path of a socket for "twin" and "raft", the name of a group for "paxos-volatile",
  * and the number of nodes for "tcp".
  *
+ * With $PAUSE_US, the program submits bursts of OUTSTANDING values with pauses between them, and
+ * warms up with $WARM values.
+ *
  * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
  * node after the warm-up, and starts the measurement when the node begins to receive instances.
  */
@@ -100,6 +103,9 @@ static void submit(struct load *load)
 {
 	const struct report *r = &load->report;
 
+	if (clock_pauses() && load->sent > load->done)
+		return;
+	clock_pause();
 	for (;;) {
 		uint64_t open = load->sent - load->done;
 		unsigned int n = r->outstanding - (unsigned int)open, taken, i;
@@ -204,6 +210,8 @@ static void prepare(struct load *load)
 	const uint64_t more = r->outstanding + TARGET_MANY;
 
 	load->warm = (uint64_t)2 * r->outstanding + (load->count < 200 ? load->count : 200);
+	if (clock_pauses())
+		load->warm = parse(getenv("WARM") ? : "0", 0, 1000);
 	load->begun = array(load->warm + (r->learner ? ADMIT_MAX + more : 0) + load->count + more,
 			    sizeof(*load->begun));
 	r->latency = array(load->count + r->outstanding + more, sizeof(*r->latency));

@@ -3,6 +3,7 @@
 #ifndef _PAXOS_BENCH_TARGET_H
 #define _PAXOS_BENCH_TARGET_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Maximum number of values that one call submits or returns. */
@@ -32,6 +33,9 @@ extern const struct target target_paxos;
 extern const struct target target_raft;
 extern const struct target target_tcp;
 extern const struct target target_twin;
+
+/* true = a Put that etcd refuses never completes; false = it ends the program */
+extern bool etcd_may_refuse;
 
 void die(const char *what);
 const uint8_t *value_bytes(uint64_t number);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * raft-server NODE NODES DIRECTORY SOCKET: a node of a cluster on Debian's libraft, with the
- * library's own network and storage. Node 1 leads, and serves one client on SOCKET, with the
- * messages of the twin. Each value is one entry. Like the twin, the server makes no snapshots.
+ * raft-server NODE NODES DIRECTORY SOCKET [HEARTBEAT TIMEOUT]: a node of a cluster on Debian's
+ * libraft, with the library's own network and storage. Node 1 leads, and serves one client on
+ * SOCKET, with the messages of the twin. Each value is one entry. Like the twin, the server makes
+ * no snapshots. With the two times in ms, any node may lead and serve.
  */
 #include <limits.h>
 #include <stdio.h>
@@ -129,6 +130,7 @@ static void serve(uv_timer_t *timer)
 	client = accept(fd, NULL, NULL);
 	if (client < 0)
 		die("accept");
+	chosen.count = 0;
 	check(uv_poll_init(timer->loop, &poll, client) ? :
 	      uv_poll_start(&poll, UV_READABLE, receive) ? :
 	      uv_prepare_init(timer->loop, &prepare) ? : uv_prepare_start(&prepare, report), "uv");
@@ -151,8 +153,8 @@ int main(int argc, char **argv)
 	uv_timer_t timer;
 	int node, i;
 
-	if (argc != 5) {
-		fputs("usage: raft-server NODE NODES DIRECTORY SOCKET\n", stderr);
+	if (argc != 5 && argc != 7) {
+		fputs("usage: see tests/bench/raft/server.c\n", stderr);
 		return 1;
 	}
 	node = atoi(argv[1]);
@@ -166,8 +168,16 @@ int main(int argc, char **argv)
 	check(raft_bootstrap(&raft, &voters), "bootstrap");
 	raft_set_snapshot_threshold(&raft, UINT_MAX);
 	raft_set_election_timeout(&raft, node == 1 ? 2000 : 60000);
+	if (argc == 7) {
+		raft_set_heartbeat_timeout(&raft, atoi(argv[5]));
+		raft_set_election_timeout(&raft, atoi(argv[6]));
+	}
 	check(raft_start(&raft), "start");
-	if (node == 1)
-		check(uv_timer_init(loop, &timer) ? : uv_timer_start(&timer, serve, 10, 10), "uv");
+	check(uv_timer_init(loop, &timer), "uv");
+	/* With short timeouts, the first leaders do not last. */
+	if (argc == 7)
+		check(uv_timer_start(&timer, serve, 1000, 1 + atoi(argv[6]) / 200), "uv");
+	else if (node == 1)
+		check(uv_timer_start(&timer, serve, 10, 10), "uv");
 	return uv_run(loop, UV_RUN_DEFAULT);
 }
