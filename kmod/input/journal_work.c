@@ -78,6 +78,7 @@ static void store_go_online(struct journal_store *store, const struct paxos_core
 	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };
 	struct paxos_group *group = store->group;
 
+	store->file.disk.blocks = PAXOS_JOURNAL_SUPERS + store->journal.ring.blocks;
 	spin_lock_bh(&group->lock);
 	group->core = *core;
 	group->journal_size = paxos_ring_bytes(&store->journal.ring);
@@ -160,6 +161,18 @@ static void store_report_read(struct paxos_group *group, int err)
 	rcu_read_unlock();
 }
 
+/* No superblock may name blocks that a power cut could take from the file. */
+static int store_flush_length(struct journal_store *store)
+{
+	const u64 blocks = PAXOS_JOURNAL_SUPERS + store->journal.ring.blocks;
+	struct paxos_disk *disk = &store->file.disk;
+
+	if (disk->blocks == blocks)
+		return 0;
+	disk->blocks = blocks;
+	return disk->flush(disk);
+}
+
 /* Write the next batch, wait until it is durable, and send the answers that depend on it. */
 static int store_write(struct journal_store *store)
 {
@@ -182,9 +195,13 @@ static int store_write(struct journal_store *store)
 	paxos_stats_add(group->stats, PAXOS_COUNTER_JOURNAL_WRITES, 1);
 	spin_unlock_bh(&group->lock);
 	began = paxos_timer_clock();
-	err = paxos_journal_seal(j, ktime_to_ms(began), &block, &n) ? : disk->write(disk, block, n);
+	err = paxos_journal_seal(j, ktime_to_ms(began), &block, &n) ? :
+	      store_flush_length(store) ? : disk->write(disk, block, n);
 	ended = paxos_timer_clock();
 	spin_lock_bh(&group->lock);
+	/* A log may use the new length once both superblocks have it. */
+	if (!err && j->supers == 1)
+		group->journal_size = paxos_ring_bytes(&j->ring);
 	paxos_histogram_add(&group->write_time, ended - began);
 	spin_unlock_bh(&group->lock);
 	trace_paxos_journal(group->id, block, n, err);
@@ -357,6 +374,59 @@ void paxos_store_close(struct paxos_group *group)
 	mutex_unlock(&stores_mutex);
 	paxos_disk_close(&store->file);
 	kfree(store);
+}
+
+static int store_grow(struct journal_store *store, u64 bytes, struct netlink_ext_ack *extack)
+{
+	const u64 has = i_size_read(store->file.file->f_mapping->host);
+	struct paxos_group *group = store->group;
+	struct paxos_journal *j = &store->journal;
+
+	if (bytes % PAXOS_JOURNAL_BLOCK) {
+		paxos_extack_text(extack, "journal-size must be a multiple of 4096");
+		return -EINVAL;
+	}
+	if (bytes > has) {
+		paxos_extack_format(extack, "the journal's file or device is too short",
+				    "its file or device has %llu bytes, and needs %llu", has, bytes);
+		return -ERANGE;
+	}
+	spin_lock_bh(&group->lock);
+	if (bytes > group->journal_size && !group->dead) {
+		j->wanted = max(j->wanted, bytes / PAXOS_JOURNAL_BLOCK - PAXOS_JOURNAL_SUPERS);
+		if (group->write_at)
+			paxos_run_plan_write(group);
+	}
+	spin_unlock_bh(&group->lock);
+	return 0;
+}
+
+/**
+ * paxos_store_grow - let the journal of a group grow
+ * @group: the group
+ * @bytes: the new length; a journal never shrinks
+ * @extack: set to the reason on failure
+ *
+ * Context: process; does not wait for the disk.
+ * Return: 0 or a negative errno. The journal has grown when &paxos_group.journal_size says so.
+ */
+int paxos_store_grow(struct paxos_group *group, u64 bytes, struct netlink_ext_ack *extack)
+{
+	const char *why = paxos_group_why_offline(group);
+	struct journal_store *store, *found = NULL;
+	int err = -ENODEV;
+
+	/* The worker may close the store at any time, but not while it is in the list. */
+	mutex_lock(&stores_mutex);
+	list_for_each_entry(store, &stores, entry)
+		if (store->group == group)
+			found = store;
+	if (found && !why)
+		err = store_grow(found, bytes, extack);
+	else
+		paxos_extack_text(extack, why ? : "this node has no working journal");
+	mutex_unlock(&stores_mutex);
+	return err;
 }
 
 /**

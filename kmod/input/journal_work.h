@@ -12,5 +12,6 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		     struct netlink_ext_ack *extack);
 void paxos_store_close(struct paxos_group *group);
 void paxos_store_start(struct paxos_group *group);
+int paxos_store_grow(struct paxos_group *group, u64 bytes, struct netlink_ext_ack *extack);
 
 #endif

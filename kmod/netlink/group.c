@@ -13,6 +13,7 @@
 #include "family.h"
 #include "group/group.h"
 #include "group/pernet.h"
+#include "input/journal_work.h"
 #include "netlink_gen.h"
 #include "output/nlmsg.h"
 #include "output/notify.h"
@@ -276,6 +277,20 @@ static int set_local(struct genl_info *info, struct paxos_group *group, bool cha
 			       nla_get_flag(info->attrs[PAXOS_A_GROUP_FORCE]), info->extack);
 }
 
+static int set_journal_size(const struct sk_buff *skb, struct genl_info *info,
+			    struct paxos_group *group, bool changes)
+{
+	struct nlattr *size = info->attrs[PAXOS_A_GROUP_JOURNAL_SIZE];
+
+	if (changes)
+		return paxos_nl_refuse(info->extack, -EINVAL, size,
+				       "journal-size must be the only change");
+	if (!netlink_capable(skb, CAP_SYS_ADMIN))
+		return paxos_nl_refuse(info->extack, -EPERM, size,
+				       "a journal needs CAP_SYS_ADMIN in the initial user namespace");
+	return paxos_store_grow(group, nla_get_u64(size), info->extack);
+}
+
 int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = paxos_nl_group(info);
@@ -286,9 +301,14 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 			     attrs[PAXOS_A_GROUP_KEEP] || attrs[PAXOS_A_GROUP_DSCP] ||
 			     attrs[PAXOS_A_GROUP_FWMARK] ||
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MAX] || attrs[PAXOS_A_GROUP_KEY];
+	const bool moves = attrs[PAXOS_A_GROUP_IPV4] || attrs[PAXOS_A_GROUP_IPV6] ||
+			   attrs[PAXOS_A_GROUP_PORT];
 	int error;
 
-	if (attrs[PAXOS_A_GROUP_IPV4] || attrs[PAXOS_A_GROUP_IPV6] || attrs[PAXOS_A_GROUP_PORT])
+	if (attrs[PAXOS_A_GROUP_JOURNAL_SIZE])
+		return set_journal_size(skb, info, group,
+					changes || moves || attrs[PAXOS_A_GROUP_DEV]);
+	if (moves)
 		return set_local(info, group, changes);
 	if (attrs[PAXOS_A_GROUP_DEV])
 		return paxos_nl_refuse(info->extack, -EINVAL, attrs[PAXOS_A_GROUP_DEV],

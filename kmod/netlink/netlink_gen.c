@@ -75,6 +75,7 @@ static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_PUBLIC_PO
 	[PAXOS_A_GROUP_PUBLIC_IPV4] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_PUBLIC_IPV6] = NLA_POLICY_EXACT_LEN(16),
 	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
+	[PAXOS_A_GROUP_JOURNAL_SIZE] = { .type = NLA_U64, },
 };
 
 /* PAXOS_CMD_GROUP_DEL - do */

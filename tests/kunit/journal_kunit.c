@@ -12,6 +12,7 @@
 #define BLOCK		PAXOS_JOURNAL_BLOCK
 #define LOG_SIZE	(1024 * 1024)
 #define BLOCKS		2048	/* the shortest journal for LOG_SIZE */
+#define MORE		100	/* blocks into which it can grow */
 
 /*
  * Node 1 of three voters, with a disk in memory. If a block was never written, its pointer is NULL.
@@ -26,7 +27,7 @@ struct bed {
 	struct paxos_journal j;
 	struct paxos_restore r;
 	struct paxos_msg msg;
-	u8 *block[BLOCKS];
+	u8 *block[BLOCKS + MORE];
 	u64 last;
 	u64 bad;
 	u32 flushes;
@@ -78,7 +79,7 @@ static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
 	struct bed *b = (struct bed *)disk;
 	u32 i;
 
-	KUNIT_ASSERT_LE(b->test, block + n, BLOCKS);
+	KUNIT_ASSERT_LE(b->test, block + n, b->disk.blocks);
 	for (i = 0; i < n; i++) {
 		if (!b->block[block + i])
 			b->block[block + i] = kunit_kmalloc(b->test, BLOCK, GFP_KERNEL);
@@ -604,6 +605,66 @@ static void copy_of_a_full_log_goes_on_after_each_crash(struct kunit *test)
 	KUNIT_EXPECT_GT(test, b->j.ring.tail.place, 0);
 	for (s = 1; s <= 28; s++)
 		expect_value(b, s, true, (u8)s);
+}
+
+/* Get a nearly full log whose batches wrap around, and a disk with room for more. */
+static struct bed *new_wrapped_bed(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 s;
+
+	for (s = 1; s <= 28; s++)
+		put(b, s, s == 28 ? 1 : 0, (u8)s, PAXOS_VALUE_MAX);
+	while (b->j.ring.head.place < BLOCKS)
+		write_once(b, 0);
+	KUNIT_ASSERT_LT(test, b->j.ring.tail.place, b->j.ring.blocks);
+	b->disk.blocks += MORE;
+	return b;
+}
+
+static void expect_full_log(struct bed *b)
+{
+	u64 s;
+
+	for (s = 1; s <= 28; s++)
+		expect_value(b, s, s < 28, (u8)s);
+}
+
+static void wrapped_ring_grows_and_uses_its_new_blocks(struct kunit *test)
+{
+	struct bed *b = new_wrapped_bed(test);
+
+	b->j.wanted = b->j.ring.blocks + MORE;
+	write_all(b);
+	restart(b);
+	expect_full_log(b);
+	KUNIT_EXPECT_EQ(test, paxos_ring_bytes(&b->j.ring), (BLOCKS + MORE) * BLOCK);
+	while (b->j.ring.head.place < 2 * BLOCKS)
+		write_once(b, 0);
+	KUNIT_EXPECT_NOT_NULL(test, b->block[BLOCKS]);
+	restart(b);
+	expect_full_log(b);
+}
+
+static void crash_while_the_ring_grows_loses_nothing(struct kunit *test)
+{
+	bool grown = false;
+	int point, i;
+
+	for (point = 0; !grown; point++) {
+		struct bed *b = new_wrapped_bed(test);
+
+		b->j.wanted = b->j.ring.blocks + MORE;
+		for (i = 0; i < point / 2; i++)
+			write_once(b, 0);
+		grown = b->j.ring.blocks == b->j.wanted && !b->j.supers;
+		if (point % 2 && b->j.supers)
+			b->block[(b->j.ring.generation + 1) % PAXOS_JOURNAL_SUPERS] = NULL;
+		else if (point % 2)
+			continue;
+		restart(b);
+		expect_full_log(b);
+	}
 }
 
 static void copy_that_begins_at_a_start_has_all_slots(struct kunit *test)
@@ -1172,6 +1233,8 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(journal_that_does_not_fit_the_group_is_refused),
 	KUNIT_CASE(old_promises_survive_turns_of_the_ring),
 	KUNIT_CASE(copy_of_a_full_log_goes_on_after_each_crash),
+	KUNIT_CASE(wrapped_ring_grows_and_uses_its_new_blocks),
+	KUNIT_CASE(crash_while_the_ring_grows_loses_nothing),
 	KUNIT_CASE(copy_that_begins_at_a_start_has_all_slots),
 	KUNIT_CASE(copy_has_its_last_vote),
 	KUNIT_CASE(copy_stays_short_while_the_log_moves_on),

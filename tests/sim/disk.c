@@ -13,6 +13,7 @@
 #define BLOCK	PAXOS_JOURNAL_BLOCK
 #define SECTOR	512
 #define RECENT	64	/* a fault may strike any of the last RECENT batches */
+#define SPARE	512	/* blocks into which a journal can grow */
 #define ARENA	BIT_ULL(29)	/* bytes of the largest disk */
 
 /* The blocks of a write. */
@@ -220,6 +221,12 @@ static void end_write(struct sim *sim, struct sim_node *node)
 		sim_note(sim, "node %u has batch %llu on its disk", node->id,
 			 (unsigned long long)d->journal.ring.head.number - 1);
 	}
+	if (disk_strikes(d, KNOB_grow, &rng)) {
+		sim_note(sim, "the journal of node %u is to grow (grow:%u:%u)", node->id, node->id,
+			 d->writes);
+		d->journal.wanted = min(d->journal.wanted + rng_between(&rng, 1, SPARE / 4),
+					d->disk.blocks - PAXOS_JOURNAL_SUPERS);
+	}
 	d->write.n = 0;
 	paxos_journal_done(&d->journal, fails ? -EIO : 0, node_ms(sim, node), &ev);
 	do
@@ -270,6 +277,7 @@ static void format(struct sim *sim, struct sim_node *node)
 	node->disk = d;
 	rng = disk_rng(d, KNOB_disk);
 	paxos_ring_make(&ring, node->core.config.incarnation, d->disk.blocks);
+	d->disk.blocks += SPARE;
 	ring.tail.place = ring.blocks - PAXOS_JOURNAL_BATCH - rng_below(&rng, 50);
 	d->high = paxos_ring_block(&ring, ring.tail.place);
 	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
@@ -330,6 +338,7 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 		sim->plan.doom |= !d->harmed;
 		return false;
 	}
+	d->journal.wanted = d->journal.ring.blocks;
 	if (bad_flush)
 		sim_fail(sim, "disk: node %u starts after a flush that failed", node->id);
 	/*

@@ -114,7 +114,8 @@ struct story;
 	X(jitter, 0, 60000, HALF, 10, 500, "bulk loads: us by which a delay varies, up and down") \
 	X(reorder, 0, 1000, HALF, 1, 20, "bulk loads: no or twice the delay, per mille") \
 	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille") \
-	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue")
+	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue") \
+	X(grow, 0, 1000, FAULT, 1, 100, "disk writes after which a journal grows, per mille")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

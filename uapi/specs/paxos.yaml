@@ -1390,7 +1390,9 @@ operations:
         request member-role with this node's id and its present role. That request writes
         the new address to the log, where the members find it. The node sends from the
         old address until the members know the new one. If group-set has the flag force,
-        the node uses the new address at once.
+        the node uses the new address at once. With journal-size, the journal grows to
+        that length, which its file or device must have; this needs CAP_SYS_ADMIN. The
+        request returns at once, and group-get reports the length when it is durable.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -1416,6 +1418,7 @@ operations:
             - public-ipv4
             - public-ipv6
             - public-port
+            - journal-size
     -
       name: group-del
       doc: >-

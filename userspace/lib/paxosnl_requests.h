@@ -1308,6 +1308,19 @@ int paxosnl_group_set_path(struct paxosnl *nl, const struct paxosnl_group *group
 			   const struct paxosnl_path *path);
 
 /**
+ * paxosnl_journal_grow - let the journal of a running group grow
+ * @nl: the handle
+ * @name: name of the group
+ * @size: new length in bytes, a multiple of 4096; the file or device must have it already
+ *
+ * The journal has grown when paxosnl_group_get() reports the length. It never shrinks, so a lower
+ * @size changes nothing. The caller needs CAP_SYS_ADMIN.
+ *
+ * Return: 0; -ERANGE if the file or device is shorter; or another negative errno.
+ */
+int paxosnl_journal_grow(struct paxosnl *nl, const char *name, uint64_t size);
+
+/**
  * paxosnl_group_fast - turn the fast rounds of a running group on or off
  * @nl: the handle
  * @name: name of the group

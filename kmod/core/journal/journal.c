@@ -58,7 +58,8 @@ u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_cor
 {
 	if (!may_write(j, core))
 		return U64_MAX;
-	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers)
+	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers ||
+	    j->wanted > j->ring.blocks)
 		return 0;
 	return has_news(j, core) ? j->at + PAXOS_JOURNAL_IDLE_MS : U64_MAX;
 }
@@ -106,6 +107,11 @@ static bool put_slot(struct paxos_journal *j, const struct paxos_slot *slot, u32
 static bool is_crowded(const struct paxos_journal *j)
 {
 	return j->ring.head.place - j->ring.tail.place > j->copy_above;
+}
+
+static bool is_wrapped(const struct paxos_ring *ring)
+{
+	return ring->head.place / ring->blocks != ring->tail.place / ring->blocks;
 }
 
 /* Call this for each batch in turn, while j->top covers just the batches before it. */
@@ -156,6 +162,29 @@ void paxos_journal_free(struct paxos_journal *j)
 		move_tail(j, j->cut[n - 1].at);
 }
 
+/*
+ * P33a: batches that do not wrap around lie at the same blocks in a longer ring. So only the
+ * superblocks change, and after a crash either of them describes all batches. A copy of the log
+ * must have ended, because the batches store its place.
+ */
+static void grow_ring(struct paxos_journal *j)
+{
+	struct paxos_ring *ring = &j->ring;
+	u64 turns;
+	u8 i;
+
+	if (j->grow_to <= ring->blocks || j->copy.from.number || is_wrapped(ring))
+		return;
+	turns = ring->tail.place - ring->tail.place % ring->blocks;
+	ring->tail.place -= turns;
+	ring->head.place -= turns;
+	for (i = 0; i < j->cuts; i++)
+		j->cut[i].at.place -= turns;
+	ring->blocks = j->grow_to;
+	j->copy_above = ring->blocks / 2;
+	j->supers = PAXOS_JOURNAL_SUPERS;
+}
+
 static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_ring *ring = &j->ring;
@@ -168,7 +197,10 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 		j->pass.next = core->saved + 1;
 		j->pass.last = core->log.top;
 	}
-	if (!j->copy.from.number && is_crowded(j)) {
+	j->grow_to = j->wanted;
+	/* A copy that begins after the wrap ends before the old tail, so it does not wrap. */
+	if (!j->copy.from.number &&
+	    (is_crowded(j) || (j->grow_to > ring->blocks && is_wrapped(ring)))) {
 		j->copy.from = ring->head;
 		/*
 		 * Slots above j->top are not in the ring yet. Do not copy them, because their
@@ -425,10 +457,12 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 	ev->durable = j->durable;
 	ev->durable.ms = (u32)min_t(u64, now - j->at, U32_MAX);
 	j->at = now;
-	if (j->supers)
+	if (j->supers) {
 		j->supers--;
-	else
-		paxos_journal_free(j);
+		return;
+	}
+	paxos_journal_free(j);
+	grow_ring(j);
 }
 
 /**

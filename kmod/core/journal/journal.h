@@ -58,6 +58,9 @@ struct paxos_journal_cut {
 /**
  * struct paxos_journal - a journal, and its next write
  * @ring: the circular area of the disk that contains the batches
+ * @wanted: blocks to which the ring is to grow; the caller raises it under the group's lock, once
+ *	the disk has them
+ * @grow_to: value of @wanted when the last batch was begun
  * @copy_above: when more than this many blocks of the ring are in use, trimmed batches are freed.
  *	If that is not enough, a copy of the log begins.
  * @buf: memory of PAXOS_BATCH_BYTES for the write; the caller provides it, and must not change it
@@ -81,6 +84,8 @@ struct paxos_journal_cut {
  */
 struct paxos_journal {
 	struct paxos_ring ring;
+	u64 wanted;
+	u64 grow_to;
 	u64 copy_above;
 	u8 *buf;
 	u32 length;

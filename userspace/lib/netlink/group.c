@@ -294,6 +294,14 @@ int paxosnl_group_set_path(struct paxosnl *nl, const struct paxosnl_group *group
 	return group_send(nl, nlh, path);
 }
 
+int paxosnl_journal_grow(struct paxosnl *nl, const char *name, uint64_t size)
+{
+	struct nlmsghdr *nlh = group_request(nl, PAXOS_CMD_GROUP_SET, name);
+
+	mnl_attr_put_u64(nlh, PAXOS_A_GROUP_JOURNAL_SIZE, size);
+	return nl_talk(nl, nlh, NULL, NULL);
+}
+
 int paxosnl_group_fast(struct paxosnl *nl, const char *name, bool fast)
 {
 	struct nlmsghdr *nlh = group_request(nl, PAXOS_CMD_GROUP_FAST, name);

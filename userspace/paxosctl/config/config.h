@@ -94,6 +94,11 @@ int do_journal(struct ctl *ctl, int argc, char **argv);
 int journal_for_group(struct paxosnl_group *group);
 int journal_provide(const char *path, uint64_t log_size, bool *made);
 bool journal_owner(const char *path, uint32_t *id, uint32_t *node);
+bool journal_belongs(int fd, uint32_t id, uint32_t node);
 int journal_wait_closed(const char *path);
+
+/* enlarge.c */
+
+int enlarge_prepare(struct ctl *ctl, const char *name, uint64_t log_size, int *lock);
 
 #endif /* PAXOSCTL_CONFIG_H */

@@ -181,6 +181,15 @@ bool journal_owner(const char *path, uint32_t *id, uint32_t *node)
 	return found;
 }
 
+/* Is @fd the journal of this node? The node may be using it. */
+bool journal_belongs(int fd, uint32_t id, uint32_t node)
+{
+	struct journal j = { .disk.read = journal_read, .reader.disk = &j.disk, .fd = fd };
+
+	j.disk.blocks = (uint64_t)lseek(fd, 0, SEEK_END) / BLOCK;
+	return !paxos_ring_open(&j.ring, &j.reader) && j.ring.group == id && j.ring.node == node;
+}
+
 /**
  * journal_wait_closed - wait until the kernel has closed the journal of a deleted group
  * @path: the journal

@@ -83,8 +83,15 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path)
 {
-	int rc = (group->key ? stored_change_key : group_request)(ctl, group, path);
+	int rc, lock = -1;
 
+	rc = group->log_size ? enlarge_prepare(ctl, group->name, group->log_size, &lock) : EXIT_DONE;
+	if (!rc)
+		rc = (group->key ? stored_change_key : group_request)(ctl, group, path);
+	/* The stored configuration has a log size that the node has refused. */
+	if (rc && lock >= 0)
+		stored_update(ctl, group->name);
+	stored_unlock(lock);
 	if (!rc && group->local.family)
 		rc = group_move(ctl, group->name, group->force);
 	return rc ? : stored_note(ctl, group->name);
@@ -270,6 +277,7 @@ static const struct command commands[] = {
 	  "                      [ dscp N ] [ fwmark N ]\n"
 	  "       group set NAME local ADDR[:PORT] [ public ADDR[:PORT] ]\n"
 	  "                      [ dev NAME | nodev ] [ force ]\n"
+	  "       log-size: the journal grows if it is too short. It never shrinks.\n"
 	  "       local: do not remove the old address from this host until the command ends." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,

@@ -72,7 +72,7 @@ static const struct {
 		"wait or lower the load; \"paxosctl member show %g\" shows how far the members are",
 	},
 	[IS_LOG_FILLING] = { "log-filling",
-		"run \"paxosctl log trim %g to N\" with the last instance that all programs have read, or for good \"paxosctl group set %g trim auto\"",
+		"run \"paxosctl log trim %g to N\" with the last instance that all programs have read, or for good \"paxosctl group set %g trim auto\"; or make room on each host with \"paxosctl group set %g log-size BYTES\"",
 	},
 	[IS_TRIM_LATE] = { "trim-late", "mend the other faults; if there is none, lower the load" },
 	[IS_NEEDS_SNAPSHOT] = { "needs-snapshot",
