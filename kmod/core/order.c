@@ -24,7 +24,9 @@
 /* Heartbeats may be held, too, so stay below the election timeout. */
 static u32 longest_window(const struct paxos_core *core)
 {
-	return max(min(core->config.timeout_min, 200U) * (MS / 2), WINDOW_MIN);
+	const u32 timeout = core->config.timeout_min, spare = timeout - core->config.heartbeat;
+
+	return max(min(min(timeout, 200U) * (MS / 2), min(spare, 150U) * 2 * MS / 3), WINDOW_MIN);
 }
 
 /* A datagram that arrived at @since has overtaken the present one. */
@@ -217,9 +219,10 @@ static bool hold_datagram(struct paxos_core *core, const struct paxos_event *ev,
 	paxos_value_write(copy, 0, ev->message.bytes, ev->message.length);
 	while (*link && (*link)->sequence <= h->sequence)
 		link = &(*link)->next;
+	/* Only the first has a deadline, so a latecomer must not prolong the wait of the others. */
 	*held = (struct paxos_held){
-		.next = *link, .copy = copy, .sequence = h->sequence, .at_ns = core->now_ns,
-		.need = *need,
+		.next = *link, .copy = copy, .sequence = h->sequence,
+		.at_ns = *link ? (*link)->at_ns : core->now_ns, .need = *need,
 	};
 	*link = held;
 	all->nodes |= paxos_node_bit(h->sender);
@@ -248,7 +251,8 @@ noinline enum paxos_reason paxos_order_receive(struct paxos_core *core, struct p
 		return PAXOS_REASON_OK;
 	need = find_need(core, ev->message.msg);
 	/* The member has gone back to a lost value. An answer would make it go back once more. */
-	if (need.kind >= PAXOS_NEED_NUMBERS && h->sequence < o->resumed)
+	if (need.kind >= PAXOS_NEED_NUMBERS && h->sequence < o->resumed &&
+	    o->resumed - h->sequence < PAXOS_REPLAY_SPAN)
 		return PAXOS_REASON_STALE;
 	if (is_met(core, h->sender, &need)) {
 		if (need.kind == PAXOS_NEED_NUMBERS)

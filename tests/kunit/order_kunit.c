@@ -200,6 +200,43 @@ static void submissions_behind_a_loss_are_sent_again_once(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 13 + 1 + 15);
 }
 
+static void late_datagram_does_not_prolong_the_wait_of_others(struct kunit *test)
+{
+	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster_datagram **at, *late;
+	u64 since;
+
+	order_at(c, 2, 1)->window = 20 * MS;
+	lost.type = PAXOS_WIRE_ACCEPT;
+	lost.number = 1;
+	submit(c, 1, 1, 5000);
+	for (at = &c->head; (*at)->to != 2; at = &(*at)->next)
+		;
+	late = *at;
+	*at = late->next;
+	cluster_settle(c);
+	KUNIT_ASSERT_NOT_NULL(test, cluster_core(c, 2)->holding.first[0]);
+	since = cluster_core(c, 2)->holding.first[0]->at_ns;
+	cluster_pass(c, 10);
+	late->next = NULL;
+	*c->tail = late;
+	c->tail = &late->next;
+	cluster_settle(c);
+	KUNIT_ASSERT_NOT_NULL(test, cluster_core(c, 2)->holding.first[0]);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->holding.first[0]->at_ns, since);
+}
+
+static void false_sequence_number_blocks_no_submission(struct kunit *test)
+{
+	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	const u64 prefix = cluster_core(c, 1)->log.prefix;
+
+	order_at(c, 1, 2)->resumed = U64_MAX / 2;
+	submit(c, 2, 1, 100);
+	cluster_pass(c, 5);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, prefix + 1);
+}
+
 static void held_datagrams_are_limited_and_freed(struct kunit *test)
 {
 	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
@@ -224,6 +261,8 @@ static struct kunit_case order_cases[] = {
 	KUNIT_CASE(loss_on_a_reordering_path_is_repaired_after_the_window),
 	KUNIT_CASE(window_follows_the_reordering),
 	KUNIT_CASE(submissions_behind_a_loss_are_sent_again_once),
+	KUNIT_CASE(late_datagram_does_not_prolong_the_wait_of_others),
+	KUNIT_CASE(false_sequence_number_blocks_no_submission),
 	KUNIT_CASE(held_datagrams_are_limited_and_freed),
 	{}
 };
