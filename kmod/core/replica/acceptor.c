@@ -603,7 +603,7 @@ static void delay_answer(struct paxos_core *core, u64 ballot, u64 instance,
 }
 
 /*
- * A stream for catching up may have stopped within this value, and nobody sends the rest. Without a
+ * A stream for catching up may have stopped within this value, so the rest never comes. Without a
  * vote, the leader would take the instance for a loss.
  */
 static enum paxos_reason accept_chosen_part(struct paxos_core *core, u8 from, u64 ballot,
