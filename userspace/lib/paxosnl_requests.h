@@ -1254,8 +1254,8 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * @dscp: differentiated services code point, 0 to PAXOS_DSCP_MAX
  * @fwmark: firewall mark, 0 = none
  * @public_address: address at which the members reach this node, if NAT translates it to the local
- *	address; family 0 = none, and not valid. It changes only in a call that has the local address
- *	and "force", and the local address as its value removes it. Since version 0.3.
+ *	address; family 0 = none, and not valid. It changes only in a call that has the local
+ *	address and "force", and the local address as its value removes it. Since version 0.3.
  *
  * A setting that is not valid gets its default in a new group, and stays as it is in a running one.
  */

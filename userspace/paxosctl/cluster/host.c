@@ -188,7 +188,8 @@ int host_bind(struct stored *s, const char *local)
 		if (rc)
 			return rc;
 		if (address_is_gone(&own, s->spec.path.dev))
-			return fail("invalid local \"%s\": expected an address of this host", local);
+			return fail("invalid local \"%s\": expected an address of this host",
+				    local);
 	} else if (address_is_gone(&known, s->spec.path.dev)) {
 		rc = address_route(to, &s->spec.path, &own);
 		if (rc)
@@ -229,8 +230,8 @@ static bool is_broadcast(const struct ifaddrs *list, in_addr_t address)
 
 	for (; list; list = list->ifa_next)
 		if (address_from_socket(list->ifa_addr, 0, &own) && own.family == AF_INET &&
-		    address_from_socket(list->ifa_netmask, 0, &mask) && ntohl(~mask.v4.s_addr) > 1 &&
-		    address == (own.v4.s_addr | ~mask.v4.s_addr))
+		    address_from_socket(list->ifa_netmask, 0, &mask) &&
+		    ntohl(~mask.v4.s_addr) > 1 && address == (own.v4.s_addr | ~mask.v4.s_addr))
 			return true;
 	return address == INADDR_BROADCAST;
 }

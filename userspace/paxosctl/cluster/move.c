@@ -67,7 +67,8 @@ static int take_own(struct move *m, const struct paxosnl_address *address)
 	struct paxosnl_address local = spec->group.local;
 	char text[ADDRESS_MAX];
 
-	if (!m->local && address_equal(address, &before) && !address_is_gone(&local, spec->path.dev))
+	if (!m->local && address_equal(address, &before) &&
+	    !address_is_gone(&local, spec->path.dev))
 		return EXIT_DONE;
 	spec->group.local = *address;
 	spec->path.public_address.family = 0;
