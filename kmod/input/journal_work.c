@@ -6,6 +6,7 @@
  * module, but none to the namespace.
  */
 
+#include <linux/delay.h>
 #include <linux/freezer.h>
 #include <linux/fs.h>
 #include <linux/module.h>
@@ -23,6 +24,11 @@
 #include "output/disk.h"
 #include "output/notify.h"
 #include "run.h"
+
+/* The pause of store_gather() is this part of the last write's time, within these bounds. */
+#define GATHER_PART	10
+#define GATHER_MIN_US	100
+#define GATHER_MAX_US	1000LL
 
 /**
  * struct journal_store - an open journal and its group
@@ -173,6 +179,27 @@ static int store_flush_length(struct journal_store *store)
 	return disk->flush(disk);
 }
 
+/*
+ * The programs whose values a write has made durable are about to submit more. If the next write
+ * began at once, these would wait for two writes. On a slow disk, a short pause lets many share the
+ * next one. Only a busy journal pauses: its last batch had several blocks, and more values wait.
+ */
+static void store_gather(struct journal_store *store, u32 blocks, ktime_t took)
+{
+	const unsigned long us = min(ktime_to_us(took) / GATHER_PART, GATHER_MAX_US);
+	const struct paxos_journal *j = &store->journal;
+	struct paxos_group *group = store->group;
+	bool due;
+
+	if (blocks < 2 || us < GATHER_MIN_US || j->pass.next || j->copy.from.number)
+		return;
+	spin_lock_bh(&group->lock);
+	due = !paxos_journal_deadline(j, &group->core);
+	spin_unlock_bh(&group->lock);
+	if (due)
+		usleep_range(us, us + 1);
+}
+
 /* Write the next batch, wait until it is durable, and send the answers that depend on it. */
 static int store_write(struct journal_store *store)
 {
@@ -214,6 +241,8 @@ static int store_write(struct journal_store *store)
 	paxos_journal_done(j, err, ktime_to_ms(ended), &event);
 	while (!paxos_group_step(group, &event) && event.more)
 		cond_resched();
+	if (!err)
+		store_gather(store, n, ended - began);
 	return err;
 }
 
