@@ -22,7 +22,7 @@ static const struct {
 } classes[PAXOS_CHUNK_CLASSES] = {
 	[PAXOS_CHUNK_TINY]	= { 256, 32, 4096 },
 	[PAXOS_CHUNK_SMALL]	= { 128, 64, 4096 },
-	[PAXOS_CHUNK_MIDDLE]	= { 32, 16, 128 },
+	[PAXOS_CHUNK_MIDDLE]	= { 32, 16, 512 },
 	[PAXOS_CHUNK_PAGE]	= { 128, 16, 512 },
 };
 
