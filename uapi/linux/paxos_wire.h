@@ -540,7 +540,8 @@ struct paxos_wire_fragment {
  *	cannot replace this heartbeat
  * @flags: PAXOS_WIRE_HEARTBEAT_*
  * @successor: with PAXOS_WIRE_HEARTBEAT_RESIGN: voter that should lead next, 0 = none; else 0
- * @pad: zero
+ * @spare: zero
+ * @pad: the name of @successor and @spare up to release 0.2
  */
 struct paxos_wire_heartbeat {
 	__be64	ballot;
@@ -550,8 +551,13 @@ struct paxos_wire_heartbeat {
 	struct paxos_wire_decided decided;
 	__be64	epoch_id;
 	__u8	flags;
-	__u8	successor;
-	__u8	pad[6];
+	union {
+		struct {
+			__u8	successor;
+			__u8	spare[6];
+		};
+		__u8	pad[7];
+	};
 };
 
 #define PAXOS_WIRE_LIVENESS_ANSWER	1	/* an answer, which is not answered again */

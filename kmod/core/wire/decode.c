@@ -704,7 +704,7 @@ static void decode_heartbeat(struct reader *r, struct paxos_msg *m)
 	reader_check(r, !m->heartbeat.answer || !m->heartbeat.decided.ballot);
 	m->heartbeat.successor = w.successor;
 	reader_check(r, w.successor <= (m->heartbeat.resign ? PAXOS_NODE_MAX : 0));
-	reader_check_zero(r, w.pad, sizeof(w.pad));
+	reader_check_zero(r, w.spare, sizeof(w.spare));
 }
 
 static void decode_barrier(struct reader *r, struct paxos_msg *m)
