@@ -224,8 +224,8 @@ static void end_write(struct sim *sim, struct sim_node *node)
 	if (disk_strikes(d, KNOB_grow, &rng)) {
 		sim_note(sim, "the journal of node %u is to grow (grow:%u:%u)", node->id, node->id,
 			 d->writes);
-		d->journal.wanted = min(d->journal.wanted + rng_between(&rng, 1, SPARE / 4),
-					d->disk.blocks - PAXOS_JOURNAL_SUPERS);
+		d->journal.wanted += rng_between(&rng, 1, SPARE / 4);
+		d->journal.wanted = min(d->journal.wanted, d->disk.blocks - PAXOS_JOURNAL_SUPERS);
 	}
 	d->write.n = 0;
 	paxos_journal_done(&d->journal, fails ? -EIO : 0, node_ms(sim, node), &ev);
