@@ -615,9 +615,12 @@ static struct bed *new_wrapped_bed(struct kunit *test)
 
 	for (s = 1; s <= 28; s++)
 		put(b, s, s == 28 ? 1 : 0, (u8)s, PAXOS_VALUE_MAX);
+	/* Otherwise a copy would begin just at the end of the ring. */
+	b->j.copy_above = 800;
 	while (b->j.ring.head.place < BLOCKS)
 		write_once(b, 0);
 	KUNIT_ASSERT_LT(test, b->j.ring.tail.place, b->j.ring.blocks);
+	KUNIT_ASSERT_EQ(test, b->j.copy.from.number, 0);
 	b->disk.blocks += MORE;
 	return b;
 }
