@@ -181,6 +181,24 @@ void check_boot(struct health *h)
 		found_fault(h, IS_UNIT_DISABLED, 0, "the next boot does not start the service");
 }
 
+/* The service may be just about to add a stored group. Returns true if the kernel has it now. */
+bool group_appears(struct health *h)
+{
+	const uint64_t end = now_ms() + NOTICED;
+	struct paxosnl_group group;
+	struct trouble_report r;
+
+	if (service_leaves_alone(h->name) || (!geteuid() && !service_pid()))
+		return false;
+	while (!report_is_stopped(h->name) && now_ms() < end &&
+	       (!report_read_trouble(h->name, TROUBLE_START, &r) || r.ended)) {
+		poll(NULL, 0, 50);
+		if (h->ctl->nl && !paxosnl_group_get(h->ctl->nl, h->name, &group))
+			return true;
+	}
+	return false;
+}
+
 /* The service's retries do not bring a lost journal or address back, so these get remedies. */
 static void found_not_started(struct health *h, const char *cause)
 {
@@ -198,9 +216,7 @@ static void found_not_started(struct health *h, const char *cause)
 /* The group is stored, and the kernel does not have it. */
 void check_not_running(struct health *h)
 {
-	const uint64_t end = now_ms() + NOTICED;
 	struct trouble_report r;
-	bool fails;
 
 	if (service_leaves_alone(h->name))
 		return found_fault(h, IS_NOT_STARTED, 0,
@@ -209,12 +225,9 @@ void check_not_running(struct health *h)
 	if (!geteuid() && !service_pid())
 		return found_fault(h, IS_NO_SERVICE, 0,
 				   "the group has not started, because the service does not run");
-	while (!report_is_stopped(h->name)) {
-		fails = report_read_trouble(h->name, TROUBLE_START, &r) && !r.ended;
-		if (fails || now_ms() >= end)
-			return found_not_started(h, fails ? r.text : "the service has met no error yet");
-		poll(NULL, 0, 50);
-	}
+	if (!report_is_stopped(h->name))
+		return found_not_started(h, report_read_trouble(h->name, TROUBLE_START, &r) &&
+					 !r.ended ? r.text : "the service has met no error yet");
 	found_warning(h, IS_STOPPED, 0, "the group was stopped");
 	check_whole_service(h);
 	check_boot(h);

@@ -127,6 +127,7 @@ void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_service(struct health *h);
 void check_boot(struct health *h);
+bool group_appears(struct health *h);
 void check_not_running(struct health *h);
 
 #endif /* PAXOSCTL_CHECK_H */

@@ -67,6 +67,8 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	h.failing = failing;
 	h.stored = stored_are_for_here(ctl) && stored_exists(name);
 	*error = ctl->nl ? health_watch(&h) : -ENOENT;
+	if (*error && group_is_gone(*error) && listed && group_appears(&h))
+		*error = health_watch(&h);
 	if (*error && !(group_is_gone(*error) && listed))
 		return NULL;
 	if (*error) {
