@@ -417,7 +417,8 @@ static int store_grow(struct journal_store *store, u64 bytes, struct netlink_ext
 	}
 	if (bytes > has) {
 		paxos_extack_format(extack, "the journal's file or device is too short",
-				    "its file or device has %llu bytes, and needs %llu", has, bytes);
+				    "its file or device has %llu bytes, and needs %llu",
+				    has, bytes);
 		return -ERANGE;
 	}
 	spin_lock_bh(&group->lock);

@@ -218,7 +218,8 @@ static bool judge_idle(const struct sim *stream, struct sim_order *order, enum s
 	sim = sim_run(order, trace, NULL);
 	/* Both times last from the first value's departure to half a round trip after the last. */
 	took = sim->bulk.begun + sim->bulk.took - sim->scene.at[0] + sim->plan.delay;
-	printf("%scatching up: %" PRIu64 " ms, the leader's stream: %" PRIu64 " ms", sim->what,
+	fputs(sim->what, stdout);
+	printf("catching up: %" PRIu64 " ms, the leader's stream: %" PRIu64 " ms",
 	       took / 1000, stream->bulk.took / 1000);
 	good = !sim->failed && (double)stream->bulk.took >= LEAST_RATE * (double)took;
 	free(sim);

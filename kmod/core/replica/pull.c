@@ -79,7 +79,9 @@ static u64 pull_limit(const struct paxos_core *core)
 
 static void renumber_stream(struct paxos_catchup *c)
 {
-	c->pull.stream = (u32)++c->sequence ?: (u32)++c->sequence;
+	do {
+		c->pull.stream = (u32)(++c->sequence);
+	} while (!c->pull.stream);
 }
 
 static void pull_begin(struct paxos_core *core)

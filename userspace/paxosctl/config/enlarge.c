@@ -119,7 +119,7 @@ static int enlarge_journal(struct ctl *ctl, const char *name, const struct paxos
 		return EXIT_REFUSED;
 	}
 	snprintf(path, sizeof(path), "%s", group->journal_file ? : "");
-	/* Before the file grows, ask for the present size, to see whether the module would agree. */
+	/* Before the file grows, ask for the present size, to see whether the module agrees. */
 	rc = paxosnl_journal_grow(ctl->nl, name, group->journal_size);
 	if (rc == -EINVAL) {
 		fail("the journal has room for a log-size of at most %" PRIu64

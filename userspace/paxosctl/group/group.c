@@ -83,9 +83,10 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path)
 {
-	int rc, lock = -1;
+	int rc = EXIT_DONE, lock = -1;
 
-	rc = group->log_size ? enlarge_prepare(ctl, group->name, group->log_size, &lock) : EXIT_DONE;
+	if (group->log_size)
+		rc = enlarge_prepare(ctl, group->name, group->log_size, &lock);
 	if (!rc)
 		rc = (group->key ? stored_change_key : group_request)(ctl, group, path);
 	/* The stored configuration has a log size that the node has refused. */
