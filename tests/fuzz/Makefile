@@ -33,8 +33,8 @@ journal := journal.c program.c $(core) $(port)
 proposer := proposer.c program.c $(LIB)/logic/proposer.c $(LIB)/logic/rule.c
 netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c)
 args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
-	$(filter-out %/stop.c %/guard.c %/program.c %/http.c %/service.c $(CTL)/cluster/% \
-		$(CTL)/backup/%, $(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
+	$(filter-out %/stop.c %/guard.c %/program.c %/http.c %/service/service.c \
+		$(CTL)/cluster/% $(CTL)/backup/%, $(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
 	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c
 config := config.c scratch.c $(O)/tool.a
 backup := backup.c scratch.c $(O)/tool.a

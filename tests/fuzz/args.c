@@ -6,6 +6,7 @@
  * output must be valid JSON.
  */
 #include <getopt.h>
+#include <poll.h>
 #include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
@@ -53,6 +54,11 @@ void stop_after_writes(void)
 bool stop_asked(void)
 {
 	return kernel_is_used_up();
+}
+
+void stop_wait(int fd, int ms)
+{
+	poll(&(struct pollfd){ fd, POLLIN }, 1, ms);
 }
 
 /* Pretend that standard output always has a reader. */
