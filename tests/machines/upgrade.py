@@ -81,7 +81,7 @@ class Host(Machine):
 
     release = version = load = None
     candidate, helper = 'candidate', 'helper'   # the programs that do these jobs
-    early_tags = 0  # drop-tag when the peers had noticed that this node went back to 193a4f17
+    early = {}      # drops when the peers had noticed that this node went back to 193a4f17
     meetings = 0    # starts of this node or of a peer, after which the peer asks for its version
 
     def spawn(self, name, command, files=None):
@@ -162,7 +162,8 @@ class Host(Machine):
         if not least <= counters['drop-type'] <= most:
             sys.exit(f'node {self.node} has drop-type {counters["drop-type"]}: '
                      f'expected {least} to {most}')
-        counters['drop-tag'] -= self.early_tags
+        for name, count in self.early.items():
+            counters[name] -= count
         for name in INVALID:
             if counters[f'drop-{name}']:
                 sys.exit(f'node {self.node} has drop-{name} {counters[f"drop-{name}"]}')
@@ -189,12 +190,13 @@ class Host(Machine):
             wait_until('rmmod', lambda: self.succeeds('rmmod paxos'))
         return files
 
-    def count_early_tags(self):
-        """Until its HELLO arrives, the peers use a form of the tag that 193a4f17 lacks."""
+    def count_early_drops(self):
+        """P41: until its HELLO arrives, the peers use tags and lengths that 193a4f17 lacks."""
         for peer in others(self):
             wait_until('the restart', lambda: not peer.show(
                 f'member show g node {self.node}')[0].get('version'))
-        return self.counters()['drop-tag']
+        counters = self.counters()
+        return {name: counters[name] for name in ('drop-tag', 'drop-large')}
 
     def start(self, release, files):
         self.install(release)
@@ -205,7 +207,7 @@ class Host(Machine):
                 sys.exit(f'the releases differ in "{command}": {before}, {after}')
         self.run('paxosctl journal check /dev/vda')
         self.start_group()
-        self.early_tags = 0 if self.version else self.count_early_tags()
+        self.early = {} if self.version else self.count_early_drops()
         self.meetings = sum(bool(peer.version) for peer in others(self))
         for peer in others(self):
             peer.meetings += bool(self.version)
