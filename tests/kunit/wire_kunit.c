@@ -1189,7 +1189,7 @@ static const struct wrong_field wrong_fields[] = {
 	{ "HEARTBEAT with an unknown flag", PAXOS_WIRE_HEARTBEAT, B(heartbeat, flags), 8,
 	  PAXOS_REASON_FIELD },
 	{ "HEARTBEAT with nonzero padding", PAXOS_WIRE_HEARTBEAT,
-	  BYTE(offsetof(struct paxos_wire_heartbeat, pad)), 1, PAXOS_REASON_PADDING },
+	  BYTE(offsetof(struct paxos_wire_heartbeat, spare)), 1, PAXOS_REASON_PADDING },
 
 	{ "BARRIER of ballot 0", PAXOS_WIRE_BARRIER, B(barrier, ballot), 0, PAXOS_REASON_FIELD },
 	{ "BARRIER with number 0", PAXOS_WIRE_BARRIER, B(barrier, number), 0, PAXOS_REASON_FIELD },
