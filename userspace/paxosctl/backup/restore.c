@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster/cluster.h"
@@ -219,6 +220,8 @@ static int restore_prepare(struct restore *r)
 	if (lock < 0)
 		return EXIT_USAGE;
 	rc = cluster_tidy(r->ctl, r->name) ? : restore_check_host(r, &stopped);
+	if (!rc)
+		mkdir(store_root(), 0755);
 	if (!rc && !r->repeated)
 		rc = probe_run(r) ? : restore_journal(r, stopped) ? :
 		     stored_choose_node(s, r->node, r->journal);

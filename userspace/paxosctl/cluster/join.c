@@ -13,6 +13,7 @@
 
 #include "cluster.h"
 #include "config/leftover.h"
+#include "config/mounts.h"
 #include "group/group.h"
 #include "snapshot/snapshot.h"
 
@@ -47,7 +48,8 @@ int cluster_find(struct ctl *ctl, const char *name, struct paxosnl_group *group,
 
 int cluster_tidy(struct ctl *ctl, const char *name)
 {
-	const int rc = stored_exists(name) ? EXIT_DONE : cluster_finish_leave(ctl, name);
+	const int rc = mount_check(store_root()) ? :
+		       stored_exists(name) ? EXIT_DONE : cluster_finish_leave(ctl, name);
 
 	return rc ? : leftover_clear(ctl, name);
 }
@@ -68,7 +70,6 @@ int cluster_check_name(struct ctl *ctl, const char *name)
 
 void cluster_journal(const char *name, char path[PATH_MAX])
 {
-	mkdir(store_root(), 0755);
 	leftover_path(name, LEFTOVER_JOURNAL, path);
 }
 
@@ -98,6 +99,11 @@ static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 		return rc;
 	if (!*j->journal)
 		cluster_journal(name, j->journal);
+	/* With another directory, the service is not the unit. */
+	rc = mount_check(j->journal) ? :
+	     getenv("PAXOS_CONFIG_DIR") ? EXIT_DONE : mount_check_lasting(j->journal);
+	if (rc)
+		return rc;
 	if (s->joining != j->node)
 		s->joining = 0;
 	rc = stored_choose_node(s, j->node, j->journal) ? : host_bind(s, j->local);
@@ -181,7 +187,8 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 
 	if (runs && group.state != PAXOS_STATE_FAILED)
 		return EXIT_DONE;
-	if (runs)
+	rc = rc ? : mount_check(s->spec.journal);
+	if (!rc && runs)
 		rc = remove_failed(ctl, s->spec.name);
 	if (rc || !*s->spec.journal)
 		return rc;

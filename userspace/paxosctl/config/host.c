@@ -130,6 +130,13 @@ bool unit_of_process(pid_t pid, char unit[NAME_MAX + 1])
 	return true;
 }
 
+/* Has systemd started this process, or its parent, as a unit that notifies it? */
+bool service_own_unit(char unit[NAME_MAX + 1])
+{
+	return getenv("NOTIFY_SOCKET") && !access("/run/systemd/system", F_OK) &&
+	       unit_of_process(getpid(), unit);
+}
+
 /* Does the process belong to the unit paxosd, which no boot would start? */
 bool service_is_disabled(pid_t pid)
 {
@@ -171,7 +178,7 @@ int service_notify(const char *text)
 	memcpy(to.sun_path, path, length);
 	if (*path == '@')
 		*to.sun_path = '\0';
-	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (fd < 0 || sendto(fd, text, strlen(text), MSG_NOSIGNAL, (struct sockaddr *)&to,
 			     (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length)) < 0)
 		rc = fail("cannot notify systemd at \"%s\": %s", path, strerror(errno));

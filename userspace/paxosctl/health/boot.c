@@ -9,6 +9,7 @@
 #include "check.h"
 #include "config/allow.h"
 #include "config/host.h"
+#include "config/mounts.h"
 #include "snapshot/commands.h"
 
 /* Times are in ms. */
@@ -95,8 +96,16 @@ static void found_damage(struct health *h, enum finding_kind kind, const char *e
 	fail_quietly(true);
 }
 
+/* The journal is not lost while its disk is not mounted. */
 static bool found_journal_gone(struct health *h, const struct stored *s)
 {
+	char point[PATH_MAX];
+
+	if (mount_is_missing(store_root(), point) || mount_is_missing(s->spec.journal, point)) {
+		found_fault(h, IS_NOT_MOUNTED, 0,
+			    "the group cannot start without the disk of \"%s\"", point);
+		return true;
+	}
 	if (!*s->spec.journal || !access(s->spec.journal, F_OK))
 		return false;
 	found_fault(h, IS_JOURNAL_GONE, 0, "the next boot cannot open \"%s\": %s", s->spec.journal,
@@ -184,9 +193,10 @@ void check_boot(struct health *h)
 /* The service may be just about to add a stored group. Returns true if the kernel has it now. */
 bool group_appears(struct health *h)
 {
-	const uint64_t end = now_ms() + NOTICED;
+	uint64_t end = now_ms() + NOTICED;
 	struct paxosnl_group group;
 	struct trouble_report r;
+	struct opening o;
 
 	if (service_leaves_alone(h->name) || (!geteuid() && !service_pid()))
 		return false;
@@ -195,6 +205,9 @@ bool group_appears(struct health *h)
 		poll(NULL, 0, 50);
 		if (h->ctl->nl && !paxosnl_group_get(h->ctl->nl, h->name, &group))
 			return true;
+		/* The service still reads the group's disks. */
+		if (report_read_opening(h->name, &o) && now_ms() - o.since < LASTING)
+			end = now_ms() + NOTICED;
 	}
 	return false;
 }
@@ -213,6 +226,19 @@ static void found_not_started(struct health *h, const char *cause)
 	fail_quietly(false);
 }
 
+/* If a disk hangs, so would each check that touches it. */
+static bool found_disk_hangs(struct health *h)
+{
+	struct opening o;
+
+	if (!report_read_opening(h->name, &o) || now_ms() - o.since < LASTING)
+		return false;
+	found_fault(h, IS_NOT_STARTED, 0, "the group has not started: its disk hangs");
+	found_fault(h, IS_DISK_HANGS, 0, "a read of \"%s\" has not ended for %" PRIu64 " s", o.path,
+		    (now_ms() - o.since) / 1000);
+	return true;
+}
+
 /* The group is stored, and the kernel does not have it. */
 void check_not_running(struct health *h)
 {
@@ -225,6 +251,8 @@ void check_not_running(struct health *h)
 	if (!geteuid() && !service_pid())
 		return found_fault(h, IS_NO_SERVICE, 0,
 				   "the group has not started, because the service does not run");
+	if (!report_is_stopped(h->name) && found_disk_hangs(h))
+		return;
 	if (!report_is_stopped(h->name))
 		return found_not_started(h, report_read_trouble(h->name, TROUBLE_START, &r) &&
 					 !r.ended ? r.text : "the service has met no error yet");

@@ -12,6 +12,7 @@
 #include "metrics/metrics.h"
 #include "service.h"
 #include "snapshot/commands.h"
+#include "snapshot/snapshot.h"
 #include "socket.h"
 #include "util/confine.h"
 #include "util/resident.h"
@@ -33,6 +34,9 @@ static int job_helper(struct ctl *ctl, const char *name)
 {
 	char *word = (char *)name;
 
+	/* A group that was added by hand runs without that disk. */
+	if (disks_require(store_root()))
+		return EXIT_USAGE;
 	return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE) | CAP(NET_BIND_SERVICE)) ? :
 	       confine_begin() ? : helper_run(ctl, 1, &word);
 }
@@ -53,6 +57,15 @@ static int job_start(struct ctl *ctl, const char *name)
 	/* The command that holds the lock may itself be waiting until the service is ready. */
 	if (stored_is_locked(name))
 		return EXIT_UNKNOWN;
+	rc = ctl_open(ctl);
+	if (!rc && paxosnl_group_get(ctl->nl, name, &group))
+		rc = disks_probe(name);
+	if (rc)
+		return rc;
+	/* The group starts without the order, too. JOB_SAVE tries again, and reports an error. */
+	fail_quietly(true);
+	disks_order(name);
+	fail_quietly(false);
 	rc = stored_start(ctl, name);
 	/* Leave a failed journal to the operator, who must be able to stop the group for good. */
 	if (rc && ctl->nl && !paxosnl_group_get(ctl->nl, name, &group) &&
@@ -139,7 +152,7 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 	case JOB_START:
 		return job_start(ctl, name);
 	case JOB_SAVE:
-		return stored_update(ctl, name);
+		return stored_update(ctl, name) ? : disks_order(name);
 	case JOB_STOP:
 		return job_stop(ctl, name);
 	default:

@@ -28,6 +28,28 @@ struct service_options {
 	struct paxosnl_address metrics;
 };
 
+/* An exit code of JOB_START: a mount or a device is missing, and an event will tell of it. */
+#define EXIT_NO_DISK	75
+
+/* disks.c */
+
+/**
+ * struct disks - a watch on the host's disks
+ * @mounts: has POLLPRI after a mount
+ * @devices: readable after a change of a device
+ */
+struct disks {
+	int mounts;
+	int devices;
+};
+
+void disks_watch(struct disks *d);
+bool disks_have_changed(const struct disks *d);
+void disks_close(const struct disks *d);
+int disks_require(const char *path);
+int disks_probe(const char *name);
+int disks_order(const char *name);
+
 /* files.c */
 
 /**

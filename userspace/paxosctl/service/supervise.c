@@ -24,9 +24,18 @@
 #define LOOK_SLOW	15000	/* between any two looks: a mount, for example, causes no event */
 #define RETRY_MIN	250
 #define RETRY_MAX	8000
+#define RETRY_DISK	60000	/* in place of RETRY_MAX, if an event will end the wait */
 #define STEADY		3000	/* a job that fails at its start does not run for so long */
 #define RESTLESS	(STEADY + 2 * LOOK_MAX)
 #define HEALTH_PAUSE	10000	/* between two checks of a group */
+#define READY_MAX	10000	/* until the service is ready, however slow a disk is */
+
+/* A job is killed after these times. A stop takes less than TimeoutStopSec of the unit. */
+#define END_MAX		5000	/* after SIGTERM */
+#define JOB_MAX		30000	/* JOB_SAVE and JOB_HEALTH */
+#define LAST_SAVE_MAX	10000	/* JOB_SAVE, from the signal that stops the service */
+#define STOP_MAX	15000	/* JOB_STOP */
+#define KILLED_MAX	1000	/* after SIGKILL; the service then stops without the process */
 
 /**
  * struct task - a place for one process
@@ -34,7 +43,10 @@
  * @job: what it does, or did last
  * @ending: it has been told to end
  * @troubled: the process before it has failed, and that is reported
+ * @killed: it has missed a deadline
+ * @lacks_disk: the process before it has ended with EXIT_NO_DISK
  * @began: when it began
+ * @deadline: when it must have ended
  * @next: earliest time for the next process
  * @pause: time between the last failure and @next, 0 = it has not failed
  */
@@ -43,7 +55,10 @@ struct task {
 	enum job job;
 	bool ending;
 	bool troubled;
+	bool killed;
+	bool lacks_disk;
 	uint64_t began;
+	uint64_t deadline;
 	uint64_t next;
 	uint32_t pause;
 };
@@ -98,11 +113,13 @@ struct served {
  * @options: the arguments
  * @events: a handle that receives the kernel's events, or NULL
  * @files: tells of changed files
+ * @disks: tells of new disks
  * @signals: a signalfd
  * @mask: the signal mask for the jobs
  * @groups: the groups
  * @index: the same groups by name
  * @metrics: the process that serves metrics
+ * @began: when the run began
  * @looked: when the last look ended
  * @due: something has happened since that look
  * @restless: until this time, the service looks without waiting for an event
@@ -110,6 +127,7 @@ struct served {
  * @restarts: the next look starts all stored groups
  * @unlisted: error of the last attempt to list the stored groups
  * @stopping: a signal has told the service to end
+ * @saves_until: if so, the time until which it stores changes
  * @rc: its exit code
  * @told: the last text for systemd
  * @unheard: that text has not reached systemd
@@ -119,11 +137,13 @@ struct service {
 	const struct service_options *options;
 	struct paxosnl *events;
 	struct files files;
+	struct disks disks;
 	int signals;
 	sigset_t mask;
 	struct served *groups;
 	json_t *index;
 	struct task metrics;
+	uint64_t began;
 	uint64_t looked;
 	bool due;
 	uint64_t restless;
@@ -131,6 +151,7 @@ struct service {
 	bool restarts;
 	int unlisted;
 	bool stopping;
+	uint64_t saves_until;
 	int rc;
 	char told[256];
 	bool unheard;
@@ -164,7 +185,7 @@ static bool service_connect(struct service *s)
 
 static void task_back_off(struct task *t)
 {
-	t->pause = t->pause ? MIN(2 * t->pause, RETRY_MAX) : RETRY_MIN;
+	t->pause = t->pause ? MIN(2 * t->pause, t->lacks_disk ? RETRY_DISK : RETRY_MAX) : RETRY_MIN;
 	t->next = now_ms() + t->pause;
 }
 
@@ -174,13 +195,21 @@ static void task_hurry(struct task *t)
 	t->next = 0;
 }
 
+/* JOB_START has none, because reading a large journal takes time. */
+static uint64_t job_deadline(enum job job)
+{
+	if (job == JOB_STOP)
+		return now_ms() + STOP_MAX;
+	return job == JOB_SAVE || job == JOB_HEALTH ? now_ms() + JOB_MAX : UINT64_MAX;
+}
+
 /* Returns true if the job has begun. */
 static bool task_begin(struct service *s, struct task *t, enum job job, const char *name)
 {
 	const pid_t parent = getpid();
 	pid_t pid;
 
-	if (!t->pid && job != JOB_HEALTH)
+	if (!t->pid && job != JOB_HEALTH && !t->lacks_disk)
 		service_stir(s);
 	if (t->pid || now_ms() < t->next)
 		return false;
@@ -191,6 +220,7 @@ static bool task_begin(struct service *s, struct task *t, enum job job, const ch
 			_exit(EXIT_USAGE);
 		service_disconnect(s);
 		files_close(&s->files);
+		disks_close(&s->disks);
 		close(s->signals);
 		signal(SIGHUP, SIG_IGN);
 		sigprocmask(SIG_SETMASK, &s->mask, NULL);
@@ -205,7 +235,7 @@ static bool task_begin(struct service *s, struct task *t, enum job job, const ch
 	}
 	*t = (struct task){
 		.pid = pid, .job = job, .troubled = t->troubled, .began = now_ms(),
-		.pause = t->pause,
+		.lacks_disk = t->lacks_disk, .deadline = job_deadline(job), .pause = t->pause,
 	};
 	return true;
 }
@@ -215,7 +245,32 @@ static void task_end(struct task *t)
 	if (t->pid && !t->ending)
 		kill(t->pid, SIGTERM);
 	t->ending = true;
+	t->deadline = MIN(t->deadline, now_ms() + END_MAX);
 	task_hurry(t);
+}
+
+/*
+ * Kill a process that has missed its deadline. One that waits for a disk may outlive SIGKILL. It
+ * keeps its place, so that no others pile up, unless the service stops. Returns true then.
+ */
+static bool task_enforce(struct service *s, struct task *t, const char *name)
+{
+	if (now_ms() < t->deadline)
+		return false;
+	if (t->killed && s->stopping)
+		return true;
+	fail_quietly(t->killed);
+	fail("process %d of \"%s\" has not ended in time, and is killed: %s", t->pid,
+	     name ? : "metrics", t->job == JOB_STOP ? "its disk hangs, so the journal may be open" :
+	     "a disk hangs, or another program holds a lock");
+	report_trouble(name ? : "", job_trouble(t->job), fail_last());
+	fail_quietly(false);
+	if (!t->killed) {
+		kill(t->pid, SIGKILL);
+		t->killed = true;
+		t->deadline = now_ms() + KILLED_MAX;
+	}
+	return false;
 }
 
 static void task_keep(struct service *s, struct task *t, enum job job, const char *name, bool runs)
@@ -233,16 +288,17 @@ static void task_keep(struct service *s, struct task *t, enum job job, const cha
 /* Returns true if the task had a process, and that has ended. */
 static bool task_reap(struct service *s, struct task *t, const char *name, bool *succeeded)
 {
-	int status;
+	int status = W_EXITCODE(0, SIGKILL);
 
-	if (!t->pid || waitpid(t->pid, &status, WNOHANG) <= 0)
+	if (!t->pid || (waitpid(t->pid, &status, WNOHANG) <= 0 && !task_enforce(s, t, name)))
 		return false;
-	if (WIFSIGNALED(status) && !t->ending) {
+	if (WIFSIGNALED(status) && !t->ending && !t->killed) {
 		fail("process %d of \"%s\" has ended: %s", t->pid, name ? : "metrics",
 		     strsignal(WTERMSIG(status)));
 		report_trouble(name ? : "", job_trouble(t->job), fail_last());
 	}
 	t->troubled = status;
+	t->lacks_disk = status == W_EXITCODE(EXIT_NO_DISK, 0);
 	if (!status)
 		report_mended(name ? : "", job_trouble(t->job));
 	t->pid = 0;
@@ -439,7 +495,7 @@ static void served_save(struct service *s, struct served *g)
 
 	if (!known || stored_has(g->name, STORED_OLD_KEY))
 		service_stir(s);
-	if (!known)
+	if (!known || (s->stopping && now_ms() >= s->saves_until))
 		return;
 	changed = memcmp(digest, g->saving, sizeof(digest));
 	if (changed)
@@ -464,6 +520,8 @@ static void served_keep(struct service *s, struct served *g)
 
 	if (keeper->pid && keeper->job == JOB_START && s->stopping)
 		task_end(keeper);
+	if (keeper->job == JOB_SAVE && s->stopping && !keeper->killed)
+		keeper->deadline = MIN(keeper->deadline, s->saves_until);
 	if (keeper->pid || !g->stored || g->old & OLD_GROUP || g->stopped)
 		return;
 	if (g->wants_start && !s->stopping)
@@ -563,8 +621,8 @@ static void service_report(struct service *s)
 	for (g = s->groups; g; g = g->next) {
 		if (g->old & OLD_GROUP)
 			continue;
-		if (g->wants_start && !g->tried && !*s->told)
-			return;
+		if (g->wants_start && !g->tried && !*s->told && now_ms() < s->began + READY_MAX)
+			return service_stir(s);
 		waits = g->wants_start ? g : waits;
 		running += g->runs;
 	}
@@ -589,6 +647,9 @@ static uint64_t service_next_look(const struct service *s)
 		t = &g->task[JOB_HEALTH];
 		if (!t->pid && roundup(t->next, LOOK_MAX) > s->looked)
 			at = MIN(at, roundup(t->next, LOOK_MAX));
+		t = &g->task[TASK_KEEPER];
+		if (!t->pid && t->lacks_disk && t->next > s->looked)
+			at = MIN(at, t->next);
 	}
 	return at;
 }
@@ -600,19 +661,53 @@ static int ms_until(uint64_t time)
 	return (int)(time - MIN(time, now));
 }
 
+static bool service_is_starting(const struct service *s)
+{
+	const struct served *g;
+
+	for (g = s->groups; g; g = g->next)
+		if (g->wants_start)
+			return true;
+	return false;
+}
+
+/*
+ * A disk may have come. Short pauses follow, because udev makes the links after the event. A start
+ * that has opened its device causes an event itself, so such a group waits for a @mount.
+ */
+static void service_retry_starts(struct service *s, bool mount)
+{
+	struct served *g;
+	struct task *t;
+
+	for (g = s->groups; g; g = g->next) {
+		t = &g->task[TASK_KEEPER];
+		if (!g->wants_start || !(mount || t->lacks_disk))
+			continue;
+		t->pause = 0;
+		t->next = MIN(t->next, t->began + LOOK_MAX);
+	}
+	s->due = true;
+}
+
 /* Sleep until a signal or an event comes. */
 static void service_wait(struct service *s)
 {
+	const bool starts = service_is_starting(s);
 	struct pollfd fds[] = {
 		{ .fd = s->signals, .events = POLLIN },
 		{ .fd = s->events ? paxosnl_fd(s->events) : -1, .events = POLLIN },
 		{ .fd = s->files.fd, .events = POLLIN },
+		{ .fd = starts ? s->disks.mounts : -1, .events = POLLPRI },
+		{ .fd = starts ? s->disks.devices : -1, .events = POLLIN },
 	};
 	struct signalfd_siginfo info;
 
 	poll(fds, ARRAY_SIZE(fds), s->due ? 0 : ms_until(service_next_look(s)));
 	poll(fds, 1, ms_until(s->looked + LOOK_MIN));
 	s->due |= files_have_changed(&s->files);
+	if ((fds[4].revents && disks_have_changed(&s->disks)) || fds[3].revents)
+		service_retry_starts(s, fds[3].revents);
 	service_read_events(s);
 	while (read(s->signals, &info, sizeof(info)) > 0) {
 		s->due |= info.ssi_signo != SIGCHLD;
@@ -620,6 +715,7 @@ static void service_wait(struct service *s)
 			s->restarts = true;
 		} else if (info.ssi_signo != SIGCHLD && !s->stopping) {
 			s->stopping = true;
+			s->saves_until = now_ms() + LAST_SAVE_MAX;
 			service_notify("STOPPING=1");
 		}
 	}
@@ -651,6 +747,7 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 {
 	struct service s = {
 		.ctl = ctl, .options = options, .files.fd = -1, .due = true, .restarts = true,
+		.began = now_ms(),
 	};
 	struct served *g;
 	sigset_t signals;
@@ -675,7 +772,9 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 		service_disconnect(&s);
 		ctl_unwritten(ctl);
 		report_open();
+		disks_watch(&s.disks);
 		service_loop(&s);
+		disks_close(&s.disks);
 		report_close();
 		close(lock);
 	}

@@ -15,6 +15,7 @@
 
 #define STOPPED	TROUBLES
 #define VERDICT	(TROUBLES + 1)
+#define OPENING	(TROUBLES + 2)
 
 #define REFRESH_MS	900
 
@@ -155,6 +156,21 @@ bool report_is_stopped(const char *group)
 	return report_read(group, STOPPED, &byte, sizeof(byte));
 }
 
+void report_opening(const char *group, const char *path)
+{
+	struct opening o = { now_ms() };
+
+	if (!path)
+		return report_remove(group, OPENING);
+	snprintf(o.path, sizeof(o.path), "%s", path);
+	report_write(group, OPENING, &o, sizeof(o));
+}
+
+bool report_read_opening(const char *group, struct opening *o)
+{
+	return report_read(group, OPENING, o, sizeof(*o)) && memchr(o->path, 0, sizeof(o->path));
+}
+
 void report_verdict(const char *group, const struct verdict *v)
 {
 	report_write(group, VERDICT, v, sizeof(*v));
@@ -218,6 +234,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= VERDICT; kind++)
+	for (kind = 0; kind <= OPENING; kind++)
 		report_remove(group, kind);
 }

@@ -69,6 +69,20 @@ bool report_read_trouble(const char *group, enum trouble kind, struct trouble_re
 void report_stopped(const char *group, bool stopped);
 bool report_is_stopped(const char *group);
 
+/**
+ * struct opening - the start of a group is reading a disk
+ * @since: since when, see now_ms()
+ * @path: the journal, or the directory of the snapshots
+ */
+struct opening {
+	uint64_t since;
+	char path[PATH_MAX];
+};
+
+/* A @path of NULL ends the report. */
+void report_opening(const char *group, const char *path);
+bool report_read_opening(const char *group, struct opening *o);
+
 void report_verdict(const char *group, const struct verdict *v);
 bool report_read_verdict(const char *group, struct verdict *v);
 void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The mounts that journals and snapshots are on. */
+#ifndef PAXOSCTL_MOUNTS_H
+#define PAXOSCTL_MOUNTS_H
+
+#include "util/paxosctl.h"
+
+bool mount_find(const char *path, char point[PATH_MAX]);
+const char *mount_escape(const char *path, char name[NAME_MAX + 1]);
+bool mount_is_missing(const char *path, char point[PATH_MAX]);
+int mount_check(const char *path);
+int mount_check_lasting(const char *path);
+
+#endif /* PAXOSCTL_MOUNTS_H */
