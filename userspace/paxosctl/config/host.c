@@ -18,12 +18,6 @@
 #define UNIT_LINKS	"{/etc/systemd/system/*.wants/,/run/systemd/units/invocation:}"
 #define OLD_UNITS	"paxos{,-leader,-snapshot}@*.service"
 
-/* Ask this before opening a handle, which would load a module that the operator has unloaded. */
-bool module_is_loaded(void)
-{
-	return !access("/sys/module/paxos", F_OK) || access("/sys/module", F_OK);
-}
-
 static int lock_open(int flags)
 {
 	struct stat netns;

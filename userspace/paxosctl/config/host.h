@@ -12,7 +12,6 @@
 #define OLD_CANDIDATE	2u	/* paxos-leader@ */
 #define OLD_HELPER	4u	/* paxos-snapshot@ */
 
-bool module_is_loaded(void);
 int service_claim(void);
 pid_t service_pid(void);
 bool service_is_of_0_2(void);

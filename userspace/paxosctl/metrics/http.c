@@ -42,12 +42,17 @@ struct clients {
 
 int metrics_check(const struct paxosnl_address *address)
 {
-	void *library;
-
 	if (address->port == PAXOS_DEFAULT_PORT)
 		return fail("the metrics need a port other than %u, as in 10.0.0.1:9577",
 			    PAXOS_DEFAULT_PORT);
-	library = dlopen(LIBRARY, RTLD_NOW);
+	return EXIT_DONE;
+}
+
+/* The service's main process must not call this, because its jobs would inherit the libraries. */
+static int http_load(void)
+{
+	void *library = dlopen(LIBRARY, RTLD_NOW);
+
 	if (library && LOAD(library, start_daemon) && LOAD(library, run_wait) &&
 	    LOAD(library, stop_daemon) && LOAD(library, get_connection_info) &&
 	    LOAD(library, create_response_from_buffer) && LOAD(library, add_response_header) &&
@@ -88,7 +93,7 @@ static void http_track(void *data, struct MHD_Connection *connection, void **con
 static unsigned int http_print_metrics(FILE *body)
 {
 	struct paxosnl *nl;
-	int rc = paxosnl_open(&nl);
+	int rc = module_is_loaded() ? paxosnl_open(&nl) : -ENOENT;
 
 	if (rc) {
 		fprintf(body, "%s\n", rc == -ENOENT ? "the kernel module is not loaded" :
@@ -165,7 +170,7 @@ static int http_listen(const struct paxosnl_address *address)
 int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address)
 {
 	struct clients clients = { .count = 0 };
-	int fd, rc = metrics_check(address);
+	int fd, rc = metrics_check(address) ? : http_load();
 	struct MHD_Daemon *daemon;
 	char text[ADDRESS_MAX];
 

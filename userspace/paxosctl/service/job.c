@@ -57,8 +57,8 @@ static int job_start(struct ctl *ctl, const char *name)
 	/* The command that holds the lock may itself be waiting until the service is ready. */
 	if (stored_is_locked(name))
 		return EXIT_UNKNOWN;
-	rc = ctl_open(ctl);
-	if (!rc && paxosnl_group_get(ctl->nl, name, &group))
+	rc = module_is_loaded() ? ctl_open(ctl) : EXIT_DONE;
+	if (!rc && (!ctl->nl || paxosnl_group_get(ctl->nl, name, &group)))
 		rc = disks_probe(name);
 	if (rc)
 		return rc;

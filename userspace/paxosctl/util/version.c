@@ -164,3 +164,9 @@ void versions_print(struct print *p, const struct versions *v)
 		print_text(p, ", try \"paxosctl module reload\"");
 	}
 }
+
+/* Ask this before opening a handle, which would load a module that the operator has unloaded. */
+bool module_is_loaded(void)
+{
+	return !access("/sys/module/paxos", F_OK) || access("/sys/module", F_OK);
+}
