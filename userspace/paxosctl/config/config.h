@@ -95,7 +95,7 @@ int journal_for_group(struct paxosnl_group *group);
 int journal_provide(const char *path, uint64_t log_size, bool *made);
 bool journal_owner(const char *path, uint32_t *id, uint32_t *node);
 bool journal_belongs(int fd, uint32_t id, uint32_t node);
-int journal_wait_closed(const char *path);
+int journal_wait_closed(struct paxosnl *nl, const char *name, const char *path);
 
 /* enlarge.c */
 

@@ -195,7 +195,7 @@ static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
 /* Adds the group and the members that the kernel lacks. It founds no group and makes no journal. */
 int stored_start(struct ctl *ctl, const char *name)
 {
-	const int lock = stored_lock(name);
+	const int lock = stored_lock_to_read(name);
 	struct stored s;
 	const int rc = lock < 0 ? EXIT_USAGE : start_locked(ctl, name, &s);
 
@@ -255,7 +255,7 @@ int stored_update(struct ctl *ctl, const char *name)
 
 	if (!stored_exists(name))
 		return EXIT_DONE;
-	lock = stored_lock(name);
+	lock = stored_lock_to_read(name);
 	if (lock < 0)
 		return EXIT_USAGE;
 	if (stored_exists(name))

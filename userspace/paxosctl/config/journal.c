@@ -190,17 +190,31 @@ bool journal_belongs(int fd, uint32_t id, uint32_t node)
 	return !paxos_ring_open(&j.ring, &j.reader) && j.ring.group == id && j.ring.node == node;
 }
 
+/* The service may start the group again at once. It gets the journal only after it was closed. */
+static bool journal_is_reopened(struct paxosnl *nl, const char *name, const char *path)
+{
+	struct paxosnl_group group;
+
+	return !paxosnl_group_get(nl, name, &group) && !strcmp(group.journal_file ? : "", path);
+}
+
 /**
  * journal_wait_closed - wait until the kernel has closed the journal of a deleted group
+ * @nl: a handle
+ * @name: the group
  * @path: the journal
  *
  * Return: an exit code.
  */
-int journal_wait_closed(const char *path)
+int journal_wait_closed(struct paxosnl *nl, const char *name, const char *path)
 {
+	const uint64_t end = now_ms() + CLOSE_MS;
 	struct journal j = { .path = path };
-	const int error = journal_wait(&j, O_RDONLY, CLOSE_MS);
+	int error;
 
+	while ((error = journal_wait(&j, O_RDONLY, OPEN_MS / 10)) == -EBUSY && now_ms() < end)
+		if (journal_is_reopened(nl, name, path))
+			return EXIT_DONE;
 	if (!error)
 		close(j.fd);
 	if (error != -EBUSY)

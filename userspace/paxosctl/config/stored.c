@@ -25,6 +25,7 @@ static struct {
 	char path[PATH_MAX];
 	int fd;
 	unsigned int depth;
+	int error;	/* why the lock's file could not be made, or 0 */
 } held;
 
 /* The kernel and the files keep paths below this directory, so it must be absolute. */
@@ -129,13 +130,26 @@ static int tidy(const char *name)
 	return rc ? : stored_unlink(name, REMOVED) ? : stored_unlink(name, FRESH);
 }
 
-/**
- * stored_lock - keep other processes from starting a group, and from writing its configuration
- * @name: the group; a process can lock only one group at a time, but several times
- *
- * Return: the argument for stored_unlock(), or -1 after an error.
- */
-int stored_lock(const char *name)
+/* No process can change the files on such a file system, so only other starts must wait. */
+static int lock_unwritable(const char *name, int error)
+{
+	char path[PATH_MAX];
+	int fd;
+
+	if (error != -EROFS && error != -ENOSPC && error != -EDQUOT)
+		return error;
+	fd = open(stored_path(name, STORED_CONF, path), O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return error;
+	if (flock(fd, LOCK_EX)) {
+		close(fd);
+		return error;
+	}
+	held.error = error;
+	return fd;
+}
+
+static int lock_group(const char *name, bool writes)
 {
 	char path[PATH_MAX], dir[PATH_MAX];
 
@@ -146,15 +160,35 @@ int stored_lock(const char *name)
 		if (make_directory(stored_root(), 0755) ||
 		    make_directory(stored_path("", "", dir), 0700))
 			return -1;
+		held.error = 0;
 		held.fd = lock_file(path);
+		if (held.fd < 0 && !writes)
+			held.fd = lock_unwritable(name, held.fd);
 		if (held.fd < 0)
 			return -fail("cannot lock \"%s\": %s", path, strerror(-held.fd));
 		memcpy(held.path, path, sizeof(path));
 	}
-	if (held.depth++ || !tidy(name))
+	if (held.depth++ || held.error || !tidy(name))
 		return held.fd;
 	stored_unlock(held.fd);
 	return -1;
+}
+
+/**
+ * stored_lock - keep other processes from starting a group, and from writing its configuration
+ * @name: the group; a process can lock only one group at a time, but several times
+ *
+ * Return: the argument for stored_unlock(), or -1 after an error.
+ */
+int stored_lock(const char *name)
+{
+	return lock_group(name, true);
+}
+
+/* Likewise, but also if the file system is read-only or full. Only a change then fails. */
+int stored_lock_to_read(const char *name)
+{
+	return lock_group(name, false);
 }
 
 bool stored_is_locked(const char *name)
@@ -172,7 +206,8 @@ void stored_unlock(int lock)
 {
 	if (lock < 0 || --held.depth)
 		return;
-	unlink(held.path);
+	if (!held.error)
+		unlink(held.path);
 	close(lock);
 }
 
@@ -237,6 +272,8 @@ int stored_write_file(const char *name, const char *suffix, const void *bytes, s
 
 	if (file_equals(stored_path(name, suffix, path), bytes, length))
 		return EXIT_DONE;
+	if (held.error)
+		return fail("cannot write \"%s\": %s", path, strerror(-held.error));
 	rc = service_is_of_0_2() ? stored_check_for_0_2(name, suffix, bytes, length) : EXIT_DONE;
 	if (rc)
 		return rc;
@@ -303,7 +340,7 @@ int stored_unlink(const char *name, const char *suffix)
 	char path[PATH_MAX];
 	const int error = unlink(stored_path(name, suffix, path)) ? -errno : sync_parent(path);
 
-	if (!error || error == -ENOENT)
+	if (!error || error == -ENOENT || (error == -EROFS && !stored_has(name, suffix)))
 		return EXIT_DONE;
 	return fail("cannot delete \"%s\": %s", path, strerror(-error));
 }

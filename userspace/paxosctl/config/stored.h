@@ -57,6 +57,7 @@ bool stored_has(const char *name, const char *suffix);
 bool stored_exists(const char *name);
 bool stored_is_hidden(const char *name);
 int stored_lock(const char *name);
+int stored_lock_to_read(const char *name);
 bool stored_is_locked(const char *name);
 void stored_unlock(int lock);
 int stored_replace_file(const char *path, const void *bytes, size_t length);

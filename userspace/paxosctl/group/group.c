@@ -168,7 +168,7 @@ int group_remove(struct ctl *ctl, const char *name, const char *journal)
 	snprintf(path, sizeof(path), "%s", journal ? : "");
 	if (paxosnl_group_del(ctl->nl, name))
 		return fail_kernel(ctl->nl, "cannot delete group \"%s\"", name);
-	return *path ? journal_wait_closed(path) : EXIT_DONE;
+	return *path ? journal_wait_closed(ctl->nl, name, path) : EXIT_DONE;
 }
 
 /*
