@@ -8,19 +8,19 @@ library := $(top)/build/userspace/libpaxosnl.a
 
 vpath %.c programs $(top)/examples
 programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard programs/*.c $(top)/examples/*.c)))
-programs := $(filter-out %/reach,$(programs))
+programs := $(filter-out %/reach %/slow-source,$(programs))
 
 CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror
 
 .PHONY: all
-all: $(programs) $(O)/reach.so
+all: $(programs) $(O)/reach.so $(O)/slow-source.so
 	cp $^ $(BIN)/
 
 $(programs): %: %.o $(library)
 	gcc -o $@ $^ -lmnl -lsodium
 
-$(O)/reach.so: reach.c Makefile
+$(O)/%.so: %.c Makefile
 	@mkdir -p $(@D)
 	gcc $(CPPFLAGS) $(CFLAGS) -shared -fPIC -o $@ $<
 

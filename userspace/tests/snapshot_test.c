@@ -640,6 +640,22 @@ static void each_transfer_gets_another_nonce_from_the_source(void)
 	check(!transfer(&first) && !transfer(&second) && first.nonce != second.nonce);
 }
 
+static void wait_for_a_hanging_save_ends(void)
+{
+	struct store st;
+	int lock;
+
+	begin();
+	value(7, 1);
+	check(!store_init(&st, nl, "g"));
+	lock = store_lock(&st, "lock", LOCK_EX);
+	nl->lock_patience = 20;
+	check(paxosnl_snapshot_save(nl, "g", 1, NULL, NULL) == -ETIMEDOUT && !saved());
+	close(lock);
+	check(!paxosnl_snapshot_save(nl, "g", 1, NULL, NULL) && saved() == 1);
+	nl->lock_patience = 0;
+}
+
 static void refused_receiver_makes_the_application_save(void)
 {
 	struct reader *r;
@@ -723,6 +739,7 @@ int main(void)
 	run(blocks_are_not_trusted_after_a_failed_flush);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(each_transfer_gets_another_nonce_from_the_source);
+	run(wait_for_a_hanging_save_ends);
 	run(refused_receiver_makes_the_application_save);
 	run(sessions_do_not_hide_the_loss_of_a_state);
 	run(source_without_an_application_sends_its_latest_sessions);

@@ -102,6 +102,7 @@ struct paxosnl {
 	bool socketless;		/* the handle was made from a channel, and has no socket */
 	struct paxosnl_channel *source;	/* that channel, NULL after its group has ended */
 	struct access *access;		/* see access.h; NULL = the service is not used */
+	uint32_t lock_patience;		/* ms that store_lock() waits at most, 0 = no limit */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];	/* the fields from here on are not cleared */
 	/*

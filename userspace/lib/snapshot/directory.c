@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
@@ -91,6 +92,24 @@ int store_flush(struct store *st)
 	return rc ? store_error(st, rc, "flush", "") : 0;
 }
 
+/* Returns 0 or a negative errno, -ETIMEDOUT after @patience ms unless that is 0. */
+static int lock_within(int fd, int how, uint32_t patience)
+{
+	uint32_t waited, pause;
+
+	if (!patience || how & LOCK_NB)
+		return TEMP_FAILURE_RETRY(flock(fd, how)) ? -errno : 0;
+	for (waited = 0; flock(fd, how | LOCK_NB); waited += pause) {
+		if (errno != EWOULDBLOCK)
+			return -errno;
+		if (waited >= patience)
+			return -ETIMEDOUT;
+		pause = 1 + waited / 100;
+		poll(NULL, 0, (int)pause);
+	}
+	return 0;
+}
+
 /* Open or make a file, and lock it by flock(). Returns the descriptor or a negative errno. */
 int store_lock(struct store *st, const char *file, int how)
 {
@@ -108,11 +127,15 @@ int store_lock(struct store *st, const char *file, int how)
 	fd = open(store_path(st, file, path), O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (fd < 0)
 		return store_error(st, -errno, "open", file);
-	if (!TEMP_FAILURE_RETRY(flock(fd, how)))
+	rc = lock_within(fd, how, st->nl->lock_patience);
+	if (!rc)
 		return fd;
-	rc = store_error(st, -errno, "lock", file);
 	close(fd);
-	return rc;
+	if (rc == -ETIMEDOUT)
+		return nl_errorf(st->nl, rc,
+				 "a program has been saving a snapshot for over %u s: end it if it hangs, see \"fuser %s\"",
+				 st->nl->lock_patience / 1000, path);
+	return store_error(st, rc, "lock", file);
 }
 
 /* Closing is not enough if another thread has called fork() meanwhile. */

@@ -23,6 +23,7 @@
 
 #include "auto.h"
 #include "commands.h"
+#include "netlink/nl.h"
 #include "transfer.h"
 #include "util/confine.h"
 #include "util/progress.h"
@@ -34,6 +35,7 @@
 #define ROUND		1000	/* between two rounds */
 #define PAUSE_MAX	5000	/* longest pause in a transfer */
 #define LOCK_PATIENCE	2000	/* wait for the lock that only one helper can hold */
+#define SAVE_PATIENCE	30000	/* wait for the lock of an application that saves */
 /*
  * Lowest value for "idle". For one second after a client has used its session, the client assumes
  * that the session has not expired. So "idle" must be longer than that.
@@ -59,6 +61,7 @@
  *	for node N
  * @errors: result of the last transfer from each node, kept so that the same error is not printed
  *	again
+ * @patience: for each node, &transfer.patience of the next transfer
  * @fetching: instance of the last snapshot that was asked for, 0 = the node has caught up
  * @hurries: true if transfers no longer pause. It is set when the members have trimmed entries that
  *	follow the snapshot at @fetching.
@@ -92,6 +95,7 @@ struct helper {
 	uint32_t share;
 	uint64_t failed;
 	int errors[PAXOS_NODE_MAX];
+	int patience[PAXOS_NODE_MAX];
 	uint64_t fetching;
 	bool hurries;
 	struct start start;
@@ -313,6 +317,8 @@ static const char *helper_why(int error)
 		return "its service does not run, or a firewall rejects TCP";
 	case ENOSPC:
 		return "the disk of this node is full";
+	case ETIME:
+		return "it takes long to make the snapshot, or its disk hangs; the next try waits longer";
 	case ETIMEDOUT:
 		return "no answer; a firewall must also allow TCP for the port of the group";
 	default:
@@ -333,7 +339,9 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	int rc;
 
 	t.fd = tcp_connect(h->st.nl, h->st.name, &source->address, 0);
+	t.patience = h->patience[source->node - 1];
 	rc = t.fd < 0 ? t.fd : transfer_ask(&t, &h->st, least, &s);
+	h->patience[source->node - 1] = t.patience;
 	if (!rc) {
 		h->fetching = s.instance;
 		p = helper_event(h, "fetches", s.instance);
@@ -481,6 +489,7 @@ static void helper_catch_up(struct helper *h)
 	h->lacked = lacks;
 	if ((!rc || rc == -ENODATA) && !lacks && !h->stateless && !h->wants_since) {
 		memset(h->errors, 0, sizeof(h->errors));
+		memset(h->patience, 0, sizeof(h->patience));
 		helper_mended(h, TROUBLE_FETCH);
 	}
 	if (!lacks && g->prefix >= s.instance && g->prefix > h->fetching) {
@@ -827,6 +836,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 		return fail("group \"%s\" has a helper in %s already", name, h.st.dir);
 	if (lock < 0)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	ctl->nl->lock_patience = SAVE_PATIENCE;
 	ctl->print.oneline = true;
 	signal(SIGPIPE, SIG_IGN);
 	listener = sodium_init() < 0 ? -EIO : tcp_listen(name);

@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "ask.h"
@@ -39,6 +40,13 @@
 #define LEAST_BIAS	0x8000000000000000ull
 
 #define VERIFY_S	120		/* for the source to read its whole snapshot */
+
+#define MAKE_MAX_S	1200		/* for the source to make a snapshot of a large log */
+
+/* Signs of life, see transfer_sign(). Each must fall into another wait of the receiver. */
+#define SIGNS		4
+#define SIGN_FIRST_MS	7000
+#define SIGN_NEXT_MS	10000
 
 /* In place of an index's length: a &struct transfer_holdings or a move follows. */
 #define HAS_HOLDINGS	UINT64_MAX
@@ -115,13 +123,19 @@ static void transfer_tag(struct transfer *t, bool from_source, const void *bytes
 	crypto_generichash_final(&state, tag, TRANSFER_TAG);
 }
 
-static int transfer_put(struct transfer *t, const void *bytes, size_t length)
+/* Send a message, whose first @sent bytes are on their way already. */
+static int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent)
 {
 	uint8_t tag[TRANSFER_TAG];
 
 	transfer_tag(t, t->source, bytes, length, tag);
-	return transfer_write(t, bytes, length, MSG_MORE) ? :
+	return transfer_write(t, (const char *)bytes + sent, length - sent, MSG_MORE) ? :
 	       transfer_write(t, tag, sizeof(tag), 0);
+}
+
+static int transfer_put(struct transfer *t, const void *bytes, size_t length)
+{
+	return transfer_put_rest(t, bytes, length, 0);
 }
 
 /* Read and verify the tag that follows the message in @bytes. */
@@ -200,6 +214,48 @@ static int transfer_send_blocks(struct transfer *t, struct store *st, struct sna
 	return rc;
 }
 
+static struct {
+	int fd;
+	uint64_t due;
+	volatile sig_atomic_t sent;
+} signs;
+
+/*
+ * Making a snapshot reads the whole log, and a receiver of any release gives up after 10 s without
+ * a byte. The index's length begins with four zeros, so send those meanwhile, one by one.
+ */
+static void transfer_sign(int number)
+{
+	const int error = errno;
+
+	(void)number;
+	if (signs.sent < SIGNS && now_ms() >= signs.due + (uint64_t)signs.sent * SIGN_NEXT_MS &&
+	    send(signs.fd, "", 1, MSG_NOSIGNAL | MSG_DONTWAIT) == 1)
+		signs.sent++;
+	errno = error;
+}
+
+/* The timer counts CPU time. So it interrupts no system call, and a source that hangs is silent. */
+static int transfer_offer(struct transfer *t, struct store *st, const struct transfer_want *want,
+			  struct snapshot *s)
+{
+	const struct sigaction action = { .sa_handler = transfer_sign, .sa_flags = SA_RESTART };
+	const struct itimerval often = { { 0, 10000 }, { 0, 10000 } };
+	uint64_t length;
+
+	signs = (typeof(signs)){ t->fd, now_ms() + SIGN_FIRST_MS };
+	sigaction(SIGVTALRM, &action, NULL);
+	setitimer(ITIMER_VIRTUAL, &often, NULL);
+	if (be64toh(want->state) == WANT_START)
+		offer_start(st, be64toh(want->least) - LEAST_BIAS, s);
+	else
+		offer_snapshot(st, be64toh(want->least), want->state, s);
+	signal(SIGVTALRM, SIG_IGN);
+	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ 0 }, NULL);
+	length = htobe64(s->index_length);
+	return transfer_put_rest(t, &length, sizeof(length), (size_t)signs.sent);
+}
+
 /*
  * Answer a receiver. The caller has read the receiver's first message, @hello, but has not read the
  * tag of that message.
@@ -212,7 +268,6 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 {
 	struct transfer_want want;
 	struct snapshot s;
-	uint64_t length;
 	int rc;
 
 	if (memcmp(hello->magic, SNAPSHOT_MAGIC, sizeof(hello->magic)))
@@ -241,13 +296,8 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 		return -EPERM;
 	if (be64toh(want.state) == WANT_ANSWER)
 		return transfer_answer(t, st, be64toh(want.least));
-	if (be64toh(want.state) == WANT_START)
-		offer_start(st, be64toh(want.least) - LEAST_BIAS, &s);
-	else
-		offer_snapshot(st, be64toh(want.least), want.state, &s);
-	length = htobe64(s.index_length);
-	rc = transfer_put(t, &length, sizeof(length));
-	if (!rc && length)
+	rc = transfer_offer(t, st, &want, &s);
+	if (!rc && s.index_length)
 		rc = transfer_put(t, s.index, s.index_length) ? : transfer_send_blocks(t, st, &s);
 	snapshot_close(&s);
 	return rc;
@@ -277,6 +327,28 @@ static int transfer_want(struct transfer *t, uint64_t least, uint64_t state, uin
 	return transfer_put(t, &want, sizeof(want)) ? : transfer_get(t, answer, sizeof(*answer));
 }
 
+/*
+ * Like transfer_want(), for a snapshot that the source may have to make. A silent source may also
+ * hang, so the first wait is short, and the other members get their turn before a longer one.
+ */
+static int transfer_await(struct transfer *t, uint64_t least, uint64_t state, uint64_t *length)
+{
+	const struct timeval patient = { t->patience, 0 };
+	struct timeval usual = { 0, 0 };
+	socklen_t size = sizeof(usual);
+	int rc;
+
+	getsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &usual, &size);
+	if (t->patience)
+		setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &patient, sizeof(patient));
+	rc = transfer_want(t, least, state, length);
+	setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &usual, sizeof(usual));
+	if (rc != -ETIMEDOUT)
+		return rc;
+	t->patience = MIN(2 * (t->patience ? : (int)usual.tv_sec), MAKE_MAX_S);
+	return -ETIME;
+}
+
 /* @length is as the source has sent it. */
 static int transfer_get_index(struct transfer *t, uint64_t length, struct snapshot *s)
 {
@@ -301,7 +373,7 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 	store_find(st, s);
 	state = t->needs_state || store_has_application(st, s);
 	snapshot_close(s);
-	return transfer_greet(t, st) ? : transfer_want(t, least, state, &length) ? :
+	return transfer_greet(t, st) ? : transfer_await(t, least, state, &length) ? :
 	       transfer_get_index(t, length, s);
 }
 
@@ -311,8 +383,10 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 	uint64_t length;
 
 	*s = (struct snapshot){ .fd = -1 };
+	/* After a failure, the node would begin without the older entries. */
+	t->patience = VERIFY_S;
 	return transfer_greet(t, st) ? :
-	       transfer_want(t, LEAST_BIAS + st->group.log_size, WANT_START, &length) ? :
+	       transfer_await(t, LEAST_BIAS + st->group.log_size, WANT_START, &length) ? :
 	       transfer_get_index(t, length, s);
 }
 

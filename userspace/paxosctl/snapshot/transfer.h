@@ -35,6 +35,8 @@ struct presence_answer {
  * @stranger: the receiver is no member, so it gets no snapshot
  * @needs_state: the receiver takes only a snapshot with an application's state, even if its present
  *	snapshot and its trim policy do not demand one
+ * @patience: seconds that transfer_ask() waits for a silent source to make its snapshot, 0 = as for
+ *	any message. The function doubles it if it fails for that reason, with -ETIME.
  * @file: name of the file in the node's directory that gets the blocks, NULL = "partial"
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
@@ -48,6 +50,7 @@ struct transfer {
 	bool source;
 	bool stranger;
 	bool needs_state;
+	int patience;
 	const char *file;
 	struct transfer_key key;
 	uint64_t messages;
