@@ -141,7 +141,7 @@ void probe_print_silent(const struct restore *r, struct print *p)
 
 	print_array_begin(p, "silent");
 	for (i = 0; !r->repeated && i < r->hosts; i++) {
-		if (r->host[i].presence != PRESENCE_SILENT || is_own_public(r, &r->host[i].address))
+		if (r->host[i].presence != PRESENCE_SILENT)
 			continue;
 		if (label)
 			print_break(p);
@@ -350,6 +350,9 @@ int probe_run(struct restore *r)
 
 	if (rc)
 		return rc < 0 ? fail_kernel(r->ctl->nl, "cannot list the groups") : rc;
+	if (r->bound.family && !r->local)
+		note(r->ctl, "this host lacks the address %s, so it is taken to be behind NAT; if another host has that address, interrupt, and add \"hosts FILE\"",
+		     address_format(&r->known, address));
 	if (r->node == r->first)
 		note(r->ctl, "waiting for any host that still has the group; a host counts as empty if it is unreachable or has stopped the group");
 	else

@@ -28,6 +28,7 @@
  * @before: the address by which the members knew this node
  * @named: the nodes whose addresses in @s are new, bit N - 1 for node N
  * @told: the members that have this node's new address
+ * @ignorant: a voter that has no such member, 0 = none; it may only be behind
  */
 struct move {
 	struct ctl *ctl;
@@ -38,6 +39,7 @@ struct move {
 	struct paxosnl_address before;
 	uint64_t named;
 	uint64_t told;
+	uint32_t ignorant;
 };
 
 static uint64_t node_bit(uint32_t node)
@@ -175,12 +177,9 @@ static int fail_told(const struct move *m, uint32_t node, const struct move_answ
 		fail("node %u sees this host at %s, not at %s: run \"paxosctl cluster move %s %s%s\"",
 		     node, from, own, m->name, from,
 		     m->s.spec.path.public_address.family ? "" : " local ADDR");
-	else if (answer->result == MOVE_ANSWERS)
+	else
 		fail("node %u hears node %u at another address than %s: if this host is a copy of that one, run \"paxosctl cluster leave %s force\" here",
 		     node, self, own, m->name);
-	else
-		fail("node %u has no member %u: if this host was removed, run \"paxosctl cluster leave %s force\" here",
-		     node, self, m->name);
 	return EXIT_REFUSED;
 }
 
@@ -222,9 +221,10 @@ static int tell_round(struct move *m, struct store *st, uint64_t waited, bool *a
 			take_heard(m, &answer);
 		} else if (answer.result == MOVE_ANSWERS && waited < TWIN_MS) {
 			*again = true;
-		} else if (answer.result != MOVE_NO_MEMBER ||
-			   m->s.member[node - 1].role == PAXOS_ROLE_VOTER) {
+		} else if (answer.result != MOVE_NO_MEMBER) {
 			return fail_told(m, node, &answer);
+		} else if (m->s.member[node - 1].role == PAXOS_ROLE_VOTER) {
+			m->ignorant = node;
 		}
 	}
 	return EXIT_DONE;
@@ -243,7 +243,11 @@ static int tell(struct move *m, bool once)
 		return EXIT_DONE;
 	while (!(rc = tell_round(m, &st, now_ms() - begun, &again)) && again && !once)
 		poll(NULL, 0, PAUSE_MS);
-	return rc;
+	if (rc || once || m->told || !m->ignorant)
+		return rc;
+	fail("node %u has no member %u: if this host was removed, run \"paxosctl cluster leave %s force\" here",
+	     m->ignorant, m->s.spec.group.node, m->name);
+	return EXIT_REFUSED;
 }
 
 /* With @marks, the kernel expects a change in the log even if it has the addresses already. */
