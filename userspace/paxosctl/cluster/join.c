@@ -101,7 +101,7 @@ static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 		cluster_journal(name, j->journal);
 	/* With another directory, the service is not the unit. */
 	rc = mount_check(j->journal) ? :
-	     getenv("PAXOS_CONFIG_DIR") ? EXIT_DONE : mount_check_lasting(j->journal);
+	     getenv("PAXOS_CONFIG_DIR") ? EXIT_DONE : mount_check_lasting(ctl, j->journal);
 	if (rc)
 		return rc;
 	if (s->joining != j->node)

@@ -4,11 +4,11 @@
  * disk, and may hide an old copy of a journal.
  */
 #include <ctype.h>
+#include <glob.h>
 #include <libgen.h>
 #include <mntent.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "host.h"
@@ -62,6 +62,8 @@ static bool table_find(const char *table, const char *path, char point[PATH_MAX]
 	if (!file)
 		return false;
 	while ((entry = getmntent(file))) {
+		if (hasmntopt(entry, "noauto") && !hasmntopt(entry, "x-systemd.automount"))
+			continue;
 		if (!is_below(path, entry->mnt_dir) || !is_below(entry->mnt_dir, point))
 			continue;
 		snprintf(point, PATH_MAX, "%s", entry->mnt_dir);
@@ -101,21 +103,27 @@ const char *mount_escape(const char *path, char name[NAME_MAX + 1])
 	return name;
 }
 
-static bool has_unit_file(const char *top, const char *point)
+static bool has_enabled_unit(const char *point)
 {
-	char path[PATH_MAX], name[NAME_MAX + 1];
-	struct stat status;
+	char pattern[PATH_MAX], name[NAME_MAX + 1];
+	glob_t found;
+	int rc;
 
-	snprintf(path, sizeof(path), "/%s/systemd/system/%s.mount", top, mount_escape(point, name));
-	return !stat(path, &status) && S_ISREG(status.st_mode);
+	snprintf(pattern, sizeof(pattern),
+		 "/{etc,run}/systemd/system/*.{wants,requires}/%s.{,auto}mount",
+		 mount_escape(point, name));
+	rc = glob(pattern, GLOB_BRACE | GLOB_NOESCAPE | GLOB_NOSORT, NULL, &found);
+	globfree(&found);
+	return !rc;
 }
 
+/* Does a boot mount a disk there? Others may belong to another host, or hide a journal. */
 static bool is_configured(const char *point)
 {
 	char found[PATH_MAX];
 
 	return (table_find("/etc/fstab", point, found) && !strcmp(found, point)) ||
-	       has_unit_file("etc", point) || has_unit_file("run", point);
+	       has_enabled_unit(point);
 }
 
 static bool find_missing(const char *path, char point[PATH_MAX])
@@ -180,19 +188,32 @@ static bool is_temporary(const char *path, const char *real)
 	return false;
 }
 
-/* Refuse a place for a new journal that the unit could not use after a boot. */
-int mount_check_lasting(const char *path)
+/* The kernel numbers its disks in the order in which it finds them. */
+static bool has_passing_name(const char *path)
 {
+	return is_below(path, "/dev") && strrchr(path, '/') == path + strlen("/dev");
+}
+
+/* Refuse a place for a new journal that the unit could not use after a boot, or warn of it. */
+int mount_check_lasting(struct ctl *ctl, const char *path)
+{
+	char real[PATH_MAX], point[PATH_MAX];
 	const char *why = NULL;
-	char real[PATH_MAX];
 
 	resolve(path, real, RESOLVE_STEPS);
 	if (is_protected(real))
 		why = "the unit paxosd cannot write there";
 	else if (is_temporary(path, real))
 		why = "that path may be gone after a boot";
-	if (!why)
-		return EXIT_DONE;
-	return fail("invalid journal \"%s\": %s; choose a place such as /var/lib/paxos or /srv, or a device in /dev/disk/by-id",
-		    path, why);
+	if (why)
+		return fail("invalid journal \"%s\": %s; choose a place such as /var/lib/paxos or /srv, or a device in /dev/disk/by-id",
+			    path, why);
+	if (has_passing_name(path))
+		note(ctl, "warning: \"%s\" may be another device after a boot; a name in /dev/disk/by-id lasts",
+		     path);
+	else if (!is_below(real, "/dev") && mount_find(real, point) && strcmp(point, "/") &&
+		 !is_configured(point))
+		note(ctl, "warning: no boot mounts \"%s\", and the group cannot start without it: add it to /etc/fstab",
+		     point);
+	return EXIT_DONE;
 }
