@@ -130,23 +130,38 @@ static int tidy(const char *name)
 	return rc ? : stored_unlink(name, REMOVED) ? : stored_unlink(name, FRESH);
 }
 
-/* No process can change the files on such a file system, so only other starts must wait. */
-static int lock_unwritable(const char *name, int error)
+/* Returns the locked configuration, or -1. */
+static int lock_conf(const char *name)
 {
 	char path[PATH_MAX];
-	int fd;
+	const int fd = open(stored_path(name, STORED_CONF, path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 
-	if (error != -EROFS && error != -ENOSPC && error != -EDQUOT)
-		return error;
-	fd = open(stored_path(name, STORED_CONF, path), O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return error;
-	if (flock(fd, LOCK_EX)) {
-		close(fd);
-		return error;
+	if (fd < 0 || !flock(fd, LOCK_EX))
+		return fd;
+	close(fd);
+	return -1;
+}
+
+/*
+ * A start that cannot make the lock's file locks the configuration instead. Another process may
+ * well be able to write, so each side takes its own lock first, and then looks at the other's.
+ */
+static int lock_either(const char *name, const char *path, bool writes)
+{
+	const int fd = lock_file(path);
+	int conf;
+
+	if (fd < 0 && (writes || (fd != -EROFS && fd != -ENOSPC && fd != -EDQUOT)))
+		return fd;
+	conf = lock_conf(name);
+	if (conf < 0)
+		return fd;
+	if (fd >= 0 || stored_is_locked(name)) {
+		close(conf);
+		return fd >= 0 ? fd : -EBUSY;
 	}
-	held.error = error;
-	return fd;
+	held.error = fd;
+	return conf;
 }
 
 static int lock_group(const char *name, bool writes)
@@ -161,9 +176,7 @@ static int lock_group(const char *name, bool writes)
 		    make_directory(stored_path("", "", dir), 0700))
 			return -1;
 		held.error = 0;
-		held.fd = lock_file(path);
-		if (held.fd < 0 && !writes)
-			held.fd = lock_unwritable(name, held.fd);
+		held.fd = lock_either(name, path, writes);
 		if (held.fd < 0)
 			return -fail("cannot lock \"%s\": %s", path, strerror(-held.fd));
 		memcpy(held.path, path, sizeof(path));
