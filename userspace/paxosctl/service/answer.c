@@ -327,6 +327,8 @@ void answer_connection(int fd, const char *name, enum socket_kind kind, unsigned
 	if (rc)
 		return peer_fail(&p, rc, false,
 				 rc == -ENOENT ? "the kernel module is not loaded" : strerror(-rc));
+	/* The peer then hears of a save that hangs before it gives up. */
+	p.st.nl->lock_patience = ACCESS_PATIENT / 2;
 	rc = answer_request(&p);
 	if (rc)
 		peer_fail(&p, rc, paxosnl_refused(p.st.nl), paxosnl_error(p.st.nl));

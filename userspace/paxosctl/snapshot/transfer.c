@@ -41,7 +41,9 @@
 
 #define VERIFY_S	120		/* for the source to read its whole snapshot */
 
-#define MAKE_MAX_S	1200		/* for the source to make a snapshot of a large log */
+/* Further waits of 10 s for the source to make a snapshot of a large log. */
+#define PATIENCE_START	11
+#define PATIENCE_MAX	119
 
 /* Signs of life, see transfer_sign(). Each must fall into another wait of the receiver. */
 #define SIGNS		4
@@ -88,8 +90,14 @@ int transfer_read(struct transfer *t, void *bytes, size_t length)
 
 	for (done = 0; done < length; done += (size_t)n) {
 		n = recv(t->fd, (char *)bytes + done, length - done, MSG_WAITALL);
-		if (n <= 0)
+		if (n < 0 && errno == EAGAIN && t->spare) {
+			t->spare--;
+			if (t->pause && t->pause(0, t->data))
+				return -EINTR;
+			n = 0;
+		} else if (n <= 0) {
 			return n ? transfer_error() : -ECONNRESET;
+		}
 	}
 	return 0;
 }
@@ -333,19 +341,14 @@ static int transfer_want(struct transfer *t, uint64_t least, uint64_t state, uin
  */
 static int transfer_await(struct transfer *t, uint64_t least, uint64_t state, uint64_t *length)
 {
-	const struct timeval patient = { t->patience, 0 };
-	struct timeval usual = { 0, 0 };
-	socklen_t size = sizeof(usual);
 	int rc;
 
-	getsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &usual, &size);
-	if (t->patience)
-		setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &patient, sizeof(patient));
+	t->spare = t->patience;
 	rc = transfer_want(t, least, state, length);
-	setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &usual, sizeof(usual));
+	t->spare = 0;
 	if (rc != -ETIMEDOUT)
 		return rc;
-	t->patience = MIN(2 * (t->patience ? : (int)usual.tv_sec), MAKE_MAX_S);
+	t->patience = MIN(2 * t->patience + 1, PATIENCE_MAX);
 	return -ETIME;
 }
 
@@ -384,7 +387,7 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 
 	*s = (struct snapshot){ .fd = -1 };
 	/* After a failure, the node would begin without the older entries. */
-	t->patience = VERIFY_S;
+	t->patience = PATIENCE_START;
 	return transfer_greet(t, st) ? :
 	       transfer_await(t, LEAST_BIAS + st->group.log_size, WANT_START, &length) ? :
 	       transfer_get_index(t, length, s);

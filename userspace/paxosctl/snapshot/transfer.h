@@ -35,8 +35,9 @@ struct presence_answer {
  * @stranger: the receiver is no member, so it gets no snapshot
  * @needs_state: the receiver takes only a snapshot with an application's state, even if its present
  *	snapshot and its trim policy do not demand one
- * @patience: seconds that transfer_ask() waits for a silent source to make its snapshot, 0 = as for
- *	any message. The function doubles it if it fails for that reason, with -ETIME.
+ * @patience: how often transfer_ask() waits again for a silent source to make its snapshot, unless
+ *	@pause ends the transfer. The function raises it if it fails for that reason, with -ETIME.
+ * @spare: how many of these waits are left
  * @file: name of the file in the node's directory that gets the blocks, NULL = "partial"
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
@@ -51,6 +52,7 @@ struct transfer {
 	bool stranger;
 	bool needs_state;
 	int patience;
+	int spare;
 	const char *file;
 	struct transfer_key key;
 	uint64_t messages;
