@@ -134,7 +134,8 @@ static int tidy(const char *name)
 static int lock_conf(const char *name)
 {
 	char path[PATH_MAX];
-	const int fd = open(stored_path(name, STORED_CONF, path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const int fd = open(stored_path(name, STORED_CONF, path),
+			    O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 
 	if (fd < 0 || !flock(fd, LOCK_EX))
 		return fd;

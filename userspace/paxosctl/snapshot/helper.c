@@ -318,7 +318,7 @@ static const char *helper_why(int error)
 	case ENOSPC:
 		return "the disk of this node is full";
 	case ETIME:
-		return "it takes long to make the snapshot, or its disk hangs; the next try waits longer";
+		return "it takes long to make one, or its disk hangs; the next try waits longer";
 	case ETIMEDOUT:
 		return "no answer; a firewall must also allow TCP for the port of the group";
 	default:
