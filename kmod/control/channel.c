@@ -535,6 +535,9 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 	case PAXOS_CHANNEL_STATUS:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_status),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_status);
+	case PAXOS_CHANNEL_ROSTER:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_roster),
+				    PAXOS_CHANNEL_MAY_READ, paxos_follow_roster);
 	case PAXOS_CHANNEL_READ:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_read);

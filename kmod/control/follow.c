@@ -6,6 +6,7 @@
 #include <linux/uaccess.h>
 
 #include "core/replica/catchup.h"
+#include "core/types/ballot.h"
 #include "core/types/digest.h"
 #include "follow.h"
 #include "group/group.h"
@@ -74,6 +75,34 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 	dead = group->dead;
 	if (!dead)
 		fill_status(group, s);
+	spin_unlock_bh(&group->lock);
+	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
+}
+
+static_assert(PAXOS_CHANNEL_RECOVERIES == PAXOS_WIRE_JUMPS);
+
+static void fill_roster(const struct paxos_core *core, struct paxos_channel_roster *r)
+{
+	int i;
+
+	r->node = core->config.node;
+	r->leader = paxos_ballot_node(core->leader.ballot);
+	r->ballot = core->leader.ballot;
+	r->members = core->members | paxos_core_self(core);
+	r->voters = paxos_core_has_identity(core) ? core->membership.options.voters : 0;
+	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
+		r->recovery[i] = i < core->descent.jumps ? core->descent.jump[i].next : 0;
+}
+
+int paxos_follow_roster(struct paxos_channel *ch, struct paxos_group *group,
+			union paxos_follow_call *call, const char **why)
+{
+	bool dead;
+
+	spin_lock_bh(&group->lock);
+	dead = group->dead;
+	if (!dead)
+		fill_roster(&group->core, &call->roster);
 	spin_unlock_bh(&group->lock);
 	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
 }

@@ -117,6 +117,7 @@ static void notify_member(struct paxos_group *group, u8 node)
 void paxos_notify_member(struct paxos_group *group, u8 node)
 {
 	spin_lock_bh(&group->output_lock);
+	paxos_complete_watchers(group);
 	notify_member(group, node);
 	spin_unlock_bh(&group->output_lock);
 }
@@ -134,6 +135,9 @@ void paxos_notify_member_del(struct paxos_group *group, u8 node)
 	struct sk_buff *skb;
 	void *head;
 
+	spin_lock_bh(&group->output_lock);
+	paxos_complete_watchers(group);
+	spin_unlock_bh(&group->output_lock);
 	if (!has_listeners(net, PAXOS_NLGRP_EVENTS))
 		return;
 	skb = paxos_nlmsg_new_event(PAXOS_CMD_MEMBER_DEL_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);
@@ -219,6 +223,7 @@ static void notify_leader(struct paxos_group *group, const struct paxos_note *no
 	struct sk_buff *skb;
 	void *head;
 
+	paxos_complete_watchers(group);
 	if (!has_listeners(net, PAXOS_NLGRP_EVENTS))
 		return;
 	skb = paxos_nlmsg_new_event(PAXOS_CMD_LEADER_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);

@@ -22,7 +22,7 @@
 
 /* Rights. A call that needs a right which the channel lacks fails with EPERM. */
 #define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
-#define PAXOS_CHANNEL_MAY_READ		2	/* the calls STATUS, READ and BARRIER */
+#define PAXOS_CHANNEL_MAY_READ		2	/* STATUS, READ, SKIM, BARRIER and ROSTER */
 
 /*
  * The running hash lets a program compute the group's identity. With this bit among its rights, a
@@ -173,8 +173,8 @@ struct paxos_channel_call {
  * @barrier_instance: a read behind these barriers must first apply the log up to this instance
  *
  * A barrier that is reached is news. After a call with PAXOS_CHANNEL_WATCH, so is the next rise of
- * the prefix or the next event group-ntf. To follow the log, set both flags, read the entries up to
- * @prefix, and then wait in poll().
+ * the prefix, event group-ntf, or change of the leader or the members. To follow the log, set both
+ * flags, read the entries up to @prefix, and then wait in poll().
  */
 struct paxos_channel_status {
 	struct paxos_channel_call call;
@@ -193,6 +193,31 @@ struct paxos_channel_status {
 	__u64 log_size;
 	__u64 barrier;
 	__u64 barrier_instance;
+};
+
+#define PAXOS_CHANNEL_RECOVERIES	4
+
+/**
+ * struct paxos_channel_roster - get the leader, the members and the recoveries
+ * @call: see &struct paxos_channel_call; the kernel sets all later fields
+ * @node: id of this node
+ * @leader: id of the leader that this node follows, 0 = none
+ * @ballot: ballot of that leader, 0 = none
+ * @members: bit N - 1 is set if node N is a member or this node
+ * @voters: likewise, for the voters in force; 0 until the node has joined
+ * @recovery: for each recovery, the instance at which the log goes on, in rising order; the rest
+ *	is 0
+ *
+ * Release 0.2 fails with ENOTTY.
+ */
+struct paxos_channel_roster {
+	struct paxos_channel_call call;
+	__u32 node;
+	__u32 leader;
+	__u64 ballot;
+	__u64 members;
+	__u64 voters;
+	__u64 recovery[PAXOS_CHANNEL_RECOVERIES];
 };
 
 /**
@@ -332,5 +357,6 @@ struct paxos_channel_holder {
 #define PAXOS_CHANNEL_LEND	_IO(0xbe, 7)
 #define PAXOS_CHANNEL_REVOKE	_IO(0xbe, 8)
 #define PAXOS_CHANNEL_SKIM	_IO(0xbe, 9)
+#define PAXOS_CHANNEL_ROSTER	_IO(0xbe, 10)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

@@ -12,6 +12,7 @@
  *	resume, save in the background	paxosnl_log_serve()
  *	get the result of a command	paxosnl_log_execute(), paxosnl_log_request()
  *	read the latest state		paxosnl_log_sync()
+ *	learn the leader, the members	paxosnl_log_info()
  *	take a lock			paxosnl_lock_open(), paxosnl_lock_wait()
  *	elect one process		paxosnl_election_open(), paxosnl_log_claims()
  *	use an event loop		paxosnl_log_fd()
@@ -586,6 +587,67 @@ enum paxosnl_status paxosnl_log_execute_begin(struct paxosnl_log *log, const cha
  * Return: the request of that command; NULL if no caller waits for the entry, and outside "apply".
  */
 void *paxosnl_log_request(const struct paxosnl_log *log);
+
+/*
+ * The leader, the members and recoveries
+ *
+ * These functions need no privileges, and a callback may call them.
+ */
+
+/**
+ * struct paxosnl_info - the group, as this node knows it
+ * @size: the caller sets this field to the sizeof of the structure
+ * @group_id: id of the group, the same on all nodes
+ * @node: id of this node
+ * @leader: id of the leader, 0 = this node follows none
+ * @ballot: ballot of the leader, 0 = none. Each later leader has a higher one, but ballots may
+ *	begin anew after a restore or recovery.
+ * @members: bit N - 1 is set if node N is a member, with or without a vote; includes this node
+ * @voters: likewise, for the voters
+ * @recovery: instance at which the log goes on after the last restore or recovery, 0 = there was
+ *	none. That instance may not be decided yet.
+ *
+ * Nodes learn these facts at different times, so "apply" must not let them change the state.
+ */
+struct paxosnl_info {
+	uint32_t size;
+	uint32_t group_id;
+	uint32_t node;
+	uint32_t leader;
+	uint64_t ballot;
+	uint64_t members;
+	uint64_t voters;
+	uint64_t recovery;
+};
+
+/**
+ * paxosnl_log_info - get the leader and the members, without asking another node
+ * @log: the handle
+ * @info: the result
+ *
+ * To watch for changes, call this function whenever the handle has run. After its first call,
+ * paxosnl_log_run() returns, and paxosnl_log_fd() is readable, whenever the result may differ.
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EOPNOTSUPP if the module is older than 0.3, or with
+ * ENOENT while the group is stopped; or another error.
+ */
+enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info);
+
+/**
+ * paxosnl_log_recovery - tell which restore or recovery the application has passed last
+ * @log: a handle with an application
+ * @instance: set to the instance at which the log went on after that recovery, 0 = there was none
+ *	up to paxosnl_log_instance()
+ *
+ * The result depends only on the log and on paxosnl_log_instance(). So in "apply" it is the same on
+ * all nodes, also in a replay and after "load". Keep it in the state: if "apply" gets another one,
+ * values that programs had seen may have been lost just before this entry.
+ *
+ * Call the function once before the handle runs. In "apply" it then fails only with an old module.
+ *
+ * Return: as paxosnl_log_info().
+ */
+enum paxosnl_status paxosnl_log_recovery(struct paxosnl_log *log, uint64_t *instance);
 
 /*
  * Locks and elections

@@ -308,6 +308,22 @@ static void share(void)
 	expect(fill_barriers(reader) == 1);
 }
 
+/* Needs an idle group whose node then loses its leader. */
+static void leaderless(void)
+{
+	struct paxos_channel_roster r = { .call.size = sizeof(r) };
+	bool said = false;
+
+	expect(paxosnl_channel_call(writer, PAXOS_CHANNEL_ROSTER, &r.call) == -EPERM);
+	do {
+		status(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH);
+		expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_ROSTER, &r.call));
+		if (!said && r.leader)
+			said = puts("waits") >= 0 && !fflush(stdout);
+	} while (r.leader && polled(PATIENCE / 4) == POLLIN);
+	expect(said && !r.leader);
+}
+
 /* Needs a group without a leader, which is then deleted. */
 static void gone(void)
 {
@@ -333,6 +349,7 @@ int main(int argc, char **argv)
 		{ "entries", entries },
 		{ "further", further },
 		{ "gone", gone },
+		{ "leaderless", leaderless },
 		{ "news", news },
 		{ "refusals", refusals },
 		{ "share", share },

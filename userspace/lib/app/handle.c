@@ -583,6 +583,7 @@ static enum paxosnl_status log_find_node(struct paxosnl_log *log)
 
 	if (rc)
 		return log_request_failed(log, rc);
+	log->group_id = g.id;
 	log->node = g.node;
 	return PAXOSNL_OK;
 }
@@ -699,7 +700,7 @@ int paxosnl_log_fd(struct paxosnl_log *log)
  * Read new log entries from now on. A handle that only writes never calls this function, so the
  * values of other programs do not wake such a handle.
  */
-static enum paxosnl_status log_subscribe(struct paxosnl_log *log)
+enum paxosnl_status log_subscribe(struct paxosnl_log *log)
 {
 	log->look_at = 0;
 	if (!log->events && !log->nl->watch && !log->nl->access) {

@@ -38,6 +38,7 @@ STAILQ_HEAD(command_list, command);
  * @reads_only: the handle was made from a channel without the right to submit
  * @follows: the handle reads new log entries
  * @events: the socket for events about them; NULL unless the handle follows without a watch
+ * @group_id: id of the group
  * @node: id of this node
  * @values: the writer (see writer.h) that submits the program's values
  * @requests: the writer for lock requests; it is separate from @values, so that these requests do
@@ -76,6 +77,7 @@ struct paxosnl_log {
 	bool reads_only;
 	bool follows;
 	struct paxosnl *events;
+	uint32_t group_id;
 	uint32_t node;
 	struct writer values;
 	struct writer requests;
@@ -118,6 +120,7 @@ enum paxosnl_status log_need_callback(struct paxosnl_log *log, paxosnl_done_cb d
 enum paxosnl_status log_may_use(struct paxosnl_log *log);
 enum paxosnl_status log_may_wait(struct paxosnl_log *log);
 enum paxosnl_status log_may_submit(struct paxosnl_log *log);
+enum paxosnl_status log_subscribe(struct paxosnl_log *log);
 enum paxosnl_status log_watch_locks(struct paxosnl_log *log);
 void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
 void log_arm(struct paxosnl_log *log);

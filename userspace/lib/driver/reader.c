@@ -672,6 +672,22 @@ static bool reader_is_due(struct reader *r)
 	       SNAPSHOT_DUE * (double)g->log_size * (double)(g->prefix - g->trim);
 }
 
+/* Learn the recoveries before the entries are read, because "apply" cannot wait for the group. */
+static int reader_learn_roster(struct reader *r)
+{
+	struct paxos_channel_roster roster;
+	int rc;
+
+	if (r->st.group.prefix <= r->roster_upto)
+		return 0;
+	rc = watch_roster(r->st.nl, r->st.name, &roster);
+	if (rc)
+		return rc == -EOPNOTSUPP ? 0 : rc;
+	r->roster = roster;
+	r->roster_upto = r->st.group.prefix;
+	return 0;
+}
+
 /*
  * Bring the application closer to the decided prefix. Returns 1 if there are more entries, and 0 if
  * there are none. Returns -ENODATA while the node waits to join its group or to get a snapshot.
@@ -682,6 +698,8 @@ int reader_step(struct reader *r)
 	const struct paxosnl_group *g = &r->st.group;
 	int rc = reader_look(r);
 
+	if (r->wants_roster && !rc)
+		rc = reader_learn_roster(r);
 	if (!rc && !r->begun && reader_loads(r)) {
 		rc = reader_is_ahead(r) ? reader_resume(r) : reader_load(r);
 		rc = rc == -ENODATA ? 0 : rc;

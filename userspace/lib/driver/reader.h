@@ -49,6 +49,9 @@ struct origin {
  * @listened_at: when the reader last looked whether a member waits for a snapshot, in microseconds
  * @unsaved: error of the last attempt to save, 0 = none
  * @origin: identifies the log that the reader has read
+ * @wants_roster: the program asks for recoveries, see paxosnl_log_recovery()
+ * @roster: has all recoveries up to @roster_upto
+ * @roster_upto: see @roster, 0 = it is not valid
  */
 struct reader {
 	struct store st;
@@ -72,6 +75,9 @@ struct reader {
 	uint64_t listened_at;
 	int unsaved;
 	struct origin origin;
+	bool wants_roster;
+	struct paxos_channel_roster roster;
+	uint64_t roster_upto;
 };
 
 /**

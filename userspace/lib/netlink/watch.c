@@ -144,6 +144,31 @@ static struct watch *watch_of(const struct paxosnl *nl, const char *name)
 	return w && !w->ended && !strcmp(w->name, name) ? w : NULL;
 }
 
+/* Without a watch, this opens a channel for the one call. */
+int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_roster *roster)
+{
+	struct paxosnl_channel *channel = NULL;
+	int rc;
+
+	*roster = (struct paxos_channel_roster){ .call.size = sizeof(*roster) };
+	if (watch_of(nl, name)) {
+		rc = watch_call(nl, PAXOS_CHANNEL_ROSTER, &roster->call);
+	} else {
+		rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
+		rc = rc ? : paxosnl_channel_call(channel, PAXOS_CHANNEL_ROSTER, &roster->call);
+		if (rc && channel)
+			rc = channel_refused(nl, channel, rc);
+		paxosnl_channel_close(channel);
+	}
+	/* EINVAL means that the module has no channels that read. */
+	if (rc != -ENOTTY && rc != -EINVAL)
+		return rc;
+	nl_error(nl, -EOPNOTSUPP,
+		 "the loaded module does not tell programs the leader or a recovery: load 0.3 or later");
+	nl->refused = true;
+	return -EOPNOTSUPP;
+}
+
 /* Like paxosnl_barrier(). The watch must have no other barriers. */
 int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance)
 {

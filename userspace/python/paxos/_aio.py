@@ -6,7 +6,7 @@ from typing import Any, Self, TypeVar
 
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Receipt
+from ._types import Application, Claim, Info, Receipt
 
 T = TypeVar('T')
 
@@ -70,6 +70,9 @@ class AsyncLog:
 
     async def claims(self) -> list[Claim]:
         return await wrap_future(self._handle.claims())
+
+    async def info(self) -> Info:
+        return await wrap_future(self._handle.info())
 
     async def wait(self) -> None:
         await wrap_future(self._handle.ended)

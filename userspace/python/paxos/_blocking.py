@@ -6,7 +6,7 @@ from typing import Any, Self, TypeVar
 
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Receipt
+from ._types import Application, Claim, Info, Receipt
 
 T = TypeVar('T')
 
@@ -92,6 +92,10 @@ class Log:
     def claims(self) -> list[Claim]:
         """List the queues of all locks and elections. Call sync() first to get the latest."""
         return self._waiting().claims().result()
+
+    def info(self) -> Info:
+        """Return the leader and the members, as this node knows them now."""
+        return self._waiting().info().result()
 
     def wait(self) -> None:
         """Wait until the log is closed. Raises the error that ends the application, if one does."""

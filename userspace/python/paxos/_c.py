@@ -33,6 +33,12 @@ class Claim(Structure):
                 ('ttl', c_uint32), ('token', c_uint64), ('renewed', c_uint64)]
 
 
+class Info(Structure):
+    _fields_ = [('size', c_uint32), ('group_id', c_uint32), ('node', c_uint32),
+                ('leader', c_uint32), ('ballot', c_uint64), ('members', c_uint64),
+                ('voters', c_uint64), ('recovery', c_uint64)]
+
+
 DoneCb = CFUNCTYPE(None, POINTER(Receipt), c_void_p)
 EntryCb = CFUNCTYPE(c_int, POINTER(Entry), c_void_p)
 FileCb = CFUNCTYPE(c_int, c_int, c_void_p)
@@ -70,6 +76,8 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_instance': (c_uint64, c_void_p),
     'log_hash': (c_uint64, c_void_p),
     'log_stalled': (c_char_p, c_void_p),
+    'log_info': (c_int, c_void_p, POINTER(Info)),
+    'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),
     'log_claims': (c_int, c_void_p, ClaimCb, c_void_p),
     'lock_open': (c_int, c_void_p, c_char_p, c_uint, POINTER(c_void_p)),
     'lock_try': (c_int, c_void_p, c_char_p, c_uint, POINTER(c_void_p)),
@@ -90,7 +98,7 @@ def library() -> ctypes.CDLL:
             function = getattr(lib, 'paxosnl_' + name)
             function.restype, function.argtypes = result, arguments
     except (OSError, AttributeError) as error:
-        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.2 or later') from None
+        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.3 or later') from None
     return lib
 
 

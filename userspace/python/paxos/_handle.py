@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 
 from . import _c
 from ._errors import Error, Failed, NoResult, NotKnown, Refused
-from ._types import ALL_TOPICS, Application, Claim, Entry, Position, Receipt, StateMachine
+from ._types import ALL_TOPICS, Application, Claim, Entry, Info, Position, Receipt, StateMachine
 
 T = TypeVar('T')
 ERRORS = {_c.FAILED: Failed, _c.REFUSED: Refused, _c.NOT_KNOWN: NotKnown, _c.NO_RESULT: NoResult}
@@ -68,6 +68,7 @@ class Handle:
         self._keys = itertools.count(1)
         self._raised: BaseException | None = None
         self._warned = ''
+        self._recovery = ctypes.c_uint64()
         self._done_cb = _c.DoneCb(self._done)
         self._thread = threading.Thread(target=self._main, name=f'paxos {group}', daemon=True)
         try:
@@ -95,6 +96,8 @@ class Handle:
         elif self.application is not None:
             raise TypeError(f'invalid application {self.application!r}: expected an instance of '
                             'paxos.Application or paxos.StateMachine')
+        # The first call makes the library ready for those in _apply(), whatever it returns.
+        lib.paxosnl_log_recovery(log, self._recovery)
 
     # The application
 
@@ -112,9 +115,13 @@ class Handle:
         assert self.application is not None
         raw = pointer[0]
         call = self._calls.get(self.lib.paxosnl_log_request(self.log))
-        result = self.application.apply(Entry(
-            ctypes.string_at(raw.value, raw.length), raw.topic and _c.string(raw.topic),
-            Position(raw.instance, raw.hash)))
+        entry = Entry(ctypes.string_at(raw.value, raw.length), raw.topic and _c.string(raw.topic),
+                      Position(raw.instance, raw.hash))
+        if self.lib.paxosnl_log_recovery(self.log, self._recovery):
+            entry.recovery = None
+        elif self._recovery.value:
+            entry.recovery = self._recovery.value
+        result = self.application.apply(entry)
         if call:
             call.applied = result
 
@@ -308,6 +315,17 @@ class Handle:
         def job(future: Future[list[Claim]]) -> None:
             self.check(self.lib.paxosnl_log_claims(self.log, _c.ClaimCb(add), None))
             future.set_result(found)
+        return self.queue(job)
+
+    def info(self) -> Future[Info]:
+        def nodes(mask: int) -> tuple[int, ...]:
+            return tuple(bit + 1 for bit in range(mask.bit_length()) if mask >> bit & 1)
+
+        def job(future: Future[Info]) -> None:
+            raw = _c.Info(ctypes.sizeof(_c.Info))
+            self.check(self.lib.paxosnl_log_info(self.log, raw))
+            future.set_result(Info(raw.group_id, raw.node, raw.leader or None, raw.ballot,
+                                   nodes(raw.members), nodes(raw.voters), raw.recovery))
         return self.queue(job)
 
     def close(self) -> Future[None]:

@@ -14,12 +14,30 @@ class Position(NamedTuple):
     hash: int = 0
 
 
-class Entry(NamedTuple):
-    """A decided value."""
-
+class _EntryFields(NamedTuple):
     value: bytes
     topic: str | None
     position: Position
+
+
+class Entry(_EntryFields):
+    """A decided value. Programs unpack the tuple, so further facts are attributes."""
+
+    #: the instance at which the log went on after the last restore or recovery before this value;
+    #: 0 = there was none, None = the module is older than 0.3
+    recovery: int | None = 0
+
+
+class Info(NamedTuple):
+    """The group, as this node knows it. Without a leader, leader is None and ballot is 0."""
+
+    group_id: int
+    node: int
+    leader: int | None
+    ballot: int
+    members: tuple[int, ...]
+    voters: tuple[int, ...]
+    recovery: int
 
 
 class Receipt(NamedTuple):

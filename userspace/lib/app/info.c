@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Tells a program the leader, the members and the recoveries of its group. */
+#include <errno.h>
+#include <string.h>
+
+#include "handle.h"
+#include "netlink/nl.h"
+#include "netlink/watch.h"
+
+/* Get the last of the recoveries that @instance has passed, 0 = none. */
+static uint64_t recovery_at(const struct paxos_channel_roster *roster, uint64_t instance)
+{
+	uint64_t last = 0;
+	int i;
+
+	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
+		if (roster->recovery[i] && roster->recovery[i] <= instance)
+			last = roster->recovery[i];
+	return last;
+}
+
+static enum paxosnl_status info_ask(struct paxosnl_log *log, struct paxos_channel_roster *roster)
+{
+	int rc;
+
+	/* Without a watch, "apply" runs in the middle of a reply, which a request would cut. */
+	if (log->busy && !log->nl->socketless &&
+	    (watch_fd(log->nl) < 0 || watch_has_ended(log->nl))) {
+		failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN,
+			    "the handle has no channel at present: try again outside a callback");
+		return log_return(log, &log->last);
+	}
+	rc = watch_roster(log->nl, log->group, roster);
+	if (rc)
+		failure_of(&log->last, log->nl, rc);
+	log_arm(log);
+	return rc ? log_return(log, &log->last) : PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info)
+{
+	const uint32_t size = info->size;
+	struct paxos_channel_roster roster;
+	enum paxosnl_status status;
+
+	if (size < sizeof(*info))
+		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_info)");
+	status = log_may_use(log) ? : (log->follows ? PAXOSNL_OK : log_subscribe(log)) ? :
+		 info_ask(log, &roster);
+	if (status)
+		return status;
+	memset(info, 0, size);
+	*info = (struct paxosnl_info){
+		.size = size, .group_id = log->group_id, .node = roster.node,
+		.leader = roster.leader, .ballot = roster.ballot, .members = roster.members,
+		.voters = roster.voters, .recovery = recovery_at(&roster, UINT64_MAX),
+	};
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_recovery(struct paxosnl_log *log, uint64_t *instance)
+{
+	struct reader *r = log->reader;
+	const uint64_t at = paxosnl_log_instance(log);
+	struct paxos_channel_roster fresh;
+	bool known;
+
+	if (!r)
+		return log_fail(log, EINVAL, "the handle has no application");
+	r->wants_roster = true;
+	known = r->roster_upto && at <= r->roster_upto;
+	if (!known && (log_may_use(log) || info_ask(log, &fresh)))
+		return log->last.status;
+	*instance = recovery_at(known ? &r->roster : &fresh, at);
+	return PAXOSNL_OK;
+}
