@@ -16,12 +16,14 @@ ABI := 0
 
 PREFIX ?= /usr/local
 DESTDIR ?=
+BINDIR ?= $(PREFIX)/bin
 SBINDIR ?= $(PREFIX)/sbin
 LIBDIR ?= $(PREFIX)/lib
 INCLUDEDIR ?= $(PREFIX)/include
 MANDIR ?= $(PREFIX)/share/man
 COMPLETIONDIR ?= $(PREFIX)/share/bash-completion/completions
 DATADIR ?= $(PREFIX)/share/paxos
+SPECDIR ?= $(PREFIX)/share/ynl/specs
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 # The Debian package has another name for this file, so that "make uninstall" does not delete it.
 NEEDRESTART ?= /etc/needrestart/conf.d/paxos-local.conf
@@ -176,8 +178,11 @@ install: all
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(LIBDIR)/pkgconfig \
 		$(DESTDIR)$(INCLUDEDIR)/linux $(DESTDIR)$(MANDIR)/man3 $(DESTDIR)$(MANDIR)/man8 \
 		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)/etc/paxos \
-		$(DESTDIR)/var/lib/paxos
+		$(DESTDIR)/var/lib/paxos $(DESTDIR)$(BINDIR)
 	$(INSTALL) -m 755 $(build)/paxosctl $(DESTDIR)$(SBINDIR)/
+# Where sbin is a link to bin, the link below would replace the program.
+	[ $(DESTDIR)$(BINDIR) -ef $(DESTDIR)$(SBINDIR) ] || \
+		ln -sfrT $(DESTDIR)$(SBINDIR)/paxosctl $(DESTDIR)$(BINDIR)/paxosctl
 	$(INSTALL) -m 755 $(shared) $(DESTDIR)$(LIBDIR)/
 	ln -sf $(notdir $(shared)) $(DESTDIR)$(LIBDIR)/libpaxosnl.so
 	$(INSTALL) -m 644 $(static) $(DESTDIR)$(LIBDIR)/
@@ -197,6 +202,7 @@ install: all
 	$(INSTALL) -m 644 $(here)completion/paxosctl \
 		$(DESTDIR)$(COMPLETIONDIR)/
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(DATADIR) $(here)prometheus/alerts.yml
+	$(INSTALL) -D -m 644 -t $(DESTDIR)$(SPECDIR) $(top)/uapi/specs/paxos.yaml
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(WIRESHARKDIR) $(here)wireshark/paxos.lua
 	for unit in $(units); do \
 		sed 's|@SBINDIR@|$(SBINDIR)|' $(here)systemd/$$unit.service.in \
@@ -215,6 +221,7 @@ install: all
 .PHONY: uninstall
 uninstall:
 	rm -f $(DESTDIR)$(SBINDIR)/paxosctl $(DESTDIR)$(COMPLETIONDIR)/paxosctl \
+		$(DESTDIR)$(BINDIR)/paxosctl $(DESTDIR)$(SPECDIR)/paxos.yaml \
 		$(DESTDIR)$(DATADIR)/alerts.yml \
 		$(DESTDIR)$(WIRESHARKDIR)/paxos.lua \
 		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
