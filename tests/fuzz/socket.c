@@ -36,7 +36,7 @@ bool __wrap_module_is_loaded(void)
 
 int __wrap_paxosnl_open(struct paxosnl **nlp)
 {
-	fuzz_check(!handle && !nl_open_socketless(nlp));
+	fuzz_check(!handle && !nl_open_as(nlp, MODE_PASSED));
 	handle = *nlp;
 	return 0;
 }

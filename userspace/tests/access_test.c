@@ -92,9 +92,7 @@ bool __wrap_module_is_loaded(void)
 
 int __wrap_paxosnl_open(struct paxosnl **nlp)
 {
-	nl_open_socketless(nlp);
-	(*nlp)->socketless = false;
-	return 0;
+	return nl_open_as(nlp, MODE_KERNEL);
 }
 
 static int channel_make(uint32_t rights)
@@ -137,7 +135,7 @@ int __wrap_nl_talk(struct paxosnl *nl, struct nlmsghdr *nlh, nl_cb cb, void *dat
 	struct nlmsghdr *reply;
 	int rc = 0;
 
-	if (nl->socketless)
+	if (!nl_has_socket(nl))
 		return __real_nl_talk(nl, nlh, cb, data);
 	reply = mnl_nlmsg_put_header(nl->buffer);
 	mnl_nlmsg_put_extra_header(reply, sizeof(struct genlmsghdr));

@@ -212,7 +212,7 @@ static bool log_step_reader(struct paxosnl_log *log)
 		return false;
 	}
 	rc = reader_step(r);
-	if (rc == -ENODATA && log->nl->access)
+	if (rc == -ENODATA && nl_mode(log->nl)->served)
 		log->stuck_until = nl_now() + STUCK_PAUSE;
 	/*
 	 * A broken reader returns the same error in every step, but it sets the error text only in
@@ -251,7 +251,7 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	b->cookie = 0;
 	if (log->nl->watch)
 		rc = watch_barrier(log->nl, &b->cookie);
-	else if (log->nl->access)
+	else if (nl_mode(log->nl)->served)
 		rc = paxosnl_group_get(log->nl, log->group, &g) ? : -EAGAIN;
 	else if (getrandom(&b->cookie, sizeof(b->cookie), 0) < 0)
 		rc = nl_error(log->nl, -errno, NULL);
@@ -370,7 +370,7 @@ static void log_listen(struct paxosnl_log *log, struct failure *f)
 		failure_of(f, log->nl, rc);
 		return;
 	}
-	rc = paxosnl_open(&events);
+	rc = nl_open_like(log->nl, &events);
 	if (rc)
 		return failure_set(f, PAXOSNL_FAILED, -rc, "%s", strerror(-rc));
 	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ? :
@@ -606,7 +606,7 @@ enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd)
 	int rc;
 
 	*logp = log;
-	if (!log || log_init(log, nl_open_socketless(&log->nl)))
+	if (!log || log_init(log, nl_open_as(&log->nl, MODE_PASSED)))
 		return PAXOSNL_FAILED;
 	rc = channel_adopt(log->nl, fd, &info);
 	if (!rc) {
@@ -703,7 +703,7 @@ int paxosnl_log_fd(struct paxosnl_log *log)
 enum paxosnl_status log_subscribe(struct paxosnl_log *log)
 {
 	log->look_at = 0;
-	if (!log->events && !log->nl->watch && !log->nl->access) {
+	if (!log->events && !log->nl->watch && !nl_mode(log->nl)->served) {
 		log_listen(log, &log->last);
 		if (!log->events)
 			return log_return(log, &log->last);
@@ -776,7 +776,7 @@ static enum paxosnl_status log_follow(struct paxosnl_log *log,
 			    paxosnl_error(log->nl));
 		return log_return(log, &log->last);
 	}
-	if (saves && log->nl->socketless && !log->nl->access)
+	if (saves && nl_mode(log->nl)->bound)
 		return log_fail(log, EOPNOTSUPP,
 				"a handle that was made from a channel cannot save snapshots: leave save NULL");
 	if (!app->apply || (app->save && !app->load) || (app->from && app->load))

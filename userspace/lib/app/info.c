@@ -24,7 +24,7 @@ static enum paxosnl_status info_ask(struct paxosnl_log *log, struct paxos_channe
 	int rc;
 
 	/* Without a watch, "apply" runs in the middle of a reply, which a request would cut. */
-	if (log->busy && !log->nl->socketless &&
+	if (log->busy && nl_has_socket(log->nl) &&
 	    (watch_fd(log->nl) < 0 || watch_has_ended(log->nl))) {
 		failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN,
 			    "the handle has no channel at present: try again outside a callback");

@@ -87,7 +87,8 @@ static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status sta
 			      const char *why)
 {
 	const struct paxosnl *nl = lock->log->nl;
-	const bool final = nl->access ? error == EACCES : nl->socketless && !nl->source;
+	const bool final = nl_mode(nl)->served ? error == EACCES :
+			   nl_mode(nl)->bound && !nl->source;
 
 	if (!lock_is_live(lock))
 		return;

@@ -38,7 +38,7 @@ static int fate_close(struct paxosnl *nl, const char *group, struct fate *fate)
 	};
 	int rc;
 
-	if (!nl->socketless)
+	if (nl_has_socket(nl))
 		return paxosnl_submit_close(nl, group, e.client, e.sequence, NULL);
 	rc = fate->channel ? 0 : paxosnl_channel_open(nl, group, &fate->channel);
 	if (rc)

@@ -208,7 +208,7 @@ int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
 	struct store st;
 	int rc = store_init(&st, nl, group);
 
-	if (!rc && nl->access)
+	if (!rc && nl_mode(nl)->served)
 		return remote_save(&st, instance, label, save, data);
 	if (!rc && (!instance || instance > st.group.prefix))
 		rc = nl_errorf(nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
@@ -244,7 +244,7 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
 			const struct label *label, paxosnl_state_cb save, void *data)
 {
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return remote_save(st, paxosnl_sessions_next(t) - 1, label, save, data);
 	reader_keep_sessions(st, st->group.trim);
 	return store_save(st, t, label, save, data);
@@ -382,7 +382,7 @@ static int reader_note_hash(struct reader *r, uint64_t instance, uint64_t hash)
 	if (instance == r->service.instance && r->service.hash && hash != r->service.hash)
 		r->broken = nl_errorf(r->st.nl, -ESTALE, "the state of instance %" PRIu64
 				      " comes from another log: its hash differs%s", instance,
-				      r->st.nl->access ? " (or root has stored it)" : "");
+				      nl_mode(r->st.nl)->served ? " (or root has stored it)" : "");
 	return r->broken;
 }
 
@@ -573,18 +573,17 @@ static int reader_apply_cb(const struct paxosnl_entry *entry,
 static int reader_note_save(struct reader *r, uint64_t instance, int rc)
 {
 	/* The service needs an earlier snapshot for the sessions, which the helper will fetch. */
-	const bool waits = rc == -EAGAIN || (rc == -ENODATA && r->st.nl->access);
+	const bool waits = rc == -EAGAIN || (rc == -ENODATA && nl_mode(r->st.nl)->served);
 
 	r->unsaved = rc == -EEXIST || rc == -ERANGE || waits ? 0 : rc;
 	if (r->unsaved)
 		r->checked_at = nl_now();
-	if (rc && (r->service.save || r->st.nl->access))
+	if (rc && (r->service.save || nl_mode(r->st.nl)->served))
 		r->save_at = nl_now() + 1000 * READER_LOOK;
 	if (rc)
 		return rc;
 	r->saved = instance;
-	if (r->st.nl->access)
-		access_forget_news(r->st.nl->access);
+	access_forget_news(r->st.nl->access);
 	return 0;
 }
 

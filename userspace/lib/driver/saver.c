@@ -48,7 +48,7 @@ static int saver_write(struct saver *s)
 		return spool_error(s->st.nl, rc);
 	memcpy(identity, s->st.group.identity, sizeof(identity));
 	rc = store_init(&s->st, s->st.nl, s->st.name);
-	if (s->st.nl->access && remote_is_away(rc))
+	if (nl_mode(s->st.nl)->served && remote_is_away(rc))
 		return -EAGAIN;
 	if (!rc && memcmp(identity, s->st.group.identity, sizeof(identity)))
 		rc = nl_error(s->st.nl, -EAGAIN, "the group got another identity during the save");

@@ -44,7 +44,7 @@ static int access_open(struct paxosnl **nlp, const char *group)
 	struct access *a = calloc(1, sizeof(*a));
 
 	*nlp = NULL;
-	if (!a || nl_open_socketless(nlp)) {
+	if (!a || nl_open_as(nlp, MODE_SERVICE)) {
 		free(a);
 		return -ENOMEM;
 	}
@@ -55,8 +55,9 @@ static int access_open(struct paxosnl **nlp, const char *group)
 }
 
 /* The copy gets a source of its own at its first request. */
-int access_open_like(const struct access *like, struct paxosnl **copy)
+static int access_open_like(struct paxosnl *nl, struct paxosnl **copy)
 {
+	const struct access *like = nl->access;
 	const int rc = access_open(copy, like->name);
 
 	if (!rc)
@@ -94,6 +95,8 @@ int paxosnl_open_group(struct paxosnl **nlp, const char *group)
 /* The handle has saved a snapshot, or has another group, so the news so far are out of date. */
 void access_forget_news(struct access *a)
 {
+	if (!a)
+		return;
 	if (a->waiter >= 0)
 		close(a->waiter);
 	a->waiter = -1;
@@ -102,8 +105,7 @@ void access_forget_news(struct access *a)
 
 void access_free(struct access *a)
 {
-	if (a)
-		access_forget_news(a);
+	access_forget_news(a);
 	free(a);
 }
 
@@ -287,7 +289,7 @@ static int access_check_local(struct paxosnl *nl, const struct paxosnl_group *g)
 }
 
 /* Like watch_group(). After a success, &paxosnl.source belongs to the group that is described. */
-int access_group_get(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
+static int access_group_get(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 {
 	const struct access *a = nl->access;
 	struct paxos_channel_status s;
@@ -338,3 +340,27 @@ bool access_take_news(struct paxosnl *nl, uint32_t bit)
 	a->news &= ~(uint64_t)bit;
 	return found;
 }
+
+static int access_refuse_request(struct paxosnl *nl)
+{
+	return access_refuse(nl, -EPERM,
+			     "no permission, CAP_NET_ADMIN in the group's network namespace is needed");
+}
+
+static int access_open_channel(struct paxosnl *nl, const char *group, uint32_t rights)
+{
+	struct paxosnl_group g;
+
+	return access_group_get(nl, group, &g) ? :
+	       (rights & PAXOS_CHANNEL_MAY_SUBMIT ? access_need_write(nl) : 0) ? :
+	       channel_open_further(nl, rights);
+}
+
+const struct mode service_mode = {
+	.refuse = access_refuse_request,
+	.open_like = access_open_like,
+	.open_channel = access_open_channel,
+	.group_get = access_group_get,
+	.entry_dump = watch_entries_once,
+	.served = true,
+};

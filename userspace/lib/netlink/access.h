@@ -101,10 +101,8 @@ int access_send(int fd, const void *bytes, size_t length, int passed, int timeou
 int access_receive(int fd, void *bytes, size_t length, int *passed, int timeout);
 
 int access_choose(struct paxosnl **nlp, int opened, const char *group);
-int access_open_like(const struct access *like, struct paxosnl **copy);
 void access_free(struct access *a);
 void access_drop_ended(struct paxosnl *nl);
-int access_group_get(struct paxosnl *nl, const char *name, struct paxosnl_group *g);
 bool access_reads_only(const struct paxosnl *nl);
 int access_need_write(struct paxosnl *nl);
 int access_result(struct paxosnl *nl, int rc, struct access_reply *reply);

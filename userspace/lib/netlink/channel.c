@@ -11,7 +11,6 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "access.h"
 #include "nl.h"
 
 struct paxosnl_channel {
@@ -23,11 +22,10 @@ static int channel_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		      void *data)
 {
 	const struct nlattr *tb[PAXOS_A_CHANNEL_MAX + 1];
-	struct paxosnl_channel *ch = data;
+	int *fd = data;
 
 	nl_parse(nlh, tb, PAXOS_A_CHANNEL_MAX);
-	if (!nl_bytes(tb[PAXOS_A_CHANNEL_FD], &ch->fd, sizeof(ch->fd)) ||
-	    ch->fd < 0)
+	if (!nl_bytes(tb[PAXOS_A_CHANNEL_FD], fd, sizeof(*fd)) || *fd < 0)
 		return nl_error(nl, -EBADMSG, NULL);
 	return 0;
 }
@@ -39,7 +37,7 @@ static int channel_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
  */
 int channel_refused(struct paxosnl *nl, const struct paxosnl_channel *ch, int error)
 {
-	if (error == -ENODEV && nl->socketless && !nl->access) {
+	if (error == -ENODEV && nl_mode(nl)->bound) {
 		paxosnl_channel_close(nl->source);
 		nl->source = NULL;
 		return nl_need_socket(nl);
@@ -74,54 +72,41 @@ int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
 	return 0;
 }
 
-/* Open a second handle that reaches the group in the same way as @nl, for another thread. */
-int nl_open_like(struct paxosnl *nl, struct paxosnl **copy)
-{
-	if (nl->access)
-		return access_open_like(nl->access, copy);
-	return nl_need_socket(nl) ? : paxosnl_open(copy);
-}
-
-static int channel_open_further(struct paxosnl *nl, uint32_t rights, struct paxosnl_channel *ch)
+/* Get the descriptor of a channel that comes from the handle's source, or a negative errno. */
+int channel_open_further(struct paxosnl *nl, uint32_t rights)
 {
 	struct paxos_channel_open o = { .call.size = sizeof(o), .rights = rights };
 	const int rc = paxosnl_channel_call(nl->source, PAXOS_CHANNEL_OPEN, &o.call);
 
-	ch->fd = o.fd;
-	return rc ? channel_refused(nl, nl->source, rc) : 0;
+	return rc ? channel_refused(nl, nl->source, rc) : o.fd;
 }
 
-/* Make sure that the handle has a source with these rights. */
-static int channel_ask_service(struct paxosnl *nl, const char *group, uint32_t rights)
+/* Likewise, by a netlink request. */
+int channel_request(struct paxosnl *nl, const char *group, uint32_t rights)
 {
-	struct paxosnl_group g;
+	struct nlmsghdr *nlh = nl_request(nl, PAXOS_CMD_CHANNEL, 0);
+	int fd = -1;
 
-	return access_group_get(nl, group, &g) ? :
-	       rights & PAXOS_CHANNEL_MAY_SUBMIT ? access_need_write(nl) : 0;
+	mnl_attr_put_strz(nlh, PAXOS_A_CHANNEL_GROUP_NAME, group);
+	/* A module before 0.2 refuses the attribute. */
+	if (rights != PAXOS_CHANNEL_MAY_SUBMIT)
+		mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
+	return nl_talk(nl, nlh, channel_cb, &fd) ? : fd;
 }
 
 int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t rights,
 				struct paxosnl_channel **chp)
 {
-	struct nlmsghdr *nlh = nl_request(nl, PAXOS_CMD_CHANNEL, 0);
 	struct paxosnl_channel *ch = calloc(1, sizeof(*ch));
-	int rc;
+	const int fd = ch ? nl_mode(nl)->open_channel(nl, group, rights) :
+			    nl_error(nl, -ENOMEM, NULL);
 
 	*chp = NULL;
-	if (!ch)
-		return nl_error(nl, -ENOMEM, NULL);
-	mnl_attr_put_strz(nlh, PAXOS_A_CHANNEL_GROUP_NAME, group);
-	/* A module before 0.2 refuses the attribute. */
-	if (rights != PAXOS_CHANNEL_MAY_SUBMIT)
-		mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
-	rc = nl->access ? channel_ask_service(nl, group, rights) : 0;
-	if (!rc)
-		rc = nl->source ? channel_open_further(nl, rights, ch) :
-				  nl_talk(nl, nlh, channel_cb, ch);
-	if (rc) {
+	if (!ch || fd < 0) {
 		free(ch);
-		return rc;
+		return fd;
 	}
+	ch->fd = fd;
 	*chp = ch;
 	return 0;
 }

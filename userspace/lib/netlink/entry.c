@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "nl.h"
-#include "watch.h"
 
 struct entry_dump {
 	paxosnl_entry_cb cb;
@@ -82,8 +81,8 @@ int paxosnl_entry_dump(struct paxosnl *nl, const char *group, uint64_t from,
 	struct entry_dump dump = { .cb = cb, .data = data };
 	struct nlmsghdr *nlh = entry_request(nl, group, from);
 
-	if (nl->access)
-		return watch_entries_once(nl, group, from, upto, cb, data);
+	if (nl_mode(nl)->entry_dump)
+		return nl_mode(nl)->entry_dump(nl, group, from, upto, cb, data);
 	if (upto)
 		mnl_attr_put_u64(nlh, PAXOS_A_ENTRY_UPTO, upto);
 	return nl_dump(nl, nlh, entry_dump_cb, &dump);

@@ -9,8 +9,6 @@
 
 #include "nl.h"
 
-#define WHY_UNLOADED	"the module was unloaded"
-
 static bool event_vote(struct paxosnl *nl, const struct nlattr *nest,
 		       size_t index)
 {
@@ -286,26 +284,11 @@ static int event_deliver_kept(struct paxosnl *nl, struct nl_event *kept,
 int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 {
 	size_t i;
-	int rc;
 
 	for (i = 0; i < ARRAY_SIZE(nl->mcgrps); i++)
 		if (!strcmp(nl->mcgrps[i].name, mcgrp))
-			break;
-	if (i == ARRAY_SIZE(nl->mcgrps))
-		return nl_error(nl, -ENOENT, "no such multicast group");
-	rc = nl->subscribed ? 0 : nl_watch_family(nl);
-	if (rc)
-		return rc;
-	if (nl->unloaded)
-		return nl_error(nl, -ENODEV, WHY_UNLOADED);
-	if (!mnl_socket_setsockopt(nl->socket, NETLINK_ADD_MEMBERSHIP,
-				   &nl->mcgrps[i].id, sizeof(uint32_t)))
-		return 0;
-	if (errno != EPERM)
-		return nl_error(nl, -errno, NULL);
-	nl_error(nl, -EPERM, "no permission, CAP_NET_ADMIN is needed");
-	nl->refused = true;
-	return -EPERM;
+			return nl_need_socket(nl) ? : nl_mode(nl)->subscribe(nl, nl->mcgrps[i].id);
+	return nl_error(nl, -ENOENT, "no such multicast group");
 }
 
 /*
@@ -347,7 +330,7 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 			return nl_error(nl, -ENOBUFS, NULL);
 		}
 		if (!length && nl->unloaded)
-			return nl_error(nl, -ENODEV, WHY_UNLOADED);
+			return nl_unloaded(nl);
 		if (length <= 0)
 			return length;
 		timeout = 0;

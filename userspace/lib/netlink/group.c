@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "access.h"
 #include "nl.h"
 #include "watch.h"
 
@@ -141,8 +140,8 @@ static int group_dump_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 int paxosnl_group_get(struct paxosnl *nl, const char *name,
 		      struct paxosnl_group *group)
 {
-	if (nl->access)
-		return access_group_get(nl, name, group);
+	if (nl_mode(nl)->group_get)
+		return nl_mode(nl)->group_get(nl, name, group);
 	return nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_GET, name),
 		       group_get_cb, group);
 }

@@ -20,12 +20,6 @@
 #include "nl.h"
 
 /*
- * Longest wait for a reply, in ms. If the reply is not there at once, the kernel has probably
- * dropped it. The wait is short, because a proposer has to meet its own deadline.
- */
-#define NL_REPLY_TIMEOUT	500
-
-/*
  * Longest wait for each part of a dump, in ms. The kernel makes the next part when this process has
  * read the previous one.
  */
@@ -207,7 +201,7 @@ static int nl_decode_error(struct paxosnl *nl, const struct nlmsghdr *nlh)
  *
  * Return the length of the datagram, which can exceed the size of the buffer, or -1.
  */
-static ssize_t nl_read(struct paxosnl *nl, int flags)
+ssize_t kernel_read(struct paxosnl *nl, int flags)
 {
 	const int fd = mnl_socket_get_fd(nl->socket);
 	struct sockaddr_nl from = { .nl_family = AF_UNSPEC };
@@ -261,10 +255,10 @@ int nl_receive(struct paxosnl *nl, int timeout)
 	ssize_t length;
 	int ready;
 
-	if (nl->socketless)
+	if (!nl_has_socket(nl))
 		return 0;
 	/* A wait without limit can block in the read itself, which saves a system call. */
-	length = nl_read(nl, timeout < 0 ? 0 : MSG_DONTWAIT);
+	length = nl_mode(nl)->read(nl, timeout < 0 ? 0 : MSG_DONTWAIT);
 	if (length < 0 && errno == EAGAIN) {
 		if (!timeout)
 			return 0;
@@ -275,7 +269,7 @@ int nl_receive(struct paxosnl *nl, int timeout)
 			return nl_error(nl, -errno, NULL);
 		if (!ready)
 			return 0;
-		length = nl_read(nl, MSG_DONTWAIT);
+		length = nl_mode(nl)->read(nl, MSG_DONTWAIT);
 		if (length < 0 && errno == EAGAIN)
 			return 0;
 	}
@@ -390,28 +384,15 @@ struct nl_event *nl_event_take(struct paxosnl *nl)
 	return event;
 }
 
-/* Fail if the handle was made from a channel. */
 int nl_need_socket(struct paxosnl *nl)
 {
-	if (!nl->socketless)
-		return 0;
-	if (nl->access) {
-		nl_error(nl, -EPERM,
-			 "no permission, CAP_NET_ADMIN in the group's network namespace is needed");
-		nl->refused = true;
-		return -EPERM;
-	}
-	if (nl->source)
-		return nl_error(nl, -EOPNOTSUPP, "a handle that was made from a channel cannot do this");
-	nl_error(nl, -ENODEV, "the channel's group was stopped or deleted: get a new channel");
-	nl->refused = true;
-	return -ENODEV;
+	return nl_has_socket(nl) ? 0 : nl_mode(nl)->refuse(nl);
 }
 
 static int nl_send_as(struct paxosnl *nl, struct nlmsghdr *nlh,
 		      uint32_t sequence)
 {
-	if (nl->socketless)
+	if (!nl_has_socket(nl))
 		return nl_need_socket(nl);
 	if (nl->busy)
 		return nl_error(nl, -EBUSY, NULL);
@@ -456,7 +437,7 @@ int nl_refusal(struct paxosnl *nl, const struct nlmsghdr *nlh)
  */
 static int nl_replies(struct paxosnl *nl, nl_cb cb, void *data, bool dump)
 {
-	const uint64_t limit = 1000ull * (dump ? NL_DUMP_TIMEOUT : NL_REPLY_TIMEOUT);
+	const uint64_t limit = 1000ull * (dump ? NL_DUMP_TIMEOUT : nl_mode(nl)->patience);
 	uint64_t deadline = nl_now() + limit;
 	const struct nlmsghdr *nlh;
 	int length, rc = 0;
@@ -603,7 +584,7 @@ int nl_check_family(struct paxosnl *nl)
  * which reports the removal of each family. The controller's multicast group always has the number
  * GENL_ID_CTRL.
  */
-int nl_watch_family(struct paxosnl *nl)
+static int nl_watch_family(struct paxosnl *nl)
 {
 	uint32_t controller = GENL_ID_CTRL;
 
@@ -613,6 +594,28 @@ int nl_watch_family(struct paxosnl *nl)
 	nl->subscribed = true;
 	/* The module may have been unloaded before this call. */
 	return nl_check_family(nl);
+}
+
+int nl_unloaded(struct paxosnl *nl)
+{
+	return nl_error(nl, -ENODEV, "the module was unloaded");
+}
+
+int kernel_subscribe(struct paxosnl *nl, uint32_t id)
+{
+	const int rc = nl->subscribed ? 0 : nl_watch_family(nl);
+
+	if (rc)
+		return rc;
+	if (nl->unloaded)
+		return nl_unloaded(nl);
+	if (!mnl_socket_setsockopt(nl->socket, NETLINK_ADD_MEMBERSHIP, &id, sizeof(id)))
+		return 0;
+	if (errno != EPERM)
+		return nl_error(nl, -errno, NULL);
+	nl_error(nl, -EPERM, "no permission, CAP_NET_ADMIN is needed");
+	nl->refused = true;
+	return -EPERM;
 }
 
 /* Connect to the kernel, so that no other process can send to this socket. */
@@ -660,36 +663,28 @@ static void nl_enlarge_buffer(struct mnl_socket *socket)
 }
 
 /* Do not clear the buffers, so that their pages take no memory until they are used. */
-static struct paxosnl *nl_alloc(void)
+int nl_open_as(struct paxosnl **nlp, enum mode_id mode)
 {
 	struct paxosnl *nl = malloc(sizeof(*nl));
 
+	*nlp = nl;
 	if (!nl)
-		return NULL;
+		return -ENOMEM;
 	memset(nl, 0, offsetof(struct paxosnl, request));
+	nl->mode = mode;
 	nl->events_end = &nl->events;
 	nl->buffer = nl->buffers[0];
-	return nl;
-}
-
-/* Make a handle for channel_adopt(). */
-int nl_open_socketless(struct paxosnl **nlp)
-{
-	*nlp = nl_alloc();
-	if (!*nlp)
-		return -ENOMEM;
-	(*nlp)->socketless = true;
 	return 0;
 }
 
 int paxosnl_open(struct paxosnl **nlp)
 {
-	struct paxosnl *nl = nl_alloc();
+	struct paxosnl *nl;
 	int on = 1;
 	int rc;
 
 	*nlp = NULL;
-	if (!nl)
+	if (nl_open_as(&nl, MODE_KERNEL))
 		return -ENOMEM;
 	nl->socket = mnl_socket_open2(NETLINK_GENERIC, SOCK_CLOEXEC);
 	if (!nl->socket || nl_bind(nl->socket) || nl_connect(nl->socket)) {
@@ -730,7 +725,7 @@ void paxosnl_close(struct paxosnl *nl)
 
 int paxosnl_fd(const struct paxosnl *nl)
 {
-	return nl->socketless ? -1 : mnl_socket_get_fd(nl->socket);
+	return nl_has_socket(nl) ? mnl_socket_get_fd(nl->socket) : -1;
 }
 
 const char *paxosnl_error(const struct paxosnl *nl)

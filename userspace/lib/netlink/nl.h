@@ -9,6 +9,7 @@
 #include <libmnl/libmnl.h>
 #include <linux/genetlink.h>
 
+#include "mode.h"
 #include "paxosnl.h"
 
 #define ARRAY_SIZE(array)	(sizeof(array) / sizeof((array)[0]))
@@ -73,6 +74,7 @@ struct nl_mcgrp {
 };
 
 struct paxosnl {
+	enum mode_id mode;
 	struct mnl_socket *socket;
 	uint16_t family;
 	uint32_t sequence;
@@ -99,9 +101,8 @@ struct paxosnl {
 	uint32_t successor;		/* in the leader that was decoded last, 0 = none */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
-	bool socketless;		/* the handle was made from a channel, and has no socket */
-	struct paxosnl_channel *source;	/* that channel, NULL after its group has ended */
-	struct access *access;		/* see access.h; NULL = the service is not used */
+	struct paxosnl_channel *source;	/* without a socket: NULL after its group has ended */
+	struct access *access;		/* of MODE_SERVICE, see access.h */
 	uint32_t lock_patience;		/* ms that store_lock() waits at most, 0 = no limit */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];	/* the fields from here on are not cleared */
@@ -113,6 +114,17 @@ struct paxosnl {
 	uint32_t *buffer;
 	uint32_t buffers[2][NL_BUFFER_SIZE / 4];
 };
+
+static inline const struct mode *nl_mode(const struct paxosnl *nl)
+{
+	return modes[nl->mode];
+}
+
+/* Can the handle make netlink requests, and receive events? */
+static inline bool nl_has_socket(const struct paxosnl *nl)
+{
+	return nl_mode(nl)->read;
+}
 
 typedef int (*nl_cb)(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		     void *data);
@@ -131,7 +143,6 @@ bool nl_is_event(const struct paxosnl *nl, const struct nlmsghdr *nlh);
 const struct nlmsghdr *nl_swap(struct paxosnl *nl);
 struct nl_event *nl_event_take(struct paxosnl *nl);
 int nl_check_family(struct paxosnl *nl);
-int nl_watch_family(struct paxosnl *nl);
 int nl_error(struct paxosnl *nl, int error, const char *text);
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
@@ -139,9 +150,14 @@ int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2]);
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
 
-int nl_open_socketless(struct paxosnl **nlp);
+int nl_open_as(struct paxosnl **nlp, enum mode_id mode);
 int nl_open_like(struct paxosnl *nl, struct paxosnl **copy);
+ssize_t kernel_read(struct paxosnl *nl, int flags);
+int kernel_subscribe(struct paxosnl *nl, uint32_t id);
+int nl_unloaded(struct paxosnl *nl);
 int nl_need_socket(struct paxosnl *nl);
+int channel_request(struct paxosnl *nl, const char *group, uint32_t rights);
+int channel_open_further(struct paxosnl *nl, uint32_t rights);
 int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info);
 int channel_refused(struct paxosnl *nl, const struct paxosnl_channel *ch, int error);
 

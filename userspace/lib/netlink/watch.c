@@ -180,7 +180,7 @@ int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t 
 	int rc;
 
 	if (!watch_of(nl, name))
-		return (nl->access ? paxosnl_group_get(nl, name, &g) : 0) ? :
+		return (nl_mode(nl)->served ? paxosnl_group_get(nl, name, &g) : 0) ? :
 		       paxosnl_barrier(nl, name, timeout, instance);
 	rc = watch_barrier(nl, &number);
 	while (!rc && !(rc = watch_status(nl, PAXOS_CHANNEL_CLEAR, &s)) && s.barrier < number) {
@@ -255,7 +255,7 @@ int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 	else if (!w || watch_status(nl, 0, &s))
 		return paxosnl_group_get(nl, name, g);
 	w->offered = NULL;
-	if (w->lineage != watch_lineage(&s) && (!nl->socketless || nl->access))
+	if (w->lineage != watch_lineage(&s) && !nl_mode(nl)->bound)
 		return watch_learn(nl, watch_lineage(&s), g);
 	watch_describe(g, &w->known, &s);
 	return 0;

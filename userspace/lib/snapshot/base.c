@@ -44,7 +44,7 @@ int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struc
 	struct nlmsghdr *nlh = base_request(nl, command, group);
 
 	/* The running hash is keyed by the group's identity, so it tells the logs apart too. */
-	if (nl->socketless && command == PAXOS_CMD_BASE_CHECK)
+	if (!nl_has_socket(nl) && command == PAXOS_CMD_BASE_CHECK)
 		return watch_check_hash(nl, s->instance, be64toh(s->base->hash));
 	mnl_attr_put_u64(nlh, PAXOS_A_SNAPSHOT_INSTANCE, s->instance);
 	mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_BASE, sizeof(*s->base), s->base);

@@ -189,7 +189,7 @@ int store_find(struct store *st, struct snapshot *s)
 	char path[PATH_MAX];
 	int fd, rc;
 
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return remote_find(st, ACCESS_FIND, s);
 	fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
@@ -209,7 +209,7 @@ bool store_is_empty(const struct store *st)
 {
 	char path[PATH_MAX];
 
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return access_take_news(st->nl, ACCESS_MISSING);
 	return access(store_path(st, "snapshot", path), F_OK);
 }
@@ -235,7 +235,7 @@ int store_find_sessions(struct store *st, struct snapshot *s)
 	char path[PATH_MAX];
 	int fd;
 
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return remote_find(st, ACCESS_FIND_SESSIONS, s);
 	fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };

@@ -82,7 +82,7 @@ void store_ask_save(const struct store *st)
 {
 	struct wanted w;
 
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return remote_mark(st, ACCESS_ASK);
 	if (!want_is_recent(st, &w))
 		w.first = nl_now();
@@ -94,7 +94,7 @@ bool store_save_is_asked(const struct store *st)
 {
 	char path[PATH_MAX];
 
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return access_take_news(st->nl, ACCESS_WANTED);
 	return !access(store_path(st, "wanted", path), F_OK);
 }
@@ -139,9 +139,9 @@ static void want_write_mark(const struct store *st)
 /* Record that the node needs snapshots with an application's state. This needs the identity. */
 void store_note_application(const struct store *st)
 {
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		remote_mark(st, ACCESS_NOTE);
-	else if (!st->nl->socketless && !want_has_application(st))
+	else if (nl_has_socket(st->nl) && !want_has_application(st))
 		want_write_mark(st);
 }
 
@@ -190,7 +190,7 @@ void store_announce_application(struct store *st)
 {
 	int fd;
 
-	if (st->nl->access)
+	if (nl_mode(st->nl)->served)
 		return remote_mark(st, ACCESS_ANNOUNCE);
 	fd = store_lock(st, "application", LOCK_SH);
 	if (fd >= 0)

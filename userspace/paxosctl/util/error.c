@@ -178,7 +178,7 @@ int ctl_open_group(struct ctl *ctl, const char *name)
 
 bool ctl_uses_service(const struct ctl *ctl)
 {
-	return ctl->nl->access;
+	return nl_mode(ctl->nl)->served;
 }
 
 /* The next command of a batch file may name another group, or unload the module. */
