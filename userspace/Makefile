@@ -62,7 +62,8 @@ wg_dropins := $(UNITDIR)/wg-quick@.service.d
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
 ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \
-	       $(addprefix $(build)/obj/core/,types/digest.o types/quorum.o journal/ring.o)
+	       $(addprefix $(build)/obj/core/,types/digest.o types/quorum.o journal/ring.o) \
+	       $(build)/obj/nodes.o
 # The test programs link all objects of the tool except main.o.
 ctl_parts := $(filter-out %/main.o,$(ctl_objects))
 
@@ -89,6 +90,38 @@ $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) -I$(top)/kmod/core -c -o $@ $<
+
+# The sandbox runs these files of the module, on the interfaces in sandbox/kernel.h.
+module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlink/*.c)) \
+	$(patsubst %,$(top)/kmod/%.c,run $(addprefix control/,channel config follow lend owner submit) \
+		$(addprefix output/,complete nlmsg notify) $(addprefix group/,group memory stats))
+node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \
+	$(module_sources) $(wildcard $(here)sandbox/*.c))
+node_flags := $(filter-out $(warnings) -I$(here)lib,$(flags)) -Werror -fno-strict-aliasing -fno-lto \
+	-D__flatten__=__unused__ -DPAXOS_VERSION='"$(VERSION)"' $(lib_cflags) \
+	-I$(top)/kmod -I$(top)/kmod/core
+
+# An empty file stands for each header that only the kernel has.
+$(build)/obj/nodes/empty: $(wildcard $(top)/kmod/*.[ch] $(top)/kmod/[!c]*/*.[ch] $(top)/kmod/control/*)
+	@sed -n 's,^#include <\(.*\)>,$@/\1,p' $^ | sort -u | \
+		grep -v 'linux/\(paxos.*\|types\|netlink\|errno\)\.h' | \
+		while read -r name; do mkdir -p "$${name%/*}" && : >>"$$name" || exit; done
+	@touch $@
+
+$(build)/obj/nodes/kmod/core/%.o: $(top)/kmod/core/%.c
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(node_flags) -c -o $@ $<
+
+$(build)/obj/nodes/%.o: $(top)/%.c $(top)/VERSION | $(build)/obj/nodes/empty
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(node_flags) -Wall -Wno-unused -Wno-format -Wno-uninitialized -Wno-pointer-sign \
+		-Wno-maybe-uninitialized -I$(build)/obj/nodes/empty \
+		-include $(here)sandbox/kernel.h -c -o $@ $<
+
+# The tool has some of the module's names, too.
+$(build)/obj/nodes.o: $(node_objects)
+	$(call say,LD)$(CC) $(CFLAGS) -r -nostdlib -Wl,--force-group-allocation -o $@ $^
+	@$(OBJCOPY) --wildcard --keep-global-symbol='nodes_*' $@
 
 $(shared): $(lib_objects) $(here)lib/libpaxosnl.map
 	$(call say,CC)$(CC) $(flags) -shared -Wl,-soname,$(@F) $(if $(SANITIZE),,-Wl,-z,defs) \
@@ -242,5 +275,5 @@ uninstall:
 clean:
 	rm -rf $(build) $(build)-sanitize
 
--include $(lib_objects:.o=.d) $(ctl_objects:.o=.d) \
+-include $(lib_objects:.o=.d) $(ctl_objects:.o=.d) $(node_objects:.o=.d) \
 	 $(tests:%=$(build)/obj/tests/%.d)

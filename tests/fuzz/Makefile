@@ -34,7 +34,8 @@ proposer := proposer.c program.c $(LIB)/logic/proposer.c $(LIB)/logic/rule.c
 netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c)
 args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
 	$(filter-out %/stop.c %/guard.c %/program.c %/http.c %/service/service.c \
-		$(CTL)/cluster/% $(CTL)/backup/%, $(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
+		$(CTL)/cluster/% $(CTL)/backup/% $(CTL)/sandbox/%, \
+		$(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
 	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c
 config := config.c scratch.c $(O)/tool.a
 backup := backup.c scratch.c $(O)/tool.a

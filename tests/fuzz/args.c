@@ -127,6 +127,12 @@ int do_cluster(struct ctl *ctl, int argc, char **argv)
 }
 
 /* This function replaces backup/, which would write files, and needs cluster/. */
+int do_sandbox(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl, (void)argc, (void)argv;
+	return fail("cannot run a sandbox");
+}
+
 int do_backup(struct ctl *ctl, int argc, char **argv)
 {
 	(void)ctl, (void)argc, (void)argv;

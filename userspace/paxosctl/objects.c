@@ -12,6 +12,7 @@
 #include "metrics/metrics.h"
 #include "module/module.h"
 #include "objects.h"
+#include "sandbox/sandbox.h"
 #include "service/service.h"
 #include "snapshot/commands.h"
 
@@ -54,6 +55,7 @@ static const struct object {
 	{ "monitor", do_monitor, "print events as they happen" },
 	{ "service", do_service, "run all groups of this host, and store their configuration" },
 	{ "module", do_module, "show the version of the kernel module, start the installed one" },
+	{ "sandbox", do_sandbox, "run a program against a group of its own, without the module" },
 	{ "genkey", do_genkey, "print a new key for a group" },
 };
 

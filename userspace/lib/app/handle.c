@@ -573,7 +573,7 @@ static enum paxosnl_status log_init(struct paxosnl_log *log, int opened)
 	writer_init(&log->requests, log->nl, log->group, LOG_TIMEOUT);
 	if (!opened)
 		return PAXOSNL_OK;
-	return log_fail(log, -opened, opened == -ENOENT ? "the kernel module is not loaded" : NULL);
+	return log_fail(log, -opened, nl_why_not_open(opened));
 }
 
 static enum paxosnl_status log_find_node(struct paxosnl_log *log)

@@ -39,7 +39,7 @@ static bool access_has_only_read(const char *group)
 	return access_exists(group, ACCESS_READ) && !access_exists(group, ACCESS_WRITE);
 }
 
-static int access_open(struct paxosnl **nlp, const char *group)
+static int access_open(struct paxosnl **nlp, const char *root, const char *group)
 {
 	struct access *a = calloc(1, sizeof(*a));
 
@@ -48,6 +48,7 @@ static int access_open(struct paxosnl **nlp, const char *group)
 		free(a);
 		return -ENOMEM;
 	}
+	snprintf(a->root, sizeof(a->root), "%s", root);
 	snprintf(a->name, sizeof(a->name), "%s", group);
 	a->waiter = -1;
 	(*nlp)->access = a;
@@ -58,7 +59,7 @@ static int access_open(struct paxosnl **nlp, const char *group)
 static int access_open_like(struct paxosnl *nl, struct paxosnl **copy)
 {
 	const struct access *like = nl->access;
-	const int rc = access_open(copy, like->name);
+	const int rc = access_open(copy, like->root, like->name);
 
 	if (!rc)
 		(*copy)->access->socket = like->socket;
@@ -76,10 +77,11 @@ int access_choose(struct paxosnl **nlp, int opened, const char *group)
 	int rc;
 
 	/* Only a process with CAP_NET_ADMIN gets the incarnation. */
-	if (opened == -ENOENT || (local ? g.has_incarnation : !access_exists(group, "")))
+	if (opened == -ENOENT || (opened && sandbox_root()) ||
+	    (local ? g.has_incarnation : !access_exists(group, "")))
 		return opened;
 	paxosnl_close(*nlp);
-	rc = access_open(nlp, group);
+	rc = access_open(nlp, access_root(), group);
 	if (!rc && local) {
 		(*nlp)->access->local_id = g.id;
 		(*nlp)->access->local_node = g.node;
@@ -127,7 +129,7 @@ static int access_dial(const struct access *a, const char *file,
 		       const struct access_request *request)
 {
 	struct sockaddr_un to;
-	int fd, rc = access_address(a->name, file, &to);
+	int fd, rc = access_address_in(a->root, a->name, file, &to);
 
 	if (rc)
 		return rc;
@@ -163,7 +165,7 @@ static int access_dial_best(struct access *a, const struct access_request *reque
 static int access_unanswered(struct paxosnl *nl, int error)
 {
 	const struct access *a = nl->access;
-	const char *root = access_root();
+	const char *root = a->root;
 
 	if (error == -EACCES)
 		return access_refuse(nl, error, "no permission for %s/%s/%s%s: " GRANT, root,

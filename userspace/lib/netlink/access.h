@@ -67,6 +67,7 @@ struct access_reply {
 
 /**
  * struct access - how a handle reaches its group; times are in microseconds, see nl_now()
+ * @root: access_root() when the handle was opened
  * @name: name of the group
  * @known: the fields of the group that &paxosnl.source does not tell
  * @lineage: watch_lineage() of the status to which @known belongs
@@ -81,6 +82,7 @@ struct access_reply {
  * @news: the bits of its replies that the handle has not used yet
  */
 struct access {
+	char root[sizeof(struct sockaddr_un)];
 	char name[PAXOS_NAME_MAX + 1];
 	struct paxosnl_group known;
 	uint32_t lineage;
@@ -96,6 +98,8 @@ struct access {
 };
 
 const char *access_root(void);
+int access_address_in(const char *root, const char *group, const char *file,
+		      struct sockaddr_un *address);
 int access_address(const char *group, const char *file, struct sockaddr_un *address);
 int access_send(int fd, const void *bytes, size_t length, int passed, int timeout);
 int access_receive(int fd, void *bytes, size_t length, int *passed, int timeout);

@@ -15,6 +15,7 @@
 
 struct paxosnl_channel {
 	int fd;
+	bool relayed;
 	char error[256];
 };
 
@@ -58,9 +59,12 @@ int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
 	nl->source = calloc(1, sizeof(*nl->source));
 	if (!nl->source)
 		return nl_error(nl, -ENOMEM, NULL);
+	nl->source->relayed = nl->relayed;
 	nl->source->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	if (nl->source->fd < 0)
 		return nl_errorf(nl, -errno, "cannot use descriptor %d: %m", fd);
+	if (nl->relayed && !relay_may_be_channel(fd))
+		return nl_errorf(nl, -ENOTTY, "descriptor %d is no channel of the sandbox", fd);
 	*info = (struct paxos_channel_info){ .call.size = sizeof(*info) };
 	rc = paxosnl_channel_call(nl->source, PAXOS_CHANNEL_INFO, &info->call);
 	if (rc == -ENODEV)
@@ -107,6 +111,7 @@ int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t 
 		return fd;
 	}
 	ch->fd = fd;
+	ch->relayed = nl->relayed;
 	*chp = ch;
 	return 0;
 }
@@ -143,7 +148,9 @@ static int channel_ioctl(struct paxosnl_channel *ch, unsigned int request, void 
 		*text = (uintptr_t)ch->error;
 		*length = sizeof(ch->error);
 	}
-	if (ioctl(ch->fd, request, arg) < 0)
+	if (ch->relayed)
+		rc = relay_ioctl(ch->fd, request, arg);
+	else if (ioctl(ch->fd, request, arg) < 0)
 		rc = -errno;
 	if (ours) {
 		*text = 0;

@@ -17,12 +17,18 @@ union control {
 const char *access_root(void)
 {
 	const char *root = secure_getenv("PAXOS_RUN_DIR");
+	static __thread char inside[SANDBOX_PATH_MAX];
 
+	if (sandbox_root()) {
+		sandbox_path(inside, sandbox_node(), SANDBOX_RUN);
+		return inside;
+	}
 	return root && *root ? root : "/run/paxos";
 }
 
 /* With an empty @file, this is the group's directory. Returns 0, -EINVAL or -ENAMETOOLONG. */
-int access_address(const char *group, const char *file, struct sockaddr_un *address)
+int access_address_in(const char *root, const char *group, const char *file,
+		      struct sockaddr_un *address)
 {
 	const size_t length = strlen(group);
 
@@ -30,10 +36,15 @@ int access_address(const char *group, const char *file, struct sockaddr_un *addr
 	if (!length || length > PAXOS_NAME_MAX || strchr(group, '/') || !strcmp(group, ".") ||
 	    !strcmp(group, ".."))
 		return -EINVAL;
-	if (snprintf(address->sun_path, sizeof(address->sun_path), "%s/%s/%s", access_root(), group,
-		     file) >= (int)sizeof(address->sun_path))
+	if (snprintf(address->sun_path, sizeof(address->sun_path), "%s/%s/%s", root, group, file) >=
+	    (int)sizeof(address->sun_path))
 		return -ENAMETOOLONG;
 	return 0;
+}
+
+int access_address(const char *group, const char *file, struct sockaddr_un *address)
+{
+	return access_address_in(access_root(), group, file, address);
 }
 
 /* Move all bytes of @msg within @timeout ms. Neither signals nor single bytes extend that time. */

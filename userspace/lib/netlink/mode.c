@@ -26,6 +26,7 @@ const struct mode *const modes[MODES] = {
 	[MODE_KERNEL] = &kernel_mode,
 	[MODE_PASSED] = &passed_mode,
 	[MODE_SERVICE] = &service_mode,
+	[MODE_SANDBOX] = &sandbox_mode,
 };
 
 /* Open a second handle that reaches the group in the same way as @nl, for another thread. */

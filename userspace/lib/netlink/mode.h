@@ -11,6 +11,7 @@ enum mode_id {
 	MODE_KERNEL,	/* netlink, in mode.c and nl.c */
 	MODE_PASSED,	/* a channel that the program has passed, in passed.c */
 	MODE_SERVICE,	/* the service's socket, in access.c */
+	MODE_SANDBOX,	/* a node of "paxosctl sandbox", in sandbox.c */
 	MODES,
 };
 
@@ -41,7 +42,7 @@ struct mode {
 	bool bound;
 };
 
-extern const struct mode kernel_mode, passed_mode, service_mode;
+extern const struct mode kernel_mode, passed_mode, service_mode, sandbox_mode;
 extern const struct mode *const modes[MODES];
 
 #endif /* PAXOSNL_MODE_H */

@@ -672,6 +672,7 @@ int nl_open_as(struct paxosnl **nlp, enum mode_id mode)
 		return -ENOMEM;
 	memset(nl, 0, offsetof(struct paxosnl, request));
 	nl->mode = mode;
+	nl->relayed = mode == MODE_SANDBOX || sandbox_root();
 	nl->events_end = &nl->events;
 	nl->buffer = nl->buffers[0];
 	return 0;
@@ -683,6 +684,8 @@ int paxosnl_open(struct paxosnl **nlp)
 	int on = 1;
 	int rc;
 
+	if (sandbox_root())
+		return sandbox_open(nlp, sandbox_node());
 	*nlp = NULL;
 	if (nl_open_as(&nl, MODE_KERNEL))
 		return -ENOMEM;
@@ -703,6 +706,18 @@ int paxosnl_open(struct paxosnl **nlp)
 	}
 	*nlp = nl;
 	return 0;
+}
+
+/* Explain an error of paxosnl_open(). NULL = strerror() does. */
+const char *nl_why_not_open(int error)
+{
+	if (error == -ENOENT)
+		return "the kernel module is not loaded";
+	if (sandbox_root() && error == -ECONNREFUSED)
+		return "the sandbox in PAXOS_SANDBOX has ended, or PAXOS_NODE names none of its nodes";
+	if (sandbox_root() && error == -EPROTONOSUPPORT)
+		return "the sandbox and the library are of different releases";
+	return NULL;
 }
 
 void paxosnl_close(struct paxosnl *nl)

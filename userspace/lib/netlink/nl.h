@@ -11,6 +11,7 @@
 
 #include "mode.h"
 #include "paxosnl.h"
+#include "sandbox.h"
 
 #define ARRAY_SIZE(array)	(sizeof(array) / sizeof((array)[0]))
 
@@ -73,6 +74,18 @@ struct nl_mcgrp {
 	uint32_t id;
 };
 
+/**
+ * struct nl_sandbox - the node of a handle of MODE_SANDBOX
+ * @dir: its directory, with a slash at the end
+ * @restricted: the handle acts as if the process lacked CAP_NET_ADMIN
+ * @lent: the descriptor that has come with the last reply, or -1
+ */
+struct nl_sandbox {
+	char dir[SANDBOX_PATH_MAX];
+	bool restricted;
+	int lent;
+};
+
 struct paxosnl {
 	enum mode_id mode;
 	struct mnl_socket *socket;
@@ -104,6 +117,8 @@ struct paxosnl {
 	struct paxosnl_channel *source;	/* without a socket: NULL after its group has ended */
 	struct access *access;		/* of MODE_SERVICE, see access.h */
 	uint32_t lock_patience;		/* ms that store_lock() waits at most, 0 = no limit */
+	struct nl_sandbox sandbox;
+	bool relayed;			/* its channels are those of a sandbox */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];	/* the fields from here on are not cleared */
 	/*
@@ -154,6 +169,7 @@ int nl_open_as(struct paxosnl **nlp, enum mode_id mode);
 int nl_open_like(struct paxosnl *nl, struct paxosnl **copy);
 ssize_t kernel_read(struct paxosnl *nl, int flags);
 int kernel_subscribe(struct paxosnl *nl, uint32_t id);
+const char *nl_why_not_open(int error);
 int nl_unloaded(struct paxosnl *nl);
 int nl_need_socket(struct paxosnl *nl);
 int channel_request(struct paxosnl *nl, const char *group, uint32_t rights);

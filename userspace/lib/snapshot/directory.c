@@ -26,7 +26,7 @@
 
 const char *store_root(void)
 {
-	return secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
+	return sandbox_root() ? : secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
 }
 
 /*

@@ -44,7 +44,10 @@ int socket_address(const char *name, const char *file, struct sockaddr_un *addre
 /* Returns 0 or a negative errno. After chown(), chmod() would need CAP_FOWNER. */
 int permission_apply(const char *path, const struct permission *p)
 {
-	return chmod(path, p->mode) || lchown(path, p->user, p->group) ? -errno : 0;
+	if (chmod(path, p->mode))
+		return -errno;
+	/* All sockets of a sandbox belong to its user. */
+	return !sandbox_root() && lchown(path, p->user, p->group) ? -errno : 0;
 }
 
 static int parse_id(const char *text, bool is_user, uint32_t *id)

@@ -21,11 +21,14 @@
 static int lock_open(int flags)
 {
 	struct stat netns;
-	char path[64];
+	char path[SANDBOX_PATH_MAX];
 
-	if (stat("/proc/self/ns/net", &netns))
+	if (sandbox_root())
+		sandbox_path(path, sandbox_node(), "paxosd.lock");
+	else if (!stat("/proc/self/ns/net", &netns))
+		snprintf(path, sizeof(path), "/run/paxosd.%ju.lock", (uintmax_t)netns.st_ino);
+	else
 		return -1;
-	snprintf(path, sizeof(path), "/run/paxosd.%ju.lock", (uintmax_t)netns.st_ino);
 	return open(path, flags | O_CLOEXEC, 0600);
 }
 
@@ -237,6 +240,8 @@ json_t *old_units_read(void)
 	glob_t found;
 	size_t i;
 
+	if (sandbox_root())
+		return units;
 	if (!glob(UNIT_LINKS OLD_UNITS, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
 		for (i = 0; i < found.gl_pathc; i++)
 			old_units_add(units, found.gl_pathv[i]);

@@ -32,7 +32,7 @@ static struct {
 const char *stored_root(void)
 {
 	static char absolute[PATH_MAX];
-	const char *root = getenv("PAXOS_CONFIG_DIR");
+	const char *root = sandbox_root() ? : getenv("PAXOS_CONFIG_DIR");
 	char here[PATH_MAX / 2];
 
 	if (!root || !*root)

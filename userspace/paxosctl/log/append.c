@@ -22,7 +22,7 @@
 /* A user without privileges cannot enter the node's directory. */
 static int bulk_name_at_home(const struct store *st, const char *name, char path[PATH_MAX])
 {
-	const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
+	const char *state = sandbox_root() ? : getenv("XDG_STATE_HOME"), *home = getenv("HOME");
 	const bool has_state = state && *state == '/';
 	char *slash;
 

@@ -24,7 +24,8 @@ static int job_candidate(struct ctl *ctl, const char *name, uint32_t priority)
 	const struct sched_param param = { .sched_priority = REAL_TIME_PRIORITY };
 
 	/* Without the privilege, the candidate runs at the usual priority. */
-	sched_setscheduler(0, SCHED_RR, &param);
+	if (!sandbox_root())
+		sched_setscheduler(0, SCHED_RR, &param);
 	resident_avoid_oom_killer();
 	return confine_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
 	       candidate_elect(ctl, name, priority, false);

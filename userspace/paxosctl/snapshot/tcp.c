@@ -153,13 +153,13 @@ int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_addre
 {
 	const union tcp_address remote = tcp_address(to, to->port);
 	const struct timeval silent = { patience ? : TCP_SILENT_S, 0 };
-	const int fd = tcp_bind_as_node(nl, name);
+	const int fd = sandbox_root() ? local_connect(nl, name, to) : tcp_bind_as_node(nl, name);
 
 	if (fd < 0)
 		return fd;
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
 	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &silent, sizeof(silent));
-	return connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
+	return !sandbox_root() && connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
 }
 
 /* Get the address of a connection's other end. The port of @address stays. */
@@ -185,10 +185,13 @@ static int tcp_bind_anywhere(int family, const struct paxosnl_path *path)
 /* Begin a connection. The socket never blocks. */
 int tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_address *to)
 {
-	const int fd = from->st ? tcp_bind_as_node(from->st->nl, from->st->name) :
-				  tcp_bind_anywhere(to->family, from->path);
 	const union tcp_address remote = tcp_address(to, to->port);
+	int fd;
 
+	if (sandbox_root())
+		return from->st ? local_connect(from->st->nl, from->st->name, to) : -EHOSTUNREACH;
+	fd = from->st ? tcp_bind_as_node(from->st->nl, from->st->name) :
+			tcp_bind_anywhere(to->family, from->path);
 	if (fd < 0)
 		return fd;
 	fcntl(fd, F_SETFL, O_NONBLOCK);
@@ -346,7 +349,8 @@ static void tcp_accept(struct paxosnl *nl, int listener, const char *dev,
 {
 	struct tcp_peer peer = { .dev = dev };
 	socklen_t length = sizeof(peer.address);
-	const int fd = accept(listener, &peer.address.any, &length);
+	const int fd = sandbox_root() ? local_accept(listener, &peer.address.v4) :
+					accept(listener, &peer.address.any, &length);
 	struct tcp_servers *servers;
 	pid_t child = -1;
 	char first;
@@ -386,7 +390,8 @@ static int tcp_sharer_cb(const struct paxosnl_group *other, void *data)
 static int tcp_open_listener(struct paxosnl *nl, const char *name, struct paxosnl_group *group,
 			     const struct paxosnl_path *path, int before)
 {
-	int fd = tcp_bind(&group->local, group->local.port, path);
+	int fd = sandbox_root() ? local_listen(&group->local) :
+				  tcp_bind(&group->local, group->local.port, path);
 	char text[ADDRESS_MAX];
 
 	/* Accept a connection when its first bytes or its end have come, or after a second. */

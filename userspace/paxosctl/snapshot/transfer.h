@@ -140,6 +140,12 @@ struct start {
 
 int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s);
 
+/* local.c */
+
+int local_listen(const struct paxosnl_address *own);
+int local_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to);
+int local_accept(int listener, struct sockaddr_in *peer);
+
 /* tcp.c */
 
 /**

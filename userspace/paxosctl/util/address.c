@@ -151,7 +151,7 @@ static int address_socket(int family, const char *dev)
 bool address_is_gone(const struct paxosnl_address *address, const char *dev)
 {
 	const union socket_address local = address_to_socket(address, 0);
-	const int fd = address_socket(address->family, dev);
+	const int fd = sandbox_root() ? -1 : address_socket(address->family, dev);
 	const bool refused = fd >= 0 && bind(fd, &local.any, sizeof(local)) &&
 			     errno == EADDRNOTAVAIL;
 	bool own;

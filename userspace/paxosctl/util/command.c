@@ -112,6 +112,25 @@ const char *ctl_running(void)
 	return line;
 }
 
+/* Refuse the current command if this process is in a sandbox, and the command needs the module. */
+int ctl_check_sandbox(void)
+{
+	static const char * const works[][2] = {
+		{ "sandbox" }, { "log" }, { "lock" }, { "election" }, { "snapshot" },
+		{ "propose" }, { "group", "health" }, { "leader", "show" },
+	};
+	size_t i;
+
+	if (!sandbox_root() || !running[0])
+		return EXIT_DONE;
+	for (i = 0; i < ARRAY_SIZE(works); i++)
+		if (!strcmp(works[i][0], running[0]) &&
+		    (!works[i][1] || (running[1] && !strcmp(works[i][1], running[1]))))
+			return EXIT_DONE;
+	return fail("\"%s\" needs the kernel module, and this is a sandbox: try \"paxosctl sandbox show\"",
+		    ctl_running());
+}
+
 const char *ctl_synonym(const char *word)
 {
 	size_t i;
@@ -203,8 +222,10 @@ int ctl_command(struct ctl *ctl, const char *object,
 	const struct command *command = commands;
 	size_t i;
 
-	if (!argc)
-		return command->run(ctl, 0, argv);
+	if (!argc) {
+		running[1] = sandbox_root() ? command->name : NULL;
+		return ctl_check_sandbox() ? : command->run(ctl, 0, argv);
+	}
 	if (is_help(*argv)) {
 		for (i = 0; i < count; i++)
 			printf("%s paxosctl %s %s\n", i ? "      " : "Usage:",
@@ -224,5 +245,5 @@ int ctl_command(struct ctl *ctl, const char *object,
 		return EXIT_DONE;
 	}
 	running[1] = command->name;
-	return command->run(ctl, argc - 1, argv + 1);
+	return ctl_check_sandbox() ? : command->run(ctl, argc - 1, argv + 1);
 }

@@ -118,6 +118,9 @@ static int filter_calls(void)
 /* Call confine_capabilities() first. A kernel without a sandbox must not stop the group's trims. */
 int confine_begin(void)
 {
+	/* "paxosctl sandbox" reads from no network, and needs Unix sockets. */
+	if (sandbox_root())
+		return EXIT_DONE;
 	has_begun = true;
 	has_landlock = syscall(SYS_landlock_create_ruleset, NULL, 0,
 			       LANDLOCK_CREATE_RULESET_VERSION) > 0;

@@ -100,6 +100,9 @@ int fail_open(int error)
 {
 	if (error == -ENOENT)
 		return fail("the kernel module is not loaded, try \"modprobe paxos\"");
+	if (sandbox_root())
+		return fail("cannot reach node %s of the sandbox: %s", sandbox_node(),
+			    nl_why_not_open(error) ? : strerror(-error));
 	return fail("cannot open a netlink socket: %s", strerror(-error));
 }
 
@@ -155,10 +158,10 @@ void warn_interrupted(const struct paxosnl *nl)
  */
 int ctl_open(struct ctl *ctl)
 {
-	int rc;
+	int rc = ctl_check_sandbox();
 
-	if (ctl->nl)
-		return EXIT_DONE;
+	if (rc || ctl->nl)
+		return rc;
 	rc = paxosnl_open(&ctl->nl);
 	return rc ? fail_open(rc) : EXIT_DONE;
 }

@@ -18,6 +18,7 @@
 #include <paxosnl.h>
 
 #include "driver/fate.h"
+#include "netlink/sandbox.h"
 #include "netlink/watch.h"
 
 #define EXIT_DONE	0
@@ -175,6 +176,7 @@ bool ctl_asks_help(const char *word);
 const char *ctl_synonym(const char *word);
 const char *ctl_help(void);
 const char *ctl_running(void);
+int ctl_check_sandbox(void);
 int ctl_command(struct ctl *ctl, const char *object,
 		const struct command *commands, size_t count, int argc,
 		char **argv);

@@ -11,6 +11,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "netlink/sandbox.h"
 #include "resident.h"
 
 /* CAP_IPC_LOCK lifts the limit, but not in a user namespace. So try to exceed the limit. */
@@ -19,7 +20,7 @@ static bool may_lock_without_limit(void)
 	struct rlimit limit;
 	void *probe;
 
-	if (getrlimit(RLIMIT_MEMLOCK, &limit))
+	if (sandbox_root() || getrlimit(RLIMIT_MEMLOCK, &limit))
 		return false;
 	if (limit.rlim_cur == RLIM_INFINITY)
 		return true;
@@ -73,7 +74,8 @@ static void adjust_oom_score(const char *score)
 /* Children inherit this protection. It needs CAP_SYS_RESOURCE. */
 void resident_avoid_oom_killer(void)
 {
-	adjust_oom_score("-1000");
+	if (!sandbox_root())
+		adjust_oom_score("-1000");
 }
 
 void resident_allow_oom_killer(void)

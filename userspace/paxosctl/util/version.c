@@ -122,6 +122,8 @@ void versions_find_files(struct versions *v, const char *root)
 	bool lacks;
 
 	memset(v, 0, sizeof(*v));
+	if (sandbox_root())
+		return;
 	uname(&running);
 	lacks = find_module(root, running.release, v->file) && !*v->file;
 	snprintf(next, sizeof(next), "%s", running.release);
@@ -139,7 +141,8 @@ void versions_read(struct versions *v, const char *root)
 	char said[SAID_MAX];
 
 	versions_find_files(v, root);
-	versions_read_loaded(v, root);
+	if (!sandbox_root())
+		versions_read_loaded(v, root);
 	if (*v->file && program_run(modinfo, STDOUT_FILENO, said))
 		version_set(v->installed, said);
 }
@@ -168,5 +171,5 @@ void versions_print(struct print *p, const struct versions *v)
 /* Ask this before opening a handle, which would load a module that the operator has unloaded. */
 bool module_is_loaded(void)
 {
-	return !access("/sys/module/paxos", F_OK) || access("/sys/module", F_OK);
+	return sandbox_root() || !access("/sys/module/paxos", F_OK) || access("/sys/module", F_OK);
 }

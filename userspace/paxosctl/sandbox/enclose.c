@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The bounds of a sandbox: its directory, its environment, and the end of its processes. */
+#include <dirent.h>
+#include <endian.h>
+#include <errno.h>
+#include <ftw.h>
+#include <linux/filter.h>
+#include <linux/netlink.h>
+#include <linux/seccomp.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sandbox.h"
+
+#define TEMPLATE	"/paxos-XXXXXX"
+
+/* The longest path of a socket is that of the service. */
+#define BELOW_ROOT	("/1/" SANDBOX_RUN "//write")
+
+#define LOAD(field) \
+	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define LOAD_ARG(n) \
+	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, \
+		 offsetof(struct seccomp_data, args[n]) + (htobe32(1) == 1 ? 4 : 0))
+#define SKIP_UNLESS(k, n)	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, k, 0, n)
+
+static char root[SANDBOX_PATH_MAX];
+
+/* Make the directories, and set PAXOS_SANDBOX. Returns an exit code. */
+int enclose_make(const struct sandbox *s)
+{
+	const size_t rest = strlen(TEMPLATE) + sizeof(BELOW_ROOT) + strlen(s->config.name);
+	const char *tmp = getenv("TMPDIR");
+	char path[SANDBOX_PATH_MAX + 16];
+	uint32_t node;
+
+	if (!tmp || *tmp != '/' || strlen(tmp) + rest > sizeof(root))
+		tmp = "/tmp";
+	snprintf(path, sizeof(path), "%s" TEMPLATE, tmp);
+	if (!mkdtemp(path))
+		return fail("cannot make a directory in %s: %s; set TMPDIR to another place", tmp,
+			    strerror(errno));
+	memcpy(root, path, sizeof(root));
+	for (node = 1; node <= s->config.count; node++) {
+		snprintf(path, sizeof(path), "%s/%u", root, node);
+		if (mkdir(path, 0700))
+			return fail("cannot make %s: %s", path, strerror(errno));
+	}
+	if (setenv("PAXOS_SANDBOX", root, 1))
+		return fail("cannot set PAXOS_SANDBOX: %s", strerror(errno));
+	return EXIT_DONE;
+}
+
+/* Set the environment of the service of @node, or of the command if that is 0. */
+void enclose_enter(const struct sandbox *s, uint32_t node)
+{
+	char path[SANDBOX_PATH_MAX];
+
+	setenv("PAXOS_NODE", (char []){ (char)('0' + (node ? : 1)), '\0' }, 1);
+	setenv("PAXOS_UNPRIVILEGED", s->unprivileged && !node ? "1" : "0", 1);
+	setenv("PAXOS_GROUP", s->config.name, 1);
+	/* A program may have linked the library of an earlier release, which knows only these. */
+	sandbox_path(path, "none", "");
+	setenv("PAXOS_RUN_DIR", path, 1);
+	setenv("PAXOS_STATE_DIR", root, 1);
+	setenv("PAXOS_CONFIG_DIR", root, 1);
+	if (node)
+		unsetenv("NOTIFY_SOCKET");
+}
+
+/*
+ * A process may lose its environment, or have an earlier library. Make the module look unloaded to
+ * it, so that it touches none of the host's groups. Returns an exit code.
+ */
+int enclose_bar_module(void)
+{
+	struct sock_filter filter[] = {
+		LOAD(nr), SKIP_UNLESS(SYS_socket, 5),
+		LOAD_ARG(0), SKIP_UNLESS(AF_NETLINK, 8),
+		LOAD_ARG(2), SKIP_UNLESS(NETLINK_GENERIC, 6),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOENT),
+		/* It may have inherited a channel. */
+		SKIP_UNLESS(SYS_ioctl, 4),
+		LOAD_ARG(1), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 0xff00),
+		SKIP_UNLESS(PAXOS_CHANNEL_INFO & 0xff00, 1),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOTTY),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+	};
+	const struct sock_fprog program = { ARRAY_SIZE(filter), filter };
+
+	/* EINVAL means that the kernel, or an emulator, has no filters. */
+	if ((!prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) &&
+	     !prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program)) || errno == EINVAL)
+		return EXIT_DONE;
+	return fail("cannot filter system calls: %s", strerror(errno));
+}
+
+/* Returns their number. Only the pid of a child cannot pass to another process meanwhile. */
+static int kill_children(void)
+{
+	DIR *dir = opendir("/proc");
+	const struct dirent *entry;
+	int found = 0;
+	siginfo_t info;
+	pid_t pid;
+
+	while (dir && (entry = readdir(dir))) {
+		pid = atoi(entry->d_name);
+		if (pid > 0 && !waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT))
+			found += !kill(pid, SIGKILL);
+	}
+	if (dir)
+		closedir(dir);
+	return found;
+}
+
+static int remove_cb(const char *path, const struct stat *status, int type, struct FTW *at)
+{
+	(void)status;
+	(void)type;
+	(void)at;
+	if (remove(path))
+		fail("cannot delete %s: %s", path, strerror(errno));
+	return 0;
+}
+
+/* End all descendants, and delete the directory. The caller is a subreaper. */
+void enclose_clear(void)
+{
+	int killed;
+
+	while (waitpid(-1, NULL, WNOHANG) >= 0 && (killed = kill_children()))
+		while (killed-- && wait(NULL) > 0)
+			continue;
+	while (waitpid(-1, NULL, WNOHANG) > 0)
+		continue;
+	if (*root)
+		nftw(root, remove_cb, 8, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
+}

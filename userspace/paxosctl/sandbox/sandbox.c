@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The commands of "paxosctl sandbox": one runs a sandbox, and the others work inside one. */
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "sandbox.h"
+
+static int sandbox_begin(struct ctl *ctl, int argc, char **argv)
+{
+	struct sandbox s = { .config = { .name = "demo", .count = 3 } };
+	struct paxosnl_group trim = { .trim_policy = 0 };
+	struct arg args[] = {
+		{ "nodes", ARG_U32, &s.config.count, false, 1, SANDBOX_NODES_MAX },
+		{ "group", ARG_TEXT, &s.config.name, false, 1, PAXOS_NAME_MAX },
+		{ "log-size", ARG_BYTES, &s.config.log_size, false, 1, UINT64_MAX },
+		{ "trim", ARG_TRIM, &trim, false, 0, UINT64_MAX },
+		{ "unprivileged", ARG_FLAG, &s.unprivileged },
+	};
+	int words = 0;
+
+	while (words < argc && strcmp(argv[words], "--"))
+		words++;
+	if (words + 1 >= argc)
+		return argc && ctl_asks_help(argv[argc - 1]) ? EXIT_USAGE :
+		       fail("the command is missing: expected \"-- COMMAND\" at the end, or see \"paxosctl sandbox help\"");
+	if (args_parse(words, argv, args, ARRAY_SIZE(args)))
+		return EXIT_USAGE;
+	if (!name_valid(s.config.name) || *s.config.name == '.')
+		return fail("invalid group \"%s\": expected letters, digits, '_', '-', and '.' except at the beginning",
+			    s.config.name);
+	if (ctl->added)
+		return fail("a sandbox cannot be a line of a batch file");
+	s.config.trim_policy = trim.trim_policy ? : PAXOS_TRIM_AUTO;
+	s.config.keep = trim.keep;
+	s.command = argv + words + 1;
+	return sandbox_run(ctl, &s);
+}
+
+static int check_inside(void)
+{
+	return sandbox_root() ? EXIT_DONE :
+	       fail("this command works only inside \"paxosctl sandbox -- COMMAND\"");
+}
+
+static bool node_has(const char *node, const char *file)
+{
+	char path[SANDBOX_PATH_MAX];
+
+	sandbox_path(path, node, file);
+	return !access(path, F_OK);
+}
+
+static int node_ask(int argc, char **argv, enum sandbox_op op)
+{
+	struct paxosnl *nl;
+	uint64_t number;
+	int rc;
+
+	if (!argc)
+		return fail("the node is missing, try \"%s\"", ctl_help());
+	if (ctl_asks_help(*argv) || args_none(argc - 1, argv + 1) || check_inside())
+		return EXIT_USAGE;
+	if (!number_parse(*argv, 1, SANDBOX_NODES_MAX, &number) || !node_has(*argv, ""))
+		return fail("invalid node \"%s\": expected one that \"paxosctl sandbox show\" lists",
+			    *argv);
+	rc = sandbox_open(&nl, *argv);
+	if (rc)
+		return fail_open(rc);
+	rc = sandbox_ask(nl, op, 0) ? fail_kernel(nl, "node %s", *argv) : EXIT_DONE;
+	paxosnl_close(nl);
+	return rc;
+}
+
+static int sandbox_cut(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl;
+	return node_ask(argc, argv, SANDBOX_OP_CUT);
+}
+
+static int sandbox_heal(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl;
+	return node_ask(argc, argv, SANDBOX_OP_HEAL);
+}
+
+static int sandbox_stop(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl;
+	return node_ask(argc, argv, SANDBOX_OP_STOP);
+}
+
+static int sandbox_start(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl;
+	return node_ask(argc, argv, SANDBOX_OP_START);
+}
+
+static int sandbox_restart(struct ctl *ctl, int argc, char **argv)
+{
+	return sandbox_stop(ctl, argc, argv) ? : sandbox_start(ctl, argc, argv);
+}
+
+static int show_group_cb(const struct paxosnl_group *group, void *data)
+{
+	struct paxosnl_group *copy = data;
+	static char name[PAXOS_NAME_MAX + 1];
+
+	*copy = *group;
+	snprintf(name, sizeof(name), "%s", group->name);
+	copy->name = name;
+	return 0;
+}
+
+static int show_node(struct print *p, struct paxosnl *nl, const char *node)
+{
+	struct paxosnl_leader leader = { .node = 0 };
+	struct paxosnl_group g = { .name = NULL };
+
+	if (paxosnl_group_dump(nl, show_group_cb, &g) ||
+	    (g.name && paxosnl_leader_get(nl, g.name, &leader)))
+		return fail_kernel(nl, "node %s", node);
+	print_begin(p);
+	print_number(p, "node", "node", (uint64_t)(*node - '0'));
+	print_string(p, "state", NULL, g.name ? paxosnl_state_name(g.state) : "stopped");
+	print_bool(p, "cut", "cut", node_has(node, SANDBOX_CUT));
+	if (leader.node)
+		print_number(p, "leader", "leader", leader.node);
+	if (g.name) {
+		print_number(p, "prefix", "prefix", g.prefix);
+		print_number(p, "trim", "trim", g.trim);
+	}
+	print_end(p);
+	return EXIT_DONE;
+}
+
+static int sandbox_show(struct ctl *ctl, int argc, char **argv)
+{
+	int rc = args_none(argc, argv) ? : check_inside();
+	struct paxosnl *nl;
+	char node[] = "1";
+
+	if (rc)
+		return rc;
+	print_list_begin(&ctl->print);
+	do {
+		rc = sandbox_open(&nl, node);
+		rc = rc ? fail_open(rc) : show_node(&ctl->print, nl, node);
+		paxosnl_close(nl);
+		++*node;
+	} while (!rc && node_has(node, ""));
+	print_list_end(&ctl->print);
+	return rc;
+}
+
+static const struct command commands[] = {
+	{ "run", sandbox_begin,
+	  "[ run ] [ nodes N ] [ group GROUP ] [ log-size BYTES ]\n"
+	  "                [ trim POLICY ] [ unprivileged ] -- COMMAND [ ARGUMENT... ]" },
+	{ "show", sandbox_show, "show" },
+	{ "cut", sandbox_cut, "cut NODE" },
+	{ "heal", sandbox_heal, "heal NODE" },
+	{ "stop", sandbox_stop, "stop NODE" },
+	{ "start", sandbox_start, "start NODE" },
+	{ "restart", sandbox_restart, "restart NODE" },
+};
+
+int do_sandbox(struct ctl *ctl, int argc, char **argv)
+{
+	int i;
+
+	for (i = 0; i < argc && strcmp(*argv, "run"); i++)
+		if (!strcmp(argv[i], "--"))
+			return sandbox_begin(ctl, argc, argv);
+	return ctl_command(ctl, "sandbox", commands, ARRAY_SIZE(commands), argc, argv);
+}

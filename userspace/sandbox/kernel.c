@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The functions of kernel.h and of the core's port that need no node. */
+#include <sodium.h>
+#include <time.h>
+
+#include "sandbox.h"
+
+struct xa_entry {
+	struct xa_entry *next;
+	unsigned long index;
+	void *item;
+};
+
+bool paxos_violated(const char *what, const char *file, int line)
+{
+	pr_err("%s:%d: violated: %s\n", file, line, what);
+	abort();
+}
+
+/* The results never leave the sandbox, so they need not equal those of a kernel. */
+u64 paxos_siphash(const u64 key[2], const void *data, size_t len)
+{
+	u64 hash;
+
+	crypto_shorthash_siphash24((u8 *)&hash, data, len, (const u8 *)key);
+	return hash;
+}
+
+void paxos_blake2s(u8 out[32], const void *data, size_t len)
+{
+	crypto_generichash(out, 32, data, len, NULL, 0);
+}
+
+/* The clock stands still while the process gets no CPU, so a busy host causes no election. */
+ktime_t ktime_get_boottime(void)
+{
+	static ktime_t now = 1000LL * NSEC_PER_MSEC, before;
+	struct timespec ts;
+	ktime_t real;
+
+	clock_gettime(CLOCK_MONOTONIC, &ts);
+	real = ts.tv_sec * 1000LL * NSEC_PER_MSEC + ts.tv_nsec;
+	now += min(real - before, 2 * TURN_MS * NSEC_PER_MSEC);
+	before = real;
+	return now;
+}
+
+void string_lower(char *to, const char *from)
+{
+	do
+		*to++ = tolower(*from);
+	while (*from++);
+}
+
+void strreplace(char *text, char old, char new)
+{
+	while ((text = strchr(text, old)))
+		*text++ = new;
+}
+
+int copy_struct_from_user(void *to, size_t size, const void *from, size_t length)
+{
+	if (length > size && !sodium_is_zero(from + size, length - size))
+		return -E2BIG;
+	memcpy(to, from, size);
+	return 0;
+}
+
+void list_add(struct hlist_node *entry, struct hlist_node *head)
+{
+	*entry = (struct hlist_node){ head->next, head };
+	if (head->next)
+		head->next->back = entry;
+	head->next = entry;
+}
+
+void list_del(struct hlist_node *entry)
+{
+	if (entry->back)
+		entry->back->next = entry->next;
+	if (entry->next)
+		entry->next->back = entry->back;
+	*entry = (struct hlist_node){ };
+}
+
+static struct xa_entry **xa_seek(const struct xarray *xa, unsigned long index)
+{
+	struct xa_entry **at = (struct xa_entry **)&xa->first;
+
+	while (*at && (*at)->index < index)
+		at = &(*at)->next;
+	return at;
+}
+
+/* Get the first item at or above *@index, and set that to its index. */
+void *xa_from(const struct xarray *xa, unsigned long *index)
+{
+	const struct xa_entry *e = *xa_seek(xa, *index);
+
+	if (!e)
+		return NULL;
+	*index = e->index;
+	return e->item;
+}
+
+void *xa_load(const struct xarray *xa, unsigned long index)
+{
+	const struct xa_entry *e = *xa_seek(xa, index);
+
+	return e && e->index == index ? e->item : NULL;
+}
+
+int xa_add(struct xarray *xa, unsigned long index, void *item)
+{
+	struct xa_entry **at = xa_seek(xa, index), *e;
+
+	if (*at && (*at)->index == index)
+		return -EBUSY;
+	e = malloc(sizeof(*e));
+	if (!e)
+		return -ENOMEM;
+	*e = (struct xa_entry){ *at, index, item };
+	*at = e;
+	return 0;
+}
+
+void xa_erase(struct xarray *xa, unsigned long index)
+{
+	struct xa_entry **at = xa_seek(xa, index), *e = *at;
+
+	if (!e || e->index != index)
+		return;
+	*at = e->next;
+	free(e);
+}

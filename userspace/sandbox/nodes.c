@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Starts and stops the nodes, and runs their loop. */
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "../paxosctl/sandbox/nodes.h"
+#include "control/config.h"
+#include "control/peer.h"
+#include "group/stats.h"
+#include "group/timer.h"
+#include "input/journal_work.h"
+#include "output/notify.h"
+#include "run.h"
+#include "sandbox.h"
+
+#define GROUP_ID	1
+#define ADDRESSES	0xc0000200	/* 192.0.2.0/24 is for documentation; nothing is sent there */
+#define EVENTS		32
+#define ROUNDS		16	/* of datagrams and writes, before the programs get a turn */
+
+#define for_each_node(net)	for (net = nodes; net < nodes + config.count; net++)
+
+static struct nodes_config config;
+static struct net nodes[SANDBOX_NODES_MAX];
+static u8 key[PAXOS_KEY_LEN];
+static int epoll;
+
+int source_watch(struct source *s, u32 events)
+{
+	struct epoll_event e = { events, { .ptr = s } };
+
+	return epoll_ctl(epoll, EPOLL_CTL_MOD, s->fd, &e) &&
+	       epoll_ctl(epoll, EPOLL_CTL_ADD, s->fd, &e) ? -errno : 0;
+}
+
+void source_close(struct source *s)
+{
+	epoll_ctl(epoll, EPOLL_CTL_DEL, s->fd, NULL);
+	close(s->fd);
+}
+
+struct net *node_find(u8 id)
+{
+	return id <= config.count ? &nodes[id - 1] : NULL;
+}
+
+static struct paxos_addr node_address(const struct net *net)
+{
+	return (struct paxos_addr){ AF_INET, htons(PAXOS_DEFAULT_PORT), { htonl(ADDRESSES + net->id) } };
+}
+
+static int node_start(struct net *net, struct netlink_ext_ack *extack)
+{
+	const struct paxos_group_params params = {
+		.id = GROUP_ID, .name = config.name, .node = net->id, .local = node_address(net),
+		.role = PAXOS_ROLE_VOTER, .log_size = config.log_size, .key = key, .journal = true,
+		.trimming = { config.trim_policy, config.keep },
+	};
+	int error = paxos_group_add(&net->home, &params, extack);
+	struct paxos_addr addr;
+	struct net *other;
+
+	for_each_node(other) {
+		addr = node_address(other);
+		if (!error && other != net)
+			error = paxos_peer_add(net->group, other->id, params.role, &addr, extack);
+	}
+	if (net->group)
+		paxos_notify_group(net->group);
+	return error;
+}
+
+static void node_stop(struct net *net)
+{
+	struct paxos_group *group = net->group;
+
+	store_settle(net);
+	paxos_group_get(group);
+	paxos_group_del(group, NULL);
+	paxos_notify_group_del(net, group);
+	paxos_store_close(group);
+	paxos_group_put(group);
+}
+
+/* The file SANDBOX_CUT tells the processes that transfer snapshots. */
+static int node_cut(struct net *net, bool cut)
+{
+	const int fd = cut ? openat(net->dir, SANDBOX_CUT, O_CREAT | O_CLOEXEC, 0600) : -1;
+
+	if (cut ? fd < 0 || close(fd) : unlinkat(net->dir, SANDBOX_CUT, 0) && errno != ENOENT)
+		return -errno;
+	net->cut = cut;
+	return 0;
+}
+
+int node_control(struct net *net, enum sandbox_op op, struct netlink_ext_ack *extack)
+{
+	switch (op) {
+	case SANDBOX_OP_CUT:
+	case SANDBOX_OP_HEAL:
+		return node_cut(net, op == SANDBOX_OP_CUT);
+	case SANDBOX_OP_STOP:
+		if (net->group)
+			node_stop(net);
+		channels_signal();
+		return 0;
+	case SANDBOX_OP_START:
+		return net->group ? 0 : node_start(net, extack);
+	default:
+		return -EOPNOTSUPP;
+	}
+}
+
+static int node_open(struct net *net)
+{
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	char id[] = { '0' + net->id, '\0' };
+	struct source *s = &net->listener;
+
+	net->home.net = net;
+	net->home.stats = paxos_stats_alloc();
+	sandbox_path(address.sun_path, id, "");
+	net->dir = open(address.sun_path, O_DIRECTORY | O_CLOEXEC);
+	net->file = openat(net->dir, "journal", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (!net->home.stats || net->file < 0)
+		return -errno;
+	sandbox_path(address.sun_path, id, SANDBOX_SOCKET);
+	s->fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	s->ready = handle_accept;
+	if (s->fd < 0 || bind(s->fd, (struct sockaddr *)&address, sizeof(address)) ||
+	    listen(s->fd, SOMAXCONN))
+		return -errno;
+	return source_watch(s, EPOLLIN);
+}
+
+const char *nodes_open(const struct nodes_config *given, int wake)
+{
+	static struct netlink_ext_ack extack;
+	static struct source waker;
+	struct net *net;
+	int error;
+
+	config = *given;
+	get_random_bytes(key, sizeof(key));
+	epoll = epoll_create1(EPOLL_CLOEXEC);
+	waker.fd = wake;
+	error = epoll < 0 ? -errno : source_watch(&waker, EPOLLIN);
+	for_each_node(net)
+		net->id = net - nodes + 1;
+	for_each_node(net)
+		error = error ? : node_open(net) ? : node_start(net, &extack);
+	return error ? extack._msg ? : strerror(-error) : NULL;
+}
+
+/* Returns the time of the node's next work. */
+static u64 node_work(struct net *net, u64 now)
+{
+	struct paxos_group *group = net->group;
+
+	/* The core refuses this until it has heard of all voters. */
+	if (net == nodes && group->core.state == PAXOS_STATE_CONFIGURED)
+		paxos_group_step(group, &(struct paxos_event){ .type = PAXOS_EVENT_INIT });
+	if (group->armed <= now)
+		paxos_group_step(group, &(struct paxos_event){ .type = PAXOS_EVENT_TICK });
+	if (store_deadline(net) <= now)
+		store_write(net);
+	if (group->refill.pending) {
+		group->refill.pending = false;
+		paxos_run_refill(&group->refill);
+	}
+	return min(group->armed, store_deadline(net));
+}
+
+/* Returns the ms until the next work. */
+static int nodes_work(void)
+{
+	struct net *net;
+	u64 now, due, at;
+	int round;
+
+	for (round = 0; round < ROUNDS; round++) {
+		now = paxos_timer_now();
+		due = now + TURN_MS;
+		for_each_node(net) {
+			at = net->group ? node_work(net, now) : U64_MAX;
+			due = min(due, at);
+		}
+		if (!network_deliver() && due > now)
+			return due - now;
+	}
+	return 0;
+}
+
+bool nodes_turn(void)
+{
+	const int timeout = nodes_work();
+	struct epoll_event events[EVENTS];
+	bool woken = false;
+	struct source *s;
+	int n, i;
+
+	channels_signal();
+	n = epoll_wait(epoll, events, EVENTS, timeout);
+	for (i = 0; i < n; i++) {
+		s = events[i].data.ptr;
+		if (s->ready)
+			s->ready(s, events[i].events);
+		else
+			woken = true;
+	}
+	return woken;
+}
+
+bool nodes_are_ready(void)
+{
+	const struct net *net;
+
+	for_each_node(net)
+		if (net->group->core.state != PAXOS_STATE_VOTING || !net->group->core.leader.ballot)
+			return false;
+	return true;
+}
