@@ -175,7 +175,8 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  *   values, and the handle tries again later.
  * - ENOENT: the group no longer exists on this host, perhaps only because it is being restarted.
  *
- * After the following errors, close the handle and discard the application's state:
+ * After the following errors, the handle gives up its locks and elections. Close it, and discard
+ * the application's state:
  *
  * - ECANCELED: a callback of the application has failed.
  * - EBADMSG: the snapshot is damaged.
@@ -672,7 +673,8 @@ struct paxosnl_lock;
  * enum paxosnl_lock_state - the state of a claim, as the process that owns it sees it
  * @PAXOSNL_LOCK_WAITING: the claim does not hold the lock yet
  * @PAXOSNL_LOCK_HELD: the claim holds the lock
- * @PAXOSNL_LOCK_LOST: the claim held the lock, but was not renewed in time. This state is final.
+ * @PAXOSNL_LOCK_LOST: the claim held the lock, but was not renewed in time, or the handle's
+ *	application has ended. This state is final.
  * @PAXOSNL_LOCK_DENIED: the claim will not get the lock, and paxosnl_lock_wait() says why. This
  *	state is final.
  */
@@ -747,6 +749,7 @@ enum paxosnl_status paxosnl_election_open(struct paxosnl_log *log, const char *n
  * - PAXOSNL_REFUSED with EBUSY: paxosnl_lock_try() found that another claim held the lock.
  * - PAXOSNL_REFUSED with ESTALE: the claim held the lock, and has lost it.
  * - PAXOSNL_FAILED with ECANCELED: a callback has closed the claim.
+ * - The error of paxosnl_log_run() that has ended the handle's application.
  *
  * A claim from paxosnl_lock_try() also ends if any other error occurs before it gets the lock. This
  * function then returns that error, which may be PAXOSNL_NOT_KNOWN.
@@ -777,7 +780,8 @@ uint64_t paxosnl_lock_token(const struct paxosnl_lock *lock);
  * paxosnl_lock_left - tell how much longer a claim holds its lock if it is not renewed
  * @lock: the claim
  *
- * Begin only work that ends within this time.
+ * Begin only work that ends within this time. Even if the handle's application fails, no other
+ * claim gets the lock earlier, unless the program closes this one.
  *
  * Return: the time in ms, 0 = the claim does not hold the lock.
  */
@@ -790,6 +794,18 @@ unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock);
  * Does not wait. paxosnl_log_flush() waits until the release is decided.
  */
 void paxosnl_lock_close(struct paxosnl_lock *lock);
+
+/**
+ * paxosnl_lock_close_begin - do the same as paxosnl_lock_close(), and report the release
+ * @lock: the claim in any state
+ * @done: called once, within the timeout of the handle, unless this function fails. With
+ *	PAXOSNL_OK, the release is decided. Otherwise the claim may stay until it expires.
+ * @data: passed to @done
+ *
+ * Return: PAXOSNL_OK; or PAXOSNL_FAILED, and the claim is still open.
+ */
+enum paxosnl_status paxosnl_lock_close_begin(struct paxosnl_lock *lock, paxosnl_done_cb done,
+					     void *data);
 
 /**
  * struct paxosnl_claim - a place in the queue of a lock or an election

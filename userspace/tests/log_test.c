@@ -334,7 +334,7 @@ int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request
 	if (!ch->node->cut && !ch->node->deaf)
 		ch->node->prefix = decided;
 	/* This kernel is release 0.2. */
-	if (request == PAXOS_CHANNEL_SKIM)
+	if (request == PAXOS_CHANNEL_SKIM || request == PAXOS_CHANNEL_ROSTER)
 		return -ENOTTY;
 	if (request == PAXOS_CHANNEL_READ)
 		return channel_read(ch, call);
@@ -1322,6 +1322,74 @@ static void closed_handle_releases_its_locks(void)
 	check(!paxosnl_log_open(&here->log, "g") && claims_are(2, ""));
 }
 
+static void release_is_reported_once(void)
+{
+	struct paxosnl_lock *a, *b, *denied;
+
+	begin();
+	n_receipts = 0;
+	a = join(0, "x");
+	b = join(0, "y");
+	check(!paxosnl_lock_try(at(0), "x", TTL, &denied) && paxosnl_lock_wait(denied, -1));
+	check(paxosnl_lock_close_begin(a, NULL, NULL) == PAXOSNL_FAILED && holds(0, a));
+	check(!paxosnl_lock_close_begin(denied, keep_receipt, NULL) && !locks_wake(at(0)));
+	check(!paxosnl_lock_close_begin(a, keep_receipt, NULL) && !n_receipts);
+	pass(2, 1, 0);
+	check(n_receipts == 2 && !receipts[0].status && !receipts[1].status);
+	check(claims_are(1, "y=2 "));
+	nodes[0].cut = true;
+	paxosnl_log_set_timeout(at(0), 50);
+	check(!paxosnl_lock_close_begin(b, keep_receipt, NULL));
+	pass(45, 1, 0);
+	check(n_receipts == 2);
+	pass(10, 1, 0);
+	check(n_receipts == 3 && receipts[2].status == PAXOSNL_NOT_KNOWN);
+	check(!paxosnl_log_flush(at(0)));
+}
+
+static void failed_application_gives_up_its_claims(void)
+{
+	struct paxosnl_lock *held, *waiting, *timed, *next, *later;
+	int64_t promised;
+
+	begin();
+	follow(0, NULL, 0);
+	held = join(0, "x");
+	timed = join(0, "y");
+	waiting = join(0, "y");
+	next = join(1, "x");
+	later = join(1, "y");
+	at(0);
+	promised = ms + paxosnl_lock_left(timed);
+	check(!paxosnl_log_append(at(1), NULL, "!", 1, NULL));
+	check(paxosnl_log_run(at(0), 0) && errno == ECANCELED);
+	check(paxosnl_lock_state(held) == PAXOSNL_LOCK_LOST && !paxosnl_lock_left(timed));
+	check(paxosnl_lock_wait(waiting, 0) == PAXOSNL_FAILED && errno == ECANCELED);
+	check(paxosnl_lock_open(at(0), "z", TTL, &held) == PAXOSNL_FAILED && errno == ECANCELED);
+	pass(2, 2, 0);
+	check(holds(1, next));
+	while (ms < promised + TTL && !holds(1, later)) {
+		paxosnl_log_run(at(0), 0);
+		pass(1, 2, 2);
+	}
+	check(ms >= promised && holds(1, later));
+}
+
+static void old_module_tells_no_leader(void)
+{
+	struct paxosnl_info info = { sizeof(info) - 1 };
+	uint64_t recovery;
+
+	begin();
+	check(paxosnl_log_info(at(0), &info) == PAXOSNL_FAILED && errno == EINVAL);
+	check(paxosnl_log_recovery(at(0), &recovery) == PAXOSNL_FAILED && errno == EINVAL);
+	info.size++;
+	check(paxosnl_log_info(at(0), &info) == PAXOSNL_REFUSED && errno == EOPNOTSUPP);
+	check(paxosnl_log_recovery(follow(0, NULL, 0), &recovery) && errno == EOPNOTSUPP);
+	check(strstr(paxosnl_log_error(at(0)), "load 0.3"));
+	check(!paxosnl_log_execute(at(0), NULL, "a", 1, NULL, NULL) && !strcmp(applied, "a"));
+}
+
 static void idle_holder_wakes_for_its_renewal(void)
 {
 	begin();
@@ -1742,6 +1810,9 @@ static void run_all(void)
 	run(lock_ends_with_the_log_of_its_group);
 	run(candidate_reads_no_log_without_locks);
 	run(holders_never_overlap);
+	run(release_is_reported_once);
+	run(failed_application_gives_up_its_claims);
+	run(old_module_tells_no_leader);
 }
 
 int main(void)

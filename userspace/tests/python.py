@@ -24,7 +24,7 @@ import threading
 import time
 import traceback
 import unittest
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import CancelledError, ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import quote
 
@@ -261,16 +261,138 @@ def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
     a.wait()
 
 
-def test_exception_in_apply_ends_the_application_but_not_its_lock():
-    with at(0, Sum()) as log, log.lock('a', ttl=PATIENT) as lock, at(1) as other:
-        with raises(paxos.NoResult) as caught:
-            log.execute(b'no number')
-        assert isinstance(caught.exception.__cause__, ValueError)
-        for call in log.wait, log.sync, lambda: log.execute(b'1'):
-            with raises(paxos.Failed) as caught:
-                call()
+def test_exception_in_apply_ends_the_application_and_its_locks():
+    def names():
+        other.sync()
+        return [claim.name for claim in other.claims()]
+
+    with at(0, Sum()) as log, at(1) as other:
+        with raises(paxos.LockLost), log.lock('timed', ttl=10 * PATIENT) as timed, \
+                raises(paxos.LockLost), log.election('e', ttl=10 * PATIENT) as elected:
+            assert timed.left > PATIENT
+            with raises(paxos.NoResult) as caught:
+                log.execute(b'no number')
             assert isinstance(caught.exception.__cause__, ValueError)
-        assert lock.held and len(other.claims()) == 1
+            assert not elected.held and not timed.left
+            for call in log.wait, log.sync, lambda: log.execute(b'1'), log.lock('new').__enter__:
+                with raises(paxos.Failed) as caught:
+                    call()
+                assert isinstance(caught.exception.__cause__, ValueError)
+            wait_for(lambda: 'e' not in names())
+            assert names() == ['timed']
+        assert not names()
+
+
+def test_each_exception_of_a_read_ends_that_call():
+    class Stop(StopIteration):
+        pass
+
+    class Falsy(Exception):
+        def __len__(self):
+            return 0
+
+    def throw(kind):
+        raise kind
+
+    async def main():
+        async with at(0, kind=paxos.AsyncLog) as log:
+            for kind in kinds:
+                try:
+                    await log.read(lambda: throw(kind))
+                except BaseException as error:
+                    assert type(error.__cause__ if type(error) is RuntimeError else error) is kind
+                else:
+                    raise AssertionError(kind)
+
+    kinds = StopIteration, Stop, Falsy, SystemExit, GeneratorExit, CancelledError
+    with at(0) as log:
+        for kind in kinds:
+            raises(kind, log.read, lambda: throw(kind))
+    asyncio.run(main())
+
+
+def test_exit_in_the_callback_of_a_future_spares_the_log():
+    def submit():
+        for value in bytes(32769), b'':
+            future = log.submit(value)
+            future.add_done_callback(sys.exit)
+            future.add_done_callback(called.append)
+
+    with at(0) as log:
+        called = []
+        log.read(submit)
+        log.append(b'')
+        assert len(called) == 2
+
+
+def test_timeout_ends_the_calls_that_wait_behind_it():
+    (state / 'cut.0').touch()
+    with at(0, timeout=0.2) as log:
+        futures = log._handle.queue(lambda future: future.set_result(
+            [log.submit(b'') for _ in range(3000)])).result()
+    kinds = [type(future.exception(0)) for future in futures]
+    assert kinds == [paxos.NotKnown] * 1024 + [paxos.Refused] * 1976
+
+
+def test_interrupt_ends_all_blocks_within_one_timeout():
+    def hang():
+        hanging.set()
+        go_on.wait(PATIENT)
+
+    def block(log):
+        log._handle.read(hang)
+        assert hanging.wait(PATIENT)
+
+    def blocking():
+        with raises(KeyboardInterrupt), at(0) as log, log.lock('a', ttl=PATIENT), \
+                log.lock('b', ttl=PATIENT):
+            block(log)
+            log._handle.timeout = 0.2
+            unsent.append(log.submit(b''))
+            raise KeyboardInterrupt
+        return log
+
+    async def cancelled():
+        with raises(asyncio.CancelledError):
+            async with at(0, kind=paxos.AsyncLog) as log, log.lock('a', ttl=PATIENT), \
+                    log.lock('b', ttl=PATIENT):
+                block(log)
+                log._handle.timeout = 0.2
+                unsent.append(log._handle.append(b'', None))
+                asyncio.current_task().cancel()
+                await log.wait()
+        return log
+
+    waits, unsent = [], []
+    wait, settle = paxos._blocking.wait, paxos._aio.settle
+    paxos._blocking.wait = lambda futures, left: waits.append(left) or wait(futures, left)
+    paxos._aio.settle = lambda future, left: waits.append(left) or settle(future, left)
+    for program in blocking, lambda: asyncio.run(cancelled()):
+        hanging, go_on = threading.Event(), threading.Event()
+        waits.clear()
+        handle = program()._handle
+        assert not handle.closed.done() and len(waits) == 3 and sum(waits) < 0.21, waits
+        go_on.set()
+        raises(paxos.Refused, unsent.pop().result)
+        handle.closed.result()
+
+
+def test_end_of_a_block_waits_for_the_release():
+    async def main():
+        async with at(0, kind=paxos.AsyncLog) as log:
+            async with log.lock('l', ttl=PATIENT):
+                log._handle.urge(lambda: time.sleep(0.1))
+            other.sync()
+            assert not other.claims()
+
+    with at(0) as log, at(1) as other:
+        with log.lock('l', ttl=PATIENT):
+            log._handle.urge(lambda: time.sleep(0.1))
+        other.sync()
+        assert not other.claims()
+        asyncio.run(main())
+    with at(0, timeout=0.5) as log, log.lock('l', ttl=PATIENT):
+        (state / 'cut.0').touch()
 
 
 def test_exception_in_save_or_read_reaches_only_its_caller():

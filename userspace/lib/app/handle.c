@@ -224,6 +224,8 @@ static bool log_step_reader(struct paxosnl_log *log)
 		failure_of(&log->stuck, log->nl, rc);
 	if (rc < 0 && rc != -ENODATA)
 		log->unreported = log->stuck;
+	if (rc < 0 && r->broken)
+		locks_give_up(log);
 	/* A failed save does not stall the reader, because the application's state is intact. */
 	if (rc < 0 && rc == r->unsaved)
 		log->stuck.status = PAXOSNL_OK;
@@ -739,7 +741,9 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
 		return status;
 	while (log_step_view(log))
 		continue;
+	log->busy = true;
 	locks_step(log);
+	log->busy = false;
 	log_arm(log);
 	if (log->blind.status)
 		return log_return(log, &log->blind);

@@ -148,6 +148,7 @@ void errands_free(struct paxosnl_log *log);
 uint64_t lock_until(const struct paxosnl_lock *lock);
 void locks_step(struct paxosnl_log *log);
 uint64_t locks_wake(const struct paxosnl_log *log);
+void locks_give_up(struct paxosnl_log *log);
 void locks_close(struct paxosnl_log *log);
 void locks_free(struct paxosnl_log *log);
 

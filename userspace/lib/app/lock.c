@@ -31,6 +31,7 @@
  * @token: fencing token (instance at which the claim got the lock), 0 = the claim has never held
  *	the lock
  * @until: time at which this process loses the lock, unless the claim is renewed
+ * @promised: the highest @until that paxosnl_lock_left() has told
  * @pending: number of requests without a result
  * @applied: the last successful request of this lock is in the log at or below this instance. The
  *	lock ignores the handle's view of the claims until the view has reached this instance,
@@ -44,7 +45,9 @@
  * @awaited: paxosnl_lock_wait() is using this structure, so the structure must not be freed even if
  *	a callback closes the lock
  * @closed: the program has closed the lock
- * @failure: why the lock is not held
+ * @done: gets the result of the release, NULL = paxosnl_log_flush() does
+ * @data: passed to @done
+ * @failure: why the lock is not held; after the close, why the release has failed
  */
 struct paxosnl_lock {
 	TAILQ_ENTRY(paxosnl_lock) link;
@@ -55,6 +58,7 @@ struct paxosnl_lock {
 	enum paxosnl_lock_state state;
 	uint64_t token;
 	uint64_t until;
+	uint64_t promised;
 	unsigned int pending;
 	uint64_t applied;
 	unsigned int logs;
@@ -63,6 +67,8 @@ struct paxosnl_lock {
 	uint64_t deadline;
 	bool awaited;
 	bool closed;
+	paxosnl_done_cb done;
+	void *data;
 	struct failure failure;
 };
 
@@ -116,7 +122,11 @@ static void lock_done_cb(const struct paxosnl_receipt *receipt, void *data)
 	}
 	if (lock->closed && !lock->pending) {
 		log->releases--;
-		log_keep_failure(receipt, log);
+		if (!lock->done)
+			log_keep_failure(receipt, log);
+		else if (receipt->status)
+			failure_set(&lock->failure, receipt->status, receipt->error, "%s",
+				    receipt->why);
 	}
 }
 
@@ -260,10 +270,21 @@ static void lock_rouse(struct paxosnl_lock *lock)
 	TAILQ_INSERT_TAIL(&log->locks, lock, link);
 }
 
+static void lock_report_release(const struct paxosnl_lock *lock)
+{
+	const struct failure *f = &lock->failure;
+	const struct paxosnl_receipt receipt = {
+		f->status, f->status ? f->error : 0, .why = f->status ? f->why : "",
+	};
+
+	lock->done(&receipt, lock->data);
+}
+
 /* Update each lock of a handle from its claim, and renew the claim. Free the released locks. */
 void locks_step(struct paxosnl_log *log)
 {
 	const bool all = log->blind.status || log->upsets != log->view.upsets;
+	struct lock_list released = TAILQ_HEAD_INITIALIZER(released);
 	struct paxosnl_lock *lock, *next;
 	struct claim *c;
 
@@ -274,13 +295,20 @@ void locks_step(struct paxosnl_log *log)
 		next = TAILQ_NEXT(lock, link);
 		if (lock->closed && !lock->pending && !lock->awaited) {
 			TAILQ_REMOVE(&log->locks, lock, link);
-			free(lock);
+			TAILQ_INSERT_HEAD(&released, lock, link);
 			continue;
 		}
 		c = lock_step(lock);
 		if (c && lock->state == PAXOSNL_LOCK_HELD && !lock->pending &&
 		    c->stamp == lock->own.stamp)
 			lock_rest(lock, c);
+	}
+	/* A callback may open and close other locks, so it must not run in the loop above. */
+	for (lock = TAILQ_FIRST(&released); lock; lock = next) {
+		next = TAILQ_NEXT(lock, link);
+		if (lock->done)
+			lock_report_release(lock);
+		free(lock);
 	}
 }
 
@@ -293,6 +321,8 @@ uint64_t locks_wake(const struct paxosnl_log *log)
 	TAILQ_FOREACH(lock, &log->locks, link)
 		if (lock_is_live(lock))
 			at = MIN(at, lock_due(lock));
+		else if (lock->done && !lock->pending)
+			return 0;
 	if (at == UINT64_MAX)
 		return at;
 	now = nl_uptime();
@@ -321,6 +351,8 @@ static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, 
 		return log_fail(log, EINVAL, "invalid value: expected at most 255 bytes");
 	if (ttl < PAXOSNL_TTL_MIN)
 		return log_fail(log, EINVAL, "invalid time to live: expected at least 100 ms");
+	if (log->reader && log->reader->broken)
+		return log_fail(log, -log->reader->broken, log->stuck.why);
 	status = log_may_submit(log) ? : log_watch_locks(log);
 	if (status)
 		return status;
@@ -407,11 +439,36 @@ unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock)
 {
 	const uint64_t now = nl_uptime();
 
+	((struct paxosnl_lock *)lock)->promised = MAX(lock->promised, lock_until(lock));
 	return (unsigned int)(MAX(lock_until(lock), now) - now);
+}
+
+/*
+ * The application has ended, so another process must take over. The program may have begun work
+ * within the time that paxosnl_lock_left() has told. Such a claim is left to expire.
+ */
+void locks_give_up(struct paxosnl_log *log)
+{
+	struct paxosnl_lock *lock;
+
+	while ((lock = TAILQ_FIRST(&log->resting)))
+		lock_rouse(lock);
+	TAILQ_FOREACH(lock, &log->locks, link) {
+		if (!lock_is_live(lock))
+			continue;
+		lock_end(lock, ESTALE, log->stuck.why);
+		if (!lock->token)
+			lock->failure = log->stuck;
+		if (nl_uptime() >= lock->promised)
+			lock_request(lock, CLAIM_RELEASE);
+	}
+	writer_step(&log->requests);
 }
 
 void paxosnl_lock_close(struct paxosnl_lock *lock)
 {
+	int rc = 0;
+
 	if (!lock || lock->closed)
 		return;
 	lock_rouse(lock);
@@ -423,9 +480,25 @@ void paxosnl_lock_close(struct paxosnl_lock *lock)
 	 * If the release fails, the claim will expire instead.
 	 */
 	if (lock->failure.error != EBUSY || lock->token)
-		lock_request(lock, CLAIM_RELEASE);
+		rc = lock_request(lock, CLAIM_RELEASE);
+	failure_set(&lock->failure, rc ? PAXOSNL_FAILED : PAXOSNL_OK, -rc,
+		    "the release cannot be queued, so the claim will expire");
 	lock->log->releases += !!lock->pending;
 	locks_send(lock->log);
+}
+
+enum paxosnl_status paxosnl_lock_close_begin(struct paxosnl_lock *lock, paxosnl_done_cb done,
+					     void *data)
+{
+	const enum paxosnl_status status = log_need_callback(lock->log, done) ? :
+					   log_may_use(lock->log);
+
+	if (status)
+		return status;
+	lock->done = done;
+	lock->data = data;
+	paxosnl_lock_close(lock);
+	return PAXOSNL_OK;
 }
 
 void locks_close(struct paxosnl_log *log)
@@ -434,8 +507,10 @@ void locks_close(struct paxosnl_log *log)
 
 	while ((lock = TAILQ_FIRST(&log->resting)))
 		lock_rouse(lock);
-	TAILQ_FOREACH(lock, &log->locks, link)
+	TAILQ_FOREACH(lock, &log->locks, link) {
+		lock->done = NULL;
 		paxosnl_lock_close(lock);
+	}
 }
 
 /*

@@ -4,6 +4,7 @@ from asyncio import wrap_future
 from collections.abc import Callable
 from typing import Any, Self, TypeVar
 
+from ._futures import patience, settle
 from ._handle import Handle
 from ._lock import BaseLock
 from ._types import Application, Claim, Info, Receipt
@@ -19,12 +20,15 @@ class AsyncLock(BaseLock):
         try:
             await wrap_future(acquired)
         except BaseException:
-            self._release(check=False)
+            self._release()
             raise
         return self
 
     async def __aexit__(self, kind: object, *_: object) -> None:
-        self._release(check=kind is None)
+        with patience(self._handle.timeout) as left:
+            await settle(self._release(), self._handle.timeout if left is None else left)
+        if kind is None:
+            self._check()
 
 
 class AsyncLog:
@@ -50,7 +54,7 @@ class AsyncLog:
         return await wrap_future(self._handle.execute(value, topic))
 
     async def read(self, function: Callable[[], T]) -> T:
-        return await wrap_future(self._handle.read(function))
+        return (await wrap_future(self._handle.read(function)))()
 
     async def sync(self) -> None:
         await self.read(lambda: None)
@@ -78,4 +82,8 @@ class AsyncLog:
         await wrap_future(self._handle.ended)
 
     async def close(self) -> None:
-        await wrap_future(self._handle.close())
+        try:
+            with patience(self._handle.timeout) as left:
+                await settle(self._handle.close(), left)
+        finally:
+            self._handle.abandon()

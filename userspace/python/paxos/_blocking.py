@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The interface for threads."""
 from collections.abc import Callable
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from typing import Any, Self, TypeVar
 
+from ._futures import patience
 from ._handle import Handle
 from ._lock import BaseLock
 from ._types import Application, Claim, Info, Receipt
@@ -20,12 +21,17 @@ class Lock(BaseLock):
         try:
             acquired.result()
         except BaseException:
-            self._release(check=False)
+            self._release()
             raise
         return self
 
     def __exit__(self, kind: object, *_: object) -> None:
-        self._release(check=kind is None)
+        released = self._release()
+        if not self._handle.is_own_thread():
+            with patience(self._handle.timeout) as left:
+                wait([released], self._handle.timeout if left is None else left)
+        if kind is None:
+            self._check()
 
 
 class Log:
@@ -63,7 +69,7 @@ class Log:
 
     def read(self, function: Callable[[], T]) -> T:
         """Read linearizably: call function() on the latest state, while no apply() runs."""
-        return self._waiting().read(function).result()
+        return self._waiting().read(function).result()()
 
     def sync(self) -> None:
         """Wait until the application has each value that was decided before the call."""
@@ -102,8 +108,15 @@ class Log:
         self._waiting().ended.result()
 
     def close(self) -> None:
-        """Wait for the calls in progress, release the locks, and end the log's thread."""
+        """Wait for the calls in progress, release the locks, and end the log's thread.
+
+        After Ctrl-C, wait for at most one timeout, and then drop the calls that are not sent yet.
+        """
         closed = self._handle.close()
         if not closed.done():
             self._handle.may_wait()
-            closed.result()
+            try:
+                with patience(self._handle.timeout) as left:
+                    wait([closed], left)
+            finally:
+                self._handle.abandon()

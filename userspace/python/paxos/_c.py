@@ -10,7 +10,7 @@ from typing import Any
 from ._errors import Failed
 
 OK, FAILED, REFUSED, NOT_KNOWN, NO_RESULT = range(5)
-LOCK_WAITING = 0
+LOCK_WAITING, LOCK_HELD = range(2)
 IN_FLIGHT = 1024
 NAME_MAX = 255
 
@@ -87,6 +87,7 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'lock_token': (c_uint64, c_void_p),
     'lock_left': (c_uint, c_void_p),
     'lock_close': (None, c_void_p),
+    'lock_close_begin': (c_int, c_void_p, DoneCb, c_void_p),
 }
 
 

@@ -17,10 +17,11 @@ from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from . import _c
 from ._errors import Error, Failed, NoResult, NotKnown, Refused
+from ._futures import Promise, capture, logger, running
 from ._types import ALL_TOPICS, Application, Claim, Entry, Info, Position, Receipt, StateMachine
 
 T = TypeVar('T')
@@ -28,7 +29,6 @@ ERRORS = {_c.FAILED: Failed, _c.REFUSED: Refused, _c.NOT_KNOWN: NotKnown, _c.NO_
 # See paxosnl_log_run(). After these errors, the application gets no more values.
 FINAL = {errno.ECANCELED, errno.EBADMSG, errno.EMEDIUMTYPE, errno.ENODEV, errno.ESTALE,
          errno.ERANGE}
-logger = logging.getLogger('paxos')
 
 
 def now() -> float:
@@ -46,24 +46,35 @@ class Call:
     applied: Any = None
 
 
+class Job(NamedTuple):
+    """Work for the handle's thread. If it asks the group, unsent is its error when dropped."""
+
+    future: Future[Any]
+    run: Callable[[Future[Any]], None]
+    unsent: type[Error] | None = None
+
+
 class Handle:
     def __init__(self, group: str | int, application: Application | None, timeout: float) -> None:
         self.lib = _c.library()
         self.log = ctypes.c_void_p()
         self.application = application
+        self.timeout = timeout
         self.pid = os.getpid()
+        #: apply() or load() has raised an exception
+        self.failed = False
         #: the thread calls each of these after each run, and with True before it closes the handle
         self.watchers: list[Callable[[bool], None]] = []
         #: the thread calls the watchers at the earliest of these times (see now()), too
         self.deadlines: dict[object, float] = {}
         #: done when the application has failed for good, or when the handle is closed
-        self.ended: Future[None] = Future()
-        self.closed: Future[None] = Future()
-        self.ended.set_running_or_notify_cancel()
-        self.closed.set_running_or_notify_cancel()
+        self.ended: Future[None] = running()
+        self.closed: Future[None] = running()
         self._mutex = threading.RLock()  # for _closing and _wake; a signal handler may reenter
-        self._closing = False
-        self._jobs: deque[tuple[Future[Any], Callable[[Future[Any]], None]]] = deque()
+        self._closing = self._finished = False
+        self._jobs: deque[Job] = deque()
+        self._urgent: deque[Callable[[], None]] = deque()
+        self._backlog = False  # the jobs wait for the calls in flight
         self._calls: dict[int, Call] = {}
         self._keys = itertools.count(1)
         self._raised: BaseException | None = None
@@ -101,13 +112,17 @@ class Handle:
 
     # The application
 
-    def _guard(self, function: Callable[[Any], None]) -> Callable[[Any, Any], int]:
+    def _guard(self, function: Callable[[Any], None],
+               final: bool = True) -> Callable[[Any, Any], int]:
         def callback(argument: Any, _: Any) -> int:
             try:
                 function(argument)
                 return 0
             except BaseException as error:
-                self._raised = error
+                if not self.failed:
+                    self._raised = error
+                if final:
+                    self.failed = True
                 return 1
         return callback
 
@@ -151,9 +166,9 @@ class Handle:
             _c.unsigned('hash', running_hash), _c.EntryCb(self._guard(self._apply)),
             load=_c.FileCb(self._guard(load)))
         if type(machine).save is not StateMachine.save:
-            self._service.save = _c.FileCb(self._guard(save))
+            self._service.save = _c.FileCb(self._guard(save, False))
         if type(machine).freeze is not StateMachine.freeze:
-            self._service.freeze = _c.FileCb(self._guard(lambda _: machine.freeze()))
+            self._service.freeze = _c.FileCb(self._guard(lambda _: machine.freeze(), False))
         self.check(self.lib.paxosnl_log_serve(self.log, self._service, None))
 
     # The handle's thread
@@ -181,6 +196,11 @@ class Handle:
             elif raw.status:
                 error = self._error(raw.status, raw.error, raw.why)
                 error.receipt = receipt if receipt.client else None
+                # Otherwise a later value would overtake this one, and wait for another timeout.
+                if self._backlog and (raw.status in (_c.REFUSED, _c.NOT_KNOWN) or
+                                      raw.error == errno.ETIMEDOUT):
+                    self._backlog = False
+                    self._drop_jobs(raw.error, f'an earlier one has failed: {error.strerror}')
                 raise error
             else:
                 result = call.finish(call, receipt)
@@ -189,16 +209,28 @@ class Handle:
         else:
             call.future.set_result(result)
 
+    def _drop_jobs(self, number: int, why: str) -> None:
+        with self._mutex:
+            jobs = list(self._jobs)
+            self._jobs.clear()
+            self._jobs.extend(job for job in jobs if not job.unsent)
+        for future, _, unsent in jobs:
+            if unsent and future.set_running_or_notify_cancel():
+                future.set_exception(unsent(number, f'the call was not sent: {why}'))
+
     def _start_jobs(self) -> None:
+        while self._urgent:
+            self._urgent.popleft()()
         while self._jobs and len(self._calls) < _c.IN_FLIGHT:
-            future, job = self._jobs.popleft()
+            future, job, _ = self._jobs.popleft()
             try:
                 if future.set_running_or_notify_cancel():
                     job(future)
             except Exception as error:
                 future.set_exception(error)
+        self._backlog = len(self._calls) >= _c.IN_FLIGHT
 
-    # A failed application does not end the thread, because the program still relies on its locks.
+    # A failed application does not end the thread, because the program may still append.
     def _run(self) -> None:
         status = self.lib.paxosnl_log_run(self.log, 0)
         if not status or self.ended.done():
@@ -223,7 +255,8 @@ class Handle:
 
     def _is_finished(self) -> bool:
         with self._mutex:
-            return self._closing and not self._jobs and not self._calls
+            self._finished = self._closing and not (self._jobs or self._urgent or self._calls)
+            return self._finished
 
     def _main(self) -> None:
         poll = select.poll()
@@ -247,9 +280,12 @@ class Handle:
 
     # Any thread
 
+    def is_own_thread(self) -> bool:
+        return threading.current_thread() is self._thread
+
     def may_wait(self) -> None:
         self._check_process()
-        if threading.current_thread() is self._thread:
+        if self.is_own_thread():
             raise Failed(errno.EDEADLK, "a function that runs in the log's thread must not wait")
 
     def _check_process(self) -> None:
@@ -260,24 +296,40 @@ class Handle:
         with contextlib.suppress(BlockingIOError):
             os.write(self._wake, b'.')
 
-    def queue(self, job: Callable[[Future[T]], None]) -> Future[T]:
+    def queue(self, job: Callable[[Future[T]], None],
+              unsent: type[Error] | None = None) -> Future[T]:
         """Let the thread call job(), which sees to it that the future gets a result."""
         self._check_process()
-        future: Future[T] = Future()
+        future: Future[T] = Promise()
         with self._mutex:
             if self._closing:
                 raise Failed(errno.EBADF, 'the log is closed')
-            self._jobs.append((future, job))
+            self._jobs.append(Job(future, job, unsent))
             self._wake_thread()
         return future
 
+    def urge(self, work: Callable[[], None]) -> bool:
+        """Let the thread call work() before all jobs. Returns False if it takes no more work."""
+        if os.getpid() != self.pid:
+            return False
+        with self._mutex:
+            if not self._finished:
+                self._urgent.append(work)
+                self._wake_thread()
+            return not self._finished
+
+    def start(self, function: Any, arguments: tuple[Any, ...], call: Call) -> None:
+        """In the thread: call a function of the library that passes its result to a callback."""
+        key = next(self._keys)
+        self.check(function(*arguments, self._done_cb, key))
+        self._calls[key] = call
+
     def _begin(self, function: Any, arguments: tuple[Any, ...],
-               finish: Callable[[Call, Receipt], T], refusal_is_false: bool = False) -> Future[T]:
+               finish: Callable[[Call, Receipt], T], refusal_is_false: bool = False,
+               unsent: type[Error] = NotKnown) -> Future[T]:
         def job(future: Future[T]) -> None:
-            key = next(self._keys)
-            self.check(function(self.log, *arguments, self._done_cb, key))
-            self._calls[key] = Call(future, finish, refusal_is_false)
-        return self.queue(job)
+            self.start(function, (self.log, *arguments), Call(future, finish, refusal_is_false))
+        return self.queue(job, unsent)
 
     @staticmethod
     def _value(value: bytes, topic: str | None) -> tuple[bytes | None, bytes, int]:
@@ -286,20 +338,20 @@ class Handle:
 
     def append(self, value: bytes, topic: str | None) -> Future[Receipt]:
         return self._begin(self.lib.paxosnl_log_submit, self._value(value, topic),
-                           lambda _, receipt: receipt)
+                           lambda _, receipt: receipt, unsent=Refused)
 
     def execute(self, value: bytes, topic: str | None) -> Future[Any]:
         if topic is None and self.application is not None and self.application.topic != ALL_TOPICS:
             topic = self.application.topic
         return self._begin(self.lib.paxosnl_log_execute_begin, self._value(value, topic),
-                           lambda call, _: call.applied)
+                           lambda call, _: call.applied, unsent=Refused)
 
     def resolve(self, receipt: Receipt) -> Future[bool]:
         value = _c.unsigned('client', receipt.client), _c.unsigned('sequence', receipt.sequence)
         return self._begin(self.lib.paxosnl_log_resolve_begin, value, lambda *_: True, True)
 
-    def read(self, function: Callable[[], T]) -> Future[T]:
-        return self._begin(self.lib.paxosnl_log_barrier, (), lambda *_: function())
+    def read(self, function: Callable[[], T]) -> Future[Callable[[], T]]:
+        return self._begin(self.lib.paxosnl_log_barrier, (), lambda *_: capture(function))
 
     def save(self) -> Future[int]:
         return self._begin(self.lib.paxosnl_log_save_begin, (), lambda _, saved: saved.instance)
@@ -327,6 +379,10 @@ class Handle:
             future.set_result(Info(raw.group_id, raw.node, raw.leader or None, raw.ballot,
                                    nodes(raw.members), nodes(raw.voters), raw.recovery))
         return self.queue(job)
+
+    def abandon(self) -> None:
+        """After close(): drop the calls that are not sent yet."""
+        self.urge(lambda: self._drop_jobs(errno.EINTR, 'the program was interrupted'))
 
     def close(self) -> Future[None]:
         """In the child of a fork(), do nothing: the sessions and locks are the parent's."""
