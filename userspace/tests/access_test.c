@@ -636,7 +636,7 @@ static void reader_loads_and_changes_nothing(void)
 	check(!follow(NULL) && synced("a"));
 	refused(append("b"), EPERM, "reading only");
 	refused(paxosnl_lock_open(handle, "door", PATIENCE, &lock), EPERM, "reading only");
-	for (op = ACCESS_SAVE; op <= ACCESS_WAIT; op++)
+	for (op = ACCESS_SAVE; op < ACCESS_OPS; op++)
 		check(error_of("read", (struct access_request){ ACCESS_VERSION, op, 1 }) == EPERM);
 	fd = greet("read", &reply);
 	check(__wrap_ioctl(fd, PAXOS_CHANNEL_OPEN, &further) && errno == EPERM);

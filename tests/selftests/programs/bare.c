@@ -130,13 +130,13 @@ static void refusals(bool reads)
 	expect(ioctl(channel, PAXOS_CHANNEL_REVOKE, &holder) && errno == EPERM);
 	expect(submit(PAXOS_KIND_MEMBERSHIP) == (reads ? EPERM : EINVAL));
 	expect(submit(PAXOS_KIND_EXPIRE) == (reads ? EPERM : EINVAL));
-	close(ask(ACCESS_WAIT + 1));
+	close(ask(ACCESS_OPS));
 	expect(reply.error == (reads ? EPERM : EOPNOTSUPP));
 	if (!reads)
 		return;
 	expect(submit(PAXOS_KIND_VALUE) == EPERM);
 	expect(ioctl(channel, PAXOS_CHANNEL_OPEN, &further) && errno == EPERM);
-	for (op = ACCESS_SAVE; op <= ACCESS_WAIT; op++) {
+	for (op = ACCESS_SAVE; op < ACCESS_OPS; op++) {
 		close(ask(op));
 		expect(reply.error == EPERM);
 	}

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * informed GROUP: an application that prints each change of paxosnl_log_info(), and each value and
- * loaded snapshot with the result of paxosnl_log_recovery().
+ * loaded snapshot with the result of paxosnl_log_recovery(). It fails at the value $FAILS_AT, and
+ * saves no state if $READER is set.
  */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <paxosnl.h>
@@ -18,6 +20,10 @@ static int print_recovery(struct paxosnl_log *log, const char *what, int length)
 
 static int apply(const struct paxosnl_entry *entry, void *log)
 {
+	const char *bad = getenv("FAILS_AT");
+
+	if (bad && strlen(bad) == entry->length && !memcmp(bad, entry->value, entry->length))
+		return 1;
 	return print_recovery(log, entry->value, entry->length < 10 ? entry->length : 10);
 }
 
@@ -34,7 +40,9 @@ static int load(FILE *file, void *log)
 
 int main(int argc, char **argv)
 {
-	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
+	const struct paxosnl_application app = {
+		.apply = apply, .save = getenv("READER") ? NULL : save, .load = load,
+	};
 	struct paxosnl_info info = { .size = sizeof(info) }, old = { 0 };
 	struct paxosnl_log *log = NULL;
 	uint64_t recovery;

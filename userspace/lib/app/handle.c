@@ -193,6 +193,27 @@ static int log_event_cb(const struct paxosnl_event *event, void *data)
 	return 0;
 }
 
+/* Tell "group health" that the application has failed, or has passed an earlier failure. */
+static void log_report(struct paxosnl_log *log)
+{
+	struct reader *r = log->reader;
+	const uint64_t instance = reader_instance(r);
+	uint64_t ahead = 0;
+	int rc = 0;
+
+	if (!instance || nl_now() < log->reports_at)
+		return;
+	if (r->broken == -ECANCELED)
+		rc = store_note_failed(&r->st, reader_saves(r), instance, &r->label);
+	else if (!r->broken)
+		rc = store_note_passed(&r->st, reader_saves(r), instance, &r->label, &ahead);
+	/* A service that hangs must not block the program again and again. */
+	if (remote_is_away(rc) && rc != -ETIMEDOUT)
+		log->reports_at = nl_now() + 1000 * READER_LOOK;
+	else
+		log->reports_from = ahead ? : UINT64_MAX;
+}
+
 /* Returns true if the reader has more log entries to read. */
 static bool log_step_reader(struct paxosnl_log *log)
 {
@@ -224,8 +245,14 @@ static bool log_step_reader(struct paxosnl_log *log)
 		failure_of(&log->stuck, log->nl, rc);
 	if (rc < 0 && rc != -ENODATA)
 		log->unreported = log->stuck;
-	if (rc < 0 && r->broken)
+	if (r->broken && !log->gave_up) {
+		log->gave_up = true;
 		locks_give_up(log);
+		log->reports_from = 0;
+		log->reports_at = 0;
+	}
+	if (log->reports_from != UINT64_MAX && reader_instance(r) >= log->reports_from)
+		log_report(log);
 	/* A failed save does not stall the reader, because the application's state is intact. */
 	if (rc < 0 && rc == r->unsaved)
 		log->stuck.status = PAXOSNL_OK;

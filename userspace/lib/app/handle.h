@@ -48,6 +48,10 @@ STAILQ_HEAD(command_list, command);
  * @reader: passes the log to the application, NULL = there is no application
  * @stuck: why the reader cannot go on
  * @stuck_until: earliest time of its next attempt
+ * @gave_up: the application has ended, and the locks are given up
+ * @reports_from: the handle tells the node how the application does when that has reached this
+ *	instance, UINT64_MAX = it has nothing to tell
+ * @reports_at: but not before this time
  * @unreported: error of the reader that the next paxosnl_log_run() will return
  * @unsaved: result of the last save in the background
  * @commands: the commands that have no outcome yet, the oldest first
@@ -85,6 +89,9 @@ struct paxosnl_log {
 	struct reader *reader;
 	struct failure stuck;
 	uint64_t stuck_until;
+	bool gave_up;
+	uint64_t reports_from;
+	uint64_t reports_at;
 	struct failure unreported;
 	struct failure unsaved;
 	struct command_list commands;

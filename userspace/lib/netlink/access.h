@@ -30,7 +30,13 @@ enum access_op {
 	ACCESS_ANNOUNCE,
 	ACCESS_ASK,
 	ACCESS_WAIT,
+	ACCESS_FAILED,
+	ACCESS_PASSED,
+	ACCESS_OPS
 };
+
+/* In the instance of ACCESS_FAILED and ACCESS_PASSED: the application saves no state. */
+#define ACCESS_READER	(1ULL << 63)
 
 /* Bits of the reply to ACCESS_WAIT. */
 #define ACCESS_WANTED	1u	/* a member waits for a newer snapshot */

@@ -236,6 +236,28 @@ bool store_is_copy(struct store *st);
 void store_note_skipped(const struct store *st, uint64_t instance);
 uint64_t store_skipped(const struct store *st);
 
+/* failed.c: applications that have failed; @saves = the one that has the node's state */
+
+/**
+ * struct failed - the record of a failure
+ * @identity: identity of the group
+ * @incarnation: incarnation of the node
+ * @instance: the entry that the application could not apply, or the snapshot that it could not load
+ * @label: the application
+ */
+struct failed {
+	uint8_t identity[16];
+	uint8_t incarnation[16];
+	uint64_t instance;
+	struct label label;
+};
+
+const char *store_failed_file(bool saves);
+int store_find_failed(const struct store *st, bool saves, struct failed *f);
+int store_note_failed(struct store *st, bool saves, uint64_t instance, const struct label *label);
+int store_note_passed(struct store *st, bool saves, uint64_t instance, const struct label *label,
+		      uint64_t *ahead);
+
 /* remote.c: the store of a handle that goes through the service; @op is an enum access_op */
 
 bool remote_is_away(int error);

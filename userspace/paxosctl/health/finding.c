@@ -10,9 +10,9 @@
 #define REPLACE	"follow \"Replace a disk\" in the manual"
 
 /*
- * In a remedy, %g stands for the group, %n for the member, and %i, %a and %l for this node's id,
- * its address for the members, and its local one. A group that is not stored gets the second
- * remedy, if there is one.
+ * In a remedy, %g stands for the group, %n for the member, and %i, %d, %a and %l for this node's
+ * id, its directory, its address for the members, and its local one. A group that is not stored
+ * gets the second remedy, if there is one.
  */
 static const struct {
 	const char *id;
@@ -97,6 +97,9 @@ static const struct {
 		"allow TCP at the group's port on node %n, and start the service or a helper there",
 	},
 	[IS_STALLED] = { "application-stalled", "start the application on any host" },
+	[IS_FAILED] = { "application-failed",
+		"see the value with \"paxosctl log show %g from N to N\", correct the application, and start it on this host; if it is to stay down here, delete %d/failed",
+	},
 	[IS_NO_SESSIONS] = { "no-sessions",
 		"start a host that has a snapshot, and wait; if there is none, stop all clients and run \"paxosctl snapshot save %g force\"",
 	},
@@ -193,6 +196,8 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 			snprintf(text + used, ERROR_MAX - used, "%s",
 				 *at == 'g' ? h->name :
 					      address_format(*at == 'a' ? known : local, address));
+		else if (*at == 'd')
+			snprintf(text + used, ERROR_MAX - used, "%.512s", h->st.dir);
 		else
 			snprintf(text + used, ERROR_MAX - used, "%u",
 				 *at == 'n' ? f->node : h->st.group.node);

@@ -2,6 +2,8 @@
 /* The health of the log and of the snapshots: can the next trim happen, and what would be lost? */
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -96,6 +98,33 @@ static bool check_loss(struct health *h)
 	return loss > STATE_ALONE;
 }
 
+/* Any program may end by letting "apply" fail, so one without the state is only a warning. */
+static void check_failed(struct health *h, bool saves)
+{
+	const char *file = store_failed_file(saves), *name;
+	struct failed f;
+	const int rc = store_find_failed(&h->st, saves, &f);
+	char who[300] = "", *label;
+
+	if (rc && rc != -ENODATA)
+		found_warning(h, IS_FAILED, 0, "cannot read %s/%s: %s", h->st.dir, file,
+			      strerror(-rc));
+	if (rc || (!saves && f.instance <= h->st.group.trim))
+		return;
+	name = *f.label.name ? f.label.name : f.label.topic;
+	label = escape(name, strlen(name));
+	if (label && *label)
+		snprintf(who, sizeof(who), " %s\"%.255s\"", *f.label.name ? "" : "of the topic ",
+			 label);
+	free(label);
+	if (saves)
+		found_fault(h, IS_FAILED, 0, "the application%s has failed at instance %" PRIu64,
+			    who, f.instance);
+	else
+		found_warning(h, IS_FAILED, 0, "a reader%s has failed at instance %" PRIu64
+			      ": run it again, or delete %s/%s", who, f.instance, h->st.dir, file);
+}
+
 void check_state(struct health *h)
 {
 	struct store *st = &h->st;
@@ -113,6 +142,8 @@ void check_state(struct health *h)
 	if (store_save_is_overdue(st))
 		found_fault(h, IS_STALLED, 0,
 			    "a member waits for a newer snapshot: let the application save one");
+	check_failed(h, true);
+	check_failed(h, false);
 	if (store_is_later(st))
 		found_fault(h, IS_LATER_FORMAT, 0,
 			    "the snapshot has a later format: install a later release");

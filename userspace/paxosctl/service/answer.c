@@ -210,19 +210,26 @@ static int peer_receive_state(struct peer *p, int to, uint64_t limit)
 	return rc;
 }
 
+static struct label peer_label(const struct peer *p)
+{
+	struct label label;
+
+	memcpy(&label, p->request.label, sizeof(label));
+	label.name[PAXOSNL_NAME_MAX] = '\0';
+	label.topic[PAXOSNL_NAME_MAX] = '\0';
+	return label;
+}
+
 /* Saving locks the store, so it begins only when the whole state is here. */
 static int peer_save(struct peer *p, int file, uint64_t limit)
 {
 	const int rc = peer_accept(p, 0) ? peer_receive_state(p, file, limit) ? : peer_look(p) :
 					   -ECONNRESET;
+	const struct label label = peer_label(p);
 	const uint32_t op = p->request.op;
-	struct label label;
 
 	if (rc)
 		return rc;
-	memcpy(&label, p->request.label, sizeof(label));
-	label.name[PAXOSNL_NAME_MAX] = '\0';
-	label.topic[PAXOSNL_NAME_MAX] = '\0';
 	watch_keep(p->st.nl, p->st.name);
 	return snapshot_save_as(p->st.nl, p->st.name, p->request.instance,
 				op == ACCESS_SAVE_AS ? &label : NULL,
@@ -285,9 +292,31 @@ static int answer_wait(struct peer *p)
 	return 0;
 }
 
+static int answer_failed(struct peer *p)
+{
+	const uint64_t instance = p->request.instance & ~ACCESS_READER;
+	const bool saves = !(p->request.instance & ACCESS_READER);
+	const struct label label = peer_label(p);
+	uint64_t ahead = 0;
+	int rc;
+
+	if (p->request.op == ACCESS_PASSED)
+		rc = store_note_passed(&p->st, saves, instance, &label, &ahead);
+	else if (instance > p->st.group.prefix)
+		rc = nl_errorf(p->st.nl, -ERANGE, "instance %" PRIu64 " is not decided", instance);
+	else
+		rc = store_note_failed(&p->st, saves, instance, &label);
+	if (!rc)
+		peer_accept(p, ahead);
+	return rc;
+}
+
 static int answer_request(struct peer *p)
 {
 	switch (p->request.op) {
+	case ACCESS_FAILED:
+	case ACCESS_PASSED:
+		return peer_look(p) ? : answer_failed(p);
 	case ACCESS_CHANNEL:
 		return answer_channel(p);
 	case ACCESS_FIND:
