@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The library libpaxosnl, the tool paxosctl, its manual page, and their tests.
+# The library libpaxosnl, the tool paxosctl, the server paxos-kv, and their tests.
 #
 #	make				build
 #	make check			build with sanitizers, and test
@@ -255,6 +255,7 @@ install: all
 uninstall:
 	rm -f $(DESTDIR)$(SBINDIR)/paxosctl $(DESTDIR)$(COMPLETIONDIR)/paxosctl \
 		$(DESTDIR)$(BINDIR)/paxosctl $(DESTDIR)$(SPECDIR)/paxos.yaml \
+		$(DESTDIR)$(BINDIR)/paxos-kv \
 		$(DESTDIR)$(DATADIR)/alerts.yml \
 		$(DESTDIR)$(WIRESHARKDIR)/paxos.lua \
 		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
@@ -270,6 +271,8 @@ uninstall:
 	done
 	$(if $(DESTDIR),,ldconfig)
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
+
+include $(here)kv/build.mk
 
 .PHONY: clean
 clean:

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The server paxos-kv, as a part of ../Makefile. Without its libraries, all else is still built.
+
+PROTOC_C ?= protoc-c
+
+kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium
+kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) && \
+	$(CC) $(CPPFLAGS) -E -include http_parser.h -x c /dev/null >/dev/null 2>&1 || echo no)
+
+ifeq ($(filter no,$(kv_possible)),)
+
+kv_generated := $(build)/obj/kv/proto
+kv_flags := $(flags) $(shell $(PKG_CONFIG) --cflags $(kv_packages)) -I$(here)kv \
+	-I$(kv_generated) -DPAXOS_VERSION='"$(VERSION)"'
+kv_libs := $(shell $(PKG_CONFIG) --libs $(kv_packages)) -lhttp_parser $(lib_libs)
+kv_objects := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)kv/*.c $(here)kv/*/*.c)) \
+	$(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o
+kv_tests := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)tests/kv/*.c))
+
+all: $(build)/paxos-kv
+install: install-kv
+
+$(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto
+	@mkdir -p $(@D)
+	$(call say,GEN)$(PROTOC_C) --proto_path=$(here)kv --c_out=$(@D) $^
+	@touch $@
+
+$(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o: $(kv_generated)/made
+	$(call say,CC)$(CC) $(filter-out $(warnings),$(kv_flags)) -c -o $@ $(@:.o=.c)
+
+$(build)/obj/kv/%.o: $(here)kv/%.c $(kv_generated)/made $(top)/VERSION
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(kv_flags) -c -o $@ $<
+
+$(build)/obj/tests/kv/%.o: $(here)tests/kv/%.c $(kv_generated)/made
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(kv_flags) -I$(here)tests -c -o $@ $<
+
+# The static library has only the public functions.
+$(build)/paxos-kv: $(kv_objects) $(static)
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+
+$(build)/kv_test: $(kv_tests) \
+		$(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/%),$(kv_objects))
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+
+.PHONY: install-kv
+install-kv: $(build)/paxos-kv
+	$(INSTALL) -D -m 755 -t $(DESTDIR)$(BINDIR) $<
+
+-include $(kv_objects:.o=.d) $(kv_tests:.o=.d)
+
+else
+
+all: no-kv
+
+.PHONY: no-kv
+no-kv:
+	@echo 'paxos-kv is not built. It needs libgnutls28-dev libhttp-parser-dev liblmdb-dev' \
+		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler' >&2
+
+endif

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: GPL-2.0
+/* paxos-kv serves etcd's v3 API from a group of paxos.ko. */
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/signalfd.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "options.h"
+
+#define SPARE_FILES	64	/* descriptors beside those of the connections */
+
+static struct options options;
+static bool stopping;
+
+static void signal_ready(struct source *source, uint32_t events)
+{
+	struct signalfd_siginfo info;
+
+	(void)events;
+	if (read(source->fd, &info, sizeof(info)) != sizeof(info))
+		return;
+	if (info.ssi_signo != SIGHUP)
+		stopping = true;
+	else if (options.to.files.cert)
+		say(tls_load(&options.to.files) ? "new connections get the new certificates" :
+						  "the old certificates stay in use");
+}
+
+static void catch_signals(void)
+{
+	static struct source source = { .ready = signal_ready };
+	sigset_t set;
+
+	/* A file that may not grow is a full disk, and gets the same message. */
+	signal(SIGXFSZ, SIG_IGN);
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGCHLD, SIG_DFL);
+	sigemptyset(&set);
+	sigaddset(&set, SIGHUP);
+	sigaddset(&set, SIGINT);
+	sigaddset(&set, SIGTERM);
+	sigprocmask(SIG_BLOCK, &set, NULL);
+	source.fd = signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC);
+	loop_watch(&source, EPOLLIN);
+}
+
+static void limit_connections(void)
+{
+	const rlim_t wanted = options.connections + SPARE_FILES;
+	struct rlimit files;
+
+	getrlimit(RLIMIT_NOFILE, &files);
+	files.rlim_cur = MAX(files.rlim_cur, MIN(wanted, files.rlim_max));
+	if (setrlimit(RLIMIT_NOFILE, &files) || files.rlim_cur <= SPARE_FILES)
+		die(EXIT_FAILED, "the process may open too few files: raise \"ulimit -n\"");
+	conn_counts.limit = (unsigned int)(MIN(wanted, files.rlim_cur) - SPARE_FILES);
+	if (conn_counts.limit < options.connections)
+		say("taking only %u connections: raise \"ulimit -n\"", conn_counts.limit);
+}
+
+/* An address of IPv4 becomes a mapped one. */
+static struct in6_addr address_of(const struct addrinfo *a)
+{
+	struct in6_addr mapped = { .s6_addr = { [10] = 0xff, 0xff } };
+
+	if (a->ai_family == AF_INET6)
+		return ((const struct sockaddr_in6 *)a->ai_addr)->sin6_addr;
+	mapped.s6_addr32[3] = ((const struct sockaddr_in *)a->ai_addr)->sin_addr.s_addr;
+	return mapped;
+}
+
+static void check_listener(const struct url *u, bool advertised)
+{
+	struct addrinfo *list = url_resolve(u, AI_NUMERICHOST);
+	const struct in6_addr a = address_of(list);
+	const bool v4 = IN6_IS_ADDR_V4MAPPED(&a);
+
+	freeaddrinfo(list);
+	if (!(v4 ? a.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&a)) &&
+	    !options.insecure && !(u->tls && options.to.files.ca))
+		die(EXIT_FAILED,
+		    "other hosts could read and change all keys at %s: use https with --ca, or --insecure",
+		    u->text);
+	if (advertised && (v4 ? !a.s6_addr32[3] : IN6_IS_ADDR_UNSPECIFIED(&a)))
+		die(EXIT_FAILED, "clients cannot connect to %s: add --advertise URL", u->text);
+}
+
+/* Returns the URL of the last listener, with its real port. */
+static const char *listen_all(void)
+{
+	static char real[SERVER_TEXT_MAX + 1];
+	const struct url *u, *end = options.listen + options.listeners;
+	struct addrinfo *address;
+
+	for (u = options.listen; u < end; u++)
+		check_listener(u, u == end - 1 && !options.server.url);
+	if (options.to.files.cert && !tls_load(&options.to.files))
+		exit(EXIT_FAILED);
+	for (u = options.listen; u < end; u++) {
+		address = url_resolve(u, AI_NUMERICHOST);
+		snprintf(real, sizeof(real), "%.*s:%u", (int)(strrchr(u->text, ':') - u->text),
+			 u->text, conn_listen(address, u));
+		freeaddrinfo(address);
+		say("listening on %s", real);
+	}
+	return real;
+}
+
+static void notify_ready(void)
+{
+	const char *path = getenv("NOTIFY_SOCKET");
+	struct sockaddr_un to = { AF_UNIX };
+	int fd;
+
+	if (!path || strlen(path) >= sizeof(to.sun_path))
+		return;
+	memcpy(to.sun_path, path, strlen(path));
+	if (*path == '@')
+		to.sun_path[0] = '\0';
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (sendto(fd, "READY=1", strlen("READY=1"), 0, (struct sockaddr *)&to,
+		   (socklen_t)(sizeof(to.sun_family) + strlen(path))) < 0)
+		say("cannot notify %s: %m", path);
+	close(fd);
+}
+
+static void serve(void)
+{
+	static char host[HOST_NAME_MAX + 1];
+	const char *url;
+
+	gethostname(host, sizeof(host) - 1);
+	catch_signals();
+	limit_connections();
+	url = listen_all();
+	options.server.url = options.server.url ? : url;
+	options.server.name = options.server.name ? : host;
+	server_start(&options.server);
+	notify_ready();
+	while (!stopping)
+		server_turn(INT_MAX);
+	server_stop();
+}
+
+int main(int argc, char **argv)
+{
+	options_parse(&options, argc, argv);
+	switch (options.task) {
+	case SERVE:
+		serve();
+		break;
+	case SET:
+		admin_set(&options.to, &options.settings);
+		break;
+	case SHOW:
+		admin_show(&options.to);
+		break;
+	case IMPORT:
+		admin_import(&options.from, &options.to);
+		break;
+	case DROP_IMPORT:
+		admin_drop_import(&options.to);
+		break;
+	}
+	if (fflush(stdout) || ferror(stdout))
+		die(EXIT_FAILED, "cannot write the output: %m");
+	return EXIT_DONE;
+}

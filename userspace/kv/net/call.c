@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Calls: the framing of gRPC and of the JSON gateway, and the limit for all their buffers. */
+#include <http_parser.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "call.h"
+
+#define BUFFERS_MAX	(512 * MIB)
+#define JSON_MAX	(4 * MIB)	/* bytes of one request */
+#define PATH_LONGEST	1024
+#define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
+
+const struct call_server *call_server;
+
+static LIST_HEAD(, call) calls;
+static size_t buffered;
+
+static void wake(struct call *c)
+{
+	c->conn->protocol->wake(c->conn, c);
+	conn_touch(c->conn);
+}
+
+static void recount(struct call *c)
+{
+	buffered -= c->charged;
+	c->charged = c->in.length + c->out.length;
+	buffered += c->charged;
+}
+
+/* E16: clients that do not read, or never finish a message, cost the others nothing. */
+static void make_room(const struct call *spared)
+{
+	struct call *c, *largest;
+
+	while (buffered > BUFFERS_MAX) {
+		largest = NULL;
+		for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
+			if (c != spared && c->charged > (largest ? largest->charged : 0))
+				largest = c;
+		if (!largest)
+			return;
+		largest->aborted = largest->out.length;
+		buffer_free(&largest->out);
+		call_fail(largest, ERR_SLOW_CLIENT);
+		/* The input of @spared may be in use, but that of no other call. */
+		buffer_free(&largest->in);
+		buffered -= largest->charged;
+		largest->charged = 0;
+		wake(largest);
+	}
+}
+
+struct call *call_open(struct conn *conn)
+{
+	struct call *c = allocate(sizeof(*c));
+
+	c->conn = conn;
+	LIST_INSERT_HEAD(&calls, c, link);
+	return c;
+}
+
+void call_close(struct call *c)
+{
+	call_server->gone(c);
+	c->conn = NULL;
+	c->ended = true;
+	LIST_REMOVE(c, link);
+	buffer_free(&c->in);
+	buffer_free(&c->out);
+	recount(c);
+	free(c->path);
+	free(c->message);
+	if (!c->holds)
+		free(c);
+}
+
+void call_hold(struct call *c)
+{
+	c->holds++;
+}
+
+/* A watch outlasts its input. Any other stream ends after the last answer. */
+static void end_if_done(struct call *c)
+{
+	if (c->is_stream && c->input_ended && !c->holds && !c->watches)
+		call_fail(c, ERR_NONE);
+}
+
+void call_release(struct call *c)
+{
+	if (!--c->holds && !c->conn)
+		free(c);
+	else
+		end_if_done(c);
+}
+
+/* At most eight digits, and a letter for the unit. */
+static uint64_t deadline_of(struct bytes value)
+{
+	static const uint64_t nanoseconds[] = {
+		1, 1000, 1000000, 1000000000, 60000000000, 3600000000000,
+	};
+	static const char units[] = "numSMH";
+	const char *unit = NULL;
+	uint64_t count = 0;
+	size_t i;
+
+	if (value.length > 1 && value.length < 10)
+		unit = memchr(units, value.data[value.length - 1], strlen(units));
+	if (!unit)
+		return 0;
+	for (i = 0; i < value.length - 1; i++) {
+		if (value.data[i] < '0' || value.data[i] > '9')
+			return 0;
+		count = count * 10 + value.data[i] - '0';
+	}
+	return clock_now() + (unit == units ? count / 1000 :
+					      count * (nanoseconds[unit - units] / 1000));
+}
+
+/* @name is in lower case. HTTP/1.1 passes its first line under the names of HTTP/2. */
+void call_header(struct call *c, struct bytes name, struct bytes value)
+{
+	static const char grpc[] = "application/grpc";
+
+	if (bytes_are(name, ":path")) {
+		value.length = MIN(value.length, PATH_LONGEST);
+		c->path = reallocate(c->path, value.length + 1);
+		memcpy(c->path, value.data, value.length);
+		c->path[value.length] = '\0';
+	} else if (bytes_are(name, ":method")) {
+		c->verb = bytes_are(value, "POST") ? VERB_POST :
+			  bytes_are(value, "GET") ? VERB_GET :
+			  bytes_are(value, "HEAD") ? VERB_HEAD : VERB_OTHER;
+	} else if (bytes_are(name, "content-type")) {
+		value.length = MIN(value.length, strlen(grpc));
+		c->is_grpc = c->stream && bytes_are(value, grpc);
+	} else if (bytes_are(name, "hasleader") || bytes_are(name, "grpc-metadata-hasleader")) {
+		c->needs_leader = bytes_are(value, "true");
+	} else if (bytes_are(name, "grpc-timeout")) {
+		c->deadline = deadline_of(value);
+	} else if (bytes_are(name, "sec-websocket-key")) {
+		c->wants_websocket = true;
+	}
+}
+
+void call_begin(struct call *c)
+{
+	c->conn->deadline = 0;
+	if (!c->path)
+		c->path = allocate(1);
+	call_server->begin(c);
+}
+
+static void too_long(struct call *c, size_t length)
+{
+	call_end(c, CODE_EXHAUSTED, "grpc: received message larger than max (%zu vs. %zu)", length,
+		 MESSAGE_MAX);
+}
+
+static bool wants_input(const struct call *c)
+{
+	return !c->ended && c->encoding != AS_PAGE && !c->input_ended &&
+	       (c->is_stream || !c->has_input);
+}
+
+static void deliver(struct call *c, struct bytes message)
+{
+	c->has_input = true;
+	call_server->message(c, message);
+}
+
+/* Both return the length of the first message, or 0 if it is not complete. */
+static size_t take_frame(struct call *c, struct bytes b)
+{
+	size_t length;
+
+	if (b.length < FRAME_HEAD)
+		return 0;
+	length = (size_t)number_get(b.data + 1, 4);
+	if (length > MESSAGE_MAX)
+		too_long(c, length);
+	else if (b.data[0])
+		call_end(c, CODE_UNIMPLEMENTED, "paxos-kv takes no compressed messages");
+	if (c->ended || length > b.length - FRAME_HEAD)
+		return 0;
+	deliver(c, (struct bytes){ b.data + FRAME_HEAD, length });
+	return FRAME_HEAD + length;
+}
+
+static size_t take_json(struct call *c, struct bytes b)
+{
+	const size_t length = json_scan(&c->scan, b);
+	struct buffer message = { NULL };
+	char *why;
+
+	if ((length ? : b.length) > JSON_MAX)
+		too_long(c, length ? : b.length);
+	if (!length || c->ended)
+		return 0;
+	why = json_to_wire(c->takes, (struct bytes){ b.data, length }, &message);
+	if (why)
+		call_end(c, CODE_INVALID, "%s", why);
+	else if (message.length > MESSAGE_MAX)
+		too_long(c, message.length);
+	else
+		deliver(c, buffer_bytes(&message));
+	free(why);
+	buffer_free(&message);
+	return length;
+}
+
+void call_input(struct call *c, struct bytes b)
+{
+	const bool continues = c->in.length;
+	size_t length = 1;
+
+	if (continues) {
+		buffer_add(&c->in, b.data, b.length);
+		b = buffer_bytes(&c->in);
+	}
+	while (length && b.length && wants_input(c)) {
+		length = c->encoding == AS_GRPC ? take_frame(c, b) : take_json(c, b);
+		b = (struct bytes){ b.data + length, b.length - length };
+	}
+	if (!wants_input(c))
+		buffer_free(&c->in);
+	else if (continues)
+		buffer_consume(&c->in, c->in.length - b.length);
+	else
+		buffer_add(&c->in, b.data, b.length);
+	recount(c);
+	make_room(c);
+}
+
+void call_input_end(struct call *c)
+{
+	if (wants_input(c)) {
+		if (c->encoding == AS_GRPC && (c->in.length || !c->is_stream))
+			call_end(c, CODE_INTERNAL, "unexpected EOF");
+		else if (c->scan.began)
+			call_end(c, CODE_INVALID, "unexpected EOF");
+		else if (!c->is_stream)
+			deliver(c, (struct bytes){ NULL });
+	}
+	c->input_ended = true;
+	end_if_done(c);
+}
+
+void call_sent(struct call *c, size_t length)
+{
+	const bool was_full = c->out.length >= CALL_BACKLOG;
+
+	buffer_consume(&c->out, length);
+	recount(c);
+	if (was_full && c->out.length < CALL_BACKLOG)
+		call_server->drained(c);
+}
+
+static void begin_response(struct call *c, unsigned int status)
+{
+	if (c->status)
+		return;
+	c->status = status;
+	c->content_type = c->encoding == AS_GRPC ? "application/grpc" : "application/json";
+}
+
+/* A call that is no stream ends with its message. */
+void call_send(struct call *c, struct bytes message)
+{
+	if (c->ended)
+		return;
+	begin_response(c, HTTP_STATUS_OK);
+	if (c->encoding == AS_GRPC) {
+		buffer_reserve(&c->out, FRAME_HEAD + message.length);
+		number_put(buffer_extend(&c->out, FRAME_HEAD), message.length, FRAME_HEAD);
+		buffer_add(&c->out, message.data, message.length);
+	} else {
+		buffer_add_text(&c->out, c->is_stream ? "{\"result\":" : "");
+		json_from_wire(c->gives, message, &c->out);
+		buffer_add_text(&c->out, c->is_stream ? "}\n" : "");
+	}
+	c->ended = !c->is_stream;
+	recount(c);
+	make_room(c);
+	wake(c);
+}
+
+const char *status_text(unsigned int status)
+{
+	return http_status_str(status);
+}
+
+static unsigned int status_of(enum code code)
+{
+	switch (code) {
+	case CODE_OK:
+		return HTTP_STATUS_OK;
+	case CODE_INVALID:
+	case CODE_OUT_OF_RANGE:
+	case CODE_PRECONDITION:
+		return HTTP_STATUS_BAD_REQUEST;
+	case CODE_DEADLINE:
+		return HTTP_STATUS_GATEWAY_TIMEOUT;
+	case CODE_NOT_FOUND:
+		return HTTP_STATUS_NOT_FOUND;
+	case CODE_EXHAUSTED:
+		return HTTP_STATUS_TOO_MANY_REQUESTS;
+	case CODE_UNIMPLEMENTED:
+		return HTTP_STATUS_NOT_IMPLEMENTED;
+	case CODE_UNAVAILABLE:
+		return HTTP_STATUS_SERVICE_UNAVAILABLE;
+	default:
+		return HTTP_STATUS_INTERNAL_SERVER_ERROR;
+	}
+}
+
+/* Some clients read the text from "error", and others from "message". */
+static void add_json_error(struct call *c)
+{
+	const unsigned int status = status_of(c->code);
+	const struct bytes text = text_bytes(c->message);
+
+	if (c->is_stream && (c->has_input || c->code != CODE_INVALID)) {
+		buffer_print(&c->out, "{\"error\":{\"grpc_code\":%d,\"http_code\":%u,\"message\":",
+			     c->code, status);
+		json_add_string(&c->out, text);
+		buffer_print(&c->out, ",\"http_status\":\"%s\"}}\n", status_text(status));
+		return;
+	}
+	buffer_add_text(&c->out, "{\"error\":");
+	json_add_string(&c->out, text);
+	buffer_print(&c->out, ",\"code\":%d,\"message\":", c->code);
+	json_add_string(&c->out, text);
+	buffer_add_text(&c->out, "}");
+}
+
+void call_end(struct call *c, enum code outcome, const char *format, ...)
+{
+	char text[512];
+	va_list args;
+
+	if (c->ended)
+		return;
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	c->ended = true;
+	c->code = outcome;
+	c->message = text_of("%s", text);
+	begin_response(c, c->encoding == AS_GRPC ? HTTP_STATUS_OK : status_of(outcome));
+	if (outcome && c->encoding != AS_GRPC && c->verb != VERB_HEAD)
+		add_json_error(c);
+	recount(c);
+	wake(c);
+}
+
+void call_fail(struct call *c, enum error error)
+{
+	call_end(c, error_code(error), "%s", error_text(error));
+}
+
+void call_page(struct call *c, unsigned int status, const char *type, struct bytes body)
+{
+	if (c->ended)
+		return;
+	c->status = status;
+	c->content_type = type;
+	c->ended = true;
+	if (c->verb != VERB_HEAD)
+		buffer_add(&c->out, body.data, body.length);
+	recount(c);
+	wake(c);
+}
+
+void calls_tick(uint64_t now, bool leaderless)
+{
+	struct call *c;
+
+	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link)) {
+		if (c->encoding == AS_PAGE)
+			continue;
+		if (c->deadline && now >= c->deadline)
+			call_fail(c, ERR_DEADLINE);
+		else if (leaderless && c->needs_leader && c->is_stream)
+			call_fail(c, ERR_NO_LEADER);
+	}
+}
+
+void calls_fail(enum error error)
+{
+	struct call *c;
+
+	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
+		if (c->encoding != AS_PAGE)
+			call_fail(c, error);
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Listeners and connections. Output is collected during a turn of the loop, and then sent with one
+ * system call for each connection.
+ */
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "conn.h"
+
+#define GREETING_TIME	(30 * SECOND)
+#define KEEPALIVE_TIME	30	/* seconds of silence until TCP asks whether the client lives */
+#define HTTP2_PREFACE	"PRI "
+
+struct listener {
+	struct source source;
+
+	SLIST_ENTRY(listener) link;
+	bool tls;
+};
+
+struct conn_counts conn_counts = { .limit = 1024 };
+
+static SLIST_HEAD(, listener) listeners;
+static LIST_HEAD(, conn) conns;
+static TAILQ_HEAD(, conn) dirty = TAILQ_HEAD_INITIALIZER(dirty);
+
+void conn_touch(struct conn *c)
+{
+	if (!c->dirty)
+		TAILQ_INSERT_TAIL(&dirty, c, dirty_link);
+	c->dirty = true;
+}
+
+static bool conn_input(struct conn *c, struct bytes b)
+{
+	const size_t preface = strlen(HTTP2_PREFACE);
+	bool valid;
+
+	if (c->protocol)
+		return c->protocol->input(c, b);
+	buffer_add(&c->first, b.data, b.length);
+	if (c->first.length < preface)
+		return true;
+	c->protocol = memcmp(c->first.data, HTTP2_PREFACE, preface) ? &http1 : &http2;
+	c->protocol->open(c);
+	valid = c->protocol->input(c, buffer_bytes(&c->first));
+	buffer_free(&c->first);
+	return valid;
+}
+
+static void conn_ready(struct source *source, uint32_t events)
+{
+	struct conn *c = container_of(source, struct conn, source);
+	static uint8_t in[64 * KIB];
+	ssize_t n;
+
+	conn_touch(c);
+	if (!(events & EPOLLIN)) {
+		c->broken |= events != EPOLLOUT;
+		return;
+	}
+	n = c->tls ? tls_read(c->tls, in, sizeof(in)) : recv(source->fd, in, sizeof(in), 0);
+	if (n > 0)
+		c->ending |= !conn_input(c, (struct bytes){ in, (size_t)n });
+	else if (!n || (errno != EAGAIN && errno != EINTR))
+		c->broken = true;
+}
+
+static void set_option(int fd, int level, int name, int value)
+{
+	setsockopt(fd, level, name, &value, sizeof(value));
+}
+
+void conn_open(int fd, bool tls)
+{
+	struct conn *c = allocate(sizeof(*c));
+
+	c->source = (struct source){ .fd = fd, .ready = conn_ready };
+	c->tls = tls ? tls_accept(fd, &c->wire) : NULL;
+	c->deadline = clock_now() + GREETING_TIME;
+	LIST_INSERT_HEAD(&conns, c, link);
+	conn_counts.open++;
+	loop_watch(&c->source, EPOLLIN);
+}
+
+static void conn_close(struct conn *c)
+{
+	if (c->protocol)
+		c->protocol->close(c);
+	if (c->dirty)
+		TAILQ_REMOVE(&dirty, c, dirty_link);
+	LIST_REMOVE(c, link);
+	conn_counts.open--;
+	loop_watch(&c->source, 0);
+	close(c->source.fd);
+	tls_close(c->tls);
+	buffer_free(&c->first);
+	buffer_free(&c->plain);
+	buffer_free(&c->wire);
+	free(c);
+}
+
+static void listener_ready(struct source *source, uint32_t events)
+{
+	const int fd = accept4(source->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+
+	(void)events;
+	if (fd < 0) {
+		/* The listener would stay readable, so it rests until the next tick. */
+		if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
+			loop_watch(source, 0);
+	} else if (conn_counts.open < conn_counts.limit) {
+		conn_open(fd, container_of(source, struct listener, source)->tls);
+	} else {
+		if (!conn_counts.refused++)
+			say("refusing connections beyond %u: see --max-connections",
+			    conn_counts.limit);
+		close(fd);
+	}
+}
+
+unsigned int conn_listen(const struct addrinfo *address, const struct url *u)
+{
+	const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	struct listener *l = allocate(sizeof(*l));
+	struct sockaddr_in6 bound;
+	socklen_t length = sizeof(bound);
+
+	/* The connections inherit these options. */
+	set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+	set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+	set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_TIME);
+	set_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_TIME / 3);
+	set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+	if (fd < 0 || bind(fd, address->ai_addr, address->ai_addrlen) || listen(fd, SOMAXCONN) ||
+	    getsockname(fd, (struct sockaddr *)&bound, &length))
+		die(EXIT_FAILED, "cannot listen on %s: %m", u->text);
+	l->source = (struct source){ .fd = fd, .ready = listener_ready };
+	l->tls = u->tls;
+	SLIST_INSERT_HEAD(&listeners, l, link);
+	loop_watch(&l->source, EPOLLIN);
+	/* The port has the same place in the addresses of both families. */
+	return ntohs(bound.sin6_port);
+}
+
+/* Returns true if the connection has more to send. */
+static bool conn_send(struct conn *c)
+{
+	bool full;
+	ssize_t n;
+
+	if (c->protocol && !c->ending && !c->broken)
+		c->ending = !c->protocol->output(c);
+	full = conn_is_full(c);
+	if (c->tls && tls_write(c->tls, &c->plain))
+		c->broken = true;
+	if (c->tls && c->ending)
+		tls_goodbye(c->tls);
+	if (!c->wire.length)
+		return false;
+	/* A broken connection may still take the alert of TLS. */
+	n = send(c->source.fd, c->wire.data, c->wire.length, MSG_NOSIGNAL);
+	if (n > 0)
+		buffer_consume(&c->wire, (size_t)n);
+	else if (errno != EAGAIN && errno != EINTR)
+		c->broken = true;
+	return full || c->wire.length;
+}
+
+void conns_flush(void)
+{
+	struct conn *c;
+	bool more;
+
+	while ((c = TAILQ_FIRST(&dirty))) {
+		TAILQ_REMOVE(&dirty, c, dirty_link);
+		c->dirty = false;
+		more = conn_send(c);
+		if (c->broken || (c->ending && !c->wire.length)) {
+			conn_close(c);
+			continue;
+		}
+		if (c->ending && !c->deadline)
+			c->deadline = clock_now() + GREETING_TIME;
+		loop_watch(&c->source, (c->ending || c->paused ? EPOLLRDHUP : EPOLLIN) |
+				       (more ? EPOLLOUT : 0));
+	}
+}
+
+void conns_tick(uint64_t now)
+{
+	struct listener *l;
+	struct conn *c;
+
+	for (l = SLIST_FIRST(&listeners); l; l = SLIST_NEXT(l, link))
+		loop_watch(&l->source, EPOLLIN);
+	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link)) {
+		if (c->deadline && now > c->deadline) {
+			c->broken = true;
+			conn_touch(c);
+		}
+	}
+}
+
+void conns_close(void)
+{
+	conns_flush();
+	while (!LIST_EMPTY(&conns))
+		conn_close(LIST_FIRST(&conns));
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_CONN_H
+#define KV_CONN_H
+
+#include "loop.h"
+#include "tls.h"
+#include "url.h"
+
+#define CONN_BACKLOG	(128 * KIB)	/* a protocol produces no output beyond this */
+
+struct call;
+struct conn;
+
+/* HTTP/1.1 or HTTP/2. @input and @output return false if the connection must end. */
+struct protocol {
+	void (*open)(struct conn *c);
+	bool (*input)(struct conn *c, struct bytes b);
+	bool (*output)(struct conn *c);
+	/* The call has more output, or has ended. */
+	void (*wake)(struct conn *c, struct call *call);
+	void (*close)(struct conn *c);
+};
+
+struct conn {
+	struct source source;
+
+	LIST_ENTRY(conn) link;
+	TAILQ_ENTRY(conn) dirty_link;
+	const struct protocol *protocol;	/* NULL = the first bytes have not arrived */
+	void *state;				/* of the protocol */
+	struct tls *tls;
+	struct buffer first;			/* input that does not show the protocol yet */
+	struct buffer plain;			/* output before TLS */
+	struct buffer wire;			/* output for the socket */
+	uint64_t deadline;			/* for the first request, 0 = none */
+	bool dirty;				/* conns_flush() has work here */
+	bool ending;				/* it closes after its output */
+	bool broken;				/* it closes at once */
+	bool paused;				/* the protocol wants no input */
+};
+
+extern const struct protocol http1, http2;
+
+struct conn_counts {
+	unsigned int limit;
+	unsigned int open;
+	uint64_t refused;
+};
+
+extern struct conn_counts conn_counts;
+
+/* Returns the port. Ends the process if the address is taken. */
+unsigned int conn_listen(const struct addrinfo *address, const struct url *u);
+/* Takes a connected socket that does not block. */
+void conn_open(int fd, bool tls);
+void conn_touch(struct conn *c);
+/* Sends the output of all connections, and frees those that have ended. */
+void conns_flush(void);
+void conns_tick(uint64_t now);
+void conns_close(void);
+
+static inline struct buffer *conn_out(struct conn *c)
+{
+	return c->tls ? &c->plain : &c->wire;
+}
+
+static inline bool conn_is_full(const struct conn *c)
+{
+	return c->plain.length + c->wire.length >= CONN_BACKLOG;
+}
+
+#endif /* KV_CONN_H */

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: GPL-2.0
+/* HTTP/1.1, with http-parser. A connection has one call at a time. */
+#include <ctype.h>
+#include <http_parser.h>
+#include <stdlib.h>
+
+#include "call.h"
+
+#define PIPELINE_MAX	(64 * KIB)	/* bytes of later requests that are read ahead */
+
+struct exchange {
+	http_parser parser;
+	struct conn *conn;
+	struct call *call;
+	struct buffer name, value;	/* of the header line that is being read */
+	struct buffer later;		/* input after the call's request */
+	bool in_value;
+	bool expects;			/* the client waits for "100 Continue" */
+	bool keeps_alive;
+	bool has_request;		/* the call's request is complete */
+	bool chunked;
+	size_t chunk_left;		/* bytes of the present chunk that are not sent */
+	bool has_response;		/* all of the response is in the connection's output */
+};
+
+static void end_line(struct exchange *x)
+{
+	size_t i;
+
+	buffer_reserve(&x->value, 0);
+	for (i = 0; i < x->name.length; i++)
+		x->name.data[i] = (uint8_t)tolower(x->name.data[i]);
+	x->expects |= bytes_are(buffer_bytes(&x->name), "expect");
+	call_header(x->call, buffer_bytes(&x->name), buffer_bytes(&x->value));
+	buffer_clear(&x->name);
+	buffer_clear(&x->value);
+	x->in_value = false;
+}
+
+static int on_begin(http_parser *parser)
+{
+	struct exchange *x = parser->data;
+
+	x->call = call_open(x->conn);
+	x->expects = false;
+	buffer_add_text(&x->name, ":path");
+	return 0;
+}
+
+static int on_name(http_parser *parser, const char *data, size_t length)
+{
+	struct exchange *x = parser->data;
+
+	if (x->in_value)
+		end_line(x);
+	buffer_add(&x->name, data, length);
+	return 0;
+}
+
+static int on_value(http_parser *parser, const char *data, size_t length)
+{
+	struct exchange *x = parser->data;
+
+	x->in_value = true;
+	buffer_add(&x->value, data, length);
+	return 0;
+}
+
+static int on_header_end(http_parser *parser)
+{
+	struct exchange *x = parser->data;
+
+	end_line(x);
+	call_header(x->call, text_bytes(":method"), text_bytes(http_method_str(parser->method)));
+	/* The server may decline an upgrade, and then reads the body as usual. */
+	parser->upgrade = 0;
+	x->keeps_alive = http_should_keep_alive(parser);
+	if (x->expects)
+		buffer_add_text(conn_out(x->conn), "HTTP/1.1 100 Continue\r\n\r\n");
+	call_begin(x->call);
+	return 0;
+}
+
+static int on_body(http_parser *parser, const char *data, size_t length)
+{
+	struct exchange *x = parser->data;
+
+	call_input(x->call, (struct bytes){ (const uint8_t *)data, length });
+	return 0;
+}
+
+static int on_end(http_parser *parser)
+{
+	struct exchange *x = parser->data;
+
+	/* Drop the last line of a trailer. */
+	buffer_clear(&x->name);
+	buffer_clear(&x->value);
+	x->in_value = false;
+	x->has_request = true;
+	call_input_end(x->call);
+	http_parser_pause(parser, 1);
+	return 0;
+}
+
+/* Reads up to the end of one request. Returns false if the input is not HTTP. */
+static bool parse(struct exchange *x, struct bytes *b)
+{
+	static const http_parser_settings settings = {
+		.on_message_begin = on_begin, .on_url = on_value, .on_header_field = on_name,
+		.on_header_value = on_value, .on_headers_complete = on_header_end,
+		.on_body = on_body, .on_message_complete = on_end,
+	};
+	size_t length;
+
+	if (x->has_request || !b->length)
+		return true;
+	length = http_parser_execute(&x->parser, &settings, (const char *)b->data, b->length);
+	*b = (struct bytes){ b->data + length, b->length - length };
+	if (!x->parser.http_errno || x->parser.http_errno == HPE_PAUSED)
+		return true;
+	if (!x->call || !x->call->head_sent)
+		buffer_add_text(conn_out(x->conn),
+				"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+	return false;
+}
+
+static void http1_open(struct conn *c)
+{
+	struct exchange *x = allocate(sizeof(*x));
+
+	http_parser_init(&x->parser, HTTP_REQUEST);
+	x->parser.data = x;
+	x->conn = c;
+	c->state = x;
+}
+
+static bool http1_input(struct conn *c, struct bytes b)
+{
+	struct exchange *x = c->state;
+
+	if (!x->later.length && !parse(x, &b))
+		return false;
+	buffer_add(&x->later, b.data, b.length);
+	c->paused = x->later.length > PIPELINE_MAX;
+	return true;
+}
+
+static void send_head(struct exchange *x, struct buffer *out)
+{
+	struct call *call = x->call;
+
+	call->head_sent = true;
+	x->chunked = call->is_stream && x->parser.http_major == 1 && x->parser.http_minor;
+	if (call->is_stream && !x->chunked)
+		x->keeps_alive = false;
+	buffer_print(out, "HTTP/1.1 %u %s\r\nContent-Type: %s\r\n", call->status,
+		     status_text(call->status), call->content_type);
+	if (x->chunked)
+		buffer_add_text(out, "Transfer-Encoding: chunked\r\n");
+	else if (!call->is_stream)
+		buffer_print(out, "Content-Length: %zu\r\n", call->out.length);
+	buffer_add_text(out, x->keeps_alive ? "\r\n" : "Connection: close\r\n\r\n");
+}
+
+/* Each message of a stream is one line. It gets one chunk, because clients parse each chunk. */
+static void send_body(struct exchange *x, struct buffer *out)
+{
+	const struct buffer *body = &x->call->out;
+	size_t length = MIN(body->length, CONN_BACKLOG);
+
+	if (x->chunked && !x->chunk_left) {
+		const uint8_t *end = memchr(body->data, '\n', body->length);
+
+		x->chunk_left = end ? (size_t)(end + 1 - body->data) : body->length;
+		buffer_print(out, "%zx\r\n", x->chunk_left);
+	}
+	if (x->chunked) {
+		length = MIN(length, x->chunk_left);
+		x->chunk_left -= length;
+	}
+	buffer_add(out, body->data, length);
+	if (x->chunked && !x->chunk_left)
+		buffer_add_text(out, "\r\n");
+	call_sent(x->call, length);
+}
+
+static void send_response(struct exchange *x, struct buffer *out)
+{
+	const struct call *call = x->call;
+
+	if (!call->status || x->has_response)
+		return;
+	if (!call->head_sent)
+		send_head(x, out);
+	while (call->out.length && !conn_is_full(x->conn))
+		send_body(x, out);
+	x->has_response = call->ended && !call->out.length;
+	if (x->has_response && x->chunked)
+		buffer_add_text(out, "0\r\n\r\n");
+}
+
+static bool http1_output(struct conn *c)
+{
+	struct exchange *x = c->state;
+	struct bytes later;
+
+	while (x->call && !x->call->aborted && !conn_is_full(c)) {
+		send_response(x, conn_out(c));
+		if (!x->has_response)
+			break;
+		/* The request of a stream may never end. Any other is read to its end. */
+		if (x->call->closes || (x->call->is_stream && !x->has_request))
+			return false;
+		if (!x->has_request)
+			break;
+		if (!x->keeps_alive)
+			return false;
+		call_close(x->call);
+		x->call = NULL;
+		x->has_request = false;
+		x->has_response = false;
+		http_parser_pause(&x->parser, 0);
+		later = buffer_bytes(&x->later);
+		if (!parse(x, &later))
+			return false;
+		buffer_consume(&x->later, x->later.length - later.length);
+		c->paused = x->later.length > PIPELINE_MAX;
+	}
+	return !x->call || !x->call->aborted;
+}
+
+static void http1_wake(struct conn *c, struct call *call)
+{
+	(void)c;
+	(void)call;
+}
+
+static void http1_close(struct conn *c)
+{
+	struct exchange *x = c->state;
+
+	if (x->call)
+		call_close(x->call);
+	buffer_free(&x->name);
+	buffer_free(&x->value);
+	buffer_free(&x->later);
+	free(x);
+}
+
+const struct protocol http1 = { http1_open, http1_input, http1_output, http1_wake, http1_close };

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Translating between JSON and protocol buffers, by the descriptors of protobuf-c. */
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+
+#include "json.h"
+
+static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+size_t json_scan(struct json_scan *scan, struct bytes text)
+{
+	size_t length;
+
+	while (scan->offset < text.length) {
+		const uint8_t c = text.data[scan->offset++];
+
+		if (scan->in_string) {
+			scan->in_string = scan->escaped || c != '"';
+			scan->escaped = !scan->escaped && c == '\\';
+			continue;
+		}
+		if (isspace(c))
+			continue;
+		scan->began = true;
+		if (c == '{' || c == '[')
+			scan->depth++;
+		else if (scan->depth && (c == '}' || c == ']'))
+			scan->depth--;
+		scan->in_string = c == '"';
+		/* A text that is no object ends at once, and json_to_wire() refuses it. */
+		if (!scan->depth) {
+			length = scan->offset;
+			*scan = (struct json_scan){ 0 };
+			return length;
+		}
+	}
+	return 0;
+}
+
+static int base64_digit(char c)
+{
+	if (c >= 'A' && c <= 'Z')
+		return c - 'A';
+	if (c >= 'a' && c <= 'z')
+		return c - 'a' + 26;
+	if (c >= '0' && c <= '9')
+		return c - '0' + 52;
+	return c == '+' ? 62 : c == '/' ? 63 : -1;
+}
+
+/* The padding must be there. Line breaks are skipped. */
+static bool base64_decode(const char *text, size_t length, struct buffer *out)
+{
+	uint8_t *to = buffer_reserve(out, length);
+	size_t i, digits = 0, padding = 0;
+	uint32_t bits = 0;
+
+	for (i = 0; i < length; i++) {
+		const int digit = base64_digit(text[i]);
+
+		if (digit >= 0 && !padding) {
+			bits = bits << 6 | (uint32_t)digit;
+			if (digits++ % 4)
+				*to++ = (uint8_t)(bits >> (8 - digits * 2 % 8) % 8);
+		} else if (text[i] == '=') {
+			padding++;
+		} else if (text[i] != '\n' && text[i] != '\r') {
+			return false;
+		}
+	}
+	out->length = (size_t)(to - out->data);
+	return padding < 3 && !((digits + padding) % 4);
+}
+
+static void base64_encode(struct bytes b, struct buffer *out)
+{
+	char *to = buffer_extend(out, (b.length + 2) / 3 * 4 + 2);
+	size_t i;
+
+	*to++ = '"';
+	for (i = 0; i < b.length; i += 3) {
+		const size_t left = b.length - i;
+		const int bits = b.data[i] << 16 | (left > 1 ? b.data[i + 1] << 8 : 0) |
+				 (left > 2 ? b.data[i + 2] : 0);
+
+		*to++ = base64[bits >> 18];
+		*to++ = base64[bits >> 12 & 63];
+		*to++ = left > 1 ? base64[bits >> 6 & 63] : '=';
+		*to++ = left > 2 ? base64[bits & 63] : '=';
+	}
+	*to = '"';
+}
+
+static bool integer_of(const json_t *value, bool is_signed, uint64_t *number)
+{
+	const char *text = json_string_value(value);
+	char *end;
+
+	if (json_is_integer(value)) {
+		*number = (uint64_t)json_integer_value(value);
+		return is_signed || json_integer_value(value) >= 0;
+	}
+	if (!text || !isdigit((unsigned char)text[is_signed && *text == '-']))
+		return false;
+	errno = 0;
+	*number = is_signed ? (uint64_t)strtoll(text, &end, 10) : strtoull(text, &end, 10);
+	return !errno && !*end;
+}
+
+static bool enum_of(const ProtobufCEnumDescriptor *type, const json_t *value, uint64_t *number)
+{
+	const json_int_t integer = json_integer_value(value);
+	const char *name = json_string_value(value);
+	const ProtobufCEnumValue *named;
+
+	named = name ? protobuf_c_enum_descriptor_get_value_by_name(type, name) : NULL;
+	*number = (uint64_t)(named ? named->value : integer);
+	return named || (json_is_integer(value) && integer == (int32_t)integer);
+}
+
+static char *message_to_wire(const struct ProtobufCMessageDescriptor *type,
+			     const struct json_t *object, struct buffer *out);
+
+static char *value_to_wire(const ProtobufCFieldDescriptor *f, const json_t *value,
+			   struct buffer *out)
+{
+	const char *expected = NULL;
+	uint64_t number = 0;
+	char *why = NULL;
+	size_t opened;
+
+	if (f->type == PROTOBUF_C_TYPE_MESSAGE || f->type == PROTOBUF_C_TYPE_BYTES) {
+		opened = wire_open(out, f->id);
+		if (f->type == PROTOBUF_C_TYPE_MESSAGE)
+			why = message_to_wire(f->descriptor, value, out);
+		else if (!json_is_string(value) ||
+			 !base64_decode(json_string_value(value), json_string_length(value), out))
+			expected = "a string in base64";
+		wire_close(out, opened);
+	} else {
+		if (f->type == PROTOBUF_C_TYPE_BOOL) {
+			number = json_is_true(value);
+			expected = json_is_boolean(value) ? NULL : "true or false";
+		} else if (f->type == PROTOBUF_C_TYPE_ENUM) {
+			expected = enum_of(f->descriptor, value, &number) ? NULL : "a known name";
+		} else if (!integer_of(value, f->type == PROTOBUF_C_TYPE_INT64, &number)) {
+			expected = "an integer of 64 bits";
+		}
+		wire_varint(out, f->id, number);
+	}
+	return expected ? text_of("invalid \"%s\": expected %s", f->name, expected) : why;
+}
+
+/* A field such as range_end may also be called rangeEnd. */
+static const json_t *member_of(const json_t *object, const char *name)
+{
+	char camel[64], *to = camel;
+	const char *c;
+
+	for (c = name; *c; c++)
+		*to++ = *c == '_' ? (char)toupper(*++c) : *c;
+	*to = '\0';
+	return json_object_get(object, camel) ? : json_object_get(object, name);
+}
+
+/* As in etcd's gateway, unknown members and null are skipped. */
+static char *message_to_wire(const ProtobufCMessageDescriptor *type, const json_t *object,
+			     struct buffer *out)
+{
+	const ProtobufCFieldDescriptor *f;
+	char *why = NULL;
+	size_t i;
+
+	if (!json_is_object(object))
+		return text_of("invalid %s: expected an object", type->short_name);
+	for (f = type->fields; !why && f < type->fields + type->n_fields; f++) {
+		const json_t *value = member_of(object, f->name);
+
+		if (!value || json_is_null(value))
+			continue;
+		if (f->label != PROTOBUF_C_LABEL_REPEATED)
+			why = value_to_wire(f, value, out);
+		else if (!json_is_array(value))
+			why = text_of("invalid \"%s\": expected an array", f->name);
+		for (i = 0; !why && i < json_array_size(value); i++)
+			why = value_to_wire(f, json_array_get(value, i), out);
+	}
+	return why;
+}
+
+char *json_to_wire(const ProtobufCMessageDescriptor *type, struct bytes text, struct buffer *out)
+{
+	json_error_t error;
+	json_t *object = json_loadb((const char *)text.data, text.length, 0, &error);
+	char *why;
+
+	if (!object)
+		return text_of("invalid JSON: %s", error.text);
+	why = message_to_wire(type, object, out);
+	json_decref(object);
+	return why;
+}
+
+/* Each byte stands for the character with its number, so any bytes make valid JSON. */
+void json_add_string(struct buffer *out, struct bytes text)
+{
+	size_t i;
+
+	buffer_add_text(out, "\"");
+	for (i = 0; i < text.length; i++) {
+		const uint8_t c = text.data[i];
+
+		if (c == '"' || c == '\\')
+			buffer_print(out, "\\%c", c);
+		else if (c < ' ' || c > '~')
+			buffer_print(out, "\\u%04x", c);
+		else
+			buffer_add(out, &c, 1);
+	}
+	buffer_add_text(out, "\"");
+}
+
+static void value_from_wire(const ProtobufCFieldDescriptor *type, const struct field *f,
+			    struct buffer *out)
+{
+	const ProtobufCEnumValue *named;
+
+	switch (type->type) {
+	case PROTOBUF_C_TYPE_MESSAGE:
+		return json_from_wire(type->descriptor, f->bytes, out);
+	case PROTOBUF_C_TYPE_BYTES:
+		return base64_encode(f->bytes, out);
+	case PROTOBUF_C_TYPE_STRING:
+		return json_add_string(out, f->bytes);
+	case PROTOBUF_C_TYPE_BOOL:
+		return buffer_add_text(out, f->number ? "true" : "false");
+	case PROTOBUF_C_TYPE_ENUM:
+		named = protobuf_c_enum_descriptor_get_value(type->descriptor, (int)f->number);
+		if (named)
+			return buffer_print(out, "\"%s\"", named->name);
+		return buffer_print(out, "%d", (int)f->number);
+	case PROTOBUF_C_TYPE_INT64:
+		return buffer_print(out, "\"%" PRId64 "\"", (int64_t)f->number);
+	default:
+		return buffer_print(out, "\"%" PRIu64 "\"", f->number);
+	}
+}
+
+/* The fields of @message may be in any order, so each gets a pass of its own. */
+void json_from_wire(const ProtobufCMessageDescriptor *type, struct bytes message,
+		    struct buffer *out)
+{
+	const ProtobufCFieldDescriptor *known;
+	const char *separator = "\"";
+	struct field f;
+
+	buffer_add_text(out, "{");
+	for (known = type->fields; known < type->fields + type->n_fields; known++) {
+		const bool repeated = known->label == PROTOBUF_C_LABEL_REPEATED;
+		struct bytes rest = message;
+		bool found = false;
+
+		while ((repeated || !found) && wire_next(&rest, &f)) {
+			if (f.id != known->id)
+				continue;
+			if (found) {
+				buffer_add_text(out, ",");
+			} else {
+				buffer_add_text(out, separator);
+				buffer_add_text(out, known->name);
+				buffer_add_text(out, repeated ? "\":[" : "\":");
+			}
+			value_from_wire(known, &f, out);
+			separator = ",\"";
+			found = true;
+		}
+		if (found && repeated)
+			buffer_add_text(out, "]");
+	}
+	buffer_add_text(out, "}");
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: GPL-2.0
+/* TLS, with GnuTLS. */
+#include <errno.h>
+#include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
+#include <arpa/inet.h>
+#include <stdlib.h>
+
+#include "tls.h"
+
+#define OLD_VERSIONS	"-VERS-TLS1.0:-VERS-TLS1.1"
+
+/* Sessions keep the credentials with which they began. */
+struct credentials {
+	gnutls_certificate_credentials_t gnutls;
+	bool has_authority;
+	unsigned int users;
+};
+
+struct tls {
+	gnutls_session_t session;
+	struct credentials *credentials;
+	struct buffer *out;
+	int fd;
+	int error;	/* of GnuTLS */
+	bool established;
+};
+
+static struct credentials *latest;
+
+static void credentials_put(struct credentials *c)
+{
+	if (!c || --c->users)
+		return;
+	gnutls_certificate_free_credentials(c->gnutls);
+	free(c);
+}
+
+static bool credentials_read(struct credentials *c, const struct tls_files *files)
+{
+	int rc = 0;
+
+	if (files->cert)
+		rc = gnutls_certificate_set_x509_key_file(c->gnutls, files->cert, files->key,
+							  GNUTLS_X509_FMT_PEM);
+	if (rc < 0) {
+		say("cannot use the certificate %s with the key %s: %s", files->cert, files->key,
+		    gnutls_strerror(rc));
+		return false;
+	}
+	if (!files->ca)
+		return true;
+	c->has_authority = true;
+	rc = gnutls_certificate_set_x509_trust_file(c->gnutls, files->ca, GNUTLS_X509_FMT_PEM);
+	if (rc <= 0)
+		say("cannot use the authority %s: %s", files->ca,
+		    rc ? gnutls_strerror(rc) : "it has no certificate in PEM");
+	return rc > 0;
+}
+
+bool tls_load(const struct tls_files *files)
+{
+	struct credentials *c = allocate(sizeof(*c));
+
+	c->users = 1;
+	if (gnutls_certificate_allocate_credentials(&c->gnutls))
+		die(EXIT_FAILED, "no memory for certificates");
+	if (!credentials_read(c, files)) {
+		credentials_put(c);
+		return false;
+	}
+	credentials_put(latest);
+	latest = c;
+	return true;
+}
+
+static ssize_t push(gnutls_transport_ptr_t tls, const void *data, size_t length)
+{
+	buffer_add(((struct tls *)tls)->out, data, length);
+	return (ssize_t)length;
+}
+
+static ssize_t pull(gnutls_transport_ptr_t tls, void *to, size_t room)
+{
+	return recv(((struct tls *)tls)->fd, to, room, MSG_DONTWAIT);
+}
+
+static struct tls *tls_open(int fd, struct buffer *out, unsigned int role)
+{
+	static const gnutls_datum_t protocols[] = {
+		{ (unsigned char *)"h2", 2 }, { (unsigned char *)"http/1.1", 8 },
+	};
+	struct tls *t = allocate(sizeof(*t));
+	int rc;
+
+	*t = (struct tls){ .credentials = latest, .out = out, .fd = fd };
+	latest->users++;
+	rc = gnutls_init(&t->session, role | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS) ? :
+	     gnutls_set_default_priority_append(t->session, OLD_VERSIONS, NULL, 0) ? :
+	     gnutls_credentials_set(t->session, GNUTLS_CRD_CERTIFICATE, latest->gnutls) ? :
+	     gnutls_alpn_set_protocols(t->session, protocols, role == GNUTLS_SERVER ? 2 : 1, 0);
+	if (rc)
+		die(EXIT_FAILED, "cannot set up TLS: %s", gnutls_strerror(rc));
+	gnutls_handshake_set_timeout(t->session, 0);
+	gnutls_transport_set_ptr(t->session, t);
+	gnutls_transport_set_push_function(t->session, push);
+	gnutls_transport_set_pull_function(t->session, pull);
+	return t;
+}
+
+struct tls *tls_accept(int fd, struct buffer *out)
+{
+	static gnutls_typed_vdata_st purpose = {
+		GNUTLS_DT_KEY_PURPOSE_OID, (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT,
+	};
+	struct tls *t = tls_open(fd, out, GNUTLS_SERVER);
+
+	if (latest->has_authority) {
+		gnutls_certificate_server_set_request(t->session, GNUTLS_CERT_REQUIRE);
+		gnutls_session_set_verify_cert2(t->session, &purpose, 1, 0);
+	}
+	return t;
+}
+
+/* @host must outlast the session. */
+struct tls *tls_connect(int fd, struct buffer *out, const char *host)
+{
+	struct in6_addr address;
+	struct tls *t;
+
+	if (!latest->has_authority)
+		gnutls_certificate_set_x509_system_trust(latest->gnutls);
+	t = tls_open(fd, out, GNUTLS_CLIENT);
+	if (!inet_pton(AF_INET, host, &address) && !inet_pton(AF_INET6, host, &address))
+		gnutls_server_name_set(t->session, GNUTLS_NAME_DNS, host, strlen(host));
+	gnutls_session_set_verify_cert(t->session, host, 0);
+	return t;
+}
+
+void tls_close(struct tls *t)
+{
+	if (!t)
+		return;
+	gnutls_deinit(t->session);
+	credentials_put(t->credentials);
+	free(t);
+}
+
+/* A request for a second handshake is an error, as HTTP/2 demands. */
+static int failed(struct tls *t, int error)
+{
+	const bool fatal = gnutls_error_is_fatal(error) || error == GNUTLS_E_REHANDSHAKE;
+
+	if (fatal && !t->error) {
+		t->error = error;
+		gnutls_alert_send_appropriate(t->session, error);
+	}
+	errno = fatal ? EPROTO : EAGAIN;
+	return -1;
+}
+
+static int establish(struct tls *t)
+{
+	const int rc = t->error ? : t->established ? 0 : gnutls_handshake(t->session);
+
+	t->established = !rc;
+	return rc ? failed(t, rc) : 0;
+}
+
+/* With room for a whole record, GnuTLS keeps no bytes that epoll would not report. */
+ssize_t tls_read(struct tls *t, void *to, size_t room)
+{
+	ssize_t n;
+
+	if (establish(t))
+		return -1;
+	n = gnutls_record_recv(t->session, to, room);
+	return n < 0 ? failed(t, (int)n) : n;
+}
+
+int tls_write(struct tls *t, struct buffer *plain)
+{
+	ssize_t n;
+
+	while (plain->length) {
+		if (establish(t))
+			return -1;
+		n = gnutls_record_send(t->session, plain->data, plain->length);
+		if (n < 0)
+			return failed(t, (int)n);
+		buffer_consume(plain, (size_t)n);
+	}
+	return 0;
+}
+
+void tls_goodbye(struct tls *t)
+{
+	if (t->established && !t->error)
+		gnutls_bye(t->session, GNUTLS_SHUT_WR);
+	t->error = t->error ? : GNUTLS_E_INVALID_SESSION;
+}
+
+const char *tls_error(const struct tls *t)
+{
+	return gnutls_strerror(t->error);
+}

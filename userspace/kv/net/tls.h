@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_TLS_H
+#define KV_TLS_H
+
+#include <sys/types.h>
+
+#include "util/base.h"
+
+/* PEM files; each may be NULL. */
+struct tls_files {
+	const char *cert, *key;
+	const char *ca;		/* a server then demands a certificate of this authority */
+};
+
+struct tls;
+
+/* Later sessions use these files. Returns false, with a message, and changes nothing then. */
+bool tls_load(const struct tls_files *files);
+
+/* The session reads from @fd, and appends all that it sends to @out, so sending never waits. */
+struct tls *tls_accept(int fd, struct buffer *out);
+struct tls *tls_connect(int fd, struct buffer *out, const char *host);
+void tls_close(struct tls *t);
+
+/* Like recv(). Both do the handshake first, and fail with EAGAIN while it is not complete. */
+ssize_t tls_read(struct tls *t, void *to, size_t room);
+int tls_write(struct tls *t, struct buffer *plain);
+void tls_goodbye(struct tls *t);
+const char *tls_error(const struct tls *t);
+
+#endif /* KV_TLS_H */

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The command line. */
+#include <ctype.h>
+#include <errno.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "options.h"
+
+#define DEFAULT_URL	"http://127.0.0.1:2379"
+#define CLIENT		(SET | SHOW | IMPORT | DROP_IMPORT)
+
+static const char usage[] =
+	"usage: paxos-kv [OPTION...] GROUP\n"
+	"       paxos-kv --show [CLIENT]\n"
+	"       paxos-kv --set { quota=SIZE | history=REVISIONS } [CLIENT]\n"
+	"       paxos-kv --import URL [--from-ca FILE] [--from-cert FILE --from-key FILE] [CLIENT]\n"
+	"       paxos-kv --drop-import [CLIENT]\n"
+	"\n"
+	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
+	"\n"
+	"  --listen URL                 up to 8 times; default " DEFAULT_URL "\n"
+	"  --advertise URL              for MemberList; default: the last --listen\n"
+	"  --name NAME                  for MemberList; default: the host's name\n"
+	"  --data DIR                   default /var/lib/paxos-kv/GROUP\n"
+	"  --cert FILE --key FILE       for https; SIGHUP reads them again\n"
+	"  --ca FILE                    clients of https need a certificate of this authority\n"
+	"  --insecure                   let in other hosts without such a certificate\n"
+	"  --max-connections N          default 1024\n"
+	"  --progress-interval SECONDS  for watches with progress_notify; default 600\n"
+	"\n"
+	"CLIENT is [--endpoint URL] [--ca FILE] [--cert FILE --key FILE].\n";
+
+enum id {
+	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS,
+	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
+	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_HELP, O_VERSION, OPTIONS,
+};
+
+static const struct {
+	const char *name;
+	bool has_value;
+	unsigned int tasks;
+} known[OPTIONS] = {
+	[O_LISTEN] = { "listen", true, SERVE },
+	[O_ADVERTISE] = { "advertise", true, SERVE },
+	[O_NAME] = { "name", true, SERVE },
+	[O_DATA] = { "data", true, SERVE },
+	[O_INSECURE] = { "insecure", false, SERVE },
+	[O_CONNECTIONS] = { "max-connections", true, SERVE },
+	[O_PROGRESS] = { "progress-interval", true, SERVE },
+	[O_CERT] = { "cert", true, SERVE | CLIENT },
+	[O_KEY] = { "key", true, SERVE | CLIENT },
+	[O_CA] = { "ca", true, SERVE | CLIENT },
+	[O_ENDPOINT] = { "endpoint", true, CLIENT },
+	[O_FROM_CERT] = { "from-cert", true, IMPORT },
+	[O_FROM_KEY] = { "from-key", true, IMPORT },
+	[O_FROM_CA] = { "from-ca", true, IMPORT },
+	[O_SET] = { "set", true, SET },
+	[O_SHOW] = { "show", false, SHOW },
+	[O_IMPORT] = { "import", true, IMPORT },
+	[O_DROP_IMPORT] = { "drop-import", false, DROP_IMPORT },
+	[O_HELP] = { "help" },
+	[O_VERSION] = { "version" },
+};
+
+static int64_t number_of(const char *name, const char *text, int64_t min, int64_t max, bool size)
+{
+	static const char units[] = "KMG";
+	const char *unit;
+	int64_t number;
+	char *end;
+
+	errno = 0;
+	number = strtoll(text, &end, 10);
+	unit = size && *end ? strchr(units, *end) : NULL;
+	if (unit && number >= 0 && number <= INT32_MAX) {
+		number <<= 10 * (unit - units + 1);
+		end++;
+	}
+	if (isdigit((unsigned char)*text) && !errno && !*end && number >= min && number <= max)
+		return number;
+	die(EXIT_FAILED, "invalid %s \"%s\": expected %" PRId64 "%s to %" PRId64 "%s", name, text,
+	    size ? min >> 20 : min, size ? "M" : "", size ? max >> 20 : max, size ? "M" : "");
+}
+
+static void parse_setting(Kv__Settings *s, const char *text)
+{
+	const char *value = strchr(text, '=');
+	const struct bytes name = { (const uint8_t *)text, value ? (size_t)(value - text) : 0 };
+
+	kv__settings__init(s);
+	if (bytes_are(name, "quota")) {
+		s->is_case = KV__SETTINGS__IS_QUOTA;
+		s->quota = number_of("quota", value + 1, QUOTA_MIN, QUOTA_MAX, true);
+	} else if (bytes_are(name, "history")) {
+		s->is_case = KV__SETTINGS__IS_HISTORY;
+		s->history = number_of("history", value + 1, 0, INT32_MAX, false);
+	} else {
+		die(EXIT_FAILED, "invalid --set \"%s\": expected quota=SIZE or history=REVISIONS",
+		    text);
+	}
+}
+
+/* Sets @given to the value of each option, or to "" if it has none. */
+static void read_options(struct options *o, const char **given, int argc, char **argv)
+{
+	struct option list[OPTIONS + 1] = { { NULL } };
+	int id;
+
+	for (id = 0; id < OPTIONS; id++)
+		list[id] = (struct option){ known[id].name, known[id].has_value, NULL, id };
+	opterr = 0;
+	while ((id = getopt_long(argc, argv, ":", list, NULL)) >= 0) {
+		if (id >= OPTIONS)
+			die(EXIT_FAILED, "%s \"%s\": see paxos-kv --help",
+			    id == ':' ? "no value after" : "invalid option", argv[optind - 1]);
+		if (id == O_HELP || id == O_VERSION) {
+			fputs(id == O_HELP ? usage : "paxos-kv " PAXOS_VERSION "\n", stdout);
+			exit(EXIT_DONE);
+		}
+		if (id == O_LISTEN ? o->listeners == LISTENERS_MAX : !!given[id])
+			die(EXIT_FAILED, "--%s is given too often", known[id].name);
+		if (known[id].has_value && !*optarg)
+			die(EXIT_FAILED, "the value of --%s is empty", known[id].name);
+		given[id] = optarg ? : "";
+		if (id == O_LISTEN)
+			url_parse(&o->listen[o->listeners++], "--listen", optarg);
+		if (id >= O_SET)
+			o->task = known[id].tasks;
+	}
+}
+
+static struct tls_files files_of(const char *const *given, enum id cert, bool tls)
+{
+	const struct tls_files files = { given[cert], given[cert + 1], given[cert + 2] };
+
+	if (!files.cert != !files.key)
+		die(EXIT_FAILED, "--%s and --%s need each other", known[cert].name,
+		    known[cert + 1].name);
+	if (!tls && (files.cert || files.ca))
+		die(EXIT_FAILED, "--%s needs a URL with https",
+		    known[files.cert ? cert : cert + 2].name);
+	return files;
+}
+
+static void check_name(const char *name)
+{
+	const char *c = name;
+
+	while (*c >= ' ' && *c <= '~')
+		c++;
+	if (*c || strlen(name) > SERVER_TEXT_MAX)
+		die(EXIT_FAILED, "invalid --name \"%s\": expected at most %d characters of ASCII",
+		    name, SERVER_TEXT_MAX);
+}
+
+static void parse_server(struct options *o, const char *const *given)
+{
+	struct url advertised;
+	bool tls = false;
+	size_t i;
+
+	if (!o->listeners)
+		url_parse(&o->listen[o->listeners++], "--listen", DEFAULT_URL);
+	for (i = 0; i < o->listeners; i++)
+		tls |= o->listen[i].tls;
+	o->to.files = files_of(given, O_CERT, tls);
+	if (tls && !given[O_CERT])
+		die(EXIT_FAILED, "a URL with https needs --cert and --key");
+	if (given[O_ADVERTISE])
+		url_parse(&advertised, "--advertise", given[O_ADVERTISE]);
+	if (given[O_NAME])
+		check_name(given[O_NAME]);
+	o->server.url = given[O_ADVERTISE];
+	o->server.name = given[O_NAME];
+	o->server.data = given[O_DATA];
+	o->insecure = given[O_INSECURE];
+	o->connections = (unsigned int)number_of("--max-connections",
+						 given[O_CONNECTIONS] ? : "1024", 1, 65536, false);
+	o->server.progress_interval = SECOND * (uint64_t)number_of("--progress-interval",
+								   given[O_PROGRESS] ? : "600", 1,
+								   86400, false);
+}
+
+void options_parse(struct options *o, int argc, char **argv)
+{
+	const char *given[OPTIONS] = { NULL };
+	int id;
+
+	*o = (struct options){ .task = SERVE };
+	read_options(o, given, argc, argv);
+	for (id = 0; id < OPTIONS; id++)
+		if (given[id] && !(known[id].tasks & o->task))
+			die(EXIT_FAILED, "--%s does not go with this command: see paxos-kv --help",
+			    known[id].name);
+	if (o->task == SERVE && optind == argc)
+		die(EXIT_FAILED, "GROUP is missing: see paxos-kv --help");
+	if (argc - optind > (o->task == SERVE ? 1 : 0))
+		die(EXIT_FAILED, "unexpected argument \"%s\": see paxos-kv --help", argv[argc - 1]);
+	if (o->task == SERVE) {
+		o->server.group = argv[optind];
+		return parse_server(o, given);
+	}
+	url_parse(&o->to.url, "--endpoint", given[O_ENDPOINT] ? : DEFAULT_URL);
+	o->to.files = files_of(given, O_CERT, o->to.url.tls);
+	if (o->task == SET)
+		parse_setting(&o->settings, given[O_SET]);
+	if (o->task == IMPORT) {
+		url_parse(&o->from.url, "--import", given[O_IMPORT]);
+		o->from.files = files_of(given, O_FROM_CERT, o->from.url.tls);
+	}
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_OPTIONS_H
+#define KV_OPTIONS_H
+
+#include "admin/client.h"
+#include "server/server.h"
+
+#define LISTENERS_MAX	8
+
+/* Bits, so that an option can belong to several. */
+enum task { SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16 };
+
+struct options {
+	enum task task;
+	struct server_options server;
+	struct url listen[LISTENERS_MAX];
+	size_t listeners;
+	bool insecure;
+	unsigned int connections;
+	struct endpoint to;	/* its files are also those of a server */
+	struct endpoint from;
+	Kv__Settings settings;
+};
+
+/* Ends the process after an error, and after --help and --version. */
+void options_parse(struct options *o, int argc, char **argv);
+
+#endif /* KV_OPTIONS_H */

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The data directory. A store is always built in the file NEW, which takes the place of STORE at
+ * its first commit. So a file that is damaged or of another log stays until there is a better one
+ * (E17).
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "server.h"
+
+enum { STORE, NEW, OLD, FILES };
+
+static const struct store_hooks hooks = {
+	watches_changed, watches_end, expiry_renewed, expiry_revoked,
+};
+
+static char *paths[FILES];
+static int directory = -1;
+static struct position committed;	/* instance 0 = the store is in NEW */
+
+static char *directory_path(void)
+{
+	const char *given = server.options.data, *sandbox = getenv("PAXOS_SANDBOX");
+
+	if (!given && sandbox)
+		return text_of("%s/kv.%s.node%u", sandbox, server.options.group, server.info.node);
+	given = given ? : getenv("STATE_DIRECTORY");
+	return given ? text_of("%s", given) : text_of("/var/lib/paxos-kv/%s", server.options.group);
+}
+
+static void flush_directory(int fd)
+{
+	if (fd < 0 || fsync(fd))
+		die(EXIT_FAILED, "cannot flush the directory of %s: %m", paths[STORE]);
+}
+
+static void make_directory(char *path)
+{
+	char *slash = strrchr(path, '/');
+	int parent;
+
+	if (!access(path, F_OK) || errno != ENOENT)
+		return;
+	if (slash && slash != path) {
+		*slash = '\0';
+		make_directory(path);
+	}
+	parent = open(!slash ? "." : slash == path ? "/" : path, O_RDONLY | O_CLOEXEC);
+	if (slash)
+		*slash = '/';
+	if (mkdir(path, 0700) && errno != EEXIST)
+		die(EXIT_FAILED, "cannot create %s: %m; see --data", path);
+	flush_directory(parent);
+	close(parent);
+}
+
+static void take_store(struct store *s)
+{
+	if (server.store)
+		store_close(server.store);
+	server.store = s;
+	s->hooks = &hooks;
+	expiry_restart();
+}
+
+/* The present store may be in NEW too. It keeps its file, which then has no name. */
+static struct disk *open_new(void)
+{
+	struct position none;
+
+	if (unlink(paths[NEW]) && errno != ENOENT)
+		die(EXIT_FAILED, "cannot remove %s: %m", paths[NEW]);
+	return disk_open(paths[NEW], &none);
+}
+
+void files_start_anew(void)
+{
+	take_store(store_open(open_new()));
+	committed = (struct position){ 0 };
+}
+
+void files_open(void)
+{
+	char *path = directory_path();
+	struct store *s = NULL;
+
+	paths[STORE] = text_of("%s/store.mdb", path);
+	paths[NEW] = text_of("%s.new", paths[STORE]);
+	paths[OLD] = text_of("%s.old", paths[STORE]);
+	make_directory(path);
+	directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (directory < 0)
+		die(EXIT_FAILED, "cannot open %s: %m; see --data", path);
+	if (flock(directory, LOCK_EX | LOCK_NB))
+		die(EXIT_FAILED, "cannot lock %s: %s", path,
+		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
+	free(path);
+	if (access(paths[STORE], F_OK) && errno == ENOENT)
+		return files_start_anew();
+	if (disk_is_sound(paths[STORE]))
+		s = store_open(disk_open(paths[STORE], &committed));
+	if (s)
+		return take_store(s);
+	say("rebuilding %s from the log or from a member", paths[STORE]);
+	files_start_anew();
+}
+
+void files_close(void)
+{
+	size_t i;
+
+	if (!server.store)
+		return;
+	store_close(server.store);
+	server.store = NULL;
+	expiry_restart();
+	unlink(paths[NEW]);
+	close(directory);
+	for (i = 0; i < FILES; i++)
+		free(paths[i]);
+}
+
+struct position files_position(void)
+{
+	return committed;
+}
+
+/* After a crash between the two renames, the store is missing and is built again. */
+static void install(void)
+{
+	if (!rename(paths[STORE], paths[OLD]))
+		say("the earlier file is kept as %s", paths[OLD]);
+	else if (errno != ENOENT)
+		die(EXIT_FAILED, "cannot rename %s: %m", paths[STORE]);
+	disk_rename(server.store->disk, paths[STORE]);
+	flush_directory(directory);
+}
+
+void files_commit(struct position at)
+{
+	store_commit(server.store, at);
+	if (!committed.instance)
+		install();
+	committed = at;
+}
+
+bool files_load(int fd, struct position at)
+{
+	struct disk *d = open_new();
+	const char *why = disk_load(d, fd);
+	struct store *s = NULL;
+
+	if (why)
+		disk_close(d);
+	else
+		s = store_open(d);
+	if (!s) {
+		say("cannot load the snapshot: %s", why ? : "its records are not valid");
+		if (!committed.instance)
+			die(EXIT_FAILED, "there is no other source for %s", paths[STORE]);
+		return false;
+	}
+	take_store(s);
+	committed = (struct position){ 0 };
+	files_commit(at);
+	return true;
+}

@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The handle of the group: opening it, the functions of the service, and the commits. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "server.h"
+
+#define COMMIT_INTERVAL	SECOND
+#define REOPEN_PAUSE	(SECOND / 2)
+
+static struct source source;
+static bool readable;
+static struct position position;	/* of the store in memory */
+static struct frozen *frozen;
+static uint64_t commit_at, reopen_at;
+static uint64_t term_cluster;		/* the cluster of server.term */
+static bool announced, announcing;
+static char complaint[512];
+
+/* Says each text once, however often it comes in a row. */
+void group_complain(const char *why)
+{
+	if (strncmp(complaint, why, sizeof(complaint) - 1))
+		say("%s: %s", server.options.group, why);
+	snprintf(complaint, sizeof(complaint), "%s", why);
+}
+
+/* E15: the term is the highest ballot since the cluster got its id. */
+static void read_info(void)
+{
+	struct paxosnl_info info = { .size = sizeof(info) };
+
+	if (paxosnl_log_info(server.log, &info)) {
+		server.info.leader = 0;
+		return;
+	}
+	server.info = info;
+	if (term_cluster != server.store->state.cluster)
+		server.term = 0;
+	term_cluster = server.store->state.cluster;
+	server.term = MAX(server.term, info.ballot);
+}
+
+static struct position log_position(void)
+{
+	return (struct position){ paxosnl_log_instance(server.log), paxosnl_log_hash(server.log) };
+}
+
+static void commit(void)
+{
+	if (position.instance <= files_position().instance)
+		return;
+	files_commit(position);
+	commit_at = clock_now() + COMMIT_INTERVAL;
+}
+
+static int apply(const struct paxosnl_entry *entry, void *data)
+{
+	struct log_value value = {
+		entry->instance, entry->client, .bytes = { entry->value, entry->length },
+	};
+	void *command = paxosnl_log_request(server.log);
+	enum error error;
+
+	(void)data;
+	if (paxosnl_log_recovery(server.log, &value.recovery))
+		return -1;
+	error = store_apply(server.store, &value, command_answer(command));
+	position = log_position();
+	if (term_cluster != server.store->state.cluster)
+		read_info();
+	if (command)
+		command_applied(command, error);
+	return 0;
+}
+
+static int freeze(int fd, void *data)
+{
+	(void)fd;
+	(void)data;
+	position = log_position();
+	commit();
+	frozen = disk_freeze(server.store->disk);
+	return 0;
+}
+
+static int save(int fd, void *data)
+{
+	(void)data;
+	return disk_save(frozen, fd);
+}
+
+/* E8 */
+static int load(int fd, void *data)
+{
+	const Kv__State old = server.store->state, *new;
+
+	(void)data;
+	if (!files_load(fd, log_position()))
+		return -1;
+	position = log_position();
+	say("loaded the snapshot of instance %" PRIu64, position.instance);
+	new = &server.store->state;
+	if (new->cluster == old.cluster && new->imported == old.imported && !new->importing)
+		watches_resume(old.revision);
+	else
+		watches_end();
+	return 0;
+}
+
+static void source_ready(struct source *s, uint32_t events)
+{
+	(void)s;
+	(void)events;
+	readable = true;
+}
+
+static enum paxosnl_status attach(void)
+{
+	struct paxosnl_service service = {
+		.size = sizeof(service), .name = "paxos-kv", .topic = TOPIC,
+		.apply = apply, .save = save, .load = load, .freeze = freeze,
+	};
+	enum paxosnl_status status;
+	uint64_t recovery;
+
+	server.info.size = sizeof(server.info);
+	status = paxosnl_log_open(&server.log, server.options.group) ? :
+		 paxosnl_log_info(server.log, &server.info);
+	if (status)
+		return status;
+	if (!server.store)
+		files_open();
+	position = files_position();
+	service.instance = position.instance;
+	service.hash = position.hash;
+	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
+	status = paxosnl_log_serve(server.log, &service, NULL) ? :
+		 paxosnl_log_recovery(server.log, &recovery);
+	if (status)
+		return status;
+	source = (struct source){ .fd = paxosnl_log_fd(server.log), .ready = source_ready };
+	return source.fd < 0 ? PAXOSNL_FAILED : PAXOSNL_OK;
+}
+
+static void detach(void)
+{
+	loop_watch(&source, 0);
+	paxosnl_log_close(server.log);
+	server.log = NULL;
+	server.info.leader = 0;
+	server.caught_up = false;
+	server.serving = false;
+	announced = false;
+	commands_abandon();
+	reads_abandon();
+	reopen_at = clock_now() + REOPEN_PAUSE;
+}
+
+/* Ends the process unless waiting may help. */
+static void note_failure(enum paxosnl_status status, int error)
+{
+	if (error == EACCES || error == EPERM || error == EMEDIUMTYPE || error == EOPNOTSUPP ||
+	    error == EINVAL)
+		die(error == EMEDIUMTYPE || status == PAXOSNL_REFUSED ? EXIT_REFUSED : EXIT_FAILED,
+		    "%s: %s", server.options.group, paxosnl_log_error(server.log));
+	group_complain(paxosnl_log_error(server.log));
+}
+
+static void group_open(void)
+{
+	const enum paxosnl_status status = attach();
+
+	if (status) {
+		note_failure(status, errno);
+		return detach();
+	}
+	loop_watch(&source, EPOLLIN);
+	reads_want_barrier();
+}
+
+void group_close(void)
+{
+	if (!server.log)
+		return;
+	commit();
+	detach();
+}
+
+/* A failed "load" has left the store as it was. So only a store of another log is given up. */
+static void run_failed(enum paxosnl_status status, int error)
+{
+	if (error == EMEDIUMTYPE)
+		note_failure(status, error);
+	group_complain(paxosnl_log_error(server.log));
+	if (error == ESTALE) {
+		detach();
+		watches_end();
+		files_start_anew();
+	} else if (error == ECANCELED || error == EBADMSG || error == ENODEV || error == ERANGE) {
+		group_close();
+	}
+}
+
+static bool store_has_server(void)
+{
+	const Kv__Server *s = server.store->servers[server.info.node];
+
+	return s && s->format == FORMAT && !strcmp(s->name, server.options.name) &&
+	       !strcmp(s->url, server.options.url);
+}
+
+/* E14: the store learns of a recovery only from an entry, so reads wait for this one. */
+static void announce(void)
+{
+	Kv__Server self = KV__SERVER__INIT;
+	Kv__Entry entry = KV__ENTRY__INIT;
+
+	self.name = (char *)server.options.name;
+	self.url = (char *)server.options.url;
+	self.format = FORMAT;
+	entry.is_case = KV__ENTRY__IS_SERVER;
+	entry.server = &self;
+	command_add(NULL, &entry, &announcing);
+}
+
+static void decide_serving(void)
+{
+	const Kv__State *state = &server.store->state;
+	const bool was_serving = server.serving;
+	bool complete;
+
+	if (!server.caught_up)
+		return;
+	announced = announced || store_has_server();
+	complete = announced && server.info.recovery == state->recovery;
+	if (!complete && !announcing)
+		announce();
+	server.serving = complete && server.term;
+	if (!server.serving || was_serving)
+		return;
+	say("serving %s at revision %" PRId64, server.options.group, state->revision);
+	complaint[0] = '\0';
+	/* E11: no client could renew a lease here before. */
+	expiry_restart();
+}
+
+void group_step(void)
+{
+	enum paxosnl_status status;
+	uint64_t silence;
+	bool confirmed;
+
+	if (!server.log)
+		return;
+	if (server.has_work) {
+		server.has_work = false;
+		readable |= reads_begin_barrier();
+		readable |= server.caught_up && commands_submit();
+	}
+	if (!readable)
+		return;
+	readable = false;
+	status = paxosnl_log_run(server.log, 0);
+	if (status)
+		run_failed(status, errno);
+	else
+		position = log_position();
+	if (!server.log)
+		return;
+	read_info();
+	confirmed = reads_confirmed(&silence);
+	if (confirmed && !server.caught_up) {
+		server.caught_up = true;
+		server.has_work = true;
+	}
+	decide_serving();
+	if (server.serving && confirmed)
+		expiry_confirmed(silence);
+	reads_serve();
+}
+
+void group_tick(void)
+{
+	if (!server.log && server.now >= reopen_at)
+		group_open();
+	if (!server.log)
+		return;
+	if (paxosnl_log_stalled(server.log))
+		group_complain(paxosnl_log_stalled(server.log));
+	if (server.now >= commit_at)
+		commit();
+}
+
+/* A leader that is cut off may not know it yet, but it confirms no barrier. */
+bool group_has_leader(void)
+{
+	return server.info.leader && reads_silence() < LEADERLESS_TIME;
+}
+
+const char *group_trouble(void)
+{
+	const char *stalled = server.log ? paxosnl_log_stalled(server.log) : complaint;
+
+	if (stalled)
+		return stalled;
+	if (!server.serving && !server.info.leader)
+		return error_text(ERR_NO_LEADER);
+	if (!server.serving)
+		return "the server has not caught up";
+	return server.store->state.importing ? error_text(ERR_IMPORTING) : NULL;
+}

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The methods, their paths, and the way that each request takes. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "server.h"
+
+#define ETCD	"/etcdserverpb."
+
+enum way { BY_LOG, AFTER_BARRIER, AT_ONCE };
+
+struct method {
+	const char *grpc;
+	const char *json;	/* the path after /v3, or NULL */
+	const ProtobufCMessageDescriptor *takes, *gives;
+	Kv__Entry__IsCase entry;		/* if the request may take the way BY_LOG */
+	read_cb serve;				/* for the other ways */
+	/* May check or change the request. NULL = BY_LOG if there is @entry, or AFTER_BARRIER. */
+	enum way (*way)(void *request, enum error *error);
+	bool is_stream;
+};
+
+static struct answer answer;
+
+static enum way range_way(void *request, enum error *error)
+{
+	const Kv__Range *r = request;
+
+	*error = check_range(r);
+	return r->serializable ? AT_ONCE : AFTER_BARRIER;
+}
+
+static enum way txn_way(void *request, enum error *error)
+{
+	const Kv__Txn *t = request;
+	const size_t count = t->n_success + t->n_failure;
+	bool serializable = count;
+	size_t i;
+
+	for (i = 0; i < count; i++) {
+		const Kv__Op *op = i < t->n_success ? t->success[i] : t->failure[i - t->n_success];
+
+		if (op->is_case != KV__OP__IS_REQUEST_RANGE)
+			return BY_LOG;
+		serializable &= !!op->request_range->serializable;
+	}
+	*error = check_txn(t);
+	return serializable ? AT_ONCE : AFTER_BARRIER;
+}
+
+static enum way grant_way(void *request, enum error *error)
+{
+	Kv__Grant *g = request;
+
+	(void)error;
+	g->id = g->id ? : (int64_t)random_id();
+	return BY_LOG;
+}
+
+static enum way alarm_way(void *request, enum error *error)
+{
+	(void)error;
+	return ((Kv__Alarm *)request)->action == KV__ALARM__ACTION__GET ? AFTER_BARRIER : BY_LOG;
+}
+
+static enum way members_way(void *request, enum error *error)
+{
+	(void)error;
+	return ((Kv__MemberList *)request)->linearizable ? AFTER_BARRIER : AT_ONCE;
+}
+
+/* Only a server may raise the format. */
+static enum way settings_way(void *request, enum error *error)
+{
+	if (((Kv__Settings *)request)->is_case == KV__SETTINGS__IS_FORMAT)
+		*error = ERR_SETTING;
+	return BY_LOG;
+}
+
+static enum way local_way(void *request, enum error *error)
+{
+	(void)request;
+	(void)error;
+	return AT_ONCE;
+}
+
+static const struct method methods[] = {
+	{ ETCD "KV/Put", "/kv/put", &kv__put__descriptor, &kv__put_response__descriptor,
+	  KV__ENTRY__IS_PUT },
+	{ ETCD "KV/Range", "/kv/range", &kv__range__descriptor, &kv__range_response__descriptor,
+	  .serve = range_serve, .way = range_way },
+	{ ETCD "KV/Txn", "/kv/txn", &kv__txn__descriptor, &kv__txn_response__descriptor,
+	  KV__ENTRY__IS_TXN, txn_serve, txn_way },
+	{ ETCD "KV/DeleteRange", "/kv/deleterange", &kv__delete__descriptor,
+	  &kv__delete_response__descriptor, KV__ENTRY__IS_DELETE_RANGE },
+	{ ETCD "KV/Compact", "/kv/compaction", &kv__compact__descriptor,
+	  &kv__header_response__descriptor, KV__ENTRY__IS_COMPACT },
+	{ ETCD "Watch/Watch", "/watch", &kv__watch__descriptor, &kv__watch_response__descriptor,
+	  .serve = watch_serve, .way = local_way, .is_stream = true },
+	{ ETCD "Lease/LeaseGrant", "/lease/grant", &kv__grant__descriptor,
+	  &kv__lease_response__descriptor, KV__ENTRY__IS_GRANT, .way = grant_way },
+	{ ETCD "Lease/LeaseRevoke", "/lease/revoke", &kv__lease_id__descriptor,
+	  &kv__header_response__descriptor, KV__ENTRY__IS_REVOKE },
+	{ ETCD "Lease/LeaseKeepAlive", "/lease/keepalive", &kv__lease_id__descriptor,
+	  &kv__lease_response__descriptor, KV__ENTRY__IS_RENEW, .is_stream = true },
+	{ ETCD "Lease/LeaseTimeToLive", "/lease/timetolive", &kv__time_to_live__descriptor,
+	  &kv__time_to_live_response__descriptor, .serve = time_to_live_serve },
+	{ ETCD "Lease/LeaseLeases", "/lease/leases", &kv__empty__descriptor,
+	  &kv__leases_response__descriptor, .serve = leases_serve },
+	{ ETCD "Cluster/MemberList", "/cluster/member/list", &kv__member_list__descriptor,
+	  &kv__member_list_response__descriptor, .serve = members_serve, .way = members_way },
+	{ ETCD "Maintenance/Alarm", "/maintenance/alarm", &kv__alarm__descriptor,
+	  &kv__alarm_response__descriptor, KV__ENTRY__IS_ALARM, alarms_serve, alarm_way },
+	{ ETCD "Maintenance/Status", "/maintenance/status", &kv__empty__descriptor,
+	  &kv__status_response__descriptor, .serve = status_serve, .way = local_way },
+	{ "/paxoskv.Admin/Set", NULL, &kv__settings__descriptor, &kv__header_response__descriptor,
+	  KV__ENTRY__IS_SETTINGS, .way = settings_way },
+	{ "/paxoskv.Admin/Show", NULL, &kv__empty__descriptor, &kv__show_response__descriptor,
+	  .serve = show_serve },
+	{ "/paxoskv.Admin/Import", NULL, &kv__import__descriptor, &kv__header_response__descriptor,
+	  KV__ENTRY__IS_IMPORT },
+};
+
+/* The beginnings of the paths of etcd's other methods. */
+static const struct {
+	const char *grpc, *json, *advice;
+} missing[] = {
+	{ ETCD "Cluster/MemberAdd", "/cluster/member/add", "use \"paxosctl cluster add\"" },
+	{ ETCD "Cluster/MemberRemove", "/cluster/member/remove",
+	  "use \"paxosctl cluster remove\"" },
+	{ ETCD "Cluster/MemberUpdate", "/cluster/member/update",
+	  "use \"paxosctl cluster move\"" },
+	{ ETCD "Cluster/MemberPromote", "/cluster/member/promote", "use \"paxosctl cluster add\"" },
+	{ ETCD "Maintenance/Snapshot", "/maintenance/snapshot", "use \"paxosctl backup save\"" },
+	{ ETCD "Maintenance/MoveLeader", "/maintenance/transfer-leadership",
+	  "use \"paxosctl leader resign\"" },
+	{ ETCD "Maintenance/Hash", "/maintenance/hash",
+	  "\"paxosctl group health\" compares the logs" },
+	{ ETCD "Maintenance/Defragment", "/maintenance/defragment",
+	  "the file reuses its free pages" },
+	{ ETCD "Maintenance/Downgrade", "/maintenance/downgrade", "it has releases of its own" },
+	{ ETCD "Auth/", "/auth/", "it has no users and roles; use client certificates" },
+	{ "/v3lockpb.", "/lock/", "use the locks of the client library, or \"paxosctl lock run\"" },
+	{ "/v3electionpb.", "/election/",
+	  "use the elections of the client library, or \"paxosctl election run\"" },
+};
+
+static uint64_t requests[ARRAY_SIZE(methods)];
+
+static const char *after(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) ? NULL : text + strlen(prefix);
+}
+
+/* Three methods of leases also have a path below /kv. */
+static const struct method *method_of(const char *path, bool grpc)
+{
+	const struct method *m;
+
+	if (!grpc && after(path, "/kv/lease/") && strcmp(path, "/kv/lease/grant") &&
+	    strcmp(path, "/kv/lease/keepalive"))
+		path += strlen("/kv");
+	for (m = methods; m < methods + ARRAY_SIZE(methods); m++)
+		if (grpc ? !strcmp(path, m->grpc) : m->json && !strcmp(path, m->json))
+			return m;
+	return NULL;
+}
+
+static void refuse_unknown(struct call *call, const char *path)
+{
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(missing); i++)
+		if (after(path, call->is_grpc ? missing[i].grpc : missing[i].json))
+			return call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no method %s: %s",
+					call->path, missing[i].advice);
+	if (call->is_grpc)
+		call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no method %s", call->path);
+	else
+		page_text(call, 404, "Not Found\n");
+}
+
+static void begin(struct call *call)
+{
+	const char *path = call->path;
+	const struct method *m;
+
+	if (!call->is_grpc) {
+		if (!after(path, "/v3/") && !after(path, "/v3beta/"))
+			return page_serve(call);
+		call->path[strcspn(path, "?")] = '\0';
+		path = strchr(path + 1, '/');
+	}
+	call->encoding = call->is_grpc ? AS_GRPC : AS_JSON;
+	m = method_of(path, call->is_grpc);
+	if (!m)
+		return refuse_unknown(call, path);
+	if (call->wants_websocket)
+		return call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no WebSocket: use POST");
+	if (call->verb != VERB_POST && !call->is_grpc)
+		return page_text(call, 405, "Method Not Allowed\n");
+	call->method = m;
+	call->takes = m->takes;
+	call->gives = m->gives;
+	call->is_stream = m->is_stream;
+	if (call->needs_leader && !group_has_leader())
+		call_fail(call, ERR_NO_LEADER);
+}
+
+static enum error take_command(struct call *call, void *request)
+{
+	Kv__Entry entry = KV__ENTRY__INIT;
+	enum error error;
+
+	/* All members of the union are pointers to messages. */
+	entry.is_case = call->method->entry;
+	entry.put = request;
+	error = check_entry(&entry);
+	if (!error)
+		command_add(call, &entry, NULL);
+	return error;
+}
+
+static void take_message(struct call *call, struct bytes message)
+{
+	const struct method *m = call->method;
+	enum way way = m->entry ? BY_LOG : AFTER_BARRIER;
+	struct arena arena = { NULL };
+	enum error error;
+	void *request = wire_unpack(&arena, m->takes, message, &error);
+
+	requests[m - methods]++;
+	if (!error && m->way)
+		way = m->way(request, &error);
+	if (!error && way == BY_LOG)
+		error = take_command(call, request);
+	else if (!error)
+		read_add(call, &arena, request, way == AFTER_BARRIER, m->serve, NULL);
+	if (error)
+		call_fail(call, error);
+	arena_free(&arena);
+}
+
+const struct call_server methods_server = { begin, take_message, watch_drained, watch_gone };
+
+void header_add(struct buffer *out, int64_t revision)
+{
+	const size_t opened = wire_open(out, F_HEADER);
+
+	wire_uint(out, F_HEADER_CLUSTER, server.store->state.cluster);
+	wire_uint(out, F_HEADER_MEMBER, server.info.node);
+	wire_int(out, F_HEADER_REVISION, revision);
+	wire_uint(out, F_HEADER_TERM, server.term);
+	wire_close(out, opened);
+}
+
+struct answer *answer_begin(void)
+{
+	buffer_clear(&answer.bytes);
+	answer.visits = 0;
+	return &answer;
+}
+
+void answer_send(struct call *call, enum error error)
+{
+	if (error || answer_is_full(&answer)) {
+		call_fail(call, error ? : ERR_LONG_ANSWER);
+	} else {
+		header_add(&answer.bytes, server.store->state.revision);
+		call_send(call, buffer_bytes(&answer.bytes));
+	}
+	buffer_clear(&answer.bytes);
+}
+
+void methods_print_counts(struct buffer *out)
+{
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(methods); i++)
+		buffer_print(out, "paxos_kv_requests_total{method=\"%s\"} %" PRIu64 "\n",
+			     strrchr(methods[i].grpc, '/') + 1, requests[i]);
+}

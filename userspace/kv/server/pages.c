@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The pages /version, /health, /livez, /readyz and /metrics, with the parameters of etcd's. */
+#include <inttypes.h>
+
+#include "server.h"
+
+#define TEXT	"text/plain; charset=utf-8"
+#define JSON	"application/json"
+
+enum { CHECK_CORRUPTION, CHECK_LOCAL, CHECK_BARRIER, CHECKS };
+
+static const char *const check_names[CHECKS] = {
+	"data_corruption", "serializable_read", "linearizable_read",
+};
+
+void page_text(struct call *call, unsigned int status, const char *text)
+{
+	call_page(call, status, TEXT, text_bytes(text));
+}
+
+static void send_page(struct call *call, unsigned int status, const char *type, struct buffer *b)
+{
+	call_page(call, status, type, buffer_bytes(b));
+	buffer_free(b);
+}
+
+/* Is the page @page, or @page/@part? */
+static bool path_is(const struct call *call, const char *page, const char *part)
+{
+	const size_t length = strcspn(call->path, "?"), first = strlen(page);
+	const uint8_t *path = (const uint8_t *)call->path;
+
+	if (!part)
+		return bytes_are((struct bytes){ path, length }, page);
+	return length > first && !memcmp(path, page, first) && path[first] == '/' &&
+	       bytes_are((struct bytes){ path + first + 1, length - first - 1 }, part);
+}
+
+/* @value is NULL for any. */
+static bool has_parameter(const struct call *call, const char *name, const char *value)
+{
+	const char *p;
+
+	for (p = strchr(call->path, '?'); p; p = strchr(p + 1, '&')) {
+		const struct bytes key = { (const uint8_t *)p + 1, strcspn(p + 1, "=&") };
+		const size_t rest = strcspn(p + 1, "&") - key.length;
+
+		if (bytes_are(key, name) &&
+		    (!value || (rest && bytes_are((struct bytes){ key.data + key.length + 1,
+								  rest - 1 }, value))))
+			return true;
+	}
+	return false;
+}
+
+static bool has_alarm(Kv__Alarm__Type type)
+{
+	size_t i;
+
+	for (i = 0; server.store && i < server.store->n_alarms; i++)
+		if (server.store->alarms[i].type == type)
+			return true;
+	return false;
+}
+
+/* @failure says why no barrier was reached, or is NULL. */
+static void send_health(struct call *call, const char *failure)
+{
+	const char *reason = group_trouble() ? : failure;
+	struct buffer b = { NULL };
+
+	if (reason == error_text(ERR_NO_LEADER))
+		reason = "RAFT NO LEADER";
+	if (has_alarm(KV__ALARM__TYPE__NOSPACE) && !has_parameter(call, "exclude", "NOSPACE"))
+		reason = "ALARM NOSPACE";
+	if (has_alarm(KV__ALARM__TYPE__CORRUPT) && !has_parameter(call, "exclude", "CORRUPT"))
+		reason = "ALARM CORRUPT";
+	buffer_print(&b, "{\"health\":\"%s\",\"reason\":", reason ? "false" : "true");
+	json_add_string(&b, text_bytes(reason ? : ""));
+	buffer_add_text(&b, reason ? "}\n" : "}");
+	send_page(call, reason ? 503 : 200, TEXT, &b);
+}
+
+static bool wants_check(const struct call *call, int check)
+{
+	return path_is(call, "/readyz", check_names[check]) ||
+	       (path_is(call, "/readyz", NULL) &&
+		!has_parameter(call, "exclude", check_names[check]));
+}
+
+static void send_readiness(struct call *call, const char *failure)
+{
+	const char *failures[CHECKS] = {
+		has_alarm(KV__ALARM__TYPE__CORRUPT) ? "alarm activated: CORRUPT" : NULL,
+		group_trouble(), group_trouble() ? : failure,
+	};
+	struct buffer b = { NULL };
+	bool ready = true;
+	int i;
+
+	for (i = 0; i < CHECKS; i++) {
+		if (!wants_check(call, i))
+			continue;
+		if (failures[i])
+			buffer_print(&b, "[-]%s failed: %s\n", check_names[i], failures[i]);
+		else
+			buffer_print(&b, "[+]%s ok\n", check_names[i]);
+		ready &= !failures[i];
+	}
+	if (ready && !has_parameter(call, "verbose", NULL))
+		b.length = 0;
+	buffer_add_text(&b, ready ? "ok\n" : "\n");
+	send_page(call, ready ? 200 : 503, TEXT, &b);
+}
+
+static void send_verdict(struct call *call, const char *failure)
+{
+	if (path_is(call, "/health", NULL))
+		send_health(call, failure);
+	else
+		send_readiness(call, failure);
+}
+
+static void barrier_reached(struct call *call, const void *request)
+{
+	(void)request;
+	send_verdict(call, NULL);
+}
+
+static void barrier_missed(struct call *call, const void *request)
+{
+	(void)request;
+	send_verdict(call, error_text(ERR_TIMEOUT));
+}
+
+static void serve_verdict(struct call *call)
+{
+	struct arena none = { NULL };
+
+	if (group_trouble() || (path_is(call, "/health", NULL) ?
+				has_parameter(call, "serializable", "true") :
+				!wants_check(call, CHECK_BARRIER)))
+		send_verdict(call, NULL);
+	else if (!group_has_leader())
+		send_verdict(call, error_text(ERR_NO_LEADER));
+	else
+		read_add(call, &none, NULL, true, barrier_reached, barrier_missed);
+}
+
+/* A restart cures nothing that the group lacks, so a server that answers is alive. */
+static void serve_liveness(struct call *call)
+{
+	const bool lists = has_parameter(call, "verbose", NULL) &&
+			   !has_parameter(call, "exclude", check_names[CHECK_LOCAL]);
+
+	page_text(call, 200, lists ? "[+]serializable_read ok\nok\n" : "ok\n");
+}
+
+static void serve_version(struct call *call)
+{
+	call_page(call, 200, JSON,
+		  text_bytes("{\"etcdserver\":\"" ETCD_VERSION "\",\"etcdcluster\":\"3.5.0\"}"));
+}
+
+static void describe(struct buffer *b, const char *name, const char *type, const char *help)
+{
+	buffer_print(b, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+}
+
+static void gauge(struct buffer *b, const char *name, int64_t value, const char *help)
+{
+	describe(b, name, "gauge", help);
+	buffer_print(b, "%s %" PRId64 "\n", name, value);
+}
+
+/* A figure that means the same as one of etcd has its name, for the dashboards that exist. */
+static void serve_metrics(struct call *call)
+{
+	const struct store *s = server.store;
+	struct buffer b = { NULL };
+	size_t watches, behind;
+
+	watches_count(&watches, &behind);
+	gauge(&b, "etcd_server_has_leader", group_has_leader(), "1 if a leader answers this node.");
+	gauge(&b, "etcd_server_is_leader",
+	      group_has_leader() && server.info.leader == server.info.node, "1 if this node leads.");
+	gauge(&b, "paxos_kv_serving", !group_trouble(), "1 if the server takes requests.");
+	gauge(&b, "etcd_debugging_mvcc_watcher_total", (int64_t)watches, "Watches.");
+	gauge(&b, "etcd_debugging_mvcc_slow_watcher_total", (int64_t)behind,
+	      "Watches that are behind the revision.");
+	gauge(&b, "paxos_kv_connections", conn_counts.open, "Open connections.");
+	describe(&b, "paxos_kv_refused_connections_total", "counter",
+		 "Connections beyond the limit.");
+	buffer_print(&b, "paxos_kv_refused_connections_total %" PRIu64 "\n", conn_counts.refused);
+	describe(&b, "paxos_kv_requests_total", "counter", "Messages from clients.");
+	methods_print_counts(&b);
+	if (server.serving) {
+		gauge(&b, "etcd_debugging_mvcc_current_revision", s->state.revision, "The revision.");
+		gauge(&b, "etcd_debugging_mvcc_compact_revision", MAX(s->state.compacted, 0),
+		      "The revision of the last compaction.");
+		gauge(&b, "etcd_debugging_mvcc_keys_total", (int64_t)s->live_keys, "Keys.");
+		gauge(&b, "etcd_mvcc_db_total_size_in_bytes", (int64_t)disk_size(s->disk),
+		      "Size of the file.");
+		gauge(&b, "etcd_mvcc_db_total_size_in_use_in_bytes", store_used(s),
+		      "Size that counts against the quota.");
+		gauge(&b, "etcd_server_quota_backend_bytes", s->state.quota, "The quota.");
+		gauge(&b, "paxos_kv_leases", (int64_t)s->leases.count, "Leases.");
+		gauge(&b, "paxos_kv_alarms", (int64_t)s->n_alarms, "Active alarms.");
+	}
+	send_page(call, 200, "text/plain; version=0.0.4; charset=utf-8", &b);
+}
+
+void page_serve(struct call *call)
+{
+	void (*serve)(struct call *call) = NULL;
+	int i;
+
+	if (path_is(call, "/version", NULL))
+		serve = serve_version;
+	else if (path_is(call, "/metrics", NULL))
+		serve = serve_metrics;
+	else if (path_is(call, "/livez", NULL) || path_is(call, "/livez", check_names[CHECK_LOCAL]))
+		serve = serve_liveness;
+	else if (path_is(call, "/health", NULL) || path_is(call, "/readyz", NULL))
+		serve = serve_verdict;
+	for (i = 0; i < CHECKS; i++)
+		if (path_is(call, "/readyz", check_names[i]))
+			serve = serve_verdict;
+	if (!serve)
+		page_text(call, 404, "404 page not found\n");
+	else if (call->verb != VERB_GET)
+		page_text(call, 405, "Method Not Allowed\n");
+	else
+		serve(call);
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The methods that read the store and change nothing. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "server.h"
+
+static enum error unfinished(void)
+{
+	return server.store->state.importing ? ERR_IMPORTING : ERR_NONE;
+}
+
+void range_serve(struct call *call, const void *request)
+{
+	answer_send(call, unfinished() ? : range_read(server.store, request, answer_begin()));
+}
+
+void txn_serve(struct call *call, const void *request)
+{
+	answer_send(call, unfinished() ? : txn_apply(server.store, request, answer_begin()));
+}
+
+void time_to_live_serve(struct call *call, const void *request)
+{
+	const Kv__TimeToLive *r = request;
+	const struct lease *l = lease_find(server.store, r->id);
+	struct buffer *out = &answer_begin()->bytes, keys = { NULL };
+	const uint64_t now = clock_now();
+	size_t i;
+
+	wire_int(out, F_LEASE_ID, r->id);
+	wire_int(out, F_LEASE_TTL, l ? (int64_t)((MAX(l->deadline, now) - now) / SECOND) : -1);
+	wire_int(out, F_LEASE_GRANTED, l ? l->ttl : 0);
+	if (l && r->keys)
+		lease_keys(l, &keys);
+	for (i = 0; i < keys.length / sizeof(struct key *); i++)
+		wire_bytes(out, F_LEASE_KEYS, key_name(((struct key **)keys.data)[i]));
+	buffer_free(&keys);
+	answer_send(call, unfinished());
+}
+
+static void add_to_list(struct buffer *out, const void *message)
+{
+	const size_t opened = wire_open(out, F_LIST);
+
+	wire_pack(out, message);
+	wire_close(out, opened);
+}
+
+void leases_serve(struct call *call, const void *request)
+{
+	struct buffer *out = &answer_begin()->bytes;
+	Kv__LeaseId status = KV__LEASE_ID__INIT;
+	const struct lease *l;
+
+	(void)request;
+	for (l = expiry_next(NULL); l; l = expiry_next(l)) {
+		status.id = l->id;
+		add_to_list(out, &status);
+	}
+	answer_send(call, unfinished());
+}
+
+/* The members talk through the kernel, so a peer's URL only names its node. */
+void members_serve(struct call *call, const void *request)
+{
+	struct buffer *out = &answer_begin()->bytes;
+	Kv__Member member = KV__MEMBER__INIT;
+	unsigned int node;
+	char *peer;
+
+	(void)request;
+	for (node = 1; node <= NODES_MAX; node++) {
+		Kv__Server *s = server.store->servers[node];
+
+		if (!s || !(server.info.members >> (node - 1) & 1))
+			continue;
+		peer = text_of("paxos://node%u", node);
+		member.id = node;
+		member.name = s->name;
+		member.n_peerurls = 1;
+		member.peerurls = &peer;
+		member.n_clienturls = 1;
+		member.clienturls = &s->url;
+		add_to_list(out, &member);
+		free(peer);
+	}
+	answer_send(call, ERR_NONE);
+}
+
+void alarms_serve(struct call *call, const void *request)
+{
+	alarms_answer(server.store, ((const Kv__Alarm *)request)->alarm, answer_begin());
+	answer_send(call, ERR_NONE);
+}
+
+static char *alarm_text(const struct alarm *a)
+{
+	const char *type = a->type == KV__ALARM__TYPE__NOSPACE ? "NOSPACE" : "CORRUPT";
+
+	return a->member ? text_of("memberID:%" PRIu64 " alarm:%s ", a->member, type) :
+			   text_of("alarm:%s ", type);
+}
+
+void status_serve(struct call *call, const void *request)
+{
+	Kv__StatusResponse status = KV__STATUS_RESPONSE__INIT;
+	const struct store *s = server.store;
+	char *errors[ALARMS_MAX + 2];
+	size_t i, n = 0;
+
+	(void)request;
+	status.version = ETCD_VERSION;
+	/* The file grows at a commit, and clients expect it to hold all that is in use. */
+	status.dbsizeinuse = store_used(s) + RECORD_COST;
+	status.dbsize = MAX((int64_t)disk_size(s->disk), status.dbsizeinuse);
+	status.leader = group_has_leader() ? server.info.leader : 0;
+	status.raftindex = paxosnl_log_instance(server.log);
+	status.raftappliedindex = status.raftindex;
+	status.raftterm = server.term;
+	if (!status.leader)
+		errors[n++] = text_of("%s", error_text(ERR_NO_LEADER));
+	if (group_trouble())
+		errors[n++] = text_of("%s", group_trouble());
+	for (i = 0; i < s->n_alarms; i++)
+		errors[n++] = alarm_text(&s->alarms[i]);
+	status.errors = errors;
+	status.n_errors = n;
+	wire_pack(&answer_begin()->bytes, &status);
+	answer_send(call, ERR_NONE);
+	while (n--)
+		free(errors[n]);
+}
+
+void show_serve(struct call *call, const void *request)
+{
+	Kv__ShowResponse show = KV__SHOW_RESPONSE__INIT;
+
+	(void)request;
+	show.quota = server.store->state.quota;
+	show.history = server.store->state.history;
+	show.used = store_used(server.store);
+	show.compacted = MAX(server.store->state.compacted, 0);
+	wire_pack(&answer_begin()->bytes, &show);
+	answer_send(call, ERR_NONE);
+}

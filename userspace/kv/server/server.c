@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The order of the work in one turn of the loop. */
+#include "server.h"
+
+struct server server;
+
+static uint64_t next_tick;
+static bool has_backlog;	/* the next turn must not wait */
+
+void server_start(const struct server_options *options)
+{
+	server = (struct server){ .options = *options, .now = clock_now() };
+	call_server = &methods_server;
+	next_tick = 0;
+}
+
+static void tick(void)
+{
+	next_tick = server.now + TICK;
+	group_tick();
+	commands_tick();
+	reads_tick();
+	expiry_tick();
+	watches_tick();
+	/* E9 */
+	calls_tick(server.now, reads_silence() >= LEADERLESS_TIME);
+	conns_tick(server.now);
+}
+
+void server_turn(int timeout)
+{
+	const uint64_t until_tick = next_tick - MIN(server.now, next_tick);
+
+	loop_turn(has_backlog ? 0 : MIN(timeout, (int)((until_tick + 999) / 1000)));
+	server.now = clock_now();
+	if (server.now >= next_tick)
+		tick();
+	group_step();
+	watches_catch_up();
+	conns_flush();
+	/* Sending may have made room for events, or have let HTTP/1.1 read its next request. */
+	has_backlog = watches_can_catch_up() || (server.has_work && server.log);
+}
+
+void server_stop(void)
+{
+	group_close();
+	calls_fail(ERR_STOPPED);
+	conns_close();
+	commands_close();
+	reads_close();
+	files_close();
+}

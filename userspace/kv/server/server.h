@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The server joins calls, the group and the store, in one thread. A write is a command of the log,
+ * a read waits for a barrier, and a watch is a place in the store's list of changes.
+ */
+#ifndef KV_SERVER_H
+#define KV_SERVER_H
+
+#include <paxosnl.h>
+
+#include "net/call.h"
+#include "store/store.h"
+
+#define TOPIC		"kv"
+#define ETCD_VERSION	"3.5.13"	/* clients choose their features by it */
+#define TICK		(SECOND / 4)
+#define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
+#define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
+#define WAITING_MAX	16384		/* reads, and likewise commands */
+#define WAITING_BYTES	(64 * MIB)
+
+struct server_options {
+	const char *group;
+	const char *name;
+	const char *url;
+	const char *data;		/* NULL = the default */
+	uint64_t progress_interval;
+};
+
+struct server {
+	struct server_options options;
+	struct paxosnl_log *log;	/* NULL = the group is not open */
+	struct store *store;		/* NULL until the group was open once */
+	struct paxosnl_info info;
+	uint64_t term;
+	uint64_t now;			/* at the end of the last wait */
+	bool caught_up;			/* a barrier has shown that the store is of this log */
+	bool serving;			/* reads may see the store */
+	bool has_work;			/* a command or a barrier may be due */
+};
+
+extern struct server server;
+
+/* server.c */
+void server_start(const struct server_options *options);
+/* One turn of the loop, which waits for at most @timeout ms. */
+void server_turn(int timeout);
+void server_stop(void);
+
+/* group.c */
+void group_step(void);
+void group_tick(void);
+void group_close(void);
+bool group_has_leader(void);
+/* Says why the server does not serve, or returns NULL. */
+const char *group_trouble(void);
+void group_complain(const char *why);
+
+/* files.c */
+void files_open(void);
+void files_close(void);
+struct position files_position(void);
+void files_commit(struct position at);
+/* Goes on with an empty store. The old file stays until the new one has its first commit. */
+void files_start_anew(void);
+bool files_load(int fd, struct position at);
+
+/* commands.c */
+/* @call may be NULL. Then *@busy is true until the command has ended. */
+void command_add(struct call *call, const Kv__Entry *entry, bool *busy);
+struct answer *command_answer(void *command);
+void command_applied(void *command, enum error error);
+/* Returns true if it has passed values to the handle. */
+bool commands_submit(void);
+void commands_tick(void);
+/* The handle is closed, so it reports nothing more. */
+void commands_abandon(void);
+void commands_close(void);
+
+/* reads.c */
+typedef void (*read_cb)(struct call *call, const void *request);
+
+/* Takes the arena. Calls @serve when the store may be read, or @expired if that takes too long. */
+void read_add(struct call *call, struct arena *arena, const void *request, bool linearizable,
+	      read_cb serve, read_cb expired);
+void reads_want_barrier(void);
+/* Returns true if it has begun one. */
+bool reads_begin_barrier(void);
+/* Returns true if a barrier was reached since the last call. Sets the time that it has taken. */
+bool reads_confirmed(uint64_t *silence);
+void reads_serve(void);
+void reads_tick(void);
+/* The time for which the group has not answered a barrier. */
+uint64_t reads_silence(void);
+void reads_abandon(void);
+void reads_close(void);
+
+/* methods.c */
+extern const struct call_server methods_server;
+void header_add(struct buffer *out, int64_t revision);
+/* There is one answer at a time. */
+struct answer *answer_begin(void);
+void answer_send(struct call *call, enum error error);
+void methods_print_counts(struct buffer *out);
+
+/* queries.c: the methods that only read */
+void range_serve(struct call *call, const void *request);
+void txn_serve(struct call *call, const void *request);
+void time_to_live_serve(struct call *call, const void *request);
+void leases_serve(struct call *call, const void *request);
+void members_serve(struct call *call, const void *request);
+void alarms_serve(struct call *call, const void *request);
+void status_serve(struct call *call, const void *request);
+void show_serve(struct call *call, const void *request);
+
+/* pages.c */
+void page_serve(struct call *call);
+void page_text(struct call *call, unsigned int status, const char *text);
+
+/* watch.c */
+void watch_serve(struct call *call, const void *request);
+void watch_drained(struct call *call);
+void watch_gone(struct call *call);
+void watches_changed(void);
+bool watches_can_catch_up(void);
+void watches_catch_up(void);
+/* The store was replaced by a later one, and had @revision before. */
+void watches_resume(int64_t revision);
+void watches_end(void);
+void watches_tick(void);
+void watches_count(size_t *all, size_t *behind);
+
+/* expiry.c */
+void expiry_renewed(struct lease *l);
+void expiry_revoked(struct lease *l);
+/* Counts the time of all leases of server.store from now. */
+void expiry_restart(void);
+void expiry_tick(void);
+void expiry_confirmed(uint64_t silence);
+/* The leases in the order of their deadlines. */
+struct lease *expiry_next(const struct lease *l);
+
+#endif /* KV_SERVER_H */

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Applying one value of the log. */
+#include <inttypes.h>
+
+#include "store.h"
+
+/* E14: clients may have seen revisions that the recovery has lost, so none of them may return. */
+static void pass_recovery(struct store *s, uint64_t recovery)
+{
+	const int64_t revision = MAX((int64_t)recovery, s->state.revision + 1);
+
+	if (s->state.importing) {
+		Kv__Import drop = KV__IMPORT__INIT;
+
+		drop.step = KV__IMPORT__STEP__DROP;
+		import_apply(s, &drop);
+	}
+	s->state.recovery = recovery;
+	s->state.cluster = 0;
+	s->state.revision = revision;
+	history_compact(s, revision);
+	if (s->hooks)
+		s->hooks->jumped();
+}
+
+static bool has_put(struct Kv__Op *const *ops, size_t count)
+{
+	while (count--)
+		if (ops[count]->is_case == KV__OP__IS_REQUEST_PUT)
+			return true;
+	return false;
+}
+
+static bool needs_space(const Kv__Entry *e)
+{
+	if (e->is_case == KV__ENTRY__IS_TXN)
+		return has_put(e->txn->success, e->txn->n_success) ||
+		       has_put(e->txn->failure, e->txn->n_failure);
+	return e->is_case == KV__ENTRY__IS_PUT || e->is_case == KV__ENTRY__IS_GRANT;
+}
+
+static enum error refusal(const struct store *s, const Kv__Entry *e)
+{
+	if (s->state.importing && e->is_case <= KV__ENTRY__IS_EXPIRY)
+		return ERR_IMPORTING;
+	if (s->state.alarm == KV__ALARM__TYPE__CORRUPT && e->is_case <= KV__ENTRY__IS_REVOKE)
+		return ERR_CORRUPT;
+	if (s->state.alarm == KV__ALARM__TYPE__NOSPACE && needs_space(e))
+		return ERR_NO_SPACE;
+	return ERR_NONE;
+}
+
+static enum error compact(struct store *s, int64_t revision)
+{
+	if (revision <= s->state.compacted)
+		return ERR_COMPACTED;
+	if (revision > s->state.revision)
+		return ERR_FUTURE;
+	history_compact(s, revision);
+	return ERR_NONE;
+}
+
+static void note_server(struct store *s, unsigned int node, const Kv__Server *server)
+{
+	store_put_message(s, label_of(LABEL_SERVER, node, 0), server);
+	kv__server__free_unpacked(s->servers[node], NULL);
+	s->servers[node] = kv__server__unpack(NULL, s->scratch.length, s->scratch.data);
+	if (!s->servers[node])
+		die(EXIT_FAILED, "no memory for the server of node %u", node);
+}
+
+/* E3: the format rises at one place in the log, and only if each server has said that it can. */
+static enum error raise_format(struct store *s, int64_t format, unsigned int origin)
+{
+	unsigned int node;
+
+	if (format <= s->state.format || !s->servers[origin])
+		return ERR_SETTING;
+	for (node = 1; node <= NODES_MAX; node++)
+		if (s->servers[node] && s->servers[node]->format < format)
+			return ERR_SETTING;
+	if (format > FORMAT)
+		die(EXIT_FAILED, "the store has the format %" PRId64 ": upgrade paxos-kv", format);
+	s->state.format = format;
+	return ERR_NONE;
+}
+
+static enum error set(struct store *s, const Kv__Settings *settings, unsigned int node)
+{
+	if (settings->is_case == KV__SETTINGS__IS_FORMAT)
+		return raise_format(s, settings->format, node);
+	if (settings->is_case == KV__SETTINGS__IS_QUOTA)
+		s->state.quota = settings->quota;
+	else
+		s->state.history = settings->history;
+	return ERR_NONE;
+}
+
+static enum error run_entry(struct store *s, const Kv__Entry *e, unsigned int node,
+			    struct answer *a)
+{
+	switch (e->is_case) {
+	case KV__ENTRY__IS_PUT:
+		return put_apply(s, e->put, a);
+	case KV__ENTRY__IS_DELETE_RANGE:
+		delete_apply(s, e->delete_range, a);
+		return ERR_NONE;
+	case KV__ENTRY__IS_TXN:
+		return txn_apply(s, e->txn, a);
+	case KV__ENTRY__IS_COMPACT:
+		return compact(s, e->compact->revision);
+	case KV__ENTRY__IS_GRANT:
+		return lease_grant(s, e->grant, a);
+	case KV__ENTRY__IS_REVOKE:
+		return lease_revoke(s, e->revoke->id);
+	case KV__ENTRY__IS_RENEW:
+		lease_renew(s, e->renew->id, a);
+		return ERR_NONE;
+	case KV__ENTRY__IS_EXPIRY:
+		leases_expire(s, e->expiry);
+		return ERR_NONE;
+	case KV__ENTRY__IS_ALARM:
+		return alarm_apply(s, e->alarm, a);
+	case KV__ENTRY__IS_SERVER:
+		note_server(s, node, e->server);
+		return ERR_NONE;
+	case KV__ENTRY__IS_SETTINGS:
+		return set(s, e->settings, node);
+	case KV__ENTRY__IS_IMPORT:
+		return import_apply(s, e->import);
+	default:
+		return ERR_MALFORMED;
+	}
+}
+
+static void raise_no_space(struct store *s, unsigned int node)
+{
+	Kv__Alarm alarm = KV__ALARM__INIT;
+
+	alarm.action = KV__ALARM__ACTION__ACTIVATE;
+	alarm.memberid = node;
+	alarm.alarm = KV__ALARM__TYPE__NOSPACE;
+	alarm_apply(s, &alarm, NULL);
+}
+
+/* Any writer of the group can append any bytes, so the sender's checks are repeated. */
+static enum error apply_entry(struct store *s, struct bytes b, unsigned int node, struct answer *a)
+{
+	struct arena arena = { NULL };
+	enum error error;
+	const Kv__Entry *e = wire_unpack(&arena, &kv__entry__descriptor, b, &error);
+
+	if (!error)
+		error = check_entry(e) ? : refusal(s, e);
+	if (!error) {
+		error = run_entry(s, e, node, a);
+		if (error == ERR_NO_SPACE && !s->state.importing)
+			raise_no_space(s, node);
+		history_end_revision(s);
+		history_bound(s);
+	}
+	arena_free(&arena);
+	return error;
+}
+
+enum error store_apply(struct store *s, const struct log_value *value, struct answer *a)
+{
+	const uint8_t *head = value->bytes.data;
+	struct buffer whole = { NULL };
+	enum error error;
+	struct bytes body;
+
+	s->instance = value->instance;
+	if (value->recovery != s->state.recovery)
+		pass_recovery(s, value->recovery);
+	/* E15: ballots may begin anew with a log, but the ids of its clients are random. */
+	if (!s->state.cluster)
+		s->state.cluster = (value->client ^ value->instance) ? : 1;
+	pieces_age(s);
+	if (value->bytes.length < VALUE_HEAD || head[1] > VALUE_PIECE || !head[2] ||
+	    head[2] > NODES_MAX)
+		return ERR_MALFORMED;
+	if (head[0] != s->state.format)
+		return ERR_FORMAT;
+	body = (struct bytes){ head + VALUE_HEAD, value->bytes.length - VALUE_HEAD };
+	if (head[1] == VALUE_WHOLE)
+		return apply_entry(s, body, head[2], a);
+	error = pieces_add(s, body, &whole);
+	if (whole.length)
+		error = apply_entry(s, buffer_bytes(&whole), head[2], a);
+	buffer_free(&whole);
+	return error;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_DISK_H
+#define KV_DISK_H
+
+#include "util/base.h"
+
+#define LABEL_MAX	16
+
+/* The key of a record. Its first byte is an enum label_kind. */
+struct label {
+	uint8_t bytes[LABEL_MAX];
+	size_t length;
+};
+
+/* Changes sort last, so that each is appended. Leases sort before the keys that have them. */
+enum label_kind {
+	LABEL_POSITION = '@',
+	LABEL_ALARM = 'a',
+	LABEL_STATE = 'h',
+	LABEL_LEASE = 'l',
+	LABEL_SERVER = 'm',
+	LABEL_PIECES = 'p',
+	LABEL_CHANGE = 'v',
+};
+
+/* The place in the log up to which a file has the state. */
+struct position {
+	uint64_t instance;
+	uint64_t hash;
+};
+
+struct disk;
+struct frozen;
+
+/* Returns false to end the walk. Must not change the disk. */
+typedef bool (*disk_cb)(const struct label *label, struct bytes record, void *data);
+
+struct label label_of(enum label_kind kind, uint64_t major, uint32_t minor);
+uint64_t label_major(const struct label *label);
+uint32_t label_minor(const struct label *label);
+
+/* Any failure of the file ends the process in these functions, so it changes no answer (E17). */
+struct disk *disk_open(const char *path, struct position *at);
+void disk_close(struct disk *d);
+void disk_rename(struct disk *d, const char *path);
+void disk_commit(struct disk *d, struct position at);
+size_t disk_size(const struct disk *d);
+
+/* The record must exist. Its bytes are valid until the next change or commit. */
+struct bytes disk_get(struct disk *d, struct label label);
+void disk_put(struct disk *d, struct label at, struct bytes record);
+/* The label must be above all others. */
+void disk_append(struct disk *d, struct label at, struct bytes record);
+void disk_delete(struct disk *d, struct label label);
+/* Returns false if @cb has ended the walk. */
+bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
+
+/* Reads all of a file, in a child process, because damage can crash LMDB. */
+bool disk_is_sound(const char *path);
+
+/* Fixes the last commit. disk_save() writes it as a snapshot and frees it, in any thread. */
+struct frozen *disk_freeze(struct disk *d);
+int disk_save(struct frozen *f, int fd);
+/* Fills an empty disk from a snapshot. Returns a text if the snapshot is not valid. */
+const char *disk_load(struct disk *d, int fd);
+
+#endif /* KV_DISK_H */

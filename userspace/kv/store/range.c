@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Range, with its filters and its order. */
+#include <stdlib.h>
+
+#include "store.h"
+
+static bool is_between(int64_t number, int64_t min, int64_t max)
+{
+	return (!min || number >= min) && (!max || number <= max);
+}
+
+static bool has_filter(const Kv__Range *r)
+{
+	return r->min_mod_revision || r->max_mod_revision || r->min_create_revision ||
+	       r->max_create_revision;
+}
+
+static bool needs_sort(const Kv__Range *r)
+{
+	return r->sort_order == KV__ORDER__DESCEND ||
+	       (r->sort_target != KV__RANGE__TARGET__KEY &&
+		(unsigned int)r->sort_order <= KV__ORDER__ASCEND);
+}
+
+/* Records that tie stay in the order of their keys, in both directions. */
+static int record_compare(const void *first, const void *second, void *range)
+{
+	const struct record *a = first, *b = second;
+	const Kv__Range *r = range;
+	int order;
+
+	switch (r->sort_target) {
+	case KV__RANGE__TARGET__VERSION:
+		order = number_compare(a->version, b->version);
+		break;
+	case KV__RANGE__TARGET__CREATE:
+		order = number_compare(a->created, b->created);
+		break;
+	case KV__RANGE__TARGET__MOD:
+		order = number_compare(a->modified, b->modified);
+		break;
+	case KV__RANGE__TARGET__VALUE:
+		order = bytes_compare(a->value, b->value);
+		break;
+	default:
+		order = bytes_compare(a->key, b->key);
+	}
+	if (!order)
+		return bytes_compare(a->key, b->key);
+	return (order > 0) == (r->sort_order == KV__ORDER__DESCEND) ? -1 : 1;
+}
+
+/*
+ * Tell how many records are read: one beyond the limit shows that there are more. Given a target
+ * but no order and no filter, etcd sorts only these, and not the whole range.
+ */
+static uint64_t records_wanted(const Kv__Range *r)
+{
+	if (r->count_only)
+		return 0;
+	if (r->limit <= 0 || (needs_sort(r) && (r->sort_order || has_filter(r))))
+		return UINT64_MAX;
+	return (uint64_t)r->limit + 1;
+}
+
+static void answer_record(const Kv__Range *r, struct record *record, struct answer *a)
+{
+	size_t opened;
+
+	if (!r->keys_only)
+		return wire_bytes(&a->bytes, F_RANGE_KVS, record->encoded);
+	record->value.length = 0;
+	opened = wire_open(&a->bytes, F_RANGE_KVS);
+	record_encode(&a->bytes, record);
+	wire_close(&a->bytes, opened);
+}
+
+void range_answer(struct store *s, const Kv__Range *r, struct answer *a)
+{
+	const struct span span = { bytes_of(r->key), bytes_of(r->range_end) };
+	const int64_t revision = r->revision > 0 ? r->revision : history_now(s);
+	const uint64_t wanted = records_wanted(r);
+	struct buffer found = { NULL };
+	struct record record, *records;
+	size_t n = 0, count = 0, i;
+	const struct version *v;
+	const struct key *k;
+
+	for (k = key_first(s, span); k && !answer_is_full(a); k = key_next(k, span)) {
+		a->visits++;
+		v = key_at(k, revision);
+		count += !!v;
+		if (!v || n >= wanted ||
+		    !is_between(v->revision, r->min_mod_revision, r->max_mod_revision))
+			continue;
+		a->visits += version_visits(v);
+		record_decode(version_read(s, v), &record);
+		if (!is_between(record.created, r->min_create_revision, r->max_create_revision))
+			continue;
+		buffer_add(&found, &record, sizeof(record));
+		n++;
+	}
+	records = (void *)found.data;
+	if (n && needs_sort(r))
+		qsort_r(records, n, sizeof(record), record_compare, (void *)r);
+	for (i = 0; i < n && (r->limit <= 0 || i < (uint64_t)r->limit) && !answer_is_full(a); i++)
+		answer_record(r, &records[i], a);
+	wire_uint(&a->bytes, F_RANGE_MORE, i < n);
+	wire_uint(&a->bytes, F_RANGE_COUNT, count);
+	buffer_free(&found);
+}
+
+enum error range_read(struct store *s, const Kv__Range *r, struct answer *a)
+{
+	if (r->revision > s->state.revision)
+		return ERR_FUTURE;
+	if (r->revision > 0 && r->revision < s->state.compacted)
+		return ERR_COMPACTED;
+	range_answer(s, r, a);
+	return ERR_NONE;
+}

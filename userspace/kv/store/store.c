@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Building the store from its records, and committing it. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "store.h"
+
+static bool state_restore(struct store *s, struct bytes encoded)
+{
+	Kv__State *state = kv__state__unpack(NULL, encoded.length, encoded.data);
+	bool valid;
+
+	if (!state)
+		return false;
+	if (state->format > FORMAT)
+		die(EXIT_FAILED, "the store has the format %" PRId64 ": upgrade paxos-kv",
+		    state->format);
+	valid = !state->base.n_unknown_fields && state->format > 0 && state->revision > 0 &&
+		state->compacted <= state->revision;
+	if (valid)
+		s->state = *state;
+	kv__state__free_unpacked(state, NULL);
+	return valid;
+}
+
+static bool server_restore(struct store *s, uint64_t node, struct bytes encoded)
+{
+	if (node > NODES_MAX || s->servers[node])
+		return false;
+	s->servers[node] = kv__server__unpack(NULL, encoded.length, encoded.data);
+	return s->servers[node];
+}
+
+static bool restore(const struct label *label, struct bytes encoded, void *s)
+{
+	switch (label->bytes[0]) {
+	case LABEL_ALARM:
+		return alarm_restore(s, label);
+	case LABEL_STATE:
+		return state_restore(s, encoded);
+	case LABEL_LEASE:
+		return lease_restore(s, label, encoded);
+	case LABEL_SERVER:
+		return server_restore(s, label_major(label), encoded);
+	case LABEL_PIECES:
+		return pieces_restore(s, label, encoded);
+	case LABEL_CHANGE:
+		return history_restore(s, label, encoded);
+	default:
+		return false;
+	}
+}
+
+struct store *store_open(struct disk *disk)
+{
+	struct store *s = allocate(sizeof(*s));
+
+	s->disk = disk;
+	kv__state__init(&s->state);
+	s->state.format = 1;
+	s->state.revision = 1;
+	s->state.compacted = -1;
+	s->state.quota = QUOTA_DEFAULT;
+	s->state.history = HISTORY_DEFAULT;
+	history_init(s);
+	leases_init(s);
+	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s))
+		return s;
+	store_close(s);
+	return NULL;
+}
+
+/* Drops all changes since the last commit. */
+void store_close(struct store *s)
+{
+	size_t node;
+
+	for (node = 0; node <= NODES_MAX; node++)
+		kv__server__free_unpacked(s->servers[node], NULL);
+	history_free(s);
+	leases_free(s);
+	pieces_free(s);
+	buffer_free(&s->scratch);
+	disk_close(s->disk);
+	free(s);
+}
+
+void store_put_message(struct store *s, struct label at, const void *message)
+{
+	buffer_clear(&s->scratch);
+	wire_pack(&s->scratch, message);
+	disk_put(s->disk, at, buffer_bytes(&s->scratch));
+}
+
+void store_commit(struct store *s, struct position at)
+{
+	store_put_message(s, label_of(LABEL_STATE, 0, 0), &s->state);
+	pieces_commit(s);
+	disk_commit(s->disk, at);
+}
+
+/* The size that the quota limits. Unlike that of the file, it is the same on each host. */
+int64_t store_used(const struct store *s)
+{
+	return s->bytes + (int64_t)s->leases.count * RECORD_COST;
+}

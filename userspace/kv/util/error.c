@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The errors that clients get. They recognise those that begin with "etcdserver" by the text. */
+#include "error.h"
+
+static const struct {
+	enum code code;
+	const char *text;
+} errors[] = {
+	[ERR_NONE] = { CODE_OK, "" },
+	[ERR_NO_KEY] = { CODE_INVALID, "etcdserver: key is not provided" },
+	[ERR_KEY_NOT_FOUND] = { CODE_INVALID, "etcdserver: key not found" },
+	[ERR_VALUE_GIVEN] = { CODE_INVALID, "etcdserver: value is provided" },
+	[ERR_LEASE_GIVEN] = { CODE_INVALID, "etcdserver: lease is provided" },
+	[ERR_TOO_MANY_OPS] = { CODE_INVALID, "etcdserver: too many operations in txn request" },
+	[ERR_DUPLICATE_KEY] = { CODE_INVALID, "etcdserver: duplicate key given in txn request" },
+	[ERR_SORT] = { CODE_INVALID, "etcdserver: invalid sort option" },
+	[ERR_COMPACTED] = { CODE_OUT_OF_RANGE,
+		"etcdserver: mvcc: required revision has been compacted"
+	},
+	[ERR_FUTURE] = { CODE_OUT_OF_RANGE,
+		"etcdserver: mvcc: required revision is a future revision"
+	},
+	[ERR_NO_SPACE] = { CODE_EXHAUSTED, "etcdserver: mvcc: database space exceeded" },
+	[ERR_CORRUPT] = { CODE_DATA_LOSS, "etcdserver: corrupt cluster" },
+	[ERR_NO_LEASE] = { CODE_NOT_FOUND, "etcdserver: requested lease not found" },
+	[ERR_LEASE_EXISTS] = { CODE_PRECONDITION, "etcdserver: lease already exists" },
+	[ERR_LONG_TTL] = { CODE_OUT_OF_RANGE, "etcdserver: too large lease TTL" },
+	[ERR_TOO_LARGE] = { CODE_INVALID, "etcdserver: request is too large" },
+	[ERR_BUSY] = { CODE_EXHAUSTED, "etcdserver: too many requests" },
+	[ERR_NO_LEADER] = { CODE_UNAVAILABLE, "etcdserver: no leader" },
+	[ERR_TIMEOUT] = { CODE_UNAVAILABLE, "etcdserver: request timed out" },
+	[ERR_STOPPED] = { CODE_UNAVAILABLE, "etcdserver: server stopped" },
+	[ERR_DEADLINE] = { CODE_DEADLINE, "context deadline exceeded" },
+	[ERR_MALFORMED] = { CODE_INTERNAL, "grpc: error unmarshalling request" },
+	[ERR_LONG_ANSWER] = { CODE_EXHAUSTED,
+		"paxos-kv: the request was carried out, but its answer is too large: ask for fewer keys"
+	},
+	[ERR_SLOW_CLIENT] = { CODE_UNAVAILABLE,
+		"paxos-kv: the server's buffers are full, and this call has the largest"
+	},
+	[ERR_REPLACED] = { CODE_UNAVAILABLE, "paxos-kv: the store is being replaced" },
+	[ERR_FORMAT] = { CODE_UNAVAILABLE, "paxos-kv: the store has changed its format" },
+	[ERR_ALARM] = { CODE_INVALID, "paxos-kv: unknown action or type of alarm" },
+	[ERR_SETTING] = { CODE_INVALID,
+		"paxos-kv: invalid setting: expected a quota of 1M to 480M, or a history of 0 or more"
+	},
+	[ERR_IMPORTING] = { CODE_UNAVAILABLE,
+		"paxos-kv: an import is not complete: wait, repeat it, or run \"paxos-kv --drop-import\""
+	},
+	[ERR_NOT_EMPTY] = { CODE_PRECONDITION,
+		"paxos-kv: the store has keys, leases or a higher revision: import into a new group"
+	},
+	[ERR_OTHER_IMPORT] = { CODE_PRECONDITION, "paxos-kv: this import is not in progress" },
+	[ERR_BAD_IMPORT] = { CODE_INVALID, "paxos-kv: the import has invalid or missing keys" },
+};
+
+enum code error_code(enum error error)
+{
+	return errors[error].code;
+}
+
+const char *error_text(enum error error)
+{
+	return errors[error].text;
+}

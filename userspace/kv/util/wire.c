@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The encoding of protocol buffers. */
+#include <stdlib.h>
+
+#include "wire.h"
+
+#define VARINT_MAX	10
+#define ARENA_BLOCK	480
+
+/* protobuf-c recurses and allocates without a limit. A Txn of valid depth has 258 levels. */
+#define DEPTH_MAX	264
+#define MESSAGES_MAX	8192
+#define FIELDS_MAX	131072
+
+enum { TYPE_VARINT = 0, TYPE_64 = 1, TYPE_BYTES = 2, TYPE_32 = 5 };
+
+struct arena_block {
+	struct arena_block *next;
+	uint64_t bytes[];
+};
+
+struct census {
+	unsigned int messages;
+	unsigned int fields;
+	bool unknown;	/* some field is not in its message's type */
+};
+
+static bool varint_get(struct bytes *rest, uint64_t *number)
+{
+	size_t i;
+
+	*number = 0;
+	for (i = 0; i < rest->length && i < VARINT_MAX; i++) {
+		*number |= (uint64_t)(rest->data[i] & 0x7f) << (7 * i);
+		if (rest->data[i] < 0x80) {
+			rest->data += i + 1;
+			rest->length -= i + 1;
+			return true;
+		}
+	}
+	return false;
+}
+
+bool wire_next(struct bytes *rest, struct field *f)
+{
+	struct bytes b = *rest;
+	uint64_t tag, length = 0;
+
+	if (!varint_get(&b, &tag) || tag > UINT32_MAX || !(tag >> 3))
+		return false;
+	f->id = (uint32_t)(tag >> 3);
+	f->is_number = (tag & 7) == TYPE_VARINT;
+	f->number = 0;
+	if (f->is_number || (tag & 7) == TYPE_BYTES) {
+		if (!varint_get(&b, f->is_number ? &f->number : &length))
+			return false;
+	} else if ((tag & 7) == TYPE_64 || (tag & 7) == TYPE_32) {
+		length = (tag & 7) == TYPE_64 ? 8 : 4;
+	} else {
+		return false;
+	}
+	if (length > b.length)
+		return false;
+	f->bytes = (struct bytes){ b.data, (size_t)length };
+	*rest = (struct bytes){ b.data + length, b.length - (size_t)length };
+	return true;
+}
+
+static size_t varint_put(uint8_t *to, uint64_t number)
+{
+	size_t n = 0;
+
+	for (; number >= 0x80; number >>= 7)
+		to[n++] = (uint8_t)(number | 0x80);
+	to[n] = (uint8_t)number;
+	return n + 1;
+}
+
+static void wire_head(struct buffer *out, uint32_t tag, uint64_t number)
+{
+	uint8_t *to = buffer_reserve(out, 2 * VARINT_MAX);
+	const size_t n = varint_put(to, tag);
+
+	out->length += n + varint_put(to + n, number);
+}
+
+void wire_varint(struct buffer *out, uint32_t id, uint64_t number)
+{
+	wire_head(out, id << 3 | TYPE_VARINT, number);
+}
+
+void wire_uint(struct buffer *out, uint32_t id, uint64_t number)
+{
+	if (number)
+		wire_varint(out, id, number);
+}
+
+void wire_int(struct buffer *out, uint32_t id, int64_t number)
+{
+	wire_uint(out, id, (uint64_t)number);
+}
+
+void wire_bytes(struct buffer *out, uint32_t id, struct bytes b)
+{
+	wire_head(out, id << 3 | TYPE_BYTES, b.length);
+	buffer_add(out, b.data, b.length);
+}
+
+size_t wire_open(struct buffer *out, uint32_t id)
+{
+	wire_head(out, id << 3 | TYPE_BYTES, 0);
+	return out->length;
+}
+
+void wire_close(struct buffer *out, size_t opened)
+{
+	const size_t length = out->length - opened;
+	uint8_t head[VARINT_MAX];
+	const size_t more = varint_put(head, length) - 1;
+
+	if (more) {
+		buffer_extend(out, more);
+		memmove(out->data + opened + more, out->data + opened, length);
+	}
+	memcpy(out->data + opened - 1, head, more + 1);
+}
+
+void wire_pack(struct buffer *out, const void *message)
+{
+	const size_t length = protobuf_c_message_get_packed_size(message);
+
+	protobuf_c_message_pack(message, buffer_extend(out, length));
+}
+
+static void *arena_allocate(void *arena, size_t size)
+{
+	struct arena *a = arena;
+	struct arena_block *block;
+
+	size = roundup(size ? : 1, sizeof(uint64_t));
+	if (size > a->left) {
+		a->left = MAX(size, MIN(MAX(a->size, ARENA_BLOCK), 64 * KIB));
+		a->size += a->left;
+		block = reallocate(NULL, sizeof(*block) + a->left);
+		block->next = a->blocks;
+		a->blocks = block;
+	}
+	a->left -= size;
+	return (uint8_t *)a->blocks->bytes + a->left;
+}
+
+static void arena_keep(void *arena, void *memory)
+{
+	(void)arena;
+	(void)memory;
+}
+
+void arena_free(struct arena *a)
+{
+	struct arena_block *block;
+
+	while ((block = a->blocks)) {
+		a->blocks = block->next;
+		free(block);
+	}
+	*a = (struct arena){ NULL };
+}
+
+static enum error take_census(const ProtobufCMessageDescriptor *type, struct bytes b,
+			      unsigned int depth, struct census *c)
+{
+	const ProtobufCFieldDescriptor *known;
+	enum error error = ERR_NONE;
+	struct field f;
+
+	if (depth > DEPTH_MAX || ++c->messages > MESSAGES_MAX)
+		return ERR_TOO_MANY_OPS;
+	while (!error && wire_next(&b, &f)) {
+		known = protobuf_c_message_descriptor_get_field(type, f.id);
+		if (++c->fields > FIELDS_MAX)
+			error = ERR_TOO_LARGE;
+		else if (!known)
+			c->unknown = true;
+		else if (known->type == PROTOBUF_C_TYPE_MESSAGE)
+			error = take_census(known->descriptor, f.bytes, depth + 1, c);
+	}
+	return error ? : b.length ? ERR_MALFORMED : ERR_NONE;
+}
+
+/* An unknown field must not reach the log, where a later release might know it (E3). */
+static void drop_unknown(ProtobufCMessage *m)
+{
+	const ProtobufCFieldDescriptor *f = m->descriptor->fields;
+	ProtobufCMessage **inner;
+	size_t count;
+
+	m->n_unknown_fields = 0;
+	for (; f < m->descriptor->fields + m->descriptor->n_fields; f++) {
+		const void *quantifier = (char *)m + f->quantifier_offset;
+
+		if (f->type != PROTOBUF_C_TYPE_MESSAGE)
+			continue;
+		inner = (void *)((char *)m + f->offset);
+		if (f->label == PROTOBUF_C_LABEL_REPEATED) {
+			count = *(const size_t *)quantifier;
+			inner = *(ProtobufCMessage ***)inner;
+		} else if (f->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) {
+			count = *(const uint32_t *)quantifier == f->id;
+		} else {
+			count = !!*inner;
+		}
+		while (count--)
+			drop_unknown(inner[count]);
+	}
+}
+
+void *wire_unpack(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b,
+		  enum error *error)
+{
+	ProtobufCAllocator allocator = { arena_allocate, arena_keep, a };
+	struct census c = { 0 };
+	ProtobufCMessage *m;
+
+	*error = take_census(type, b, 0, &c);
+	if (*error)
+		return NULL;
+	m = protobuf_c_message_unpack(type, &allocator, b.length, b.data);
+	if (!m)
+		*error = ERR_MALFORMED;
+	else if (c.unknown)
+		drop_unknown(m);
+	return m;
+}
