@@ -20,7 +20,7 @@ import paxos
 
 Answer = tuple[int, dict[str, Any]]
 BODY_MAX = 32768
-# A crash may lose the last transactions. They are lost with their position, so they are repeated.
+# A crash may lose the transactions since flush(). Their position goes too, so they are repeated.
 SCHEMA = '''
     PRAGMA journal_mode = WAL;
     PRAGMA synchronous = NORMAL;
@@ -93,6 +93,14 @@ class Table(paxos.StateMachine):
             else:
                 self.db.execute('REPLACE INTO item VALUES (?, ?)', (key, value))
         return 200, {'previous': previous, 'instance': entry.position.instance}
+
+    def flush(self, position: paxos.Position) -> None:
+        """The log is trimmed up to here afterwards, so this commit must reach the disk."""
+        self.db.execute('PRAGMA synchronous = FULL')
+        with self.db:
+            self.db.execute('DELETE FROM position')  # SQLite does not flush an unchanged file
+            self.move_to(position)
+        self.db.execute('PRAGMA synchronous = NORMAL')
 
     def freeze(self) -> None:
         """Begin a read transaction, which sees no later write."""
@@ -170,7 +178,8 @@ def main() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with Server((args.address, args.port), Request) as server:
         server.table = Table(args.file)
-        with paxos.Log(args.group, server.table, timeout=args.timeout) as server.log:
+        with paxos.Log(args.group, server.table, timeout=args.timeout,
+                       flush=server.table.flush) as server.log:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             print(f'listening on port {server.server_port}', flush=True)
             server.log.wait()

@@ -10,6 +10,7 @@
  *	settle an unknown outcome	paxosnl_log_resolve()
  *	apply each value once		paxosnl_log_follow(), paxosnl_log_run()
  *	resume, save in the background	paxosnl_log_serve()
+ *	keep a large state on disk	paxosnl_log_durable()
  *	get the result of a command	paxosnl_log_execute(), paxosnl_log_request()
  *	read the latest state		paxosnl_log_sync()
  *	learn the leader, the members	paxosnl_log_info()
@@ -475,6 +476,35 @@ uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
  * Return: the hash, for &paxosnl_service.hash; 0 = none.
  */
 uint64_t paxosnl_log_hash(const struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_durable - report that the service has flushed its state up to an instance
+ * @log: the handle of a service with "save"
+ * @instance: a value of paxosnl_log_instance() that the service has stored with its state and
+ *	paxosnl_log_hash(), so that a power cut loses none of the three; 0 = none yet
+ *
+ * Call this right after paxosnl_log_serve(), with 0 if in doubt, and after each flush. From the
+ * first call on, the node trims its log by these reports, and the handle calls "save" only if a
+ * member, a backup or the program asks for the state. The call only notes the number, and "apply"
+ * and "load" may make it.
+ *
+ * A service whose files are lost or damaged begins with &paxosnl_service.instance 0. It then gets
+ * the log from its start, or a state from the node or a member. Until then it gets nothing.
+ *
+ * Return: PAXOSNL_OK; or PAXOSNL_FAILED, for example if the service has an instance and no hash.
+ */
+enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance);
+
+/**
+ * paxosnl_log_durable_due - tell whether the service should flush and report its position now
+ * @log: the handle
+ *
+ * Ask after each paxosnl_log_run(). Locks and other topics fill the log too, so store the instance
+ * and the hash even if "apply" has not run.
+ *
+ * Return: true if the entries since the last report fill an eighth of the log, or it is filling.
+ */
+bool paxosnl_log_durable_due(const struct paxosnl_log *log);
 
 /**
  * paxosnl_log_stalled - tell why the application gets no values

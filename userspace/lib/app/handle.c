@@ -5,6 +5,7 @@
  * what the program is waiting for.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -865,6 +866,37 @@ uint64_t paxosnl_log_hash(const struct paxosnl_log *log)
 	if (!r)
 		return 0;
 	return reader_is_ahead(r) ? r->service.hash : r->hash;
+}
+
+enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance)
+{
+	struct reader *r = log->reader;
+
+	if (log_may_use(log))
+		return PAXOSNL_FAILED;
+	if (!r || !r->service.save)
+		return log_fail(log, EINVAL, "the handle has no service that saves");
+	if (r->service.instance && !r->service.hash)
+		return log_fail(log, EINVAL, "a service with durable positions needs its hash");
+	if (instance > paxosnl_log_instance(log)) {
+		failure_set(&log->last, PAXOSNL_FAILED, EINVAL,
+			    "invalid instance %" PRIu64 ": the service has got only to %" PRIu64,
+			    instance, paxosnl_log_instance(log));
+		return log_return(log, &log->last);
+	}
+	r->flushed.on = true;
+	r->flushed.instance = MAX(r->flushed.instance, instance);
+	/* The reader that is calling "apply" or "load" stores the position afterwards. */
+	if (!log->busy) {
+		log->look_at = 0;
+		log_arm(log);
+	}
+	return PAXOSNL_OK;
+}
+
+bool paxosnl_log_durable_due(const struct paxosnl_log *log)
+{
+	return log->reader && flushed_is_due(log->reader);
 }
 
 const char *paxosnl_log_stalled(const struct paxosnl_log *log)

@@ -368,6 +368,8 @@ static void reader_ask_state(struct reader *r)
 	if (r->st.group.trim_policy != PAXOS_TRIM_AUTO) {
 		if (overtaken)
 			store_note_application(&r->st);
+		if (overtaken && !reader_saves(r))
+			store_ask_save(&r->st);
 	} else if (overtaken) {
 		store_ask_save(&r->st);
 	} else if (reader_saves(r)) {
@@ -428,14 +430,14 @@ static bool reader_skip(struct reader *r, struct snapshot *s, int rc)
 static int reader_resume(struct reader *r)
 {
 	struct snapshot s;
-	int rc = store_find(&r->st, &s);
+	int rc = store_find_newest(&r->st, &s);
 
-	if (rc == -ENODATA || (!rc && !s.has_state))
+	if (rc == -ENODATA || (!rc && !s.has_state && !s.durable))
 		reader_ask_state(r);
-	if (!rc && s.has_state) {
+	if (!rc && (s.has_state || s.durable)) {
 		rc = store_check_label(&r->st, &s, &r->label);
 		r->broken = rc == -EMEDIUMTYPE ? rc : 0;
-		r->saved = rc ? 0 : s.instance;
+		r->saved = rc ? 0 : s.durable ? store_saved(&r->st) : s.instance;
 		rc = r->broken;
 	}
 	snapshot_close(&s);
@@ -453,8 +455,8 @@ int reader_check_label(struct reader *r)
 
 	if (r->begun || r->label_checked || !reader_loads(r))
 		return 0;
-	rc = reader_look(r) ? : store_find(&r->st, &s);
-	if (!rc && s.has_state && store_check_label(&r->st, &s, &r->label) == -EMEDIUMTYPE)
+	rc = reader_look(r) ? : store_find_newest(&r->st, &s);
+	if (!rc && store_check_label(&r->st, &s, &r->label) == -EMEDIUMTYPE)
 		rc = -EMEDIUMTYPE;
 	snapshot_close(&s);
 	r->label_checked = !rc || rc == -ENODATA;
@@ -503,6 +505,23 @@ static int reader_load_state(struct reader *r, struct snapshot *s)
 }
 
 /*
+ * The file "snapshot" has no state for the application, but a service may have flushed one here.
+ * If that was this application, the state is lost. Returns -ENODATA or @r->broken.
+ */
+static int reader_lack_state(struct reader *r)
+{
+	char why[sizeof(r->st.nl->error)];
+
+	snprintf(why, sizeof(why), "%s", paxosnl_error(r->st.nl));
+	if (reader_check_label(r) == -EMEDIUMTYPE)
+		r->broken = -EMEDIUMTYPE;
+	if (r->broken || (r->begun && reader_saves(r) && flushed_begin(r)))
+		return r->broken;
+	reader_ask_state(r);
+	return nl_error(r->st.nl, -ENODATA, why);
+}
+
+/*
  * Load the node's snapshot, so that the reader continues after the snapshot's instance. If the
  * application does not load snapshots, only the sessions are needed. The sessions may then come
  * from the file "sessions" instead, and the reader continues after that file's instance.
@@ -535,7 +554,7 @@ static int reader_load(struct reader *r)
 			       "the snapshot in %s has only sessions: unless a member has a state, save a first one with \"paxosctl snapshot save\"",
 			       r->st.dir);
 	if (rc == -ENODATA)
-		reader_ask_state(r);
+		rc = reader_lack_state(r);
 	rc = rc ? : reader_load_state(r, &s);
 	snapshot_close(&s);
 	return rc;
@@ -608,13 +627,17 @@ int reader_save(struct reader *r)
 		rc = nl_error(r->st.nl, -ENODATA, "the log has not reached the state's instance");
 	if (rc || r->saved == reader_instance(r))
 		return rc;
+	r->saving = reader_is_durable(r) ? store_begin_saving(&r->st) : -1;
 	if (r->service.freeze)
 		rc = saver_begin(&r->saver, r);
 	else if (r->service.save)
 		rc = reader_save_spool(r);
 	else
 		rc = snapshot_save_table(&r->st, r->sessions, &r->label, r->app.save, r->data);
-	return r->saver ? 0 : reader_note_save(r, reader_instance(r), rc);
+	if (r->saver)
+		return 0;
+	store_end_saving(r->saving);
+	return reader_note_save(r, reader_instance(r), rc);
 }
 
 /* Wait for @r->saver, and return its result. */
@@ -624,6 +647,7 @@ int reader_end_save(struct reader *r)
 	const int rc = saver_end(r->saver, r->st.nl, &instance);
 
 	r->saver = NULL;
+	store_end_saving(r->saving);
 	return reader_note_save(r, instance, rc);
 }
 
@@ -654,6 +678,22 @@ static bool reader_is_asked(struct reader *r)
 }
 
 /*
+ * A service with durable positions saves on demand. Under "trim keep" and "trim manual" it saves
+ * once, because only a state shows a helper of 0.2 that the node has an application.
+ */
+static bool reader_is_demanded(struct reader *r)
+{
+	const uint32_t policy = r->st.group.trim_policy;
+
+	if (!r->saved && policy != PAXOS_TRIM_AUTO && policy != PAXOS_TRIM_AFTER_SNAPSHOT)
+		return reader_instance(r);
+	if (!reader_is_asked(r))
+		return false;
+	r->saved = store_saved(&r->st);
+	return reader_instance(r) > r->saved;
+}
+
+/*
  * Is it time to save a snapshot? The first snapshot is due at once, because it shows the helper
  * that the node has an application. Until then, the helper might make snapshots that lack the
  * application's state.
@@ -663,12 +703,13 @@ static bool reader_is_due(struct reader *r)
 	const uint64_t instance = reader_instance(r);
 	const struct paxosnl_group *g = &r->st.group;
 
-	if (!reader_saves(r) || r->unsaved || r->saver || instance <= r->saved ||
-	    instance > g->prefix || (r->save_at && nl_now() < r->save_at))
+	if (!reader_saves(r) || r->unsaved || r->saver || instance > g->prefix ||
+	    (r->save_at && nl_now() < r->save_at))
 		return false;
-	return !r->saved || reader_is_asked(r) ||
-	       (double)g->log_used * (double)(instance - r->saved) >=
-	       SNAPSHOT_DUE * (double)g->log_size * (double)(g->prefix - g->trim);
+	if (reader_is_durable(r))
+		return reader_is_demanded(r);
+	return instance > r->saved && (!r->saved || reader_is_asked(r) ||
+				       reader_fills(r, r->saved, instance, SNAPSHOT_DUE));
 }
 
 /* Learn the recoveries before the entries are read, because "apply" cannot wait for the group. */
@@ -699,6 +740,8 @@ int reader_step(struct reader *r)
 
 	if (r->wants_roster && !rc)
 		rc = reader_learn_roster(r);
+	if (!rc && r->flushed.on)
+		rc = flushed_begin(r);
 	if (!rc && !r->begun && reader_loads(r)) {
 		rc = reader_is_ahead(r) ? reader_resume(r) : reader_load(r);
 		rc = rc == -ENODATA ? 0 : rc;
@@ -721,7 +764,8 @@ int reader_step(struct reader *r)
 	reader_check_file(r);
 	if (reader_is_due(r) && reader_save(r) && r->unsaved)
 		return r->unsaved;
-	return reader_instance(r) < g->prefix;
+	rc = reader_is_durable(r) ? flushed_store(r) : 0;
+	return rc ? : reader_instance(r) < g->prefix;
 }
 
 static void view_keep_timer(struct claim *old, void *claims)

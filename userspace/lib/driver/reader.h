@@ -26,6 +26,26 @@ struct origin {
 };
 
 /**
+ * struct flushed - the durable position of a service; times are in microseconds
+ * @on: the service has called paxosnl_log_durable()
+ * @unsupported: the host's service is of a release without such positions
+ * @begun: the node knows of no later position than the state has
+ * @instance: the last report
+ * @stored: the last one that the node has stored, 0 = none
+ * @stored_at: time of the last attempt to store one
+ * @retry_at: earliest time of the next request after a failure, 0 = any
+ */
+struct flushed {
+	bool on;
+	bool unsupported;
+	bool begun;
+	uint64_t instance;
+	uint64_t stored;
+	uint64_t stored_at;
+	uint64_t retry_at;
+};
+
+/**
  * struct reader - how far an application has read the log
  * @st: the node's group and snapshot directory
  * @sessions: the table of sessions; it is at the same instance as the application's state
@@ -39,6 +59,8 @@ struct origin {
  * @hash: running hash at the instance of @sessions, 0 = not known
  * @doubted: a barrier has shown that the group has not decided the instance of @service
  * @saver: the save that runs in the background, NULL = none
+ * @saving: see store_begin_saving(); valid while @saver is set
+ * @flushed: the durable position of @service
  * @save_at: the reader begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
@@ -65,6 +87,8 @@ struct reader {
 	uint64_t hash;
 	bool doubted;
 	struct saver *saver;
+	int saving;
+	struct flushed flushed;
 	uint64_t save_at;
 	uint64_t target;
 	bool begun;
@@ -121,6 +145,11 @@ static inline bool reader_saves(const struct reader *r)
 	return r->app.save || r->service.save;
 }
 
+static inline bool reader_is_durable(const struct reader *r)
+{
+	return r->flushed.on && !r->flushed.unsupported;
+}
+
 /* Does the state of a service include entries that the reader has not read yet? */
 static inline bool reader_is_ahead(const struct reader *r)
 {
@@ -136,6 +165,13 @@ int reader_check_label(struct reader *r);
 int reader_step(struct reader *r);
 int reader_save(struct reader *r);
 int reader_end_save(struct reader *r);
+
+/* flushed.c */
+
+bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction);
+bool flushed_is_due(const struct reader *r);
+int flushed_begin(struct reader *r);
+int flushed_store(struct reader *r);
 
 int view_step(struct view *v, struct paxosnl *nl, const char *group);
 

@@ -32,6 +32,10 @@ enum access_op {
 	ACCESS_WAIT,
 	ACCESS_FAILED,
 	ACCESS_PASSED,
+	ACCESS_DURABLE,
+	ACCESS_WITHDRAW,
+	ACCESS_SAVING,
+	ACCESS_IS_SAVING,
 	ACCESS_OPS
 };
 
@@ -40,7 +44,7 @@ enum access_op {
 
 /* Bits of the reply to ACCESS_WAIT. */
 #define ACCESS_WANTED	1u	/* a member waits for a newer snapshot */
-#define ACCESS_MISSING	2u	/* the node has no snapshot */
+#define ACCESS_MISSING	2u	/* the node has no snapshot and no durable position */
 
 /* A hash of the identity or the incarnation. It tells logs apart, and does not reveal its input. */
 #define ACCESS_ALIAS	16

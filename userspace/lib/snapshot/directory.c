@@ -65,7 +65,7 @@ const char *store_path(const struct store *st, const char *file, char path[PATH_
 	return path;
 }
 
-static int store_error(struct store *st, int error, const char *verb, const char *file)
+int store_error(struct store *st, int error, const char *verb, const char *file)
 {
 	return nl_errorf(st->nl, error, "cannot %s %s/%s: %s", verb, st->dir, file,
 			 error == -ECANCELED ? "the application has failed" : strerror(-error));
@@ -139,7 +139,7 @@ int store_lock(struct store *st, const char *file, int how)
 }
 
 /* Closing is not enough if another thread has called fork() meanwhile. */
-static void store_unlock(int lock)
+void store_unlock(int lock)
 {
 	flock(lock, LOCK_UN);
 	close(lock);
@@ -190,14 +190,14 @@ int store_find(struct store *st, struct snapshot *s)
 	int fd, rc;
 
 	if (nl_mode(st->nl)->served)
-		return remote_find(st, ACCESS_FIND, s);
+		return remote_find(st, ACCESS_FIND, false, s);
 	fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
 	if (fd < 0 && errno == ENOENT)
 		return nl_errorf(st->nl, -ENODATA, "there is no snapshot in %s", st->dir);
 	if (fd < 0)
 		return store_error(st, -errno, "open", "snapshot");
-	rc = snapshot_open(s, fd);
+	rc = snapshot_open(s, fd) ? : s->durable ? -EBADMSG : 0;
 	rc = rc ? store_unreadable(st, s, rc) : base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
 	if (rc)
 		snapshot_close(s);
@@ -236,7 +236,7 @@ int store_find_sessions(struct store *st, struct snapshot *s)
 	int fd;
 
 	if (nl_mode(st->nl)->served)
-		return remote_find(st, ACCESS_FIND_SESSIONS, s);
+		return remote_find(st, ACCESS_FIND_SESSIONS, false, s);
 	fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
 	if (fd >= 0 && !snapshot_open(s, fd) && s->instance >= st->group.trim &&
@@ -286,6 +286,20 @@ int store_check_label(struct store *st, struct snapshot *s, const struct label *
 			 found.name, found.topic, own->name, own->topic);
 }
 
+/* The service that has flushed its state here counts like an application that has saved one. */
+static int store_admit_beside_durable(struct store *st, bool has_state, const struct label *label)
+{
+	struct snapshot s;
+	int rc = store_find_durable(st, &s);
+
+	if (!rc && !has_state)
+		rc = nl_error(st->nl, -EBUSY, "a service has the state, which the snapshot lacks");
+	else if (!rc && label && store_check_label(st, &s, label) == -EMEDIUMTYPE)
+		rc = -EMEDIUMTYPE;
+	snapshot_close(&s);
+	return rc == -ENODATA ? 0 : rc;
+}
+
 /*
  * Check whether a new snapshot may replace the present one. Refuse it if it is older than the
  * present snapshot. Also refuse it if the node has an application and the new snapshot lacks the
@@ -300,6 +314,9 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
 		return nl_error(st->nl, -EBUSY,
 				"\"trim after-snapshot\" needs the state of an application; without one, use \"trim auto\"");
+	rc = store_admit_beside_durable(st, has_state, label);
+	if (rc)
+		return rc;
 	rc = store_find(st, &old);
 	if (!has_state && store_lacks_state(st, &old) && store_needs_state(st)) {
 		snapshot_close(&old);
@@ -406,6 +423,9 @@ int store_import(struct store *st, struct snapshot *s)
 
 	if (rc)
 		return rc;
+	if (s->durable)
+		return nl_error(st->nl, -EBUSY,
+				"the file has only the position of a service, and not its state: run \"paxosctl snapshot save\" on its host");
 	fd = store_begin(st, s->instance, s->has_state, NULL, &lock);
 	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_copy(s, fd));
 }
@@ -427,29 +447,41 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, const struct 
 	return store_end(st, fd, lock, snapshot_write(fd, &base, t, label, save, data));
 }
 
-/*
- * Replace the file "sessions". Errors are ignored, because it is safe to trim the log without this
- * file. If the file is missing and a reader needs trimmed entries, the reader has to continue after
- * the snapshot.
- */
-void store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
+/* Replace @file by a snapshot without state. The caller has locked the store. */
+int store_write_stateless(struct store *st, const char *file, const struct paxosnl_sessions *t,
+			  const struct label *label)
 {
-	const int lock = store_lock(st, "lock", LOCK_EX);
 	char path[PATH_MAX], to[PATH_MAX];
 	struct paxos_base base;
-	int fd;
+	int fd, rc = base_get(st->nl, st->name, paxosnl_sessions_next(t) - 1, &base);
 
-	if (lock < 0)
-		return;
+	if (rc)
+		return rc;
 	unlink(store_path(st, "new", path));
 	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-	if (fd < 0 || base_get(st->nl, st->name, paxosnl_sessions_next(t) - 1, &base) ||
-	    snapshot_write(fd, &base, t, NULL, NULL, NULL) || fsync(fd) ||
-	    rename(path, store_path(st, "sessions", to)))
+	if (fd < 0)
+		return store_error(st, -errno, "make", "new");
+	rc = snapshot_write(fd, &base, t, label, NULL, NULL);
+	if (!rc && (fsync(fd) || rename(path, store_path(st, file, to))))
+		rc = -errno;
+	if (rc)
 		unlink(path);
-	if (fd >= 0)
-		close(fd);
-	store_unlock(lock);
+	close(fd);
+	return rc ? store_error(st, rc, "write", file) : 0;
+}
+
+/*
+ * Replace the file "sessions". Up to the file "snapshot", it is safe to trim the log without this
+ * one. A reader that needs trimmed entries then has to continue after the snapshot.
+ */
+int store_save_sessions(struct store *st, const struct paxosnl_sessions *t)
+{
+	const int lock = store_lock(st, "lock", LOCK_EX);
+	const int rc = lock < 0 ? lock : store_write_stateless(st, "sessions", t, NULL);
+
+	if (lock >= 0)
+		store_unlock(lock);
+	return rc;
 }
 
 /* Rename @file to "sessions". The file must be complete, and must be open as @s. */

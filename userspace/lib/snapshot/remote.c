@@ -35,13 +35,15 @@ bool remote_is_away(int error)
 	       error == -ECONNRESET || error == -EUSERS || error == -EAGAIN;
 }
 
-/* Like store_find() for ACCESS_FIND, and like store_find_sessions() for ACCESS_FIND_SESSIONS. */
-int remote_find(struct store *st, uint32_t op, struct snapshot *s)
+/* Like store_find() or store_find_newest() for ACCESS_FIND, or else like store_find_sessions(). */
+int remote_find(struct store *st, uint32_t op, bool newest, struct snapshot *s)
 {
-	const struct access_request request = remote_request(st, op);
+	struct access_request request = remote_request(st, op);
 	struct access_reply reply;
-	int rc = access_call(st->nl, &request, &reply, NULL);
+	int rc;
 
+	request.instance = newest;
+	rc = access_call(st->nl, &request, &reply, NULL);
 	*s = (struct snapshot){ .fd = MAX(rc, -1), .remote = true };
 	if (rc >= 0) {
 		s->index_length = (size_t)reply.number;
@@ -125,6 +127,41 @@ int remote_save(struct store *st, uint64_t instance, const struct label *label,
 	if (fd >= 0)
 		close(fd);
 	return remote_is_away(rc) ? -EAGAIN : rc;
+}
+
+/* Like the functions of durable.c. Returns -EAGAIN while the service is away. */
+int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label)
+{
+	struct access_request request = remote_request(st, op);
+	struct access_reply reply;
+	int fd;
+
+	request.instance = instance;
+	memcpy(request.label, label, sizeof(*label));
+	fd = access_call(st->nl, &request, &reply, NULL);
+	if (fd < 0)
+		return remote_is_away(fd) ? -EAGAIN : fd;
+	close(fd);
+	return 0;
+}
+
+int remote_begin_saving(struct store *st)
+{
+	const struct access_request request = remote_request(st, ACCESS_SAVING);
+	struct access_reply reply;
+
+	return access_call(st->nl, &request, &reply, NULL);
+}
+
+bool remote_is_saving(struct store *st)
+{
+	const struct access_request request = remote_request(st, ACCESS_IS_SAVING);
+	struct access_reply reply;
+	const int fd = access_call(st->nl, &request, &reply, NULL);
+
+	if (fd >= 0)
+		close(fd);
+	return fd >= 0 && reply.number;
 }
 
 /* Let the service run a function of want.c. Like these, it leaves the handle's error as it is. */

@@ -204,7 +204,7 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 /*
  * Write a snapshot into an empty file. The snapshot covers the log up to the last entry that was
  * fed to @t. @save writes the application's state, NULL = there is no state. @label may be NULL.
- * Returns -ECANCELED if @save fails.
+ * A label without a state makes the file "durable". Returns -ECANCELED if @save fails.
  */
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   const struct label *label, paxosnl_state_cb save, void *data)
@@ -213,7 +213,7 @@ int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_s
 		.base = *base,
 		.instance = htobe64(paxosnl_sessions_next(t) - 1),
 		.horizon = htobe64(sessions_horizon(t)),
-		.flags = htobe64(save ? SNAPSHOT_HAS_STATE : 0),
+		.flags = htobe64(save ? SNAPSHOT_HAS_STATE : label ? SNAPSHOT_DURABLE : 0),
 	};
 	struct stream *w = calloc(1, sizeof(*w));
 	struct snapshot s = { .fd = fd };
@@ -238,9 +238,10 @@ static uint64_t snapshot_read_trailer(struct snapshot *s, const struct snapshot_
 	s->sessions = be64toh(trailer->sessions);
 	s->claims = be64toh(trailer->claims);
 	s->horizon = be64toh(trailer->horizon);
-	s->has_state = trailer->flags;
+	s->has_state = be64toh(trailer->flags) == SNAPSHOT_HAS_STATE;
+	s->durable = be64toh(trailer->flags) == SNAPSHOT_DURABLE;
 	if (memcmp(trailer->magic, SNAPSHOT_MAGIC, sizeof(trailer->magic)) ||
-	    be64toh(trailer->flags) > SNAPSHOT_HAS_STATE || (s->state | s->sessions) >> 56 ||
+	    be64toh(trailer->flags) > SNAPSHOT_DURABLE || (s->state | s->sessions) >> 56 ||
 	    s->claims >> 48)
 		return 0;
 	s->body = s->state + s->sessions * sizeof(struct snapshot_session) +
@@ -451,7 +452,7 @@ int snapshot_read_label(struct snapshot *s, struct label *label)
 	struct label_record record;
 	int rc;
 
-	if (!s->has_state || !s->claims)
+	if (!(s->has_state || s->durable) || !s->claims)
 		return 0;
 	rc = snapshot_read(s, s->body - sizeof(record), s->body, snapshot_label_cb, &record);
 	if (rc || memcmp(record.mark, empty.mark, sizeof(record.mark)))

@@ -19,6 +19,7 @@
 #define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
 #define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
 #define SNAPSHOT_HAS_STATE	1
+#define SNAPSHOT_DURABLE	2
 
 /**
  * struct snapshot_trailer - the end of a snapshot; numbers are big-endian
@@ -28,7 +29,7 @@
  * @sessions: number of sessions
  * @claims: number of claims for locks, plus 1 if the snapshot has a label
  * @horizon: a value can begin a session only if its sequence is above this number
- * @flags: SNAPSHOT_HAS_STATE, unless the snapshot has only sessions
+ * @flags: SNAPSHOT_HAS_STATE; SNAPSHOT_DURABLE in the file "durable"; 0 = it has only sessions
  * @magic: SNAPSHOT_MAGIC
  * @checksum: checksum of the index (see below), from its first byte up to this field
  *
@@ -72,6 +73,7 @@ struct label {
  * @claims: as in the trailer
  * @horizon: as in the trailer
  * @has_state: the snapshot contains the state of an application
+ * @durable: it contains none, but a service on this host has flushed one, see durable.c
  * @body: length of the body in bytes
  * @blocks: number of blocks of the body
  * @error: negative errno from reading or writing a block, 0 = none; -EBADMSG means damage
@@ -90,6 +92,7 @@ struct snapshot {
 	uint64_t claims;
 	uint64_t horizon;
 	bool has_state;
+	bool durable;
 	uint64_t body;
 	uint64_t blocks;
 	int error;
@@ -172,7 +175,7 @@ bool store_needs_state(const struct store *st);
  */
 static inline bool store_has_application(const struct store *st, const struct snapshot *s)
 {
-	return s->has_state || store_needs_state(st);
+	return s->has_state || s->durable || store_needs_state(st);
 }
 
 /*
@@ -181,21 +184,25 @@ static inline bool store_has_application(const struct store *st, const struct sn
  */
 static inline uint64_t store_covered(const struct store *st, const struct snapshot *s)
 {
-	return s->has_state || !store_has_application(st, s) ? s->instance : 0;
+	return s->has_state || s->durable || !store_has_application(st, s) ? s->instance : 0;
 }
 
 const char *store_root(void);
 int store_init(struct store *st, struct paxosnl *nl, const char *name);
 int store_update(struct store *st);
 const char *store_path(const struct store *st, const char *file, char path[PATH_MAX]);
+int store_error(struct store *st, int error, const char *verb, const char *file);
 int store_lock(struct store *st, const char *file, int how);
+void store_unlock(int lock);
 int store_sync(const char *dir);
 int store_flush(struct store *st);
 int store_find(struct store *st, struct snapshot *s);
 bool store_is_empty(const struct store *st);
 bool store_is_later(const struct store *st);
 int store_find_sessions(struct store *st, struct snapshot *s);
-void store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
+int store_write_stateless(struct store *st, const char *file, const struct paxosnl_sessions *t,
+			  const struct label *label);
+int store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
 int store_commit(struct store *st, const char *file, const struct snapshot *s);
 int store_commit_sessions(struct store *st, const char *file, const struct snapshot *s);
@@ -204,6 +211,18 @@ int store_check_label(struct store *st, struct snapshot *s, const struct label *
 int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
 	       paxosnl_state_cb save, void *data);
 int store_install(struct store *st, const struct snapshot *s);
+
+/* durable.c: the position of a service that keeps its state on disk */
+
+int store_find_durable(struct store *st, struct snapshot *s);
+int store_find_newest(struct store *st, struct snapshot *s);
+uint64_t store_saved(struct store *st);
+int store_note_durable(struct store *st, uint64_t instance, const struct label *label);
+int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label);
+int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim);
+int store_begin_saving(struct store *st);
+void store_end_saving(int fd);
+bool store_is_saving(struct store *st);
 
 /* want.c: who waits for the state of an application, and which entries the node has skipped */
 
@@ -224,7 +243,10 @@ void store_note_answers(const struct store *st, const struct answers *a);
 bool store_needs_answers(const struct store *st);
 void store_ask_save(const struct store *st);
 bool store_save_is_asked(const struct store *st);
-bool store_save_is_overdue(const struct store *st);
+bool store_save_is_overdue(struct store *st);
+void store_note_need(const struct store *st);
+void store_end_need(const struct store *st);
+bool store_is_needed(const struct store *st);
 void store_note_application(const struct store *st);
 void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
@@ -261,11 +283,14 @@ int store_note_passed(struct store *st, bool saves, uint64_t instance, const str
 /* remote.c: the store of a handle that goes through the service; @op is an enum access_op */
 
 bool remote_is_away(int error);
-int remote_find(struct store *st, uint32_t op, struct snapshot *s);
+int remote_find(struct store *st, uint32_t op, bool newest, struct snapshot *s);
 int remote_read_block(const struct snapshot *s, uint64_t block, void *bytes);
 int remote_save(struct store *st, uint64_t instance, const struct label *label,
 		paxosnl_state_cb save, void *data);
 void remote_mark(const struct store *st, uint32_t op);
+int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label);
+int remote_begin_saving(struct store *st);
+bool remote_is_saving(struct store *st);
 
 /* reader.c: the log after a snapshot */
 

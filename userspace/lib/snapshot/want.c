@@ -18,6 +18,7 @@
 
 /* Times are in microseconds. A member that waits asks at least once a second. */
 #define ASK_GAP		5000000	/* a longer gap between two requests ends a wait */
+#define NEED_GAP	6000000	/* a transfer pauses for less */
 #define ASK_OVERDUE	5000000	/* a longer wait is a fault */
 
 /* The file "wanted": times of the first and the last request of a wait, see nl_now(). */
@@ -100,11 +101,35 @@ bool store_save_is_asked(const struct store *st)
 }
 
 /* Does a member keep asking for a snapshot that no application saves? */
-bool store_save_is_overdue(const struct store *st)
+bool store_save_is_overdue(struct store *st)
 {
 	struct wanted w;
 
-	return want_is_recent(st, &w) && w.last - w.first >= ASK_OVERDUE;
+	return want_is_recent(st, &w) && w.last - w.first >= ASK_OVERDUE && !store_is_saving(st);
+}
+
+/* For a while, let no trim by a durable position pass the snapshot, which is needed. */
+void store_note_need(const struct store *st)
+{
+	const uint64_t now = nl_now();
+	char path[PATH_MAX];
+
+	if (!access(store_path(st, "durable", path), F_OK))
+		want_write(st, "needed", &now, sizeof(now), false);
+}
+
+void store_end_need(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	unlink(store_path(st, "needed", path));
+}
+
+bool store_is_needed(const struct store *st)
+{
+	uint64_t last;
+
+	return want_read(st, "needed", &last, sizeof(last)) && nl_now() - last < NEED_GAP;
 }
 
 /* Count the parts of the mark that fit the group. An earlier release wrote only the identity. */
@@ -182,7 +207,7 @@ bool store_needs_answers(const struct store *st)
 /* Does the node need a state that its snapshot @s lacks? @s need not be open. */
 bool store_lacks_state(const struct store *st, const struct snapshot *s)
 {
-	return !s->has_state && want_has_application(st);
+	return !s->has_state && !s->durable && want_has_application(st);
 }
 
 /* Like store_note_application(), but the directory may be missing. */
@@ -211,7 +236,7 @@ bool store_waits_for_save(struct store *st)
 	struct snapshot s;
 	bool waits;
 
-	store_find(st, &s);
+	store_find_newest(st, &s);
 	waits = store_has_application(st, &s) && store_covered(st, &s) <= st->group.trim;
 	snapshot_close(&s);
 	return waits;
@@ -245,8 +270,8 @@ bool store_is_copy(struct store *st)
 	uint64_t copied;
 	bool copy;
 
-	store_find(st, &s);
-	copy = store_needs_state(st) &&
+	store_find_newest(st, &s);
+	copy = store_needs_state(st) && !s.durable &&
 	       (!s.has_state || (want_read(st, "copied", &copied, sizeof(copied)) &&
 				 copied == s.instance));
 	snapshot_close(&s);

@@ -12,6 +12,7 @@
 
 #include "group/recover.h"
 #include "snapshot/auto.h"
+#include "snapshot/commands.h"
 #include "target.h"
 #include "util/progress.h"
 
@@ -32,6 +33,7 @@
  * @written: their number
  * @trailer: the trailer
  * @ahead: instance of the node's snapshot if its log has not reached that, otherwise 0
+ * @demanded: the helper keeps the entries after the snapshot for this backup
  * @next: the next entry follows this instance
  */
 struct save {
@@ -46,6 +48,7 @@ struct save {
 	uint64_t written;
 	struct backup_trailer trailer;
 	uint64_t ahead;
+	bool demanded;
 	uint64_t next;
 };
 
@@ -172,6 +175,8 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 	s->ahead = snapshot->instance > st->group.prefix ? snapshot->instance : 0;
 	if (s->ahead)
 		return SAVE_AGAIN;
+	if (snapshot->instance < st->group.trim && s->demanded)
+		return SAVE_AGAIN;
 	if (snapshot->instance < st->group.trim) {
 		fail("cannot back up \"%s\": no snapshot on this node replaces the trimmed entries; use another node",
 		     st->name);
@@ -191,6 +196,19 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 	fail("cannot back up \"%s\": this node lacks the state of the application; use %s",
 	     st->name, other);
 	return EXIT_REFUSED;
+}
+
+/* Get a state from a service with durable positions, unless the snapshot or the log will do. */
+static int save_demand(struct save *s)
+{
+	char service[PAXOSNL_NAME_MAX + 1];
+	struct store *st = &s->st;
+
+	if (!demand_is_possible(st, service))
+		return EXIT_DONE;
+	s->demanded = true;
+	store_note_need(st);
+	return st->group.trim ? demand_state(st, st->group.trim, service, true) : EXIT_DONE;
 }
 
 /*
@@ -213,7 +231,7 @@ static int save_try(struct save *s, bool all)
 	memset(s->trailer.length, 0, sizeof(s->trailer.length));
 	s->trailer.log_used = htobe64(g->log_used);
 	s->written = 0;
-	rc = save_find(s, &snapshot);
+	rc = save_demand(s) ? : save_find(s, &snapshot);
 	if (!rc && all && g->trim && g->trim < snapshot.instance) {
 		reader_keep_sessions(&s->st, g->trim);
 		if (!store_find_sessions(&s->st, &sessions) &&
@@ -275,6 +293,8 @@ static int save_file(struct save *s)
 		poll(NULL, 0, 10 * tries);
 		rc = save_try(s, tries < SAVE_TRIES / 2);
 	}
+	if (s->demanded)
+		store_end_need(&s->st);
 	if (rc == SAVE_AGAIN && s->ahead) {
 		fail("cannot back up \"%s\": this node still fetches the log up to instance %"
 		     PRIu64 "; wait, or use another node", s->st.name, s->ahead);

@@ -8,11 +8,12 @@
 
 #include "cluster.h"
 #include "util/progress.h"
+#include "util/report.h"
 
 #define GO_ON		(-1)	/* not an exit code */
 #define SAY_MS		1000	/* an obstacle is named when it has lasted so long */
 #define STEADY_MS	5000	/* and is final after so long, in which five HELLOs were due */
-#define WHAT_MAX	(256 + PAXOS_NODE_MAX * (ADDRESS_MAX + 1))
+#define WHAT_MAX	(ERROR_MAX + PAXOS_NODE_MAX * (ADDRESS_MAX + 1))
 
 /**
  * struct await - a wait for this node
@@ -162,6 +163,15 @@ static int await_learner(struct await *a, const struct paxosnl_group *group)
 			     now < a->end ? (uint32_t)(a->end - now) : 0) ? : GO_ON;
 }
 
+static void await_snapshot(struct await *a, const struct paxosnl_group *group)
+{
+	struct trouble_report r;
+	const bool fails = report_read_trouble(a->name, TROUBLE_FETCH, &r) && !r.ended;
+
+	waits(a, "a snapshot, which the service fetches over TCP port %u%s%s", group->local.port,
+	      fails ? "; " : "", fails ? r.text : "");
+}
+
 static int await_step(struct await *a)
 {
 	struct survey s = { .a = a };
@@ -184,8 +194,7 @@ static int await_step(struct await *a)
 	if (!s.has_identity)
 		return GO_ON;
 	if (group.needs_snapshot)
-		waits(a, "a snapshot, which the service fetches over TCP port %u",
-		      group.local.port);
+		await_snapshot(a, &group);
 	else if (group.prefix < a->goal && group.state != PAXOS_STATE_STARTING)
 		waits(a, "the log");
 	else if (group.state == PAXOS_STATE_VOTING && !group.why)

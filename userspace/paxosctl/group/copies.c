@@ -164,7 +164,7 @@ static enum lack copies_await(struct ctl *ctl, struct copies *c,
 
 	while ((lack = copies_survey(c))) {
 		if (lack == LACKS_STATE && source && !copied &&
-		    !transfer_copy_state(&c->st, source)) {
+		    !transfer_copy_state(&c->st, source, 0, UINT64_MAX)) {
 			note(ctl, "this host has taken the state of the application from node %u, and trims nothing beyond it until an application saves again",
 			     source->node);
 			copied = true;
@@ -192,9 +192,9 @@ static int copies_begin(struct ctl *ctl, struct copies *c, const char *name)
 static int copies_read_own(struct copies *c)
 {
 	struct snapshot s;
-	const int error = store_find(&c->st, &s);
+	const int error = store_find_newest(&c->st, &s);
 
-	c->has_state = error ? snapshot_is_damaged(&c->st) : s.has_state;
+	c->has_state = error ? snapshot_is_damaged(&c->st) : s.has_state || s.durable;
 	snapshot_close(&s);
 	if (error ? error == -ENODATA && store_is_empty(&c->st) : c->st.group.has_identity)
 		return EXIT_DONE;
@@ -285,14 +285,15 @@ void copies_collect(struct ctl *ctl, const char *name)
 	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || leader_of(ctl, name) ||
 	    paxosnl_member_dump(ctl->nl, name, copies_member_cb, &c))
 		return;
-	if (offer_holdings(&c.st, true, &c.own))
+	if (offer_holdings(&c.st, true, &c.own) || c.own.state < c.st.group.trim)
 		c.own.state = 0;
 	for (i = 0; i < c.members && !c.own.state; i++) {
 		if (member_is_silent(&c.member[i]) || ask_holdings(&c.st, &c.member[i], &h) ||
 		    !h.state)
 			continue;
 		keeper = c.member[i].node;
-		if (h.state <= c.st.group.prefix && !transfer_copy_state(&c.st, &c.member[i]))
+		if (h.state <= c.st.group.prefix &&
+		    !transfer_copy_state(&c.st, &c.member[i], 0, c.st.group.prefix))
 			c.own.state = h.state;
 	}
 	if (keeper && !c.own.state)

@@ -112,6 +112,7 @@ static const struct {
 		"start a host that has the state; if there is none, restore a backup, or stop all clients and run \"paxosctl snapshot save %g instance N file FILE force\" with a state of the last decided instance",
 	},
 	[IS_STATE_ALONE] = { "state-alone" },
+	[IS_SAVES_MUCH] = { "saves-much" },
 	[IS_BEGAN_LATE] = { "began-late" },
 	[IS_LATER_FORMAT] = { "later-format", "install the release that has written the file" },
 	[IS_NO_HELPER] = { "no-helper", "run " SERVICE,

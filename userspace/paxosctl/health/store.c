@@ -14,6 +14,8 @@
 /* ext4 counts up to this many bytes as free, but does not let even root use them. */
 #define WITHHELD	(16 * 1024 * 1024)
 
+#define MIB		(1024 * 1024)
+
 /* Would the log be filling with only the entries that the policy keeps? */
 static bool keeps_too_much(const struct paxosnl_group *g)
 {
@@ -125,6 +127,44 @@ static void check_failed(struct health *h, bool saves)
 			      ": run it again, or delete %s/%s", who, f.instance, h->st.dir, file);
 }
 
+/*
+ * The application saves for each quarter of the log. Saving a byte costs about as much as deciding
+ * one, so it dominates if the state is twice as large as that quarter.
+ */
+static void check_saving(struct health *h)
+{
+	struct snapshot s = { .fd = -1 }, durable;
+	struct store *st = &h->st;
+	uint64_t cure = MIB;
+
+	if (store_find_durable(st, &durable) && st->group.trim && !store_find(st, &s) &&
+	    s.state >= MIB && s.state > st->group.log_size / 2 && !store_is_copy(st)) {
+		while (cure < 4 * s.state)
+			cure *= 2;
+		found_warning(h, IS_SAVES_MUCH, 0,
+			      "the application saves %" PRIu64 " MiB for each quarter of the log, which costs more than its values: run \"paxosctl group set %s log-size %"
+			      PRIu64 "M\" on each host, or let it report durable positions",
+			      s.state / MIB, h->name, cure / MIB);
+	}
+	snapshot_close(&durable);
+	snapshot_close(&s);
+}
+
+static void check_demand(struct health *h)
+{
+	char service[PAXOSNL_NAME_MAX + 1];
+
+	if (!store_save_is_overdue(&h->st))
+		return;
+	if (demand_is_possible(&h->st, service))
+		found_fault(h, IS_STALLED, 0,
+			    "a member or a backup waits for the state: let the service \"%s\" save it",
+			    service);
+	else
+		found_fault(h, IS_STALLED, 0,
+			    "a member waits for a newer snapshot: let the application save one");
+}
+
 void check_state(struct health *h)
 {
 	struct store *st = &h->st;
@@ -139,9 +179,8 @@ void check_state(struct health *h)
 			      "only other hosts have the entries up to instance %" PRIu64
 			      ", such as node %u: back up there, and keep its disk", st->group.trim,
 			      keeper);
-	if (store_save_is_overdue(st))
-		found_fault(h, IS_STALLED, 0,
-			    "a member waits for a newer snapshot: let the application save one");
+	check_demand(h);
+	check_saving(h);
 	check_failed(h, true);
 	check_failed(h, false);
 	if (store_is_later(st))

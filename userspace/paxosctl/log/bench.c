@@ -93,7 +93,7 @@ static int bench_find_others(struct bench *b)
 
 	if (rc || !st.group.trim)
 		return rc;
-	rc = store_find(&st, &s);
+	rc = store_find_newest(&st, &s);
 	rc = rc == -ENODATA ? 0 : rc ? : s.has_state || s.claims;
 	snapshot_close(&s);
 	return rc;

@@ -163,7 +163,7 @@ static void peer_send_blocks(struct peer *p, struct snapshot *s)
 
 	while (!error && !peer_receive(p, &n, sizeof(n)) && n < s->blocks) {
 		error = (uint32_t)-snapshot_read_block(s, s->fd, n, block);
-		if (error && p->request.op == ACCESS_FIND)
+		if (error && p->request.op == ACCESS_FIND && !s->durable)
 			store_unreadable(&p->st, s, -(int)error);
 		if (!peer_send(p, &error, sizeof(error)) ||
 		    (!error && !peer_send(p, block, snapshot_block_length(s, n))))
@@ -174,8 +174,8 @@ static void peer_send_blocks(struct peer *p, struct snapshot *s)
 static int answer_find(struct peer *p)
 {
 	struct snapshot s;
-	const int rc = p->request.op == ACCESS_FIND ? store_find(&p->st, &s) :
-						      store_find_sessions(&p->st, &s);
+	const int rc = p->request.op != ACCESS_FIND ? store_find_sessions(&p->st, &s) :
+		       p->request.instance ? store_find_newest(&p->st, &s) : store_find(&p->st, &s);
 
 	if (rc)
 		return rc;
@@ -275,6 +275,49 @@ static int answer_mark(struct peer *p)
 	return 0;
 }
 
+static int answer_durable(struct peer *p)
+{
+	const struct label label = peer_label(p);
+	int rc;
+
+	watch_keep(p->st.nl, p->st.name);
+	if (p->request.op == ACCESS_DURABLE)
+		rc = store_note_durable(&p->st, p->request.instance, &label);
+	else
+		rc = store_withdraw_durable(&p->st, p->request.instance, &label);
+	if (!rc)
+		peer_accept(p, 0);
+	return rc;
+}
+
+/* The lock lasts as long as the connection. Nothing waits for it. */
+static int answer_saving(struct peer *p)
+{
+	const int lock = p->others >= WAITS_MAX ?
+			 nl_error(p->st.nl, -EAGAIN, "this user has too many connections") :
+			 store_begin_saving(&p->st);
+
+	if (lock < 0)
+		return lock;
+	if (peer_accept(p, 0))
+		poll(&(struct pollfd){ p->fd, POLLIN }, 1, -1);
+	store_end_saving(lock);
+	return 0;
+}
+
+static int answer_is_saving(struct peer *p)
+{
+	peer_accept(p, store_is_saving(&p->st));
+	return 0;
+}
+
+static bool peer_lacks_files(const struct peer *p)
+{
+	char path[PATH_MAX];
+
+	return store_is_empty(&p->st) && access(store_path(&p->st, "durable", path), F_OK);
+}
+
 /* Pause before the first look, too, because the peer asks again at once. */
 static int answer_wait(struct peer *p)
 {
@@ -287,7 +330,7 @@ static int answer_wait(struct peer *p)
 		return rc;
 	while (!news && !poll(&(struct pollfd){ p->fd, POLLIN }, 1, WAIT_LOOK))
 		news = (store_save_is_asked(&p->st) ? ACCESS_WANTED : 0) |
-		       (store_is_empty(&p->st) ? ACCESS_MISSING : 0);
+		       (peer_lacks_files(p) ? ACCESS_MISSING : 0);
 	peer_accept(p, news);
 	return 0;
 }
@@ -332,6 +375,13 @@ static int answer_request(struct peer *p)
 		return peer_look(p) ? : answer_mark(p);
 	case ACCESS_WAIT:
 		return answer_wait(p);
+	case ACCESS_DURABLE:
+	case ACCESS_WITHDRAW:
+		return peer_look(p) ? : answer_durable(p);
+	case ACCESS_SAVING:
+		return peer_look(p) ? : answer_saving(p);
+	case ACCESS_IS_SAVING:
+		return peer_look(p) ? : answer_is_saving(p);
 	default:
 		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
 	}

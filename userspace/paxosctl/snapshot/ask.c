@@ -15,6 +15,7 @@
 #define PRESENCE_TRIES	3	/* a helper that is busy with other strangers closes, too */
 #define PRESENCE_PAUSE	150	/* ms after which such a helper has made room */
 #define CONNECT_S	3
+#define DEMAND_PAUSE	200	/* ms between two requests for a state that is being saved */
 
 /*
  * Go on with a connection that poll() has reported. Returns true if it has ended. With the group
@@ -141,29 +142,48 @@ int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, 
 }
 
 /* The helper may be writing "partial", so use another file. */
-int transfer_copy_state(struct store *st, const struct paxosnl_member *member)
+static int copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
+		      uint64_t most)
 {
 	const int lock = store_lock(st, "copying", LOCK_EX);
 	struct transfer t = { .needs_state = true, .file = "copy" };
 	struct snapshot s = { .fd = -1 };
 	char path[PATH_MAX];
-	uint64_t least;
 	int rc;
 
 	if (lock < 0)
 		return lock;
 	store_find(st, &s);
-	least = MAX(st->group.trim, s.instance);
+	least = MAX(least, MAX(st->group.trim, s.instance));
 	snapshot_close(&s);
 	t.fd = tcp_connect(st->nl, st->name, &member->address, 0);
-	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, least, &s) ? : transfer_receive(&t, st, &s) ? :
-	     transfer_keep(&t, st, &s);
+	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, least, &s) ? : s.instance > most ? -ERANGE :
+	     transfer_receive(&t, st, &s) ? : transfer_keep(&t, st, &s);
 	if (rc)
 		unlink(store_path(st, t.file, path));
 	if (t.fd >= 0)
 		close(t.fd);
 	snapshot_close(&s);
 	close(lock);
+	return rc;
+}
+
+int transfer_copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
+			uint64_t most)
+{
+	struct holdings h;
+	int rc;
+
+	while ((rc = copy_state(st, member, least, most)) == -ENODATA && !stop_asked() &&
+	       !ask_holdings_quickly(st, member, &h) && h.durable &&
+	       h.prefix >= MAX(least, st->group.trim)) {
+		if (h.down) {
+			fail("cannot get the state from node %u: " SERVICE_IS_DOWN, member->node,
+			     h.service);
+			break;
+		}
+		poll(NULL, 0, DEMAND_PAUSE);
+	}
 	return rc;
 }
 

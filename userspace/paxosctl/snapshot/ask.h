@@ -16,10 +16,13 @@ enum presence {
  * struct holdings - what a member has
  * @trim: its trim point
  * @prefix: its decided prefix
- * @state: instance of its snapshot if that is intact and has an application's state, otherwise 0
+ * @state: instance of its newest intact state of an application, 0 = none
  * @application: it knows of an application
  * @skipped: its log begins late, see store_skipped()
  * @copy: no application has saved that state there, see store_is_copy()
+ * @durable: that state is in the files of a service, which saves it on demand
+ * @down: the service does not meet such a demand
+ * @service: its name
  */
 struct holdings {
 	uint64_t trim;
@@ -28,6 +31,9 @@ struct holdings {
 	bool application;
 	bool skipped;
 	bool copy;
+	bool durable;
+	bool down;
+	char service[PAXOSNL_NAME_MAX + 1];
 };
 
 /*
@@ -50,11 +56,26 @@ int ask_holdings(struct store *st, const struct paxosnl_member *member, struct h
 /* Likewise, but the member does not verify its state, and a helper of 0.2 gives no answer. */
 int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, struct holdings *h);
 
-/* Make the member's state this node's snapshot. Returns 0 or a negative errno, without a text. */
-int transfer_copy_state(struct store *st, const struct paxosnl_member *member);
+/*
+ * Make the member's state this node's snapshot, if its instance is from @least to @most. Returns 0
+ * or a negative errno. It prints an error only if the member's service is down.
+ */
+int transfer_copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
+			uint64_t most);
+
+/* The end of an error text, with &holdings.service. */
+#define SERVICE_IS_DOWN \
+	"its service \"%s\" has the state, and does not save it: start that service, or see its errors"
 
 /* Get a member that is up and keeps entries that this node has skipped, 0 = none. */
 uint32_t snapshot_kept_elsewhere(const struct store *st);
+
+/* second.c */
+
+uint64_t second_limit(struct store *st, uint64_t to, uint32_t *node);
+
+#define SECOND_LACKS \
+	"no second host has a state beyond instance %" PRIu64 ": run the service on another host"
 
 /* moved.c */
 

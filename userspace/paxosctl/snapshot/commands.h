@@ -17,6 +17,12 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
 int snapshot_catch_up(struct ctl *ctl, const char *name);
 
+/* demand.c */
+
+bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1]);
+bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1]);
+int demand_state(struct store *st, uint64_t least, const char *service, bool keeps);
+
 /* helper.c */
 
 int helper_run(struct ctl *ctl, int argc, char **argv);

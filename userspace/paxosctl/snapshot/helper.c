@@ -21,6 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "ask.h"
 #include "auto.h"
 #include "commands.h"
 #include "netlink/nl.h"
@@ -76,6 +77,9 @@
  * @rose_at: time when @highest last rose
  * @used: the group's log_used before the last sleep
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
+ * @second: the member that last had the newest state, 0 = none
+ * @alone_since: since when the trim has waited for a second host's state, 0 = it does not
+ * @second_at: earliest time of the next question about that
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
  * @search: for "trim auto", the members that need no question
@@ -108,6 +112,9 @@ struct helper {
 	uint64_t rose_at;
 	uint64_t used;
 	uint64_t limit;
+	uint32_t second;
+	uint64_t alone_since;
+	uint64_t second_at;
 	uint64_t trimmed_at;
 	struct eighths eighths;
 	struct search search;
@@ -232,7 +239,7 @@ static bool helper_is_crowded(const struct helper *h)
 static bool helper_is_stuck(struct helper *h)
 {
 	return h->st.group.trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h) &&
-	       store_waits_for_save(&h->st);
+	       (h->alone_since || store_waits_for_save(&h->st));
 }
 
 /*
@@ -259,7 +266,7 @@ static bool helper_still_needs(struct helper *h)
 
 	if (store_init(&h->st, h->st.nl, h->st.name))
 		return false;
-	store_find(&h->st, &s);
+	store_find_newest(&h->st, &s);
 	lacks = h->st.group.needs_snapshot || store_covered(&h->st, &s) < h->st.group.trim ||
 		store_lacks_state(&h->st, &s);
 	snapshot_close(&s);
@@ -326,6 +333,28 @@ static const char *helper_why(int error)
 	}
 }
 
+/* Report that a transfer has failed with @error, unless the source's service is about to save. */
+static void helper_fetch_failed(struct helper *h, const struct paxosnl_member *source, int error)
+{
+	struct holdings has = { .durable = false };
+	int *last = &h->errors[source->node - 1];
+
+	if (error == -ENODATA && !ask_holdings_quickly(&h->st, source, &has) && has.durable) {
+		if (!has.down)
+			return;
+		error = -EHOSTDOWN;
+	}
+	fail_quietly(error == *last);
+	*last = error;
+	if (has.down)
+		fail("cannot get a snapshot of \"%s\" from node %u: " SERVICE_IS_DOWN, h->st.name,
+		     source->node, has.service);
+	else
+		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
+		     helper_why(error));
+	helper_trouble(h, TROUBLE_FETCH);
+}
+
 /*
  * Get a snapshot whose instance is at least @least, with an application's state if @state is true.
  * Returns false if the transfer has failed.
@@ -355,13 +384,10 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	/* The first answer is often no, because the request makes the application there save. */
 	if (rc == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET)
 		return false;
-	if (rc && rc != -EINTR) {
-		fail_quietly(rc == h->errors[source->node - 1]);
-		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
-		     helper_why(rc));
-		helper_trouble(h, TROUBLE_FETCH);
-	}
-	h->errors[source->node - 1] = rc;
+	if (rc && rc != -EINTR)
+		helper_fetch_failed(h, source, rc);
+	else
+		h->errors[source->node - 1] = rc;
 	if (!rc && transfer_keep(&t, &h->st, &s)) {
 		helper_complain(h, TROUBLE_FETCH, "keep the snapshot");
 		rc = -EIO;
@@ -407,7 +433,10 @@ static bool helper_expects_save(struct helper *h, const struct snapshot *s)
 {
 	int lock;
 
-	if (s->has_state && s->instance != h->copied && now_ms() - h->wants_since < ASK_OWN)
+	if ((s->durable || (s->has_state && s->instance != h->copied)) &&
+	    now_ms() - h->wants_since < ASK_OWN)
+		return true;
+	if (store_is_saving(&h->st))
 		return true;
 	lock = store_lock(&h->st, "lock", LOCK_SH | LOCK_NB);
 	if (lock >= 0)
@@ -435,13 +464,14 @@ static void helper_renew(struct helper *h)
 		return;
 	}
 	h->wants_since = h->wants_since ? : now;
-	store_find(&h->st, &s);
+	store_find_newest(&h->st, &s);
 	waits = helper_expects_save(h, &s);
 	/* The store refuses a snapshot below its present one, even if that one has no state. */
-	least = MAX(h->st.group.trim + !h->stateless, s.instance);
+	least = MAX(h->st.group.trim + !h->stateless, s.durable ? store_saved(&h->st) : s.instance);
 	snapshot_close(&s);
 	if (!waits && helper_fetch_any(h, least, true)) {
 		h->stateless = false;
+		h->alone_since = 0;
 		h->wants_since = 0;
 		return;
 	}
@@ -466,13 +496,16 @@ static void helper_catch_up(struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	struct snapshot s;
-	const int rc = store_find(&h->st, &s);
+	const int rc = store_find_newest(&h->st, &s);
 	const bool lacks = g->needs_snapshot || store_covered(&h->st, &s) < g->trim;
 	char path[PATH_MAX];
 
 	store_renew_application(&h->st);
-	if (s.has_state)
+	if (s.has_state || s.durable)
 		store_note_application(&h->st);
+	/* The file is missing after the node has installed @s, and the service resumes by it. */
+	if (s.durable && !lacks && s.instance <= g->prefix)
+		store_keep_sessions(&h->st, &s, g->trim);
 	/* "trim auto" marks an application before it has a state. A whole log needs none. */
 	h->stateless = (!rc || rc == -ENODATA) && store_lacks_state(&h->st, &s) &&
 		       (g->trim || g->trim_policy != PAXOS_TRIM_AUTO);
@@ -579,8 +612,39 @@ static uint64_t helper_unkept_bytes(struct helper *h, bool round)
 }
 
 /*
+ * Get the highest instance up to @to that the position of a service lets the node trim.
+ *
+ * While a member or a backup needs the node's snapshot, keep the entries after it, as for any other
+ * application. If they crowd the log, let the service save again.
+ */
+static uint64_t helper_durable_limit(struct helper *h, uint64_t to)
+{
+	const uint64_t saved = store_is_needed(&h->st) ? store_saved(&h->st) : 0;
+	const uint64_t trim = h->st.group.trim, now = now_ms();
+
+	if (saved && saved >= trim) {
+		h->alone_since = 0;
+		if (saved == trim && helper_is_crowded(h) && !store_is_saving(&h->st))
+			store_ask_save(&h->st);
+		return MIN(to, saved);
+	}
+	if (now < h->second_at)
+		return 0;
+	to = second_limit(&h->st, to, &h->second);
+	h->alone_since = to > trim || !helper_is_crowded(h) ? 0 : h->alone_since ? : now;
+	if (!h->alone_since)
+		return to;
+	h->second_at = now_ms() + MIN(LOOK_BUSY + (now - h->alone_since) / 4, ROUND);
+	if (now - h->alone_since >= ASK_QUIET) {
+		nl_errorf(h->st.nl, -ENODATA, SECOND_LACKS, trim);
+		helper_complain(h, TROUBLE_TRIM, "trim the log");
+	}
+	return 0;
+}
+
+/*
  * Trim the log, but never further than the policy allows. If an application makes the snapshots,
- * also never trim above the instance of the application's snapshot.
+ * also never trim above the instance of the application's snapshot, or its durable position.
  *
  * "trim auto" trims only a crowded log. The other policies trim at most the oldest quarter of a
  * crowded log. If the log is not crowded, they trim an entry only if both of these conditions hold:
@@ -610,7 +674,7 @@ static void helper_trim(struct helper *h, bool round)
 	if (!h->answered && store_needs_answers(&h->st))
 		return;
 	limit = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
-	rc = store_find(&h->st, &s);
+	rc = store_find_newest(&h->st, &s);
 	/* A file that cannot be read may be all that shows an application. */
 	if ((rc && rc != -ENODATA) || store_check_mark(&h->st)) {
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
@@ -627,11 +691,17 @@ static void helper_trim(struct helper *h, bool round)
 	to = MIN(to, crowded ? limit : MIN(limit, h->limit));
 	if (round)
 		h->limit = limit;
+	if (to > g->trim && s.durable)
+		to = helper_durable_limit(h, to);
+	else
+		h->alone_since = 0;
 	if (to > g->trim) {
 		/* Another program may replace the snapshot at @to before the trim. */
-		if (to < s.instance || by_bytes)
+		if (!s.durable && (to < s.instance || by_bytes))
 			reader_keep_sessions(&h->st, to);
-		if (to > s.instance)
+		if (s.durable)
+			rc = store_keep_sessions(&h->st, &s, to) ? : store_flush(&h->st);
+		else if (to > s.instance)
 			rc = paxosnl_snapshot_save(h->st.nl, h->st.name, to, NULL, NULL);
 		else
 			rc = store_flush(&h->st);

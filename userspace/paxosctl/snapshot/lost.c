@@ -41,6 +41,16 @@ static int loss_ask(struct store *st, const struct paxosnl_member *m, bool stuck
 	return rc == -EOPNOTSUPP && stuck ? ask_holdings(st, m, h) : rc;
 }
 
+/* The node has trimmed beyond its state @s by the position of a service, which has lost it. */
+static bool state_is_outrun(struct store *st, const struct snapshot *s)
+{
+	struct snapshot sessions = { .fd = -1 };
+	const bool outrun = s->instance < st->group.trim && !store_find_sessions(st, &sessions);
+
+	snapshot_close(&sessions);
+	return outrun;
+}
+
 enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node)
 {
 	enum state_loss loss, best = STATE_NOWHERE;
@@ -48,11 +58,12 @@ enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *nod
 	const struct paxosnl_member *m;
 	struct holdings h;
 	struct snapshot s;
-	const int rc = store_find(st, &s);
-	const bool has_state = s.has_state;
-	const bool missing = (!rc || rc == -ENODATA) && !has_state && st->group.trim &&
+	const int rc = store_find_newest(st, &s);
+	const bool has_state = s.has_state || s.durable;
+	const bool missing = (!rc || rc == -ENODATA) && st->group.trim &&
 			     !st->group.needs_snapshot &&
-			     (store_lacks_state(st, &s) || store_needs_state(st));
+			     (has_state ? state_is_outrun(st, &s) :
+					  store_lacks_state(st, &s) || store_needs_state(st));
 
 	snapshot_close(&s);
 	*node = 0;
@@ -122,7 +133,7 @@ int snapshot_catch_up(struct ctl *ctl, const char *name)
 
 	if (store_init(&st, ctl->nl, name) || !st.group.has_identity)
 		return EXIT_DONE;
-	rc = store_find(&st, &s);
+	rc = store_find_newest(&st, &s);
 	/* The log is worth more than an unreadable snapshot. */
 	if (rc && rc != -ENODATA) {
 		fail_kernel(ctl->nl, "warning: the snapshot of \"%s\" may not fit the new group",
@@ -131,6 +142,8 @@ int snapshot_catch_up(struct ctl *ctl, const char *name)
 	}
 	if (!rc && store_covered(&st, &s) > st.group.prefix)
 		rc = members_are_gone(&st, s.instance) ? store_install(&st, &s) : -EINPROGRESS;
+	if (!rc && s.durable && !store_update(&st) && s.instance >= st.group.trim)
+		rc = store_keep_sessions(&st, &s, st.group.trim);
 	snapshot_close(&s);
 	if (rc == -EINPROGRESS) {
 		fail("this node is still fetching the log of \"%s\" from a member: wait for that, or run the command there",

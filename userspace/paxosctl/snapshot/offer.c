@@ -5,17 +5,18 @@
 
 #include "ask.h"
 #include "auto.h"
+#include "commands.h"
 #include "transfer.h"
 
 #define START_TRIES	3	/* a trim may come in between */
 
 /*
- * Open the node's snapshot, if it has one. Returns an error if the directory cannot tell whether
+ * Open the node's newest snapshot, if any. Returns an error if the directory cannot tell whether
  * there is an application, because the receiver would take an answer without one for the truth.
  */
 static int offer_find(struct store *st, struct snapshot *s)
 {
-	const int rc = store_find(st, s);
+	const int rc = store_find_newest(st, s);
 
 	return rc && rc != -ENODATA ? rc : store_check_mark(st);
 }
@@ -51,15 +52,22 @@ void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapsho
 {
 	int rc = offer_find(st, s);
 
-	if (!rc && !store_has_application(st, s)) {
+	/* Without the state, the receiver would believe that there is no application. */
+	if (!rc && s->durable) {
+		snapshot_close(s);
+		rc = store_find(st, s);
+		state = true;
+	} else if (!rc && !store_has_application(st, s)) {
 		snapshot_close(s);
 		rc = state ? -ENODATA : offer_make(st, 0, s);
 	}
 	if (!rc && s->base && s->instance >= least && (!state || s->has_state))
 		return;
 	snapshot_close(s);
-	if (least <= st->group.prefix)
-		store_ask_save(st);
+	if (least > st->group.prefix)
+		return;
+	store_note_need(st);
+	store_ask_save(st);
 }
 
 /**
@@ -130,10 +138,12 @@ int offer_holdings(struct store *st, bool verify, struct holdings *h)
 	rc = rc ? : store_update(st);
 	*h = (struct holdings){
 		.trim = st->group.trim, .prefix = st->group.prefix,
-		.state = s.has_state && !damage ? s.instance : 0,
+		.state = (s.has_state && !damage) || s.durable ? s.instance : 0,
 		.application = store_has_application(st, &s) || store_lacks_state(st, &s),
 		.skipped = store_skipped(st), .copy = store_is_copy(st),
 	};
+	h->durable = demand_service(&s, h->service);
+	h->down = h->durable && store_save_is_overdue(st);
 	snapshot_close(&s);
 	return rc;
 }

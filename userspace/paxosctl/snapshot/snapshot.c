@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -75,7 +76,8 @@ static uint64_t snapshot_voters(const struct paxos_base_change *change, uint64_t
 	return be64toh(change->instance ? w.options.voters : otherwise);
 }
 
-static void snapshot_print(struct print *p, const char *path, struct snapshot *s)
+/* @durable is the position of a service with a newer state than @s has, 0 = none. */
+static void snapshot_print(struct print *p, const char *path, struct snapshot *s, uint64_t durable)
 {
 	const struct paxos_base *base = s->base;
 	struct label label = { "", "" };
@@ -96,6 +98,8 @@ static void snapshot_print(struct print *p, const char *path, struct snapshot *s
 		print_string(p, "application", ", name", label.name);
 	if (*label.topic)
 		print_string(p, "topic", ", topic", label.topic);
+	if (durable)
+		print_number(p, "durable", ", flushed by the service up to", durable);
 	print_break(p);
 	print_nodes(p, "voters", "voters",
 		    snapshot_voters(&base->change[PAXOS_BASE_IN_FORCE], base->options.voters));
@@ -112,18 +116,35 @@ static void snapshot_note_stale(struct ctl *ctl, const struct snapshot *s)
 	     "; \"paxosctl backup save\" saves them too", s->instance);
 }
 
+/* Open the file "snapshot", or else the file "durable". @durable is set as for snapshot_print(). */
+static int snapshot_own_or_durable(struct store *st, struct snapshot *s, uint64_t *durable)
+{
+	if (!store_find_newest(st, s) && s->durable) {
+		*durable = s->instance;
+		if (!store_saved(st))
+			return EXIT_DONE;
+	}
+	snapshot_close(s);
+	return snapshot_own(st, s, "show");
+}
+
 static int snapshot_show(struct ctl *ctl, int argc, char **argv)
 {
 	const bool file = argc == 2 && !strcmp(*argv, "file");
 	struct snapshot s = { .fd = -1 };
 	char path[PATH_MAX];
+	uint64_t durable = 0;
 	struct store st;
 	int rc;
 
 	rc = file ? snapshot_other(argv[1], &s) :
-		    snapshot_begin(ctl, argc, argv, NULL, 0, &st) ? : snapshot_own(&st, &s, "show");
+		    snapshot_begin(ctl, argc, argv, NULL, 0, &st) ? :
+		    snapshot_own_or_durable(&st, &s, &durable);
+	if (!rc && !file)
+		store_path(&st, s.durable ? "durable" : "snapshot", path);
 	if (!rc)
-		snapshot_print(&ctl->print, file ? argv[1] : store_path(&st, "snapshot", path), &s);
+		snapshot_print(&ctl->print, file ? argv[1] : path, &s,
+			       s.durable ? s.instance : durable);
 	if (!rc && (file || s.instance < st.group.prefix || !leader_of(ctl, st.name)))
 		snapshot_note_stale(ctl, &s);
 	snapshot_close(&s);
@@ -274,8 +295,8 @@ static int snapshot_make(struct store *st, uint64_t instance, struct copy *state
 
 static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 {
+	char path[PATH_MAX] = "", service[PAXOSNL_NAME_MAX + 1];
 	struct copy state = { .file = NULL };
-	char path[PATH_MAX] = "";
 	uint64_t instance = 0;
 	bool force = false;
 	struct arg args[] = {
@@ -297,7 +318,10 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 	watch_keep(st.nl, st.name);
 	if (*path)
 		rc = snapshot_open_state(&state, path, args[0].seen);
-	rc = rc ? : snapshot_make(&st, instance ? : st.group.prefix, &state, force);
+	if (!instance && demand_is_possible(&st, service))
+		rc = demand_state(&st, st.group.prefix, service, false);
+	else if (!rc)
+		rc = snapshot_make(&st, instance ? : st.group.prefix, &state, force);
 	if (!rc && !instance && !leader_of(ctl, st.name))
 		note(ctl, "the snapshot may be stale, because this node follows no leader");
 	if (state.file)
@@ -370,7 +394,7 @@ bool snapshot_is_damaged(const struct store *st)
 /* Without an intact state, the log may be all from which an application can build it again. */
 static int snapshot_check_state(struct store *st, struct snapshot *s)
 {
-	int rc = store_find(st, s);
+	int rc = store_find_newest(st, s);
 
 	if (!rc && s->has_state) {
 		rc = snapshot_copy(s, -1);
@@ -380,7 +404,8 @@ static int snapshot_check_state(struct store *st, struct snapshot *s)
 		fail_kernel(st->nl, "cannot trim the log of \"%s\"", st->name);
 		return EXIT_REFUSED;
 	}
-	if (store_needs_state(st) || !(store_lacks_state(st, s) || snapshot_is_damaged(st)))
+	if (s->durable || store_needs_state(st) ||
+	    !(store_lacks_state(st, s) || snapshot_is_damaged(st)))
 		return EXIT_DONE;
 	fail("the snapshot of \"%s\" is damaged or lacks the state of the application, which may need the log: save a snapshot, or add \"force\"",
 	     st->name);
@@ -399,13 +424,35 @@ static void snapshot_renew_state(struct store *st, uint64_t to)
 	uint32_t node;
 	bool old;
 
-	old = !store_find(st, &s) && s.has_state && s.instance < to;
+	old = !store_find_newest(st, &s) && s.has_state && s.instance < to;
 	snapshot_close(&s);
 	for (node = 1; old && node <= PAXOS_NODE_MAX; node++)
 		old = paxosnl_member_get(st->nl, st->name, node, &member) ||
 		      member_is_silent(&member) || member.stranger ||
 		      ask_holdings(st, &member, &h) || h.state < to ||
-		      transfer_copy_state(st, &member);
+		      transfer_copy_state(st, &member, to, UINT64_MAX);
+}
+
+/* Like snapshot_cover(), by the position @durable of a service. */
+static int snapshot_cover_durably(struct store *st, struct snapshot *durable, uint64_t to)
+{
+	char service[PAXOSNL_NAME_MAX + 1];
+	uint32_t node = 0;
+	uint64_t limit;
+
+	demand_service(durable, service);
+	limit = second_limit(st, MIN(to, durable->instance), &node);
+	if (to > durable->instance)
+		fail("cannot trim the log of \"%s\": the service \"%s\" has reported its state only up to instance %"
+		     PRIu64 "; run \"paxosctl snapshot save %s\" first", st->name, service,
+		     durable->instance, st->name);
+	else if (limit < to)
+		fail("cannot trim the log of \"%s\": " SECOND_LACKS, st->name, limit);
+	else if (store_keep_sessions(st, durable, to) || store_flush(st))
+		fail_kernel(st->nl, "cannot trim the log of \"%s\"", st->name);
+	else
+		return EXIT_DONE;
+	return EXIT_REFUSED;
 }
 
 /**
@@ -420,7 +467,7 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 {
 	struct snapshot s;
 	struct store st;
-	bool covered;
+	bool covered, durable;
 	int rc;
 
 	if (store_init(&st, ctl->nl, name))
@@ -440,10 +487,13 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	snapshot_renew_state(&st, to);
 	rc = snapshot_check_state(&st, &s);
 	covered = store_covered(&st, &s) >= to;
-	if (!rc && to < s.instance)
+	durable = s.durable;
+	if (!rc && durable)
+		rc = snapshot_cover_durably(&st, &s, to);
+	else if (!rc && to < s.instance)
 		reader_keep_sessions(&st, to);
 	snapshot_close(&s);
-	if (rc)
+	if (rc || durable)
 		return rc;
 	if (!covered && store_needs_state(&st)) {
 		fail("no snapshot of \"%s\" covers instance %" PRIu64, name, to);
@@ -474,7 +524,7 @@ bool snapshot_is_missing(struct ctl *ctl, const char *name)
 
 	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
 		return false;
-	rc = store_find(&st, &s);
+	rc = store_find_newest(&st, &s);
 	missing = (!rc || rc == -ENODATA) &&
 		  (store_lacks_state(&st, &s) ? 0 : store_covered(&st, &s)) < st.group.trim;
 	snapshot_close(&s);

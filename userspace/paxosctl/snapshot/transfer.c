@@ -70,6 +70,9 @@ struct transfer_holdings {
 	uint64_t application;
 	uint64_t skipped;
 	uint64_t copy;
+	uint64_t durable;
+	uint64_t down;
+	char service[PAXOSNL_NAME_MAX + 1];
 };
 
 /* The receiver asks for blocks. A count of 0 ends the transfer. */
@@ -182,11 +185,12 @@ static int transfer_tell_holdings(struct transfer *t, struct store *st, bool ver
 	const uint64_t length = HAS_HOLDINGS;
 	struct holdings h;
 	const int rc = offer_holdings(st, verify, &h);
-	const struct transfer_holdings w = {
+	struct transfer_holdings w = {
 		htobe64(h.trim), htobe64(h.prefix), htobe64(h.state), htobe64(h.application),
-		htobe64(h.skipped), htobe64(h.copy),
+		htobe64(h.skipped), htobe64(h.copy), htobe64(h.durable), htobe64(h.down),
 	};
 
+	memcpy(w.service, h.service, strlen(h.service));
 	return rc ? : transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
 }
 
@@ -208,6 +212,8 @@ static int transfer_send_blocks(struct transfer *t, struct store *st, struct sna
 	int rc;
 
 	while (!(rc = transfer_get(t, &request, sizeof(request))) && request.count) {
+		if (s->has_state)
+			store_note_need(st);
 		for (i = be64toh(request.first), count = be64toh(request.count); count--; i++) {
 			if (i >= s->blocks)
 				return -EPROTO;
@@ -373,7 +379,7 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 	uint64_t length;
 	bool state;
 
-	store_find(st, s);
+	store_find_newest(st, s);
 	state = t->needs_state || store_has_application(st, s);
 	snapshot_close(s);
 	return transfer_greet(t, st) ? : transfer_await(t, least, state, &length) ? :
@@ -433,12 +439,14 @@ int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, str
 	if (!rc && length != HAS_HOLDINGS)
 		return verify ? transfer_guess_holdings(t, length, h) : -EOPNOTSUPP;
 	rc = rc ? : transfer_get(t, &w, sizeof(w));
-	if (!rc)
-		*h = (struct holdings){
-			be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application,
-			w.skipped, w.copy,
-		};
-	return rc;
+	if (rc)
+		return rc;
+	*h = (struct holdings){
+		be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application, w.skipped,
+		w.copy, w.durable, w.down,
+	};
+	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
+	return 0;
 }
 
 /*

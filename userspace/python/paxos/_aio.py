@@ -7,7 +7,7 @@ from typing import Any, Self, TypeVar
 from ._futures import patience, settle
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Info, Receipt
+from ._types import Application, Claim, Info, Position, Receipt
 
 T = TypeVar('T')
 
@@ -38,8 +38,8 @@ class AsyncLog:
     """
 
     def __init__(self, group: str | int, application: Application | None = None, *,
-                 timeout: float = 10) -> None:
-        self._handle = Handle(group, application, timeout)
+                 timeout: float = 10, flush: Callable[[Position], None] | None = None) -> None:
+        self._handle = Handle(group, application, timeout, flush)
 
     async def __aenter__(self) -> Self:
         return self
@@ -61,6 +61,9 @@ class AsyncLog:
 
     async def resolve(self, receipt: Receipt) -> bool:
         return await wrap_future(self._handle.resolve(receipt))
+
+    def durable(self, position: Position) -> None:
+        self._handle.durable(position)
 
     async def save(self) -> int:
         return await wrap_future(self._handle.save())

@@ -7,7 +7,7 @@ from typing import Any, Self, TypeVar
 from ._futures import patience
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Info, Receipt
+from ._types import Application, Claim, Info, Position, Receipt
 
 T = TypeVar('T')
 
@@ -39,11 +39,14 @@ class Log:
 
     group is the group's name, or the descriptor of a channel. A call raises NotKnown if the group
     has not answered within timeout seconds. Close the log, or use it in a "with" block.
+
+    With flush, the state machine keeps its state on disk, and saves it only on demand. The log's
+    thread calls flush(position), which must make the state and this position durable.
     """
 
     def __init__(self, group: str | int, application: Application | None = None, *,
-                 timeout: float = 10) -> None:
-        self._handle = Handle(group, application, timeout)
+                 timeout: float = 10, flush: Callable[[Position], None] | None = None) -> None:
+        self._handle = Handle(group, application, timeout, flush)
 
     def __enter__(self) -> Self:
         return self
@@ -78,6 +81,10 @@ class Log:
     def resolve(self, receipt: Receipt) -> bool:
         """Settle a NotKnown: True if the value is applied, False if it never will be."""
         return self._waiting().resolve(receipt).result()
+
+    def durable(self, position: Position) -> None:
+        """Report that the state machine has flushed its state up to here. Does not wait."""
+        self._handle.durable(position)
 
     def save(self) -> int:
         """Save a snapshot of the state machine, and return its instance."""

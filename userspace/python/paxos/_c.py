@@ -75,6 +75,8 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_request': (c_void_p, c_void_p),
     'log_instance': (c_uint64, c_void_p),
     'log_hash': (c_uint64, c_void_p),
+    'log_durable': (c_int, c_void_p, c_uint64),
+    'log_durable_due': (ctypes.c_bool, c_void_p),
     'log_stalled': (c_char_p, c_void_p),
     'log_info': (c_int, c_void_p, POINTER(Info)),
     'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),

@@ -55,7 +55,8 @@ class Job(NamedTuple):
 
 
 class Handle:
-    def __init__(self, group: str | int, application: Application | None, timeout: float) -> None:
+    def __init__(self, group: str | int, application: Application | None, timeout: float,
+                 flush: Callable[[Position], None] | None = None) -> None:
         self.lib = _c.library()
         self.log = ctypes.c_void_p()
         self.application = application
@@ -79,6 +80,8 @@ class Handle:
         self._keys = itertools.count(1)
         self._raised: BaseException | None = None
         self._warned = ''
+        self._flush = flush
+        self._flush_at = 0.0
         self._recovery = ctypes.c_uint64()
         self._done_cb = _c.DoneCb(self._done)
         self._thread = threading.Thread(target=self._main, name=f'paxos {group}', daemon=True)
@@ -107,6 +110,8 @@ class Handle:
         elif self.application is not None:
             raise TypeError(f'invalid application {self.application!r}: expected an instance of '
                             'paxos.Application or paxos.StateMachine')
+        if self._flush:
+            self.check(lib.paxosnl_log_durable(log, 0))
         # The first call makes the library ready for those in _apply(), whatever it returns.
         lib.paxosnl_log_recovery(log, self._recovery)
 
@@ -147,6 +152,23 @@ class Handle:
             _c.unsigned('start', application.start))
         self.check(self.lib.paxosnl_log_follow(self.log, self._follower, None))
 
+    def _position(self) -> Position:
+        return Position(self.lib.paxosnl_log_instance(self.log),
+                        self.lib.paxosnl_log_hash(self.log))
+
+    # After a failure the state in memory is intact, as after a failed save.
+    def _flush_if_due(self) -> None:
+        if not (self._flush and self.lib.paxosnl_log_durable_due(self.log)
+                and now() >= self._flush_at):
+            return
+        position = self._position()
+        try:
+            self._flush(position)
+            self.check(self.lib.paxosnl_log_durable(self.log, position.instance))
+        except BaseException:
+            logger.warning('%s: cannot flush the state', self._thread.name, exc_info=True)
+            self._flush_at = now() + 1
+
     def _serve(self, machine: StateMachine) -> None:
         def save(fd: int) -> None:
             with open(fd, 'wb', closefd=False) as file:
@@ -154,8 +176,7 @@ class Handle:
 
         def load(fd: int) -> None:
             with open(fd, 'rb', closefd=False) as file:
-                machine.load(file, Position(self.lib.paxosnl_log_instance(self.log),
-                                            self.lib.paxosnl_log_hash(self.log)))
+                machine.load(file, self._position())
 
         if machine.start:
             raise ValueError('a state machine has no "start": override resume()')
@@ -267,6 +288,7 @@ class Handle:
                 os.read(self._woken, 65536)
             self._start_jobs()
             self._run()
+            self._flush_if_due()
             for watcher in list(self.watchers):
                 watcher(False)
         for watcher in list(self.watchers):
@@ -352,6 +374,18 @@ class Handle:
 
     def read(self, function: Callable[[], T]) -> Future[Callable[[], T]]:
         return self._begin(self.lib.paxosnl_log_barrier, (), lambda *_: capture(function))
+
+    def durable(self, position: Position) -> None:
+        instance = _c.unsigned('instance', position.instance)
+
+        def job(future: Future[None]) -> None:
+            if status := self.lib.paxosnl_log_durable(self.log, instance):
+                logger.error('%s: %s', self._thread.name, self.error(status).strerror)
+            future.set_result(None)
+
+        if not isinstance(self.application, StateMachine) or not self._service.save:
+            raise Failed(errno.EINVAL, 'the log has no state machine that saves')
+        self.queue(job)
 
     def save(self) -> Future[int]:
         return self._begin(self.lib.paxosnl_log_save_begin, (), lambda _, saved: saved.instance)

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Passes the positions that a service has flushed on to the node's file "durable". */
+#include <errno.h>
+#include <sys/param.h>
+
+#include "netlink/nl.h"
+#include "reader.h"
+
+/* Fractions of the log's memory: after the first, the service should flush. */
+#define FLUSH_DUE	0.125
+#define STORE_DUE	0.0625
+
+/* Do the entries after @from, up to @to, take this fraction of the log's memory? */
+bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction)
+{
+	const struct paxosnl_group *g = &r->st.group;
+
+	return (double)g->log_used * (double)(to - from) >=
+	       fraction * (double)g->log_size * (double)(g->prefix - g->trim);
+}
+
+/* A log that is nearly full may get no further entries, so do not wait for a fraction of them. */
+static bool flushed_is_urgent(const struct reader *r)
+{
+	return r->st.group.log_used > r->st.group.log_size / 4 * 3 &&
+	       nl_now() - r->flushed.stored_at >= 1000 * READER_LOOK;
+}
+
+bool flushed_is_due(const struct reader *r)
+{
+	const struct flushed *f = &r->flushed;
+	const uint64_t instance = reader_instance(r);
+
+	return reader_is_durable(r) && !r->broken && instance > f->instance &&
+	       (!f->instance || reader_fills(r, f->instance, instance, FLUSH_DUE) ||
+		flushed_is_urgent(r));
+}
+
+/* Returns an error that the program should see. Others go away, as in reader_note_save(). */
+static int flushed_note(struct reader *r, int rc)
+{
+	r->flushed.retry_at = rc ? nl_now() + 1000 * READER_LOOK : 0;
+	r->flushed.unsupported = rc == -EOPNOTSUPP && nl_mode(r->st.nl)->served;
+	if (rc == -EMEDIUMTYPE)
+		r->broken = rc;
+	if (r->flushed.unsupported || rc == -EAGAIN || rc == -ERANGE || rc == -EEXIST ||
+	    rc == -ENODATA)
+		return 0;
+	return rc;
+}
+
+static bool flushed_pauses(const struct flushed *f)
+{
+	return f->retry_at && nl_now() < f->retry_at;
+}
+
+/* Tell the node once where the state has begun, see store_withdraw_durable(). Returns @broken. */
+int flushed_begin(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+	int rc;
+
+	if (f->begun || f->unsupported || flushed_pauses(f))
+		return 0;
+	rc = store_withdraw_durable(&r->st, MAX(f->instance, r->service.instance), &r->label);
+	f->begun = !rc;
+	flushed_note(r, rc);
+	return r->broken;
+}
+
+/*
+ * The reader must have checked the hash of the service's state. Store nothing during a save,
+ * because the trim would pass its instance.
+ */
+int flushed_store(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+	int rc;
+
+	if (r->saver || !f->instance || f->instance < r->st.group.trim || flushed_pauses(f))
+		return 0;
+	if (f->stored && !flushed_is_urgent(r) &&
+	    (f->instance <= f->stored || !reader_fills(r, f->stored, f->instance, STORE_DUE)))
+		return 0;
+	rc = store_note_durable(&r->st, f->instance, &r->label);
+	f->stored_at = nl_now();
+	if (!rc) {
+		f->stored = f->instance;
+		f->begun = true;
+	}
+	rc = flushed_note(r, rc);
+	if (rc && !r->broken) {
+		r->unsaved = rc;
+		r->checked_at = f->stored_at;
+	}
+	return rc;
+}

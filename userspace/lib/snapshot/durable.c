@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/*
+ * The file "durable" is a snapshot without state. It says that a service on this host has flushed
+ * its own state up to that instance. No member ever gets this file, and release 0.2 does not open
+ * it, so neither can take it for the snapshot of a group without an application. P22
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "netlink/access.h"
+#include "netlink/nl.h"
+#include "snapshot.h"
+
+/* Open and verify the file. Returns -ENODATA if it is missing, damaged, or from another log. */
+int store_find_durable(struct store *st, struct snapshot *s)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "durable", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	int rc = fd < 0 ? -errno : 0;
+
+	*s = (struct snapshot){ .fd = -1 };
+	rc = rc ? : snapshot_open(s, fd) ? : !s->durable ? -EBADMSG : snapshot_copy(s, -1);
+	if (rc && rc != -ENOENT && rc != -EBADMSG)
+		store_error(st, rc, "read", "durable");
+	else if (rc)
+		rc = -ENODATA;
+	else
+		rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
+	if (rc)
+		snapshot_close(s);
+	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
+}
+
+/* Like store_find(), but open "durable" if that is newer. */
+int store_find_newest(struct store *st, struct snapshot *s)
+{
+	struct snapshot durable;
+	int rc, other;
+
+	if (nl_mode(st->nl)->served)
+		return remote_find(st, ACCESS_FIND, true, s);
+	other = store_find_durable(st, &durable);
+	if (other && other != -ENODATA) {
+		*s = durable;
+		return other;
+	}
+	rc = store_find(st, s);
+	if (other || (rc && rc != -ENODATA) || durable.instance < s->instance + s->has_state) {
+		snapshot_close(&durable);
+		return rc;
+	}
+	snapshot_close(s);
+	*s = durable;
+	return 0;
+}
+
+/* Get the instance of the state in the file "snapshot", 0 = there is none. */
+uint64_t store_saved(struct store *st)
+{
+	struct snapshot s;
+	const uint64_t instance = !store_find(st, &s) && s.has_state ? s.instance : 0;
+
+	snapshot_close(&s);
+	return instance;
+}
+
+/* Returns -EMEDIUMTYPE if either file has another label than @own, and otherwise 0. */
+static int durable_check_label(struct store *st, struct snapshot *durable, const struct label *own)
+{
+	struct snapshot s;
+	const bool foreign = (!store_find(st, &s) &&
+			      store_check_label(st, &s, own) == -EMEDIUMTYPE) ||
+			     store_check_label(st, durable, own) == -EMEDIUMTYPE;
+
+	snapshot_close(&s);
+	return foreign ? -EMEDIUMTYPE : 0;
+}
+
+/* The previous file is a shorter way to the sessions at @instance than the trim point. */
+static int durable_sessions(struct store *st, struct snapshot *old, uint64_t instance,
+			    struct paxosnl_sessions **tp)
+{
+	int rc;
+
+	if (paxosnl_sessions_open(tp, 1))
+		return nl_error(st->nl, -ENOMEM, NULL);
+	if (old->durable && old->instance <= instance && !snapshot_read_sessions(old, *tp) &&
+	    !reader_feed(st->nl, st->name, *tp, instance, NULL, NULL))
+		return 0;
+	paxosnl_sessions_close(*tp);
+	rc = reader_sessions(st, instance, tp);
+	if (!rc && paxosnl_sessions_next(*tp) - 1 > instance)
+		rc = nl_errorf(st->nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
+			       paxosnl_sessions_next(*tp) - 1);
+	return rc;
+}
+
+/* The mark comes first, because it is all that release 0.2 sees of the service. */
+static int durable_write(struct store *st, struct snapshot *old, uint64_t instance,
+			 const struct label *label)
+{
+	const struct snapshot none = { .fd = -1 };
+	struct paxosnl_sessions *t = NULL;
+	int rc;
+
+	if (!instance || instance > st->group.prefix)
+		return nl_errorf(st->nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
+				 instance);
+	store_note_application(st);
+	if (!store_lacks_state(st, &none))
+		return store_error(st, errno == ENOSPC ? -ENOSPC : -EIO, "write", "application");
+	rc = durable_sessions(st, old, instance, &t) ? :
+	     store_write_stateless(st, "durable", t, label) ? : store_flush(st);
+	paxosnl_sessions_close(t);
+	return rc;
+}
+
+static int durable_delete(struct store *st)
+{
+	char path[PATH_MAX];
+
+	if (unlink(store_path(st, "durable", path)) && errno != ENOENT)
+		return store_error(st, -errno, "delete", "durable");
+	return store_flush(st);
+}
+
+static int durable_change(struct store *st, uint64_t instance, const struct label *label,
+			  bool withdraws)
+{
+	const int lock = store_lock(st, "lock", LOCK_EX);
+	struct snapshot old;
+	int rc;
+
+	if (lock < 0)
+		return lock;
+	rc = store_find_durable(st, &old);
+	if (!rc || rc == -ENODATA)
+		rc = durable_check_label(st, &old, label);
+	if (!rc && !withdraws)
+		rc = durable_write(st, &old, instance, label);
+	else if (!rc && old.instance > instance)
+		rc = durable_delete(st);
+	snapshot_close(&old);
+	store_unlock(lock);
+	return rc;
+}
+
+/* Record that the service with this label has flushed its state up to @instance. */
+int store_note_durable(struct store *st, uint64_t instance, const struct label *label)
+{
+	if (nl_mode(st->nl)->served)
+		return remote_durable(st, ACCESS_DURABLE, instance, label);
+	return durable_change(st, instance, label, false);
+}
+
+/*
+ * The service has begun with a state of @instance. If it had reported a later one, that is lost:
+ * delete the file, so that no node relies on it, and the helper fetches a state.
+ */
+int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label)
+{
+	if (nl_mode(st->nl)->served)
+		return remote_durable(st, ACCESS_WITHDRAW, instance, label);
+	return durable_change(st, instance, label, true);
+}
+
+static bool durable_has_sessions(struct store *st, uint64_t trim)
+{
+	struct snapshot s;
+	const bool has = !store_find_sessions(st, &s) && s.instance >= trim &&
+			 !snapshot_copy(&s, -1);
+
+	snapshot_close(&s);
+	return has;
+}
+
+/*
+ * Make sure that the file "sessions" replaces the log up to @trim, which @durable covers. Readers
+ * look only there, and "durable" goes when the service loses its state. The caller flushes.
+ */
+int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim)
+{
+	struct paxosnl_sessions *t = NULL;
+	int rc;
+
+	if (!trim || durable_has_sessions(st, trim))
+		return 0;
+	rc = reader_sessions(st, trim, &t);
+	if (rc == -ENODATA && !snapshot_read_sessions(durable, t))
+		rc = 0;
+	rc = rc ? : store_save_sessions(st, t);
+	paxosnl_sessions_close(t);
+	return rc;
+}
+
+/*
+ * Show that a save is under way, which tells a slow service from one that is down. Returns a
+ * descriptor for store_end_saving(), or a negative errno.
+ */
+int store_begin_saving(struct store *st)
+{
+	if (nl_mode(st->nl)->served)
+		return remote_begin_saving(st);
+	return store_lock(st, "saving", LOCK_SH);
+}
+
+/* A child of fork() may have the descriptor too, so closing it is not enough. */
+void store_end_saving(int fd)
+{
+	if (fd < 0)
+		return;
+	shutdown(fd, SHUT_RDWR);
+	store_unlock(fd);
+}
+
+bool store_is_saving(struct store *st)
+{
+	char path[PATH_MAX];
+	bool saving;
+	int fd;
+
+	if (nl_mode(st->nl)->served)
+		return remote_is_saving(st);
+	fd = open(store_path(st, "saving", path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	saving = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
+	if (fd >= 0)
+		store_unlock(fd);
+	return saving;
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A service with durable positions saves its state only on demand. */
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "commands.h"
+
+#define DEMAND_LOOK	20	/* ms */
+#define DEMAND_PATIENCE	10000	/* ms in all that the service may spend without saving */
+
+/* Is @s the file "durable"? @name is set to the service's escaped name, or else its topic. */
+bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1])
+{
+	struct label label = { "", "" };
+	const char *raw;
+	char *text;
+
+	if (s->durable)
+		snapshot_read_label(s, &label);
+	raw = *label.name ? label.name : label.topic;
+	text = escape(raw, strlen(raw));
+	snprintf(name, PAXOSNL_NAME_MAX + 1, "%s", text ? : "");
+	free(text);
+	return s->durable;
+}
+
+/* Does a service on this node have a newer state than the snapshot? */
+bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
+{
+	struct snapshot s;
+	bool possible;
+
+	store_find_newest(st, &s);
+	possible = demand_service(&s, name) && s.instance >= st->group.trim;
+	snapshot_close(&s);
+	return possible;
+}
+
+/*
+ * Let the service save a state of @least or later, which is not trimmed. With @keeps, the node
+ * keeps the entries after it for a while. Returns an exit code.
+ */
+int demand_state(struct store *st, uint64_t least, const char *service, bool keeps)
+{
+	uint64_t idle = 0, saved, began;
+	bool saving;
+
+	for (;;) {
+		began = now_ms();
+		if (store_update(st))
+			return fail_kernel(st->nl, "group \"%s\"", st->name);
+		if (keeps)
+			store_note_need(st);
+		saving = store_is_saving(st);
+		saved = store_saved(st);
+		if (saved >= least && saved >= st->group.trim)
+			return EXIT_DONE;
+		if (stop_asked())
+			return fail("interrupted");
+		if (idle >= DEMAND_PATIENCE)
+			break;
+		if (!saving)
+			store_ask_save(st);
+		poll(NULL, 0, DEMAND_LOOK);
+		idle += saving ? 0 : now_ms() - began;
+	}
+	fail("the service \"%s\" has the state of \"%s\" on this host, and does not save it: start the service or see its errors, or use another host",
+	     service, st->name);
+	return EXIT_REFUSED;
+}
