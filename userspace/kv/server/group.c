@@ -52,6 +52,7 @@ static void commit(void)
 	if (position.instance <= files_position().instance)
 		return;
 	files_commit(position);
+	paxosnl_log_durable(server.log, position.instance);
 	commit_at = clock_now() + COMMIT_INTERVAL;
 }
 
@@ -100,6 +101,7 @@ static int load(int fd, void *data)
 	if (!files_load(fd, log_position()))
 		return -1;
 	position = log_position();
+	paxosnl_log_durable(server.log, position.instance);
 	say("loaded the snapshot of instance %" PRIu64, position.instance);
 	new = &server.store->state;
 	if (new->cluster == old.cluster && new->imported == old.imported && !new->importing)
@@ -137,6 +139,7 @@ static enum paxosnl_status attach(void)
 	service.hash = position.hash;
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
 	status = paxosnl_log_serve(server.log, &service, NULL) ? :
+		 paxosnl_log_durable(server.log, position.instance) ? :
 		 paxosnl_log_recovery(server.log, &recovery);
 	if (status)
 		return status;
@@ -279,6 +282,10 @@ void group_step(void)
 	if (server.serving && confirmed)
 		expiry_confirmed(silence);
 	reads_serve();
+	if (paxosnl_log_durable_due(server.log)) {
+		conns_flush();
+		commit();
+	}
 }
 
 void group_tick(void)
