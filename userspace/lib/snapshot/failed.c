@@ -31,10 +31,12 @@ int store_find_failed(const struct store *st, bool saves, struct failed *f)
 
 	if (fd >= 0)
 		close(fd);
-	/* A recovery changes the identity, and a lost state the incarnation. */
-	if (got != sizeof(*f) || (memcmp(f->identity, g->identity, sizeof(f->identity)) &&
-				  memcmp(f->incarnation, g->incarnation, sizeof(f->incarnation))))
+	if (got != sizeof(*f))
 		return rc;
+	/* Only a new group has neither of the two. A caller without privileges cannot tell. */
+	if (g->has_incarnation && memcmp(f->identity, g->identity, sizeof(f->identity)) &&
+	    memcmp(f->incarnation, g->incarnation, sizeof(f->incarnation)))
+		return -ENODATA;
 	f->label.name[PAXOSNL_NAME_MAX] = '\0';
 	f->label.topic[PAXOSNL_NAME_MAX] = '\0';
 	return 0;
