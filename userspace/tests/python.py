@@ -287,7 +287,7 @@ def test_each_exception_of_a_read_ends_that_call():
     class Stop(StopIteration):
         pass
 
-    class Falsy(Exception):
+    class Empty(Exception):
         def __len__(self):
             return 0
 
@@ -304,7 +304,7 @@ def test_each_exception_of_a_read_ends_that_call():
                 else:
                     raise AssertionError(kind)
 
-    kinds = StopIteration, Stop, Falsy, SystemExit, GeneratorExit, CancelledError
+    kinds = StopIteration, Stop, Empty, SystemExit, GeneratorExit, CancelledError
     with at(0) as log:
         for kind in kinds:
             raises(kind, log.read, lambda: throw(kind))

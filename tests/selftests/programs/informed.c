@@ -4,7 +4,7 @@
  * loaded snapshot with the result of paxosnl_log_recovery(). It fails at the value $FAILS_AT, and
  * saves no state if $READER is set.
  */
-#include <inttypes.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +15,14 @@ static int print_recovery(struct paxosnl_log *log, const char *what, int length)
 	uint64_t recovery;
 
 	return paxosnl_log_recovery(log, &recovery) ||
-	       printf("%.*s after %" PRIu64 "\n", length, what, recovery) < 0;
+	       printf("%.*s after %ju\n", length, what, (uintmax_t)recovery) < 0;
+}
+
+static void print_info(const struct paxosnl_info *i)
+{
+	printf("group %u node %u members %jx voters %jx recovery %ju leader %u ballot %ju\n",
+	       i->group_id, i->node, (uintmax_t)i->members, (uintmax_t)i->voters,
+	       (uintmax_t)i->recovery, i->leader, (uintmax_t)i->ballot);
 }
 
 static int apply(const struct paxosnl_entry *entry, void *log)
@@ -52,10 +59,7 @@ int main(int argc, char **argv)
 	    !paxosnl_log_recovery(log, &recovery))
 		while (!paxosnl_log_run(log, 1000) && !paxosnl_log_info(log, &info)) {
 			if (memcmp(&info, &old, sizeof(info)))
-				printf("group %u node %u members %" PRIx64 " voters %" PRIx64
-				       " recovery %" PRIu64 " leader %u ballot %" PRIu64 "\n",
-				       info.group_id, info.node, info.members, info.voters,
-				       info.recovery, info.leader, info.ballot);
+				print_info(&info);
 			old = info;
 		}
 	puts(paxosnl_log_error(log));

@@ -40,7 +40,7 @@ enum access_op {
 };
 
 /* In the instance of ACCESS_FAILED and ACCESS_PASSED: the application saves no state. */
-#define ACCESS_READER	(1ULL << 63)
+#define ACCESS_READER	0x8000000000000000u
 
 /* Bits of the reply to ACCESS_WAIT. */
 #define ACCESS_WANTED	1u	/* a member waits for a newer snapshot */
