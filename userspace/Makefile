@@ -57,6 +57,7 @@ jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
 lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
+headers := paxosnl.h paxosnl_requests.h paxos_access.h
 units := paxosd paxos@ paxos-leader@ paxos-snapshot@
 wg_dropins := $(UNITDIR)/wg-quick@.service.d
 
@@ -221,7 +222,7 @@ install: all
 	$(INSTALL) -m 644 $(static) $(DESTDIR)$(LIBDIR)/
 	$(INSTALL) -m 644 $(build)/libpaxosnl.pc \
 		$(DESTDIR)$(LIBDIR)/pkgconfig/
-	$(INSTALL) -m 644 $(here)lib/paxosnl.h $(here)lib/paxosnl_requests.h $(DESTDIR)$(INCLUDEDIR)/
+	$(INSTALL) -m 644 $(addprefix $(here)lib/,$(headers)) $(DESTDIR)$(INCLUDEDIR)/
 	$(INSTALL) -m 644 $(top)/uapi/linux/paxos.h $(top)/uapi/linux/paxos_channel.h \
 		$(DESTDIR)$(INCLUDEDIR)/linux/
 	for page in man8/paxosctl.8 man3/libpaxosnl.3; do \
@@ -260,7 +261,7 @@ uninstall:
 		$(DESTDIR)$(WIRESHARKDIR)/paxos.lua \
 		$(addprefix $(DESTDIR)$(LIBDIR)/,$(notdir $(shared) $(static)) libpaxosnl.so \
 			pkgconfig/libpaxosnl.pc) \
-		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosnl.h paxosnl_requests.h linux/paxos.h \
+		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,$(headers) linux/paxos.h \
 			linux/paxos_channel.h) \
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
 		$(units:%=$(DESTDIR)$(UNITDIR)/%.service) \

@@ -95,10 +95,10 @@ int __wrap_access_send(int fd, const void *bytes, size_t length, int passed, int
 static void put_alias(uint8_t *bytes, size_t length)
 {
 	static const uint8_t text[] = "paxos alias";
-	const size_t at = offsetof(struct access_request, identity);
+	const size_t at = offsetof(struct paxos_access_request, identity);
 
-	if (length >= at + ACCESS_ALIAS)
-		crypto_generichash(bytes + at, ACCESS_ALIAS, text, sizeof(text) - 1,
+	if (length >= at + PAXOS_ACCESS_ALIAS)
+		crypto_generichash(bytes + at, PAXOS_ACCESS_ALIAS, text, sizeof(text) - 1,
 				   (const uint8_t *)IDENTITY, strlen(IDENTITY));
 }
 

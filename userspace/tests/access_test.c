@@ -449,9 +449,9 @@ static bool node_has(const char *file)
 }
 
 /* Get the channel and the alias of the identity, as the library does. */
-static int greet(const char *file, struct access_reply *reply)
+static int greet(const char *file, struct paxos_access_reply *reply)
 {
-	const struct access_request request = { ACCESS_VERSION, ACCESS_CHANNEL };
+	const struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_CHANNEL };
 	const int fd = dial(file);
 	int channel = -1;
 
@@ -462,7 +462,10 @@ static int greet(const char *file, struct access_reply *reply)
 }
 
 /* Make a request without the library's checks. Returns the connection. */
-static int ask(const char *file, struct access_request request, struct access_reply *reply)
+#define REQUEST(...)	((struct paxos_access_request){ PAXOS_ACCESS_VERSION, __VA_ARGS__ })
+
+static int ask(const char *file, struct paxos_access_request request,
+	       struct paxos_access_reply *reply)
 {
 	int fd;
 
@@ -475,9 +478,9 @@ static int ask(const char *file, struct access_request request, struct access_re
 	return fd;
 }
 
-static uint32_t error_of(const char *file, struct access_request request)
+static uint32_t error_of(const char *file, struct paxos_access_request request)
 {
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 
 	close(ask(file, request, &reply));
 	return reply.error;
@@ -570,7 +573,7 @@ static void wanted_or_missing_snapshot_is_saved(void)
 	begin();
 	check(!follow(save) && !append("a") && synced("a") && node_has("snapshot"));
 	check(!append("b") && synced("ab"));
-	check(!error_of("write", (struct access_request){ ACCESS_VERSION, ACCESS_ASK }));
+	check(!error_of("write", REQUEST(PAXOS_ACCESS_ASK)));
 	check(node_has("wanted"));
 	await(!node_has("wanted"));
 	become(own);
@@ -581,7 +584,7 @@ static void wanted_or_missing_snapshot_is_saved(void)
 
 static void no_reply_tells_identity_or_incarnation(void)
 {
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	static char index[16384];
 	int fd;
 
@@ -589,7 +592,7 @@ static void no_reply_tells_identity_or_incarnation(void)
 	check(!follow(save) && !append("a") && synced("a"));
 	close(greet("read", &reply));
 	check(!memmem(&reply, sizeof(reply), "secret", 6));
-	fd = ask("read", (struct access_request){ ACCESS_VERSION, ACCESS_FIND }, &reply);
+	fd = ask("read", REQUEST(PAXOS_ACCESS_FIND), &reply);
 	check(!reply.error && reply.number <= sizeof(index));
 	check(!access_receive(fd, index, reply.number, NULL, PATIENCE));
 	check(!memmem(index, reply.number, "secret", 6));
@@ -622,7 +625,7 @@ static void missing_permission_says_what_to_grant(void)
 static void reader_loads_and_changes_nothing(void)
 {
 	struct paxos_channel_open further = { .rights = PAXOS_CHANNEL_MAY_SUBMIT };
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	struct paxosnl_lock *lock;
 	uint32_t op;
 	int fd;
@@ -636,8 +639,8 @@ static void reader_loads_and_changes_nothing(void)
 	check(!follow(NULL) && synced("a"));
 	refused(append("b"), EPERM, "reading only");
 	refused(paxosnl_lock_open(handle, "door", PATIENCE, &lock), EPERM, "reading only");
-	for (op = ACCESS_SAVE; op < ACCESS_OPS; op++)
-		check(error_of("read", (struct access_request){ ACCESS_VERSION, op, 1 }) == EPERM);
+	for (op = PAXOS_ACCESS_SAVE; op < ACCESS_OPS; op++)
+		check(error_of("read", REQUEST(op, 1)) == EPERM);
 	fd = greet("read", &reply);
 	check(__wrap_ioctl(fd, PAXOS_CHANNEL_OPEN, &further) && errno == EPERM);
 	close(fd);
@@ -734,16 +737,17 @@ static void damaged_snapshot_is_set_aside(void)
 
 static void invalid_requests_are_refused(void)
 {
-	const struct access_request saving = { ACCESS_VERSION, ACCESS_SAVE, 1 };
-	struct access_request foreign = saving;
-	struct access_reply reply;
+	const struct paxos_access_request saving = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_SAVE, 1 };
+	struct paxos_access_request foreign = saving;
+	struct paxos_access_reply reply;
 	int fd, ends[2];
 
 	begin();
 	check(!reopen() && !append("a"));
-	check(error_of("write", (struct access_request){ 2, ACCESS_CHANNEL }) == EPROTONOSUPPORT);
-	check(error_of("write", (struct access_request){ ACCESS_VERSION, 0 }) == EOPNOTSUPP);
-	check(error_of("write", (struct access_request){ ACCESS_VERSION, ~0u }) == EOPNOTSUPP);
+	check(error_of("write", (struct paxos_access_request){ 2, PAXOS_ACCESS_CHANNEL }) ==
+	      EPROTONOSUPPORT);
+	check(error_of("write", REQUEST(0)) == EOPNOTSUPP);
+	check(error_of("write", REQUEST(~0u)) == EOPNOTSUPP);
 	*foreign.identity = 1;
 	check(error_of("write", foreign) == EAGAIN);
 	fd = ask("write", saving, &reply);
@@ -757,8 +761,8 @@ static void invalid_requests_are_refused(void)
 
 static void stalled_save_holds_up_only_other_saves(void)
 {
-	const struct access_request saving = { ACCESS_VERSION, ACCESS_SAVE, 1 };
-	struct access_reply reply;
+	const struct paxos_access_request saving = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_SAVE, 1 };
+	struct paxos_access_reply reply;
 	struct store st = { .nl = NULL };
 	int fd, lock;
 
@@ -780,8 +784,8 @@ static void stalled_save_holds_up_only_other_saves(void)
 /* A connection whose channel is not read has no time limit. */
 static void unread_channels_count_as_connections(void)
 {
-	const struct access_request request = { ACCESS_VERSION, ACCESS_CHANNEL };
-	struct access_reply reply;
+	const struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_CHANNEL };
+	struct paxos_access_reply reply;
 	int fd[CONNECTIONS_USER + 1], i;
 
 	begin();

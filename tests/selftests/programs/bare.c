@@ -25,8 +25,8 @@
 #define expect(holds)	expect_at(holds, #holds, __LINE__)
 
 static struct sockaddr_un address = { .sun_family = AF_UNIX };
-static struct access_request request = { .version = ACCESS_VERSION };
-static struct access_reply reply;
+static struct paxos_access_request request = { .version = PAXOS_ACCESS_VERSION };
+static struct paxos_access_reply reply;
 static char bytes[1 << 20];
 static int channel = -1;
 
@@ -59,7 +59,7 @@ static int ask(uint32_t op)
 	expect(!connect(fd, (struct sockaddr *)&address, sizeof(address)));
 	expect(write(fd, &request, sizeof(request)) == sizeof(request));
 	expect(recvmsg(fd, &msg, MSG_WAITALL) == sizeof(reply));
-	expect(!msg.msg_controllen == (op != ACCESS_CHANNEL || reply.error));
+	expect(!msg.msg_controllen == (op != PAXOS_ACCESS_CHANNEL || reply.error));
 	if (msg.msg_controllen) {
 		memcpy(&channel, CMSG_DATA(control), sizeof(channel));
 		memcpy(request.identity, reply.identity, sizeof(reply.identity));
@@ -70,7 +70,7 @@ static int ask(uint32_t op)
 /* The snapshot must have one block. A request for a second one ends the connection. */
 static void dump_snapshot(void)
 {
-	const int fd = ask(ACCESS_FIND);
+	const int fd = ask(PAXOS_ACCESS_FIND);
 	const uint64_t blocks[] = { 0, 1 };
 	ssize_t n;
 
@@ -136,7 +136,7 @@ static void refusals(bool reads)
 		return;
 	expect(submit(PAXOS_KIND_VALUE) == EPERM);
 	expect(ioctl(channel, PAXOS_CHANNEL_OPEN, &further) && errno == EPERM);
-	for (op = ACCESS_SAVE; op < ACCESS_OPS; op++) {
+	for (op = PAXOS_ACCESS_SAVE; op < ACCESS_OPS; op++) {
 		close(ask(op));
 		expect(reply.error == EPERM);
 	}
@@ -153,7 +153,7 @@ static void hoard(void)
 		if (!ioctl(channel, PAXOS_CHANNEL_OPEN, &further))
 			continue;
 		expect(errno == EMFILE);
-		close(ask(ACCESS_CHANNEL));
+		close(ask(PAXOS_ACCESS_CHANNEL));
 	}
 	expect(reply.error == EMFILE);
 	dprintf(1, "%d\n", n);
@@ -178,7 +178,7 @@ static void save(void)
 	expect(!ioctl(channel, PAXOS_CHANNEL_OPEN, &further));
 	channel = further.fd;
 	request.instance = status.prefix;
-	fd = ask(ACCESS_SAVE);
+	fd = ask(PAXOS_ACCESS_SAVE);
 	expect(!reply.error);
 	dprintf(1, "began\n");
 	sigwaitinfo(&go, NULL);
@@ -258,7 +258,7 @@ int main(int argc, char **argv)
 	if (!strcmp(argv[1], "netlink"))
 		return dump_changes(argv[2]);
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s", argv[2]);
-	close(ask(ACCESS_CHANNEL));
+	close(ask(PAXOS_ACCESS_CHANNEL));
 	if (!strcmp(argv[1], "dump"))
 		dump();
 	else if (!strcmp(argv[1], "hoard"))
@@ -268,6 +268,6 @@ int main(int argc, char **argv)
 	else if (!strcmp(argv[1], "unread"))
 		unread();
 	else
-		refusals(!strcmp(basename(argv[2]), ACCESS_READ));
+		refusals(!strcmp(basename(argv[2]), PAXOS_ACCESS_READ));
 	return 0;
 }

@@ -16,7 +16,7 @@
 
 #define BUSY_PAUSE	20	/* ms until the next attempt if the service has no room */
 #define FAILED_PAUSE	100000	/* microseconds until the next attempt to get a channel */
-#define WAIT_PAUSE	1000000	/* microseconds until the next ACCESS_WAIT after a failed one */
+#define WAIT_PAUSE	1000000	/* microseconds between a failed PAXOS_ACCESS_WAIT and the next */
 #define CHANGES_MAX	3	/* sources that one request tries while the group keeps changing */
 
 #define GRANT \
@@ -36,7 +36,7 @@ static bool access_exists(const char *group, const char *file)
 /* A container may get only this socket. The service makes it last, so look in this order. */
 static bool access_has_only_read(const char *group)
 {
-	return access_exists(group, ACCESS_READ) && !access_exists(group, ACCESS_WRITE);
+	return access_exists(group, PAXOS_ACCESS_READ) && !access_exists(group, PAXOS_ACCESS_WRITE);
 }
 
 static int access_open(struct paxosnl **nlp, const char *root, const char *group)
@@ -113,7 +113,7 @@ void access_free(struct access *a)
 
 bool access_reads_only(const struct paxosnl *nl)
 {
-	return nl->access && nl->access->socket && !strcmp(nl->access->socket, ACCESS_READ);
+	return nl->access && nl->access->socket && !strcmp(nl->access->socket, PAXOS_ACCESS_READ);
 }
 
 int access_need_write(struct paxosnl *nl)
@@ -126,7 +126,7 @@ int access_need_write(struct paxosnl *nl)
 
 /* Connect, and send the request. Returns the descriptor or a negative errno. */
 static int access_dial(const struct access *a, const char *file,
-		       const struct access_request *request)
+		       const struct paxos_access_request *request)
 {
 	struct sockaddr_un to;
 	int fd, rc = access_address_in(a->root, a->name, file, &to);
@@ -146,13 +146,13 @@ static int access_dial(const struct access *a, const char *file,
 }
 
 /* A handle stays with the first socket that it reaches. */
-static int access_dial_best(struct access *a, const struct access_request *request)
+static int access_dial_best(struct access *a, const struct paxos_access_request *request)
 {
-	const char *file = a->socket ? : ACCESS_WRITE;
+	const char *file = a->socket ? : PAXOS_ACCESS_WRITE;
 	int fd = access_dial(a, file, request), other;
 
 	if (!a->socket && (fd == -EACCES || (fd == -ENOENT && access_has_only_read(a->name)))) {
-		file = ACCESS_READ;
+		file = PAXOS_ACCESS_READ;
 		other = access_dial(a, file, request);
 		fd = other == -ENOENT ? fd : other;
 	}
@@ -169,7 +169,7 @@ static int access_unanswered(struct paxosnl *nl, int error)
 
 	if (error == -EACCES)
 		return access_refuse(nl, error, "no permission for %s/%s/%s%s: " GRANT, root,
-				     a->name, a->socket ? : ACCESS_WRITE,
+				     a->name, a->socket ? : PAXOS_ACCESS_WRITE,
 				     a->local_id ? ", and no CAP_NET_ADMIN" : "", a->name);
 	if (error != -ENOENT && error != -ECONNREFUSED)
 		return nl_errorf(nl, error, "no answer from the service at %s/%s: %s", root,
@@ -183,7 +183,7 @@ static int access_unanswered(struct paxosnl *nl, int error)
 }
 
 /* Get the error of a reply, and store its text. @rc is the result of receiving the reply. */
-int access_result(struct paxosnl *nl, int rc, struct access_reply *reply)
+int access_result(struct paxosnl *nl, int rc, struct paxos_access_reply *reply)
 {
 	if (rc)
 		return access_unanswered(nl, rc);
@@ -199,7 +199,9 @@ static void access_note_failure(struct paxosnl *nl, int error)
 {
 	struct access *a = nl->access;
 
-	a->failed = (struct access_reply){ .error = (uint32_t)-error, .refused = nl->refused };
+	a->failed = (struct paxos_access_reply){
+		.error = (uint32_t)-error, .refused = nl->refused,
+	};
 	snprintf(a->failed.why, sizeof(a->failed.why), "%.460s", nl->error);
 	a->hangs = error == -ETIMEDOUT;
 	a->retry_at = nl_now() + (a->hangs ? 1000 * ACCESS_PROMPT : FAILED_PAUSE);
@@ -209,11 +211,11 @@ static void access_note_failure(struct paxosnl *nl, int error)
  * Send a request, and wait for its first reply. Returns the connection or a negative errno.
  * *@passed must be -1, and the caller closes it in any case.
  */
-int access_call(struct paxosnl *nl, const struct access_request *request,
-		struct access_reply *reply, int *passed)
+int access_call(struct paxosnl *nl, const struct paxos_access_request *request,
+		struct paxos_access_reply *reply, int *passed)
 {
 	const uint64_t now = nl_now(), end = now + 1000 * ACCESS_PROMPT;
-	const bool opens = request->op == ACCESS_CHANNEL;
+	const bool opens = request->op == PAXOS_ACCESS_CHANNEL;
 	struct access *a = nl->access;
 	int fd, rc;
 
@@ -252,10 +254,10 @@ void access_drop_ended(struct paxosnl *nl)
 
 static int access_renew(struct paxosnl *nl)
 {
-	const struct access_request request = { ACCESS_VERSION, ACCESS_CHANNEL };
+	const struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_CHANNEL };
 	struct paxos_channel_info info = { .group_id = 0 };
 	struct access *a = nl->access;
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	int passed = -1, rc = access_call(nl, &request, &reply, &passed);
 
 	if (rc >= 0) {
@@ -315,13 +317,13 @@ static int access_group_get(struct paxosnl *nl, const char *name, struct paxosnl
 
 /*
  * Has the service reported @bit since the last call with this bit? The service answers an
- * ACCESS_WAIT only when it has news, so this function waits for nothing.
+ * PAXOS_ACCESS_WAIT only when it has news, so this function waits for nothing.
  */
 bool access_take_news(struct paxosnl *nl, uint32_t bit)
 {
-	const struct access_request request = { ACCESS_VERSION, ACCESS_WAIT };
+	const struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_WAIT };
 	struct access *a = nl->access;
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	bool found;
 	int rc;
 

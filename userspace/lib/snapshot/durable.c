@@ -42,7 +42,7 @@ int store_find_newest(struct store *st, struct snapshot *s)
 	int rc, other;
 
 	if (nl_mode(st->nl)->served)
-		return remote_find(st, ACCESS_FIND, true, s);
+		return remote_find(st, PAXOS_ACCESS_FIND, true, s);
 	other = store_find_durable(st, &durable);
 	if (other && other != -ENODATA) {
 		*s = durable;
@@ -153,7 +153,7 @@ static int durable_change(struct store *st, uint64_t instance, const struct labe
 int store_note_durable(struct store *st, uint64_t instance, const struct label *label)
 {
 	if (nl_mode(st->nl)->served)
-		return remote_durable(st, ACCESS_DURABLE, instance, label);
+		return remote_durable(st, PAXOS_ACCESS_DURABLE, instance, label);
 	return durable_change(st, instance, label, false);
 }
 
@@ -164,7 +164,7 @@ int store_note_durable(struct store *st, uint64_t instance, const struct label *
 int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label)
 {
 	if (nl_mode(st->nl)->served)
-		return remote_durable(st, ACCESS_WITHDRAW, instance, label);
+		return remote_durable(st, PAXOS_ACCESS_WITHDRAW, instance, label);
 	return durable_change(st, instance, label, true);
 }
 

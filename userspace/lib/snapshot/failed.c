@@ -45,10 +45,10 @@ int store_find_failed(const struct store *st, bool saves, struct failed *f)
 static int failed_send(const struct store *st, uint32_t op, bool saves, uint64_t instance,
 		       const struct label *label, uint64_t *number)
 {
-	struct access_request request = {
-		ACCESS_VERSION, op, instance | (saves ? 0 : ACCESS_READER),
+	struct paxos_access_request request = {
+		PAXOS_ACCESS_VERSION, op, instance | (saves ? 0 : PAXOS_ACCESS_READER),
 	};
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	int fd;
 
 	if (access_reads_only(st->nl))
@@ -71,7 +71,7 @@ int store_note_failed(struct store *st, bool saves, uint64_t instance, const str
 	int fd, rc;
 
 	if (nl_mode(st->nl)->served)
-		return failed_send(st, ACCESS_FAILED, saves, instance, label, &instance);
+		return failed_send(st, PAXOS_ACCESS_FAILED, saves, instance, label, &instance);
 	if (nl_mode(st->nl)->bound)
 		return nl_need_socket(st->nl);
 	/* This makes the directory and the file. */
@@ -97,7 +97,7 @@ int store_note_passed(struct store *st, bool saves, uint64_t instance, const str
 
 	*ahead = 0;
 	if (nl_mode(st->nl)->served)
-		return failed_send(st, ACCESS_PASSED, saves, instance, label, ahead);
+		return failed_send(st, PAXOS_ACCESS_PASSED, saves, instance, label, ahead);
 	if (store_find_failed(st, saves, &f))
 		return 0;
 	/* A node has only one state, so a new label there is the successor of the old one. */

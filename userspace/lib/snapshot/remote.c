@@ -20,9 +20,9 @@ struct upload {
 	int error;
 };
 
-static struct access_request remote_request(const struct store *st, enum access_op op)
+static struct paxos_access_request remote_request(const struct store *st, enum paxos_access_op op)
 {
-	struct access_request request = { ACCESS_VERSION, op };
+	struct paxos_access_request request = { PAXOS_ACCESS_VERSION, op };
 
 	memcpy(request.identity, st->group.identity, sizeof(request.identity));
 	return request;
@@ -35,11 +35,11 @@ bool remote_is_away(int error)
 	       error == -ECONNRESET || error == -EUSERS || error == -EAGAIN;
 }
 
-/* Like store_find() or store_find_newest() for ACCESS_FIND, or else like store_find_sessions(). */
+/* Like store_find() or store_find_newest() for PAXOS_ACCESS_FIND, else store_find_sessions(). */
 int remote_find(struct store *st, uint32_t op, bool newest, struct snapshot *s)
 {
-	struct access_request request = remote_request(st, op);
-	struct access_reply reply;
+	struct paxos_access_request request = remote_request(st, op);
+	struct paxos_access_reply reply;
 	int rc;
 
 	request.instance = newest;
@@ -93,7 +93,7 @@ static int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void
 {
 	struct upload u = { .fd = fd };
 	FILE *file = fopencookie(&u, "w", (cookie_io_functions_t){ .write = upload_write });
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	bool failed;
 
 	if (!file)
@@ -113,9 +113,10 @@ static int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void
 int remote_save(struct store *st, uint64_t instance, const struct label *label,
 		paxosnl_state_cb save, void *data)
 {
-	struct access_request request = remote_request(st, !save ? ACCESS_SAVE_SESSIONS :
-							   label ? ACCESS_SAVE_AS : ACCESS_SAVE);
-	struct access_reply reply;
+	const uint32_t op = !save ? PAXOS_ACCESS_SAVE_SESSIONS :
+			    label ? PAXOS_ACCESS_SAVE_AS : PAXOS_ACCESS_SAVE;
+	struct paxos_access_request request = remote_request(st, op);
+	struct paxos_access_reply reply;
 	int fd, rc;
 
 	_Static_assert(sizeof(*label) == sizeof(request.label), "a request has a whole label");
@@ -132,8 +133,8 @@ int remote_save(struct store *st, uint64_t instance, const struct label *label,
 /* Like the functions of durable.c. Returns -EAGAIN while the service is away. */
 int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label)
 {
-	struct access_request request = remote_request(st, op);
-	struct access_reply reply;
+	struct paxos_access_request request = remote_request(st, op);
+	struct paxos_access_reply reply;
 	int fd;
 
 	request.instance = instance;
@@ -147,16 +148,16 @@ int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struc
 
 int remote_begin_saving(struct store *st)
 {
-	const struct access_request request = remote_request(st, ACCESS_SAVING);
-	struct access_reply reply;
+	const struct paxos_access_request request = remote_request(st, PAXOS_ACCESS_SAVING);
+	struct paxos_access_reply reply;
 
 	return access_call(st->nl, &request, &reply, NULL);
 }
 
 bool remote_is_saving(struct store *st)
 {
-	const struct access_request request = remote_request(st, ACCESS_IS_SAVING);
-	struct access_reply reply;
+	const struct paxos_access_request request = remote_request(st, PAXOS_ACCESS_IS_SAVING);
+	struct paxos_access_reply reply;
 	const int fd = access_call(st->nl, &request, &reply, NULL);
 
 	if (fd >= 0)
@@ -167,10 +168,10 @@ bool remote_is_saving(struct store *st)
 /* Let the service run a function of want.c. Like these, it leaves the handle's error as it is. */
 void remote_mark(const struct store *st, uint32_t op)
 {
-	const struct access_request request = remote_request(st, op);
+	const struct paxos_access_request request = remote_request(st, op);
 	struct paxosnl *nl = st->nl;
 	const bool refused = nl->refused;
-	struct access_reply reply;
+	struct paxos_access_reply reply;
 	char error[sizeof(nl->error)];
 	int fd;
 

@@ -280,7 +280,7 @@ int store_note_failed(struct store *st, bool saves, uint64_t instance, const str
 int store_note_passed(struct store *st, bool saves, uint64_t instance, const struct label *label,
 		      uint64_t *ahead);
 
-/* remote.c: the store of a handle that goes through the service; @op is an enum access_op */
+/* remote.c: the store of a handle that goes through the service; @op is an enum paxos_access_op */
 
 bool remote_is_away(int error);
 int remote_find(struct store *st, uint32_t op, bool newest, struct snapshot *s);

@@ -84,7 +84,7 @@ void store_ask_save(const struct store *st)
 	struct wanted w;
 
 	if (nl_mode(st->nl)->served)
-		return remote_mark(st, ACCESS_ASK);
+		return remote_mark(st, PAXOS_ACCESS_ASK);
 	if (!want_is_recent(st, &w))
 		w.first = nl_now();
 	w.last = nl_now();
@@ -96,7 +96,7 @@ bool store_save_is_asked(const struct store *st)
 	char path[PATH_MAX];
 
 	if (nl_mode(st->nl)->served)
-		return access_take_news(st->nl, ACCESS_WANTED);
+		return access_take_news(st->nl, PAXOS_ACCESS_WANTED);
 	return !access(store_path(st, "wanted", path), F_OK);
 }
 
@@ -165,7 +165,7 @@ static void want_write_mark(const struct store *st)
 void store_note_application(const struct store *st)
 {
 	if (nl_mode(st->nl)->served)
-		remote_mark(st, ACCESS_NOTE);
+		remote_mark(st, PAXOS_ACCESS_NOTE);
 	else if (nl_has_socket(st->nl) && !want_has_application(st))
 		want_write_mark(st);
 }
@@ -216,7 +216,7 @@ void store_announce_application(struct store *st)
 	int fd;
 
 	if (nl_mode(st->nl)->served)
-		return remote_mark(st, ACCESS_ANNOUNCE);
+		return remote_mark(st, PAXOS_ACCESS_ANNOUNCE);
 	fd = store_lock(st, "application", LOCK_SH);
 	if (fd >= 0)
 		close(fd);

@@ -26,7 +26,7 @@ struct allowed {
 
 static inline const char *socket_name(enum socket_kind kind)
 {
-	return kind == SOCKET_WRITE ? ACCESS_WRITE : ACCESS_READ;
+	return kind == SOCKET_WRITE ? PAXOS_ACCESS_WRITE : PAXOS_ACCESS_READ;
 }
 
 static inline uint32_t socket_rights(enum socket_kind kind)

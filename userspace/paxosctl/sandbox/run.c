@@ -144,8 +144,8 @@ static bool services_are_ready(const struct sandbox *s)
 	uint32_t node;
 
 	for (node = 1; node <= s->config.count; node++) {
-		snprintf(path, sizeof(path), "%s/%u/" SANDBOX_RUN "/%s/" ACCESS_READ, sandbox_root(),
-			 node, s->config.name);
+		snprintf(path, sizeof(path), "%s/%u/" SANDBOX_RUN "/%s/" PAXOS_ACCESS_READ,
+			 sandbox_root(), node, s->config.name);
 		if (access(path, F_OK))
 			return false;
 	}

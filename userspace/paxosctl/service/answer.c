@@ -22,7 +22,7 @@
 #include "socket.h"
 #include "types/digest.h"
 
-#define WAIT_LOOK	50	/* ms between two looks at the files for ACCESS_WAIT */
+#define WAIT_LOOK	50	/* ms between two looks at the files for PAXOS_ACCESS_WAIT */
 
 /* The rest of a user's connections stay free for requests that end. */
 #define WAITS_MAX	(CONNECTIONS_USER / 2)
@@ -39,7 +39,7 @@ struct peer {
 	int fd;
 	enum socket_kind kind;
 	unsigned int others;
-	struct access_request request;
+	struct paxos_access_request request;
 	struct store st;
 };
 
@@ -59,24 +59,24 @@ static int peer_receive(const struct peer *p, void *bytes, size_t length)
 
 static bool peer_accept(const struct peer *p, uint64_t number)
 {
-	const struct access_reply reply = { .number = number };
+	const struct paxos_access_reply reply = { .number = number };
 
 	return peer_send(p, &reply, sizeof(reply));
 }
 
 static void peer_fail(const struct peer *p, int error, bool refused, const char *why)
 {
-	struct access_reply reply = { .error = (uint32_t)-error, .refused = refused };
+	struct paxos_access_reply reply = { .error = (uint32_t)-error, .refused = refused };
 
 	snprintf(reply.why, sizeof(reply.why), "%.460s", why);
 	peer_send(p, &reply, sizeof(reply));
 }
 
-static void make_alias(uint8_t alias[ACCESS_ALIAS], const uint8_t secret[16])
+static void make_alias(uint8_t alias[PAXOS_ACCESS_ALIAS], const uint8_t secret[16])
 {
 	static const uint8_t text[] = "paxos alias";
 
-	crypto_generichash(alias, ACCESS_ALIAS, text, sizeof(text) - 1, secret, 16);
+	crypto_generichash(alias, PAXOS_ACCESS_ALIAS, text, sizeof(text) - 1, secret, 16);
 }
 
 /*
@@ -93,7 +93,7 @@ static void peer_await_reading(const struct peer *p)
 
 /* The status before and after the request shows that the aliases belong to the channel's group. */
 static int describe_channel(struct store *st, struct paxosnl_channel *ch,
-			    struct access_reply *reply)
+			    struct paxos_access_reply *reply)
 {
 	struct paxos_channel_status s[2] = { { { sizeof(*s) } }, { { sizeof(*s) } } };
 	int rc = paxosnl_channel_call(ch, PAXOS_CHANNEL_STATUS, &s[0].call);
@@ -111,7 +111,7 @@ static int describe_channel(struct store *st, struct paxosnl_channel *ch,
 
 /* Pass a further channel of @ch, which masks the running hashes. */
 static int peer_pass_channel(struct peer *p, struct paxosnl_channel *ch, uint32_t rights,
-			     const struct access_reply *reply)
+			     const struct paxos_access_reply *reply)
 {
 	struct paxos_channel_open o = {
 		.call.size = sizeof(o), .rights = rights | PAXOS_CHANNEL_MASKED,
@@ -129,7 +129,7 @@ static int peer_pass_channel(struct peer *p, struct paxosnl_channel *ch, uint32_
 static int answer_channel(struct peer *p)
 {
 	const uint32_t rights = socket_rights(p->kind);
-	struct access_reply reply = { .error = 0 };
+	struct paxos_access_reply reply = { .error = 0 };
 	struct paxosnl_channel *ch;
 	const int rc = paxosnl_channel_open_rights(p->st.nl, p->st.name, rights, &ch) ? :
 		       describe_channel(&p->st, ch, &reply) ? :
@@ -145,7 +145,7 @@ static int answer_channel(struct peer *p)
 static int peer_look(struct peer *p)
 {
 	const int rc = store_init(&p->st, p->st.nl, p->st.name);
-	uint8_t alias[ACCESS_ALIAS];
+	uint8_t alias[PAXOS_ACCESS_ALIAS];
 
 	if (rc)
 		return rc;
@@ -163,7 +163,7 @@ static void peer_send_blocks(struct peer *p, struct snapshot *s)
 
 	while (!error && !peer_receive(p, &n, sizeof(n)) && n < s->blocks) {
 		error = (uint32_t)-snapshot_read_block(s, s->fd, n, block);
-		if (error && p->request.op == ACCESS_FIND && !s->durable)
+		if (error && p->request.op == PAXOS_ACCESS_FIND && !s->durable)
 			store_unreadable(&p->st, s, -(int)error);
 		if (!peer_send(p, &error, sizeof(error)) ||
 		    (!error && !peer_send(p, block, snapshot_block_length(s, n))))
@@ -174,7 +174,7 @@ static void peer_send_blocks(struct peer *p, struct snapshot *s)
 static int answer_find(struct peer *p)
 {
 	struct snapshot s;
-	const int rc = p->request.op != ACCESS_FIND ? store_find_sessions(&p->st, &s) :
+	const int rc = p->request.op != PAXOS_ACCESS_FIND ? store_find_sessions(&p->st, &s) :
 		       p->request.instance ? store_find_newest(&p->st, &s) : store_find(&p->st, &s);
 
 	if (rc)
@@ -194,7 +194,7 @@ static int peer_receive_state(struct peer *p, int to, uint64_t limit)
 	int rc;
 
 	while (!(rc = peer_receive(p, &length, sizeof(length))) && length) {
-		if (length > sizeof(block) || p->request.op == ACCESS_SAVE_SESSIONS)
+		if (length > sizeof(block) || p->request.op == PAXOS_ACCESS_SAVE_SESSIONS)
 			return nl_error(p->st.nl, -EPROTO, "invalid piece of a state");
 		if (length > limit - size)
 			return nl_errorf(p->st.nl, -EFBIG, "the state exceeds %" PRIu64
@@ -232,8 +232,8 @@ static int peer_save(struct peer *p, int file, uint64_t limit)
 		return rc;
 	watch_keep(p->st.nl, p->st.name);
 	return snapshot_save_as(p->st.nl, p->st.name, p->request.instance,
-				op == ACCESS_SAVE_AS ? &label : NULL,
-				op == ACCESS_SAVE_SESSIONS ? NULL : spool_save_cb, &file);
+				op == PAXOS_ACCESS_SAVE_AS ? &label : NULL,
+				op == PAXOS_ACCESS_SAVE_SESSIONS ? NULL : spool_save_cb, &file);
 }
 
 /* The service takes one state at a time, which bounds the space on the disk. */
@@ -265,9 +265,9 @@ static int answer_save(struct peer *p)
 
 static int answer_mark(struct peer *p)
 {
-	if (p->request.op == ACCESS_NOTE)
+	if (p->request.op == PAXOS_ACCESS_NOTE)
 		store_note_application(&p->st);
-	else if (p->request.op == ACCESS_ANNOUNCE)
+	else if (p->request.op == PAXOS_ACCESS_ANNOUNCE)
 		store_announce_application(&p->st);
 	else
 		store_ask_save(&p->st);
@@ -281,7 +281,7 @@ static int answer_durable(struct peer *p)
 	int rc;
 
 	watch_keep(p->st.nl, p->st.name);
-	if (p->request.op == ACCESS_DURABLE)
+	if (p->request.op == PAXOS_ACCESS_DURABLE)
 		rc = store_note_durable(&p->st, p->request.instance, &label);
 	else
 		rc = store_withdraw_durable(&p->st, p->request.instance, &label);
@@ -329,21 +329,21 @@ static int answer_wait(struct peer *p)
 	if (rc)
 		return rc;
 	while (!news && !poll(&(struct pollfd){ p->fd, POLLIN }, 1, WAIT_LOOK))
-		news = (store_save_is_asked(&p->st) ? ACCESS_WANTED : 0) |
-		       (peer_lacks_files(p) ? ACCESS_MISSING : 0);
+		news = (store_save_is_asked(&p->st) ? PAXOS_ACCESS_WANTED : 0) |
+		       (peer_lacks_files(p) ? PAXOS_ACCESS_MISSING : 0);
 	peer_accept(p, news);
 	return 0;
 }
 
 static int answer_failed(struct peer *p)
 {
-	const uint64_t instance = p->request.instance & ~ACCESS_READER;
-	const bool saves = !(p->request.instance & ACCESS_READER);
+	const uint64_t instance = p->request.instance & ~PAXOS_ACCESS_READER;
+	const bool saves = !(p->request.instance & PAXOS_ACCESS_READER);
 	const struct label label = peer_label(p);
 	uint64_t ahead = 0;
 	int rc;
 
-	if (p->request.op == ACCESS_PASSED)
+	if (p->request.op == PAXOS_ACCESS_PASSED)
 		rc = store_note_passed(&p->st, saves, instance, &label, &ahead);
 	else if (instance > p->st.group.prefix)
 		rc = nl_errorf(p->st.nl, -ERANGE, "instance %" PRIu64 " is not decided", instance);
@@ -357,30 +357,30 @@ static int answer_failed(struct peer *p)
 static int answer_request(struct peer *p)
 {
 	switch (p->request.op) {
-	case ACCESS_FAILED:
-	case ACCESS_PASSED:
+	case PAXOS_ACCESS_FAILED:
+	case PAXOS_ACCESS_PASSED:
 		return peer_look(p) ? : answer_failed(p);
-	case ACCESS_CHANNEL:
+	case PAXOS_ACCESS_CHANNEL:
 		return answer_channel(p);
-	case ACCESS_FIND:
-	case ACCESS_FIND_SESSIONS:
+	case PAXOS_ACCESS_FIND:
+	case PAXOS_ACCESS_FIND_SESSIONS:
 		return peer_look(p) ? : answer_find(p);
-	case ACCESS_SAVE:
-	case ACCESS_SAVE_AS:
-	case ACCESS_SAVE_SESSIONS:
+	case PAXOS_ACCESS_SAVE:
+	case PAXOS_ACCESS_SAVE_AS:
+	case PAXOS_ACCESS_SAVE_SESSIONS:
 		return peer_look(p) ? : answer_save(p);
-	case ACCESS_NOTE:
-	case ACCESS_ANNOUNCE:
-	case ACCESS_ASK:
+	case PAXOS_ACCESS_NOTE:
+	case PAXOS_ACCESS_ANNOUNCE:
+	case PAXOS_ACCESS_ASK:
 		return peer_look(p) ? : answer_mark(p);
-	case ACCESS_WAIT:
+	case PAXOS_ACCESS_WAIT:
 		return answer_wait(p);
-	case ACCESS_DURABLE:
-	case ACCESS_WITHDRAW:
+	case PAXOS_ACCESS_DURABLE:
+	case PAXOS_ACCESS_WITHDRAW:
 		return peer_look(p) ? : answer_durable(p);
-	case ACCESS_SAVING:
+	case PAXOS_ACCESS_SAVING:
 		return peer_look(p) ? : answer_saving(p);
-	case ACCESS_IS_SAVING:
+	case PAXOS_ACCESS_IS_SAVING:
 		return peer_look(p) ? : answer_is_saving(p);
 	default:
 		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
@@ -397,10 +397,10 @@ void answer_connection(int fd, const char *name, enum socket_kind kind, unsigned
 		return peer_fail(&p, -EUSERS, true, "this user has too many connections");
 	if (access_receive(fd, &p.request, sizeof(p.request), NULL, ACCESS_PROMPT))
 		return;
-	if (p.request.version != ACCESS_VERSION)
+	if (p.request.version != PAXOS_ACCESS_VERSION)
 		return peer_fail(&p, -EPROTONOSUPPORT, false,
 				 "the service is older than the library: upgrade and restart it");
-	if (kind == SOCKET_READ && p.request.op > ACCESS_FIND_SESSIONS)
+	if (kind == SOCKET_READ && p.request.op > PAXOS_ACCESS_FIND_SESSIONS)
 		return peer_fail(&p, -EPERM, true, "this socket is for reading only");
 	rc = module_is_loaded() ? paxosnl_open(&p.st.nl) : -ENOENT;
 	if (rc)
