@@ -100,16 +100,18 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
 }
 
 /* These functions replace http.c, which would listen at an address from the input. */
-int metrics_check(const struct paxosnl_address *address)
+int metrics_parse(const char *text, struct paxosnl_address *address)
 {
-	(void)address;
+	address_parse(text, address);
 	return fail("cannot serve metrics");
 }
 
-int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address)
+int metrics_serve(struct ctl *ctl, const char *given)
 {
+	struct paxosnl_address address;
+
 	(void)ctl;
-	return metrics_check(address);
+	return metrics_parse(given, &address);
 }
 
 /* This function replaces service.c, which would make processes and send signals. */

@@ -40,8 +40,11 @@ struct clients {
 	size_t count;
 };
 
-int metrics_check(const struct paxosnl_address *address)
+int metrics_parse(const char *text, struct paxosnl_address *address)
 {
+	if (!address_parse(text, address))
+		return fail("invalid ADDR:PORT \"%s\": expected IP:PORT, such as 10.0.0.1:9577",
+			    text);
 	if (address->port == PAXOS_DEFAULT_PORT)
 		return fail("the metrics need a port other than %u, as in 10.0.0.1:9577",
 			    PAXOS_DEFAULT_PORT);
@@ -167,17 +170,18 @@ static int http_listen(const struct paxosnl_address *address)
 	return -error;
 }
 
-int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address)
+int metrics_serve(struct ctl *ctl, const char *given)
 {
 	struct clients clients = { .count = 0 };
-	int fd, rc = metrics_check(address) ? : http_load();
+	struct paxosnl_address address;
+	int fd, rc = metrics_parse(given, &address) ? : http_load();
 	struct MHD_Daemon *daemon;
 	char text[ADDRESS_MAX];
 
 	if (rc)
 		return rc;
-	address_format(address, text);
-	fd = http_listen(address);
+	address_format(&address, text);
+	fd = http_listen(&address);
 	if (fd < 0)
 		return fail("cannot serve metrics at %s: %s", text, strerror(-fd));
 	rc = confine_to_reports();

@@ -24,14 +24,9 @@ static int metrics_show(struct ctl *ctl, int argc, char **argv)
 
 static int metrics_listen(struct ctl *ctl, int argc, char **argv)
 {
-	struct paxosnl_address address;
-
 	if (!argc)
 		return fail("ADDR:PORT is missing, try \"%s\"", ctl_help());
-	if (!address_parse(*argv, &address))
-		return fail("invalid ADDR:PORT \"%s\": expected IP:PORT, such as 10.0.0.1:9577",
-			    *argv);
-	return args_none(argc - 1, argv + 1) ? : metrics_serve(ctl, &address);
+	return args_none(argc - 1, argv + 1) ? : metrics_serve(ctl, *argv);
 }
 
 static const struct command commands[] = {

@@ -12,11 +12,11 @@ int metrics_print(struct paxosnl *nl, const char *group, FILE *file);
 
 /* http.c */
 
-/* Serve the metrics at @address until SIGINT or SIGTERM. Returns an exit code. */
-int metrics_serve(struct ctl *ctl, const struct paxosnl_address *address);
+/* Serve the metrics at the address @given until SIGINT or SIGTERM. Returns an exit code. */
+int metrics_serve(struct ctl *ctl, const char *given);
 
-/* Report what would always keep metrics_serve() from starting. Returns an exit code. */
-int metrics_check(const struct paxosnl_address *address);
+/* Returns an exit code. */
+int metrics_parse(const char *text, struct paxosnl_address *address);
 
 /* metrics.c */
 

@@ -158,7 +158,7 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 		return job_stop(ctl, name);
 	default:
 		return confine_capabilities(CAP(NET_BIND_SERVICE) | CAP(SETUID) | CAP(SETGID)) ? :
-		       confine_begin() ? : metrics_serve(ctl, &options->metrics);
+		       confine_begin() ? : metrics_serve(ctl, options->metrics);
 	}
 }
 

@@ -70,12 +70,14 @@ static int service_run(struct ctl *ctl, int argc, char **argv)
 	struct service_options options = { .priority = PAXOSNL_PRIORITY_MAX };
 	struct arg args[] = {
 		{ "priority", ARG_U32, &options.priority, false, 1, PAXOSNL_PRIORITY_MAX },
-		{ "metrics", ARG_ADDRESS, &options.metrics },
+		{ "metrics", ARG_TEXT, &options.metrics, false, 1, PATH_MAX },
 	};
 	int rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
+	struct paxosnl_address address;
 
-	if (!rc && options.metrics.family)
-		rc = metrics_check(&options.metrics);
+	/* At a boot, a mistyped address must not keep the groups from starting. */
+	if (!rc && options.metrics && !getenv("NOTIFY_SOCKET"))
+		rc = metrics_parse(options.metrics, &address);
 	return rc ? : service_supervise(ctl, &options);
 }
 

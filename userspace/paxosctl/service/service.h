@@ -21,11 +21,11 @@ enum job {
 /**
  * struct service_options - the arguments of "service run"
  * @priority: priority of the candidates
- * @metrics: where to serve metrics; family 0 = nowhere
+ * @metrics: the address at which to serve metrics, or NULL
  */
 struct service_options {
 	uint32_t priority;
-	struct paxosnl_address metrics;
+	const char *metrics;
 };
 
 /* An exit code of JOB_START: a mount or a device is missing, and an event will tell of it. */

@@ -595,7 +595,7 @@ static bool service_drive(struct service *s)
 		json_object_del(s->index, g->name);
 		free(g);
 	}
-	task_keep(s, &s->metrics, JOB_METRICS, NULL, s->options->metrics.family && !s->stopping);
+	task_keep(s, &s->metrics, JOB_METRICS, NULL, s->options->metrics && !s->stopping);
 	return busy || s->metrics.pid;
 }
 
