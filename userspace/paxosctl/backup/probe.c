@@ -141,7 +141,7 @@ void probe_print_silent(const struct restore *r, struct print *p)
 
 	print_array_begin(p, "silent");
 	for (i = 0; !r->repeated && i < r->hosts; i++) {
-		if (r->host[i].presence != PRESENCE_SILENT)
+		if (r->host[i].presence != PRESENCE_SILENT || is_own_public(r, &r->host[i].address))
 			continue;
 		if (label)
 			print_break(p);

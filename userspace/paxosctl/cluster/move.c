@@ -203,6 +203,13 @@ static void take_heard(struct move *m, const struct move_answer *answer)
 	}
 }
 
+/* A host behind NAT may have lost the address that the member and this node have for it. */
+static bool is_seen_elsewhere(const struct move *m, const struct move_answer *answer)
+{
+	return m->named && m->s.spec.path.public_address.family &&
+	       !address_equal(&answer->from, spec_address(&m->s.spec));
+}
+
 /* Tell each member once, unless it knows already. Sets @again if that may help. */
 static int tell_round(struct move *m, struct store *st, uint64_t waited, bool *again)
 {
@@ -216,6 +223,9 @@ static int tell_round(struct move *m, struct store *st, uint64_t waited, bool *a
 		if (ask_to_move(st, &m->s.member[node - 1].address, spec_address(&m->s.spec),
 				&answer) || answer.result >= MOVE_TAKEN) {
 			*again |= waited < ABSENT_MS;
+		} else if (answer.result == MOVE_KNOWN && is_seen_elsewhere(m, &answer)) {
+			answer.result = MOVE_ELSEWHERE;
+			return fail_told(m, node, &answer);
 		} else if (answer.result == MOVE_KNOWN) {
 			m->told |= node_bit(node);
 			take_heard(m, &answer);
