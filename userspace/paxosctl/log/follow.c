@@ -335,7 +335,8 @@ static int follow_wait(struct follow *follow, struct paxosnl *events)
 			return fail_kernel(events ? : follow->ctl->nl, "log of \"%s\"",
 					   follow->group);
 		if (follow->deleted) {
-			fail("log of \"%s\": the group was stopped or deleted", follow->group);
+			fail("log of \"%s\": the group was stopped or deleted%s", follow->group,
+			     geteuid() ? ", or its permissions have changed" : "");
 			return EXIT_REFUSED;
 		}
 	}

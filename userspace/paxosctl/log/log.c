@@ -243,7 +243,8 @@ static const struct command commands[] = {
 	{ "show", log_show, "show GROUP [ from N ] [ to N ]" },
 	{ "follow", log_follow,
 	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ once ]\n"
-	  "                           [ state FILE ] [ numbered ]" },
+	  "                           [ state FILE ] [ numbered ]\n"
+	  "       Print the values, and wait for more. once: leave out repeated values." },
 	{ "append", log_append,
 	  "append GROUP [ topic NAME ] [ state FILE [ growing ] ]\n"
 	  "                           [ from LINE ] [ timeout MS ] -\n"
