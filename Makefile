@@ -14,6 +14,7 @@ DESTDIR :=
 # Options of "make selftest", which the environment must not set by accident.
 CPUS :=
 RUNS :=
+export COMMAND :=
 
 ktap = set -o pipefail; $(1) | scripts/ktap
 SHELL := /bin/bash
@@ -26,6 +27,12 @@ help:
 .PHONY: module
 module:
 	@$(call ktap,scripts/module $(KDIR))
+
+#: make sandbox   build the tool, and show the counter on three nodes without the module;
+#:                COMMAND=bash runs a shell there
+.PHONY: sandbox
+sandbox:
+	@scripts/sandbox "$$COMMAND"
 
 #: make demo      run five nodes in a virtual machine, and show that they survive failures and a
 #:                power cut

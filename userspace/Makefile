@@ -184,13 +184,6 @@ kernel := group_explain $(addprefix paxosnl_, \
 	channel_close channel_fd channel_error channel_enter)
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))
 
-# The library on a simulated group, for the tests of the Python package.
-simulated := $(build)/simulated/$(notdir $(shared))
-$(simulated): $(here)tests/simulated.c $(lib_objects)
-	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(lib_cflags) -fPIC -shared -Wl,-soname,$(@F) $(call wrap,$(kernel)) \
-		$(LDFLAGS) -o $@ $< $(lib_objects) $(lib_libs)
-
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 
@@ -199,7 +192,7 @@ tests: all $(tests:%=$(build)/%)
 
 # The tests that need no kernel module.
 .PHONY: check
-check: $(simulated)
+check: all
 	@$(MAKE) --no-print-directory -f $(here)Makefile SANITIZE=1 tests
 	@$(here)tests/run $(build)-sanitize
 

@@ -104,6 +104,8 @@ struct paxosnl_log;
  * PAXOS_RUN_DIR replaces /run/paxos. The handle asks the service for a channel and for snapshots,
  * and any call may then wait for the answer, as it would for a disk.
  *
+ * Inside "paxosctl sandbox", the handle is at the node PAXOS_NODE of that sandbox.
+ *
  * @logp is set even if the call fails. In that case, get the reason from paxosnl_log_error(), and
  * then call paxosnl_log_close(). Both functions accept NULL.
  *

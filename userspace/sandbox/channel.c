@@ -105,6 +105,7 @@ static int channel_place_values(struct paxos_channel_enter *e, size_t length)
 /* Run the call, whose argument and values have @length bytes, and set the bytes *@used of @out. */
 static int channel_run(struct channel *ch, size_t length, size_t *used)
 {
+	const size_t run = sizeof(struct paxos_channel_run);
 	const struct paxos_channel_read read = call.read;
 	struct paxos_channel_enter *e = &call.enter;
 	const u32 request = call.head.request;
@@ -116,9 +117,9 @@ static int channel_run(struct channel *ch, size_t length, size_t *used)
 		e->text = (uintptr_t)call.head.why;
 		e->text_length = sizeof(call.head.why);
 		e->runs = (uintptr_t)call.out;
-		e->max_runs = min(e->max_runs, SANDBOX_BYTES_MAX / sizeof(struct paxos_channel_run));
+		e->max_runs = min(e->max_runs, SANDBOX_BYTES_MAX / run);
 		rc = channel_place_values(e, length - sizeof(*e)) ? : channel_ioctl(ch);
-		*used = rc ? 0 : e->n_runs * sizeof(struct paxos_channel_run);
+		*used = rc ? 0 : e->n_runs * run;
 		return rc;
 	}
 	call.any.text = (uintptr_t)call.head.why;
@@ -182,7 +183,9 @@ static void channel_close(struct channel *ch)
 
 static void channel_ready(struct source *s, u32 events)
 {
-	struct iovec iov[] = { { &call.head, sizeof(call.head) }, { call.bytes, sizeof(call.bytes) } };
+	struct iovec iov[] = {
+		{ &call.head, sizeof(call.head) }, { call.bytes, sizeof(call.bytes) },
+	};
 	struct channel *ch = container_of(s, struct channel, source);
 	int reply = -1;
 	const ssize_t n = relay_receive(s->fd, iov, ARRAY_SIZE(iov), &reply, MSG_DONTWAIT);

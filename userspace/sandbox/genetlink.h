@@ -47,7 +47,8 @@ struct nla_policy {
 #define nla_data(a)		((void *)((char *)(a) + NLA_HDRLEN))
 #define nla_ok(a, left)		((left) >= NLA_HDRLEN && nla_len(a) >= 0 && (a)->nla_len <= (left))
 #define nla_next(a, left) \
-	(*(left) -= NLA_ALIGN((a)->nla_len), (struct nlattr *)((char *)(a) + NLA_ALIGN((a)->nla_len)))
+	(*(left) -= NLA_ALIGN((a)->nla_len), \
+	 (struct nlattr *)((char *)(a) + NLA_ALIGN((a)->nla_len)))
 #define nla_for_each_attr(a, first, length, left) \
 	for (a = (first), left = (length); nla_ok(a, left); a = nla_next(a, &(left)))
 
@@ -174,9 +175,10 @@ void genl_multicast(struct net *net, struct sk_buff *skb, unsigned int group);
 int genlmsg_unicast(struct net *net, struct sk_buff *skb, u32 port);
 int genlmsg_reply(struct sk_buff *skb, struct genl_info *info);
 
-#define NETLINK_CB(skb)			((struct { u32 portid; }){ 0 })
+#define NETLINK_CB(skb)			((struct netlink_notify){ })
 #define netlink_net_capable(skb, cap)	sock_is_admin((skb)->sk)
 #define netlink_capable			netlink_net_capable
-#define genlmsg_multicast_netns(family, net, skb, port, group, gfp)	genl_multicast(net, skb, group)
+#define genlmsg_multicast_netns(family, net, skb, port, group, gfp) \
+	genl_multicast(net, skb, group)
 
 #endif /* SANDBOX_GENETLINK_H */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The handles of programs: connections that carry netlink messages. No program can block the loop. */
+/* The handles of programs: connections that carry netlink messages. None can block the loop. */
 #include <unistd.h>
 
 #include "control/owner.h"
@@ -324,7 +324,7 @@ static void handle_ready(struct source *s, u32 events)
 	if (events & ~EPOLLOUT && !handle_receive(sk))
 		return handle_close(sk);
 	handle_flush(sk);
-	/* The program reads the state anew, so it must learn of the loss after the loss has ended. */
+	/* The program reads the state anew, so it must learn of a loss after its end. */
 	if (!sk->first && sk->overrun) {
 		sk->overrun = false;
 		skb = skb_new(NLMSG_HDRLEN);

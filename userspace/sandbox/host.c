@@ -143,9 +143,9 @@ RETURN(0, int, paxos_receive_udp, struct sock *sk, struct sk_buff *skb)
 IGNORE(paxos_backlog_free, struct paxos_backlog *backlog)
 RETURN(false, bool, paxos_addr_equal, const struct paxos_addr *a, const struct paxos_addr *b)
 RETURN(0, int, paxos_addr_check, struct net *net, const struct paxos_addr *addr,
-       struct netlink_ext_ack *extack)
+	struct netlink_ext_ack *extack)
 RETURN(0, int, paxos_addr_check_public, struct net *net, const struct paxos_addr *public,
-       const struct paxos_addr *local, struct netlink_ext_ack *extack)
+	const struct paxos_addr *local, struct netlink_ext_ack *extack)
 RETURN(false, bool, paxos_universal_exists, void)
 RETURN(0, int, paxos_universal_set, struct paxos_keyring *ring, u8 i, const struct paxos_key *key)
 IGNORE(paxos_universal_free, struct paxos_keyring *ring)
@@ -161,11 +161,11 @@ IGNORE(paxos_peer_forget, struct paxos_group *group)
 IGNORE(paxos_peer_relink, struct paxos_group *group)
 IGNORE(paxos_peer_set_marks, struct paxos_group *group, const struct paxos_marks *marks)
 RETURN(-EOPNOTSUPP, int, paxos_peer_set, struct paxos_group *group, u8 node,
-       const struct paxos_addr *addr, struct netlink_ext_ack *extack)
+	const struct paxos_addr *addr, struct netlink_ext_ack *extack)
 RETURN(-EOPNOTSUPP, int, paxos_peer_del, struct paxos_group *group, u8 node,
-       struct netlink_ext_ack *extack)
+	struct netlink_ext_ack *extack)
 RETURN(-EOPNOTSUPP, int, paxos_peer_move, struct paxos_group *group, const struct paxos_addr *addr,
-       const struct paxos_addr *public, const char *dev, bool force,
-       struct netlink_ext_ack *extack)
+	const struct paxos_addr *public, const char *dev, bool force,
+	struct netlink_ext_ack *extack)
 RETURN(-EOPNOTSUPP, int, paxos_store_grow, struct paxos_group *group, u64 bytes,
-       struct netlink_ext_ack *extack)
+	struct netlink_ext_ack *extack)

@@ -5,6 +5,8 @@
 
 #include "sandbox.h"
 
+#define LEAP_NS	(NSEC_PER_MSEC * 2 * TURN_MS)
+
 struct xa_entry {
 	struct xa_entry *next;
 	unsigned long index;
@@ -31,7 +33,7 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len)
 	crypto_generichash(out, 32, data, len, NULL, 0);
 }
 
-/* The clock stands still while the process gets no CPU, so a busy host causes no election. */
+/* The clock stands still while the process does not run, so a busy host causes no election. */
 ktime_t ktime_get_boottime(void)
 {
 	static ktime_t now = 1000LL * NSEC_PER_MSEC, before;
@@ -40,7 +42,7 @@ ktime_t ktime_get_boottime(void)
 
 	clock_gettime(CLOCK_MONOTONIC, &ts);
 	real = ts.tv_sec * 1000LL * NSEC_PER_MSEC + ts.tv_nsec;
-	now += min(real - before, 2 * TURN_MS * NSEC_PER_MSEC);
+	now += min(real - before, LEAP_NS);
 	before = real;
 	return now;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The kernel's interfaces, for the files of the module that the sandbox runs unchanged. The Makefile
- * lists these files, includes this one first, and makes the kernel's headers empty. The sandbox has
- * one thread, so locks and RCU do nothing, and a program's memory is a copy in this process.
+ * The kernel's interfaces, for the files of the module that the sandbox runs unchanged. The
+ * Makefile lists these files, includes this one first, and makes the kernel's headers empty. The
+ * sandbox has one thread, so locks and RCU do nothing. A program's memory is copied for a call.
  */
 #ifndef SANDBOX_KERNEL_H
 #define SANDBOX_KERNEL_H
@@ -45,10 +45,10 @@ typedef int gfp_t;
 #define ALIGN(x, unit)		round_down((x) + (unit) - 1, unit)
 #define swap(a, b)		({ typeof(a) old = (a); (a) = (b); (b) = old; })
 
-#define SZ_1M			(1 << 20)
+#define SZ_1M			0x100000
 #define SZ_8M			(8 * SZ_1M)
 #define SZ_16M			(16 * SZ_1M)
-#define SZ_1G			(1 << 30)
+#define SZ_1G			0x40000000
 #define PAGE_SIZE		4096
 #define MSEC_PER_SEC		1000
 #define NSEC_PER_MSEC		1000000
@@ -60,7 +60,8 @@ typedef int gfp_t;
 #define IS_ERR(p)		((unsigned long)(p) > -4096UL)
 #define PTR_ERR_OR_ZERO(p)	(IS_ERR(p) ? PTR_ERR(p) : 0)
 
-#define strscpy(to, from, size)	({ int n = snprintf(to, size, "%s", from); n < (size) ? n : -E2BIG; })
+#define strscpy(to, from, size) \
+	({ int n = snprintf(to, size, "%s", from); n < (size) ? n : -E2BIG; })
 #define strscpy_pad(to, from, size)	strscpy(memset(to, 0, size), from, size)
 #define get_random_bytes(to, n)	((void)!getrandom(to, n, 0))
 #define get_random_u64()	({ u64 random; get_random_bytes(&random, sizeof(random)); random; })
@@ -288,7 +289,8 @@ void xa_erase(struct xarray *xa, unsigned long index);
 #define xa_init_flags			NOTHING
 #define xa_destroy			NOTHING
 #define xa_insert(xa, index, item, gfp)	xa_add(xa, index, item)
-#define xa_alloc_cyclic(xa, index, item, limit, next, gfp)	xa_add(xa, *(index) = (*(next))++, item)
+#define xa_alloc_cyclic(xa, index, item, limit, next, gfp) \
+	xa_add(xa, *(index) = (*(next))++, item)
 #define xa_for_each_start(xa, index, item, start) \
 	for (index = (start); (item = xa_from(xa, &index)); index++)
 #define xa_for_each(xa, index, item)	xa_for_each_start(xa, index, item, 0)

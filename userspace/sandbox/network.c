@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The network between the nodes: a queue of datagrams. It loses only those of a cut or stopped node. */
+/* The network between the nodes: a queue of datagrams. Only a node's fault loses some. */
 #include "group/scratch.h"
 #include "group/stats.h"
 #include "output/send.h"
@@ -23,7 +23,7 @@ void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch)
 	size_t length;
 
 	for (out = ob->out; out < ob->out + ob->n_out && !group->home->net->cut; out++) {
-		if (!out->to)
+		if (!out->to || (group->home->net->lags && out->msg.type == PAXOS_WIRE_PREPARE))
 			continue;
 		length = paxos_outbox_encode(out, scratch->out, sizeof(scratch->out),
 					     &scratch->out_header);
@@ -51,6 +51,9 @@ static void network_receive(struct paxos_group *group, const struct datagram *d)
 
 	event.reason = paxos_keyring_check(&group->core.keys, &s->subkeys, d->bytes, d->length) ? :
 		       paxos_wire_decode(d->bytes, d->length, &s->header, &s->msg, s->entry);
+	if (group->home->net->lags && s->msg.type != PAXOS_WIRE_HELLO &&
+	    s->msg.type != PAXOS_WIRE_HEARTBEAT)
+		return;
 	if (event.reason == PAXOS_REASON_OK)
 		paxos_group_step(group, &event);
 	if (event.reason == PAXOS_REASON_OK)

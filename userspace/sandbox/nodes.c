@@ -14,9 +14,11 @@
 #include "sandbox.h"
 
 #define GROUP_ID	1
-#define ADDRESSES	0xc0000200	/* 192.0.2.0/24 is for documentation; nothing is sent there */
+#define ADDRESSES	0xc0000200	/* 192.0.2.0/24, which no host has */
 #define EVENTS		32
 #define ROUNDS		16	/* of datagrams and writes, before the programs get a turn */
+#define QUIET_MS	500	/* without a write, after which the nodes rest */
+#define REST_MS		250	/* longest sleep then */
 
 #define for_each_node(net)	for (net = nodes; net < nodes + config.count; net++)
 
@@ -24,6 +26,7 @@ static struct nodes_config config;
 static struct net nodes[SANDBOX_NODES_MAX];
 static u8 key[PAXOS_KEY_LEN];
 static int epoll;
+static u64 written_at;
 
 int source_watch(struct source *s, u32 events)
 {
@@ -46,7 +49,9 @@ struct net *node_find(u8 id)
 
 static struct paxos_addr node_address(const struct net *net)
 {
-	return (struct paxos_addr){ AF_INET, htons(PAXOS_DEFAULT_PORT), { htonl(ADDRESSES + net->id) } };
+	return (struct paxos_addr){
+		AF_INET, htons(PAXOS_DEFAULT_PORT), { htonl(ADDRESSES + net->id) },
+	};
 }
 
 static int node_start(struct net *net, struct netlink_ext_ack *extack)
@@ -82,14 +87,14 @@ static void node_stop(struct net *net)
 	paxos_group_put(group);
 }
 
-/* The file SANDBOX_CUT tells the processes that transfer snapshots. */
-static int node_cut(struct net *net, bool cut)
+/* The file tells the tool, and the processes that transfer snapshots. */
+static int node_mark(struct net *net, bool *flag, const char *file, bool on)
 {
-	const int fd = cut ? openat(net->dir, SANDBOX_CUT, O_CREAT | O_CLOEXEC, 0600) : -1;
+	const int fd = on ? openat(net->dir, file, O_CREAT | O_CLOEXEC, 0600) : -1;
 
-	if (cut ? fd < 0 || close(fd) : unlinkat(net->dir, SANDBOX_CUT, 0) && errno != ENOENT)
+	if (on ? fd < 0 || close(fd) : unlinkat(net->dir, file, 0) && errno != ENOENT)
 		return -errno;
-	net->cut = cut;
+	*flag = on;
 	return 0;
 }
 
@@ -97,8 +102,13 @@ int node_control(struct net *net, enum sandbox_op op, struct netlink_ext_ack *ex
 {
 	switch (op) {
 	case SANDBOX_OP_CUT:
+	case SANDBOX_OP_LAG:
 	case SANDBOX_OP_HEAL:
-		return node_cut(net, op == SANDBOX_OP_CUT);
+		if (op == SANDBOX_OP_LAG && net->group)
+			paxos_group_step(net->group,
+					 &(struct paxos_event){ .type = PAXOS_EVENT_RESIGN });
+		return node_mark(net, &net->cut, SANDBOX_CUT, op == SANDBOX_OP_CUT) ? :
+		       node_mark(net, &net->lags, SANDBOX_LAG, op == SANDBOX_OP_LAG);
 	case SANDBOX_OP_STOP:
 		if (net->group)
 			node_stop(net);
@@ -162,13 +172,28 @@ static u64 node_work(struct net *net, u64 now)
 		paxos_group_step(group, &(struct paxos_event){ .type = PAXOS_EVENT_INIT });
 	if (group->armed <= now)
 		paxos_group_step(group, &(struct paxos_event){ .type = PAXOS_EVENT_TICK });
-	if (store_deadline(net) <= now)
+	if (store_deadline(net) <= now) {
 		store_write(net);
+		written_at = now;
+	}
 	if (group->refill.pending) {
 		group->refill.pending = false;
 		paxos_run_refill(&group->refill);
 	}
 	return min(group->armed, store_deadline(net));
+}
+
+/* Do only heartbeats need the clock? A long sleep slows it down, see ktime_get_boottime(). */
+static bool nodes_may_rest(u64 now)
+{
+	const struct net *net;
+
+	for_each_node(net)
+		if (!net->group || net->cut || net->lags || net->group->core.barriers.first ||
+		    net->group->core.submissions.count || net->group->core.log.prefix !=
+		    nodes->group->core.log.prefix)
+			return false;
+	return now > written_at + QUIET_MS && nodes_are_ready();
 }
 
 /* Returns the ms until the next work. */
@@ -186,7 +211,7 @@ static int nodes_work(void)
 			due = min(due, at);
 		}
 		if (!network_deliver() && due > now)
-			return due - now;
+			return nodes_may_rest(now) ? REST_MS : due - now;
 	}
 	return 0;
 }

@@ -12,7 +12,7 @@
 #include "group/pernet.h"
 #include "group/thread.h"
 
-#define TURN_MS	10	/* longest sleep */
+#define TURN_MS	10	/* longest sleep, unless the nodes rest */
 
 /* A descriptor of the loop. */
 struct source {
@@ -26,6 +26,7 @@ struct source {
  * @home: the module's state
  * @group: its group, NULL while it is stopped
  * @cut: it neither sends nor receives
+ * @lags: it receives only HELLO and HEARTBEAT, so it keeps its leader and learns nothing
  * @dir: its directory
  * @listener: its socket
  * @handles: the connections to that socket
@@ -40,6 +41,7 @@ struct net {
 	struct paxos_net home;
 	struct paxos_group *group;
 	bool cut;
+	bool lags;
 	int dir;
 	struct source listener;
 	struct list_head handles;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The journal of a node, in place of journal_work.c. Its file ends with the sandbox, so it is never flushed. */
+/* A node's journal, in place of journal_work.c. It ends with the sandbox, and needs no flush. */
 #include <unistd.h>
 
 #include "core/journal/restore.h"
@@ -49,7 +49,9 @@ static int store_format(struct net *net, u64 bytes)
 	int i, error;
 	u8 id[16];
 
-	net->disk = (struct paxos_disk){ DIV_ROUND_UP(bytes, BLOCK), disk_read, disk_write, disk_flush };
+	net->disk = (struct paxos_disk){
+		DIV_ROUND_UP(bytes, BLOCK), disk_read, disk_write, disk_flush,
+	};
 	error = ftruncate(net->file, net->disk.blocks * BLOCK) ? -errno : 0;
 	get_random_bytes(id, sizeof(id));
 	paxos_ring_make(&ring, id, net->disk.blocks);

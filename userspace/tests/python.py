@@ -1,28 +1,24 @@
 # SPDX-License-Identifier: GPL-2.0
 """python.py BUILD [NAME...]: tests of the Python package and its examples. Prints TAP.
 
-They use the real library on the group of simulated.c. BUILD is the library's build directory.
+Each runs in a sandbox, see python_group.py. BUILD is the library's build directory.
 """
 import asyncio
 import contextlib
 import ctypes
 import errno
-import faulthandler
 import glob
 import io
 import json
-import logging
 import os
 import re
 import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import textwrap
 import threading
 import time
-import traceback
 import unittest
 from concurrent.futures import CancelledError, ThreadPoolExecutor
 from pathlib import Path
@@ -34,13 +30,12 @@ SOURCE = TOP / 'userspace/python'
 sys.path[:0] = [str(SOURCE), str(TOP / 'tests/selftests/programs')]
 import paxos  # noqa: E402
 from paxos import _c  # noqa: E402
+from python_group import PATIENT, at, fault, force_trim, main, start, state, trim  # noqa: E402
 from sqlite_client import request  # noqa: E402
 
-PATIENT = 60   # seconds; for calls that must not time out
+NO_OP = 1   # the instance that a new leader decides for a read of the empty log
 check = unittest.TestCase()
 raises = check.assertRaises
-state = Path()
-children = []
 
 
 def wait_for(condition):
@@ -48,22 +43,6 @@ def wait_for(condition):
     while not condition():
         assert time.monotonic() < end, 'still false after the time limit'
         time.sleep(0.01)
-
-
-def at(node, application=None, timeout=PATIENT, kind=paxos.Log):
-    os.environ['PAXOS_TEST_NODE'] = str(node)
-    return kind('demo', application, timeout=timeout)
-
-
-def trim(instance):
-    (state / 'trim').touch()
-    os.truncate(state / 'trim', instance)
-
-
-def start(*words, node=0, **options):
-    children.append(subprocess.Popen([sys.executable, '-B', *map(str, words)], text=True,
-                                     env=os.environ | {'PAXOS_TEST_NODE': str(node)}, **options))
-    return children[-1]
 
 
 def output(*words, **options):
@@ -134,7 +113,7 @@ def test_submit_has_no_limit_and_close_waits_for_it():
     with at(0) as log:
         # The log's thread queues them all before it can send the first.
         futures = log.read(lambda: [log.submit(b'%d' % i) for i in range(3000)])
-    assert [future.result(0).instance for future in futures] == list(range(1, 3001))
+    assert [future.result(0).instance - NO_OP for future in futures] == list(range(1, 3001))
     with at(1, reader := Reader()) as log:
         assert log.read(lambda: reader.got) == [(None, b'%d' % i) for i in range(3000)]
 
@@ -152,8 +131,8 @@ def test_each_thread_gets_the_result_of_its_own_command():
 
 
 def test_not_known_is_resolved_either_way():
-    (state / 'cut.0').touch()
-    (state / 'deaf.1').touch()
+    fault('cut', 0)
+    fault('lag', 1)
     with at(0, timeout=0.1) as cut, at(1, timeout=0.1) as deaf, at(2, total := Sum()) as log:
         with raises(paxos.NotKnown) as lost:
             cut.append(b'1')
@@ -168,12 +147,12 @@ def test_not_known_is_resolved_either_way():
 
 
 def test_command_in_a_snapshot_has_no_result():
-    (state / 'deaf.0').touch()
+    fault('lag', 0)
     with at(0, behind := Sum()) as a, at(1, total := Sum()) as b, ThreadPoolExecutor() as pool:
         result = pool.submit(a.execute, b'5')
         wait_for(lambda: total.total == 5)
         trim(b.save())
-        (state / 'deaf.0').unlink()
+        fault('heal', 0)
         raises(paxos.NoResult, result.result)
         assert a.execute(b'1') == 6 and behind.loads == 1
 
@@ -245,18 +224,18 @@ def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
         return handle.queue(lambda future: future.set_result(
             handle.lib.paxosnl_log_stalled(handle.log))).result()
 
-    saving, may_fail = threading.Event(), threading.Event()
+    saving, may_apply, may_fail = threading.Event(), threading.Event(), threading.Event()
     with at(0, Unsaved()) as a, at(1, Sum()) as b:
         b.execute(b'1')
         assert saving.wait(PATIENT)
-        (state / 'deaf.0').touch()
+        a._handle.read(lambda: may_apply.wait(PATIENT))
         assert [b.execute(b'1'), b.execute(b'1')] == [2, 3]
-        trim(3)
-        (state / 'deaf.0').unlink()
+        force_trim(0, 3)
+        may_apply.set()
         wait_for(lambda: is_stalled(a._handle))
         may_fail.set()
         wait_for(lambda: a._handle._warned)
-        b.save()
+        trim(b.save())
         assert a.execute(b'1') == 4
     a.wait()
 
@@ -326,7 +305,7 @@ def test_exit_in_the_callback_of_a_future_spares_the_log():
 
 
 def test_timeout_ends_the_calls_that_wait_behind_it():
-    (state / 'cut.0').touch()
+    fault('cut', 0)
     with at(0, timeout=0.2) as log:
         futures = log._handle.queue(lambda future: future.set_result(
             [log.submit(b'') for _ in range(3000)])).result()
@@ -392,7 +371,7 @@ def test_end_of_a_block_waits_for_the_release():
         assert not other.claims()
         asyncio.run(main())
     with at(0, timeout=0.5) as log, log.lock('l', ttl=PATIENT):
-        (state / 'cut.0').touch()
+        fault('cut', 0)
 
 
 def test_exception_in_save_or_read_reaches_only_its_caller():
@@ -429,7 +408,7 @@ def test_wrong_use_fails_without_an_effect():
             with raises(paxos.Failed) as caught:
                 call()
             assert caught.exception.errno == number, caught.exception
-        assert log.append(b'').instance == 1
+        assert log.append(b'').instance == NO_OP + 1
     raises(paxos.Failed, log.append, b'')
     log.close()
 
@@ -496,7 +475,7 @@ def test_lock_is_renewed_until_its_node_is_cut_off():
     with at(0, timeout=1) as log, raises(paxos.LockLost), log.lock('l', ttl=4) as lock:
         end = time.monotonic() + lock.left
         wait_for(lambda: time.monotonic() + lock.left > end + 0.5 and lock.held)
-        (state / 'cut.0').touch()
+        fault('cut', 0)
         wait_for(lambda: not lock.held)
 
 
@@ -525,7 +504,7 @@ def test_asyncio_has_results_errors_and_cancellation():
             with raises(TimeoutError):
                 await asyncio.wait_for(log.wait(), 0.01)
         await log.wait()
-        (state / 'cut.1').touch()
+        fault('cut', 1)
         async with at(1, timeout=0.1, kind=paxos.AsyncLog) as log:
             with raises(paxos.NotKnown):
                 await log.sync()
@@ -542,7 +521,7 @@ def test_counter_of_the_manual_counts():
         assert output(sys.executable, '-B', TOP / 'examples/counter.py') == count + '\n'
 
 
-def test_pip_installs_from_the_url_of_a_clone():
+def install(site):
     clone = state / 'clone'
     shutil.copytree(SOURCE, clone / 'userspace/python')
     for name in 'pyproject.toml', 'VERSION', 'COPYING.LIB':
@@ -554,12 +533,47 @@ def test_pip_installs_from_the_url_of_a_clone():
     for words in 'init -q', 'add .', '-c user.name=test -c user.email=test commit -qm test':
         output('git', '-C', clone, *words.split())
     output('/usr/bin/python3', '-m', 'pip', 'install', '--quiet', '--no-build-isolation',
-           '--no-index', '--no-cache-dir', '--root-user-action=ignore', '--target', state / 'site',
+           '--no-index', '--no-cache-dir', '--root-user-action=ignore', '--target', site,
            f'git+{clone.as_uri()}')
+
+
+def test_pip_installs_from_the_url_of_a_clone():
+    install(state / 'site')
     assert (state / 'site/paxos/py.typed').exists()
     assert glob.glob(f'{state}/site/paxos-{(TOP / "VERSION").read_text().strip()}.dist-info')
     assert output(sys.executable, TOP / 'examples/counter.py',
                   env=os.environ | {'PYTHONPATH': str(state / 'site')}) == '1\n'
+
+
+def test_fixture_runs_the_tests_of_the_manual():
+    manual = (TOP / 'Documentation/api/sandbox.rst').read_text()
+    program = textwrap.dedent(re.search(r'code-block:: python\n((\n|    .*\n)*)', manual).group(1))
+    (state / 'test_manual.py').write_text(program + textwrap.dedent('''
+        import os, pytest
+        seen = []
+
+        @pytest.mark.paxos_sandbox(nodes=1, group='one', unprivileged=True)
+        def test_marker(paxos_sandbox):
+            seen.append(paxos_sandbox.directory)
+            log = paxos_sandbox.log()
+            log.append(b'a')
+            paxos_sandbox.restart(paxos_sandbox.leader())
+            assert log.append(b'b').instance > 1 and log.info().voters == (1,)
+            pytest.raises(ValueError, paxos_sandbox.log, 2)
+            pytest.raises(paxos.Failed, paxos_sandbox.cut, 2)
+            pytest.raises(paxos.Failed, paxos_sandbox.trim)
+            with pytest.raises(paxos.Failed, match='nodes'):
+                paxos.testing.Sandbox(6)
+
+        def test_nothing_is_left():
+            assert not os.path.exists(seen[0]) and 'PAXOS_SANDBOX' not in os.environ
+        '''))
+    install(state / 'site')
+    del os.environ['PAXOS_SANDBOX']
+    said = subprocess.run([sys.executable, '-B', '-m', 'pytest', '-q', '--strict-markers'],
+                          cwd=state, env=os.environ | {'PYTHONPATH': str(state / 'site')},
+                          text=True, stdout=subprocess.PIPE)
+    assert not said.returncode and '5 passed' in said.stdout, said.stdout
 
 
 class Replica:
@@ -585,7 +599,7 @@ class Replica:
 
 
 def save_and_trim_table():
-    """The simulated log never fills, so a replica of the test's own has to save."""
+    """This log is never trimmed by itself, so a replica of the test's own has to save."""
     sys.path.insert(0, str(TOP / 'examples'))
     from sqlite_http import Table
     table = Table(str(state / 'saver.db'))
@@ -600,7 +614,8 @@ def test_sqlite_keeps_text_as_text_and_refuses_bad_input():
     a, b = Replica(1), Replica(2)
     text = "'); DROP TABLE item; --\0/\xe4\U0001f600 ?%"
     assert a.ask(text) == (404, {'value': None})
-    assert a.ask(text, {'value': text, 'if': None}) == (200, {'previous': None, 'instance': 1})
+    assert a.ask(text, {'value': text, 'if': None}) == (
+        200, {'previous': None, 'instance': NO_OP + 1})
     assert b.ask(text, {'value': '1', 'if': None}) == (412, {'value': text})
     assert b.ask(text.split('\0')[0])[0] == 404
     assert b.ask('n', {'value': '01'})[0] == 200 and a.ask('n') == (200, {'value': '01'})
@@ -650,16 +665,16 @@ def test_sqlite_histories_are_linearizable():
         with open(state / f'history.{node}', 'a') as history:
             clients.append(start(TOP / 'tests/selftests/programs/sqlite_client.py',
                                  replica.said, node, state / 'stop', stdout=history))
-    for node, fault in (1, 'cut'), (2, 'deaf'), (3, 'cut'):
+    for node, kind in (1, 'cut'), (2, 'lag'), (3, 'cut'):
         other = node % 3 + 1
         progress(node)
-        (state / f'{fault}.{node}').touch()
+        fault(kind, node)
         progress(node, 'maybe', 2)
         replicas[other].kill()
         replicas[other] = Replica(other, 0.3)
         progress(other)
         save_and_trim_table()
-        (state / f'{fault}.{node}').unlink()
+        fault('heal', node)
         progress(node)
         assert replicas[node].has_loaded()
     (state / 'stop').touch()
@@ -671,41 +686,4 @@ def test_sqlite_histories_are_linearizable():
     print(f'# {history.count("=")} operations, {history.count("maybe")} of them without a result')
 
 
-def main():
-    global state
-    os.environ.update(PYTHONPATH=str(SOURCE), LD_LIBRARY_PATH=str(BUILD / 'simulated'))
-    os.environ.pop('MAKEFLAGS', None)
-    ctypes.CDLL(str(BUILD / 'simulated/libpaxosnl.so.0'))
-    logging.disable()
-    tests = [name for name in globals() if name.startswith(
-        tuple('test_' + prefix for prefix in sys.argv[2:] or ['']))]
-    for number, name in enumerate(tests, 1):
-        with tempfile.TemporaryDirectory() as directory:
-            state = Path(directory)
-            os.environ['PAXOS_STATE_DIR'] = directory
-            with open(state / 'log', 'w') as log:
-                log.truncate(1 << 25)
-            sys.stdout.flush()
-            # A process maps the simulated group once, so each test needs a process of its own.
-            if not os.fork():
-                os._exit(run(globals()[name]))
-            print(f'{"not " if os.wait()[1] else ""}ok {number} - {name[5:].replace("_", " ")}')
-    print(f'1..{len(tests)}')
-
-
-def run(test):
-    faulthandler.dump_traceback_later(2 * PATIENT, exit=True)
-    try:
-        test()
-        return 0
-    except BaseException:
-        print(textwrap.indent(traceback.format_exc(), '# '), end='')
-        return 1
-    finally:
-        for child in children:
-            child.kill()
-            child.wait()
-        sys.stdout.flush()
-
-
-main()
+main(globals(), sys.argv[2:])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""python_user.py RUN: use the Python package on the module. See the test "python".
+"""python_user.py RUN: use the Python package on the module, see the test "python", or in a sandbox.
 
 RUN, followed by a node's number, is the directory of its sockets. The user may write at nodes 1 and
 2, and nothing at node 3. Each line of output is a request to the test, which answers with a line.
@@ -8,20 +8,25 @@ import asyncio
 import errno
 import logging
 import os
+import subprocess
 import sys
 import time
 
 import paxos
 
 PATIENT = 120
+SANDBOX = 'PAXOS_SANDBOX' in os.environ
 
 
 def at(node, application=None, timeout=PATIENT, kind=paxos.Log):
-    os.environ['PAXOS_RUN_DIR'] = sys.argv[1] + str(node)
+    os.environ.update(PAXOS_RUN_DIR=sys.argv[1] + str(node), PAXOS_NODE=str(node))
     return kind('demo', application, timeout=timeout)
 
 
 def ask(*words):
+    if SANDBOX:
+        subprocess.run(['paxosctl', 'sandbox', words[0], *['1'] * (words[0] != 'trim')], check=True)
+        return
     print(*words, flush=True)
     input()
 
@@ -107,7 +112,8 @@ def failed_application_ends_and_rests():
         assert len(runs) < 10 + 50 * (time.monotonic() - began), len(runs)
 
 
-missing_right_is_refused()
+if not SANDBOX:
+    missing_right_is_refused()
 asyncio.run(tasks_get_their_results())
 other_node_reads_and_saves()
 lock_has_one_holder()

@@ -16,8 +16,8 @@ union control {
 
 const char *access_root(void)
 {
-	const char *root = secure_getenv("PAXOS_RUN_DIR");
 	static __thread char inside[SANDBOX_PATH_MAX];
+	const char *root = secure_getenv("PAXOS_RUN_DIR");
 
 	if (sandbox_root()) {
 		sandbox_path(inside, sandbox_node(), SANDBOX_RUN);

@@ -685,7 +685,7 @@ int paxosnl_open(struct paxosnl **nlp)
 	int rc;
 
 	if (sandbox_root())
-		return sandbox_open(nlp, sandbox_node());
+		return sandbox_open_own(nlp);
 	*nlp = NULL;
 	if (nl_open_as(&nl, MODE_KERNEL))
 		return -ENOMEM;
@@ -714,7 +714,7 @@ const char *nl_why_not_open(int error)
 	if (error == -ENOENT)
 		return "the kernel module is not loaded";
 	if (sandbox_root() && error == -ECONNREFUSED)
-		return "the sandbox in PAXOS_SANDBOX has ended, or PAXOS_NODE names none of its nodes";
+		return "the sandbox PAXOS_SANDBOX has ended, or has no node PAXOS_NODE";
 	if (sandbox_root() && error == -EPROTONOSUPPORT)
 		return "the sandbox and the library are of different releases";
 	return NULL;

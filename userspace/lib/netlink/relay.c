@@ -105,7 +105,7 @@ static void relay_tell(const struct relay *r, uint64_t text, uint32_t length)
 		snprintf((char *)(uintptr_t)text, length, "%.255s", r->head.why);
 }
 
-/* Add as many of the values of @e as fit into one call. The sandbox refuses one that is too long. */
+/* Add as many values of @e as fit into one call. The sandbox refuses one that is too long. */
 static void relay_add_values(struct relay *r, struct paxos_channel_enter *e)
 {
 	struct paxos_channel_value *v = (void *)(uintptr_t)e->values;
@@ -165,6 +165,7 @@ static bool relay_has_enough(const struct paxos_channel_enter *e)
 static int relay_enter(int fd, struct paxos_channel_enter *e)
 {
 	const uint64_t end = nl_now() + e->timeout / 1000;
+	struct pollfd p = { fd, POLLIN };
 	uint32_t before = UINT32_MAX;
 	uint64_t now;
 	int rc;
@@ -179,7 +180,7 @@ static int relay_enter(int fd, struct paxos_channel_enter *e)
 	for (rc = 0; !rc && !relay_has_enough(e) && (now = nl_now()) < end;) {
 		/* News keep the descriptor readable. */
 		if ((e->n_runs == before && poll(NULL, 0, 1)) ||
-		    poll(&(struct pollfd){ fd, POLLIN }, 1, (int)MIN((end - now) / 1000 + 1, 1000)) < 0)
+		    poll(&p, 1, (int)MIN((end - now) / 1000 + 1, 1000)) < 0)
 			rc = -errno;
 		before = e->n_runs;
 		rc = rc ? : relay_enter_once(fd, e, false);

@@ -30,12 +30,12 @@ const char *sandbox_node(void)
 	return node && *node ? node : "1";
 }
 
-/* The process must be in a sandbox. A path that is too long is cut, and then leads nowhere. */
+/* The process must be in a sandbox. A path that is too long becomes one that leads nowhere. */
 void sandbox_path(char path[SANDBOX_PATH_MAX], const char *node, const char *file)
 {
 	if (snprintf(path, SANDBOX_PATH_MAX, "%s/%s/%s", sandbox_root(), node, file) >=
 	    SANDBOX_PATH_MAX)
-		strcpy(path, "/dev/null/");
+		snprintf(path, SANDBOX_PATH_MAX, "/dev/null/");
 }
 
 int sandbox_ask(struct paxosnl *nl, enum sandbox_op op, uint32_t number)
@@ -88,13 +88,20 @@ static int sandbox_open_at(struct paxosnl **nlp, const struct nl_sandbox *at)
 	return rc;
 }
 
-int sandbox_open(struct paxosnl **nlp, const char *node)
+int sandbox_open(struct paxosnl **nlp, const char *node, bool restricted)
 {
-	const char *restricted = secure_getenv("PAXOS_UNPRIVILEGED");
-	struct nl_sandbox at = { .restricted = restricted && !strcmp(restricted, "1") };
+	struct nl_sandbox at = { .restricted = restricted };
 
 	sandbox_path(at.dir, node, "");
 	return sandbox_open_at(nlp, &at);
+}
+
+/* Open the handle that the environment describes. */
+int sandbox_open_own(struct paxosnl **nlp)
+{
+	const char *restricted = secure_getenv("PAXOS_UNPRIVILEGED");
+
+	return sandbox_open(nlp, sandbox_node(), restricted && !strcmp(restricted, "1"));
 }
 
 static int sandbox_open_like(struct paxosnl *nl, struct paxosnl **copy)

@@ -24,6 +24,7 @@
 #define SANDBOX_SOCKET		"node"
 #define SANDBOX_RUN		"run"	/* replaces /run/paxos */
 #define SANDBOX_CUT		"cut"	/* exists while the node is cut off */
+#define SANDBOX_LAG		"lag"	/* exists while it learns of no decision */
 
 /* Types of netlink messages. NLMSG_OVERRUN follows the last event before a loss. */
 #define SANDBOX_FAMILY		0x20	/* a request or event of the module */
@@ -34,6 +35,7 @@ enum sandbox_op {
 	SANDBOX_OP_RESTRICT,	/* act as if the process lacked CAP_NET_ADMIN */
 	SANDBOX_OP_SUBSCRIBE,	/* 0 = "decided", 1 = "events" */
 	SANDBOX_OP_CUT,
+	SANDBOX_OP_LAG,
 	SANDBOX_OP_HEAL,
 	SANDBOX_OP_STOP,
 	SANDBOX_OP_START,
@@ -68,7 +70,8 @@ struct paxosnl;
 const char *sandbox_root(void);
 const char *sandbox_node(void);
 void sandbox_path(char path[SANDBOX_PATH_MAX], const char *node, const char *file);
-int sandbox_open(struct paxosnl **nlp, const char *node);
+int sandbox_open(struct paxosnl **nlp, const char *node, bool restricted);
+int sandbox_open_own(struct paxosnl **nlp);
 int sandbox_ask(struct paxosnl *nl, enum sandbox_op op, uint32_t number);
 
 /* relay.c */

@@ -169,7 +169,7 @@ int do_monitor(struct ctl *ctl, int argc, char **argv)
 	if (argc)
 		rc = args_group(&argc, &argv, &monitor.group);
 	if (!rc)
-		rc = args_none(argc, argv);
+		rc = args_none(argc, argv) ? : ctl_check_sandbox();
 	if (rc)
 		return rc;
 	rc = paxosnl_open(&monitor.nl);

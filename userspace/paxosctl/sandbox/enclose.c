@@ -3,7 +3,7 @@
 #include <dirent.h>
 #include <endian.h>
 #include <errno.h>
-#include <ftw.h>
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/netlink.h>
 #include <linux/seccomp.h>
@@ -121,14 +121,26 @@ static int kill_children(void)
 	return found;
 }
 
-static int remove_cb(const char *path, const struct stat *status, int type, struct FTW *at)
+/* Delete a file, or a directory whatever its mode is. Follow no link, and enter no other disk. */
+static void remove_tree(int parent, const char *name, dev_t device)
 {
-	(void)status;
-	(void)type;
-	(void)at;
-	if (remove(path))
-		fail("cannot delete %s: %s", path, strerror(errno));
-	return 0;
+	const struct dirent *entry;
+	struct stat status;
+	DIR *dir;
+
+	if (fstatat(parent, name, &status, AT_SYMLINK_NOFOLLOW))
+		return;
+	if (S_ISDIR(status.st_mode) && (!device || status.st_dev == device)) {
+		fchmodat(parent, name, 0700, 0);
+		dir = fdopendir(openat(parent, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+		while (dir && (entry = readdir(dir)))
+			if (strcmp(entry->d_name, ".") && strcmp(entry->d_name, ".."))
+				remove_tree(dirfd(dir), entry->d_name, status.st_dev);
+		if (dir)
+			closedir(dir);
+	}
+	if (unlinkat(parent, name, S_ISDIR(status.st_mode) ? AT_REMOVEDIR : 0))
+		fail("cannot delete \"%s\" of %s: %s", name, root, strerror(errno));
 }
 
 /* End all descendants, and delete the directory. The caller is a subreaper. */
@@ -142,5 +154,5 @@ void enclose_clear(void)
 	while (waitpid(-1, NULL, WNOHANG) > 0)
 		continue;
 	if (*root)
-		nftw(root, remove_cb, 8, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
+		remove_tree(AT_FDCWD, root, 0);
 }

@@ -25,7 +25,7 @@ struct nodes_config {
 /* Start the nodes in their directories. Returns NULL, or the reason of a failure. */
 const char *nodes_open(const struct nodes_config *config, int wake);
 
-/* Work, and wait for a few ms at most. Returns true if the descriptor @wake is readable. */
+/* Work, and wait for a moment at most. Returns true if the descriptor @wake is readable. */
 bool nodes_turn(void);
 
 /* Do all nodes vote, and follow a leader? */

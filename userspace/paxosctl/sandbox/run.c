@@ -22,7 +22,6 @@
 #include "snapshot/commands.h"
 
 #define START_MS	30000	/* longest wait for the nodes and their services */
-#define SERVICE_LOG	"service.log"
 
 /**
  * struct keeper - the state of that process
@@ -31,6 +30,7 @@
  * @mask: the signal mask with which the tool was started
  * @command: the process of the command
  * @gate: a byte in this pipe lets the command begin; -1 after that
+ * @followers: likewise for the services after the first. Candidates that began together would duel.
  */
 struct keeper {
 	const struct sandbox *s;
@@ -38,6 +38,7 @@ struct keeper {
 	sigset_t mask;
 	pid_t command;
 	int gate;
+	int followers;
 };
 
 static void fill_signals(sigset_t *set)
@@ -75,6 +76,18 @@ static pid_t fork_gated(const struct keeper *k, const int gate[2])
 	return 0;
 }
 
+/* Let all children behind the gate go on, unless that was done. */
+static void gate_open(int *gate)
+{
+	static const char bytes[SANDBOX_NODES_MAX];
+
+	if (*gate < 0)
+		return;
+	(void)!write(*gate, bytes, sizeof(bytes));
+	close(*gate);
+	*gate = -1;
+}
+
 static int command_run(const struct sandbox *s)
 {
 	int error;
@@ -109,7 +122,7 @@ static int keeper_start(struct ctl *ctl, struct keeper *k, int signals)
 	struct rlimit files;
 	const char *why;
 	uint32_t node;
-	int gate[2];
+	int gate[2], first[2];
 	pid_t pid;
 
 	if (pipe2(gate, O_CLOEXEC))
@@ -119,12 +132,13 @@ static int keeper_start(struct ctl *ctl, struct keeper *k, int signals)
 		_exit(command_run(k->s));
 	close(gate[0]);
 	k->gate = gate[1];
-	if (k->command < 0 || setpgid(0, 0) || pipe2(gate, O_CLOEXEC))
+	if (k->command < 0 || setpgid(0, 0) || pipe2(gate, O_CLOEXEC) || pipe2(first, O_CLOEXEC))
 		return fail_process();
+	k->followers = gate[1];
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGTTOU, SIG_IGN);
 	for (node = 1; node <= count; node++) {
-		pid = fork_gated(k, gate);
+		pid = fork_gated(k, node == 1 ? first : gate);
 		if (!pid)
 			_exit(service_run(ctl, k, node));
 		if (pid < 0)
@@ -135,7 +149,8 @@ static int keeper_start(struct ctl *ctl, struct keeper *k, int signals)
 	why = nodes_open(&k->s->config, signals);
 	if (why)
 		return fail("cannot start the sandbox: %s", why);
-	return write(gate[1], (char [SANDBOX_NODES_MAX]){ 0 }, count) < 0 ? fail_process() : EXIT_DONE;
+	gate_open(&first[1]);
+	return EXIT_DONE;
 }
 
 static bool services_are_ready(const struct sandbox *s)
@@ -191,14 +206,14 @@ static int keeper_run(struct ctl *ctl, struct keeper *k, const sigset_t *set)
 			return rc;
 		if (k->gate < 0)
 			continue;
-		if (nodes_are_ready() && services_are_ready(k->s)) {
-			(void)!write(k->gate, "", 1);
-			close(k->gate);
-			k->gate = -1;
-		} else if (now_ms() >= end) {
+		if (now_ms() >= end)
 			return fail("the nodes of the sandbox have not started within %d s",
 				    START_MS / 1000);
-		}
+		if (!nodes_are_ready())
+			continue;
+		gate_open(&k->followers);
+		if (services_are_ready(k->s))
+			gate_open(&k->gate);
 	}
 }
 

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands of "paxosctl sandbox": one runs a sandbox, and the others work inside one. */
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
+#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "sandbox.h"
+
+#define SERVICE_MS	30000	/* longest wait until a service has seen its node stop or start */
 
 static int sandbox_begin(struct ctl *ctl, int argc, char **argv)
 {
@@ -44,12 +49,45 @@ static int check_inside(void)
 	       fail("this command works only inside \"paxosctl sandbox -- COMMAND\"");
 }
 
-static bool node_has(const char *node, const char *file)
+bool node_has(const char *node, const char *file)
 {
 	char path[SANDBOX_PATH_MAX];
 
 	sandbox_path(path, node, file);
 	return !access(path, F_OK);
+}
+
+static bool service_listens(const char *node, const char *name)
+{
+	const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	char root[SANDBOX_PATH_MAX];
+	struct sockaddr_un to;
+	bool listens;
+
+	sandbox_path(root, node, SANDBOX_RUN);
+	listens = !access_address_in(root, name, PAXOS_ACCESS_READ, &to) &&
+		  !connect(fd, (struct sockaddr *)&to, sizeof(to));
+	close(fd);
+	return listens;
+}
+
+/* A test's next command relies on a stop or a start, so wait until the service has followed. */
+static int node_change(struct paxosnl *nl, const char *node, enum sandbox_op op)
+{
+	const uint64_t end = now_ms() + SERVICE_MS;
+	const bool starts = op == SANDBOX_OP_START;
+	struct paxosnl_group g = { .name = NULL };
+
+	if ((op == SANDBOX_OP_STOP && node_group(nl, &g)) || sandbox_ask(nl, op, 0) ||
+	    (starts && node_group(nl, &g)))
+		return fail_kernel(nl, "node %s", node);
+	while (g.name && service_listens(node, g.name) != starts) {
+		if (now_ms() >= end)
+			return fail("the service of node %s does not follow: see %s/%s/%s",
+				    node, sandbox_root(), node, SERVICE_LOG);
+		poll(NULL, 0, 5);
+	}
+	return EXIT_DONE;
 }
 
 static int node_ask(int argc, char **argv, enum sandbox_op op)
@@ -63,12 +101,12 @@ static int node_ask(int argc, char **argv, enum sandbox_op op)
 	if (ctl_asks_help(*argv) || args_none(argc - 1, argv + 1) || check_inside())
 		return EXIT_USAGE;
 	if (!number_parse(*argv, 1, SANDBOX_NODES_MAX, &number) || !node_has(*argv, ""))
-		return fail("invalid node \"%s\": expected one that \"paxosctl sandbox show\" lists",
+		return fail("invalid node \"%s\": see \"paxosctl sandbox show\"",
 			    *argv);
-	rc = sandbox_open(&nl, *argv);
+	rc = sandbox_open(&nl, *argv, false);
 	if (rc)
 		return fail_open(rc);
-	rc = sandbox_ask(nl, op, 0) ? fail_kernel(nl, "node %s", *argv) : EXIT_DONE;
+	rc = node_change(nl, *argv, op);
 	paxosnl_close(nl);
 	return rc;
 }
@@ -77,6 +115,12 @@ static int sandbox_cut(struct ctl *ctl, int argc, char **argv)
 {
 	(void)ctl;
 	return node_ask(argc, argv, SANDBOX_OP_CUT);
+}
+
+static int sandbox_lag(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl;
+	return node_ask(argc, argv, SANDBOX_OP_LAG);
 }
 
 static int sandbox_heal(struct ctl *ctl, int argc, char **argv)
@@ -102,7 +146,13 @@ static int sandbox_restart(struct ctl *ctl, int argc, char **argv)
 	return sandbox_stop(ctl, argc, argv) ? : sandbox_start(ctl, argc, argv);
 }
 
-static int show_group_cb(const struct paxosnl_group *group, void *data)
+static int trim_command(struct ctl *ctl, int argc, char **argv)
+{
+	(void)ctl;
+	return args_none(argc, argv) ? : check_inside() ? : sandbox_trim();
+}
+
+static int node_group_cb(const struct paxosnl_group *group, void *data)
 {
 	struct paxosnl_group *copy = data;
 	static char name[PAXOS_NAME_MAX + 1];
@@ -113,18 +163,25 @@ static int show_group_cb(const struct paxosnl_group *group, void *data)
 	return 0;
 }
 
+/* Get the node's group, whose name is NULL while the node is stopped. */
+int node_group(struct paxosnl *nl, struct paxosnl_group *g)
+{
+	g->name = NULL;
+	return paxosnl_group_dump(nl, node_group_cb, g);
+}
+
 static int show_node(struct print *p, struct paxosnl *nl, const char *node)
 {
 	struct paxosnl_leader leader = { .node = 0 };
-	struct paxosnl_group g = { .name = NULL };
+	struct paxosnl_group g;
 
-	if (paxosnl_group_dump(nl, show_group_cb, &g) ||
-	    (g.name && paxosnl_leader_get(nl, g.name, &leader)))
+	if (node_group(nl, &g) || (g.name && paxosnl_leader_get(nl, g.name, &leader)))
 		return fail_kernel(nl, "node %s", node);
 	print_begin(p);
 	print_number(p, "node", "node", (uint64_t)(*node - '0'));
 	print_string(p, "state", NULL, g.name ? paxosnl_state_name(g.state) : "stopped");
 	print_bool(p, "cut", "cut", node_has(node, SANDBOX_CUT));
+	print_bool(p, "lags", "lags", node_has(node, SANDBOX_LAG));
 	if (leader.node)
 		print_number(p, "leader", "leader", leader.node);
 	if (g.name) {
@@ -145,7 +202,7 @@ static int sandbox_show(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	print_list_begin(&ctl->print);
 	do {
-		rc = sandbox_open(&nl, node);
+		rc = sandbox_open(&nl, node, false);
 		rc = rc ? fail_open(rc) : show_node(&ctl->print, nl, node);
 		paxosnl_close(nl);
 		++*node;
@@ -160,18 +217,21 @@ static const struct command commands[] = {
 	  "                [ trim POLICY ] [ unprivileged ] -- COMMAND [ ARGUMENT... ]" },
 	{ "show", sandbox_show, "show" },
 	{ "cut", sandbox_cut, "cut NODE" },
+	{ "lag", sandbox_lag, "lag NODE" },
 	{ "heal", sandbox_heal, "heal NODE" },
 	{ "stop", sandbox_stop, "stop NODE" },
 	{ "start", sandbox_start, "start NODE" },
 	{ "restart", sandbox_restart, "restart NODE" },
+	{ "trim", trim_command, "trim" },
 };
 
 int do_sandbox(struct ctl *ctl, int argc, char **argv)
 {
 	int i;
 
+	/* The word "run" may be left out. */
 	for (i = 0; i < argc && strcmp(*argv, "run"); i++)
-		if (!strcmp(argv[i], "--"))
+		if (!strcmp(argv[i], "--") || !strcmp(*argv, "nodes") || !strcmp(*argv, "group"))
 			return sandbox_begin(ctl, argc, argv);
 	return ctl_command(ctl, "sandbox", commands, ARRAY_SIZE(commands), argc, argv);
 }

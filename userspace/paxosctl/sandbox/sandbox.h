@@ -6,6 +6,8 @@
 #include "nodes.h"
 #include "util/paxosctl.h"
 
+#define SERVICE_LOG	"service.log"	/* in the directory of a node */
+
 /**
  * struct sandbox - the arguments of a run
  * @config: the group
@@ -31,6 +33,12 @@ int sandbox_run(struct ctl *ctl, const struct sandbox *s);
 
 /* sandbox.c */
 
+bool node_has(const char *node, const char *file);
+int node_group(struct paxosnl *nl, struct paxosnl_group *g);
 int do_sandbox(struct ctl *ctl, int argc, char **argv);
+
+/* trim.c */
+
+int sandbox_trim(void);
 
 #endif /* PAXOSCTL_SANDBOX_H */

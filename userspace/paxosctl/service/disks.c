@@ -26,6 +26,9 @@ void disks_watch(struct disks *d)
 		.nl_family = AF_NETLINK, .nl_groups = UEVENTS_OF_KERNEL | UEVENTS_OF_UDEV,
 	};
 
+	*d = (struct disks){ .mounts = -1, .devices = -1 };
+	if (sandbox_root())
+		return;
 	d->mounts = open("/proc/self/mounts", O_RDONLY | O_CLOEXEC);
 	d->devices = socket(AF_NETLINK, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC,
 			    NETLINK_KOBJECT_UEVENT);

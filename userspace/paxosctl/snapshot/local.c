@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* In a sandbox, Unix sockets replace those of tcp.c. The last byte of an address is the node's id. */
+/* In a sandbox, Unix sockets replace those of tcp.c. An address ends with the node's id. */
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
@@ -19,6 +19,12 @@ static struct sockaddr_un local_path(const struct paxosnl_address *node, const c
 	snprintf(id, sizeof(id), "%u", ntohl(node->v4.s_addr) & 0xff);
 	sandbox_path(path.sun_path, id, file);
 	return path;
+}
+
+static bool local_is_cut(const struct paxosnl_address *node)
+{
+	return !access(local_path(node, SANDBOX_CUT).sun_path, F_OK) ||
+	       !access(local_path(node, SANDBOX_LAG).sun_path, F_OK);
 }
 
 static int local_fail(int fd)
@@ -50,8 +56,7 @@ int local_connect(struct paxosnl *nl, const char *name, const struct paxosnl_add
 
 	if (fd)
 		return fd;
-	if (!access(local_path(to, SANDBOX_CUT).sun_path, F_OK) ||
-	    !access(local_path(&g.local, SANDBOX_CUT).sun_path, F_OK))
+	if (local_is_cut(to) || local_is_cut(&g.local))
 		return -EHOSTUNREACH;
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
