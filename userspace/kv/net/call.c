@@ -30,27 +30,32 @@ static void recount(struct call *c)
 	buffered += c->charged;
 }
 
-/* E16: clients that do not read, or never finish a message, cost the others nothing. */
-static void make_room(const struct call *spared)
+/*
+ * Count the bytes that @grown has gained. If all calls have too many, end those that had the most
+ * before. So clients that do not read, or never finish a message, cost the others nothing (E16).
+ */
+static void make_room(struct call *grown)
 {
 	struct call *c, *largest;
 
-	while (buffered > BUFFERS_MAX) {
+	while (buffered - grown->charged + grown->in.length + grown->out.length > BUFFERS_MAX) {
 		largest = NULL;
 		for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
-			if (c != spared && c->charged > (largest ? largest->charged : 0))
+			if (c->charged > (largest ? largest->charged : 0))
 				largest = c;
 		if (!largest)
-			return;
-		largest->aborted = largest->out.length;
+			break;
+		largest->aborted |= !!largest->out.length;
 		buffer_free(&largest->out);
 		call_fail(largest, ERR_SLOW_CLIENT);
-		/* The input of @spared may be in use, but that of no other call. */
-		buffer_free(&largest->in);
+		/* The input of @grown may be in use, and call_input() frees it. */
+		if (largest != grown)
+			buffer_free(&largest->in);
 		buffered -= largest->charged;
 		largest->charged = 0;
 		wake(largest);
 	}
+	recount(grown);
 }
 
 struct call *call_open(struct conn *conn)
@@ -232,7 +237,6 @@ void call_input(struct call *c, struct bytes b)
 		buffer_consume(&c->in, c->in.length - b.length);
 	else
 		buffer_add(&c->in, b.data, b.length);
-	recount(c);
 	make_room(c);
 }
 
@@ -284,7 +288,6 @@ void call_send(struct call *c, struct bytes message)
 		buffer_add_text(&c->out, c->is_stream ? "}\n" : "");
 	}
 	c->ended = !c->is_stream;
-	recount(c);
 	make_room(c);
 	wake(c);
 }

@@ -170,13 +170,13 @@ static const json_t *member_of(const json_t *object, const char *name)
 static char *message_to_wire(const ProtobufCMessageDescriptor *type, const json_t *object,
 			     struct buffer *out)
 {
-	const ProtobufCFieldDescriptor *f;
 	char *why = NULL;
-	size_t i;
+	size_t n, i;
 
 	if (!json_is_object(object))
 		return text_of("invalid %s: expected an object", type->short_name);
-	for (f = type->fields; !why && f < type->fields + type->n_fields; f++) {
+	for (n = 0; !why && n < type->n_fields; n++) {
+		const ProtobufCFieldDescriptor *f = &type->fields[n];
 		const json_t *value = member_of(object, f->name);
 
 		if (!value || json_is_null(value))

@@ -139,7 +139,7 @@ void reads_tick(void)
 	paused = false;
 	if (wanted > reached)
 		silent_ticks++;
-	else if (++idle_ticks >= PROBE_TICKS)
+	else if (++idle_ticks >= PROBE_TICKS || !server.info.leader)
 		reads_want_barrier();
 	server.has_work |= wanted > begun;
 }

@@ -190,12 +190,12 @@ static enum error take_census(const ProtobufCMessageDescriptor *type, struct byt
 /* An unknown field must not reach the log, where a later release might know it (E3). */
 static void drop_unknown(ProtobufCMessage *m)
 {
-	const ProtobufCFieldDescriptor *f = m->descriptor->fields;
 	ProtobufCMessage **inner;
-	size_t count;
+	size_t n, count;
 
 	m->n_unknown_fields = 0;
-	for (; f < m->descriptor->fields + m->descriptor->n_fields; f++) {
+	for (n = 0; n < m->descriptor->n_fields; n++) {
+		const ProtobufCFieldDescriptor *f = &m->descriptor->fields[n];
 		const void *quantifier = (char *)m + f->quantifier_offset;
 
 		if (f->type != PROTOBUF_C_TYPE_MESSAGE)
