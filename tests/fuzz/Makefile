@@ -12,7 +12,7 @@ CTL := $(top)/userspace/paxosctl
 CC := clang
 COVERAGE :=
 
-fuzzers := decode cluster journal proposer netlink args config backup socket
+fuzzers := decode cluster journal proposer netlink args config backup socket kv
 
 libs := libsodium libb2
 CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_VERSION='"fuzzed"'
@@ -46,6 +46,10 @@ tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup
 	$(CTL)/service/answer.c \
 	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
+KV := $(top)/userspace/kv
+kv := kv.c kv_log.c scratch.c $(O)/kv.a
+kv_sources := $(wildcard $(addprefix $(KV)/,util/*.c store/*.c net/*.c server/*.c))
+
 all: $(fuzzers:%=$(O)/%)
 
 # Rename the functions below, so that the library and the tool call the stand-ins in kernel.c.
@@ -59,6 +63,26 @@ wrap = $(foreach f,$(1),-Wl,--wrap=$(f))
 $(O)/config: LDLIBS += $(call wrap,key_read getpwnam getgrnam)
 $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_get \
 	paxosnl_entry_dump base_get base_put access_send)
+
+$(O)/kv $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o
+$(O)/kv: LDLIBS += $(call wrap,clock_now random_id) -lhttp_parser \
+	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls)
+
+$(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto
+	@mkdir -p $(@D)
+	protoc-c --proto_path=$(KV) --c_out=$(@D) $^
+	@touch $@
+
+$(O)/kv.o/%.pb-c.o: $(O)/kv.o/made
+	$(CC) $(CPPFLAGS) $(CFLAGS) -O1 -c -o $@ $(@:.o=.c)
+
+$(O)/kv.o/%.o: $(KV)/%.c $(wildcard $(KV)/*/*.h) $(LIB)/paxosnl.h $(O)/kv.o/made Makefile
+	@mkdir -p $(@D)
+	$(CC) $(filter-out -I$(CORE) -I$(CTL),$(CPPFLAGS)) $(CFLAGS) -O1 -c -o $@ $<
+
+$(O)/kv.a: $(kv_sources:$(KV)/%.c=$(O)/kv.o/%.o) $(O)/kv.o/api.pb-c.o $(O)/kv.o/log.pb-c.o
+	rm -f $@
+	$(AR) rcs $@ $^
 
 $(O)/tool/%.o: /%.c $(headers) Makefile
 	@mkdir -p $(@D)

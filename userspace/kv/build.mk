@@ -19,6 +19,7 @@ kv_objects := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)kv/*.c $(
 kv_tests := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)tests/kv/*.c))
 
 all: $(build)/paxos-kv
+tests: $(build)/kv_test
 install: install-kv
 
 $(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto
@@ -42,7 +43,7 @@ $(build)/paxos-kv: $(kv_objects) $(static)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
 
 $(build)/kv_test: $(kv_tests) \
-		$(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/%),$(kv_objects))
+		$(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o),$(kv_objects))
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
 
 .PHONY: install-kv

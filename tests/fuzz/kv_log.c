@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: GPL-2.0
+/* See kv_log.h. Each value is decided the next time that the handle runs. */
+#include <sys/eventfd.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "fuzz.h"
+#include "kv_log.h"
+
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+#define CLIENT	77
+
+/* A value, or a barrier. */
+struct item {
+	STAILQ_ENTRY(item) link;
+	paxosnl_done_cb done;
+	void *data;
+	void *request;
+	bool is_barrier;
+	struct log_value value;
+	uint8_t bytes[];
+};
+
+STAILQ_HEAD(items, item);
+
+static struct paxosnl_log {
+	struct paxosnl_service service;
+	struct items waiting, decided;
+	enum paxosnl_status failure;
+	uint64_t instance, recovery, passed;
+	void *request;
+	int fd;
+} the;
+
+static void items_free(struct items *list)
+{
+	struct item *i, *next;
+
+	for (i = STAILQ_FIRST(list); i; i = next) {
+		next = STAILQ_NEXT(i, link);
+		free(i);
+	}
+	STAILQ_INIT(list);
+}
+
+void log_reset(void)
+{
+	items_free(&the.waiting);
+	items_free(&the.decided);
+	the.fd = the.fd ? : eventfd(0, EFD_NONBLOCK);
+	the.failure = PAXOSNL_OK;
+	the.instance = 0;
+	the.recovery = 0;
+	the.passed = 0;
+}
+
+static struct item *item_add(const void *value, size_t length, paxosnl_done_cb done, void *data)
+{
+	struct item *i = allocate(sizeof(*i) + length);
+
+	fuzz_check(length + sizeof(TOPIC) <= PAXOS_VALUE_MAX);
+	i->done = done;
+	i->data = data;
+	i->value.client = CLIENT;
+	i->value.bytes = (struct bytes){ memcpy(i->bytes, value, length), length };
+	STAILQ_INSERT_TAIL(&the.waiting, i, link);
+	eventfd_write(the.fd, 1);
+	return i;
+}
+
+void log_append(struct bytes value)
+{
+	item_add(value.data, value.length, NULL, NULL);
+}
+
+void log_fail_next(enum paxosnl_status status)
+{
+	the.failure = status;
+}
+
+void log_recover(void)
+{
+	the.recovery = the.instance + 1000;
+	eventfd_write(the.fd, 1);
+}
+
+void log_reload(void)
+{
+	const int fd = memfd_create("snapshot", 0);
+
+	fuzz_check(!the.service.freeze(fd, NULL) && !the.service.save(fd, NULL));
+	fuzz_check(!lseek(fd, 0, SEEK_SET) && !the.service.load(fd, NULL) && !close(fd));
+}
+
+void log_replay(struct store *s)
+{
+	const struct item *i;
+
+	for (i = STAILQ_FIRST(&the.decided); i; i = STAILQ_NEXT(i, link))
+		store_apply(s, &i->value, NULL);
+}
+
+static void decide(struct item *i)
+{
+	struct paxosnl_entry entry = {
+		.client = CLIENT, .value = i->bytes, .length = i->value.bytes.length,
+	};
+
+	the.instance = MAX(the.instance + 1, the.recovery);
+	the.passed = the.recovery;
+	the.request = i->request;
+	i->value.instance = the.instance;
+	i->value.recovery = the.recovery;
+	entry.instance = the.instance;
+	STAILQ_INSERT_TAIL(&the.decided, i, link);
+	fuzz_check(!the.service.apply(&entry, NULL));
+}
+
+enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeout)
+{
+	const struct paxosnl_receipt receipt = { .status = log->failure, .why = "failed" };
+	struct item *i;
+	eventfd_t count;
+
+	eventfd_read(log->fd, &count);
+	while ((i = STAILQ_FIRST(&log->waiting))) {
+		const bool decided = !i->is_barrier && !receipt.status;
+
+		STAILQ_REMOVE_HEAD(&log->waiting, link);
+		if (decided)
+			decide(i);
+		if (i->done)
+			i->done(&receipt, i->data);
+		if (!decided)
+			free(i);
+	}
+	log->failure = PAXOSNL_OK;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topic,
+				       const void *value, size_t length, paxosnl_done_cb done,
+				       void *data)
+{
+	item_add(value, length, done, data);
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_execute_begin(struct paxosnl_log *log, const char *topic,
+					      const void *value, size_t length,
+					      paxosnl_done_cb done, void *request)
+{
+	item_add(value, length, done, request)->request = request;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb done, void *data)
+{
+	item_add("", 0, done, data)->is_barrier = true;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_open(struct paxosnl_log **log, const char *group)
+{
+	*log = &the;
+	return PAXOSNL_OK;
+}
+
+void paxosnl_log_close(struct paxosnl_log *log)
+{
+	items_free(&log->waiting);
+}
+
+enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
+				      const struct paxosnl_service *service, void *data)
+{
+	log->service = *service;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info)
+{
+	*info = (struct paxosnl_info){
+		.node = 1, .leader = 1, .ballot = 1, .members = 1, .recovery = log->recovery,
+	};
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_recovery(struct paxosnl_log *log, uint64_t *instance)
+{
+	*instance = log->passed;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance)
+{
+	fuzz_check(instance == files_position().instance);
+	return PAXOSNL_OK;
+}
+
+bool paxosnl_log_durable_due(const struct paxosnl_log *log)
+{
+	return false;
+}
+
+void *paxosnl_log_request(const struct paxosnl_log *log)
+{
+	return log->request;
+}
+
+uint64_t paxosnl_log_instance(const struct paxosnl_log *log)
+{
+	return log->instance;
+}
+
+uint64_t paxosnl_log_hash(const struct paxosnl_log *log)
+{
+	return log->instance;
+}
+
+int paxosnl_log_fd(struct paxosnl_log *log)
+{
+	return log->fd;
+}
+
+const char *paxosnl_log_stalled(const struct paxosnl_log *log)
+{
+	return NULL;
+}
+
+const char *paxosnl_log_error(const struct paxosnl_log *log)
+{
+	return "";
+}
+
+void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout)
+{
+}

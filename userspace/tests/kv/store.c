@@ -1,0 +1,549 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The store of paxos-kv, without a group. A test's name begins with its rule in spec/kv.rst. */
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "replica.h"
+#include "tap.h"
+
+#define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
+#define ALL		"key:'~',range_end:'~'"
+
+static unsigned int flushes;
+
+/* LMDB calls this function instead of that of the C library. */
+int fdatasync(int fd)
+{
+	flushes++;
+	return fsync(fd);
+}
+
+static struct replica *begin(void)
+{
+	replicas_close();
+	return replica_open("a");
+}
+
+static bool is(const char *text, const char *expected)
+{
+	if (strcmp(text, expected))
+		printf("# got \"%.300s\"\n", text);
+	return !strcmp(text, expected);
+}
+
+static const char *filler(size_t length)
+{
+	static char text[256 * KIB];
+
+	memset(text, 'x', length);
+	text[length] = '\0';
+	return text;
+}
+
+static void e1_only_a_change_takes_a_revision(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, PUT("a", "1")) && r->store->state.revision == 2);
+	check(!apply(r, "{delete_range:{key:'b'}}") && !apply(r, "{grant:{ID:7,TTL:5}}"));
+	check(!apply(r, "{renew:{ID:7}}") && !apply(r, "{revoke:{ID:7}}"));
+	check(!apply(r, "{compact:{revision:2}}"));
+	check(apply(r, "{put:{key:'a',lease:7}}") == ERR_NO_LEASE);
+	check(!apply(r, "{txn:{compare:[{key:'a',target:MOD,mod_revision:1}],success:[%s]}}",
+		     "{request_put:{key:'a'}}"));
+	check(r->store->state.revision == 2);
+	check(!apply(r, "{txn:{success:[{request_put:{key:'b'}},{request_put:{key:'c'}}]}}"));
+	check(is(changes(r), "2:a=1 3:b= 3:c= ") && r->store->state.revision == 3);
+}
+
+static void e2_a_txn_with_a_late_fault_changes_nothing(void)
+{
+	static const struct {
+		const char *op;
+		enum error error;
+	} faults[] = {
+		{ "{request_put:{key:'b',lease:9}}", ERR_NO_LEASE },
+		{ "{request_put:{key:'b',ignore_value:true}}", ERR_KEY_NOT_FOUND },
+		{ "{request_range:{key:'b',revision:2}}", ERR_FUTURE },
+		{ "{request_txn:{success:[{request_put:{key:'b',lease:9}}]}}", ERR_NO_LEASE },
+		{ "{request_txn:{failure:[{request_put:{key:'a'}}]}}", ERR_DUPLICATE_KEY },
+	};
+	struct replica *r = begin();
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(faults); i++) {
+		check(apply(r, "{txn:{success:[{request_put:{key:'a'}},%s]}}", faults[i].op) ==
+		      faults[i].error);
+		check(is(changes(r), "") && r->store->state.revision == 1);
+	}
+}
+
+static void e2_operations_see_earlier_ones_and_compares_do_not(void)
+{
+	static const char expected[] =
+		"{succeeded:true,responses:[{response_put:{header:{revision:2}}},"
+		"{response_range:{header:{revision:2},count:1}},{response_txn:{header:{}}}]}";
+	struct replica *r = begin();
+
+	check(!apply(r, "{txn:{success:[%s,%s,%s]}}", "{request_put:{key:'a',value:'1'}}",
+		     "{request_range:{key:'a',count_only:true}}",
+		     "{request_txn:{compare:[{key:'a',version:1}]}}"));
+	check(answered(r, &kv__txn_response__descriptor, expected));
+}
+
+static void e2_a_put_may_keep_the_value_that_its_txn_has_deleted(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, PUT("a", "1")));
+	check(!apply(r, "{txn:{success:[{request_delete_range:{" ALL "}},%s]}}",
+		     "{request_put:{key:'a',ignore_value:true}}"));
+	check(is(changes(r), "2:a=1 3:a 3:a=1 "));
+}
+
+static void e3_the_quota_is_in_the_log(void)
+{
+	struct replica *r = begin();
+	int i;
+
+	check(apply(r, "{settings:{quota:1}}") == ERR_SETTING);
+	check(!apply(r, "{settings:{quota:1048576}}") && !apply(r, "{settings:{history:0}}"));
+	replica_reload(r);
+	for (i = 0; i < 5; i++)
+		check(!apply(r, PUT("%d", "%s"), i, filler(200000)));
+	check(apply(r, "{txn:{success:[{request_txn:{success:[%s{key:'5',value:'%s'}}]}}]}}",
+		    "{request_put:", filler(200000)) == ERR_NO_SPACE);
+	replica_reload(r);
+	check(r->store->n_alarms == 1 && apply(r, PUT("short", "")) == ERR_NO_SPACE);
+	check(!apply(r, "{delete_range:{key:'0'}}") && !apply(r, "{compact:{revision:7}}"));
+	check(!apply(r, "{alarm:{action:DEACTIVATE,memberID:1,alarm:NOSPACE}}"));
+	check(!apply(r, PUT("5", "%s"), filler(200000)));
+}
+
+static void e3_a_later_format_waits_for_all_servers(void)
+{
+	Kv__Server server = KV__SERVER__INIT;
+	Kv__Entry entry = KV__ENTRY__INIT;
+	struct buffer value = { NULL };
+	struct replica *r = begin();
+	enum error error;
+
+	check(apply(r, "{settings:{format:2}}") == ERR_SETTING);
+	server.format = FORMAT;
+	entry.is_case = KV__ENTRY__IS_SERVER;
+	entry.server = &server;
+	check(!apply_message(r, &entry) && apply(r, "{settings:{format:2}}") == ERR_SETTING);
+	buffer_add(&value, (uint8_t []){ FORMAT + 1, VALUE_WHOLE, 1 }, VALUE_HEAD);
+	encode(&value, &kv__entry__descriptor, PUT("a", "1"));
+	error = apply_value(r, buffer_bytes(&value));
+	buffer_free(&value);
+	check(error == ERR_FORMAT && is(changes(r), ""));
+}
+
+static void e3_an_unknown_field_does_not_reach_the_log(void)
+{
+	/* A Txn with a Put of the key "a", which also has the field 15. */
+	static const uint8_t txn[] = { 0x12, 7, 0x12, 5, 0x0a, 1, 'a', 0x78, 1 };
+	struct arena arena = { NULL };
+	enum error error;
+	const Kv__Txn *t = wire_unpack(&arena, &kv__txn__descriptor,
+				       (struct bytes){ txn, sizeof(txn) }, &error);
+	const size_t length = error ? 0 : kv__txn__get_packed_size(t);
+
+	arena_free(&arena);
+	check(length == sizeof(txn) - 2);
+}
+
+static void e7_compaction_keeps_the_changes_at_its_revision(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, PUT("a", "1")) && !apply(r, PUT("b", "1")) && !apply(r, PUT("b", "2")));
+	check(!apply(r, "{delete_range:{key:'a'}}") && !apply(r, "{compact:{revision:5}}"));
+	check(is(changes(r), "4:b=2 5:a ") && is(keys_at(r, 4), "compacted"));
+	check(apply(r, "{compact:{revision:5}}") == ERR_COMPACTED);
+	check(apply(r, "{compact:{revision:6}}") == ERR_FUTURE);
+	replica_reload(r);
+	check(is(keys_at(r, 5), "b=2 ") && !apply(r, PUT("c", "1")));
+	check(!apply(r, "{compact:{revision:6}}") && is(changes(r), "4:b=2 6:c=1 "));
+	check(r->store->keys.count == 2);
+}
+
+static void e7_the_revision_outlasts_all_keys(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, PUT("a", "1")) && !apply(r, "{delete_range:{key:'a'}}"));
+	r->last.recovery = 1;
+	check(apply(r, "{}") == ERR_MALFORMED && is(changes(r), ""));
+	replica_commit(r);
+	replica_reopen(r);
+	check(!apply(r, PUT("a", "2")) && is(changes(r), "5:a=2 "));
+}
+
+static void e8_a_snapshot_has_history_and_leases(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, "{grant:{ID:-7,TTL:60}}") && !apply(r, PUT("a", "1")));
+	check(!apply(r, "{put:{key:'b',lease:-7}}") && !apply(r, "{put:{key:'a',lease:-7}}"));
+	replica_reload(r);
+	check(is(keys_at(r, 2), "a=1 ") && !apply(r, "{renew:{ID:-7}}"));
+	check(answered(r, &kv__lease_response__descriptor, "{ID:-7,TTL:60}"));
+	check(!apply(r, "{revoke:{ID:-7}}") && is(changes(r), "2:a=1 3:b= 4:a= 5:a 5:b "));
+}
+
+static void e8_a_short_snapshot_is_refused(void)
+{
+	struct replica *r = begin(), *empty = replica_open("b");
+	off_t length;
+	int fd;
+
+	check(!apply(r, PUT("a", "1")));
+	fd = replica_save(r);
+	for (length = lseek(fd, 0, SEEK_END) - 1; length >= 0; length--) {
+		check(!ftruncate(fd, length) && !lseek(fd, 0, SEEK_SET));
+		check(disk_load(empty->store->disk, fd));
+		replica_reopen(empty);
+	}
+	close(fd);
+}
+
+static void e10_an_expiry_is_void_after_a_renewal(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, "{grant:{ID:7,TTL:5}}") && !apply(r, "{put:{key:'a',lease:7}}"));
+	check(!apply(r, "{renew:{ID:7}}"));
+	replica_reload(r);
+	check(!apply(r, "{expiry:{leases:[{id:7,renewed:1}]}}") && is(keys_at(r, 0), "a= "));
+	check(!apply(r, "{expiry:{leases:[{id:7,renewed:3}]}}") && is(keys_at(r, 0), ""));
+	/* A new lease with the same id is another one. */
+	check(!apply(r, "{grant:{ID:7,TTL:5}}"));
+	check(!apply(r, "{expiry:{leases:[{id:7,renewed:3}]}}") && lease_find(r->store, 7));
+}
+
+/* Applies the first, second or third part of a Put of the key @id. */
+static enum error apply_piece(struct replica *r, unsigned int id, size_t part)
+{
+	uint8_t value[VALUE_HEAD + PIECE_HEAD + 5] = { FORMAT, VALUE_PIECE, 1 };
+	char *text = text_of(PUT("%03u", "abcdef"), id);
+	struct buffer entry = { NULL };
+
+	encode(&entry, &kv__entry__descriptor, text);
+	number_put(value + VALUE_HEAD, id, 8);
+	number_put(value + VALUE_HEAD + 8, 5 * part, 4);
+	number_put(value + VALUE_HEAD + 12, entry.length, 4);
+	memcpy(value + VALUE_HEAD + PIECE_HEAD, entry.data + 5 * part, 5);
+	buffer_free(&entry);
+	free(text);
+	return apply_value(r, (struct bytes){ value, sizeof(value) });
+}
+
+static void e13_pieces_outlast_a_snapshot_and_count_once(void)
+{
+	struct replica *r = begin();
+
+	check(!apply_piece(r, 1, 0) && !apply_piece(r, 2, 0));
+	replica_reload(r);
+	check(apply_piece(r, 1, 0) && apply_piece(r, 1, 2) && !apply_piece(r, 1, 1));
+	replica_commit(r);
+	replica_reopen(r);
+	check(is(changes(r), "") && !apply_piece(r, 1, 2) && is(changes(r), "2:001=abcdef "));
+	replica_reload(r);
+	check(apply_piece(r, 1, 2) && is(changes(r), "2:001=abcdef "));
+}
+
+static void e13_the_log_alone_drops_unfinished_pieces(void)
+{
+	struct replica *r = begin();
+	unsigned int id;
+
+	for (id = 17; id; id--) {
+		check(!apply_piece(r, id, 0) && !apply_piece(r, id, 1));
+		replica_reload(r);
+	}
+	check(apply_piece(r, 17, 2) == ERR_BUSY && !apply_piece(r, 16, 2));
+	r->last.instance += 100000;
+	check(apply_piece(r, 1, 2) == ERR_BUSY);
+	replica_reload(r);
+	check(LIST_EMPTY(&r->store->pieces) && is(keys_at(r, 0), "016=abcdef "));
+}
+
+static void e14_e15_a_recovery_lifts_the_revision_and_changes_the_id(void)
+{
+	struct replica *r = begin();
+	uint64_t cluster;
+
+	check(!apply(r, PUT("a", "1")) && !apply(r, PUT("a", "2")));
+	cluster = r->store->state.cluster;
+	replica_reload(r);
+	check(!apply(r, "{grant:{ID:1}}") && cluster && r->store->state.cluster == cluster);
+	r->last.recovery = 900;
+	r->last.instance = 950;
+	check(!apply(r, PUT("b", "1")) && is(changes(r), "3:a=2 901:b=1 "));
+	check(is(keys_at(r, 899), "compacted") && r->store->state.cluster != cluster);
+	replica_reload(r);
+	check(!apply(r, PUT("c", "1")) && r->store->state.revision == 902);
+	/* An import may have brought the revision beyond the instances. */
+	r->last.recovery = 901;
+	check(!apply(r, "{renew:{ID:1}}") && r->store->state.revision == 903);
+}
+
+static void e16_deep_nesting_is_refused(void)
+{
+	const size_t depth = 100000, size = VALUE_HEAD + 4 * depth;
+	uint8_t *value = allocate(size), *to = value + VALUE_HEAD;
+	struct replica *r = begin();
+	enum error error;
+	size_t i;
+
+	memcpy(value, (uint8_t []){ FORMAT, VALUE_WHOLE, 1 }, VALUE_HEAD);
+	/* Entry.txn, then Txn.success and Op.request_txn in turn, with lengths of three bytes. */
+	for (i = 0; i < depth; i++) {
+		const size_t rest = 4 * (depth - i - 1);
+
+		*to++ = !i ? 0x1a : i % 2 ? 0x12 : 0x22;
+		*to++ = (uint8_t)(rest | 0x80);
+		*to++ = (uint8_t)(rest >> 7 | 0x80);
+		*to++ = (uint8_t)(rest >> 14);
+	}
+	error = apply_value(r, (struct bytes){ value, size });
+	free(value);
+	check(error == ERR_TOO_MANY_OPS && !apply(r, PUT("a", "1")));
+}
+
+static void e16_a_bad_value_changes_nothing(void)
+{
+	static const char *const values[] = {
+		"", "\1", "\1\1\1", "\1\7\1\x0a\3\x0a\1a", "\1\1\1short", "\1\1\xff\x0a\3\x0a\1a",
+	};
+	struct replica *r = begin();
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(values); i++)
+		check(apply_value(r, text_bytes(values[i])));
+	check(apply(r, "{put:{}}") == ERR_NO_KEY && apply(r, "{txn:{success:[{}]}}"));
+	check(is(changes(r), ""));
+}
+
+static void e16_history_is_bounded_by_revisions_and_by_bytes(void)
+{
+	struct replica *r = begin();
+	const Kv__State *state = &r->store->state;
+	int i;
+
+	check(state->history == 100000 && !apply(r, "{settings:{history:80}}"));
+	for (i = 0; i < 300; i++) {
+		check(!apply(r, PUT("a", "1")));
+		check(state->revision - state->compacted >= MIN(i, 80));
+		check(key_find(r->store, text_bytes("a"))->count <= 92);
+	}
+	check(!apply(r, "{settings:{quota:1048576}}"));
+	for (i = 0; i < 30; i++)
+		check(!apply(r, PUT("a", "%s"), filler(100000)));
+	check(state->revision - state->compacted >= 3 && !apply(r, "{settings:{history:0}}"));
+	for (i = 0; !apply(r, PUT("a", "%s"), filler(100000)); i++)
+		check(i < 10);
+}
+
+static void e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest(void)
+{
+	struct replica *r = begin();
+	const unsigned int before = flushes;
+
+	check(!apply(r, PUT("a", "1")));
+	replica_commit(r);
+	check(flushes > before && !apply(r, PUT("b", "1")));
+	replica_reopen(r);
+	check(r->last.instance == 1 && is(changes(r), "2:a=1 ") && r->store->state.revision == 2);
+}
+
+static void fill(struct replica *r, int from, int to)
+{
+	for (; from < to; from++)
+		check(!apply(r, PUT("%d", "%s"), from % 40, filler(from % 50 ? 150 : 5000)));
+	check(!apply(r, "{compact:{revision:%d}}", to - 50));
+	replica_commit(r);
+}
+
+/* Returns true if the file with @page in its place is refused. Otherwise it must be a commit. */
+static bool is_refused(struct replica *r, struct replica *const *good, int fd, off_t at,
+		       const uint8_t *page)
+{
+	struct replica *copy = good[2];
+	off_t offset = 0;
+	int to;
+
+	if (copy->store)
+		store_close(copy->store);
+	copy->store = NULL;
+	to = open(copy->path, O_WRONLY | O_TRUNC);
+	while (copy_file_range(fd, &offset, to, NULL, MIB, 0) > 0)
+		continue;
+	check(page ? pwrite(to, page, 4096, at) == 4096 : !ftruncate(to, at));
+	close(to);
+	if (!disk_is_sound(copy->path))
+		return true;
+	replica_reopen(copy);
+	check(copy->store && replicas_agree(copy, good[copy->last.instance == r->last.instance]));
+	return false;
+}
+
+static void e17_no_damaged_page_passes_for_sound(void)
+{
+	struct replica *r = begin();
+	struct replica *good[] = { replica_open("old"), replica_open("new"), replica_open("copy") };
+	const int fd = open(r->path, O_RDONLY), errors = dup(STDERR_FILENO);
+	unsigned int flipped = 0, zeroed = 0, stale = 0, i;
+	uint8_t page[4096];
+	off_t at;
+
+	for (i = 1; i <= 4; i++) {
+		fill(r, (int)i * 60 - 60, (int)i * 60);
+		fill(good[1], (int)i * 60 - 60, (int)i * 60);
+		if (i < 4)
+			fill(good[0], (int)i * 60 - 60, (int)i * 60);
+	}
+	check(disk_is_sound(r->path) && !close(STDERR_FILENO));
+	check(open("/dev/null", O_WRONLY) == STDERR_FILENO);
+	for (at = 0; pread(fd, page, sizeof(page), at) == sizeof(page); at += 4096) {
+		snprintf(tap_note, sizeof(tap_note), "page %d: ", (int)(at / 4096));
+		page[4000] ^= 1;
+		flipped += is_refused(r, good, fd, at, page);
+		/* A sound page in the wrong place. */
+		check(pread(fd, page, sizeof(page), MAX(at - 4096, 8192)) == sizeof(page));
+		stale += is_refused(r, good, fd, at, page);
+		zeroed += is_refused(r, good, fd, at, memset(page, 0, sizeof(page)));
+	}
+	check(is_refused(r, good, fd, 0, NULL) && is_refused(r, good, fd, 8192, NULL));
+	dup2(errors, STDERR_FILENO);
+	close(errors);
+	close(fd);
+	check(flipped > 3 && stale > 3 && zeroed > 3);
+}
+
+static void long_keys_keep_their_order(void)
+{
+	struct replica *r = begin();
+	char *expected;
+	bool same;
+
+	check(!apply(r, PUT("%sb", "2"), filler(70000)));
+	check(!apply(r, PUT("%sa", "1"), filler(70000)));
+	replica_reload(r);
+	expected = text_of("%sa=1 %sb=2 ", filler(70000), filler(70000));
+	same = is(keys_at(r, 0), expected);
+	free(expected);
+	check(same);
+}
+
+#define KEY_B	"{key:'b',create_revision:3,mod_revision:40,version:9,value:'2',lease:7}"
+
+static void an_import_keeps_revisions_and_serves_nothing_before_its_end(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, PUT("a", "1")));
+	check(apply(r, "{import:{id:1,revision:50}}") == ERR_NOT_EMPTY);
+	check(!apply(r, "{delete_range:{key:'a'}}"));
+	check(apply(r, "{import:{id:1,revision:2}}") == ERR_NOT_EMPTY);
+	check(!apply(r, "{import:{id:1,revision:50}}"));
+	check(!apply(r, "{import:{step:ADD,id:1,kvs:[" KEY_B "]}}"));
+	check(!apply(r, "{import:{id:2,revision:50}}") && is(changes(r), ""));
+	check(apply(r, "{import:{step:END,id:1}}") == ERR_OTHER_IMPORT);
+	check(!apply(r, "{import:{step:ADD,id:2,leases:[{ID:7,TTL:60}],kvs:[" KEY_B "]}}"));
+	replica_reload(r);
+	check(apply(r, PUT("c", "1")) == ERR_IMPORTING);
+	check(apply(r, "{import:{step:END,id:2,count:2}}") == ERR_BAD_IMPORT);
+	check(!apply(r, "{import:{step:END,id:2,count:1}}") && !read_range(r, "{" ALL "}"));
+	check(answered(r, &kv__range_response__descriptor, "{kvs:[" KEY_B "],count:1}"));
+	check(is(keys_at(r, 49), "compacted") && apply(r, "{import:{step:DROP}}"));
+	check(!apply(r, "{revoke:{ID:7}}") && is(changes(r), "40:b=2 51:b "));
+}
+
+static char *draw_entry(int64_t revision)
+{
+	const int key = rand() % 60, lease = rand() % 4;
+
+	switch (rand() % 12) {
+	case 0:
+		return text_of("{delete_range:{key:'%d',range_end:'%d'}}", key, key + rand() % 4);
+	case 1:
+		return text_of("{compact:{revision:%" PRId64 "}}", revision - rand() % 30);
+	case 2:
+		return text_of("{grant:{ID:%d}}", lease);
+	case 3:
+		return text_of("{revoke:{ID:%d}}", lease);
+	case 4:
+		return text_of("{txn:{success:[%s{key:'%d',range_end:'~'}},%s{key:'%d'}}]}}",
+			       "{request_delete_range:", 7 + key % 3, "{request_put:", key % 10);
+	default:
+		return text_of("{put:{key:'%d',value:'%s',lease:%d}}", key,
+			       filler((size_t)(rand() % 300)), rand() % 2 * lease);
+	}
+}
+
+/* A third replica never compacts, and so shows what each revision must have. */
+static void restarts_and_snapshots_change_nothing(void)
+{
+	struct replica *r = begin(), *restarted = replica_open("b"), *whole = replica_open("c");
+	int64_t revision;
+	char *text;
+	bool same;
+	int i;
+
+	srand(1);
+	check(!apply(r, "{settings:{history:24}}") && !apply(restarted, "{settings:{history:24}}"));
+	for (i = 0; i < 3000; i++) {
+		snprintf(tap_note, sizeof(tap_note), "step %d: ", i);
+		text = draw_entry(r->store->state.revision);
+		same = apply(r, "%s", text) == apply(restarted, "%s", text);
+		if (!strstr(text, "compact"))
+			apply(whole, "%s", text);
+		free(text);
+		check(same);
+		if (i % 13)
+			continue;
+		check(replicas_agree(r, restarted));
+		(i % 2 ? replica_reopen : replica_reload)(restarted);
+		revision = MAX(r->store->state.compacted, 1);
+		revision += rand() % (r->store->state.revision - revision + 1);
+		text = strdup(keys_at(whole, revision));
+		same = is(keys_at(restarted, revision), text);
+		free(text);
+		check(same);
+	}
+	check(r->store->state.compacted > 1000);
+}
+
+int main(void)
+{
+	run(e1_only_a_change_takes_a_revision);
+	run(e2_a_txn_with_a_late_fault_changes_nothing);
+	run(e2_operations_see_earlier_ones_and_compares_do_not);
+	run(e2_a_put_may_keep_the_value_that_its_txn_has_deleted);
+	run(e3_the_quota_is_in_the_log);
+	run(e3_a_later_format_waits_for_all_servers);
+	run(e3_an_unknown_field_does_not_reach_the_log);
+	run(e7_compaction_keeps_the_changes_at_its_revision);
+	run(e7_the_revision_outlasts_all_keys);
+	run(e8_a_snapshot_has_history_and_leases);
+	run(e8_a_short_snapshot_is_refused);
+	run(e10_an_expiry_is_void_after_a_renewal);
+	run(e13_pieces_outlast_a_snapshot_and_count_once);
+	run(e13_the_log_alone_drops_unfinished_pieces);
+	run(e14_e15_a_recovery_lifts_the_revision_and_changes_the_id);
+	run(e16_deep_nesting_is_refused);
+	run(e16_a_bad_value_changes_nothing);
+	run(e16_history_is_bounded_by_revisions_and_by_bytes);
+	run(e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest);
+	run(e17_no_damaged_page_passes_for_sound);
+	run(long_keys_keep_their_order);
+	run(an_import_keeps_revisions_and_serves_nothing_before_its_end);
+	run(restarts_and_snapshots_change_nothing);
+	replicas_close();
+	return finish();
+}
