@@ -67,7 +67,7 @@ static void one_call_takes_many_values_of_any_length(void)
 
 	for (i = 0; i < VALUES; i++)
 		values[i] = (struct paxos_channel_value){
-			(uintptr_t)(bytes + i), i % 30 == 7 ? PAXOS_VALUE_MAX : i,
+			(uintptr_t)(bytes + i), i % 30 == 7 ? PAXOS_VALUE_MAX : i, 0,
 		};
 	submit(VALUES);
 	expect(!paxosnl_entry_dump(nl, group, 1, 0, entry_cb, &seen) && seen == VALUES);
@@ -75,7 +75,7 @@ static void one_call_takes_many_values_of_any_length(void)
 
 static void descriptor_is_readable_while_results_wait(void)
 {
-	struct pollfd p = { paxosnl_channel_fd(ch), POLLIN };
+	struct pollfd p = { .fd = paxosnl_channel_fd(ch), .events = POLLIN };
 	struct paxos_channel_enter e = submission(1);
 
 	e.max_runs = 0;
