@@ -1349,7 +1349,7 @@ static void release_is_reported_once(void)
 
 static void failed_application_gives_up_its_claims(void)
 {
-	struct paxosnl_lock *held, *waiting, *timed, *next, *later;
+	struct paxosnl_lock *held, *waiting, *timed, *next, *later, *none;
 	int64_t promised;
 
 	begin();
@@ -1365,7 +1365,10 @@ static void failed_application_gives_up_its_claims(void)
 	check(paxosnl_log_run(at(0), 0) && errno == ECANCELED);
 	check(paxosnl_lock_state(held) == PAXOSNL_LOCK_LOST && !paxosnl_lock_left(timed));
 	check(paxosnl_lock_wait(waiting, 0) == PAXOSNL_FAILED && errno == ECANCELED);
-	check(paxosnl_lock_open(at(0), "z", TTL, &held) == PAXOSNL_FAILED && errno == ECANCELED);
+	check(paxosnl_lock_open(at(0), "z", TTL, &none) == PAXOSNL_FAILED && errno == ECANCELED);
+	pass(2, 2, 0);
+	check(!holds(1, next));
+	paxosnl_lock_close(held);
 	pass(2, 2, 0);
 	check(holds(1, next));
 	while (ms < promised + TTL && !holds(1, later)) {

@@ -247,7 +247,7 @@ def test_exception_in_apply_ends_the_application_and_its_locks():
 
     with at(0, Sum()) as log, at(1) as other:
         with raises(paxos.LockLost), log.lock('timed', ttl=10 * PATIENT) as timed, \
-                raises(paxos.LockLost), log.election('e', ttl=10 * PATIENT) as elected:
+                raises(paxos.LockLost), log.election('e', ttl=2) as elected:
             assert timed.left > PATIENT
             with raises(paxos.NoResult) as caught:
                 log.execute(b'no number')

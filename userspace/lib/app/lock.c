@@ -31,7 +31,6 @@
  * @token: fencing token (instance at which the claim got the lock), 0 = the claim has never held
  *	the lock
  * @until: time at which this process loses the lock, unless the claim is renewed
- * @promised: the highest @until that paxosnl_lock_left() has told
  * @pending: number of requests without a result
  * @applied: the last successful request of this lock is in the log at or below this instance. The
  *	lock ignores the handle's view of the claims until the view has reached this instance,
@@ -58,7 +57,6 @@ struct paxosnl_lock {
 	enum paxosnl_lock_state state;
 	uint64_t token;
 	uint64_t until;
-	uint64_t promised;
 	unsigned int pending;
 	uint64_t applied;
 	unsigned int logs;
@@ -439,13 +437,12 @@ unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock)
 {
 	const uint64_t now = nl_uptime();
 
-	((struct paxosnl_lock *)lock)->promised = MAX(lock->promised, lock_until(lock));
 	return (unsigned int)(MAX(lock_until(lock), now) - now);
 }
 
 /*
- * The application has ended, so another process must take over. The program may have begun work
- * within the time that paxosnl_lock_left() has told. Such a claim is left to expire.
+ * The application has ended, so another process must take over. Another thread may still work
+ * under a held lock, so that claim stays until the program closes it, or until it expires.
  */
 void locks_give_up(struct paxosnl_log *log)
 {
@@ -457,10 +454,10 @@ void locks_give_up(struct paxosnl_log *log)
 		if (!lock_is_live(lock))
 			continue;
 		lock_end(lock, ESTALE, log->stuck.why);
-		if (!lock->token)
-			lock->failure = log->stuck;
-		if (nl_uptime() >= lock->promised)
-			lock_request(lock, CLAIM_RELEASE);
+		if (lock->token)
+			continue;
+		lock->failure = log->stuck;
+		lock_request(lock, CLAIM_RELEASE);
 	}
 	writer_step(&log->requests);
 }

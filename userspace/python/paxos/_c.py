@@ -10,7 +10,7 @@ from typing import Any
 from ._errors import Failed
 
 OK, FAILED, REFUSED, NOT_KNOWN, NO_RESULT = range(5)
-LOCK_WAITING, LOCK_HELD = range(2)
+LOCK_WAITING = 0
 IN_FLIGHT = 1024
 NAME_MAX = 255
 

@@ -43,6 +43,7 @@ class Call:
     future: Future[Any]
     finish: Callable[['Call', Receipt], Any]
     refusal_is_false: bool = False
+    is_value: bool = False
     applied: Any = None
 
 
@@ -218,8 +219,8 @@ class Handle:
                 error = self._error(raw.status, raw.error, raw.why)
                 error.receipt = receipt if receipt.client else None
                 # Otherwise a later value would overtake this one, and wait for another timeout.
-                if self._backlog and (raw.status in (_c.REFUSED, _c.NOT_KNOWN) or
-                                      raw.error == errno.ETIMEDOUT):
+                if self._backlog and call.is_value and (
+                        raw.status in (_c.REFUSED, _c.NOT_KNOWN) or raw.error == errno.ETIMEDOUT):
                     self._backlog = False
                     self._drop_jobs(raw.error, f'an earlier one has failed: {error.strerror}')
                 raise error
@@ -350,7 +351,8 @@ class Handle:
                finish: Callable[[Call, Receipt], T], refusal_is_false: bool = False,
                unsent: type[Error] = NotKnown) -> Future[T]:
         def job(future: Future[T]) -> None:
-            self.start(function, (self.log, *arguments), Call(future, finish, refusal_is_false))
+            self.start(function, (self.log, *arguments),
+                       Call(future, finish, refusal_is_false, is_value=unsent is Refused))
         return self.queue(job, unsent)
 
     @staticmethod

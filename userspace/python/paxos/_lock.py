@@ -29,16 +29,14 @@ class BaseLock:
         if timeout is not None and (timeout or value is not None):
             _c.milliseconds('timeout', timeout)
         self._lock = ctypes.c_void_p()
-        self._until = self._promised = 0.0
+        self._until = 0.0
         self._gone: Future[None] = running()
         self._used = self._released = self._lost = False
 
     @property
     def left(self) -> float:
         """Seconds for which the lock is held even if no renewal succeeds; 0 = it is not held."""
-        # The order matters: _watch() reads the promise after it has cleared _until.
-        self._promised = until = max(self._promised, self._until)
-        return max(until - now(), 0.0) if self.held else 0.0
+        return max(self._until - now(), 0.0) if self.held else 0.0
 
     @property
     def held(self) -> bool:
@@ -69,15 +67,9 @@ class BaseLock:
             return
         # Read the clock first, so that a delay shortens the time.
         self._until = now() + lib.paxosnl_lock_left(self._lock) / 1000
-        state = lib.paxosnl_lock_state(self._lock)
         if self._acquired.done():
-            # The library leaves the claim to expire, because it has told this thread the time.
-            if state != _c.LOCK_HELD and self._handle.ended.done():
-                self._until = 0.0
-                if now() >= self._promised:
-                    self._close()
             return
-        waits = state == _c.LOCK_WAITING
+        waits = lib.paxosnl_lock_state(self._lock) == _c.LOCK_WAITING
         status = lib.paxosnl_lock_wait(self._lock, 0)
         if not status:
             self.token = lib.paxosnl_lock_token(self._lock)
