@@ -24,7 +24,9 @@ static int load(FILE *file, void *count)
 
 int main(int argc, char **argv)
 {
-	const struct paxosnl_application app = { .apply = apply, .save = save, .load = load };
+	const struct paxosnl_application app = {
+		.apply = apply, .save = save, .load = load, .topic = "counter",
+	};
 	enum paxosnl_status status;
 	struct paxosnl_log *log;
 	long count = 0;
@@ -33,13 +35,16 @@ int main(int argc, char **argv)
 	if (!status)
 		status = paxosnl_log_follow(log, &app, &count);
 	if (!status)
-		status = paxosnl_log_append(log, NULL, "+", 1, NULL);
+		status = paxosnl_log_append(log, app.topic, "+", 1, NULL);
 	if (!status)
 		status = paxosnl_log_sync(log);
 	if (status)
 		fprintf(stderr, "counter: %s\n", paxosnl_log_error(log));
 	else
 		printf("%ld\n", count);
+	/* The log is not trimmed beyond a value that no snapshot has. */
+	if (!status)
+		paxosnl_log_save(log);
 	paxosnl_log_close(log);
 	return status;
 }

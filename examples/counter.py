@@ -3,7 +3,7 @@ import paxos
 
 
 class Counter(paxos.StateMachine):
-    count = 0
+    topic, count = 'counter', 0
 
     def apply(self, entry: paxos.Entry) -> int:
         self.count += entry.value == b'+'

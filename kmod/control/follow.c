@@ -143,11 +143,16 @@ static u32 shown_length(const struct paxos_value *value)
 	return value->length;
 }
 
+static u32 skimmed_length(const struct paxos_value *value)
+{
+	if (value->kind == PAXOS_KIND_TOPIC && value->length)
+		return min(value->length, 1u + (value->pages ? *value->page[0] : value->bytes[0]));
+	return value->kind == PAXOS_KIND_VALUE ? 0 : shown_length(value);
+}
+
 static u32 copied_length(const struct paxos_value *value, bool skims)
 {
-	if (unlikely(skims) && (value->kind == PAXOS_KIND_VALUE || value->kind == PAXOS_KIND_TOPIC))
-		return 0;
-	return shown_length(value);
+	return unlikely(skims) ? skimmed_length(value) : shown_length(value);
 }
 
 static u32 entry_size(u32 length)

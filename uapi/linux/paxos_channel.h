@@ -264,9 +264,9 @@ struct paxos_channel_entry {
  * both cases the last three fields are valid. It fails with EBUSY while another thread reads from
  * the same channel.
  *
- * PAXOS_CHANNEL_SKIM is the same call for a reader that needs no application's bytes. An entry of
- * PAXOS_KIND_VALUE or PAXOS_KIND_TOPIC has its length, but the next entry follows at once. Release
- * 0.2 fails with ENOTTY.
+ * PAXOS_CHANNEL_SKIM is the same call for a reader that needs no application's bytes. Each entry
+ * has its whole length, but one of PAXOS_KIND_VALUE comes without bytes, and one of
+ * PAXOS_KIND_TOPIC ends after the topic's name. Release 0.2 fails with ENOTTY.
  */
 struct paxos_channel_read {
 	struct paxos_channel_call call;

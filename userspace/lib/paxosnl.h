@@ -183,7 +183,7 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  *
  * - ECANCELED: a callback of the application has failed.
  * - EBADMSG: the snapshot is damaged.
- * - EMEDIUMTYPE: the node's snapshot belongs to an application with another name or topic.
+ * - EMEDIUMTYPE: the group or its snapshot belongs to an application with another name or topic.
  * - ENODEV: the handle was made from a channel, whose group was stopped or deleted.
  * - ESTALE: the group was replaced by another group with the same name, or the state of a service
  *   does not come from this log.
@@ -588,7 +588,7 @@ enum paxosnl_status paxosnl_log_save_begin(struct paxosnl_log *log, paxosnl_done
  *   command's effect, but "apply" never sees the command. This happens only at a node that lags.
  * * PAXOSNL_NO_RESULT with ETIMEDOUT or an error of paxosnl_log_run(), if the application has not
  *   reached the entry. It may still apply the entry later, without the request.
- * * PAXOSNL_FAILED with EMEDIUMTYPE if the node's snapshot belongs to another application, or with
+ * * PAXOSNL_FAILED with EMEDIUMTYPE if the group belongs to another application, or with
  *   the error that has ended the application. The command is not submitted.
  * * Otherwise the errors of paxosnl_log_append(). After PAXOSNL_NOT_KNOWN, paxosnl_log_resolve()
  *   tells whether the command is applied, but not its result.

@@ -631,8 +631,8 @@ static void reader_loads_and_changes_nothing(void)
 	int fd;
 
 	begin();
-	check(!follow(save) && !append("a") && synced("a"));
-	kernel->trim = 1;
+	check(!follow(save) && !append("a") && synced("a") && !paxosnl_log_save(handle));
+	kernel->trim = 2;
 	permit("", "0");
 	refused(follow(save), EPERM, "reading only: root must run");
 	check(says("leave out the application's \"save\""));
@@ -644,7 +644,7 @@ static void reader_loads_and_changes_nothing(void)
 	fd = greet("read", &reply);
 	check(__wrap_ioctl(fd, PAXOS_CHANNEL_OPEN, &further) && errno == EPERM);
 	close(fd);
-	check(!node_has("wanted") && kernel->prefix == 1);
+	check(!node_has("wanted") && kernel->prefix == 2);
 	permit("", "0600");
 	become(own);
 	check(!unlink(path_of("run/g/write")));
@@ -843,7 +843,7 @@ static void tool_uses_the_socket(void)
 	check(tool("log follow g") == EXIT_REFUSED && strstr(said, "service allow g user"));
 	check(tool("log barrier g") == EXIT_REFUSED && strstr(said, "service allow g user"));
 	check(tool("log show g") == EXIT_REFUSED && strstr(said, "service allow g user"));
-	check(tool("log outcome g client 5 sequence 1") == EXIT_UNKNOWN && kernel->prefix == 4);
+	check(tool("log outcome g client 5 sequence 1") == EXIT_UNKNOWN && kernel->prefix == 5);
 }
 
 static void backup_needs_the_capability(void)

@@ -82,7 +82,7 @@ static struct paxosnl_entry entries[ENTRIES];
 static uint64_t decided, trim, locked, closed, dumped;
 static int64_t ms;
 static int refusal;
-static uint8_t identity;
+static uint8_t identity, policy;
 static bool repeats, swaps, overruns;
 /* The module has channels that read. Each test runs with them and without. */
 static bool reads;
@@ -204,7 +204,7 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 		.has_incarnation = true, .incarnation = { identity },
 		.prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
-		.log_size = 1 << 30, .trim_policy = PAXOS_TRIM_MANUAL,
+		.log_size = 1 << 30, .trim_policy = policy,
 	};
 	return 0;
 }
@@ -297,7 +297,7 @@ static void channel_status(struct paxosnl_channel *ch, struct paxos_channel_stat
 	*s = (struct paxos_channel_status){
 		.state = s->state | PAXOS_CHANNEL_JOINED, .node = 1, .prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
-		.log_size = 1 << 30, .trim_policy = PAXOS_TRIM_MANUAL,
+		.log_size = 1 << 30, .trim_policy = policy,
 		.barrier = ch->reached, .barrier_instance = ch->point,
 	};
 }
@@ -439,6 +439,7 @@ static void begin(void)
 	ms = 0;
 	refusal = 0;
 	repeats = false;
+	policy = PAXOS_TRIM_MANUAL;
 	for (i = 0; i < NODES; i++) {
 		at(i);
 		check(!paxosnl_log_open(&here->log, "g") && !paxosnl_open(&nl));
@@ -1183,6 +1184,237 @@ static void command_of_a_second_application_is_not_submitted(void)
 	check(!paxosnl_log_execute(at(1), NULL, "2", 1, NULL, NULL) && sums[1].total == 3);
 }
 
+/* Topics and the registry */
+
+static struct paxosnl_service saver_of(const char *topic)
+{
+	struct paxosnl_service service = saver;
+
+	service.topic = topic;
+	return service;
+}
+
+static void delete_files(void)
+{
+	check(!system("rm -rf \"$PAXOS_STATE_DIR\"/*"));
+}
+
+/* Start an application that saves nothing. Returns its sum, or -1 if it has no state. */
+static int64_t sum_from_start(const char *topic)
+{
+	struct paxosnl_service service = loader;
+
+	service.topic = topic;
+	serve(1, service, NULL);
+	paxosnl_log_set_timeout(at(1), 20);
+	if (!paxosnl_log_sync(at(1)))
+		return (int64_t)sums[1].total;
+	check(strstr(paxosnl_log_error(at(1)), "only sessions"));
+	return -1;
+}
+
+static void application_starts_empty_if_none_of_its_values_is_trimmed(void)
+{
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	check(!paxosnl_log_append(at(0), "a", "1", 1, NULL));
+	decide_bytes(PAXOS_KIND_TOPIC, 7, 5, "\1b9");
+	decide((struct paxosnl_entry){
+		.kind = PAXOS_KIND_TOPIC, .client = 8, .sequence = 1,
+		.value = "\3c\0x4", .length = 5,
+	});
+	trim_all();
+	check(!paxosnl_log_append(at(0), "b", "2", 1, NULL));
+	append_each(0, "3");
+	check(sum_from_start("b") == 2 && sum_from_start(NULL) == 3 && !sums[1].loads);
+	check(sum_from_start("a") < 0 && sum_from_start("c") < 0);
+	check(sum_from_start(PAXOSNL_ALL_TOPICS) < 0);
+	/* Only the file "sessions" has the proof now. */
+	check(!paxosnl_snapshot_save(at(2)->nl, "g", decided, NULL, NULL));
+	check(sum_from_start("b") == 2);
+	trim_all();
+	check(sum_from_start("b") < 0 && sum_from_start(NULL) < 0 && !sum_from_start("d"));
+	policy = PAXOS_TRIM_KEEP;
+	check(sum_from_start("d") < 0);
+}
+
+static void application_keeps_its_state_if_it_has_missed_no_value(void)
+{
+	struct sum *a;
+
+	begin();
+	a = serve(0, saver_of("a"), NULL);
+	serve(1, saver_of("a"), NULL);
+	check(!paxosnl_log_append(at(2), "a", "1", 1, NULL) && !paxosnl_log_sync(at(0)));
+	append_each(2, "23");
+	save_and_trim(1, 3);
+	check(!paxosnl_log_sync(at(0)) && a->total == 1 && !a->loads);
+	check(!paxosnl_log_append(at(2), "a", "4", 1, NULL));
+	save_and_trim(1, 4);
+	check(!paxosnl_log_sync(at(0)) && a->total == 5 && a->loads == 1);
+}
+
+/* This is the table that a snapshot of an earlier release gives. */
+static void snapshot_without_topics_proves_nothing(void)
+{
+	struct paxosnl_sessions *t;
+	struct store st;
+
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	check(!paxosnl_log_append(at(0), "a", "1", 1, NULL));
+	check(!paxosnl_sessions_open(&t, 1) && !store_init(&st, at(2)->nl, "g"));
+	sessions_reset(t, decided, 0);
+	check(!store_save(&st, t, NULL, NULL, NULL));
+	paxosnl_sessions_close(t);
+	trim = decided;
+	check(sum_from_start("b") < 0 && sum_from_start(NULL) < 0);
+	check(!paxosnl_log_append(at(2), "a", "1", 1, NULL));
+	trim_all();
+	check(sum_from_start("b") < 0 && sum_from_start(NULL) < 0);
+}
+
+static void append_topics(unsigned int from, unsigned int to)
+{
+	char value[16];
+
+	for (; from < to; from++) {
+		snprintf(value, sizeof(value), "\5%05u1", from);
+		decide_bytes(PAXOS_KIND_TOPIC, 1000 + from, 1, value);
+	}
+}
+
+static void full_table_of_topics_keeps_only_that_of_the_application(void)
+{
+	struct paxosnl_sessions *t;
+	struct store st;
+
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	append_topics(0, TOPICS_MAX - 1);
+	trim_all();
+	check(sum_from_start("00000") < 0 && sum_from_start("16382") < 0);
+	check(!sum_from_start("16383"));
+	serve(0, saver_of("own"), NULL);
+	check(!paxosnl_log_sync(at(0)));
+	append_topics(TOPICS_MAX - 1, TOPICS_MAX + 1);
+	check(!store_init(&st, at(2)->nl, "g") && !reader_sessions(&st, 0, &t));
+	check(sessions_topics(t)->count == 2 && !topics_last(sessions_topics(t), "own"));
+	check(topics_last(sessions_topics(t), "00000") == decided - 1);
+	check(topics_last(sessions_topics(t), "16384") == decided);
+	check(!topics_last(sessions_topics(t), ""));
+	paxosnl_sessions_close(t);
+}
+
+static void supplied_state_forbids_an_empty_start(void)
+{
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	check(!paxosnl_log_append(at(0), "a", "1", 1, NULL));
+	trim_all();
+	check(!system("cd \"$PAXOS_STATE_DIR\" && cp -a g.node1 other"));
+	check(!paxosnl_snapshot_save(at(0)->nl, "g", decided, load_nothing, NULL) && decided == 2);
+	check(!paxosnl_snapshot_save(at(0)->nl, "g", decided, load_nothing, NULL) && decided == 2);
+	check(!system("cd \"$PAXOS_STATE_DIR\" && rm -r g.node1 && mv other g.node1"));
+	check(sum_from_start("b") < 0);
+}
+
+static void application_registers_before_its_first_value(void)
+{
+	struct registry registry;
+
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	serve(0, saver_of("a"), NULL);
+	nodes[0].cut = true;
+	check(paxosnl_log_execute(at(0), "a", "9", 1, NULL, NULL) == PAXOSNL_REFUSED);
+	check(strstr(paxosnl_log_error(at(0)), "not registered"));
+	nodes[0].cut = false;
+	check(!paxosnl_log_execute(at(0), "a", "1", 1, NULL, NULL) && sums[0].total == 1);
+	check(registry_decode(&registry, &entries[1]) == REGISTRY_ADD);
+	check(!strcmp(registry.label.topic, "a") && !at(0)->admission);
+	serve(0, saver_of("a"), NULL);
+	check(!paxosnl_log_sync(at(0)) && entries[decided].kind == PAXOS_KIND_TOPIC);
+	check(!paxosnl_log_sync(follow(2, PAXOSNL_ALL_TOPICS, 1)) && !strcmp(applied, "a:1"));
+	check(!sessions_claims(at(2)->reader->sessions)->holders);
+}
+
+/* The nodes of this test share a directory, so delete the files that would tell. */
+static void second_application_is_refused_at_a_node_without_a_snapshot(void)
+{
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	serve(0, saver_of("a"), NULL);
+	check(!paxosnl_log_sync(at(0)) && decided == 1);
+	delete_files();
+	serve(1, saver_of("b"), NULL);
+	check(paxosnl_log_append(at(1), "b", "1", 1, NULL) == PAXOSNL_FAILED);
+	check(errno == EMEDIUMTYPE && strstr(paxosnl_log_error(at(1)), "paxosctl cluster create"));
+	check(paxosnl_log_append(at(1), "b", "1", 1, NULL) == PAXOSNL_FAILED);
+	serve(1, saver_of("b"), NULL);
+	check(paxosnl_log_execute(at(1), "b", "1", 1, NULL, NULL) == PAXOSNL_FAILED);
+	check(errno == EMEDIUMTYPE && decided == 1);
+	check(system("test -e \"$PAXOS_STATE_DIR\"/g.node1/snapshot"));
+}
+
+static int sum_load_nothing(int fd, void *data)
+{
+	return 0;
+}
+
+static void state_without_a_label_lets_another_application_register(void)
+{
+	struct paxosnl_service renamed = saver_of(NULL);
+
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	serve(0, saver_of("a"), NULL);
+	check(!paxosnl_log_sync(at(0)));
+	check(!paxosnl_snapshot_save(at(2)->nl, "g", decided, load_nothing, NULL));
+	renamed.load = sum_load_nothing;
+	serve(0, renamed, NULL);
+	check(!paxosnl_log_execute(at(0), NULL, "1", 1, NULL, NULL) && !paxosnl_log_save(at(0)));
+	delete_files();
+	serve(1, saver_of("a"), NULL);
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == EMEDIUMTYPE);
+}
+
+static void first_of_two_applications_gets_the_group(void)
+{
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	append_each(2, "1");
+	check(!paxosnl_log_sync(at(1)));
+	nodes[1].deaf = true;
+	serve(0, saver_of("a"), NULL);
+	check(!paxosnl_log_sync(at(0)));
+	delete_files();
+	serve(1, saver_of("b"), NULL);
+	n_receipts = 0;
+	check(!paxosnl_log_submit(at(1), "b", "1", 1, keep_receipt, NULL));
+	pass(10, 2, 0);
+	check(decided == 3 && system("test -e \"$PAXOS_STATE_DIR\"/g.node1/snapshot"));
+	nodes[1].deaf = false;
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == EMEDIUMTYPE);
+	check(n_receipts == 1 && receipts[0].error == EMEDIUMTYPE && decided == 3);
+}
+
+static void running_application_registers_again_after_a_retirement(void)
+{
+	struct registry registry;
+	struct store st;
+	uint64_t at_end;
+
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	serve(0, saver_of("a"), NULL);
+	check(!paxosnl_log_sync(at(0)) && !store_init(&st, at(2)->nl, "g"));
+	check(!registry_submit(&st, REGISTRY_RETIRE, TTL, &at_end) && at_end == 2);
+	check(!registry_read(at(2)->nl, "g", &registry) && !registry.instance);
+	check(!paxosnl_log_sync(at(0)) && at(0)->reader->saved == 3);
+	check(!registry_read(at(2)->nl, "g", &registry) && registry.instance == 3);
+}
+
 /* Fork */
 
 static bool child_succeeds(pid_t pid)
@@ -1783,6 +2015,16 @@ static void run_all(void)
 	run(close_waits_for_a_save);
 	run(second_application_is_refused);
 	run(command_of_a_second_application_is_not_submitted);
+	run(application_starts_empty_if_none_of_its_values_is_trimmed);
+	run(application_keeps_its_state_if_it_has_missed_no_value);
+	run(snapshot_without_topics_proves_nothing);
+	run(full_table_of_topics_keeps_only_that_of_the_application);
+	run(supplied_state_forbids_an_empty_start);
+	run(application_registers_before_its_first_value);
+	run(second_application_is_refused_at_a_node_without_a_snapshot);
+	run(state_without_a_label_lets_another_application_register);
+	run(first_of_two_applications_gets_the_group);
+	run(running_application_registers_again_after_a_retirement);
 	run(handle_belongs_to_its_first_user_after_fork);
 	run(child_saves_although_a_save_stays_in_the_parent);
 	run(queue_is_fair_and_tokens_are_instances);

@@ -345,8 +345,8 @@ static void reader_saves_again_after_a_full_disk_and_after_damage(void)
 	sync_error = 0;
 	sleep(1);
 	check(!catch_up(r) && saved() == 1);
-	/* The index follows the state and the label. */
-	flip("snapshot", sizeof(state) + sizeof(struct claim_record) + 1);
+	/* The index follows the state, the summary and the label. */
+	flip("snapshot", sizeof(state) + 2 * sizeof(struct claim_record) + 1);
 	check(!saved());
 	sleep(1);
 	check(!catch_up(r) && saved() == 1);

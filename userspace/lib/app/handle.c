@@ -260,6 +260,25 @@ static bool log_step_reader(struct paxosnl_log *log)
 	return rc > 0;
 }
 
+/* Like log_step_reader(). An application that runs after its retirement registers again. */
+static bool log_step_application(struct paxosnl_log *log)
+{
+	bool more = (log->admission && admit_check(log)) || log_step_reader(log);
+	struct reader *r = log->reader;
+	const uint64_t retired = sessions_registry(r->sessions)->retired;
+
+	if (retired > log->retired && reader_saves(r) && !admit_begin(log)) {
+		log->retired = retired;
+		r->saved = r->saved > retired ? r->saved : 0;
+		r->flushed.stored = 0;
+		return true;
+	}
+	/* The first snapshot comes before the first result. */
+	if (log->admission && admit_step(log))
+		more = log_step_reader(log);
+	return more;
+}
+
 static bool log_step_view(struct paxosnl_log *log)
 {
 	const int rc = view_step(&log->view, log->nl, log->group);
@@ -327,7 +346,7 @@ static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
 	if (b->reached && log->reader && reader_is_ahead(log->reader)) {
 		if (reader_doubt(log->reader, b->instance))
 			log->look_at = 0;
-	} else if (b->reached && !stuck->status &&
+	} else if (b->reached && !stuck->status && !log->values.held &&
 		   (!log->reader || reader_instance(log->reader) >= b->instance)) {
 		return true;
 	}
@@ -524,7 +543,7 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 		log_read_news(log, &status);
 	if (nl_now() >= log->look_at) {
 		log->look_at = log->follows ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
-		if (log->reader && log_step_reader(log))
+		if (log->reader && log_step_application(log))
 			log->look_at = 0;
 		if (log->watches && log_step_view(log))
 			log->look_at = 0;
@@ -669,6 +688,7 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	 * Drop the reader, the barriers and the values before paxosnl_log_flush() runs. Their
 	 * callbacks must not be called, because the program may have freed the callbacks' data.
 	 */
+	admit_free(log);
 	reader_close(log->reader);
 	log->reader = NULL;
 	while ((b = log->barriers)) {
@@ -819,6 +839,11 @@ static enum paxosnl_status log_follow(struct paxosnl_log *log,
 		return log_fail(log, ENOMEM, NULL);
 	if (!status && service)
 		reader_serve(log->reader, service);
+	if (!status && saves && admit_begin(log)) {
+		reader_close(log->reader);
+		log->reader = NULL;
+		return log_fail(log, ENOMEM, NULL);
+	}
 	log_arm(log);
 	return status;
 }
@@ -930,6 +955,8 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 		return log_fail(log, EINVAL, "invalid topic: \"*\" stands for all topics");
 	rc = writer_add(&log->values, topic ? PAXOS_KIND_TOPIC : PAXOS_KIND_VALUE, topic, value,
 			length, done ? : log_keep_failure, done ? data : log);
+	if (log->values.held)
+		log->look_at = 0;
 	log_arm(log);
 	if (rc == -EMSGSIZE)
 		return log_fail(log, EMSGSIZE, "the value and its topic exceed 32768 bytes");

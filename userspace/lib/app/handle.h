@@ -46,6 +46,8 @@ STAILQ_HEAD(command_list, command);
  * @unflushed: first failure since the last paxosnl_log_flush(). Only two kinds of submissions
  *	count: values that have no callback, and releases of locks.
  * @reader: passes the log to the application, NULL = there is no application
+ * @admission: see admit.c; NULL = the application needs none, or has it
+ * @retired: the last retirement that the reader has read
  * @stuck: why the reader cannot go on
  * @stuck_until: earliest time of its next attempt
  * @gave_up: the application has ended, and the locks are given up
@@ -87,6 +89,8 @@ struct paxosnl_log {
 	struct writer requests;
 	struct failure unflushed;
 	struct reader *reader;
+	struct admission *admission;
+	uint64_t retired;
 	struct failure stuck;
 	uint64_t stuck_until;
 	bool gave_up;
@@ -138,6 +142,13 @@ void log_wait_init(struct log_wait *wait);
 void log_wait_cb(const struct paxosnl_receipt *receipt, void *wait);
 enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
 			       struct log_wait *wait, struct paxosnl_receipt *receipt);
+
+/* admit.c */
+
+int admit_begin(struct paxosnl_log *log);
+bool admit_check(struct paxosnl_log *log);
+bool admit_step(struct paxosnl_log *log);
+void admit_free(struct paxosnl_log *log);
 
 /* command.c */
 

@@ -77,7 +77,8 @@ int flushed_store(struct reader *r)
 	struct flushed *f = &r->flushed;
 	int rc;
 
-	if (r->saver || !f->instance || f->instance < r->st.group.trim || flushed_pauses(f))
+	if (r->saver || r->unadmitted || !f->instance || f->instance < r->st.group.trim ||
+	    flushed_pauses(f))
 		return 0;
 	if (f->stored && !flushed_is_urgent(r) &&
 	    (f->instance <= f->stored || !reader_fills(r, f->stored, f->instance, STORE_DUE)))
@@ -94,4 +95,15 @@ int flushed_store(struct reader *r)
 		r->checked_at = f->stored_at;
 	}
 	return rc;
+}
+
+/* The log is not trimmed beyond a value that the last stored position lacks. */
+void flushed_end(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+
+	if (!reader_is_durable(r) || r->broken || reader_is_ahead(r) || f->instance <= f->stored)
+		return;
+	f->stored = 0;
+	flushed_store(r);
 }

@@ -26,6 +26,9 @@
 /* A busy reader looks at this interval, in microseconds, whether a member waits for a snapshot. */
 #define READER_LISTEN	20000
 
+/* A program that has saved the first state waits this many ms for the group to learn of it. */
+#define SEED_TIMEOUT	2000
+
 /* A step reads at most this many entries, so that its caller can renew locks in between. */
 #define READER_CHUNK	1024
 
@@ -234,10 +237,18 @@ int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
 	return rc;
 }
 
+/* If the entry fails, the next save tries again, and the helpers' search finds the state. P22a */
 int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instance,
 			  paxosnl_state_cb save, void *data)
 {
-	return snapshot_save_as(nl, group, instance, NULL, save, data);
+	const int rc = snapshot_save_as(nl, group, instance, NULL, save, data);
+	struct registry registry;
+	struct store st;
+
+	if (!rc && save && !store_init(&st, nl, group) && st.group.trim_policy == PAXOS_TRIM_AUTO &&
+	    !registry_read(nl, group, &registry) && (!registry.seeded || registry.labelled))
+		registry_submit(&st, REGISTRY_ADD, SEED_TIMEOUT, &instance);
+	return rc;
 }
 
 /* Like snapshot_save_as(), for a caller that has the sessions, and so needs no earlier snapshot. */
@@ -313,13 +324,9 @@ void reader_close(struct reader *r)
 		return;
 	if (r->saver)
 		reader_end_save(r);
+	flushed_end(r);
 	paxosnl_sessions_close(r->sessions);
 	free(r);
-}
-
-static bool reader_loads(const struct reader *r)
-{
-	return r->app.load || r->service.load;
 }
 
 /*
@@ -548,6 +555,8 @@ static int reader_load(struct reader *r)
 					      reader_instance(r) + 1);
 		return r->broken ? : rc;
 	}
+	if (reader_pass(r))
+		return 0;
 	rc = reader_find(&r->st, r->sessions, &s);
 	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA,
@@ -703,7 +712,7 @@ static bool reader_is_due(struct reader *r)
 	const uint64_t instance = reader_instance(r);
 	const struct paxosnl_group *g = &r->st.group;
 
-	if (!reader_saves(r) || r->unsaved || r->saver || instance > g->prefix ||
+	if (!reader_saves(r) || r->unsaved || r->saver || r->unadmitted || instance > g->prefix ||
 	    (r->save_at && nl_now() < r->save_at))
 		return false;
 	if (reader_is_durable(r))

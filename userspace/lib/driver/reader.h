@@ -65,6 +65,8 @@ struct flushed {
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @label_checked: reader_check_label() has succeeded
+ * @unadmitted: the application may not be the one of the group, so no snapshot is due
+ * @missed: an instance that may have a value for the application, so no reader_pass() gets beyond
  * @broken: error that left the application's state unknown, 0 = none
  * @saved: instance of the last snapshot that contains the application's state, 0 = none
  * @checked_at: when the reader last looked for the snapshot file or failed to save, in microseconds
@@ -93,6 +95,8 @@ struct reader {
 	uint64_t target;
 	bool begun;
 	bool label_checked;
+	bool unadmitted;
+	uint64_t missed;
 	int broken;
 	uint64_t saved;
 	uint64_t checked_at;
@@ -140,6 +144,11 @@ static inline uint64_t reader_instance(const struct reader *r)
 	return paxosnl_sessions_next(r->sessions) - 1;
 }
 
+static inline bool reader_loads(const struct reader *r)
+{
+	return r->app.load || r->service.load;
+}
+
 static inline bool reader_saves(const struct reader *r)
 {
 	return r->app.save || r->service.save;
@@ -165,6 +174,7 @@ int reader_check_label(struct reader *r);
 int reader_step(struct reader *r);
 int reader_save(struct reader *r);
 int reader_end_save(struct reader *r);
+bool reader_pass(struct reader *r);
 
 /* flushed.c */
 
@@ -172,8 +182,13 @@ bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fra
 bool flushed_is_due(const struct reader *r);
 int flushed_begin(struct reader *r);
 int flushed_store(struct reader *r);
+void flushed_end(struct reader *r);
 
 int view_step(struct view *v, struct paxosnl *nl, const char *group);
+
+int registry_read(struct paxosnl *nl, const char *group, struct registry *registry);
+int registry_submit(const struct store *st, enum registry_verb verb, uint32_t timeout,
+		    uint64_t *instance);
 
 bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
 		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1]);

@@ -156,6 +156,12 @@ void writer_give_up(struct writer *w, int error, const char *why)
 	}
 }
 
+/* Like writer_give_up(), for an error that need not come from the group. */
+void writer_fail(struct writer *w, int error, bool refused, const char *why)
+{
+	writer_give_up(w, writer_stop(w, error, refused, why), why);
+}
+
 /* End the session and free all values. Their callbacks are not called. */
 void writer_clear(struct writer *w)
 {
@@ -264,7 +270,7 @@ static void writer_prepare(struct writer *w)
 	uint64_t sequence;
 	int rc;
 
-	w->paused = !w->numbered && writer_awaits_snapshot(w);
+	w->paused = !w->numbered && (w->held || writer_awaits_snapshot(w));
 	if (w->paused || (!w->numbered && writer_renew(w)))
 		return;
 	while (w->numbered < w->count && !paxosnl_submitter_add(w->submitter, &sequence))
@@ -479,7 +485,11 @@ static void writer_explain_timeout(struct writer *w)
 		hint = ", and the log is nearly full: " WRITER_SEE_HEALTH;
 	else if (!paxosnl_leader_get(w->nl, w->group, &leader) && !leader.node && !leader.followed)
 		hint = ", and this node knows no leader";
-	snprintf(w->why, sizeof(w->why), "not decided within %u ms%s", w->timeout, hint);
+	if (w->held && w->hint && !w->numbered)
+		snprintf(w->why, sizeof(w->why), "not submitted within %u ms: %.250s%s", w->timeout,
+			 w->hint, hint);
+	else
+		snprintf(w->why, sizeof(w->why), "not decided within %u ms%s", w->timeout, hint);
 	group_explain(w->nl, w->group, full ? -ENOSPC : 0, w->why, sizeof(w->why));
 }
 

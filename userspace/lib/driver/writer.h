@@ -48,6 +48,8 @@ struct writer_value {
  * @batch: maximum number of values in the next call on @channel; the writer lowers this limit
  *	when the kernel refuses a call that has several values
  * @due: writer_step() has work to do, and should be called at once
+ * @held: the caller lets the writer submit no new value for now
+ * @hint: why it is @held, NULL = not known
  * @paused: the writer submits nothing at the moment, because the kernel has no room or the node
  *	waits for a snapshot
  * @look: the writer must read the log, because the completions do not show whether the values are
@@ -75,6 +77,8 @@ struct writer {
 	uint64_t taken;
 	size_t batch;
 	bool due;
+	bool held;
+	const char *hint;
 	bool paused;
 	bool look;
 	bool over;
@@ -91,6 +95,7 @@ const struct writer_value *writer_find(struct writer *w, uint64_t client, uint64
 int writer_resend(struct writer *w);
 void writer_step(struct writer *w);
 void writer_give_up(struct writer *w, int error, const char *why);
+void writer_fail(struct writer *w, int error, bool refused, const char *why);
 int writer_watch(struct writer *w, int epoll);
 int writer_fd(const struct writer *w);
 uint64_t writer_wake(const struct writer *w);

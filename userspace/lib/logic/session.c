@@ -60,6 +60,8 @@ struct session {
  * @horizon: a value can begin a session only if its sequence is above this number
  * @claims: the claims for locks; they are kept here because only this table knows whether a lock
  *	request is applied
+ * @topics: the last value of each topic, likewise
+ * @registry: the application of the group, likewise
  * @text: text of the last error
  */
 struct paxosnl_sessions {
@@ -70,6 +72,8 @@ struct paxosnl_sessions {
 	uint64_t next;
 	uint64_t horizon;
 	struct claims claims;
+	struct topics topics;
+	struct registry registry;
 	char text[256];
 };
 
@@ -209,6 +213,12 @@ static int session_apply(struct paxosnl_sessions *t, struct session *s,
 		rc = session_error(t, -ENOMEM, "out of memory");
 	if (rc)
 		return rc;
+	if (entry->kind == PAXOS_KIND_VALUE)
+		t->topics.plain = entry->instance;
+	else if (entry->kind == PAXOS_KIND_TOPIC)
+		topics_apply(&t->topics, entry, t->registry.label.topic);
+	else
+		registry_apply(&t->registry, entry);
 	t->count += !session_is_used(s);
 	s->applied = entry->sequence;
 	*session_instance_slot(s, s->applied) = entry->instance;
@@ -327,6 +337,15 @@ static void session_judge(const struct paxosnl_sessions *t, const struct session
 	}
 }
 
+/* Would the table apply this value as its next entry? */
+bool sessions_would_apply(const struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
+{
+	struct paxosnl_delivery delivery;
+
+	session_judge(t, session_lookup(t, entry->client), entry, &delivery);
+	return delivery.verdict == PAXOSNL_DELIVER;
+}
+
 /* Accept only the next entry of the log, because the table is wrong if it misses an entry. */
 static int session_check_order(struct paxosnl_sessions *t,
 			       const struct paxosnl_entry *entry)
@@ -374,7 +393,20 @@ void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t hori
 			free(t->slots[i].ring);
 	free(t->slots);
 	claims_clear(&t->claims);
-	*t = (struct paxosnl_sessions){ .keep = t->keep, .next = instance + 1, .horizon = horizon };
+	topics_reset(&t->topics, instance);
+	*t = (struct paxosnl_sessions){
+		.keep = t->keep, .next = instance + 1, .horizon = horizon, .topics = t->topics,
+	};
+}
+
+struct topics *sessions_topics(const struct paxosnl_sessions *t)
+{
+	return (struct topics *)&t->topics;
+}
+
+struct registry *sessions_registry(const struct paxosnl_sessions *t)
+{
+	return (struct registry *)&t->registry;
 }
 
 struct claims *sessions_claims(const struct paxosnl_sessions *t)
@@ -455,6 +487,8 @@ int sessions_copy(const struct paxosnl_sessions *t, struct paxosnl_sessions **co
 	sessions_reset(*copy, t->next - 1, t->horizon);
 	while (!claims.error && sessions_each(t, &cursor, &session))
 		claims.error = sessions_put(*copy, &session);
+	topics_copy(&t->topics, &(*copy)->topics);
+	(*copy)->registry = t->registry;
 	claims.to = &(*copy)->claims;
 	claims_each(&t->claims, sessions_copy_claim, &claims);
 	return claims.error;

@@ -297,7 +297,7 @@ static int watch_deliver(struct paxos_channel_read *r, uint64_t last, bool skims
 			 struct paxosnl_entry *entry, paxosnl_entry_cb cb, void *data)
 {
 	const struct paxos_channel_entry *e = (const void *)(uintptr_t)r->entries;
-	uint32_t i;
+	uint32_t i, length;
 	int rc = 0;
 
 	for (i = 0; !rc && i < r->n_entries; i++) {
@@ -313,11 +313,14 @@ static int watch_deliver(struct paxos_channel_read *r, uint64_t last, bool skims
 		entry->kind = e->kind;
 		entry->length = e->length;
 		entry->value = (const char *)e + e->size;
-		if (skims && (e->kind == PAXOS_KIND_VALUE || e->kind == PAXOS_KIND_TOPIC)) {
+		if (skims && e->kind == PAXOS_KIND_VALUE) {
 			e = entry->value;
 			entry->value = NULL;
 		} else {
-			e = (const void *)((const char *)entry->value + (e->length + 7) / 8 * 8);
+			length = e->length;
+			if (skims && e->kind == PAXOS_KIND_TOPIC && length)
+				length = MIN(length, 1u + *(const uint8_t *)entry->value);
+			e = (const void *)((const char *)entry->value + (length + 7) / 8 * 8);
 		}
 		rc = cb(entry, data);
 		entry->trimmed = 0;
@@ -380,7 +383,7 @@ int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t 
 	return watch_read(nl, name, from, upto, false, cb, data);
 }
 
-/* Like watch_entries(), but the bytes of an application's value may be NULL. */
+/* Like watch_entries(), but an application's value may be NULL, or end after its topic. */
 int watch_skim(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 	       paxosnl_entry_cb cb, void *data)
 {

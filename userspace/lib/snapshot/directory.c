@@ -271,6 +271,15 @@ static int store_set_aside(struct store *st)
 	return 0;
 }
 
+/* Returns -EMEDIUMTYPE, with a text that begins with @what. */
+int label_refuse(struct paxosnl *nl, const char *what, const struct label *found,
+		 const struct label *own)
+{
+	return nl_errorf(nl, -EMEDIUMTYPE,
+			 "%s belongs to another application (name \"%.60s\", topic \"%.60s\"): give this one (name \"%.60s\", topic \"%.60s\") a group of its own, with \"paxosctl cluster create NAME HOST...\"",
+			 what, found->name, found->topic, own->name, own->topic);
+}
+
 /* Returns -EMEDIUMTYPE if @s has another label than @own. An error of reading leaves no text. */
 int store_check_label(struct store *st, struct snapshot *s, const struct label *own)
 {
@@ -279,11 +288,7 @@ int store_check_label(struct store *st, struct snapshot *s, const struct label *
 
 	if (rc <= 0)
 		return rc;
-	if (!strcmp(found.name, own->name) && !strcmp(found.topic, own->topic))
-		return 0;
-	return nl_errorf(st->nl, -EMEDIUMTYPE,
-			 "the snapshot belongs to another application (name \"%s\", topic \"%s\"): give this one (name \"%s\", topic \"%s\") a group of its own",
-			 found.name, found.topic, own->name, own->topic);
+	return label_equal(&found, own) ? 0 : label_refuse(st->nl, "the snapshot", &found, own);
 }
 
 /* The service that has flushed its state here counts like an application that has saved one. */
@@ -314,6 +319,10 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
 		return nl_error(st->nl, -EBUSY,
 				"\"trim after-snapshot\" needs the state of an application; without one, use \"trim auto\"");
+	if (has_state && instance < store_retired(st))
+		return nl_errorf(st->nl, -EEXIST,
+				 "the states below instance %" PRIu64 " are retired",
+				 store_retired(st));
 	rc = store_admit_beside_durable(st, has_state, label);
 	if (rc)
 		return rc;

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -15,17 +16,16 @@
 #include "netlink/nl.h"
 #include "snapshot.h"
 
-/* Open and verify the file. Returns -ENODATA if it is missing, damaged, or from another log. */
-int store_find_durable(struct store *st, struct snapshot *s)
+static int durable_open(struct store *st, const char *file, struct snapshot *s)
 {
 	char path[PATH_MAX];
-	const int fd = open(store_path(st, "durable", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	const int fd = open(store_path(st, file, path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	int rc = fd < 0 ? -errno : 0;
 
 	*s = (struct snapshot){ .fd = -1 };
 	rc = rc ? : snapshot_open(s, fd) ? : !s->durable ? -EBADMSG : snapshot_copy(s, -1);
 	if (rc && rc != -ENOENT && rc != -EBADMSG)
-		store_error(st, rc, "read", "durable");
+		store_error(st, rc, "read", file);
 	else if (rc)
 		rc = -ENODATA;
 	else
@@ -33,6 +33,12 @@ int store_find_durable(struct store *st, struct snapshot *s)
 	if (rc)
 		snapshot_close(s);
 	return rc == -ESTALE || rc == -EBADMSG ? -ENODATA : rc;
+}
+
+/* Open and verify the file. Returns -ENODATA if it is missing, damaged, or from another log. */
+int store_find_durable(struct store *st, struct snapshot *s)
+{
+	return durable_open(st, "durable", s);
 }
 
 /* Like store_find(), but open "durable" if that is newer. */
@@ -99,6 +105,23 @@ static int durable_sessions(struct store *st, struct snapshot *old, uint64_t ins
 	return rc;
 }
 
+/*
+ * Does the file need a later state than one of @instance? The helper may have carried the file
+ * beyond the position, which stays in it as the bound of the service's topic.
+ */
+static bool durable_exceeds(struct snapshot *s, uint64_t instance, const struct label *label)
+{
+	struct paxosnl_sessions *t;
+	bool exceeds;
+
+	if (s->instance <= instance)
+		return false;
+	exceeds = paxosnl_sessions_open(&t, 1) || snapshot_read_sessions(s, t) ||
+		  topics_last(sessions_topics(t), label->topic) > instance;
+	paxosnl_sessions_close(t);
+	return exceeds;
+}
+
 /* The mark comes first, because it is all that release 0.2 sees of the service. */
 static int durable_write(struct store *st, struct snapshot *old, uint64_t instance,
 			 const struct label *label)
@@ -110,22 +133,43 @@ static int durable_write(struct store *st, struct snapshot *old, uint64_t instan
 	if (!instance || instance > st->group.prefix)
 		return nl_errorf(st->nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
 				 instance);
+	if (instance < store_retired(st))
+		return nl_error(st->nl, -EEXIST, "the service was retired at a later instance");
 	store_note_application(st);
 	if (!store_lacks_state(st, &none))
 		return store_error(st, errno == ENOSPC ? -ENOSPC : -EIO, "write", "application");
-	rc = durable_sessions(st, old, instance, &t) ? :
-	     store_write_stateless(st, "durable", t, label) ? : store_flush(st);
+	if (old->instance > instance && !durable_exceeds(old, instance, label))
+		return 0;
+	rc = durable_sessions(st, old, instance, &t);
+	if (!rc)
+		topics_raise(sessions_topics(t), label->topic, instance);
+	rc = rc ? : store_write_stateless(st, "durable", t, label) ? : store_flush(st);
 	paxosnl_sessions_close(t);
 	return rc;
 }
 
-static int durable_delete(struct store *st)
+static int durable_rename(struct store *st, const char *from, const char *to)
 {
-	char path[PATH_MAX];
+	char old[PATH_MAX], new[PATH_MAX];
 
-	if (unlink(store_path(st, "durable", path)) && errno != ENOENT)
-		return store_error(st, -errno, "delete", "durable");
+	if (rename(store_path(st, from, old), store_path(st, to, new)))
+		return store_error(st, -errno, "rename", from);
 	return store_flush(st);
+}
+
+/*
+ * The service may have been started with the wrong files once. If its position is trimmed, it can
+ * resume only by the file that was withdrawn then.
+ */
+static int durable_reinstate(struct store *st, uint64_t instance, const struct label *label)
+{
+	struct snapshot s;
+	const bool fits = !durable_open(st, "withdrawn", &s) && instance < st->group.trim &&
+			  s.instance >= st->group.trim && !store_check_label(st, &s, label) &&
+			  !durable_exceeds(&s, instance, label);
+
+	snapshot_close(&s);
+	return fits ? durable_rename(st, "withdrawn", "durable") : 0;
 }
 
 static int durable_change(struct store *st, uint64_t instance, const struct label *label,
@@ -142,8 +186,10 @@ static int durable_change(struct store *st, uint64_t instance, const struct labe
 		rc = durable_check_label(st, &old, label);
 	if (!rc && !withdraws)
 		rc = durable_write(st, &old, instance, label);
-	else if (!rc && old.instance > instance)
-		rc = durable_delete(st);
+	else if (!rc && durable_exceeds(&old, instance, label))
+		rc = durable_rename(st, "durable", "withdrawn");
+	else if (!rc && !old.durable)
+		rc = durable_reinstate(st, instance, label);
 	snapshot_close(&old);
 	store_unlock(lock);
 	return rc;
@@ -159,7 +205,7 @@ int store_note_durable(struct store *st, uint64_t instance, const struct label *
 
 /*
  * The service has begun with a state of @instance. If it had reported a later one, that is lost:
- * delete the file, so that no node relies on it, and the helper fetches a state.
+ * rename the file, so that no node relies on it, and the helper fetches a state.
  */
 int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label)
 {

@@ -23,15 +23,35 @@ struct snapshot_session {
 	uint64_t closed;
 };
 
+#define SUMMARY_MARK	"summary"
+#define TOPICS_MARK	"topics"
+#define REGISTRY_MARK	"registered"
 #define LABEL_MARK	"application"
 
-/* A label follows the claims, and looks like an invalid claim, which every release ignores. */
-struct label_record {
-	char mark[offsetof(struct claim_record, entry) + sizeof(struct claim_head)];
-	struct label label;
+/* The numbers of &struct topics and &struct registry, big-endian. */
+struct summary {
+	uint64_t unlisted;
+	uint64_t named;
+	uint64_t plain;
+	uint64_t instance;
+	uint64_t retired;
+	uint64_t node;
+	uint64_t seeded;
 };
 
-_Static_assert(sizeof(struct label_record) == sizeof(struct claim_record), "it counts as a claim");
+/* Records follow the claims, and look like invalid claims, which every release ignores. */
+struct record {
+	char mark[offsetof(struct claim_record, entry) + sizeof(struct claim_head)];
+	union {
+		struct label label;
+		struct summary summary;
+		struct topic topics[sizeof(struct label) / sizeof(struct topic)];
+	};
+};
+
+_Static_assert(sizeof(struct record) == sizeof(struct claim_record), "it counts as a claim");
+
+#define RECORD_TOPICS	(sizeof(struct label) / sizeof(struct topic))
 
 /**
  * struct stream - a position in the body
@@ -164,6 +184,46 @@ static void snapshot_write_claim(struct claim *claim, void *data)
 	w->s->claims++;
 }
 
+static void snapshot_write_record(struct stream *w, const struct record *record)
+{
+	stream_write(w, (const char *)record, sizeof(*record));
+	w->s->claims++;
+}
+
+static void snapshot_write_topics(struct stream *w, const struct topics *all)
+{
+	struct record record = { TOPICS_MARK };
+	size_t i, n = 0;
+
+	for (i = 0; i < all->size; i++) {
+		if (!all->slots[i].key)
+			continue;
+		record.topics[n++ % RECORD_TOPICS] = (struct topic){
+			htobe64(all->slots[i].key), htobe64(all->slots[i].last),
+		};
+		if (n % RECORD_TOPICS && n < all->count)
+			continue;
+		snapshot_write_record(w, &record);
+		memset(record.topics, 0, sizeof(record.topics));
+	}
+}
+
+static void snapshot_write_summary(struct stream *w, const struct paxosnl_sessions *t)
+{
+	const struct registry *r = sessions_registry(t);
+	const struct topics *all = sessions_topics(t);
+	struct record record = { SUMMARY_MARK };
+
+	record.summary = (struct summary){
+		htobe64(all->unlisted), htobe64(all->named), htobe64(all->plain),
+		htobe64(r->instance), htobe64(r->retired), htobe64(r->node), htobe64(r->seeded),
+	};
+	snapshot_write_record(w, &record);
+	snapshot_write_topics(w, all);
+	if (r->labelled)
+		snapshot_write_record(w, &(struct record){ REGISTRY_MARK, { r->label } });
+}
+
 static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *trailer,
 			       const struct paxosnl_sessions *t, const struct label *label)
 {
@@ -182,12 +242,9 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 		stream_write(w, (const char *)&out, sizeof(out));
 	}
 	claims_each(sessions_claims(t), snapshot_write_claim, w);
-	if (label) {
-		const struct label_record record = { LABEL_MARK, *label };
-
-		stream_write(w, (const char *)&record, sizeof(record));
-		s->claims++;
-	}
+	snapshot_write_summary(w, t);
+	if (label)
+		snapshot_write_record(w, &(struct record){ LABEL_MARK, { *label } });
 	trailer->sessions = htobe64(s->sessions);
 	trailer->claims = htobe64(s->claims);
 	rc = s->error;
@@ -413,13 +470,60 @@ static int snapshot_sessions_cb(FILE *file, void *t)
 	return rc;
 }
 
-static int snapshot_claims_cb(FILE *file, void *claims)
+static bool record_is(const struct record *record, const char *mark)
 {
-	struct claim_record in;
+	char padded[sizeof(record->mark)] = "";
+
+	memcpy(padded, mark, strlen(mark));
+	return !memcmp(record->mark, padded, sizeof(padded));
+}
+
+static void record_get_label(const struct record *record, struct label *label)
+{
+	*label = record->label;
+	label->name[PAXOSNL_NAME_MAX] = '\0';
+	label->topic[PAXOSNL_NAME_MAX] = '\0';
+}
+
+/* Without these records, the table proves nothing up to the snapshot's instance. */
+static void record_import(const struct record *record, struct paxosnl_sessions *t)
+{
+	const struct summary *in = &record->summary;
+	struct registry *r = sessions_registry(t);
+	struct topics *all = sessions_topics(t);
+	size_t i;
+
+	if (record_is(record, SUMMARY_MARK)) {
+		all->unlisted = be64toh(in->unlisted);
+		all->named = be64toh(in->named);
+		all->plain = be64toh(in->plain);
+		*r = (struct registry){
+			be64toh(in->instance), be64toh(in->retired), (uint32_t)be64toh(in->node),
+			.seeded = in->seeded,
+		};
+	} else if (record_is(record, TOPICS_MARK)) {
+		for (i = 0; i < RECORD_TOPICS && record->topics[i].key; i++)
+			topics_put(all, (struct topic){
+				be64toh(record->topics[i].key), be64toh(record->topics[i].last),
+			});
+	} else if (record_is(record, REGISTRY_MARK)) {
+		r->labelled = true;
+		record_get_label(record, &r->label);
+	}
+}
+
+static int snapshot_claims_cb(FILE *file, void *t)
+{
+	union {
+		struct claim_record claim;
+		struct record record;
+	} in;
 	int rc = 0;
 
-	while (!rc && fread(&in, sizeof(in), 1, file))
-		rc = claims_import(claims, &in);
+	while (!rc && fread(&in, sizeof(in), 1, file)) {
+		record_import(&in.record, t);
+		rc = claims_import(sessions_claims(t), &in.claim);
+	}
 	return rc;
 }
 
@@ -434,7 +538,7 @@ int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 
 	sessions_reset(t, s->instance, s->horizon);
 	rc = snapshot_read(s, s->state, claims, snapshot_sessions_cb, t) ? :
-	     snapshot_read(s, claims, s->body, snapshot_claims_cb, sessions_claims(t));
+	     snapshot_read(s, claims, s->body, snapshot_claims_cb, t);
 	if (rc)
 		sessions_reset(t, 0, 0);
 	return rc == -ECANCELED ? -ENOMEM : rc;
@@ -442,24 +546,21 @@ int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t)
 
 static int snapshot_label_cb(FILE *file, void *record)
 {
-	return !fread(record, sizeof(struct label_record), 1, file);
+	return !fread(record, sizeof(struct record), 1, file);
 }
 
 /* Returns 1 if the snapshot has a label, 0 if it has none, or a negative errno. */
 int snapshot_read_label(struct snapshot *s, struct label *label)
 {
-	static const struct label_record empty = { LABEL_MARK };
-	struct label_record record;
+	struct record record;
 	int rc;
 
 	if (!(s->has_state || s->durable) || !s->claims)
 		return 0;
 	rc = snapshot_read(s, s->body - sizeof(record), s->body, snapshot_label_cb, &record);
-	if (rc || memcmp(record.mark, empty.mark, sizeof(record.mark)))
+	if (rc || !record_is(&record, LABEL_MARK))
 		return rc;
-	*label = record.label;
-	label->name[PAXOSNL_NAME_MAX] = '\0';
-	label->topic[PAXOSNL_NAME_MAX] = '\0';
+	record_get_label(&record, label);
 	return 1;
 }
 

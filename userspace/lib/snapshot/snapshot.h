@@ -27,7 +27,7 @@
  * @instance: last instance that the snapshot covers
  * @state: length of the application's state in bytes
  * @sessions: number of sessions
- * @claims: number of claims for locks, plus 1 if the snapshot has a label
+ * @claims: number of claims for locks, and of the records that follow them
  * @horizon: a value can begin a session only if its sequence is above this number
  * @flags: SNAPSHOT_HAS_STATE; SNAPSHOT_DURABLE in the file "durable"; 0 = it has only sessions
  * @magic: SNAPSHOT_MAGIC
@@ -47,16 +47,6 @@ struct snapshot_trailer {
 	uint64_t flags;
 	char magic[8];
 	uint8_t checksum[SNAPSHOT_SUM];
-};
-
-/**
- * struct label - tells which application a state belongs to; strings are padded with zeros
- * @name: name of the service, empty = none
- * @topic: topic that the application follows, empty = none
- */
-struct label {
-	char name[PAXOSNL_NAME_MAX + 1];
-	char topic[PAXOSNL_NAME_MAX + 1];
 };
 
 /**
@@ -207,6 +197,8 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error);
 int store_commit(struct store *st, const char *file, const struct snapshot *s);
 int store_commit_sessions(struct store *st, const char *file, const struct snapshot *s);
 int store_import(struct store *st, struct snapshot *s);
+int label_refuse(struct paxosnl *nl, const char *what, const struct label *found,
+		 const struct label *own);
 int store_check_label(struct store *st, struct snapshot *s, const struct label *own);
 int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
 	       paxosnl_state_cb save, void *data);
@@ -248,6 +240,10 @@ void store_note_need(const struct store *st);
 void store_end_need(const struct store *st);
 bool store_is_needed(const struct store *st);
 void store_note_application(const struct store *st);
+int store_require_application(struct store *st);
+int store_forget_application(const struct store *st);
+uint64_t store_retired(const struct store *st);
+int store_note_retired(const struct store *st, uint64_t below);
 void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);

@@ -4,7 +4,8 @@
  * application that a member waits for a newer snapshot. "application" tells the helper that the
  * node needs a state, even if the snapshot that showed this is gone. "answers" says which members
  * have told the helper that they know of no application. Errors are ignored, because the program
- * that waits writes the file again. "copied" and "skipped" say what came from a member.
+ * that waits writes the file again. "copied" and "skipped" say what came from a member, and
+ * "retirement" which states no longer count.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -40,6 +41,12 @@ struct mark {
 struct skipped {
 	uint8_t incarnation[16];
 	uint64_t instance;
+};
+
+/* The file "retirement": states and registrations below this instance are retired. */
+struct retirement {
+	uint8_t identity[16];
+	uint64_t below;
 };
 
 static ssize_t want_read_some(const struct store *st, const char *file, void *bytes, size_t length)
@@ -170,6 +177,48 @@ void store_note_application(const struct store *st)
 		want_write_mark(st);
 }
 
+/* Like store_announce_application(), but fail unless the node has the mark afterwards. */
+int store_require_application(struct store *st)
+{
+	if (!want_has_application(st))
+		store_announce_application(st);
+	return want_has_application(st) ? 0 :
+	       nl_errorf(st->nl, -EIO, "cannot write %s/application", st->dir);
+}
+
+/* Returns 0 or a negative errno, without a text. */
+int store_forget_application(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	unlink(store_path(st, "wanted", path));
+	unlink(store_path(st, "withdrawn", path));
+	unlink(store_path(st, store_failed_file(true), path));
+	if ((unlink(store_path(st, "durable", path)) && errno != ENOENT) ||
+	    (unlink(store_path(st, "application", path)) && errno != ENOENT))
+		return -errno;
+	return store_sync(st->dir);
+}
+
+/* Get the instance below which the group's application is retired, 0 = none. */
+uint64_t store_retired(const struct store *st)
+{
+	struct retirement r;
+
+	return want_read(st, "retirement", &r, sizeof(r)) &&
+	       !memcmp(r.identity, st->group.identity, sizeof(r.identity)) ? r.below : 0;
+}
+
+/* Returns 0 or a negative errno, without a text. */
+int store_note_retired(const struct store *st, uint64_t below)
+{
+	struct retirement r = { .below = below };
+
+	memcpy(r.identity, st->group.identity, sizeof(r.identity));
+	want_write(st, "retirement", &r, sizeof(r), true);
+	return store_retired(st) == below ? store_sync(st->dir) : -EIO;
+}
+
 /* Update a mark of which one part has changed, before the other one changes too. */
 void store_renew_application(const struct store *st)
 {
@@ -201,7 +250,7 @@ void store_note_answers(const struct store *st, const struct answers *a)
 bool store_needs_answers(const struct store *st)
 {
 	return st->group.trim_policy == PAXOS_TRIM_AUTO && !st->group.trim &&
-	       !want_has_application(st);
+	       !want_has_application(st) && !store_retired(st);
 }
 
 /* Does the node need a state that its snapshot @s lacks? @s need not be open. */

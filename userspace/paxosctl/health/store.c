@@ -8,6 +8,7 @@
 #include <sys/statvfs.h>
 
 #include "check.h"
+#include "snapshot/application.h"
 #include "snapshot/ask.h"
 #include "snapshot/commands.h"
 
@@ -25,6 +26,14 @@ static bool keeps_too_much(const struct paxosnl_group *g)
 	       (entries <= g->keep || g->log_used / entries * g->keep > g->log_size / 4 * 3);
 }
 
+static void found_stalled(struct health *h, const char *cause)
+{
+	char text[APPLICATION_TEXT];
+	const uint32_t node = application_describe(&h->st, text);
+
+	found_fault(h, IS_STALLED, node, "%s; %s", cause, text);
+}
+
 /* A busy log is nearly full most of the time, which is no fault while it is trimmed. */
 void check_log(struct health *h)
 {
@@ -40,9 +49,9 @@ void check_log(struct health *h)
 	} else if (keeps_too_much(g)) {
 		found_doubt(h, IS_LOG_FILLING, 0, "the log is filling: the policy keeps too much");
 	} else if (!h->hidden && store_waits_for_save(&h->st)) {
+		found_stalled(h,
+			      "the application has stalled: nothing is trimmed until it saves a snapshot");
 		found_doubt(h, IS_STALLED, 0, "the log is filling: the snapshot is too old");
-		found_doubt(h, IS_STALLED, 0,
-			    "the application has stalled: nothing is trimmed until it saves a snapshot");
 	} else {
 		found_doubt(h, IS_TRIM_LATE, 0, "the log is filling, and is not being trimmed");
 	}
@@ -161,8 +170,8 @@ static void check_demand(struct health *h)
 			    "a member or a backup waits for the state: let the service \"%s\" save it",
 			    service);
 	else
-		found_fault(h, IS_STALLED, 0,
-			    "a member waits for a newer snapshot: let the application save one");
+		found_stalled(h,
+			      "a member waits for a newer snapshot: let the application save one");
 }
 
 void check_state(struct health *h)

@@ -80,6 +80,16 @@ static int bench_other_cb(const struct paxosnl_entry *entry, void *data)
 	       (entry->kind == PAXOS_KIND_TOPIC && !entry_has_topic(entry, TOPIC, &value, topic));
 }
 
+static int bench_find_claims(struct store *st, struct snapshot *s)
+{
+	struct paxosnl_sessions *t;
+	const int rc = paxosnl_sessions_open(&t, 1) ? : snapshot_read_sessions(s, t);
+	const bool found = !rc && (sessions_claims(t)->holders || sessions_registry(t)->instance);
+
+	paxosnl_sessions_close(t);
+	return rc ? store_unreadable(st, s, rc) : found;
+}
+
 /*
  * Returns 1 if the log or the snapshot has something of another program, 0 if not, or a negative
  * errno. Read the log first, because a trim moves values from there into the snapshot.
@@ -94,7 +104,7 @@ static int bench_find_others(struct bench *b)
 	if (rc || !st.group.trim)
 		return rc;
 	rc = store_find_newest(&st, &s);
-	rc = rc == -ENODATA ? 0 : rc ? : s.has_state || s.claims;
+	rc = rc == -ENODATA ? 0 : rc ? : s.has_state || s.durable ? 1 : bench_find_claims(&st, &s);
 	snapshot_close(&s);
 	return rc;
 }

@@ -36,6 +36,29 @@ static void log_print_change(struct print *p, const struct paxosnl_entry *entry)
 	print_nodes(p, "voters", "voters", be64toh(change.options.voters));
 }
 
+static void log_print_name(struct print *p, const char *key, const char *label, const char *name)
+{
+	char *escaped = escape(name, strlen(name));
+
+	if (*name && escaped)
+		print_string(p, key, label, p->json ? name : escaped);
+	free(escaped);
+}
+
+static bool log_print_registration(struct print *p, const struct paxosnl_entry *entry)
+{
+	struct registry request;
+	const enum registry_verb verb = registry_decode(&request, entry);
+
+	if (!verb)
+		return false;
+	print_string(p, "request", NULL, verb == REGISTRY_ADD ? "register" : "retire");
+	log_print_name(p, "application", "name", request.label.name);
+	log_print_name(p, "follows", "topic", request.label.topic);
+	print_number(p, "node", "node", request.node);
+	return true;
+}
+
 static void log_print_request(struct print *p, const struct paxosnl_entry *entry)
 {
 	static const char * const verbs[] = {
@@ -44,6 +67,8 @@ static void log_print_request(struct print *p, const struct paxosnl_entry *entry
 	struct claim claim;
 	const enum claim_verb verb = claim_decode(&claim, entry->value, entry->length);
 
+	if (log_print_registration(p, entry))
+		return;
 	print_string(p, "request", NULL, verbs[verb]);
 	if (verb)
 		claim_print(p, &claim.shown);

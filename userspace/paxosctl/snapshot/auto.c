@@ -18,6 +18,8 @@
  * struct sources - a search for an application; bit N - 1 is node N
  * @nl: the handle
  * @asking: the question
+ * @retired: store_retired(), from before the question was chosen
+ * @asks_all: go on after a member that knows of an application
  * @settled: see &struct search
  * @member: the members that are up
  * @count: their number
@@ -28,6 +30,8 @@
 struct sources {
 	struct paxosnl *nl;
 	enum asking asking;
+	uint64_t retired;
+	bool asks_all;
 	uint64_t settled;
 	struct paxosnl_member member[PAXOS_NODE_MAX];
 	size_t count;
@@ -110,11 +114,11 @@ static uint32_t auto_ask(struct store *st, struct sources *sources)
 		t = (struct transfer){ tcp_connect(st->nl, st->name, &m->address, AUTO_PATIENCE) };
 		if (t.fd < 0)
 			continue;
-		found = transfer_finds_application(&t, st, sources->asking);
+		found = transfer_finds_application(&t, st, sources->asking, sources->retired);
 		close(t.fd);
 		if (found < 0)
 			continue;
-		if (found == KNOWS_ONE && sources->asking != ASK_TELLING)
+		if (found == KNOWS_ONE && sources->asking != ASK_TELLING && !sources->asks_all)
 			return m->node;
 		if (found == KNOWS_NONE_YET || sources->asking == ASK_TELLING)
 			sources->settled |= bit;
@@ -127,9 +131,19 @@ static uint32_t auto_ask(struct store *st, struct sources *sources)
 /* Ask the members' helpers. Returns a node that knows of an application, 0 = none answers so. */
 uint32_t auto_find_application(struct store *st)
 {
-	struct sources sources = { .asking = ASK_ONCE };
+	struct sources sources = { .asking = ASK_ONCE, .retired = store_retired(st) };
 
 	return auto_ask(st, &sources);
+}
+
+/* Each question passes the node's retirement on. */
+void auto_tell_retirement(struct store *st)
+{
+	struct sources sources = {
+		.asking = ASK_ONCE, .retired = store_retired(st), .asks_all = true,
+	};
+
+	auto_ask(st, &sources);
 }
 
 /*
@@ -139,19 +153,23 @@ uint32_t auto_find_application(struct store *st)
  *
  * While the log is @idle, a node that knows of an application tells each member once, so the others
  * need not keep asking. At other times it does not, because a closed port would delay its trims.
+ * But a node that is stuck tells them again, because the application may have been retired.
  */
 bool auto_search(struct search *search, struct store *st, bool idle)
 {
+	const uint64_t retired = store_retired(st);
 	const bool knows = store_needs_state(st);
-	struct sources sources = { .asking = knows ? ASK_TELLING : ASK_LASTING };
+	struct sources sources = { .asking = knows ? ASK_TELLING : ASK_LASTING, retired };
 	const uint64_t now = now_ms(), prefix = st->group.prefix;
 	struct answers a;
 
-	if (knows != search->knows ||
+	if (knows != search->knows || st->group.needs_snapshot ||
+	    (knows && group_filling(&st->group)) ||
 	    (!knows && (!idle || prefix != search->prefix || now >= search->until)))
 		*search = (struct search){ knows, 0, prefix, now + AUTO_PROMISE };
 	sources.settled = search->settled;
-	if ((!knows || idle) && auto_ask(st, &sources))
+	if ((!knows || idle || st->group.needs_snapshot) && auto_ask(st, &sources) &&
+	    retired == store_retired(st))
 		store_note_application(st);
 	search->settled = sources.settled;
 	if (!store_needs_answers(st))

@@ -45,6 +45,7 @@ static inline uint64_t auto_crowded(uint64_t log_size)
 uint64_t auto_cost(uint32_t length);
 uint64_t auto_unkept(struct eighths *e, const struct store *st);
 uint32_t auto_find_application(struct store *st);
+void auto_tell_retirement(struct store *st);
 bool auto_search(struct search *search, struct store *st, bool idle);
 
 #endif /* PAXOSCTL_AUTO_H */

@@ -21,6 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "application.h"
 #include "ask.h"
 #include "auto.h"
 #include "commands.h"
@@ -69,8 +70,8 @@
  * @start: the search for the start of the members' logs
  * @lacked: the node needed a snapshot in the last round
  * @stateless: in the last round, the node lacked the state of its application
- * @copied: instance of the snapshot that the helper last fetched, or found at its start. Any other
- *	snapshot shows that the application runs on this node.
+ * @copied: instance of the snapshot that the helper last fetched, carried, or found at its start.
+ *	Any other snapshot shows that the application runs on this node.
  * @wants_since: since when the node has wanted a newer snapshot, 0 = it wants none
  * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
@@ -83,6 +84,8 @@
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
  * @search: for "trim auto", the members that need no question
+ * @followed: for "trim auto", see application_follow()
+ * @registered: instance of the last state that application_register() has dealt with
  * @answered: the last search for an application has got all answers that a trim needs
  * @search_at: earliest time of the next search
  * @searched_crowded: a search has run while the log was crowded
@@ -118,6 +121,8 @@ struct helper {
 	uint64_t trimmed_at;
 	struct eighths eighths;
 	struct search search;
+	uint64_t followed;
+	uint64_t registered;
 	bool answered;
 	uint64_t search_at;
 	bool searched_crowded;
@@ -444,6 +449,19 @@ static bool helper_expects_save(struct helper *h, const struct snapshot *s)
 	return lock == -EWOULDBLOCK;
 }
 
+/* Returns true if the node has got a later snapshot without the application. */
+static bool helper_carry(struct helper *h, bool partly)
+{
+	uint64_t instance = h->st.group.prefix;
+	const int rc = h->stateless ? 0 : carry_state(&h->st, &instance, partly);
+
+	if (rc < 0)
+		helper_complain(h, TROUBLE_TRIM, "trim the log");
+	if (rc > 0)
+		h->copied = instance;
+	return rc > 0;
+}
+
 /*
  * Fetch a snapshot with an application's state if helper_is_stuck() is true, or if the node has
  * lost that state. Ask at once, because a busy group fills the rest of the log within moments.
@@ -469,7 +487,10 @@ static void helper_renew(struct helper *h)
 	/* The store refuses a snapshot below its present one, even if that one has no state. */
 	least = MAX(h->st.group.trim + !h->stateless, s.durable ? store_saved(&h->st) : s.instance);
 	snapshot_close(&s);
-	if (!waits && helper_fetch_any(h, least, true)) {
+	/* A carry that stops at a value of the application gains little, so that comes last. */
+	if ((now == h->wants_since && helper_carry(h, false)) ||
+	    (!waits && helper_fetch_any(h, least, true)) ||
+	    (now - h->wants_since >= ASK_OWN && helper_carry(h, true))) {
 		h->stateless = false;
 		h->alone_since = 0;
 		h->wants_since = 0;
@@ -503,6 +524,10 @@ static void helper_catch_up(struct helper *h)
 	store_renew_application(&h->st);
 	if (s.has_state || s.durable)
 		store_note_application(&h->st);
+	if (s.has_state && s.instance != h->registered && g->trim_policy == PAXOS_TRIM_AUTO &&
+	    !lacks && !group_filling(g) && leader_of(h->ctl, h->st.name) &&
+	    application_register(&h->st, &s))
+		h->registered = s.instance;
 	/* The file is missing after the node has installed @s, and the service resumes by it. */
 	if (s.durable && !lacks && s.instance <= g->prefix)
 		store_keep_sessions(&h->st, &s, g->trim);
@@ -671,6 +696,8 @@ static void helper_trim(struct helper *h, bool round)
 		return helper_mended(h, TROUBLE_TRIM);
 	if (!crowded && !round)
 		return;
+	if (application_follow(&h->st, &h->followed))
+		return helper_complain(h, TROUBLE_TRIM, "trim the log");
 	if (!h->answered && store_needs_answers(&h->st))
 		return;
 	limit = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
@@ -848,6 +875,9 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 		if (round && !fstat(lock, &file) && !file.st_nlink)
 			return DIRECTORY_GONE;
 		helper_note_prefix(h, g->prefix);
+		/* helper_trim() reports an error. */
+		if (round)
+			application_follow(&h->st, &h->followed);
 		helper_search(h, round);
 		helper_trim(h, round);
 		if (round) {

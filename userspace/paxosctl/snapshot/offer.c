@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <sys/mman.h>
 
+#include "application.h"
 #include "ask.h"
 #include "auto.h"
 #include "commands.h"
@@ -43,15 +44,21 @@ static int offer_make(struct store *st, uint64_t upto, struct snapshot *s)
 /*
  * Open a snapshot of instance @least or higher, with an application's state if @state is true. @s
  * is left closed if this node has none. The application is then asked for one, so that the
- * receiver's next attempt succeeds.
+ * receiver's next attempt succeeds. If it has not answered by then, it may have ended.
  *
  * Without an application, the snapshot is made at the end of the log. The receiver falls back on it
  * if this node trims faster than the receiver gets the older entries.
  */
 void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s)
 {
+	uint64_t end = st->group.prefix;
 	int rc = offer_find(st, s);
 
+	if (!rc && s->has_state && s->instance < least && least <= end && store_save_is_asked(st) &&
+	    carry_state(st, &end, false) > 0) {
+		snapshot_close(s);
+		rc = offer_find(st, s);
+	}
 	/* Without the state, the receiver would believe that there is no application. */
 	if (!rc && s->durable) {
 		snapshot_close(s);

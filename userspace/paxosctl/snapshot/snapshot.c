@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "application.h"
 #include "ask.h"
 #include "commands.h"
 #include "netlink/nl.h"
@@ -465,6 +466,7 @@ static int snapshot_cover_durably(struct store *st, struct snapshot *durable, ui
  */
 int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 {
+	uint64_t followed = 0, carried = to;
 	struct snapshot s;
 	struct store st;
 	bool covered, durable;
@@ -484,6 +486,10 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
 	}
 	if (to <= st.group.trim)
 		return EXIT_DONE;
+	if (application_follow(&st, &followed) || carry_state(&st, &carried, false) < 0) {
+		fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
+		return EXIT_REFUSED;
+	}
 	snapshot_renew_state(&st, to);
 	rc = snapshot_check_state(&st, &s);
 	covered = store_covered(&st, &s) >= to;
@@ -540,6 +546,9 @@ static const struct command commands[] = {
 	  "read GROUP [ instance N ]\n"
 	  "       Print the application state that is stored in the snapshot." },
 	{ "install", snapshot_install, "install GROUP [ file PATH ]" },
+	{ "retire", retire_run,
+	  "retire GROUP [ force ]\n"
+	  "       Let the group go on without its application, whose last snapshot is kept." },
 	{ "run", helper_run,
 	  "run GROUP [ idle MS ] [ share PERCENT ]\n"
 	  "       Trim the log according to the trim policy, exchange snapshots with the members,\n"

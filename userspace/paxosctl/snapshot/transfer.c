@@ -19,6 +19,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "application.h"
 #include "ask.h"
 #include "transfer.h"
 #include "util/progress.h"
@@ -35,6 +36,12 @@
 
 /* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
 #define LASTING_NO	UINT64_MAX
+
+/* In WANT_ANSWER, the bits above the enum asking have the receiver's store_retired(). */
+#define ASKING_BITS	2
+
+/* Added to the source's store_retired(), which is the answer if the receiver's is lower. */
+#define RETIRED_BIAS	0x8000000000000000ull
 
 /* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
 #define LEAST_BIAS	0x8000000000000000ull
@@ -165,19 +172,26 @@ static int transfer_get(struct transfer *t, void *bytes, size_t length)
 }
 
 /* A node that merely waits for a state under "trim keep" must not make the members wait too. */
-static int transfer_answer(struct transfer *t, struct store *st, uint64_t asking)
+static int transfer_answer(struct transfer *t, struct store *st, uint64_t least)
 {
 	const bool searches = st->group.trim_policy == PAXOS_TRIM_AUTO && st->group.has_identity;
+	const uint64_t asking = least % (1 << ASKING_BITS), retired = least >> ASKING_BITS;
 	struct holdings h;
-	const int rc = offer_holdings(st, false, &h);
 	uint64_t answer;
+	const int rc = (searches ? retire_node(st, retired) : 0) ? : offer_holdings(st, false, &h);
 
+	if (rc)
+		return rc;
+	if (searches && asking != ASK_ONCE && store_retired(st) > retired) {
+		answer = htobe64(RETIRED_BIAS + store_retired(st));
+		return transfer_put(t, &answer, sizeof(answer));
+	}
 	if (searches && asking == ASK_TELLING)
 		store_note_application(st);
 	answer = htobe64(h.state || store_needs_state(st));
 	if (!answer && searches && asking == ASK_LASTING)
 		answer = LASTING_NO;
-	return rc ? : transfer_put(t, &answer, sizeof(answer));
+	return transfer_put(t, &answer, sizeof(answer));
 }
 
 static int transfer_tell_holdings(struct transfer *t, struct store *st, bool verify)
@@ -453,11 +467,15 @@ int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, str
  * Does the source know of an application? Returns an enum knowing or a negative errno. An earlier
  * release answers with an index's length.
  */
-int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking)
+int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking,
+			       uint64_t retired)
 {
+	const uint64_t least = retired << ASKING_BITS | asking;
 	uint64_t answer;
-	const int rc = transfer_greet(t, st) ? : transfer_want(t, asking, WANT_ANSWER, &answer);
+	const int rc = transfer_greet(t, st) ? : transfer_want(t, least, WANT_ANSWER, &answer);
 
+	if (!rc && answer != LASTING_NO && be64toh(answer) > RETIRED_BIAS)
+		return retire_node(st, be64toh(answer) - RETIRED_BIAS) ? : -EAGAIN;
 	return rc ? : answer == LASTING_NO ? KNOWS_NONE_YET : answer ? KNOWS_ONE : KNOWS_NONE;
 }
 

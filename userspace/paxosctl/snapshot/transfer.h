@@ -109,7 +109,8 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h);
-int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking);
+int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking,
+			       uint64_t retired);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);

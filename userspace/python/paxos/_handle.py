@@ -84,6 +84,7 @@ class Handle:
         self._flush = flush
         self._flush_at = 0.0
         self._recovery = ctypes.c_uint64()
+        self._applied = False
         self._done_cb = _c.DoneCb(self._done)
         self._thread = threading.Thread(target=self._main, name=f'paxos {group}', daemon=True)
         try:
@@ -143,6 +144,7 @@ class Handle:
         elif self._recovery.value:
             entry.recovery = self._recovery.value
         result = self.application.apply(entry)
+        self._applied = True
         if call:
             call.applied = result
 
@@ -159,12 +161,14 @@ class Handle:
 
     # After a failure the state in memory is intact, as after a failed save.
     def _flush_if_due(self) -> None:
-        if not (self._flush and self.lib.paxosnl_log_durable_due(self.log)
+        if (self._flush and self.lib.paxosnl_log_durable_due(self.log)
                 and now() >= self._flush_at):
-            return
+            self._flush_now(self._flush)
+
+    def _flush_now(self, flush: Callable[[Position], object]) -> None:
         position = self._position()
         try:
-            self._flush(position)
+            flush(position)
             self.check(self.lib.paxosnl_log_durable(self.log, position.instance))
         except BaseException:
             logger.warning('%s: cannot flush the state', self._thread.name, exc_info=True)
@@ -280,6 +284,19 @@ class Handle:
             self._finished = self._closing and not (self._jobs or self._urgent or self._calls)
             return self._finished
 
+    # The log is not trimmed beyond a value that no snapshot has. A state on disk may be large.
+    def _save_last(self) -> None:
+        kind = type(self.application)
+        if not self._applied or self.ended.done() or not issubclass(kind, StateMachine):
+            return
+        if self._flush:
+            self._flush_now(self._flush)
+        if kind.save is StateMachine.save or kind.resume is not StateMachine.resume:
+            return
+        status = self.lib.paxosnl_log_save(self.log)
+        if status and (error := self.error(status)).errno != errno.EEXIST:
+            logger.warning('%s: %s', self._thread.name, error.strerror, exc_info=error.__cause__)
+
     def _main(self) -> None:
         poll = select.poll()
         poll.register(self._fd, select.POLLIN)
@@ -294,6 +311,7 @@ class Handle:
                 watcher(False)
         for watcher in list(self.watchers):
             watcher(True)
+        self._save_last()
         self.lib.paxosnl_log_close(self.log)
         os.close(self._wake)
         os.close(self._woken)
