@@ -77,6 +77,15 @@ joined-long_run() {
 	joined_run joined-long 4096 32 6000
 }
 
+# The commands fill the log five times.
+joined-state-4_run() {
+	STATE_MIB=4 joined_run joined-state-4 1024 32 38600
+}
+
+joined-state-256_run() {
+	STATE_MIB=256 joined_run joined-state-256 1024 32 38600
+}
+
 # Print the bytes that the processes of the services have for themselves, without the files' pages.
 joined_process_memory() {
 	local pid

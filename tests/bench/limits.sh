@@ -52,6 +52,7 @@ limits=(
 	'socket-append-user/socket-append-root		cost <= 1.03'
 	'socket-stream-user/socket-stream-root		cost <= 1.03'
 	'socket-saves-user/socket-saves-root		cost <= 1.13'
+	'joined-state-256/joined-state-4		cost <= 1.2'
 	'level-log-tenfold/level-log-usual		cost <= 1.2'
 	'level-log-tenfold/level-log-usual		.memory_each <= 1.2'
 	'level-groups-tenfold/level-groups-usual		cost <= 1.2'

@@ -9,11 +9,15 @@
  *
  * The last three print a row for the system NAME. A value has $VALUE_BYTES bytes, 64 by default.
  * With $PAUSE_US, they pause after each measured operation.
+ *
+ * With $STATE_MIB, the application is a service with durable positions and a state of that size. It
+ * does no work of its own. "append" makes commands, after it has saved the state once.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include <paxosnl.h>
 
@@ -30,6 +34,7 @@ static uint64_t applied;
 static uint64_t *begun;
 static uint64_t done;
 static bool measuring;
+static off_t state_size;
 
 static void check(enum paxosnl_status status, const char *why)
 {
@@ -56,6 +61,34 @@ static int load(FILE *file, void *data)
 {
 	(void)data;
 	return fread(&applied, sizeof(applied), 1, file) != 1;
+}
+
+static int save_state(int fd, void *data)
+{
+	(void)data;
+	return pwrite(fd, &applied, sizeof(applied), state_size) != sizeof(applied);
+}
+
+static int load_state(int fd, void *data)
+{
+	(void)data;
+	return pread(fd, &applied, sizeof(applied), state_size) != sizeof(applied);
+}
+
+static void serve(void)
+{
+	const struct paxosnl_service service = {
+		.size = sizeof(service), .apply = apply, .save = save_state, .load = load_state,
+	};
+
+	check(paxosnl_log_serve(handle, &service, NULL) ? : paxosnl_log_durable(handle, 0), NULL);
+}
+
+static void turn(void)
+{
+	check(paxosnl_log_run(handle, 1000), NULL);
+	if (state_size && paxosnl_log_durable_due(handle))
+		check(paxosnl_log_durable(handle, paxosnl_log_instance(handle)), NULL);
 }
 
 static void append(void)
@@ -93,6 +126,8 @@ static void submitted(const struct paxosnl_receipt *receipt, void *data)
 /* Run @operation @count times. If it is NULL, submit @count values with many in flight. */
 static void run(void (*operation)(void), uint64_t count)
 {
+	typeof(paxosnl_log_submit) *begin = state_size ? paxosnl_log_execute_begin :
+							 paxosnl_log_submit;
 	uint64_t sent = 0;
 
 	for (done = 0; operation && done < count; done++) {
@@ -106,10 +141,9 @@ static void run(void (*operation)(void), uint64_t count)
 	while (done < count) {
 		for (; sent < count && sent - done < report.outstanding; sent++) {
 			begun[sent] = clock_now();
-			check(paxosnl_log_submit(handle, NULL, value, report.bytes, submitted,
-						 NULL), NULL);
+			check(begin(handle, NULL, value, report.bytes, submitted, NULL), NULL);
 		}
-		check(paxosnl_log_run(handle, 1000), NULL);
+		turn();
 	}
 }
 
@@ -122,6 +156,8 @@ static void measure(void (*operation)(void))
 	begun = calloc(warm + report.commits, sizeof(*begun));
 	check(!report.latency || !begun, "out of memory");
 	run(operation, warm);
+	if (state_size)
+		check(paxosnl_log_save(handle), NULL);
 	measuring = true;
 	span_begin(&span);
 	run(operation, report.commits);
@@ -152,10 +188,13 @@ int main(int argc, char **argv)
 	clock_check();
 	check(!!mlockall(MCL_CURRENT | MCL_FUTURE), "cannot lock the memory");
 	check(paxosnl_log_open(&handle, "g1"), NULL);
-	if (strcmp(verb, "lock"))
+	state_size = (off_t)atol(getenv("STATE_MIB") ? : "0") << 20;
+	if (state_size)
+		serve();
+	else if (strcmp(verb, "lock"))
 		check(paxosnl_log_follow(handle, &app, NULL), NULL);
 	while (argc == 2)
-		check(paxosnl_log_run(handle, 1000), NULL);
+		turn();
 	report.system = argv[2];
 	report.commits = strtoul(argv[3], NULL, 10);
 	if (!strcmp(verb, "lock")) {

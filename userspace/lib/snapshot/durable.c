@@ -41,6 +41,19 @@ int store_find_durable(struct store *st, struct snapshot *s)
 	return durable_open(st, "durable", s);
 }
 
+/* Is the file "snapshot" older than @instance? Opening it would cost more with a larger state. */
+bool store_is_below(const struct store *st, uint64_t instance)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "snapshot", path),
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const bool below = fd >= 0 && snapshot_peek(fd) < instance;
+
+	if (fd >= 0)
+		close(fd);
+	return below;
+}
+
 /* Like store_find(), but open "durable" if that is newer. */
 int store_find_newest(struct store *st, struct snapshot *s)
 {
@@ -50,7 +63,7 @@ int store_find_newest(struct store *st, struct snapshot *s)
 	if (nl_mode(st->nl)->served)
 		return remote_find(st, PAXOS_ACCESS_FIND, true, s);
 	other = store_find_durable(st, &durable);
-	if (other && other != -ENODATA) {
+	if (other ? other != -ENODATA : store_is_below(st, durable.instance)) {
 		*s = durable;
 		return other;
 	}
@@ -74,11 +87,11 @@ uint64_t store_saved(struct store *st)
 	return instance;
 }
 
-/* Returns -EMEDIUMTYPE if either file has another label than @own, and otherwise 0. */
+/* Returns -EMEDIUMTYPE if the newer file has another label than @own, and otherwise 0. */
 static int durable_check_label(struct store *st, struct snapshot *durable, const struct label *own)
 {
-	struct snapshot s;
-	const bool foreign = (!store_find(st, &s) &&
+	struct snapshot s = { .fd = -1 };
+	const bool foreign = (!store_is_below(st, durable->instance) && !store_find(st, &s) &&
 			      store_check_label(st, &s, own) == -EMEDIUMTYPE) ||
 			     store_check_label(st, durable, own) == -EMEDIUMTYPE;
 

@@ -401,6 +401,19 @@ int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t siz
 	return rc ? -EPROTONOSUPPORT : -EBADMSG;
 }
 
+/* Get the instance that the file names, without verifying it. UINT64_MAX = it names none. */
+uint64_t snapshot_peek(int fd)
+{
+	const off_t size = lseek(fd, 0, SEEK_END);
+	struct snapshot_trailer t;
+
+	if (size < (off_t)sizeof(t) ||
+	    snapshot_read_at(fd, &t, sizeof(t), (uint64_t)size - sizeof(t)) ||
+	    memcmp(t.magic, SNAPSHOT_MAGIC, sizeof(t.magic)))
+		return UINT64_MAX;
+	return be64toh(t.instance);
+}
+
 void snapshot_close(struct snapshot *s)
 {
 	if (s->fd >= 0)

@@ -102,6 +102,7 @@ int snapshot_parse(struct snapshot *s);
 void snapshot_hide_secrets(struct snapshot *s, uint64_t hash);
 int snapshot_open(struct snapshot *s, int fd);
 int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
+uint64_t snapshot_peek(int fd);
 void snapshot_close(struct snapshot *s);
 size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
 bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
@@ -207,6 +208,7 @@ int store_install(struct store *st, const struct snapshot *s);
 /* durable.c: the position of a service that keeps its state on disk */
 
 int store_find_durable(struct store *st, struct snapshot *s);
+bool store_is_below(const struct store *st, uint64_t instance);
 int store_find_newest(struct store *st, struct snapshot *s);
 uint64_t store_saved(struct store *st);
 int store_note_durable(struct store *st, uint64_t instance, const struct label *label);

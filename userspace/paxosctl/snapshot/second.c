@@ -63,7 +63,7 @@ static uint64_t second_state(struct store *st, const struct paxosnl_member *memb
 uint64_t second_limit(struct store *st, uint64_t to, uint32_t *node)
 {
 	struct others o = { st->nl, *node };
-	uint64_t limit = store_saved(st), state;
+	uint64_t limit = store_is_below(st, st->group.trim) ? 0 : store_saved(st), state;
 	size_t i;
 
 	if (limit >= to || paxosnl_member_dump(st->nl, st->name, other_cb, &o))

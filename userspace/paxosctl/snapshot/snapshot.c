@@ -448,7 +448,8 @@ static int snapshot_cover_durably(struct store *st, struct snapshot *durable, ui
 		     PRIu64 "; run \"paxosctl snapshot save %s\" first", st->name, service,
 		     durable->instance, st->name);
 	else if (limit < to)
-		fail("cannot trim the log of \"%s\": " SECOND_LACKS, st->name, limit);
+		fail("cannot trim the log of \"%s\": " SECOND_LACKS, st->name,
+		     MAX(limit, st->group.trim));
 	else if (store_keep_sessions(st, durable, to) || store_flush(st))
 		fail_kernel(st->nl, "cannot trim the log of \"%s\"", st->name);
 	else
