@@ -93,6 +93,14 @@ saves() {
 	done | awk '$1 == "saves" { n++ } END { print n + 0 }'
 }
 
+await_votes() {
+	local i
+
+	for i; do
+		wait_for 30 slowly state "$i" voting
+	done
+}
+
 # durable HOST: print the position that the node has stored
 durable() {
 	value durable "$(ctl "$1" -j snapshot show g)"

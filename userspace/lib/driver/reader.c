@@ -564,7 +564,12 @@ static int reader_load(struct reader *r)
 			       r->st.dir);
 	if (rc == -ENODATA)
 		rc = reader_lack_state(r);
-	rc = rc ? : reader_load_state(r, &s);
+	if (!rc) {
+		const int loading = reader_is_durable(r) ? store_begin_saving(&r->st) : -1;
+
+		rc = reader_load_state(r, &s);
+		store_end_saving(loading);
+	}
 	snapshot_close(&s);
 	return rc;
 }

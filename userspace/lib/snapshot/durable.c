@@ -257,8 +257,8 @@ int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t tri
 }
 
 /*
- * Show that a save is under way, which tells a slow service from one that is down. Returns a
- * descriptor for store_end_saving(), or a negative errno.
+ * Show that a save or a load is under way, which tells a slow service from one that is down.
+ * Returns a descriptor for store_end_saving(), or a negative errno.
  */
 int store_begin_saving(struct store *st)
 {

@@ -241,6 +241,7 @@ bool store_save_is_overdue(struct store *st);
 void store_note_need(const struct store *st);
 void store_end_need(const struct store *st);
 bool store_is_needed(const struct store *st);
+bool store_is_busy(struct store *st);
 void store_note_application(const struct store *st);
 int store_require_application(struct store *st);
 int store_forget_application(const struct store *st);

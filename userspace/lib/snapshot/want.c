@@ -132,11 +132,27 @@ void store_end_need(const struct store *st)
 	unlink(store_path(st, "needed", path));
 }
 
-bool store_is_needed(const struct store *st)
+static bool want_is_fresh(const struct store *st, const char *file)
 {
 	uint64_t last;
 
-	return want_read(st, "needed", &last, sizeof(last)) && nl_now() - last < NEED_GAP;
+	return want_read(st, file, &last, sizeof(last)) && nl_now() - last < NEED_GAP;
+}
+
+bool store_is_needed(const struct store *st)
+{
+	return want_is_fresh(st, "needed");
+}
+
+/* Is a service saving or loading, or was it at a recent call? Its node must then catch up. */
+bool store_is_busy(struct store *st)
+{
+	const uint64_t now = nl_now();
+
+	if (!store_is_saving(st))
+		return want_is_fresh(st, "saving");
+	want_write(st, "saving", &now, sizeof(now), false);
+	return true;
 }
 
 /* Count the parts of the mark that fit the group. An earlier release wrote only the identity. */

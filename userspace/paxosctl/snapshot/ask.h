@@ -22,6 +22,7 @@ enum presence {
  * @copy: no application has saved that state there, see store_is_copy()
  * @durable: that state is in the files of a service, which saves it on demand
  * @down: the service does not meet such a demand
+ * @busy: see store_is_busy()
  * @service: its name
  */
 struct holdings {
@@ -33,6 +34,7 @@ struct holdings {
 	bool copy;
 	bool durable;
 	bool down;
+	bool busy;
 	char service[PAXOSNL_NAME_MAX + 1];
 };
 
@@ -73,6 +75,7 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 /* second.c */
 
 uint64_t second_limit(struct store *st, uint64_t to, uint32_t *node);
+uint64_t second_spare_busy(struct store *st, uint64_t to);
 
 #define SECOND_LACKS \
 	"no second host has a state beyond instance %" PRIu64 ": run the service on another host"

@@ -49,6 +49,7 @@
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define ASK_AGAIN	10000	/* between two searches for an application at the members */
+#define BUSY_PATIENCE	60000	/* wait for a member whose service saves or loads */
 #define BURST_RATE	(256 * 1024)	/* bytes a ms that a log may suddenly grow by */
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
 #define SHARE_DEFAULT	5	/* percent */
@@ -80,7 +81,8 @@
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
  * @second: the member that last had the newest state, 0 = none
  * @alone_since: since when the trim has waited for a second host's state, 0 = it does not
- * @second_at: earliest time of the next question about that
+ * @spares_since: likewise, for a member whose service saves or loads
+ * @second_at: earliest time of the next question about either
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
  * @search: for "trim auto", the members that need no question
@@ -117,6 +119,7 @@ struct helper {
 	uint64_t limit;
 	uint32_t second;
 	uint64_t alone_since;
+	uint64_t spares_since;
 	uint64_t second_at;
 	uint64_t trimmed_at;
 	struct eighths eighths;
@@ -647,14 +650,22 @@ static uint64_t helper_durable_limit(struct helper *h, uint64_t to)
 	const uint64_t saved = store_is_needed(&h->st) ? store_saved(&h->st) : 0;
 	const uint64_t trim = h->st.group.trim, now = now_ms();
 
+	if (now < h->second_at)
+		return 0;
+	if (!h->spares_since || now - h->spares_since < BUSY_PATIENCE)
+		to = second_spare_busy(&h->st, to);
+	h->spares_since = to > trim ? 0 : h->spares_since ? : now;
+	if (h->spares_since) {
+		h->alone_since = 0;
+		h->second_at = now_ms() + MIN(LOOK_BUSY + (now - h->spares_since) / 4, LOOK_IDLE);
+		return 0;
+	}
 	if (saved && saved >= trim) {
 		h->alone_since = 0;
 		if (saved == trim && helper_is_crowded(h) && !store_is_saving(&h->st))
 			store_ask_save(&h->st);
 		return MIN(to, saved);
 	}
-	if (now < h->second_at)
-		return 0;
 	to = second_limit(&h->st, to, &h->second);
 	h->alone_since = to > trim || !helper_is_crowded(h) ? 0 : h->alone_since ? : now;
 	if (!h->alone_since)
@@ -665,6 +676,12 @@ static uint64_t helper_durable_limit(struct helper *h, uint64_t to)
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
 	}
 	return 0;
+}
+
+static void helper_forget_waits(struct helper *h)
+{
+	h->alone_since = 0;
+	h->spares_since = 0;
 }
 
 /*
@@ -721,7 +738,7 @@ static void helper_trim(struct helper *h, bool round)
 	if (to > g->trim && s.durable)
 		to = helper_durable_limit(h, to);
 	else
-		h->alone_since = 0;
+		helper_forget_waits(h);
 	if (to > g->trim) {
 		/* Another program may replace the snapshot at @to before the trim. */
 		if (!s.durable && (to < s.instance || by_bytes))

@@ -150,6 +150,7 @@ int offer_holdings(struct store *st, bool verify, struct holdings *h)
 		.skipped = store_skipped(st), .copy = store_is_copy(st),
 	};
 	h->durable = demand_service(&s, h->service);
+	h->busy = store_is_busy(st);
 	h->down = h->durable && store_save_is_overdue(st);
 	snapshot_close(&s);
 	return rc;

@@ -79,3 +79,21 @@ uint64_t second_limit(struct store *st, uint64_t to, uint32_t *node)
 	}
 	return MIN(limit, to);
 }
+
+/*
+ * Lower @to to the log of a member whose service is saving or loading. Its log fills meanwhile. If
+ * the others overtook it, they would have to save, and would be overtaken in turn.
+ */
+uint64_t second_spare_busy(struct store *st, uint64_t to)
+{
+	const struct paxosnl_member *m;
+	struct others o = { st->nl };
+	struct holdings h;
+
+	paxosnl_member_dump(st->nl, st->name, other_cb, &o);
+	for (m = o.member; m < o.member + o.count; m++)
+		if (m->prefix >= st->group.trim && m->prefix < to &&
+		    !ask_holdings_quickly(st, m, &h) && h.busy)
+			to = m->prefix;
+	return to;
+}

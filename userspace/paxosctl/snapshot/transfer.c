@@ -79,6 +79,7 @@ struct transfer_holdings {
 	uint64_t copy;
 	uint64_t durable;
 	uint64_t down;
+	uint64_t busy;
 	char service[PAXOSNL_NAME_MAX + 1];
 };
 
@@ -202,6 +203,7 @@ static int transfer_tell_holdings(struct transfer *t, struct store *st, bool ver
 	struct transfer_holdings w = {
 		htobe64(h.trim), htobe64(h.prefix), htobe64(h.state), htobe64(h.application),
 		htobe64(h.skipped), htobe64(h.copy), htobe64(h.durable), htobe64(h.down),
+		htobe64(h.busy),
 	};
 
 	memcpy(w.service, h.service, strlen(h.service));
@@ -457,7 +459,7 @@ int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, str
 		return rc;
 	*h = (struct holdings){
 		be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application, w.skipped,
-		w.copy, w.durable, w.down,
+		w.copy, w.durable, w.down, w.busy,
 	};
 	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
 	return 0;
