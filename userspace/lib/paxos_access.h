@@ -43,6 +43,11 @@ enum paxos_access_op {
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */
 #define PAXOS_ACCESS_READER	UINT64_C(0x8000000000000000)
 
+/* In the instance of PAXOS_ACCESS_FIND: which file to get. */
+#define PAXOS_ACCESS_FILE_SNAPSHOT	0
+#define PAXOS_ACCESS_FILE_NEWEST	1
+#define PAXOS_ACCESS_FILE_DURABLE	2
+
 /* Bits of the reply to PAXOS_ACCESS_WAIT. */
 #define PAXOS_ACCESS_WANTED	1u	/* a member waits for a newer snapshot */
 #define PAXOS_ACCESS_MISSING	2u	/* the node has no snapshot and no durable position */

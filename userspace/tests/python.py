@@ -30,6 +30,7 @@ SOURCE = TOP / 'userspace/python'
 sys.path[:0] = [str(SOURCE), str(TOP / 'tests/selftests/programs')]
 import paxos  # noqa: E402
 from paxos import _c  # noqa: E402
+from paxos.testing import Sandbox  # noqa: E402
 from python_group import PATIENT, at, fault, force_trim, main, start, state, trim  # noqa: E402
 from sqlite_client import request  # noqa: E402
 
@@ -650,6 +651,67 @@ def test_sqlite_resumes_or_catches_up_by_snapshot():
         assert b.ask('k') == (200, {'value': '3\n'}) and b.ask('gone')[0] == 404
         assert b.has_loaded() == loads
         b.kill()
+
+
+def small_group(**options):
+    return Sandbox(2, log_size=9 << 20, **options)
+
+
+def fill_twice(log):
+    """These values are of no application's topic."""
+    for _ in range(6):
+        for future in [log.submit(bytes(30000), topic='filler') for _ in range(100)]:
+            future.result()
+
+
+def test_durable_positions_replace_saves():
+    class Stored(Sum):
+        saves, flushed, fails = 0, None, True
+
+        def save(self, file):
+            self.saves += 1
+            super().save(file)
+
+        def flush(self, position):
+            if self.fails:
+                self.fails = False
+                raise OSError('the first flush fails')
+            self.flushed = self.total, position
+
+    with small_group(unprivileged=True) as group:
+        a, b = Stored(), Stored()
+        first = group.log(1, a, timeout=PATIENT, flush=a.flush)
+        with group.log(2, b, timeout=PATIENT, flush=b.flush):
+            assert first.execute(b'7') == 7
+            wait_for(lambda: len(glob.glob(group.directory + '/demo.node?/durable')) == 2)
+            fill_twice(first)
+        assert a.saves == b.saves == 0
+        for machine, loads in (Stored(*b.flushed), 0), (Stored(), 1):
+            with group.log(2, machine, timeout=PATIENT, flush=machine.flush) as log:
+                assert log.read(lambda: (machine.total, machine.loads)) == (7, loads)
+            assert a.saves == loads
+
+
+def test_durable_reports_a_flush_of_the_program():
+    machine = Sum()
+    with at(0, machine) as log:
+        log.execute(b'1')
+        log.execute(b'2')
+        log.durable(machine.position)
+        wait_for(Path(os.environ['PAXOS_SANDBOX'], 'demo.node1/durable').exists)
+    with at(0) as log, raises(paxos.Failed):
+        log.durable(machine.position)
+
+
+def test_sqlite_lets_the_log_be_trimmed_without_a_save():
+    with small_group() as group:
+        a, b = Replica(0), Replica(1)
+        assert a.ask('k', {'value': '1'})[0] == 200
+        fill_twice(group.log(timeout=PATIENT))
+        b.kill()
+        b = Replica(1)
+        assert b.ask('k') == (200, {'value': '1'}) and not b.has_loaded()
+        assert not glob.glob(group.directory + '/demo.node?/snapshot')
 
 
 def test_sqlite_histories_are_linearizable():

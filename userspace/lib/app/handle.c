@@ -244,6 +244,8 @@ static bool log_step_reader(struct paxosnl_log *log)
 		log->stuck.status = PAXOSNL_OK;
 	else if (rc != r->broken || log->stuck.error != -rc || !log->stuck.status)
 		failure_of(&log->stuck, log->nl, rc);
+	if (r->broken == -ESTALE)
+		flushed_disown(r);
 	if (rc < 0 && rc != -ENODATA)
 		log->unreported = log->stuck;
 	if (r->broken && !log->gave_up) {

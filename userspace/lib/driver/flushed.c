@@ -68,6 +68,14 @@ int flushed_begin(struct reader *r)
 	return r->broken;
 }
 
+/* The state has turned out to be from another log, so it is not the one that was reported. */
+void flushed_disown(struct reader *r)
+{
+	if (reader_is_durable(r))
+		store_withdraw_durable(&r->st, 0, &r->label);
+	r->flushed.on = false;
+}
+
 /*
  * The reader must have checked the hash of the service's state. Store nothing during a save,
  * because the trim would pass its instance.

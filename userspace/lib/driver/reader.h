@@ -181,6 +181,7 @@ bool reader_pass(struct reader *r);
 bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction);
 bool flushed_is_due(const struct reader *r);
 int flushed_begin(struct reader *r);
+void flushed_disown(struct reader *r);
 int flushed_store(struct reader *r);
 void flushed_end(struct reader *r);
 

@@ -190,7 +190,7 @@ int store_find(struct store *st, struct snapshot *s)
 	int fd, rc;
 
 	if (nl_mode(st->nl)->served)
-		return remote_find(st, PAXOS_ACCESS_FIND, false, s);
+		return remote_find(st, PAXOS_ACCESS_FIND, PAXOS_ACCESS_FILE_SNAPSHOT, s);
 	fd = open(store_path(st, "snapshot", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
 	if (fd < 0 && errno == ENOENT)
@@ -236,7 +236,7 @@ int store_find_sessions(struct store *st, struct snapshot *s)
 	int fd;
 
 	if (nl_mode(st->nl)->served)
-		return remote_find(st, PAXOS_ACCESS_FIND_SESSIONS, false, s);
+		return remote_find(st, PAXOS_ACCESS_FIND_SESSIONS, 0, s);
 	fd = open(store_path(st, "sessions", path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	*s = (struct snapshot){ .fd = -1 };
 	if (fd >= 0 && !snapshot_open(s, fd) && s->instance >= st->group.trim &&

@@ -27,7 +27,7 @@ static int durable_open(struct store *st, const char *file, struct snapshot *s)
 	if (rc && rc != -ENOENT && rc != -EBADMSG)
 		store_error(st, rc, "read", file);
 	else if (rc)
-		rc = -ENODATA;
+		rc = nl_error(st->nl, -ENODATA, "no service has reported a durable position");
 	else
 		rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
 	if (rc)
@@ -38,6 +38,8 @@ static int durable_open(struct store *st, const char *file, struct snapshot *s)
 /* Open and verify the file. Returns -ENODATA if it is missing, damaged, or from another log. */
 int store_find_durable(struct store *st, struct snapshot *s)
 {
+	if (nl_mode(st->nl)->served)
+		return remote_find(st, PAXOS_ACCESS_FIND, PAXOS_ACCESS_FILE_DURABLE, s);
 	return durable_open(st, "durable", s);
 }
 
@@ -61,7 +63,7 @@ int store_find_newest(struct store *st, struct snapshot *s)
 	int rc, other;
 
 	if (nl_mode(st->nl)->served)
-		return remote_find(st, PAXOS_ACCESS_FIND, true, s);
+		return remote_find(st, PAXOS_ACCESS_FIND, PAXOS_ACCESS_FILE_NEWEST, s);
 	other = store_find_durable(st, &durable);
 	if (other ? other != -ENODATA : store_is_below(st, durable.instance)) {
 		*s = durable;

@@ -35,14 +35,14 @@ bool remote_is_away(int error)
 	       error == -ECONNRESET || error == -EUSERS || error == -EAGAIN;
 }
 
-/* Like store_find() or store_find_newest() for PAXOS_ACCESS_FIND, else store_find_sessions(). */
-int remote_find(struct store *st, uint32_t op, bool newest, struct snapshot *s)
+/* Like store_find() and its variants. @file is a PAXOS_ACCESS_FILE_*, or 0 for the sessions. */
+int remote_find(struct store *st, uint32_t op, uint64_t file, struct snapshot *s)
 {
 	struct paxos_access_request request = remote_request(st, op);
 	struct paxos_access_reply reply;
 	int rc;
 
-	request.instance = newest;
+	request.instance = file;
 	rc = access_call(st->nl, &request, &reply, NULL);
 	*s = (struct snapshot){ .fd = MAX(rc, -1), .remote = true };
 	if (rc >= 0) {

@@ -282,7 +282,7 @@ int store_note_passed(struct store *st, bool saves, uint64_t instance, const str
 /* remote.c: the store of a handle that goes through the service; @op is an enum paxos_access_op */
 
 bool remote_is_away(int error);
-int remote_find(struct store *st, uint32_t op, bool newest, struct snapshot *s);
+int remote_find(struct store *st, uint32_t op, uint64_t file, struct snapshot *s);
 int remote_read_block(const struct snapshot *s, uint64_t block, void *bytes);
 int remote_save(struct store *st, uint64_t instance, const struct label *label,
 		paxosnl_state_cb save, void *data);

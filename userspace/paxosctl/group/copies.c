@@ -121,7 +121,8 @@ static bool copies_ask(struct copies *c, const struct paxosnl_member *member, st
 {
 	const bool silent = member_is_silent(member);
 	const int error = silent && c->purpose != FOR_ERASURE ? -ENOTCONN :
-			  ask_holdings(&c->st, member, h);
+			  c->has_state ? ask_proof(&c->st, member, h) :
+					 ask_holdings(&c->st, member, h);
 
 	if (!error)
 		return true;
@@ -139,7 +140,9 @@ static enum lack copies_survey(struct copies *c)
 	size_t i;
 
 	c->members = 0;
-	c->others = c->node != c->st.group.node && !offer_holdings(&c->st, true, c->other);
+	c->others = c->node != c->st.group.node &&
+		    !(c->has_state ? ask_proof(&c->st, NULL, c->other) :
+				     offer_holdings(&c->st, true, c->other));
 	if (paxosnl_member_dump(c->st.nl, c->st.name, copies_member_cb, c))
 		c->members = 0;
 	/* A removal makes the others learn the end of the node's log. */
@@ -280,12 +283,15 @@ void copies_collect(struct ctl *ctl, const char *name)
 {
 	struct copies c = { .purpose = FOR_REMOVAL };
 	uint32_t keeper = 0, i;
+	bool up = false;
 	struct holdings h;
 
 	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || leader_of(ctl, name) ||
 	    paxosnl_member_dump(ctl->nl, name, copies_member_cb, &c))
 		return;
-	if (offer_holdings(&c.st, true, &c.own) || c.own.state < c.st.group.trim)
+	for (i = 0; i < c.members; i++)
+		up |= !member_is_silent(&c.member[i]);
+	if (!up || ask_proof(&c.st, NULL, &c.own) || c.own.state < c.st.group.trim)
 		c.own.state = 0;
 	for (i = 0; i < c.members && !c.own.state; i++) {
 		if (member_is_silent(&c.member[i]) || ask_holdings(&c.st, &c.member[i], &h) ||

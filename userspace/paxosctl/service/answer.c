@@ -171,11 +171,21 @@ static void peer_send_blocks(struct peer *p, struct snapshot *s)
 	}
 }
 
+static int peer_find(struct peer *p, struct snapshot *s)
+{
+	if (p->request.op != PAXOS_ACCESS_FIND)
+		return store_find_sessions(&p->st, s);
+	if (p->request.instance == PAXOS_ACCESS_FILE_NEWEST)
+		return store_find_newest(&p->st, s);
+	if (p->request.instance == PAXOS_ACCESS_FILE_DURABLE)
+		return store_find_durable(&p->st, s);
+	return store_find(&p->st, s);
+}
+
 static int answer_find(struct peer *p)
 {
 	struct snapshot s;
-	const int rc = p->request.op != PAXOS_ACCESS_FIND ? store_find_sessions(&p->st, &s) :
-		       p->request.instance ? store_find_newest(&p->st, &s) : store_find(&p->st, &s);
+	const int rc = peer_find(p, &s);
 
 	if (rc)
 		return rc;

@@ -117,7 +117,7 @@ uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_N
 	return closed;
 }
 
-static int holdings_get(struct store *st, const struct paxosnl_member *member, bool verify,
+static int holdings_get(struct store *st, const struct paxosnl_member *member, enum scrutiny how,
 			struct holdings *h)
 {
 	struct transfer t = { tcp_connect(st->nl, st->name, &member->address, CONNECT_S) };
@@ -126,19 +126,36 @@ static int holdings_get(struct store *st, const struct paxosnl_member *member, b
 	if (t.fd < 0)
 		return t.fd;
 	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
-	rc = transfer_ask_holdings(&t, st, verify, h);
+	rc = transfer_ask_holdings(&t, st, how, h);
 	close(t.fd);
 	return rc;
 }
 
 int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h)
 {
-	return holdings_get(st, member, true, h);
+	return holdings_get(st, member, HOLDINGS_VERIFIED, h);
 }
 
 int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, struct holdings *h)
 {
-	return holdings_get(st, member, false, h);
+	return holdings_get(st, member, HOLDINGS_QUICK, h);
+}
+
+int ask_proof(struct store *st, const struct paxosnl_member *member, struct holdings *h)
+{
+	int rc;
+
+	for (;;) {
+		rc = member ? holdings_get(st, member, HOLDINGS_PROVEN, h) : offer_proof(st, h);
+		if (rc || !h->durable || stop_asked())
+			return rc;
+		if (h->down)
+			break;
+		poll(NULL, 0, DEMAND_PAUSE);
+	}
+	fail("warning: node %u does not count: " SERVICE_IS_DOWN,
+	     member ? member->node : st->group.node, h->service);
+	return 0;
 }
 
 /* The helper may be writing "partial", so use another file. */

@@ -59,6 +59,12 @@ int ask_holdings(struct store *st, const struct paxosnl_member *member, struct h
 int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, struct holdings *h);
 
 /*
+ * Like ask_holdings(), for this node if @member is NULL. A service with durable positions has a
+ * state only if it saves one, for which this waits.
+ */
+int ask_proof(struct store *st, const struct paxosnl_member *member, struct holdings *h);
+
+/*
  * Make the member's state this node's snapshot, if its instance is from @least to @most. Returns 0
  * or a negative errno. It prints an error only if the member's service is down.
  */

@@ -25,14 +25,15 @@ bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1])
 	return s->durable;
 }
 
-/* Does a service on this node have a newer state than the snapshot? */
+/* Does this node have a service with durable positions, whose state may fit the log? */
 bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
 {
 	struct snapshot s;
 	bool possible;
 
-	store_find_newest(st, &s);
-	possible = demand_service(&s, name) && s.instance >= st->group.trim;
+	store_find_durable(st, &s);
+	possible = demand_service(&s, name) &&
+		   (s.instance >= st->group.trim || store_saved(st) >= st->group.trim);
 	snapshot_close(&s);
 	return possible;
 }

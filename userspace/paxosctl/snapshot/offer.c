@@ -155,3 +155,28 @@ int offer_holdings(struct store *st, bool verify, struct holdings *h)
 	snapshot_close(&s);
 	return rc;
 }
+
+/*
+ * Like offer_holdings(), but a durable position does not count, because the service may have lost
+ * its files since. Ask it for a save. Until that is there, @h has no state and is still durable.
+ */
+int offer_proof(struct store *st, struct holdings *h)
+{
+	struct snapshot s;
+	int rc = offer_holdings(st, true, h);
+
+	if (rc || !h->durable)
+		return rc;
+	store_note_need(st);
+	rc = store_find(st, &s) ? : !s.has_state || s.instance < st->group.trim ? -ENODATA :
+	     snapshot_copy(&s, -1);
+	if (s.error)
+		store_unreadable(st, &s, rc);
+	h->state = rc ? 0 : s.instance;
+	h->durable = rc;
+	h->down &= h->durable;
+	if (rc)
+		store_ask_save(st);
+	snapshot_close(&s);
+	return 0;
+}

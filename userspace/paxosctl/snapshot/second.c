@@ -41,7 +41,7 @@ static int other_cb(const struct paxosnl_member *member, void *data)
 	return 0;
 }
 
-/* A helper of 0.2 answers only the slow question. */
+/* A helper of 0.2 answers only the slow question. A service that is down may lack its files. */
 static uint64_t second_state(struct store *st, const struct paxosnl_member *member)
 {
 	struct holdings h;
@@ -49,7 +49,7 @@ static uint64_t second_state(struct store *st, const struct paxosnl_member *memb
 
 	if (rc == -EOPNOTSUPP)
 		rc = ask_holdings(st, member, &h);
-	return rc ? 0 : h.state;
+	return rc || h.down ? 0 : h.state;
 }
 
 /**

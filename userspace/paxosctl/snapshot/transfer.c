@@ -30,7 +30,7 @@
 
 /* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
 #define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
-#define WANT_HOLDINGS	3	/* what does it have? Unless @least is 0, do not verify its state */
+#define WANT_HOLDINGS	3	/* what does it have? @least: an enum scrutiny */
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
 #define WANT_MOVE	5	/* take the receiver's new address */
 
@@ -195,11 +195,12 @@ static int transfer_answer(struct transfer *t, struct store *st, uint64_t least)
 	return transfer_put(t, &answer, sizeof(answer));
 }
 
-static int transfer_tell_holdings(struct transfer *t, struct store *st, bool verify)
+static int transfer_tell_holdings(struct transfer *t, struct store *st, uint64_t how)
 {
 	const uint64_t length = HAS_HOLDINGS;
 	struct holdings h;
-	const int rc = offer_holdings(st, verify, &h);
+	const int rc = how == HOLDINGS_PROVEN ? offer_proof(st, &h) :
+		       offer_holdings(st, how == HOLDINGS_VERIFIED, &h);
 	struct transfer_holdings w = {
 		htobe64(h.trim), htobe64(h.prefix), htobe64(h.state), htobe64(h.application),
 		htobe64(h.skipped), htobe64(h.copy), htobe64(h.durable), htobe64(h.down),
@@ -319,7 +320,7 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	/* The receiver has proved that it has the key, so cancel the alarm from tcp_serve(). */
 	alarm(0);
 	if (be64toh(want.state) == WANT_HOLDINGS)
-		return transfer_tell_holdings(t, st, !want.least);
+		return transfer_tell_holdings(t, st, be64toh(want.least));
 	if (be64toh(want.state) == WANT_MOVE)
 		return transfer_take_move(t, st);
 	if (t->stranger)
@@ -442,8 +443,10 @@ static int transfer_guess_holdings(struct transfer *t, uint64_t length, struct h
 }
 
 /* Fields that the source does not tell stay as they are. */
-int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h)
+int transfer_ask_holdings(struct transfer *t, struct store *st, enum scrutiny how,
+			  struct holdings *h)
 {
+	const bool verify = how != HOLDINGS_QUICK;
 	const struct timeval silent = { VERIFY_S, 0 };
 	struct transfer_holdings w;
 	int rc = transfer_greet(t, st);
@@ -451,7 +454,7 @@ int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, str
 
 	if (verify)
 		setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
-	rc = rc ? : transfer_want(t, verify ? 0 : LEAST_BIAS, WANT_HOLDINGS, &length);
+	rc = rc ? : transfer_want(t, verify ? how : LEAST_BIAS, WANT_HOLDINGS, &length);
 	if (!rc && length != HAS_HOLDINGS)
 		return verify ? transfer_guess_holdings(t, length, h) : -EOPNOTSUPP;
 	rc = rc ? : transfer_get(t, &w, sizeof(w));

@@ -95,6 +95,13 @@ enum asking {
 	ASK_TELLING,	/* this node knows of one */
 };
 
+/* How much a source checks before it tells its holdings. The first two numbers are sent. */
+enum scrutiny {
+	HOLDINGS_VERIFIED,
+	HOLDINGS_PROVEN,	/* see offer_proof() */
+	HOLDINGS_QUICK,
+};
+
 enum knowing {
 	KNOWS_NONE,
 	KNOWS_NONE_YET,	/* the source has given that promise */
@@ -108,7 +115,8 @@ int transfer_read(struct transfer *t, void *bytes, size_t length);
 int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
-int transfer_ask_holdings(struct transfer *t, struct store *st, bool verify, struct holdings *h);
+int transfer_ask_holdings(struct transfer *t, struct store *st, enum scrutiny how,
+			  struct holdings *h);
 int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking,
 			       uint64_t retired);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
@@ -126,6 +134,7 @@ int moved_answer(struct store *st, int fd, const struct transfer_move *move,
 void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);
 void offer_start(struct store *st, uint64_t log_size, struct snapshot *s);
 int offer_holdings(struct store *st, bool verify, struct holdings *h);
+int offer_proof(struct store *st, struct holdings *h);
 
 /* start.c */
 

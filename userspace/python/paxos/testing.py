@@ -6,13 +6,13 @@ import os
 import shutil
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Self
 
 from ._blocking import Log
 from ._errors import Failed, NotKnown
-from ._types import Application
+from ._types import Application, Position
 
 __all__ = ['Sandbox']
 
@@ -83,10 +83,11 @@ class Sandbox:
             yield
 
     def log(self, node: int = 1, application: Application | None = None, *,
-            timeout: float = 10) -> Log:
+            timeout: float = 10, flush: Callable[[Position], None] | None = None) -> Log:
         """Open a log at a node. It is closed with the sandbox, at the latest."""
         with self.at(node):
-            return self._stack.enter_context(Log(self.group, application, timeout=timeout))
+            return self._stack.enter_context(
+                Log(self.group, application, timeout=timeout, flush=flush))
 
     def _run(self, *words: object) -> str:
         done = subprocess.run([self._tool, '-j', 'sandbox', *map(str, words)], text=True,
