@@ -98,7 +98,9 @@ module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlin
 		$(addprefix output/,complete nlmsg notify) $(addprefix group/,group memory stats))
 node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \
 	$(module_sources) $(wildcard $(here)sandbox/*.c))
-node_flags := $(filter-out $(warnings) -I$(here)lib,$(flags)) -Werror -fno-strict-aliasing -fno-lto \
+# As in the kernel, they are always optimized.
+node_flags := $(filter-out $(warnings) -I$(here)lib -Werror=format% -O%,$(flags)) -O2 -Werror \
+	-fno-strict-aliasing -fno-lto \
 	-D__flatten__=__unused__ -DPAXOS_VERSION='"$(VERSION)"' $(lib_cflags) \
 	-I$(top)/kmod -I$(top)/kmod/core
 

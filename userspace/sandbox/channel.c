@@ -30,12 +30,18 @@ static struct {
 			 SANDBOX_VALUES_MAX * sizeof(struct paxos_channel_value)];
 	};
 	u64 out[SANDBOX_BYTES_MAX / sizeof(u64)];
-} call;
+} *call;
 
 static LIST_HEAD(channels);
 
 /* The program's end of the newest pair, until the reply takes it. */
 static int offer = -1;
+
+int channels_open(void)
+{
+	call = calloc(1, sizeof(*call));
+	return call ? 0 : -ENOMEM;
+}
 
 struct file *anon_inode_getfile(const char *name, const struct file_operations *f_op, void *data,
 				int flags)
@@ -80,7 +86,8 @@ void put_unused_fd(int fd)
 
 static int channel_ioctl(struct channel *ch)
 {
-	return ch->file.f_op->unlocked_ioctl(&ch->file, call.head.request, (uintptr_t)call.bytes);
+	return ch->file.f_op->unlocked_ioctl(&ch->file, call->head.request,
+					     (uintptr_t)call->bytes);
 }
 
 /* @length bytes follow the argument. Returns 0 or a negative errno. */
@@ -106,35 +113,35 @@ static int channel_place_values(struct paxos_channel_enter *e, size_t length)
 static int channel_run(struct channel *ch, size_t length, size_t *used)
 {
 	const size_t run = sizeof(struct paxos_channel_run);
-	const struct paxos_channel_read read = call.read;
-	struct paxos_channel_enter *e = &call.enter;
-	const u32 request = call.head.request;
+	const struct paxos_channel_read read = call->read;
+	struct paxos_channel_enter *e = &call->enter;
+	const u32 request = call->head.request;
 	int rc;
 
 	if (request == PAXOS_CHANNEL_ENTER) {
 		if (length < sizeof(*e))
 			return -EINVAL;
-		e->text = (uintptr_t)call.head.why;
-		e->text_length = sizeof(call.head.why);
-		e->runs = (uintptr_t)call.out;
+		e->text = (uintptr_t)call->head.why;
+		e->text_length = sizeof(call->head.why);
+		e->runs = (uintptr_t)call->out;
 		e->max_runs = min(e->max_runs, SANDBOX_BYTES_MAX / run);
 		rc = channel_place_values(e, length - sizeof(*e)) ? : channel_ioctl(ch);
 		*used = rc ? 0 : e->n_runs * run;
 		return rc;
 	}
-	call.any.text = (uintptr_t)call.head.why;
-	call.any.text_length = sizeof(call.head.why);
+	call->any.text = (uintptr_t)call->head.why;
+	call->any.text_length = sizeof(call->head.why);
 	if (request != PAXOS_CHANNEL_READ && request != PAXOS_CHANNEL_SKIM) {
 		rc = channel_ioctl(ch);
 	} else {
-		call.read.entries = (uintptr_t)call.out;
-		call.read.length = min(read.length, sizeof(call.out));
+		call->read.entries = (uintptr_t)call->out;
+		call->read.length = min(read.length, sizeof(call->out));
 		rc = channel_ioctl(ch);
-		*used = rc ? 0 : call.read.used;
-		call.read.entries = read.entries;
-		call.read.length = read.length;
+		*used = rc ? 0 : call->read.used;
+		call->read.entries = read.entries;
+		call->read.length = read.length;
 	}
-	call.any = read.call;
+	call->any = read.call;
 	return rc;
 }
 
@@ -160,15 +167,16 @@ void channels_signal(void)
 static void channel_answer(struct channel *ch, size_t length, int reply)
 {
 	struct iovec iov[] = {
-		{ &call.head, sizeof(call.head) }, { call.bytes, call.head.size }, { call.out },
+		{ &call->head, sizeof(call->head) }, { call->bytes, call->head.size },
+		{ call->out },
 	};
 	int passed;
 
-	call.head.error = -channel_run(ch, length, &iov[2].iov_len);
+	call->head.error = -channel_run(ch, length, &iov[2].iov_len);
 	channel_signal(ch);
-	call.head.stale = ch->readable && !channel_has_news(ch);
+	call->head.stale = ch->readable && !channel_has_news(ch);
 	passed = channel_take_offer();
-	if (relay_send(reply, iov, ARRAY_SIZE(iov), passed, MSG_DONTWAIT) > 0 && call.head.stale)
+	if (relay_send(reply, iov, ARRAY_SIZE(iov), passed, MSG_DONTWAIT) > 0 && call->head.stale)
 		ch->readable = false;
 	if (passed >= 0)
 		close(passed);
@@ -184,7 +192,7 @@ static void channel_close(struct channel *ch)
 static void channel_ready(struct source *s, u32 events)
 {
 	struct iovec iov[] = {
-		{ &call.head, sizeof(call.head) }, { call.bytes, sizeof(call.bytes) },
+		{ &call->head, sizeof(call->head) }, { call->bytes, sizeof(call->bytes) },
 	};
 	struct channel *ch = container_of(s, struct channel, source);
 	int reply = -1;
@@ -192,9 +200,9 @@ static void channel_ready(struct source *s, u32 events)
 
 	if (!n || (n < 0 && errno != EAGAIN))
 		channel_close(ch);
-	else if (reply >= 0 && n >= (ssize_t)sizeof(call.head) &&
-		 call.head.size <= n - sizeof(call.head))
-		channel_answer(ch, n - sizeof(call.head), reply);
+	else if (reply >= 0 && n >= (ssize_t)sizeof(call->head) &&
+		 call->head.size <= n - sizeof(call->head))
+		channel_answer(ch, n - sizeof(call->head), reply);
 	if (reply >= 0)
 		close(reply);
 }

@@ -15,8 +15,7 @@
 #include "run.h"
 #include "sandbox.h"
 
-static struct paxos_scratch scratch;
-struct paxos_scratch *paxos_scratches = &scratch;
+struct paxos_scratch *paxos_scratches;
 
 struct paxos_net *paxos_net(const struct net *net)
 {

@@ -6,6 +6,7 @@
 #include "../paxosctl/sandbox/nodes.h"
 #include "control/config.h"
 #include "control/peer.h"
+#include "group/scratch.h"
 #include "group/stats.h"
 #include "group/timer.h"
 #include "input/journal_work.h"
@@ -23,7 +24,7 @@
 #define for_each_node(net)	for (net = nodes; net < nodes + config.count; net++)
 
 static struct nodes_config config;
-static struct net nodes[SANDBOX_NODES_MAX];
+static struct net *nodes;
 static u8 key[PAXOS_KEY_LEN];
 static int epoll;
 static u64 written_at;
@@ -150,6 +151,11 @@ const char *nodes_open(const struct nodes_config *given, int wake)
 	struct net *net;
 	int error;
 
+	/* The buffers are not static, because other commands lock all of the tool's memory. */
+	nodes = calloc(given->count, sizeof(*nodes));
+	paxos_scratches = calloc(1, sizeof(*paxos_scratches));
+	if (!nodes || !paxos_scratches || channels_open())
+		return strerror(ENOMEM);
 	config = *given;
 	get_random_bytes(key, sizeof(key));
 	epoll = epoll_create1(EPOLL_CLOEXEC);

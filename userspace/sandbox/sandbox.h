@@ -7,7 +7,7 @@
 #define SANDBOX_H
 
 #include "../lib/netlink/sandbox.h"
-#include "core/journal/journal.h"
+#include "core/journal/restore.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/thread.h"
@@ -34,6 +34,8 @@ struct source {
  * @disk: reads and writes @file
  * @journal: the journal's state
  * @freed: @file has no blocks of the ring below this place
+ * @restore: for reading the journal
+ * @zeros: the bytes of a hole in @file
  * @block: buffer of @disk and @journal
  */
 struct net {
@@ -49,6 +51,8 @@ struct net {
 	struct paxos_disk disk;
 	struct paxos_journal journal;
 	u64 freed;
+	struct paxos_restore restore;
+	u64 zeros[PAXOS_BATCH_BYTES / sizeof(u64)];
 	u8 block[PAXOS_BATCH_BYTES] __attribute__((aligned(8)));
 };
 
@@ -80,6 +84,7 @@ int genl_parse(struct genl_info *info, const struct nla_policy *policy, u32 maxa
 
 /* channel.c */
 
+int channels_open(void);
 int channel_take_offer(void);
 void channels_signal(void);
 

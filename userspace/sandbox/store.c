@@ -2,7 +2,6 @@
 /* A node's journal, in place of journal_work.c. It ends with the sandbox, and needs no flush. */
 #include <unistd.h>
 
-#include "core/journal/restore.h"
 #include "group/memory.h"
 #include "group/timer.h"
 #include "input/journal_work.h"
@@ -14,11 +13,10 @@
 /* A start reads the whole ring, most of which is a hole. */
 static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
 {
-	static u64 zeros[PAXOS_BATCH_BYTES / sizeof(u64)];
 	struct net *net = container_of(disk, struct net, disk);
 	const off_t data = lseek(net->file, block * BLOCK, SEEK_DATA);
 
-	*bytes = (u8 *)zeros;
+	*bytes = (u8 *)net->zeros;
 	if (data < 0 ? errno == ENXIO : data >= (block + n) * BLOCK)
 		return 0;
 	*bytes = net->block;
@@ -63,18 +61,18 @@ static int store_format(struct net *net, u64 bytes)
 int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		     struct netlink_ext_ack *extack)
 {
-	static struct paxos_restore r;
 	struct net *net = group->home->net;
+	struct paxos_restore *r = &net->restore;
 	int error = net->disk.blocks ? 0 : store_format(net, paxos_ring_least(group->pool.limit));
 
 	if (error)
 		return error;
 	net->group = group;
 	net->journal = (struct paxos_journal){ .buf = net->block };
-	r = (struct paxos_restore){ .reader.disk = &net->disk, .refill = disk_refill };
-	error = paxos_restore(&group->core, &net->journal, &r);
+	*r = (struct paxos_restore){ .reader.disk = &net->disk, .refill = disk_refill };
+	error = paxos_restore(&group->core, &net->journal, r);
 	if (error)
-		paxos_extack_text(extack, r.reader.why);
+		paxos_extack_text(extack, r->reader.why);
 	group->journal_size = paxos_ring_bytes(&net->journal.ring);
 	return error;
 }

@@ -546,6 +546,19 @@ def test_pip_installs_from_the_url_of_a_clone():
                   env=os.environ | {'PYTHONPATH': str(state / 'site')}) == '1\n'
 
 
+def test_handle_stays_in_its_sandbox():
+    from paxos.testing import Sandbox
+
+    for unprivileged in False, True:
+        with Sandbox(1, unprivileged=unprivileged) as first:
+            log = first.log(1, Sum())
+            with Sandbox(1) as second:
+                first.restart(1)
+                assert log.execute(b'5') == 5 and log.save()
+                assert Path(first.directory, 'demo.node1/snapshot').exists()
+                assert not Path(second.directory, 'demo.node1/snapshot').exists()
+
+
 def test_fixture_runs_the_tests_of_the_manual():
     manual = (TOP / 'Documentation/api/sandbox.rst').read_text()
     program = textwrap.dedent(re.search(r'code-block:: python\n((\n|    .*\n)*)', manual).group(1))

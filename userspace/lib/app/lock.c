@@ -91,8 +91,7 @@ static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status sta
 			      const char *why)
 {
 	const struct paxosnl *nl = lock->log->nl;
-	const bool final = nl_mode(nl)->served ? error == EACCES :
-			   nl_mode(nl)->bound && !nl->source;
+	const bool final = nl_mode(nl)->is_final && nl_mode(nl)->is_final(nl, error);
 
 	if (!lock_is_live(lock))
 		return;

@@ -616,7 +616,7 @@ static int reader_note_save(struct reader *r, uint64_t instance, int rc)
 	if (rc)
 		return rc;
 	r->saved = instance;
-	access_forget_news(r->st.nl->access);
+	access_forget_news(r->st.nl);
 	return 0;
 }
 

@@ -15,7 +15,6 @@
 #include "watch.h"
 
 #define BUSY_PAUSE	20	/* ms until the next attempt if the service has no room */
-#define FAILED_PAUSE	100000	/* microseconds until the next attempt to get a channel */
 #define WAIT_PAUSE	1000000	/* microseconds between a failed PAXOS_ACCESS_WAIT and the next */
 #define CHANGES_MAX	3	/* sources that one request tries while the group keeps changing */
 
@@ -94,8 +93,7 @@ int paxosnl_open_group(struct paxosnl **nlp, const char *group)
 	return access_choose(nlp, paxosnl_open(nlp), group);
 }
 
-/* The handle has saved a snapshot, or has another group, so the news so far are out of date. */
-void access_forget_news(struct access *a)
+static void access_drop_news(struct access *a)
 {
 	if (!a)
 		return;
@@ -105,9 +103,15 @@ void access_forget_news(struct access *a)
 	a->news = 0;
 }
 
+/* The handle has saved a snapshot, or has another group, so the news so far are out of date. */
+void access_forget_news(struct paxosnl *nl)
+{
+	access_drop_news(nl->access);
+}
+
 void access_free(struct access *a)
 {
-	access_forget_news(a);
+	access_drop_news(a);
 	free(a);
 }
 
@@ -204,7 +208,7 @@ static void access_note_failure(struct paxosnl *nl, int error)
 	};
 	snprintf(a->failed.why, sizeof(a->failed.why), "%.460s", nl->error);
 	a->hangs = error == -ETIMEDOUT;
-	a->retry_at = nl_now() + (a->hangs ? 1000 * ACCESS_PROMPT : FAILED_PAUSE);
+	a->retry_at = nl_now() + (a->hangs ? ACCESS_PROMPT : ACCESS_RETRY) * 1000ull;
 }
 
 /*
@@ -274,7 +278,7 @@ static int access_renew(struct paxosnl *nl)
 	a->known = (struct paxosnl_group){ .id = info.group_id, .name = a->name };
 	memcpy(a->known.identity, reply.identity, sizeof(reply.identity));
 	memcpy(a->known.incarnation, reply.incarnation, sizeof(reply.incarnation));
-	access_forget_news(a);
+	access_forget_news(nl);
 	nl->watch_at = 0;
 	return 0;
 }
@@ -360,11 +364,18 @@ static int access_open_channel(struct paxosnl *nl, const char *group, uint32_t r
 	       channel_open_further(nl, rights);
 }
 
+static bool access_is_final(const struct paxosnl *nl, int error)
+{
+	(void)nl;
+	return error == EACCES;
+}
+
 const struct mode service_mode = {
 	.refuse = access_refuse_request,
 	.open_like = access_open_like,
 	.open_channel = access_open_channel,
 	.group_get = access_group_get,
 	.entry_dump = watch_entries_once,
+	.is_final = access_is_final,
 	.served = true,
 };

@@ -15,6 +15,8 @@
 #define ACCESS_PROMPT	10000
 #define ACCESS_PATIENT	600000
 
+#define ACCESS_RETRY	100	/* ms from a failed attempt to get a channel until the next */
+
 #define ACCESS_OPS	(PAXOS_ACCESS_IS_SAVING + 1)
 
 /**
@@ -65,6 +67,6 @@ int access_result(struct paxosnl *nl, int rc, struct paxos_access_reply *reply);
 int access_call(struct paxosnl *nl, const struct paxos_access_request *request,
 		struct paxos_access_reply *reply, int *passed);
 bool access_take_news(struct paxosnl *nl, uint32_t bit);
-void access_forget_news(struct access *a);
+void access_forget_news(struct paxosnl *nl);
 
 #endif /* PAXOSNL_ACCESS_H */

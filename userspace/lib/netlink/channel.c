@@ -13,6 +13,7 @@
 
 #include "nl.h"
 
+/* @relayed: it belongs to a sandbox. That is so for a passed or lent channel in one, too. */
 struct paxosnl_channel {
 	int fd;
 	bool relayed;
@@ -59,11 +60,11 @@ int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
 	nl->source = calloc(1, sizeof(*nl->source));
 	if (!nl->source)
 		return nl_error(nl, -ENOMEM, NULL);
-	nl->source->relayed = nl->relayed;
+	nl->source->relayed = *nl->sandbox.root;
 	nl->source->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	if (nl->source->fd < 0)
 		return nl_errorf(nl, -errno, "cannot use descriptor %d: %m", fd);
-	if (nl->relayed && !relay_may_be_channel(fd))
+	if (nl->source->relayed && !relay_may_be_channel(fd))
 		return nl_errorf(nl, -ENOTTY, "descriptor %d is no channel of the sandbox", fd);
 	*info = (struct paxos_channel_info){ .call.size = sizeof(*info) };
 	rc = paxosnl_channel_call(nl->source, PAXOS_CHANNEL_INFO, &info->call);
@@ -111,7 +112,7 @@ int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t 
 		return fd;
 	}
 	ch->fd = fd;
-	ch->relayed = nl->relayed;
+	ch->relayed = *nl->sandbox.root;
 	*chp = ch;
 	return 0;
 }

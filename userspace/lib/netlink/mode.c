@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /* The list of the modes, and that of a handle with a netlink socket. */
+#include <string.h>
+
 #include "nl.h"
 
 /*
@@ -32,5 +34,9 @@ const struct mode *const modes[MODES] = {
 /* Open a second handle that reaches the group in the same way as @nl, for another thread. */
 int nl_open_like(struct paxosnl *nl, struct paxosnl **copy)
 {
-	return nl_mode(nl)->open_like(nl, copy);
+	const int rc = nl_mode(nl)->open_like(nl, copy);
+
+	if (!rc)
+		memcpy((*copy)->sandbox.root, nl->sandbox.root, sizeof(nl->sandbox.root));
+	return rc;
 }

@@ -25,6 +25,7 @@ enum mode_id {
  * @open_channel: open a channel, and return its descriptor or a negative errno
  * @group_get: replaces the request of paxosnl_group_get(), or NULL
  * @entry_dump: replaces the request of paxosnl_entry_dump(), or NULL
+ * @is_final: does this errno of a call mean that the handle will never work again? NULL = no
  * @served: the service keeps the snapshots, and lends a new channel after a restart of the group
  * @bound: the handle ends with its group, and saves no snapshots
  */
@@ -38,6 +39,7 @@ struct mode {
 	int (*group_get)(struct paxosnl *nl, const char *name, struct paxosnl_group *g);
 	int (*entry_dump)(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 			  paxosnl_entry_cb cb, void *data);
+	bool (*is_final)(const struct paxosnl *nl, int error);
 	bool served;
 	bool bound;
 };

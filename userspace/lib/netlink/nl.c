@@ -672,7 +672,8 @@ int nl_open_as(struct paxosnl **nlp, enum mode_id mode)
 		return -ENOMEM;
 	memset(nl, 0, offsetof(struct paxosnl, request));
 	nl->mode = mode;
-	nl->relayed = mode == MODE_SANDBOX || sandbox_root();
+	if (sandbox_root())
+		snprintf(nl->sandbox.root, sizeof(nl->sandbox.root), "%s", sandbox_root());
 	nl->events_end = &nl->events;
 	nl->buffer = nl->buffers[0];
 	return 0;

@@ -75,13 +75,15 @@ struct nl_mcgrp {
 };
 
 /**
- * struct nl_sandbox - the node of a handle of MODE_SANDBOX
- * @dir: its directory, with a slash at the end
- * @restricted: the handle acts as if the process lacked CAP_NET_ADMIN
- * @lent: the descriptor that has come with the last reply, or -1
+ * struct nl_sandbox - the sandbox of a handle in any mode; the environment may name another later
+ * @root: its directory, empty = none
+ * @socket: for MODE_SANDBOX, the socket of the node
+ * @restricted: for MODE_SANDBOX, the handle acts as if the process lacked CAP_NET_ADMIN
+ * @lent: for MODE_SANDBOX, the descriptor that has come with the last reply, or -1
  */
 struct nl_sandbox {
-	char dir[SANDBOX_PATH_MAX];
+	char root[SANDBOX_PATH_MAX];
+	char socket[SANDBOX_PATH_MAX];
 	bool restricted;
 	int lent;
 };
@@ -118,7 +120,6 @@ struct paxosnl {
 	struct access *access;		/* of MODE_SERVICE, see access.h */
 	uint32_t lock_patience;		/* ms that store_lock() waits at most, 0 = no limit */
 	struct nl_sandbox sandbox;
-	bool relayed;			/* its channels are those of a sandbox */
 	char error[1024];
 	uint32_t request[NL_REQUEST_MAX / 4];	/* the fields from here on are not cleared */
 	/*

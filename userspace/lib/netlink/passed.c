@@ -25,9 +25,16 @@ static int passed_open_channel(struct paxosnl *nl, const char *group, uint32_t r
 	return nl->source ? channel_open_further(nl, rights) : passed_refuse(nl);
 }
 
+static bool passed_is_final(const struct paxosnl *nl, int error)
+{
+	(void)error;
+	return !nl->source;
+}
+
 const struct mode passed_mode = {
 	.refuse = passed_refuse,
 	.open_like = passed_open_like,
 	.open_channel = passed_open_channel,
+	.is_final = passed_is_final,
 	.bound = true,
 };

@@ -55,7 +55,7 @@ static int sandbox_dial(struct paxosnl *nl)
 
 	if (fd < 0)
 		return -errno;
-	snprintf(to.sun_path, sizeof(to.sun_path), "%.100s" SANDBOX_SOCKET, nl->sandbox.dir);
+	memcpy(to.sun_path, nl->sandbox.socket, sizeof(to.sun_path));
 	rc = (int)TEMP_FAILURE_RETRY(connect(fd, (const struct sockaddr *)&to, sizeof(to)));
 	nl->socket = rc ? NULL : mnl_socket_fdopen(fd);
 	if (nl->socket)
@@ -74,7 +74,8 @@ static int sandbox_open_at(struct paxosnl **nlp, const struct nl_sandbox *at)
 	*nlp = NULL;
 	if (rc)
 		return rc;
-	nl->sandbox = *at;
+	memcpy(nl->sandbox.socket, at->socket, sizeof(at->socket));
+	nl->sandbox.restricted = at->restricted;
 	nl->sandbox.lent = -1;
 	nl->family = SANDBOX_FAMILY;
 	nl->mcgrps[0] = (struct nl_mcgrp){ PAXOS_MCGRP_DECIDED, 0 };
@@ -92,7 +93,7 @@ int sandbox_open(struct paxosnl **nlp, const char *node, bool restricted)
 {
 	struct nl_sandbox at = { .restricted = restricted };
 
-	sandbox_path(at.dir, node, "");
+	sandbox_path(at.socket, node, SANDBOX_SOCKET);
 	return sandbox_open_at(nlp, &at);
 }
 

@@ -24,9 +24,19 @@
 
 #define INSTALL_TRIES	100	/* each takes 10 ms */
 
+static const char *store_root_of_host(void)
+{
+	return secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
+}
+
+static const char *store_root_of(const struct paxosnl *nl)
+{
+	return *nl->sandbox.root ? nl->sandbox.root : store_root_of_host();
+}
+
 const char *store_root(void)
 {
-	return sandbox_root() ? : secure_getenv("PAXOS_STATE_DIR") ? : "/var/lib/paxos";
+	return sandbox_root() ? : store_root_of_host();
 }
 
 /*
@@ -40,7 +50,7 @@ int store_init(struct store *st, struct paxosnl *nl, const char *name)
 
 	st->nl = nl;
 	st->name = name;
-	if (!rc && snprintf(st->dir, sizeof(st->dir), "%s/%s.node%u", store_root(), name,
+	if (!rc && snprintf(st->dir, sizeof(st->dir), "%s/%s.node%u", store_root_of(nl), name,
 			    st->group.node) >= (int)sizeof(st->dir))
 		return nl_error(nl, -ENAMETOOLONG, "PAXOS_STATE_DIR is too long");
 	return rc;
@@ -116,8 +126,8 @@ int store_lock(struct store *st, const char *file, int how)
 	char path[PATH_MAX];
 	int fd, rc;
 
-	mkdir(store_root(), 0755);
-	rc = mkdir(st->dir, 0700) ? -errno : store_sync(store_root());
+	mkdir(store_root_of(st->nl), 0755);
+	rc = mkdir(st->dir, 0700) ? -errno : store_sync(store_root_of(st->nl));
 	if (rc && rc != -EEXIST)
 		return store_error(st, rc, "make", "");
 	/*

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "sandbox.h"
+#include "util/confine.h"
 
 #define TEMPLATE	"/paxos-XXXXXX"
 
@@ -32,6 +33,7 @@
 #define SKIP_UNLESS(k, n)	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, k, 0, n)
 
 static char root[SANDBOX_PATH_MAX];
+static json_t *spared;
 
 /* Make the directories, and set PAXOS_SANDBOX. Returns an exit code. */
 int enclose_make(const struct sandbox *s)
@@ -82,11 +84,12 @@ void enclose_enter(const struct sandbox *s, uint32_t node)
 int enclose_bar_module(void)
 {
 	struct sock_filter filter[] = {
+		LOAD(arch), SKIP_UNLESS(confine_arch(), 12),
 		LOAD(nr), SKIP_UNLESS(SYS_socket, 5),
 		LOAD_ARG(0), SKIP_UNLESS(AF_NETLINK, 8),
 		LOAD_ARG(2), SKIP_UNLESS(NETLINK_GENERIC, 6),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOENT),
-		/* It may have inherited a channel. */
+		/* It may have inherited a channel. ctl_check_sandbox() also relies on this. */
 		SKIP_UNLESS(SYS_ioctl, 4),
 		LOAD_ARG(1), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 0xff00),
 		SKIP_UNLESS(PAXOS_CHANNEL_INFO & 0xff00, 1),
@@ -95,30 +98,66 @@ int enclose_bar_module(void)
 	};
 	const struct sock_fprog program = { ARRAY_SIZE(filter), filter };
 
-	/* EINVAL means that the kernel, or an emulator, has no filters. */
-	if ((!prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) &&
-	     !prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program)) || errno == EINVAL)
+	if (!prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) &&
+	    !prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program))
 		return EXIT_DONE;
-	return fail("cannot filter system calls: %s", strerror(errno));
+	/* EINVAL means that the kernel, or an emulator, has no filters. */
+	if (errno != EINVAL)
+		return fail("cannot filter system calls: %s", strerror(errno));
+	if (!access("/sys/module/paxos", F_OK))
+		fputs("paxosctl: warning: the kernel lacks seccomp, so a process without PAXOS_SANDBOX reaches the module\n",
+		      stderr);
+	return EXIT_DONE;
 }
 
-/* Returns their number. Only the pid of a child cannot pass to another process meanwhile. */
-static int kill_children(void)
+/* Returns true if @visit has done so for a child. A child's pid cannot pass to another process. */
+static bool each_child(bool (*visit)(pid_t pid))
 {
-	DIR *dir = opendir("/proc");
+	const int options = WEXITED | WNOHANG | WNOWAIT;
 	const struct dirent *entry;
-	int found = 0;
+	bool any = false;
 	siginfo_t info;
+	DIR *dir;
 	pid_t pid;
 
+	dir = waitid(P_ALL, 0, &info, options) ? NULL : opendir("/proc");
 	while (dir && (entry = readdir(dir))) {
 		pid = atoi(entry->d_name);
-		if (pid > 0 && !waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT))
-			found += !kill(pid, SIGKILL);
+		if (pid > 0 && !waitid(P_PID, (id_t)pid, &info, options))
+			any |= visit(pid);
 	}
 	if (dir)
 		closedir(dir);
-	return found;
+	return any;
+}
+
+static bool spare_child(pid_t pid)
+{
+	spared = spared ? : json_array();
+	return !json_array_append_new(spared, json_integer(pid));
+}
+
+static bool kill_child(pid_t pid)
+{
+	size_t i;
+
+	for (i = 0; i < json_array_size(spared); i++)
+		if (json_integer_value(json_array_get(spared, i)) == pid)
+			return false;
+	return !kill(pid, SIGKILL) && waitpid(pid, NULL, 0) == pid;
+}
+
+/* A shell may have started children before it has executed the tool. They are not the sandbox's. */
+void enclose_spare_children(void)
+{
+	each_child(spare_child);
+}
+
+/* End all descendants. The caller is a subreaper. */
+void enclose_kill(void)
+{
+	while (each_child(kill_child))
+		continue;
 }
 
 /* Delete a file, or a directory whatever its mode is. Follow no link, and enter no other disk. */
@@ -143,16 +182,8 @@ static void remove_tree(int parent, const char *name, dev_t device)
 		fail("cannot delete \"%s\" of %s: %s", name, root, strerror(errno));
 }
 
-/* End all descendants, and delete the directory. The caller is a subreaper. */
-void enclose_clear(void)
+void enclose_delete(void)
 {
-	int killed;
-
-	while (waitpid(-1, NULL, WNOHANG) >= 0 && (killed = kill_children()))
-		while (killed-- && wait(NULL) > 0)
-			continue;
-	while (waitpid(-1, NULL, WNOHANG) > 0)
-		continue;
 	if (*root)
 		remove_tree(AT_FDCWD, root, 0);
 }

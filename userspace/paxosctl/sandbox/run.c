@@ -228,8 +228,10 @@ static int wait_for_keeper(pid_t keeper, const sigset_t *set)
 		    (info.si_code != SI_KERNEL || info.si_signo == SIGHUP))
 			kill(keeper, info.si_signo);
 	}
-	if (WIFSIGNALED(status))
+	if (WIFSIGNALED(status)) {
 		fail("the process of the nodes has ended: %s", strsignal(WTERMSIG(status)));
+		enclose_kill();
+	}
 	return exit_code(status);
 }
 
@@ -244,14 +246,16 @@ int sandbox_run(struct ctl *ctl, const struct sandbox *s)
 	fill_signals(&set);
 	sigprocmask(SIG_BLOCK, &set, &k.mask);
 	signal(SIGCHLD, SIG_DFL);
+	enclose_spare_children();
 	rc = prctl(PR_SET_CHILD_SUBREAPER, 1) ? fail_process() : enclose_make(s);
 	keeper = rc ? -1 : fork();
 	if (!keeper) {
 		rc = keeper_run(ctl, &k, &set);
-		enclose_clear();
+		enclose_kill();
+		enclose_delete();
 		_exit(rc);
 	}
 	rc = rc ? : keeper < 0 ? fail_process() : wait_for_keeper(keeper, &set);
-	enclose_clear();
+	enclose_delete();
 	return rc;
 }

@@ -87,6 +87,8 @@ static int node_change(struct paxosnl *nl, const char *node, enum sandbox_op op)
 				    node, sandbox_root(), node, SERVICE_LOG);
 		poll(NULL, 0, 5);
 	}
+	if (starts)
+		poll(NULL, 0, ACCESS_RETRY);
 	return EXIT_DONE;
 }
 

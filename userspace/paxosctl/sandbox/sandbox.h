@@ -25,7 +25,9 @@ struct sandbox {
 int enclose_make(const struct sandbox *s);
 void enclose_enter(const struct sandbox *s, uint32_t node);
 int enclose_bar_module(void);
-void enclose_clear(void);
+void enclose_spare_children(void);
+void enclose_kill(void);
+void enclose_delete(void);
 
 /* run.c */
 

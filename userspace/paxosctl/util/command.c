@@ -3,7 +3,10 @@
  * Finds and begins the command of an object. In "paxosctl group add", the word "group" is the
  * object and "add" is the command.
  */
+#include <errno.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include "paxosctl.h"
 
@@ -116,13 +119,18 @@ const char *ctl_running(void)
 int ctl_check_sandbox(void)
 {
 	static const char * const works[][2] = {
-		{ "sandbox" }, { "log" }, { "lock" }, { "election" }, { "snapshot" },
+		{ "log" }, { "lock" }, { "election" }, { "snapshot" },
 		{ "propose" }, { "group", "health" }, { "leader", "show" },
 	};
 	size_t i;
 
-	if (!sandbox_root() || !running[0])
+	if (!running[0] || !strcmp(running[0], "sandbox"))
 		return EXIT_DONE;
+	/* Only the filter of a sandbox refuses this call with another error than EBADF. */
+	if (!sandbox_root())
+		return syscall(SYS_ioctl, -1, PAXOS_CHANNEL_INFO, NULL) && errno == ENOTTY ?
+		       fail("this is a sandbox, but PAXOS_SANDBOX is lost: pass it on") :
+		       EXIT_DONE;
 	for (i = 0; i < ARRAY_SIZE(works); i++)
 		if (!strcmp(works[i][0], running[0]) &&
 		    (!works[i][1] || (running[1] && !strcmp(works[i][1], running[1]))))

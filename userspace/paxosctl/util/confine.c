@@ -75,10 +75,16 @@ static void warn_unconfined(const char *what)
 	fprintf(stderr, "paxosctl: warning: %s runs %s: %s\n", job, what, strerror(error));
 }
 
+/* Get the AUDIT_ARCH_* of this program. */
+uint32_t confine_arch(void)
+{
+	return __ehdr_start.e_machine | (LOW_HALF ? 0 : __AUDIT_ARCH_LE) |
+	       (sizeof(long) == 8 ? __AUDIT_ARCH_64BIT : 0);
+}
+
 static int filter_calls(void)
 {
-	const uint32_t arch = __ehdr_start.e_machine | (LOW_HALF ? 0 : __AUDIT_ARCH_LE) |
-			      (sizeof(long) == 8 ? __AUDIT_ARCH_64BIT : 0);
+	const uint32_t arch = confine_arch();
 	struct sock_filter filter[] = {
 		LOAD(arch, 0), JUMP(BPF_JEQ, arch, 1, 0), REFUSE(ENOSYS),
 		LOAD(nr, 0),

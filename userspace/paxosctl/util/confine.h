@@ -10,6 +10,7 @@
 
 /* Those that return an int return an exit code. */
 int confine_capabilities(uint32_t kept);
+uint32_t confine_arch(void);
 int confine_begin(void);
 
 /* These do nothing without confine_begin(), so a command that is run by hand keeps its rights. */

@@ -32,7 +32,7 @@ def _environment(values: dict[str, str]) -> Iterator[None]:
 
 
 class Sandbox:
-    """Until it is closed, this process and its new children use this group, and never the module.
+    """Until it is closed, this process and the children that get its environment use this group.
 
     The arguments are those of "paxosctl sandbox". Nodes are counted from 1.
     """
@@ -73,7 +73,10 @@ class Sandbox:
     def _variables(self, node: int) -> dict[str, str]:
         if node not in range(1, self.nodes + 1):
             raise ValueError(f'invalid node {node!r}: expected 1 to {self.nodes}')
-        return {'PAXOS_SANDBOX': self.directory, 'PAXOS_GROUP': self.group,
+        # A library before 0.3 knows only the three directories.
+        return {'PAXOS_STATE_DIR': self.directory, 'PAXOS_CONFIG_DIR': self.directory,
+                'PAXOS_RUN_DIR': self.directory + '/none',
+                'PAXOS_SANDBOX': self.directory, 'PAXOS_GROUP': self.group,
                 'PAXOS_NODE': str(node), 'PAXOS_UNPRIVILEGED': str(int(self._unprivileged))}
 
     @contextmanager
