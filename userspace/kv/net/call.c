@@ -8,6 +8,8 @@
 #include "call.h"
 
 #define BUFFERS_MAX	(512 * MIB)
+#define CALLS_MAX	65536
+#define UNREAD_TIME	(60 * SECOND)
 #define JSON_MAX	(4 * MIB)	/* bytes of one request */
 #define PATH_LONGEST	1024
 #define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
@@ -15,7 +17,7 @@
 const struct call_server *call_server;
 
 static LIST_HEAD(, call) calls;
-static size_t buffered;
+static size_t n_calls, buffered;
 
 static void wake(struct call *c)
 {
@@ -23,11 +25,29 @@ static void wake(struct call *c)
 	conn_touch(c->conn);
 }
 
+static size_t memory_of(const struct call *c)
+{
+	return c->in.consumed + c->in.room + c->out.consumed + c->out.room;
+}
+
 static void recount(struct call *c)
 {
-	buffered -= c->charged;
-	c->charged = c->in.length + c->out.length;
-	buffered += c->charged;
+	const size_t unsent = c->is_stream ? 0 : c->out.length;
+
+	buffered += memory_of(c) - c->charged;
+	c->charged = memory_of(c);
+	c->conn->unsent += unsent - c->unsent;
+	c->unsent = unsent;
+}
+
+/* The input stays, because call_input() may be at work on it. */
+static void give_up(struct call *c)
+{
+	c->aborted |= !!c->out.length;
+	buffer_free(&c->out);
+	call_fail(c, ERR_SLOW_CLIENT);
+	recount(c);
+	wake(c);
 }
 
 /*
@@ -38,22 +58,19 @@ static void make_room(struct call *grown)
 {
 	struct call *c, *largest;
 
-	while (buffered - grown->charged + grown->in.length + grown->out.length > BUFFERS_MAX) {
+	while (buffered - grown->charged + memory_of(grown) > BUFFERS_MAX) {
 		largest = NULL;
 		for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
 			if (c->charged > (largest ? largest->charged : 0))
 				largest = c;
 		if (!largest)
 			break;
-		largest->aborted |= !!largest->out.length;
-		buffer_free(&largest->out);
-		call_fail(largest, ERR_SLOW_CLIENT);
-		/* The input of @grown may be in use, and call_input() frees it. */
 		if (largest != grown)
 			buffer_free(&largest->in);
+		give_up(largest);
+		/* Its error may take a few bytes, which must not make it the largest again. */
 		buffered -= largest->charged;
 		largest->charged = 0;
-		wake(largest);
 	}
 	recount(grown);
 }
@@ -64,18 +81,20 @@ struct call *call_open(struct conn *conn)
 
 	c->conn = conn;
 	LIST_INSERT_HEAD(&calls, c, link);
+	n_calls++;
 	return c;
 }
 
 void call_close(struct call *c)
 {
 	call_server->gone(c);
-	c->conn = NULL;
-	c->ended = true;
 	LIST_REMOVE(c, link);
+	n_calls--;
 	buffer_free(&c->in);
 	buffer_free(&c->out);
 	recount(c);
+	c->conn = NULL;
+	c->ended = true;
 	free(c->path);
 	free(c->message);
 	if (!c->holds)
@@ -158,6 +177,8 @@ void call_begin(struct call *c)
 	if (!c->path)
 		c->path = allocate(1);
 	call_server->begin(c);
+	if (n_calls > CALLS_MAX)
+		call_fail(c, ERR_BUSY);
 }
 
 static void too_long(struct call *c, size_t length)
@@ -231,7 +252,7 @@ void call_input(struct call *c, struct bytes b)
 		length = c->encoding == AS_GRPC ? take_frame(c, b) : take_json(c, b);
 		b = (struct bytes){ b.data + length, b.length - length };
 	}
-	if (!wants_input(c))
+	if (!wants_input(c) || !b.length)
 		buffer_free(&c->in);
 	else if (continues)
 		buffer_consume(&c->in, c->in.length - b.length);
@@ -259,6 +280,9 @@ void call_sent(struct call *c, size_t length)
 	const bool was_full = c->out.length >= CALL_BACKLOG;
 
 	buffer_consume(&c->out, length);
+	if (!c->out.length)
+		buffer_free(&c->out);
+	c->unread_since = 0;
 	recount(c);
 	if (was_full && c->out.length < CALL_BACKLOG)
 		call_server->drained(c);
@@ -384,6 +408,10 @@ void calls_tick(uint64_t now, bool leaderless)
 	struct call *c;
 
 	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link)) {
+		if (c->out.length && !c->unread_since)
+			c->unread_since = now;
+		if (c->out.length && now - c->unread_since >= UNREAD_TIME)
+			give_up(c);
 		if (c->encoding == AS_PAGE)
 			continue;
 		if (c->deadline && now >= c->deadline)

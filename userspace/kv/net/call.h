@@ -48,7 +48,9 @@ struct call {
 	bool closes;			/* HTTP/1.1 closes the connection after it */
 	enum code code;
 	char *message;
-	size_t charged;			/* bytes in the total of all calls */
+	size_t charged;			/* bytes of memory in the total of all calls */
+	size_t unsent;			/* bytes in &conn.unsent */
+	uint64_t unread_since;		/* the client has taken none of @out, 0 = it has */
 
 	/* For the protocol. */
 	LIST_ENTRY(call) sibling;

@@ -32,6 +32,7 @@ struct conn {
 	struct buffer first;			/* input that does not show the protocol yet */
 	struct buffer plain;			/* output before TLS */
 	struct buffer wire;			/* output for the socket */
+	size_t unsent;				/* in its calls, other than streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
 	bool dirty;				/* conns_flush() has work here */
 	bool ending;				/* it closes after its output */

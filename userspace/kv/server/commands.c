@@ -14,13 +14,14 @@
 struct command {
 	TAILQ_ENTRY(command) link;
 	struct call *call;	/* NULL = no client waits for it */
-	bool *busy;
+	enum errand *errand;
 	uint64_t deadline;
 	uint64_t id;		/* of its pieces */
 	size_t length;		/* of the entry */
 	size_t stored;		/* bytes in the pieces that are known to be in the log */
 	unsigned int flying;	/* values for which the handle has no result yet */
 	bool gap;		/* a piece of this attempt has failed */
+	bool applied;
 	bool ended;
 	uint8_t value[];	/* room for the head, and the entry */
 };
@@ -30,7 +31,7 @@ static struct command *next;	/* no earlier command is due */
 static size_t count, bytes, flying;
 static bool paused;		/* until the next tick, after a refusal */
 
-void command_add(struct call *call, const Kv__Entry *entry, bool *busy)
+void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
 {
 	const size_t length = kv__entry__get_packed_size(entry);
 	struct command *c;
@@ -40,13 +41,13 @@ void command_add(struct call *call, const Kv__Entry *entry, bool *busy)
 	if (call && (count >= WAITING_MAX || bytes + length > WAITING_BYTES))
 		return call_fail(call, ERR_BUSY);
 	c = reallocate(NULL, sizeof(*c) + VALUE_HEAD + length);
-	*c = (struct command){ .call = call, .busy = busy, .length = length };
+	*c = (struct command){ .call = call, .errand = errand, .length = length };
 	c->deadline = clock_now() + REQUEST_TIME;
 	kv__entry__pack(entry, c->value + VALUE_HEAD);
 	if (call)
 		call_hold(call);
 	else
-		*busy = true;
+		*errand = ERRAND_BUSY;
 	TAILQ_INSERT_TAIL(&commands, c, link);
 	next = next ? : c;
 	count++;
@@ -71,8 +72,8 @@ static void command_free_if_done(struct command *c)
 		return;
 	if (next == c)
 		next = TAILQ_NEXT(c, link);
-	if (c->busy)
-		*c->busy = false;
+	if (c->errand)
+		*c->errand = c->applied ? ERRAND_APPLIED : ERRAND_IDLE;
 	TAILQ_REMOVE(&commands, c, link);
 	count--;
 	bytes -= c->length;
@@ -91,6 +92,7 @@ void command_applied(void *command, enum error error)
 {
 	struct command *c = command;
 
+	c->applied = true;
 	if (c->call && !c->call->ended)
 		answer_send(c->call, error);
 	command_end(c, ERR_NONE);

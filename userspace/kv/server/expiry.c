@@ -19,7 +19,8 @@ static int timer_compare(const void *lease, const struct node *n)
 }
 
 static struct tree timers = { .compare = timer_compare };
-static bool expiring;
+static enum errand probing, expiring;
+static uint64_t probing_since;
 
 struct lease *expiry_next(const struct lease *l)
 {
@@ -70,14 +71,6 @@ static bool is_due(const struct lease *l)
 	return l && l->deadline + delay <= server.now;
 }
 
-/* An expiry follows a barrier. Otherwise it could wait out an outage, and beat all renewals. */
-void expiry_tick(void)
-{
-	if (server.serving && !server.store->state.importing && !expiring &&
-	    is_due(expiry_next(NULL)))
-		reads_want_barrier();
-}
-
 /* A lease gets this time once for each renewal, so repeated outages do not keep it for ever. */
 static void give_grace(void)
 {
@@ -94,7 +87,14 @@ static void give_grace(void)
 	}
 }
 
-void expiry_confirmed(uint64_t silence)
+void expiry_note_wait(uint64_t wait)
+{
+	if (wait >= OUTAGE_MIN)
+		give_grace();
+}
+
+/* Names the first @most leases that are due. */
+static void submit(size_t most, enum errand *errand)
 {
 	Kv__Lease leases[EXPIRY_MAX], *list[EXPIRY_MAX];
 	Kv__Expiry expiry = KV__EXPIRY__INIT;
@@ -102,21 +102,47 @@ void expiry_confirmed(uint64_t silence)
 	const struct lease *l;
 	size_t n = 0;
 
-	if (silence >= OUTAGE_MIN)
-		give_grace();
-	if (expiring || server.store->state.importing)
-		return;
-	for (l = expiry_next(NULL); is_due(l) && n < EXPIRY_MAX; l = expiry_next(l), n++) {
+	for (l = expiry_next(NULL); is_due(l) && n < most; l = expiry_next(l), n++) {
 		kv__lease__init(&leases[n]);
 		leases[n].id = l->id;
 		leases[n].renewed = l->renewed;
 		list[n] = &leases[n];
 	}
-	if (!n)
-		return;
 	expiry.leases = list;
 	expiry.n_leases = n;
 	entry.is_case = KV__ENTRY__IS_EXPIRY;
 	entry.expiry = &expiry;
-	command_add(NULL, &entry, &expiring);
+	command_add(NULL, &entry, errand);
+}
+
+static bool has_due_lease(void)
+{
+	return server.serving && !server.store->state.importing && is_due(expiry_next(NULL));
+}
+
+/*
+ * An expiry follows an empty one, which shows that the log takes entries. Otherwise it could wait
+ * for a quorum or for room in the log, and then beat all renewals.
+ */
+void expiry_tick(void)
+{
+	if (probing != ERRAND_IDLE || expiring == ERRAND_BUSY)
+		return;
+	if (!has_due_lease()) {
+		probing_since = 0;
+		return;
+	}
+	probing_since = probing_since ? : server.now;
+	submit(0, &probing);
+}
+
+void expiry_step(void)
+{
+	if (probing != ERRAND_APPLIED)
+		return;
+	expiry_note_wait(server.now - probing_since);
+	probing = ERRAND_IDLE;
+	probing_since = 0;
+	if (has_due_lease())
+		submit(EXPIRY_MAX, &expiring);
 }

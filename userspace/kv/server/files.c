@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The data directory. A store is always built in the file NEW, which takes the place of STORE at
- * its first commit. So a file that is damaged or of another log stays until there is a better one
- * (E17).
+ * The data directory. A store is built in the file NEW, or from a snapshot in LOADED, and takes the
+ * place of STORE at its first commit. So a file that is damaged or of another log stays until there
+ * is a better one (E17).
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -14,7 +14,7 @@
 
 #include "server.h"
 
-enum { STORE, NEW, OLD, FILES };
+enum { STORE, NEW, LOADED, OLD, FILES };
 
 static const struct store_hooks hooks = {
 	watches_changed, watches_end, expiry_renewed, expiry_revoked,
@@ -69,19 +69,18 @@ static void take_store(struct store *s)
 	expiry_restart();
 }
 
-/* The present store may be in NEW too. It keeps its file, which then has no name. */
-static struct disk *open_new(void)
+static struct disk *open_empty(const char *path)
 {
 	struct position none;
 
-	if (unlink(paths[NEW]) && errno != ENOENT)
-		die(EXIT_FAILED, "cannot remove %s: %m", paths[NEW]);
-	return disk_open(paths[NEW], &none);
+	if (unlink(path) && errno != ENOENT)
+		die(EXIT_FAILED, "cannot remove %s: %m", path);
+	return disk_open(path, &none);
 }
 
 void files_start_anew(void)
 {
-	take_store(store_open(open_new()));
+	take_store(store_open(open_empty(paths[NEW])));
 	committed = (struct position){ 0 };
 }
 
@@ -92,6 +91,7 @@ void files_open(void)
 
 	paths[STORE] = text_of("%s/store.mdb", path);
 	paths[NEW] = text_of("%s.new", paths[STORE]);
+	paths[LOADED] = text_of("%s.loaded", paths[STORE]);
 	paths[OLD] = text_of("%s.old", paths[STORE]);
 	make_directory(path);
 	directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -101,6 +101,7 @@ void files_open(void)
 		die(EXIT_FAILED, "cannot lock %s: %s", path,
 		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
 	free(path);
+	unlink(paths[LOADED]);
 	if (access(paths[STORE], F_OK) && errno == ENOENT)
 		return files_start_anew();
 	if (disk_is_sound(paths[STORE]))
@@ -152,7 +153,7 @@ void files_commit(struct position at)
 
 bool files_load(int fd, struct position at)
 {
-	struct disk *d = open_new();
+	struct disk *d = open_empty(paths[LOADED]);
 	const char *why = disk_load(d, fd);
 	struct store *s = NULL;
 
@@ -162,11 +163,11 @@ bool files_load(int fd, struct position at)
 		s = store_open(d);
 	if (!s) {
 		say("cannot load the snapshot: %s", why ? : "its records are not valid");
-		if (!committed.instance)
-			die(EXIT_FAILED, "there is no other source for %s", paths[STORE]);
+		unlink(paths[LOADED]);
 		return false;
 	}
 	take_store(s);
+	unlink(paths[NEW]);
 	committed = (struct position){ 0 };
 	files_commit(at);
 	return true;

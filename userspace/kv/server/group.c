@@ -15,7 +15,8 @@ static struct position position;	/* of the store in memory */
 static struct frozen *frozen;
 static uint64_t commit_at, reopen_at;
 static uint64_t term_cluster;		/* the cluster of server.term */
-static bool announced, announcing;
+static bool announced;
+static enum errand announcing;
 static char complaint[512];
 
 /* Says each text once, however often it comes in a row. */
@@ -203,6 +204,7 @@ static void run_failed(enum paxosnl_status status, int error)
 		files_start_anew();
 	} else if (error == ECANCELED || error == EBADMSG || error == ENODEV || error == ERANGE) {
 		group_close();
+		reopen_at += 8 * REOPEN_PAUSE;
 	}
 }
 
@@ -238,7 +240,7 @@ static void decide_serving(void)
 		return;
 	announced = announced || store_has_server();
 	complete = announced && server.info.recovery == state->recovery;
-	if (!complete && !announcing)
+	if (!complete && announcing != ERRAND_BUSY)
 		announce();
 	server.serving = complete && server.term;
 	if (!server.serving || was_serving)
@@ -280,9 +282,10 @@ void group_step(void)
 	}
 	decide_serving();
 	if (server.serving && confirmed)
-		expiry_confirmed(silence);
-	reads_serve();
+		expiry_note_wait(silence);
+	expiry_step();
 	if (paxosnl_log_durable_due(server.log)) {
+		/* The answers need not wait for the disk. */
 		conns_flush();
 		commit();
 	}

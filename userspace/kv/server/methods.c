@@ -263,13 +263,14 @@ struct answer *answer_begin(void)
 
 void answer_send(struct call *call, enum error error)
 {
+	reads_charge(&answer);
 	if (error || answer_is_full(&answer)) {
 		call_fail(call, error ? : ERR_LONG_ANSWER);
 	} else {
 		header_add(&answer.bytes, server.store->state.revision);
 		call_send(call, buffer_bytes(&answer.bytes));
 	}
-	buffer_clear(&answer.bytes);
+	answer_begin();
 }
 
 void methods_print_counts(struct buffer *out)

@@ -9,10 +9,12 @@
 #include "server.h"
 
 #define BARRIERS_MAX	4	/* in flight */
+#define TURN_VISITS	65536	/* after which the reads wait for the next turn of the loop */
+#define UNSENT_MAX	(8 * MIB)	/* with more, the reads of a connection wait for its client */
 #define PROBE_TICKS	(SECOND / TICK)
 
 struct read {
-	STAILQ_ENTRY(read) link;
+	TAILQ_ENTRY(read) link;
 	struct call *call;
 	struct arena arena;
 	const void *request;
@@ -21,8 +23,8 @@ struct read {
 	uint64_t deadline;
 };
 
-static STAILQ_HEAD(, read) reads = STAILQ_HEAD_INITIALIZER(reads);
-static size_t count, bytes;
+static TAILQ_HEAD(, read) reads = TAILQ_HEAD_INITIALIZER(reads);
+static size_t count, bytes, spent;
 
 /* The number of each barrier in flight, 0 = none. */
 static uint64_t flying[BARRIERS_MAX];
@@ -38,13 +40,24 @@ void reads_want_barrier(void)
 	server.has_work = true;
 }
 
+void reads_charge(const struct answer *a)
+{
+	spent += a->visits + a->bytes.length / 128;
+}
+
+static bool client_has_room(const struct call *call)
+{
+	return call->ended || call->is_stream || call->conn->unsent < UNSENT_MAX;
+}
+
 void read_add(struct call *call, struct arena *arena, const void *request, bool linearizable,
 	      read_cb serve, read_cb expired)
 {
 	struct read *r;
 
 	/* The requests of a stream keep their order. */
-	if (!linearizable && server.serving && !call->holds)
+	if (!linearizable && server.serving && !call->holds && spent < TURN_VISITS &&
+	    client_has_room(call))
 		return serve(call, request);
 	if (count >= WAITING_MAX || bytes + arena->size > WAITING_BYTES)
 		return call_fail(call, ERR_BUSY);
@@ -58,16 +71,14 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 	};
 	*arena = (struct arena){ NULL };
 	call_hold(call);
-	STAILQ_INSERT_TAIL(&reads, r, link);
+	TAILQ_INSERT_TAIL(&reads, r, link);
 	count++;
 	bytes += r->arena.size;
 }
 
-static void end_first(read_cb cb)
+static void read_end(struct read *r, read_cb cb)
 {
-	struct read *r = STAILQ_FIRST(&reads);
-
-	STAILQ_REMOVE_HEAD(&reads, link);
+	TAILQ_REMOVE(&reads, r, link);
 	count--;
 	bytes -= r->arena.size;
 	if (!r->call->ended && cb)
@@ -117,20 +128,35 @@ bool reads_confirmed(uint64_t *silence)
 	return true;
 }
 
+static struct read *first_due(struct read *r)
+{
+	while (r && (r->barrier > reached || !client_has_room(r->call)))
+		r = TAILQ_NEXT(r, link);
+	return r;
+}
+
+bool reads_can_serve(void)
+{
+	return server.serving && first_due(TAILQ_FIRST(&reads));
+}
+
+/* However long the reads take, the log and the clients get their turn between them (E16). */
 void reads_serve(void)
 {
-	const struct read *r;
+	struct read *r, *later = TAILQ_FIRST(&reads);
 
-	while (server.serving && (r = STAILQ_FIRST(&reads)) && r->barrier <= reached)
-		end_first(r->serve);
+	for (spent = 0; server.serving && spent < TURN_VISITS && (r = first_due(later));) {
+		later = TAILQ_NEXT(r, link);
+		read_end(r, r->serve);
+	}
 }
 
 static void reads_expire(uint64_t now)
 {
-	const struct read *r;
+	struct read *r;
 
-	while ((r = STAILQ_FIRST(&reads)) && r->deadline <= now)
-		end_first(r->expired);
+	while ((r = TAILQ_FIRST(&reads)) && r->deadline <= now)
+		read_end(r, r->expired);
 }
 
 void reads_tick(void)

@@ -66,8 +66,10 @@ void files_start_anew(void);
 bool files_load(int fd, struct position at);
 
 /* commands.c */
-/* @call may be NULL. Then *@busy is true until the command has ended. */
-void command_add(struct call *call, const Kv__Entry *entry, bool *busy);
+enum errand { ERRAND_IDLE, ERRAND_BUSY, ERRAND_APPLIED };
+
+/* A command of the server itself has no @call, and keeps *@errand up to date instead. */
+void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand);
 struct answer *command_answer(void *command);
 void command_applied(void *command, enum error error);
 /* Returns true if it has passed values to the handle. */
@@ -88,7 +90,10 @@ void reads_want_barrier(void);
 bool reads_begin_barrier(void);
 /* Returns true if a barrier was reached since the last call. Sets the time that it has taken. */
 bool reads_confirmed(uint64_t *silence);
+bool reads_can_serve(void);
 void reads_serve(void);
+/* Counts the work for an answer against this turn of the loop. */
+void reads_charge(const struct answer *a);
 void reads_tick(void);
 /* The time for which the group has not answered a barrier. */
 uint64_t reads_silence(void);
@@ -136,7 +141,10 @@ void expiry_revoked(struct lease *l);
 /* Counts the time of all leases of server.store from now. */
 void expiry_restart(void);
 void expiry_tick(void);
-void expiry_confirmed(uint64_t silence);
+/* Called after each run of the handle. */
+void expiry_step(void);
+/* The group has answered, after this time. */
+void expiry_note_wait(uint64_t wait);
 /* The leases in the order of their deadlines. */
 struct lease *expiry_next(const struct lease *l);
 

@@ -3,7 +3,7 @@
  * Watches. One that is up to date gets each revision as it is made, and is found by an interval
  * tree. Any other is behind: it only has the number of its next revision, and reads the store's
  * changes whenever its client has room. So a slow client costs no memory and loses no event, until
- * a compaction cancels its watch (E5).
+ * a compaction cancels its watch, or call.c ends its stream (E5).
  */
 #include <stdlib.h>
 
@@ -308,7 +308,8 @@ static void catch_up(struct watch *w, size_t *visits)
 	bool done;
 
 	++*visits;
-	if (w->next < oldest)
+	/* The first revision lacks its previous values. Only a watch that asks for it gets it. */
+	if (w->next < oldest || (w->previous && w->next == state->compacted && w->next != w->start))
 		return cancel_compacted(w, oldest);
 	/* As in etcd, the start -1 reads nothing. */
 	done = disk_walk(server.store->disk, label_of(LABEL_CHANGE, (uint64_t)w->next, 0),

@@ -279,6 +279,8 @@ enum error txn_apply(struct store *s, const Kv__Txn *t, struct answer *a)
 	error = check_plan(s, &plan);
 	if (!error)
 		run_txn(s, t, &plan, a);
+	if (a)
+		a->visits = MAX(a->visits, plan.visits);
 	buffer_free(&plan.taken);
 	buffer_free(&plan.ops);
 	return error;

@@ -36,7 +36,7 @@ static const struct {
 		"paxos-kv: the request was carried out, but its answer is too large: ask for fewer keys"
 	},
 	[ERR_SLOW_CLIENT] = { CODE_UNAVAILABLE,
-		"paxos-kv: the server's buffers are full, and this call has the largest"
+		"paxos-kv: the client is too slow, or the buffers of the server are full"
 	},
 	[ERR_REPLACED] = { CODE_UNAVAILABLE, "paxos-kv: the store is being replaced" },
 	[ERR_FORMAT] = { CODE_UNAVAILABLE, "paxos-kv: the store has changed its format" },
