@@ -346,6 +346,30 @@ static void truncated_access_file_allows_nothing(void)
 	unlink(path);
 }
 
+static int check_for_0_2(const char *suffix, const char *text)
+{
+	return stored_check_for_0_2("demo", suffix, text, strlen(text));
+}
+
+static void words_that_0_2_lacks_are_refused(void)
+{
+	static const char * const later[] = {
+		"group add demo id 7 novel\n", "group add demo journal \"/a b\" novel 1\n",
+		"group add demo trim novel", "group add demo addr 10.0.0.1", "group set demo\n",
+		GROUP "member add demo node 1 novel\n", GROUP "state novel\n", GROUP "novel 1\n",
+		"allow user 0\n",
+	};
+	size_t i;
+
+	check(!check_for_0_2(STORED_CONF, "# any words\n" GROUP STATE MEMBERS BATCH_END "\n"));
+	check(!check_for_0_2(STORED_CONF, "group add new dev new key \"/a new\" local [::1]:1"));
+	for (i = 0; i < ARRAY_SIZE(later); i++)
+		check(check_for_0_2(STORED_CONF, later[i]) == EXIT_REFUSED);
+	check(!check_for_0_2(STORED_ACCESS, "allow read user 0 group 0 mode 0600\n"));
+	check(check_for_0_2(STORED_ACCESS, "allow user 0 novel 1\n") == EXIT_REFUSED);
+	check(!check_for_0_2(STORED_KEY, "ffee\n"));
+}
+
 int main(void)
 {
 	char path[PATH_MAX], pattern[] = "/tmp/stored_test.XXXXXX";
@@ -369,6 +393,7 @@ int main(void)
 	run(keys_that_are_set_aside_stay);
 	run(unreachable_files_are_not_absent);
 	run(truncated_access_file_allows_nothing);
+	run(words_that_0_2_lacks_are_refused);
 	rmdir(stored_path("", "", path));
 	rmdir(root);
 	return finish();
