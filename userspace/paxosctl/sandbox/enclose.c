@@ -170,7 +170,7 @@ static void remove_tree(int parent, const char *name, dev_t device)
 	if (fstatat(parent, name, &status, AT_SYMLINK_NOFOLLOW))
 		return;
 	if (S_ISDIR(status.st_mode) && (!device || status.st_dev == device)) {
-		fchmodat(parent, name, 0700, 0);
+		(void)!fchmodat(parent, name, 0700, 0);
 		dir = fdopendir(openat(parent, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
 		while (dir && (entry = readdir(dir)))
 			if (strcmp(entry->d_name, ".") && strcmp(entry->d_name, ".."))
