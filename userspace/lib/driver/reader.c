@@ -560,8 +560,8 @@ static int reader_load(struct reader *r)
 	rc = reader_find(&r->st, r->sessions, &s);
 	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA,
-			       "the snapshot in %s has only sessions: unless a member has a state, save a first one with \"paxosctl snapshot save\"",
-			       r->st.dir);
+			       "the snapshot in %s has only sessions: unless a member has a state, use a new group, or save a first one for the last decided instance: \"paxosctl snapshot save %s instance N file FILE\"",
+			       r->st.dir, r->st.name);
 	if (rc == -ENODATA)
 		rc = reader_lack_state(r);
 	if (!rc) {

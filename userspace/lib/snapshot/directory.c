@@ -329,10 +329,11 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
 		return nl_error(st->nl, -EBUSY,
 				"\"trim after-snapshot\" needs the state of an application; without one, use \"trim auto\"");
-	if (has_state && instance < store_retired(st))
+	/* The entry of the retirement may be the last one, so a new state may begin there. */
+	if (has_state && instance + 1 < store_retired(st))
 		return nl_errorf(st->nl, -EEXIST,
 				 "the states below instance %" PRIu64 " are retired",
-				 store_retired(st));
+				 store_retired(st) - 1);
 	rc = store_admit_beside_durable(st, has_state, label);
 	if (rc)
 		return rc;
