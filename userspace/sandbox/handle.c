@@ -244,6 +244,9 @@ static int request_run(struct sock *sk, struct request *r, bool dumps)
 		return error;
 	}
 	error = error ? : paxos_netlink_family.pre_doit(ops, r->skb, &r->info);
+	if (error == -ENOENT && !sk->net->group)
+		paxos_extack_format(&r->extack, NULL, "node %u of the sandbox is stopped",
+				    sk->net->id);
 	if (error)
 		return error;
 	error = ops->doit(r->skb, &r->info);

@@ -41,7 +41,7 @@ ktime_t ktime_get_boottime(void)
 	ktime_t real;
 
 	clock_gettime(CLOCK_MONOTONIC, &ts);
-	real = ts.tv_sec * 1000LL * NSEC_PER_MSEC + ts.tv_nsec;
+	real = 1000LL * NSEC_PER_MSEC * ts.tv_sec + ts.tv_nsec;
 	now += min(real - before, LEAP_NS);
 	before = real;
 	return now;
@@ -49,9 +49,11 @@ ktime_t ktime_get_boottime(void)
 
 void string_lower(char *to, const char *from)
 {
-	do
-		*to++ = tolower(*from);
-	while (*from++);
+	size_t i;
+
+	for (i = 0; from[i]; i++)
+		to[i] = tolower(from[i]);
+	to[i] = '\0';
 }
 
 void strreplace(char *text, char old, char new)

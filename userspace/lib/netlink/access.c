@@ -178,6 +178,9 @@ static int access_unanswered(struct paxosnl *nl, int error)
 	if (error != -ENOENT && error != -ECONNREFUSED)
 		return nl_errorf(nl, error, "no answer from the service at %s/%s: %s", root,
 				 a->name, strerror(-error));
+	if (*nl->sandbox.root)
+		return access_refuse(nl, -ENOENT,
+				     "no such group, or the node of the sandbox is stopped");
 	if (a->local_id)
 		return access_refuse(nl, -EPERM,
 				     "no permission: the process needs CAP_NET_ADMIN, or the service paxosd must run and "

@@ -23,6 +23,7 @@
 /* Files in the directory of a node, which is PAXOS_SANDBOX/NODE. */
 #define SANDBOX_SOCKET		"node"
 #define SANDBOX_RUN		"run"	/* replaces /run/paxos */
+#define SANDBOX_LOG		"service.log"
 #define SANDBOX_CUT		"cut"	/* exists while the node is cut off */
 #define SANDBOX_LAG		"lag"	/* exists while it learns of no decision */
 

@@ -256,6 +256,9 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	versions_read(&module, "");
 	rc = name ? health_one(ctl, name, &module) : health_all(ctl, &module);
+	if (rc && sandbox_root())
+		note(ctl, "the remedies are for real hosts: here, see \"paxosctl sandbox show\" and %s/%s/%s",
+		     sandbox_root(), sandbox_node(), SANDBOX_LOG);
 	if (*module.lacks)
 		note(ctl, "no module is installed for %s, the kernel of the next boot: see \"dkms status\"",
 		     module.lacks);

@@ -123,6 +123,11 @@ void check_tcp(struct health *h)
 		if (!m->node || !(h->closed >> (m->node - 1) & 1))
 			continue;
 		stops = lacks_source || (store_needs_answers(st) && m->role == PAXOS_ROLE_VOTER);
+		if (sandbox_root()) {
+			(stops ? found_fault : found_warning)(h, IS_TCP_CLOSED, m->node,
+				"a fault of the sandbox keeps snapshots from coming from node");
+			continue;
+		}
 		(stops ? found_fault : found_warning)(h, IS_TCP_CLOSED, m->node,
 			"TCP port %u is closed, so %s: node", m->address.port,
 			stops && !st->group.needs_snapshot ? "the next trim will wait" :

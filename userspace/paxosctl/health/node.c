@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The health of this node: its vote, its disk, its leader and its counters. */
 #include <string.h>
+#include <unistd.h>
 
 #include "check.h"
 
@@ -66,6 +67,16 @@ void check_leader(struct health *h)
 	h->watch.doubts |= !h->watch.led && !h->failing && h->st.group.has_identity;
 }
 
+static bool has_sandbox_fault(const char *file)
+{
+	char path[SANDBOX_PATH_MAX];
+
+	if (!sandbox_root())
+		return false;
+	sandbox_path(path, sandbox_node(), file);
+	return !access(path, F_OK);
+}
+
 /* The texts of the group are valid only until the next request, so call this first. */
 void check_node(struct health *h)
 {
@@ -80,6 +91,8 @@ void check_node(struct health *h)
 	if (g->write_time >= SLOW_MS)
 		found_warning(h, IS_SLOW_DISK, 0, "slow disk: the last write to the journal took %u ms",
 			      g->write_time);
+	if (has_sandbox_fault(SANDBOX_CUT) || has_sandbox_fault(SANDBOX_LAG))
+		found_fault(h, IS_LEADER_LOST, 0, "this node of the sandbox is cut off or lags");
 	if (g->moving)
 		found_fault(h, IS_MOVING, g->node, "the log does not have the new address yet: node");
 	if (g->next_membership)

@@ -107,7 +107,7 @@ static int service_run(struct ctl *ctl, const struct keeper *k, uint32_t node)
 
 	prctl(PR_SET_NAME, "paxosd");
 	enclose_enter(k->s, node);
-	sandbox_path(path, sandbox_node(), SERVICE_LOG);
+	sandbox_path(path, sandbox_node(), SANDBOX_LOG);
 	log = open(path, O_WRONLY | O_CREAT | O_APPEND, 0600);
 	if (log < 0 || dup2(log, STDOUT_FILENO) < 0 || dup2(log, STDERR_FILENO) < 0)
 		return fail("cannot write %s: %s", path, strerror(errno));

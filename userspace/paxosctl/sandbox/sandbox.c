@@ -84,7 +84,7 @@ static int node_change(struct paxosnl *nl, const char *node, enum sandbox_op op)
 	while (g.name && service_listens(node, g.name) != starts) {
 		if (now_ms() >= end)
 			return fail("the service of node %s does not follow: see %s/%s/%s",
-				    node, sandbox_root(), node, SERVICE_LOG);
+				    node, sandbox_root(), node, SANDBOX_LOG);
 		poll(NULL, 0, 5);
 	}
 	if (starts)

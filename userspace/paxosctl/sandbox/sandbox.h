@@ -6,8 +6,6 @@
 #include "nodes.h"
 #include "util/paxosctl.h"
 
-#define SERVICE_LOG	"service.log"	/* in the directory of a node */
-
 /**
  * struct sandbox - the arguments of a run
  * @config: the group
