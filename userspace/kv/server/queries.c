@@ -85,7 +85,9 @@ void members_serve(struct call *call, const void *request)
 		add_to_list(out, &member);
 		free(peer);
 	}
-	answer_send(call, ERR_NONE);
+	/* As in etcd, this header has no revision. */
+	header_add(out, 0);
+	call_send(call, buffer_bytes(out));
 }
 
 void alarms_serve(struct call *call, const void *request)
