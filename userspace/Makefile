@@ -24,6 +24,7 @@ MANDIR ?= $(PREFIX)/share/man
 COMPLETIONDIR ?= $(PREFIX)/share/bash-completion/completions
 DATADIR ?= $(PREFIX)/share/paxos
 SPECDIR ?= $(PREFIX)/share/ynl/specs
+SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 # The Debian package has another name for this file, so that "make uninstall" does not delete it.
 NEEDRESTART ?= /etc/needrestart/conf.d/paxos-local.conf
@@ -58,7 +59,7 @@ lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 headers := paxosnl.h paxosnl_requests.h paxos_access.h
-units := paxosd paxos@ paxos-leader@ paxos-snapshot@
+units := paxosd paxos@ paxos-leader@ paxos-snapshot@ paxos-kv@
 wg_dropins := $(UNITDIR)/wg-quick@.service.d
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
@@ -220,7 +221,7 @@ install: all
 	$(INSTALL) -m 644 $(addprefix $(here)lib/,$(headers)) $(DESTDIR)$(INCLUDEDIR)/
 	$(INSTALL) -m 644 $(top)/uapi/linux/paxos.h $(top)/uapi/linux/paxos_channel.h \
 		$(DESTDIR)$(INCLUDEDIR)/linux/
-	for page in man8/paxosctl.8 man3/libpaxosnl.3; do \
+	for page in man8/paxosctl.8 man8/paxos-kv.8 man3/libpaxosnl.3; do \
 		sed '/^.TH/s/"paxos"/"paxos $(VERSION)"/' $(here)man/$${page#*/} \
 			>$(DESTDIR)$(MANDIR)/$$page && \
 		chmod 644 $(DESTDIR)$(MANDIR)/$$page || exit; \
@@ -234,13 +235,15 @@ install: all
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(SPECDIR) $(top)/uapi/specs/paxos.yaml
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(WIRESHARKDIR) $(here)wireshark/paxos.lua
 	for unit in $(units); do \
-		sed 's|@SBINDIR@|$(SBINDIR)|' $(here)systemd/$$unit.service.in \
-			>$(DESTDIR)$(UNITDIR)/$$unit.service && \
+		sed 's|@SBINDIR@|$(SBINDIR)|; s|@BINDIR@|$(BINDIR)|' \
+			$(here)systemd/$$unit.service.in >$(DESTDIR)$(UNITDIR)/$$unit.service && \
 		chmod 644 $(DESTDIR)$(UNITDIR)/$$unit.service || exit; \
 	done
 	$(INSTALL) -m 644 $(here)systemd/paxos-tunnels.target $(DESTDIR)$(UNITDIR)/
 	$(INSTALL) -D -m 644 $(here)systemd/wg-quick.conf $(DESTDIR)$(wg_dropins)/paxos.conf
 	$(INSTALL) -D -m 644 $(here)systemd/needrestart.conf $(DESTDIR)$(NEEDRESTART)
+	$(INSTALL) -D -m 644 $(here)systemd/paxos-kv.sysusers $(DESTDIR)$(SYSUSERSDIR)/paxos-kv.conf
+	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemd-sysusers $(SYSUSERSDIR)/paxos-kv.conf)
 # The dynamic loader finds a new library only after ldconfig has updated its cache. With DESTDIR the
 # files go into a package, whose own scripts update the cache.
 	$(if $(DESTDIR),,ldconfig)
@@ -259,6 +262,7 @@ uninstall:
 		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,$(headers) linux/paxos.h \
 			linux/paxos_channel.h) \
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
+		$(addprefix $(DESTDIR),$(MANDIR)/man8/paxos-kv.8 $(SYSUSERSDIR)/paxos-kv.conf) \
 		$(units:%=$(DESTDIR)$(UNITDIR)/%.service) \
 		$(addprefix $(DESTDIR),$(UNITDIR)/paxos-tunnels.target $(wg_dropins)/paxos.conf \
 			$(NEEDRESTART))

@@ -15,8 +15,8 @@ start_systemd() {
 	mkdir -p "$units"/service.d /etc/paxos /var/lib/paxos /var/tmp
 	# PrivateTmp would hide /tmp/bin.
 	install -D /tmp/bin/paxosctl /usr/local/sbin/paxosctl
-	for name in paxos{d,@,-leader@,-snapshot@}.service; do
-		sed "s,@SBINDIR@,/usr/local/sbin,; /^Wants=network/d" \
+	for name in paxos{d,@,-leader@,-snapshot@,-kv@}.service; do
+		sed "s,@SBINDIR@,/usr/local/sbin,; s,@BINDIR@,/usr/local/bin,; /^Wants=network/d" \
 			"$(dirname "$0")/../../userspace/systemd/$name.in" >"$units/$name"
 	done
 	printf '[Unit]\nDefaultDependencies=no\n' >"$units/service.d/test.conf"

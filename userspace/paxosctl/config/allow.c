@@ -24,12 +24,14 @@
  * @has_permission: @permission is given
  * @permission: for that socket
  * @size: see &struct allowed, 0 = not given
+ * @keeps: set @permission only if the socket is still for root alone
  */
 struct change {
 	enum socket_kind kind;
 	bool has_permission;
 	struct permission permission;
 	uint64_t size;
+	bool keeps;
 };
 
 int socket_address(const char *name, const char *file, struct sockaddr_un *address)
@@ -90,6 +92,7 @@ static int change_parse(struct change *c, int argc, char **argv)
 		{ "group", ARG_TEXT, &group, false, 1, NAME_MAX },
 		{ "mode", ARG_TEXT, &mode, false, 1, NAME_MAX },
 		{ "size", ARG_BYTES, &c->size, false, 1, INT64_MAX },
+		{ "keep", ARG_FLAG, &c->keeps },
 	};
 
 	*c = (struct change){ .size = 0 };
@@ -174,14 +177,23 @@ void allowed_print(struct print *p, const struct allowed *a)
 	}
 }
 
+static bool is_for_root(const struct permission *p)
+{
+	return !p->user && !(p->mode & 0002) && !(p->group && p->mode & 0020);
+}
+
 /* Write the file first. sockets_open() reads it again after it has replaced the sockets. */
-static int allow_locked(const char *name, const struct change *c, const char *path)
+static int allow_locked(const char *name, struct change *c, const char *path)
 {
 	struct allowed a;
 	int error;
 
 	if (allowed_read(name, &a))
 		return EXIT_USAGE;
+	if (c->keeps && !is_for_root(&a.socket[c->kind]))
+		c->has_permission = false;
+	if (!c->has_permission && !c->size)
+		return EXIT_DONE;
 	allowed_change(&a, c);
 	if (allowed_write(name, &a))
 		return EXIT_USAGE;

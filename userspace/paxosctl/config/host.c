@@ -149,6 +149,21 @@ bool service_is_disabled(pid_t pid)
 	return !enabled;
 }
 
+/* Is the unit paxos-kv@NAME enabled, and does it not run? */
+bool kv_is_down(const char *name)
+{
+	char pattern[PATH_MAX];
+	glob_t found;
+	bool down;
+
+	snprintf(pattern, sizeof(pattern), UNIT_LINKS "paxos-kv@%s.service", name);
+	/* The link of a unit that runs would come last. */
+	down = !glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) &&
+	       !strstr(found.gl_pathv[found.gl_pathc - 1], "/invocation:");
+	globfree(&found);
+	return down;
+}
+
 /* The default directory is for the host's own network namespace, unless a service runs here. */
 bool stored_are_for_here(const struct ctl *ctl)
 {

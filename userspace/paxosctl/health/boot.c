@@ -80,6 +80,8 @@ void check_service(struct health *h)
 	    helper_stays_missing(h))
 		found_fault(h, IS_NO_HELPER, 0, "nothing trims the log: %s",
 			    h->stored ? "no helper runs" : "start \"paxosctl snapshot run\"");
+	if (h->stored && kv_is_down(h->name))
+		found_fault(h, IS_KV_DOWN, 0, "the server paxos-kv is enabled, but does not run");
 	if (!serves)
 		return;
 	check_troubles(h, h->name);
