@@ -138,6 +138,13 @@ arch:
 userspace:
 	@$(MAKE) -s -C userspace all check
 
+#: make kv        test paxos-kv in the sandbox: compare it with etcd for COUNT=100000 requests of
+#:                SEED=1, and run etcd's clients; T="NAME ..." selects tests, CASE=REGEX cases;
+#:                SHORT=1 runs only a short comparison
+.PHONY: kv
+kv:
+	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) SHORT=$(SHORT) tests/kv/run $(T))
+
 #: make dissector test the Wireshark dissector with tshark
 .PHONY: dissector
 dissector:

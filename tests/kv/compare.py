@@ -1,0 +1,428 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Send the same random requests to etcd and to paxos-kv, and compare answers and watch events.
+
+    compare.py REQUESTS SEED [etcd]
+
+With "etcd", a second etcd takes the place of paxos-kv, which tests this program. Only ids, the
+term, sizes, remaining TTLs and the grouping of events may differ.
+"""
+
+import collections
+import contextlib
+import json
+import queue
+import random
+import sys
+import time
+
+from google.protobuf import json_format
+
+import ktap
+from draw import TTL, Draw
+from gateway import PATHS, PATIENCE, Gateway, Refused, encode
+from rpc import Rpc, methods
+from servers import Etcd, Group
+
+WEIGHTS = {"Range": 250, "Put": 250, "DeleteRange": 50, "Txn": 270, "Compact": 10,
+           "LeaseGrant": 35, "LeaseRevoke": 15, "LeaseKeepAlive": 20, "LeaseTimeToLive": 25,
+           "LeaseLeases": 10, "Watch": 30, "cancel": 8, "other": 10}
+ROUND = 400         # requests for which a set of watches lives
+SHOWN = 25          # kinds of differences after which a run ends
+MIB = 1 << 20
+
+ERRORS = ["etcdserver: " + text for text in (
+    "key is not provided", "key not found", "value is provided", "lease is provided",
+    "too many operations in txn request", "duplicate key given in txn request",
+    "mvcc: required revision has been compacted", "mvcc: required revision is a future revision",
+    "mvcc: database space exceeded", "requested lease not found", "lease already exists",
+    "too large lease TTL", "request is too large")]
+WATCH_ENDS = ["mvcc: watcher range is empty",
+              "mvcc: duplicate watch ID provided on the WatchStream", "compacted", "cancelled"]
+# The gateway also has these paths.
+ALIASES = {"LeaseRevoke": "kv/lease/revoke", "LeaseTimeToLive": "kv/lease/timetolive",
+           "LeaseLeases": "kv/lease/leases"}
+MALFORMED = [b"{", b"[1]", b'{"key": 1}', b'{"key": "*"}', b'{"key": "YQ==", "limit": "x"}',
+             b'{"key": "YQ==", "limit": 1.5}',
+             b'{"key": "YQ==", "limit": "9223372036854775808"}', b'{"key": "YQ==", "keys_only": 3}']
+UNUSUAL = [b"", b"{}", b'{"key": "YQ==", "unknown": [1]}', b'{"key": "YQ==", "limit": null}',
+           b' {\n"key" : "\\u0059Q=="}\n']
+
+
+class Diverged(Exception):
+    """The stores differ, so further requests would show nothing new."""
+
+
+def scrub(item):
+    """Replace what may differ. It must still be present, and of the same type."""
+    if isinstance(item, list):
+        return [scrub(value) for value in item]
+    if not isinstance(item, dict):
+        return item
+    item = {name: value if name in ("kvs", "prev_kvs", "events") else scrub(value)
+            for name, value in item.items()}
+    for name in item.keys() & {"cluster_id", "member_id", "raft_term", "memberID"}:
+        item[name] = type(item[name])
+    if "grantedTTL" in item and 0 <= int(item["grantedTTL"]) - int(item.get("TTL", 0)) < TTL / 2:
+        item["TTL"] = type(item["TTL"])
+    # etcd takes these from hash tables.
+    for name in item.keys() & {"keys", "leases"}:
+        item[name].sort(key=str)
+    return item
+
+
+def options(descriptor, seen=()):
+    """Yield each field and each value of an enum that a request can have."""
+    for field in descriptor.fields:
+        yield field.full_name
+        if field.enum_type:
+            yield from (f"{field.full_name}={value.name}" for value in field.enum_type.values
+                        if value.number or field.label == field.LABEL_REPEATED)
+        if field.message_type and field.message_type not in seen:
+            yield from options(field.message_type, (*seen, field.message_type))
+
+
+def used_options(message):
+    for field, value in message.ListFields():
+        yield field.full_name
+        for item in value if field.label == field.LABEL_REPEATED else [value]:
+            if field.message_type:
+                yield from used_options(item)
+            elif field.enum_type:
+                yield f"{field.full_name}={field.enum_type.values_by_number[item].name}"
+
+
+def short(item):
+    if isinstance(item, dict):
+        return "{" + ", ".join(f"{name}: {short(value)}" for name, value in item.items()) + "}"
+    if isinstance(item, (list, tuple)):
+        return "[" + ", ".join(map(short, item[:12])) + ", ..." * (len(item) > 12) + "]"
+    if isinstance(item, (bytes, str)) and len(item) > (24 if isinstance(item, bytes) else 150):
+        return f"{item[:4]!r}..{item[-4:]!r}({len(item)})"
+    return repr(item)
+
+
+def first_difference(a, b):
+    if isinstance(a, dict) and isinstance(b, dict):
+        name = min(name for name in a.keys() | b.keys() if a.get(name) != b.get(name))
+        return f".{name}{first_difference(a.get(name), b.get(name))}"
+    if isinstance(a, list) and isinstance(b, list) and len(a) == len(b):
+        return next(first_difference(x, y) for x, y in zip(a, b) if x != y)
+    return f" {a} / {b}" if isinstance(a, str) and " " in a else ""
+
+
+class Side:
+    """One server. "told" has all that each watch of the stream has got, event by event."""
+
+    def __init__(self, url):
+        self.rpc, self.gateway = Rpc(url), Gateway(url)
+        self.renewals = self.rpc.stream("LeaseKeepAlive")
+        self.member = self.rpc.call("Status")["header"]["member_id"]
+        self.stream = self.told = None
+
+    def begin_round(self):
+        if self.stream:
+            self.stream.close()
+        self.stream, self.told = self.rpc.stream("Watch"), collections.defaultdict(list)
+
+    def read_until(self, wanted, timeout=PATIENCE):
+        while not wanted(answer := self.record(self.stream.next(timeout))):
+            pass
+        return answer
+
+    def record(self, answer):
+        told = self.told[answer.get("watch_id", 0)]
+        if "events" in answer:
+            assert answer["header"]["revision"] >= answer["events"][-1]["kv"]["mod_revision"]
+            told += answer["events"]
+        elif answer.keys() & {"created", "canceled"}:
+            told.append(scrub(answer))
+        return answer
+
+    def progress(self, revision):
+        """Wait until all watches are current. etcd ignores the request while one is behind."""
+        end = time.monotonic() + PATIENCE
+        while time.monotonic() < end:
+            self.stream.send(progress_request={})
+            with contextlib.suppress(queue.Empty):
+                return scrub(self.read_until(
+                    lambda answer: answer.get("watch_id") == -1 and
+                    answer["header"]["revision"] >= revision, 0.05))
+        raise queue.Empty("no progress")
+
+
+class Comparison:
+    def __init__(self, urls, seed):
+        self.sides = [Side(url) for url in urls]
+        self.draw = Draw(random.Random(seed))
+        self.differences, self.count = {}, collections.Counter()
+        self.seen = {"gRPC": set(), "JSON": set()}
+        self.live, self.mirrors, self.latest_start = set(), [], 0
+
+    def same(self, what, request, a, b):
+        if a != b:
+            self.differences.setdefault(
+                what + first_difference(a, b),
+                f"request {self.count['requests']}: {short(request)}\n"
+                f"  etcd:  {short(a)}\n  other: {short(b)}")
+            if len(self.differences) >= SHOWN:
+                raise Diverged
+
+    def over_rpc(self, side, method, message):
+        try:
+            if method != "LeaseKeepAlive":
+                return side.rpc.send(method, message.SerializeToString())
+            side.renewals.send(ID=message.ID)
+            return side.renewals.next()
+        except Refused as error:
+            return {"code": error.code, "message": error.text}
+
+    def over_json(self, side, path, body):
+        status, text = side.gateway.request(path, body)
+        answer = json.loads(text) | {"status": status}
+        # Debian's build of etcd lacks this copy of the message, which Patroni reads.
+        assert answer.pop("error", answer.get("message")) == answer.get("message")
+        return answer
+
+    def spell(self, message, fields):
+        """Clients write names, enums and numbers in different ways."""
+        if self.draw.chance(70):
+            return encode(fields)
+        return encode(json_format.MessageToDict(
+            message, preserving_proto_field_name=self.draw.chance(50),
+            including_default_value_fields=self.draw.chance(30)))
+
+    def ask(self, method, fields, way=None, adapt=lambda side, fields: fields):
+        """Return the answers of both sides."""
+        way = way or ("JSON" if self.draw.chance(35) else "gRPC")
+        path = self.draw.pick("/v3/", "/v3beta/") + self.draw.pick(
+            PATHS[method], ALIASES.get(method, PATHS[method]))
+        answers, body, last = [], None, None
+        for side in self.sides:
+            own = adapt(side, fields)
+            if own is not last:
+                message = methods()[method][1](**own)
+                body, last = way == "JSON" and self.spell(message, own), own
+            answers.append(self.over_json(side, path, body) if body else
+                           self.over_rpc(side, method, message))
+        self.count["requests"] += 1
+        if "message" in answers[0]:
+            self.seen[way].add(answers[0]["message"])
+        else:
+            self.count["successes"] += 1
+            self.seen[way].add(method)
+            # This walk is slow, and the first requests are enough.
+            if self.count["requests"] < 10 * ROUND:
+                self.seen[way].update(used_options(message))
+        return way, answers
+
+    def request(self, method, fields, way=None, **more):
+        way, answers = self.ask(method, fields, way, **more)
+        self.same(f"{way} {method}", fields, *map(scrub, answers))
+        worked = ["message" not in answer for answer in answers]
+        revisions = [int(answer.get("header", {}).get("revision", 0)) for answer in answers]
+        if method not in ("Range", "LeaseTimeToLive") and revisions[0] != revisions[1]:
+            a, b = (side.rpc.call("Range", key=b"a")["header"]["revision"] for side in self.sides)
+            if a != b:
+                raise Diverged
+        self.draw.revision = revisions[0] or self.draw.revision
+        if worked[0] and method == "Compact":
+            self.draw.compacted = fields["revision"]
+        elif worked[0] and method == "LeaseGrant":
+            self.draw.leases.add(fields["ID"])
+        elif worked[0] and method == "LeaseRevoke":
+            self.draw.leases.remove(fields["ID"])
+
+    def create_watch(self, fields, mirror=False):
+        answers = []
+        for side in self.sides:
+            side.stream.send(create_request=fields)
+            answers.append(side.read_until(lambda answer: "created" in answer))
+        self.count["requests"] += 1
+        self.same("gRPC Watch", fields, *map(scrub, answers))
+        number, start = answers[0].get("watch_id", 0), fields.get("start_revision", 0)
+        used = set(used_options(methods()["Watch"][1](create_request=fields)))
+        if "canceled" in answers[0]:
+            self.seen["gRPC"].add(answers[0]["cancel_reason"])
+            return
+        self.count["successes"] += 1
+        self.seen["gRPC"] |= used
+        if 0 < start < self.draw.compacted:
+            for side in self.sides:
+                side.read_until(lambda answer: "compact_revision" in answer)
+                # Until then, etcd sends no progress on this stream.
+                side.stream.send(cancel_request={"watch_id": number})
+                side.read_until(lambda answer: "canceled" in answer)
+            self.seen["gRPC"].add("compacted")
+        else:
+            self.live.add(number)
+            self.latest_start = max(self.latest_start, start)
+        if mirror:
+            # The stream of the gateway takes no later request, so its twin tells how much is due.
+            self.seen["JSON"] |= used
+            told = self.sides[0].told[number]
+            begin = max(i for i, item in enumerate(told) if "created" in item)
+            streams = [side.gateway.watch(lambda line: line, **fields) for side in self.sides]
+            self.same("JSON Watch", fields, *(scrub(stream.next()) for stream in streams))
+            self.mirrors.append((fields, number, begin + 1, streams, ([], [])))
+
+    def cancel_watch(self):
+        number = self.draw.pick(-7, *sorted(self.live - {0} - {m[1] for m in self.mirrors}))
+        self.settle()
+        for side in self.sides:
+            side.stream.send(cancel_request={"watch_id": number})
+            if number in self.live:
+                side.read_until(lambda answer: "canceled" in answer)
+                self.seen["gRPC"].add("cancelled")
+        self.live.discard(number)
+
+    def settle(self):
+        """Without this, timing would decide whether a watch gets its events before it ends."""
+        while self.draw.revision < self.latest_start:
+            self.request("Put", {"key": b"a"})
+        self.same("progress", {}, *(side.progress(self.draw.revision) for side in self.sides))
+        self.read_mirrors()
+
+    def read_mirrors(self):
+        for fields, number, begin, streams, told in self.mirrors:
+            due = self.sides[0].told[number][begin:]
+            # A later watch may have taken the id of a compacted one.
+            due = due[:1] if due and "canceled" in due[0] else due
+            for stream, items in zip(streams, told):
+                while len(items) < len(due):
+                    line = scrub(stream.next())
+                    items += line.get("result", {}).get("events", [line])
+
+    def end_round(self):
+        self.settle()
+        a, b = (side.told for side in self.sides)
+        for number in sorted((a.keys() | b.keys()) - {-1}):
+            self.count["events over gRPC"] += len(a[number])
+            for x, y in zip(a[number] + [None], b[number] + [None]):
+                self.same("gRPC events", {"watch_id": number}, x, y)
+                if x != y:
+                    break
+        for fields, _, _, streams, told in self.mirrors:
+            self.same("JSON events", fields, *told)
+            self.count["events over JSON"] += len(told[0])
+            for stream in streams:
+                stream.close()
+        self.request("Range", {"key": b"\0", "range_end": b"\0"})
+        self.live, self.mirrors = set(), []
+
+    def shape(self, method, fields, way):
+        """These answers describe the server, so only their fields and types must be equal."""
+        def types(item):
+            if isinstance(item, dict):
+                return {name: types(value) for name, value in item.items()}
+            return [types(value) for value in item[:1]] if isinstance(item, list) else type(item)
+
+        way, answers = self.ask(method, fields, way)
+        self.same(f"{way} {method}", {}, *map(types, answers))
+
+    def chosen_lease(self):
+        """The server picks the id, and raises a TTL that is too short."""
+        fields = {"TTL": self.draw.pick(-1, 0, 1, 2, 60)}
+        way, answers = self.ask("LeaseGrant", fields)
+        for side, answer in zip(self.sides, answers):
+            number = int(answer.pop("ID"))
+            assert number > 0 and number not in self.draw.leases
+            self.over_rpc(side, "LeaseRevoke", methods()["LeaseRevoke"][1](ID=number))
+        self.same(f"{way} LeaseGrant", fields, *map(scrub, answers))
+
+    def alarm(self, way):
+        def own(side, fields):
+            return fields | {"memberID": side.member}
+
+        self.request("Alarm", {"action": 1, "alarm": 1}, way, adapt=own)
+        self.request("Alarm", {}, way)
+        self.request("Put", {"key": b"a"}, way)
+        for method in ("Txn", "Txn", "Txn", "LeaseGrant", "DeleteRange", "Range", "LeaseRevoke"):
+            self.request(method, getattr(self.draw, method)())
+        for _ in range(2):
+            self.request("Alarm", {"action": 2, "alarm": 1}, way, adapt=own)
+        self.request("Alarm", {"alarm": 1}, way)
+
+    def large(self, way):
+        self.request("Put", {"key": b"a", "value": bytes(3 * MIB // 2 + 1)}, way)
+        self.request("Put", {"key": b"a", "value": bytes(2 * MIB)}, "gRPC")
+        if self.draw.chance(25):
+            self.request("Put", {"key": b"d", "value": bytes(3 * MIB // 2 - 100)}, way)
+            self.request("Put", {"key": b"d", "prev_kv": True}, way)
+
+    def malformed(self):
+        """The texts of these errors are those of Go's parsers, so only the codes must be equal."""
+        body = self.draw.pick(*MALFORMED, *UNUSUAL)
+        answers = [self.over_json(side, "/v3/kv/range", body) for side in self.sides]
+        if body in MALFORMED:
+            answers = [answer | {"message": "message" in answer} for answer in answers]
+        self.same(f"JSON {body!r}", {}, *map(scrub, answers))
+        self.count["requests"] += 1
+
+    def step(self, kind):
+        if kind == "Watch":
+            self.create_watch(self.draw.Watch(), self.draw.chance(40))
+        elif kind == "cancel":
+            self.cancel_watch()
+        elif kind == "other":
+            self.draw.pick(self.chosen_lease, self.malformed)()
+        else:
+            if kind == "Compact":
+                self.settle()
+            self.request(kind, getattr(self.draw, kind)())
+
+    def run(self, requests):
+        rounds = 0
+        while self.count["requests"] < requests:
+            for side in self.sides:
+                side.begin_round()
+            self.create_watch({"key": b"\0", "range_end": b"\0", "prev_kv": True}, True)
+            for kind in self.draw.random.choices(list(WEIGHTS), list(WEIGHTS.values()), k=ROUND):
+                self.step(kind)
+            if rounds % 25 < 2:
+                way = ("gRPC", "JSON")[rounds % 25]
+                self.alarm(way)
+                self.large(way)
+                self.shape("Status", {}, way)
+                self.shape("MemberList", {}, way)
+                self.shape("MemberList", {"linearizable": True}, way)
+            self.end_round()
+            rounds += 1
+            if rounds % 25 == 0:
+                ktap.note(f"{self.count['requests']} requests, {len(self.differences)} differences")
+
+    def missing(self, way):
+        wanted = set(ERRORS) | (PATHS.keys() - {"Watch"})
+        for method in PATHS:
+            wanted |= set(options(methods()[method][1].DESCRIPTOR))
+        # Each settle() asks for progress. No client can raise the alarm CORRUPT and go on.
+        wanted -= {"etcdserverpb." + name for name in (
+            "WatchRequest.progress_request", "WatchRequest.cancel_request",
+            "WatchCancelRequest.watch_id", "AlarmRequest.alarm=CORRUPT")}
+        return sorted((wanted | set(WATCH_ENDS if way == "gRPC" else ())) - self.seen[way])
+
+
+def main(requests, seed, other="paxos-kv"):
+    with Etcd() as etcd, Etcd() if other == "etcd" else Group(1, log_size=None) as kv:
+        comparison = Comparison([etcd.url, (kv if other == "etcd" else kv[1]).url], int(seed))
+        with ktap.case(f"{requests} requests of seed {seed} get the answers of etcd from {other}"):
+            try:
+                comparison.run(int(requests))
+            except Diverged:
+                pass
+            finally:
+                for what, text in comparison.differences.items():
+                    ktap.note(f"{what}: {text}")
+            assert not comparison.differences
+    count = comparison.count
+    ktap.note(", ".join(f"{number} {name}" for name, number in sorted(count.items())))
+    with ktap.case("at least half of them succeed, and watches get events"):
+        assert 2 * count["successes"] >= count["requests"] >= int(requests)
+        assert min(count["events over gRPC"], count["events over JSON"]) >= int(requests) / 10
+    for way in comparison.seen:
+        with ktap.case(f"each method, option and error text occurs over {way}"):
+            assert not comparison.missing(way), comparison.missing(way)
+    ktap.end()
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Print results as KTAP. The environment's CASE selects the cases of run() by a regex."""
+
+import contextlib
+import os
+import re
+import time
+import traceback
+
+from gateway import PATIENCE
+
+count = 0
+
+
+class Skip(Exception):
+    pass
+
+
+def note(text):
+    print("".join(f"# {line}\n" for line in str(text).splitlines()), end="", flush=True)
+
+
+@contextlib.contextmanager
+def case(name):
+    global count
+    count += 1
+    try:
+        yield
+        print(f"ok {count} - {name}", flush=True)
+    except Skip as why:
+        print(f"ok {count} - {name} # SKIP {why}", flush=True)
+    except Exception:
+        note(traceback.format_exc()[-6000:])
+        print(f"not ok {count} - {name}", flush=True)
+
+
+def end():
+    print(f"1..{count}", flush=True)
+
+
+def run(cases):
+    for function in cases:
+        if re.search(os.environ.get("CASE", ""), function.__name__):
+            with case(function.__name__):
+                function()
+    end()
+
+
+def wait_for(condition, seconds=PATIENCE):
+    """Return the first true result of the function."""
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"still false after {seconds} s"
+        time.sleep(0.05)
+    return result

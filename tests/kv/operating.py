@@ -1,0 +1,271 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The server as its operator sees it: addresses, TLS, limits, and the ways from and to etcd."""
+
+import json
+import pathlib
+import re
+import signal
+import socket
+import ssl
+import subprocess
+import tempfile
+import time
+import urllib.parse
+
+import grpc
+
+import ktap
+from gateway import PATIENCE, Gateway, Refused
+from ktap import wait_for
+from rpc import Rpc, methods
+from servers import Background, Etcd, Group, ask, etcdctl_line, events, ports, refuses
+
+ALL = {"key": b"\0", "range_end": b"\0"}
+
+
+def certify(home, name, authority=None):
+    """Make NAME.pem and NAME.key. Without an authority, this is one."""
+    signed = ["-CA", f"{authority}.pem", "-CAkey", f"{authority}.key", "-addext",
+              "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                    "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}", "-keyout",
+                    f"{name}.key", "-out", f"{name}.pem", *(signed if authority else [])],
+                   cwd=home, check=True, capture_output=True)
+
+
+def admits(url, home, authority, client):
+    """Does a client with this certificate get an answer? gRPC and JSON must agree."""
+    files = [home / f"{client}.{end}" for end in ("key", "pem")] if client else []
+    context = ssl.create_default_context(cafile=home / f"{authority}.pem")
+    if client:
+        context.load_cert_chain(files[1], files[0])
+    credentials = grpc.ssl_channel_credentials(
+        *(path.read_bytes() for path in (home / f"{authority}.pem", *files)))
+    results = set()
+    for connection in (Gateway(url, context), Rpc(url, credentials)):
+        try:
+            results.add("header" in connection.call("Range", key=b"a"))
+        except (OSError, Refused):
+            results.add(False)
+    assert len(results) == 1
+    return results.pop()
+
+
+def other_address_needs_client_certificates_or_an_option():
+    with Group(1) as group, tempfile.TemporaryDirectory() as home:
+        certify(home, "s")
+        server, port = group[1], next(ports)
+        server.stop()
+        for scheme, more in (("http", []),
+                             ("https", ["--cert", f"{home}/s.pem", "--key", f"{home}/s.key"])):
+            server.launch("--listen", f"{scheme}://0.0.0.0:{port}", "--advertise",
+                          "http://a.example:1", *more)
+            assert server.process.wait(PATIENCE) == 1 and "--insecure" in server.said()
+        server.start("--listen", f"http://0.0.0.0:{port}", "--advertise", "http://a.example:1",
+                     "--name", "alpha", "--insecure")
+        client = Gateway(f"http://127.0.0.2:{port}")
+        wait_for(lambda: [(member["name"], member["clientURLs"]) for member in
+                          client.call("MemberList")["members"]] ==
+                 [("alpha", ["http://a.example:1"])])
+
+
+def tls_checks_clients_and_a_reload_takes_new_certificates():
+    with Group(1) as group, tempfile.TemporaryDirectory() as home:
+        home, server, url = pathlib.Path(home), group[1], f"https://127.0.0.1:{next(ports)}"
+        for name, authority in (("old", None), ("new", None), ("server", "old"),
+                                ("alice", "old"), ("bob", "new")):
+            certify(home, name, authority)
+        (home / "ca.pem").write_bytes((home / "old.pem").read_bytes())
+        server.stop()
+        server.start("--listen", url, "--cert", home / "server.pem", "--key", home / "server.key",
+                     "--ca", home / "ca.pem")
+        assert [admits(url, home, "old", name) for name in ("alice", "bob", None)] == \
+            [True, False, False]
+        alice = ["--cacert", home / "old.pem", "--cert", home / "alice.pem", "--key",
+                 home / "alice.key"]
+        with Background(etcdctl_line(url, *alice, "watch", "--rev", "2", "a")) as watch:
+            server.call("Put", key=b"a", value=b"1")
+            assert watch.lines(3)[2] == "1"
+
+            (home / "server.pem").write_text("half a file")
+            server.process.send_signal(signal.SIGHUP)
+            wait_for(lambda: "server.pem" in server.said())
+            assert admits(url, home, "old", "alice")
+
+            certify(home, "server", "new")
+            (home / "ca.pem").write_bytes((home / "new.pem").read_bytes())
+            server.process.send_signal(signal.SIGHUP)
+            wait_for(lambda: Gateway(server.url).request("/livez") and
+                     "header" in server.call("Put", key=b"a", value=b"2"))
+            assert [admits(url, home, "new", name) for name in ("alice", "bob")] == [False, True]
+            assert watch.lines(3)[2] == "2"
+        assert "revision 3" in server.tool(
+            "--show", "--endpoint", url, "--ca", home / "new.pem", "--cert", home / "bob.pem",
+            "--key", home / "bob.key")
+
+
+def other_methods_are_unimplemented():
+    served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
+              "Alarm"}
+    advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
+              "MemberUpdate": "cluster move", "Snapshot": "backup save",
+              "MoveLeader": "leader resign"}
+    with Group(1) as group:
+        for method in methods().keys() - served:
+            if not method.startswith("Lease"):
+                text = refuses(12, None, group[1].call, method).text
+                assert method not in advice or f"paxosctl {advice[method]}" in text, text
+        for path in ("/etcdserverpb.KV/RangeStream", "/v3lockpb.Lock/Lock"):
+            try:
+                group[1].rpc.channel.unary_unary(path)(b"", PATIENCE)
+                assert False, path
+            except grpc.RpcError as error:
+                assert error.code() == grpc.StatusCode.UNIMPLEMENTED
+        for path in ("auth/enable", "lock/lock", "election/campaign", "cluster/member/add"):
+            status, body = Gateway(group[1].url).request(f"/v3/{path}", b"{}")
+            assert (status, json.loads(body)["code"]) == (501, 12)
+
+
+def plain_paths_answer():
+    with Group(1) as group:
+        get = Gateway(group[1].url).request
+        group[1].call("Put", key=b"a")
+        # Patroni sends a body with this request.
+        version = json.loads(get("/version", b"{}", "GET")[1])
+        assert re.fullmatch(r"3\.5\.\d+", version["etcdserver"]) and version["etcdcluster"]
+        assert json.loads(get("/health")[1])["health"] == "true"
+        assert get("/livez")[0] == get("/readyz")[0] == 200 and get("/v2/keys")[0] in (404, 501)
+        status, body = get("/v3/kv/range", b'{"key": "YQ==", "sort_order": "UP"}')
+        assert status == 400 and json.loads(body)["error"] == json.loads(body)["message"]
+        lines = get("/metrics")[1].decode().splitlines()
+        assert all(re.fullmatch(r"# .*|\w+(\{.*\})? [-+.e0-9]+", line) for line in lines)
+        assert any(re.fullmatch(r"\w*revision\w* 2", line) for line in lines)
+        group[1].call("Alarm", action=1, alarm=1, memberID=1)
+        assert get("/health")[0] == 503
+
+
+def is_closed(connection):
+    try:
+        while connection.recv(65536):
+            pass
+    except ConnectionResetError:
+        pass
+    return True
+
+
+def connections_beyond_the_limit_are_refused():
+    with Group(1) as group:
+        server = group[1]
+        server.stop()
+        server.start("--max-connections", "8")
+        clients = []
+        try:
+            while len(clients) < 9:
+                clients.append(Gateway(server.url))
+                if clients[-1].request("/livez")[0] != 200:
+                    break
+        except ConnectionError:
+            pass
+        else:
+            assert clients[-1].connection.sock is None
+        assert len(clients) == 9 and clients[0].call("Put", key=b"a")
+        clients[0].connection.close()
+        wait_for(server.is_ready)
+
+
+def oversized_input_is_refused_before_its_end():
+    with Group(1) as group:
+        address = ("127.0.0.1", urllib.parse.urlsplit(group[1].url).port)
+        with socket.create_connection(address, PATIENCE) as connection:
+            connection.sendall(b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 1000000000\r\n\r\n" +
+                               b" " * 5_000_000)
+            assert connection.recv(10) == b"HTTP/1.1 4"
+        for start in (b"GET /livez HTTP/1.1\r\nA: " + b"a" * 100_000, b"\1" * 100):
+            with socket.create_connection(address, PATIENCE) as connection:
+                connection.sendall(start)
+                assert is_closed(connection)
+        with socket.create_connection(address, PATIENCE) as connection:
+            connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0")
+            file = connection.makefile("rb")
+            settings = file.read(int.from_bytes(file.read(9)[:3], "big"))
+        # SETTINGS_MAX_CONCURRENT_STREAMS
+        assert b"\0\3" + (1024).to_bytes(4, "big") in settings
+        assert "480M" in group[1].tool("--set", "quota=481M", status=1)
+
+
+def fill(client):
+    client.call("LeaseGrant", ID=7, TTL=600)
+    client.call("LeaseGrant", ID=8, TTL=900)
+    for number in range(12):
+        client.call("Txn", success=[
+            {"request_put": {"key": b"%d" % (number * 77 + i), "value": b"%d" % number,
+                             "lease": 7 * (i % 9 == 0)}} for i in range(100)])
+    for key in (b"large", b"l" * 2000):
+        client.call("Put", key=key, value=bytes(1_500_000))
+    client.call("DeleteRange", key=b"5", range_end=b"6")
+
+
+def import_keeps_revisions_versions_and_leases():
+    with Etcd() as etcd, Group() as group:
+        source = Rpc(etcd.url)
+        fill(source)
+        wanted = source.call("Range", **ALL)
+        last = wanted["header"]["revision"]
+        assert "127.0.0.1:1" in group[1].tool("--import", "http://127.0.0.1:1", status=3)
+        group[1].tool("--import", etcd.url)
+        for server in group.servers:
+            got = server.call("Range", **ALL)
+            assert got["kvs"] == wanted["kvs"] and got["header"]["revision"] == last
+            for number in (7, 8):
+                a, b = (client.call("LeaseTimeToLive", ID=number, keys=True)
+                        for client in (source, server))
+                assert sorted(a.get("keys", [])) == sorted(b.get("keys", []))
+                assert a["grantedTTL"] == b["grantedTTL"]
+        # The history is not imported, and a client must learn that.
+        refuses(11, None, group[2].call, "Range", key=b"1", revision=last - 1)
+        for start in (2, last):
+            stream = group[2].rpc.watch(start_revision=start, **ALL)
+            assert stream.next()["created"] and stream.next()["canceled"]
+        stream = group[2].rpc.watch(start_revision=last + 1, **ALL)
+        group[3].call("Put", key=b"new")
+        assert events(stream, 1)[0]["kv"]["mod_revision"] == last + 1
+        assert "the store has keys" in group[2].tool("--import", etcd.url, status=2)
+
+
+def unfinished_import_serves_nothing_and_can_be_repeated():
+    with Etcd() as etcd, Group() as group:
+        source = Rpc(etcd.url)
+        for i in range(12):
+            source.call("Put", key=b"%d" % i, value=bytes(1_000_000))
+        with Background(group[1].tool_line("--import", etcd.url)) as command:
+            while "used 0\n" in group[2].tool("--show"):
+                assert command.poll() is None
+                time.sleep(0.005)
+            command.send_signal(signal.SIGKILL)
+        for method in ("Range", "Put"):
+            refuses((9, 14), None, group[2].call, method, key=b"1")
+        assert Gateway(group[3].url).request("/readyz")[0] == 503
+        group[2].tool("--import", etcd.url)
+        assert ask(group[3], "Range", **ALL)["kvs"] == source.call("Range", **ALL)["kvs"]
+
+
+def make_mirror_is_the_way_back():
+    def contents(client):
+        return [(kv["key"], kv.get("value")) for kv in client.call("Range", **ALL).get("kvs", [])]
+
+    with Etcd() as etcd, Group(1) as group:
+        server, target = group[1], Rpc(etcd.url)
+        for i in range(120):
+            server.call("Put", key=b"%d" % i, value=b"x" * i)
+        with Background(etcdctl_line(server.url, "make-mirror", etcd.url)):
+            wait_for(lambda: contents(target) == contents(server))
+            server.call("Txn", success=[{"request_put": {"key": b"new"}},
+                                        {"request_delete_range": {"key": b"2", "range_end": b"3"}}])
+            wait_for(lambda: contents(target) == contents(server))
+
+
+ktap.run([other_address_needs_client_certificates_or_an_option,
+          tls_checks_clients_and_a_reload_takes_new_certificates, other_methods_are_unimplemented,
+          plain_paths_answer, connections_beyond_the_limit_are_refused,
+          oversized_input_is_refused_before_its_end, import_keeps_revisions_versions_and_leases,
+          unfinished_import_serves_nothing_and_can_be_repeated, make_mirror_is_the_way_back])

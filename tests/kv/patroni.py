@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Debian's Patroni with PostgreSQL on three hosts, with the commands of the manual's page.
+
+A host has its own network, name and files, and a node of the sandbox. The test needs root and the
+packages patroni, python3-etcd and postgresql. It does not install them, because they have services.
+"""
+
+import glob
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import time
+
+import ktap
+from gateway import PATIENCE
+from ktap import wait_for
+from servers import Group, output
+
+PAGE = pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst"
+BOOT = """set -e
+hostname $0
+ip link set lo up
+mkdir -p $1/patroni
+cp /etc/patroni/*.in $1/patroni
+mount --bind $1/patroni /etc/patroni
+for dir in /etc/postgresql /var/lib/postgresql /var/log/postgresql /var/run/postgresql; do
+    mount -t tmpfs -o uid=$(id -u postgres),mode=755 none $dir
+done
+echo
+exec sleep infinity"""
+SYSTEMCTL = """systemctl() {
+    [ "$1 $2 ${3%@*}" = 'enable --now patroni' ] || return
+    setpriv --reuid postgres --regid postgres --init-groups env HOME=/var/lib/postgresql \
+        patroni /etc/patroni/${3#*@}.yml >>/var/log/postgresql/patroni 2>&1 &
+}
+"""
+
+
+class Host:
+    def __init__(self, group, node):
+        self.group, self.node, self.name = group, node, "abc"[node - 1]
+        self.process = subprocess.Popen(
+            ["unshare", "--net", "--mount", "--uts", "sh", "-c", BOOT, self.name,
+             f"{group.dir.name}/host{node}"], stdout=subprocess.PIPE)
+        assert self.process.stdout.readline()
+        self.enter = ["nsenter", "-t", str(self.process.pid), "--net", "--mount", "--uts"]
+        output(["ip", "link", "add", f"to-{self.name}", "up", "master", "br0", "type", "veth",
+                "peer", "eth0", "netns", str(self.process.pid)])
+        self.run(f"ip address add 10.0.0.{node}/24 dev eth0; ip link set eth0 up;"
+                 "ip route add default dev eth0")
+        group[node].launch(prefix=self.enter)
+
+    def run(self, script):
+        return output([*self.enter, "bash", "-ec", SYSTEMCTL + script])
+
+    def psql(self, *options):
+        return [*self.enter, "setpriv", "--reuid", "postgres", "--regid", "postgres",
+                "--clear-groups", "psql", "-qtAX", *options]
+
+    def ask(self, query):
+        done = subprocess.run(self.psql("-c", query), capture_output=True, text=True,
+                              timeout=PATIENCE)
+        return done.stdout.split()
+
+    def is_primary(self):
+        return self.ask("SELECT pg_is_in_recovery()") == ["f"]
+
+    def link(self, up):
+        output(["ip", "link", "set", f"to-{self.name}", "up" if up else "down"])
+        (self.group.heal if up else self.group.cut)(self.node)
+
+
+def manual(version):
+    section = PAGE.read_text().split("\nPatroni\n=")[1].split("\n===")[0]
+    return [(hosts, re.sub(r"\b15\b", version, command))
+            for hosts, command in re.findall(r"^    (all|a)# (.*)", section, re.M)]
+
+
+def fail_over(hosts, version):
+    for where, command in manual(version):
+        if where == "a":
+            wait_for(lambda: slowly(lambda: all(host.ask("SELECT 1") for host in hosts)), 300)
+        for host in hosts if where == "all" else hosts[:1]:
+            host.run(command)
+    old = wait_for(lambda: next((host for host in hosts if host.is_primary()), None))
+    others = [host for host in hosts if host is not old]
+
+    def roles(host):
+        return {member["Role"]: member["Member"] for member in json.loads(
+            host.run(f"patronictl -c /etc/patroni/{version}-db.yml list -f json"))}
+
+    wait_for(lambda: slowly(lambda: "Sync Standby" in roles(old)), 120)
+    old.ask("CREATE TABLE numbers (n int)")
+    # psql prints each number only after its commit, and the cut hits one that is under way.
+    with subprocess.Popen(old.psql("-v", "ON_ERROR_STOP=1"), text=True, stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as writer:
+        writer.stdin.write("".join(f"INSERT INTO numbers VALUES ({n}) RETURNING n;"
+                                   "SELECT pg_sleep(0.01);\n" for n in range(900)))
+        writer.stdin.close()
+        wait_for(lambda: len(old.ask("SELECT n FROM numbers")) >= 50)
+        old.link(False)
+        new = wait_for(lambda: next((host for host in others if slowly(host.is_primary)), None),
+                       180)
+        assert not old.is_primary()
+        committed = writer.stdout.read().split()
+    kept = new.ask("SELECT n FROM numbers")
+    ktap.note(f"{len(committed)} rows were committed, and the new primary has {len(kept)}")
+    assert 50 <= len(committed) < 900 and set(committed) <= set(kept)
+    old.link(True)
+    old.run("until paxos-kv --show; do sleep 1; done")
+    assert roles(old)["Leader"] == new.name and not old.is_primary()
+
+
+def slowly(condition):
+    """Each look starts several programs."""
+    return condition() or time.sleep(2)
+
+
+def another_host_takes_over_and_no_row_is_lost():
+    programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
+    if not programs or not shutil.which("pg_createconfig_patroni"):
+        raise ktap.Skip("patroni or postgresql is not installed")
+    if os.stat("/").st_uid != 0:
+        raise ktap.Skip("PostgreSQL needs a second user, and so this test needs root")
+    output(["ip", "link", "add", "br0", "up", "type", "bridge"])
+    with Group(port=2379, log_size=None, start=False) as group:
+        hosts = [Host(group, node) for node in (1, 2, 3)]
+        try:
+            fail_over(hosts, max(programs).split("/")[4])
+        except Exception:
+            for host in hosts:
+                ktap.note(host.run("tail -n 12 /var/log/postgresql/* || :"))
+            raise
+
+
+ktap.run([another_host_takes_over_and_no_row_is_lost])
