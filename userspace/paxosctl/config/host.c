@@ -16,7 +16,7 @@
 #include "host.h"
 
 #define UNIT_LINKS	"{/etc/systemd/system/*.wants/,/run/systemd/units/invocation:}"
-#define OLD_UNITS	"paxos{,-leader,-snapshot}@*.service"
+#define OLD_UNITS	"paxos*@*.service"
 
 static int lock_open(int flags)
 {
@@ -236,10 +236,11 @@ static void old_units_add(json_t *units, char *path)
 	unsigned int unit;
 
 	*name++ = '\0';
-	path = strrchr(path, '/');
-	unit = strstr(path, "paxos-leader") ? OLD_CANDIDATE :
-	       strstr(path, "paxos-snapshot") ? OLD_HELPER : OLD_GROUP;
-	if (cut_to_name(name, ".service"))
+	path = strstr(strrchr(path, '/'), "paxos");
+	unit = !strcmp(path, "paxos-leader") ? OLD_CANDIDATE :
+	       !strcmp(path, "paxos-snapshot") ? OLD_HELPER :
+	       !strcmp(path, "paxos") ? OLD_GROUP : 0;
+	if (unit && cut_to_name(name, ".service"))
 		json_object_set_new(units, name,
 				    json_integer(json_integer_value(json_object_get(units, name)) |
 						 unit));

@@ -48,6 +48,23 @@ static bool is_below(const char *path, const char *top)
 	return *top == '/' && !strncmp(path, top, length) && (!path[length] || path[length] == '/');
 }
 
+/* Get the next entry that needs no operator. Its mount point has no slash at the end. */
+static struct mntent *table_next(FILE *file)
+{
+	struct mntent *entry;
+	size_t length;
+
+	while ((entry = getmntent(file))) {
+		if (hasmntopt(entry, "noauto") && !hasmntopt(entry, "x-systemd.automount"))
+			continue;
+		length = strlen(entry->mnt_dir);
+		while (length > 1 && entry->mnt_dir[length - 1] == '/')
+			entry->mnt_dir[--length] = '\0';
+		break;
+	}
+	return entry;
+}
+
 /*
  * Find the deepest mount point of a table that @path is below, or "/". Only texts are compared,
  * because the other disks may hang. Returns false if the table cannot be read.
@@ -56,20 +73,13 @@ static bool table_find(const char *table, const char *path, char point[PATH_MAX]
 {
 	FILE *file = setmntent(table, "re");
 	const struct mntent *entry;
-	size_t length;
 
 	snprintf(point, PATH_MAX, "/");
 	if (!file)
 		return false;
-	while ((entry = getmntent(file))) {
-		if (hasmntopt(entry, "noauto") && !hasmntopt(entry, "x-systemd.automount"))
-			continue;
-		if (!is_below(path, entry->mnt_dir) || !is_below(entry->mnt_dir, point))
-			continue;
-		snprintf(point, PATH_MAX, "%s", entry->mnt_dir);
-		for (length = strlen(point); length > 1 && point[length - 1] == '/'; length--)
-			point[length - 1] = '\0';
-	}
+	while ((entry = table_next(file)))
+		if (is_below(path, entry->mnt_dir) && is_below(entry->mnt_dir, point))
+			snprintf(point, PATH_MAX, "%s", entry->mnt_dir);
 	endmntent(file);
 	return true;
 }
@@ -103,30 +113,61 @@ const char *mount_escape(const char *path, char name[NAME_MAX + 1])
 	return name;
 }
 
-static bool has_enabled_unit(const char *point)
+static void configured_add_fstab(json_t *configured)
 {
-	char pattern[PATH_MAX], name[NAME_MAX + 1];
-	glob_t found;
-	int rc;
+	FILE *file = setmntent("/etc/fstab", "re");
+	struct mntent *entry;
 
-	snprintf(pattern, sizeof(pattern),
-		 "/{etc,run}/systemd/system/*.{wants,requires}/%s.{,auto}mount",
-		 mount_escape(point, name));
-	rc = glob(pattern, GLOB_BRACE | GLOB_NOESCAPE | GLOB_NOSORT, NULL, &found);
+	if (!file)
+		return;
+	while ((entry = table_next(file)))
+		if (*entry->mnt_dir == '/')
+			json_object_set_new_nocheck(configured, entry->mnt_dir, json_true());
+	endmntent(file);
+}
+
+/* List what a boot mounts. The keys are the mount points of /etc/fstab, and the enabled units. */
+static json_t *configured_read(void)
+{
+	json_t *configured = json_object();
+	glob_t found;
+	size_t i;
+
+	configured_add_fstab(configured);
+	if (!glob("/{etc,run}/systemd/system/*.{wants,requires}/*mount", GLOB_BRACE | GLOB_NOSORT,
+		  NULL, &found))
+		for (i = 0; i < found.gl_pathc; i++)
+			json_object_set_new_nocheck(configured, strrchr(found.gl_pathv[i], '/') + 1,
+						    json_true());
 	globfree(&found);
-	return !rc;
+	return configured;
+}
+
+static bool has_unit(const json_t *configured, const char *point, const char *type)
+{
+	char name[NAME_MAX + 1], unit[2 * NAME_MAX];
+
+	snprintf(unit, sizeof(unit), "%s.%s", mount_escape(point, name), type);
+	return json_object_get(configured, unit);
 }
 
 /* Does a boot mount a disk there? Others may belong to another host, or hide a journal. */
-static bool is_configured(const char *point)
+static bool is_configured(const json_t *configured, const char *point)
 {
-	char found[PATH_MAX];
-
-	return (table_find("/etc/fstab", point, found) && !strcmp(found, point)) ||
-	       has_enabled_unit(point);
+	return json_object_get(configured, point) || has_unit(configured, point, "mount") ||
+	       has_unit(configured, point, "automount");
 }
 
-static bool find_missing(const char *path, char point[PATH_MAX])
+static bool boot_mounts(const char *point)
+{
+	json_t *configured = configured_read();
+	const bool mounts = is_configured(configured, point);
+
+	json_decref(configured);
+	return mounts;
+}
+
+static bool find_missing(const json_t *configured, const char *path, char point[PATH_MAX])
 {
 	char above[PATH_MAX], mounted[PATH_MAX];
 	const char *end = path;
@@ -134,7 +175,7 @@ static bool find_missing(const char *path, char point[PATH_MAX])
 	while (*end) {
 		end = strchrnul(end + 1, '/');
 		snprintf(above, sizeof(above), "%.*s", (int)(end - path), path);
-		if (!is_configured(above))
+		if (!is_configured(configured, above))
 			continue;
 		resolve(above, point, RESOLVE_STEPS);
 		if (mount_find(point, mounted) && strcmp(mounted, point))
@@ -143,15 +184,32 @@ static bool find_missing(const char *path, char point[PATH_MAX])
 	return false;
 }
 
-/* Does /etc/fstab or a mount unit put a disk above @path that is not mounted? Sets @point to it. */
-bool mount_is_missing(const char *path, char point[PATH_MAX])
+static bool is_missing(const json_t *configured, const char *path, char point[PATH_MAX])
 {
 	char real[PATH_MAX];
 
-	if (!*path)
+	if (!*path || !json_object_size(configured))
 		return false;
 	resolve(path, real, RESOLVE_STEPS);
-	return find_missing(real, point) || (strcmp(real, path) && find_missing(path, point));
+	return find_missing(configured, real, point) ||
+	       (strcmp(real, path) && find_missing(configured, path, point));
+}
+
+/* Like mount_is_missing() for two paths, but the files are read only once. */
+bool mount_either_is_missing(const char *path, const char *other, char point[PATH_MAX])
+{
+	json_t *configured = configured_read();
+	const bool missing = is_missing(configured, path, point) ||
+			     is_missing(configured, other, point);
+
+	json_decref(configured);
+	return missing;
+}
+
+/* Does /etc/fstab or a mount unit put a disk above @path that is not mounted? Sets @point to it. */
+bool mount_is_missing(const char *path, char point[PATH_MAX])
+{
+	return *path && mount_either_is_missing(path, "", point);
 }
 
 /* Returns an exit code. */
@@ -212,7 +270,7 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 		note(ctl, "warning: \"%s\" may be another device after a boot; a name in /dev/disk/by-id lasts",
 		     path);
 	else if (!is_below(real, "/dev") && mount_find(real, point) && strcmp(point, "/") &&
-		 !is_configured(point))
+		 !boot_mounts(point))
 		note(ctl, "warning: no boot mounts \"%s\", and the group cannot start without it: add it to /etc/fstab",
 		     point);
 	return EXIT_DONE;

@@ -27,12 +27,13 @@ static bool trouble_lasts(const char *group, enum trouble kind, struct trouble_r
 
 static void check_troubles(struct health *h, const char *group)
 {
+	const unsigned int found = report_find_troubles(group);
 	struct trouble_report r;
 	enum trouble kind;
 	uint64_t age;
 
 	for (kind = 0; kind < TROUBLES; kind++) {
-		if (!trouble_lasts(group, kind, &r))
+		if (!(found >> kind & 1) || !trouble_lasts(group, kind, &r))
 			continue;
 		age = now_ms() - (r.ended ? : r.last);
 		/* The service's helper fails while the operator runs another one. */
@@ -103,7 +104,7 @@ static bool found_journal_gone(struct health *h, const struct stored *s)
 {
 	char point[PATH_MAX];
 
-	if (mount_is_missing(store_root(), point) || mount_is_missing(s->spec.journal, point)) {
+	if (mount_either_is_missing(store_root(), s->spec.journal, point)) {
 		found_fault(h, IS_NOT_MOUNTED, 0,
 			    "the group cannot start without the disk of \"%s\"", point);
 		return true;

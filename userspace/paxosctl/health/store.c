@@ -142,11 +142,11 @@ static void check_failed(struct health *h, bool saves)
  */
 static void check_saving(struct health *h)
 {
-	struct snapshot s = { .fd = -1 }, durable;
+	struct snapshot s = { .fd = -1 }, durable = { .fd = -1 };
 	struct store *st = &h->st;
 	uint64_t cure = MIB;
 
-	if (store_find_durable(st, &durable) && st->group.trim && !store_find(st, &s) &&
+	if (st->group.trim && store_find_durable(st, &durable) && !store_find(st, &s) &&
 	    s.state >= MIB && s.state > st->group.log_size / 2 && !store_is_copy(st)) {
 		while (cure < 4 * s.state)
 			cure *= 2;

@@ -521,7 +521,7 @@ static void helper_catch_up(struct helper *h)
 	const struct paxosnl_group *g = &h->st.group;
 	struct snapshot s;
 	const int rc = store_find_newest(&h->st, &s);
-	const bool lacks = g->needs_snapshot || store_covered(&h->st, &s) < g->trim;
+	const bool lacks = g->needs_snapshot || (g->trim && store_covered(&h->st, &s) < g->trim);
 	char path[PATH_MAX];
 
 	store_renew_application(&h->st);
@@ -535,8 +535,8 @@ static void helper_catch_up(struct helper *h)
 	if (s.durable && !lacks && s.instance <= g->prefix)
 		store_keep_sessions(&h->st, &s, g->trim);
 	/* "trim auto" marks an application before it has a state. A whole log needs none. */
-	h->stateless = (!rc || rc == -ENODATA) && store_lacks_state(&h->st, &s) &&
-		       (g->trim || g->trim_policy != PAXOS_TRIM_AUTO);
+	h->stateless = (!rc || rc == -ENODATA) && (g->trim || g->trim_policy != PAXOS_TRIM_AUTO) &&
+		       store_lacks_state(&h->st, &s);
 	if (rc && rc != -ENODATA)
 		helper_complain(h, TROUBLE_FETCH, "read the snapshot");
 	else if (g->needs_snapshot && h->lacked && helper_can_install(h, &s))

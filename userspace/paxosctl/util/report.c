@@ -17,6 +17,7 @@
 #define VERDICT	(TROUBLES + 1)
 #define OPENING	(TROUBLES + 2)
 
+#define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
 
 static bool is_open;
@@ -36,7 +37,7 @@ const char *report_dir(void)
 
 static const char *report_path(const char *group, int kind, char path[PATH_MAX])
 {
-	snprintf(path, PATH_MAX, "%s/%s@%d", report_dir(), group, kind);
+	snprintf(path, PATH_MAX, "%s/" REPORT_NAME, report_dir(), group, kind);
 	return path;
 }
 
@@ -106,6 +107,26 @@ void report_open(void)
 bool report_exists(void)
 {
 	return !access(report_dir(), F_OK);
+}
+
+/* Bit N is set if enum trouble N has a file. Most have none, and this costs less than reading. */
+unsigned int report_find_troubles(const char *group)
+{
+	const int dir = open(report_dir(), O_PATH | O_DIRECTORY | O_CLOEXEC);
+	char name[NAME_MAX + 1];
+	unsigned int found = 0;
+	struct stat file;
+	int kind;
+
+	if (dir < 0)
+		return 0;
+	for (kind = 0; kind < TROUBLES; kind++) {
+		snprintf(name, sizeof(name), REPORT_NAME, group, kind);
+		if (!fstatat(dir, name, &file, 0))
+			found |= 1u << kind;
+	}
+	close(dir);
+	return found;
 }
 
 bool report_read_trouble(const char *group, enum trouble kind, struct trouble_report *r)

@@ -64,6 +64,7 @@ bool report_exists(void);
 /* @group is empty for the service as a whole. Report an error again while it lasts. */
 void report_trouble(const char *group, enum trouble kind, const char *text);
 void report_mended(const char *group, enum trouble kind);
+unsigned int report_find_troubles(const char *group);
 bool report_read_trouble(const char *group, enum trouble kind, struct trouble_report *r);
 
 void report_stopped(const char *group, bool stopped);
