@@ -60,6 +60,11 @@ limits=(
 	'level-sessions-tenfold/level-sessions-usual	cost <= 1.2'
 	'level-sessions-tenfold/level-sessions-usual	.memory_each <= 1.2'
 	'level-locks-tenfold/level-locks-usual		.memory_each <= 1.2'
+	'kv-put/kv-put-etcd				cost <= 0.333'
+	'kv-puts/kv-puts-etcd				cost <= 0.333'
+	'kv-range/kv-range-etcd				cost <= 0.5'
+	'kv-keys-tenfold/kv-keys-usual			cost <= 1.5'
+	'kv-watchers-tenfold/kv-watchers-usual		cost <= 1.5'
 
 	# A durable commit takes about one delay of the disk, and values share a flush.
 	'paxos-journal,.*,.*,1		.latency_instructions/.disk_ms/1e6 <= 1.1'

@@ -45,7 +45,8 @@ title='
 		"\(.instructions_per_instance) instructions per instance"
 	else
 		"\(.system), \(.nodes) nodes, \(.bytes) bytes, \(.outstanding) outstanding: " +
-		"\(.instructions_per_commit) instructions per commit"
+		"\(.instructions_per_commit) instructions per commit" +
+		if .server_memory then ", \(.server_memory) bytes in a server" else "" end
 	end + " (\(.cpu), MTU \(.mtu))"'
 
 # Print a KTAP result for each row of the guest. The lines before a failed row are its details.

@@ -7,6 +7,9 @@
  * the first Put, it sends each HTTP header as an index into HPACK's tables. It parses only the
  * frame headers of an answer, and ignores the content. An answer without a DATA frame means that
  * the Put has failed, and the program then ends.
+ *
+ * With $ETCD_KEYS, it uses that many keys, out of order. With $ETCD_RANGE, it sends a linearizable
+ * Range for each key instead of a Put.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -14,6 +17,7 @@
 #include <netinet/tcp.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -23,7 +27,7 @@
 #define PORT		2379
 #define FRAME_HEAD	9
 #define WINDOW		65535
-#define KEYS		4096
+#define STRIDE		7919	/* a prime */
 #define PUT_MAX		1200	/* room for a Put with a value of 1024 bytes, frames included */
 
 enum frame_type {
@@ -43,7 +47,8 @@ enum frame_type {
 bool etcd_may_refuse;
 
 static int fd = -1;
-static bool introduced;
+static bool introduced, reads;
+static unsigned int keys = 4096, stride = 1;
 static int64_t window = WINDOW;	/* bytes of data that etcd accepts now */
 static uint8_t out[TARGET_MANY * PUT_MAX];
 static uint8_t in[1 << 16];
@@ -95,6 +100,11 @@ static void etcd_open(const char *where)
 	struct sockaddr_in addr = { .sin_family = AF_INET, .sin_port = htons(PORT) };
 	int one = 1;
 
+	reads = getenv("ETCD_RANGE");
+	if (getenv("ETCD_KEYS")) {
+		keys = (unsigned int)atoi(getenv("ETCD_KEYS"));
+		stride = STRIDE;
+	}
 	if (inet_pton(AF_INET, where, &addr.sin_addr) != 1) {
 		errno = EINVAL;
 		die(where);
@@ -118,12 +128,14 @@ static uint8_t *varint(uint8_t *to, uint32_t n)
 static uint8_t *put_request(uint8_t *to, uint64_t number, unsigned int bytes)
 {
 	char key[16];
-	int n = snprintf(key, sizeof(key), "key-%04u", (unsigned int)(number % KEYS));
+	int n = snprintf(key, sizeof(key), "key-%04u", (unsigned int)(number * stride % keys));
 
 	*to++ = 0x0a;
 	to = varint(to, (uint32_t)n);
 	memcpy(to, key, (size_t)n);
 	to += n;
+	if (reads)
+		return to;
 	*to++ = 0x12;
 	to = varint(to, bytes);
 	memcpy(to, value_bytes(number), bytes);
@@ -156,7 +168,7 @@ static uint8_t *headers(uint8_t *to)
 	*to++ = 0x83;
 	*to++ = 0x86;
 	*to++ = 0x44;
-	to = text(to, "/etcdserverpb.KV/Put");
+	to = text(to, reads ? "/etcdserverpb.KV/Range" : "/etcdserverpb.KV/Put");
 	*to++ = 0x41;
 	to = text(to, "node");
 	*to++ = 0x5f;

@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# kv-*: paxos-kv on each node of the joined group, with the client that measures etcd. In the rows
+# *-etcd, etcd runs on the same disks, and the row is the median of three runs. NAME_run prints the
+# row NAME.
+
+kv_at() {
+	joined_host "$1" at "$1" paxos-kv --data "/tmp/disk.$1/kv" g1
+}
+
+# The history is short, so that each Put also pays for the compaction of an earlier one.
+kv_start() {
+	local i
+
+	joined_start && kv_at 1 && kv_at 2 && kv_at 3 && sleep 1 || return
+	for i in 1 2 3; do
+		ip netns exec n$i paxos-kv --set history=1000 || return
+	done
+}
+
+# kv_load NODE OUTSTANDING COUNT: see load/etcd.c for its variables
+kv_load() {
+	ip netns exec "n$1" timeout 600 load etcd 3 64 "$2" "$3" 127.0.0.1
+}
+
+# with_memory PROGRAM: add the resident bytes of its three processes, on average, to a row
+with_memory() {
+	local pid bytes=0
+
+	for pid in $(pgrep -x "$1"); do
+		bytes=$((bytes + 1024 * $(awk '/^VmRSS/ { print $2 }' "/proc/$pid/status")))
+	done
+	jq -c ".server_memory = $((bytes / 3))"
+}
+
+# The three kinds of requests. Each takes the leader's node and the number of requests.
+
+kv_put() {
+	kv_load "$1" 1 "$2"
+}
+
+kv_puts() {
+	kv_load "$1" 256 "$2"
+}
+
+kv_range() {
+	ETCD_KEYS=100 kv_load "$1" 10 100 >/dev/null &&
+		ETCD_KEYS=100 ETCD_RANGE=1 kv_load "$1" 1 "$2"
+}
+
+# kv_row NAME COMMAND...
+kv_row() {
+	local rc=0
+
+	joined_prepare && kv_start && named "$@" >/tmp/run &&
+		paxosctl -j -n n1 leader show g1 | jq -e '.[0].node == 1' >&2 &&
+		with_memory paxos-kv </tmp/run || rc=1
+	joined_stop
+	return $rc
+}
+
+# kv_etcd_row NAME KIND COUNT
+kv_etcd_row() {
+	local leader i rc=0
+
+	network 3 "$MTU" && disk_ms=0 disks_begin 3 && etcd_begin 3 /tmp/disk. &&
+		leader=$(etcd_find 3) || rc=1
+	for i in 1 2 3; do
+		[ $rc = 0 ] && named "$1" "$2" "$leader" "$3" || rc=1
+	done >/tmp/run
+	[ $rc = 0 ] && jq -sc 'sort_by(.instructions_per_commit)[1]' /tmp/run |
+		with_memory etcd || rc=1
+	end_all
+	disks_end
+	return $rc
+}
+
+# The runs of paxos-kv are long enough to include commits of the store, and kv-puts also trims.
+
+kv-put_run() {
+	kv_row kv-put kv_put 1 "$(count 6000 1)"
+}
+
+kv-puts_run() {
+	kv_row kv-puts kv_puts 1 "$(count 40000 1)"
+}
+
+kv-range_run() {
+	kv_row kv-range kv_range 1 "$(count 2000 1)"
+}
+
+kv-put-etcd_run() {
+	kv_etcd_row kv-put-etcd kv_put "$(count 400 1)"
+}
+
+kv-puts-etcd_run() {
+	kv_etcd_row kv-puts-etcd kv_puts "$(count 2048 1)"
+}
+
+kv-range-etcd_run() {
+	kv_etcd_row kv-range-etcd kv_range "$(count 400 1)"
+}
+
+# kv_keys KEYS: write all keys, and measure further Puts to them
+kv_keys() {
+	local -x ETCD_KEYS=$1
+
+	kv_puts 1 "$1" >/dev/null && kv_puts 1 "$(count 20000 1)"
+}
+
+kv-keys-usual_run() {
+	kv_row kv-keys-usual kv_keys 10000
+}
+
+kv-keys-tenfold_run() {
+	kv_row kv-keys-tenfold kv_keys 100000
+}
+
+# kv_watchers COUNT: each node has that many watches of prefixes that lie between the client's keys
+kv_watchers() {
+	local i
+
+	seq -f key-%04.0f/ 0 $((4096 / $1)) 4095 | head -n "$1" | jq -Rc '{ create_request:
+		{ key: @base64, range_end: sub("/"; "0") | @base64 } }' >/tmp/watches
+	for i in 1 2 3; do
+		# shellcheck disable=SC2016	# the inner shell expands it
+		at $i bash -c 'exec 5<>/dev/tcp/127.0.0.1/2379
+			printf "POST /v3/watch HTTP/1.1\r\nContent-Length: %d\r\n\r\n" \
+				"$(wc -c </tmp/watches)" | cat - /tmp/watches >&5
+			exec cat <&5 >"$0"' /tmp/watch.$i
+	done
+	sleep 2
+	kv_puts 1 "$(count 20000 1)" &&
+		[ "$(cat /tmp/watch.[123] | grep -c '"created":true}')" = $((3 * $1)) ]
+}
+
+kv-watchers-usual_run() {
+	kv_row kv-watchers-usual kv_watchers 100
+}
+
+kv-watchers-tenfold_run() {
+	kv_row kv-watchers-tenfold kv_watchers 1000
+}
