@@ -113,7 +113,8 @@ static bool admit_ask(struct paxosnl_log *log)
 	struct admission *a = log->admission;
 	struct reader *r = log->reader;
 	const struct paxosnl_group *g = &r->st.group;
-	const struct registry *registry = a->viewed ? NULL : sessions_registry(a->view.sessions);
+	const struct registry *registry = a->viewed || !a->view.sessions ? NULL :
+					  sessions_registry(a->view.sessions);
 
 	if (g->trim_policy != PAXOS_TRIM_AUTO)
 		return true;
