@@ -211,6 +211,11 @@ def test_commands_go_on_during_a_frozen_save():
         assert log.execute(b'0') == 3
 
 
+def is_stalled(handle):
+    return handle.queue(lambda future: future.set_result(
+        handle.lib.paxosnl_log_stalled(handle.log))).result()
+
+
 def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
     class Unsaved(Sum):
         def freeze(self):
@@ -220,10 +225,6 @@ def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
             saving.set()
             assert may_fail.wait(PATIENT)
             raise KeyError
-
-    def is_stalled(handle):
-        return handle.queue(lambda future: future.set_result(
-            handle.lib.paxosnl_log_stalled(handle.log))).result()
 
     saving, may_apply, may_fail = threading.Event(), threading.Event(), threading.Event()
     with at(0, Unsaved()) as a, at(1, Sum()) as b:
@@ -557,6 +558,20 @@ def test_handle_stays_in_its_sandbox():
                 assert log.execute(b'5') == 5 and log.save()
                 assert Path(first.directory, 'demo.node1/snapshot').exists()
                 assert not Path(second.directory, 'demo.node1/snapshot').exists()
+
+
+def test_command_after_a_restart_has_its_result():
+    from paxos.testing import Sandbox
+
+    for unprivileged in False, True:
+        with Sandbox(1, unprivileged=unprivileged) as group:
+            log = group.log(1, Sum())
+            for total in range(1, 4):
+                assert log.execute(b'1') == total
+                group.stop(1)
+                wait_for(lambda: is_stalled(log._handle))
+                group.start(1)
+            assert log.execute(b'1') == 4
 
 
 def test_fixture_runs_the_tests_of_the_manual():

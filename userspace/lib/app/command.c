@@ -44,6 +44,9 @@ static void command_written_cb(const struct paxosnl_receipt *receipt, void *comm
 	c->receipt = *receipt;
 	c->receipt.why = receipt->status ? strdup(receipt->why) : NULL;
 	c->upto = receipt->instance ? : c->log->values.session.read;
+	/* The reader's error may be from before a restart of the node. */
+	if (c->log->stuck.status)
+		c->log->look_at = 0;
 }
 
 /* Can neither @entry nor a later entry be this written command? */
