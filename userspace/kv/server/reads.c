@@ -10,7 +10,7 @@
 
 #define BARRIERS_MAX	4	/* in flight */
 #define TURN_VISITS	65536	/* after which the reads wait for the next turn of the loop */
-#define UNSENT_MAX	(8 * MIB)	/* with more, the reads of a connection wait for its client */
+#define UNSENT_MAX	(8 * MIB)	/* with more, a connection's reads wait for its client */
 #define PROBE_TICKS	(SECOND / TICK)
 
 struct read {

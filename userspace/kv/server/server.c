@@ -40,7 +40,8 @@ void server_turn(int timeout)
 	watches_catch_up();
 	conns_flush();
 	/* Sending may have made room for answers, or have let HTTP/1.1 read its next request. */
-	has_backlog = reads_can_serve() || watches_can_catch_up() || (server.has_work && server.log);
+	has_backlog = reads_can_serve() || watches_can_catch_up() ||
+		      (server.has_work && server.log);
 }
 
 void server_stop(void)

@@ -82,15 +82,15 @@ static void e2_a_txn_with_a_late_fault_changes_nothing(void)
 
 static void e2_operations_see_earlier_ones_and_compares_do_not(void)
 {
-	static const char expected[] =
-		"{succeeded:true,responses:[{response_put:{header:{revision:2}}},"
-		"{response_range:{header:{revision:2},count:1}},{response_txn:{header:{}}}]}";
 	struct replica *r = begin();
+	bool same;
 
 	check(!apply(r, "{txn:{success:[%s,%s,%s]}}", "{request_put:{key:'a',value:'1'}}",
 		     "{request_range:{key:'a',count_only:true}}",
 		     "{request_txn:{compare:[{key:'a',version:1}]}}"));
-	check(answered(r, &kv__txn_response__descriptor, expected));
+	same = answered(r, &kv__txn_response__descriptor,
+			"{succeeded:true,responses:[{response_put:{header:{revision:2}}},{response_range:{header:{revision:2},count:1}},{response_txn:{header:{}}}]}");
+	check(same);
 }
 
 static void e2_a_put_may_keep_the_value_that_its_txn_has_deleted(void)
