@@ -142,3 +142,37 @@ kv-watchers-usual_run() {
 kv-watchers-tenfold_run() {
 	kv_row kv-watchers-tenfold kv_watchers 1000
 }
+
+# The rows of latency.sh and pause.sh.
+
+kv_latency_begin() {
+	disk_us=$write_us joined_prepare && latency_prepare disks && kv_start
+}
+
+kv_scene() {
+	scene "$1" ip netns exec n1 load etcd 3 64 1 "$(count 500 1)" 127.0.0.1
+}
+
+latency-kv_run() {
+	local rc=0
+
+	kv_latency_begin && latency_row latency-kv kv_scene || rc=1
+	latency_joined_end
+	return $rc
+}
+
+kv_trial() {
+	local leader
+
+	sleep 2
+	leader=$(paxosctl -j -n n1 leader show g1 | jq -e '.[0].node') &&
+		ip netns exec "n$(follower "$leader" "$1")" chrt -f 50 timeout 60 pause etcd "$leader" 2
+}
+
+pause-kv_run() {
+	local rc=0
+
+	kv_latency_begin && pause_row pause-kv 10 50 kv_trial || rc=1
+	latency_joined_end
+	return $rc
+}
