@@ -1,17 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0
 """Debian's Patroni with PostgreSQL on three hosts, with the commands of the manual's page.
 
-A host has its own network, name and files, and a node of the sandbox. The test needs root and the
-packages patroni, python3-etcd and postgresql. It does not install them, because they have services.
+    patroni.py COMMAND...
+
+A host has its own network, name and files, and a node of the sandbox. COMMAND installs the packages,
+into overlays that end with the test. Without it, the test is skipped.
 """
 
 import glob
 import json
-import os
 import pathlib
 import re
-import shutil
 import subprocess
+import sys
+import tempfile
 import time
 
 import ktap
@@ -20,6 +22,17 @@ from ktap import wait_for
 from servers import Group, output
 
 PAGE = pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst"
+INSTALL = """mount -t tmpfs none $0
+mount -t tmpfs none /run
+for dir in etc usr var; do
+    mkdir $0/$dir $0/$dir.work
+    mount -t overlay -o lowerdir=/$dir,upperdir=$0/$dir,workdir=$0/$dir.work none /$dir
+done
+umount --lazy $0
+echo 127.0.0.1 localhost >/etc/hosts
+install /dev/stdin /usr/sbin/policy-rc.d <<<$'#!/bin/sh\\nexit 101'
+DEBIAN_FRONTEND=noninteractive "$@"
+mkdir -p /run/postgresql"""
 BOOT = """set -e
 hostname $0
 ip link set lo up
@@ -112,6 +125,8 @@ def fail_over(hosts, version):
     old.link(True)
     old.run("until paxos-kv --show; do sleep 1; done")
     assert roles(old)["Leader"] == new.name and not old.is_primary()
+    new.ask("INSERT INTO numbers VALUES (-1)")
+    wait_for(lambda: slowly(lambda: {*old.ask("SELECT n FROM numbers")} == {"-1", *kept}), 180)
 
 
 def slowly(condition):
@@ -120,11 +135,12 @@ def slowly(condition):
 
 
 def another_host_takes_over_and_no_row_is_lost():
-    programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
-    if not programs or not shutil.which("pg_createconfig_patroni"):
-        raise ktap.Skip("patroni or postgresql is not installed")
-    if os.stat("/").st_uid != 0:
+    if not sys.argv[1:]:
         raise ktap.Skip("PostgreSQL needs a second user, and so this test needs root")
+    with tempfile.TemporaryDirectory() as home:
+        subprocess.run(["bash", "-ec", INSTALL, home, *sys.argv[1:], "--no-download"], check=True,
+                       stdout=subprocess.DEVNULL)
+    programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
     output(["ip", "link", "add", "br0", "up", "type", "bridge"])
     with Group(port=2379, log_size=None, start=False) as group:
         hosts = [Host(group, node) for node in (1, 2, 3)]
