@@ -121,7 +121,8 @@ def other_methods_are_unimplemented():
                 assert False, path
             except grpc.RpcError as error:
                 assert error.code() == grpc.StatusCode.UNIMPLEMENTED
-        for path in ("auth/enable", "lock/lock", "election/campaign", "cluster/member/add"):
+        for path in ("auth/enable", "lock/lock", "election/campaign", "cluster/member/add",
+                     "kv/rangestream"):
             status, body = Gateway(group[1].url).request(f"/v3/{path}", b"{}")
             assert (status, json.loads(body)["code"]) == (501, 12)
 

@@ -174,10 +174,7 @@ static void refuse_unknown(struct call *call, const char *path)
 		if (after(path, call->is_grpc ? missing[i].grpc : missing[i].json))
 			return call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no method %s: %s",
 					call->path, missing[i].advice);
-	if (call->is_grpc)
-		call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no method %s", call->path);
-	else
-		page_text(call, 404, "Not Found\n");
+	call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no method %s", call->path);
 }
 
 static void begin(struct call *call)
