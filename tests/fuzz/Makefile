@@ -66,7 +66,7 @@ $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_g
 
 $(O)/kv $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o
 $(O)/kv: LDLIBS += $(call wrap,clock_now random_id) -lhttp_parser \
-	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls)
+	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls zlib)
 
 $(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto
 	@mkdir -p $(@D)

@@ -4,7 +4,7 @@
 
 PROTOC_C ?= protoc-c
 
-kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium
+kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium zlib
 kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) && \
 	$(CC) $(CPPFLAGS) -E -include http_parser.h -x c /dev/null >/dev/null 2>&1 || echo no)
 
@@ -59,6 +59,6 @@ all: no-kv
 .PHONY: no-kv
 no-kv:
 	@echo 'paxos-kv is not built. It needs libgnutls28-dev libhttp-parser-dev liblmdb-dev' \
-		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler' >&2
+		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler zlib1g-dev' >&2
 
 endif

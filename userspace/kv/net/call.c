@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <zlib.h>
 
 #include "call.h"
 
@@ -90,6 +91,7 @@ void call_close(struct call *c)
 	call_server->gone(c);
 	LIST_REMOVE(c, link);
 	n_calls--;
+	c->conn->streams -= c->is_stream;
 	buffer_free(&c->in);
 	buffer_free(&c->out);
 	recount(c);
@@ -145,13 +147,26 @@ static uint64_t deadline_of(struct bytes value)
 					      count * (nanoseconds[unit - units] / 1000));
 }
 
+/* The first line of HTTP/1.1 may have a whole URL. */
+static struct bytes path_of(struct bytes target)
+{
+	struct http_parser_url parts = { 0 };
+	size_t skip = 0;
+
+	target.length = MIN(target.length, PATH_LONGEST);
+	if (target.length && *target.data != '/' &&
+	    !http_parser_parse_url((const char *)target.data, target.length, 0, &parts))
+		skip = parts.field_data[UF_PATH].off;
+	return (struct bytes){ target.data + skip, target.length - skip };
+}
+
 /* @name is in lower case. HTTP/1.1 passes its first line under the names of HTTP/2. */
 void call_header(struct call *c, struct bytes name, struct bytes value)
 {
 	static const char grpc[] = "application/grpc";
 
 	if (bytes_are(name, ":path")) {
-		value.length = MIN(value.length, PATH_LONGEST);
+		value = path_of(value);
 		c->path = reallocate(c->path, value.length + 1);
 		memcpy(c->path, value.data, value.length);
 		c->path[value.length] = '\0';
@@ -164,6 +179,8 @@ void call_header(struct call *c, struct bytes name, struct bytes value)
 		c->is_grpc = c->stream && bytes_are(value, grpc);
 	} else if (bytes_are(name, "hasleader") || bytes_are(name, "grpc-metadata-hasleader")) {
 		c->needs_leader = bytes_are(value, "true");
+	} else if (bytes_are(name, "grpc-encoding")) {
+		c->is_gzip = bytes_are(value, "gzip");
 	} else if (bytes_are(name, "grpc-timeout")) {
 		c->deadline = deadline_of(value);
 	} else if (bytes_are(name, "sec-websocket-key")) {
@@ -177,7 +194,8 @@ void call_begin(struct call *c)
 	if (!c->path)
 		c->path = allocate(1);
 	call_server->begin(c);
-	if (n_calls > CALLS_MAX)
+	c->conn->streams += c->is_stream;
+	if (n_calls > CALLS_MAX || (c->is_stream && c->conn->streams > CALL_STREAMS_MAX))
 		call_fail(c, ERR_BUSY);
 }
 
@@ -199,6 +217,26 @@ static void deliver(struct call *c, struct bytes message)
 	call_server->message(c, message);
 }
 
+static void deliver_gzip(struct call *c, struct bytes packed)
+{
+	static uint8_t message[MESSAGE_MAX + 1];
+	z_stream z = {
+		.next_in = (uint8_t *)packed.data, .avail_in = (uInt)packed.length,
+		.next_out = message, .avail_out = sizeof(message),
+	};
+	int rc;
+
+	/* 16 selects the header of gzip. */
+	rc = inflateInit2(&z, 16 + MAX_WBITS) ? : inflate(&z, Z_FINISH);
+	inflateEnd(&z);
+	if (!z.avail_out)
+		too_long(c, sizeof(message));
+	else if (rc != Z_STREAM_END || z.avail_in)
+		call_fail(c, ERR_MALFORMED);
+	else
+		deliver(c, (struct bytes){ message, z.total_out });
+}
+
 /* Both return the length of the first message, or 0 if it is not complete. */
 static size_t take_frame(struct call *c, struct bytes b)
 {
@@ -209,11 +247,11 @@ static size_t take_frame(struct call *c, struct bytes b)
 	length = (size_t)number_get(b.data + 1, 4);
 	if (length > MESSAGE_MAX)
 		too_long(c, length);
-	else if (b.data[0])
-		call_end(c, CODE_UNIMPLEMENTED, "paxos-kv takes no compressed messages");
+	else if (b.data[0] && !c->is_gzip)
+		call_end(c, CODE_UNIMPLEMENTED, "paxos-kv takes no compression other than gzip");
 	if (c->ended || length > b.length - FRAME_HEAD)
 		return 0;
-	deliver(c, (struct bytes){ b.data + FRAME_HEAD, length });
+	(b.data[0] ? deliver_gzip : deliver)(c, (struct bytes){ b.data + FRAME_HEAD, length });
 	return FRAME_HEAD + length;
 }
 

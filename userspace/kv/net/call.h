@@ -10,6 +10,7 @@
 #include "json.h"
 
 #define CALL_BACKLOG	MIB	/* a stream with more unsent bytes gets no events */
+#define CALL_STREAMS_MAX 1024	/* of Watch and LeaseKeepAlive on one connection */
 
 enum encoding { AS_PAGE, AS_GRPC, AS_JSON };
 enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
@@ -23,6 +24,7 @@ struct call {
 	enum verb verb;
 	char *path;
 	bool is_grpc;
+	bool is_gzip;
 	bool needs_leader;
 	bool wants_websocket;
 	uint64_t deadline;		/* 0 = none */

@@ -59,12 +59,15 @@ static void conn_ready(struct source *source, uint32_t events)
 
 	conn_touch(c);
 	if (!(events & EPOLLIN)) {
-		c->broken |= events != EPOLLOUT;
+		c->input_ended |= !!(events & EPOLLRDHUP);
+		c->broken |= events & (EPOLLERR | EPOLLHUP) || (events & EPOLLRDHUP && !c->ending);
 		return;
 	}
 	n = c->tls ? tls_read(c->tls, in, sizeof(in)) : recv(source->fd, in, sizeof(in), 0);
 	if (n > 0)
 		c->ending |= !conn_input(c, (struct bytes){ in, (size_t)n });
+	else if (!n && c->protocol)
+		c->input_ended = true;
 	else if (!n || (errno != EAGAIN && errno != EINTR))
 		c->broken = true;
 }
@@ -170,6 +173,13 @@ static bool conn_send(struct conn *c)
 	return full || c->wire.length;
 }
 
+static uint32_t input_events(const struct conn *c)
+{
+	if (c->input_ended)
+		return 0;
+	return c->ending || c->paused ? EPOLLRDHUP : EPOLLIN;
+}
+
 void conns_flush(void)
 {
 	struct conn *c;
@@ -185,8 +195,7 @@ void conns_flush(void)
 		}
 		if (c->ending && !c->deadline)
 			c->deadline = clock_now() + GREETING_TIME;
-		loop_watch(&c->source, (c->ending || c->paused ? EPOLLRDHUP : EPOLLIN) |
-				       (more ? EPOLLOUT : 0));
+		loop_watch(&c->source, input_events(c) | (more ? EPOLLOUT : 0));
 	}
 }
 

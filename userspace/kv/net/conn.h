@@ -33,8 +33,10 @@ struct conn {
 	struct buffer plain;			/* output before TLS */
 	struct buffer wire;			/* output for the socket */
 	size_t unsent;				/* in its calls, other than streams */
+	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
 	bool dirty;				/* conns_flush() has work here */
+	bool input_ended;			/* the client may still read */
 	bool ending;				/* it closes after its output */
 	bool broken;				/* it closes at once */
 	bool paused;				/* the protocol wants no input */

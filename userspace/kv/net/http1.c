@@ -160,7 +160,11 @@ static void send_head(struct exchange *x, struct buffer *out)
 		buffer_add_text(out, "Transfer-Encoding: chunked\r\n");
 	else if (!call->is_stream)
 		buffer_print(out, "Content-Length: %zu\r\n", call->out.length);
-	buffer_add_text(out, x->keeps_alive ? "\r\n" : "Connection: close\r\n\r\n");
+	if (!x->keeps_alive)
+		buffer_add_text(out, "Connection: close\r\n");
+	else if (!x->parser.http_minor)
+		buffer_add_text(out, "Connection: keep-alive\r\n");
+	buffer_add_text(out, "\r\n");
 }
 
 /* Each message of a stream is one line. It gets one chunk, because clients parse each chunk. */
@@ -227,6 +231,9 @@ static bool http1_output(struct conn *c)
 		buffer_consume(&x->later, x->later.length - later.length);
 		c->paused = x->later.length > PIPELINE_MAX;
 	}
+	/* A client that has shut down its side gets the answer, but a watch would never end. */
+	if (c->input_ended && (!x->has_request || x->call->watches))
+		return false;
 	return !x->call || !x->call->aborted;
 }
 

@@ -6,7 +6,8 @@
 
 #include "call.h"
 
-#define STREAMS_MAX	1024
+/* Clients queue further calls, so streams that last must not be able to take all. */
+#define CONCURRENT_MAX	(2 * CALL_STREAMS_MAX)
 #define STREAM_WINDOW	MIB
 #define CONN_WINDOW	(16 * MIB)
 
@@ -196,7 +197,7 @@ static int on_close(nghttp2_session *h2, int32_t stream, uint32_t error, void *s
 static void http2_open(struct conn *c)
 {
 	static const nghttp2_settings_entry settings[] = {
-		{ NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX },
+		{ NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, CONCURRENT_MAX },
 		{ NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, STREAM_WINDOW },
 	};
 	static nghttp2_session_callbacks *callbacks;
@@ -214,6 +215,8 @@ static void http2_open(struct conn *c)
 		nghttp2_session_callbacks_set_on_frame_send_callback(callbacks, on_frame_sent);
 		nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_close);
 		nghttp2_option_set_no_closed_streams(options, 1);
+		/* Clients reset each call that they cancel, and many end each renewal so. */
+		nghttp2_option_set_stream_reset_rate_limit(options, INT32_MAX, INT32_MAX);
 	}
 	s->conn = c;
 	c->state = s;
@@ -239,8 +242,9 @@ static bool http2_output(struct conn *c)
 	while (!conn_is_full(c) && (n = nghttp2_session_mem_send(s->h2, &data)) > 0)
 		buffer_add(conn_out(c), data, (size_t)n);
 	/* Input makes frames that wait in nghttp2, so a client that does not read must pause. */
-	c->paused = nghttp2_session_get_outbound_queue_size(s->h2) > 8 * STREAMS_MAX;
-	return n >= 0 && (nghttp2_session_want_read(s->h2) || nghttp2_session_want_write(s->h2));
+	c->paused = nghttp2_session_get_outbound_queue_size(s->h2) > 4 * CONCURRENT_MAX;
+	return n >= 0 && !c->input_ended &&
+	       (nghttp2_session_want_read(s->h2) || nghttp2_session_want_write(s->h2));
 }
 
 static void http2_close(struct conn *c)

@@ -8,6 +8,9 @@
 
 #include "json.h"
 
+#define VALUES_MAX	131072	/* in a request; jansson takes up to 250 bytes for each */
+#define EXACT_MAX	0x1p53	/* a double has all integers up to this */
+
 static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 size_t json_scan(struct json_scan *scan, struct bytes text)
@@ -48,10 +51,10 @@ static int base64_digit(char c)
 		return c - 'a' + 26;
 	if (c >= '0' && c <= '9')
 		return c - '0' + 52;
-	return c == '+' ? 62 : c == '/' ? 63 : -1;
+	return c == '+' || c == '-' ? 62 : c == '/' || c == '_' ? 63 : -1;
 }
 
-/* The padding must be there. Line breaks are skipped. */
+/* Takes both alphabets, with or without padding. Line breaks are skipped. */
 static bool base64_decode(const char *text, size_t length, struct buffer *out)
 {
 	uint8_t *to = buffer_reserve(out, length);
@@ -72,7 +75,7 @@ static bool base64_decode(const char *text, size_t length, struct buffer *out)
 		}
 	}
 	out->length = (size_t)(to - out->data);
-	return padding < 3 && !((digits + padding) % 4);
+	return digits % 4 != 1 && (!padding || padding == -digits % 4);
 }
 
 static void base64_encode(struct bytes b, struct buffer *out)
@@ -97,8 +100,13 @@ static void base64_encode(struct bytes b, struct buffer *out)
 static bool integer_of(const json_t *value, bool is_signed, uint64_t *number)
 {
 	const char *text = json_string_value(value);
+	const double real = json_real_value(value);
 	char *end;
 
+	if (json_is_real(value) && real >= (is_signed ? -EXACT_MAX : 0) && real <= EXACT_MAX) {
+		*number = (uint64_t)(int64_t)real;
+		return (double)(int64_t)real == real;
+	}
 	if (json_is_integer(value)) {
 		*number = (uint64_t)json_integer_value(value);
 		return is_signed || json_integer_value(value) >= 0;
@@ -107,7 +115,7 @@ static bool integer_of(const json_t *value, bool is_signed, uint64_t *number)
 		return false;
 	errno = 0;
 	*number = is_signed ? (uint64_t)strtoll(text, &end, 10) : strtoull(text, &end, 10);
-	return !errno && !*end;
+	return !errno && end == text + json_string_length(value);
 }
 
 static bool enum_of(const ProtobufCEnumDescriptor *type, const json_t *value, uint64_t *number)
@@ -116,7 +124,8 @@ static bool enum_of(const ProtobufCEnumDescriptor *type, const json_t *value, ui
 	const char *name = json_string_value(value);
 	const ProtobufCEnumValue *named;
 
-	named = name ? protobuf_c_enum_descriptor_get_value_by_name(type, name) : NULL;
+	named = name && strlen(name) == json_string_length(value) ?
+		protobuf_c_enum_descriptor_get_value_by_name(type, name) : NULL;
 	*number = (uint64_t)(named ? named->value : integer);
 	return named || (json_is_integer(value) && integer == (int32_t)integer);
 }
@@ -170,6 +179,7 @@ static const json_t *member_of(const json_t *object, const char *name)
 static char *message_to_wire(const ProtobufCMessageDescriptor *type, const json_t *object,
 			     struct buffer *out)
 {
+	const char *chosen = NULL;	/* no message has more than one oneof */
 	char *why = NULL;
 	size_t n, i;
 
@@ -181,6 +191,12 @@ static char *message_to_wire(const ProtobufCMessageDescriptor *type, const json_
 
 		if (!value || json_is_null(value))
 			continue;
+		if (f->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) {
+			if (chosen)
+				return text_of("\"%s\" and \"%s\" exclude each other", chosen,
+					       f->name);
+			chosen = f->name;
+		}
 		if (f->label != PROTOBUF_C_LABEL_REPEATED)
 			why = value_to_wire(f, value, out);
 		else if (!json_is_array(value))
@@ -191,12 +207,26 @@ static char *message_to_wire(const ProtobufCMessageDescriptor *type, const json_
 	return why;
 }
 
+/* Strings are counted too, but base64 has none of these characters. */
+static bool has_too_many_values(struct bytes text)
+{
+	size_t i, count = 0;
+
+	for (i = 0; text.length > VALUES_MAX && i < text.length; i++)
+		count += text.data[i] == ',' || text.data[i] == '{' || text.data[i] == '[';
+	return count > VALUES_MAX;
+}
+
 char *json_to_wire(const ProtobufCMessageDescriptor *type, struct bytes text, struct buffer *out)
 {
 	json_error_t error;
-	json_t *object = json_loadb((const char *)text.data, text.length, 0, &error);
+	json_t *object;
 	char *why;
 
+	if (has_too_many_values(text))
+		return text_of("invalid JSON: it has more than %d values", VALUES_MAX);
+	object = json_loadb((const char *)text.data, text.length,
+			    JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
 	if (!object)
 		return text_of("invalid JSON: %s", error.text);
 	why = message_to_wire(type, object, out);

@@ -5,6 +5,7 @@
 #include <gnutls/x509.h>
 #include <arpa/inet.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "tls.h"
 
@@ -36,6 +37,23 @@ static void credentials_put(struct credentials *c)
 	free(c);
 }
 
+static bool is_current(const struct credentials *c)
+{
+	const time_t now = time(NULL);
+	gnutls_x509_crt_t *chain;
+	unsigned int length;
+	bool current;
+
+	if (gnutls_certificate_get_x509_crt(c->gnutls, 0, &chain, &length))
+		return true;
+	current = gnutls_x509_crt_get_activation_time(chain[0]) <= now &&
+		  gnutls_x509_crt_get_expiration_time(chain[0]) >= now;
+	while (length--)
+		gnutls_x509_crt_deinit(chain[length]);
+	gnutls_free(chain);
+	return current;
+}
+
 static bool credentials_read(struct credentials *c, const struct tls_files *files)
 {
 	int rc = 0;
@@ -47,6 +65,12 @@ static bool credentials_read(struct credentials *c, const struct tls_files *file
 		say("cannot use the certificate %s with the key %s: %s", files->cert, files->key,
 		    gnutls_strerror(rc));
 		return false;
+	}
+	/* At the start there is no better one, and other listeners may not need it. */
+	if (files->cert && !is_current(c)) {
+		say("the certificate %s has expired, or is not valid yet", files->cert);
+		if (latest)
+			return false;
 	}
 	if (!files->ca)
 		return true;
@@ -200,7 +224,16 @@ void tls_goodbye(struct tls *t)
 	t->error = t->error ? : GNUTLS_E_INVALID_SESSION;
 }
 
-const char *tls_error(const struct tls *t)
+char *tls_error(const struct tls *t)
 {
-	return gnutls_strerror(t->error);
+	const unsigned int status = gnutls_session_get_verify_cert_status(t->session);
+	gnutls_datum_t text;
+
+	if (t->error == GNUTLS_E_FATAL_ALERT_RECEIVED)
+		return text_of("the server refuses TLS with \"%s\": check the client's certificate",
+			       gnutls_alert_get_name(gnutls_alert_get(t->session)) ? : "an alert");
+	if (t->error == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR &&
+	    !gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &text, 0))
+		return (char *)text.data;
+	return text_of("%s", gnutls_strerror(t->error));
 }
