@@ -167,8 +167,12 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 	client_advise("the import is not complete: repeat it, or run \"paxos-kv --drop-import\"");
 	copy_leases(&i);
 	copy_keys(&i, &key);
+	counted = read_from(&i, &count, &key);
 	step.step = KV__IMPORT__STEP__END;
 	send_step(&i, &step);
+	if (counted->header->revision != i.revision)
+		say("etcd has gone on to revision %" PRId64 ", and these changes are not imported",
+		    counted->header->revision);
 	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", step.count,
 	       i.leases, i.revision);
 	buffer_free(&key);

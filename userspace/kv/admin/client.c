@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A client of gRPC that makes one call at a time, and waits for it. */
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <nghttp2/nghttp2.h>
 #include <poll.h>
 #include <stdio.h>
@@ -107,6 +108,7 @@ static void client_connect(struct client *c)
 	for (a = list; a; a = a->ai_next) {
 		c->fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 		setsockopt(c->fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
+		setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
 		if (!connect(c->fd, a->ai_addr, a->ai_addrlen))
 			return freeaddrinfo(list);
 		error = errno == EINPROGRESS ? ETIMEDOUT : errno;
@@ -213,6 +215,9 @@ void *client_call(struct client *c, const char *path, const void *request,
 		receive(c);
 	if (c->code < 0)
 		fail(c, EXIT_NOT_KNOWN, "the answer is not one of gRPC");
+	if (!strcmp(c->message, error_text(ERR_NO_SPACE)))
+		fail(c, EXIT_REFUSED,
+		     "the quota is too low: raise it with \"paxos-kv --set quota=SIZE\"");
 	if (c->code)
 		fail(c, c->code == CODE_UNAVAILABLE ? EXIT_NOT_KNOWN : EXIT_REFUSED, c->message);
 	protobuf_c_message_free_unpacked(c->decoded, NULL);
