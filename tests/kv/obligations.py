@@ -92,6 +92,7 @@ def e3_quota_is_the_same_on_each_host():
         group[3].start()
         assert len(agree(group)) == 10
         assert len({server.tool("--show") for server in group.servers}) == 1
+        wait_for(lambda: "NOSPACE" in group[1].said())
         # The way out, as in the manual.
         group[3].call("Compact", revision=revision(group[3].call("DeleteRange", **ALL)))
         group[1].etcdctl("alarm", "disarm")
@@ -123,6 +124,27 @@ def e4_read_sees_each_finished_write():
                  [("Range", ALL), ("Txn", {"success": [{"request_range": ALL}]})])
         group.heal(2)
         assert ask(group[2], "Range", key=b"late")["count"] == 1
+
+
+def e4_read_shares_no_earlier_barrier():
+    """The server finds the answer to an old barrier and a new read at the same moment."""
+    with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        server = group[2]
+        group.depose(2)
+        group.cut(2)
+        early = pool.submit(ask, server, "Range", key=b"a")
+        time.sleep(0.3)
+        server.process.send_signal(signal.SIGSTOP)
+        group.heal(2)
+        time.sleep(1.5)
+        group.cut(2)
+        ask(group[1], "Put", key=b"a")
+        late = pool.submit(ask, server, "Range", key=b"a")
+        time.sleep(0.3)
+        server.process.send_signal(signal.SIGCONT)
+        time.sleep(0.3)
+        group.heal(2)
+        assert early.result() and late.result().get("count") == 1
 
 
 def e5_watch_gets_whole_revisions_once_and_in_order():
@@ -324,6 +346,34 @@ def e11_lease_outlasts_a_lost_quorum_but_not_for_ever():
         wait_for(lambda: not has_lease(group[3], 8), 30)
 
 
+def e11_lease_outlasts_an_outage_that_a_server_has_missed():
+    with Group() as group:
+        group[1].call("LeaseGrant", ID=7, TTL=3)
+        agree(group)
+        group[2].process.send_signal(signal.SIGSTOP)
+        group.cut(2, 3)
+        time.sleep(4.5)
+        group.heal(2, 3)
+        ask(group[1], "Put", key=b"a")
+        group[2].process.send_signal(signal.SIGCONT)
+        time.sleep(1)
+        assert renew(group[1], 7) == 3
+
+
+def e11_lease_gets_its_grace_once():
+    with Group() as group:
+        group[1].call("LeaseGrant", ID=7, TTL=3)
+        outages = 0
+        while has_lease(group[1], 7):
+            assert outages < 6
+            group.cut(1, 2, 3)
+            time.sleep(2.5)
+            group.heal(1, 2, 3)
+            ask(group[1], "Range", key=b"a")
+            time.sleep(1.2)
+            outages += 1
+
+
 def e11_lease_outlasts_a_full_log():
     group = Group(1)
     group.line[2:2] = ["trim", "manual"]
@@ -491,6 +541,32 @@ def e17_bad_file_is_rebuilt():
                 server.file.unlink()
             server.start()
             assert agree(group) == keys and keys[b"a"]["value"] == b"precious"
+
+
+def e17_damaged_file_outlasts_later_snapshots():
+    with Group() as group:
+        server = group[3]
+        server.stop()
+        server.file.write_bytes(b"precious")
+        server.start()
+        group.cut(3)
+        group.trim(1, 2)
+        group.heal(3)
+        agree(group)
+        assert "loaded the snapshot" in server.said()
+        assert server.file.with_suffix(".mdb.old").read_bytes() == b"precious"
+
+
+def e17_killed_server_goes_on_from_its_file():
+    """The log is trimmed between two timed commits, and no member or snapshot can help."""
+    with Group(1) as group:
+        server = group[1]
+        for number in range(3):
+            group.trim(1)
+            server.call("Put", key=b"%d" % number)
+            server.stop(signal.SIGKILL)
+            server.start()
+            assert len(agree(group)) == number + 1
 
 
 def e17_server_without_a_source_waits():

@@ -9,6 +9,7 @@ import socket
 import ssl
 import subprocess
 import tempfile
+import threading
 import time
 import urllib.parse
 
@@ -21,9 +22,10 @@ from rpc import Rpc, methods
 from servers import Background, Etcd, Group, ask, etcdctl_line, events, ports, refuses
 
 ALL = {"key": b"\0", "range_end": b"\0"}
+PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
 
 
-def certify(home, name, authority=None):
+def certify(home, name, authority=None, expired=False):
     """Make NAME.pem and NAME.key. Without an authority, this is one."""
     signed = ["-CA", f"{authority}.pem", "-CAkey", f"{authority}.key", "-addext",
               "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]
@@ -31,6 +33,10 @@ def certify(home, name, authority=None):
                     "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}", "-keyout",
                     f"{name}.key", "-out", f"{name}.pem", *(signed if authority else [])],
                    cwd=home, check=True, capture_output=True)
+    if expired:
+        subprocess.run(["openssl", "x509", "-in", f"{name}.pem", "-out", f"{name}.pem", "-key",
+                        f"{name}.key", "-days", "0"], cwd=home, check=True, capture_output=True)
+        time.sleep(1.1)
 
 
 def admits(url, home, authority, client):
@@ -92,6 +98,11 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
             wait_for(lambda: "server.pem" in server.said())
             assert admits(url, home, "old", "alice")
 
+            certify(home, "server", "old", expired=True)
+            server.process.send_signal(signal.SIGHUP)
+            wait_for(lambda: "has expired" in server.said())
+            assert admits(url, home, "old", "alice")
+
             certify(home, "server", "new")
             (home / "ca.pem").write_bytes((home / "new.pem").read_bytes())
             server.process.send_signal(signal.SIGHUP)
@@ -102,6 +113,7 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
         assert "revision 3" in server.tool(
             "--show", "--endpoint", url, "--ca", home / "new.pem", "--cert", home / "bob.pem",
             "--key", home / "bob.key")
+        assert "issuer is unknown" in server.tool("--show", "--endpoint", url, status=1)
 
 
 def other_methods_are_unimplemented():
@@ -174,24 +186,127 @@ def connections_beyond_the_limit_are_refused():
         wait_for(server.is_ready)
 
 
+def connect(server):
+    return socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(server.url).port), PATIENCE)
+
+
 def oversized_input_is_refused_before_its_end():
     with Group(1) as group:
-        address = ("127.0.0.1", urllib.parse.urlsplit(group[1].url).port)
-        with socket.create_connection(address, PATIENCE) as connection:
+        with connect(group[1]) as connection:
             connection.sendall(b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 1000000000\r\n\r\n" +
                                b" " * 5_000_000)
             assert connection.recv(10) == b"HTTP/1.1 4"
         for start in (b"GET /livez HTTP/1.1\r\nA: " + b"a" * 100_000, b"\1" * 100):
-            with socket.create_connection(address, PATIENCE) as connection:
+            with connect(group[1]) as connection:
                 connection.sendall(start)
                 assert is_closed(connection)
-        with socket.create_connection(address, PATIENCE) as connection:
-            connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0")
+        with connect(group[1]) as connection:
+            connection.sendall(PREFACE)
             file = connection.makefile("rb")
             settings = file.read(int.from_bytes(file.read(9)[:3], "big"))
         # SETTINGS_MAX_CONCURRENT_STREAMS
-        assert b"\0\3" + (1024).to_bytes(4, "big") in settings
+        assert b"\0\3" + (2048).to_bytes(4, "big") in settings
+        status, body = Gateway(group[1].url).request(
+            "/v3/kv/range", b'{"key": "YQ==", "x": [' + b"{}," * 70_000 + b"{}]}")
+        assert status == 400 and b"more than 131072 values" in body
         assert "480M" in group[1].tool("--set", "quota=481M", status=1)
+
+
+def quota_below_the_use_is_refused():
+    with Group(1) as group:
+        for _ in range(2):
+            group[1].call("Put", key=b"a", value=bytes(700_000))
+        assert "uses more" in group[1].tool("--set", "quota=1M", status=2)
+        assert group[1].call("Range", key=b"a", revision=2)["count"] == 1
+
+
+def streams_beyond_the_limit_are_refused_and_other_calls_go_on():
+    def requests():
+        yield b""
+        done.wait()
+
+    with Group(1) as group:
+        done = threading.Event()
+        begin = group[1].rpc.channel.stream_stream(methods()["LeaseKeepAlive"][0])
+        streams = []
+        try:
+            while len(streams) < 1024:
+                streams.append(begin(requests()))
+                next(streams[-1])
+            refuses(8, "etcdserver: too many requests", group[1].rpc.watch(key=b"a").next)
+            group[1].call("Put", key=b"a")
+        finally:
+            done.set()
+        assert not any(list(stream) for stream in streams)
+        assert group[1].rpc.watch(key=b"a").next()["created"]
+
+
+def frame(kind, flags, stream, payload):
+    return (len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") +
+            payload)
+
+
+def cancelled_calls_do_not_end_their_connection():
+    head = b"\x83\x86\x01\x01a\x04\x07/readyz"     # POST, http, the host and the path
+    with Group(1) as group, connect(group[1]) as connection:
+        connection.sendall(PREFACE + b"".join(
+            frame(1, 4, stream, head) + frame(3, 0, stream, b"\0\0\0\x08")
+            for stream in range(1, 6000, 2)) + frame(1, 5, 6001, head))
+        file = connection.makefile("rb")
+        while (head := file.read(9))[5:] != (6001).to_bytes(4, "big"):
+            assert head[3] != 7, "GOAWAY"
+            file.read(int.from_bytes(head[:3], "big"))
+
+
+def requests_may_be_compressed():
+    path, request, _ = methods()["Put"]
+    with Group(1) as group:
+        def put(size):
+            try:
+                group[1].rpc.channel.unary_unary(path)(
+                    request(key=b"a", value=bytes(size)).SerializeToString(), PATIENCE,
+                    compression=grpc.Compression.Gzip)
+            except grpc.RpcError as error:
+                return error.code()
+
+        assert [put(5000), put(3_000_000)] == [None, grpc.StatusCode.RESOURCE_EXHAUSTED]
+        assert group[1].call("Range", key=b"a")["kvs"][0]["value"] == bytes(5000)
+
+
+def plain_clients_get_whole_answers():
+    def exchange(request):
+        with connect(group[1]) as connection:
+            connection.sendall(request)
+            connection.shutdown(socket.SHUT_WR)
+            time.sleep(0.2)
+            return connection.makefile("rb").read()
+
+    def post(path, body, version=b"1.1"):
+        return b"POST /v3/%s HTTP/%s\r\nContent-Length: %d\r\n\r\n%s" % (
+            path, version, len(body), body)
+
+    with Group(1) as group:
+        group[1].call("Put", key=b"a", value=bytes(1_500_000))
+        for version in (b"1.0", b"1.1"):
+            answer = exchange(post(b"kv/range", b'{"key": "YQ=="}', version))
+            assert len(json.loads(answer.split(b"\r\n\r\n")[1])["kvs"][0]["value"]) == 2_000_000
+        assert b"created" in exchange(post(b"watch", b'{"create_request": {"key": "YQ=="}}'))
+        assert b"exclude each other" in exchange(post(
+            b"kv/txn", b'{"compare": [{"key": "YQ==", "version": 1, "mod_revision": 1}]}'))
+        answer = exchange(b"GET http://a/livez HTTP/1.0\r\nConnection: keep-alive\r\n\r\n")
+        assert answer.endswith(b"Connection: keep-alive\r\n\r\nok\n")
+
+
+def another_user_takes_over_one_host_at_a_time():
+    """Root and other users see different hashes, so a store is valid only for one of them."""
+    with Group() as group:
+        group[1].call("Put", key=b"a")
+        group.trim(1, 2, 3)
+        group.variables["PAXOS_UNPRIVILEGED"] = "0"
+        for server in group.servers:
+            server.stop()
+            server.start()
+            assert server.call("Range", key=b"a")["count"] == 1
 
 
 def fill(client):
@@ -246,8 +361,23 @@ def unfinished_import_serves_nothing_and_can_be_repeated():
         for method in ("Range", "Put"):
             refuses((9, 14), None, group[2].call, method, key=b"1")
         assert Gateway(group[3].url).request("/readyz")[0] == 503
+        group[2].tool("--drop-import")
+        group[2].tool("--set", "quota=5M")
+        assert "--set quota" in group[2].tool("--import", etcd.url, status=2)
+        group[2].tool("--set", "quota=50M")
         group[2].tool("--import", etcd.url)
         assert ask(group[3], "Range", **ALL)["kvs"] == source.call("Range", **ALL)["kvs"]
+
+
+def import_names_the_changes_that_it_has_missed():
+    with Etcd() as etcd, Group(1) as group:
+        source = Rpc(etcd.url)
+        fill(source)
+        with subprocess.Popen(group[1].tool_line("--import", etcd.url), stdout=subprocess.DEVNULL,
+                              stderr=subprocess.PIPE) as command:
+            while command.poll() is None:
+                source.call("Put", key=b"busy")
+            assert command.returncode == 0 and b"are not imported" in command.stderr.read()
 
 
 def make_mirror_is_the_way_back():
@@ -268,5 +398,10 @@ def make_mirror_is_the_way_back():
 ktap.run([other_address_needs_client_certificates_or_an_option,
           tls_checks_clients_and_a_reload_takes_new_certificates, other_methods_are_unimplemented,
           plain_paths_answer, connections_beyond_the_limit_are_refused,
-          oversized_input_is_refused_before_its_end, import_keeps_revisions_versions_and_leases,
-          unfinished_import_serves_nothing_and_can_be_repeated, make_mirror_is_the_way_back])
+          oversized_input_is_refused_before_its_end, quota_below_the_use_is_refused,
+          streams_beyond_the_limit_are_refused_and_other_calls_go_on,
+          cancelled_calls_do_not_end_their_connection, requests_may_be_compressed,
+          plain_clients_get_whole_answers, another_user_takes_over_one_host_at_a_time,
+          import_keeps_revisions_versions_and_leases,
+          unfinished_import_serves_nothing_and_can_be_repeated,
+          import_names_the_changes_that_it_has_missed, make_mirror_is_the_way_back])

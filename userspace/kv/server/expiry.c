@@ -21,6 +21,7 @@ static int timer_compare(const void *lease, const struct node *n)
 static struct tree timers = { .compare = timer_compare };
 static enum errand probing, expiring;
 static uint64_t probing_since;
+static bool was_paused;		/* since the group has last answered */
 
 struct lease *expiry_next(const struct lease *l)
 {
@@ -89,8 +90,15 @@ static void give_grace(void)
 
 void expiry_note_wait(uint64_t wait)
 {
-	if (wait >= OUTAGE_MIN)
+	if (wait >= OUTAGE_MIN || was_paused)
 		give_grace();
+	was_paused = false;
+}
+
+/* An outage may have come and gone meanwhile. */
+void expiry_note_pause(uint64_t pause)
+{
+	was_paused |= pause >= OUTAGE_MIN;
 }
 
 /* Names the first @most leases that are due. */

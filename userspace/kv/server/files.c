@@ -23,6 +23,8 @@ static const struct store_hooks hooks = {
 static char *paths[FILES];
 static int directory = -1;
 static struct position committed;	/* instance 0 = the store is in NEW */
+static uint64_t loaded;			/* instance of the last snapshot */
+static bool keep;			/* STORE may have keys that its successor lacks */
 
 static char *directory_path(void)
 {
@@ -82,6 +84,7 @@ void files_start_anew(void)
 {
 	take_store(store_open(open_empty(paths[NEW])));
 	committed = (struct position){ 0 };
+	keep = true;
 }
 
 void files_open(void)
@@ -135,10 +138,11 @@ struct position files_position(void)
 /* After a crash between the two renames, the store is missing and is built again. */
 static void install(void)
 {
-	if (!rename(paths[STORE], paths[OLD]))
+	if (keep && !rename(paths[STORE], paths[OLD]))
 		say("the earlier file is kept as %s", paths[OLD]);
-	else if (errno != ENOENT)
+	else if (keep && errno != ENOENT)
 		die(EXIT_FAILED, "cannot rename %s: %m", paths[STORE]);
+	keep = false;
 	disk_rename(server.store->disk, paths[STORE]);
 	flush_directory(directory);
 }
@@ -149,6 +153,15 @@ void files_commit(struct position at)
 	if (!committed.instance)
 		install();
 	committed = at;
+}
+
+/* A restore has taken the group back, and the file is more than a copy of a snapshot. */
+static bool is_lost_by(const struct store *s)
+{
+	const Kv__State *old = &server.store->state;
+
+	return committed.instance != loaded &&
+	       (s->state.cluster != old->cluster || s->state.revision < old->revision);
 }
 
 bool files_load(int fd, struct position at)
@@ -166,6 +179,8 @@ bool files_load(int fd, struct position at)
 		unlink(paths[LOADED]);
 		return false;
 	}
+	keep |= is_lost_by(s);
+	loaded = at.instance;
 	take_store(s);
 	unlink(paths[NEW]);
 	committed = (struct position){ 0 };

@@ -162,11 +162,15 @@ static void detach(void)
 	reopen_at = clock_now() + REOPEN_PAUSE;
 }
 
+static bool is_denial(int error)
+{
+	return error == EACCES || error == EPERM;
+}
+
 /* Ends the process unless waiting may help. */
 static void note_failure(enum paxosnl_status status, int error)
 {
-	if (error == EACCES || error == EPERM || error == EMEDIUMTYPE || error == EOPNOTSUPP ||
-	    error == EINVAL)
+	if (is_denial(error) || error == EMEDIUMTYPE || error == EOPNOTSUPP || error == EINVAL)
 		die(error == EMEDIUMTYPE || status == PAXOSNL_REFUSED ? EXIT_REFUSED : EXIT_FAILED,
 		    "%s: %s", server.options.group, paxosnl_log_error(server.log));
 	group_complain(paxosnl_log_error(server.log));
@@ -202,7 +206,8 @@ static void run_failed(enum paxosnl_status status, int error)
 		detach();
 		watches_end();
 		files_start_anew();
-	} else if (error == ECANCELED || error == EBADMSG || error == ENODEV || error == ERANGE) {
+	} else if (error == ECANCELED || error == EBADMSG || error == ENODEV || error == ERANGE ||
+		   is_denial(error)) {
 		group_close();
 		reopen_at += 8 * REOPEN_PAUSE;
 	}
@@ -291,6 +296,21 @@ void group_step(void)
 	}
 }
 
+static void report_alarm(void)
+{
+	static const char *const texts[] = {
+		[KV__ALARM__TYPE__NONE] = "the alarm has ended",
+		[KV__ALARM__TYPE__NOSPACE] = "alarm NOSPACE: see \"paxos-kv --show\" for the quota",
+		[KV__ALARM__TYPE__CORRUPT] = "alarm CORRUPT: see \"etcdctl alarm list\"",
+	};
+	static Kv__Alarm__Type reported;
+	const Kv__Alarm__Type alarm = server.store->state.alarm;
+
+	if (alarm != reported && (size_t)alarm < ARRAY_SIZE(texts))
+		say("%s: %s", server.options.group, texts[alarm]);
+	reported = alarm;
+}
+
 void group_tick(void)
 {
 	if (!server.log && server.now >= reopen_at)
@@ -299,6 +319,7 @@ void group_tick(void)
 		return;
 	if (paxosnl_log_stalled(server.log))
 		group_complain(paxosnl_log_stalled(server.log));
+	report_alarm();
 	if (server.now >= commit_at)
 		commit();
 }

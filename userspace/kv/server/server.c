@@ -16,6 +16,8 @@ void server_start(const struct server_options *options)
 
 static void tick(void)
 {
+	if (next_tick)
+		expiry_note_pause(server.now - next_tick);
 	next_tick = server.now + TICK;
 	group_tick();
 	commands_tick();

@@ -145,6 +145,8 @@ void expiry_tick(void);
 void expiry_step(void);
 /* The group has answered, after this time. */
 void expiry_note_wait(uint64_t wait);
+/* The process has not run for this time. */
+void expiry_note_pause(uint64_t pause);
 /* The leases in the order of their deadlines. */
 struct lease *expiry_next(const struct lease *l);
 

@@ -44,6 +44,9 @@ static const struct {
 	[ERR_SETTING] = { CODE_INVALID,
 		"paxos-kv: invalid setting: expected a quota of 1M to 480M, or a history of 0 or more"
 	},
+	[ERR_LOW_QUOTA] = { CODE_PRECONDITION,
+		"paxos-kv: the store uses more than that quota: delete keys and compact first"
+	},
 	[ERR_IMPORTING] = { CODE_UNAVAILABLE,
 		"paxos-kv: an import is not complete: wait, repeat it, or run \"paxos-kv --drop-import\""
 	},
