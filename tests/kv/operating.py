@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """The server as its operator sees it: addresses, TLS, limits, and the ways from and to etcd."""
 
+import contextlib
 import json
 import pathlib
 import re
@@ -241,13 +242,41 @@ def streams_beyond_the_limit_are_refused_and_other_calls_go_on():
         assert group[1].rpc.watch(key=b"a").next()["created"]
 
 
+def post(path, body, version=b"1.1"):
+    return b"POST /v3/%s HTTP/%s\r\nContent-Length: %d\r\n\r\n%s" % (path, version, len(body), body)
+
+
 def frame(kind, flags, stream, payload):
     return (len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") +
             payload)
 
 
+def post_head(path):
+    return b"\x83\x86\x01\x01a\x04%c%s" % (len(path), path)
+
+
+def calls_beyond_the_limit_are_refused():
+    with Group(1) as group, contextlib.ExitStack() as connections:
+        for _ in range(32):
+            connections.enter_context(connect(group[1])).sendall(PREFACE + b"".join(
+                frame(1, 4, stream, post_head(b"/v3/kv/put")) for stream in range(1, 4096, 2)))
+        wait_for(lambda: Gateway(group[1].url).request("/v3/kv/range", b"{}")[0] == 429)
+        connections.close()
+        wait_for(lambda: Gateway(group[1].url).request("/v3/kv/range", b"{}")[0] == 400)
+
+
+def client_that_does_not_read_loses_its_connection():
+    with Group(1) as group, connect(group[1]) as connection:
+        for number in range(12):
+            group[1].call("Put", key=b"a%d" % number, value=bytes(1_500_000))
+        connection.sendall(post(b"kv/range", b'{"key": "YQ==", "range_end": "Yg=="}'))
+        time.sleep(62)
+        answer = connection.makefile("rb").read()
+        assert answer.startswith(b"HTTP/1.1 200") and len(answer) < 24_000_000
+
+
 def cancelled_calls_do_not_end_their_connection():
-    head = b"\x83\x86\x01\x01a\x04\x07/readyz"     # POST, http, the host and the path
+    head = post_head(b"/v3/kv/put")
     with Group(1) as group, connect(group[1]) as connection:
         connection.sendall(PREFACE + b"".join(
             frame(1, 4, stream, head) + frame(3, 0, stream, b"\0\0\0\x08")
@@ -280,10 +309,6 @@ def plain_clients_get_whole_answers():
             connection.shutdown(socket.SHUT_WR)
             time.sleep(0.2)
             return connection.makefile("rb").read()
-
-    def post(path, body, version=b"1.1"):
-        return b"POST /v3/%s HTTP/%s\r\nContent-Length: %d\r\n\r\n%s" % (
-            path, version, len(body), body)
 
     with Group(1) as group:
         group[1].call("Put", key=b"a", value=bytes(1_500_000))
@@ -400,6 +425,7 @@ ktap.run([other_address_needs_client_certificates_or_an_option,
           plain_paths_answer, connections_beyond_the_limit_are_refused,
           oversized_input_is_refused_before_its_end, quota_below_the_use_is_refused,
           streams_beyond_the_limit_are_refused_and_other_calls_go_on,
+          calls_beyond_the_limit_are_refused, client_that_does_not_read_loses_its_connection,
           cancelled_calls_do_not_end_their_connection, requests_may_be_compressed,
           plain_clients_get_whole_answers, another_user_takes_over_one_host_at_a_time,
           import_keeps_revisions_versions_and_leases,
