@@ -4,12 +4,13 @@
 import contextlib
 import os
 import re
+import sys
 import time
 import traceback
 
 from gateway import PATIENCE
 
-count = 0
+count = failures = 0
 
 
 class Skip(Exception):
@@ -22,7 +23,7 @@ def note(text):
 
 @contextlib.contextmanager
 def case(name):
-    global count
+    global count, failures
     count += 1
     try:
         yield
@@ -30,12 +31,15 @@ def case(name):
     except Skip as why:
         print(f"ok {count} - {name} # SKIP {why}", flush=True)
     except Exception:
+        failures += 1
         note(traceback.format_exc()[-6000:])
         print(f"not ok {count} - {name}", flush=True)
 
 
 def end():
     print(f"1..{count}", flush=True)
+    if failures:
+        sys.exit(1)
 
 
 def run(cases):

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The store of paxos-kv, without a group. A test's name begins with its rule in spec/kv.rst. */
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <lmdb.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -11,13 +13,22 @@
 #define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
 #define ALL		"key:'~',range_end:'~'"
 
-static unsigned int flushes;
+static unsigned int flushes, open_flags;
 
 /* LMDB calls this function instead of that of the C library. */
 int fdatasync(int fd)
 {
 	flushes++;
 	return fsync(fd);
+}
+
+/* The store calls this function instead of LMDB's. */
+int mdb_env_open(MDB_env *env, const char *path, unsigned int flags, mdb_mode_t mode)
+{
+	__typeof__(mdb_env_open) *real = dlsym(RTLD_NEXT, __func__);
+
+	open_flags |= flags;
+	return real(env, path, flags, mode);
 }
 
 static struct replica *begin(void)
@@ -357,6 +368,7 @@ static void e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest(void)
 	check(!apply(r, PUT("a", "1")));
 	replica_commit(r);
 	check(flushes > before && !apply(r, PUT("b", "1")));
+	check(open_flags && !(open_flags & (MDB_NOSYNC | MDB_NOMETASYNC | MDB_WRITEMAP)));
 	replica_reopen(r);
 	check(r->last.instance == 1 && is(changes(r), "2:a=1 ") && r->store->state.revision == 2);
 }
