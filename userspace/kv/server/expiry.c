@@ -10,6 +10,9 @@
 #define OUTAGE_MIN	SECOND
 #define GRACE_MAX	(5 * SECOND)
 
+/* The reasons for a grace, as bits in &lease.graced. */
+enum reason { AFTER_OUTAGE = 1, AFTER_PAUSE = 2 };
+
 static int timer_compare(const void *lease, const struct node *n)
 {
 	const struct lease *a = lease, *b = container_of(n, struct lease, timer);
@@ -45,7 +48,7 @@ static uint64_t lifetime(const struct lease *l)
 
 void expiry_renewed(struct lease *l)
 {
-	l->graced = false;
+	l->graced = 0;
 	set_deadline(l, clock_now() + lifetime(l));
 }
 
@@ -72,8 +75,8 @@ static bool is_due(const struct lease *l)
 	return l && l->deadline + delay <= server.now;
 }
 
-/* A lease gets this time once for each renewal, so repeated outages do not keep it for ever. */
-static void give_grace(void)
+/* Each reason counts once for a renewal, so repeated outages do not keep a lease for ever. */
+static void give_grace(enum reason reason)
 {
 	struct lease *l, *later;
 
@@ -81,17 +84,19 @@ static void give_grace(void)
 		const uint64_t deadline = server.now + MIN(lifetime(l), GRACE_MAX);
 
 		later = expiry_next(l);
-		if (l->graced || l->deadline >= deadline)
+		if (l->graced & reason || l->deadline >= deadline)
 			continue;
-		l->graced = true;
+		l->graced |= reason;
 		set_deadline(l, deadline);
 	}
 }
 
 void expiry_note_wait(uint64_t wait)
 {
-	if (wait >= OUTAGE_MIN || was_paused)
-		give_grace();
+	if (wait >= OUTAGE_MIN)
+		give_grace(AFTER_OUTAGE);
+	else if (was_paused)
+		give_grace(AFTER_PAUSE);
 	was_paused = false;
 }
 

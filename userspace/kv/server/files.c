@@ -23,7 +23,6 @@ static const struct store_hooks hooks = {
 static char *paths[FILES];
 static int directory = -1;
 static struct position committed;	/* instance 0 = the store is in NEW */
-static uint64_t loaded;			/* instance of the last snapshot */
 static bool keep;			/* STORE may have keys that its successor lacks */
 
 static char *directory_path(void)
@@ -135,13 +134,27 @@ struct position files_position(void)
 	return committed;
 }
 
+static void move_aside(void)
+{
+	char *path = text_of("%s", paths[OLD]);
+	unsigned int number;
+
+	for (number = 2; !access(path, F_OK); number++) {
+		free(path);
+		path = text_of("%s.%u", paths[OLD], number);
+	}
+	if (!rename(paths[STORE], path))
+		say("the earlier file is kept as %s", path);
+	else if (errno != ENOENT)
+		die(EXIT_FAILED, "cannot rename %s: %m", paths[STORE]);
+	free(path);
+}
+
 /* After a crash between the two renames, the store is missing and is built again. */
 static void install(void)
 {
-	if (keep && !rename(paths[STORE], paths[OLD]))
-		say("the earlier file is kept as %s", paths[OLD]);
-	else if (keep && errno != ENOENT)
-		die(EXIT_FAILED, "cannot rename %s: %m", paths[STORE]);
+	if (keep)
+		move_aside();
 	keep = false;
 	disk_rename(server.store->disk, paths[STORE]);
 	flush_directory(directory);
@@ -155,12 +168,12 @@ void files_commit(struct position at)
 	committed = at;
 }
 
-/* A restore has taken the group back, and the file is more than a copy of a snapshot. */
+/* The snapshot is from after a restore, so it may lack keys of the file. */
 static bool is_lost_by(const struct store *s)
 {
 	const Kv__State *old = &server.store->state;
 
-	return committed.instance != loaded &&
+	return committed.instance &&
 	       (s->state.cluster != old->cluster || s->state.revision < old->revision);
 }
 
@@ -180,7 +193,6 @@ bool files_load(int fd, struct position at)
 		return false;
 	}
 	keep |= is_lost_by(s);
-	loaded = at.instance;
 	take_store(s);
 	unlink(paths[NEW]);
 	committed = (struct position){ 0 };

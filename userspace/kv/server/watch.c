@@ -439,6 +439,8 @@ static struct watch_stream *stream_open(struct call *call)
 	s->progress_at = server.now + server.options.progress_interval;
 	TAILQ_INIT(&s->behind);
 	LIST_INSERT_HEAD(&streams, s, link);
+	/* The connection must end now if its client has closed it while the request waited. */
+	conn_touch(call->conn);
 	return s;
 }
 

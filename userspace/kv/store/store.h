@@ -72,7 +72,7 @@ struct lease {
 	/* The store does not read the rest, which belongs to server/expiry.c. */
 	struct node timer;
 	uint64_t deadline;
-	bool graced;
+	unsigned int graced;
 };
 
 struct alarm {
