@@ -159,6 +159,7 @@ def e5_watch_gets_whole_revisions_once_and_in_order():
                 group[1].call("Range", key=b"a")
                 time.sleep(0.02)
             writer.result()
+        streams.append(group[1].rpc.watch(start_revision=2, **ALL))
         for stream in streams:
             got = []
             while len(got) < 450:
@@ -184,6 +185,19 @@ def e5_slow_watcher_is_cancelled_and_delays_no_other():
             while not (answer := stream.next()).get("canceled"):
                 got += [event["kv"]["mod_revision"] for event in answer.get("events", [])]
             assert got == list(range(2, 2 + len(got))) and len(got) < 80
+
+
+def e5_slow_watcher_catches_up_without_a_gap():
+    with Group(1) as group:
+        stream = Rpc(group[1].url).watch(read=False, start_revision=2, key=b"a")
+        wait_for(lambda: b"mvcc_watcher_total 1" in Gateway(group[1].url).request("/metrics")[1])
+        for _ in range(80):
+            group[1].call("Put", key=b"a", value=bytes(300_000))
+        stream.listen()
+        got = []
+        while 81 not in got:
+            got += [event["kv"]["mod_revision"] for event in events(stream, 1)]
+        assert got == list(range(2, 82))
 
 
 def e5_watch_never_loses_the_previous_values():
@@ -425,6 +439,20 @@ def e12_unknown_write_is_not_tried_again():
         assert outcomes["done"] <= keys.keys() and all(kv["version"] == 1 for kv in keys.values())
 
 
+def e12_write_that_a_snapshot_covers_is_not_tried_again():
+    with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        server = group[3]
+        group.depose(3)
+        ask(server, "Put", key=b"b")
+        group.act("lag", 3)
+        call = pool.submit(server.call, "Txn", compare=[{"key": b"a", "target": 1}],
+                           success=[put(b"a")])
+        wait_for(lambda: group[1].call("Range", key=b"a").get("count"))
+        group.trim(1, 2)
+        group.heal(3)
+        refuses(14, "etcdserver: request timed out", call.result)
+
+
 def e13_long_request_is_applied_whole_or_not_at_all():
     with Group() as group:
         chance = random.Random(1)
@@ -547,14 +575,18 @@ def e17_damaged_file_outlasts_later_snapshots():
     with Group() as group:
         server = group[3]
         server.stop()
-        server.file.write_bytes(b"precious")
+        for text in (b"precious", b"later"):
+            server.file.write_bytes(text)
+            server.start()
+            server.stop()
         server.start()
         group.cut(3)
         group.trim(1, 2)
         group.heal(3)
         agree(group)
         assert "loaded the snapshot" in server.said()
-        assert server.file.with_suffix(".mdb.old").read_bytes() == b"precious"
+        assert [path.read_bytes() for path in sorted(server.data.glob("*.old*"))] == \
+            [b"precious", b"later"]
 
 
 def e17_killed_server_goes_on_from_its_file():

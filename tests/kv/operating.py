@@ -270,7 +270,8 @@ def client_that_does_not_read_loses_its_connection():
         for number in range(12):
             group[1].call("Put", key=b"a%d" % number, value=bytes(1_500_000))
         connection.sendall(post(b"kv/range", b'{"key": "YQ==", "range_end": "Yg=="}'))
-        time.sleep(62)
+        connection.recv(1, socket.MSG_PEEK)
+        time.sleep(70)
         answer = connection.makefile("rb").read()
         assert answer.startswith(b"HTTP/1.1 200") and len(answer) < 24_000_000
 

@@ -9,6 +9,7 @@ into overlays that end with the test. Without it, the test is skipped.
 
 import glob
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -137,6 +138,7 @@ def slowly(condition):
 def another_host_takes_over_and_no_row_is_lost():
     if not sys.argv[1:]:
         raise ktap.Skip("PostgreSQL needs a second user, and so this test needs root")
+    assert os.environ.get("ISOLATED"), "the mounts need the namespaces of tests/kv/run"
     with tempfile.TemporaryDirectory() as home:
         subprocess.run(["bash", "-ec", INSTALL, home, *sys.argv[1:], "--no-download"], check=True,
                        stdout=subprocess.DEVNULL)
