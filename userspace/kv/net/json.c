@@ -115,7 +115,7 @@ static bool integer_of(const json_t *value, bool is_signed, uint64_t *number)
 		return false;
 	errno = 0;
 	*number = is_signed ? (uint64_t)strtoll(text, &end, 10) : strtoull(text, &end, 10);
-	return !errno && end == text + json_string_length(value);
+	return !errno && !*end;
 }
 
 static bool enum_of(const ProtobufCEnumDescriptor *type, const json_t *value, uint64_t *number)
