@@ -77,6 +77,8 @@ limits=(
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
 	'latency-burst			.scenes.quiet.worst <= 6500'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 120'
+	'latency-kv			.scenes.quiet.median <= 360'
+	'pause-kv			.pauses_ms|.[length/2|floor] <= 140'
 
 	# A learner slows the commits little. It was catching up during the whole run if it is still
 	# behind at the end.
