@@ -145,6 +145,7 @@ kv-watchers-tenfold_run() {
 
 # The rows of latency.sh and pause.sh.
 
+# shellcheck disable=SC2154	# latency.sh sets write_us
 kv_latency_begin() {
 	disk_us=$write_us joined_prepare && latency_prepare disks && kv_start
 }

@@ -3,8 +3,8 @@
 
     patroni.py COMMAND...
 
-A host has its own network, name and files, and a node of the sandbox. COMMAND installs the packages,
-into overlays that end with the test. Without it, the test is skipped.
+A host has its own network, name and files, and a node of the sandbox. COMMAND installs the
+packages, into overlays that end with the test. Without it, the test is skipped.
 """
 
 import glob

@@ -89,12 +89,13 @@ static enum error set(struct store *s, const Kv__Settings *settings, unsigned in
 {
 	if (settings->is_case == KV__SETTINGS__IS_FORMAT)
 		return raise_format(s, settings->format, node);
-	if (settings->is_case == KV__SETTINGS__IS_HISTORY)
+	if (settings->is_case == KV__SETTINGS__IS_HISTORY) {
 		s->state.history = settings->history;
-	else if (settings->quota < MIN(s->state.quota, store_used(s)))
+		return ERR_NONE;
+	}
+	if (settings->quota < MIN(s->state.quota, store_used(s)))
 		return ERR_LOW_QUOTA;
-	else
-		s->state.quota = settings->quota;
+	s->state.quota = settings->quota;
 	return ERR_NONE;
 }
 
