@@ -538,6 +538,12 @@ def e16_reads_beyond_the_buffers_wait_for_their_client():
         group[1].process.send_signal(signal.SIGSTOP)
         answers = [call.future(request(key=b"a").SerializeToString()) for _ in range(400)]
         time.sleep(0.5)
+        # The answers take longer than a request may wait for the group.
+        for number in (20, 40, 60):
+            group[1].process.send_signal(signal.SIGCONT)
+            answers[number].result()
+            group[1].process.send_signal(signal.SIGSTOP)
+            time.sleep(3)
         group[1].process.send_signal(signal.SIGCONT)
         assert all(answer.result() > 1_500_000 for answer in answers)
 

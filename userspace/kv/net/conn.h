@@ -35,6 +35,7 @@ struct conn {
 	size_t unsent;				/* in its calls, other than streams */
 	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
+	uint64_t served_at;			/* of the last read that had waited */
 	bool dirty;				/* conns_flush() has work here */
 	bool input_ended;			/* the client may still read */
 	bool ending;				/* it closes after its output */

@@ -147,16 +147,28 @@ void reads_serve(void)
 
 	for (spent = 0; server.serving && spent < TURN_VISITS && (r = first_due(later));) {
 		later = TAILQ_NEXT(r, link);
+		if (r->call->conn)
+			r->call->conn->served_at = server.now;
 		read_end(r, r->serve);
 	}
 }
 
+/* The read waits only for its turn, and its client still takes the earlier answers. */
+static bool is_queued(const struct read *r, uint64_t now)
+{
+	return server.serving && r->barrier <= reached && !r->call->ended &&
+	       now - r->call->conn->served_at < REQUEST_TIME;
+}
+
 static void reads_expire(uint64_t now)
 {
-	struct read *r;
+	struct read *r, *later;
 
-	while ((r = TAILQ_FIRST(&reads)) && r->deadline <= now)
-		read_end(r, r->expired);
+	for (r = TAILQ_FIRST(&reads); r && r->deadline <= now; r = later) {
+		later = TAILQ_NEXT(r, link);
+		if (!is_queued(r, now))
+			read_end(r, r->expired);
+	}
 }
 
 void reads_tick(void)
