@@ -9,8 +9,13 @@
 #include "call.h"
 
 #define BUFFERS_MAX	(512 * MIB)
+#define UNSENT_EASY	(64 * MIB)	/* with more in all calls, each gets less room */
+#define UNSENT_MAX	(128 * MIB)	/* with more, none gets any */
+#define CONN_SHARE	(4 * MIB)	/* for one connection, between these two */
+#define PART_MAX	(256 * KIB)
 #define CALLS_MAX	65536
 #define UNREAD_TIME	(60 * SECOND)
+#define HOGGING_TIME	(10 * SECOND)	/* replaces it while other calls wait for room */
 #define JSON_MAX	(4 * MIB)	/* bytes of one request */
 #define PATH_LONGEST	1024
 #define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
@@ -18,7 +23,10 @@
 const struct call_server *call_server;
 
 static LIST_HEAD(, call) calls;
-static size_t n_calls, buffered;
+static TAILQ_HEAD(, call) starved = TAILQ_HEAD_INITIALIZER(starved);
+static size_t n_calls, buffered, all_unsent;
+static bool has_new_room;
+static uint64_t ticks = 1;
 
 static void wake(struct call *c)
 {
@@ -33,12 +41,60 @@ static size_t memory_of(const struct call *c)
 
 static void recount(struct call *c)
 {
-	const size_t unsent = c->is_stream ? 0 : c->out.length;
+	const size_t unsent = c->out.consumed + c->out.room;
 
 	buffered += memory_of(c) - c->charged;
 	c->charged = memory_of(c);
 	c->conn->unsent += unsent - c->unsent;
+	all_unsent += unsent - c->unsent;
+	has_new_room |= unsent < c->unsent;
 	c->unsent = unsent;
+}
+
+static void set_want(struct call *c, enum want want)
+{
+	if (c->wants == want)
+		return;
+	if (c->wants == WANTS_SHARE)
+		TAILQ_REMOVE(&starved, c, starved_link);
+	if (want == WANTS_SHARE)
+		TAILQ_INSERT_TAIL(&starved, c, starved_link);
+	c->wants = want;
+}
+
+static bool has_share(const struct call *c)
+{
+	return all_unsent < (c->conn->unsent < CONN_SHARE ? UNSENT_MAX : UNSENT_EASY);
+}
+
+size_t call_room(struct call *c)
+{
+	const size_t room = all_unsent < UNSENT_EASY ? PART_MAX : CALL_SHORT;
+
+	if (c->ended)
+		return 0;
+	if (call_collects(c) || (c->out.length < room && has_share(c)))
+		return room;
+	set_want(c, c->out.length < room ? WANTS_SHARE : WANTS_READER);
+	return 0;
+}
+
+static void offer_room(struct call *c)
+{
+	set_want(c, WANTS_NOTHING);
+	call_server->drained(c);
+}
+
+void calls_offer_room(void)
+{
+	struct call *c, *later;
+
+	for (c = has_new_room ? TAILQ_FIRST(&starved) : NULL; c; c = later) {
+		later = TAILQ_NEXT(c, starved_link);
+		if (has_share(c) || call_collects(c))
+			offer_room(c);
+	}
+	has_new_room = false;
 }
 
 /* The input stays, because call_input() may be at work on it. */
@@ -90,6 +146,7 @@ void call_close(struct call *c)
 {
 	call_server->gone(c);
 	LIST_REMOVE(c, link);
+	set_want(c, WANTS_NOTHING);
 	n_calls--;
 	c->conn->streams -= c->is_stream;
 	buffer_free(&c->in);
@@ -322,8 +379,10 @@ void call_sent(struct call *c, size_t length)
 		buffer_free(&c->out);
 	c->unread_since = 0;
 	recount(c);
-	if (was_full && c->out.length < CALL_BACKLOG)
-		call_server->drained(c);
+	c->conn->read_in = ticks;
+	if ((was_full && c->out.length < CALL_BACKLOG) ||
+	    (c->wants == WANTS_READER && (c->out.length < CALL_SHORT || call_collects(c))))
+		offer_room(c);
 }
 
 static void begin_response(struct call *c, unsigned int status)
@@ -334,24 +393,52 @@ static void begin_response(struct call *c, unsigned int status)
 	c->content_type = c->encoding == AS_GRPC ? "application/grpc" : "application/json";
 }
 
-/* A call that is no stream ends with its message. */
-void call_send(struct call *c, struct bytes message)
+void call_send_begin(struct call *c, size_t length)
 {
 	if (c->ended)
 		return;
 	begin_response(c, HTTP_STATUS_OK);
+	c->owed = length;
 	if (c->encoding == AS_GRPC) {
-		buffer_reserve(&c->out, FRAME_HEAD + message.length);
-		number_put(buffer_extend(&c->out, FRAME_HEAD), message.length, FRAME_HEAD);
-		buffer_add(&c->out, message.data, message.length);
-	} else {
-		buffer_add_text(&c->out, c->is_stream ? "{\"result\":" : "");
-		json_from_wire(c->gives, message, &c->out);
-		buffer_add_text(&c->out, c->is_stream ? "}\n" : "");
+		buffer_reserve(&c->out, FRAME_HEAD + MIN(length, CALL_SHORT));
+		number_put(buffer_extend(&c->out, FRAME_HEAD), length, FRAME_HEAD);
+	} else if (c->is_stream) {
+		buffer_add_text(&c->out, "{\"result\":");
 	}
-	c->ended = !c->is_stream;
+}
+
+static void add_part(struct call *c, struct bytes part)
+{
+	if (c->ended)
+		return;
+	if (part.length > c->owed)
+		return call_end(c, CODE_INTERNAL, "paxos-kv: the answer exceeds its length");
+	c->owed -= part.length;
+	if (c->encoding == AS_GRPC) {
+		buffer_add(&c->out, part.data, part.length);
+	} else {
+		json_add_part(&c->writer, c->gives, part, &c->out);
+		if (!c->owed)
+			json_end(&c->writer, &c->out);
+		if (!c->owed && c->is_stream)
+			buffer_add_text(&c->out, "}\n");
+	}
+	/* A call that is no stream ends with its message. */
+	c->ended = !c->owed && !c->is_stream;
 	make_room(c);
 	wake(c);
+}
+
+void call_send_part(struct call *c, struct bytes part)
+{
+	if (part.length)
+		add_part(c, part);
+}
+
+void call_send(struct call *c, struct bytes message)
+{
+	call_send_begin(c, message.length);
+	add_part(c, message);
 }
 
 const char *status_text(unsigned int status)
@@ -415,6 +502,8 @@ void call_end(struct call *c, enum code outcome, const char *format, ...)
 	va_end(args);
 	c->ended = true;
 	c->code = outcome;
+	/* No outcome can follow half a message. */
+	c->aborted |= !!c->owed;
 	c->message = text_of("%s", text);
 	begin_response(c, c->encoding == AS_GRPC ? HTTP_STATUS_OK : status_of(outcome));
 	if (outcome && c->encoding != AS_GRPC && c->verb != VERB_HEAD)
@@ -441,14 +530,21 @@ void call_page(struct call *c, unsigned int status, const char *type, struct byt
 	wake(c);
 }
 
+static bool waits_for_server(const struct call *c)
+{
+	return call_collects(c) ||
+	       (c->conn->read_in == ticks && c->conn->protocol->is_open(c->conn, c));
+}
+
 void calls_tick(uint64_t now, bool leaderless)
 {
+	const uint64_t patience = TAILQ_EMPTY(&starved) ? UNREAD_TIME : HOGGING_TIME;
 	struct call *c;
 
 	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link)) {
-		if (c->out.length && !c->unread_since)
+		if (c->out.length && (!c->unread_since || waits_for_server(c)))
 			c->unread_since = now;
-		if (c->out.length && now - c->unread_since >= UNREAD_TIME)
+		if (c->out.length && now - c->unread_since >= patience)
 			give_up(c);
 		if (c->encoding == AS_PAGE)
 			continue;
@@ -457,6 +553,7 @@ void calls_tick(uint64_t now, bool leaderless)
 		else if (leaderless && c->needs_leader && c->is_stream)
 			call_fail(c, ERR_NO_LEADER);
 	}
+	ticks++;
 }
 
 void calls_fail(enum error error)

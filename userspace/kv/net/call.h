@@ -10,10 +10,14 @@
 #include "json.h"
 
 #define CALL_BACKLOG	MIB	/* a stream with more unsent bytes gets no events */
+#define CALL_SHORT	(16 * KIB)	/* a message up to this length never waits for longer ones */
+#define CALL_CHUNK_MAX	(8 * MIB)	/* a longer message may get several chunks of HTTP/1.1 */
 #define CALL_STREAMS_MAX 1024	/* of Watch and LeaseKeepAlive on one connection */
 
 enum encoding { AS_PAGE, AS_GRPC, AS_JSON };
 enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
+/* Why call_room() has returned 0: the call has too much output, or other calls have. */
+enum want { WANTS_NOTHING, WANTS_READER, WANTS_SHARE };
 
 struct call {
 	LIST_ENTRY(call) link;
@@ -45,19 +49,25 @@ struct call {
 	unsigned int status;		/* of HTTP; 0 = the response has not begun */
 	const char *content_type;
 	struct buffer out;
+	size_t owed;			/* bytes that the message in parts still lacks */
+	struct json_writer writer;
 	bool ended;			/* nothing follows @out */
 	bool aborted;			/* output is lost */
 	bool closes;			/* HTTP/1.1 closes the connection after it */
 	enum code code;
 	char *message;
 	size_t charged;			/* bytes of memory in the total of all calls */
-	size_t unsent;			/* bytes in &conn.unsent */
+	size_t unsent;			/* of these for @out, also in &conn.unsent */
 	uint64_t unread_since;		/* the client has taken none of @out, 0 = it has */
+	enum want wants;
+
+	TAILQ_ENTRY(call) starved_link;
 
 	/* For the protocol. */
 	LIST_ENTRY(call) sibling;
 	int32_t stream;
 	bool head_sent;
+	bool splits;			/* the last chunk has ended within a message */
 };
 
 /* The server's side of all calls. */
@@ -65,7 +75,7 @@ struct call_server {
 	/* The header is complete. Sets the fields for the server, or ends the call. */
 	void (*begin)(struct call *c);
 	void (*message)(struct call *c, struct bytes message);
-	/* The unsent bytes have fallen below CALL_BACKLOG. */
+	/* call_room() has returned 0, and is worth another try. Must not send. */
 	void (*drained)(struct call *c);
 	/* The client is gone. */
 	void (*gone)(struct call *c);
@@ -85,6 +95,11 @@ const char *status_text(unsigned int status);
 
 /* For the server. After the end of a call, these do nothing. */
 void call_send(struct call *c, struct bytes message);
+/* One message of @length bytes in parts, each of whole fields: see json_add_part(). */
+void call_send_begin(struct call *c, size_t length);
+void call_send_part(struct call *c, struct bytes part);
+/* The bytes that the server may send now, give or take a record. After 0, "drained" follows. */
+size_t call_room(struct call *c);
 __printf(3, 4) void call_end(struct call *c, enum code outcome, const char *format, ...);
 void call_fail(struct call *c, enum error error);
 void call_page(struct call *c, unsigned int status, const char *type, struct bytes body);
@@ -93,6 +108,15 @@ void call_hold(struct call *c);
 void call_release(struct call *c);
 /* Ends the calls whose deadline has passed, and if @leaderless those that need a leader. */
 void calls_tick(uint64_t now, bool leaderless);
+/* Follows conns_flush(), and offers the room that it has made. */
+void calls_offer_room(void);
 void calls_fail(enum error error);
+
+/* Clients of a stream over HTTP/1.1 parse each chunk, so a message waits until it is whole. */
+static inline bool call_collects(const struct call *c)
+{
+	return c->owed && c->is_stream && !c->stream && c->out.length < CALL_CHUNK_MAX &&
+	       !c->splits;
+}
 
 #endif /* KV_CALL_H */

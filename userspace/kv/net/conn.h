@@ -18,6 +18,8 @@ struct protocol {
 	bool (*output)(struct conn *c);
 	/* The call has more output, or has ended. */
 	void (*wake)(struct conn *c, struct call *call);
+	/* The client would take output of this call, were it not for its other calls. */
+	bool (*is_open)(const struct conn *c, const struct call *call);
 	void (*close)(struct conn *c);
 };
 
@@ -32,10 +34,11 @@ struct conn {
 	struct buffer first;			/* input that does not show the protocol yet */
 	struct buffer plain;			/* output before TLS */
 	struct buffer wire;			/* output for the socket */
-	size_t unsent;				/* in its calls, other than streams */
+	size_t unsent;				/* memory for the output of its calls */
 	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
 	uint64_t served_at;			/* of the last read that had waited */
+	uint64_t read_in;			/* the last tick in which a call has sent */
 	bool dirty;				/* conns_flush() has work here */
 	bool input_ended;			/* the client may still read */
 	bool ending;				/* it closes after its output */

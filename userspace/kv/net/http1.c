@@ -149,16 +149,17 @@ static bool http1_input(struct conn *c, struct bytes b)
 static void send_head(struct exchange *x, struct buffer *out)
 {
 	struct call *call = x->call;
+	const bool has_length = call->ended && !call->is_stream;
 
 	call->head_sent = true;
-	x->chunked = call->is_stream && x->parser.http_major == 1 && x->parser.http_minor;
-	if (call->is_stream && !x->chunked)
+	x->chunked = !has_length && x->parser.http_major == 1 && x->parser.http_minor;
+	if (!has_length && !x->chunked)
 		x->keeps_alive = false;
 	buffer_print(out, "HTTP/1.1 %u %s\r\nContent-Type: %s\r\n", call->status,
 		     status_text(call->status), call->content_type);
 	if (x->chunked)
 		buffer_add_text(out, "Transfer-Encoding: chunked\r\n");
-	else if (!call->is_stream)
+	else if (has_length)
 		buffer_print(out, "Content-Length: %zu\r\n", call->out.length);
 	if (!x->keeps_alive)
 		buffer_add_text(out, "Connection: close\r\n");
@@ -176,6 +177,7 @@ static void send_body(struct exchange *x, struct buffer *out)
 	if (x->chunked && !x->chunk_left) {
 		const uint8_t *end = memchr(body->data, '\n', body->length);
 
+		x->call->splits = !end;
 		x->chunk_left = end ? (size_t)(end + 1 - body->data) : body->length;
 		buffer_print(out, "%zx\r\n", x->chunk_left);
 	}
@@ -197,7 +199,7 @@ static void send_response(struct exchange *x, struct buffer *out)
 		return;
 	if (!call->head_sent)
 		send_head(x, out);
-	while (call->out.length && !conn_is_full(x->conn))
+	while (call->out.length && !call_collects(call) && !conn_is_full(x->conn))
 		send_body(x, out);
 	x->has_response = call->ended && !call->out.length;
 	if (x->has_response && x->chunked)
@@ -243,6 +245,13 @@ static void http1_wake(struct conn *c, struct call *call)
 	(void)call;
 }
 
+static bool http1_is_open(const struct conn *c, const struct call *call)
+{
+	(void)c;
+	(void)call;
+	return true;
+}
+
 static void http1_close(struct conn *c)
 {
 	struct exchange *x = c->state;
@@ -255,4 +264,6 @@ static void http1_close(struct conn *c)
 	free(x);
 }
 
-const struct protocol http1 = { http1_open, http1_input, http1_output, http1_wake, http1_close };
+const struct protocol http1 = {
+	http1_open, http1_input, http1_output, http1_wake, http1_is_open, http1_close,
+};

@@ -247,6 +247,13 @@ static bool http2_output(struct conn *c)
 	       (nghttp2_session_want_read(s->h2) || nghttp2_session_want_write(s->h2));
 }
 
+static bool http2_is_open(const struct conn *c, const struct call *call)
+{
+	const struct session *s = c->state;
+
+	return nghttp2_session_get_stream_remote_window_size(s->h2, call->stream) > 0;
+}
+
 static void http2_close(struct conn *c)
 {
 	struct session *s = c->state;
@@ -257,4 +264,6 @@ static void http2_close(struct conn *c)
 	free(s);
 }
 
-const struct protocol http2 = { http2_open, http2_input, http2_output, http2_wake, http2_close };
+const struct protocol http2 = {
+	http2_open, http2_input, http2_output, http2_wake, http2_is_open, http2_close,
+};

@@ -279,36 +279,49 @@ static void value_from_wire(const ProtobufCFieldDescriptor *type, const struct f
 	}
 }
 
-/* The fields of @message may be in any order, so each gets a pass of its own. */
+/* The fields of @part may be in any order, so each gets a pass of its own. */
+void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type, struct bytes part,
+		   struct buffer *out)
+{
+	/* An array that the last part has left open goes on first. */
+	const size_t first = o->array ? (size_t)(o->array - type->fields) : 0;
+	struct field f;
+	size_t i;
+
+	for (i = first; i < first + type->n_fields; i++) {
+		const ProtobufCFieldDescriptor *known = &type->fields[i % type->n_fields];
+		struct bytes rest = part;
+
+		while (wire_next(&rest, &f)) {
+			if (f.id != known->id)
+				continue;
+			if (o->array == known) {
+				buffer_add_text(out, ",");
+			} else {
+				buffer_add_text(out, o->array ? "],\"" : o->began ? ",\"" : "{\"");
+				o->array = known->label == PROTOBUF_C_LABEL_REPEATED ? known : NULL;
+				o->began = true;
+				buffer_add_text(out, known->name);
+				buffer_add_text(out, o->array ? "\":[" : "\":");
+			}
+			value_from_wire(known, &f, out);
+			if (!o->array)
+				break;
+		}
+	}
+}
+
+void json_end(struct json_writer *o, struct buffer *out)
+{
+	buffer_add_text(out, o->array ? "]}" : o->began ? "}" : "{}");
+	*o = (struct json_writer){ NULL };
+}
+
 void json_from_wire(const ProtobufCMessageDescriptor *type, struct bytes message,
 		    struct buffer *out)
 {
-	const ProtobufCFieldDescriptor *known;
-	const char *separator = "\"";
-	struct field f;
+	struct json_writer o = { NULL };
 
-	buffer_add_text(out, "{");
-	for (known = type->fields; known < type->fields + type->n_fields; known++) {
-		const bool repeated = known->label == PROTOBUF_C_LABEL_REPEATED;
-		struct bytes rest = message;
-		bool found = false;
-
-		while ((repeated || !found) && wire_next(&rest, &f)) {
-			if (f.id != known->id)
-				continue;
-			if (found) {
-				buffer_add_text(out, ",");
-			} else {
-				buffer_add_text(out, separator);
-				buffer_add_text(out, known->name);
-				buffer_add_text(out, repeated ? "\":[" : "\":");
-			}
-			value_from_wire(known, &f, out);
-			separator = ",\"";
-			found = true;
-		}
-		if (found && repeated)
-			buffer_add_text(out, "]");
-	}
-	buffer_add_text(out, "}");
+	json_add_part(&o, type, message, out);
+	json_end(&o, out);
 }

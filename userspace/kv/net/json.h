@@ -11,6 +11,12 @@ struct json_scan {
 	bool began, in_string, escaped;
 };
 
+/* An object that is written in parts. All zero is its start. */
+struct json_writer {
+	const ProtobufCFieldDescriptor *array;	/* that is open, or NULL */
+	bool began;
+};
+
 /* Returns the length of the first value of @text, and starts anew; or 0 if it is not complete. */
 size_t json_scan(struct json_scan *scan, struct bytes text);
 
@@ -18,6 +24,10 @@ size_t json_scan(struct json_scan *scan, struct bytes text);
 char *json_to_wire(const ProtobufCMessageDescriptor *type, struct bytes text, struct buffer *out);
 void json_from_wire(const ProtobufCMessageDescriptor *type, struct bytes message,
 		    struct buffer *out);
+/* The items of an array must follow each other, after fields with lower numbers only. */
+void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type, struct bytes part,
+		   struct buffer *out);
+void json_end(struct json_writer *o, struct buffer *out);
 void json_add_string(struct buffer *out, struct bytes text);
 
 #endif /* KV_JSON_H */

@@ -41,6 +41,7 @@ void server_turn(int timeout)
 	reads_serve();
 	watches_catch_up();
 	conns_flush();
+	calls_offer_room();
 	/* Sending may have made room for answers, or have let HTTP/1.1 read its next request. */
 	has_backlog = reads_can_serve() || watches_can_catch_up() ||
 		      (server.has_work && server.log);
