@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Counters. Each CPU has its own, so that CPUs do not share cache lines. */
 
+#include <linux/gfp.h>
 #include <linux/percpu.h>
 #include <linux/string_helpers.h>
 

@@ -25,6 +25,9 @@
  */
 #define NL_DUMP_TIMEOUT		30000
 
+/* NLMSGERR_ATTR_MISS_TYPE, which the headers before Linux 6.1 lack. */
+#define NL_ERR_MISS_TYPE	5
+
 /*
  * Size of the socket's receive buffer in bytes. The kernel takes the memory only when it is needed.
  * The event that reports a value as decided has only a few bytes, but takes more than a kilobyte of
@@ -151,7 +154,7 @@ struct nlmsghdr *nl_request(struct paxosnl *nl, uint8_t command,
 /* Decode the error and its text from an NLMSG_ERROR or NLMSG_DONE. */
 static int nl_decode_error(struct paxosnl *nl, const struct nlmsghdr *nlh)
 {
-	const struct nlattr *tb[NLMSGERR_ATTR_MISS_TYPE + 1] = { NULL };
+	const struct nlattr *tb[NL_ERR_MISS_TYPE + 1] = { NULL };
 	const struct nlattr *attr;
 	const char *text = NULL;
 	size_t offset = sizeof(int);
@@ -174,13 +177,13 @@ static int nl_decode_error(struct paxosnl *nl, const struct nlmsghdr *nlh)
 	    mnl_nlmsg_get_payload_len(nlh) > offset) {
 		nl_for_each(attr, mnl_nlmsg_get_payload_offset(nlh, offset),
 			    mnl_nlmsg_get_payload_tail(nlh))
-			if (mnl_attr_get_type(attr) <= NLMSGERR_ATTR_MISS_TYPE)
+			if (mnl_attr_get_type(attr) <= NL_ERR_MISS_TYPE)
 				tb[mnl_attr_get_type(attr)] = attr;
 		text = nl_string(tb[NLMSGERR_ATTR_MSG]);
-		if (!text && tb[NLMSGERR_ATTR_MISS_TYPE]) {
+		if (!text && tb[NL_ERR_MISS_TYPE]) {
 			snprintf(missing, sizeof(missing),
 				 "attribute %u is missing",
-				 nl_u32(tb[NLMSGERR_ATTR_MISS_TYPE]));
+				 nl_u32(tb[NL_ERR_MISS_TYPE]));
 			text = missing;
 		}
 	}
