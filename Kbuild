@@ -139,6 +139,11 @@ endif
 ccflags-y += -I$(src)/kmod -I$(src)/kmod/core -I$(src)/uapi
 ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 
+# A kernel with CONFIG_WERROR, such as RHEL's, must not lose the module to a new compiler's warning.
+ifneq ($(and $(KBUILD_EXTMOD),$(CONFIG_WERROR)),)
+ccflags-y += $(if $(findstring e,$(W)),,-Wno-error)
+endif
+
 # Put kmod/compat first in the include path. A header there replaces the kernel's header of the
 # same name. The replacement includes the original with #include_next. If code depends on the
 # kernel's version, it must be in kmod/compat.

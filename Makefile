@@ -136,7 +136,7 @@ arch:
 #: make userspace build the library and the tool, and run their tests that need no module
 .PHONY: userspace
 userspace:
-	@$(MAKE) -s -C userspace all check
+	@$(MAKE) -s -C userspace WERROR=1 all check
 
 #: make kv        test paxos-kv in the sandbox: compare it with etcd for COUNT=100000 requests of
 #:                SEED=1, and run etcd's clients; T="NAME ..." selects tests, CASE=REGEX cases;

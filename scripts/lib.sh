@@ -16,6 +16,9 @@ jobs=${JOBS:-$(nproc)}
 export CCACHE_DIR=$cache/ccache CCACHE_BASEDIR=$top CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
 export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 
+# In a check, each warning is an error. A script that builds for a user sets another default first.
+export WERROR=${WERROR:-1}
+
 # The kernels that the tests use. Each word names a series that tests/vm/kernel lists. Most tests
 # run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}

@@ -8,6 +8,7 @@
 #	make install			install under DESTDIR and PREFIX
 #	make uninstall			remove these files again
 #	make SANITIZE=1			build with ASan and UBSan
+#	make WERROR=1			stop at a warning, as the checks and SANITIZE=1 do
 #	make V=1			show the commands
 #
 # All output is in build/userspace at the top of the tree.
@@ -43,8 +44,9 @@ OBJCOPY ?= objcopy
 PKG_CONFIG ?= pkg-config
 CFLAGS ?= -O2 -g
 
+werror := $(if $(filter 1,$(WERROR))$(SANITIZE),-Werror)
 warnings := -Wall -Wextra -Wconversion -Wmissing-prototypes \
-	    -Wstrict-prototypes -Wno-missing-field-initializers -Werror
+	    -Wstrict-prototypes -Wno-missing-field-initializers $(werror)
 sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
 flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CPPFLAGS) $(CFLAGS) \
@@ -100,7 +102,7 @@ module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlin
 node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \
 	$(module_sources) $(wildcard $(here)sandbox/*.c))
 # As in the kernel, they are always optimized.
-node_flags := $(filter-out $(warnings) -I$(here)lib -Werror=format% -O%,$(flags)) -O2 -Werror \
+node_flags := $(filter-out $(warnings) -I$(here)lib -Werror=format% -O%,$(flags)) -O2 $(werror) \
 	-fno-strict-aliasing -fno-lto \
 	-D__flatten__=__unused__ -DPAXOS_VERSION='"$(VERSION)"' $(lib_cflags) \
 	-I$(top)/kmod -I$(top)/kmod/core
