@@ -128,11 +128,6 @@ struct view {
 	struct origin origin;
 };
 
-/* Its arguments are the last instance that a program has read, and the last one before the gap. */
-#define READER_LOST \
-	"instance %" PRIu64 " is lost: a restore or recovery has kept the log only up to instance %" \
-	PRIu64
-
 /* Has a program that asks for @from read instances that a recovery before @entry has lost? */
 static inline bool entry_skips(const struct paxosnl_entry *entry, uint64_t from)
 {

@@ -291,10 +291,18 @@ int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struc
 int remote_begin_saving(struct store *st);
 bool remote_is_saving(struct store *st);
 
-/* reader.c: the log after a snapshot */
+/* feed.c: the log after a snapshot */
+
+/* Its arguments are the last instance that a program has read, and the last one before the gap. */
+#define READER_LOST \
+	"instance %" PRIu64 " is lost: a restore or recovery has kept the log only up to instance %" \
+	PRIu64
 
 int reader_feed(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t, uint64_t upto,
 		paxosnl_delivery_cb cb, void *data);
+int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxosnl_sessions *t,
+		      uint64_t upto, paxosnl_delivery_cb cb, void *data);
+int reader_find(struct store *st, const struct paxosnl_sessions *t, struct snapshot *s);
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp);
 void reader_keep_sessions(struct store *st, uint64_t trim);
 int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
