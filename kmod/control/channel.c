@@ -346,6 +346,7 @@ static_assert(sizeof(struct paxos_channel_value) == 16);
 static_assert(sizeof(struct paxos_channel_run) == 32);
 
 static_assert(sizeof(struct paxos_channel_status) == 112);
+static_assert(sizeof(struct paxos_channel_journal) == 96);
 static_assert(sizeof(struct paxos_channel_entry) == 56);
 static_assert(sizeof(struct paxos_channel_read) == 72);
 static_assert(sizeof(struct paxos_channel_barrier) == 24);
@@ -538,6 +539,9 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 	case PAXOS_CHANNEL_ROSTER:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_roster),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_roster);
+	case PAXOS_CHANNEL_JOURNAL:
+		return ioctl_follow(ch, user, sizeof(struct paxos_channel_journal),
+				    PAXOS_CHANNEL_MAY_READ, paxos_follow_journal);
 	case PAXOS_CHANNEL_READ:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_read);

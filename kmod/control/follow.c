@@ -107,6 +107,33 @@ int paxos_follow_roster(struct paxos_channel *ch, struct paxos_group *group,
 	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
 }
 
+static void fill_journal(const struct paxos_group *group, struct paxos_channel_journal *j)
+{
+	const struct paxos_core *core = &group->core;
+	const struct paxos_descent *d = &core->descent;
+	int i;
+
+	j->saved = paxos_group_number(group, core->volatile_store ? core->log.prefix : core->saved);
+	j->origin = paxos_core_has_identity(core) ? paxos_digest_mask(d->origin, 1) : 0;
+	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++) {
+		j->kept[i] = i < d->jumps ? paxos_group_number(group, d->jump[i].last) : 0;
+		j->recovery[i] = i < d->jumps ? d->jump[i].next : 0;
+	}
+}
+
+int paxos_follow_journal(struct paxos_channel *ch, struct paxos_group *group,
+			 union paxos_follow_call *call, const char **why)
+{
+	bool dead;
+
+	spin_lock_bh(&group->lock);
+	dead = group->dead;
+	if (!dead)
+		fill_journal(group, &call->journal);
+	spin_unlock_bh(&group->lock);
+	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
+}
+
 /**
  * struct batch - entries that a read has looked up
  * @skims: the read leaves out the bytes of the applications' values

@@ -13,6 +13,7 @@ union paxos_follow_call {
 	struct paxos_channel_call head;
 	struct paxos_channel_status status;
 	struct paxos_channel_roster roster;
+	struct paxos_channel_journal journal;
 	struct paxos_channel_read read;
 	struct paxos_channel_barrier barrier;
 	struct paxos_channel_info info;
@@ -30,6 +31,8 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 			union paxos_follow_call *call, const char **why);
 int paxos_follow_roster(struct paxos_channel *ch, struct paxos_group *group,
 			union paxos_follow_call *call, const char **why);
+int paxos_follow_journal(struct paxos_channel *ch, struct paxos_group *group,
+			 union paxos_follow_call *call, const char **why);
 int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
 		      union paxos_follow_call *call, const char **why);
 int paxos_follow_skim(struct paxos_channel *ch, struct paxos_group *group,

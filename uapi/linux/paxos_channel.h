@@ -22,7 +22,7 @@
 
 /* Rights. A call that needs a right which the channel lacks fails with EPERM. */
 #define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
-#define PAXOS_CHANNEL_MAY_READ		2	/* STATUS, READ, SKIM, BARRIER and ROSTER */
+#define PAXOS_CHANNEL_MAY_READ		2	/* STATUS, READ, SKIM, BARRIER, ROSTER, JOURNAL */
 
 /*
  * The running hash lets a program compute the group's identity. With this bit among its rights, a
@@ -221,6 +221,27 @@ struct paxos_channel_roster {
 };
 
 /**
+ * struct paxos_channel_journal - tell which log the node has, and how much of it is durable
+ * @call: see &struct paxos_channel_call; the kernel sets all later fields
+ * @saved: the journal has the entries up to this instance as decided, so the node has them after a
+ *	power cut without asking a member. It stands still while the journal hangs or has failed.
+ *	At a node without a journal, it is the decided prefix. Its rise is no news.
+ * @origin: a number that differs between groups, 0 until the node has joined. It is the same on all
+ *	nodes and channels, and a recovery or restore keeps it.
+ * @kept: for each recovery, the last instance that it has kept
+ * @recovery: as in &struct paxos_channel_roster
+ *
+ * Release 0.3 fails with ENOTTY.
+ */
+struct paxos_channel_journal {
+	struct paxos_channel_call call;
+	__u64 saved;
+	__u64 origin;
+	__u64 kept[PAXOS_CHANNEL_RECOVERIES];
+	__u64 recovery[PAXOS_CHANNEL_RECOVERIES];
+};
+
+/**
  * struct paxos_channel_entry - a decided entry
  * @size: size of this structure in bytes; a later release may append fields
  * @kind: enum paxos_kind
@@ -358,5 +379,6 @@ struct paxos_channel_holder {
 #define PAXOS_CHANNEL_REVOKE	_IO(0xbe, 8)
 #define PAXOS_CHANNEL_SKIM	_IO(0xbe, 9)
 #define PAXOS_CHANNEL_ROSTER	_IO(0xbe, 10)
+#define PAXOS_CHANNEL_JOURNAL	_IO(0xbe, 11)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

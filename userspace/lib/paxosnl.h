@@ -509,6 +509,58 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 bool paxosnl_log_durable_due(const struct paxosnl_log *log);
 
 /**
+ * paxosnl_log_journaled - tell up to which instance this node's journal has the log as decided
+ * @log: the handle
+ * @instance: set to that instance; at a node without a journal, to the last decided one
+ *
+ * "apply" gets an entry before the journal knows it as decided. If a power cut leaves a later state
+ * than log, and the group is recovered from this node, that state is of no use. So flush a state
+ * only when @instance has reached it. A state from "load" need not wait.
+ *
+ * The journal follows within a tenth of a second and one write, unless its disk hangs or has
+ * failed. No event tells of that, so ask again after a pause. If a recovery has lost entries that
+ * the application has got, @instance stays below them.
+ *
+ * Return: as paxosnl_log_info(); EOPNOTSUPP means that the module is older than 0.4.
+ */
+enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *instance);
+
+/**
+ * paxosnl_log_pause - keep further entries from the application, or pass them on again
+ * @log: a handle with an application
+ * @paused: true = from the handle's next run on, it calls neither "apply" nor "load"
+ *
+ * This bounds what a service has not flushed. One run applies at most 1,024 entries. Locks, saves
+ * and durable positions go on during the pause. Commands and barriers wait, and may time out.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused);
+
+/**
+ * paxosnl_log_lineage - get a number that identifies the log at paxosnl_log_instance()
+ * @log: the handle of a service that has called paxosnl_log_durable()
+ *
+ * Unlike paxosnl_log_hash(), the number can still be checked when the instance is trimmed. Store it
+ * with the instance and the hash. It is the same for all nodes and users.
+ *
+ * Return: the number; 0 = not known, as with a module before 0.4.
+ */
+uint64_t paxosnl_log_lineage(const struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_set_lineage - tell the lineage of the state with which a service resumes
+ * @log: the handle, after paxosnl_log_serve() and before it runs
+ * @lineage: paxosnl_log_lineage() at &paxosnl_service.instance, 0 = not known
+ *
+ * If that instance is trimmed, a state of another log then gives ESTALE, and one of this log
+ * resumes even if the node has lost its record of the durable position.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t lineage);
+
+/**
  * paxosnl_log_stalled - tell why the application gets no values
  * @log: the handle
  *

@@ -334,7 +334,7 @@ int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request
 	if (!ch->node->cut && !ch->node->deaf)
 		ch->node->prefix = decided;
 	/* This kernel is release 0.2. */
-	if (request == PAXOS_CHANNEL_SKIM || request == PAXOS_CHANNEL_ROSTER)
+	if (request >= PAXOS_CHANNEL_SKIM)
 		return -ENOTTY;
 	if (request == PAXOS_CHANNEL_READ)
 		return channel_read(ch, call);

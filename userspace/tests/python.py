@@ -731,6 +731,14 @@ def test_durable_reports_a_flush_of_the_program():
         log.durable(machine.position)
 
 
+def test_journaled_reaches_a_decided_value():
+    with at(0) as log:
+        before = log.journaled()
+        instance = log.append(b'1').instance
+        assert before < instance
+        wait_for(lambda: log.journaled() >= instance)
+
+
 def test_sqlite_lets_the_log_be_trimmed_without_a_save():
     with small_group() as group:
         a, b = Replica(0), Replica(1)

@@ -926,6 +926,18 @@ bool paxosnl_log_durable_due(const struct paxosnl_log *log)
 	return log->reader && flushed_is_due(log->reader);
 }
 
+enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused)
+{
+	if (log_may_use(log))
+		return PAXOSNL_FAILED;
+	if (!log->reader)
+		return log_fail(log, EINVAL, "the handle has no application");
+	log->reader->paused = paused;
+	log->look_at = 0;
+	log_arm(log);
+	return PAXOSNL_OK;
+}
+
 const char *paxosnl_log_stalled(const struct paxosnl_log *log)
 {
 	return log->stuck.status ? log->stuck.why : NULL;

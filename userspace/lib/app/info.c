@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
-/* Tells a program the leader, the members and the recoveries of its group. */
+/* Tells a program the leader, the members, the recoveries and the journal of its group. */
 #include <errno.h>
 #include <string.h>
 
@@ -19,22 +19,28 @@ static uint64_t recovery_at(const struct paxos_channel_roster *roster, uint64_t 
 	return last;
 }
 
-static enum paxosnl_status info_ask(struct paxosnl_log *log, struct paxos_channel_roster *roster)
+/* Without a watch, "apply" runs in the middle of a reply, which a request would cut. */
+static enum paxosnl_status info_may_ask(struct paxosnl_log *log)
 {
-	int rc;
+	if (!log->busy || !nl_has_socket(log->nl) ||
+	    (watch_fd(log->nl) >= 0 && !watch_has_ended(log->nl)))
+		return PAXOSNL_OK;
+	failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN,
+		    "the handle has no channel at present: try again outside a callback");
+	return log_return(log, &log->last);
+}
 
-	/* Without a watch, "apply" runs in the middle of a reply, which a request would cut. */
-	if (log->busy && nl_has_socket(log->nl) &&
-	    (watch_fd(log->nl) < 0 || watch_has_ended(log->nl))) {
-		failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN,
-			    "the handle has no channel at present: try again outside a callback");
-		return log_return(log, &log->last);
-	}
-	rc = watch_roster(log->nl, log->group, roster);
+static enum paxosnl_status info_return(struct paxosnl_log *log, int rc)
+{
 	if (rc)
 		failure_of(&log->last, log->nl, rc);
 	log_arm(log);
 	return rc ? log_return(log, &log->last) : PAXOSNL_OK;
+}
+
+static enum paxosnl_status info_ask(struct paxosnl_log *log, struct paxos_channel_roster *roster)
+{
+	return info_may_ask(log) ? : info_return(log, watch_roster(log->nl, log->group, roster));
 }
 
 enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info)
@@ -72,5 +78,42 @@ enum paxosnl_status paxosnl_log_recovery(struct paxosnl_log *log, uint64_t *inst
 	if (!known && (log_may_use(log) || info_ask(log, &fresh)))
 		return log->last.status;
 	*instance = recovery_at(known ? &r->roster : &fresh, at);
+	return PAXOSNL_OK;
+}
+
+/* No journal has @instance if a recovery has lost it. */
+static uint64_t journaled(const struct paxos_channel_journal *j, uint64_t instance)
+{
+	const uint64_t kept = lineage_kept(j, instance);
+
+	return kept < instance ? kept : j->saved;
+}
+
+enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *instance)
+{
+	struct paxos_channel_journal j;
+	enum paxosnl_status status;
+
+	status = log_may_use(log) ? : info_may_ask(log) ? :
+		 info_return(log, watch_journal(log->nl, log->group, &j));
+	if (!status)
+		*instance = journaled(&j, paxosnl_log_instance(log));
+	return status;
+}
+
+uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
+{
+	const struct reader *r = log->reader;
+
+	if (!r)
+		return 0;
+	return reader_is_ahead(r) ? r->lineage.given : lineage_at(r, reader_instance(r));
+}
+
+enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t lineage)
+{
+	if (!log->reader || !log->reader->service.size || log->reader->begun)
+		return log_fail(log, EINVAL, "the handle has no service, or that has run already");
+	log->reader->lineage.given = lineage;
 	return PAXOSNL_OK;
 }

@@ -37,7 +37,8 @@ static bool pass_to(struct reader *r, struct snapshot *s)
 	passes = !snapshot_read_sessions(s, t);
 	if (passes)
 		r->missed = topics_last(sessions_topics(t), r->label.topic);
-	passes = passes && r->missed <= at && (at || pass_may_start_empty(r));
+	passes = passes && r->missed <= at && (at || pass_may_start_empty(r)) &&
+		 (!reader_is_ahead(r) || sessions_registry(t)->retired <= at);
 	paxosnl_sessions_close(passes ? r->sessions : t);
 	if (!passes)
 		return false;
@@ -57,25 +58,29 @@ static bool pass_is_own(struct reader *r, struct snapshot *s)
 
 /*
  * Returns true if the reader has passed the trim point. A service that resumes cannot check the
- * running hash of a trimmed instance, so only its own file "durable" vouches for its state.
+ * running hash of a trimmed instance. Unless lineage_check() has vouched for its state, only its
+ * own file "durable" does.
  */
 bool reader_pass(struct reader *r)
 {
-	bool found, state, passed;
+	const bool unchecked = reader_is_ahead(r) && !lineage_is_known(r);
+	const uint64_t at = pass_from(r);
+	bool found, own, state, passed;
 	struct snapshot s;
 
-	if (pass_from(r) >= r->st.group.trim)
+	if (at >= r->st.group.trim || lineage_kept(&r->lineage.log, at) < at)
 		return false;
 	found = !store_find_newest(&r->st, &s);
+	own = pass_is_own(r, &s);
 	state = s.has_state;
-	if (reader_is_ahead(r))
-		passed = s.durable && pass_is_own(r, &s) && pass_to(r, &s);
-	else
-		passed = found && (!state || pass_is_own(r, &s)) && pass_to(r, &s);
+	passed = (unchecked ? s.durable && own : found && (!state || own)) && pass_to(r, &s);
 	if (passed && state)
 		r->saved = s.instance;
+	/* Durable positions leave the last snapshot behind. */
+	if (s.instance < r->st.group.trim && (own || s.instance <= at))
+		state = false;
 	snapshot_close(&s);
-	if (passed || state || reader_is_ahead(r))
+	if (passed || state || unchecked)
 		return passed;
 	passed = !store_find_sessions(&r->st, &s) && pass_to(r, &s);
 	snapshot_close(&s);

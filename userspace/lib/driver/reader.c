@@ -132,7 +132,8 @@ static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxos
 static int reader_look(struct reader *r)
 {
 	return r->broken ? : store_update(&r->st) ? :
-	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions);
+	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions) ? :
+	       lineage_learn(r) ? : lineage_check(r);
 }
 
 /*
@@ -524,6 +525,15 @@ static int reader_learn_roster(struct reader *r)
 	return 0;
 }
 
+/* Save the state or store its position, if that is due. */
+static int reader_keep_state(struct reader *r)
+{
+	reader_check_file(r);
+	if (reader_is_due(r) && reader_save(r) && r->unsaved)
+		return r->unsaved;
+	return reader_is_durable(r) ? flushed_store(r) : 0;
+}
+
 /*
  * Bring the application closer to the decided prefix. Returns 1 if there are more entries, and 0 if
  * there are none. Returns -ENODATA while the node waits to join its group or to get a snapshot.
@@ -538,6 +548,8 @@ int reader_step(struct reader *r)
 		rc = reader_learn_roster(r);
 	if (!rc && r->flushed.on)
 		rc = flushed_begin(r);
+	if (!rc && r->paused)
+		return r->begun && !reader_is_ahead(r) ? reader_keep_state(r) : 0;
 	if (!rc && !r->begun && reader_loads(r)) {
 		rc = reader_is_ahead(r) ? reader_resume(r) : reader_load(r);
 		rc = rc == -ENODATA ? 0 : rc;
@@ -557,11 +569,7 @@ int reader_step(struct reader *r)
 	/* A reader that has seen the empty log must not skip the first values. */
 	if (!r->app.from && g->trim_policy == PAXOS_TRIM_AUTO && !g->needs_snapshot)
 		r->app.from = reader_instance(r) + 1;
-	reader_check_file(r);
-	if (reader_is_due(r) && reader_save(r) && r->unsaved)
-		return r->unsaved;
-	rc = reader_is_durable(r) ? flushed_store(r) : 0;
-	return rc ? : reader_instance(r) < g->prefix;
+	return reader_keep_state(r) ? : reader_instance(r) < g->prefix;
 }
 
 static void view_keep_timer(struct claim *old, void *claims)

@@ -46,6 +46,18 @@ struct flushed {
 };
 
 /**
+ * struct lineage - see lineage.c
+ * @given: the lineage of the state with which the service resumes, 0 = not known
+ * @log: the origin and the recoveries of the node's log; size 0 = the reader has not asked
+ * @identity: identity of the group when it asked
+ */
+struct lineage {
+	uint64_t given;
+	struct paxos_channel_journal log;
+	uint8_t identity[16];
+};
+
+/**
  * struct reader - how far an application has read the log
  * @st: the node's group and snapshot directory
  * @sessions: the table of sessions; it is at the same instance as the application's state
@@ -61,6 +73,8 @@ struct flushed {
  * @saver: the save that runs in the background, NULL = none
  * @saving: see store_begin_saving(); valid while @saver is set
  * @flushed: the durable position of @service
+ * @lineage: identifies the log for @service
+ * @paused: the application gets no entries and no snapshot
  * @save_at: the reader begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
@@ -91,6 +105,8 @@ struct reader {
 	struct saver *saver;
 	int saving;
 	struct flushed flushed;
+	struct lineage lineage;
+	bool paused;
 	uint64_t save_at;
 	uint64_t target;
 	bool begun;
@@ -170,6 +186,18 @@ int reader_step(struct reader *r);
 int reader_save(struct reader *r);
 int reader_end_save(struct reader *r);
 bool reader_pass(struct reader *r);
+
+/* lineage.c */
+
+static inline bool lineage_is_known(const struct reader *r)
+{
+	return r->lineage.given && r->lineage.log.origin;
+}
+
+uint64_t lineage_kept(const struct paxos_channel_journal *j, uint64_t instance);
+uint64_t lineage_at(const struct reader *r, uint64_t instance);
+int lineage_learn(struct reader *r);
+int lineage_check(struct reader *r);
 
 /* flushed.c */
 

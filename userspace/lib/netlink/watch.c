@@ -144,18 +144,18 @@ static struct watch *watch_of(const struct paxosnl *nl, const char *name)
 	return w && !w->ended && !strcmp(w->name, name) ? w : NULL;
 }
 
-/* Without a watch, this opens a channel for the one call. */
-int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_roster *roster)
+/* Without a watch, this opens a channel for the one call. @old is the text for an older module. */
+static int watch_ask(struct paxosnl *nl, const char *name, unsigned int request,
+		     struct paxos_channel_call *call, const char *old)
 {
 	struct paxosnl_channel *channel = NULL;
 	int rc;
 
-	*roster = (struct paxos_channel_roster){ .call.size = sizeof(*roster) };
 	if (watch_of(nl, name)) {
-		rc = watch_call(nl, PAXOS_CHANNEL_ROSTER, &roster->call);
+		rc = watch_call(nl, request, call);
 	} else {
 		rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
-		rc = rc ? : paxosnl_channel_call(channel, PAXOS_CHANNEL_ROSTER, &roster->call);
+		rc = rc ? : paxosnl_channel_call(channel, request, call);
 		if (rc && channel)
 			rc = channel_refused(nl, channel, rc);
 		paxosnl_channel_close(channel);
@@ -163,10 +163,23 @@ int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_rost
 	/* EINVAL means that the module has no channels that read. */
 	if (rc != -ENOTTY && rc != -EINVAL)
 		return rc;
-	nl_error(nl, -EOPNOTSUPP,
-		 "the loaded module does not tell programs the leader or a recovery: load 0.3 or later");
+	nl_error(nl, -EOPNOTSUPP, old);
 	nl->refused = true;
 	return -EOPNOTSUPP;
+}
+
+int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_roster *roster)
+{
+	*roster = (struct paxos_channel_roster){ .call.size = sizeof(*roster) };
+	return watch_ask(nl, name, PAXOS_CHANNEL_ROSTER, &roster->call,
+			 "the loaded module does not tell programs the leader or a recovery: load 0.3 or later");
+}
+
+int watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_journal *journal)
+{
+	*journal = (struct paxos_channel_journal){ .call.size = sizeof(*journal) };
+	return watch_ask(nl, name, PAXOS_CHANNEL_JOURNAL, &journal->call,
+			 "the loaded module does not tell programs what its journal has: load 0.4 or later");
 }
 
 /* Like paxosnl_barrier(). The watch must have no other barriers. */

@@ -65,6 +65,9 @@ class AsyncLog:
     def durable(self, position: Position) -> None:
         self._handle.durable(position)
 
+    async def journaled(self) -> int:
+        return await wrap_future(self._handle.journaled())
+
     async def save(self) -> int:
         return await wrap_future(self._handle.save())
 

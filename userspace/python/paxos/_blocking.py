@@ -86,6 +86,10 @@ class Log:
         """Report that the state machine has flushed its state up to here. Does not wait."""
         self._handle.durable(position)
 
+    def journaled(self) -> int:
+        """Return the instance up to which this node's journal has the log as decided."""
+        return self._waiting().journaled().result()
+
     def save(self) -> int:
         """Save a snapshot of the state machine, and return its instance."""
         return self._waiting().save().result()

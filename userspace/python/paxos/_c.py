@@ -77,6 +77,7 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_hash': (c_uint64, c_void_p),
     'log_durable': (c_int, c_void_p, c_uint64),
     'log_durable_due': (ctypes.c_bool, c_void_p),
+    'log_journaled': (c_int, c_void_p, POINTER(c_uint64)),
     'log_stalled': (c_char_p, c_void_p),
     'log_info': (c_int, c_void_p, POINTER(Info)),
     'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),
@@ -101,7 +102,7 @@ def library() -> ctypes.CDLL:
             function = getattr(lib, 'paxosnl_' + name)
             function.restype, function.argtypes = result, arguments
     except (OSError, AttributeError) as error:
-        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.3 or later') from None
+        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.4 or later') from None
     return lib
 
 

@@ -423,6 +423,13 @@ class Handle:
             future.set_result(found)
         return self.queue(job)
 
+    def journaled(self) -> Future[int]:
+        def job(future: Future[int]) -> None:
+            instance = ctypes.c_uint64()
+            self.check(self.lib.paxosnl_log_journaled(self.log, instance))
+            future.set_result(instance.value)
+        return self.queue(job)
+
     def info(self) -> Future[Info]:
         def nodes(mask: int) -> tuple[int, ...]:
             return tuple(bit + 1 for bit in range(mask.bit_length()) if mask >> bit & 1)
