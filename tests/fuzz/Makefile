@@ -47,6 +47,7 @@ tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup
 	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
 KV := $(top)/userspace/kv
+include $(KV)/llhttp.mk
 kv := kv.c kv_log.c scratch.c $(O)/kv.a
 kv_sources := $(wildcard $(addprefix $(KV)/,util/*.c store/*.c net/*.c server/*.c))
 
@@ -64,9 +65,9 @@ $(O)/config: LDLIBS += $(call wrap,key_read getpwnam getgrnam)
 $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_get \
 	paxosnl_entry_dump base_get base_put access_send)
 
-$(O)/kv $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o
-$(O)/kv: LDLIBS += $(call wrap,clock_now random_id) -lhttp_parser \
-	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls zlib)
+$(O)/kv $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
+$(O)/kv: LDLIBS += $(call wrap,clock_now random_id) \
+	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls zlib $(llhttp_package))
 
 $(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto
 	@mkdir -p $(@D)
@@ -76,11 +77,16 @@ $(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto
 $(O)/kv.o/%.pb-c.o: $(O)/kv.o/made
 	$(CC) $(CPPFLAGS) $(CFLAGS) -O1 -c -o $@ $(@:.o=.c)
 
+$(O)/kv.o/llhttp/%.o: $(llhttp_dir)/%.c
+	@mkdir -p $(@D)
+	$(CC) $(llhttp_flags) -O1 -c -o $@ $<
+
 $(O)/kv.o/%.o: $(KV)/%.c $(wildcard $(KV)/*/*.h) $(LIB)/paxosnl.h $(O)/kv.o/made Makefile
 	@mkdir -p $(@D)
 	$(CC) $(filter-out -I$(CORE) -I$(CTL),$(CPPFLAGS)) $(CFLAGS) -O1 -c -o $@ $<
 
-$(O)/kv.a: $(kv_sources:$(KV)/%.c=$(O)/kv.o/%.o) $(O)/kv.o/api.pb-c.o $(O)/kv.o/log.pb-c.o
+$(O)/kv.a: $(kv_sources:$(KV)/%.c=$(O)/kv.o/%.o) $(O)/kv.o/api.pb-c.o $(O)/kv.o/log.pb-c.o \
+		$(llhttp_objects:%=$(O)/kv.o/%)
 	rm -f $@
 	$(AR) rcs $@ $^
 

@@ -12,18 +12,17 @@ import subprocess
 import tempfile
 import threading
 import time
-import urllib.parse
 
 import grpc
 
 import ktap
 from gateway import PATIENCE, Gateway, Refused
 from ktap import wait_for
+from raw import PREFACE, connect, frame, is_closed, post, post_head
 from rpc import Rpc, methods
 from servers import Background, Etcd, Group, ask, etcdctl_line, events, ports, refuses
 
 ALL = {"key": b"\0", "range_end": b"\0"}
-PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
 
 
 def certify(home, name, authority=None, expired=False):
@@ -158,15 +157,6 @@ def plain_paths_answer():
         assert get("/health")[0] == 503
 
 
-def is_closed(connection):
-    try:
-        while connection.recv(65536):
-            pass
-    except ConnectionResetError:
-        pass
-    return True
-
-
 def connections_beyond_the_limit_are_refused():
     with Group(1) as group:
         server = group[1]
@@ -185,10 +175,6 @@ def connections_beyond_the_limit_are_refused():
         assert len(clients) == 9 and clients[0].call("Put", key=b"a")
         clients[0].connection.close()
         wait_for(server.is_ready)
-
-
-def connect(server):
-    return socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(server.url).port), PATIENCE)
 
 
 def oversized_input_is_refused_before_its_end():
@@ -240,19 +226,6 @@ def streams_beyond_the_limit_are_refused_and_other_calls_go_on():
             done.set()
         assert not any(list(stream) for stream in streams)
         assert group[1].rpc.watch(key=b"a").next()["created"]
-
-
-def post(path, body, version=b"1.1"):
-    return b"POST /v3/%s HTTP/%s\r\nContent-Length: %d\r\n\r\n%s" % (path, version, len(body), body)
-
-
-def frame(kind, flags, stream, payload):
-    return (len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") +
-            payload)
-
-
-def post_head(path):
-    return b"\x83\x86\x01\x01a\x04%c%s" % (len(path), path)
 
 
 def calls_beyond_the_limit_are_refused():

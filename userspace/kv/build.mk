@@ -4,18 +4,20 @@
 
 PROTOC_C ?= protoc-c
 
-kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium zlib
-kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) && \
-	$(CC) $(CPPFLAGS) -E -include http_parser.h -x c /dev/null >/dev/null 2>&1 || echo no)
+include $(here)kv/llhttp.mk
+
+kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium zlib $(llhttp_package)
+kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) || \
+	echo no) $(llhttp_missing)
 
 ifeq ($(filter no,$(kv_possible)),)
 
 kv_generated := $(build)/obj/kv/proto
 kv_flags := $(flags) $(shell $(PKG_CONFIG) --cflags $(kv_packages)) -I$(here)kv \
-	-I$(kv_generated) -DPAXOS_VERSION='"$(VERSION)"'
-kv_libs := $(shell $(PKG_CONFIG) --libs $(kv_packages)) -lhttp_parser $(lib_libs)
+	$(llhttp_flags) -I$(kv_generated) -DPAXOS_VERSION='"$(VERSION)"'
+kv_libs := $(shell $(PKG_CONFIG) --libs $(kv_packages)) $(lib_libs)
 kv_objects := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)kv/*.c $(here)kv/*/*.c)) \
-	$(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o
+	$(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o $(llhttp_objects:%=$(build)/obj/%)
 kv_tests := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)tests/kv/*.c))
 
 all: $(build)/paxos-kv
@@ -29,6 +31,10 @@ $(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto
 
 $(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o: $(kv_generated)/made
 	$(call say,CC)$(CC) $(filter-out $(warnings),$(kv_flags)) -c -o $@ $(@:.o=.c)
+
+$(build)/obj/llhttp/%.o: $(llhttp_dir)/%.c
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(filter-out $(warnings),$(flags)) $(llhttp_flags) -c -o $@ $<
 
 $(build)/obj/kv/%.o: $(here)kv/%.c $(kv_generated)/made $(top)/VERSION
 	@mkdir -p $(@D)
@@ -58,7 +64,8 @@ all: no-kv
 
 .PHONY: no-kv
 no-kv:
-	@echo 'paxos-kv is not built. It needs libgnutls28-dev libhttp-parser-dev liblmdb-dev' \
-		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler zlib1g-dev' >&2
+	@echo 'paxos-kv is not built. It needs libgnutls28-dev liblmdb-dev libnghttp2-dev' \
+		'libprotobuf-c-dev protobuf-c-compiler zlib1g-dev, and llhttp: libllhttp-dev,' \
+		'node-llhttp, or LLHTTP=DIR with a release' >&2
 
 endif

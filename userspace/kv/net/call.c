@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Calls: the framing of gRPC and of the JSON gateway, and the limit for all their buffers. */
-#include <http_parser.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -207,14 +206,14 @@ static uint64_t deadline_of(struct bytes value)
 /* The first line of HTTP/1.1 may have a whole URL. */
 static struct bytes path_of(struct bytes target)
 {
-	struct http_parser_url parts = { 0 };
-	size_t skip = 0;
+	const uint8_t *end = target.data + MIN(target.length, PATH_LONGEST), *path = NULL;
 
-	target.length = MIN(target.length, PATH_LONGEST);
-	if (target.length && *target.data != '/' &&
-	    !http_parser_parse_url((const char *)target.data, target.length, 0, &parts))
-		skip = parts.field_data[UF_PATH].off;
-	return (struct bytes){ target.data + skip, target.length - skip };
+	if (target.length && *target.data != '/')
+		path = memmem(target.data, (size_t)(end - target.data), "//", 2);
+	if (path)
+		path = memchr(path + 2, '/', (size_t)(end - path - 2));
+	path = path ? : target.data;
+	return (struct bytes){ path, (size_t)(end - path) };
 }
 
 /* @name is in lower case. HTTP/1.1 passes its first line under the names of HTTP/2. */
@@ -397,7 +396,7 @@ void call_send_begin(struct call *c, size_t length)
 {
 	if (c->ended)
 		return;
-	begin_response(c, HTTP_STATUS_OK);
+	begin_response(c, 200);
 	c->owed = length;
 	if (c->encoding == AS_GRPC) {
 		buffer_reserve(&c->out, FRAME_HEAD + MIN(length, CALL_SHORT));
@@ -443,30 +442,44 @@ void call_send(struct call *c, struct bytes message)
 
 const char *status_text(unsigned int status)
 {
-	return http_status_str(status);
+	static const struct {
+		unsigned int status;
+		const char *text;
+	} texts[] = {
+		{ 200, "OK" }, { 400, "Bad Request" }, { 404, "Not Found" },
+		{ 405, "Method Not Allowed" }, { 429, "Too Many Requests" },
+		{ 501, "Not Implemented" }, { 503, "Service Unavailable" },
+		{ 504, "Gateway Timeout" },
+	};
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(texts); i++)
+		if (texts[i].status == status)
+			return texts[i].text;
+	return "Internal Server Error";
 }
 
 static unsigned int status_of(enum code code)
 {
 	switch (code) {
 	case CODE_OK:
-		return HTTP_STATUS_OK;
+		return 200;
 	case CODE_INVALID:
 	case CODE_OUT_OF_RANGE:
 	case CODE_PRECONDITION:
-		return HTTP_STATUS_BAD_REQUEST;
+		return 400;
 	case CODE_DEADLINE:
-		return HTTP_STATUS_GATEWAY_TIMEOUT;
+		return 504;
 	case CODE_NOT_FOUND:
-		return HTTP_STATUS_NOT_FOUND;
+		return 404;
 	case CODE_EXHAUSTED:
-		return HTTP_STATUS_TOO_MANY_REQUESTS;
+		return 429;
 	case CODE_UNIMPLEMENTED:
-		return HTTP_STATUS_NOT_IMPLEMENTED;
+		return 501;
 	case CODE_UNAVAILABLE:
-		return HTTP_STATUS_SERVICE_UNAVAILABLE;
+		return 503;
 	default:
-		return HTTP_STATUS_INTERNAL_SERVER_ERROR;
+		return 500;
 	}
 }
 
@@ -505,7 +518,7 @@ void call_end(struct call *c, enum code outcome, const char *format, ...)
 	/* No outcome can follow half a message. */
 	c->aborted |= !!c->owed;
 	c->message = text_of("%s", text);
-	begin_response(c, c->encoding == AS_GRPC ? HTTP_STATUS_OK : status_of(outcome));
+	begin_response(c, c->encoding == AS_GRPC ? 200 : status_of(outcome));
 	if (outcome && c->encoding != AS_GRPC && c->verb != VERB_HEAD)
 		add_json_error(c);
 	recount(c);

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
-/* HTTP/1.1, with http-parser. A connection has one call at a time. */
+/* HTTP/1.1, with llhttp. A connection has one call at a time. */
 #include <ctype.h>
-#include <http_parser.h>
+#include <llhttp.h>
 #include <stdlib.h>
 
 #include "call.h"
 
+#define HEADER_MAX	(80 * KIB)
 #define PIPELINE_MAX	(64 * KIB)	/* bytes of later requests that are read ahead */
 
 struct exchange {
-	http_parser parser;
+	llhttp_t parser;
 	struct conn *conn;
 	struct call *call;
 	struct buffer name, value;	/* of the header line that is being read */
 	struct buffer later;		/* input after the call's request */
-	bool in_value;
+	size_t overhead;		/* bytes since the request began, or since its last data */
+	bool in_body;			/* or in its trailer */
+	bool after_cr;
 	bool expects;			/* the client waits for "100 Continue" */
 	bool keeps_alive;
 	bool has_request;		/* the call's request is complete */
@@ -23,21 +26,23 @@ struct exchange {
 	bool has_response;		/* all of the response is in the connection's output */
 };
 
-static void end_line(struct exchange *x)
+static int on_line_end(llhttp_t *parser)
 {
+	struct exchange *x = parser->data;
 	size_t i;
 
 	buffer_reserve(&x->value, 0);
 	for (i = 0; i < x->name.length; i++)
 		x->name.data[i] = (uint8_t)tolower(x->name.data[i]);
 	x->expects |= bytes_are(buffer_bytes(&x->name), "expect");
-	call_header(x->call, buffer_bytes(&x->name), buffer_bytes(&x->value));
+	if (!x->in_body)
+		call_header(x->call, buffer_bytes(&x->name), buffer_bytes(&x->value));
 	buffer_clear(&x->name);
 	buffer_clear(&x->value);
-	x->in_value = false;
+	return 0;
 }
 
-static int on_begin(http_parser *parser)
+static int on_begin(llhttp_t *parser)
 {
 	struct exchange *x = parser->data;
 
@@ -47,77 +52,91 @@ static int on_begin(http_parser *parser)
 	return 0;
 }
 
-static int on_name(http_parser *parser, const char *data, size_t length)
+static int on_name(llhttp_t *parser, const char *data, size_t length)
 {
 	struct exchange *x = parser->data;
 
-	if (x->in_value)
-		end_line(x);
 	buffer_add(&x->name, data, length);
 	return 0;
 }
 
-static int on_value(http_parser *parser, const char *data, size_t length)
+static int on_value(llhttp_t *parser, const char *data, size_t length)
 {
 	struct exchange *x = parser->data;
 
-	x->in_value = true;
 	buffer_add(&x->value, data, length);
 	return 0;
 }
 
-static int on_header_end(http_parser *parser)
+static int on_header_end(llhttp_t *parser)
 {
 	struct exchange *x = parser->data;
 
-	end_line(x);
-	call_header(x->call, text_bytes(":method"), text_bytes(http_method_str(parser->method)));
+	x->in_body = true;
+	call_header(x->call, text_bytes(":method"), text_bytes(llhttp_method_name(parser->method)));
 	/* The server may decline an upgrade, and then reads the body as usual. */
 	parser->upgrade = 0;
-	x->keeps_alive = http_should_keep_alive(parser);
+	x->keeps_alive = llhttp_should_keep_alive(parser);
 	if (x->expects)
 		buffer_add_text(conn_out(x->conn), "HTTP/1.1 100 Continue\r\n\r\n");
 	call_begin(x->call);
 	return 0;
 }
 
-static int on_body(http_parser *parser, const char *data, size_t length)
+static int on_body(llhttp_t *parser, const char *data, size_t length)
 {
 	struct exchange *x = parser->data;
 
+	x->overhead = 0;
 	call_input(x->call, (struct bytes){ (const uint8_t *)data, length });
 	return 0;
 }
 
-static int on_end(http_parser *parser)
+static int on_end(llhttp_t *parser)
 {
 	struct exchange *x = parser->data;
 
-	/* Drop the last line of a trailer. */
-	buffer_clear(&x->name);
-	buffer_clear(&x->value);
-	x->in_value = false;
+	x->overhead = 0;
+	x->in_body = false;
 	x->has_request = true;
 	call_input_end(x->call);
-	http_parser_pause(parser, 1);
-	return 0;
+	return HPE_PAUSED;
+}
+
+/*
+ * Scripts end the lines of a header with a bare LF, which etcd takes and llhttp does not. Supplies
+ * the CR if @b begins with such a LF, and returns the bytes up to the next one.
+ */
+static size_t mend_line(struct exchange *x, struct bytes b)
+{
+	const uint8_t *next = memchr(b.data + 1, '\n', b.length - 1);
+
+	next = next ? : b.data + b.length;
+	if (*b.data == '\n' && !x->after_cr)
+		llhttp_execute(&x->parser, "\r", 1);
+	x->after_cr = next[-1] == '\r';
+	return (size_t)(next - b.data);
 }
 
 /* Reads up to the end of one request. Returns false if the input is not HTTP. */
 static bool parse(struct exchange *x, struct bytes *b)
 {
-	static const http_parser_settings settings = {
-		.on_message_begin = on_begin, .on_url = on_value, .on_header_field = on_name,
-		.on_header_value = on_value, .on_headers_complete = on_header_end,
-		.on_body = on_body, .on_message_complete = on_end,
-	};
+	llhttp_errno_t rc = HPE_OK;
 	size_t length;
 
-	if (x->has_request || !b->length)
+	if (x->has_request)
 		return true;
-	length = http_parser_execute(&x->parser, &settings, (const char *)b->data, b->length);
-	*b = (struct bytes){ b->data + length, b->length - length };
-	if (!x->parser.http_errno || x->parser.http_errno == HPE_PAUSED)
+	/* llhttp has no limit of its own. */
+	while (!rc && b->length && x->overhead < HEADER_MAX) {
+		length = x->in_body ? b->length : mend_line(x, *b);
+		length = MIN(length, HEADER_MAX - x->overhead);
+		x->overhead += length;
+		rc = llhttp_execute(&x->parser, (const char *)b->data, length);
+		if (rc == HPE_PAUSED)
+			length = (size_t)(llhttp_get_error_pos(&x->parser) - (const char *)b->data);
+		*b = (struct bytes){ b->data + length, b->length - length };
+	}
+	if (rc == HPE_PAUSED || (!rc && !b->length))
 		return true;
 	if (!x->call || !x->call->head_sent)
 		buffer_add_text(conn_out(x->conn),
@@ -127,9 +146,15 @@ static bool parse(struct exchange *x, struct bytes *b)
 
 static void http1_open(struct conn *c)
 {
+	static const llhttp_settings_t settings = {
+		.on_message_begin = on_begin, .on_url = on_value, .on_url_complete = on_line_end,
+		.on_header_field = on_name, .on_header_value = on_value,
+		.on_header_value_complete = on_line_end, .on_headers_complete = on_header_end,
+		.on_body = on_body, .on_message_complete = on_end,
+	};
 	struct exchange *x = allocate(sizeof(*x));
 
-	http_parser_init(&x->parser, HTTP_REQUEST);
+	llhttp_init(&x->parser, HTTP_REQUEST, &settings);
 	x->parser.data = x;
 	x->conn = c;
 	c->state = x;
@@ -226,7 +251,7 @@ static bool http1_output(struct conn *c)
 		x->call = NULL;
 		x->has_request = false;
 		x->has_response = false;
-		http_parser_pause(&x->parser, 0);
+		llhttp_resume(&x->parser);
 		later = buffer_bytes(&x->later);
 		if (!parse(x, &later))
 			return false;

@@ -1,32 +1,33 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The URLs in options. */
-#include <http_parser.h>
+#include <regex.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "url.h"
 
-static struct bytes part_of(const char *text, const struct http_parser_url *parts, int which)
-{
-	return (struct bytes){ (const uint8_t *)text + parts->field_data[which].off,
-			       parts->field_data[which].len };
-}
-
 void url_parse(struct url *u, const char *option, const char *text)
 {
-	struct http_parser_url parts = { 0 };
-	const bool parsed = strlen(text) < sizeof(u->host) &&
-			    !http_parser_parse_url(text, strlen(text), 0, &parts);
-	const struct bytes scheme = part_of(text, &parts, UF_SCHEMA);
-	const struct bytes host = part_of(text, &parts, UF_HOST);
+	static const char pattern[] =
+		"^https?://([-._[:alnum:]]+|\\[([.:[:xdigit:]]+(%[-._~%[:alnum:]]+)?)]):([0-9]+)$";
+	enum { ALL, HOST, IN_BRACKETS, ZONE, PORT, PARTS };
+	unsigned long port = UINT16_MAX + 1;
+	regmatch_t parts[PARTS], host;
+	regex_t compiled;
 
-	u->text = text;
-	u->tls = bytes_are(scheme, "https");
-	if (!parsed || parts.field_set != (1 << UF_SCHEMA | 1 << UF_HOST | 1 << UF_PORT) ||
-	    !(u->tls || bytes_are(scheme, "http")))
+	if (regcomp(&compiled, pattern, REG_EXTENDED))
+		die(EXIT_FAILED, "no memory for a pattern");
+	if (strlen(text) < sizeof(u->host) && !regexec(&compiled, text, PARTS, parts, 0))
+		port = strtoul(text + parts[PORT].rm_so, NULL, 10);
+	regfree(&compiled);
+	if (port > UINT16_MAX)
 		die(EXIT_FAILED,
 		    "invalid %s \"%s\": expected http://HOST:PORT or https://HOST:PORT", option, text);
-	snprintf(u->host, sizeof(u->host), "%.*s", (int)host.length, host.data);
-	snprintf(u->port, sizeof(u->port), "%u", parts.port);
+	host = parts[parts[IN_BRACKETS].rm_so < 0 ? HOST : IN_BRACKETS];
+	u->text = text;
+	u->tls = text[strlen("http")] == 's';
+	snprintf(u->host, sizeof(u->host), "%.*s", host.rm_eo - host.rm_so, text + host.rm_so);
+	snprintf(u->port, sizeof(u->port), "%u", (uint16_t)port);
 }
 
 struct addrinfo *url_resolve(const struct url *u, int flags)
