@@ -25,7 +25,7 @@ static const struct line_kind {
 	const char *texts;
 } kinds[] = {
 	{ STORED_CONF, "group", true,
-	  "id node local dscp fwmark volatile auth none learner manual-return window window-bytes log-size heartbeat timeout trim manual auto keep quorum fast",
+	  "id node local dscp fwmark volatile auth none learner manual-return window window-bytes log-size heartbeat timeout trim manual after-snapshot auto keep quorum fast",
 	  "dev journal key" },
 	{ STORED_CONF, "member", true, "node addr learner timeout", "" },
 	{ STORED_CONF, "state", false, "founded joining membership pending", "" },
