@@ -8,6 +8,7 @@
 
 #include <linux/paxos.h>
 
+#include "core/journal/ring.h"
 #include "core/member/bootstrap.h"
 #include "core/member/change.h"
 #include "core/replica/catchup.h"
@@ -182,6 +183,19 @@ static u32 shown_state(const struct paxos_group *group)
 	return core->state;
 }
 
+static u32 shown_cause(const struct paxos_group *group)
+{
+	if (paxos_core_hangs(&group->core))
+		return PAXOS_CAUSE_JOURNAL_HANGS;
+	if (!group->offline)
+		return paxos_bootstrap_cause(&group->core);
+	if (group->core.hold != PAXOS_HOLD_FAILED)
+		return PAXOS_CAUSE_READING;
+	if (group->offline == paxos_ring_damaged || group->offline == paxos_ring_invalid)
+		return PAXOS_CAUSE_JOURNAL_BAD;
+	return PAXOS_CAUSE_JOURNAL_FAILED;
+}
+
 static int put_journal(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
@@ -252,7 +266,8 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 	    nla_put_u32(skb, PAXOS_A_GROUP_PREPARING,
 			min_t(u64, U32_MAX, paxos_timer_elapsed(core->promise.page_at))))
 		return -EMSGSIZE;
-	if (why && nla_put_string(skb, PAXOS_A_GROUP_WHY, why))
+	if (why && (nla_put_string(skb, PAXOS_A_GROUP_WHY, why) ||
+		    nla_put_u32(skb, PAXOS_A_GROUP_CAUSE, shown_cause(group))))
 		return -EMSGSIZE;
 	return 0;
 }

@@ -126,6 +126,45 @@ enum paxos_trim_policy {
 };
 
 /**
+ * enum paxos_cause - Reason why a node may not propose. Later releases may add
+ *   reasons.
+ * @PAXOS_CAUSE_NOT_STARTED: The group has not started at this node, or not at
+ *   every voter.
+ * @PAXOS_CAUSE_LEARNER: This node is a learner.
+ * @PAXOS_CAUSE_STATE_LOST: This node has lost its state, and waits for its
+ *   vote.
+ * @PAXOS_CAUSE_READING: This node is reading its journal.
+ * @PAXOS_CAUSE_RESTARTED: This node has restarted, and waits for the answers
+ *   of a quorum.
+ * @PAXOS_CAUSE_REMOVED: This node was removed from the group.
+ * @PAXOS_CAUSE_MAJORITY_LOST: Too many voters have lost their state.
+ * @PAXOS_CAUSE_SUPERSEDED: The group was recovered on another node.
+ * @PAXOS_CAUSE_OTHER_IDENTITY: The members have another identity than the
+ *   journal.
+ * @PAXOS_CAUSE_JOURNAL_BAD: The journal is damaged or an old copy, and must be
+ *   replaced.
+ * @PAXOS_CAUSE_JOURNAL_FAILED: The journal could not be read or written.
+ * @PAXOS_CAUSE_JOURNAL_HANGS: A write to the journal has not ended for
+ *   seconds.
+ * @PAXOS_CAUSE_CLONED: The machine was cloned or restored while it ran.
+ */
+enum paxos_cause {
+	PAXOS_CAUSE_NOT_STARTED = 1,
+	PAXOS_CAUSE_LEARNER,
+	PAXOS_CAUSE_STATE_LOST,
+	PAXOS_CAUSE_READING,
+	PAXOS_CAUSE_RESTARTED,
+	PAXOS_CAUSE_REMOVED,
+	PAXOS_CAUSE_MAJORITY_LOST,
+	PAXOS_CAUSE_SUPERSEDED,
+	PAXOS_CAUSE_OTHER_IDENTITY,
+	PAXOS_CAUSE_JOURNAL_BAD,
+	PAXOS_CAUSE_JOURNAL_FAILED,
+	PAXOS_CAUSE_JOURNAL_HANGS,
+	PAXOS_CAUSE_CLONED,
+};
+
+/**
  * enum paxos_refusal - Reason why a member refused a ballot.
  * @PAXOS_REFUSAL_BALLOT: The member promised a higher ballot.
  * @PAXOS_REFUSAL_WINDOW: The instance is above the member's window.
@@ -273,6 +312,7 @@ enum {
 	PAXOS_A_GROUP_PUBLIC_IPV6,
 	PAXOS_A_GROUP_PUBLIC_PORT,
 	PAXOS_A_GROUP_MISPLACED,
+	PAXOS_A_GROUP_CAUSE,
 
 	__PAXOS_A_GROUP_MAX
 };

@@ -198,6 +198,51 @@ definitions:
           snapshot of an application.
   -
     type: enum
+    name: cause
+    doc: Reason why a node may not propose. Later releases may add reasons.
+    value-start: 1
+    entries:
+      -
+        name: not-started
+        doc: The group has not started at this node, or not at every voter.
+      -
+        name: learner
+        doc: This node is a learner.
+      -
+        name: state-lost
+        doc: This node has lost its state, and waits for its vote.
+      -
+        name: reading
+        doc: This node is reading its journal.
+      -
+        name: restarted
+        doc: This node has restarted, and waits for the answers of a quorum.
+      -
+        name: removed
+        doc: This node was removed from the group.
+      -
+        name: majority-lost
+        doc: Too many voters have lost their state.
+      -
+        name: superseded
+        doc: The group was recovered on another node.
+      -
+        name: other-identity
+        doc: The members have another identity than the journal.
+      -
+        name: journal-bad
+        doc: The journal is damaged or an old copy, and must be replaced.
+      -
+        name: journal-failed
+        doc: The journal could not be read or written.
+      -
+        name: journal-hangs
+        doc: A write to the journal has not ended for seconds.
+      -
+        name: cloned
+        doc: The machine was cloned or restored while it ran.
+  -
+    type: enum
     name: refusal
     doc: Reason why a member refused a ballot.
     value-start: 1
@@ -650,6 +695,11 @@ attribute-sets:
         name: misplaced
         type: flag
         doc: The last entry of the log that lists this node has another address for it.
+      -
+        name: cause
+        type: u32
+        enum: cause
+        doc: The reason in the attribute why, for programs. Modules before 0.4 lack it.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1340,6 +1390,7 @@ operations:
             - public-ipv6
             - public-port
             - misplaced
+            - cause
       dump:
         reply: *group-reply
     -

@@ -17,7 +17,7 @@
 /* restore_prefix() lets other tasks run each time it has processed this many instances. */
 #define CHUNK		1024
 
-#define WHY_INVALID	"the journal contradicts itself: replace it by a new one"
+#define WHY_INVALID	paxos_ring_invalid
 #define WHY_LONG	"the log in the journal is longer than log-size: raise log-size"
 
 static int restore_refuse(struct paxos_restore *r, const char *why)

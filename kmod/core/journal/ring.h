@@ -118,6 +118,9 @@ static inline u32 paxos_ring_node_size(const struct paxos_journal_node *node)
 		     node->jumps * sizeof(struct paxos_wire_jump));
 }
 
+/* With these values of &paxos_ring_reader.why, only a new journal helps. */
+extern const char paxos_ring_damaged[], paxos_ring_invalid[];
+
 u64 paxos_ring_least(u64 log_size);
 u64 paxos_ring_log_size(u64 bytes);
 void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks);

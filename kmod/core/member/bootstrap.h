@@ -54,6 +54,7 @@ u64 paxos_bootstrap_deadline(const struct paxos_core *core);
 bool paxos_bootstrap_is_dead(const struct paxos_core *core);
 bool paxos_bootstrap_has_quorum(const struct paxos_core *core);
 const char *paxos_bootstrap_why_never(const struct paxos_core *core);
+u32 paxos_bootstrap_cause(const struct paxos_core *core);
 const char *paxos_bootstrap_why_not(const struct paxos_core *core);
 
 #endif

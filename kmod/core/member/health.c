@@ -138,38 +138,72 @@ static bool is_new(const struct paxos_core *core)
 	return true;
 }
 
+/* Returns the enum paxos_cause why this node may not propose, or 0 if it may. */
+u32 paxos_bootstrap_cause(const struct paxos_core *core)
+{
+	static const u8 of_hold[] = {
+		[PAXOS_HOLD_NONE] = PAXOS_CAUSE_STATE_LOST,
+		[PAXOS_HOLD_STARTING] = PAXOS_CAUSE_RESTARTED,
+		[PAXOS_HOLD_OLD] = PAXOS_CAUSE_JOURNAL_BAD,
+		[PAXOS_HOLD_CLONED] = PAXOS_CAUSE_CLONED,
+		[PAXOS_HOLD_FAILED] = PAXOS_CAUSE_JOURNAL_FAILED,
+	};
+
+	if (paxos_core_is_silenced(core))
+		return of_hold[core->hold];
+	if (core->successor && (core->hold || !paxos_bootstrap_has_quorum(core)))
+		return PAXOS_CAUSE_SUPERSEDED;
+	if (core->hold && paxos_hold_strangers(core))
+		return PAXOS_CAUSE_OTHER_IDENTITY;
+	if (paxos_bootstrap_is_dead(core))
+		return PAXOS_CAUSE_MAJORITY_LOST;
+	if (core->removed)
+		return PAXOS_CAUSE_REMOVED;
+	switch (core->state) {
+	case PAXOS_STATE_VOTING:
+		return 0;
+	case PAXOS_STATE_CONFIGURED:
+	case PAXOS_STATE_ADOPTED:
+		return PAXOS_CAUSE_NOT_STARTED;
+	case PAXOS_STATE_LEARNING:
+		return PAXOS_CAUSE_LEARNER;
+	default:
+		return of_hold[core->hold];
+	}
+}
+
 /**
  * paxos_bootstrap_why_not - get the reason why this node may not propose
  * @core: the group
+ *
+ * The tools up to 0.3 search these texts, for the words in userspace/lib/netlink/group.c.
  *
  * Return: a constant text, or NULL if this node may propose.
  */
 const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 {
-	if (paxos_core_is_silenced(core))
-		return paxos_hold_why(core);
-	if (core->successor && (core->hold || !paxos_bootstrap_has_quorum(core)))
-		return PAXOS_WHY_SUCCESSOR;
-	if (core->hold && paxos_hold_strangers(core))
-		return "members have another identity: this journal may be from an earlier group";
-	if (paxos_bootstrap_is_dead(core))
-		return PAXOS_WHY_DEAD;
-	if (core->removed)
-		return PAXOS_WHY_REMOVED;
-	switch (core->state) {
-	case PAXOS_STATE_VOTING:
+	switch (paxos_bootstrap_cause(core)) {
+	case 0:
 		return NULL;
-	case PAXOS_STATE_CONFIGURED:
+	case PAXOS_CAUSE_SUPERSEDED:
+		return PAXOS_WHY_SUCCESSOR;
+	case PAXOS_CAUSE_OTHER_IDENTITY:
+		return "members have another identity: this journal may be from an earlier group";
+	case PAXOS_CAUSE_MAJORITY_LOST:
+		return PAXOS_WHY_DEAD;
+	case PAXOS_CAUSE_REMOVED:
+		return PAXOS_WHY_REMOVED;
+	case PAXOS_CAUSE_NOT_STARTED:
+		if (core->state == PAXOS_STATE_ADOPTED)
+			return "not every voter is known to have adopted the group's identity";
 		if (is_new(core))
 			return "the group has not started: run group init on one node";
 		return WHY_AWAITS_MEMBERS;
-	case PAXOS_STATE_ADOPTED:
-		return "not every voter is known to have adopted the group's identity";
-	case PAXOS_STATE_LEARNING:
+	case PAXOS_CAUSE_LEARNER:
 		return "this node is a learner, so its values need a leader";
-	default:
-		if (core->hold)
-			return paxos_hold_why(core);
+	case PAXOS_CAUSE_STATE_LOST:
 		return "this node lost its state, so it only learns until it gets its vote back";
+	default:
+		return paxos_hold_why(core);
 	}
 }

@@ -32,6 +32,37 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
 }
 
+/* A module before 0.4 sends only a text. The first words that fit count. */
+static uint32_t cause_of_text(const struct paxosnl_group *group)
+{
+	static const struct {
+		const char *words;
+		enum paxos_cause cause;
+	} causes[] = {
+		{ "was removed", PAXOS_CAUSE_REMOVED },
+		{ "too many voters", PAXOS_CAUSE_MAJORITY_LOST },
+		{ "was recovered on another", PAXOS_CAUSE_SUPERSEDED },
+		{ "another identity", PAXOS_CAUSE_OTHER_IDENTITY },
+		{ "has not started", PAXOS_CAUSE_NOT_STARTED },
+		{ "have adopted", PAXOS_CAUSE_NOT_STARTED },
+		{ "has restarted", PAXOS_CAUSE_RESTARTED },
+		{ "is reading", PAXOS_CAUSE_READING },
+		{ "has not ended", PAXOS_CAUSE_JOURNAL_HANGS },
+		{ "cloned", PAXOS_CAUSE_CLONED },
+		{ "replace it", PAXOS_CAUSE_JOURNAL_BAD },
+		{ "is a learner", PAXOS_CAUSE_LEARNER },
+	};
+	size_t i;
+
+	if (!group->why)
+		return 0;
+	for (i = 0; i < MNL_ARRAY_SIZE(causes); i++)
+		if (strstr(group->why, causes[i].words))
+			return causes[i].cause;
+	return group->state == PAXOS_STATE_FAILED ? PAXOS_CAUSE_JOURNAL_FAILED :
+						    PAXOS_CAUSE_STATE_LOST;
+}
+
 void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group)
 {
 	const struct nlattr *tb[PAXOS_A_GROUP_MAX + 1];
@@ -93,6 +124,7 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 	path_decode(tb, &nl->path);
 	nl->misplaced = tb[PAXOS_A_GROUP_MISPLACED];
+	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]) ? : cause_of_text(group);
 }
 
 int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)

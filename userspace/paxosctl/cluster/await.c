@@ -149,7 +149,7 @@ static int await_learner(struct await *a, const struct paxosnl_group *group)
 {
 	const uint64_t now = now_ms();
 
-	if (group_is_removed(group)) {
+	if (group_is_removed(a->ctl->nl, group)) {
 		if (!waits(a, "the voters, which have removed this node"))
 			return GO_ON;
 		fail("this host was removed from group \"%s\": run \"paxosctl cluster leave %s\"",
@@ -201,7 +201,7 @@ static int await_step(struct await *a)
 		return EXIT_DONE;
 	else if (group.state != PAXOS_STATE_LEARNING)
 		waits(a, "its vote: %s", group.why ? : paxosnl_state_name(group.state));
-	else if (!a->heard && s.silent && !group_is_removed(&group))
+	else if (!a->heard && s.silent && !group_is_removed(a->ctl->nl, &group))
 		waits(a, "an answer from%s", s.addresses);
 	else
 		return await_learner(a, &group);

@@ -25,7 +25,7 @@ static int read_group(struct ctl *ctl, const char *name, struct stored *s)
 	if (rc)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (group.state == PAXOS_STATE_VOTING ||
-	    (group.state == PAXOS_STATE_LEARNING && !group_is_removed(&group)))
+	    (group.state == PAXOS_STATE_LEARNING && !group_is_removed(ctl->nl, &group)))
 		return stored_from_kernel(ctl, name, s);
 	fail("this host does not vote in group \"%s\": run the command on one that does", name);
 	return EXIT_REFUSED;
@@ -225,7 +225,7 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	rc = begin_with_host(ctl, argc, argv, &name, &host, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
-	if (!paxosnl_group_get(ctl->nl, name, &group) && group_is_removed(&group))
+	if (!paxosnl_group_get(ctl->nl, name, &group) && group_is_removed(ctl->nl, &group))
 		rc = stored_from_kernel(ctl, name, &s);
 	else
 		rc = read_group(ctl, name, &s);

@@ -198,7 +198,7 @@ static int change_run(struct change *c)
 			     c->group);
 			return EXIT_REFUSED;
 		}
-		if (c->moves && group_is_removed(&group)) {
+		if (c->moves && group_is_removed(c->ctl->nl, &group)) {
 			fail("this node was removed from group \"%s\"", c->group);
 			return EXIT_REFUSED;
 		}

@@ -175,10 +175,12 @@ int group_remove(struct ctl *ctl, const char *name, const char *journal)
  * Is the log only in this node's memory? After a removal or a recovery, the members no longer show
  * this node that they have it, and the kernel's text says to delete the group.
  */
-static bool group_would_lose_log(const struct paxosnl_group *group)
+static bool group_would_lose_log(const struct paxosnl *nl, const struct paxosnl_group *group)
 {
+	const uint32_t cause = group_cause(nl, group);
+
 	return (group->store == PAXOS_STORE_VOLATILE || group->state == PAXOS_STATE_FAILED) &&
-	       !group_is_removed(group) && !(group->why && strstr(group->why, "was recovered on"));
+	       cause != PAXOS_CAUSE_REMOVED && cause != PAXOS_CAUSE_SUPERSEDED;
 }
 
 /* Delete @group, unless that may destroy the last copy of its log. */
@@ -189,7 +191,7 @@ static int group_remove_spare(struct ctl *ctl, const char *name, const struct pa
 	int rc = EXIT_DONE;
 
 	snprintf(journal, sizeof(journal), "%s", group->journal_file ? : "");
-	if (!force && group_would_lose_log(group))
+	if (!force && group_would_lose_log(ctl->nl, group))
 		rc = copies_allow_deletion(ctl, name, false);
 	return rc ? : group_remove(ctl, name, journal);
 }

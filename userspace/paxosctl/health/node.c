@@ -15,31 +15,32 @@
 #define SLOW_MS		100	/* warn if the last write to the journal took this long */
 #define RECENT_MS	300000	/* and of drops for this long */
 
-/* Only the kernel's text tells these causes apart. The first that fits counts. */
-static enum finding_kind why_kind(const struct paxosnl_group *group)
+static enum finding_kind kind_of(uint32_t cause)
 {
-	static const struct {
-		const char *words;
-		enum finding_kind kind;
-	} causes[] = {
-		{ "was removed", IS_REMOVED },
-		{ "too many voters", IS_MAJORITY_LOST },
-		{ "recovered on another", IS_SUPERSEDED },
-		{ "another identity", IS_JOURNAL_BAD },
-		{ "has not started", IS_NOT_FOUNDED },
-		{ "have adopted", IS_NOT_FOUNDED },
-		{ "has restarted", IS_RESTARTED },
-		{ "is reading", IS_READING },
-		{ "has not ended", IS_DISK_HANGS },
-		{ "cloned", IS_JOURNAL_FAILED },
-		{ "replace it", IS_JOURNAL_BAD },
-	};
-	size_t i;
-
-	for (i = 0; group->why && i < ARRAY_SIZE(causes); i++)
-		if (strstr(group->why, causes[i].words))
-			return causes[i].kind;
-	return group->state == PAXOS_STATE_FAILED ? IS_JOURNAL_FAILED : IS_NO_VOTE;
+	switch (cause) {
+	case PAXOS_CAUSE_NOT_STARTED:
+		return IS_NOT_FOUNDED;
+	case PAXOS_CAUSE_READING:
+		return IS_READING;
+	case PAXOS_CAUSE_RESTARTED:
+		return IS_RESTARTED;
+	case PAXOS_CAUSE_REMOVED:
+		return IS_REMOVED;
+	case PAXOS_CAUSE_MAJORITY_LOST:
+		return IS_MAJORITY_LOST;
+	case PAXOS_CAUSE_SUPERSEDED:
+		return IS_SUPERSEDED;
+	case PAXOS_CAUSE_OTHER_IDENTITY:
+	case PAXOS_CAUSE_JOURNAL_BAD:
+		return IS_JOURNAL_BAD;
+	case PAXOS_CAUSE_JOURNAL_FAILED:
+	case PAXOS_CAUSE_CLONED:
+		return IS_JOURNAL_FAILED;
+	case PAXOS_CAUSE_JOURNAL_HANGS:
+		return IS_DISK_HANGS;
+	default:
+		return IS_NO_VOTE;
+	}
 }
 
 /* An election is no fault. But a host with many groups must not wait at each of them. */
@@ -81,7 +82,7 @@ static bool has_sandbox_fault(const char *file)
 void check_node(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
-	const enum finding_kind kind = why_kind(g);
+	const enum finding_kind kind = kind_of(group_cause(h->ctl->nl, g));
 
 	/* A learner always has a reason, which is no fault unless it names another cause. */
 	if (g->state == PAXOS_STATE_VOTING ? !!g->why :

@@ -89,7 +89,7 @@ static bool claimant_is_removed(struct claimant *c)
 {
 	struct paxosnl_group g;
 	const bool removed = c->ctl->nl && !paxosnl_group_get(c->ctl->nl, c->group, &g) &&
-			     group_is_removed(&g);
+			     group_is_removed(c->ctl->nl, &g);
 
 	if (removed)
 		fail("this node was removed from \"%s\": run the command on a member", c->group);

@@ -306,7 +306,8 @@ static bool follow_is_removed(const struct follow *follow)
 {
 	struct paxosnl_group g;
 
-	return !paxosnl_group_get(follow->ctl->nl, follow->group, &g) && group_is_removed(&g);
+	return !paxosnl_group_get(follow->ctl->nl, follow->group, &g) &&
+	       group_is_removed(follow->ctl->nl, &g);
 }
 
 /* @events is NULL if the command has a watch. */

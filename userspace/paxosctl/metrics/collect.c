@@ -208,7 +208,7 @@ static void collect_state(struct collection *c, const struct paxosnl_group *g)
 		snprintf(labels, sizeof(labels), ",state=\"%s\"", paxosnl_state_name(state));
 		sample(c, STATE, labels, state == g->state);
 	}
-	sample(c, REMOVED, "", group_is_removed(g));
+	sample(c, REMOVED, "", group_is_removed(c->nl, g));
 	sample(c, VOTERS, "", g->voters);
 	sample(c, DECIDED, "", g->prefix);
 	sample(c, TRIMMED, "", g->trim);

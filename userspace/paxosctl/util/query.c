@@ -3,8 +3,8 @@
  * Facts about a group that several commands need.
  */
 #include <errno.h>
-#include <string.h>
 
+#include "netlink/nl.h"
 #include "paxosctl.h"
 
 /**
@@ -47,10 +47,16 @@ bool group_filling(const struct paxosnl_group *group)
 	return group->log_used > group->log_size / 4 * 3;
 }
 
-/* A removed node has the state of a learner. Only the kernel's text tells the two apart. */
-bool group_is_removed(const struct paxosnl_group *group)
+/* Returns @group->why as an enum paxos_cause, or 0. @group is the last one that @nl has got. */
+uint32_t group_cause(const struct paxosnl *nl, const struct paxosnl_group *group)
 {
-	return group->why && strstr(group->why, "was removed");
+	return group->why ? nl->cause : 0;
+}
+
+/* A removed node has the state of a learner. */
+bool group_is_removed(const struct paxosnl *nl, const struct paxosnl_group *group)
+{
+	return group_cause(nl, group) == PAXOS_CAUSE_REMOVED;
 }
 
 /* Has a request failed because its group is deleted, or is being deleted? */
