@@ -20,23 +20,9 @@ from gateway import PATIENCE, Gateway, Refused
 from ktap import wait_for
 from raw import PREFACE, connect, frame, is_closed, post, post_head
 from rpc import Rpc, methods
-from servers import Background, Etcd, Group, ask, etcdctl_line, events, ports, refuses
+from servers import Background, Etcd, Group, ask, certify, etcdctl_line, events, ports, refuses
 
 ALL = {"key": b"\0", "range_end": b"\0"}
-
-
-def certify(home, name, authority=None, expired=False):
-    """Make NAME.pem and NAME.key. Without an authority, this is one."""
-    signed = ["-CA", f"{authority}.pem", "-CAkey", f"{authority}.key", "-addext",
-              "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
-                    "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}", "-keyout",
-                    f"{name}.key", "-out", f"{name}.pem", *(signed if authority else [])],
-                   cwd=home, check=True, capture_output=True)
-    if expired:
-        subprocess.run(["openssl", "x509", "-in", f"{name}.pem", "-out", f"{name}.pem", "-key",
-                        f"{name}.key", "-days", "0"], cwd=home, check=True, capture_output=True)
-        time.sleep(1.1)
 
 
 def admits(url, home, authority, client):

@@ -11,6 +11,7 @@ import queue
 import signal
 import subprocess
 import tempfile
+import time
 
 import ktap
 from gateway import PATIENCE, Gateway, Refused, Stream
@@ -54,6 +55,7 @@ class Server:
     """paxos-kv at one node of a group."""
 
     is_ready = is_ready
+    program = "paxos-kv"
 
     def __init__(self, group, node, port):
         self.group, self.node, self.url = group, node, f"http://127.0.0.1:{port}"
@@ -64,8 +66,8 @@ class Server:
     def launch(self, *options, prefix=()):
         with open(self.log, "w") as log:
             self.process = subprocess.Popen(
-                [*prefix, "paxos-kv", "--data", self.data, "--listen", self.url, *options, "demo"],
-                env=self.group.env(self.node), stderr=log)
+                [*prefix, self.program, "--data", self.data, "--listen", self.url, *options,
+                 "demo"], env=self.group.env(self.node), stderr=log)
         self.rpc = Rpc(self.url)
 
     def start(self, *options, ready=True):
@@ -84,7 +86,7 @@ class Server:
         return self.rpc.call(method, **fields)
 
     def tool_line(self, *words):
-        return ["paxos-kv", *words, *([] if "--endpoint" in words else ["--endpoint", self.url])]
+        return [self.program, *words, *([] if "--endpoint" in words else ["--endpoint", self.url])]
 
     def tool(self, *words, status=0):
         return output(self.tool_line(*words), status)
@@ -96,10 +98,10 @@ class Server:
 class Group:
     """A sandbox with a server at each node. The servers have no privileges, as under their unit."""
 
-    def __init__(self, nodes=3, port=None, log_size="9M", start=True):
+    def __init__(self, nodes=3, port=None, log_size="9M", start=True, tool="paxosctl"):
         self.dir, self.starts = tempfile.TemporaryDirectory(), start
         self.servers = [Server(self, node, port or next(ports)) for node in range(1, nodes + 1)]
-        self.line = ["paxosctl", "sandbox", "nodes", str(nodes), "unprivileged",
+        self.line = [tool, "sandbox", "nodes", str(nodes), "unprivileged",
                      *(["log-size", log_size] if log_size else []), "--", "sh", "-c",
                      "env -0; echo; cat"]
 
@@ -185,7 +187,8 @@ def ask(server, method, **fields):
         try:
             return server.call(method, **fields)
         except Refused as error:
-            assert error.code == 14, error
+            if error.code != 14:
+                raise
 
     return wait_for(attempt)
 
@@ -208,6 +211,20 @@ def events(stream, count):
         assert not answer.get("canceled"), answer
         got += answer.get("events", [])
     return got
+
+
+def certify(home, name, authority=None, expired=False):
+    """Make NAME.pem and NAME.key. Without an authority, this is one."""
+    signed = ["-CA", f"{authority}.pem", "-CAkey", f"{authority}.key", "-addext",
+              "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                    "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}", "-keyout",
+                    f"{name}.key", "-out", f"{name}.pem", *(signed if authority else [])],
+                   cwd=home, check=True, capture_output=True)
+    if expired:
+        subprocess.run(["openssl", "x509", "-in", f"{name}.pem", "-out", f"{name}.pem", "-key",
+                        f"{name}.key", "-days", "0"], cwd=home, check=True, capture_output=True)
+        time.sleep(1.1)
 
 
 def etcdctl_line(url, *words):

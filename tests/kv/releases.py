@@ -1,0 +1,248 @@
+# SPDX-License-Identifier: GPL-2.0
+"""releases.py COMMIT=DIRECTORY...: today's paxos-kv in the place of an earlier one, and beside it.
+
+DIRECTORY has the programs of the release. It is empty if this tree lacks the commit.
+"""
+
+import json
+import os
+import pathlib
+import random
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+import ktap
+from draw import TTL, Draw
+from gateway import PATHS, PATIENCE, Gateway, Refused, encode
+from ktap import wait_for
+from servers import Group, ask, certify, events, output, ports, refuses
+
+TODAY = "paxos-kv"
+ALL = {"key": b"\0", "range_end": b"\0"}
+PAGES = ["/version", "/health", "/health?serializable=true", "/health?exclude=NOSPACE", "/livez",
+         "/livez/serializable_read", "/readyz", "/readyz?verbose", "/readyz/data_corruption",
+         "/readyz/serializable_read", "/readyz/linearizable_read", "/metrics"]
+USAGE = ["--help", "--version", "", "--none demo", "--show demo", "--listen a demo", "--set a=1",
+         "--set quota=1", "--max-connections 0 demo", "--cert a demo",
+         "--show --endpoint http://127.0.0.1:1"]
+
+
+def start(server, program, *options):
+    server.program = program
+    server.start(*options)
+
+
+def shapes(item, path=""):
+    """The place and the type of each field."""
+    yield f"{path} {type(item).__name__}"
+    for name, value in item.items() if isinstance(item, dict) else ():
+        yield from shapes(value, f"{path}.{name}")
+    for value in item if isinstance(item, list) else ():
+        yield from shapes(value, path + "[]")
+
+
+def route_facts(server, path, fields=None):
+    status, body = Gateway(server.url).request(path, None if fields is None else encode(fields))
+    yield f"{path}: status {status}"
+    if body.startswith(b"{"):
+        yield from shapes(json.loads(body), f"{path}: {status} ")
+
+
+def api_facts(server, prefix):
+    lease, key = {"ID": 7}, {"key": b"a", "prev_kv": True}
+    put = key | {"value": b"1", "lease": 7}
+    revision = server.call("Put", key=b"a")["header"]["revision"]
+    for method, fields in (
+            ("LeaseGrant", lease | {"TTL": TTL}), ("Put", put), ("Put", {}), ("Range", ALL),
+            ("Txn", {"success": [{"request_put": put}]}), ("LeaseKeepAlive", lease),
+            ("LeaseTimeToLive", lease | {"keys": True}), ("kv/lease/timetolive", lease),
+            ("LeaseLeases", {}), ("kv/lease/leases", {}), ("DeleteRange", key),
+            ("LeaseRevoke", lease), ("kv/lease/revoke", lease), ("Compact", {"revision": revision}),
+            ("Status", {}), ("Alarm", {}), ("MemberList", {})):
+        yield from route_facts(server, prefix + PATHS.get(method, method), fields)
+    stream = Gateway(server.url).watch(dict, start_revision=revision + 1, **key)
+    yield from shapes([stream.next(), stream.next()], "/v3/watch: ")
+    stream.close()
+
+
+def survey(program):
+    """List what a script or a monitor can rely on."""
+    for words in USAGE:
+        done = subprocess.run([program, *words.split()], capture_output=True, timeout=PATIENCE)
+        yield f"paxos-kv {words}: status {done.returncode}"
+    yield from re.findall(r"--[-a-z]+", output([program, "--help"]))
+    with Group(1, start=False) as group:
+        server = group[1]
+        start(server, program)
+        wait_for(lambda: server.call("MemberList")["members"][0].get("clientURLs"))
+        for prefix in "/v3/", "/v3beta/":
+            yield from api_facts(server, prefix)
+        for path in PAGES:
+            yield from route_facts(server, path)
+        for line in Gateway(server.url).request("/metrics")[1].decode().splitlines():
+            if not line.startswith("# HELP"):
+                yield line if line.startswith("#") else line.rsplit(" ", 1)[0]
+        yield from (f"--show: {line}" for line in server.tool("--show").splitlines())
+        server.call("Alarm", action=1, alarm=1, memberID=1)
+        yield from (f"NOSPACE {fact}" for path in PAGES for fact in route_facts(server, path))
+        server.stop()
+        yield f"store.mdb has the mode {server.file.stat().st_mode:o}"
+
+
+def routes_metrics_and_statuses_stay(old):
+    before, now = set(survey(old)), set(survey(TODAY))
+    assert {"--max-connections", "/v3beta/kv/put: 200 .prev_kv.key str", "--show: history 100000",
+            'paxos_kv_requests_total{method="Put"}', "NOSPACE /health: status 503"} <= before
+    assert before <= now, sorted(before - now)
+
+
+def options_work_with_commands_of_the_other_release(old):
+    with tempfile.TemporaryDirectory() as home, Group(1, start=False) as source:
+        certify(home, "ca")
+        certify(home, "a", "ca")
+        tls = [f"--ca={home}/ca.pem", f"--cert={home}/a.pem", f"--key={home}/a.key"]
+        origin = f"https://127.0.0.1:{next(ports)}"
+        start(source[1], old, "--listen", origin, *tls)
+        source[1].call("LeaseGrant", ID=7, TTL=TTL)
+        source[1].call("Put", key=b"a", value=bytes(70_000), lease=7)
+        for serves, commands in (TODAY, old), (old, TODAY):
+            with Group(1, start=False) as group:
+                server, url = group[1], f"https://127.0.0.1:{next(ports)}"
+                start(server, serves, "--listen", url, *tls, "--advertise", url, "--name", "alpha",
+                      "--insecure", "--max-connections", "64", "--progress-interval", "1")
+                line = [commands, "--endpoint", url, *tls]
+                load = [*line, "--import", origin, *("--from" + word[1:] for word in tls)]
+                output([*line, "--set", "quota=480M"])
+                output([*line, "--set", "history=77"])
+                output(load)
+                output(load, 2)
+                output([*line, "--drop-import"], 2)
+                assert {f"quota {480 << 20}", "history 77", "revision 2"} <= set(
+                    output([*line, "--show"]).splitlines())
+                assert server.call("Range", **ALL)["kvs"] == source[1].call("Range", **ALL)["kvs"]
+                wait_for(lambda: server.call("MemberList")["members"][0].get("name") == "alpha")
+                stream = server.rpc.watch(key=b"a", progress_notify=True)
+                assert stream.next()["created"] and stream.next()["header"]["revision"] == 2
+
+
+def write(draw, *servers):
+    """Send random changes. Many of them are invalid, which each server must see alike."""
+    for method in draw.random.choices(["Put", "Txn", "DeleteRange", "LeaseGrant", "LeaseRevoke",
+                                       "Compact"], [50, 30, 6, 8, 3, 1], k=150):
+        try:
+            answer = draw.pick(*servers).call(method, **getattr(draw, method)())
+            draw.revision = answer["header"]["revision"]
+        except Refused:
+            pass
+    ask(servers[0], "Put", key=b"last", value=draw.random.randbytes(40_000))
+
+
+def contents(server):
+    """All that a server has: settings, keys, their history, leases and alarms."""
+    keys = ask(server, "Range", **ALL)
+    shown = dict(line.split(" ", 1) for line in server.tool("--show").splitlines())
+    found = {name: int(shown[name])
+             for name in ("quota", "history", "used", "revision", "compacted")}
+    stream = server.rpc.watch(start_revision=max(found["compacted"], 0) + 1, **ALL)
+    changes = events(stream, 1)
+    while changes[-1]["kv"]["mod_revision"] < found["revision"]:
+        changes += events(stream, 1)
+    stream.close()
+    for lease in ask(server, "LeaseLeases").get("leases", []):
+        answer = ask(server, "LeaseTimeToLive", keys=True, **lease)
+        found[lease["ID"]] = answer["grantedTTL"], sorted(answer.get("keys", []))
+    return found | {"keys": keys["kvs"], "changes": changes,
+                    "cluster": keys["header"]["cluster_id"],
+                    "alarms": ask(server, "Alarm").get("alarms")}
+
+
+def check_equal(first, *others):
+    for other in others:
+        differ = {name: (str(first.get(name))[:200], str(other.get(name))[:200])
+                  for name in first | other if first.get(name) != other.get(name)}
+        assert not differ, differ
+
+
+def store_opens_after_an_upgrade_and_after_going_back(old):
+    """The log is trimmed, so only the file has the keys."""
+    draw = Draw(random.Random(1))
+    with Group(1, start=False) as group:
+        server = group[1]
+        start(server, old)
+        server.tool("--set", "quota=7M")
+        for program in TODAY, old, TODAY:
+            write(draw, server)
+            group.trim(1)
+            before = contents(server)
+            server.stop()
+            start(server, program)
+            check_equal(before, contents(server))
+            assert not re.search("rebuilding|loaded", server.said())
+            assert not list(server.data.glob("*.old*"))
+
+
+def replace(group, draw, node, program):
+    """This server begins without a store, after the log has lost what it lacks."""
+    server, others = group[node], [each for each in group.servers if each.node != node]
+    server.stop()
+    shutil.rmtree(server.data)
+    write(draw, *others)
+    group.trim(*(each.node for each in others), node)
+    start(server, program)
+    assert "loaded the snapshot" in server.said()
+    write(draw, *group.servers)
+    check_equal(*map(contents, group.servers))
+
+
+def snapshots_pass_both_ways(old, tool="paxosctl"):
+    draw = Draw(random.Random(2))
+    with Group(start=False, tool=tool) as group:
+        for server in group.servers:
+            start(server, old)
+        write(draw, *group.servers)
+        replace(group, draw, 3, TODAY)
+        for server in group[2], group[1]:
+            server.stop()
+            start(server, TODAY)
+            write(draw, *group.servers)
+        replace(group, draw, 3, old)
+
+
+def snapshots_pass_on_its_nodes_and_services(old):
+    """Between an installation and "module reload", the new server runs on the old module."""
+    snapshots_pass_both_ways(old, old.with_name("paxosctl"))
+
+
+def expiry_compaction_and_quota_are_applied_alike(old):
+    for programs in (old, TODAY), (TODAY, old):
+        with Group(2, start=False) as group:
+            one, two = group.servers
+            for server, program in zip(group.servers, programs):
+                start(server, program)
+            one.tool("--set", "history=10")
+            two.tool("--set", "quota=1M")
+            lease = ask(two, "LeaseGrant", TTL=4)["ID"]
+            ask(two, "Put", key=b"leased", lease=lease)
+            wait_for(lambda: "kvs" not in ask(one, "Range", key=b"leased"))
+            refuses(11, None, wait_for, lambda: not (
+                ask(one, "Put", key=b"a") and ask(two, "Range", key=b"a", revision=2)))
+            one.tool("--set", "history=0")
+            ask(one, "Put", key=b"a")
+            refuses(8, None, wait_for, lambda: not ask(two, "Put", key=b"b", value=bytes(300_000)))
+            check_equal(contents(one), contents(two))
+
+
+for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
+    for case in (routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
+                 store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
+                 snapshots_pass_on_its_nodes_and_services,
+                 expiry_compaction_and_quota_are_applied_alike):
+        if re.search(os.environ["CASE"], case.__name__):
+            with ktap.case(f"{release}: {case.__name__}"):
+                if not directory:
+                    raise ktap.Skip("this tree lacks the commit; use a full clone")
+                case(pathlib.Path(directory, "paxos-kv"))
+ktap.end()
