@@ -172,13 +172,13 @@ def e5_watch_gets_whole_revisions_once_and_in_order():
 def e5_slow_watcher_is_cancelled_and_delays_no_other():
     with Group(1) as group:
         server = group[1]
+        server.tool("--set", "quota=4M")
         slow = [Rpc(server.url).watch(read=False, start_revision=2, key=b"a", prev_kv=both)
                 for both in (False, True)]
         quick = server.rpc.watch(start_revision=2, key=b"a")
         for number in range(2, 82):
             server.call("Put", key=b"a", value=bytes(300_000))
             assert events(quick, 1)[0]["kv"]["mod_revision"] == number
-        server.call("Compact", revision=81)
         for stream in slow:
             stream.listen()
             got = []
@@ -211,7 +211,7 @@ def e5_watch_never_loses_the_previous_values():
         # The store compacts at once, because the old values take most of the quota.
         server.call("DeleteRange", **ALL)
         answer = stream.next()
-        assert answer.get("canceled") or all("prev_kv" in event for event in answer["events"])
+        assert ["prev_kv" in event for event in answer["events"]] == [True] * 36
 
 
 def e6_progress_follows_events_and_is_below_no_start():

@@ -143,6 +143,7 @@ struct call *call_open(struct conn *conn)
 
 void call_close(struct call *c)
 {
+	c->ended = true;
 	call_server->gone(c);
 	LIST_REMOVE(c, link);
 	set_want(c, WANTS_NOTHING);
@@ -152,7 +153,6 @@ void call_close(struct call *c)
 	buffer_free(&c->out);
 	recount(c);
 	c->conn = NULL;
-	c->ended = true;
 	free(c->path);
 	free(c->message);
 	if (!c->holds)
@@ -167,7 +167,7 @@ void call_hold(struct call *c)
 /* A watch outlasts its input. Any other stream ends after the last answer. */
 static void end_if_done(struct call *c)
 {
-	if (c->is_stream && c->input_ended && !c->holds && !c->watches)
+	if (c->is_stream && c->input_ended && !c->holds && !c->job)
 		call_fail(c, ERR_NONE);
 }
 
@@ -371,16 +371,13 @@ void call_input_end(struct call *c)
 
 void call_sent(struct call *c, size_t length)
 {
-	const bool was_full = c->out.length >= CALL_BACKLOG;
-
 	buffer_consume(&c->out, length);
 	if (!c->out.length)
 		buffer_free(&c->out);
 	c->unread_since = 0;
 	recount(c);
 	c->conn->read_in = ticks;
-	if ((was_full && c->out.length < CALL_BACKLOG) ||
-	    (c->wants == WANTS_READER && (c->out.length < CALL_SHORT || call_collects(c))))
+	if (c->wants == WANTS_READER && (c->out.length < CALL_SHORT || call_collects(c)))
 		offer_room(c);
 }
 

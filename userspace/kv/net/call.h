@@ -9,7 +9,6 @@
 #include "conn.h"
 #include "json.h"
 
-#define CALL_BACKLOG	MIB	/* a stream with more unsent bytes gets no events */
 #define CALL_SHORT	(16 * KIB)	/* a message up to this length never waits for longer ones */
 #define CALL_CHUNK_MAX	(8 * MIB)	/* a longer message may get several chunks of HTTP/1.1 */
 #define CALL_STREAMS_MAX 1024	/* of Watch and LeaseKeepAlive on one connection */
@@ -38,7 +37,7 @@ struct call {
 	const ProtobufCMessageDescriptor *takes, *gives;
 	bool is_stream;
 	const struct method *method;
-	struct watch_stream *watches;
+	struct job *job;		/* a stream has one for its watches */
 
 	struct buffer in;
 	struct json_scan scan;

@@ -37,7 +37,6 @@ struct conn {
 	size_t unsent;				/* memory for the output of its calls */
 	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
-	uint64_t served_at;			/* of the last read that had waited */
 	uint64_t read_in;			/* the last tick in which a call has sent */
 	bool dirty;				/* conns_flush() has work here */
 	bool input_ended;			/* the client may still read */

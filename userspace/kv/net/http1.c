@@ -259,7 +259,7 @@ static bool http1_output(struct conn *c)
 		c->paused = x->later.length > PIPELINE_MAX;
 	}
 	/* A client that has shut down its side gets the answer, but a watch would never end. */
-	if (c->input_ended && (!x->has_request || x->call->watches))
+	if (c->input_ended && (!x->has_request || (x->call->is_stream && x->call->job)))
 		return false;
 	return !x->call || !x->call->aborted;
 }

@@ -63,8 +63,10 @@ static void make_directory(char *path)
 
 static void take_store(struct store *s)
 {
-	if (server.store)
+	if (server.store) {
+		holds_move(server.store, s);
 		store_close(server.store);
+	}
 	server.store = s;
 	s->hooks = &hooks;
 	expiry_restart();

@@ -320,7 +320,7 @@ void group_tick(void)
 	if (paxosnl_log_stalled(server.log))
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
-	if (server.now >= commit_at)
+	if (server.now >= commit_at && !compaction_is_due(server.store))
 		commit();
 }
 

@@ -238,7 +238,7 @@ static void take_message(struct call *call, struct bytes message)
 	arena_free(&arena);
 }
 
-const struct call_server methods_server = { begin, take_message, watch_drained, watch_gone };
+const struct call_server methods_server = { begin, take_message, job_resume, job_end };
 
 void header_add(struct buffer *out, int64_t revision)
 {

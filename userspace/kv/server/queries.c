@@ -5,26 +5,21 @@
 
 #include "server.h"
 
-static enum error unfinished(void)
+static enum error txn_query(const void *request, struct answer *a)
 {
-	return server.store->state.importing ? ERR_IMPORTING : ERR_NONE;
-}
-
-void range_serve(struct call *call, const void *request)
-{
-	answer_send(call, unfinished() ? : range_read(server.store, request, answer_begin()));
+	return txn_apply(server.store, request, a);
 }
 
 void txn_serve(struct call *call, const void *request)
 {
-	answer_send(call, unfinished() ? : txn_apply(server.store, request, answer_begin()));
+	query_serve(call, request, txn_query);
 }
 
-void time_to_live_serve(struct call *call, const void *request)
+static enum error time_to_live_query(const void *request, struct answer *a)
 {
 	const Kv__TimeToLive *r = request;
 	const struct lease *l = lease_find(server.store, r->id);
-	struct buffer *out = &answer_begin()->bytes, keys = { NULL };
+	struct buffer *out = &a->bytes, keys = { NULL };
 	const uint64_t now = clock_now();
 	size_t i;
 
@@ -33,10 +28,16 @@ void time_to_live_serve(struct call *call, const void *request)
 	wire_int(out, F_LEASE_GRANTED, l ? l->ttl : 0);
 	if (l && r->keys)
 		lease_keys(l, &keys);
-	for (i = 0; i < keys.length / sizeof(struct key *); i++)
+	for (i = 0; i < keys.length / sizeof(struct key *) && !answer_is_full(a); i++)
 		wire_bytes(out, F_LEASE_KEYS, key_name(((struct key **)keys.data)[i]));
+	a->visits += keys.length / sizeof(struct key *);
 	buffer_free(&keys);
-	answer_send(call, unfinished());
+	return ERR_NONE;
+}
+
+void time_to_live_serve(struct call *call, const void *request)
+{
+	query_serve(call, request, time_to_live_query);
 }
 
 static void add_to_list(struct buffer *out, const void *message)
@@ -47,18 +48,22 @@ static void add_to_list(struct buffer *out, const void *message)
 	wire_close(out, opened);
 }
 
-void leases_serve(struct call *call, const void *request)
+static enum error leases_query(const void *request, struct answer *a)
 {
-	struct buffer *out = &answer_begin()->bytes;
 	Kv__LeaseId status = KV__LEASE_ID__INIT;
 	const struct lease *l;
 
 	(void)request;
-	for (l = expiry_next(NULL); l; l = expiry_next(l)) {
+	for (l = expiry_next(NULL); l && !answer_is_full(a); l = expiry_next(l)) {
 		status.id = l->id;
-		add_to_list(out, &status);
+		add_to_list(&a->bytes, &status);
 	}
-	answer_send(call, unfinished());
+	return ERR_NONE;
+}
+
+void leases_serve(struct call *call, const void *request)
+{
+	query_serve(call, request, leases_query);
 }
 
 /* The members talk through the kernel, so a peer's URL only names its node. */

@@ -9,8 +9,7 @@
 #include "server.h"
 
 #define BARRIERS_MAX	4	/* in flight */
-#define TURN_VISITS	65536	/* after which the reads wait for the next turn of the loop */
-#define UNSENT_MAX	(8 * MIB)	/* with more, a connection's reads wait for its client */
+#define TURN_VISITS	4096	/* after which the reads wait for the next turn of the loop */
 #define PROBE_TICKS	(SECOND / TICK)
 
 struct read {
@@ -24,7 +23,7 @@ struct read {
 };
 
 static TAILQ_HEAD(, read) reads = TAILQ_HEAD_INITIALIZER(reads);
-static size_t count, bytes, spent;
+static size_t spent;
 
 /* The number of each barrier in flight, 0 = none. */
 static uint64_t flying[BARRIERS_MAX];
@@ -45,22 +44,14 @@ void reads_charge(const struct answer *a)
 	spent += a->visits + a->bytes.length / 128;
 }
 
-static bool client_has_room(const struct call *call)
-{
-	return call->ended || call->is_stream || call->conn->unsent < UNSENT_MAX;
-}
-
 void read_add(struct call *call, struct arena *arena, const void *request, bool linearizable,
 	      read_cb serve, read_cb expired)
 {
 	struct read *r;
 
 	/* The requests of a stream keep their order. */
-	if (!linearizable && server.serving && !call->holds && spent < TURN_VISITS &&
-	    client_has_room(call))
+	if (!linearizable && server.serving && !call->holds && spent < TURN_VISITS)
 		return serve(call, request);
-	if (count >= WAITING_MAX || bytes + arena->size > WAITING_BYTES)
-		return call_fail(call, ERR_BUSY);
 	if (linearizable)
 		reads_want_barrier();
 	r = reallocate(NULL, sizeof(*r));
@@ -72,15 +63,11 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 	*arena = (struct arena){ NULL };
 	call_hold(call);
 	TAILQ_INSERT_TAIL(&reads, r, link);
-	count++;
-	bytes += r->arena.size;
 }
 
 static void read_end(struct read *r, read_cb cb)
 {
 	TAILQ_REMOVE(&reads, r, link);
-	count--;
-	bytes -= r->arena.size;
 	if (!r->call->ended && cb)
 		cb(r->call, r->request);
 	else if (!r->call->ended)
@@ -130,7 +117,7 @@ bool reads_confirmed(uint64_t *silence)
 
 static struct read *first_due(struct read *r)
 {
-	while (r && (r->barrier > reached || !client_has_room(r->call)))
+	while (r && r->barrier > reached)
 		r = TAILQ_NEXT(r, link);
 	return r;
 }
@@ -147,17 +134,13 @@ void reads_serve(void)
 
 	for (spent = 0; server.serving && spent < TURN_VISITS && (r = first_due(later));) {
 		later = TAILQ_NEXT(r, link);
-		if (r->call->conn)
-			r->call->conn->served_at = server.now;
 		read_end(r, r->serve);
 	}
 }
 
-/* The read waits only for its turn, and its client still takes the earlier answers. */
-static bool is_queued(const struct read *r, uint64_t now)
+static bool waits_for_group(const struct read *r)
 {
-	return server.serving && r->barrier <= reached && !r->call->ended &&
-	       now - r->call->conn->served_at < REQUEST_TIME;
+	return !server.serving || r->barrier > reached;
 }
 
 static void reads_expire(uint64_t now)
@@ -166,7 +149,7 @@ static void reads_expire(uint64_t now)
 
 	for (r = TAILQ_FIRST(&reads); r && r->deadline <= now; r = later) {
 		later = TAILQ_NEXT(r, link);
-		if (!is_queued(r, now))
+		if (waits_for_group(r))
 			read_end(r, r->expired);
 	}
 }

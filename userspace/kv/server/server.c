@@ -29,6 +29,11 @@ static void tick(void)
 	conns_tick(server.now);
 }
 
+static bool has_dead_records(void)
+{
+	return server.store && compaction_is_due(server.store);
+}
+
 void server_turn(int timeout)
 {
 	const uint64_t until_tick = next_tick - MIN(server.now, next_tick);
@@ -39,11 +44,13 @@ void server_turn(int timeout)
 		tick();
 	group_step();
 	reads_serve();
-	watches_catch_up();
+	jobs_run();
 	conns_flush();
 	calls_offer_room();
+	if (has_dead_records())
+		compaction_step(server.store);
 	/* Sending may have made room for answers, or have let HTTP/1.1 read its next request. */
-	has_backlog = reads_can_serve() || watches_can_catch_up() ||
+	has_backlog = reads_can_serve() || jobs_are_due() || has_dead_records() ||
 		      (server.has_work && server.log);
 }
 

@@ -109,7 +109,6 @@ void answer_send(struct call *call, enum error error);
 void methods_print_counts(struct buffer *out);
 
 /* queries.c: the methods that only read */
-void range_serve(struct call *call, const void *request);
 void txn_serve(struct call *call, const void *request);
 void time_to_live_serve(struct call *call, const void *request);
 void leases_serve(struct call *call, const void *request);
@@ -118,17 +117,44 @@ void alarms_serve(struct call *call, const void *request);
 void status_serve(struct call *call, const void *request);
 void show_serve(struct call *call, const void *request);
 
+/* lists.c */
+typedef enum error (*query_cb)(const void *request, struct answer *a);
+
+/* May run @query twice. It should stop when its answer is full. */
+void query_serve(struct call *call, const void *request, query_cb query);
+void range_serve(struct call *call, const void *request);
+
+/* jobs.c */
+#define STEP_VISITS	2048
+
+/* May use the empty @part, and counts its work there. Returns true if there is more to do. */
+typedef bool (*step_cb)(struct job *job, struct answer *part, size_t room);
+
+/* The work for one call. It ends with the call. */
+struct job {
+	TAILQ_ENTRY(job) link;
+	struct job_queue *queue;	/* NULL = it has no work, or its call has no room */
+	struct call *call;
+	step_cb step;
+	void (*free)(struct job *job);
+};
+
+/* The job has new work, which may be short. */
+void job_wake(struct job *job);
+void job_resume(struct call *call);
+void job_end(struct call *call);
+/* Lets this turn of the loop do more work. */
+void jobs_allow(uint64_t visits);
+bool jobs_are_due(void);
+void jobs_run(void);
+
 /* pages.c */
 void page_serve(struct call *call);
 void page_text(struct call *call, unsigned int status, const char *text);
 
 /* watch.c */
 void watch_serve(struct call *call, const void *request);
-void watch_drained(struct call *call);
-void watch_gone(struct call *call);
 void watches_changed(void);
-bool watches_can_catch_up(void);
-void watches_catch_up(void);
 /* The store was replaced by a later one, and had @revision before. */
 void watches_resume(int64_t revision);
 void watches_end(void);

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Watches. One that is up to date gets each revision as it is made, and is found by an interval
- * tree. Any other is behind: it only has the number of its next revision, and reads the store's
- * changes whenever its client has room. So a slow client costs no memory and loses no event, until
- * a compaction cancels its watch, or call.c ends its stream (E5).
+ * Watches. One that is up to date waits in an interval tree. A change of its keys puts it behind:
+ * it then holds its next revision, and the job of its stream sends its events as the client takes
+ * them. So a slow client loses no event until the store drops that hold, which cancels the watch,
+ * or until call.c ends its stream (E5).
  */
 #include <stdlib.h>
 
 #include "server.h"
+#include "store/events.h"
 
 #define WATCH_BYTES_MAX	(64 * MIB)	/* of all watches with their keys */
-#define PUSH_MAX	(32 * MIB)	/* of events for a revision; further watches fall behind */
-#define STEP_VISITS	4096		/* in the changes, for each turn of the loop */
+#define WRITE_VISITS	(6 * STEP_VISITS)	/* suffice for a batch that one step has measured */
 #define NO_WATCH	(-1)
 
-enum watch_state { UP_TO_DATE, BEHIND, COMPACTED };
+enum watch_state { INACTIVE, UP_TO_DATE, BEHIND };
 
 struct watch {
 	struct node by_id, by_key;
@@ -27,31 +27,31 @@ struct watch {
 	int64_t id;
 	int64_t start;			/* as requested */
 	int64_t next;			/* it has had, or does not want, the earlier revisions */
-	struct bytes key, end;		/* an empty @end is above all keys */
-	struct buffer events;		/* encoded, for the next response */
-	bool no_put, no_delete, previous, fragment, progress;
+	struct interest wants;
+	struct hold hold;		/* while it is behind */
+	bool progress;
 	bool quiet;			/* it has had no event in this interval of progress */
 	uint8_t bytes[];
 };
 
+struct request {
+	STAILQ_ENTRY(request) link;
+	struct arena arena;
+	const Kv__Watch *message;
+};
+
 struct watch_stream {
 	LIST_ENTRY(watch_stream) link;
-	TAILQ_ENTRY(watch_stream) runnable_link;
-	struct call *call;
+	struct job job;
 	struct tree watches;
 
 	TAILQ_HEAD(, watch) behind;
+	STAILQ_HEAD(, request) requests;	/* they have come while it was busy */
+	struct batch batch;
 	int64_t next_id;
 	uint64_t progress_at;
-	bool runnable;
+	bool busy;		/* @batch, of the first of @behind, must be sent next */
 	bool owes_progress;
-};
-
-/* One change, on its way to the watches. */
-struct change {
-	const struct key *key;
-	struct record record;	/* empty until a watch needs it */
-	struct version at;
 };
 
 static struct watch *watch_by_key(const struct node *n)
@@ -68,7 +68,7 @@ static int compare_keys(const void *watch, const struct node *n)
 {
 	const struct watch *a = watch, *b = watch_by_key(n);
 
-	return bytes_compare(a->key, b->key) ? : (a > b) - (a < b);
+	return bytes_compare(a->wants.key, b->wants.key) ? : (a > b) - (a < b);
 }
 
 static int compare_ids(const void *id, const struct node *n)
@@ -78,14 +78,14 @@ static int compare_ids(const void *id, const struct node *n)
 
 static bool ends_above(const struct watch *w, struct bytes key)
 {
-	return !w->end.length || bytes_compare(w->end, key) > 0;
+	return interest_ends_above(&w->wants, key);
 }
 
 static const struct watch *wider(const struct watch *w, const struct node *child)
 {
 	const struct watch *other = child ? watch_by_key(child)->widest : w;
 
-	return w->end.length && ends_above(other, w->end) ? other : w;
+	return w->wants.end.length && ends_above(other, w->wants.end) ? other : w;
 }
 
 static void find_widest(struct node *n)
@@ -97,14 +97,21 @@ static void find_widest(struct node *n)
 
 static struct tree by_key = { .compare = compare_keys, .update = find_widest };
 static LIST_HEAD(, watch_stream) streams;
-static TAILQ_HEAD(, watch_stream) runnable = TAILQ_HEAD_INITIALIZER(runnable);
 static SLIST_HEAD(, watch) touched;
-static size_t watch_bytes, pushed, n_behind;
+static size_t watch_bytes, n_watches, n_behind;
 static struct buffer response;
 
 static int64_t revision(void)
 {
 	return server.store->state.revision;
+}
+
+/* The lowest one at which a watch may start. */
+static int64_t oldest_revision(void)
+{
+	const Kv__State *state = &server.store->state;
+
+	return MAX(state->compacted, state->imported ? state->imported + 1 : -1);
 }
 
 static void response_begin(int64_t id, int64_t header_revision)
@@ -115,128 +122,71 @@ static void response_begin(int64_t id, int64_t header_revision)
 
 static void response_send(struct watch_stream *s)
 {
-	call_send(s->call, buffer_bytes(&response));
+	call_send(s->job.call, buffer_bytes(&response));
 	buffer_clear(&response);
 }
 
-static bool has_room(const struct watch_stream *s)
+/* Returns false if the store lacks what the watch needs next. */
+static bool hold_next(struct watch *w)
 {
-	return !s->call->ended && s->call->out.length < CALL_BACKLOG;
-}
-
-static void schedule(struct watch_stream *s)
-{
-	if (s->runnable || TAILQ_EMPTY(&s->behind) || !has_room(s))
-		return;
-	s->runnable = true;
-	TAILQ_INSERT_TAIL(&runnable, s, runnable_link);
+	return w->next > server.store->state.imported &&
+	       hold_set(&w->hold, server.store, interest_needs(&w->wants, w->next));
 }
 
 static void set_state(struct watch *w, enum watch_state state)
 {
+	if (w->state == UP_TO_DATE)
+		tree_remove(&by_key, w);
 	if (w->state == BEHIND)
 		TAILQ_REMOVE(&w->stream->behind, w, link);
-	if (state == BEHIND)
-		TAILQ_INSERT_TAIL(&w->stream->behind, w, link);
 	n_behind = n_behind + (state == BEHIND) - (w->state == BEHIND);
 	w->state = state;
-	schedule(w->stream);
+	if (state == UP_TO_DATE)
+		tree_insert(&by_key, w, &w->by_key);
+	if (state != BEHIND)
+		return hold_drop(&w->hold);
+	TAILQ_INSERT_TAIL(&w->stream->behind, w, link);
+	hold_next(w);
+	job_wake(&w->stream->job);
 }
 
-/* Count the bytes of the first events that fit into one fragment. There is at least one. */
-static size_t fragment_length(struct bytes events)
+static void go_on_at(struct watch *w, int64_t next)
 {
-	struct bytes rest = events;
-	size_t length = 0;
-	struct field f;
-
-	while (wire_next(&rest, &f) &&
-	       (!length || response.length + events.length - rest.length + 2 < MESSAGE_MAX))
-		length = events.length - rest.length;
-	return length;
+	w->next = next;
+	set_state(w, next <= revision() ? BEHIND : UP_TO_DATE);
 }
 
-static void send_events(struct watch *w)
+static void find_touched(const struct node *n, struct bytes key)
 {
-	struct bytes rest = buffer_bytes(&w->events);
-	size_t length;
-
-	while (rest.length) {
-		response_begin(w->id, revision());
-		length = w->fragment ? fragment_length(rest) : rest.length;
-		buffer_add(&response, rest.data, length);
-		rest = (struct bytes){ rest.data + length, rest.length - length };
-		wire_uint(&response, F_WATCH_FRAGMENT, !!rest.length);
-		response_send(w->stream);
-		w->quiet = false;
-	}
-	buffer_free(&w->events);
-}
-
-/* As in etcd, an event lacks the previous value if the revision before it is compacted. */
-static void add_event(struct watch *w, const struct record *r, const struct key *k)
-{
-	const struct version *previous = NULL;
-	size_t opened;
-
-	if (r->version ? w->no_put : w->no_delete)
-		return;
-	if (w->previous && r->created != r->modified && r->modified > server.store->state.compacted)
-		previous = key_at(k ? : key_find(server.store, r->key), r->modified - 1);
-	opened = wire_open(&w->events, F_WATCH_EVENTS);
-	wire_uint(&w->events, F_EVENT_TYPE, r->version ? 0 : KV__EVENT__TYPE__DELETE);
-	wire_bytes(&w->events, F_EVENT_KV, r->encoded);
-	if (previous)
-		wire_bytes(&w->events, F_EVENT_PREVIOUS, version_read(server.store, previous));
-	wire_close(&w->events, opened);
-}
-
-static void push_to(struct watch *w, struct change *c)
-{
-	const size_t before = w->events.length;
-
-	if (w->state != UP_TO_DATE || w->next > c->at.revision)
-		return;
-	if (pushed > PUSH_MAX || !has_room(w->stream)) {
-		buffer_free(&w->events);
-		w->next = c->at.revision;
-		return set_state(w, BEHIND);
-	}
-	if (!c->record.encoded.length)
-		record_decode(version_read(server.store, &c->at), &c->record);
-	add_event(w, &c->record, c->key);
-	if (!before && w->events.length)
-		SLIST_INSERT_HEAD(&touched, w, touched);
-	pushed += w->events.length - before;
-}
-
-static void push_below(const struct node *n, struct change *c)
-{
-	const struct bytes key = key_name(c->key);
-
 	for (; n && ends_above(watch_by_key(n)->widest, key); n = n->right) {
-		push_below(n->left, c);
-		if (bytes_compare(watch_by_key(n)->key, key) > 0)
+		struct watch *w = watch_by_key(n);
+
+		find_touched(n->left, key);
+		if (bytes_compare(w->wants.key, key) > 0)
 			return;
-		if (ends_above(watch_by_key(n), key))
-			push_to(watch_by_key(n), c);
+		if (ends_above(w, key) && w->next <= revision())
+			SLIST_INSERT_HEAD(&touched, w, touched);
 	}
 }
 
 void watches_changed(void)
 {
-	const struct buffer *changed = &server.store->changed;
-	const struct key *const *keys = (void *)changed->data;
+	const struct change *c;
+	uint64_t visits = 0;
 	struct watch *w;
-	uint32_t i;
 
-	pushed = 0;
-	for (i = 0; by_key.root && i < changed->length / sizeof(*keys); i++)
-		push_below(by_key.root, &(struct change){ keys[i], .at = { revision(), i } });
-	while ((w = SLIST_FIRST(&touched))) {
-		SLIST_REMOVE_HEAD(&touched, touched);
-		send_events(w);
+	if (!n_watches)
+		return;
+	for (c = changes_from(server.store, revision()); c < changes_end(server.store); c++) {
+		visits += READ_VISITS + version_visits(&c->version);
+		find_touched(by_key.root, key_name(c->key));
+		while ((w = SLIST_FIRST(&touched))) {
+			SLIST_REMOVE_HEAD(&touched, touched);
+			go_on_at(w, revision());
+		}
 	}
+	/* Writers wait for this work, so they do not outrun a watch. Events have two values. */
+	jobs_allow(2 * visits * n_behind);
 }
 
 /* E6: progress promises that the watch has had all its events up to the revision. */
@@ -261,11 +211,15 @@ static void pay_progress(struct watch_stream *s)
 }
 
 /* The id stays in use until the client cancels it. E8: a client of JSON may not read the cancel. */
-static void cancel_compacted(struct watch *w, int64_t oldest)
+static void cancel_compacted(struct watch *w)
 {
-	struct call *call = w->stream->call;
+	struct call *call = w->stream->job.call;
+	const int64_t oldest = oldest_revision();
 
-	set_state(w, COMPACTED);
+	if (call->owed || w->stream->batch.follows_fragment)
+		return call_fail(call, ERR_SLOW_CLIENT);
+	w->stream->busy = false;
+	set_state(w, INACTIVE);
 	response_begin(w->id, 0);
 	wire_uint(&response, F_WATCH_CANCELED, !!oldest);
 	wire_int(&response, F_WATCH_COMPACTED, oldest);
@@ -276,70 +230,47 @@ static void cancel_compacted(struct watch *w, int64_t oldest)
 	}
 }
 
-struct reading {
-	struct watch *watch;
-	size_t *visits;
-};
-
-/* Ends only between two revisions. */
-static bool read_change(const struct label *label, struct bytes encoded, void *data)
+/* E6: some clients resume after the header's revision, so no event up to it may be owed. */
+static void begin_events(struct watch *w, const struct batch *b, struct buffer *out)
 {
-	const int64_t changed = (int64_t)label_major(label);
-	const struct reading *reading = data;
-	struct watch *w = reading->watch;
-	const size_t before = w->events.length;
-	struct record r;
-
-	if (changed >= w->next && *reading->visits >= STEP_VISITS)
-		return false;
-	w->next = changed + 1;
-	record_decode(encoded, &r);
-	if (bytes_compare(w->key, r.key) <= 0 && ends_above(w, r.key))
-		add_event(w, &r, NULL);
-	*reading->visits += 1 + MAX(encoded.length, w->events.length - before) / 128;
-	return true;
+	header_add(out, b->end.revision - !b->is_fragment);
+	wire_int(out, F_WATCH_ID, w->id);
+	wire_uint(out, F_WATCH_FRAGMENT, b->is_fragment);
+	call_send_begin(w->stream->job.call, out->length + b->length);
+	w->quiet = false;
 }
 
-static void catch_up(struct watch *w, size_t *visits)
+static void catch_up(struct watch *w, struct answer *part, size_t room)
 {
-	const Kv__State *state = &server.store->state;
-	const int64_t oldest = MAX(state->compacted, state->imported ? state->imported + 1 : -1);
-	struct reading reading = { w, visits };
-	bool done;
+	struct watch_stream *s = w->stream;
+	struct batch *b = &s->batch;
 
-	++*visits;
-	/* The first revision lacks its previous values. Only a watch that asks for it gets it. */
-	if (w->next < oldest || (w->previous && w->next == state->compacted && w->next != w->start))
-		return cancel_compacted(w, oldest);
-	/* As in etcd, the start -1 reads nothing. */
-	done = disk_walk(server.store->disk, label_of(LABEL_CHANGE, (uint64_t)w->next, 0),
-			 read_change, &reading);
-	send_events(w);
-	set_state(w, done ? UP_TO_DATE : BEHIND);
-}
-
-bool watches_can_catch_up(void)
-{
-	return !TAILQ_EMPTY(&runnable);
-}
-
-void watches_catch_up(void)
-{
-	struct watch_stream *s;
-	size_t visits = 0;
-
-	while (visits < STEP_VISITS && (s = TAILQ_FIRST(&runnable))) {
-		TAILQ_REMOVE(&runnable, s, runnable_link);
-		s->runnable = false;
-		if (has_room(s) && !TAILQ_EMPTY(&s->behind))
-			catch_up(TAILQ_FIRST(&s->behind), &visits);
-		pay_progress(s);
+	if (!s->busy)
+		*b = (struct batch){ .next.revision = w->next, .end.revision = w->next };
+	s->busy = true;
+	if (!hold_next(w))
+		return cancel_compacted(w);
+	if (!b->measured) {
+		batch_measure(b, server.store, &w->wants, part, STEP_VISITS, room);
+		if (!b->measured)
+			return;
+		if (b->length)
+			begin_events(w, b, &part->bytes);
 	}
+	batch_write(b, server.store, &w->wants, part, WRITE_VISITS, room);
+	call_send_part(s->job.call, buffer_bytes(&part->bytes));
+	if (b->length)
+		return;
+	s->busy = b->is_fragment;
+	if (s->busy)
+		*b = (struct batch){ .next = b->end, .end = b->end, .follows_fragment = true };
+	else
+		go_on_at(w, b->end.revision);
 }
 
 static size_t watch_cost(const struct watch *w)
 {
-	return sizeof(*w) + w->key.length + w->end.length;
+	return sizeof(*w) + w->wants.key.length + w->wants.end.length;
 }
 
 /* An empty key is the lowest one. A single key becomes the range up to the next possible key. */
@@ -352,21 +283,26 @@ static struct watch *watch_new(const Kv__WatchCreate *r)
 
 	if (span.key.length)
 		memcpy(w->bytes, span.key.data, length);
-	w->key = (struct bytes){ w->bytes, length };
+	w->wants.key = (struct bytes){ w->bytes, length };
 	if (!span.end.length)
-		w->end = (struct bytes){ w->bytes, length + 1 };
+		w->wants.end = (struct bytes){ w->bytes, length + 1 };
 	else if (!span_is_open(span))
-		w->end = (struct bytes){ memcpy(w->bytes + length, span.end.data, span.end.length),
-					 span.end.length };
+		w->wants.end = (struct bytes){
+			memcpy(w->bytes + length, span.end.data, span.end.length), span.end.length,
+		};
 	for (i = 0; i < r->n_filters; i++) {
-		w->no_put |= r->filters[i] == KV__WATCH_CREATE__FILTER__NOPUT;
-		w->no_delete |= r->filters[i] == KV__WATCH_CREATE__FILTER__NODELETE;
+		w->wants.no_put |= r->filters[i] == KV__WATCH_CREATE__FILTER__NOPUT;
+		w->wants.no_delete |= r->filters[i] == KV__WATCH_CREATE__FILTER__NODELETE;
 	}
 	w->id = r->watch_id;
 	w->start = r->start_revision;
-	w->next = w->start ? : revision() + 1;
-	w->previous = r->prev_kv;
-	w->fragment = r->fragment;
+	w->next = w->start;
+	/* As in etcd, the start -1 reads nothing. */
+	if (!w->start || (w->start == -1 && oldest_revision() < 0))
+		w->next = revision() + 1;
+	w->wants.compacted = server.store->state.compacted;
+	w->wants.previous = r->prev_kv;
+	w->wants.fragment = r->fragment;
 	w->progress = r->progress_notify;
 	w->quiet = true;
 	return w;
@@ -374,7 +310,7 @@ static struct watch *watch_new(const Kv__WatchCreate *r)
 
 static const char *refusal(const struct watch_stream *s, const struct watch *w)
 {
-	if (!ends_above(w, w->key))
+	if (!ends_above(w, w->wants.key))
 		return "mvcc: watcher range is empty";
 	if (w->id && tree_find(&s->watches, &w->id))
 		return "mvcc: duplicate watch ID provided on the WatchStream";
@@ -403,17 +339,17 @@ static void create(struct watch_stream *s, const Kv__WatchCreate *request)
 		w->stream = s;
 		watch_bytes += watch_cost(w);
 		tree_insert(&s->watches, &w->id, &w->by_id);
-		tree_insert(&by_key, w, &w->by_key);
-		set_state(w, w->next <= revision() ? BEHIND : UP_TO_DATE);
+		n_watches++;
+		go_on_at(w, w->next);
 	}
 	response_send(s);
 }
 
 static void watch_free(struct watch *w)
 {
-	set_state(w, COMPACTED);
+	set_state(w, INACTIVE);
 	tree_remove(&w->stream->watches, &w->id);
-	tree_remove(&by_key, w);
+	n_watches--;
 	watch_bytes -= watch_cost(w);
 	free(w);
 }
@@ -430,29 +366,8 @@ static void cancel(struct watch_stream *s, int64_t id)
 	response_send(s);
 }
 
-static struct watch_stream *stream_open(struct call *call)
+static void take_request(struct watch_stream *s, const Kv__Watch *r)
 {
-	struct watch_stream *s = allocate(sizeof(*s));
-
-	s->call = call;
-	s->watches.compare = compare_ids;
-	s->progress_at = server.now + server.options.progress_interval;
-	TAILQ_INIT(&s->behind);
-	LIST_INSERT_HEAD(&streams, s, link);
-	/* The connection must end now if its client has closed it while the request waited. */
-	conn_touch(call->conn);
-	return s;
-}
-
-void watch_serve(struct call *call, const void *request)
-{
-	const Kv__Watch *r = request;
-	struct watch_stream *s;
-
-	if (server.store->state.importing)
-		return call_fail(call, ERR_IMPORTING);
-	s = call->watches ? : stream_open(call);
-	call->watches = s;
 	if (r->is_case == KV__WATCH__IS_CREATE_REQUEST)
 		create(s, r->create_request);
 	else if (r->is_case == KV__WATCH__IS_CANCEL_REQUEST)
@@ -462,39 +377,85 @@ void watch_serve(struct call *call, const void *request)
 	pay_progress(s);
 }
 
-void watch_drained(struct call *call)
+static void drop_request(struct watch_stream *s)
 {
-	if (call->watches)
-		schedule(call->watches);
+	struct request *r = STAILQ_FIRST(&s->requests);
+
+	STAILQ_REMOVE_HEAD(&s->requests, link);
+	arena_free(&r->arena);
+	free(r);
+	call_release(s->job.call);
 }
 
-void watch_gone(struct call *call)
+static bool stream_step(struct job *job, struct answer *part, size_t room)
 {
-	struct watch_stream *s = call->watches;
+	struct watch_stream *s = container_of(job, struct watch_stream, job);
 
-	if (!s)
-		return;
+	if (!TAILQ_EMPTY(&s->behind))
+		catch_up(TAILQ_FIRST(&s->behind), part, room);
+	while (!s->busy && !STAILQ_EMPTY(&s->requests)) {
+		take_request(s, STAILQ_FIRST(&s->requests)->message);
+		drop_request(s);
+	}
+	pay_progress(s);
+	return !TAILQ_EMPTY(&s->behind);
+}
+
+static void stream_free(struct job *job)
+{
+	struct watch_stream *s = container_of(job, struct watch_stream, job);
+
 	while (s->watches.first)
 		watch_free(watch_by_id(s->watches.first));
-	if (s->runnable)
-		TAILQ_REMOVE(&runnable, s, runnable_link);
+	while (!STAILQ_EMPTY(&s->requests))
+		drop_request(s);
 	LIST_REMOVE(s, link);
-	call->watches = NULL;
 	free(s);
+}
+
+static struct watch_stream *stream_open(struct call *call)
+{
+	struct watch_stream *s = allocate(sizeof(*s));
+
+	s->job = (struct job){ .call = call, .step = stream_step, .free = stream_free };
+	call->job = &s->job;
+	s->watches.compare = compare_ids;
+	s->progress_at = server.now + server.options.progress_interval;
+	TAILQ_INIT(&s->behind);
+	STAILQ_INIT(&s->requests);
+	LIST_INSERT_HEAD(&streams, s, link);
+	/* The connection must end now if its client has closed it while the request waited. */
+	conn_touch(call->conn);
+	return s;
+}
+
+void watch_serve(struct call *call, const void *request)
+{
+	struct watch_stream *s;
+	struct request *r;
+
+	if (server.store->state.importing)
+		return call_fail(call, ERR_IMPORTING);
+	s = call->job ? container_of(call->job, struct watch_stream, job) : stream_open(call);
+	if (!s->busy)
+		return take_request(s, request);
+	r = allocate(sizeof(*r));
+	r->message = wire_copy(&r->arena, request);
+	STAILQ_INSERT_TAIL(&s->requests, r, link);
+	call_hold(call);
 }
 
 void watches_resume(int64_t old_revision)
 {
-	const struct node *n;
+	struct watch_stream *s;
+	struct watch *w;
 
-	for (n = by_key.first; n; n = n->next) {
-		struct watch *w = watch_by_key(n);
-
-		if (w->state != UP_TO_DATE)
-			continue;
-		w->next = MAX(w->next, old_revision + 1);
-		set_state(w, BEHIND);
-	}
+	if (revision() < old_revision)
+		return watches_end();
+	for (s = LIST_FIRST(&streams); s; s = LIST_NEXT(s, link))
+		for (w = watch_by_id(s->watches.first); w; w = watch_by_id(w->by_id.next))
+			if (w->state == UP_TO_DATE)
+				go_on_at(w, MAX(w->next, old_revision + 1));
 }
 
 /* E14: a client that resumes its watch learns that the revision is compacted. */
@@ -503,9 +464,9 @@ void watches_end(void)
 	struct watch_stream *s;
 
 	while ((s = LIST_FIRST(&streams))) {
-		s->call->closes = true;
-		call_fail(s->call, ERR_REPLACED);
-		watch_gone(s->call);
+		s->job.call->closes = true;
+		call_fail(s->job.call, ERR_REPLACED);
+		job_end(s->job.call);
 	}
 }
 
@@ -515,11 +476,12 @@ void watches_tick(void)
 	struct watch *w;
 
 	for (s = LIST_FIRST(&streams); s; s = LIST_NEXT(s, link)) {
-		if (server.now < s->progress_at)
+		if (server.now < s->progress_at || s->busy)
 			continue;
 		s->progress_at = server.now + server.options.progress_interval;
 		for (w = watch_by_id(s->watches.first); w; w = watch_by_id(w->by_id.next)) {
-			if (w->progress && w->quiet && may_get_progress(w) && has_room(s)) {
+			if (w->progress && w->quiet && may_get_progress(w) &&
+			    call_room(s->job.call)) {
 				response_begin(w->id, revision());
 				response_send(s);
 			}
@@ -530,6 +492,6 @@ void watches_tick(void)
 
 void watches_count(size_t *all, size_t *behind)
 {
-	*all = by_key.count;
+	*all = n_watches;
 	*behind = n_behind;
 }

@@ -1,21 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The keys and their versions. The file has each change under its revision, so a watch reads them
- * in order, and LMDB's limit for the length of a key does not matter. The order of the keys is in
- * memory only.
+ * The keys and their versions. The file has each change under its revision, so LMDB's limit for the
+ * length of a key does not matter. The order of the keys is in memory only.
  */
 #include <stdlib.h>
 
 #include "store.h"
-
-#define COMPACT_STEP	1000	/* most revisions by which the history exceeds its setting */
-
-/* A compaction at @revision frees an older version of @key, which costs @cost. */
-struct garbage {
-	struct key *key;
-	int64_t revision;
-	int64_t cost;
-};
 
 static struct key *key_of(const struct node *n)
 {
@@ -34,11 +24,15 @@ void history_init(struct store *s)
 	s->bytes = 0;
 	s->live_bytes = 0;
 	s->live_keys = 0;
+	/* Pointers into the list are never NULL. */
+	buffer_reserve(&s->changes, 0);
+	kept_init(s);
 }
 
 void history_free(struct store *s)
 {
 	struct key *k, *next;
+	struct tally *t;
 
 	for (k = key_of(s->keys.first); k; k = next) {
 		next = key_of(k->node.next);
@@ -47,8 +41,13 @@ void history_free(struct store *s)
 		free(k->versions);
 		free(k);
 	}
-	buffer_free(&s->changed);
-	buffer_free(&s->garbage);
+	for (t = s->tallies; t < s->tallies + TALLIES; t++) {
+		buffer_free(&t->key);
+		buffer_free(&t->end);
+		t->revision = 0;
+	}
+	buffer_free(&s->changes);
+	kept_free(s);
 }
 
 bool record_decode(struct bytes encoded, struct record *r)
@@ -105,8 +104,7 @@ struct key *key_next(const struct key *k, struct span span)
 	return span.end.length ? key_below_end(k->node.next, span) : NULL;
 }
 
-/* Count the versions up to @revision. */
-static uint32_t versions_until(const struct key *k, int64_t revision)
+uint32_t versions_until(const struct key *k, int64_t revision)
 {
 	uint32_t low = 0, high = k->count, middle;
 
@@ -129,24 +127,23 @@ const struct version *key_at(const struct key *k, int64_t revision)
 	return n && !k->versions[n - 1].deleted ? &k->versions[n - 1] : NULL;
 }
 
-static struct label version_label(const struct version *v)
+const struct change *change_at(const struct store *s, struct place at)
 {
-	return label_of(LABEL_CHANGE, (uint64_t)v->revision, v->index);
-}
+	const struct change *low = (void *)s->changes.data, *high = changes_end(s), *middle;
 
-static int64_t version_cost(const struct version *v)
-{
-	return (int64_t)v->size + RECORD_COST;
-}
-
-struct bytes version_read(struct store *s, const struct version *v)
-{
-	return disk_get(s->disk, version_label(v));
+	while (low < high) {
+		middle = low + (high - low) / 2;
+		if (place_compare(version_place(&middle->version), at) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
 }
 
 int64_t history_now(const struct store *s)
 {
-	return s->state.revision + !!s->changed.length;
+	return s->state.revision + !!s->changed;
 }
 
 static struct key *key_add(struct store *s, struct bytes name)
@@ -165,6 +162,35 @@ static void key_resize(struct key *k, uint32_t room)
 	k->versions = reallocate(k->versions, room * sizeof(*k->versions));
 }
 
+void key_forget(struct key *k, uint32_t count)
+{
+	k->count -= count;
+	k->gone -= count;
+	memmove(k->versions, k->versions + count, k->count * sizeof(*k->versions));
+	if (k->count < k->room / 4)
+		key_resize(k, k->room / 4);
+}
+
+void key_remove(struct store *s, struct key *k)
+{
+	const struct bytes name = key_name(k);
+
+	tree_remove(&s->keys, &name);
+	free(k->versions);
+	free(k);
+}
+
+static void list_change(struct store *s, struct key *k, struct version v)
+{
+	const struct change c = {
+		k, v, (uint64_t)s->ended & (UINT64_MAX >> 2), !!k->version,
+		k->version && k->versions[k->count - 1].revision == v.revision,
+	};
+
+	buffer_add(&s->changes, &c, sizeof(c));
+	k->queued += c.ends_value || v.deleted;
+}
+
 /* Enter a change into the index. It must be the latest of its key. */
 static void index_change(struct store *s, struct key *k, const struct record *r, uint32_t index)
 {
@@ -173,12 +199,10 @@ static void index_change(struct store *s, struct key *k, const struct record *r,
 	};
 	const int64_t ended = k->version ? version_cost(&k->versions[k->count - 1]) : 0;
 
-	if (ended || v.deleted) {
-		const struct garbage g = { k, v.revision, ended };
-
-		buffer_add(&s->garbage, &g, sizeof(g));
-		k->queued++;
-	}
+	/* The others are only present values, and an import brings them in any order. */
+	if (v.revision >= s->state.compacted && v.revision > s->state.imported)
+		list_change(s, k, v);
+	s->ended += ended;
 	s->bytes += version_cost(&v);
 	s->live_bytes += (v.deleted ? 0 : version_cost(&v)) - ended;
 	s->live_keys = s->live_keys + !v.deleted - !!ended;
@@ -215,14 +239,13 @@ static void encode_change(struct store *s, struct record *r)
 
 static void add_change(struct store *s, struct key *k, struct record *r)
 {
-	const uint32_t index = (uint32_t)(s->changed.length / sizeof(k));
+	const uint32_t index = s->changed++;
 
 	r->key = key_name(k);
 	r->modified = s->state.revision + 1;
 	encode_change(s, r);
 	disk_append(s->disk, label_of(LABEL_CHANGE, (uint64_t)r->modified, index), r->encoded);
 	index_change(s, k, r, index);
-	buffer_add(&s->changed, &k, sizeof(k));
 }
 
 void history_put(struct store *s, struct key *k, struct bytes name, struct bytes value,
@@ -255,87 +278,12 @@ void history_import(struct store *s, const struct record *imported)
 /* E1: a request that has changed keys takes one revision, and any other takes none. */
 void history_end_revision(struct store *s)
 {
-	if (!s->changed.length)
+	if (!s->changed)
 		return;
 	s->state.revision++;
 	if (s->hooks)
 		s->hooks->changed();
-	buffer_clear(&s->changed);
-}
-
-/* E7: keep the changes from @revision on, and the value that the key had at @revision. */
-static void key_prune(struct store *s, struct key *k, int64_t revision)
-{
-	uint32_t drop = versions_until(k, revision - 1), i;
-
-	if (drop && key_at(k, revision) == &k->versions[drop - 1])
-		drop--;
-	if (!drop)
-		return;
-	for (i = 0; i < drop; i++) {
-		s->bytes -= version_cost(&k->versions[i]);
-		disk_delete(s->disk, version_label(&k->versions[i]));
-	}
-	k->count -= drop;
-	memmove(k->versions, k->versions + drop, k->count * sizeof(*k->versions));
-	if (k->count < k->room / 4)
-		key_resize(k, k->room / 4);
-}
-
-void history_compact(struct store *s, int64_t revision)
-{
-	const struct garbage *g = (void *)s->garbage.data;
-	const size_t count = s->garbage.length / sizeof(*g);
-	size_t i, done = 0;
-
-	s->state.compacted = revision;
-	for (i = 0; i < count && g[i].revision <= revision; i++) {
-		struct key *k = g[i].key;
-		const struct bytes name = key_name(k);
-
-		key_prune(s, k, revision);
-		/* A deletion at @revision stays, so the next compaction must see its key again. */
-		if (g[i].revision == revision)
-			continue;
-		done++;
-		if (--k->queued || k->count)
-			continue;
-		tree_remove(&s->keys, &name);
-		free(k->versions);
-		free(k);
-	}
-	buffer_consume(&s->garbage, done * sizeof(*g));
-}
-
-/* Find the lowest revision at which a compaction frees @bytes. */
-static int64_t revision_that_frees(const struct store *s, int64_t bytes)
-{
-	const struct garbage *g = (void *)s->garbage.data;
-	size_t i;
-
-	for (i = 0; i < s->garbage.length / sizeof(*g); i++) {
-		if (g[i].revision > s->state.compacted)
-			bytes -= g[i].cost;
-		if (bytes <= 0)
-			return g[i].revision;
-	}
-	return s->state.revision;
-}
-
-/* E16: some clients never compact. */
-void history_bound(struct store *s)
-{
-	const Kv__State *state = &s->state;
-	const int64_t old = s->bytes - s->live_bytes;
-	const int64_t room = MAX(state->quota - (store_used(s) - old), 0);
-	const int64_t oldest = state->revision - state->history;
-
-	if (!state->history || state->compacted == state->revision)
-		return;
-	if (oldest > MAX(state->compacted, 0) + MIN(state->history / 8, COMPACT_STEP))
-		history_compact(s, oldest);
-	else if (old > room / 2)
-		history_compact(s, revision_that_frees(s, old - room / 2 + room / 64));
+	s->changed = 0;
 }
 
 /* Remove all keys and their history, without a revision. */
@@ -345,7 +293,7 @@ void history_erase(struct store *s)
 	uint32_t i;
 
 	for (k = key_of(s->keys.first); k; k = key_of(k->node.next))
-		for (i = 0; i < k->count; i++)
+		for (i = k->gone; i < k->count; i++)
 			disk_delete(s->disk, version_label(&k->versions[i]));
 	history_free(s);
 	history_init(s);

@@ -15,7 +15,7 @@ static bool has_filter(const Kv__Range *r)
 	       r->max_create_revision;
 }
 
-static bool needs_sort(const Kv__Range *r)
+bool range_needs_sort(const Kv__Range *r)
 {
 	return r->sort_order == KV__ORDER__DESCEND ||
 	       (r->sort_target != KV__RANGE__TARGET__KEY &&
@@ -58,7 +58,7 @@ static uint64_t records_wanted(const Kv__Range *r)
 {
 	if (r->count_only)
 		return 0;
-	if (r->limit <= 0 || (needs_sort(r) && (r->sort_order || has_filter(r))))
+	if (r->limit <= 0 || (range_needs_sort(r) && (r->sort_order || has_filter(r))))
 		return UINT64_MAX;
 	return (uint64_t)r->limit + 1;
 }
@@ -75,10 +75,51 @@ static void answer_record(const Kv__Range *r, struct record *record, struct answ
 	wire_close(&a->bytes, opened);
 }
 
+/* Without its value, the present version of a key is all in the index. */
+static void read_record(struct store *s, const struct key *k, const struct version *v,
+			bool with_value, struct record *record, struct answer *a)
+{
+	*record = (struct record){
+		.key = key_name(k), .created = k->created, .modified = v->revision,
+		.version = k->version, .lease = k->lease ? k->lease->id : 0,
+	};
+	if (!with_value && v == &k->versions[k->count - 1]) {
+		a->visits += k->length / 128;
+		return;
+	}
+	a->visits += version_visits(v);
+	if (!answer_is_full(a))
+		record_decode(version_read(s, v), record);
+}
+
+bool range_wants(struct store *s, const Kv__Range *r, const struct key *k, const struct version *v,
+		 struct answer *a)
+{
+	struct record record;
+
+	if (!is_between(v->revision, r->min_mod_revision, r->max_mod_revision))
+		return false;
+	if (!r->min_create_revision && !r->max_create_revision)
+		return true;
+	read_record(s, k, v, false, &record, a);
+	return is_between(record.created, r->min_create_revision, r->max_create_revision);
+}
+
+void range_add(struct store *s, const Kv__Range *r, const struct key *k, const struct version *v,
+	       struct answer *a)
+{
+	struct record record;
+
+	a->visits += READ_VISITS;
+	read_record(s, k, v, !r->keys_only, &record, a);
+	answer_record(r, &record, a);
+}
+
 void range_answer(struct store *s, const Kv__Range *r, struct answer *a)
 {
 	const struct span span = { bytes_of(r->key), bytes_of(r->range_end) };
 	const int64_t revision = r->revision > 0 ? r->revision : history_now(s);
+	const bool with_value = !r->keys_only || r->sort_target == KV__RANGE__TARGET__VALUE;
 	const uint64_t wanted = records_wanted(r);
 	struct buffer found = { NULL };
 	struct record record, *records;
@@ -90,18 +131,14 @@ void range_answer(struct store *s, const Kv__Range *r, struct answer *a)
 		a->visits++;
 		v = key_at(k, revision);
 		count += !!v;
-		if (!v || n >= wanted ||
-		    !is_between(v->revision, r->min_mod_revision, r->max_mod_revision))
+		if (!v || n >= wanted || !range_wants(s, r, k, v, a))
 			continue;
-		a->visits += version_visits(v);
-		record_decode(version_read(s, v), &record);
-		if (!is_between(record.created, r->min_create_revision, r->max_create_revision))
-			continue;
+		read_record(s, k, v, with_value, &record, a);
 		buffer_add(&found, &record, sizeof(record));
 		n++;
 	}
 	records = (void *)found.data;
-	if (n && needs_sort(r))
+	if (n && range_needs_sort(r))
 		qsort_r(records, n, sizeof(record), record_compare, (void *)r);
 	for (i = 0; i < n && (r->limit <= 0 || i < (uint64_t)r->limit) && !answer_is_full(a); i++)
 		answer_record(r, &records[i], a);

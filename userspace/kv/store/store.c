@@ -94,6 +94,9 @@ void store_put_message(struct store *s, struct label at, const void *message)
 
 void store_commit(struct store *s, struct position at)
 {
+	/* E7: store_open() counts each record against the quota, also in earlier releases. */
+	while (compaction_is_due(s))
+		compaction_step(s);
 	store_put_message(s, label_of(LABEL_STATE, 0, 0), &s->state);
 	pieces_commit(s);
 	disk_commit(s->disk, at);

@@ -20,8 +20,12 @@
 #define TTL_MIN		2
 #define TTL_MAX		9000000000LL
 #define SERVER_TEXT_MAX	255	/* bytes of a server's name or URL */
-#define ANSWER_MAX	(256 * MIB)
+#define ANSWER_MAX	(256 * MIB)	/* bytes of an answer that is made at once */
 #define VISITS_MAX	(16 * MIB)	/* keys that one request may look at */
+#define TRIAL_VISITS	128
+#define TRIAL_BYTES	(15 * KIB)
+#define READ_VISITS	8	/* the work of finding and sending a record, beside its bytes */
+#define TALLIES		256
 #define RECORD_COST	64	/* bytes that the quota counts for a record, beside its content */
 #define QUOTA_MIN	((int64_t)MIB)
 #define QUOTA_DEFAULT	(256 * QUOTA_MIN)
@@ -54,13 +58,49 @@ struct key {
 	struct node node;
 	struct version *versions;	/* the oldest first */
 	uint32_t count, room;
-	uint32_t queued;		/* entries in &store.garbage */
+	uint32_t gone;			/* so many of the oldest are not in the file */
+	uint32_t queued;		/* its entries in &store.changes that make garbage */
 	uint32_t length;
 	int64_t created, version;	/* of the present value; 0 = there is none */
 	struct lease *lease;
 
 	LIST_ENTRY(key) link;		/* in &lease.keys */
 	uint8_t name[];
+};
+
+/* The place of the change number @index of a revision, or of the next change after it. */
+struct place {
+	int64_t revision;
+	uint32_t index;
+};
+
+struct change {
+	struct key *key;
+	struct version version;
+	uint64_t ended_before : 62;	/* &store.ended before this change */
+	uint64_t ends_value : 1;
+	uint64_t ends_new_value : 1;	/* that value is of the same revision */
+};
+
+/* Keeps for a reader all that a compaction at @revision would keep. All zero holds nothing. */
+struct hold {
+	struct node node;
+	struct store *store;	/* NULL = dropped, by the reader or by the store */
+	int64_t revision;
+};
+
+/* A pass over the changes, which removes what is dead at the revision @goal. */
+struct sweep {
+	int64_t goal;
+	int64_t done;		/* the goal of the last complete pass */
+	struct place next;
+};
+
+/* A span had @count keys at @revision, which is 0 if the tally is not in use. */
+struct tally {
+	struct buffer key, end;
+	int64_t revision;
+	size_t count;
 };
 
 struct lease {
@@ -89,11 +129,12 @@ struct span {
 struct answer {
 	struct buffer bytes;
 	size_t visits;
+	bool is_trial;	/* it is full as soon as it is not short */
 };
 
 /* The hooks tell the server what happens in store_apply(). They must not change the store. */
 struct store_hooks {
-	/* The keys in &store.changed have made a revision, which no compaction has touched. */
+	/* The last changes have made a revision, which no compaction has touched. */
 	void (*changed)(void);
 	/* The revision jumps, and no changes lead there. */
 	void (*jumped)(void);
@@ -108,11 +149,17 @@ struct store {
 	uint64_t instance;			/* of the entry that is being applied */
 	struct tree keys;
 	struct tree leases;
-	int64_t bytes;			/* cost of all changes */
+	int64_t bytes;			/* cost of all changes that are not dead */
 	int64_t live_bytes;		/* cost of the present values */
 	size_t live_keys;
-	struct buffer changed;		/* the struct key * of each change of the next revision */
-	struct buffer garbage;		/* a struct garbage for each change that ends a value */
+	int64_t ended;			/* cost of all values that changes have ended */
+	struct buffer changes;		/* each struct change from @in_index.done on, in order */
+	uint32_t changed;		/* the number of changes of the next revision */
+	struct sweep in_file, in_index;
+	struct tree holds;
+	struct tree kept;		/* copies of dead records, for the holds */
+	struct tally tallies[TALLIES];	/* see cursor.c */
+	unsigned int next_tally;
 	struct buffer scratch;
 	struct alarm alarms[ALARMS_MAX];	/* sorted */
 	size_t n_alarms;
@@ -155,7 +202,13 @@ struct key *key_first(const struct store *s, struct span span);
 struct key *key_next(const struct key *k, struct span span);
 /* Returns NULL if the key has no value at @revision. @k may be NULL. */
 const struct version *key_at(const struct key *k, int64_t revision);
-struct bytes version_read(struct store *s, const struct version *v);
+/* Counts the versions up to @revision. */
+uint32_t versions_until(const struct key *k, int64_t revision);
+/* Drops the oldest versions from the index. */
+void key_forget(struct key *k, uint32_t count);
+void key_remove(struct store *s, struct key *k);
+/* Returns changes_end() if there is none. Valid until the next change or step of compaction. */
+const struct change *change_at(const struct store *s, struct place at);
 /* The revision that a read sees, which includes the earlier changes of its Txn. */
 int64_t history_now(const struct store *s);
 /* @k is the result of key_find(). */
@@ -164,11 +217,34 @@ void history_put(struct store *s, struct key *k, struct bytes name, struct bytes
 void history_delete(struct store *s, struct key *k);
 void history_import(struct store *s, const struct record *r);
 void history_end_revision(struct store *s);
-void history_compact(struct store *s, int64_t revision);
-void history_bound(struct store *s);
 void history_erase(struct store *s);
 
+/* kept.c */
+void kept_init(struct store *s);
+void kept_free(struct store *s);
+void kept_add(struct store *s, const struct version *v);
+void kept_remove(struct store *s, const struct version *v);
+struct bytes version_read(struct store *s, const struct version *v);
+/* Takes a hold, or moves it forward. Returns false if @revision is compacted and was not held. */
+bool hold_set(struct hold *h, struct store *s, int64_t revision);
+void hold_drop(struct hold *h);
+struct hold *hold_oldest(const struct store *s);
+/* Drops those whose revision is compacted in @to. */
+void holds_move(struct store *from, struct store *to);
+
+/* compact.c */
+void history_compact(struct store *s, int64_t revision);
+void history_bound(struct store *s);
+bool compaction_is_due(const struct store *s);
+void compaction_step(struct store *s);
+
 /* range.c */
+bool range_needs_sort(const Kv__Range *r);
+/* Does a version pass the filters? Both functions count their work in @a. */
+bool range_wants(struct store *s, const Kv__Range *r, const struct key *k, const struct version *v,
+		 struct answer *a);
+void range_add(struct store *s, const Kv__Range *r, const struct key *k, const struct version *v,
+	       struct answer *a);
 /* Without a check of the revision. */
 void range_answer(struct store *s, const Kv__Range *r, struct answer *a);
 enum error range_read(struct store *s, const Kv__Range *r, struct answer *a);
@@ -213,6 +289,42 @@ static inline struct bytes key_name(const struct key *k)
 	return (struct bytes){ k->name, k->length };
 }
 
+/* Dead keys leave the index at different times on each host, so they must not count (E3). */
+static inline size_t key_visits(const struct store *s, const struct key *k)
+{
+	return k->version || (k->count && k->versions[k->count - 1].revision >= s->state.compacted);
+}
+
+static inline const struct change *changes_end(const struct store *s)
+{
+	return (void *)(s->changes.data + s->changes.length);
+}
+
+static inline const struct change *changes_from(const struct store *s, int64_t revision)
+{
+	return change_at(s, (struct place){ revision, 0 });
+}
+
+static inline struct place version_place(const struct version *v)
+{
+	return (struct place){ v->revision, v->index };
+}
+
+static inline int place_compare(struct place a, struct place b)
+{
+	return number_compare(a.revision, b.revision) ? : number_compare(a.index, b.index);
+}
+
+static inline struct label version_label(const struct version *v)
+{
+	return label_of(LABEL_CHANGE, (uint64_t)v->revision, v->index);
+}
+
+static inline int64_t version_cost(const struct version *v)
+{
+	return (int64_t)v->size + RECORD_COST;
+}
+
 /* Reading a record counts as a visit for each 128 bytes. */
 static inline size_t version_visits(const struct version *v)
 {
@@ -227,6 +339,8 @@ static inline bool span_is_open(struct span span)
 /* A full answer is incomplete, and must not be sent. */
 static inline bool answer_is_full(const struct answer *a)
 {
+	if (a->is_trial)
+		return a->bytes.length > TRIAL_BYTES || a->visits > TRIAL_VISITS;
 	return a->bytes.length > ANSWER_MAX || a->visits > VISITS_MAX;
 }
 

@@ -140,7 +140,8 @@ static bool compare_holds(struct store *s, const Kv__Compare *c, struct plan *pl
 	bool found = false;
 
 	for (k = key_first(s, span); k; k = key_next(k, span)) {
-		if (++plan->visits > VISITS_MAX)
+		plan->visits += key_visits(s, k);
+		if (plan->visits > VISITS_MAX)
 			return false;
 		if (!k->version)
 			continue;
@@ -182,7 +183,7 @@ static void count_visits(const struct store *s, const Kv__Delete *d, struct plan
 	const struct key *k;
 
 	for (k = key_first(s, span); k && plan->visits <= VISITS_MAX; k = key_next(k, span))
-		plan->visits++;
+		plan->visits += key_visits(s, k);
 }
 
 /* As in etcd, a fault of any put comes before that of any range. */

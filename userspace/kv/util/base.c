@@ -125,6 +125,12 @@ void buffer_add(struct buffer *b, const void *data, size_t length)
 		memcpy(buffer_extend(b, length), data, length);
 }
 
+void buffer_set(struct buffer *b, struct bytes content)
+{
+	buffer_clear(b);
+	buffer_add(b, content.data, content.length);
+}
+
 void buffer_add_text(struct buffer *b, const char *text)
 {
 	buffer_add(b, text, strlen(text));

@@ -51,6 +51,7 @@ bool bytes_are(struct bytes b, const char *text);
 
 void buffer_grow(struct buffer *b, size_t more);
 void buffer_add(struct buffer *b, const void *data, size_t length);
+void buffer_set(struct buffer *b, struct bytes content);
 void buffer_add_text(struct buffer *b, const char *text);
 __printf(2, 3) void buffer_print(struct buffer *b, const char *format, ...);
 void buffer_consume(struct buffer *b, size_t length);

@@ -106,6 +106,13 @@ void wire_bytes(struct buffer *out, uint32_t id, struct bytes b)
 	buffer_add(out, b.data, b.length);
 }
 
+size_t wire_size(size_t length)
+{
+	uint8_t head[VARINT_MAX];
+
+	return 1 + varint_put(head, length) + length;
+}
+
 size_t wire_open(struct buffer *out, uint32_t id)
 {
 	wire_head(out, id << 3 | TYPE_BYTES, 0);
@@ -230,4 +237,16 @@ void *wire_unpack(struct arena *a, const ProtobufCMessageDescriptor *type, struc
 	else if (c.unknown)
 		drop_unknown(m);
 	return m;
+}
+
+void *wire_copy(struct arena *a, const ProtobufCMessage *message)
+{
+	ProtobufCAllocator allocator = { arena_allocate, arena_keep, a };
+	struct buffer b = { NULL };
+	void *copy;
+
+	wire_pack(&b, message);
+	copy = protobuf_c_message_unpack(message->descriptor, &allocator, b.length, b.data);
+	buffer_free(&b);
+	return copy;
 }

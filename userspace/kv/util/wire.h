@@ -52,6 +52,8 @@ void wire_int(struct buffer *out, uint32_t id, int64_t number);
 void wire_uint(struct buffer *out, uint32_t id, uint64_t number);
 void wire_varint(struct buffer *out, uint32_t id, uint64_t number);
 void wire_bytes(struct buffer *out, uint32_t id, struct bytes b);
+/* The bytes that wire_bytes() writes for a content of @length, if the id is below 16. */
+size_t wire_size(size_t length);
 /* All that is written between these two calls is the content of the field. */
 size_t wire_open(struct buffer *out, uint32_t id);
 void wire_close(struct buffer *out, size_t opened);
@@ -61,6 +63,8 @@ void wire_pack(struct buffer *out, const void *message);
 /* The message lacks the unknown fields. Returns NULL and sets @error if @b is refused. */
 void *wire_unpack(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b,
 		  enum error *error);
+/* @message must be a result of wire_unpack(). */
+void *wire_copy(struct arena *a, const ProtobufCMessage *message);
 void arena_free(struct arena *a);
 
 static inline struct bytes bytes_of(ProtobufCBinaryData field)

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "replica.h"
+#include "readers.h"
 #include "tap.h"
 
 #define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
@@ -350,6 +350,7 @@ static void e16_history_is_bounded_by_revisions_and_by_bytes(void)
 	for (i = 0; i < 300; i++) {
 		check(!apply(r, PUT("a", "1")));
 		check(state->revision - state->compacted >= MIN(i, 80));
+		compaction_step(r->store);
 		check(key_find(r->store, text_bytes("a"))->count <= 92);
 	}
 	check(!apply(r, "{settings:{quota:1048576}}"));
@@ -531,6 +532,193 @@ static void restarts_and_snapshots_change_nothing(void)
 	check(r->store->state.compacted > 1000);
 }
 
+/* @busy has readers, @idle has none and is often reopened, and @uncut never compacts. */
+static struct replica *busy, *idle, *uncut;
+static size_t most_kept;
+
+static void go_on(void)
+{
+	char *text = draw_entry(busy->store->state.revision + rand() % 2 * 20);
+
+	if (!strstr(text, "compact"))
+		apply(uncut, "%s", text);
+	check(apply(busy, "%s", text) == apply(idle, "%s", text));
+	free(text);
+	if (rand() % 2)
+		compaction_step(busy->store);
+	most_kept = MAX(most_kept, busy->store->kept.count);
+	check(store_used(busy->store) == store_used(idle->store));
+	if (rand() % 100)
+		return;
+	replica_commit(busy);
+	replica_commit(idle);
+	replica_reopen(idle);
+}
+
+static int64_t draw_revision(void)
+{
+	const int64_t oldest = MAX(busy->store->state.compacted, 1);
+
+	return oldest + rand() % (busy->store->state.revision - oldest + 1);
+}
+
+static void read_beside_compactions(bool (*read_one)(void))
+{
+	int i;
+
+	busy = begin();
+	idle = replica_open("b");
+	uncut = replica_open("c");
+	most_kept = 0;
+	srand(1);
+	go_on();
+	for (i = 0; i < 800; i++) {
+		snprintf(tap_note, sizeof(tap_note), "step %d: ", i);
+		check(read_one());
+	}
+	check(most_kept > 10 && replicas_agree(busy, idle) && !busy->store->kept.count);
+	check(changes_from(busy->store, 0) ==
+	      changes_from(busy->store, busy->store->state.compacted));
+}
+
+static bool list_one(void)
+{
+	static const char *const options[] = {
+		"limit:0,min_mod_revision", "limit:3,max_create_revision", "limit:1,revision",
+		"keys_only:true,revision", "count_only:true,limit:2,revision", "limit:5,unknown",
+		"limit:2,keys_only:true,unknown", "keys_only:true,min_create_revision",
+	};
+	char range[128];
+
+	snprintf(range, sizeof(range), "{key:'%d',range_end:'%s',%s:%" PRId64 "}", rand() % 50,
+		 rand() % 2 ? "~" : "55", options[rand() % 8], draw_revision());
+	return list_in_steps(busy, range, go_on);
+}
+
+static void e4_a_list_in_steps_is_of_one_revision(void)
+{
+	read_beside_compactions(list_one);
+}
+
+static bool watch_one(void)
+{
+	static const char *const ends[] = { "", "31", "4", "9" };
+	const struct interest i = {
+		text_bytes("3"), text_bytes(ends[rand() % 4]), busy->store->state.compacted,
+		.no_put = !(rand() % 5), .no_delete = !(rand() % 5), .previous = rand() % 2,
+	};
+
+	return watch_in_steps(busy, uncut, &i, draw_revision(), go_on);
+}
+
+static void e5_a_watch_in_steps_gets_each_event(void)
+{
+	read_beside_compactions(watch_one);
+}
+
+static struct replica *begin_with_keys(int count, size_t size)
+{
+	struct replica *r = begin();
+
+	while (count--)
+		check(!apply(r, PUT("%04d", "%s"), count, filler(size)));
+	return r;
+}
+
+static void e3_dead_keys_do_not_count_against_a_txn(void)
+{
+	struct replica *r = begin_with_keys(50, 1);
+
+	check(!apply(r, "{delete_range:{" ALL "}}") && !apply(r, PUT("a", "1")));
+	check(!apply(r, "{delete_range:{key:'a'}}") && !apply(r, "{compact:{revision:54}}"));
+	check(!apply(r, "{txn:{compare:[{" ALL "}],success:[{request_delete_range:{" ALL "}}]}}"));
+	check(r->store->keys.count == 51 && r->answer.visits == 2);
+}
+
+static void e7_compaction_counts_at_once_and_deletes_in_steps(void)
+{
+	struct replica *r = begin_with_keys(3000, 1);
+	int64_t used;
+	int i;
+
+	for (i = 0; i < 5000; i++)
+		check(!apply(r, PUT("hot", "")));
+	check(!apply(r, "{delete_range:{" ALL "}}") && !apply(r, PUT("a", "1")));
+	check(!apply(r, "{compact:{revision:8003}}"));
+	used = store_used(r->store);
+	for (i = 0; compaction_is_due(r->store); i++)
+		compaction_step(r->store);
+	check(i > 10 && r->store->keys.count == 1 && is(changes(r), "8003:a=1 "));
+	replica_reload(r);
+	check(store_used(r->store) == used);
+}
+
+/* Release 0.3 would count such a record, and then refuse other Puts than the other servers. */
+static void e7_no_commit_has_a_dead_record(void)
+{
+	struct replica *r = begin_with_keys(1, 1);
+	struct hold hold = { 0 };
+	int64_t used;
+
+	check(hold_set(&hold, r->store, 2));
+	check(!apply(r, "{txn:{success:[{request_put:{key:'a'}},%s]}}",
+		     "{request_delete_range:{" ALL "}}"));
+	check(!apply(r, "{compact:{revision:3}}"));
+	used = store_used(r->store);
+	replica_commit(r);
+	check(r->store->kept.count == 1);
+	replica_reopen(r);
+	check(!hold.store && store_used(r->store) == used && is(changes(r), "3:a= 3:0000 3:a "));
+}
+
+static void e16_a_hold_keeps_no_more_than_the_quota(void)
+{
+	static struct hold old, young;
+	struct replica *r = begin();
+	int i;
+
+	check(!apply(r, "{settings:{quota:10000000}}") && !apply(r, "{settings:{history:1}}"));
+	check(hold_set(&old, r->store, 1));
+	for (i = 0; old.store; i++) {
+		check(i < 45 && !apply(r, PUT("a", "%s"), filler(250000)));
+		check(i != 30 || hold_set(&young, r->store, r->store->state.revision));
+		compaction_step(r->store);
+	}
+	check(i > 40 && young.store && r->store->kept.count < 15 && !hold_set(&old, r->store, 1));
+}
+
+static void pages_cost_little_more_than_one_list(void)
+{
+	struct replica *r = begin_with_keys(3000, 1);
+	const size_t whole = list_in_steps(r, "{" ALL "}", NULL);
+	size_t paged = 0, visits;
+	char range[128];
+	int i;
+
+	/* Two clients page in turn: one at a fixed revision, and one while keys are added. */
+	for (i = 0; i < 300; i++) {
+		snprintf(range, sizeof(range), "{key:'%04d~',range_end:'~',limit:20,revision:%d}",
+			 i / 2 * 20, i % 2 * 3001);
+		visits = list_in_steps(r, range, NULL);
+		check(visits && !apply(r, PUT("new%d", ""), i));
+		paged += visits;
+	}
+	check(paged < 3 * whole);
+}
+
+static void keys_only_and_quiet_watches_read_no_values(void)
+{
+	struct replica *r = begin_with_keys(500, 10000);
+	const struct interest i = { text_bytes("0000"), text_bytes("0001") };
+	const size_t visits = list_in_steps(r, "{" ALL ",keys_only:true}", NULL);
+	struct answer a = { { NULL } };
+	struct batch b = { { 0 } };
+
+	check(visits && visits < 500 * 20);
+	batch_measure(&b, r->store, &i, &a, 50, MIB);
+	check(b.measured && b.next.revision == 501 && b.end.revision == 502);
+}
+
 int main(void)
 {
 	run(e1_only_a_change_takes_a_revision);
@@ -556,6 +744,14 @@ int main(void)
 	run(long_keys_keep_their_order);
 	run(an_import_keeps_revisions_and_serves_nothing_before_its_end);
 	run(restarts_and_snapshots_change_nothing);
+	run(e4_a_list_in_steps_is_of_one_revision);
+	run(e5_a_watch_in_steps_gets_each_event);
+	run(e3_dead_keys_do_not_count_against_a_txn);
+	run(e7_compaction_counts_at_once_and_deletes_in_steps);
+	run(e7_no_commit_has_a_dead_record);
+	run(e16_a_hold_keeps_no_more_than_the_quota);
+	run(pages_cost_little_more_than_one_list);
+	run(keys_only_and_quiet_watches_read_no_values);
 	replicas_close();
 	return finish();
 }

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: GPL-2.0
+"""A benchmark of lists, watches and compaction. It counts the CPU time of one server."""
+
+import contextlib
+import mmap
+import pathlib
+import subprocess
+import tempfile
+import time
+
+import ktap
+from crowd import PREFIX, Crowd, fill, heap, name
+from rpc import Rpc
+from servers import Etcd, Group
+
+MIB = 1 << 20
+
+
+def cpu_ms(server):
+    # The clock of another process, as clock_getcpuclockid() gives it.
+    return 1000 * time.clock_gettime(~server.process.pid << 3 | 2)
+
+
+def settle(server):
+    while True:
+        before = cpu_ms(server)
+        time.sleep(1.2)
+        if cpu_ms(server) - before < 15:
+            return
+
+
+def cost(server, work):
+    settle(server)
+    before = cpu_ms(server)
+    work(server)
+    return cpu_ms(server) - before
+
+
+def row(what, value, limit):
+    with ktap.case(f"{what}: {value:.1f}, at most {limit:.1f}"):
+        assert 0 < value <= limit
+
+
+@contextlib.contextmanager
+def timed_server():
+    """Its function longest_turn(work) returns ms."""
+    def longest_turn(work):
+        settle(server)
+        longest[0] = 0
+        work(server)
+        settle(server)
+        return longest[0] / 1e6
+
+    with Group(1, log_size=None, start=False) as group, tempfile.NamedTemporaryFile() as file:
+        server, library = group[1], f"{group.dir.name}/turns.so"
+        subprocess.run(["cc", "-O2", "-shared", "-fPIC", "-o", library,
+                        pathlib.Path(__file__).with_name("turns.c")], check=True)
+        file.truncate(8)
+        longest = memoryview(mmap.mmap(file.fileno(), 8)).cast("q")
+        server.launch(prefix=["env", f"LD_PRELOAD={library}", f"TURNS={file.name}"])
+        ktap.wait_for(server.is_ready)
+        server.longest_turn = longest_turn
+        yield server
+
+
+def lists(keys, *requests, as_json=False):
+    def work(server):
+        with Crowd(server.url, 1) as crowd:
+            for fields in requests:
+                crowd[0].call("Range", PREFIX | fields, as_json=as_json)
+                crowd.read_until(lambda call: call.ended)
+            assert sum(call.keys for call in crowd[0].calls.values()) == keys
+
+    return work
+
+
+def small_values():
+    with timed_server() as server:
+        server.tool("--set", "history=0")
+        last = fill(server, 200_000, 500)
+        whole = lists(200_000, {})
+        for what, work in (("a list of 100 MB", whole),
+                           ("that list as JSON", lists(200_000, {}, as_json=True)),
+                           ("keys_only", lists(200_000, {"keys_only": True}))):
+            row(f"longest turn during {what}, ms", server.longest_turn(work), 10)
+        pages = lists(200_000, *({"key": name(first), "limit": 500, "revision": last}
+                                 for first in range(0, 200_000, 500)))
+        row("200,000 keys in pages of 500, against three whole lists, ms", cost(server, pages),
+            3 * cost(server, whole))
+        for count in (200_000, 100_000):
+            last = fill(server, count, 1)
+        row("longest turn during a compaction of 300,000 changes, ms",
+            server.longest_turn(lambda _: server.call("Compact", revision=last)), 10)
+
+
+def large_values():
+    with Group(1, log_size=None) as group:
+        fill(group[1], 100_000, 2300)
+        most = 0
+        with Crowd(group[1].url, 3) as crowd:
+            for connection in crowd:
+                connection.call("Range", PREFIX)
+            for keys in range(1000, 100_001, 1000):
+                crowd.read_until(lambda call: call.keys >= keys)
+                most = max(most, heap(group[1]))
+        row("heap during three lists of 230 MB, MiB", most / MIB, 250 * 100_000 / MIB + 256)
+
+
+def resuming_watches():
+    def resume(server):
+        with Crowd(server.url, 10) as crowd:
+            for first, connection in enumerate(crowd):
+                connection.call("Watch", *({"create_request": {"key": name(n), "start_revision": 2}}
+                                           for n in range(5000 + first, 5300, 10)))
+            crowd.read_until(lambda call: call.keys == 30)
+
+    with Group(1) as group, Etcd() as etcd:
+        for server in (group[1], etcd):
+            fill(Rpc(server.url), 5300, 2048)
+        row("300 watches resume over 5,000 changes, against etcd, ms", cost(group[1], resume),
+            cost(etcd, resume))
+
+
+small_values()
+large_values()
+resuming_watches()
+ktap.end()

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Compaction. In store_apply(), it only moves the mark and the quota's count, which makes records
+ * dead. Two sweeps follow in steps, at the pace of each host. The first deletes the dead records
+ * from the file. The second drops them from the memory, as far as the holds allow.
+ */
+#include "store.h"
+
+#define COMPACT_STEP	1000	/* most revisions by which the history exceeds its setting */
+#define SWEEP_STEP	2000	/* changes and records that a sweep handles in one step */
+#define HELD_MIN	(8 * QUOTA_MIN)
+
+/* Handles one change of a sweep. Returns false if *@steps has not sufficed. */
+typedef bool (*sweep_cb)(struct store *s, const struct change *c, uint32_t *steps);
+
+static int64_t ended_before(const struct store *s, const struct change *c)
+{
+	return c == changes_end(s) ? s->ended : (int64_t)c->ended_before;
+}
+
+static int64_t ended_until(const struct store *s, int64_t revision)
+{
+	return ended_before(s, changes_from(s, revision + 1));
+}
+
+/* E7: keep the changes from @revision on, and the value that the key had at @revision. */
+static uint32_t versions_dead(const struct key *k, int64_t revision)
+{
+	const uint32_t older = versions_until(k, revision - 1);
+
+	return older - (older && key_at(k, revision) == &k->versions[older - 1]);
+}
+
+/* The same rule, for the value that @c has ended and for its own record if it is a deletion. */
+static int64_t cost_dead(const struct store *s, const struct change *c, int64_t revision)
+{
+	const int64_t ended = ended_before(s, c + 1) - ended_before(s, c);
+
+	if (c->version.revision < revision)
+		return ended + (c->version.deleted ? version_cost(&c->version) : 0);
+	return c->version.revision == revision && !c->ends_new_value ? ended : 0;
+}
+
+/* E16: a reader may hold back as many old values as a deletion of all keys can make. */
+static void bound_holds(struct store *s)
+{
+	const int64_t least = ended_until(s, s->state.compacted) - MAX(s->state.quota, HELD_MIN);
+	struct hold *h;
+
+	while ((h = hold_oldest(s)) && ended_until(s, h->revision) < least)
+		hold_drop(h);
+}
+
+void history_compact(struct store *s, int64_t revision)
+{
+	const struct change *c, *end = changes_from(s, revision + 1);
+
+	for (c = changes_from(s, s->state.compacted); c < end; c++)
+		s->bytes -= cost_dead(s, c, revision) - cost_dead(s, c, s->state.compacted);
+	s->state.compacted = revision;
+	bound_holds(s);
+}
+
+/* Find the lowest revision at which a compaction frees @bytes. */
+static int64_t revision_that_frees(const struct store *s, int64_t bytes)
+{
+	const struct change *first = changes_from(s, s->state.compacted + 1), *c;
+
+	for (c = first; c < changes_end(s); c++)
+		if (ended_before(s, c + 1) - ended_before(s, first) >= bytes)
+			return c->version.revision;
+	return s->state.revision;
+}
+
+/* E16: some clients never compact. */
+void history_bound(struct store *s)
+{
+	const Kv__State *state = &s->state;
+	const int64_t old = s->bytes - s->live_bytes;
+	const int64_t room = MAX(state->quota - (store_used(s) - old), 0);
+	const int64_t oldest = state->revision - state->history;
+
+	if (!state->history || state->compacted == state->revision)
+		return;
+	if (oldest > MAX(state->compacted, 0) + MIN(state->history / 8, COMPACT_STEP))
+		history_compact(s, oldest);
+	else if (old > room / 2)
+		history_compact(s, revision_that_frees(s, old - room / 2 + room / 64));
+}
+
+static int64_t unheld(const struct store *s, int64_t revision)
+{
+	const struct hold *h = hold_oldest(s);
+
+	return h ? MIN(h->revision, revision) : revision;
+}
+
+static bool sweep_file(struct store *s, const struct change *c, uint32_t *steps)
+{
+	struct key *k = c->key;
+	const uint32_t dead = versions_dead(k, s->in_file.goal);
+	const uint32_t unwanted = versions_dead(k, unheld(s, s->in_file.goal));
+
+	for (; k->gone < dead && *steps; k->gone++) {
+		const struct version *v = &k->versions[k->gone];
+
+		--*steps;
+		if (k->gone >= unwanted) {
+			kept_add(s, v);
+			*steps -= MIN(*steps, (uint32_t)v->size / 256);
+		}
+		disk_delete(s->disk, version_label(v));
+	}
+	return k->gone >= dead;
+}
+
+static bool sweep_index(struct store *s, const struct change *c, uint32_t *steps)
+{
+	struct key *k = c->key;
+	const uint32_t dead = versions_dead(k, s->in_index.goal);
+	uint32_t n;
+
+	for (n = 0; n < dead && *steps; n++, --*steps)
+		kept_remove(s, &k->versions[n]);
+	if (n)
+		key_forget(k, n);
+	if (n < dead)
+		return false;
+	if (c->version.revision < s->in_index.goal && !--k->queued && !k->count)
+		key_remove(s, k);
+	return true;
+}
+
+/* A deletion at the goal stays, so the next pass sees the changes of that revision again. */
+static void sweep_step(struct store *s, struct sweep *sweep, int64_t goal, sweep_cb handle)
+{
+	const struct change *c, *end;
+	uint32_t steps = SWEEP_STEP;
+
+	if (sweep->done == sweep->goal)
+		*sweep = (struct sweep){ goal, sweep->done, { sweep->done, 0 } };
+	end = changes_from(s, sweep->goal + 1);
+	for (c = change_at(s, sweep->next); c < end; c++) {
+		if (!steps-- || ((c->ends_value || c->version.deleted) && !handle(s, c, &steps))) {
+			sweep->next = version_place(&c->version);
+			return;
+		}
+	}
+	sweep->done = sweep->goal;
+}
+
+bool compaction_is_due(const struct store *s)
+{
+	return s->in_file.done < s->state.compacted ||
+	       s->in_index.done < unheld(s, s->in_file.done);
+}
+
+void compaction_step(struct store *s)
+{
+	const uint8_t *first;
+
+	if (s->in_file.done < s->state.compacted)
+		sweep_step(s, &s->in_file, s->state.compacted, sweep_file);
+	if (s->in_index.done >= unheld(s, s->in_file.done))
+		return;
+	sweep_step(s, &s->in_index, unheld(s, s->in_file.done), sweep_index);
+	first = (const uint8_t *)changes_from(s, s->in_index.done);
+	buffer_consume(&s->changes, (size_t)(first - s->changes.data));
+	buffer_reserve(&s->changes, 0);
+}
