@@ -59,13 +59,27 @@ static u32 cpu_time(void)
 	return (u32)data_race(current->se.sum_exec_runtime);
 }
 
+/* Only this setting and SCHED_NORMAL are the module's. Any other is an operator's, and stays. */
+static bool is_promoted(const struct task_struct *task)
+{
+	return READ_ONCE(task->policy) == SCHED_FIFO && READ_ONCE(task->rt_priority) == PRIORITY;
+}
+
+static void promote(struct task_struct *task)
+{
+	if (READ_ONCE(task->policy) == SCHED_NORMAL)
+		sched_set_fifo_low(task);
+}
+
 static void demote(struct paxos_thread *t, ktime_t until)
 {
 	rt_mutex_lock(&demoted_mutex);
-	t->promote_at = until;
-	list_move(&t->demoted, &demoted);
-	wake_up_process(keeper);
-	sched_set_normal(current, 0);
+	if (is_promoted(current)) {
+		t->promote_at = until;
+		list_move(&t->demoted, &demoted);
+		wake_up_process(keeper);
+		sched_set_normal(current, 0);
+	}
 	rt_mutex_unlock(&demoted_mutex);
 }
 
@@ -86,7 +100,7 @@ void paxos_thread_charge(struct paxos_thread *t)
 
 	t->charged += used;
 	t->light_at = min(max(t->light_at, now - used) + LIGHT * used, now + NSEC_PER_SEC);
-	if (READ_ONCE(current->rt_priority) != PRIORITY)
+	if (!is_promoted(current))
 		return;
 	light = t->light_at - now <= LIGHT_NS;
 	cpu = get_cpu_ptr(&repaid_at);
@@ -112,7 +126,7 @@ static ktime_t promote_due(void)
 			continue;
 		}
 		list_del_init(&t->demoted);
-		sched_set_fifo_low(t->task);
+		promote(t->task);
 	}
 	return next;
 }
@@ -177,7 +191,7 @@ void paxos_thread_raise(struct paxos_thread *t)
 	/* Without this the writes would be in the real-time class, where they starve other I/O. */
 	if (IS_ENABLED(CONFIG_BLOCK))
 		set_task_ioprio(current, IOPRIO_PRIO_VALUE(IOPRIO_CLASS_BE, 0));
-	sched_set_fifo_low(current);
+	promote(current);
 	t->charged = cpu_time();
 }
 
