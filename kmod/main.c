@@ -18,6 +18,7 @@
 #include "group/universal.h"
 #include "input/tick.h"
 #include "netlink/family.h"
+#include "output/disk.h"
 #include "output/remote.h"
 #include "run.h"
 
@@ -96,9 +97,12 @@ static int __init paxos_init(void)
 	err = paxos_thread_init();
 	if (err)
 		goto run;
-	err = paxos_quota_init();
+	err = paxos_disk_init();
 	if (err)
 		goto thread;
+	err = paxos_quota_init();
+	if (err)
+		goto disk;
 	paxos_universal_init();
 	err = register_pernet_subsys(&net_ops);
 	if (err)
@@ -119,6 +123,8 @@ net:
 quota:
 	paxos_universal_uninit();
 	paxos_quota_uninit();
+disk:
+	paxos_disk_uninit();
 thread:
 	paxos_thread_uninit();
 run:
@@ -139,6 +145,7 @@ static void __exit paxos_exit(void)
 	unregister_pernet_subsys(&net_ops);
 	paxos_universal_uninit();
 	paxos_quota_uninit();
+	paxos_disk_uninit();
 	paxos_thread_uninit();
 	paxos_run_uninit();
 	paxos_slab_uninit();

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The disk of a journal. Reads and writes bypass the page cache, and each write is durable. */
+/*
+ * The disk of a journal. Reads and writes bypass the page cache, and each write is durable.
+ *
+ * A write leaves the file's times alone, because changing them may wait for the file system's own
+ * journal. But copy tools skip a file whose length and times are the same, and an old copy of a
+ * journal loses values. So a worker changes the times later, and so does closing the file.
+ */
 
 #include <linux/cred.h>
 #include <linux/file.h>
@@ -11,6 +17,11 @@
 #include <linux/vmalloc.h>
 
 #include "disk.h"
+
+#define TOUCH_DELAY	(30 * HZ)
+
+/* Its work may wait for a disk that hangs, so it shares no queue with other work. */
+static struct workqueue_struct *touch_queue;
 
 /*
  * Read or write with the credentials of the program that opened the file. This runs in a kernel
@@ -50,7 +61,9 @@ static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes
 
 static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 {
-	const struct inode *inode = file_inode(container_of(disk, struct paxos_file, disk)->file);
+	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
+	const struct inode *inode = file_inode(f->file);
+	int err;
 
 	/*
 	 * If the file was deleted or truncated, the write would succeed, but the next start would
@@ -59,7 +72,49 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 	if (S_ISREG(inode->i_mode) &&
 	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
 		return -ESTALE;
-	return disk_transfer(disk, ITER_SOURCE, block, n);
+	err = disk_transfer(disk, ITER_SOURCE, block, n);
+	if (f->times) {
+		f->written = true;
+		queue_delayed_work(touch_queue, &f->touch, TOUCH_DELAY);
+	}
+	return err;
+}
+
+/* This must not take the inode's lock, for which the next write would wait. */
+static void touch_file(struct file *file)
+{
+	if (mnt_want_write_file(file))
+		return;
+	file_update_time(file);
+	mnt_drop_write_file(file);
+}
+
+static void touch_work(struct work_struct *work)
+{
+	touch_file(container_of(work, struct paxos_file, touch.work)->times);
+}
+
+/*
+ * rsync compares whole seconds, and "cp -u" wants a later time even if the clock was set back. So
+ * the last time of change is in a later second than the one before.
+ */
+static int touch_last(struct file *file)
+{
+	struct iattr attr = { .ia_valid = ATTR_CTIME | ATTR_MTIME | ATTR_MTIME_SET };
+	struct kstat stat;
+	int err;
+
+	err = vfs_getattr(&file->f_path, &stat, STATX_MTIME, 0) ? : mnt_want_write_file(file);
+	if (err)
+		return err;
+	ktime_get_real_ts64(&attr.ia_mtime);
+	if (attr.ia_mtime.tv_sec <= stat.mtime.tv_sec)
+		attr.ia_mtime = (struct timespec64){ .tv_sec = stat.mtime.tv_sec + 1 };
+	inode_lock(file_inode(file));
+	err = notify_change(file_mnt_idmap(file), file->f_path.dentry, &attr, NULL);
+	inode_unlock(file_inode(file));
+	mnt_drop_write_file(file);
+	return err;
 }
 
 static int disk_flush(struct paxos_disk *disk)
@@ -132,7 +187,16 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
 		f->pages[i].bv_page = vmalloc_to_page(f->buf + i * PAGE_SIZE);
 		f->pages[i].bv_len = PAGE_SIZE;
 	}
-	/* A change of the times would wait for the file system's own journal and its thread. */
+	if (S_ISREG(file_inode(f->file)->i_mode)) {
+		struct file *times = dentry_open(&f->file->f_path, O_PATH, f->file->f_cred);
+
+		if (IS_ERR(times)) {
+			paxos_extack_text(extack, "cannot open the journal a second time: try again");
+			return PTR_ERR(times);
+		}
+		f->times = times;
+		INIT_DELAYED_WORK(&f->touch, touch_work);
+	}
 	spin_lock(&f->file->f_lock);
 	f->file->f_mode |= FMODE_NOCMTIME;
 	spin_unlock(&f->file->f_lock);
@@ -147,11 +211,30 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
  * paxos_disk_close - undo paxos_disk_open()
  * @f: the journal
  *
- * Context: process.
+ * Context: process; waits for the disk if the journal was written.
  */
 void paxos_disk_close(struct paxos_file *f)
 {
+	if (f->written) {
+		cancel_delayed_work_sync(&f->touch);
+		/* A security module may refuse a chosen time. */
+		if (touch_last(f->times))
+			touch_file(f->times);
+	}
 	vfree(f->buf);
 	if (f->file)
 		fput(f->file);
+	if (f->times)
+		fput(f->times);
+}
+
+int paxos_disk_init(void)
+{
+	touch_queue = alloc_workqueue("paxos-touch", WQ_UNBOUND | WQ_HIGHPRI | WQ_FREEZABLE, 0);
+	return touch_queue ? 0 : -ENOMEM;
+}
+
+void paxos_disk_uninit(void)
+{
+	destroy_workqueue(touch_queue);
 }

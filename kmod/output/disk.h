@@ -4,6 +4,7 @@
 #define _PAXOS_DISK_H
 
 #include <linux/bvec.h>
+#include <linux/workqueue.h>
 
 #include "core/journal/ring.h"
 
@@ -14,6 +15,9 @@ struct netlink_ext_ack;
  * struct paxos_file - an open journal
  * @disk: the operations that read, write and flush the journal
  * @file: the file
+ * @times: the same file, opened only to change its times; NULL for a block device
+ * @touch: changes the times a while after a write
+ * @written: the times must change when the file is closed
  * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
  *	a deleted group could go on reading a long journal for minutes.
  * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
@@ -22,6 +26,9 @@ struct netlink_ext_ack;
 struct paxos_file {
 	struct paxos_disk disk;
 	struct file *file;
+	struct file *times;
+	struct delayed_work touch;
+	bool written;
 	const bool *cancel;
 	u8 *buf;
 	struct bio_vec pages[DIV_ROUND_UP(PAXOS_BATCH_BYTES, PAGE_SIZE)];
@@ -29,5 +36,7 @@ struct paxos_file {
 
 int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack);
 void paxos_disk_close(struct paxos_file *f);
+int paxos_disk_init(void);
+void paxos_disk_uninit(void);
 
 #endif
