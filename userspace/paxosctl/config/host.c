@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -162,6 +163,26 @@ bool kv_is_down(const char *name)
 	       !strstr(found.gl_pathv[found.gl_pathc - 1], "/invocation:");
 	globfree(&found);
 	return down;
+}
+
+/* Does the unit paxos-leader@NAME run, and at the usual priority? */
+bool leader_unit_lacks_real_time(const char *name)
+{
+	char pattern[PATH_MAX], pid[16] = "";
+	glob_t found;
+	int fd = -1;
+
+	snprintf(pattern, sizeof(pattern),
+		 "/sys/fs/cgroup/{,systemd/}system.slice/*.slice/paxos-leader@%s.service/cgroup.procs",
+		 name);
+	if (!glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
+		fd = open(*found.gl_pathv, O_RDONLY | O_CLOEXEC);
+	globfree(&found);
+	if (fd < 0)
+		return false;
+	(void)!read(fd, pid, sizeof(pid) - 1);
+	close(fd);
+	return atoi(pid) > 0 && sched_getscheduler(atoi(pid)) == SCHED_OTHER;
 }
 
 /* The default directory is for the host's own network namespace, unless a service runs here. */

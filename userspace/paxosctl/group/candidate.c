@@ -5,20 +5,25 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/resource.h>
 
 #include "driver/expirer.h"
 #include "group.h"
 #include "lock/lock.h"
+#include "netlink/sandbox.h"
 #include "netlink/watch.h"
 #include "util/report.h"
 #include "util/resident.h"
 
 /* The default priority. A candidate with a lower priority waits longer before it tries to lead. */
 #define PRIORITY	PAXOSNL_PRIORITY_MAX
+
+#define REAL_TIME_PRIORITY	10
 
 /*
  * A signal that arrives just before the process sleeps does not end the sleep. So wake up each
@@ -182,6 +187,14 @@ static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
 	return EXIT_DONE;
 }
 
+/* Returns false if the priority is denied. The candidate then runs at the usual one. */
+bool candidate_take_real_time(void)
+{
+	const struct sched_param param = { .sched_priority = REAL_TIME_PRIORITY };
+
+	return sandbox_root() || !sched_setscheduler(0, SCHED_RR, &param);
+}
+
 /*
  * Runs a candidate until a signal comes. To let locks expire, a process may have to read the
  * snapshot from a slow disk. Without @expires, another process must run candidate_expire().
@@ -253,8 +266,13 @@ int leader_run(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "priority", ARG_U32, &priority, false, 1, PAXOSNL_PRIORITY_MAX },
 	};
+	struct rlimit limit;
 	const char *group;
 
+	/* The unit sets only this limit, because systemd ends a unit whose priority is denied. */
+	if (sched_getscheduler(0) == SCHED_OTHER && !getrlimit(RLIMIT_RTPRIO, &limit) &&
+	    limit.rlim_cur >= REAL_TIME_PRIORITY && !candidate_take_real_time())
+		note(ctl, "real-time priority is denied, so this node may lose the lead on a busy host");
 	return args_group(&argc, &argv, &group) ? :
 	       args_parse(argc, argv, args, ARRAY_SIZE(args)) ? :
 	       candidate_elect(ctl, group, priority, true);

@@ -83,6 +83,10 @@ void check_service(struct health *h)
 			    h->stored ? "no helper runs" : "start \"paxosctl snapshot run\"");
 	if (h->stored && kv_is_down(h->name))
 		found_fault(h, IS_KV_DOWN, 0, "the server paxos-kv is enabled, but does not run");
+	if ((serves && report_has_no_real_time(h->name)) ||
+	    (!h->stored && leader_unit_lacks_real_time(h->name)))
+		found_warning(h, IS_NO_REAL_TIME, 0,
+			      "the candidate has no real-time priority, so this node may lose the lead on a busy host");
 	if (!serves)
 		return;
 	check_troubles(h, h->name);

@@ -87,6 +87,7 @@ static const struct {
 	[IS_KV_DOWN] = { "kv-down",
 		"see \"journalctl -u paxos-kv@%g\", mend the cause, and run \"systemctl start paxos-kv@%g\"; or do without it: \"systemctl disable --now paxos-kv@%g\"",
 	},
+	[IS_NO_REAL_TIME] = { "no-real-time", "follow \"Real-time priority\" in the manual" },
 	[IS_SERVICE_ERROR] = { "service-error", RETRY },
 	[IS_ENDED_ERROR] = { "ended-error" },
 	[IS_UNCHECKED] = { "unchecked", "run \"paxosctl group health %g\" as root" },

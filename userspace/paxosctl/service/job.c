@@ -2,7 +2,6 @@
 /*
  * The jobs of the service. Each runs in a process of its own, so none can delay another.
  */
-#include <sched.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -17,15 +16,9 @@
 #include "util/confine.h"
 #include "util/resident.h"
 
-#define REAL_TIME_PRIORITY	10
-
 static int job_candidate(struct ctl *ctl, const char *name, uint32_t priority)
 {
-	const struct sched_param param = { .sched_priority = REAL_TIME_PRIORITY };
-
-	/* Without the privilege, the candidate runs at the usual priority. */
-	if (!sandbox_root())
-		sched_setscheduler(0, SCHED_RR, &param);
+	report_no_real_time(name, !candidate_take_real_time());
 	resident_avoid_oom_killer();
 	return confine_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
 	       candidate_elect(ctl, name, priority, false);

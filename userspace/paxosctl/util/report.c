@@ -16,6 +16,7 @@
 #define STOPPED	TROUBLES
 #define VERDICT	(TROUBLES + 1)
 #define OPENING	(TROUBLES + 2)
+#define DENIED	(TROUBLES + 3)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -162,19 +163,39 @@ void report_mended(const char *group, enum trouble kind)
 	report_write(group, (int)kind, &r, sizeof(r));
 }
 
+static void report_flag(const char *group, int kind, bool set)
+{
+	if (set)
+		report_write(group, kind, &set, sizeof(set));
+	else
+		report_remove(group, kind);
+}
+
+static bool report_has_flag(const char *group, int kind)
+{
+	char byte;
+
+	return report_read(group, kind, &byte, sizeof(byte));
+}
+
 void report_stopped(const char *group, bool stopped)
 {
-	if (stopped)
-		report_write(group, STOPPED, &stopped, sizeof(stopped));
-	else
-		report_remove(group, STOPPED);
+	report_flag(group, STOPPED, stopped);
 }
 
 bool report_is_stopped(const char *group)
 {
-	char byte;
+	return report_has_flag(group, STOPPED);
+}
 
-	return report_read(group, STOPPED, &byte, sizeof(byte));
+void report_no_real_time(const char *group, bool denied)
+{
+	report_flag(group, DENIED, denied);
+}
+
+bool report_has_no_real_time(const char *group)
+{
+	return report_has_flag(group, DENIED);
 }
 
 void report_opening(const char *group, const char *path)
@@ -255,6 +276,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= OPENING; kind++)
+	for (kind = 0; kind <= DENIED; kind++)
 		report_remove(group, kind);
 }

@@ -70,6 +70,10 @@ bool report_read_trouble(const char *group, enum trouble kind, struct trouble_re
 void report_stopped(const char *group, bool stopped);
 bool report_is_stopped(const char *group);
 
+/* The group's candidate was denied real-time priority. */
+void report_no_real_time(const char *group, bool denied);
+bool report_has_no_real_time(const char *group);
+
 /**
  * struct opening - the start of a group is reading a disk
  * @since: since when, see now_ms()
