@@ -226,11 +226,12 @@ def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
             assert may_fail.wait(PATIENT)
             raise KeyError
 
-    saving, may_apply, may_fail = threading.Event(), threading.Event(), threading.Event()
+    saving, held, may_apply, may_fail = (threading.Event() for _ in range(4))
     with at(0, Unsaved()) as a, at(1, Sum()) as b:
         b.execute(b'1')
         assert saving.wait(PATIENT)
-        a._handle.read(lambda: may_apply.wait(PATIENT))
+        a._handle.read(lambda: held.set() or may_apply.wait(PATIENT))
+        assert held.wait(PATIENT)
         assert [b.execute(b'1'), b.execute(b'1')] == [2, 3]
         force_trim(0, 3)
         may_apply.set()
