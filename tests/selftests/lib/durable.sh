@@ -65,7 +65,7 @@ turn() {
 has_shown() {
 	local i
 
-	ctl "$1" propose g show
+	ctl "$1" propose g show || return
 	pause 0.3
 	for i; do
 		tail -n 1 "application.$i" | grep ^state || return

@@ -89,7 +89,8 @@ lose_disk() {
 
 	for i; do
 		[ -z "${served[i]:-}" ] || halt "$i"
-		! ctl "$i" group show "$group" >/dev/null 2>&1 || ctl "$i" group stop "$group" force
+		! ctl "$i" group show "$group" >/dev/null 2>&1 || ctl "$i" group stop "$group" force ||
+			return
 		rm -rf "${work:?}/disk/$i"/*
 	done
 }

@@ -78,7 +78,7 @@ check() {
 		kill -0 -- "-$pid" 2>/dev/null || break
 		pause 0.02
 	done
-	[ ! -e "$work/missing" ] || { cat "$work/missing" >>"$work/said" && rc=127; }
+	[ ! -e "$work/missing" ] || { cat "$work/missing" >>"$work/said"; rc=127; }
 	rm -f "$work/missing"
 	save_counters
 	print_result $rc "$name" "$((SECONDS - start)) s"
