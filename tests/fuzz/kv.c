@@ -182,8 +182,7 @@ static struct buffer snapshot_of(struct store *s)
 	struct buffer b = { NULL };
 	size_t length;
 
-	store_commit(s, (struct position){ 1, 1 });
-	fuzz_check(!disk_save(disk_freeze(s->disk), fd));
+	fuzz_check(!disk_save(store_freeze(s), fd));
 	length = lseek(fd, 0, SEEK_CUR);
 	fuzz_check(pread(fd, buffer_extend(&b, length), length, 0) == (ssize_t)length);
 	close(fd);

@@ -204,6 +204,27 @@ bool paxosnl_log_durable_due(const struct paxosnl_log *log)
 	return false;
 }
 
+enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *instance)
+{
+	*instance = log->instance;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused)
+{
+	return PAXOSNL_OK;
+}
+
+uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
+{
+	return 1;
+}
+
+enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t lineage)
+{
+	return PAXOSNL_OK;
+}
+
 void *paxosnl_log_request(const struct paxosnl_log *log)
 {
 	return log->request;

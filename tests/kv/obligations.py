@@ -4,6 +4,7 @@
 import collections
 import concurrent.futures
 import os
+import pathlib
 import random
 import re
 import signal
@@ -624,6 +625,77 @@ def e17_server_without_a_source_waits():
         server.file.write_bytes(whole)
         server.start()
         assert server.call("Range", key=b"a")["kvs"][0]["value"] == b"precious"
+
+
+def trim_by_other_values(group):
+    last = group.prefix(1)
+    group.ctl(1, "log", "append", "demo", "-", "timeout", "60000",
+              input=(b"x" * 30_000 + b"\n") * 40)
+    wait_for(lambda: group.nodes()[0]["trim"] > last + 8)
+
+
+def position_file(group):
+    return pathlib.Path(group.variables["PAXOS_SANDBOX"], "demo.node1", "durable")
+
+
+def e17_trimmed_file_resumes_only_in_its_own_log():
+    with Group(1) as other:
+        for _ in range(4):
+            other[1].call("Put", key=b"foreign")
+        other[1].stop()
+        foreign = other[1].file.read_bytes()
+    with Group(1, log_size="1M") as group:
+        server = group[1]
+        server.call("Put", key=b"own")
+        server.stop()
+        own = server.file.read_bytes()
+        trim_by_other_values(group)
+        server.file.write_bytes(foreign)
+        server.launch()
+        wait_for(lambda: re.search("another log|serving", server.said()))
+        assert not server.is_ready() and "serving" not in server.said()
+        server.stop()
+        server.file.write_bytes(own)
+        server.start()
+        assert list(agree(group)) == [b"own"]
+        server.stop()
+        trim_by_other_values(group)
+        position_file(group).write_bytes(b"damaged")
+        position_file(group).with_name("withdrawn").unlink(missing_ok=True)
+        server.start()
+        assert list(agree(group)) == [b"own"]
+
+
+HANGING_FLUSH = b"""
+#include <stdlib.h>
+#include <unistd.h>
+int fdatasync(int fd) { while (!access(getenv("HANG"), F_OK)) usleep(20000); return fsync(fd); }
+"""
+
+
+def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
+    with Group(1, log_size="128M", start=False) as group:
+        server = group[1]
+        hang, library = server.data.with_name("hang"), server.data.with_name("hang.so")
+        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-o", library, "-"], input=HANGING_FLUSH,
+                       check=True)
+        server.launch(prefix=["env", f"LD_PRELOAD={library}", f"HANG={hang}"])
+        wait_for(server.is_ready)
+        hang.touch()
+        count = 0
+        while "not flushed" not in server.said():
+            assert count < 70
+            server.call("Put", key=b"%d" % count, value=bytes(1 << 20))
+            count += 1
+        assert count >= 60 and not server.is_ready()
+        applied = server.call("Status")["raftIndex"]
+        group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"waits\n")
+        time.sleep(0.5)
+        assert server.call("Status")["raftIndex"] == applied
+        hang.unlink()
+        wait_for(server.is_ready)
+        assert server.call("Range", count_only=True, **ALL)["count"] == count
+        assert server.call("Status")["raftIndex"] > applied
 
 
 def e17_full_disk_stops_one_server_and_changes_no_answer():

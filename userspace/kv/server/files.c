@@ -88,6 +88,16 @@ void files_start_anew(void)
 	keep = true;
 }
 
+void files_rewind(void)
+{
+	struct store *s = store_open(disk_open(paths[STORE], &committed));
+
+	if (s)
+		take_store(s);
+	else
+		files_start_anew();
+}
+
 void files_open(void)
 {
 	char *path = directory_path();
@@ -153,20 +163,27 @@ static void move_aside(void)
 }
 
 /* After a crash between the two renames, the store is missing and is built again. */
-static void install(void)
+static void install(const char *path)
 {
 	if (keep)
 		move_aside();
 	keep = false;
-	disk_rename(server.store->disk, paths[STORE]);
+	if (rename(path, paths[STORE]))
+		die(EXIT_FAILED, "cannot rename %s to %s: %m", path, paths[STORE]);
 	flush_directory(directory);
 }
 
-void files_commit(struct position at)
+void files_write(void)
 {
-	store_commit(server.store, at);
+	disk_write(server.store->disk);
 	if (!committed.instance)
-		install();
+		install(paths[NEW]);
+}
+
+void files_settle(struct position at)
+{
+	disk_renamed(server.store->disk, paths[STORE]);
+	disk_settle(server.store->disk);
 	committed = at;
 }
 
@@ -197,7 +214,9 @@ bool files_load(int fd, struct position at)
 	keep |= is_lost_by(s);
 	take_store(s);
 	unlink(paths[NEW]);
-	committed = (struct position){ 0 };
-	files_commit(at);
+	store_seal(s, at);
+	disk_write(s->disk);
+	install(paths[LOADED]);
+	files_settle(at);
 	return true;
 }

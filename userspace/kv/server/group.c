@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The handle of the group: opening it, the functions of the service, and the commits. */
+/* The handle of the group: opening it, the functions of the application, and when to commit. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -7,6 +7,8 @@
 #include "server.h"
 
 #define COMMIT_INTERVAL	SECOND
+#define COMMIT_BYTES	(16 * MIB)
+#define UNFLUSHED_MAX	(64 * MIB)
 #define REOPEN_PAUSE	(SECOND / 2)
 
 static struct source source;
@@ -45,16 +47,34 @@ static void read_info(void)
 
 static struct position log_position(void)
 {
-	return (struct position){ paxosnl_log_instance(server.log), paxosnl_log_hash(server.log) };
+	return (struct position){
+		paxosnl_log_instance(server.log), paxosnl_log_hash(server.log),
+		paxosnl_log_lineage(server.log),
+	};
 }
 
 static void commit(void)
 {
-	if (position.instance <= files_position().instance)
+	if (commit_begin(position))
+		commit_at = server.now + COMMIT_INTERVAL;
+}
+
+/* E17: a journal or a disk that hangs must not fill the memory. */
+static void bound_unflushed(void)
+{
+	const size_t unflushed = disk_unflushed(server.store->disk);
+	/* A commit finishes a compaction in one turn. */
+	const size_t enough = compaction_is_due(server.store) ? UNFLUSHED_MAX : COMMIT_BYTES;
+
+	if (unflushed >= enough || paxosnl_log_durable_due(server.log))
+		commit();
+	if (server.paused == (unflushed >= UNFLUSHED_MAX))
 		return;
-	files_commit(position);
-	paxosnl_log_durable(server.log, position.instance);
-	commit_at = clock_now() + COMMIT_INTERVAL;
+	server.paused = !server.paused;
+	server.has_work = true;
+	paxosnl_log_pause(server.log, server.paused);
+	if (server.paused)
+		group_complain(group_trouble());
 }
 
 static int apply(const struct paxosnl_entry *entry, void *data)
@@ -81,9 +101,7 @@ static int freeze(int fd, void *data)
 {
 	(void)fd;
 	(void)data;
-	position = log_position();
-	commit();
-	frozen = disk_freeze(server.store->disk);
+	frozen = store_freeze(server.store);
 	return 0;
 }
 
@@ -99,6 +117,7 @@ static int load(int fd, void *data)
 	const Kv__State old = server.store->state, *new;
 
 	(void)data;
+	commit_end();
 	if (!files_load(fd, log_position()))
 		return -1;
 	position = log_position();
@@ -133,14 +152,16 @@ static enum paxosnl_status attach(void)
 		 paxosnl_log_info(server.log, &server.info);
 	if (status)
 		return status;
-	if (!server.store)
+	if (!server.store) {
 		files_open();
-	position = files_position();
+		position = files_position();
+	}
 	service.instance = position.instance;
 	service.hash = position.hash;
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
 	status = paxosnl_log_serve(server.log, &service, NULL) ? :
-		 paxosnl_log_durable(server.log, position.instance) ? :
+		 paxosnl_log_set_lineage(server.log, position.lineage) ? :
+		 paxosnl_log_durable(server.log, files_position().instance) ? :
 		 paxosnl_log_recovery(server.log, &recovery);
 	if (status)
 		return status;
@@ -150,12 +171,14 @@ static enum paxosnl_status attach(void)
 
 static void detach(void)
 {
+	commit_end();
 	loop_watch(&source, 0);
 	paxosnl_log_close(server.log);
 	server.log = NULL;
 	server.info.leader = 0;
 	server.caught_up = false;
 	server.serving = false;
+	server.paused = false;
 	announced = false;
 	commands_abandon();
 	reads_abandon();
@@ -192,8 +215,18 @@ void group_close(void)
 {
 	if (!server.log)
 		return;
-	commit();
+	commit_now(position);
 	detach();
+}
+
+/* A recovery may have lost only entries that the file lacks, so the file gets a try of its own. */
+static void drop_stale_store(void)
+{
+	if (files_position().instance && files_position().instance < position.instance)
+		files_rewind();
+	else
+		files_start_anew();
+	position = files_position();
 }
 
 /* A failed "load" has left the store as it was. So only a store of another log is given up. */
@@ -205,7 +238,7 @@ static void run_failed(enum paxosnl_status status, int error)
 	if (error == ESTALE) {
 		detach();
 		watches_end();
-		files_start_anew();
+		drop_stale_store();
 	} else if (error == ECANCELED || error == EBADMSG || error == ENODEV || error == ERANGE ||
 		   is_denial(error)) {
 		group_close();
@@ -267,7 +300,7 @@ void group_step(void)
 	if (server.has_work) {
 		server.has_work = false;
 		readable |= reads_begin_barrier();
-		readable |= server.caught_up && commands_submit();
+		readable |= server.caught_up && !server.paused && commands_submit();
 	}
 	if (!readable)
 		return;
@@ -289,11 +322,7 @@ void group_step(void)
 	if (server.serving && confirmed)
 		expiry_note_wait(silence);
 	expiry_step();
-	if (paxosnl_log_durable_due(server.log)) {
-		/* The answers need not wait for the disk. */
-		conns_flush();
-		commit();
-	}
+	bound_unflushed();
 }
 
 static void report_alarm(void)
@@ -336,6 +365,8 @@ const char *group_trouble(void)
 
 	if (stalled)
 		return stalled;
+	if (server.paused)
+		return "too many changes are not flushed: check the disks of the store and the journal";
 	if (!server.serving && !server.info.leader)
 		return error_text(ERR_NO_LEADER);
 	if (!server.serving)

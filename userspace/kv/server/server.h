@@ -36,6 +36,7 @@ struct server {
 	uint64_t now;			/* at the end of the last wait */
 	bool caught_up;			/* a barrier has shown that the store is of this log */
 	bool serving;			/* reads may see the store */
+	bool paused;			/* too many changes are not flushed */
 	bool has_work;			/* a command or a barrier may be due */
 };
 
@@ -56,11 +57,23 @@ bool group_has_leader(void);
 const char *group_trouble(void);
 void group_complain(const char *why);
 
+/* commit.c: @at is the position of the store in memory */
+/* Returns false during another commit, or if the file is at @at. */
+bool commit_begin(struct position at);
+/* Waits for a commit that is being written, and drops one that waits for the journal. */
+void commit_end(void);
+/* Commits and waits for that, unless the journal is late. */
+void commit_now(struct position at);
+
 /* files.c */
 void files_open(void);
 void files_close(void);
 struct position files_position(void);
-void files_commit(struct position at);
+/* Like disk_write() and disk_settle(). */
+void files_write(void);
+void files_settle(struct position at);
+/* Goes back to the last commit, which must exist. */
+void files_rewind(void);
 /* Goes on with an empty store. The old file stays until the new one has its first commit. */
 void files_start_anew(void);
 bool files_load(int fd, struct position at);

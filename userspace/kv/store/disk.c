@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Records in LMDB, with one write transaction always open. Each record ends with a checksum. The
- * record of the position has the sum of all others, which shows a page that is lost or stale.
+ * Records in LMDB, below the edits since its last commit. Each record ends with a checksum. The
+ * record of the position has the sum of the state's, which shows a page that is lost or stale.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -16,13 +16,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "disk.h"
+#include "layers.h"
 
 #define FILE_VERSION	1
 #define SNAPSHOT_MAGIC	"paxos-kv\0\0\0\1"	/* the last four bytes are the version */
 #define MAGIC_SIZE	(sizeof(SNAPSHOT_MAGIC) - 1)
 #define SUM_SIZE	8
 #define POSITION_SIZE	28
+#define LINEAGE_SIZE	16
+#define LOAD_STEP	(32 * MIB)	/* LMDB keeps the memory of its largest transaction */
 #define RECORD_MAX	(4 * MIB)
 #define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(16ULL << 30) : 1024 * MIB)
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
@@ -30,22 +32,37 @@
 /* How the check of a file ends. A crash counts as CHECK_DAMAGED. */
 enum { CHECK_SOUND, CHECK_FAILED = EXIT_FAILED, CHECK_DAMAGED = 10 };
 
+enum purpose { TO_WRITE, TO_READ, TO_CHECK };
+
 struct disk {
-	char *path;
+	const char *path;	/* for messages; it belongs to the caller */
 	MDB_env *env;
 	MDB_dbi dbi;
-	MDB_txn *txn;
+	MDB_txn *txn;		/* reads the last commit that has settled */
 	MDB_cursor *cursor;
-	uint64_t total;		/* sum of the checksums */
+	struct layers edits;	/* since that commit */
+	struct layers sealed;	/* the oldest of @edits, which lead to @sealed_at */
+	struct position sealed_at;
+	uint64_t total;		/* sum of the checksums in the file */
 	bool checking;		/* this is the child of disk_is_sound() */
 };
 
 struct frozen {
 	struct disk *disk;
 	MDB_txn *txn;
+	struct layers edits;
+};
+
+/* A write transaction, which stays in the thread that has begun it. */
+struct writing {
+	struct disk *disk;
+	MDB_txn *txn;
+	MDB_cursor *cursor;
+	struct label last;	/* the highest label at its beginning */
 };
 
 static const struct label position_label = { { LABEL_POSITION }, 1 };
+static const struct label lineage_label = { { LABEL_LINEAGE }, 1 };
 
 struct label label_of(enum label_kind kind, uint64_t major, uint32_t minor)
 {
@@ -111,81 +128,80 @@ static struct bytes verified(const struct disk *d, const struct label *label, co
 	return record;
 }
 
-static bool seek(struct disk *d, struct label *label, MDB_val *value)
+static bool found(const struct disk *d, int rc)
 {
-	MDB_val key = { label->length, label->bytes };
-	const int rc = mdb_cursor_get(d->cursor, &key, value, MDB_SET);
-
 	if (rc != MDB_NOTFOUND)
 		must(d, rc);
 	return !rc;
 }
 
+static bool seek(const struct disk *d, MDB_cursor *cursor, struct label label, MDB_val *value)
+{
+	MDB_val key = { label.length, label.bytes };
+
+	return found(d, mdb_cursor_get(cursor, &key, value, MDB_SET));
+}
+
+/* Moves the cursor, and sets @label to that of its record. */
+static bool move(const struct disk *d, MDB_cursor *cursor, MDB_cursor_op op, struct label *label,
+		 MDB_val *value)
+{
+	MDB_val key = { label->length, label->bytes };
+	struct label next = { .length = 0 };
+
+	if (!found(d, mdb_cursor_get(cursor, &key, value, op)))
+		return false;
+	if (key.mv_size > LABEL_MAX)
+		give_up(d, "a record has an invalid label");
+	next.length = key.mv_size;
+	memcpy(next.bytes, key.mv_data, next.length);
+	*label = next;
+	return true;
+}
+
 struct bytes disk_get(struct disk *d, struct label label)
 {
+	const struct edit *e = layers_find(&d->edits, &label);
 	MDB_val value;
 
-	if (!seek(d, &label, &value))
+	if (e && e->record.data)
+		return e->record;
+	if (e || !seek(d, d->cursor, label, &value))
 		give_up(d, "a record is missing");
 	return verified(d, &label, &value);
 }
 
-/* Returns the checksum. */
-static uint64_t write_record(struct disk *d, struct label *label, struct bytes record,
-			     unsigned int flags)
-{
-	MDB_val key = { label->length, label->bytes }, value = { record.length + SUM_SIZE };
-	const uint64_t sum = checksum(label, record);
-
-	must(d, mdb_cursor_put(d->cursor, &key, &value, flags | MDB_RESERVE));
-	if (record.length)
-		memcpy(value.mv_data, record.data, record.length);
-	number_put((uint8_t *)value.mv_data + record.length, sum, SUM_SIZE);
-	return sum;
-}
-
 void disk_put(struct disk *d, struct label at, struct bytes record)
 {
-	MDB_val old;
-
-	if (seek(d, &at, &old))
-		d->total -= stored_sum(d, &old);
-	d->total += write_record(d, &at, record, 0);
-}
-
-void disk_append(struct disk *d, struct label at, struct bytes record)
-{
-	d->total += write_record(d, &at, record, MDB_APPEND);
+	layers_put(&d->edits, &at, &record);
 }
 
 void disk_delete(struct disk *d, struct label label)
 {
-	MDB_val old;
-
-	if (!seek(d, &label, &old))
-		return;
-	d->total -= stored_sum(d, &old);
-	must(d, mdb_cursor_del(d->cursor, 0));
+	layers_put(&d->edits, &label, NULL);
 }
 
-static bool walk(struct disk *d, MDB_txn *txn, struct label label, disk_cb cb, void *data)
+static bool walk(const struct frozen *f, struct label label, disk_cb cb, void *data)
 {
-	MDB_val key = { label.length, label.bytes }, value;
-	MDB_cursor_op op = MDB_SET_RANGE;
+	const struct edit *e = layers_find(&f->edits, &label) ? : layers_above(&f->edits, &label);
+	const struct disk *d = f->disk;
+	bool in_file, more = true;
 	MDB_cursor *cursor;
-	bool more = true;
-	int rc;
+	MDB_val value;
 
-	must(d, mdb_cursor_open(txn, d->dbi, &cursor));
-	while (more && (rc = mdb_cursor_get(cursor, &key, &value, op)) != MDB_NOTFOUND) {
-		struct label found = { .length = key.mv_size };
+	must(d, mdb_cursor_open(f->txn, d->dbi, &cursor));
+	in_file = move(d, cursor, MDB_SET_RANGE, &label, &value);
+	while (more && (in_file || e)) {
+		const int order = !e ? -1 : !in_file ? 1 : label_compare(&label, &e->label);
 
-		must(d, rc);
-		if (found.length > LABEL_MAX)
-			give_up(d, "a record has an invalid label");
-		memcpy(found.bytes, key.mv_data, found.length);
-		more = cb(&found, verified(d, &found, &value), data);
-		op = MDB_NEXT;
+		if (order < 0) {
+			more = cb(&label, verified(d, &label, &value), data);
+		} else {
+			more = !e->record.data || cb(&e->label, e->record, data);
+			e = layers_above(&f->edits, &e->label);
+		}
+		if (order <= 0)
+			in_file = move(d, cursor, MDB_NEXT, &label, &value);
 	}
 	mdb_cursor_close(cursor);
 	return more;
@@ -193,87 +209,169 @@ static bool walk(struct disk *d, MDB_txn *txn, struct label label, disk_cb cb, v
 
 bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data)
 {
-	return walk(d, d->txn, from, cb, data);
+	return walk(&(struct frozen){ d, d->txn, d->edits }, from, cb, data);
 }
 
-static void begin(struct disk *d)
-{
-	must(d, mdb_txn_begin(d->env, NULL, d->checking ? MDB_RDONLY : 0, &d->txn));
-	must(d, mdb_dbi_open(d->txn, NULL, 0, &d->dbi));
-	must(d, mdb_cursor_open(d->txn, d->dbi, &d->cursor));
-}
-
+/* Release 0.3 leaves the lineage as it is, so that counts only for the instance that it names. */
 static struct position read_position(struct disk *d)
 {
-	struct label label = position_label;
+	struct position at = { 0 };
 	struct bytes b;
 	MDB_val value;
 
-	if (!seek(d, &label, &value))
-		return (struct position){ 0 };
-	b = verified(d, &label, &value);
+	if (!seek(d, d->cursor, position_label, &value))
+		return at;
+	b = verified(d, &position_label, &value);
 	if (b.length != POSITION_SIZE || number_get(b.data, 4) != FILE_VERSION)
 		die(EXIT_FAILED, "%s is of a later release: upgrade paxos-kv", d->path);
+	at.instance = number_get(b.data + 4, 8);
+	at.hash = number_get(b.data + 12, 8);
 	d->total = number_get(b.data + 20, 8);
-	return (struct position){ number_get(b.data + 4, 8), number_get(b.data + 12, 8) };
+	if (!seek(d, d->cursor, lineage_label, &value))
+		return at;
+	b = verified(d, &lineage_label, &value);
+	if (b.length == LINEAGE_SIZE && number_get(b.data, 8) == at.instance)
+		at.lineage = number_get(b.data + 8, 8);
+	return at;
 }
 
 /*
  * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
  * of a snapshot.
  */
-static struct disk *open_as(const char *path, bool checking, struct position *at)
+static struct disk *open_as(const char *path, enum purpose purpose, struct position *at)
 {
-	const unsigned int flags = checking ? MDB_RDONLY | MDB_NOLOCK : MDB_NOTLS;
+	const unsigned int flags = purpose == TO_WRITE ? MDB_NOTLS : MDB_RDONLY | MDB_NOLOCK;
 	struct disk *d = allocate(sizeof(*d));
 	char *lock = text_of("%s-lock", path);
 
-	d->path = text_of("%s", path);
-	d->checking = checking;
+	d->path = path;
+	d->checking = purpose == TO_CHECK;
 	must(d, mdb_env_create(&d->env));
 	must(d, mdb_env_set_mapsize(d->env, MAP_SIZE));
 	must(d, mdb_env_open(d->env, path, MDB_NOSUBDIR | flags, 0600));
 	/* Only this process uses the table of readers, and it must not pass to a renamed file. */
-	unlink(lock);
+	if (purpose == TO_WRITE)
+		unlink(lock);
 	free(lock);
-	begin(d);
+	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &d->txn));
+	must(d, mdb_dbi_open(d->txn, NULL, 0, &d->dbi));
+	must(d, mdb_cursor_open(d->txn, d->dbi, &d->cursor));
 	*at = read_position(d);
 	return d;
 }
 
 struct disk *disk_open(const char *path, struct position *at)
 {
-	return open_as(path, false, at);
+	return open_as(path, TO_WRITE, at);
+}
+
+struct disk *disk_open_to_read(const char *path)
+{
+	struct position at;
+
+	return open_as(path, TO_READ, &at);
 }
 
 void disk_close(struct disk *d)
 {
+	layers_drop(&d->sealed, d->sealed.count);
+	layers_drop(&d->edits, d->edits.count);
+	mdb_cursor_close(d->cursor);
 	mdb_txn_abort(d->txn);
 	mdb_env_close(d->env);
-	free(d->path);
 	free(d);
 }
 
-void disk_rename(struct disk *d, const char *path)
+void disk_renamed(struct disk *d, const char *path)
 {
-	if (rename(d->path, path))
-		die(EXIT_FAILED, "cannot rename %s to %s: %m", d->path, path);
-	free(d->path);
-	d->path = text_of("%s", path);
+	d->path = path;
 }
 
-void disk_commit(struct disk *d, struct position at)
+static struct writing write_begin(struct disk *d)
 {
-	struct label label = position_label;
+	struct writing w = { d };
+	MDB_val value;
+
+	must(d, mdb_txn_begin(d->env, NULL, 0, &w.txn));
+	must(d, mdb_cursor_open(w.txn, d->dbi, &w.cursor));
+	move(d, w.cursor, MDB_LAST, &w.last, &value);
+	return w;
+}
+
+/* Returns the checksum. */
+static uint64_t write_record(struct writing *w, struct label label, struct bytes record,
+			     unsigned int flags)
+{
+	MDB_val key = { label.length, label.bytes }, value = { record.length + SUM_SIZE };
+	const uint64_t sum = checksum(&label, record);
+
+	must(w->disk, mdb_cursor_put(w->cursor, &key, &value, flags | MDB_RESERVE));
+	memcpy(value.mv_data, record.data, record.length);
+	number_put((uint8_t *)value.mv_data + record.length, sum, SUM_SIZE);
+	return sum;
+}
+
+/* The labels must rise. A record without data is deleted. */
+static void write_edit(struct writing *w, struct label label, struct bytes record)
+{
+	const bool appends = label_compare(&label, &w->last) > 0;
+	struct disk *d = w->disk;
+	MDB_val old;
+
+	if (!appends && seek(d, w->cursor, label, &old)) {
+		d->total -= stored_sum(d, &old);
+		if (!record.data)
+			must(d, mdb_cursor_del(w->cursor, 0));
+	}
+	if (record.data)
+		d->total += write_record(w, label, record, appends ? MDB_APPEND : 0);
+}
+
+static void write_position(struct writing *w, struct position at)
+{
 	uint8_t record[POSITION_SIZE];
 
 	number_put(record, FILE_VERSION, 4);
 	number_put(record + 4, at.instance, 8);
 	number_put(record + 12, at.hash, 8);
-	number_put(record + 20, d->total, 8);
-	write_record(d, &label, (struct bytes){ record, sizeof(record) }, 0);
-	must(d, mdb_txn_commit(d->txn));
-	begin(d);
+	number_put(record + 20, w->disk->total, 8);
+	write_record(w, position_label, (struct bytes){ record, POSITION_SIZE }, 0);
+	number_put(record, at.instance, 8);
+	number_put(record + 8, at.lineage, 8);
+	write_record(w, lineage_label, (struct bytes){ record, LINEAGE_SIZE }, 0);
+}
+
+void disk_seal(struct disk *d, struct position at)
+{
+	layers_drop(&d->sealed, d->sealed.count);
+	d->sealed = layers_share(&d->edits);
+	d->sealed_at = at;
+}
+
+void disk_write(struct disk *d)
+{
+	const struct edit *e = layers_above(&d->sealed, &position_label);
+	struct writing w = write_begin(d);
+
+	for (; e; e = layers_above(&d->sealed, &e->label))
+		write_edit(&w, e->label, e->record);
+	write_position(&w, d->sealed_at);
+	must(d, mdb_txn_commit(w.txn));
+}
+
+void disk_settle(struct disk *d)
+{
+	mdb_txn_reset(d->txn);
+	must(d, mdb_txn_renew(d->txn));
+	must(d, mdb_cursor_renew(d->txn, d->cursor));
+	layers_drop(&d->edits, d->sealed.count);
+	layers_drop(&d->sealed, d->sealed.count);
+}
+
+size_t disk_unflushed(const struct disk *d)
+{
+	return layers_size(&d->edits);
 }
 
 size_t disk_size(const struct disk *d)
@@ -293,12 +391,11 @@ struct check {
 static bool check_record(const struct label *label, struct bytes record, void *data)
 {
 	struct check *c = data;
-	struct label sought = *label;
 	MDB_val value;
 
 	/* A walk reads no keys of branch pages, but a search does. */
 	if (memcmp(label->bytes, c->last.bytes, LABEL_MAX) <= 0 ||
-	    !seek(c->disk, &sought, &value) || value.mv_data != record.data)
+	    !seek(c->disk, c->disk->cursor, *label, &value) || value.mv_data != record.data)
 		return false;
 	c->last = *label;
 	c->total += stored_sum(c->disk, &value);
@@ -351,7 +448,7 @@ static __noreturn void check_file(const char *path)
 		signal(crashes[i], SIG_DFL);
 	signal(SIGVTALRM, SIG_DFL);
 	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ .it_value.tv_sec = CHECK_SECONDS }, NULL);
-	c.disk = open_as(path, true, &at);
+	c.disk = open_as(path, TO_CHECK, &at);
 	if (!disk_walk(c.disk, label_of(LABEL_ALARM, 0, 0), check_record, &c) ||
 	    c.total != c.disk->total || (c.total && !at.instance))
 		give_up(c.disk, "records are missing or out of place");
@@ -381,11 +478,13 @@ bool disk_is_sound(const char *path)
 	return !status;
 }
 
+/* The transaction may have a commit that has not settled. Its edits then hide equal records. */
 struct frozen *disk_freeze(struct disk *d)
 {
 	struct frozen *f = allocate(sizeof(*f));
 
 	f->disk = d;
+	f->edits = layers_share(&d->edits);
 	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &f->txn));
 	return f;
 }
@@ -415,21 +514,22 @@ int disk_save(struct frozen *f, int fd)
 {
 	FILE *file = file_of(fd, "w");
 	bool saved = file && fwrite(SNAPSHOT_MAGIC, MAGIC_SIZE, 1, file) &&
-		     walk(f->disk, f->txn, label_of(LABEL_ALARM, 0, 0), save_record, file) &&
+		     walk(f, label_of(LABEL_ALARM, 0, 0), save_record, file) &&
 		     fputc(0, file) != EOF;
 
 	if (file && fclose(file))
 		saved = false;
+	layers_drop(&f->edits, f->edits.count);
 	mdb_txn_abort(f->txn);
 	free(f);
 	return saved ? 0 : -1;
 }
 
-static const char *load_records(struct disk *d, FILE *file, struct buffer *record)
+static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
 {
 	struct label last = position_label, label = label_of(0, 0, 0);
 	uint8_t head[MAGIC_SIZE];
-	size_t length;
+	size_t length, dirty = 0;
 
 	if (!fread(head, MAGIC_SIZE, 1, file) || memcmp(head, SNAPSHOT_MAGIC, MAGIC_SIZE - 4))
 		return "it is not from paxos-kv";
@@ -446,8 +546,14 @@ static const char *load_records(struct disk *d, FILE *file, struct buffer *recor
 			return "it has an invalid record";
 		if (fread(buffer_reserve(record, length), 1, length, file) != length)
 			break;
-		disk_append(d, label, (struct bytes){ record->data, length });
+		write_edit(w, label, (struct bytes){ record->data, length });
 		last = label;
+		dirty += length + LABEL_MAX + SUM_SIZE;
+		if (dirty < LOAD_STEP)
+			continue;
+		must(w->disk, mdb_txn_commit(w->txn));
+		*w = write_begin(w->disk);
+		dirty = 0;
 	}
 	return ferror(file) ? strerror(errno) : "it ends too early";
 }
@@ -456,11 +562,18 @@ const char *disk_load(struct disk *d, int fd)
 {
 	struct buffer record = { NULL };
 	FILE *file = file_of(fd, "r");
+	struct writing w;
 	const char *why;
 
 	if (!file)
 		return strerror(errno);
-	why = load_records(d, file, &record);
+	w = write_begin(d);
+	why = load_records(&w, file, &record);
+	if (why)
+		mdb_txn_abort(w.txn);
+	else
+		must(d, mdb_txn_commit(w.txn));
+	disk_settle(d);
 	buffer_free(&record);
 	fclose(file);
 	return why;

@@ -15,6 +15,7 @@ struct label {
 /* Changes sort last, so that each is appended. Leases sort before the keys that have them. */
 enum label_kind {
 	LABEL_POSITION = '@',
+	LABEL_LINEAGE = 'L',
 	LABEL_ALARM = 'a',
 	LABEL_STATE = 'h',
 	LABEL_LEASE = 'l',
@@ -27,6 +28,7 @@ enum label_kind {
 struct position {
 	uint64_t instance;
 	uint64_t hash;
+	uint64_t lineage;	/* 0 = not known */
 };
 
 struct disk;
@@ -41,16 +43,27 @@ uint32_t label_minor(const struct label *label);
 
 /* Any failure of the file ends the process in these functions, so it changes no answer (E17). */
 struct disk *disk_open(const char *path, struct position *at);
+/* Opens a file that nobody writes, and changes nothing in its directory. */
+struct disk *disk_open_to_read(const char *path);
 void disk_close(struct disk *d);
-void disk_rename(struct disk *d, const char *path);
-void disk_commit(struct disk *d, struct position at);
+/* Tells the new name of the file. */
+void disk_renamed(struct disk *d, const char *path);
 size_t disk_size(const struct disk *d);
 
-/* The record must exist. Its bytes are valid until the next change or commit. */
+/*
+ * Changes stay in memory until a commit, which has three steps. disk_seal() chooses all changes so
+ * far. disk_write() flushes them; it may run in another thread, beside reads, changes and freezes.
+ * disk_settle() frees their memory.
+ */
+void disk_seal(struct disk *d, struct position at);
+void disk_write(struct disk *d);
+void disk_settle(struct disk *d);
+/* The bytes that the changes take in memory. */
+size_t disk_unflushed(const struct disk *d);
+
+/* The record must exist. Its bytes are valid until the next disk_settle(). */
 struct bytes disk_get(struct disk *d, struct label label);
 void disk_put(struct disk *d, struct label at, struct bytes record);
-/* The label must be above all others. */
-void disk_append(struct disk *d, struct label at, struct bytes record);
 void disk_delete(struct disk *d, struct label label);
 /* Returns false if @cb has ended the walk. */
 bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
@@ -58,7 +71,7 @@ bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 /* Reads all of a file, in a child process, because damage can crash LMDB. */
 bool disk_is_sound(const char *path);
 
-/* Fixes the last commit. disk_save() writes it as a snapshot and frees it, in any thread. */
+/* Fixes the present records. disk_save() writes them as a snapshot and frees @f, in any thread. */
 struct frozen *disk_freeze(struct disk *d);
 int disk_save(struct frozen *f, int fd);
 /* Fills an empty disk from a snapshot. Returns a text if the snapshot is not valid. */

@@ -244,7 +244,7 @@ static void add_change(struct store *s, struct key *k, struct record *r)
 	r->key = key_name(k);
 	r->modified = s->state.revision + 1;
 	encode_change(s, r);
-	disk_append(s->disk, label_of(LABEL_CHANGE, (uint64_t)r->modified, index), r->encoded);
+	disk_put(s->disk, label_of(LABEL_CHANGE, (uint64_t)r->modified, index), r->encoded);
 	index_change(s, k, r, index);
 }
 

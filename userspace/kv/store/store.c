@@ -92,14 +92,26 @@ void store_put_message(struct store *s, struct label at, const void *message)
 	disk_put(s->disk, at, buffer_bytes(&s->scratch));
 }
 
-void store_commit(struct store *s, struct position at)
+/* Puts into records what only the memory has. */
+static void store_record(struct store *s)
 {
 	/* E7: store_open() counts each record against the quota, also in earlier releases. */
 	while (compaction_is_due(s))
 		compaction_step(s);
 	store_put_message(s, label_of(LABEL_STATE, 0, 0), &s->state);
 	pieces_commit(s);
-	disk_commit(s->disk, at);
+}
+
+void store_seal(struct store *s, struct position at)
+{
+	store_record(s);
+	disk_seal(s->disk, at);
+}
+
+struct frozen *store_freeze(struct store *s)
+{
+	store_record(s);
+	return disk_freeze(s->disk);
 }
 
 /* The size that the quota limits. Unlike that of the file, it is the same on each host. */

@@ -171,7 +171,9 @@ struct store {
 /* Takes @disk. Returns NULL, and closes it, if its records make no sense. */
 struct store *store_open(struct disk *disk);
 void store_close(struct store *s);
-void store_commit(struct store *s, struct position at);
+/* Like disk_seal() and disk_freeze(), for the whole state. */
+void store_seal(struct store *s, struct position at);
+struct frozen *store_freeze(struct store *s);
 void store_put_message(struct store *s, struct label at, const void *message);
 int64_t store_used(const struct store *s);
 

@@ -139,7 +139,7 @@ void wire_pack(struct buffer *out, const void *message)
 	protobuf_c_message_pack(message, buffer_extend(out, length));
 }
 
-static void *arena_allocate(void *arena, size_t size)
+void *arena_allocate(void *arena, size_t size)
 {
 	struct arena *a = arena;
 	struct arena_block *block;

@@ -65,6 +65,7 @@ void *wire_unpack(struct arena *a, const ProtobufCMessageDescriptor *type, struc
 		  enum error *error);
 /* @message must be a result of wire_unpack(). */
 void *wire_copy(struct arena *a, const ProtobufCMessage *message);
+void *arena_allocate(void *arena, size_t size);
 void arena_free(struct arena *a);
 
 static inline struct bytes bytes_of(ProtobufCBinaryData field)

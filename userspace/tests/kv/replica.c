@@ -41,7 +41,9 @@ void replicas_close(void)
 
 void replica_commit(struct replica *r)
 {
-	store_commit(r->store, (struct position){ r->last.instance, ~r->last.instance });
+	store_seal(r->store, (struct position){ r->last.instance, ~r->last.instance });
+	disk_write(r->store->disk);
+	disk_settle(r->store->disk);
 }
 
 void replica_reopen(struct replica *r)
@@ -58,8 +60,7 @@ int replica_save(struct replica *r)
 {
 	const int fd = memfd_create("snapshot", 0);
 
-	replica_commit(r);
-	if (disk_save(disk_freeze(r->store->disk), fd) || lseek(fd, 0, SEEK_SET))
+	if (disk_save(store_freeze(r->store), fd) || lseek(fd, 0, SEEK_SET))
 		die(EXIT_FAILED, "cannot save: %m");
 	return fd;
 }

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <lmdb.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "readers.h"
@@ -374,12 +375,73 @@ static void e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest(void)
 	check(r->last.instance == 1 && is(changes(r), "2:a=1 ") && r->store->state.revision == 2);
 }
 
-static void fill(struct replica *r, int from, int to)
+static void change(struct replica *r, int from, int to)
 {
 	for (; from < to; from++)
 		check(!apply(r, PUT("%d", "%s"), from % 40, filler(from % 50 ? 150 : 5000)));
 	check(!apply(r, "{compact:{revision:%d}}", to - 50));
+}
+
+static void fill(struct replica *r, int from, int to)
+{
+	change(r, from, to);
 	replica_commit(r);
+}
+
+/* Between any two steps of a commit, entries are applied and the state is frozen. */
+static void e17_a_commit_has_only_what_was_sealed(void)
+{
+	struct replica *r = begin(), *whole = replica_open("b"), *sealed = replica_open("c");
+	struct replica *loaded = replica_open("d");
+	struct disk *d = r->store->disk;
+	const int fd = memfd_create("snapshot", 0);
+	struct frozen *frozen = NULL;
+	struct position at;
+	int i;
+
+	fill(r, 0, 60);
+	fill(whole, 0, 60);
+	fill(sealed, 0, 60);
+	for (i = 60; i < 300; i += 60) {
+		change(r, i, i + 60);
+		fill(whole, i, i + 60);
+		if (i == 60) {
+			frozen = store_freeze(r->store);
+			store_seal(r->store, (struct position){ r->last.instance, 1, 77 });
+			fill(sealed, i, i + 60);
+		} else if (i == 120) {
+			disk_write(d);
+		} else if (i == 180) {
+			disk_settle(d);
+		}
+		check(disk_unflushed(d) && replicas_agree(r, whole));
+	}
+	check(!disk_save(frozen, fd) && !lseek(fd, 0, SEEK_SET));
+	store_close(loaded->store);
+	d = disk_open(loaded->path, &at);
+	check(!disk_load(d, fd) && !close(fd));
+	loaded->store = store_open(d);
+	check(replicas_agree(loaded, sealed) && disk_is_sound(r->path));
+	store_close(r->store);
+	r->store = store_open(disk_open(r->path, &at));
+	check(at.instance == sealed->last.instance && at.lineage == 77);
+	check(replicas_agree(r, sealed));
+}
+
+static void e8_a_large_snapshot_is_loaded_in_several_commits(void)
+{
+	struct replica *r = begin();
+	const int fd = memfd_create("snapshot", 0);
+	const struct bytes record = text_bytes(filler(100000));
+	struct disk *d = replica_open("b")->store->disk;
+	unsigned int before = flushes, i;
+
+	for (i = 0; i < 400; i++)
+		disk_put(r->store->disk, label_of(LABEL_CHANGE, i, 0), record);
+	check(!disk_save(disk_freeze(r->store->disk), fd) && !lseek(fd, 0, SEEK_SET));
+	check(!disk_load(d, fd) && !close(fd) && flushes == before + 2 && !disk_unflushed(d));
+	for (i = 0; i < 400; i++)
+		check(!bytes_compare(disk_get(d, label_of(LABEL_CHANGE, i, 0)), record));
 }
 
 /* Returns true if the file with @page in its place is refused. Otherwise it must be a commit. */
@@ -521,6 +583,7 @@ static void restarts_and_snapshots_change_nothing(void)
 		if (i % 13)
 			continue;
 		check(replicas_agree(r, restarted));
+		replica_commit(restarted);
 		(i % 2 ? replica_reopen : replica_reload)(restarted);
 		revision = MAX(r->store->state.compacted, 1);
 		revision += rand() % (r->store->state.revision - revision + 1);
@@ -732,6 +795,7 @@ int main(void)
 	run(e7_the_revision_outlasts_all_keys);
 	run(e8_a_snapshot_has_history_and_leases);
 	run(e8_a_short_snapshot_is_refused);
+	run(e8_a_large_snapshot_is_loaded_in_several_commits);
 	run(e10_an_expiry_is_void_after_a_renewal);
 	run(e13_pieces_outlast_a_snapshot_and_count_once);
 	run(e13_the_log_alone_drops_unfinished_pieces);
@@ -740,6 +804,7 @@ int main(void)
 	run(e16_a_bad_value_changes_nothing);
 	run(e16_history_is_bounded_by_revisions_and_by_bytes);
 	run(e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest);
+	run(e17_a_commit_has_only_what_was_sealed);
 	run(e17_no_damaged_page_passes_for_sound);
 	run(long_keys_keep_their_order);
 	run(an_import_keeps_revisions_and_serves_nothing_before_its_end);

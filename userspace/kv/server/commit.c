@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Commits run beside the loop, one at a time. The sealed changes wait until this host's journal has
+ * their entries, because a recovery cannot use a file that is ahead of the log. A thread then
+ * writes them, and the loop reports their position (E17).
+ */
+#include <errno.h>
+#include <pthread.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "server.h"
+
+/* No event tells of the journal. The pause between two looks at it doubles within these bounds. */
+#define LOOK_FIRST	(SECOND / 500)
+#define LOOK_LAST	(SECOND / 25)
+#define JOURNAL_TIME	(3 * SECOND)	/* for which commit_now() waits */
+
+static enum { IDLE, WAITING, WRITING } stage;
+static struct position sealed;
+static struct source timer;	/* expires for the next look, and when the thread is done */
+static uint64_t look;
+static pthread_t thread;
+
+/* 0 stops the timer. Each call drops an earlier expiry. */
+static void wake_after(uint64_t time)
+{
+	const struct itimerspec at = { .it_value.tv_nsec = (long)time * 1000 };
+
+	timerfd_settime(timer.fd, 0, &at, NULL);
+}
+
+static void *write_sealed(void *unused)
+{
+	files_write();
+	wake_after(1);
+	return unused;
+}
+
+/* Returns false if the node cannot be asked. With a module before 0.4, no commit waits. */
+static bool try_writing(void)
+{
+	uint64_t journaled = UINT64_MAX;
+
+	if (paxosnl_log_journaled(server.log, &journaled) && errno != EOPNOTSUPP) {
+		wake_after(TICK);
+		return false;
+	}
+	if (journaled < sealed.instance) {
+		wake_after(look);
+		look = MIN(2 * look, LOOK_LAST);
+		return true;
+	}
+	wake_after(0);
+	errno = pthread_create(&thread, NULL, write_sealed, NULL);
+	if (errno)
+		die(EXIT_FAILED, "cannot start a thread for the commit: %m");
+	stage = WRITING;
+	return true;
+}
+
+void commit_end(void)
+{
+	if (stage == WRITING) {
+		pthread_join(thread, NULL);
+		files_settle(sealed);
+		paxosnl_log_durable(server.log, sealed.instance);
+	}
+	if (stage != IDLE)
+		wake_after(0);
+	stage = IDLE;
+}
+
+static void timer_ready(struct source *source, uint32_t events)
+{
+	(void)source;
+	(void)events;
+	if (stage == WAITING)
+		try_writing();
+	else
+		commit_end();
+}
+
+/* A file of release 0.3 gets its lineage even in an idle group. */
+static bool file_lacks(struct position at)
+{
+	const struct position file = files_position();
+
+	return at.instance > file.instance || (at.instance && at.lineage && !file.lineage);
+}
+
+bool commit_begin(struct position at)
+{
+	if (stage != IDLE || !file_lacks(at))
+		return false;
+	if (!timer.ready) {
+		timer.fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+		timer.ready = timer_ready;
+		loop_watch(&timer, EPOLLIN);
+	}
+	store_seal(server.store, at);
+	sealed = at;
+	stage = WAITING;
+	look = LOOK_FIRST;
+	wake_after(look);
+	return true;
+}
+
+void commit_now(struct position at)
+{
+	const uint64_t end = clock_now() + JOURNAL_TIME;
+
+	commit_end();
+	commit_begin(at);
+	while (stage == WAITING && try_writing() && stage == WAITING && clock_now() < end)
+		usleep((useconds_t)look);
+	commit_end();
+}

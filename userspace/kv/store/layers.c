@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The edits that the file lacks. A shared layer never changes, so its readers need no lock. */
+#include <stdlib.h>
+
+#include "layers.h"
+#include "util/wire.h"
+
+struct layer {
+	struct tree edits;
+	struct arena memory;
+	unsigned int users;	/* atomic */
+};
+
+int label_compare(const struct label *a, const struct label *b)
+{
+	const size_t half = memcmp(a->bytes, b->bytes, 8) ? 0 : 8;
+	const uint64_t x = number_get(a->bytes + half, 8), y = number_get(b->bytes + half, 8);
+
+	return (x > y) - (x < y);
+}
+
+static struct edit *edit_of(const struct node *node)
+{
+	return node ? container_of(node, struct edit, node) : NULL;
+}
+
+static int edit_compare(const void *label, const struct node *node)
+{
+	return label_compare(label, &container_of(node, struct edit, node)->label);
+}
+
+static struct layer *open_layer(struct layers *l)
+{
+	if (!l->is_open) {
+		struct layer *layer = allocate(sizeof(*layer));
+
+		layer->edits.compare = edit_compare;
+		layer->users = 1;
+		l->list = reallocate(l->list, (l->count + 1) * sizeof(*l->list));
+		l->list[l->count++] = layer;
+		l->is_open = true;
+	}
+	return l->list[l->count - 1];
+}
+
+void layers_put(struct layers *l, const struct label *at, const struct bytes *record)
+{
+	struct layer *layer = open_layer(l);
+	struct edit *e = edit_of(tree_find(&layer->edits, at));
+	uint8_t *copy = record ? arena_allocate(&layer->memory, record->length) : NULL;
+
+	if (!e) {
+		e = arena_allocate(&layer->memory, sizeof(*e));
+		e->label = *at;
+		tree_insert(&layer->edits, at, &e->node);
+	}
+	e->record = (struct bytes){ copy, record ? record->length : 0 };
+	if (e->record.length)
+		memcpy(copy, record->data, record->length);
+}
+
+const struct edit *layers_find(const struct layers *l, const struct label *label)
+{
+	const struct node *found = NULL;
+	size_t i = l->count;
+
+	while (!found && i--)
+		found = tree_find(&l->list[i]->edits, label);
+	return edit_of(found);
+}
+
+const struct edit *layers_above(const struct layers *l, const struct label *label)
+{
+	const struct edit *e, *lowest = NULL;
+	size_t i;
+
+	for (i = 0; i < l->count; i++) {
+		e = edit_of(tree_ceiling(&l->list[i]->edits, label));
+		if (e && !label_compare(&e->label, label))
+			e = edit_of(e->node.next);
+		if (e && (!lowest || label_compare(&e->label, &lowest->label) <= 0))
+			lowest = e;
+	}
+	return lowest;
+}
+
+struct layers layers_share(struct layers *l)
+{
+	const struct layers copy = { allocate((l->count + 1) * sizeof(*l->list)), l->count };
+	size_t i;
+
+	for (i = 0; i < l->count; i++) {
+		copy.list[i] = l->list[i];
+		__atomic_add_fetch(&l->list[i]->users, 1, __ATOMIC_RELAXED);
+	}
+	l->is_open = false;
+	return copy;
+}
+
+void layers_drop(struct layers *l, size_t count)
+{
+	size_t i;
+
+	for (i = 0; i < count; i++) {
+		if (__atomic_sub_fetch(&l->list[i]->users, 1, __ATOMIC_ACQ_REL))
+			continue;
+		arena_free(&l->list[i]->memory);
+		free(l->list[i]);
+	}
+	l->count -= count;
+	if (l->count) {
+		memmove(l->list, l->list + count, l->count * sizeof(*l->list));
+		return;
+	}
+	free(l->list);
+	*l = (struct layers){ NULL };
+}
+
+size_t layers_size(const struct layers *l)
+{
+	size_t i, size = 0;
+
+	for (i = 0; i < l->count; i++)
+		size += l->list[i]->memory.size;
+	return size;
+}
