@@ -333,6 +333,36 @@ def import_keeps_revisions_versions_and_leases():
         assert "the store has keys" in group[2].tool("--import", etcd.url, status=2)
 
 
+def import_reads_the_file_of_a_lost_group():
+    with Group(1) as old:
+        fill(old[1].rpc)
+        old[1].call("Put", key=b"deleted")
+        old[1].call("DeleteRange", key=b"deleted")
+        wanted = old[1].call("Range", **ALL)
+        wait_for(old[1].file.exists)
+        assert "a server uses" in old[1].tool("--import", old[1].file, status=2)
+        old[1].stop()
+        data = old[1].file.read_bytes()
+    with Group(1, start=False) as group:
+        server = group[1]
+        server.data.mkdir()
+        server.file.write_bytes(data)
+        server.start()
+        file, bad = server.data / "store.mdb.old", server.data / "bad"
+        wait_for(file.exists)
+        bad.write_bytes(data[:len(data) // 2])
+        assert "no intact store" in server.tool("--import", bad, status=1)
+        for path in (server.data, "127.0.0.1:2379"):
+            assert "expected a URL or" in server.tool("--import", path, status=1)
+        server.tool("--import", file)
+        got = server.call("Range", **ALL)
+        assert got["kvs"] == wanted["kvs"] and file.read_bytes() == data
+        assert server.call("LeaseTimeToLive", ID=7)["grantedTTL"] > 2
+        refuses(11, None, server.call, "Range", key=b"1",
+                revision=wanted["header"]["revision"] + 10**9)
+        assert "the store has keys" in server.tool("--import", file, status=2)
+
+
 def unfinished_import_serves_nothing_and_can_be_repeated():
     with Etcd() as etcd, Group() as group:
         source = Rpc(etcd.url)
@@ -388,6 +418,6 @@ ktap.run([other_address_needs_client_certificates_or_an_option,
           calls_beyond_the_limit_are_refused, client_that_does_not_read_loses_its_connection,
           cancelled_calls_do_not_end_their_connection, requests_may_be_compressed,
           plain_clients_get_whole_answers, another_user_takes_over_one_host_at_a_time,
-          import_keeps_revisions_versions_and_leases,
+          import_keeps_revisions_versions_and_leases, import_reads_the_file_of_a_lost_group,
           unfinished_import_serves_nothing_and_can_be_repeated,
           import_names_the_changes_that_it_has_missed, make_mirror_is_the_way_back])

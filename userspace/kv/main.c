@@ -160,7 +160,10 @@ int main(int argc, char **argv)
 		admin_show(&options.to);
 		break;
 	case IMPORT:
-		admin_import(&options.from, &options.to);
+		if (options.file)
+			admin_import_file(options.file, &options.to);
+		else
+			admin_import(&options.from, &options.to);
 		break;
 	case DROP_IMPORT:
 		admin_drop_import(&options.to);

@@ -17,6 +17,7 @@ static const char usage[] =
 	"       paxos-kv --show [CLIENT]\n"
 	"       paxos-kv --set { quota=SIZE | history=REVISIONS } [CLIENT]\n"
 	"       paxos-kv --import URL [--from-ca FILE] [--from-cert FILE --from-key FILE] [CLIENT]\n"
+	"       paxos-kv --import FILE [CLIENT]\n"
 	"       paxos-kv --drop-import [CLIENT]\n"
 	"\n"
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
@@ -209,7 +210,10 @@ void options_parse(struct options *o, int argc, char **argv)
 	if (o->task == SET)
 		parse_setting(&o->settings, given[O_SET]);
 	if (o->task == IMPORT) {
-		url_parse(&o->from.url, "--import", given[O_IMPORT]);
+		if (strstr(given[O_IMPORT], "://"))
+			url_parse(&o->from.url, "--import", given[O_IMPORT]);
+		else
+			o->file = given[O_IMPORT];
 		o->from.files = files_of(given, O_FROM_CERT, o->from.url.tls);
 	}
 }

@@ -19,6 +19,7 @@ struct options {
 	unsigned int connections;
 	struct endpoint to;	/* its files are also those of a server */
 	struct endpoint from;
+	const char *file;	/* to import in place of @from, or NULL */
 	Kv__Settings settings;
 };
 

@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The commands that talk to a running server: settings, and the import of an etcd. */
+/* The commands that talk to a running server: settings, and the import of an etcd or a file. */
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <time.h>
 
 #include "client.h"
+#include "store/store.h"
 
 #define PAGE_BYTES	(4 * MIB)	/* at which the pages from etcd stop growing */
 #define PAGE_KEYS	4096
@@ -48,7 +56,10 @@ struct import {
 	struct client *from, *to;
 	uint64_t id;
 	int64_t revision;
+	int64_t keys;
 	size_t leases;
+	Kv__Grant grants[STEP_LEASES];	/* the leases that are not sent yet */
+	size_t n_grants;
 };
 
 static void send_step(const struct import *i, Kv__Import *step)
@@ -57,41 +68,75 @@ static void send_step(const struct import *i, Kv__Import *step)
 	client_call(i->to, "/paxoskv.Admin/Import", step, &kv__header_response__descriptor);
 }
 
+static void import_begin(struct import *i, const struct endpoint *to)
+{
+	Kv__Import step = KV__IMPORT__INIT;
+
+	i->to = client_open(to);
+	step.revision = i->revision;
+	send_step(i, &step);
+	client_advise("the import is not complete: repeat it, or run \"paxos-kv --drop-import\"");
+}
+
+static void import_end(const struct import *i)
+{
+	Kv__Import step = KV__IMPORT__INIT;
+
+	step.step = KV__IMPORT__STEP__END;
+	step.count = i->keys;
+	send_step(i, &step);
+	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", i->keys,
+	       i->leases, i->revision);
+	client_close(i->to);
+}
+
+static void send_leases(struct import *i)
+{
+	Kv__Import step = KV__IMPORT__INIT;
+	Kv__Grant *list[STEP_LEASES];
+
+	step.step = KV__IMPORT__STEP__ADD;
+	for (step.leases = list; step.n_leases < i->n_grants; step.n_leases++)
+		list[step.n_leases] = &i->grants[step.n_leases];
+	if (step.n_leases)
+		send_step(i, &step);
+	i->leases += i->n_grants;
+	i->n_grants = 0;
+}
+
+static void add_lease(struct import *i, int64_t id, int64_t ttl)
+{
+	Kv__Grant *g = &i->grants[i->n_grants++];
+
+	kv__grant__init(g);
+	g->id = id;
+	g->ttl = ttl;
+	if (i->n_grants == STEP_LEASES)
+		send_leases(i);
+}
+
 /* Leases have no revision. One that a key of the revision names is listed, or has ended. */
 static void copy_leases(struct import *i)
 {
 	const Kv__Empty nothing = KV__EMPTY__INIT;
 	const Kv__LeasesResponse *all = client_call(i->from, "/etcdserverpb.Lease/LeaseLeases",
 						    &nothing, &kv__leases_response__descriptor);
-	Kv__Grant grants[STEP_LEASES], *list[STEP_LEASES];
 	Kv__TimeToLive ask = KV__TIME_TO_LIVE__INIT;
 	const size_t count = all->n_leases;
-	Kv__Import step = KV__IMPORT__INIT;
 	const Kv__TimeToLiveResponse *r;
 	struct buffer ids = { NULL };
 	size_t n;
 
 	for (n = 0; n < count; n++)
 		buffer_add(&ids, &all->leases[n]->id, sizeof(int64_t));
-	step.step = KV__IMPORT__STEP__ADD;
-	step.leases = list;
 	for (n = 0; n < count; n++) {
-		Kv__Grant *g = &grants[step.n_leases];
-
 		ask.id = ((int64_t *)ids.data)[n];
 		r = client_call(i->from, "/etcdserverpb.Lease/LeaseTimeToLive", &ask,
 				&kv__time_to_live_response__descriptor);
-		kv__grant__init(g);
-		g->id = ask.id;
-		g->ttl = r->grantedttl;
-		if (g->ttl)
-			list[step.n_leases++] = g;
-		if (step.n_leases < STEP_LEASES && n + 1 < count)
-			continue;
-		send_step(i, &step);
-		i->leases += step.n_leases;
-		step.n_leases = 0;
+		if (r->grantedttl)
+			add_lease(i, ask.id, r->grantedttl);
 	}
+	send_leases(i);
 	buffer_free(&ids);
 }
 
@@ -151,7 +196,6 @@ static void copy_keys(const struct import *i, struct buffer *key)
 void admin_import(const struct endpoint *from, const struct endpoint *to)
 {
 	struct import i = { .from = client_open(from), .id = random_id() };
-	Kv__Import step = KV__IMPORT__INIT;
 	Kv__Range count = KV__RANGE__INIT;
 	const Kv__RangeResponse *counted;
 	struct buffer key = { NULL };
@@ -160,22 +204,106 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 	count.count_only = true;
 	counted = read_from(&i, &count, &key);
 	i.revision = counted->header->revision;
-	i.to = client_open(to);
-	step.revision = i.revision;
-	step.count = counted->count;
-	send_step(&i, &step);
-	client_advise("the import is not complete: repeat it, or run \"paxos-kv --drop-import\"");
+	i.keys = counted->count;
+	import_begin(&i, to);
 	copy_leases(&i);
 	copy_keys(&i, &key);
 	counted = read_from(&i, &count, &key);
-	step.step = KV__IMPORT__STEP__END;
-	send_step(&i, &step);
+	import_end(&i);
 	if (counted->header->revision != i.revision)
 		say("etcd has gone on to revision %" PRId64 ", and these changes are not imported",
 		    counted->header->revision);
-	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", step.count,
-	       i.leases, i.revision);
 	buffer_free(&key);
 	client_close(i.from);
-	client_close(i.to);
+}
+
+/* A server locks its directory. The lock lasts until this process ends. */
+static void keep_server_off(const char *path)
+{
+	char *real = realpath(path, NULL);
+	struct stat file;
+
+	if (!real || stat(real, &file))
+		die(EXIT_FAILED, "invalid --import \"%s\": expected a URL or a file: %m", path);
+	if (!S_ISREG(file.st_mode) || !file.st_size)
+		die(EXIT_FAILED, "invalid --import \"%s\": expected a URL or a store.mdb", path);
+	if (!strcmp(strrchr(real, '/'), "/store.mdb") &&
+	    flock(open(dirname(real), O_RDONLY | O_CLOEXEC), LOCK_SH | LOCK_NB) &&
+	    errno == EWOULDBLOCK)
+		die(EXIT_REFUSED, "a server uses %s: stop it, or import from its URL", path);
+	free(real);
+}
+
+static struct store *open_file(const char *path)
+{
+	struct store *s;
+
+	keep_server_off(path);
+	s = disk_is_sound(path) ? store_open(disk_open_to_read(path)) : NULL;
+	if (!s || !s->state.cluster)
+		die(EXIT_FAILED, "%s is no intact store of paxos-kv", path);
+	if (s->state.importing)
+		die(EXIT_REFUSED, "%s has only a part of an import: repeat that one", path);
+	return s;
+}
+
+/* E14: clients may have seen later revisions than the file has. A recovery takes the clock, too. */
+static int64_t revision_after(int64_t last)
+{
+	struct timespec now;
+	int64_t clock;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	clock = (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
+	if (clock <= last)
+		say("warning: the clock is behind the file's revision, so revisions may repeat");
+	return MAX(clock, last + 1);
+}
+
+static void copy_stored_keys(const struct import *i, struct store *s)
+{
+	const struct span all = { { (const uint8_t *)"", 1 }, { (const uint8_t *)"", 1 } };
+	const struct key *k = key_first(s, all);
+	Kv__KeyValue *list[PAGE_KEYS];
+	const struct version *v;
+	enum error error;
+
+	while (k) {
+		Kv__RangeResponse page = { .kvs = list };
+		struct arena arena = { NULL };
+
+		for (; k && page.n_kvs < PAGE_KEYS && arena.size < PAGE_BYTES;
+		     k = key_next(k, all)) {
+			v = key_at(k, s->state.revision);
+			if (!v)
+				continue;
+			list[page.n_kvs++] = wire_unpack(&arena, &kv__key_value__descriptor,
+							 version_read(s, v), &error);
+			if (error)
+				die(EXIT_FAILED, "cannot import a key: %s", error_text(error));
+		}
+		copy_page(i, &page);
+		arena_free(&arena);
+	}
+}
+
+void admin_import_file(const char *path, const struct endpoint *to)
+{
+	struct store *s = open_file(path);
+	struct import i = {
+		.id = random_id(), .revision = revision_after(s->state.revision),
+		.keys = (int64_t)s->live_keys,
+	};
+	const struct lease *l;
+	const struct node *n;
+
+	import_begin(&i, to);
+	for (n = s->leases.first; n; n = n->next) {
+		l = container_of(n, struct lease, node);
+		add_lease(&i, l->id, l->ttl);
+	}
+	send_leases(&i);
+	copy_stored_keys(&i, s);
+	import_end(&i);
+	store_close(s);
 }

@@ -26,6 +26,7 @@ void client_advise(const char *advice);
 void admin_set(const struct endpoint *to, const Kv__Settings *settings);
 void admin_show(const struct endpoint *to);
 void admin_import(const struct endpoint *from, const struct endpoint *to);
+void admin_import_file(const char *path, const struct endpoint *to);
 void admin_drop_import(const struct endpoint *to);
 
 #endif /* KV_CLIENT_H */
