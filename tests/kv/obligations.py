@@ -630,7 +630,7 @@ def e17_server_without_a_source_waits():
 def trim_by_other_values(group):
     last = group.prefix(1)
     group.ctl(1, "log", "append", "demo", "-", "timeout", "60000",
-              input=(b"x" * 30_000 + b"\n") * 40)
+              input=(b"x" * 30_000 + b"\n") * 300)
     wait_for(lambda: group.nodes()[0]["trim"] > last + 8)
 
 
@@ -644,7 +644,7 @@ def e17_trimmed_file_resumes_only_in_its_own_log():
             other[1].call("Put", key=b"foreign")
         other[1].stop()
         foreign = other[1].file.read_bytes()
-    with Group(1, log_size="1M") as group:
+    with Group(1) as group:
         server = group[1]
         server.call("Put", key=b"own")
         server.stop()
@@ -664,6 +664,22 @@ def e17_trimmed_file_resumes_only_in_its_own_log():
         position_file(group).with_name("withdrawn").unlink(missing_ok=True)
         server.start()
         assert list(agree(group)) == [b"own"]
+
+
+def e17_running_server_writes_a_damaged_position_again():
+    with Group(1) as group:
+        trim_by_other_values(group)
+        file = position_file(group)
+        group[1].process.send_signal(signal.SIGSTOP)
+        file.write_bytes(b"damaged")
+        health = group.ctl(1, "group", "health", "demo", check=False)
+        group[1].process.send_signal(signal.SIGCONT)
+        assert b"restore" not in health.stdout + health.stderr, health
+        wait_for(lambda: file.read_bytes() != b"damaged")
+        group[1].stop()
+        file.write_bytes(b"damaged")
+        wait_for(lambda: b"paxos-kv --import" in
+                 group.ctl(1, "-j", "group", "health", "demo", check=False).stdout)
 
 
 HANGING_FLUSH = b"""

@@ -37,7 +37,10 @@ enum paxos_access_op {
 	PAXOS_ACCESS_DURABLE,
 	PAXOS_ACCESS_WITHDRAW,
 	PAXOS_ACCESS_SAVING,
-	PAXOS_ACCESS_IS_SAVING
+	PAXOS_ACCESS_IS_SAVING,
+	/* Release 0.3 lacks the rest. */
+	PAXOS_ACCESS_RUNNING,
+	PAXOS_ACCESS_SAVE_FROZEN
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */

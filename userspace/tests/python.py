@@ -721,6 +721,37 @@ def test_durable_positions_replace_saves():
             assert a.saves == loads
 
 
+def test_durable_positions_go_on_during_a_save():
+    class Slow(Sum):
+        def freeze(self):
+            self.frozen = self.total
+            frozen.set()
+
+        def save(self, file):
+            assert trimmed.wait(PATIENT)
+            file.write(b'%d' % self.frozen)
+
+    def shown(key):
+        return json.loads(output('env', 'PAXOS_UNPRIVILEGED=0', 'paxosctl', '-j', 'snapshot',
+                                 'show', 'demo'))[0].get(key, 0)
+
+    for unprivileged in False, True:
+        frozen, trimmed = threading.Event(), threading.Event()
+        with Sandbox(1, log_size=9 << 20, unprivileged=unprivileged) as group, \
+                ThreadPoolExecutor() as pool:
+            log = group.log(1, Slow(), timeout=PATIENT, flush=lambda position: None)
+            log.execute(b'7')
+            saved = pool.submit(log.save)
+            assert frozen.wait(PATIENT)
+            later = [log.append(bytes(30000), topic='filler').instance for _ in range(60)][0]
+            wait_for(lambda: shown('durable') >= later)
+            output('env', 'PAXOS_UNPRIVILEGED=0', 'paxosctl', 'log', 'trim', 'demo', 'to',
+                   str(later), 'force')
+            trimmed.set()
+            assert saved.result() < later
+            assert Path(group.directory, 'demo.node1/snapshot').read_bytes().startswith(b'7')
+
+
 def test_durable_reports_a_flush_of_the_program():
     machine = Sum()
     with at(0, machine) as log:

@@ -259,6 +259,8 @@ static bool log_step_reader(struct paxosnl_log *log)
 	/* A failed save does not stall the reader, because the application's state is intact. */
 	if (rc < 0 && rc == r->unsaved)
 		log->stuck.status = PAXOSNL_OK;
+	if (log->stuck.status)
+		flushed_stall(r);
 	return rc > 0;
 }
 
@@ -557,7 +559,7 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 	log_step_barriers(log);
 	if (log->errands)
 		errands_step(log);
-	if (log->reader && log->reader->saver)
+	if (log->reader && (log->reader->saver || log->reader->flushed.reporter))
 		log->look_at = MIN(log->look_at, nl_now() + SAVER_LOOK);
 	log->busy = false;
 	log_arm(log);

@@ -4,11 +4,13 @@
 #include <sys/param.h>
 
 #include "netlink/nl.h"
-#include "reader.h"
+#include "saver.h"
 
 /* Fractions of the log's memory: after the first, the service should flush. */
 #define FLUSH_DUE	0.125
 #define STORE_DUE	0.0625
+
+#define OLD_PAUSE	10000000	/* microseconds until an older paxosd is asked again */
 
 /* Do the entries after @from, up to @to, take this fraction of the log's memory? */
 bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction)
@@ -33,7 +35,7 @@ bool flushed_is_due(const struct reader *r)
 
 	return reader_is_durable(r) && !r->broken && instance > f->instance &&
 	       (!f->instance || reader_fills(r, f->instance, instance, FLUSH_DUE) ||
-		flushed_is_urgent(r));
+		flushed_is_urgent(r) || (!f->stored && f->instance < r->st.group.trim));
 }
 
 /* Returns an error that the program should see. Others go away, as in reader_note_save(). */
@@ -68,33 +70,14 @@ int flushed_begin(struct reader *r)
 	return r->broken;
 }
 
-/* The state has turned out to be from another log, so it is not the one that was reported. */
-void flushed_disown(struct reader *r)
-{
-	if (reader_is_durable(r))
-		store_withdraw_durable(&r->st, 0, &r->label);
-	r->flushed.on = false;
-}
-
-/*
- * The reader must have checked the hash of the service's state. Store nothing during a save,
- * because the trim would pass its instance.
- */
-int flushed_store(struct reader *r)
+/* @rc is the result of storing @instance. Returns an error that the program should see. */
+static int flushed_stored(struct reader *r, uint64_t instance, int rc)
 {
 	struct flushed *f = &r->flushed;
-	int rc;
 
-	if (r->saver || r->unadmitted || !f->instance || f->instance < r->st.group.trim ||
-	    flushed_pauses(f))
-		return 0;
-	if (f->stored && !flushed_is_urgent(r) &&
-	    (f->instance <= f->stored || !reader_fills(r, f->stored, f->instance, STORE_DUE)))
-		return 0;
-	rc = store_note_durable(&r->st, f->instance, &r->label);
 	f->stored_at = nl_now();
 	if (!rc) {
-		f->stored = f->instance;
+		f->stored = instance;
 		f->begun = true;
 	}
 	rc = flushed_note(r, rc);
@@ -105,13 +88,89 @@ int flushed_store(struct reader *r)
 	return rc;
 }
 
+/* Take the result of the reporter, if there is one. */
+static int flushed_collect(struct reader *r, bool waits)
+{
+	struct flushed *f = &r->flushed;
+	uint64_t instance;
+	int rc;
+
+	if (!f->reporter || (!waits && !saver_has_finished(f->reporter)))
+		return 0;
+	rc = saver_end(f->reporter, r->st.nl, &instance);
+	f->reporter = NULL;
+	return flushed_stored(r, instance, rc);
+}
+
+/* The state has turned out to be from another log, so it is not the one that was reported. */
+void flushed_disown(struct reader *r)
+{
+	flushed_collect(r, true);
+	if (reader_is_durable(r))
+		store_withdraw_durable(&r->st, 0, &r->label);
+	r->flushed.on = false;
+}
+
+static void flushed_keep_running(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+	const uint64_t now = nl_now();
+	int rc;
+
+	if (now < f->running_at || r->unadmitted)
+		return;
+	rc = store_keep_running(&r->st, &f->running);
+	f->running_at = now + (rc == -EOPNOTSUPP ? OLD_PAUSE : 1000 * READER_LOOK / 2);
+	if (rc == -ENODATA)
+		f->stored = 0;
+}
+
+/* The reader cannot go on, so the application no longer counts as running. */
+void flushed_stall(struct reader *r)
+{
+	flushed_collect(r, false);
+	store_end_saving(r->flushed.running);
+	r->flushed.running = -1;
+}
+
+static bool flushed_may_store(const struct reader *r)
+{
+	const struct flushed *f = &r->flushed;
+
+	return reader_is_durable(r) && !f->reporter && (!r->saver || saver_has_base(r->saver)) &&
+	       !r->unadmitted && f->instance && f->instance >= r->st.group.trim &&
+	       !flushed_pauses(f);
+}
+
+/*
+ * The reader must have checked the service's state. A service with "freeze" accepts threads, so it
+ * does not wait for the two flushes of the file.
+ */
+int flushed_store(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+	int rc;
+
+	flushed_keep_running(r);
+	rc = flushed_collect(r, false);
+	if (rc || !flushed_may_store(r))
+		return rc;
+	if (f->stored && !flushed_is_urgent(r) &&
+	    (f->instance <= f->stored || !reader_fills(r, f->stored, f->instance, STORE_DUE)))
+		return 0;
+	f->reporter = r->service.freeze ? saver_begin_report(r) : NULL;
+	if (f->reporter)
+		return 0;
+	return flushed_stored(r, f->instance, store_note_durable(&r->st, f->instance, &r->label));
+}
+
 /* The log is not trimmed beyond a value that the last stored position lacks. */
 void flushed_end(struct reader *r)
 {
 	struct flushed *f = &r->flushed;
 
-	if (!reader_is_durable(r) || r->broken || reader_is_ahead(r) || f->instance <= f->stored)
-		return;
-	f->stored = 0;
-	flushed_store(r);
+	flushed_collect(r, true);
+	if (flushed_may_store(r) && !r->broken && !reader_is_ahead(r) && f->instance > f->stored)
+		store_note_durable(&r->st, f->instance, &r->label);
+	flushed_stall(r);
 }

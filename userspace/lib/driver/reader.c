@@ -78,6 +78,7 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 	if (!r)
 		return -ENOMEM;
 	*r = (struct reader){ .st.nl = nl, .st.name = group, .app = *app, .data = data };
+	r->flushed.running = -1;
 	if (app->topic) {
 		snprintf(r->label.topic, sizeof(r->label.topic), "%s", app->topic);
 		r->app.topic = r->label.topic;

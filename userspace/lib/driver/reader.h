@@ -34,6 +34,9 @@ struct origin {
  * @stored: the last one that the node has stored, 0 = none
  * @stored_at: time of the last attempt to store one
  * @retry_at: earliest time of the next request after a failure, 0 = any
+ * @reporter: stores a position in the background, NULL = none
+ * @running: see store_keep_running()
+ * @running_at: time of its next call
  */
 struct flushed {
 	bool on;
@@ -43,6 +46,9 @@ struct flushed {
 	uint64_t stored;
 	uint64_t stored_at;
 	uint64_t retry_at;
+	struct saver *reporter;
+	int running;
+	uint64_t running_at;
 };
 
 /**
@@ -206,6 +212,7 @@ bool flushed_is_due(const struct reader *r);
 int flushed_begin(struct reader *r);
 void flushed_disown(struct reader *r);
 int flushed_store(struct reader *r);
+void flushed_stall(struct reader *r);
 void flushed_end(struct reader *r);
 
 int view_step(struct view *v, struct paxosnl *nl, const char *group);

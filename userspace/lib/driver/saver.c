@@ -12,13 +12,16 @@
 #include "saver.h"
 
 /**
- * struct saver - a snapshot that is being written
+ * struct saver - a snapshot or a durable position that is being written
  * @st: the node's store, with the saver's own socket, as it was when the state was frozen
- * @sessions: copy of the reader's table
+ * @instance: the instance of the snapshot, or the position
+ * @sessions: copy of the reader's table, NULL = the saver writes a position
  * @label: the service's label
  * @save: the service's function
  * @data: passed to @save
  * @spool: the file that @save writes
+ * @durable: the service reports positions
+ * @based: store_fix_base() has succeeded; atomic
  * @pid: the process that has @thread, 0 = there is no thread
  * @thread: the thread
  * @checked_at: when @pid was last compared with this process, in microseconds
@@ -27,11 +30,14 @@
  */
 struct saver {
 	struct store st;
+	uint64_t instance;
 	struct paxosnl_sessions *sessions;
 	struct label label;
 	paxosnl_file_cb save;
 	void *data;
 	int spool;
+	bool durable;
+	bool based;
 	pid_t pid;
 	pthread_t thread;
 	uint64_t checked_at;
@@ -39,7 +45,7 @@ struct saver {
 	bool finished;
 };
 
-static int saver_write(struct saver *s)
+static int saver_write(struct saver *s, const struct fixed *f)
 {
 	uint8_t identity[sizeof(s->st.group.identity)];
 	int rc = spool_fill(s->spool, s->save, s->data);
@@ -52,14 +58,46 @@ static int saver_write(struct saver *s)
 		return -EAGAIN;
 	if (!rc && memcmp(identity, s->st.group.identity, sizeof(identity)))
 		rc = nl_error(s->st.nl, -EAGAIN, "the group got another identity during the save");
-	return rc ? : snapshot_save_table(&s->st, s->sessions, &s->label, spool_save_cb, &s->spool);
+	if (rc)
+		return rc;
+	if (f)
+		rc = snapshot_save_frozen(&s->st, f, s->sessions, &s->label, spool_save_cb,
+					  &s->spool);
+	/* If paxosd has restarted meanwhile, the log may still have the base. */
+	if (!f || (nl_mode(s->st.nl)->served && remote_is_away(rc)))
+		rc = snapshot_save_table(&s->st, s->sessions, &s->label, spool_save_cb, &s->spool);
+	return rc;
+}
+
+/* paxosd of release 0.3 takes the base only after the state. */
+static int saver_save(struct saver *s)
+{
+	struct fixed f = { .fd = -1 };
+	const bool based = s->durable && !store_fix_base(&s->st, s->instance, &s->label, &f);
+	int rc;
+
+	__atomic_store_n(&s->based, based, __ATOMIC_RELEASE);
+	rc = saver_write(s, based ? &f : NULL);
+	store_end_saving(f.fd);
+	return rc;
+}
+
+static int saver_report(struct saver *s)
+{
+	int rc;
+
+	if (!nl_mode(s->st.nl)->served)
+		watch_keep(s->st.nl, s->st.name);
+	rc = store_note_durable(&s->st, s->instance, &s->label);
+	watch_close(s->st.nl);
+	return rc;
 }
 
 static void *saver_run(void *saver)
 {
 	struct saver *s = saver;
 
-	s->error = saver_write(s);
+	s->error = s->sessions ? saver_save(s) : saver_report(s);
 	__atomic_store_n(&s->finished, true, __ATOMIC_RELEASE);
 	return NULL;
 }
@@ -101,6 +139,7 @@ int saver_begin(struct saver **sp, const struct reader *r)
 	*s = (struct saver){
 		.st = r->st, .label = r->label, .save = r->service.save, .data = r->data,
 		.spool = spool_open(r->st.dir), .checked_at = nl_now(),
+		.instance = reader_instance(r), .durable = reader_is_durable(r),
 	};
 	s->st.nl = NULL;
 	rc = nl_open_like(r->st.nl, &s->st.nl) ? : sessions_copy(r->sessions, &s->sessions);
@@ -117,6 +156,32 @@ int saver_begin(struct saver **sp, const struct reader *r)
 	saver_start(s);
 	*sp = s;
 	return 0;
+}
+
+/* Begin to store the durable position of @r. Returns NULL if the process lacks the means. */
+struct saver *saver_begin_report(const struct reader *r)
+{
+	struct saver *s = malloc(sizeof(*s));
+
+	if (!s)
+		return NULL;
+	*s = (struct saver){
+		.st = r->st, .label = r->label, .instance = r->flushed.instance, .spool = -1,
+		.checked_at = nl_now(),
+	};
+	s->st.nl = NULL;
+	if (nl_open_like(r->st.nl, &s->st.nl)) {
+		saver_free(s);
+		return NULL;
+	}
+	saver_start(s);
+	return s;
+}
+
+/* Would the save outlast a trim beyond its instance? */
+bool saver_has_base(const struct saver *s)
+{
+	return __atomic_load_n(&s->based, __ATOMIC_ACQUIRE);
 }
 
 /* A child of fork() does not have the thread, so there the saver would never finish. */
@@ -137,7 +202,7 @@ int saver_end(struct saver *s, struct paxosnl *nl, uint64_t *instance)
 
 	if (s->pid == getpid())
 		pthread_join(s->thread, NULL);
-	*instance = paxosnl_sessions_next(s->sessions) - 1;
+	*instance = s->instance;
 	if (!s->finished)
 		rc = nl_error(nl, -EAGAIN, "the save has stayed in the parent of this process");
 	else

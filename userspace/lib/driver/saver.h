@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* A saver writes one snapshot of a service in a thread, while the reader goes on. */
+/* A saver writes one snapshot or position of a service in a thread, while the reader goes on. */
 #ifndef PAXOSNL_SAVER_H
 #define PAXOSNL_SAVER_H
 
@@ -9,6 +9,8 @@
 #define SAVER_LOOK	20000
 
 int saver_begin(struct saver **sp, const struct reader *r);
+struct saver *saver_begin_report(const struct reader *r);
+bool saver_has_base(const struct saver *s);
 bool saver_has_finished(struct saver *s);
 int saver_end(struct saver *s, struct paxosnl *nl, uint64_t *instance);
 

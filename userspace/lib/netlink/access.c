@@ -149,8 +149,8 @@ static int access_dial(const struct access *a, const char *file,
 	return rc;
 }
 
-/* A handle stays with the first socket that it reaches. */
-static int access_dial_best(struct access *a, const struct paxos_access_request *request)
+/* Like access_dial(). A handle stays with the first socket that it reaches. */
+int access_dial_best(struct access *a, const struct paxos_access_request *request)
 {
 	const char *file = a->socket ? : PAXOS_ACCESS_WRITE;
 	int fd = access_dial(a, file, request), other;

@@ -17,7 +17,7 @@
 
 #define ACCESS_RETRY	100	/* ms from a failed attempt to get a channel until the next */
 
-#define ACCESS_OPS	(PAXOS_ACCESS_IS_SAVING + 1)
+#define ACCESS_OPS	(PAXOS_ACCESS_SAVE_FROZEN + 1)
 
 /**
  * struct access - how a handle reaches its group; times are in microseconds, see nl_now()
@@ -64,6 +64,7 @@ void access_drop_ended(struct paxosnl *nl);
 bool access_reads_only(const struct paxosnl *nl);
 int access_need_write(struct paxosnl *nl);
 int access_result(struct paxosnl *nl, int rc, struct paxos_access_reply *reply);
+int access_dial_best(struct access *a, const struct paxos_access_request *request);
 int access_call(struct paxosnl *nl, const struct paxos_access_request *request,
 		struct paxos_access_reply *reply, int *passed);
 bool access_take_news(struct paxosnl *nl, uint32_t bit);

@@ -369,8 +369,8 @@ static int store_rename(struct store *st, const char *file, int fd)
 	return store_sync(st->dir);
 }
 
-/* Rename @file to "snapshot". The file must be complete, and must be open as @s. */
-int store_commit(struct store *st, const char *file, const struct snapshot *s)
+static int store_commit_as(struct store *st, const char *file, const struct snapshot *s,
+			   const struct label *label)
 {
 	const int lock = store_lock(st, "lock", LOCK_EX);
 	char path[PATH_MAX];
@@ -379,7 +379,7 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 	if (lock < 0)
 		return lock;
 	rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s) ? :
-	     store_admit(st, s->instance, s->has_state, NULL);
+	     store_admit(st, s->instance, s->has_state, label);
 	if (!rc) {
 		rc = store_rename(st, file, s->fd);
 		/*
@@ -393,6 +393,12 @@ int store_commit(struct store *st, const char *file, const struct snapshot *s)
 	}
 	store_unlock(lock);
 	return rc;
+}
+
+/* Rename @file to "snapshot". The file must be complete, and must be open as @s. */
+int store_commit(struct store *st, const char *file, const struct snapshot *s)
+{
+	return store_commit_as(st, file, s, NULL);
 }
 
 /* Lock the store and make the file "new". Returns its descriptor or a negative errno. */
@@ -465,6 +471,33 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, const struct 
 	if (fd < 0)
 		return fd;
 	return store_end(st, fd, lock, snapshot_write(fd, &base, t, label, save, data));
+}
+
+/* Like store_save(), but lock the store only for the rename, so that positions and trims go on. */
+int store_save_beside(struct store *st, const struct paxos_base *base,
+		      const struct paxosnl_sessions *t, const struct label *label,
+		      paxosnl_state_cb save, void *data)
+{
+	const int lock = store_lock(st, "receive", LOCK_EX | LOCK_NB);
+	struct snapshot s = { .fd = -1 };
+	char path[PATH_MAX];
+	int rc;
+
+	if (lock == -EWOULDBLOCK)
+		return nl_error(st->nl, -EAGAIN, "another program is saving: try again");
+	if (lock < 0)
+		return lock;
+	unlink(store_path(st, "received", path));
+	s.fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+	rc = s.fd < 0 ? -errno : snapshot_write(s.fd, base, t, label, save, data);
+	rc = rc ? : fsync(s.fd) ? -errno : snapshot_open(&s, s.fd);
+	rc = rc ? store_error(st, rc, "write", "received") :
+		  store_update(st) ? : store_commit_as(st, "received", &s, label);
+	if (rc)
+		unlink(path);
+	snapshot_close(&s);
+	store_unlock(lock);
+	return rc;
 }
 
 /* Replace @file by a snapshot without state. The caller has locked the store. */

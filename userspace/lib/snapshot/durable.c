@@ -9,7 +9,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/file.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "netlink/access.h"
@@ -256,39 +255,4 @@ int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t tri
 	rc = rc ? : store_save_sessions(st, t);
 	paxosnl_sessions_close(t);
 	return rc;
-}
-
-/*
- * Show that a save or a load is under way, which tells a slow service from one that is down.
- * Returns a descriptor for store_end_saving(), or a negative errno.
- */
-int store_begin_saving(struct store *st)
-{
-	if (nl_mode(st->nl)->served)
-		return remote_begin_saving(st);
-	return store_lock(st, "saving", LOCK_SH);
-}
-
-/* A child of fork() may have the descriptor too, so closing it is not enough. */
-void store_end_saving(int fd)
-{
-	if (fd < 0)
-		return;
-	shutdown(fd, SHUT_RDWR);
-	store_unlock(fd);
-}
-
-bool store_is_saving(struct store *st)
-{
-	char path[PATH_MAX];
-	bool saving;
-	int fd;
-
-	if (nl_mode(st->nl)->served)
-		return remote_is_saving(st);
-	fd = open(store_path(st, "saving", path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	saving = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
-	if (fd >= 0)
-		store_unlock(fd);
-	return saving;
 }

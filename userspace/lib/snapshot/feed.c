@@ -182,6 +182,28 @@ void reader_keep_sessions(struct store *st, uint64_t trim)
 	paxosnl_sessions_close(t);
 }
 
+/* Like reader_sessions(), but fail unless a snapshot of @instance can have the table. */
+int snapshot_sessions_at(struct store *st, uint64_t instance, bool has_state,
+			 struct paxosnl_sessions **tp)
+{
+	uint64_t last;
+	int rc;
+
+	if (!instance || instance > st->group.prefix)
+		return nl_errorf(st->nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
+				 instance);
+	rc = reader_sessions(st, instance, tp);
+	if (rc)
+		return rc;
+	last = paxosnl_sessions_next(*tp) - 1;
+	if (last > instance)
+		return nl_errorf(st->nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
+				 last);
+	if (has_state && last < instance)
+		return nl_errorf(st->nl, -ERANGE, READER_LOST, instance, last);
+	return 0;
+}
+
 /* Like paxosnl_snapshot_save(), with a label, which may be NULL. */
 int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
 		     const struct label *label, paxosnl_state_cb save, void *data)
@@ -192,15 +214,7 @@ int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
 
 	if (!rc && nl_mode(nl)->served)
 		return remote_save(&st, instance, label, save, data);
-	if (!rc && (!instance || instance > st.group.prefix))
-		rc = nl_errorf(nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
-			       instance);
-	rc = rc ? : reader_sessions(&st, instance, &t);
-	if (!rc && paxosnl_sessions_next(t) - 1 > instance)
-		rc = nl_errorf(nl, -EEXIST, "the node has a snapshot of instance %" PRIu64,
-			       paxosnl_sessions_next(t) - 1);
-	if (!rc && save && paxosnl_sessions_next(t) - 1 < instance)
-		rc = nl_errorf(nl, -ERANGE, READER_LOST, instance, paxosnl_sessions_next(t) - 1);
+	rc = rc ? : snapshot_sessions_at(&st, instance, save, &t);
 	/*
 	 * Save the file "sessions" first, so that readers can still deliver the values below the
 	 * new snapshot.
@@ -224,4 +238,14 @@ int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
 		return remote_save(st, paxosnl_sessions_next(t) - 1, label, save, data);
 	reader_keep_sessions(st, st->group.trim);
 	return store_save(st, t, label, save, data);
+}
+
+/* Like snapshot_save_table(), after store_fix_base(). */
+int snapshot_save_frozen(struct store *st, const struct fixed *f, const struct paxosnl_sessions *t,
+			 const struct label *label, paxosnl_state_cb save, void *data)
+{
+	if (nl_mode(st->nl)->served)
+		return remote_upload(st->nl, f->fd, save, data);
+	reader_keep_sessions(st, st->group.trim);
+	return store_save_beside(st, &f->base, t, label, save, data);
 }

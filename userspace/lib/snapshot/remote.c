@@ -89,7 +89,7 @@ static ssize_t upload_write(void *cookie, const char *bytes, size_t length)
 }
 
 /* The service keeps the state only if its last piece is empty, so a failure just sends no more. */
-static int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void *data)
+int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void *data)
 {
 	struct upload u = { .fd = fd };
 	FILE *file = fopencookie(&u, "w", (cookie_io_functions_t){ .write = upload_write });
@@ -130,8 +130,8 @@ int remote_save(struct store *st, uint64_t instance, const struct label *label,
 	return remote_is_away(rc) ? -EAGAIN : rc;
 }
 
-/* Like the functions of durable.c. Returns -EAGAIN while the service is away. */
-int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label)
+/* Returns the connection, or -EAGAIN while the service is away. */
+static int remote_call(struct store *st, uint32_t op, uint64_t instance, const struct label *label)
 {
 	struct paxos_access_request request = remote_request(st, op);
 	struct paxos_access_reply reply;
@@ -140,10 +140,42 @@ int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struc
 	request.instance = instance;
 	memcpy(request.label, label, sizeof(*label));
 	fd = access_call(st->nl, &request, &reply, NULL);
+	return remote_is_away(fd) ? -EAGAIN : fd;
+}
+
+/* Like the functions of durable.c. */
+int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label)
+{
+	const int fd = remote_call(st, op, instance, label);
+
 	if (fd < 0)
-		return remote_is_away(fd) ? -EAGAIN : fd;
+		return fd;
 	close(fd);
 	return 0;
+}
+
+/* Returns a connection for remote_upload(). */
+int remote_fix_base(struct store *st, uint64_t instance, const struct label *label)
+{
+	return remote_call(st, PAXOS_ACCESS_SAVE_FROZEN, instance, label);
+}
+
+/* Like store_keep_running(). It waits for no reply, because the service may hang. */
+int remote_keep_running(struct store *st, int *fd)
+{
+	const struct paxos_access_request request = remote_request(st, PAXOS_ACCESS_RUNNING);
+	struct paxos_access_reply reply = { .error = 0 };
+	int rc = -ECONNRESET, result = 0;
+
+	while (*fd >= 0 && !(rc = access_receive(*fd, &reply, sizeof(reply), NULL, 0)) &&
+	       !reply.error)
+		result = reply.number ? -ENODATA : result;
+	if (rc == -ETIMEDOUT)
+		return result;
+	if (*fd >= 0)
+		close(*fd);
+	*fd = reply.error == EOPNOTSUPP ? -1 : access_dial_best(st->nl->access, &request);
+	return reply.error == EOPNOTSUPP ? -EOPNOTSUPP : result;
 }
 
 int remote_begin_saving(struct store *st)

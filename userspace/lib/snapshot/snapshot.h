@@ -203,6 +203,9 @@ int label_refuse(struct paxosnl *nl, const char *what, const struct label *found
 int store_check_label(struct store *st, struct snapshot *s, const struct label *own);
 int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
 	       paxosnl_state_cb save, void *data);
+int store_save_beside(struct store *st, const struct paxos_base *base,
+		      const struct paxosnl_sessions *t, const struct label *label,
+		      paxosnl_state_cb save, void *data);
 int store_install(struct store *st, const struct snapshot *s);
 
 /* durable.c: the position of a service that keeps its state on disk */
@@ -214,9 +217,26 @@ uint64_t store_saved(struct store *st);
 int store_note_durable(struct store *st, uint64_t instance, const struct label *label);
 int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label);
 int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim);
+
+/* activity.c: what that service is doing */
+
+/**
+ * struct fixed - a save whose state is not written yet
+ * @fd: the lock that shows it, or the connection to paxosd
+ * @base: the kernel's part of the snapshot, unless paxosd has that
+ */
+struct fixed {
+	int fd;
+	struct paxos_base base;
+};
+
 int store_begin_saving(struct store *st);
 void store_end_saving(int fd);
 bool store_is_saving(struct store *st);
+int store_keep_running(struct store *st, int *fd);
+bool store_is_running(const struct store *st);
+int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f);
+uint64_t store_saving_from(const struct store *st);
 
 /* want.c: who waits for the state of an application, and which entries the node has skipped */
 
@@ -286,6 +306,9 @@ int remote_find(struct store *st, uint32_t op, uint64_t file, struct snapshot *s
 int remote_read_block(const struct snapshot *s, uint64_t block, void *bytes);
 int remote_save(struct store *st, uint64_t instance, const struct label *label,
 		paxosnl_state_cb save, void *data);
+int remote_fix_base(struct store *st, uint64_t instance, const struct label *label);
+int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void *data);
+int remote_keep_running(struct store *st, int *fd);
 void remote_mark(const struct store *st, uint32_t op);
 int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label);
 int remote_begin_saving(struct store *st);
@@ -305,6 +328,10 @@ int reader_feed_chunk(struct paxosnl *nl, const char *group, struct paxosnl_sess
 int reader_find(struct store *st, const struct paxosnl_sessions *t, struct snapshot *s);
 int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **tp);
 void reader_keep_sessions(struct store *st, uint64_t trim);
+int snapshot_sessions_at(struct store *st, uint64_t instance, bool has_state,
+			 struct paxosnl_sessions **tp);
+int snapshot_save_frozen(struct store *st, const struct fixed *f, const struct paxosnl_sessions *t,
+			 const struct label *label, paxosnl_state_cb save, void *data);
 int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
 		     const struct label *label, paxosnl_state_cb save, void *data);
 int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,

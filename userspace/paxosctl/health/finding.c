@@ -116,7 +116,7 @@ static const struct {
 		"to go on without the values in between, run \"paxosctl snapshot read %g >FILE\" here, and \"paxosctl snapshot save %g instance N file FILE\" on node %n, with the last decided instance",
 	},
 	[IS_STATE_LOST] = { "state-lost",
-		"start a host that has the state; if there is none, restore a backup, or stop all clients and run \"paxosctl snapshot save %g instance N file FILE force\" with a state of the last decided instance",
+		"start a host that has the state; if there is none, restore a backup, or stop all clients and run \"paxosctl snapshot save %g instance N file FILE force\" with a state of the last decided instance; the last resort for paxos-kv is \"paxos-kv --import store.mdb\" into a new group",
 	},
 	[IS_STATE_ALONE] = { "state-alone" },
 	[IS_SAVES_MUCH] = { "saves-much" },

@@ -101,6 +101,9 @@ static bool check_loss(struct health *h)
 	uint32_t node;
 	const enum state_loss loss = state_find_loss(&h->st, h->closed, &node);
 
+	/* The application has its state, and is about to report its position again. */
+	if (loss > STATE_ALONE && loss != STATE_OVERTAKEN && store_is_running(&h->st))
+		return false;
 	if (loss == STATE_ALONE)
 		found_warning(h, IS_STATE_ALONE, 0,
 			      "only this host has the state of the application: run it on a second host");

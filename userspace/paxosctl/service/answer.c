@@ -23,6 +23,7 @@
 #include "types/digest.h"
 
 #define WAIT_LOOK	50	/* ms between two looks at the files for PAXOS_ACCESS_WAIT */
+#define RUNNING_LOOK	1000	/* likewise, for PAXOS_ACCESS_RUNNING */
 
 /* The rest of a user's connections stay free for requests that end. */
 #define WAITS_MAX	(CONNECTIONS_USER / 2)
@@ -196,8 +197,8 @@ static int answer_find(struct peer *p)
 	return 0;
 }
 
-/* Receive the pieces of a state into the file @to. */
-static int peer_receive_state(struct peer *p, int to, uint64_t limit)
+/* Receive the pieces of a state into @stream, or if that is NULL, into the file @to. */
+static int peer_receive_state(struct peer *p, FILE *stream, int to, uint64_t limit)
 {
 	uint64_t size = 0;
 	uint32_t length;
@@ -210,7 +211,11 @@ static int peer_receive_state(struct peer *p, int to, uint64_t limit)
 			return nl_errorf(p->st.nl, -EFBIG, "the state exceeds %" PRIu64
 					 " bytes: root must run \"paxosctl service allow %s size BYTES\"",
 					 limit, p->st.name);
-		rc = peer_receive(p, block, length) ? : snapshot_write_at(to, block, length, size);
+		rc = peer_receive(p, block, length);
+		if (!rc && stream)
+			rc = fwrite(block, length, 1, stream) ? 0 : -errno;
+		else if (!rc)
+			rc = snapshot_write_at(to, block, length, size);
 		if (rc)
 			break;
 		size += length;
@@ -233,8 +238,8 @@ static struct label peer_label(const struct peer *p)
 /* Saving locks the store, so it begins only when the whole state is here. */
 static int peer_save(struct peer *p, int file, uint64_t limit)
 {
-	const int rc = peer_accept(p, 0) ? peer_receive_state(p, file, limit) ? : peer_look(p) :
-					   -ECONNRESET;
+	const int rc = !peer_accept(p, 0) ? -ECONNRESET :
+		       peer_receive_state(p, NULL, file, limit) ? : peer_look(p);
 	const struct label label = peer_label(p);
 	const uint32_t op = p->request.op;
 
@@ -273,6 +278,51 @@ static int answer_save(struct peer *p)
 	return rc;
 }
 
+/* A state that goes from the peer into its snapshot. @error and @why tell why that has failed. */
+struct arrival {
+	struct peer *peer;
+	int error;
+	char why[512];
+};
+
+static int arrival_cb(FILE *to, void *arrival)
+{
+	struct arrival *a = arrival;
+	struct store *st = &a->peer->st;
+	struct allowed allowed;
+
+	if (allowed_read(st->name, &allowed))
+		a->error = nl_error(st->nl, -EINVAL, "the service cannot read its settings");
+	else
+		a->error = peer_receive_state(a->peer, to, -1, allowed.size);
+	snprintf(a->why, sizeof(a->why), "%s", paxosnl_error(st->nl));
+	return a->error;
+}
+
+/* The peer may take any time to write its state before it sends the first piece. */
+static int answer_save_frozen(struct peer *p)
+{
+	const struct label label = peer_label(p);
+	struct paxosnl_sessions *t = NULL;
+	struct fixed f = { .fd = -1 };
+	struct arrival a = { p };
+	int rc;
+
+	watch_keep(p->st.nl, p->st.name);
+	rc = snapshot_sessions_at(&p->st, p->request.instance, true, &t) ? :
+	     store_fix_base(&p->st, p->request.instance, &label, &f);
+	/* A channel would keep the module loaded. */
+	watch_close(p->st.nl);
+	if (!rc && peer_accept(p, 0))
+		TEMP_FAILURE_RETRY(poll(&(struct pollfd){ p->fd, POLLIN }, 1, -1));
+	rc = rc ? : peer_look(p) ? : snapshot_save_frozen(&p->st, &f, t, &label, arrival_cb, &a);
+	store_end_saving(f.fd);
+	paxosnl_sessions_close(t);
+	if (!rc)
+		peer_accept(p, 0);
+	return a.error ? nl_error(p->st.nl, a.error, a.why) : rc;
+}
+
 static int answer_mark(struct peer *p)
 {
 	if (p->request.op == PAXOS_ACCESS_NOTE)
@@ -300,12 +350,29 @@ static int answer_durable(struct peer *p)
 	return rc;
 }
 
+static int peer_may_stay(struct peer *p)
+{
+	return p->others < WAITS_MAX ? 0 :
+	       nl_error(p->st.nl, -EAGAIN, "this user has too many connections");
+}
+
+static int answer_running(struct peer *p)
+{
+	bool goes_on;
+	int lock = -1;
+
+	goes_on = peer_accept(p, store_keep_running(&p->st, &lock) == -ENODATA);
+	while (goes_on && poll(&(struct pollfd){ p->fd, POLLIN }, 1, RUNNING_LOOK) <= 0 &&
+	       !peer_look(p))
+		goes_on = store_keep_running(&p->st, &lock) != -ENODATA || peer_accept(p, 1);
+	store_end_saving(lock);
+	return 0;
+}
+
 /* The lock lasts as long as the connection. Nothing waits for it. */
 static int answer_saving(struct peer *p)
 {
-	const int lock = p->others >= WAITS_MAX ?
-			 nl_error(p->st.nl, -EAGAIN, "this user has too many connections") :
-			 store_begin_saving(&p->st);
+	const int lock = peer_may_stay(p) ? : store_begin_saving(&p->st);
 
 	if (lock < 0)
 		return lock;
@@ -392,6 +459,10 @@ static int answer_request(struct peer *p)
 		return peer_look(p) ? : answer_saving(p);
 	case PAXOS_ACCESS_IS_SAVING:
 		return peer_look(p) ? : answer_is_saving(p);
+	case PAXOS_ACCESS_RUNNING:
+		return peer_may_stay(p) ? : peer_look(p) ? : answer_running(p);
+	case PAXOS_ACCESS_SAVE_FROZEN:
+		return peer_may_stay(p) ? : peer_look(p) ? : answer_save_frozen(p);
 	default:
 		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
 	}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/*
+ * Locks on the file "saving" show what an application with durable positions is doing, and end with
+ * its process. flock() means a save or a load, byte 0 that it runs, and byte N that it saves the
+ * state of instance N.
+ */
+#undef _FILE_OFFSET_BITS
+#define _FILE_OFFSET_BITS 64
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "netlink/nl.h"
+#include "snapshot.h"
+
+static int activity_open(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	return open(store_path(st, "saving", path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+}
+
+/* Returns a descriptor for store_end_saving(), or a negative errno. */
+static int activity_lock(struct store *st, uint64_t byte)
+{
+	const struct flock lock = { .l_type = F_RDLCK, .l_start = (off_t)byte, .l_len = 1 };
+	const int fd = store_lock(st, "saving", LOCK_UN);
+	const int rc = fd >= 0 && fcntl(fd, F_OFD_SETLK, &lock) ? -errno : 0;
+
+	if (!rc)
+		return fd;
+	close(fd);
+	return store_error(st, rc, "lock", "saving");
+}
+
+/* Get a locked byte of the range, -1 = none. The length 0 means no end. */
+static off_t activity_find(const struct store *st, off_t start, off_t length)
+{
+	struct flock lock = { .l_type = F_WRLCK, .l_start = start, .l_len = length };
+	const int fd = activity_open(st);
+	const bool found = fd >= 0 && !fcntl(fd, F_OFD_GETLK, &lock) && lock.l_type != F_UNLCK;
+
+	if (fd >= 0)
+		close(fd);
+	return found ? lock.l_start : -1;
+}
+
+/*
+ * Show that a save or a load is under way, which tells a slow service from one that is down.
+ * Returns a descriptor for store_end_saving(), or a negative errno.
+ */
+int store_begin_saving(struct store *st)
+{
+	if (nl_mode(st->nl)->served)
+		return remote_begin_saving(st);
+	return store_lock(st, "saving", LOCK_SH);
+}
+
+/* A child of fork() may have the descriptor too, so closing it is not enough. */
+void store_end_saving(int fd)
+{
+	if (fd < 0)
+		return;
+	shutdown(fd, SHUT_RDWR);
+	fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_UNLCK });
+	store_unlock(fd);
+}
+
+bool store_is_saving(struct store *st)
+{
+	bool saving;
+	int fd;
+
+	if (nl_mode(st->nl)->served)
+		return remote_is_saving(st);
+	fd = activity_open(st);
+	saving = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
+	if (fd >= 0)
+		store_unlock(fd);
+	return saving;
+}
+
+/*
+ * Show that the application runs with a state of this log. Call this each second. *@fd is -1 at
+ * first, and is for store_end_saving(). Returns -ENODATA if the file "durable" must be written.
+ */
+int store_keep_running(struct store *st, int *fd)
+{
+	const int old = *fd;
+	struct snapshot s;
+	int rc;
+
+	if (nl_mode(st->nl)->served)
+		return remote_keep_running(st, fd);
+	/* The file may have been deleted. */
+	*fd = activity_lock(st, 0);
+	store_end_saving(old);
+	rc = store_find_durable(st, &s);
+	snapshot_close(&s);
+	return rc;
+}
+
+/* An application with the library of 0.3 does not show that. */
+bool store_is_running(const struct store *st)
+{
+	return !activity_find(st, 0, 1);
+}
+
+/*
+ * Begin to save the state of @instance. A trim beyond that no longer makes the save fail. The
+ * caller passes @f->fd to store_end_saving(), also after an error.
+ */
+int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f)
+{
+	if (nl_mode(st->nl)->served) {
+		f->fd = remote_fix_base(st, instance, label);
+		return f->fd < 0 ? f->fd : 0;
+	}
+	f->fd = activity_lock(st, instance);
+	return f->fd < 0 ? f->fd : base_get(st->nl, st->name, instance, &f->base);
+}
+
+/* Get the instance of a save that store_fix_base() has begun, 0 = none. */
+uint64_t store_saving_from(const struct store *st)
+{
+	const off_t byte = activity_find(st, 1, 0);
+
+	return byte < 0 ? 0 : (uint64_t)byte;
+}
