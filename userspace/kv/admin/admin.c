@@ -106,7 +106,7 @@ static void send_leases(struct import *i)
 
 static void add_lease(struct import *i, int64_t id, int64_t ttl)
 {
-	Kv__Grant *g = &i->grants[i->n_grants++];
+	struct Kv__Grant *g = &i->grants[i->n_grants++];
 
 	kv__grant__init(g);
 	g->id = id;

@@ -65,12 +65,13 @@ static void bound_unflushed(void)
 	const size_t unflushed = disk_unflushed(server.store->disk);
 	/* A commit finishes a compaction in one turn. */
 	const size_t enough = compaction_is_due(server.store) ? UNFLUSHED_MAX : COMMIT_BYTES;
+	const bool full = unflushed >= UNFLUSHED_MAX;
 
 	if (unflushed >= enough || paxosnl_log_durable_due(server.log))
 		commit();
-	if (server.paused == (unflushed >= UNFLUSHED_MAX))
+	if (server.paused == full)
 		return;
-	server.paused = !server.paused;
+	server.paused = full;
 	server.has_work = true;
 	paxosnl_log_pause(server.log, server.paused);
 	if (server.paused)
@@ -366,7 +367,7 @@ const char *group_trouble(void)
 	if (stalled)
 		return stalled;
 	if (server.paused)
-		return "too many changes are not flushed: check the disks of the store and the journal";
+		return "too many changes are not flushed: check the disks of store and journal";
 	if (!server.serving && !server.info.leader)
 		return error_text(ERR_NO_LEADER);
 	if (!server.serving)

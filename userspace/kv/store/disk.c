@@ -181,27 +181,27 @@ void disk_delete(struct disk *d, struct label label)
 	layers_put(&d->edits, &label, NULL);
 }
 
-static bool walk(const struct frozen *f, struct label label, disk_cb cb, void *data)
+static bool walk(const struct frozen *f, struct label at, disk_cb cb, void *data)
 {
-	const struct edit *e = layers_find(&f->edits, &label) ? : layers_above(&f->edits, &label);
+	const struct edit *e = layers_find(&f->edits, &at) ? : layers_above(&f->edits, &at);
 	const struct disk *d = f->disk;
 	bool in_file, more = true;
 	MDB_cursor *cursor;
 	MDB_val value;
 
 	must(d, mdb_cursor_open(f->txn, d->dbi, &cursor));
-	in_file = move(d, cursor, MDB_SET_RANGE, &label, &value);
+	in_file = move(d, cursor, MDB_SET_RANGE, &at, &value);
 	while (more && (in_file || e)) {
-		const int order = !e ? -1 : !in_file ? 1 : label_compare(&label, &e->label);
+		const int order = !e ? -1 : !in_file ? 1 : label_compare(&at, &e->label);
 
 		if (order < 0) {
-			more = cb(&label, verified(d, &label, &value), data);
+			more = cb(&at, verified(d, &at, &value), data);
 		} else {
 			more = !e->record.data || cb(&e->label, e->record, data);
 			e = layers_above(&f->edits, &e->label);
 		}
 		if (order <= 0)
-			in_file = move(d, cursor, MDB_NEXT, &label, &value);
+			in_file = move(d, cursor, MDB_NEXT, &at, &value);
 	}
 	mdb_cursor_close(cursor);
 	return more;
@@ -300,11 +300,11 @@ static struct writing write_begin(struct disk *d)
 }
 
 /* Returns the checksum. */
-static uint64_t write_record(struct writing *w, struct label label, struct bytes record,
+static uint64_t write_record(struct writing *w, struct label at, struct bytes record,
 			     unsigned int flags)
 {
-	MDB_val key = { label.length, label.bytes }, value = { record.length + SUM_SIZE };
-	const uint64_t sum = checksum(&label, record);
+	MDB_val key = { at.length, at.bytes }, value = { record.length + SUM_SIZE };
+	const uint64_t sum = checksum(&at, record);
 
 	must(w->disk, mdb_cursor_put(w->cursor, &key, &value, flags | MDB_RESERVE));
 	memcpy(value.mv_data, record.data, record.length);
@@ -313,19 +313,19 @@ static uint64_t write_record(struct writing *w, struct label label, struct bytes
 }
 
 /* The labels must rise. A record without data is deleted. */
-static void write_edit(struct writing *w, struct label label, struct bytes record)
+static void write_edit(struct writing *w, struct label at, struct bytes record)
 {
-	const bool appends = label_compare(&label, &w->last) > 0;
+	const bool appends = label_compare(&at, &w->last) > 0;
 	struct disk *d = w->disk;
 	MDB_val old;
 
-	if (!appends && seek(d, w->cursor, label, &old)) {
+	if (!appends && seek(d, w->cursor, at, &old)) {
 		d->total -= stored_sum(d, &old);
 		if (!record.data)
 			must(d, mdb_cursor_del(w->cursor, 0));
 	}
 	if (record.data)
-		d->total += write_record(w, label, record, appends ? MDB_APPEND : 0);
+		d->total += write_record(w, at, record, appends ? MDB_APPEND : 0);
 }
 
 static void write_position(struct writing *w, struct position at)
