@@ -1,13 +1,21 @@
 # SPDX-License-Identifier: GPL-2.0
 """How the server takes connections, and when it does not."""
 
+import concurrent.futures
+import contextlib
+import os
+import pathlib
 import re
+import select
 import socket
 import time
 
 import ktap
-from raw import connect, post
-from servers import Group, output
+from gateway import Gateway
+from ktap import wait_for
+from raw import PREFACE, connect, frame, frames, post
+from rpc import Rpc
+from servers import Group, ask, etcdctl_line, events, output, refuses
 
 
 def statuses(server, *pieces):
@@ -50,4 +58,126 @@ def urls_need_scheme_host_and_port():
         assert "refused" in output(["paxos-kv", "--show", "--endpoint", url], 3)
 
 
-ktap.run([http1_takes_each_form_of_a_request, urls_need_scheme_host_and_port])
+def has_input(connection, seconds=0):
+    return bool(select.select([connection], [], [], seconds)[0])
+
+
+def attracts_no_calls(group, server):
+    ask(group[1], "Put", key=b"a")
+    urls = ",".join(each.url for each in group.servers)
+    for _ in range(10):
+        output(etcdctl_line(urls, "put", "a", "b"))
+    assert [Gateway(server.url).request(path)[0] for path in ("/livez", "/readyz")] == [200, 503]
+    with connect(server) as connection:
+        connection.sendall(PREFACE)
+        assert not has_input(connection, 0.5) and server.refusals().keys() == {"not_ready"}
+        # A probe over HTTP/2 does not wait for the server's settings.
+        connection.sendall(frame(1, 5, 1, b"\x82\x86\x01\x01a\x04\x06/livez"))
+        assert next(item[3] for item in frames(connection) if item[0] == 0) == b"ok\n"
+
+
+def server_that_starts_attracts_no_calls():
+    with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        server = group[3]
+        server.stop()
+        group.cut(3)
+        server.start(ready=False)
+        attracts_no_calls(group, server)
+        call = pool.submit(server.etcdctl, "put", "b", "c")
+        time.sleep(0.5)
+        group.heal(3)
+        assert call.result() == "OK\n"
+        # A server that has only lost its quorum takes new clients.
+        group.cut(3)
+        wait_for(lambda: not server.is_ready())
+        assert Rpc(server.url).call("Range", key=b"b", serializable=True)["count"] == 1
+
+
+def server_without_its_group_sends_clients_away_and_keeps_their_watches():
+    with Group() as group, connect(group[3]) as connection, \
+            concurrent.futures.ThreadPoolExecutor() as pool:
+        server, incoming = group[3], frames(connection)
+        watch = server.rpc.watch(key=b"b")
+        connection.sendall(PREFACE)
+        assert watch.next()["created"] and next(incoming)
+        group.stop(3)
+        assert any(item[0] == 7 for item in incoming), "GOAWAY"
+        attracts_no_calls(group, server)
+        call = pool.submit(server.call, "Put", key=b"b")
+        time.sleep(0.5)
+        group.act("start", 3)
+        assert call.result() and events(watch, 1)
+
+
+@contextlib.contextmanager
+def leak(source, request, mark):
+    """Fill a server with one idle connection of another client, and seven with this request."""
+    with Group(1, start=False) as group, contextlib.ExitStack() as stack:
+        group[1].start("--max-connections", "8")
+        other = stack.enter_context(connect(group[1], "127.0.0.3"))
+        other.sendall(b"GET /livez HTTP/1.1\r\n\r\n")
+        assert other.recv(1000).endswith(b"ok\n")
+        for _ in range(7):
+            connection = stack.enter_context(connect(group[1], source))
+            connection.sendall(request)
+            assert mark in connection.recv(1000)
+        yield group[1]
+        assert not has_input(other)
+
+
+IDLE = b"GET /livez HTTP/1.1\r\n\r\n", b"ok"
+WATCH = post(b"watch", b'{"create_request": {"key": "YQ=="}}'), b"created"
+
+
+def leaked_connections_yield_to_another_address():
+    for kind in (IDLE, WATCH):
+        with leak("127.0.0.2", *kind) as server:
+            assert server.call("Put", key=b"b") and Gateway(server.url).call("Put", key=b"b")
+            assert server.refusals()["evicted"] >= 2
+
+
+def idle_connections_yield_to_their_own_address():
+    with leak("127.0.0.1", *IDLE) as server:
+        ask(Gateway(server.url), "Put", key=b"b")
+        assert server.refusals()["evicted"]
+
+
+def probes_pass_the_limit_for_connections():
+    with leak("127.0.0.1", *WATCH) as server, contextlib.ExitStack() as stack:
+        silent = [stack.enter_context(connect(server)) for _ in range(50)]
+        assert server.is_ready() and server.is_ready("/livez")
+        assert all(map(has_input, silent[:18]))
+        refuses(14, "paxos-kv: too many connections", Gateway(server.url).call, "Put", key=b"b")
+        assert "too many connections" in server.tool("--show", status=3)
+        assert server.refusals().keys() == {"connections"}
+
+
+def refusals_are_counted_and_few_are_logged():
+    with Group(1) as group:
+        for _ in range(50):
+            assert statuses(group[1], b"\1" * 10) == [400]
+        for size in (1_600_000, 2_200_000):
+            refuses((3, 8), None, group[1].call, "Put", key=b"a", value=bytes(size))
+        assert group[1].refusals() == {"protocol": 50, "long_request": 2}
+        lines = re.findall(r"client 127.0.0.1 port \d+: invalid HTTP", group[1].said())
+        assert 10 <= len(lines) < 20
+
+
+def loop_has_a_short_slice_and_keeps_its_nice_value():
+    own = pathlib.Path("/proc/self/sched")
+    if [int(n) for n in re.findall(r"\d+", os.uname().release)[:2]] < [6, 12] or not own.exists():
+        raise ktap.Skip("this kernel shows no slices")
+    with Group(1, start=False) as group:
+        group[1].launch(prefix=["nice", "-n", "1"])
+        wait_for(group[1].is_ready)
+        pid = group[1].process.pid
+        assert re.search(r"se\.slice +: +100000\n", pathlib.Path(f"/proc/{pid}/sched").read_text())
+        assert os.getpriority(os.PRIO_PROCESS, pid) == min(os.nice(0) + 1, 19)
+
+
+ktap.run([http1_takes_each_form_of_a_request, urls_need_scheme_host_and_port,
+          server_that_starts_attracts_no_calls,
+          server_without_its_group_sends_clients_away_and_keeps_their_watches,
+          leaked_connections_yield_to_another_address, idle_connections_yield_to_their_own_address,
+          probes_pass_the_limit_for_connections, refusals_are_counted_and_few_are_logged,
+          loop_has_a_short_slice_and_keeps_its_nice_value])

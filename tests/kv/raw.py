@@ -34,3 +34,11 @@ def frame(kind, flags, stream, payload):
 
 def post_head(path):
     return b"\x83\x86\x01\x01a\x04%c%s" % (len(path), path)
+
+
+def frames(connection):
+    """Yield the kind, the flags, the stream and the payload of each frame of HTTP/2."""
+    with connection.makefile("rb") as file:
+        while head := file.read(9):
+            yield (head[3], head[4], int.from_bytes(head[5:], "big"),
+                   file.read(int.from_bytes(head[:3], "big")))

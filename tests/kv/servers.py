@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import queue
+import re
 import signal
 import subprocess
 import tempfile
@@ -81,6 +82,14 @@ class Server:
 
     def said(self):
         return self.log.read_text()
+
+    def refusals(self):
+        """Return the counters that are not 0. The log must name each."""
+        page = Gateway(self.url).request("/metrics")[1].decode()
+        counts = {name: int(count) for name, count in
+                  re.findall(r'paxos_kv_refusals_total{reason="(\w+)"} ([1-9]\d*)', page)}
+        assert all(f"({name}, 1 so far)" in self.said() for name in counts), counts
+        return counts
 
     def call(self, method, **fields):
         return self.rpc.call(method, **fields)

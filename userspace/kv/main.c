@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /* paxos-kv serves etcd's v3 API from a group of paxos.ko. */
 #include <limits.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include "options.h"
 
-#define SPARE_FILES	64	/* descriptors beside those of the connections */
+#define SPARE_FILES	(64 + STANDING_MAX)	/* descriptors beside those of the seats */
+#define SLICE		100000			/* ns, the least that Linux allows */
 
 static struct options options;
 static bool stopping;
@@ -57,9 +60,34 @@ static void limit_connections(void)
 	files.rlim_cur = MAX(files.rlim_cur, MIN(wanted, files.rlim_max));
 	if (setrlimit(RLIMIT_NOFILE, &files) || files.rlim_cur <= SPARE_FILES)
 		die(EXIT_FAILED, "the process may open too few files: raise \"ulimit -n\"");
-	conn_counts.limit = (unsigned int)(MIN(wanted, files.rlim_cur) - SPARE_FILES);
-	if (conn_counts.limit < options.connections)
-		say("taking only %u connections: raise \"ulimit -n\"", conn_counts.limit);
+	seats.limit = (unsigned int)(MIN(wanted, files.rlim_cur) - SPARE_FILES);
+	if (seats.limit < options.connections)
+		say("taking only %u connections: raise \"ulimit -n\"", seats.limit);
+}
+
+/*
+ * From Linux 6.12, a thread with a short slice gets the CPU sooner when it wakes, and no more of it
+ * in total. Older kernels ignore the slice. An operator's policy and nice value stay.
+ */
+static void shorten_slice(void)
+{
+	/* The kernel's struct sched_attr, which glibc lacks before 2.41. */
+	struct {
+		uint32_t size, policy;
+		uint64_t flags;
+		int32_t nice;
+		uint32_t priority;
+		uint64_t runtime, deadline, period;
+	} attr = { sizeof(attr) };
+	const uint64_t reset_on_fork = 1;
+
+	if (syscall(SYS_sched_getattr, 0, &attr, sizeof(attr), 0) || attr.policy != SCHED_OTHER)
+		return;
+	attr.runtime = SLICE;
+	/* Other threads keep the usual slice, unless that would cost them their nice value. */
+	attr.flags |= attr.nice < 0 ? 0 : reset_on_fork;
+	if (syscall(SYS_sched_setattr, 0, &attr, 0))
+		say("cannot shorten the scheduler's slice: %m");
 }
 
 /* An address of IPv4 becomes a mapped one. */
@@ -136,6 +164,7 @@ static void serve(void)
 	gethostname(host, sizeof(host) - 1);
 	catch_signals();
 	limit_connections();
+	shorten_slice();
 	url = listen_all();
 	options.server.url = options.server.url ? : url;
 	options.server.name = options.server.name ? : host;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Calls: the framing of gRPC and of the JSON gateway, and the limit for all their buffers. */
+/* Calls: their life, their responses as gRPC or JSON, and the limit for all their buffers. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <zlib.h>
 
 #include "call.h"
 
@@ -15,9 +14,6 @@
 #define CALLS_MAX	65536
 #define UNREAD_TIME	(60 * SECOND)
 #define HOGGING_TIME	(10 * SECOND)	/* replaces it while other calls wait for room */
-#define JSON_MAX	(4 * MIB)	/* bytes of one request */
-#define PATH_LONGEST	1024
-#define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
 
 const struct call_server *call_server;
 
@@ -25,7 +21,8 @@ static LIST_HEAD(, call) calls;
 static TAILQ_HEAD(, call) starved = TAILQ_HEAD_INITIALIZER(starved);
 static size_t n_calls, buffered, all_unsent;
 static bool has_new_room;
-static uint64_t ticks = 1;
+/* The time of the last tick, without long pauses of the process, which are no fault of clients. */
+static uint64_t awake = 1;
 
 static void wake(struct call *c)
 {
@@ -97,8 +94,9 @@ void calls_offer_room(void)
 }
 
 /* The input stays, because call_input() may be at work on it. */
-static void give_up(struct call *c)
+static void give_up(struct call *c, enum refusal why)
 {
+	refusal_note(why, c->conn, NULL);
 	c->aborted |= !!c->out.length;
 	buffer_free(&c->out);
 	call_fail(c, ERR_SLOW_CLIENT);
@@ -123,7 +121,7 @@ static void make_room(struct call *grown)
 			break;
 		if (largest != grown)
 			buffer_free(&largest->in);
-		give_up(largest);
+		give_up(largest, REFUSED_BUFFERS);
 		/* Its error may take a few bytes, which must not make it the largest again. */
 		buffered -= largest->charged;
 		largest->charged = 0;
@@ -136,6 +134,8 @@ struct call *call_open(struct conn *conn)
 	struct call *c = allocate(sizeof(*c));
 
 	c->conn = conn;
+	conn->calls++;
+	conn->idle_since = 0;
 	LIST_INSERT_HEAD(&calls, c, link);
 	n_calls++;
 	return c;
@@ -148,6 +148,8 @@ void call_close(struct call *c)
 	LIST_REMOVE(c, link);
 	set_want(c, WANTS_NOTHING);
 	n_calls--;
+	lane_disconnect(c);
+	c->conn->calls--;
 	c->conn->streams -= c->is_stream;
 	buffer_free(&c->in);
 	buffer_free(&c->out);
@@ -157,6 +159,23 @@ void call_close(struct call *c)
 	free(c->message);
 	if (!c->holds)
 		free(c);
+}
+
+void call_begin(struct call *c)
+{
+	c->conn->deadline = 0;
+	if (!c->path)
+		c->path = allocate(1);
+	call_server->begin(c);
+	c->conn->streams += c->is_stream;
+	if (c->ended)
+		return;
+	if (c->encoding != AS_PAGE && !seat_take(c->conn, true)) {
+		call_end(c, CODE_UNAVAILABLE, "paxos-kv: too many connections");
+	} else if (n_calls > CALLS_MAX || (c->is_stream && c->conn->streams > CALL_STREAMS_MAX)) {
+		refusal_note(n_calls > CALLS_MAX ? REFUSED_CALLS : REFUSED_STREAMS, c->conn, NULL);
+		call_fail(c, ERR_BUSY);
+	}
 }
 
 void call_hold(struct call *c)
@@ -173,199 +192,17 @@ static void end_if_done(struct call *c)
 
 void call_release(struct call *c)
 {
+	lane_refund(c);
 	if (!--c->holds && !c->conn)
 		free(c);
 	else
 		end_if_done(c);
 }
 
-/* At most eight digits, and a letter for the unit. */
-static uint64_t deadline_of(struct bytes value)
+void call_took_input(struct call *c)
 {
-	static const uint64_t nanoseconds[] = {
-		1, 1000, 1000000, 1000000000, 60000000000, 3600000000000,
-	};
-	static const char units[] = "numSMH";
-	const char *unit = NULL;
-	uint64_t count = 0;
-	size_t i;
-
-	if (value.length > 1 && value.length < 10)
-		unit = memchr(units, value.data[value.length - 1], strlen(units));
-	if (!unit)
-		return 0;
-	for (i = 0; i < value.length - 1; i++) {
-		if (value.data[i] < '0' || value.data[i] > '9')
-			return 0;
-		count = count * 10 + value.data[i] - '0';
-	}
-	return clock_now() + (unit == units ? count / 1000 :
-					      count * (nanoseconds[unit - units] / 1000));
-}
-
-/* The first line of HTTP/1.1 may have a whole URL. */
-static struct bytes path_of(struct bytes target)
-{
-	const uint8_t *end = target.data + MIN(target.length, PATH_LONGEST), *path = NULL;
-
-	if (target.length && *target.data != '/')
-		path = memmem(target.data, (size_t)(end - target.data), "//", 2);
-	if (path)
-		path = memchr(path + 2, '/', (size_t)(end - path - 2));
-	path = path ? : target.data;
-	return (struct bytes){ path, (size_t)(end - path) };
-}
-
-/* @name is in lower case. HTTP/1.1 passes its first line under the names of HTTP/2. */
-void call_header(struct call *c, struct bytes name, struct bytes value)
-{
-	static const char grpc[] = "application/grpc";
-
-	if (bytes_are(name, ":path")) {
-		value = path_of(value);
-		c->path = reallocate(c->path, value.length + 1);
-		memcpy(c->path, value.data, value.length);
-		c->path[value.length] = '\0';
-	} else if (bytes_are(name, ":method")) {
-		c->verb = bytes_are(value, "POST") ? VERB_POST :
-			  bytes_are(value, "GET") ? VERB_GET :
-			  bytes_are(value, "HEAD") ? VERB_HEAD : VERB_OTHER;
-	} else if (bytes_are(name, "content-type")) {
-		value.length = MIN(value.length, strlen(grpc));
-		c->is_grpc = c->stream && bytes_are(value, grpc);
-	} else if (bytes_are(name, "hasleader") || bytes_are(name, "grpc-metadata-hasleader")) {
-		c->needs_leader = bytes_are(value, "true");
-	} else if (bytes_are(name, "grpc-encoding")) {
-		c->is_gzip = bytes_are(value, "gzip");
-	} else if (bytes_are(name, "grpc-timeout")) {
-		c->deadline = deadline_of(value);
-	} else if (bytes_are(name, "sec-websocket-key")) {
-		c->wants_websocket = true;
-	}
-}
-
-void call_begin(struct call *c)
-{
-	c->conn->deadline = 0;
-	if (!c->path)
-		c->path = allocate(1);
-	call_server->begin(c);
-	c->conn->streams += c->is_stream;
-	if (n_calls > CALLS_MAX || (c->is_stream && c->conn->streams > CALL_STREAMS_MAX))
-		call_fail(c, ERR_BUSY);
-}
-
-static void too_long(struct call *c, size_t length)
-{
-	call_end(c, CODE_EXHAUSTED, "grpc: received message larger than max (%zu vs. %zu)", length,
-		 MESSAGE_MAX);
-}
-
-static bool wants_input(const struct call *c)
-{
-	return !c->ended && c->encoding != AS_PAGE && !c->input_ended &&
-	       (c->is_stream || !c->has_input);
-}
-
-static void deliver(struct call *c, struct bytes message)
-{
-	c->has_input = true;
-	call_server->message(c, message);
-}
-
-static void deliver_gzip(struct call *c, struct bytes packed)
-{
-	static uint8_t message[MESSAGE_MAX + 1];
-	z_stream z = {
-		.next_in = (uint8_t *)packed.data, .avail_in = (uInt)packed.length,
-		.next_out = message, .avail_out = sizeof(message),
-	};
-	int rc;
-
-	/* 16 selects the header of gzip. */
-	rc = inflateInit2(&z, 16 + MAX_WBITS) ? : inflate(&z, Z_FINISH);
-	inflateEnd(&z);
-	if (!z.avail_out)
-		too_long(c, sizeof(message));
-	else if (rc != Z_STREAM_END || z.avail_in)
-		call_fail(c, ERR_MALFORMED);
-	else
-		deliver(c, (struct bytes){ message, z.total_out });
-}
-
-/* Both return the length of the first message, or 0 if it is not complete. */
-static size_t take_frame(struct call *c, struct bytes b)
-{
-	size_t length;
-
-	if (b.length < FRAME_HEAD)
-		return 0;
-	length = (size_t)number_get(b.data + 1, 4);
-	if (length > MESSAGE_MAX)
-		too_long(c, length);
-	else if (b.data[0] && !c->is_gzip)
-		call_end(c, CODE_UNIMPLEMENTED, "paxos-kv takes no compression other than gzip");
-	if (c->ended || length > b.length - FRAME_HEAD)
-		return 0;
-	(b.data[0] ? deliver_gzip : deliver)(c, (struct bytes){ b.data + FRAME_HEAD, length });
-	return FRAME_HEAD + length;
-}
-
-static size_t take_json(struct call *c, struct bytes b)
-{
-	const size_t length = json_scan(&c->scan, b);
-	struct buffer message = { NULL };
-	char *why;
-
-	if ((length ? : b.length) > JSON_MAX)
-		too_long(c, length ? : b.length);
-	if (!length || c->ended)
-		return 0;
-	why = json_to_wire(c->takes, (struct bytes){ b.data, length }, &message);
-	if (why)
-		call_end(c, CODE_INVALID, "%s", why);
-	else if (message.length > MESSAGE_MAX)
-		too_long(c, message.length);
-	else
-		deliver(c, buffer_bytes(&message));
-	free(why);
-	buffer_free(&message);
-	return length;
-}
-
-void call_input(struct call *c, struct bytes b)
-{
-	const bool continues = c->in.length;
-	size_t length = 1;
-
-	if (continues) {
-		buffer_add(&c->in, b.data, b.length);
-		b = buffer_bytes(&c->in);
-	}
-	while (length && b.length && wants_input(c)) {
-		length = c->encoding == AS_GRPC ? take_frame(c, b) : take_json(c, b);
-		b = (struct bytes){ b.data + length, b.length - length };
-	}
-	if (!wants_input(c) || !b.length)
-		buffer_free(&c->in);
-	else if (continues)
-		buffer_consume(&c->in, c->in.length - b.length);
-	else
-		buffer_add(&c->in, b.data, b.length);
+	c->heard_at = awake;
 	make_room(c);
-}
-
-void call_input_end(struct call *c)
-{
-	if (wants_input(c)) {
-		if (c->encoding == AS_GRPC && (c->in.length || !c->is_stream))
-			call_end(c, CODE_INTERNAL, "unexpected EOF");
-		else if (c->scan.began)
-			call_end(c, CODE_INVALID, "unexpected EOF");
-		else if (!c->is_stream)
-			deliver(c, (struct bytes){ NULL });
-	}
-	c->input_ended = true;
 	end_if_done(c);
 }
 
@@ -376,7 +213,7 @@ void call_sent(struct call *c, size_t length)
 		buffer_free(&c->out);
 	c->unread_since = 0;
 	recount(c);
-	c->conn->read_in = ticks;
+	c->conn->read_in = awake;
 	if (c->wants == WANTS_READER && (c->out.length < CALL_SHORT || call_collects(c)))
 		offer_room(c);
 }
@@ -511,6 +348,7 @@ void call_end(struct call *c, enum code outcome, const char *format, ...)
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
 	c->ended = true;
+	lane_leave(c);
 	c->code = outcome;
 	/* No outcome can follow half a message. */
 	c->aborted |= !!c->owed;
@@ -524,6 +362,18 @@ void call_end(struct call *c, enum code outcome, const char *format, ...)
 
 void call_fail(struct call *c, enum error error)
 {
+	static const struct {
+		enum error error;
+		enum refusal kind;
+	} refusals[] = {
+		{ ERR_TOO_LARGE, REFUSED_REQUEST }, { ERR_LONG_ANSWER, REFUSED_ANSWER },
+		{ ERR_NO_LEADER, REFUSED_NO_LEADER }, { ERR_TIMEOUT, REFUSED_TIMEOUT },
+	};
+	size_t i;
+
+	for (i = 0; !c->ended && i < ARRAY_SIZE(refusals); i++)
+		if (refusals[i].error == error)
+			refusal_note(refusals[i].kind, c->conn, NULL);
 	call_end(c, error_code(error), "%s", error_text(error));
 }
 
@@ -543,19 +393,23 @@ void call_page(struct call *c, unsigned int status, const char *type, struct byt
 static bool waits_for_server(const struct call *c)
 {
 	return call_collects(c) ||
-	       (c->conn->read_in == ticks && c->conn->protocol->is_open(c->conn, c));
+	       (c->conn->read_in == awake && c->conn->protocol->is_open(c->conn, c));
 }
 
 void calls_tick(uint64_t now, bool leaderless)
 {
 	const uint64_t patience = TAILQ_EMPTY(&starved) ? UNREAD_TIME : HOGGING_TIME;
+	static uint64_t last;
 	struct call *c;
 
 	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link)) {
 		if (c->out.length && (!c->unread_since || waits_for_server(c)))
-			c->unread_since = now;
-		if (c->out.length && now - c->unread_since >= patience)
-			give_up(c);
+			c->unread_since = awake;
+		if (c->out.length && awake - c->unread_since >= patience)
+			give_up(c, REFUSED_UNREAD);
+		if (c->ticket.reserved && awake - c->heard_at >= HOGGING_TIME &&
+		    lane_has_queue(LANE_LONG))
+			give_up(c, REFUSED_UNSENT);
 		if (c->encoding == AS_PAGE)
 			continue;
 		if (c->deadline && now >= c->deadline)
@@ -563,7 +417,17 @@ void calls_tick(uint64_t now, bool leaderless)
 		else if (leaderless && c->needs_leader && c->is_stream)
 			call_fail(c, ERR_NO_LEADER);
 	}
-	ticks++;
+	awake += MIN(now - last, SECOND);
+	last = now;
+}
+
+void calls_time_out(uint64_t since)
+{
+	struct call *c;
+
+	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
+		if (c->ticket.waits && c->ticket.since <= since)
+			call_fail(c, ERR_TIMEOUT);
 }
 
 void calls_fail(enum error error)

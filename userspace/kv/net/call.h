@@ -8,10 +8,12 @@
 
 #include "conn.h"
 #include "json.h"
+#include "refusal.h"
 
-#define CALL_SHORT	(16 * KIB)	/* a message up to this length never waits for longer ones */
+#define CALL_SHORT	(16 * KIB)	/* such a message never waits for longer ones */
 #define CALL_CHUNK_MAX	(8 * MIB)	/* a longer message may get several chunks of HTTP/1.1 */
 #define CALL_STREAMS_MAX 1024	/* of Watch and LeaseKeepAlive on one connection */
+#define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
 
 enum encoding { AS_PAGE, AS_GRPC, AS_JSON };
 enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
@@ -31,9 +33,11 @@ struct call {
 	bool needs_leader;
 	bool wants_websocket;
 	uint64_t deadline;		/* 0 = none */
+	size_t body_length;		/* 0 = not known */
 
 	/* Set by the server. */
 	enum encoding encoding;
+	enum lane lane;
 	const ProtobufCMessageDescriptor *takes, *gives;
 	bool is_stream;
 	const struct method *method;
@@ -42,7 +46,10 @@ struct call {
 	struct buffer in;
 	struct json_scan scan;
 	bool has_input;			/* a message has arrived */
-	bool input_ended;
+	bool request_ended;		/* all input has arrived */
+	bool input_ended;		/* and is delivered */
+	uint64_t heard_at;		/* the tick of the last input */
+	struct ticket ticket;
 
 	/* The response. */
 	unsigned int status;		/* of HTTP; 0 = the response has not begun */
@@ -65,6 +72,7 @@ struct call {
 	/* For the protocol. */
 	LIST_ENTRY(call) sibling;
 	int32_t stream;
+	size_t uncredited;		/* input for which the client has got no new window */
 	bool head_sent;
 	bool splits;			/* the last chunk has ended within a message */
 };
@@ -73,7 +81,8 @@ struct call {
 struct call_server {
 	/* The header is complete. Sets the fields for the server, or ends the call. */
 	void (*begin)(struct call *c);
-	void (*message)(struct call *c, struct bytes message);
+	/* Returns the bytes of memory that the message takes while the call is held for it. */
+	size_t (*message)(struct call *c, struct bytes message);
 	/* call_room() has returned 0, and is worth another try. Must not send. */
 	void (*drained)(struct call *c);
 	/* The client is gone. */
@@ -92,6 +101,9 @@ void call_sent(struct call *c, size_t length);
 void call_close(struct call *c);
 const char *status_text(unsigned int status);
 
+/* For request.c. */
+void call_took_input(struct call *c);
+
 /* For the server. After the end of a call, these do nothing. */
 void call_send(struct call *c, struct bytes message);
 /* One message of @length bytes in parts, each of whole fields: see json_add_part(). */
@@ -109,6 +121,10 @@ void call_release(struct call *c);
 void calls_tick(uint64_t now, bool leaderless);
 /* Follows conns_flush(), and offers the room that it has made. */
 void calls_offer_room(void);
+/* Reads on where calls have waited for their lane. Returns true if there were any. */
+bool calls_resume(void);
+/* Ends the calls that have waited for their lane since this time. */
+void calls_time_out(uint64_t since);
 void calls_fail(enum error error);
 
 /* Clients of a stream over HTTP/1.1 parse each chunk, so a message waits until it is whole. */

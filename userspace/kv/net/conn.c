@@ -8,10 +8,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "conn.h"
+#include "refusal.h"
 
 #define GREETING_TIME	(30 * SECOND)
 #define KEEPALIVE_TIME	30	/* seconds of silence until TCP asks whether the client lives */
+#define DEAD_TIME	120000	/* ms for which a client may leave data unacknowledged */
 #define HTTP2_PREFACE	"PRI "
 
 struct listener {
@@ -21,8 +22,7 @@ struct listener {
 	bool tls;
 };
 
-struct conn_counts conn_counts = { .limit = 1024 };
-
+static bool is_ready;
 static SLIST_HEAD(, listener) listeners;
 static LIST_HEAD(, conn) conns;
 static TAILQ_HEAD(, conn) dirty = TAILQ_HEAD_INITIALIZER(dirty);
@@ -80,12 +80,17 @@ static void set_option(int fd, int level, int name, int value)
 void conn_open(int fd, bool tls)
 {
 	struct conn *c = allocate(sizeof(*c));
+	struct sockaddr_storage from = { 0 };
+	socklen_t length = sizeof(from);
 
 	c->source = (struct source){ .fd = fd, .ready = conn_ready };
 	c->tls = tls ? tls_accept(fd, &c->wire) : NULL;
 	c->deadline = clock_now() + GREETING_TIME;
 	LIST_INSERT_HEAD(&conns, c, link);
-	conn_counts.open++;
+	if (!getpeername(fd, (struct sockaddr *)&from, &length))
+		getnameinfo((struct sockaddr *)&from, length, c->host, sizeof(c->host), c->port,
+			    sizeof(c->port), NI_NUMERICHOST | NI_NUMERICSERV);
+	seat_arrive(c);
 	loop_watch(&c->source, EPOLLIN);
 }
 
@@ -96,9 +101,15 @@ static void conn_close(struct conn *c)
 	if (c->dirty)
 		TAILQ_REMOVE(&dirty, c, dirty_link);
 	LIST_REMOVE(c, link);
-	conn_counts.open--;
+	seat_leave(c);
 	loop_watch(&c->source, 0);
 	close(c->source.fd);
+	if (c->tls && tls_has_refused(c->tls)) {
+		char *why = tls_error(c->tls);
+
+		refusal_note(REFUSED_TLS, c, why);
+		free(why);
+	}
 	tls_close(c->tls);
 	buffer_free(&c->first);
 	buffer_free(&c->plain);
@@ -115,13 +126,8 @@ static void listener_ready(struct source *source, uint32_t events)
 		/* The listener would stay readable, so it rests until the next tick. */
 		if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
 			loop_watch(source, 0);
-	} else if (conn_counts.open < conn_counts.limit) {
-		conn_open(fd, container_of(source, struct listener, source)->tls);
 	} else {
-		if (!conn_counts.refused++)
-			say("refusing connections beyond %u: see --max-connections",
-			    conn_counts.limit);
-		close(fd);
+		conn_open(fd, container_of(source, struct listener, source)->tls);
 	}
 }
 
@@ -138,6 +144,9 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u)
 	set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_TIME);
 	set_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_TIME / 3);
 	set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+	set_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, DEAD_TIME);
+	/* A short answer cannot overtake the bytes that wait in the socket. */
+	set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 2 * CONN_BACKLOG);
 	if (fd < 0 || bind(fd, address->ai_addr, address->ai_addrlen) || listen(fd, SOMAXCONN) ||
 	    getsockname(fd, (struct sockaddr *)&bound, &length))
 		die(EXIT_FAILED, "cannot listen on %s: %m", u->text);
@@ -177,6 +186,9 @@ static uint32_t input_events(const struct conn *c)
 {
 	if (c->input_ended)
 		return 0;
+	/* A client that shuts down its side may have sent its whole request before. */
+	if (c->held_back && !c->ending)
+		return EPOLLERR;
 	return c->ending || c->paused ? EPOLLRDHUP : EPOLLIN;
 }
 
@@ -199,15 +211,33 @@ void conns_flush(void)
 	}
 }
 
+void conns_set_ready(bool ready)
+{
+	struct conn *c;
+
+	if (ready == is_ready)
+		return;
+	is_ready = ready;
+	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link))
+		conn_touch(c);
+}
+
+bool conns_are_ready(void)
+{
+	return is_ready;
+}
+
 void conns_tick(uint64_t now)
 {
 	struct listener *l;
 	struct conn *c;
 
+	seats_tick(now);
 	for (l = SLIST_FIRST(&listeners); l; l = SLIST_NEXT(l, link))
 		loop_watch(&l->source, EPOLLIN);
 	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link)) {
 		if (c->deadline && now > c->deadline) {
+			refusal_note(c->ending ? REFUSED_UNREAD : REFUSED_GREETING, c, NULL);
 			c->broken = true;
 			conn_touch(c);
 		}

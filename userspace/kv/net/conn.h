@@ -2,7 +2,9 @@
 #ifndef KV_CONN_H
 #define KV_CONN_H
 
+#include "lane.h"
 #include "loop.h"
+#include "seat.h"
 #include "tls.h"
 #include "url.h"
 
@@ -16,7 +18,7 @@ struct protocol {
 	void (*open)(struct conn *c);
 	bool (*input)(struct conn *c, struct bytes b);
 	bool (*output)(struct conn *c);
-	/* The call has more output, or has ended. */
+	/* The call has more output, has ended, or takes input again. */
 	void (*wake)(struct conn *c, struct call *call);
 	/* The client would take output of this call, were it not for its other calls. */
 	bool (*is_open)(const struct conn *c, const struct call *call);
@@ -30,6 +32,11 @@ struct conn {
 	TAILQ_ENTRY(conn) dirty_link;
 	const struct protocol *protocol;	/* NULL = the first bytes have not arrived */
 	void *state;				/* of the protocol */
+	char host[64], port[6];			/* of the client */
+	struct seat seat;
+	unsigned int calls;
+	uint64_t idle_since;			/* 0 = it had a call after the last tick */
+	size_t in_lane[LANES];			/* bytes */
 	struct tls *tls;
 	struct buffer first;			/* input that does not show the protocol yet */
 	struct buffer plain;			/* output before TLS */
@@ -43,17 +50,11 @@ struct conn {
 	bool ending;				/* it closes after its output */
 	bool broken;				/* it closes at once */
 	bool paused;				/* the protocol wants no input */
+	bool held_back;				/* its only call waits for a lane */
+	bool stays;				/* its client has no other server to go to */
 };
 
 extern const struct protocol http1, http2;
-
-struct conn_counts {
-	unsigned int limit;
-	unsigned int open;
-	uint64_t refused;
-};
-
-extern struct conn_counts conn_counts;
 
 /* Returns the port. Ends the process if the address is taken. */
 unsigned int conn_listen(const struct addrinfo *address, const struct url *u);
@@ -62,6 +63,9 @@ void conn_open(int fd, bool tls);
 void conn_touch(struct conn *c);
 /* Sends the output of all connections, and frees those that have ended. */
 void conns_flush(void);
+/* While the server is not ready, it sends clients of gRPC to the other servers. */
+void conns_set_ready(bool ready);
+bool conns_are_ready(void);
 void conns_tick(uint64_t now);
 void conns_close(void);
 

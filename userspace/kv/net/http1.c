@@ -138,6 +138,8 @@ static bool parse(struct exchange *x, struct bytes *b)
 	}
 	if (rc == HPE_PAUSED || (!rc && !b->length))
 		return true;
+	refusal_note(REFUSED_PROTOCOL, x->conn,
+		     rc ? llhttp_get_error_reason(&x->parser) : "the header is too long");
 	if (!x->call || !x->call->head_sent)
 		buffer_add_text(conn_out(x->conn),
 				"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
@@ -178,7 +180,7 @@ static void send_head(struct exchange *x, struct buffer *out)
 
 	call->head_sent = true;
 	x->chunked = !has_length && x->parser.http_major == 1 && x->parser.http_minor;
-	if (!has_length && !x->chunked)
+	if ((!has_length && !x->chunked) || !x->conn->seat.address)
 		x->keeps_alive = false;
 	buffer_print(out, "HTTP/1.1 %u %s\r\nContent-Type: %s\r\n", call->status,
 		     status_text(call->status), call->content_type);
@@ -258,6 +260,7 @@ static bool http1_output(struct conn *c)
 		buffer_consume(&x->later, x->later.length - later.length);
 		c->paused = x->later.length > PIPELINE_MAX;
 	}
+	c->held_back = x->call && x->call->ticket.waits && !x->has_request;
 	/* A client that has shut down its side gets the answer, but a watch would never end. */
 	if (c->input_ended && (!x->has_request || (x->call->is_stream && x->call->job)))
 		return false;

@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /* HTTP/2, with nghttp2. Each stream is a call. */
-#include <nghttp2/nghttp2.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "call.h"
+#include "nghttp2.h"
 
 /* Clients queue further calls, so streams that last must not be able to take all. */
 #define CONCURRENT_MAX	(2 * CALL_STREAMS_MAX)
-#define STREAM_WINDOW	MIB
+#define LONG_WINDOW	(2 * MIB)	/* replaces a stream's 64 KiB once its lane has room */
 #define CONN_WINDOW	(16 * MIB)
 
 struct session {
 	nghttp2_session *h2;
 	struct conn *conn;
+
 	LIST_HEAD(, call) calls;
+	bool had_call;
+	bool invited;	/* it was open while the server was ready */
+	bool dismissed;
 };
 
 /* A header line. nghttp2 copies the value unless it is constant. */
@@ -72,6 +76,19 @@ static ssize_t read_body(nghttp2_session *h2, int32_t stream, uint8_t *to, size_
 	return rc ? NGHTTP2_ERR_CALLBACK_FAILURE : (ssize_t)length;
 }
 
+/* Without this, newer releases of nghttp2 serve the oldest stream until it has no more output. */
+static void take_turns(nghttp2_session *h2, const struct call *call)
+{
+#if HAS_EXTPRI
+	static const nghttp2_extpri priority = { NGHTTP2_EXTPRI_DEFAULT_URGENCY, .inc = 1 };
+
+	nghttp2_session_change_extpri_stream_priority(h2, call->stream, &priority, 1);
+#else
+	(void)h2;
+	(void)call;
+#endif
+}
+
 /* An outcome of gRPC without a message goes into the first header. */
 static int send_head(nghttp2_session *h2, struct call *call)
 {
@@ -89,21 +106,35 @@ static int send_head(nghttp2_session *h2, struct call *call)
 	lines[1] = line("content-type", call->content_type, true);
 	if (bare && call->encoding == AS_GRPC)
 		count += outcome_lines(call, lines + count, &texts);
+	take_turns(h2, call);
 	rc = nghttp2_submit_response(h2, call->stream, lines, count, bare ? NULL : &body);
 	buffer_free(&texts);
 	call->head_sent = true;
 	return rc;
 }
 
+/* A call that waits for its lane gets no new window. Its connection always does. */
+static void credit(nghttp2_session *h2, struct call *call)
+{
+	if (call->ticket.waits || call->request_ended)
+		return;
+	if (call->ticket.reserved && !call->is_stream)
+		nghttp2_session_set_local_window_size(h2, 0, call->stream, LONG_WINDOW);
+	if (call->uncredited)
+		nghttp2_session_consume_stream(h2, call->stream, call->uncredited);
+	call->uncredited = 0;
+}
+
 static void http2_wake(struct conn *c, struct call *call)
 {
 	const struct session *s = c->state;
 
+	credit(s->h2, call);
 	if (call->aborted)
 		nghttp2_submit_rst_stream(s->h2, 0, call->stream, NGHTTP2_ENHANCE_YOUR_CALM);
 	else if (call->head_sent)
 		nghttp2_session_resume_data(s->h2, call->stream);
-	else if (send_head(s->h2, call))
+	else if (call->status && send_head(s->h2, call))
 		c->broken = true;
 }
 
@@ -114,6 +145,7 @@ static int on_begin(nghttp2_session *h2, const nghttp2_frame *frame, void *sessi
 
 	if (frame->headers.cat != NGHTTP2_HCAT_REQUEST)
 		return 0;
+	s->had_call = true;
 	call = call_open(s->conn);
 	call->stream = frame->hd.stream_id;
 	LIST_INSERT_HEAD(&s->calls, call, sibling);
@@ -141,9 +173,12 @@ static int on_data(nghttp2_session *h2, uint8_t flags, int32_t stream, const uin
 
 	(void)flags;
 	(void)session;
-	if (call)
+	if (call) {
+		call->uncredited += length;
 		call_input(call, (struct bytes){ data, length });
-	return 0;
+		credit(h2, call);
+	}
+	return nghttp2_session_consume_connection(h2, length);
 }
 
 static bool ends_stream(const nghttp2_frame *frame)
@@ -176,6 +211,14 @@ static int on_frame_sent(nghttp2_session *h2, const nghttp2_frame *frame, void *
 	return 0;
 }
 
+static int on_invalid(nghttp2_session *h2, const nghttp2_frame *frame, int error, void *session)
+{
+	(void)h2;
+	(void)frame;
+	refusal_note(REFUSED_PROTOCOL, ((struct session *)session)->conn, nghttp2_strerror(error));
+	return 0;
+}
+
 static void forget(struct call *call)
 {
 	LIST_REMOVE(call, sibling);
@@ -198,7 +241,9 @@ static void http2_open(struct conn *c)
 {
 	static const nghttp2_settings_entry settings[] = {
 		{ NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, CONCURRENT_MAX },
-		{ NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, STREAM_WINDOW },
+#if HAS_EXTPRI
+		{ NGHTTP2_SETTINGS_NO_RFC7540_PRIORITIES, 1 },
+#endif
 	};
 	static nghttp2_session_callbacks *callbacks;
 
@@ -214,10 +259,18 @@ static void http2_open(struct conn *c)
 		nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame);
 		nghttp2_session_callbacks_set_on_frame_send_callback(callbacks, on_frame_sent);
 		nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_close);
+		nghttp2_session_callbacks_set_on_invalid_frame_recv_callback(callbacks, on_invalid);
 		nghttp2_option_set_no_closed_streams(options, 1);
+		nghttp2_option_set_no_auto_window_update(options, 1);
 		/* Clients reset each call that they cancel, and many end each renewal so. */
-		nghttp2_option_set_stream_reset_rate_limit(options, INT32_MAX, INT32_MAX);
+		if (nghttp2_option_set_stream_reset_rate_limit)
+			nghttp2_option_set_stream_reset_rate_limit(options, INT32_MAX, INT32_MAX);
+		/* Data that was on its way when a call ended counts as a glitch. */
+		if (nghttp2_option_set_glitch_rate_limit)
+			nghttp2_option_set_glitch_rate_limit(options, INT32_MAX, INT32_MAX);
 	}
+	if (seat_take(c, true) && !conns_are_ready())
+		refusal_note(REFUSED_NOT_READY, c, NULL);
 	s->conn = c;
 	c->state = s;
 	if (nghttp2_session_server_new2(&s->h2, callbacks, s, options) ||
@@ -229,8 +282,24 @@ static void http2_open(struct conn *c)
 static bool http2_input(struct conn *c, struct bytes b)
 {
 	const struct session *s = c->state;
+	const ssize_t n = nghttp2_session_mem_recv(s->h2, b.data, b.length);
 
-	return nghttp2_session_mem_recv(s->h2, b.data, b.length) >= 0;
+	if (n < 0)
+		refusal_note(REFUSED_PROTOCOL, c, nghttp2_strerror((int)n));
+	return n >= 0;
+}
+
+/*
+ * A client of gRPC uses a connection from the server's first frame until a GOAWAY. So the server is
+ * silent while it cannot serve, and the client takes another one, or waits. Probes and the commands
+ * of paxos-kv do not wait for that frame, and get their answers.
+ */
+static bool may_speak(struct session *s)
+{
+	s->invited |= conns_are_ready() && s->conn->seat.address;
+	if (s->invited && !conns_are_ready() && !s->conn->stays && !s->dismissed)
+		s->dismissed = !nghttp2_submit_shutdown_notice(s->h2);
+	return s->invited || s->had_call;
 }
 
 static bool http2_output(struct conn *c)
@@ -239,6 +308,8 @@ static bool http2_output(struct conn *c)
 	const uint8_t *data;
 	ssize_t n = 0;
 
+	if (!may_speak(c->state))
+		return !c->input_ended;
 	while (!conn_is_full(c) && (n = nghttp2_session_mem_send(s->h2, &data)) > 0)
 		buffer_add(conn_out(c), data, (size_t)n);
 	/* Input makes frames that wait in nghttp2, so a client that does not read must pause. */

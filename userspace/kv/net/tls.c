@@ -25,6 +25,7 @@ struct tls {
 	int fd;
 	int error;	/* of GnuTLS */
 	bool established;
+	bool serves;
 };
 
 static struct credentials *latest;
@@ -118,6 +119,7 @@ static struct tls *tls_open(int fd, struct buffer *out, unsigned int role)
 	int rc;
 
 	*t = (struct tls){ .credentials = latest, .out = out, .fd = fd };
+	t->serves = role == GNUTLS_SERVER;
 	latest->users++;
 	rc = gnutls_init(&t->session, role | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS) ? :
 	     gnutls_set_default_priority_append(t->session, OLD_VERSIONS, NULL, 0) ? :
@@ -224,14 +226,22 @@ void tls_goodbye(struct tls *t)
 	t->error = t->error ? : GNUTLS_E_INVALID_SESSION;
 }
 
+bool tls_has_refused(const struct tls *t)
+{
+	return t->error && t->error != GNUTLS_E_INVALID_SESSION &&
+	       t->error != GNUTLS_E_PREMATURE_TERMINATION && t->error != GNUTLS_E_PULL_ERROR;
+}
+
 char *tls_error(const struct tls *t)
 {
 	const unsigned int status = gnutls_session_get_verify_cert_status(t->session);
 	gnutls_datum_t text;
 
 	if (t->error == GNUTLS_E_FATAL_ALERT_RECEIVED)
-		return text_of("the server refuses TLS with \"%s\": check the client's certificate",
-			       gnutls_alert_get_name(gnutls_alert_get(t->session)) ? : "an alert");
+		return text_of("the %s refuses TLS with \"%s\": check the %s's certificate",
+			       t->serves ? "client" : "server",
+			       gnutls_alert_get_name(gnutls_alert_get(t->session)) ? : "an alert",
+			       t->serves ? "server" : "client");
 	if (t->error == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR &&
 	    !gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &text, 0))
 		return (char *)text.data;

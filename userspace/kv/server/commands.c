@@ -2,6 +2,9 @@
 /*
  * Requests that go through the log. A command is submitted again only if it was certainly not
  * applied. If its outcome is not known, the client gets "request timed out" (E12).
+ *
+ * The log keeps the order of its values. So commands wait here, in a queue for their kind, and a
+ * renewal has only few bytes ahead of it.
  */
 #include <stdlib.h>
 
@@ -9,13 +12,16 @@
 
 #define VALUE_MAX	(PAXOS_VALUE_MAX - sizeof(TOPIC))
 #define PIECE_MAX	(VALUE_MAX - VALUE_HEAD - PIECE_HEAD)
+#define FLYING_BYTES	(1536 * KIB)	/* with more in the handle, a queue waits */
 #define ETCD_OVERHEAD	13	/* bytes that etcd adds to a request before it checks the size */
 
 struct command {
 	TAILQ_ENTRY(command) link;
 	struct call *call;	/* NULL = no client waits for it */
 	enum errand *errand;
-	uint64_t deadline;
+	struct queue *queue;
+	uint64_t arrived;
+	uint64_t deadline;	/* 0 = it has not had its turn */
 	uint64_t id;		/* of its pieces */
 	size_t length;		/* of the entry */
 	size_t stored;		/* bytes in the pieces that are known to be in the log */
@@ -26,32 +32,44 @@ struct command {
 	uint8_t value[];	/* room for the head, and the entry */
 };
 
-static TAILQ_HEAD(, command) commands = TAILQ_HEAD_INITIALIZER(commands);
-static struct command *next;	/* no earlier command is due */
-static size_t count, bytes, flying;
-static bool paused;		/* until the next tick, after a refusal */
+struct queue {
+	TAILQ_HEAD(, command) commands;
+	size_t slots;		/* its share of PAXOSNL_IN_FLIGHT */
+	struct command *next;	/* no earlier command is due */
+	size_t flying;		/* values */
+	size_t flying_bytes;	/* of their commands */
+	uint64_t moved_at;	/* the log has last taken a command, or had no need to */
+	uint64_t busy_at;	/* the last tick at which it had a command */
+	bool paused;		/* until the next tick, after a refusal */
+};
+
+enum { URGENT, SHORT, LONG, QUEUES };
+
+static struct queue queues[QUEUES] = {
+	{ TAILQ_HEAD_INITIALIZER(queues[URGENT].commands), PAXOSNL_IN_FLIGHT / 4 },
+	{ TAILQ_HEAD_INITIALIZER(queues[SHORT].commands), PAXOSNL_IN_FLIGHT / 8 * 5 },
+	{ TAILQ_HEAD_INITIALIZER(queues[LONG].commands), PAXOSNL_IN_FLIGHT / 8 },
+};
 
 void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
 {
 	const size_t length = kv__entry__get_packed_size(entry);
+	const bool urgent = !call || entry->is_case == KV__ENTRY__IS_RENEW;
+	struct queue *q = &queues[urgent ? URGENT : length > CALL_SHORT ? LONG : SHORT];
 	struct command *c;
 
 	if (call && entry->is_case != KV__ENTRY__IS_IMPORT && length + ETCD_OVERHEAD > REQUEST_MAX)
 		return call_fail(call, ERR_TOO_LARGE);
-	if (call && (count >= WAITING_MAX || bytes + length > WAITING_BYTES))
-		return call_fail(call, ERR_BUSY);
 	c = reallocate(NULL, sizeof(*c) + VALUE_HEAD + length);
-	*c = (struct command){ .call = call, .errand = errand, .length = length };
-	c->deadline = clock_now() + REQUEST_TIME;
+	*c = (struct command){ .call = call, .errand = errand, .queue = q, .length = length };
+	c->arrived = call && call->ticket.since ? call->ticket.since : clock_now();
 	kv__entry__pack(entry, c->value + VALUE_HEAD);
 	if (call)
 		call_hold(call);
 	else
 		*errand = ERRAND_BUSY;
-	TAILQ_INSERT_TAIL(&commands, c, link);
-	next = next ? : c;
-	count++;
-	bytes += length;
+	TAILQ_INSERT_TAIL(&q->commands, c, link);
+	q->next = q->next ? : c;
 	server.has_work = true;
 }
 
@@ -70,13 +88,11 @@ static void command_free_if_done(struct command *c)
 {
 	if (!c->ended || c->flying)
 		return;
-	if (next == c)
-		next = TAILQ_NEXT(c, link);
+	if (c->queue->next == c)
+		c->queue->next = TAILQ_NEXT(c, link);
 	if (c->errand)
 		*c->errand = c->applied ? ERRAND_APPLIED : ERRAND_IDLE;
-	TAILQ_REMOVE(&commands, c, link);
-	count--;
-	bytes -= c->length;
+	TAILQ_REMOVE(&c->queue->commands, c, link);
 	free(c);
 }
 
@@ -93,22 +109,24 @@ void command_applied(void *command, enum error error)
 	struct command *c = command;
 
 	c->applied = true;
+	c->queue->moved_at = server.now;
 	if (c->call && !c->call->ended)
 		answer_send(c->call, error);
 	command_end(c, ERR_NONE);
 }
 
-static void pause_after(const char *why)
+static void pause_after(const struct command *c, const char *why)
 {
 	group_complain(why);
-	paused = true;
+	c->queue->paused = true;
 }
 
 static void value_done(struct command *c)
 {
-	c->flying--;
-	flying--;
-	server.has_work |= !!next;
+	if (!--c->flying)
+		c->queue->flying_bytes -= c->length;
+	c->queue->flying--;
+	server.has_work |= !!c->queue->next;
 	command_free_if_done(c);
 }
 
@@ -125,7 +143,7 @@ static void piece_done(const struct paxosnl_receipt *receipt, void *command)
 static void command_done(const struct paxosnl_receipt *receipt, void *command)
 {
 	if (receipt->status == PAXOSNL_REFUSED || receipt->status == PAXOSNL_FAILED)
-		pause_after(receipt->why);
+		pause_after(command, receipt->why);
 	else
 		command_end(command, ERR_TIMEOUT);
 	value_done(command);
@@ -138,11 +156,12 @@ static bool submit_value(struct command *c, uint8_t *value, size_t length, bool 
 	value[2] = (uint8_t)server.info.node;
 	if (last ? paxosnl_log_execute_begin(server.log, TOPIC, value, length, command_done, c) :
 		   paxosnl_log_submit(server.log, TOPIC, value, length, piece_done, c)) {
-		pause_after(paxosnl_log_error(server.log));
+		pause_after(c, paxosnl_log_error(server.log));
 		return false;
 	}
-	c->flying++;
-	flying++;
+	if (!c->flying++)
+		c->queue->flying_bytes += c->length;
+	c->queue->flying++;
 	return true;
 }
 
@@ -166,16 +185,24 @@ static void submit_pieces(struct command *c)
 	}
 }
 
-bool commands_submit(void)
+/* The time in a queue counts only while that queue stands still. */
+static uint64_t deadline_of(const struct command *c)
 {
-	const size_t before = flying;
+	return c->deadline ? : MAX(c->arrived, c->queue->moved_at) + REQUEST_TIME;
+}
+
+static bool queue_submit(struct queue *q)
+{
+	const size_t before = q->flying;
 	struct command *c;
 
-	while (!paused && next && flying + next->length / PIECE_MAX < PAXOSNL_IN_FLIGHT) {
-		c = next;
-		next = TAILQ_NEXT(c, link);
+	while (q->next && !q->paused && q->flying_bytes < FLYING_BYTES &&
+	       q->flying + q->next->length / PIECE_MAX < q->slots) {
+		c = q->next;
+		q->next = TAILQ_NEXT(c, link);
 		if (c->flying)
 			continue;
+		c->deadline = deadline_of(c);
 		if (c->call && c->call->ended) {
 			command_end(c, ERR_NONE);
 			command_free_if_done(c);
@@ -185,45 +212,82 @@ bool commands_submit(void)
 			submit_pieces(c);
 		}
 	}
-	return flying > before;
+	return q->flying > before;
 }
 
-static void commands_expire(uint64_t now)
+bool commands_submit(void)
+{
+	bool submitted = false;
+	struct queue *q;
+
+	for (q = queues; q < queues + QUEUES; q++)
+		submitted |= queue_submit(q);
+	return submitted;
+}
+
+static void queue_expire(struct queue *q, uint64_t now)
 {
 	struct command *c, *later;
 
-	for (c = TAILQ_FIRST(&commands); c && c->deadline <= now; c = later) {
+	for (c = TAILQ_FIRST(&q->commands); c; c = later) {
 		later = TAILQ_NEXT(c, link);
-		command_end(c, ERR_TIMEOUT);
+		if (deadline_of(c) <= now || (c->call && c->call->ended))
+			command_end(c, ERR_TIMEOUT);
 		command_free_if_done(c);
 	}
 }
 
 void commands_tick(void)
 {
-	commands_expire(server.now);
-	paused = false;
-	next = TAILQ_FIRST(&commands);
-	server.has_work |= !!next;
+	struct queue *q;
+
+	for (q = queues; q < queues + QUEUES; q++) {
+		/* Timeouts empty a queue only until the next calls of their lane arrive. */
+		if (!TAILQ_EMPTY(&q->commands))
+			q->busy_at = server.now;
+		else if (server.now - q->busy_at >= SECOND)
+			q->moved_at = server.now;
+		queue_expire(q, server.now);
+		q->paused = false;
+		q->next = TAILQ_FIRST(&q->commands);
+		server.has_work |= !!q->next;
+	}
+}
+
+uint64_t commands_standstill(void)
+{
+	uint64_t since = server.now;
+	const struct queue *q;
+
+	for (q = queues; q < queues + QUEUES; q++)
+		since = MIN(since, q->moved_at);
+	return server.now - since;
 }
 
 void commands_abandon(void)
 {
 	struct command *c, *later;
+	struct queue *q;
 
-	for (c = TAILQ_FIRST(&commands); c; c = later) {
-		later = TAILQ_NEXT(c, link);
-		if (c->flying)
-			command_end(c, ERR_TIMEOUT);
-		c->flying = 0;
-		c->stored = 0;
-		c->id = 0;
-		command_free_if_done(c);
+	for (q = queues; q < queues + QUEUES; q++) {
+		for (c = TAILQ_FIRST(&q->commands); c; c = later) {
+			later = TAILQ_NEXT(c, link);
+			if (c->flying)
+				command_end(c, ERR_TIMEOUT);
+			c->flying = 0;
+			c->stored = 0;
+			c->id = 0;
+			command_free_if_done(c);
+		}
+		q->flying = 0;
+		q->flying_bytes = 0;
 	}
-	flying = 0;
 }
 
 void commands_close(void)
 {
-	commands_expire(UINT64_MAX);
+	struct queue *q;
+
+	for (q = queues; q < queues + QUEUES; q++)
+		queue_expire(q, UINT64_MAX);
 }

@@ -90,6 +90,8 @@ static bool cursor_step(struct job *job, struct answer *part, size_t room)
 	struct cursor *c = &l->cursor;
 	const enum error error = cursor_check(c, server.store);
 
+	if (error == ERR_COMPACTED)
+		refusal_note(REFUSED_OVERTAKEN, job->call->conn, NULL);
 	if (error) {
 		call_fail(job->call, error);
 		return false;

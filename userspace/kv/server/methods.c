@@ -200,6 +200,11 @@ static void begin(struct call *call)
 	call->takes = m->takes;
 	call->gives = m->gives;
 	call->is_stream = m->is_stream;
+	if (m->is_stream)
+		call->lane = m->entry ? LANE_RENEWAL : LANE_WATCH;
+	else
+		call->lane = m->entry ? LANE_WRITE : LANE_READ;
+	call->conn->stays = !call->is_grpc || !m->json;
 	if (call->needs_leader && !group_has_leader())
 		call_fail(call, ERR_NO_LEADER);
 }
@@ -218,13 +223,14 @@ static enum error take_command(struct call *call, void *request)
 	return error;
 }
 
-static void take_message(struct call *call, struct bytes message)
+static size_t take_message(struct call *call, struct bytes message)
 {
 	const struct method *m = call->method;
 	enum way way = m->entry ? BY_LOG : AFTER_BARRIER;
 	struct arena arena = { NULL };
 	enum error error;
 	void *request = wire_unpack(&arena, m->takes, message, &error);
+	const size_t kept = arena.size;
 
 	requests[m - methods]++;
 	if (!error && m->way)
@@ -236,6 +242,7 @@ static void take_message(struct call *call, struct bytes message)
 	if (error)
 		call_fail(call, error);
 	arena_free(&arena);
+	return kept;
 }
 
 const struct call_server methods_server = { begin, take_message, job_resume, job_end };

@@ -179,6 +179,7 @@ static void serve_metrics(struct call *call)
 	const struct store *s = server.store;
 	struct buffer b = { NULL };
 	size_t watches, behind;
+	enum refusal kind;
 
 	watches_count(&watches, &behind);
 	gauge(&b, "etcd_server_has_leader", group_has_leader(), "1 if a leader answers this node.");
@@ -188,10 +189,15 @@ static void serve_metrics(struct call *call)
 	gauge(&b, "etcd_debugging_mvcc_watcher_total", (int64_t)watches, "Watches.");
 	gauge(&b, "etcd_debugging_mvcc_slow_watcher_total", (int64_t)behind,
 	      "Watches that are behind the revision.");
-	gauge(&b, "paxos_kv_connections", conn_counts.open, "Open connections.");
+	gauge(&b, "paxos_kv_connections", seats.taken, "Open connections.");
 	describe(&b, "paxos_kv_refused_connections_total", "counter",
 		 "Connections beyond the limit.");
-	buffer_print(&b, "paxos_kv_refused_connections_total %" PRIu64 "\n", conn_counts.refused);
+	buffer_print(&b, "paxos_kv_refused_connections_total %" PRIu64 "\n",
+		     refusal_count(REFUSED_CONNECTIONS));
+	describe(&b, "paxos_kv_refusals_total", "counter", "Connections and calls turned away.");
+	for (kind = 0; kind < REFUSALS; kind++)
+		buffer_print(&b, "paxos_kv_refusals_total{reason=\"%s\"} %" PRIu64 "\n",
+			     refusal_name(kind), refusal_count(kind));
 	describe(&b, "paxos_kv_requests_total", "counter", "Messages from clients.");
 	methods_print_counts(&b);
 	if (server.serving) {

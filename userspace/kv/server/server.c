@@ -14,6 +14,13 @@ void server_start(const struct server_options *options)
 	next_tick = 0;
 }
 
+/* E12: a call may wait for its lane as long as the group works. */
+static void time_out_waiting_calls(void)
+{
+	if (MAX(commands_standstill(), reads_silence()) >= REQUEST_TIME)
+		calls_time_out(server.now - REQUEST_TIME);
+}
+
 static void tick(void)
 {
 	if (next_tick)
@@ -21,6 +28,7 @@ static void tick(void)
 	next_tick = server.now + TICK;
 	group_tick();
 	commands_tick();
+	time_out_waiting_calls();
 	reads_tick();
 	expiry_tick();
 	watches_tick();
@@ -43,6 +51,7 @@ void server_turn(int timeout)
 	if (server.now >= next_tick)
 		tick();
 	group_step();
+	conns_set_ready(server.serving && !paxosnl_log_stalled(server.log));
 	reads_serve();
 	jobs_run();
 	conns_flush();
@@ -50,7 +59,7 @@ void server_turn(int timeout)
 	if (has_dead_records())
 		compaction_step(server.store);
 	/* Sending may have made room for answers, or have let HTTP/1.1 read its next request. */
-	has_backlog = reads_can_serve() || jobs_are_due() || has_dead_records() ||
+	has_backlog = calls_resume() || reads_can_serve() || jobs_are_due() || has_dead_records() ||
 		      (server.has_work && server.log);
 }
 

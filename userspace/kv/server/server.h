@@ -16,8 +16,6 @@
 #define TICK		(SECOND / 4)
 #define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
 #define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
-#define WAITING_MAX	16384		/* reads, and likewise commands */
-#define WAITING_BYTES	(64 * MIB)
 
 struct server_options {
 	const char *group;
@@ -88,6 +86,8 @@ void command_applied(void *command, enum error error);
 /* Returns true if it has passed values to the handle. */
 bool commands_submit(void);
 void commands_tick(void);
+/* The longest time for which a queue has waited in vain for the log. */
+uint64_t commands_standstill(void);
 /* The handle is closed, so it reports nothing more. */
 void commands_abandon(void);
 void commands_close(void);

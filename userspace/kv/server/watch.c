@@ -216,8 +216,10 @@ static void cancel_compacted(struct watch *w)
 	struct call *call = w->stream->job.call;
 	const int64_t oldest = oldest_revision();
 
-	if (call->owed || w->stream->batch.follows_fragment)
+	if (call->owed || w->stream->batch.follows_fragment) {
+		refusal_note(REFUSED_OVERTAKEN, call->conn, NULL);
 		return call_fail(call, ERR_SLOW_CLIENT);
+	}
 	w->stream->busy = false;
 	set_state(w, INACTIVE);
 	response_begin(w->id, 0);
@@ -314,8 +316,10 @@ static const char *refusal(const struct watch_stream *s, const struct watch *w)
 		return "mvcc: watcher range is empty";
 	if (w->id && tree_find(&s->watches, &w->id))
 		return "mvcc: duplicate watch ID provided on the WatchStream";
-	if (watch_bytes + watch_cost(w) > WATCH_BYTES_MAX)
+	if (watch_bytes + watch_cost(w) > WATCH_BYTES_MAX) {
+		refusal_note(REFUSED_WATCHES, s->job.call->conn, NULL);
 		return "paxos-kv: too many watches";
+	}
 	return NULL;
 }
 

@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Overload slows its sender down, and other calls pass it."""
+
+import concurrent.futures
+import contextlib
+import signal
+import socket
+import time
+
+import ktap
+from gateway import PATIENCE, Gateway, encode
+from raw import PREFACE, connect, frame, frames, post, post_head
+from rpc import Rpc, methods
+from servers import Group, ask
+
+DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
+MIB = 1 << 20
+
+
+def begin_puts(client, count, size):
+    path, request, _ = methods()["Put"]
+    call = client.channel.unary_unary(path)
+    data = request(key=b"bulk", value=bytes(size)).SerializeToString()
+    return [call.future(data, 5 * PATIENCE) for _ in range(count)]
+
+
+def count_done(calls):
+    return sum(call.done() for call in calls)
+
+
+def burst_of_long_puts_may_take_longer_than_the_timeout():
+    with Group(1, log_size="64M") as group:
+        server = group[1]
+        server.tool("--set", "history=1")
+        calls = begin_puts(server.rpc, 100, MIB)
+        done = 0
+        for _ in range(4):
+            ktap.wait_for(lambda: count_done(calls) >= min(done + 6, 100))
+            server.process.send_signal(signal.SIGSTOP)
+            time.sleep(2)
+            done = count_done(calls)
+            server.process.send_signal(signal.SIGCONT)
+        assert all(call.result() for call in calls)
+        assert server.call("Range", key=b"bulk", keys_only=True)["kvs"][0]["version"] == 100
+        assert not server.refusals()
+
+
+def renewal_and_short_put_pass_the_long_puts_before_them():
+    with Group(log_size="64M") as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        server = group[1]
+        group.depose(1)
+        ask(server, "LeaseGrant", ID=7, TTL=600)
+        renewals = server.rpc.stream("LeaseKeepAlive")
+        group.cut(1)
+        calls = [call for client in (server.rpc, Rpc(server.url), Rpc(server.url))
+                 for call in begin_puts(client, 10, 400_000)]
+        has_taken(server, "Put", 30)
+        renewals.send(ID=7)
+        put = pool.submit(server.call, "Put", key=b"short")
+        has_taken(server, "Put", 31)
+        has_taken(server, "LeaseKeepAlive", 1)
+        group.heal(1)
+        for answer in (renewals.next(), put.result()):
+            assert answer["header"]["revision"] < 10, answer
+        assert all(call.result() for call in calls)
+
+
+def has_taken(server, method, count):
+    line = f'paxos_kv_requests_total{{method="{method}"}} {count}\n'.encode()
+    ktap.wait_for(lambda: line in Gateway(server.url).request("/metrics")[1])
+
+
+def flood_of_renewals_is_answered():
+    with Group(1) as group, connect(group[1]) as connection, \
+            concurrent.futures.ThreadPoolExecutor() as pool:
+        pool.submit(connection.sendall, post(b"lease/keepalive", b"{}" * 40_000, b"1.0"))
+        assert connection.makefile("rb").read().count(b'{"result"') == 40_000
+
+
+def until_pong(connection, incoming):
+    """Return the frames that the server has for all input so far."""
+    got = []
+    for _ in range(2):
+        connection.sendall(frame(PING, 0, 0, bytes(8)))
+        while (item := next(incoming))[0] != PING:
+            got.append(item)
+    return got
+
+
+def long_request_waits_for_its_lane_and_holds_up_no_other():
+    with Group(1) as group, contextlib.ExitStack() as stack:
+        server = group[1]
+        *stalled, plain, shared = (stack.enter_context(connect(server)) for _ in range(18))
+        for connection in stalled:
+            connection.sendall(post(b"kv/put", b" " * (4 * MIB))[:20_000])
+        server.call("LeaseGrant", ID=7, TTL=600)
+        plain.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, MIB)
+        plain.sendall(post(b"kv/put", encode({"key": b"long", "value": bytes(70_000)})))
+        plain.shutdown(socket.SHUT_WR)
+        incoming = frames(shared)
+        shared.sendall(PREFACE + frame(HEADERS, 4, 1, post_head(b"/v3/kv/put")) +
+                       frame(DATA, 0, 1, b" " * 16_000) * 4)
+        assert not any(stream for _, _, stream, _ in until_pong(shared, incoming))
+        for stream, path in ((3, b"kv/put"), (5, b"kv/range"), (7, b"lease/keepalive")):
+            shared.sendall(frame(HEADERS, 4, stream, post_head(b"/v3/" + path)) +
+                           frame(DATA, 1, stream, b'{"key": "YQ==", "ID": 7}'))
+            assert b'"revision":"2"' in next(
+                item[3] for item in incoming if item[0] == DATA and item[2] == stream)
+        assert server.is_ready() and not server.refusals()
+        # The stalled senders lose their room after ten seconds, which is above the timeout.
+        assert plain.makefile("rb").read().startswith(b"HTTP/1.1 200")
+        assert next(item for item in incoming if item[2] == 1)[0] == WINDOW_UPDATE
+        assert server.refusals().keys() == {"unfinished"}
+
+
+def all_time_out_together(server):
+    """The lane takes a sixth of these at a time, so a new timeout for each would give 42 s."""
+    begin = time.monotonic()
+    calls = begin_puts(server.rpc, 24, MIB)
+    assert {call.exception().details() for call in calls} == {"etcdserver: request timed out"}
+    assert 7 <= time.monotonic() - begin < 14
+    assert server.refusals() == {"timeout": 24}
+
+
+def e12_waiting_calls_time_out_without_a_quorum():
+    with Group() as group:
+        group.cut(1)
+        all_time_out_together(group[1])
+        group.heal(1)
+        ask(group[1], "Put", key=b"a", value=bytes(MIB))
+
+
+def e12_waiting_calls_time_out_while_the_log_is_full():
+    group = Group(1)
+    group.line[2:2] = ["trim", "manual"]
+    with group:
+        while not group.ctl(1, "log", "append", "demo", "-", "timeout", "3000", check=False,
+                            input=(b"x" * 30_000 + b"\n") * 400).returncode:
+            pass
+        all_time_out_together(group[1])
+
+
+def streams_of_a_connection_take_turns():
+    with Group(1) as group, connect(group[1]) as connection:
+        group[1].call("Put", key=b"a", value=bytes(MIB))
+        incoming, wide = frames(connection), (16 * MIB).to_bytes(4, "big")
+        connection.sendall(PREFACE + frame(SETTINGS, 0, 0, b"\0\4" + wide))
+        for stream in (1, 3):
+            connection.sendall(frame(HEADERS, 4, stream, post_head(b"/v3/kv/range")) +
+                               frame(DATA, 1, stream, b'{"key": "YQ=="}'))
+            next(item for item in incoming if item[0] == HEADERS)
+        connection.sendall(frame(WINDOW_UPDATE, 0, 0, wide))
+        order = [next(incoming)[2] for _ in range(40)]
+        assert min(order.count(1), order.count(3)) >= 15, order
+
+
+ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
+          renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
+          long_request_waits_for_its_lane_and_holds_up_no_other,
+          e12_waiting_calls_time_out_without_a_quorum,
+          e12_waiting_calls_time_out_while_the_log_is_full, streams_of_a_connection_take_turns])

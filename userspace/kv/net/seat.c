@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The limit for connections. One within it has a seat. If all are taken, a new connection gets that
+ * of a client which has leaked its own. Otherwise it stands for a short time, and gets only pages.
+ */
+#include <stdlib.h>
+
+#include "refusal.h"
+#include "util/tree.h"
+
+#define IDLE_TIME	(10 * SECOND)	/* without a call, a connection may lose its seat */
+#define STANDING_TIME	(10 * SECOND)	/* a probe may wait seven seconds for the group */
+
+struct address {
+	struct node node;
+	unsigned int seats;
+	char *host;
+};
+
+static int compare_hosts(const void *host, const struct node *n)
+{
+	return strcmp(host, container_of(n, struct address, node)->host);
+}
+
+struct seats seats = { .limit = 1024 };
+
+static struct tree addresses = { .compare = compare_hosts };
+static TAILQ_HEAD(, conn) seated = TAILQ_HEAD_INITIALIZER(seated);
+static TAILQ_HEAD(, conn) standing = TAILQ_HEAD_INITIALIZER(standing);
+static unsigned int n_standing;
+
+static struct address *address_of(const struct conn *c)
+{
+	struct node *n = tree_find(&addresses, c->host);
+
+	return n ? container_of(n, struct address, node) : NULL;
+}
+
+void seat_leave(struct conn *c)
+{
+	struct address *a = c->seat.address;
+
+	if (c->seat.stands_until) {
+		TAILQ_REMOVE(&standing, c, seat.link);
+		n_standing--;
+	} else if (a) {
+		TAILQ_REMOVE(&seated, c, seat.link);
+		seats.taken--;
+		if (!--a->seats) {
+			tree_remove(&addresses, a->host);
+			free(a->host);
+			free(a);
+		}
+	}
+	c->seat = (struct seat){ .address = NULL };
+}
+
+static void send_away(struct conn *c)
+{
+	seat_leave(c);
+	c->broken = true;
+	conn_touch(c);
+}
+
+static uint64_t idle_time(const struct conn *c, uint64_t now)
+{
+	return c->idle_since ? now - c->idle_since : 0;
+}
+
+/* @own is the number of seats that the address of the new connection has. */
+static bool must_yield(const struct conn *c, unsigned int own, uint64_t now)
+{
+	const unsigned int count = c->seat.address->seats;
+
+	return (count >= own && idle_time(c, now) >= IDLE_TIME) ||
+	       (count > own + 1 && count > seats.limit / 2);
+}
+
+static bool yields_before(const struct conn *a, const struct conn *b, uint64_t now)
+{
+	if (!a->calls != !b->calls)
+		return !a->calls;
+	if (a->seat.address->seats != b->seat.address->seats)
+		return a->seat.address->seats > b->seat.address->seats;
+	return idle_time(a, now) > idle_time(b, now);
+}
+
+static bool clear_seat(const struct conn *new, bool insist)
+{
+	const struct address *own = address_of(new);
+	const uint64_t now = clock_now();
+	struct conn *c, *first = NULL;
+
+	for (c = TAILQ_FIRST(&seated); c; c = TAILQ_NEXT(c, seat.link))
+		if (must_yield(c, own ? own->seats : 0, now) &&
+		    (!first || yields_before(c, first, now)))
+			first = c;
+	if (!first || (first->calls && !insist))
+		return false;
+	refusal_note(REFUSED_EVICTED, first, NULL);
+	send_away(first);
+	return true;
+}
+
+bool seat_take(struct conn *c, bool insist)
+{
+	struct address *a;
+
+	if (c->seat.address)
+		return true;
+	if (c->broken || (seats.taken >= seats.limit && !clear_seat(c, insist)))
+		return false;
+	seat_leave(c);
+	a = address_of(c);
+	if (!a) {
+		a = allocate(sizeof(*a));
+		a->host = text_of("%s", c->host);
+		tree_insert(&addresses, a->host, &a->node);
+	}
+	a->seats++;
+	seats.taken++;
+	c->seat.address = a;
+	TAILQ_INSERT_TAIL(&seated, c, seat.link);
+	return true;
+}
+
+void seat_arrive(struct conn *c)
+{
+	if (seat_take(c, false))
+		return;
+	refusal_note(REFUSED_CONNECTIONS, c, NULL);
+	if (n_standing == STANDING_MAX)
+		send_away(TAILQ_FIRST(&standing));
+	c->seat.stands_until = clock_now() + STANDING_TIME;
+	TAILQ_INSERT_TAIL(&standing, c, seat.link);
+	n_standing++;
+}
+
+void seats_tick(uint64_t now)
+{
+	struct conn *c, *later;
+
+	for (c = TAILQ_FIRST(&seated); c; c = TAILQ_NEXT(c, seat.link))
+		if (!c->calls && !c->idle_since)
+			c->idle_since = now;
+	for (c = TAILQ_FIRST(&standing); c; c = later) {
+		later = TAILQ_NEXT(c, seat.link);
+		if (seat_take(c, false))
+			conn_touch(c);
+		else if (now >= c->seat.stands_until)
+			send_away(c);
+	}
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_SEAT_H
+#define KV_SEAT_H
+
+#include "util/base.h"
+
+#define STANDING_MAX	32	/* connections beyond the limit */
+
+struct conn;
+
+struct seat {
+	TAILQ_ENTRY(conn) link;
+	struct address *address;	/* NULL = the connection has no seat */
+	uint64_t stands_until;		/* 0 = it does not wait for one */
+};
+
+struct seats {
+	unsigned int limit;
+	unsigned int taken;
+};
+
+extern struct seats seats;
+
+void seat_arrive(struct conn *c);
+/* Returns true if the connection has a seat. With @insist, it may end the calls of another. */
+bool seat_take(struct conn *c, bool insist);
+void seat_leave(struct conn *c);
+void seats_tick(uint64_t now);
+
+#endif /* KV_SEAT_H */
