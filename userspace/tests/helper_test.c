@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 
 #include "netlink/nl.h"
+#include "peer/transfer.h"
 #include "snapshot/commands.h"
-#include "snapshot/transfer.h"
 #include "tap.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
@@ -91,7 +91,7 @@ uint32_t __wrap_leader_of(struct ctl *ctl, const char *name)
 	return 0;
 }
 
-int __wrap_tcp_listen(const char *name)
+int __wrap_tcp_listen(const char *name, tcp_answer answer)
 {
 	return 1;
 }

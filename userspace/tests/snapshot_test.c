@@ -15,9 +15,10 @@
 
 #include "driver/reader.h"
 #include "netlink/nl.h"
+#include "peer/transfer.h"
 #include "snapshot/commands.h"
-#include "snapshot/transfer.h"
 #include "tap.h"
+#include "trim/trim.h"
 
 #define STEP	PAXOSNL_SESSION_STEP
 #define LENGTH	(3 * SNAPSHOT_BLOCK + 1000)	/* bytes of a long state */
@@ -562,7 +563,7 @@ static int transfer(struct line *line)
 	if (group.node == 1) {
 		secret ^= line->other_key;
 		st.group.trim_policy = PAXOS_TRIM_MANUAL;
-		_exit(transfer_read(&t, &hello, sizeof(hello)) || transfer_serve(&t, &st, &hello));
+		_exit(transfer_read(&t, &hello, sizeof(hello)) || answer_member(&t, &st, &hello));
 	}
 	close(store_lock(&st, "helper", LOCK_EX));
 	rc = transfer_ask(&t, &st, line->least, &s) ? : transfer_receive(&t, &st, &s) ? :
@@ -638,6 +639,50 @@ static void each_transfer_gets_another_nonce_from_the_source(void)
 	value(7, 1);
 	trim(save);
 	check(!transfer(&first) && !transfer(&second) && first.nonce != second.nonce);
+}
+
+static int callers[3];
+
+int __wrap_tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_address *to)
+{
+	return callers[to->port];
+}
+
+/* The members answer from the last to the first, and the second one closes its connection. */
+static void members_are_asked_at_once(void)
+{
+	const struct paxosnl_member member[3] = { [1].address.port = 1, [2].address.port = 2 };
+	struct transfer_hello hello;
+	struct reply reply[3];
+	struct store st;
+	int fd[3][2], i;
+
+	begin();
+	value(7, 1);
+	trim(save);
+	flip_in = 0;
+	check(!store_init(&st, nl, "g"));
+	for (i = 0; i < 3; i++) {
+		check(!socketpair(AF_UNIX, SOCK_STREAM, 0, fd[i]));
+		callers[i] = fd[i][0];
+	}
+	close(fd[1][1]);
+	if (!fork()) {
+		for (i = 2; i >= 0; i -= 2) {
+			struct transfer t = { fd[i][1] };
+
+			close(fd[i][0]);
+			if (!transfer_read(&t, &hello, sizeof(hello)))
+				answer_member(&t, &st, &hello);
+		}
+		_exit(0);
+	}
+	close(fd[0][1]);
+	close(fd[2][1]);
+	ask_all(&st, member, 7, WANT_HOLDINGS, HOLDINGS_QUICK, reply);
+	check(!reply[0].error && reply[1].error == -EPIPE && !reply[2].error);
+	check(reply[0].has.state == 1 && !reply[1].has.state && reply[2].has.state == 1);
+	wait(NULL);
 }
 
 static void wait_for_a_hanging_save_ends(void)
@@ -739,6 +784,7 @@ int main(void)
 	run(blocks_are_not_trusted_after_a_failed_flush);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(each_transfer_gets_another_nonce_from_the_source);
+	run(members_are_asked_at_once);
 	run(wait_for_a_hanging_save_ends);
 	run(refused_receiver_makes_the_application_save);
 	run(sessions_do_not_hide_the_loss_of_a_state);

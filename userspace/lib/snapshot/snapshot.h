@@ -13,6 +13,7 @@
 #include <linux/paxos_snapshot.h>
 
 #include "logic/session.h"
+#include "logic/trim.h"
 
 #define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
 #define SNAPSHOT_VERSION	1
@@ -158,26 +159,6 @@ struct store {
 	char dir[PATH_MAX - 32];
 };
 
-bool store_needs_state(const struct store *st);
-
-/*
- * Does an application make the snapshots of this node? @s is the node's snapshot, and need not be
- * open.
- */
-static inline bool store_has_application(const struct store *st, const struct snapshot *s)
-{
-	return s->has_state || s->durable || store_needs_state(st);
-}
-
-/*
- * Get the instance up to which the node's snapshot @s can replace the log, 0 = none. If the node
- * has an application, a snapshot without the application's state replaces nothing.
- */
-static inline uint64_t store_covered(const struct store *st, const struct snapshot *s)
-{
-	return s->has_state || s->durable || !store_has_application(st, s) ? s->instance : 0;
-}
-
 const char *store_root(void);
 int store_init(struct store *st, struct paxosnl *nl, const char *name);
 int store_update(struct store *st);
@@ -269,13 +250,17 @@ uint64_t store_retired(const struct store *st);
 int store_note_retired(const struct store *st, uint64_t below);
 void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
+bool store_needs_state(const struct store *st);
 bool store_lacks_state(const struct store *st, const struct snapshot *s);
-bool store_waits_for_save(struct store *st);
-int store_check_mark(const struct store *st);
+int store_read_mark(const struct store *st);
 void store_note_copy(const struct store *st, uint64_t instance);
 bool store_is_copy(struct store *st);
 void store_note_skipped(const struct store *st, uint64_t instance);
 uint64_t store_skipped(const struct store *st);
+
+/* view.c */
+
+int store_view(struct store *st, struct trim_view *v, struct snapshot *s);
 
 /* failed.c: applications that have failed; @saves = the one that has the node's state */
 

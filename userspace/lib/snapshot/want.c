@@ -55,10 +55,11 @@ static ssize_t want_read_some(const struct store *st, const char *file, void *by
 	const int fd = open(store_path(st, file, path),
 			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	const ssize_t got = fd < 0 ? -1 : read(fd, bytes, length);
+	const int error = errno;
 
 	if (fd >= 0)
 		close(fd);
-	return got;
+	return got < 0 ? -error : got;
 }
 
 static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
@@ -164,7 +165,7 @@ static int want_mark_fits(const struct store *st)
 	const bool whole = length == sizeof(m);
 
 	if (length < (ssize_t)sizeof(m.identity))
-		return 0;
+		return length < 0 ? (int)length : 0;
 	return !memcmp(m.identity, g->identity, sizeof(m.identity)) +
 	       (whole && g->has_incarnation &&
 		!memcmp(m.incarnation, g->incarnation, sizeof(m.incarnation)));
@@ -295,31 +296,14 @@ bool store_needs_state(const struct store *st)
 	       (st->group.trim_policy == PAXOS_TRIM_AUTO && want_has_application(st));
 }
 
-/* Is it impossible to trim any further until an application saves a newer snapshot? */
-bool store_waits_for_save(struct store *st)
+/* Returns 1 if the node has the mark, 0 if not. Only this function fails if it cannot tell. */
+int store_read_mark(const struct store *st)
 {
-	struct snapshot s;
-	bool waits;
+	const int fits = want_mark_fits(st);
 
-	store_find_newest(st, &s);
-	waits = store_has_application(st, &s) && store_covered(st, &s) <= st->group.trim;
-	snapshot_close(&s);
-	return waits;
-}
-
-/* The other functions take a file "application" that cannot be read for none. This one fails. */
-int store_check_mark(const struct store *st)
-{
-	char path[PATH_MAX], byte;
-	const int fd = open(store_path(st, "application", path),
-			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	const int error = fd < 0 || read(fd, &byte, 1) < 0 ? errno : 0;
-
-	if (fd >= 0)
-		close(fd);
-	if (!error || error == ENOENT)
-		return 0;
-	return nl_errorf(st->nl, -error, "cannot read %s: %s", path, strerror(error));
+	if (fits >= 0 || fits == -ENOENT)
+		return fits > 0;
+	return nl_errorf(st->nl, fits, "cannot read %s/application: %s", st->dir, strerror(-fits));
 }
 
 /* Record that the snapshot of @instance comes from a member. */

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "snapshot/ask.h"
+#include "peer/ask.h"
 #include "target.h"
 
 /**

@@ -4,7 +4,7 @@
 #define PAXOSCTL_BACKUP_RESTORE_H
 
 #include "file.h"
-#include "snapshot/ask.h"
+#include "peer/ask.h"
 
 /**
  * struct restore_host - a host that may have the old group

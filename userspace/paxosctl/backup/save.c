@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "group/recover.h"
-#include "snapshot/auto.h"
-#include "snapshot/commands.h"
 #include "target.h"
+#include "trim/auto.h"
+#include "trim/trim.h"
 #include "util/progress.h"
 
 #define SAVE_TIMEOUT	10000u	/* ms */

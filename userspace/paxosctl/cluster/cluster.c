@@ -10,6 +10,7 @@
 #include "cluster.h"
 #include "config/host.h"
 #include "group/group.h"
+#include "trim/trim.h"
 
 /* Read the running group. Only a node that has the log knows the hosts. */
 static int read_group(struct ctl *ctl, const char *name, struct stored *s)

@@ -14,6 +14,7 @@
 #include "config/leftover.h"
 #include "group/group.h"
 #include "snapshot/snapshot.h"
+#include "trim/trim.h"
 
 /* Can the group do without this host's votes? A node that does not run cannot tell. */
 static bool is_spare(struct ctl *ctl, const struct stored *s)

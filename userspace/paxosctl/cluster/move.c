@@ -11,7 +11,7 @@
 #include "cluster.h"
 #include "config/host.h"
 #include "netlink/nl.h"
-#include "snapshot/ask.h"
+#include "peer/ask.h"
 #include "util/report.h"
 
 #define PAUSE_MS	250

@@ -12,6 +12,7 @@
 #include "health/health.h"
 #include "recover.h"
 #include "snapshot/commands.h"
+#include "trim/trim.h"
 #include "util/progress.h"
 
 #define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */

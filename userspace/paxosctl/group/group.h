@@ -12,12 +12,6 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 int group_remove(struct ctl *ctl, const char *name, const char *journal);
 int do_group(struct ctl *ctl, int argc, char **argv);
 
-/* copies.c */
-
-int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots);
-int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node);
-void copies_collect(struct ctl *ctl, const char *name);
-
 /* show.c */
 
 /**

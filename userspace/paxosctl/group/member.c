@@ -7,6 +7,7 @@
 
 #include "config/stored.h"
 #include "group.h"
+#include "trim/trim.h"
 
 /**
  * member_print - print the fields of a member, between print_begin() and print_end()

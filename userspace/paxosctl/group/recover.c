@@ -11,7 +11,7 @@
 #include "group.h"
 #include "netlink/nl.h"
 #include "recover.h"
-#include "snapshot/commands.h"
+#include "trim/trim.h"
 #include "util/progress.h"
 
 #define RECOVER_TRIES	50	/* each takes a fifth of a second */

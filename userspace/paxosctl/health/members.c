@@ -3,21 +3,21 @@
 #include <sys/param.h>
 
 #include "check.h"
-#include "snapshot/ask.h"
+#include "trim/trim.h"
 
 /**
- * struct survey - a look at the members
+ * struct look - a look at the members
  * @h: the check
  * @awaited: the voters for whose answer the trim of a filling log waits, bit N - 1 for node N
  * @highest: the highest decided prefix of the members that are up
  */
-struct survey {
+struct look {
 	struct health *h;
 	uint64_t awaited;
 	uint64_t highest;
 };
 
-static void check_voter(struct survey *s, const struct paxosnl_member *member)
+static void check_voter(struct look *s, const struct paxosnl_member *member)
 {
 	struct paxosnl_member_status status = { .size = sizeof(status) };
 	const uint32_t node = member->node;
@@ -53,7 +53,7 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 {
 	const bool silent = member_is_silent(member), votes = member->role == PAXOS_ROLE_VOTER;
 	const uint32_t node = member->node;
-	struct survey *s = data;
+	struct look *s = data;
 	struct health *h = s->h;
 
 	/* A replayed HELLO can look like a second host with the member's id. */
@@ -82,7 +82,7 @@ void check_members(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	struct watch *w = &h->watch;
-	struct survey s = { h };
+	struct look s = { h };
 
 	if (group_filling(g) && store_needs_answers(&h->st))
 		s.awaited = store_answers(&h->st).awaited;
@@ -95,13 +95,6 @@ void check_members(struct health *h)
 		found_doubt(h, IS_FETCHING, 0, "this node is still fetching the log");
 }
 
-static int list_up_cb(const struct paxosnl_member *member, void *list)
-{
-	if (!member_is_silent(member) && !member->stranger)
-		((struct paxosnl_member *)list)[member->node - 1] = *member;
-	return 0;
-}
-
 /*
  * The first trim under "auto" waits for each voter's helper. Later, a node without an application
  * of its own needs the helper of one that runs it. Otherwise only a host that returns needs
@@ -109,19 +102,19 @@ static int list_up_cb(const struct paxosnl_member *member, void *list)
  */
 void check_tcp(struct health *h)
 {
-	struct paxosnl_member up[PAXOS_NODE_MAX] = { { 0 } };
 	struct store *st = &h->st;
 	const struct paxosnl_member *m;
 	bool lacks_source, stops;
+	struct survey sv;
+	uint32_t i;
 
 	if (!st->group.has_identity || (st->group.trim_policy <= PAXOS_TRIM_MANUAL && !h->stored) ||
-	    paxosnl_member_dump(st->nl, h->name, list_up_cb, up))
+	    survey_begin(&sv, st))
 		return;
-	h->closed = ask_closed(st, up);
+	h->closed = ask_closed(st, sv.member, sv.up);
 	lacks_source = h->closed && state_lacks_source(st, h->closed);
-	for (m = up; m < up + PAXOS_NODE_MAX; m++) {
-		if (!m->node || !(h->closed >> (m->node - 1) & 1))
-			continue;
+	for_each_index(i, h->closed) {
+		m = &sv.member[i];
 		stops = lacks_source || (store_needs_answers(st) && m->role == PAXOS_ROLE_VOTER);
 		if (sandbox_root()) {
 			(stops ? found_fault : found_warning)(h, IS_TCP_CLOSED, m->node,

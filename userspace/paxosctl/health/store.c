@@ -8,9 +8,7 @@
 #include <sys/statvfs.h>
 
 #include "check.h"
-#include "snapshot/application.h"
-#include "snapshot/ask.h"
-#include "snapshot/commands.h"
+#include "trim/trim.h"
 
 /* ext4 counts up to this many bytes as free, but does not let even root use them. */
 #define WITHHELD	(16 * 1024 * 1024)
@@ -34,6 +32,14 @@ static void found_stalled(struct health *h, const char *cause)
 	found_fault(h, IS_STALLED, node, "%s; %s", cause, text);
 }
 
+static bool waits_for_save(struct store *st)
+{
+	struct trim_view v;
+
+	store_view(st, &v, NULL);
+	return trim_plan(&v, NULL, &(struct trim_wish){ UINT64_MAX }).action == TRIM_RENEW;
+}
+
 /* A busy log is nearly full most of the time, which is no fault while it is trimmed. */
 void check_log(struct health *h)
 {
@@ -48,13 +54,30 @@ void check_log(struct health *h)
 		found_fault(h, IS_LOG_FILLING, 0, "the log is filling: trim it on this host");
 	} else if (keeps_too_much(g)) {
 		found_doubt(h, IS_LOG_FILLING, 0, "the log is filling: the policy keeps too much");
-	} else if (!h->hidden && store_waits_for_save(&h->st)) {
+	} else if (!h->hidden && waits_for_save(&h->st)) {
 		found_stalled(h,
 			      "the application has stalled: nothing is trimmed until it saves a snapshot");
 		found_doubt(h, IS_STALLED, 0, "the log is filling: the snapshot is too old");
 	} else {
 		found_doubt(h, IS_TRIM_LATE, 0, "the log is filling, and is not being trimmed");
 	}
+}
+
+/* Add the reason to a finding of check_log(), which must not wait for the members. */
+static void explain_late_trim(struct health *h, struct finding *f)
+{
+	const struct trim_wish wish = { UINT64_MAX, .unanswered = store_answers(&h->st).awaited };
+	const size_t used = strlen(f->text);
+	struct trim_plan plan;
+	struct trim_view v;
+	struct snapshot s;
+
+	store_view(&h->st, &v, &s);
+	plan = plan_make(&h->st, &v, &wish, h->closed);
+	if (plan.limit <= v.trim && plan.reason != WHY_UNDECIDED)
+		snprintf(f->text + used, sizeof(f->text) - used, ": %s",
+			 plan_explain(&h->st, &v, &s, &plan));
+	snapshot_close(&s);
 }
 
 /* A trim writes a new snapshot beside the old one, and the sessions. */
@@ -181,7 +204,11 @@ void check_state(struct health *h)
 {
 	struct store *st = &h->st;
 	uint32_t keeper;
+	size_t i;
 
+	for (i = 0; i < h->count; i++)
+		if (h->finding[i].kind == IS_TRIM_LATE)
+			explain_late_trim(h, &h->finding[i]);
 	if (!check_loss(h) && !st->group.needs_snapshot && snapshot_is_missing(h->ctl, h->name))
 		found_fault(h, IS_NO_SESSIONS, 0,
 			    "no snapshot has the state of the trimmed entries: save one on any node");

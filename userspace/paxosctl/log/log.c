@@ -13,7 +13,7 @@
 #include "driver/reader.h"
 #include "lock/lock.h"
 #include "log.h"
-#include "snapshot/commands.h"
+#include "trim/trim.h"
 
 #define BARRIER_TIMEOUT	10000u	/* milliseconds */
 

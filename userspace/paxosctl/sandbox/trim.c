@@ -6,7 +6,7 @@
 
 #include "netlink/nl.h"
 #include "sandbox.h"
-#include "snapshot/snapshot.h"
+#include "trim/trim.h"
 
 #define CATCH_UP_MS	10000
 
@@ -37,25 +37,30 @@ static int stores_open(struct store st[SANDBOX_NODES_MAX], size_t *count)
 	return EXIT_DONE;
 }
 
-/* Returns the instance of the node's state, 0 = it has none. */
-static uint64_t state_instance(struct store *st)
+/* The trim is forced, because the sandbox may have cut off a quorum. */
+static int trim_by_rule(struct store *st, uint64_t to)
 {
+	struct trim_plan plan;
+	struct trim_view v;
 	struct snapshot s;
-	const uint64_t instance = !store_find(st, &s) && s.has_state ? s.instance : 0;
 
+	store_view(st, &v, &s);
+	plan = plan_make(st, &v, &(struct trim_wish){ to, .by_hand = true }, 0);
+	if (plan.limit < to)
+		plan_explain(st, &v, &s, &plan);
 	snapshot_close(&s);
-	return instance;
+	return plan.limit < to ? -EBUSY : paxosnl_group_trim(st->nl, st->name, to, true);
 }
 
 static int trim_node(struct store *st, struct store *source, uint64_t to)
 {
 	const uint64_t end = now_ms() + CATCH_UP_MS;
 	struct snapshot s = { .fd = -1 };
-	int rc;
+	int rc, status;
 
 	while (!(rc = store_update(st)) && st->group.prefix < to && now_ms() < end)
 		poll(NULL, 0, 5);
-	if (!rc && state_instance(st) < to)
+	if (!rc && store_saved(st) < to)
 		rc = store_find(source, &s) ? nl_error(st->nl, -EIO, paxosnl_error(source->nl)) :
 					      store_import(st, &s);
 	snapshot_close(&s);
@@ -63,9 +68,12 @@ static int trim_node(struct store *st, struct store *source, uint64_t to)
 	if (rc == -EEXIST)
 		rc = 0;
 	if (!rc && st->group.trim < to)
-		rc = paxosnl_group_trim(st->nl, st->name, to, true);
-	return rc ? fail_kernel(st->nl, "cannot trim node %u to instance %" PRIu64, st->group.node,
-				to) : EXIT_DONE;
+		rc = trim_by_rule(st, to);
+	if (!rc)
+		return EXIT_DONE;
+	status = fail_kernel(st->nl, "cannot trim node %u to instance %" PRIu64, st->group.node,
+			     to);
+	return rc == -EBUSY ? EXIT_REFUSED : status;
 }
 
 int sandbox_trim(void)
@@ -76,7 +84,7 @@ int sandbox_trim(void)
 	uint64_t to = 0, instance;
 
 	for (i = 0; !rc && i < count; i++) {
-		instance = state_instance(&st[i]);
+		instance = store_saved(&st[i]);
 		if (instance > to) {
 			source = &st[i];
 			to = instance;

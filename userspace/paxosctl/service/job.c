@@ -13,6 +13,7 @@
 #include "snapshot/commands.h"
 #include "snapshot/snapshot.h"
 #include "socket.h"
+#include "trim/trim.h"
 #include "util/confine.h"
 #include "util/resident.h"
 

@@ -3,30 +3,28 @@
 #ifndef PAXOSCTL_COMMANDS_H
 #define PAXOSCTL_COMMANDS_H
 
-#include "snapshot/snapshot.h"
-#include "util/paxosctl.h"
+#include "peer/transfer.h"
 
 /* snapshot.c */
 
 int do_snapshot(struct ctl *ctl, int argc, char **argv);
-bool snapshot_is_damaged(const struct store *st);
-bool snapshot_is_missing(struct ctl *ctl, const char *name);
-int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
-/* lost.c */
+/* retire.c */
 
-int snapshot_catch_up(struct ctl *ctl, const char *name);
+int retire_run(struct ctl *ctl, int argc, char **argv);
 
-/* demand.c */
+/* answer.c */
 
-bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1]);
-bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1]);
-int demand_state(struct store *st, uint64_t least, const char *service, bool keeps);
+int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+
+/* offer.c */
+
+void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);
+void offer_start(struct store *st, uint64_t log_size, struct snapshot *s);
 
 /* helper.c */
 
 int helper_run(struct ctl *ctl, int argc, char **argv);
-struct store;
 int helper_probe(const struct store *st);
 bool helper_is_missing(struct ctl *ctl, const char *name);
 

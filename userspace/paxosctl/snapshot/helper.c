@@ -21,12 +21,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "application.h"
-#include "ask.h"
-#include "auto.h"
 #include "commands.h"
 #include "netlink/nl.h"
-#include "transfer.h"
+#include "trim/auto.h"
+#include "trim/trim.h"
 #include "util/confine.h"
 #include "util/progress.h"
 #include "util/report.h"
@@ -49,7 +47,6 @@
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define ASK_AGAIN	10000	/* between two searches for an application at the members */
-#define BUSY_PATIENCE	60000	/* wait for a member whose service saves or loads */
 #define BURST_RATE	(256 * 1024)	/* bytes a ms that a log may suddenly grow by */
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
 #define SHARE_DEFAULT	5	/* percent */
@@ -236,7 +233,7 @@ static struct members helper_members(struct helper *h)
 
 static bool helper_is_crowded(const struct helper *h)
 {
-	return h->st.group.log_used > auto_crowded(h->st.group.log_size);
+	return h->st.group.log_used > trim_crowded(h->st.group.log_size);
 }
 
 /*
@@ -246,8 +243,13 @@ static bool helper_is_crowded(const struct helper *h)
  */
 static bool helper_is_stuck(struct helper *h)
 {
-	return h->st.group.trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h) &&
-	       (h->alone_since || store_waits_for_save(&h->st));
+	struct trim_view v;
+
+	if (h->st.group.trim_policy == PAXOS_TRIM_MANUAL || !helper_is_crowded(h))
+		return false;
+	store_view(&h->st, &v, NULL);
+	return h->alone_since ||
+	       trim_plan(&v, NULL, &(struct trim_wish){ UINT64_MAX }).action == TRIM_RENEW;
 }
 
 /*
@@ -269,16 +271,13 @@ static void helper_check_overtaken(struct helper *h, const struct members *m)
 /* Does the node still need a snapshot? The application may have saved one during the transfer. */
 static bool helper_still_needs(struct helper *h)
 {
-	struct snapshot s;
-	bool lacks;
+	struct trim_view v;
 
 	if (store_init(&h->st, h->st.nl, h->st.name))
 		return false;
-	store_find_newest(&h->st, &s);
-	lacks = h->st.group.needs_snapshot || store_covered(&h->st, &s) < h->st.group.trim ||
-		store_lacks_state(&h->st, &s);
-	snapshot_close(&s);
-	return lacks || helper_is_stuck(h);
+	store_view(&h->st, &v, NULL);
+	return h->st.group.needs_snapshot || trim_covered(&v) < v.trim || trim_lacks_state(&v) ||
+	       helper_is_stuck(h);
 }
 
 /*
@@ -347,7 +346,7 @@ static void helper_fetch_failed(struct helper *h, const struct paxosnl_member *s
 	struct holdings has = { .durable = false };
 	int *last = &h->errors[source->node - 1];
 
-	if (error == -ENODATA && !ask_holdings_quickly(&h->st, source, &has) && has.durable) {
+	if (error == -ENODATA && !ask_one(&h->st, source, HOLDINGS_QUICK, &has) && has.durable) {
 		if (!has.down)
 			return;
 		error = -EHOSTDOWN;
@@ -502,10 +501,8 @@ static void helper_renew(struct helper *h)
 	h->asks_at = now_ms() + MIN(ASK_MIN + (now - h->wants_since) / 2, ROUND);
 }
 
-static bool helper_can_install(struct helper *h, const struct snapshot *s)
+static bool helper_can_install(struct helper *h, uint64_t covered)
 {
-	const uint64_t covered = store_covered(&h->st, s);
-
 	return covered > h->st.group.prefix && covered >= helper_members(h).trim;
 }
 
@@ -520,12 +517,13 @@ static void helper_catch_up(struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	struct snapshot s;
-	const int rc = store_find_newest(&h->st, &s);
-	const bool lacks = g->needs_snapshot || (g->trim && store_covered(&h->st, &s) < g->trim);
+	struct trim_view v;
+	const bool readable = !store_view(&h->st, &v, &s) || v.file != FILE_UNREADABLE;
+	const bool lacks = g->needs_snapshot || trim_covered(&v) < g->trim;
 	char path[PATH_MAX];
 
 	store_renew_application(&h->st);
-	if (s.has_state || s.durable)
+	if (trim_has_state(&v))
 		store_note_application(&h->st);
 	if (s.has_state && s.instance != h->registered && g->trim_policy == PAXOS_TRIM_AUTO &&
 	    !lacks && !group_filling(g) && leader_of(h->ctl, h->st.name) &&
@@ -535,11 +533,11 @@ static void helper_catch_up(struct helper *h)
 	if (s.durable && !lacks && s.instance <= g->prefix)
 		store_keep_sessions(&h->st, &s, g->trim);
 	/* "trim auto" marks an application before it has a state. A whole log needs none. */
-	h->stateless = (!rc || rc == -ENODATA) && (g->trim || g->trim_policy != PAXOS_TRIM_AUTO) &&
-		       store_lacks_state(&h->st, &s);
-	if (rc && rc != -ENODATA)
+	h->stateless = readable && (g->trim || g->trim_policy != PAXOS_TRIM_AUTO) &&
+		       trim_lacks_state(&v);
+	if (!readable)
 		helper_complain(h, TROUBLE_FETCH, "read the snapshot");
-	else if (g->needs_snapshot && h->lacked && helper_can_install(h, &s))
+	else if (g->needs_snapshot && h->lacked && helper_can_install(h, trim_covered(&v)))
 		helper_install(h, &s);
 	else if (lacks && h->lacked)
 		helper_fetch_any(h, g->trim, false);
@@ -548,7 +546,7 @@ static void helper_catch_up(struct helper *h)
 		 helper_members(h).lowest <= g->prefix)
 		unlink(path);
 	h->lacked = lacks;
-	if ((!rc || rc == -ENODATA) && !lacks && !h->stateless && !h->wants_since) {
+	if (readable && !lacks && !h->stateless && !h->wants_since) {
 		memset(h->errors, 0, sizeof(h->errors));
 		memset(h->patience, 0, sizeof(h->patience));
 		helper_mended(h, TROUBLE_FETCH);
@@ -639,54 +637,24 @@ static uint64_t helper_unkept_bytes(struct helper *h, bool round)
 	return limit;
 }
 
-/*
- * Get the highest instance up to @to that the position of a service lets the node trim.
- *
- * While a member or a backup needs the node's snapshot, keep the entries after it, as for any other
- * application. If they crowd the log, let the service save again.
- */
-static uint64_t helper_durable_limit(struct helper *h, uint64_t to)
+/* Note since when the trim has waited for a member, and back off. */
+static void helper_note_wait(struct helper *h, const struct trim_plan *plan)
 {
-	const uint64_t saved = store_is_needed(&h->st) ? store_saved(&h->st) : 0;
-	const uint64_t trim = h->st.group.trim, now = now_ms();
+	const bool spares = plan->action == TRIM_WAIT && plan->reason == WHY_BUSY_MEMBER;
+	const bool alone = plan->action == TRIM_RENEW && plan->reason >= WHY_ALONE;
+	const uint64_t now = now_ms();
 
-	if (now < h->second_at)
-		return 0;
-	if (!h->spares_since || now - h->spares_since < BUSY_PATIENCE)
-		to = second_spare_busy(&h->st, to);
-	h->spares_since = to > trim ? 0 : h->spares_since ? : now;
-	if (h->spares_since) {
-		h->alone_since = 0;
-		h->second_at = now_ms() + MIN(LOOK_BUSY + (now - h->spares_since) / 4, LOOK_IDLE);
-		return 0;
-	}
-	if (saved && saved >= trim) {
-		h->alone_since = 0;
-		if (saved == trim && helper_is_crowded(h) && !store_is_saving(&h->st))
-			store_ask_save(&h->st);
-		return MIN(to, saved);
-	}
-	to = second_limit(&h->st, to, &h->second);
-	h->alone_since = to > trim || !helper_is_crowded(h) ? 0 : h->alone_since ? : now;
-	if (!h->alone_since)
-		return to;
-	h->second_at = now_ms() + MIN(LOOK_BUSY + (now - h->alone_since) / 4, ROUND);
-	if (now - h->alone_since >= ASK_QUIET) {
-		nl_errorf(h->st.nl, -ENODATA, SECOND_LACKS, trim);
-		helper_complain(h, TROUBLE_TRIM, "trim the log");
-	}
-	return 0;
-}
-
-static void helper_forget_waits(struct helper *h)
-{
-	h->alone_since = 0;
-	h->spares_since = 0;
+	h->second = plan->second ? : h->second;
+	h->spares_since = spares ? h->spares_since ? : now : 0;
+	h->alone_since = alone ? h->alone_since ? : now : 0;
+	if (spares)
+		h->second_at = now + MIN(LOOK_BUSY + (now - h->spares_since) / 4, LOOK_IDLE);
+	if (alone)
+		h->second_at = now + MIN(LOOK_BUSY + (now - h->alone_since) / 4, ROUND);
 }
 
 /*
- * Trim the log, but never further than the policy allows. If an application makes the snapshots,
- * also never trim above the instance of the application's snapshot, or its durable position.
+ * Get the instance up to which to trim now, if the policy and the node's files allow @limit.
  *
  * "trim auto" trims only a crowded log. The other policies trim at most the oldest quarter of a
  * crowded log. If the log is not crowded, they trim an entry only if both of these conditions hold:
@@ -695,68 +663,69 @@ static void helper_forget_waits(struct helper *h)
  *   time to read it.
  * - All members that are up have the entry. So a member that installs a snapshot still finds the
  *   entries that follow it.
- *
- * If the node waits for the state of its application, trim only a crowded log. A member's snapshot
- * is of no use once the trim point has passed it.
- *
- * The kernel checks that a quorum has the entries that are trimmed. P22
  */
+static uint64_t helper_pace(struct helper *h, uint64_t limit, bool round)
+{
+	const uint64_t before = h->limit;
+	uint64_t to;
+
+	if (round)
+		h->limit = limit;
+	if (limit <= h->st.group.trim || h->st.group.trim_policy == PAXOS_TRIM_AUTO)
+		return limit;
+	to = helper_is_crowded(h) ? helper_oldest(h) : helper_members(h).lowest;
+	return MIN(to, helper_is_crowded(h) ? limit : MIN(limit, before));
+}
+
+static void helper_follow_plan(struct helper *h, const struct trim_view *v, struct snapshot *s,
+			       const struct trim_wish *wish)
+{
+	const struct trim_plan plan = plan_make(&h->st, v, wish, 0);
+	int rc;
+
+	helper_note_wait(h, &plan);
+	if (h->alone_since && now_ms() - h->alone_since >= ASK_QUIET) {
+		plan_explain(&h->st, v, s, &plan);
+		helper_complain(h, TROUBLE_TRIM, "trim the log");
+	}
+	if (plan.action == TRIM_DEMAND && !store_is_saving(&h->st))
+		store_ask_save(&h->st);
+	if (plan.limit <= v->trim)
+		return;
+	rc = plan_prepare(&h->st, s, &plan) ? :
+	     paxosnl_group_trim(h->st.nl, h->st.name, plan.limit, false);
+	if (rc && rc != -EBUSY)
+		helper_complain(h, TROUBLE_TRIM, "trim the log");
+	if (!rc) {
+		h->trimmed_at = now_ms();
+		helper_mended(h, TROUBLE_TRIM);
+	}
+}
+
 static void helper_trim(struct helper *h, bool round)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	const bool crowded = helper_is_crowded(h), by_bytes = g->trim_policy == PAXOS_TRIM_AUTO;
-	uint64_t limit, to = 0;
+	struct trim_wish wish = { .unanswered = !h->answered, .first = h->second };
+	struct trim_view v;
 	struct snapshot s;
-	int rc;
 
 	if (g->trim_policy == PAXOS_TRIM_MANUAL || (by_bytes && !crowded))
 		return helper_mended(h, TROUBLE_TRIM);
 	if (!crowded && !round)
 		return;
+	/* The view must show the registrations up to its decided prefix. P22a */
 	if (application_follow(&h->st, &h->followed))
 		return helper_complain(h, TROUBLE_TRIM, "trim the log");
-	if (!h->answered && store_needs_answers(&h->st))
-		return;
-	limit = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
-	rc = store_find_newest(&h->st, &s);
-	/* A file that cannot be read may be all that shows an application. */
-	if ((rc && rc != -ENODATA) || store_check_mark(&h->st)) {
+	wish.to = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
+	wish.spared = h->spares_since ? now_ms() - h->spares_since : 0;
+	if (store_view(&h->st, &v, &s))
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
-		limit = 0;
-	} else if (limit <= g->trim) {
+	else if (wish.to <= g->trim)
 		helper_mended(h, TROUBLE_TRIM);
-	}
-	if (store_has_application(&h->st, &s))
-		limit = MIN(limit, store_covered(&h->st, &s));
-	if (!crowded && store_lacks_state(&h->st, &s))
-		limit = 0;
-	if (limit > g->trim)
-		to = by_bytes ? limit : crowded ? helper_oldest(h) : helper_members(h).lowest;
-	to = MIN(to, crowded ? limit : MIN(limit, h->limit));
-	if (round)
-		h->limit = limit;
-	if (to > g->trim && s.durable)
-		to = helper_durable_limit(h, to);
-	else
-		helper_forget_waits(h);
-	if (to > g->trim) {
-		/* Another program may replace the snapshot at @to before the trim. */
-		if (!s.durable && (to < s.instance || by_bytes))
-			reader_keep_sessions(&h->st, to);
-		if (s.durable)
-			rc = store_keep_sessions(&h->st, &s, to) ? : store_flush(&h->st);
-		else if (to > s.instance)
-			rc = paxosnl_snapshot_save(h->st.nl, h->st.name, to, NULL, NULL);
-		else
-			rc = store_flush(&h->st);
-		rc = rc ? : paxosnl_group_trim(h->st.nl, h->st.name, to, false);
-		if (rc && rc != -EBUSY)
-			helper_complain(h, TROUBLE_TRIM, "trim the log");
-		if (!rc) {
-			h->trimmed_at = now_ms();
-			helper_mended(h, TROUBLE_TRIM);
-		}
-	}
+	wish.to = helper_pace(h, trim_plan(&v, NULL, &wish).limit, round);
+	if (wish.to <= g->trim || !s.durable || now_ms() >= h->second_at)
+		helper_follow_plan(h, &v, &s, &wish);
 	snapshot_close(&s);
 }
 
@@ -956,7 +925,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	ctl->nl->lock_patience = SAVE_PATIENCE;
 	ctl->print.oneline = true;
 	signal(SIGPIPE, SIG_IGN);
-	listener = sodium_init() < 0 ? -EIO : tcp_listen(name);
+	listener = sodium_init() < 0 ? -EIO : tcp_listen(name, answer_member);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
 			    confine_to_store(h.st.dir) ? : helper_loop(&h, listener, lock);

@@ -1,26 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The answers of a source: a snapshot, the start of its log, or facts about both. */
+/* The answers of a source: a snapshot, or the start of its log. */
 #include <errno.h>
 #include <sys/mman.h>
 
-#include "application.h"
-#include "ask.h"
-#include "auto.h"
 #include "commands.h"
-#include "transfer.h"
+#include "trim/auto.h"
+#include "trim/trim.h"
 
 #define START_TRIES	3	/* a trim may come in between */
-
-/*
- * Open the node's newest snapshot, if any. Returns an error if the directory cannot tell whether
- * there is an application, because the receiver would take an answer without one for the truth.
- */
-static int offer_find(struct store *st, struct snapshot *s)
-{
-	const int rc = store_find_newest(st, s);
-
-	return rc && rc != -ENODATA ? rc : store_check_mark(st);
-}
 
 /* Make a snapshot without a state in memory, at @upto or later; 0 = at the decided prefix. */
 static int offer_make(struct store *st, uint64_t upto, struct snapshot *s)
@@ -52,19 +39,20 @@ static int offer_make(struct store *st, uint64_t upto, struct snapshot *s)
 void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s)
 {
 	uint64_t end = st->group.prefix;
-	int rc = offer_find(st, s);
+	struct trim_view v;
+	int rc = store_view(st, &v, s);
 
 	if (!rc && s->has_state && s->instance < least && least <= end && store_save_is_asked(st) &&
 	    carry_state(st, &end, false) > 0) {
 		snapshot_close(s);
-		rc = offer_find(st, s);
+		rc = store_view(st, &v, s);
 	}
 	/* Without the state, the receiver would believe that there is no application. */
 	if (!rc && s->durable) {
 		snapshot_close(s);
 		rc = store_find(st, s);
 		state = true;
-	} else if (!rc && !store_has_application(st, s)) {
+	} else if (!rc && !trim_has_application(&v)) {
 		snapshot_close(s);
 		rc = state ? -ENODATA : offer_make(st, 0, s);
 	}
@@ -112,7 +100,7 @@ static uint64_t offer_oldest(struct store *st, uint64_t log_size)
 
 	if (log_size >= g->log_size)
 		return g->trim;
-	e.bytes = -(int64_t)auto_crowded(log_size);
+	e.bytes = -(int64_t)trim_crowded(log_size);
 	if (!paxosnl_entry_dump(st->nl, st->name, g->trim + 1, g->prefix, excess_add_cb, &e))
 		paxosnl_entry_dump(st->nl, st->name, g->trim + 1, g->prefix, excess_drop_cb, &e);
 	return e.last;
@@ -130,53 +118,4 @@ void offer_start(struct store *st, uint64_t log_size, struct snapshot *s)
 		if (!start || !offer_make(st, start, s))
 			return;
 	}
-}
-
-/* With @verify, a state counts only if all of it is intact. Returns 0 or a negative errno. */
-int offer_holdings(struct store *st, bool verify, struct holdings *h)
-{
-	struct snapshot s;
-	int rc = offer_find(st, &s), damage = 0;
-
-	if (!rc && verify && s.has_state)
-		damage = snapshot_copy(&s, -1);
-	if (damage && store_unreadable(st, &s, damage) != -EBADMSG)
-		rc = damage;
-	rc = rc ? : store_update(st);
-	*h = (struct holdings){
-		.trim = st->group.trim, .prefix = st->group.prefix,
-		.state = (s.has_state && !damage) || s.durable ? s.instance : 0,
-		.application = store_has_application(st, &s) || store_lacks_state(st, &s),
-		.skipped = store_skipped(st), .copy = store_is_copy(st),
-	};
-	h->durable = demand_service(&s, h->service);
-	h->busy = store_is_busy(st);
-	h->down = h->durable && store_save_is_overdue(st);
-	snapshot_close(&s);
-	return rc;
-}
-
-/*
- * Like offer_holdings(), but a durable position does not count, because the service may have lost
- * its files since. Ask it for a save. Until that is there, @h has no state and is still durable.
- */
-int offer_proof(struct store *st, struct holdings *h)
-{
-	struct snapshot s;
-	int rc = offer_holdings(st, true, h);
-
-	if (rc || !h->durable)
-		return rc;
-	store_note_need(st);
-	rc = store_find(st, &s) ? : !s.has_state || s.instance < st->group.trim ? -ENODATA :
-	     snapshot_copy(&s, -1);
-	if (s.error)
-		store_unreadable(st, &s, rc);
-	h->state = rc ? 0 : s.instance;
-	h->durable = rc;
-	h->down &= h->durable;
-	if (rc)
-		store_ask_save(st);
-	snapshot_close(&s);
-	return 0;
 }

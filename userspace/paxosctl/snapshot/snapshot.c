@@ -9,26 +9,20 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <string.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "application.h"
-#include "ask.h"
 #include "commands.h"
 #include "netlink/nl.h"
 #include "snapshot/snapshot.h"
+#include "trim/trim.h"
 
-/*
- * Print the error, and return its exit code. The errors in the return statement give EXIT_REFUSED
- * even if they come from the library and not from the kernel.
- */
+/* Print the error, and return its exit code. */
 static int snapshot_fail(struct store *st, int error, const char *verb)
 {
 	const int rc = fail_kernel(st->nl, "cannot %s a snapshot of \"%s\"", verb, st->name);
 
-	return error == -ENODATA || error == -EEXIST || error == -EBUSY || error == -ERANGE ||
-	       error == -EBADMSG || error == -EPROTONOSUPPORT ? EXIT_REFUSED : rc;
+	return store_refuses(error) ? EXIT_REFUSED : rc;
 }
 
 static int snapshot_begin(struct ctl *ctl, int argc, char **argv, struct arg *args, size_t count,
@@ -382,160 +376,6 @@ static int snapshot_install(struct ctl *ctl, int argc, char **argv)
 	}
 	snapshot_close(&s);
 	return error ? snapshot_fail(&st, error, "install") : rc;
-}
-
-/* Was a damaged snapshot set aside, and has none replaced it? It may have had a state. */
-bool snapshot_is_damaged(const struct store *st)
-{
-	char path[PATH_MAX];
-
-	return store_is_empty(st) && !access(store_path(st, "damaged", path), F_OK);
-}
-
-/* Without an intact state, the log may be all from which an application can build it again. */
-static int snapshot_check_state(struct store *st, struct snapshot *s)
-{
-	int rc = store_find_newest(st, s);
-
-	if (!rc && s->has_state) {
-		rc = snapshot_copy(s, -1);
-		rc = rc ? store_unreadable(st, s, rc) : 0;
-	}
-	if ((rc && rc != -ENODATA) || store_check_mark(st)) {
-		fail_kernel(st->nl, "cannot trim the log of \"%s\"", st->name);
-		return EXIT_REFUSED;
-	}
-	if (s->durable || store_needs_state(st) ||
-	    !(store_lacks_state(st, s) || snapshot_is_damaged(st)))
-		return EXIT_DONE;
-	fail("the snapshot of \"%s\" is damaged or lacks the state of the application, which may need the log: save a snapshot, or add \"force\"",
-	     st->name);
-	return EXIT_REFUSED;
-}
-
-/*
- * A node without the application may have a copy of its state, which no helper renews under "trim
- * manual". Replace a state below @to by that of a member, or the log could never be trimmed.
- */
-static void snapshot_renew_state(struct store *st, uint64_t to)
-{
-	struct paxosnl_member member;
-	struct holdings h;
-	struct snapshot s;
-	uint32_t node;
-	bool old;
-
-	old = !store_find_newest(st, &s) && s.has_state && s.instance < to;
-	snapshot_close(&s);
-	for (node = 1; old && node <= PAXOS_NODE_MAX; node++)
-		old = paxosnl_member_get(st->nl, st->name, node, &member) ||
-		      member_is_silent(&member) || member.stranger ||
-		      ask_holdings(st, &member, &h) || h.state < to ||
-		      transfer_copy_state(st, &member, to, UINT64_MAX);
-}
-
-/* Like snapshot_cover(), by the position @durable of a service. */
-static int snapshot_cover_durably(struct store *st, struct snapshot *durable, uint64_t to)
-{
-	char service[PAXOSNL_NAME_MAX + 1];
-	uint32_t node = 0;
-	uint64_t limit;
-
-	demand_service(durable, service);
-	limit = second_limit(st, MIN(to, durable->instance), &node);
-	if (to > durable->instance)
-		fail("cannot trim the log of \"%s\": the service \"%s\" has reported its state only up to instance %"
-		     PRIu64 "; run \"paxosctl snapshot save %s\" first", st->name, service,
-		     durable->instance, st->name);
-	else if (limit < to)
-		fail("cannot trim the log of \"%s\": " SECOND_LACKS, st->name,
-		     MAX(limit, st->group.trim));
-	else if (store_keep_sessions(st, durable, to) || store_flush(st))
-		fail_kernel(st->nl, "cannot trim the log of \"%s\"", st->name);
-	else
-		return EXIT_DONE;
-	return EXIT_REFUSED;
-}
-
-/**
- * snapshot_cover - before a trim, make sure that the node's snapshot covers the instances to trim
- * @ctl: the context
- * @name: name of the group
- * @to: last instance to trim
- *
- * Return: an exit code. Instances that are trimmed already need no snapshot.
- */
-int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to)
-{
-	uint64_t followed = 0, carried = to;
-	struct snapshot s;
-	struct store st;
-	bool covered, durable;
-	int rc;
-
-	if (store_init(&st, ctl->nl, name))
-		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
-	/*
-	 * No snapshot can cover an instance that is not decided yet. The kernel also refuses to
-	 * trim such an instance, but do not rely on that. If @to were decided between this check
-	 * and the trim, the kernel would trim @to without a snapshot.
-	 */
-	if (to > st.group.prefix) {
-		fail("cannot trim the log of \"%s\": the last decided instance is lower: instance %"
-		     PRIu64, name, st.group.prefix);
-		return EXIT_REFUSED;
-	}
-	if (to <= st.group.trim)
-		return EXIT_DONE;
-	if (application_follow(&st, &followed) || carry_state(&st, &carried, false) < 0) {
-		fail_kernel(ctl->nl, "cannot trim the log of \"%s\"", name);
-		return EXIT_REFUSED;
-	}
-	snapshot_renew_state(&st, to);
-	rc = snapshot_check_state(&st, &s);
-	covered = store_covered(&st, &s) >= to;
-	durable = s.durable;
-	if (!rc && durable)
-		rc = snapshot_cover_durably(&st, &s, to);
-	else if (!rc && to < s.instance)
-		reader_keep_sessions(&st, to);
-	snapshot_close(&s);
-	if (rc || durable)
-		return rc;
-	if (!covered && store_needs_state(&st)) {
-		fail("no snapshot of \"%s\" covers instance %" PRIu64, name, to);
-		return EXIT_REFUSED;
-	}
-	rc = covered ? -EEXIST : paxosnl_snapshot_save(ctl->nl, name, to, NULL, NULL);
-	/* Another program has saved the snapshot, and may not have flushed the directory yet. */
-	if (rc == -EEXIST)
-		rc = store_flush(&st) ? -EIO : 0;
-	return rc ? snapshot_fail(&st, rc, "save") : EXIT_DONE;
-}
-
-/**
- * snapshot_is_missing - check whether this node lacks a snapshot for its trimmed instances
- * @ctl: the context
- * @name: name of the group
- *
- * A group with the trim policy "manual" is not checked.
- *
- * Return: true if the snapshot is missing; false if it is not missing, or if the check fails.
- */
-bool snapshot_is_missing(struct ctl *ctl, const char *name)
-{
-	struct snapshot s;
-	struct store st;
-	bool missing;
-	int rc;
-
-	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
-		return false;
-	rc = store_find_newest(&st, &s);
-	missing = (!rc || rc == -ENODATA) &&
-		  (store_lacks_state(&st, &s) ? 0 : store_covered(&st, &s)) < st.group.trim;
-	snapshot_close(&s);
-	return missing;
 }
 
 static const struct command commands[] = {

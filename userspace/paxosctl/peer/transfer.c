@@ -16,11 +16,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/time.h>
 #include <unistd.h>
 
-#include "application.h"
-#include "ask.h"
 #include "transfer.h"
 #include "util/progress.h"
 
@@ -28,46 +25,9 @@
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
 
-/* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
-#define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
-#define WANT_HOLDINGS	3	/* what does it have? @least: an enum scrutiny */
-#define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
-#define WANT_MOVE	5	/* take the receiver's new address */
-
-/* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
-#define LASTING_NO	UINT64_MAX
-
-/* In WANT_ANSWER, the bits above the enum asking have the receiver's store_retired(). */
-#define ASKING_BITS	2
-
-/* Added to the source's store_retired(), which is the answer if the receiver's is lower. */
-#define RETIRED_BIAS	0x8000000000000000ull
-
-/* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
-#define LEAST_BIAS	0x8000000000000000ull
-
-#define VERIFY_S	120		/* for the source to read its whole snapshot */
-
 /* Further waits of 10 s for the source to make a snapshot of a large log. */
 #define PATIENCE_START	11
 #define PATIENCE_MAX	119
-
-/* Signs of life, see transfer_sign(). Each must fall into another wait of the receiver. */
-#define SIGNS		4
-#define SIGN_FIRST_MS	7000
-#define SIGN_NEXT_MS	10000
-
-/* In place of an index's length: a &struct transfer_holdings or a move follows. */
-#define HAS_HOLDINGS	UINT64_MAX
-
-/*
- * The receiver asks for a snapshot whose instance is @least or higher. If @state is 1, the snapshot
- * must have an application's state.
- */
-struct transfer_want {
-	uint64_t least;
-	uint64_t state;
-};
 
 /* See &struct holdings. */
 struct transfer_holdings {
@@ -143,7 +103,7 @@ static void transfer_tag(struct transfer *t, bool from_source, const void *bytes
 }
 
 /* Send a message, whose first @sent bytes are on their way already. */
-static int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent)
+int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent)
 {
 	uint8_t tag[TRANSFER_TAG];
 
@@ -152,7 +112,7 @@ static int transfer_put_rest(struct transfer *t, const void *bytes, size_t lengt
 	       transfer_write(t, tag, sizeof(tag), 0);
 }
 
-static int transfer_put(struct transfer *t, const void *bytes, size_t length)
+int transfer_put(struct transfer *t, const void *bytes, size_t length)
 {
 	return transfer_put_rest(t, bytes, length, 0);
 }
@@ -167,61 +127,25 @@ static int transfer_check(struct transfer *t, const void *bytes, size_t length)
 	return rc ? : crypto_verify_16(tag, expected) ? -EKEYREJECTED : 0;
 }
 
-static int transfer_get(struct transfer *t, void *bytes, size_t length)
+int transfer_get(struct transfer *t, void *bytes, size_t length)
 {
 	return transfer_read(t, bytes, length) ? : transfer_check(t, bytes, length);
 }
 
-/* A node that merely waits for a state under "trim keep" must not make the members wait too. */
-static int transfer_answer(struct transfer *t, struct store *st, uint64_t least)
-{
-	const bool searches = st->group.trim_policy == PAXOS_TRIM_AUTO && st->group.has_identity;
-	const uint64_t asking = least % (1 << ASKING_BITS), retired = least >> ASKING_BITS;
-	struct holdings h;
-	uint64_t answer;
-	const int rc = (searches ? retire_node(st, retired) : 0) ? : offer_holdings(st, false, &h);
-
-	if (rc)
-		return rc;
-	if (searches && asking != ASK_ONCE && store_retired(st) > retired) {
-		answer = htobe64(RETIRED_BIAS + store_retired(st));
-		return transfer_put(t, &answer, sizeof(answer));
-	}
-	if (searches && asking == ASK_TELLING)
-		store_note_application(st);
-	answer = htobe64(h.state || store_needs_state(st));
-	if (!answer && searches && asking == ASK_LASTING)
-		answer = LASTING_NO;
-	return transfer_put(t, &answer, sizeof(answer));
-}
-
-static int transfer_tell_holdings(struct transfer *t, struct store *st, uint64_t how)
+int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 {
 	const uint64_t length = HAS_HOLDINGS;
-	struct holdings h;
-	const int rc = how == HOLDINGS_PROVEN ? offer_proof(st, &h) :
-		       offer_holdings(st, how == HOLDINGS_VERIFIED, &h);
 	struct transfer_holdings w = {
-		htobe64(h.trim), htobe64(h.prefix), htobe64(h.state), htobe64(h.application),
-		htobe64(h.skipped), htobe64(h.copy), htobe64(h.durable), htobe64(h.down),
-		htobe64(h.busy),
+		htobe64(h->trim), htobe64(h->prefix), htobe64(h->state), htobe64(h->application),
+		htobe64(h->skipped), htobe64(h->copy), htobe64(h->durable), htobe64(h->down),
+		htobe64(h->busy),
 	};
 
-	memcpy(w.service, h.service, strlen(h.service));
-	return rc ? : transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
+	memcpy(w.service, h->service, strlen(h->service));
+	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
 }
 
-static int transfer_take_move(struct transfer *t, struct store *st)
-{
-	const uint64_t length = HAS_HOLDINGS;
-	struct transfer_moved answer;
-	struct transfer_move move;
-
-	return transfer_put(t, &length, sizeof(length)) ? : transfer_get(t, &move, sizeof(move)) ? :
-	       moved_answer(st, t->fd, &move, &answer) ? : transfer_put(t, &answer, sizeof(answer));
-}
-
-static int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
+int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
 	struct transfer_request request;
@@ -245,60 +169,17 @@ static int transfer_send_blocks(struct transfer *t, struct store *st, struct sna
 	return rc;
 }
 
-static struct {
-	int fd;
-	uint64_t due;
-	volatile sig_atomic_t sent;
-} signs;
-
 /*
- * Making a snapshot reads the whole log, and a receiver of any release gives up after 10 s without
- * a byte. The index's length begins with four zeros, so send those meanwhile, one by one.
- */
-static void transfer_sign(int number)
-{
-	const int error = errno;
-
-	(void)number;
-	if (signs.sent < SIGNS && now_ms() >= signs.due + (uint64_t)signs.sent * SIGN_NEXT_MS &&
-	    send(signs.fd, "", 1, MSG_NOSIGNAL | MSG_DONTWAIT) == 1)
-		signs.sent++;
-	errno = error;
-}
-
-/* The timer counts CPU time. So it interrupts no system call, and a source that hangs is silent. */
-static int transfer_offer(struct transfer *t, struct store *st, const struct transfer_want *want,
-			  struct snapshot *s)
-{
-	const struct sigaction action = { .sa_handler = transfer_sign, .sa_flags = SA_RESTART };
-	const struct itimerval often = { { 0, 10000 }, { 0, 10000 } };
-	uint64_t length;
-
-	signs = (typeof(signs)){ t->fd, now_ms() + SIGN_FIRST_MS };
-	sigaction(SIGVTALRM, &action, NULL);
-	setitimer(ITIMER_VIRTUAL, &often, NULL);
-	if (be64toh(want->state) == WANT_START)
-		offer_start(st, be64toh(want->least) - LEAST_BIAS, s);
-	else
-		offer_snapshot(st, be64toh(want->least), want->state, s);
-	signal(SIGVTALRM, SIG_IGN);
-	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ 0 }, NULL);
-	length = htobe64(s->index_length);
-	return transfer_put_rest(t, &length, sizeof(length), (size_t)signs.sent);
-}
-
-/*
- * Answer a receiver. The caller has read the receiver's first message, @hello, but has not read the
- * tag of that message.
+ * Get the question of a receiver. The caller has read the receiver's first message, @hello, but has
+ * not read the tag of that message.
  *
  * The key for that tag is derived from the group's key and the receiver's nonce. So a host without
  * the group's key cannot make a valid tag, and gets no answer. A host that replays a recorded hello
  * gets this node's nonce, but nothing more.
  */
-int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello)
+int transfer_accept(struct transfer *t, struct store *st, const struct transfer_hello *hello,
+		    struct transfer_want *want)
 {
-	struct transfer_want want;
-	struct snapshot s;
 	int rc;
 
 	if (memcmp(hello->magic, SNAPSHOT_MAGIC, sizeof(hello->magic)))
@@ -314,27 +195,15 @@ int transfer_serve(struct transfer *t, struct store *st, const struct transfer_h
 	randombytes_buf(t->key.nonces[1], sizeof(hello->nonce));
 	rc = base_derive_key(st->nl, st->name, &t->key) ? :
 	     transfer_put(t, t->key.nonces[1], sizeof(hello->nonce)) ? :
-	     transfer_get(t, &want, sizeof(want));
+	     transfer_get(t, want, sizeof(*want));
 	if (rc)
 		return rc;
 	/* The receiver has proved that it has the key, so cancel the alarm from tcp_serve(). */
 	alarm(0);
-	if (be64toh(want.state) == WANT_HOLDINGS)
-		return transfer_tell_holdings(t, st, be64toh(want.least));
-	if (be64toh(want.state) == WANT_MOVE)
-		return transfer_take_move(t, st);
-	if (t->stranger)
-		return -EPERM;
-	if (be64toh(want.state) == WANT_ANSWER)
-		return transfer_answer(t, st, be64toh(want.least));
-	rc = transfer_offer(t, st, &want, &s);
-	if (!rc && s.index_length)
-		rc = transfer_put(t, s.index, s.index_length) ? : transfer_send_blocks(t, st, &s);
-	snapshot_close(&s);
-	return rc;
+	return 0;
 }
 
-static int transfer_greet(struct transfer *t, struct store *st)
+int transfer_greet(struct transfer *t, struct store *st)
 {
 	struct transfer_hello hello = { .group = htobe32(st->group.id) };
 	int rc;
@@ -344,35 +213,18 @@ static int transfer_greet(struct transfer *t, struct store *st)
 	memcpy(t->key.nonces[0], hello.nonce, sizeof(hello.nonce));
 	rc = base_derive_key(st->nl, st->name, &t->key);
 	hello.key_id = htobe32(t->key.id);
-	return rc ? : transfer_put(t, &hello, sizeof(hello)) ? :
-	       transfer_read(t, t->key.nonces[1], sizeof(hello.nonce)) ? :
-	       base_derive_key(st->nl, st->name, &t->key) ? :
-	       transfer_check(t, t->key.nonces[1], sizeof(hello.nonce));
+	return rc ? : transfer_put(t, &hello, sizeof(hello));
 }
 
-/* Send @least and @state as a &struct transfer_want, and get the number that answers it. */
-static int transfer_want(struct transfer *t, uint64_t least, uint64_t state, uint64_t *answer)
+/* Read the source's reply to transfer_greet(), and send a &struct transfer_want. */
+int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t state)
 {
 	const struct transfer_want want = { htobe64(least), htobe64(state) };
 
-	return transfer_put(t, &want, sizeof(want)) ? : transfer_get(t, answer, sizeof(*answer));
-}
-
-/*
- * Like transfer_want(), for a snapshot that the source may have to make. A silent source may also
- * hang, so the first wait is short, and the other members get their turn before a longer one.
- */
-static int transfer_await(struct transfer *t, uint64_t least, uint64_t state, uint64_t *length)
-{
-	int rc;
-
-	t->spare = t->patience;
-	rc = transfer_want(t, least, state, length);
-	t->spare = 0;
-	if (rc != -ETIMEDOUT)
-		return rc;
-	t->patience = MIN(2 * t->patience + 1, PATIENCE_MAX);
-	return -ETIME;
+	return transfer_read(t, t->key.nonces[1], sizeof(t->key.nonces[1])) ? :
+	       base_derive_key(st->nl, st->name, &t->key) ? :
+	       transfer_check(t, t->key.nonces[1], sizeof(t->key.nonces[1])) ? :
+	       transfer_put(t, &want, sizeof(want));
 }
 
 /* @length is as the source has sent it. */
@@ -388,39 +240,53 @@ static int transfer_get_index(struct transfer *t, uint64_t length, struct snapsh
 }
 
 /*
+ * Get the index of a snapshot that the source may have to make. A silent source may also hang, so
+ * the first wait is short, and the other members get their turn before a longer one.
+ */
+static int transfer_await(struct transfer *t, struct store *st, uint64_t least, uint64_t state,
+			  struct snapshot *s)
+{
+	int rc = transfer_greet(t, st) ? : transfer_want(t, st, least, state);
+	uint64_t length;
+
+	*s = (struct snapshot){ .fd = -1 };
+	if (rc)
+		return rc;
+	t->spare = t->patience;
+	rc = transfer_get(t, &length, sizeof(length));
+	t->spare = 0;
+	if (rc != -ETIMEDOUT)
+		return rc ? : transfer_get_index(t, length, s);
+	t->patience = MIN(2 * t->patience + 1, PATIENCE_MAX);
+	return -ETIME;
+}
+
+/*
  * Ask for a snapshot whose instance is @least or higher, and get the snapshot's index. Returns
  * -ENODATA if the source has no such snapshot. The caller closes @s, also after an error.
  */
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s)
 {
-	uint64_t length;
-	bool state;
+	struct trim_view v;
 
-	store_find_newest(st, s);
-	state = t->needs_state || store_has_application(st, s);
-	snapshot_close(s);
-	return transfer_greet(t, st) ? : transfer_await(t, least, state, &length) ? :
-	       transfer_get_index(t, length, s);
+	store_view(st, &v, NULL);
+	return transfer_await(t, st, least, t->needs_state || trim_has_application(&v), s);
 }
 
 /* Like transfer_ask(), for the earliest snapshot after which the source's entries fit this node. */
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 {
-	uint64_t length;
-
-	*s = (struct snapshot){ .fd = -1 };
 	/* After a failure, the node would begin without the older entries. */
 	t->patience = PATIENCE_START;
-	return transfer_greet(t, st) ? :
-	       transfer_await(t, LEAST_BIAS + st->group.log_size, WANT_START, &length) ? :
-	       transfer_get_index(t, length, s);
+	return transfer_await(t, st, LEAST_BIAS + st->group.log_size, WANT_START, s);
 }
 
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer)
 {
 	uint64_t length;
-	const int rc = transfer_greet(t, st) ? : transfer_want(t, LEAST_BIAS, WANT_MOVE, &length);
+	const int rc = transfer_greet(t, st) ? : transfer_want(t, st, LEAST_BIAS, WANT_MOVE) ? :
+		       transfer_get(t, &length, sizeof(length));
 
 	if (rc || length != HAS_HOLDINGS)
 		return rc ? : -EOPNOTSUPP;
@@ -443,20 +309,14 @@ static int transfer_guess_holdings(struct transfer *t, uint64_t length, struct h
 }
 
 /* Fields that the source does not tell stay as they are. */
-int transfer_ask_holdings(struct transfer *t, struct store *st, enum scrutiny how,
-			  struct holdings *h)
+int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 {
-	const bool verify = how != HOLDINGS_QUICK;
-	const struct timeval silent = { VERIFY_S, 0 };
 	struct transfer_holdings w;
-	int rc = transfer_greet(t, st);
 	uint64_t length;
+	int rc = transfer_get(t, &length, sizeof(length));
 
-	if (verify)
-		setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
-	rc = rc ? : transfer_want(t, verify ? how : LEAST_BIAS, WANT_HOLDINGS, &length);
 	if (!rc && length != HAS_HOLDINGS)
-		return verify ? transfer_guess_holdings(t, length, h) : -EOPNOTSUPP;
+		return quick ? -EOPNOTSUPP : transfer_guess_holdings(t, length, h);
 	rc = rc ? : transfer_get(t, &w, sizeof(w));
 	if (rc)
 		return rc;
@@ -466,22 +326,6 @@ int transfer_ask_holdings(struct transfer *t, struct store *st, enum scrutiny ho
 	};
 	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
 	return 0;
-}
-
-/*
- * Does the source know of an application? Returns an enum knowing or a negative errno. An earlier
- * release answers with an index's length.
- */
-int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking,
-			       uint64_t retired)
-{
-	const uint64_t least = retired << ASKING_BITS | asking;
-	uint64_t answer;
-	const int rc = transfer_greet(t, st) ? : transfer_want(t, least, WANT_ANSWER, &answer);
-
-	if (!rc && answer != LASTING_NO && be64toh(answer) > RETIRED_BIAS)
-		return retire_node(st, be64toh(answer) - RETIRED_BIAS) ? : -EAGAIN;
-	return rc ? : answer == LASTING_NO ? KNOWS_NONE_YET : answer ? KNOWS_ONE : KNOWS_NONE;
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */

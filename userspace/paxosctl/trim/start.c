@@ -5,10 +5,9 @@
  * at the lowest trim point of the members, installs those, and lets the kernel fetch the entries.
  */
 #include <errno.h>
-#include <stdlib.h>
 #include <unistd.h>
 
-#include "transfer.h"
+#include "trim.h"
 
 #define START_PATIENCE	10000	/* ms for which a member that keeps more is asked again */
 
@@ -18,35 +17,21 @@
  */
 #define START_TRIES	3
 
-/**
- * struct keepers - the members that are up and have entries between two instances
- * @after: the lower instance
- * @before: the higher one
- * @member: these members
- * @count: their number
- */
-struct keepers {
-	uint64_t after;
-	uint64_t before;
-	struct paxosnl_member member[PAXOS_NODE_MAX];
-	size_t count;
-};
-
-static int keeper_cb(const struct paxosnl_member *member, void *data)
+/* Take the member out of @sv->up whose log begins first between two instances, NULL = none. */
+static const struct paxosnl_member *start_next(struct survey *sv, uint64_t after, uint64_t before)
 {
-	struct keepers *k = data;
+	const struct paxosnl_member *m, *best = NULL;
+	uint32_t i;
 
-	if (!member_is_silent(member) && !member->stranger && k->count < PAXOS_NODE_MAX &&
-	    member->trim > k->after && member->trim < k->before && member->trim < member->prefix)
-		k->member[k->count++] = *member;
-	return 0;
-}
-
-static int keeper_compare(const void *a, const void *b)
-{
-	const struct paxosnl_member *first = a, *second = b;
-
-	return (first->trim > second->trim) - (first->trim < second->trim);
+	for_each_index(i, sv->up) {
+		m = &sv->member[i];
+		if (m->trim > after && m->trim < m->prefix &&
+		    m->trim < (best ? best->trim : before))
+			best = m;
+	}
+	if (best)
+		sv->up &= ~(1ull << (best->node - 1));
+	return best;
 }
 
 /* Returns -ENODATA if the member has no start below the instance @before. */
@@ -81,21 +66,21 @@ static int start_fetch(struct store *st, const struct paxosnl_member *member, ui
  */
 int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s)
 {
-	struct keepers k = { .after = st->group.prefix, .before = before };
+	const uint64_t after = st->group.prefix;
 	uint64_t unknown = UINT64_MAX;
 	const struct paxosnl_member *m;
 	char path[PATH_MAX];
 	int rc = -ENODATA;
+	struct survey sv;
 
 	*s = (struct snapshot){ .fd = -1 };
 	if (start->tries >= START_TRIES)
 		return -ENODATA;
-	if (paxosnl_member_dump(st->nl, st->name, keeper_cb, &k))
+	if (survey_begin(&sv, st))
 		return -EAGAIN;
-	qsort(k.member, k.count, sizeof(*m), keeper_compare);
 	start->since = start->since ? : now_ms();
 	/* @unknown is the trim point of a member that may yet answer. */
-	for (m = k.member; rc && m < k.member + k.count && m->trim <= unknown; m++) {
+	while (rc && (m = start_next(&sv, after, before)) && m->trim <= unknown) {
 		rc = start_fetch(st, m, before, s);
 		if (rc && rc != -ENODATA && now_ms() - start->since < START_PATIENCE)
 			unknown = m->trim;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Questions to the helpers of other hosts, before a command deletes or founds something. */
+/* Questions to the helpers of other hosts. */
 #include <endian.h>
 #include <errno.h>
 #include <poll.h>
@@ -14,8 +14,17 @@
 #define PRESENCE_MS	3500	/* longest wait for all hosts, in which a SYN is repeated twice */
 #define PRESENCE_TRIES	3	/* a helper that is busy with other strangers closes, too */
 #define PRESENCE_PAUSE	150	/* ms after which such a helper has made room */
-#define CONNECT_S	3
-#define DEMAND_PAUSE	200	/* ms between two requests for a state that is being saved */
+
+/* Seconds for each step of a question. The helper trims nothing meanwhile. */
+#define SEARCH_S	2
+#define HOLDINGS_S	3
+#define VERIFY_S	120	/* for the source to read its whole snapshot */
+
+struct call {
+	struct transfer t;
+	enum { CONNECTING, GREETING, ASKING, ENDED } step;
+	uint64_t due;
+};
 
 /*
  * Go on with a connection that poll() has reported. Returns true if it has ended. With the group
@@ -55,7 +64,7 @@ static void presence_round(const struct tcp_caller *from, uint32_t group_id,
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
 		p[i] = (struct pollfd){ .fd = -EBADF, .events = POLLOUT };
-		if (member[i].node && answer[i] == those)
+		if (answer[i] == those && member[i].node)
 			p[i].fd = tcp_connect_begin(from, &member[i].address);
 		/* This process may not mark its packets as the group does, or lacks resources. */
 		if (p[i].fd == -EPERM || p[i].fd == -EMFILE || p[i].fd == -ENFILE ||
@@ -105,57 +114,97 @@ void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
 	}
 }
 
-uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX])
+uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX],
+		    uint64_t whom)
 {
-	enum presence answer[PAXOS_NODE_MAX] = { PRESENCE_SILENT };
+	enum presence answer[PAXOS_NODE_MAX];
 	uint64_t closed = 0;
-	int i;
+	uint32_t i;
 
-	presence_round(&(struct tcp_caller){ st }, 0, member, answer, PRESENCE_SILENT);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
-		closed |= (uint64_t)(member[i].node && answer[i] == PRESENCE_SILENT) << i;
+		answer[i] = whom >> i & 1 ? PRESENCE_SILENT : PRESENCE_NONE;
+	presence_round(&(struct tcp_caller){ st }, 0, member, answer, PRESENCE_SILENT);
+	for_each_index(i, whom)
+		closed |= (uint64_t)(answer[i] == PRESENCE_SILENT) << i;
 	return closed;
 }
 
-static int holdings_get(struct store *st, const struct paxosnl_member *member, enum scrutiny how,
-			struct holdings *h)
+static int call_patience(const struct call *c, uint64_t want, uint64_t least)
 {
-	struct transfer t = { tcp_connect(st->nl, st->name, &member->address, CONNECT_S) };
-	int rc;
-
-	if (t.fd < 0)
-		return t.fd;
-	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
-	rc = transfer_ask_holdings(&t, st, how, h);
-	close(t.fd);
-	return rc;
+	if (want == WANT_ANSWER)
+		return SEARCH_S;
+	return c->step == ASKING && least != HOLDINGS_QUICK ? VERIFY_S : HOLDINGS_S;
 }
 
-int ask_holdings(struct store *st, const struct paxosnl_member *member, struct holdings *h)
+/* The source sends each message in one piece, so a step that poll() has allowed does not wait. */
+static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t least,
+		     struct reply *r)
 {
-	return holdings_get(st, member, HOLDINGS_VERIFIED, h);
-}
+	const int patience = call_patience(c, want, least);
 
-int ask_holdings_quickly(struct store *st, const struct paxosnl_member *member, struct holdings *h)
-{
-	return holdings_get(st, member, HOLDINGS_QUICK, h);
-}
-
-int ask_proof(struct store *st, const struct paxosnl_member *member, struct holdings *h)
-{
-	int rc;
-
-	for (;;) {
-		rc = member ? holdings_get(st, member, HOLDINGS_PROVEN, h) : offer_proof(st, h);
-		if (rc || !h->durable || stop_asked())
-			return rc;
-		if (h->down)
-			break;
-		poll(NULL, 0, DEMAND_PAUSE);
+	switch (c->step++) {
+	case CONNECTING:
+		return tcp_connect_end(c->t.fd, patience) ? : transfer_greet(&c->t, st);
+	case GREETING:
+		return transfer_want(&c->t, st, least, want);
+	default:
+		if (want == WANT_HOLDINGS)
+			return transfer_get_holdings(&c->t, least == HOLDINGS_QUICK, &r->has);
+		return transfer_get(&c->t, &r->number, sizeof(r->number));
 	}
-	fail("warning: node %u does not count: " SERVICE_IS_DOWN,
-	     member ? member->node : st->group.node, h->service);
-	return 0;
+}
+
+/* Wait for each answer, because a source reports a connection that ends early as its trouble. */
+void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t whom, uint64_t want,
+	     uint64_t least, struct reply *reply)
+{
+	struct call call[PAXOS_NODE_MAX], *c;
+	struct pollfd p[PAXOS_NODE_MAX];
+	uint64_t now, due;
+	uint32_t i, n;
+
+	for_each_index(i, whom) {
+		const int fd = tcp_connect_begin(&(struct tcp_caller){ st }, &member[i].address);
+
+		call[i] = (struct call){ .t.fd = fd };
+		reply[i] = (struct reply){ MIN(fd, 0), 0, { member[i].trim, member[i].prefix } };
+		whom &= ~((uint64_t)(fd < 0) << i);
+	}
+	while (whom) {
+		now = now_ms();
+		due = UINT64_MAX;
+		n = 0;
+		for_each_index(i, whom) {
+			c = &call[i];
+			c->due = c->due ? : now + 1000 * (uint64_t)call_patience(c, want, least);
+			due = MIN(due, MAX(c->due, now));
+			p[n++] = (struct pollfd){ c->t.fd, c->step ? POLLIN : POLLOUT };
+		}
+		poll(p, n, (int)(due - now));
+		n = 0;
+		for_each_index(i, whom) {
+			c = &call[i];
+			if (p[n++].revents) {
+				reply[i].error = call_step(c, st, want, least, &reply[i]);
+				c->due = 0;
+			} else if (now >= c->due || stop_asked()) {
+				reply[i].error = stop_asked() ? -EINTR : -ETIMEDOUT;
+			}
+			if (reply[i].error || c->step == ENDED) {
+				close(c->t.fd);
+				whom &= ~(1ull << i);
+			}
+		}
+	}
+}
+
+int ask_one(struct store *st, const struct paxosnl_member *member, uint64_t how, struct holdings *h)
+{
+	struct reply reply;
+
+	ask_all(st, member, 1, WANT_HOLDINGS, how, &reply);
+	*h = reply.has;
+	return reply.error;
 }
 
 /* The helper may be writing "partial", so use another file. */
@@ -192,7 +241,7 @@ int transfer_copy_state(struct store *st, const struct paxosnl_member *member, u
 	int rc;
 
 	while ((rc = copy_state(st, member, least, most)) == -ENODATA && !stop_asked() &&
-	       !ask_holdings_quickly(st, member, &h) && h.durable &&
+	       !ask_one(st, member, HOLDINGS_QUICK, &h) && h.durable &&
 	       h.prefix >= MAX(least, st->group.trim)) {
 		if (h.down) {
 			fail("cannot get the state from node %u: " SERVICE_IS_DOWN, member->node,

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands.h"
+#include "trim.h"
 
 #define DEMAND_LOOK	20	/* ms */
 #define DEMAND_PATIENCE	10000	/* ms in all that the service may spend without saving */

@@ -9,9 +9,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "application.h"
 #include "driver/reader.h"
 #include "netlink/watch.h"
+#include "trim.h"
 
 /**
  * struct carry - a snapshot on its way to a later instance

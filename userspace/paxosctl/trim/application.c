@@ -5,9 +5,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "application.h"
 #include "driver/reader.h"
 #include "netlink/watch.h"
+#include "trim.h"
 
 #define SHOWN_MAX		100	/* characters of a name */
 #define REGISTER_PATIENCE	500	/* ms; the helper trims nothing meanwhile */

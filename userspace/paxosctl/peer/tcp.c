@@ -75,6 +75,8 @@ struct tcp_servers {
 	} each[TCP_SERVERS];
 };
 
+static tcp_answer tcp_answerer;
+
 static void tcp_set(int fd, int level, int option, int value)
 {
 	setsockopt(fd, level, option, &value, sizeof(value));
@@ -147,18 +149,24 @@ static int tcp_bind_as_node(struct paxosnl *nl, const char *name)
 	return tcp_bind(&group.local, 0, &path);
 }
 
+static void tcp_set_patience(int fd, int patience)
+{
+	const struct timeval silent = { patience ? : TCP_SILENT_S, 0 };
+
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
+	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &silent, sizeof(silent));
+}
+
 /* Returns a socket that waits @patience seconds for the source, 0 = the default. */
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience)
 {
 	const union tcp_address remote = tcp_address(to, to->port);
-	const struct timeval silent = { patience ? : TCP_SILENT_S, 0 };
 	const int fd = sandbox_root() ? local_connect(nl, name, to) : tcp_bind_as_node(nl, name);
 
 	if (fd < 0)
 		return fd;
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &silent, sizeof(silent));
-	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &silent, sizeof(silent));
+	tcp_set_patience(fd, patience);
 	return !sandbox_root() && connect(fd, &remote.any, sizeof(remote)) ? tcp_fail(fd) : fd;
 }
 
@@ -196,6 +204,17 @@ int tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_addres
 		return fd;
 	fcntl(fd, F_SETFL, O_NONBLOCK);
 	return connect(fd, &remote.any, sizeof(remote)) && errno != EINPROGRESS ? tcp_fail(fd) : fd;
+}
+
+/* The socket of tcp_connect_begin() is writable. Make it like that of tcp_connect(). */
+int tcp_connect_end(int fd, int patience)
+{
+	int error = 0;
+
+	getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) });
+	fcntl(fd, F_SETFL, 0);
+	tcp_set_patience(fd, patience);
+	return -error;
 }
 
 static int tcp_member_cb(const struct paxosnl_member *member, void *data)
@@ -288,7 +307,7 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 	if ((t.stranger && !(tcp_find_group(nl, peer) && peer->runs)) || !tcp_adopt(fd, nl, peer) ||
 	    store_init(&st, nl, peer->group) || confine_to_store(st.dir))
 		return EXIT_REFUSED;
-	rc = transfer_serve(&t, &st, &hello);
+	rc = tcp_answerer(&t, &st, &hello);
 	/* Strangers must not fill the service's log. */
 	if (t.stranger)
 		return rc ? EXIT_REFUSED : EXIT_DONE;
@@ -454,10 +473,11 @@ static int tcp_run_listener(const char *name)
 }
 
 /* Start a process that serves snapshots. Returns its id or a negative errno. */
-int tcp_listen(const char *group)
+int tcp_listen(const char *group, tcp_answer answer)
 {
 	const pid_t child = tcp_fork();
 
+	tcp_answerer = answer;
 	if (!child)
 		_exit(tcp_run_listener(group));
 	return child < 0 ? -errno : child;

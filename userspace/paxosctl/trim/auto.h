@@ -36,16 +36,9 @@ struct search {
 	uint64_t until;
 };
 
-/* A log of @log_size bytes is crowded if it uses more than this. */
-static inline uint64_t auto_crowded(uint64_t log_size)
-{
-	return log_size / 8 * 5;
-}
-
 uint64_t auto_cost(uint32_t length);
 uint64_t auto_unkept(struct eighths *e, const struct store *st);
 uint32_t auto_find_application(struct store *st);
-void auto_tell_retirement(struct store *st);
 bool auto_search(struct search *search, struct store *st, bool idle);
 
 #endif /* PAXOSCTL_AUTO_H */

@@ -3,22 +3,7 @@
 #include <errno.h>
 #include <poll.h>
 
-#include "ask.h"
-#include "commands.h"
-
-struct up {
-	struct paxosnl_member member[PAXOS_NODE_MAX];
-	size_t count;
-};
-
-static int up_cb(const struct paxosnl_member *member, void *data)
-{
-	struct up *up = data;
-
-	if (!member_is_silent(member) && !member->stranger && up->count < PAXOS_NODE_MAX)
-		up->member[up->count++] = *member;
-	return 0;
-}
+#include "trim.h"
 
 /* What does a member with @h offer to a node whose own state is @missing, too old, or fine? */
 static enum state_loss loss_with(const struct store *st, bool missing, const struct holdings *h)
@@ -32,20 +17,11 @@ static enum state_loss loss_with(const struct store *st, bool missing, const str
 	return h->state >= h->trim ? STATE_FINE : STATE_ALONE;
 }
 
-/* A helper of 0.2 answers only the slow question, which is worth it only if the node is @stuck. */
-static int loss_ask(struct store *st, const struct paxosnl_member *m, bool stuck,
-		    struct holdings *h)
-{
-	const int rc = ask_holdings_quickly(st, m, h);
-
-	return rc == -EOPNOTSUPP && stuck ? ask_holdings(st, m, h) : rc;
-}
-
-/* The node has trimmed beyond its state @s by the position of a service, which has lost it. */
-static bool state_is_outrun(struct store *st, const struct snapshot *s)
+/* The node has trimmed beyond its state by the position of a service, which has lost it. */
+static bool state_is_outrun(struct store *st, const struct trim_view *v)
 {
 	struct snapshot sessions = { .fd = -1 };
-	const bool outrun = s->instance < st->group.trim && !store_find_sessions(st, &sessions);
+	const bool outrun = v->instance < v->trim && !store_find_sessions(st, &sessions);
 
 	snapshot_close(&sessions);
 	return outrun;
@@ -54,31 +30,32 @@ static bool state_is_outrun(struct store *st, const struct snapshot *s)
 enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node)
 {
 	enum state_loss loss, best = STATE_NOWHERE;
-	struct up up = { .count = 0 };
-	const struct paxosnl_member *m;
-	struct holdings h;
-	struct snapshot s;
-	const int rc = store_find_newest(st, &s);
-	const bool has_state = s.has_state || s.durable;
-	const bool missing = (!rc || rc == -ENODATA) && st->group.trim &&
-			     !st->group.needs_snapshot &&
-			     (has_state ? state_is_outrun(st, &s) :
-					  store_lacks_state(st, &s) || store_needs_state(st));
+	struct trim_view v;
+	struct survey sv;
+	bool missing;
+	uint32_t i;
 
-	snapshot_close(&s);
+	store_view(st, &v, NULL);
+	missing = v.file != FILE_UNREADABLE && v.trim && !st->group.needs_snapshot &&
+		  (trim_has_state(&v) ? state_is_outrun(st, &v) :
+					trim_lacks_state(&v) || trim_needs_state(&v));
 	*node = 0;
-	if (!has_state && !missing)
+	if (!trim_has_state(&v) && !missing)
 		return STATE_FINE;
-	paxosnl_member_dump(st->nl, st->name, up_cb, &up);
-	for (m = up.member; best && m < up.member + up.count; m++) {
-		if (!(closed >> (m->node - 1) & 1) &&
-		    !loss_ask(st, m, missing || st->group.needs_snapshot, &h))
-			loss = loss_with(st, missing, &h);
+	survey_begin(&sv, st);
+	for_each_index(i, sv.up) {
+		if (best == STATE_FINE)
+			break;
+		/* A healthy node needs only the first answer. */
+		survey_ask(&sv, (missing || sv.asked ? sv.up : 1ull << i) & ~closed,
+			   missing || st->group.needs_snapshot);
+		if (sv.answered >> i & 1)
+			loss = loss_with(st, missing, &sv.reply[i].has);
 		else
 			loss = missing ? STATE_NOWHERE : STATE_FINE;
 		if (loss < best) {
 			best = loss;
-			*node = m->node;
+			*node = i + 1;
 		}
 	}
 	return missing || *node ? best : STATE_FINE;
@@ -86,19 +63,31 @@ enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *nod
 
 bool state_lacks_source(struct store *st, uint64_t closed)
 {
-	struct up up = { .count = 0 };
-	const struct paxosnl_member *m;
-	struct holdings h;
+	struct survey sv;
+	uint32_t i;
 
 	if (!st->group.needs_snapshot && !store_is_copy(st))
 		return false;
-	paxosnl_member_dump(st->nl, st->name, up_cb, &up);
-	for (m = up.member; m < up.member + up.count; m++)
-		if (!(closed >> (m->node - 1) & 1) &&
-		    (st->group.needs_snapshot || ask_holdings_quickly(st, m, &h) ||
-		     (h.state && !h.copy)))
+	survey_begin(&sv, st);
+	if (st->group.needs_snapshot)
+		return !(sv.up & ~closed);
+	survey_ask(&sv, sv.up & ~closed, false);
+	for_each_index(i, sv.asked)
+		if (sv.reply[i].error || (sv.reply[i].has.state && !sv.reply[i].has.copy))
 			return false;
 	return true;
+}
+
+/* Is it certain that a node with a trim policy lacks a snapshot for its trimmed instances? */
+bool snapshot_is_missing(struct ctl *ctl, const char *name)
+{
+	struct trim_view v;
+	struct store st;
+
+	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
+		return false;
+	store_view(&st, &v, NULL);
+	return v.file != FILE_UNREADABLE && (trim_lacks_state(&v) ? 0 : trim_covered(&v)) < v.trim;
 }
 
 static int ahead_cb(const struct paxosnl_member *member, void *prefix)
@@ -127,20 +116,21 @@ static bool members_are_gone(struct store *st, uint64_t instance)
  */
 int snapshot_catch_up(struct ctl *ctl, const char *name)
 {
+	struct trim_view v;
 	struct snapshot s;
 	struct store st;
-	int rc;
+	int rc = 0;
 
 	if (store_init(&st, ctl->nl, name) || !st.group.has_identity)
 		return EXIT_DONE;
-	rc = store_find_newest(&st, &s);
+	store_view(&st, &v, &s);
 	/* The log is worth more than an unreadable snapshot. */
-	if (rc && rc != -ENODATA) {
+	if (v.file == FILE_UNREADABLE) {
 		fail_kernel(ctl->nl, "warning: the snapshot of \"%s\" may not fit the new group",
 			    name);
 		return EXIT_DONE;
 	}
-	if (!rc && store_covered(&st, &s) > st.group.prefix)
+	if (trim_covered(&v) > st.group.prefix)
 		rc = members_are_gone(&st, s.instance) ? store_install(&st, &s) : -EINPROGRESS;
 	if (!rc && s.durable && !store_update(&st) && s.instance >= st.group.trim)
 		rc = store_keep_sessions(&st, &s, st.group.trim);

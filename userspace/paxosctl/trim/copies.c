@@ -7,11 +7,7 @@
 #include <poll.h>
 #include <sys/param.h>
 
-#include "group.h"
-#include "netlink/nl.h"
-#include "snapshot/ask.h"
-#include "snapshot/commands.h"
-#include "snapshot/transfer.h"
+#include "trim.h"
 
 #define AGAIN_MS	500	/* between two surveys */
 
@@ -37,8 +33,6 @@ enum lack {
  * @has_state: it has the state of an application, or a file that may be one
  * @end: the other logs must reach this instance
  * @began: start of the command, see now_ms()
- * @member: the members, except @node and those that were removed
- * @members: their number
  * @other: what the hosts that have answered have
  * @others: their number
  */
@@ -50,25 +44,26 @@ struct copies {
 	bool has_state;
 	uint64_t end;
 	uint64_t began;
-	struct paxosnl_member member[PAXOS_NODE_MAX];
-	size_t members;
 	struct holdings other[PAXOS_NODE_MAX];
 	size_t others;
 };
 
-static int copies_member_cb(const struct paxosnl_member *member, void *data)
+/* Like ask_holdings(), for this node if @member is NULL. Waits until a position is proven. */
+static int ask_proof(struct store *st, const struct paxosnl_member *member, struct holdings *h)
 {
-	struct paxosnl_member_status status = { .size = sizeof(status) };
-	struct copies *c = data;
+	int rc;
 
-	/* A member whose journal has failed may be deleting its own copy at this moment. */
-	if (c->purpose != FOR_REMOVAL &&
-	    (member->state == PAXOS_STATE_FAILED ||
-	     (!paxosnl_member_status(c->st.nl, &status) && status.no_journal)))
-		return 0;
-	if (member->node != c->node && !c->st.nl->member_leaves && !member->stranger &&
-	    c->members < PAXOS_NODE_MAX)
-		c->member[c->members++] = *member;
+	for (;;) {
+		rc = member ? ask_one(st, member, HOLDINGS_PROVEN, h) :
+			      holdings_read(st, HOLDINGS_PROVEN, h);
+		if (rc || !h->durable || stop_asked())
+			return rc;
+		if (h->down)
+			break;
+		poll(NULL, 0, DEMAND_PAUSE);
+	}
+	fail("warning: node %u does not count: " SERVICE_IS_DOWN,
+	     member ? member->node : st->group.node, h->service);
 	return 0;
 }
 
@@ -137,23 +132,27 @@ static bool copies_ask(struct copies *c, const struct paxosnl_member *member, st
 
 static enum lack copies_survey(struct copies *c)
 {
-	size_t i;
+	struct survey sv;
+	uint64_t members;
+	uint32_t i;
 
-	c->members = 0;
 	c->others = c->node != c->st.group.node &&
 		    !(c->has_state ? ask_proof(&c->st, NULL, c->other) :
-				     offer_holdings(&c->st, true, c->other));
-	if (paxosnl_member_dump(c->st.nl, c->st.name, copies_member_cb, c))
-		c->members = 0;
+				     holdings_read(&c->st, HOLDINGS_VERIFIED, c->other));
+	survey_begin(&sv, &c->st);
+	members = sv.listed & ~sv.leaving & ~(1ull << (c->node - 1));
 	/* A removal makes the others learn the end of the node's log. */
 	if (c->purpose == FOR_REMOVAL) {
 		c->end = c->others ? c->other->prefix : 0;
-		for (i = 0; i < c->members; i++)
-			if (!member_is_silent(&c->member[i]))
-				c->end = MAX(c->end, c->member[i].prefix);
+		for_each_index(i, members & sv.up)
+			c->end = MAX(c->end, sv.member[i].prefix);
+	} else {
+		members &= ~sv.failed & ~sv.hanging;
 	}
-	for (i = 0; i < c->members && copies_judge(c); i++)
-		c->others += copies_ask(c, &c->member[i], &c->other[c->others]);
+	/* Ask one at a time, because a proof makes the member save its state. */
+	for_each_index(i, members)
+		if (copies_judge(c))
+			c->others += copies_ask(c, &sv.member[i], &c->other[c->others]);
 	return copies_judge(c);
 }
 
@@ -194,12 +193,12 @@ static int copies_begin(struct ctl *ctl, struct copies *c, const char *name)
 /* A file that this node cannot judge may have a state, of this log or of another. */
 static int copies_read_own(struct copies *c)
 {
-	struct snapshot s;
-	const int error = store_find_newest(&c->st, &s);
+	struct trim_view v;
 
-	c->has_state = error ? snapshot_is_damaged(&c->st) : s.has_state || s.durable;
-	snapshot_close(&s);
-	if (error ? error == -ENODATA && store_is_empty(&c->st) : c->st.group.has_identity)
+	store_view(&c->st, &v, NULL);
+	c->has_state = v.damaged || trim_has_state(&v);
+	if (v.file == FILE_ABSENT ? store_is_empty(&c->st) :
+				    v.file != FILE_UNREADABLE && c->st.group.has_identity)
 		return EXIT_DONE;
 	fail("\"%s/snapshot\" may be the last state of an application, and cannot be compared with the members': move it away, or add \"force\"",
 	     c->st.dir);
@@ -236,7 +235,7 @@ int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots)
 static bool copies_read_node(struct ctl *ctl, struct copies *c, struct paxosnl_member *member)
 {
 	if (c->node == c->st.group.node)
-		return !offer_holdings(&c->st, true, &c->own);
+		return !holdings_read(&c->st, HOLDINGS_VERIFIED, &c->own);
 	if (paxosnl_member_get(ctl->nl, c->st.name, c->node, member) || member_is_silent(member) ||
 	    member->stranger || member->state == PAXOS_STATE_CONFIGURED)
 		return false;
@@ -283,23 +282,22 @@ void copies_collect(struct ctl *ctl, const char *name)
 {
 	struct copies c = { .purpose = FOR_REMOVAL };
 	uint32_t keeper = 0, i;
-	bool up = false;
 	struct holdings h;
+	struct survey sv;
+	uint64_t up;
 
 	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || leader_of(ctl, name) ||
-	    paxosnl_member_dump(ctl->nl, name, copies_member_cb, &c))
+	    survey_begin(&sv, &c.st))
 		return;
-	for (i = 0; i < c.members; i++)
-		up |= !member_is_silent(&c.member[i]);
+	up = sv.up & ~sv.leaving;
 	if (!up || ask_proof(&c.st, NULL, &c.own) || c.own.state < c.st.group.trim)
 		c.own.state = 0;
-	for (i = 0; i < c.members && !c.own.state; i++) {
-		if (member_is_silent(&c.member[i]) || ask_holdings(&c.st, &c.member[i], &h) ||
-		    !h.state)
+	for_each_index(i, up) {
+		if (c.own.state || ask_holdings(&c.st, &sv.member[i], &h) || !h.state)
 			continue;
-		keeper = c.member[i].node;
+		keeper = sv.member[i].node;
 		if (h.state <= c.st.group.prefix &&
-		    !transfer_copy_state(&c.st, &c.member[i], 0, c.st.group.prefix))
+		    !transfer_copy_state(&c.st, &sv.member[i], 0, c.st.group.prefix))
 			c.own.state = h.state;
 	}
 	if (keeper && !c.own.state)

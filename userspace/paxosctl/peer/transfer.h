@@ -84,7 +84,61 @@ struct transfer_moved {
 	uint32_t pad;
 };
 
-struct holdings;
+/* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
+#define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
+#define WANT_HOLDINGS	3	/* what does it have? @least: one of HOLDINGS_* */
+#define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
+#define WANT_MOVE	5	/* take the receiver's new address */
+
+/* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
+#define LASTING_NO	UINT64_MAX
+
+/* In WANT_ANSWER, the bits above the enum asking have the receiver's store_retired(). */
+#define ASKING_BITS	2
+
+/* Added to the source's store_retired(), which is the answer if the receiver's is lower. */
+#define RETIRED_BIAS	0x8000000000000000ull
+
+/* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
+#define LEAST_BIAS	0x8000000000000000ull
+
+/* In place of an index's length: a &struct transfer_holdings or a move follows. */
+#define HAS_HOLDINGS	UINT64_MAX
+
+/*
+ * The receiver asks for a snapshot whose instance is @least or higher. If @state is 1, the snapshot
+ * must have an application's state.
+ */
+struct transfer_want {
+	uint64_t least;
+	uint64_t state;
+};
+
+/**
+ * struct holdings - what a member has
+ * @trim: its trim point
+ * @prefix: its decided prefix
+ * @state: instance of its newest intact state of an application, 0 = none
+ * @application: it knows of an application
+ * @skipped: its log begins late, see store_skipped()
+ * @copy: no application has saved that state there, see store_is_copy()
+ * @durable: that state is in the files of a service, which saves it on demand
+ * @down: the service does not meet such a demand
+ * @busy: see store_is_busy()
+ * @service: its name
+ */
+struct holdings {
+	uint64_t trim;
+	uint64_t prefix;
+	uint64_t state;
+	bool application;
+	bool skipped;
+	bool copy;
+	bool durable;
+	bool down;
+	bool busy;
+	char service[PAXOSNL_NAME_MAX + 1];
+};
 
 /* transfer.c */
 
@@ -95,30 +149,27 @@ enum asking {
 	ASK_TELLING,	/* this node knows of one */
 };
 
-/* How much a source checks before it tells its holdings. The first two numbers are sent. */
-enum scrutiny {
-	HOLDINGS_VERIFIED,
-	HOLDINGS_PROVEN,	/* see offer_proof() */
-	HOLDINGS_QUICK,
-};
+/* How much a source checks before it tells its holdings, see holdings_read(). */
+#define HOLDINGS_VERIFIED	0
+#define HOLDINGS_PROVEN		1
+#define HOLDINGS_QUICK		LEAST_BIAS	/* a helper of 0.2 causes -EOPNOTSUPP */
 
-enum knowing {
-	KNOWS_NONE,
-	KNOWS_NONE_YET,	/* the source has given that promise */
-	KNOWS_ONE,
-};
-
+int transfer_put(struct transfer *t, const void *bytes, size_t length);
+int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent);
+int transfer_get(struct transfer *t, void *bytes, size_t length);
 int transfer_read(struct transfer *t, void *bytes, size_t length);
-/* This signal ends a server process, unless transfer_serve() has already got a valid hello. */
+/* This signal ends a server process, unless transfer_accept() has already got a valid hello. */
 #define TRANSFER_EVICT	SIGUSR1
 
-int transfer_serve(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+int transfer_accept(struct transfer *t, struct store *st, const struct transfer_hello *hello,
+		    struct transfer_want *want);
+int transfer_put_holdings(struct transfer *t, const struct holdings *h);
+int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s);
+int transfer_greet(struct transfer *t, struct store *st);
+int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t state);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
-int transfer_ask_holdings(struct transfer *t, struct store *st, enum scrutiny how,
-			  struct holdings *h);
-int transfer_finds_application(struct transfer *t, struct store *st, enum asking asking,
-			       uint64_t retired);
+int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
@@ -128,27 +179,6 @@ int transfer_keep(const struct transfer *t, struct store *st, const struct snaps
 
 int moved_answer(struct store *st, int fd, const struct transfer_move *move,
 		 struct transfer_moved *answer);
-
-/* offer.c */
-
-void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);
-void offer_start(struct store *st, uint64_t log_size, struct snapshot *s);
-int offer_holdings(struct store *st, bool verify, struct holdings *h);
-int offer_proof(struct store *st, struct holdings *h);
-
-/* start.c */
-
-/**
- * struct start - the search for the start of the members' logs
- * @tries: how many starts the node has got since it fell behind
- * @since: when the present search began, see now_ms(); 0 = there is none
- */
-struct start {
-	unsigned int tries;
-	uint64_t since;
-};
-
-int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s);
 
 /* local.c */
 
@@ -171,7 +201,11 @@ struct tcp_caller {
 int tcp_connect(struct paxosnl *nl, const char *name, const struct paxosnl_address *to,
 		int patience);
 int tcp_connect_begin(const struct tcp_caller *from, const struct paxosnl_address *to);
+int tcp_connect_end(int fd, int patience);
 int tcp_peer_address(int fd, struct paxosnl_address *address);
-int tcp_listen(const char *group);
+
+typedef int (*tcp_answer)(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+
+int tcp_listen(const char *group, tcp_answer answer);
 
 #endif /* PAXOSCTL_TRANSFER_H */

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Reads what the rule for trims must know of a node's directory. */
+#include <errno.h>
+#include <unistd.h>
+
+#include "snapshot.h"
+
+/*
+ * Fill in @v, and open the file that it describes as @s, unless @s is NULL. Returns 0, or the error
+ * of a file that @v shows as unreadable.
+ */
+int store_view(struct store *st, struct trim_view *v, struct snapshot *s)
+{
+	const struct paxosnl_group *g = &st->group;
+	struct snapshot newest;
+	const int found = store_find_newest(st, &newest), mark = store_read_mark(st);
+	const int rc = found && found != -ENODATA ? found : mark < 0 ? mark : 0;
+	char path[PATH_MAX];
+
+	*v = (struct trim_view){
+		.policy = g->trim_policy, .trim = g->trim, .prefix = g->prefix,
+		.crowded = g->log_used > trim_crowded(g->log_size), .instance = newest.instance,
+		.mark = mark < 0 ? MARK_UNREADABLE : mark ? MARK_PRESENT : MARK_ABSENT,
+	};
+	if (found)
+		v->file = found == -ENODATA ? FILE_ABSENT : FILE_UNREADABLE;
+	else if (newest.durable)
+		v->file = FILE_POSITION;
+	else
+		v->file = newest.has_state ? FILE_STATE : FILE_SESSIONS;
+	v->damaged = found && !access(store_path(st, "damaged", path), F_OK) && store_is_empty(st);
+	v->retired = !g->trim && store_retired(st);
+	if (!rc && newest.durable && !store_is_below(st, g->trim))
+		v->saved = store_saved(st);
+	v->needed = v->saved && store_is_needed(st);
+	if (s)
+		*s = newest;
+	else
+		snapshot_close(&newest);
+	return rc;
+}

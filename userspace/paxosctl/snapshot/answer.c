@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Answers the question that a member has sent to this node's helper. */
+#include <endian.h>
+#include <errno.h>
+#include <signal.h>
+#include <sys/time.h>
+
+#include "commands.h"
+#include "trim/trim.h"
+
+/* Signs of life, see answer_sign(). Each must fall into another wait of the receiver. */
+#define SIGNS		4
+#define SIGN_FIRST_MS	7000
+#define SIGN_NEXT_MS	10000
+
+/* A node that merely waits for a state under "trim keep" must not make the members wait too. */
+static int answer_search(struct transfer *t, struct store *st, uint64_t least)
+{
+	const bool searches = st->group.trim_policy == PAXOS_TRIM_AUTO && st->group.has_identity;
+	const uint64_t asking = least % (1 << ASKING_BITS), retired = least >> ASKING_BITS;
+	struct holdings h;
+	uint64_t answer;
+	const int rc = (searches ? retire_node(st, retired) : 0) ? :
+		       holdings_read(st, HOLDINGS_QUICK, &h);
+
+	if (rc)
+		return rc;
+	if (searches && asking != ASK_ONCE && store_retired(st) > retired) {
+		answer = htobe64(RETIRED_BIAS + store_retired(st));
+		return transfer_put(t, &answer, sizeof(answer));
+	}
+	if (searches && asking == ASK_TELLING)
+		store_note_application(st);
+	answer = htobe64(h.state || store_needs_state(st));
+	if (!answer && searches && asking == ASK_LASTING)
+		answer = LASTING_NO;
+	return transfer_put(t, &answer, sizeof(answer));
+}
+
+static int answer_move(struct transfer *t, struct store *st)
+{
+	const uint64_t length = HAS_HOLDINGS;
+	struct transfer_moved answer;
+	struct transfer_move move;
+
+	return transfer_put(t, &length, sizeof(length)) ? : transfer_get(t, &move, sizeof(move)) ? :
+	       moved_answer(st, t->fd, &move, &answer) ? : transfer_put(t, &answer, sizeof(answer));
+}
+
+static struct {
+	int fd;
+	uint64_t due;
+	volatile sig_atomic_t sent;
+} signs;
+
+/*
+ * Making a snapshot reads the whole log, and a receiver of any release gives up after 10 s without
+ * a byte. The index's length begins with four zeros, so send those meanwhile, one by one.
+ */
+static void answer_sign(int number)
+{
+	const int error = errno;
+
+	(void)number;
+	if (signs.sent < SIGNS && now_ms() >= signs.due + (uint64_t)signs.sent * SIGN_NEXT_MS &&
+	    send(signs.fd, "", 1, MSG_NOSIGNAL | MSG_DONTWAIT) == 1)
+		signs.sent++;
+	errno = error;
+}
+
+/* The timer counts CPU time. So it interrupts no system call, and a source that hangs is silent. */
+static int answer_offer(struct transfer *t, struct store *st, const struct transfer_want *want,
+			struct snapshot *s)
+{
+	const struct sigaction action = { .sa_handler = answer_sign, .sa_flags = SA_RESTART };
+	const struct itimerval often = { { 0, 10000 }, { 0, 10000 } };
+	uint64_t length;
+
+	signs = (typeof(signs)){ t->fd, now_ms() + SIGN_FIRST_MS };
+	sigaction(SIGVTALRM, &action, NULL);
+	setitimer(ITIMER_VIRTUAL, &often, NULL);
+	if (be64toh(want->state) == WANT_START)
+		offer_start(st, be64toh(want->least) - LEAST_BIAS, s);
+	else
+		offer_snapshot(st, be64toh(want->least), want->state, s);
+	signal(SIGVTALRM, SIG_IGN);
+	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ 0 }, NULL);
+	length = htobe64(s->index_length);
+	return transfer_put_rest(t, &length, sizeof(length), (size_t)signs.sent);
+}
+
+int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello)
+{
+	struct transfer_want want;
+	struct holdings h;
+	struct snapshot s;
+	int rc = transfer_accept(t, st, hello, &want);
+
+	if (rc)
+		return rc;
+	if (be64toh(want.state) == WANT_HOLDINGS)
+		return holdings_read(st, be64toh(want.least), &h) ? : transfer_put_holdings(t, &h);
+	if (be64toh(want.state) == WANT_MOVE)
+		return answer_move(t, st);
+	if (t->stranger)
+		return -EPERM;
+	if (be64toh(want.state) == WANT_ANSWER)
+		return answer_search(t, st, be64toh(want.least));
+	rc = answer_offer(t, st, &want, &s);
+	if (!rc && s.index_length)
+		rc = transfer_put(t, s.index, s.index_length) ? : transfer_send_blocks(t, st, &s);
+	snapshot_close(&s);
+	return rc;
+}

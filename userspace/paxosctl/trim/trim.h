@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The survey of the members, and the actions that keep a log short and its state safe. */
+#ifndef PAXOSCTL_TRIM_H
+#define PAXOSCTL_TRIM_H
+
+#include "peer/ask.h"
+
+#define APPLICATION_TEXT	360
+
+/* survey.c */
+
+/* The members of a node. Node N has the index N - 1, and that bit in each set. */
+struct survey {
+	struct store *st;
+	uint64_t voters;	/* up or not; all bits are set if the list cannot be read */
+	uint64_t listed;	/* all but those of another group with this id */
+	uint64_t up;		/* those of them that are not silent */
+	uint64_t leaving;
+	uint64_t failed;	/* their journals have failed, so they may be deleting files */
+	uint64_t hanging;	/* they cannot use their journals */
+	uint64_t asked;
+	uint64_t answered;
+	struct paxosnl_member member[PAXOS_NODE_MAX];
+	struct reply reply[PAXOS_NODE_MAX];
+};
+
+int survey_begin(struct survey *sv, struct store *st);
+void survey_ask(struct survey *sv, uint64_t whom, bool insists);
+
+/* plan.c */
+
+struct trim_plan plan_make(struct store *st, const struct trim_view *v,
+			   const struct trim_wish *wish, uint64_t closed);
+const char *plan_explain(struct store *st, const struct trim_view *v, struct snapshot *s,
+			 const struct trim_plan *plan);
+int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan);
+bool store_refuses(int error);
+int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
+
+/* holdings.c */
+
+int holdings_read(struct store *st, uint64_t how, struct holdings *h);
+
+/* application.c */
+
+int application_follow(struct store *st, uint64_t *read);
+bool application_register(struct store *st, struct snapshot *s);
+uint32_t application_describe(struct store *st, char text[APPLICATION_TEXT]);
+
+/* carry.c */
+
+int carry_state(struct store *st, uint64_t *upto, bool partly);
+
+/* forget.c */
+
+int retire_node(struct store *st, uint64_t below);
+
+/* demand.c */
+
+bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1]);
+bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1]);
+int demand_state(struct store *st, uint64_t least, const char *service, bool keeps);
+
+/* start.c */
+
+/**
+ * struct start - the search for the start of the members' logs
+ * @tries: how many starts the node has got since it fell behind
+ * @since: when the present search began, see now_ms(); 0 = there is none
+ */
+struct start {
+	unsigned int tries;
+	uint64_t since;
+};
+
+int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s);
+
+/* copies.c */
+
+int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots);
+int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node);
+void copies_collect(struct ctl *ctl, const char *name);
+
+/* lost.c */
+
+/* From the best to the worst. */
+enum state_loss {
+	STATE_FINE,
+	STATE_ALONE,		/* no member has a state, or the log that leads to one */
+	STATE_COMES,		/* the state is lost, and a member has one that fits this log */
+	STATE_OLDER,		/* a member has only an older one, or none, and the log after it */
+	STATE_OVERTAKEN,	/* the members have trimmed beyond the only state */
+	STATE_NOWHERE,		/* it is lost, and no member that answers can help */
+};
+
+/* Asks the members, except those in @closed. @node is set to one that can help, 0 = none. */
+enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node);
+
+/* Does the node depend on snapshots that only the members in @closed can give? */
+bool state_lacks_source(struct store *st, uint64_t closed);
+
+bool snapshot_is_missing(struct ctl *ctl, const char *name);
+int snapshot_catch_up(struct ctl *ctl, const char *name);
+
+#endif /* PAXOSCTL_TRIM_H */
