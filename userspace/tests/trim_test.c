@@ -52,13 +52,15 @@ static bool p22a_allows(void)
 	return v.mark == MARK_PRESENT ? has_state() : v.trim || v.retired || !wish.unanswered;
 }
 
-/* Does a repair, a backup or a busy member need the entry? */
+/* Does a repair, a save, a backup or a busy member need the entry? */
 static bool is_spared(uint64_t instance)
 {
 	int i;
 
 	if (!has_state() && v.mark == MARK_PRESENT)
 		return wish.by_hand || !v.crowded;
+	if (v.frozen && v.frozen >= v.trim && instance > v.frozen)
+		return true;
 	if (wish.by_hand)
 		return v.damaged;
 	if (v.file != FILE_POSITION)
@@ -143,13 +145,14 @@ static void draw_directory(void)
 	};
 
 	v.policy = policies[choose(ARRAY_SIZE(policies))];
-	v.trim = choose(2);
+	v.trim = choose(END - 1);
 	v.prefix = 1 + choose(END - 1);
 	v.crowded = choose(2);
 	v.file = choose(FILE_POSITION + 1);
 	v.instance = (1 + choose(END - 1)) * (v.file >= FILE_SESSIONS);
 	v.mark = choose(MARK_PRESENT + 1);
 	v.damaged = choose(2) && v.file == FILE_ABSENT;
+	v.frozen = choose(END - 1) * (v.file == FILE_POSITION);
 	v.retired = choose(2);
 	wish.to = choose(END);
 	wish.by_hand = choose(2);

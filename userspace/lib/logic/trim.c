@@ -54,6 +54,9 @@ static void limit_by_files(struct trim_plan *p, const struct trim_view *v,
 	if (trim_has_application(v))
 		lower(p, trim_covered(v),
 		      v->file == FILE_POSITION ? WHY_OLD_POSITION : WHY_OLD_STATE, 0);
+	/* A state is of no use without the entries that follow it. */
+	if (v->frozen && v->frozen >= v->trim)
+		lower(p, v->frozen, WHY_SAVING, 0);
 	/* The log may be all from which a lost state can be built. "keep" spares it if it can. */
 	if (wish->by_hand ? trim_lacks_state(v) || v->damaged : trim_lacks_state(v) && !v->crowded)
 		lower(p, 0, WHY_LOST_STATE, 0);

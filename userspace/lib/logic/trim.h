@@ -24,6 +24,7 @@ struct trim_view {
 	bool retired;		/* an application was retired before the first trim */
 	uint64_t saved;		/* beside a position: a saved state that is not trimmed, 0 = none */
 	bool needed;		/* a member or a backup needs that state */
+	uint64_t frozen;	/* beside a position: the state that is being saved, 0 = none */
 };
 
 struct trim_members {
@@ -60,7 +61,7 @@ enum trim_action {
 /* Why the trim goes no further. */
 enum trim_reason {
 	WHY_WISH, WHY_UNDECIDED, WHY_UNANSWERED, WHY_UNREADABLE, WHY_LOST_STATE, WHY_OLD_STATE,
-	WHY_OLD_POSITION, WHY_BUSY_MEMBER, WHY_NEEDED,
+	WHY_OLD_POSITION, WHY_SAVING, WHY_BUSY_MEMBER, WHY_NEEDED,
 	/* With the reasons below, the trim waits for the state of a second host. */
 	WHY_ALONE, WHY_SECOND_SILENT, WHY_SECOND_BEHIND,
 };

@@ -30,6 +30,8 @@ int store_view(struct store *st, struct trim_view *v, struct snapshot *s)
 		v->file = newest.has_state ? FILE_STATE : FILE_SESSIONS;
 	v->damaged = found && !access(store_path(st, "damaged", path), F_OK) && store_is_empty(st);
 	v->retired = !g->trim && store_retired(st);
+	/* In this order, a save that ends meanwhile shows in one of the two. */
+	v->frozen = newest.durable ? store_saving_from(st) : 0;
 	if (!rc && newest.durable && !store_is_below(st, g->trim))
 		v->saved = store_saved(st);
 	v->needed = v->saved && store_is_needed(st);

@@ -39,7 +39,7 @@ bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
 }
 
 /*
- * Let the service save a state of @least or later, which is not trimmed. With @keeps, the node
+ * Let the service save a state of @least or later. With @keeps, it is not trimmed, and the node
  * keeps the entries after it for a while. Returns an exit code.
  */
 int demand_state(struct store *st, uint64_t least, const char *service, bool keeps)
@@ -55,7 +55,7 @@ int demand_state(struct store *st, uint64_t least, const char *service, bool kee
 			store_note_need(st);
 		saving = store_is_saving(st);
 		saved = store_saved(st);
-		if (saved >= least && saved >= st->group.trim)
+		if (saved >= least && (!keeps || saved >= st->group.trim))
 			return EXIT_DONE;
 		if (stop_asked())
 			return fail("interrupted");

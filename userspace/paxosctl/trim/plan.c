@@ -86,6 +86,9 @@ const char *plan_explain(struct store *st, const struct trim_view *v, struct sna
 		say("the application \"%s\" has reported its state only up to instance %" PRIu64
 		    "; run \"paxosctl snapshot save %s\" first", service, plan->limit, st->name);
 		break;
+	case WHY_SAVING:
+		say("the application is still saving its state of instance %" PRIu64, limit);
+		break;
 	case WHY_BUSY_MEMBER:
 		say("the application on node %u is saving or loading its state", plan->node);
 		break;
