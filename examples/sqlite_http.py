@@ -4,6 +4,8 @@
 
 Run it on each node. Documentation/api/sqlite.rst explains the requests.
 """
+from __future__ import annotations
+
 import argparse
 import errno
 import fcntl

@@ -504,7 +504,7 @@ def test_asyncio_has_results_errors_and_cancellation():
                 waiter.cancel()
                 await claims(log, 2)
             await claims(log, 0)
-            with raises(TimeoutError):
+            with raises(asyncio.TimeoutError):
                 await asyncio.wait_for(log.wait(), 0.01)
         await log.wait()
         fault('cut', 1)

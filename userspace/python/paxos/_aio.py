@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The interface for asyncio."""
+from __future__ import annotations
+
 from asyncio import wrap_future
 from collections.abc import Callable
-from typing import Any, Self, TypeVar
+from typing import Any, TypeVar
 
 from ._futures import patience, settle
 from ._handle import Handle
@@ -10,12 +12,13 @@ from ._lock import BaseLock
 from ._types import Application, Claim, Info, Position, Receipt
 
 T = TypeVar('T')
+AnyLock = TypeVar('AnyLock', bound='AsyncLock')
 
 
 class AsyncLock(BaseLock):
     """Like Lock, for an "async with" block. A cancelled task leaves the queue."""
 
-    async def __aenter__(self) -> Self:
+    async def __aenter__(self: AnyLock) -> AnyLock:
         acquired = self._acquire()
         try:
             await wrap_future(acquired)
@@ -41,7 +44,7 @@ class AsyncLog:
                  timeout: float = 10, flush: Callable[[Position], None] | None = None) -> None:
         self._handle = Handle(group, application, timeout, flush)
 
-    async def __aenter__(self) -> Self:
+    async def __aenter__(self: T) -> T:
         return self
 
     async def __aexit__(self, *_: object) -> None:

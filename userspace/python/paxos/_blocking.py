@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The interface for threads."""
+from __future__ import annotations
+
 from collections.abc import Callable
 from concurrent.futures import Future, wait
-from typing import Any, Self, TypeVar
+from typing import Any, TypeVar
 
 from ._futures import patience
 from ._handle import Handle
@@ -10,12 +12,13 @@ from ._lock import BaseLock
 from ._types import Application, Claim, Info, Position, Receipt
 
 T = TypeVar('T')
+AnyLock = TypeVar('AnyLock', bound='Lock')
 
 
 class Lock(BaseLock):
     """A lock or an election, held inside a "with" block. The log's thread renews it."""
 
-    def __enter__(self) -> Self:
+    def __enter__(self: AnyLock) -> AnyLock:
         self._handle.may_wait()
         acquired = self._acquire()
         try:
@@ -48,7 +51,7 @@ class Log:
                  timeout: float = 10, flush: Callable[[Position], None] | None = None) -> None:
         self._handle = Handle(group, application, timeout, flush)
 
-    def __enter__(self) -> Self:
+    def __enter__(self: T) -> T:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The declarations of paxosnl.h, for ctypes. userspace/tests/python.py compares the two."""
+from __future__ import annotations
+
 import ctypes
 import errno
 import functools

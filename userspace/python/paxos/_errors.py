@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """One exception for each thing that the caller may conclude."""
+from __future__ import annotations
+
 from ._types import Receipt
 
 

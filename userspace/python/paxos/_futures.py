@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """How results get from the log's thread to a caller, and how long the end of a block waits."""
+from __future__ import annotations
+
 import asyncio
 import contextlib
 import logging
@@ -58,7 +60,7 @@ def patience(timeout: float) -> Iterator[float | None]:
 
     All blocks that one interrupt ends share one timeout.
     """
-    error, began = sys.exception(), time.monotonic()
+    error, began = sys.exc_info()[1], time.monotonic()
     if not isinstance(error, INTERRUPTS):
         yield None
         return

@@ -4,6 +4,8 @@
 The main thread must not run the handle. Python runs signal handlers there, and ctypes would drop a
 KeyboardInterrupt at the start of a callback, together with the entry that was to be applied.
 """
+from __future__ import annotations
+
 import contextlib
 import ctypes
 import errno

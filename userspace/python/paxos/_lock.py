@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """A struct paxosnl_lock: what Lock and AsyncLock have in common."""
+from __future__ import annotations
+
 import ctypes
 import errno
 import os

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The values that the package returns, and the classes that a program derives from."""
+from __future__ import annotations
+
 from abc import ABC, abstractmethod
 from typing import Any, BinaryIO, NamedTuple
 

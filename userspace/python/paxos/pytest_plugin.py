@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The fixture paxos_sandbox. pytest loads this module itself if the package is installed."""
+from __future__ import annotations
+
 from collections.abc import Iterator
 
 import pytest

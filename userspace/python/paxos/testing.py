@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """A group for tests, which needs no module: "paxosctl sandbox". See api/sandbox.rst."""
+from __future__ import annotations
+
 import errno
 import json
 import os
@@ -8,13 +10,15 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
-from typing import Self
+from typing import TypeVar
 
 from ._blocking import Log
 from ._errors import Failed, NotKnown
 from ._types import Application, Position
 
 __all__ = ['Sandbox']
+
+T = TypeVar('T')
 
 
 @contextmanager
@@ -60,7 +64,7 @@ class Sandbox:
         self._stack.callback(self._process.terminate)
         self._stack.enter_context(self.at(1))
 
-    def __enter__(self) -> Self:
+    def __enter__(self: T) -> T:
         return self
 
     def __exit__(self, *_: object) -> None:
