@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Targets for developers. Build results go to build/, caches to ~/.cache/paxos.
+# "make help" lists the targets. Build results go to build/, caches to ~/.cache/paxos.
 
-.DEFAULT_GOAL := module
+.DEFAULT_GOAL := all
 .SUFFIXES:
 # The targets share build/, so run them one after the other. Where jobs can run in parallel,
 # the scripts arrange that themselves.
 .NOTPARALLEL:
 
-# Headers or build directory of one kernel. If KDIR is empty, build for all supported kernels.
+# Headers or build directory of one kernel.
 KDIR :=
 DESTDIR :=
 # Options of "make selftest", which the environment must not set by accident.
@@ -17,16 +17,28 @@ RUNS :=
 export COMMAND :=
 
 ktap = set -o pipefail; $(1) | scripts/ktap
-SHELL := /bin/bash
+SHELL := bash
 
 .PHONY: help
 help:
 	@sed -n 's/^#: //p' $(firstword $(MAKEFILE_LIST))
 
-#: make module    build paxos.ko for all supported kernels; KDIR=DIR builds it for one kernel
+#: make           build the module for the running kernel or for KDIR=DIR, the library, the tool and
+#:                paxos-kv; name what is missing; WERROR=1 stops at a warning
+.PHONY: all
+all:
+	@scripts/build "$(KDIR)"
+
+#: make module    check that paxos.ko builds for the tested kernels; KDIR=DIR only builds it for one
 .PHONY: module
 module:
-	@$(call ktap,scripts/module $(KDIR))
+	@$(call ktap,$(if $(KDIR),WERROR=$(or $(WERROR),0)) scripts/module $(KDIR))
+
+#: make readme    test plain make as an ordinary user and on hosts that lack something, and commit a
+#:                value with the README's lines on Debian 12's oldest kernel
+.PHONY: readme
+readme:
+	@$(call ktap,tests/readme/start)
 
 #: make sandbox   build the tool, and show the counter on three nodes without the module;
 #:                COMMAND=bash runs a shell there
@@ -228,13 +240,18 @@ html:
 .PHONY: install
 install:
 	@scripts/install "$(KDIR)" "$(DESTDIR)"
-	@$(MAKE) -s -C userspace install
+
+#: make dkms-install
+#:                likewise, but put the module's source into /usr/src, for "dkms install"
+.PHONY: dkms-install
+dkms-install:
+	@scripts/install --dkms "$(DESTDIR)"
 
 #: make uninstall remove what "make install" has installed, for all kernels; stops no group
 .PHONY: uninstall
 uninstall:
 	@scripts/uninstall "$(DESTDIR)"
-	@$(MAKE) -s -C userspace uninstall
+	@$(MAKE) -s -C userspace uninstall DESTDIR="$(if $(DESTDIR),$$(realpath -m "$(DESTDIR)"))"
 
 #: make deb       build the Debian packages into build/deb
 .PHONY: deb

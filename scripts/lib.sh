@@ -7,7 +7,7 @@
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 build=$top/build
-cache=${PAXOS_CACHE:-$HOME/.cache/paxos}
+cache=${PAXOS_CACHE:-~/.cache/paxos}
 jobs=${JOBS:-$(nproc)}
 
 # The tests compile hundreds of copies of the core, and each copy differs from the original in only
@@ -16,7 +16,7 @@ jobs=${JOBS:-$(nproc)}
 export CCACHE_DIR=$cache/ccache CCACHE_BASEDIR=$top CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
 export CCACHE_SLOPPINESS=include_file_ctime,include_file_mtime CCACHE_MAXSIZE=2G
 
-# In a check, each warning is an error. A script that builds for a user sets another default first.
+# In a check, each warning is an error. user.sh has another default.
 export WERROR=${WERROR:-1}
 
 # The kernels that the tests use. Each word names a series that tests/vm/kernel lists. Most tests

@@ -29,6 +29,7 @@ SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 # The Debian package has another name for this file, so that "make uninstall" does not delete it.
 NEEDRESTART ?= /etc/needrestart/conf.d/paxos-local.conf
+LDSOCONF ?= /etc/ld.so.conf.d/paxos-local.conf
 WIRESHARKDIR ?= $(LIBDIR)/wireshark/plugins
 
 SANITIZE ?=
@@ -249,6 +250,9 @@ install: all
 # The dynamic loader finds a new library only after ldconfig has updated its cache. With DESTDIR the
 # files go into a package, whose own scripts update the cache.
 	$(if $(DESTDIR),,ldconfig)
+# The loader of RHEL and Fedora does not search /usr/local/lib.
+	$(if $(DESTDIR),,ldconfig -p | grep -qF $(notdir $(shared)) || \
+		{ echo $(LIBDIR) >$(LDSOCONF) && ldconfig; })
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
 
 # After the reload, running units use the packaged files, if there are any.
@@ -267,7 +271,7 @@ uninstall:
 		$(addprefix $(DESTDIR),$(MANDIR)/man8/paxos-kv.8 $(SYSUSERSDIR)/paxos-kv.conf) \
 		$(units:%=$(DESTDIR)$(UNITDIR)/%.service) \
 		$(addprefix $(DESTDIR),$(UNITDIR)/paxos-tunnels.target $(wg_dropins)/paxos.conf \
-			$(NEEDRESTART))
+			$(NEEDRESTART) $(LDSOCONF))
 	for dir in $(addprefix $(DESTDIR),$(DATADIR) $(wg_dropins)); do \
 		[ ! -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \
 	done

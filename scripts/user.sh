@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# A script that builds for a user, on any distribution, sources this file in place of lib.sh.
+
+WERROR=${WERROR:-0}
+# The calling make does not share its jobs with a script, so pass on only their number.
+[[ ! " ${MAKEFLAGS:-}" =~ \ -j([0-9]+) ]] || export JOBS=${BASH_REMATCH[1]}
+MAKEFLAGS=$(sed -E 's/(^| )(-j[0-9]*|--jobserver[^ ]*)//g' <<<"${MAKEFLAGS:-}")
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# Use the cache of the checks if it exists, but make none.
+[ -w "$CCACHE_DIR" ] || export CCACHE_DISABLE=1
+
+# os_field NAME: print a field of os-release(5)
+os_field() (
+	[ ! -r /etc/os-release ] || . /etc/os-release
+	echo "${!1:-}"
+)
+
+# Can scripts/setup install packages here?
+can_set_up() {
+	[[ $EUID -eq 0 && "$(os_field ID) $(os_field VERSION_ID)" == 'debian 1'[23] ]]
+}
+
+# make_userspace ARGUMENT...: scripts/needs says why paxos-kv is left out, so make does not
+make_userspace() {
+	make -s --no-print-directory -j"$jobs" -C "$top/userspace" -o no-kv say= "$@"
+}
