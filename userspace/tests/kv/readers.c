@@ -23,7 +23,8 @@ size_t list_in_steps(struct replica *r, const char *range, void (*between)(void)
 	struct arena arena = { NULL };
 	const Kv__Range *request;
 	enum error error;
-	struct cursor c;
+	/* A check that fails in @between leaves the hold in the store. */
+	static struct cursor c;
 
 	encode(&encoded, &kv__range__descriptor, range);
 	request = wire_unpack(&arena, &kv__range__descriptor, buffer_bytes(&encoded), &error);
@@ -82,7 +83,7 @@ bool watch_in_steps(struct replica *r, struct replica *whole, const struct inter
 	struct batch b = { .end.revision = start };
 	struct model m = { whole->store, i };
 	struct answer got = { { NULL } };
-	struct hold hold = { 0 };
+	static struct hold hold;
 	bool good = true;
 
 	while (good && b.end.revision <= r->store->state.revision) {

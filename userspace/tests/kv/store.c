@@ -720,7 +720,7 @@ static void e7_compaction_counts_at_once_and_deletes_in_steps(void)
 static void e7_no_commit_has_a_dead_record(void)
 {
 	struct replica *r = begin_with_keys(1, 1);
-	struct hold hold = { 0 };
+	static struct hold hold;
 	int64_t used;
 
 	check(hold_set(&hold, r->store, 2));
