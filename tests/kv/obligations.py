@@ -186,6 +186,7 @@ def e5_slow_watcher_is_cancelled_and_delays_no_other():
             while not (answer := stream.next()).get("canceled"):
                 got += [event["kv"]["mod_revision"] for event in answer.get("events", [])]
             assert got == list(range(2, 2 + len(got))) and len(got) < 80
+        assert b'"overtaken"} 2' in Gateway(server.url).request("/metrics")[1]
 
 
 def e5_slow_watcher_catches_up_without_a_gap():

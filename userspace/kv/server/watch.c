@@ -216,10 +216,11 @@ static void cancel_compacted(struct watch *w)
 	struct call *call = w->stream->job.call;
 	const int64_t oldest = oldest_revision();
 
-	if (call->owed || w->stream->batch.follows_fragment) {
+	/* A watch that never had a hold has asked for a compacted revision. */
+	if (w->hold.revision)
 		refusal_note(REFUSED_OVERTAKEN, call->conn, NULL);
+	if (call->owed || w->stream->batch.follows_fragment)
 		return call_fail(call, ERR_SLOW_CLIENT);
-	}
 	w->stream->busy = false;
 	set_state(w, INACTIVE);
 	response_begin(w->id, 0);
