@@ -13,7 +13,7 @@ import time
 import ktap
 from gateway import Gateway
 from ktap import wait_for
-from raw import PREFACE, connect, frame, frames, post
+from raw import PREFACE, connect, frame, frames, post, post_head
 from rpc import Rpc
 from servers import Group, ask, etcdctl_line, events, output, refuses
 
@@ -175,7 +175,25 @@ def loop_has_a_short_slice_and_keeps_its_nice_value():
         assert os.getpriority(os.PRIO_PROCESS, pid) == min(os.nice(0) + 1, 19)
 
 
-ktap.run([http1_takes_each_form_of_a_request, urls_need_scheme_host_and_port,
+def server_that_stops_warns_its_clients_and_answers_their_calls():
+    """etcd's grpc-proxy makes a Range for each new watch, and cancels the watch if that fails."""
+    head = post_head(b"/etcdserverpb.KV/Range") + b"\x0f\x10\x10application/grpc"
+    request = b"\0\0\0\0\5\x0a\1a\x38\1"
+    with Group(1) as group, connect(group[1]) as connection:
+        group[1].call("Put", key=b"a", value=b"precious")
+        connection.sendall(PREFACE + frame(1, 4, 1, head))
+        incoming = frames(connection)
+        next(incoming)
+        group[1].process.terminate()
+        assert any(kind == 7 for kind, *_ in incoming), "no GOAWAY"
+        # The second call has crossed the GOAWAY.
+        connection.sendall(frame(0, 1, 1, request) + frame(1, 4, 3, head) + frame(0, 1, 3, request))
+        assert sum(b"precious" in payload for *_, payload in incoming) == 2
+        assert group[1].process.wait(60) == 0
+
+
+ktap.run([server_that_stops_warns_its_clients_and_answers_their_calls,
+          http1_takes_each_form_of_a_request, urls_need_scheme_host_and_port,
           server_that_starts_attracts_no_calls,
           server_without_its_group_sends_clients_away_and_keeps_their_watches,
           leaked_connections_yield_to_another_address, idle_connections_yield_to_their_own_address,

@@ -172,6 +172,7 @@ static void serve(void)
 	notify_ready();
 	while (!stopping)
 		server_turn(INT_MAX);
+	server_drain();
 	server_stop();
 }
 

@@ -227,6 +227,17 @@ bool conns_are_ready(void)
 	return is_ready;
 }
 
+bool conns_are_busy(bool or_may_be)
+{
+	const struct conn *c;
+
+	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link))
+		if (c->calls > c->streams || c->wire.length ||
+		    (or_may_be && c->protocol == &http2 && !c->stays))
+			return true;
+	return false;
+}
+
 void conns_tick(uint64_t now)
 {
 	struct listener *l;

@@ -66,6 +66,8 @@ void conns_flush(void);
 /* While the server is not ready, it sends clients of gRPC to the other servers. */
 void conns_set_ready(bool ready);
 bool conns_are_ready(void);
+/* Is a call under way that is no stream? With @or_may_be, each client of gRPC counts. */
+bool conns_are_busy(bool or_may_be);
 void conns_tick(uint64_t now);
 void conns_close(void);
 

@@ -2,9 +2,13 @@
 /* The order of the work in one turn of the loop. */
 #include "server.h"
 
+#define NOTICE_TIME	(SECOND / 2)	/* for a client to learn that the server stops */
+#define DRAIN_TIME	(2 * SECOND)
+
 struct server server;
 
 static uint64_t next_tick;
+static bool draining;
 static bool has_backlog;	/* the next turn must not wait */
 
 void server_start(const struct server_options *options)
@@ -51,7 +55,7 @@ void server_turn(int timeout)
 	if (server.now >= next_tick)
 		tick();
 	group_step();
-	conns_set_ready(server.serving && !paxosnl_log_stalled(server.log));
+	conns_set_ready(!draining && server.serving && !paxosnl_log_stalled(server.log));
 	reads_serve();
 	jobs_run();
 	conns_flush();
@@ -61,6 +65,18 @@ void server_turn(int timeout)
 	/* Sending may have made room for answers, or have let HTTP/1.1 read its next request. */
 	has_backlog = calls_resume() || reads_can_serve() || jobs_are_due() || has_dead_records() ||
 		      (server.has_work && server.log);
+}
+
+/* Not each client repeats a failed call: etcd's grpc-proxy cancels the watch that it was for. */
+void server_drain(void)
+{
+	const uint64_t began = clock_now();
+
+	draining = true;
+	server_turn(0);
+	while (server.serving && server.now - began < DRAIN_TIME &&
+	       conns_are_busy(server.now - began < NOTICE_TIME))
+		server_turn(50);
 }
 
 void server_stop(void)

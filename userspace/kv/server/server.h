@@ -44,6 +44,8 @@ extern struct server server;
 void server_start(const struct server_options *options);
 /* One turn of the loop, which waits for at most @timeout ms. */
 void server_turn(int timeout);
+/* Sends the clients to other servers, and answers the calls that they have begun. */
+void server_drain(void);
 void server_stop(void);
 
 /* group.c */
