@@ -59,14 +59,19 @@ int lineage_learn(struct reader *r)
 	return 0;
 }
 
-/* Check the state of a service that resumes, if its hash is trimmed. Returns @r->broken. */
+/*
+ * Check the state of a service that resumes, if its hash is trimmed. One that runs may have got
+ * entries which the journal lacked at a recovery. Returns @r->broken.
+ */
 int lineage_check(struct reader *r)
 {
-	const uint64_t at = r->service.instance, kept = lineage_kept(&r->lineage.log, at);
+	const bool resumes = reader_is_ahead(r);
+	const uint64_t at = resumes ? r->service.instance : reader_instance(r);
+	const uint64_t kept = lineage_kept(&r->lineage.log, at);
 
-	if (!reader_is_ahead(r) || at >= r->st.group.trim || !lineage_is_known(r))
+	if (resumes && (at >= r->st.group.trim || !lineage_is_known(r)))
 		return 0;
-	if (r->lineage.given != lineage_at(r, at))
+	if (resumes && r->lineage.given != lineage_at(r, at))
 		r->broken = nl_errorf(r->st.nl, -ESTALE, "the state of instance %" PRIu64
 				      " comes from another log: its lineage differs", at);
 	else if (kept < at)

@@ -4,8 +4,6 @@
  * its process. flock() means a save or a load, byte 0 that it runs, and byte N that it saves the
  * state of instance N.
  */
-#undef _FILE_OFFSET_BITS
-#define _FILE_OFFSET_BITS 64
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/file.h>
@@ -25,9 +23,9 @@ static int activity_open(const struct store *st)
 /* Returns a descriptor for store_end_saving(), or a negative errno. */
 static int activity_lock(struct store *st, uint64_t byte)
 {
-	const struct flock lock = { .l_type = F_RDLCK, .l_start = (off_t)byte, .l_len = 1 };
+	const struct flock64 lock = { .l_type = F_RDLCK, .l_start = (off64_t)byte, .l_len = 1 };
 	const int fd = store_lock(st, "saving", LOCK_UN);
-	const int rc = fd >= 0 && fcntl(fd, F_OFD_SETLK, &lock) ? -errno : 0;
+	const int rc = fd >= 0 && fcntl64(fd, F_OFD_SETLK, &lock) ? -errno : 0;
 
 	if (!rc)
 		return fd;
@@ -36,11 +34,11 @@ static int activity_lock(struct store *st, uint64_t byte)
 }
 
 /* Get a locked byte of the range, -1 = none. The length 0 means no end. */
-static off_t activity_find(const struct store *st, off_t start, off_t length)
+static off64_t activity_find(const struct store *st, off64_t start, off64_t length)
 {
-	struct flock lock = { .l_type = F_WRLCK, .l_start = start, .l_len = length };
+	struct flock64 lock = { .l_type = F_WRLCK, .l_start = start, .l_len = length };
 	const int fd = activity_open(st);
-	const bool found = fd >= 0 && !fcntl(fd, F_OFD_GETLK, &lock) && lock.l_type != F_UNLCK;
+	const bool found = fd >= 0 && !fcntl64(fd, F_OFD_GETLK, &lock) && lock.l_type != F_UNLCK;
 
 	if (fd >= 0)
 		close(fd);
@@ -64,7 +62,7 @@ void store_end_saving(int fd)
 	if (fd < 0)
 		return;
 	shutdown(fd, SHUT_RDWR);
-	fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_UNLCK });
+	fcntl64(fd, F_OFD_SETLK, &(struct flock64){ .l_type = F_UNLCK });
 	store_unlock(fd);
 }
 
@@ -125,7 +123,7 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 /* Get the instance of a save that store_fix_base() has begun, 0 = none. */
 uint64_t store_saving_from(const struct store *st)
 {
-	const off_t byte = activity_find(st, 1, 0);
+	const off64_t byte = activity_find(st, 1, 0);
 
 	return byte < 0 ? 0 : (uint64_t)byte;
 }
