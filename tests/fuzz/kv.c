@@ -212,6 +212,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	int i;
 
 	scratch_begin();
+	options.version = "3.5.24";
 	options.data = getenv("PAXOS_STATE_DIR");
 	now += 100 * SECOND;
 	last_id = 0;

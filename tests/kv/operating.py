@@ -104,7 +104,7 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
 
 def other_methods_are_unimplemented():
     served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
-              "Alarm"}
+              "Alarm", "Authenticate", "AuthStatus"}
     advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
               "MemberUpdate": "cluster move", "Snapshot": "backup save",
               "MoveLeader": "leader resign"}

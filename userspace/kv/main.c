@@ -29,8 +29,9 @@ static void signal_ready(struct source *source, uint32_t events)
 	if (info.ssi_signo != SIGHUP)
 		stopping = true;
 	else if (options.to.files.cert)
-		say(tls_load(&options.to.files) ? "new connections get the new certificates" :
-						  "the old certificates stay in use");
+		say(tls_load(&options.to.files) ?
+		    "new connections get the new certificates, once these are valid" :
+		    "the old certificates stay in use");
 }
 
 static void catch_signals(void)
@@ -138,6 +139,18 @@ static const char *listen_all(void)
 	return real;
 }
 
+/* Clients such as Patroni replace their endpoints by the URLs of MemberList. */
+static void check_advertised(const char *url)
+{
+	const bool tls = !strncmp(url, "https", strlen("https"));
+	const struct url *u;
+
+	for (u = options.listen; u < options.listen + options.listeners; u++)
+		if (u->tls != tls || (url_is_loopback(url) && !url_is_loopback(u->text)))
+			say("MemberList gives %s, which clients of %s may not be able to use: %s",
+			    url, u->text, "set --advertise, or let them keep their endpoints");
+}
+
 static void notify_ready(void)
 {
 	const char *path = getenv("NOTIFY_SOCKET");
@@ -167,6 +180,7 @@ static void serve(void)
 	shorten_slice();
 	url = listen_all();
 	options.server.url = options.server.url ? : url;
+	check_advertised(options.server.url);
 	options.server.name = options.server.name ? : host;
 	server_start(&options.server);
 	notify_ready();

@@ -10,6 +10,7 @@
 #include "options.h"
 
 #define DEFAULT_URL	"http://127.0.0.1:2379"
+#define ETCD_VERSION	"3.5.24"	/* the least that kubeadm 1.34 takes */
 #define CLIENT		(SET | SHOW | IMPORT | DROP_IMPORT)
 
 static const char usage[] =
@@ -31,11 +32,12 @@ static const char usage[] =
 	"  --insecure                   let in other hosts without such a certificate\n"
 	"  --max-connections N          default 1024\n"
 	"  --progress-interval SECONDS  for watches with progress_notify; default 600\n"
+	"  --etcd-version X.Y.Z         the version that clients see; default " ETCD_VERSION "\n"
 	"\n"
 	"CLIENT is [--endpoint URL] [--ca FILE] [--cert FILE --key FILE].\n";
 
 enum id {
-	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS,
+	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
 	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_HELP, O_VERSION, OPTIONS,
 };
@@ -52,6 +54,7 @@ static const struct {
 	[O_INSECURE] = { "insecure", false, SERVE },
 	[O_CONNECTIONS] = { "max-connections", true, SERVE },
 	[O_PROGRESS] = { "progress-interval", true, SERVE },
+	[O_ETCD] = { "etcd-version", true, SERVE },
 	[O_CERT] = { "cert", true, SERVE | CLIENT },
 	[O_KEY] = { "key", true, SERVE | CLIENT },
 	[O_CA] = { "ca", true, SERVE | CLIENT },
@@ -158,6 +161,15 @@ static void check_name(const char *name)
 		    name, SERVER_TEXT_MAX);
 }
 
+static const char *version_of(const char *text)
+{
+	int end = 0;
+
+	if (sscanf(text, "%*4[0-9].%*4[0-9].%*4[0-9]%n", &end) < 0 || text[end])
+		die(EXIT_FAILED, "invalid --etcd-version \"%s\": expected X.Y.Z", text);
+	return text;
+}
+
 static void parse_server(struct options *o, const char *const *given)
 {
 	struct url advertised;
@@ -178,6 +190,7 @@ static void parse_server(struct options *o, const char *const *given)
 	o->server.url = given[O_ADVERTISE];
 	o->server.name = given[O_NAME];
 	o->server.data = given[O_DATA];
+	o->server.version = version_of(given[O_ETCD] ? : ETCD_VERSION);
 	o->insecure = given[O_INSECURE];
 	o->connections = (unsigned int)number_of("--max-connections",
 						 given[O_CONNECTIONS] ? : "1024", 1, 65536, false);

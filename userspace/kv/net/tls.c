@@ -9,11 +9,13 @@
 
 #include "tls.h"
 
-#define OLD_VERSIONS	"-VERS-TLS1.0:-VERS-TLS1.1"
+/* The last word does for this side's certificate what ignore_key_usage() does for the peer's. */
+#define PRIORITIES	"-VERS-TLS1.0:-VERS-TLS1.1:%DEBUG_ALLOW_KEY_USAGE_VIOLATIONS"
 
 /* Sessions keep the credentials with which they began. */
 struct credentials {
 	gnutls_certificate_credentials_t gnutls;
+	time_t begins, ends;
 	bool has_authority;
 	unsigned int users;
 };
@@ -29,6 +31,7 @@ struct tls {
 };
 
 static struct credentials *latest;
+static struct credentials *upcoming;	/* replace these once they are valid */
 
 static void credentials_put(struct credentials *c)
 {
@@ -38,49 +41,86 @@ static void credentials_put(struct credentials *c)
 	free(c);
 }
 
-static bool is_current(const struct credentials *c)
+/* The caller frees @pem. */
+static bool read_file(const char *what, const char *path, gnutls_datum_t *pem)
 {
-	const time_t now = time(NULL);
-	gnutls_x509_crt_t *chain;
-	unsigned int length;
-	bool current;
-
-	if (gnutls_certificate_get_x509_crt(c->gnutls, 0, &chain, &length))
+	if (!gnutls_load_file(path, pem))
 		return true;
-	current = gnutls_x509_crt_get_activation_time(chain[0]) <= now &&
-		  gnutls_x509_crt_get_expiration_time(chain[0]) >= now;
-	while (length--)
-		gnutls_x509_crt_deinit(chain[length]);
-	gnutls_free(chain);
-	return current;
+	say("cannot read the %s %s: %m", what, path);
+	return false;
 }
 
-static bool credentials_read(struct credentials *c, const struct tls_files *files)
+static bool read_dates(struct credentials *c, const char *path, const gnutls_datum_t *pem)
 {
-	int rc = 0;
+	gnutls_x509_crt_t *chain;
+	unsigned int length;
+	const int rc = gnutls_x509_crt_list_import2(&chain, &length, pem, GNUTLS_X509_FMT_PEM, 0);
 
-	if (files->cert)
-		rc = gnutls_certificate_set_x509_key_file(c->gnutls, files->cert, files->key,
-							  GNUTLS_X509_FMT_PEM);
 	if (rc < 0) {
-		say("cannot use the certificate %s with the key %s: %s", files->cert, files->key,
+		say("cannot use the certificate %s, which must be in PEM: %s", path,
 		    gnutls_strerror(rc));
 		return false;
 	}
-	/* At the start there is no better one, and other listeners may not need it. */
-	if (files->cert && !is_current(c)) {
-		say("the certificate %s has expired, or is not valid yet", files->cert);
-		if (latest)
-			return false;
+	c->begins = gnutls_x509_crt_get_activation_time(chain[0]);
+	c->ends = gnutls_x509_crt_get_expiration_time(chain[0]);
+	while (length--)
+		gnutls_x509_crt_deinit(chain[length]);
+	gnutls_free(chain);
+	return true;
+}
+
+static bool read_identity(struct credentials *c, const struct tls_files *files)
+{
+	gnutls_datum_t cert = { NULL }, key = { NULL };
+	int rc = -1;
+
+	if (read_file("certificate", files->cert, &cert) && read_dates(c, files->cert, &cert) &&
+	    read_file("key", files->key, &key)) {
+		rc = gnutls_certificate_set_x509_key_mem(c->gnutls, &cert, &key,
+							 GNUTLS_X509_FMT_PEM);
+		if (rc == GNUTLS_E_CERTIFICATE_KEY_MISMATCH)
+			say("the key %s does not belong to the first certificate in %s", files->key,
+			    files->cert);
+		else if (rc < 0)
+			say("cannot use the key %s, which must be in PEM without a password: %s",
+			    files->key, gnutls_strerror(rc));
+		explicit_bzero(key.data, key.size);
 	}
-	if (!files->ca)
+	gnutls_free(cert.data);
+	gnutls_free(key.data);
+	if (rc < 0)
+		return false;
+	if (c->begins > time(NULL))
+		say("the certificate %s is valid only in %.0f s", files->cert,
+		    difftime(c->begins, time(NULL)));
+	if (c->ends >= time(NULL))
 		return true;
+	say("the certificate %s has expired", files->cert);
+	/* At the start there is no better one, and other listeners may not need it. */
+	return !latest;
+}
+
+static bool read_authority(struct credentials *c, const char *path)
+{
+	gnutls_datum_t pem;
+	int rc;
+
+	if (!read_file("authority", path, &pem))
+		return false;
 	c->has_authority = true;
-	rc = gnutls_certificate_set_x509_trust_file(c->gnutls, files->ca, GNUTLS_X509_FMT_PEM);
+	rc = gnutls_certificate_set_x509_trust_mem(c->gnutls, &pem, GNUTLS_X509_FMT_PEM);
+	gnutls_free(pem.data);
 	if (rc <= 0)
-		say("cannot use the authority %s: %s", files->ca,
+		say("cannot use the authority %s: %s", path,
 		    rc ? gnutls_strerror(rc) : "it has no certificate in PEM");
 	return rc > 0;
+}
+
+static void take_upcoming(void)
+{
+	credentials_put(latest);
+	latest = upcoming;
+	upcoming = NULL;
 }
 
 bool tls_load(const struct tls_files *files)
@@ -90,13 +130,31 @@ bool tls_load(const struct tls_files *files)
 	c->users = 1;
 	if (gnutls_certificate_allocate_credentials(&c->gnutls))
 		die(EXIT_FAILED, "no memory for certificates");
-	if (!credentials_read(c, files)) {
+	if ((files->cert && !read_identity(c, files)) ||
+	    (files->ca && !read_authority(c, files->ca))) {
 		credentials_put(c);
 		return false;
 	}
-	credentials_put(latest);
-	latest = c;
+	credentials_put(upcoming);
+	upcoming = c;
+	if (!latest || c->begins <= time(NULL))
+		take_upcoming();
 	return true;
+}
+
+/*
+ * Go ignores the keyUsage of a peer's own certificate, so many that were made for etcd lack
+ * digitalSignature. This mode would also turn extensions off, but the hello has settled those.
+ */
+static int ignore_key_usage(gnutls_session_t session, unsigned int type, unsigned int when,
+			    unsigned int incoming, const gnutls_datum_t *message)
+{
+	(void)type;
+	(void)when;
+	(void)message;
+	if (incoming)
+		gnutls_session_enable_compatibility_mode(session);
+	return 0;
 }
 
 static ssize_t push(gnutls_transport_ptr_t tls, const void *data, size_t length)
@@ -122,11 +180,13 @@ static struct tls *tls_open(int fd, struct buffer *out, unsigned int role)
 	t->serves = role == GNUTLS_SERVER;
 	latest->users++;
 	rc = gnutls_init(&t->session, role | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS) ? :
-	     gnutls_set_default_priority_append(t->session, OLD_VERSIONS, NULL, 0) ? :
+	     gnutls_set_default_priority_append(t->session, PRIORITIES, NULL, 0) ? :
 	     gnutls_credentials_set(t->session, GNUTLS_CRD_CERTIFICATE, latest->gnutls) ? :
 	     gnutls_alpn_set_protocols(t->session, protocols, role == GNUTLS_SERVER ? 2 : 1, 0);
 	if (rc)
 		die(EXIT_FAILED, "cannot set up TLS: %s", gnutls_strerror(rc));
+	gnutls_handshake_set_hook_function(t->session, GNUTLS_HANDSHAKE_CERTIFICATE_PKT,
+					   GNUTLS_HOOK_PRE, ignore_key_usage);
 	gnutls_handshake_set_timeout(t->session, 0);
 	gnutls_transport_set_ptr(t->session, t);
 	gnutls_transport_set_push_function(t->session, push);
@@ -139,8 +199,11 @@ struct tls *tls_accept(int fd, struct buffer *out)
 	static gnutls_typed_vdata_st purpose = {
 		GNUTLS_DT_KEY_PURPOSE_OID, (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT,
 	};
-	struct tls *t = tls_open(fd, out, GNUTLS_SERVER);
+	struct tls *t;
 
+	if (upcoming && upcoming->begins <= time(NULL))
+		take_upcoming();
+	t = tls_open(fd, out, GNUTLS_SERVER);
 	if (latest->has_authority) {
 		gnutls_certificate_server_set_request(t->session, GNUTLS_CERT_REQUIRE);
 		gnutls_session_set_verify_cert2(t->session, &purpose, 1, 0);
@@ -154,6 +217,9 @@ struct tls *tls_connect(int fd, struct buffer *out, const char *host)
 	struct in6_addr address;
 	struct tls *t;
 
+	/* The older credentials of a client are those for another server. */
+	if (upcoming)
+		take_upcoming();
 	if (!latest->has_authority)
 		gnutls_certificate_set_x509_system_trust(latest->gnutls);
 	t = tls_open(fd, out, GNUTLS_CLIENT);

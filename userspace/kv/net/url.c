@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The URLs in options. */
+#include <fnmatch.h>
 #include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,4 +41,10 @@ struct addrinfo *url_resolve(const struct url *u, int flags)
 		die(EXIT_FAILED, "cannot use the host of %s: %s", u->text,
 		    flags & AI_NUMERICHOST ? "expected an IP address" : gai_strerror(rc));
 	return list;
+}
+
+bool url_is_loopback(const char *text)
+{
+	return !fnmatch("*://127.*[0-9]:*", text, 0) || !fnmatch("*://localhost:*", text, 0) ||
+	       strstr(text, "://[::1]:") || strstr(text, "://[::ffff:127.");
 }

@@ -17,5 +17,7 @@ struct url {
 void url_parse(struct url *u, const char *option, const char *text);
 /* Ends the process if the host is not known. The caller calls freeaddrinfo(). */
 struct addrinfo *url_resolve(const struct url *u, int flags);
+/* @text may be malformed. No name is looked up. */
+bool url_is_loopback(const char *text);
 
 #endif /* KV_URL_H */

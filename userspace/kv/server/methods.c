@@ -6,8 +6,9 @@
 #include "server.h"
 
 #define ETCD	"/etcdserverpb."
+#define HEALTH	"/grpc.health.v1.Health/"
 
-enum way { BY_LOG, AFTER_BARRIER, AT_ONCE };
+enum way { BY_LOG, AFTER_BARRIER, AT_ONCE, WITHOUT_STORE };
 
 struct method {
 	const char *grpc;
@@ -84,6 +85,13 @@ static enum way local_way(void *request, enum error *error)
 	return AT_ONCE;
 }
 
+static enum way health_way(void *request, enum error *error)
+{
+	(void)request;
+	(void)error;
+	return WITHOUT_STORE;
+}
+
 static const struct method methods[] = {
 	{ ETCD "KV/Put", "/kv/put", &kv__put__descriptor, &kv__put_response__descriptor,
 	  KV__ENTRY__IS_PUT },
@@ -113,6 +121,14 @@ static const struct method methods[] = {
 	  &kv__alarm_response__descriptor, KV__ENTRY__IS_ALARM, alarms_serve, alarm_way },
 	{ ETCD "Maintenance/Status", "/maintenance/status", &kv__empty__descriptor,
 	  &kv__status_response__descriptor, .serve = status_serve, .way = local_way },
+	{ ETCD "Auth/AuthStatus", "/auth/status", &kv__empty__descriptor,
+	  &kv__auth_status_response__descriptor, .serve = auth_status_serve },
+	{ ETCD "Auth/Authenticate", "/auth/authenticate", &kv__empty__descriptor,
+	  &kv__header_response__descriptor, .serve = authenticate_serve },
+	{ HEALTH "Check", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
+	  .serve = health_check_serve, .way = health_way },
+	{ HEALTH "Watch", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
+	  .serve = health_watch_serve, .way = health_way, .is_stream = true },
 	{ "/paxoskv.Admin/Set", NULL, &kv__settings__descriptor, &kv__header_response__descriptor,
 	  KV__ENTRY__IS_SETTINGS, .way = settings_way },
 	{ "/paxoskv.Admin/Show", NULL, &kv__empty__descriptor, &kv__show_response__descriptor,
@@ -204,7 +220,7 @@ static void begin(struct call *call)
 		call->lane = m->entry ? LANE_RENEWAL : LANE_WATCH;
 	else
 		call->lane = m->entry ? LANE_WRITE : LANE_READ;
-	call->conn->stays = !call->is_grpc || !m->json;
+	call->conn->stays = !call->is_grpc || after(path, "/paxoskv.");
 	if (call->needs_leader && !group_has_leader())
 		call_fail(call, ERR_NO_LEADER);
 }
@@ -237,6 +253,8 @@ static size_t take_message(struct call *call, struct bytes message)
 		way = m->way(request, &error);
 	if (!error && way == BY_LOG)
 		error = take_command(call, request);
+	else if (!error && way == WITHOUT_STORE)
+		m->serve(call, request);
 	else if (!error)
 		read_add(call, &arena, request, way == AFTER_BARRIER, m->serve, NULL);
 	if (error)
@@ -282,6 +300,7 @@ void methods_print_counts(struct buffer *out)
 	size_t i;
 
 	for (i = 0; i < ARRAY_SIZE(methods); i++)
-		buffer_print(out, "paxos_kv_requests_total{method=\"%s\"} %" PRIu64 "\n",
+		buffer_print(out, "paxos_kv_requests_total{method=\"%s%s\"} %" PRIu64 "\n",
+			     after(methods[i].grpc, HEALTH) ? "Health" : "",
 			     strrchr(methods[i].grpc, '/') + 1, requests[i]);
 }

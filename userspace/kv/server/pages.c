@@ -158,8 +158,12 @@ static void serve_liveness(struct call *call)
 
 static void serve_version(struct call *call)
 {
-	call_page(call, 200, JSON,
-		  text_bytes("{\"etcdserver\":\"" ETCD_VERSION "\",\"etcdcluster\":\"3.5.0\"}"));
+	const char *version = server.options.version;
+	struct buffer b = { NULL };
+
+	buffer_print(&b, "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%.*s.0\",\"paxos-kv\":\"%s\"}",
+		     version, (int)(strrchr(version, '.') - version), version, PAXOS_VERSION);
+	send_page(call, 200, JSON, &b);
 }
 
 static void describe(struct buffer *b, const char *name, const char *type, const char *help)

@@ -66,6 +66,13 @@ void leases_serve(struct call *call, const void *request)
 	query_serve(call, request, leases_query);
 }
 
+/* The loopback of another host is out of reach. Only in a sandbox do servers share a host. */
+static bool leads_to_other_server(const char *url)
+{
+	return strcmp(url, server.options.url) &&
+	       (!url_is_loopback(url) || getenv("PAXOS_SANDBOX"));
+}
+
 /* The members talk through the kernel, so a peer's URL only names its node. */
 void members_serve(struct call *call, const void *request)
 {
@@ -85,7 +92,7 @@ void members_serve(struct call *call, const void *request)
 		member.name = s->name;
 		member.n_peerurls = 1;
 		member.peerurls = &peer;
-		member.n_clienturls = 1;
+		member.n_clienturls = node == server.info.node || leads_to_other_server(s->url);
 		member.clienturls = &s->url;
 		add_to_list(out, &member);
 		free(peer);
@@ -117,7 +124,7 @@ void status_serve(struct call *call, const void *request)
 	size_t i, n = 0;
 
 	(void)request;
-	status.version = ETCD_VERSION;
+	status.version = (char *)server.options.version;
 	/* The file grows at a commit, and clients expect it to hold all that is in use. */
 	status.dbsizeinuse = store_used(s) + RECORD_COST;
 	status.dbsize = MAX((int64_t)disk_size(s->disk), status.dbsizeinuse);
@@ -137,6 +144,24 @@ void status_serve(struct call *call, const void *request)
 	answer_send(call, ERR_NONE);
 	while (n--)
 		free(errors[n]);
+}
+
+void auth_status_serve(struct call *call, const void *request)
+{
+	Kv__AuthStatusResponse status = KV__AUTH_STATUS_RESPONSE__INIT;
+
+	(void)request;
+	/* etcd counts its changes of users and roles from 1. */
+	status.authrevision = 1;
+	wire_pack(&answer_begin()->bytes, &status);
+	answer_send(call, ERR_NONE);
+}
+
+/* After this text, a client that has a user name goes on without a token. */
+void authenticate_serve(struct call *call, const void *request)
+{
+	(void)request;
+	call_end(call, CODE_PRECONDITION, "etcdserver: authentication is not enabled");
 }
 
 void show_serve(struct call *call, const void *request)

@@ -33,6 +33,7 @@ static void tick(void)
 	group_tick();
 	commands_tick();
 	time_out_waiting_calls();
+	health_tick();
 	reads_tick();
 	expiry_tick();
 	watches_tick();

@@ -12,7 +12,6 @@
 #include "store/store.h"
 
 #define TOPIC		"kv"
-#define ETCD_VERSION	"3.5.13"	/* clients choose their features by it */
 #define TICK		(SECOND / 4)
 #define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
 #define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
@@ -23,6 +22,7 @@ struct server_options {
 	const char *url;
 	const char *data;		/* NULL = the default */
 	uint64_t progress_interval;
+	const char *version;		/* of etcd's API; clients choose their features by it */
 };
 
 struct server {
@@ -130,7 +130,14 @@ void leases_serve(struct call *call, const void *request);
 void members_serve(struct call *call, const void *request);
 void alarms_serve(struct call *call, const void *request);
 void status_serve(struct call *call, const void *request);
+void auth_status_serve(struct call *call, const void *request);
+void authenticate_serve(struct call *call, const void *request);
 void show_serve(struct call *call, const void *request);
+
+/* health.c */
+void health_check_serve(struct call *call, const void *request);
+void health_watch_serve(struct call *call, const void *request);
+void health_tick(void);
 
 /* lists.c */
 typedef enum error (*query_cb)(const void *request, struct answer *a);
