@@ -6,8 +6,10 @@
 #include <nghttp2/nghttp2.h>
 
 /* Distributions have added these to older releases, so the version does not tell. */
-void nghttp2_option_set_stream_reset_rate_limit(nghttp2_option *o, uint64_t burst, uint64_t rate);
-void nghttp2_option_set_glitch_rate_limit(nghttp2_option *o, uint64_t burst, uint64_t rate);
+void nghttp2_option_set_stream_reset_rate_limit(struct nghttp2_option *o, uint64_t burst,
+						uint64_t rate);
+void nghttp2_option_set_glitch_rate_limit(struct nghttp2_option *o, uint64_t burst,
+					  uint64_t rate);
 #pragma weak nghttp2_option_set_stream_reset_rate_limit
 #pragma weak nghttp2_option_set_glitch_rate_limit
 

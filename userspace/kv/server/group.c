@@ -2,7 +2,6 @@
 /* The handle of the group: opening it, the functions of the application, and when to commit. */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "server.h"
 
@@ -19,15 +18,6 @@ static uint64_t commit_at, reopen_at;
 static uint64_t term_cluster;		/* the cluster of server.term */
 static bool announced;
 static enum errand announcing;
-static char complaint[512];
-
-/* Says each text once, however often it comes in a row. */
-void group_complain(const char *why)
-{
-	if (strncmp(complaint, why, sizeof(complaint) - 1))
-		say("%s: %s", server.options.group, why);
-	snprintf(complaint, sizeof(complaint), "%s", why);
-}
 
 /* E15: the term is the highest ballot since the cluster got its id. */
 static void read_info(void)
@@ -285,7 +275,7 @@ static void decide_serving(void)
 	if (!server.serving || was_serving)
 		return;
 	say("serving %s at revision %" PRId64, server.options.group, state->revision);
-	complaint[0] = '\0';
+	server.complaint[0] = '\0';
 	/* E11: no client could renew a lease here before. */
 	expiry_restart();
 }
@@ -362,7 +352,7 @@ bool group_has_leader(void)
 
 const char *group_trouble(void)
 {
-	const char *stalled = server.log ? paxosnl_log_stalled(server.log) : complaint;
+	const char *stalled = server.log ? paxosnl_log_stalled(server.log) : server.complaint;
 
 	if (stalled)
 		return stalled;

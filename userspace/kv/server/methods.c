@@ -21,8 +21,6 @@ struct method {
 	bool is_stream;
 };
 
-static struct answer answer;
-
 static enum way range_way(void *request, enum error *error)
 {
 	const Kv__Range *r = request;
@@ -193,14 +191,17 @@ static void refuse_unknown(struct call *call, const char *path)
 	call_end(call, CODE_UNIMPLEMENTED, "paxos-kv has no method %s", call->path);
 }
 
-static void begin(struct call *call)
+bool method_is_meant(const struct call *call)
+{
+	return call->is_grpc || after(call->path, "/v3/") || after(call->path, "/v3beta/");
+}
+
+void method_begin(struct call *call)
 {
 	const char *path = call->path;
 	const struct method *m;
 
 	if (!call->is_grpc) {
-		if (!after(path, "/v3/") && !after(path, "/v3beta/"))
-			return page_serve(call);
 		call->path[strcspn(path, "?")] = '\0';
 		path = strchr(path + 1, '/');
 	}
@@ -239,7 +240,7 @@ static enum error take_command(struct call *call, void *request)
 	return error;
 }
 
-static size_t take_message(struct call *call, struct bytes message)
+size_t method_take(struct call *call, struct bytes message)
 {
 	const struct method *m = call->method;
 	enum way way = m->entry ? BY_LOG : AFTER_BARRIER;
@@ -261,38 +262,6 @@ static size_t take_message(struct call *call, struct bytes message)
 		call_fail(call, error);
 	arena_free(&arena);
 	return kept;
-}
-
-const struct call_server methods_server = { begin, take_message, job_resume, job_end };
-
-void header_add(struct buffer *out, int64_t revision)
-{
-	const size_t opened = wire_open(out, F_HEADER);
-
-	wire_uint(out, F_HEADER_CLUSTER, server.store->state.cluster);
-	wire_uint(out, F_HEADER_MEMBER, server.info.node);
-	wire_int(out, F_HEADER_REVISION, revision);
-	wire_uint(out, F_HEADER_TERM, server.term);
-	wire_close(out, opened);
-}
-
-struct answer *answer_begin(void)
-{
-	buffer_clear(&answer.bytes);
-	answer.visits = 0;
-	return &answer;
-}
-
-void answer_send(struct call *call, enum error error)
-{
-	reads_charge(&answer);
-	if (error || answer_is_full(&answer)) {
-		call_fail(call, error ? : ERR_LONG_ANSWER);
-	} else {
-		header_add(&answer.bytes, server.store->state.revision);
-		call_send(call, buffer_bytes(&answer.bytes));
-	}
-	answer_begin();
 }
 
 void methods_print_counts(struct buffer *out)

@@ -4,7 +4,6 @@
 
 #include "server.h"
 
-#define TEXT	"text/plain; charset=utf-8"
 #define JSON	"application/json"
 
 enum { CHECK_CORRUPTION, CHECK_LOCAL, CHECK_BARRIER, CHECKS };
@@ -12,11 +11,6 @@ enum { CHECK_CORRUPTION, CHECK_LOCAL, CHECK_BARRIER, CHECKS };
 static const char *const check_names[CHECKS] = {
 	"data_corruption", "serializable_read", "linearizable_read",
 };
-
-void page_text(struct call *call, unsigned int status, const char *text)
-{
-	call_page(call, status, TEXT, text_bytes(text));
-}
 
 static void send_page(struct call *call, unsigned int status, const char *type, struct buffer *b)
 {
@@ -78,7 +72,7 @@ static void send_health(struct call *call, const char *failure)
 	buffer_print(&b, "{\"health\":\"%s\",\"reason\":", reason ? "false" : "true");
 	json_add_string(&b, text_bytes(reason ? : ""));
 	buffer_add_text(&b, reason ? "}\n" : "}");
-	send_page(call, reason ? 503 : 200, TEXT, &b);
+	send_page(call, reason ? 503 : 200, PLAIN_TEXT, &b);
 }
 
 static bool wants_check(const struct call *call, int check)
@@ -110,7 +104,7 @@ static void send_readiness(struct call *call, const char *failure)
 	if (ready && !has_parameter(call, "verbose", NULL))
 		b.length = 0;
 	buffer_add_text(&b, ready ? "ok\n" : "\n");
-	send_page(call, ready ? 200 : 503, TEXT, &b);
+	send_page(call, ready ? 200 : 503, PLAIN_TEXT, &b);
 }
 
 static void send_verdict(struct call *call, const char *failure)

@@ -5,16 +5,24 @@
 #define NOTICE_TIME	(SECOND / 2)	/* for a client to learn that the server stops */
 #define DRAIN_TIME	(2 * SECOND)
 
-struct server server;
-
 static uint64_t next_tick;
 static bool draining;
 static bool has_backlog;	/* the next turn must not wait */
 
+static void begin(struct call *call)
+{
+	if (method_is_meant(call))
+		method_begin(call);
+	else
+		page_serve(call);
+}
+
+static const struct call_server handlers = { begin, method_take, job_resume, job_end };
+
 void server_start(const struct server_options *options)
 {
 	server = (struct server){ .options = *options, .now = clock_now() };
-	call_server = &methods_server;
+	call_server = &handlers;
 	next_tick = 0;
 }
 

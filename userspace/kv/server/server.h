@@ -2,6 +2,7 @@
 /*
  * The server joins calls, the group and the store, in one thread. A write is a command of the log,
  * a read waits for a barrier, and a watch is a place in the store's list of changes.
+ * Each file calls only those that follow it in the list in scripts/tidy.
  */
 #ifndef KV_SERVER_H
 #define KV_SERVER_H
@@ -12,6 +13,7 @@
 #include "store/store.h"
 
 #define TOPIC		"kv"
+#define PLAIN_TEXT	"text/plain; charset=utf-8"
 #define TICK		(SECOND / 4)
 #define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
 #define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
@@ -36,9 +38,12 @@ struct server {
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
 	bool has_work;			/* a command or a barrier may be due */
+	char complaint[512];		/* the last one about the group */
 };
 
+/* state.c */
 extern struct server server;
+void group_complain(const char *why);
 
 /* server.c */
 void server_start(const struct server_options *options);
@@ -55,7 +60,6 @@ void group_close(void);
 bool group_has_leader(void);
 /* Says why the server does not serve, or returns NULL. */
 const char *group_trouble(void);
-void group_complain(const char *why);
 
 /* commit.c: @at is the position of the store in memory */
 /* Returns false during another commit, or if the file is at @at. */
@@ -116,12 +120,17 @@ void reads_abandon(void);
 void reads_close(void);
 
 /* methods.c */
-extern const struct call_server methods_server;
+bool method_is_meant(const struct call *call);
+void method_begin(struct call *call);
+size_t method_take(struct call *call, struct bytes message);
+void methods_print_counts(struct buffer *out);
+
+/* answer.c */
 void header_add(struct buffer *out, int64_t revision);
 /* There is one answer at a time. */
 struct answer *answer_begin(void);
 void answer_send(struct call *call, enum error error);
-void methods_print_counts(struct buffer *out);
+void page_text(struct call *call, unsigned int status, const char *text);
 
 /* queries.c: the methods that only read */
 void txn_serve(struct call *call, const void *request);
@@ -172,7 +181,6 @@ void jobs_run(void);
 
 /* pages.c */
 void page_serve(struct call *call);
-void page_text(struct call *call, unsigned int status, const char *text);
 
 /* watch.c */
 void watch_serve(struct call *call, const void *request);
