@@ -89,6 +89,11 @@ int __wrap_fsync(int fd)
 	return sync_error ? -1 : 0;
 }
 
+int __wrap_fdatasync(int fd)
+{
+	return __wrap_fsync(fd);
+}
+
 static void begin(void)
 {
 	check(!system("rm -rf \"$PAXOS_STATE_DIR\"/*"));
@@ -612,6 +617,40 @@ static void blocks_are_not_trusted_after_a_failed_flush(void)
 	check(!transfer(&line) && line.received > LENGTH);
 }
 
+static int save_40_blocks(FILE *file, void *data)
+{
+	return fprintf(file, "%*d", 40 * SNAPSHOT_BLOCK, 0) < 0;
+}
+
+static void long_transfer_flushes_seldom_and_heeds_a_failure(void)
+{
+	struct line line = { .blocks = 0 };
+
+	begin();
+	value(7, 1);
+	trim(save_40_blocks);
+	check(!system("mkdir \"$PAXOS_STATE_DIR\"/g.node2"));
+	sync_error = EIO;
+	check(transfer(&line) == -EIO && line.received < 40 * SNAPSHOT_BLOCK);
+	sync_error = 0;
+	syncs = 0;
+	check(!transfer(&line) && line.received > 40 * SNAPSHOT_BLOCK && syncs <= 4);
+}
+
+static void source_sets_aside_only_a_snapshot_that_is_damaged_there(void)
+{
+	begin();
+	value(7, 1);
+	trim(save);
+	check(transfer(&(struct line){ .flip = SNAPSHOT_BLOCK }) == -EBADMSG);
+	group.node = 1;
+	check(saved());
+	flip("snapshot", 2 * SNAPSHOT_BLOCK);
+	check(transfer(&(struct line){ .blocks = 0 }) == -EBADMSG && !saved());
+	group.node = 1;
+	check(!saved() && !close(open_file("damaged")));
+}
+
 static void transfer_needs_the_key_and_finds_each_change(void)
 {
 	static const size_t tagged[] = { 1, 20, 40, 50, 60, 1000 };
@@ -782,6 +821,8 @@ int main(void)
 	run(outcome_in_a_forgotten_session_is_not_known);
 	run(transfer_sends_only_missing_and_damaged_blocks);
 	run(blocks_are_not_trusted_after_a_failed_flush);
+	run(long_transfer_flushes_seldom_and_heeds_a_failure);
+	run(source_sets_aside_only_a_snapshot_that_is_damaged_there);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(each_transfer_gets_another_nonce_from_the_source);
 	run(members_are_asked_at_once);

@@ -107,6 +107,7 @@ uint64_t snapshot_peek(int fd);
 void snapshot_close(struct snapshot *s);
 size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
 bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
+int snapshot_read_unverified(const struct snapshot *s, int fd, uint64_t block, void *bytes);
 int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes);
 int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data);
 int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t);

@@ -24,6 +24,8 @@
 #define TRANSFER_TAG	16		/* bytes */
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
+#define REQUEST_US	20000		/* a request gets more blocks if they come faster */
+#define FLUSH_BYTES	(16 * SNAPSHOT_BLOCK)	/* a longer flush would delay the journal */
 
 /* Further waits of 10 s for the source to make a snapshot of a large log. */
 #define PATIENCE_START	11
@@ -145,28 +147,28 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
 }
 
+/* The receiver verifies each block, and gives up at a damaged one. Only then look for it here. */
 int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
 	struct transfer_request request;
-	uint64_t i, count;
-	int rc;
+	uint64_t first = 0, i = 0, count;
+	int rc = 0, damage = 0;
 
-	while (!(rc = transfer_get(t, &request, sizeof(request))) && request.count) {
-		if (s->has_state)
-			store_note_need(st);
-		for (i = be64toh(request.first), count = be64toh(request.count); count--; i++) {
+	while (!rc && !(rc = transfer_get(t, &request, sizeof(request))) && request.count) {
+		first = be64toh(request.first);
+		for (i = first, count = be64toh(request.count); !rc && count--; i++) {
 			if (i >= s->blocks)
 				return -EPROTO;
-			rc = snapshot_read_block(s, s->fd, i, bytes);
-			if (rc)
-				return store_unreadable(st, s, rc);
-			rc = transfer_write(t, bytes, snapshot_block_length(s, i), 0);
-			if (rc)
-				return rc;
+			if (s->has_state)
+				store_note_need(st);
+			damage = snapshot_read_unverified(s, s->fd, i, bytes);
+			rc = damage ? : transfer_write(t, bytes, snapshot_block_length(s, i), 0);
 		}
 	}
-	return rc;
+	for (; rc && !damage && first < i; first++)
+		damage = snapshot_read_block(s, s->fd, first, bytes);
+	return damage ? store_unreadable(st, s, damage) : rc;
 }
 
 /*
@@ -374,11 +376,7 @@ static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, u
 	       !snapshot_write_at(s->fd, bytes, snapshot_block_length(s, i), i * SNAPSHOT_BLOCK);
 }
 
-/*
- * The transfer pauses after each request, and the length of the pause depends on how long the
- * blocks took. Flush the blocks now, so that the measured time includes writing them to the disk.
- * After a failed flush any block of the file may be lost, so empty the file.
- */
+/* After a failed flush any block of the file may be lost, so empty the file. */
 static int transfer_flush(struct snapshot *s)
 {
 	const int rc = fdatasync(s->fd) ? -errno : 0;
@@ -388,26 +386,34 @@ static int transfer_flush(struct snapshot *s)
 
 /*
  * Fetch all missing blocks. Each request costs a round trip, so ask for more blocks at once if the
- * round trip is long: one block, plus one for each ms of the round trip.
+ * round trip is long: one block, plus one for each ms of the round trip. On a fast link, ask for
+ * more still, so that the two hosts work at the same time.
  */
 static int transfer_fill(struct transfer *t, struct snapshot *s, const struct snapshot *old)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
-	uint64_t i, count, begun, trip;
+	uint64_t i, count, begun, trip, took, more = 0, flushed = 0;
 	int rc = 0;
 
 	for (i = 0; i < s->blocks && !rc; i += count ? : 1) {
 		progress_show("fetching a snapshot", i * SNAPSHOT_BLOCK, s->body, PROGRESS_BYTES);
 		trip = transfer_round_trip(t);
 		count = 0;
-		while (count < MIN(1 + trip / 1000, REQUEST_MAX) && i + count < s->blocks &&
+		while (count < MIN(1 + more + trip / 1000, REQUEST_MAX) && i + count < s->blocks &&
 		       !transfer_has_block(s, old, i + count, bytes))
 			count++;
 		if (!count)
 			continue;
 		begun = now_us() + trip;
-		rc = transfer_fetch(t, s, i, count, bytes) ? : transfer_flush(s);
-		if (!rc && t->pause && t->pause(MAX(now_us(), begun) - begun, t->data))
+		rc = transfer_fetch(t, s, i, count, bytes);
+		if (!rc && t->received - flushed >= FLUSH_BYTES) {
+			rc = transfer_flush(s);
+			flushed = t->received;
+		}
+		took = MAX(now_us(), begun) - begun;
+		/* The first blocks may pass a slow link in a burst. */
+		more = flushed && took < REQUEST_US ? MIN(more + 1, REQUEST_MAX) : more / 2;
+		if (!rc && t->pause && t->pause(took, t->data))
 			rc = -EINTR;
 	}
 	return rc;

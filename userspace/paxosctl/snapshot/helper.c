@@ -47,9 +47,10 @@
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define ASK_AGAIN	10000	/* between two searches for an application at the members */
+#define SAVE_BEGINS	2000	/* wait for a member to begin a save before asking the next */
 #define BURST_RATE	(256 * 1024)	/* bytes a ms that a log may suddenly grow by */
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
-#define SHARE_DEFAULT	5	/* percent */
+#define SHARE_DEFAULT	75	/* percent */
 
 /**
  * struct helper - a run of "snapshot run"
@@ -57,7 +58,7 @@
  * @st: the node's group, and the directory with its snapshot
  * @idle: minimum time in ms that a session must be unused before it expires
  * @share: while the group decides values, a transfer runs for this percentage of the time
- * @failed: members whose transfer has failed in this call of helper_fetch_any(); bit N - 1 stands
+ * @failed: members that are not asked again in this call of helper_fetch_any(); bit N - 1 stands
  *	for node N
  * @errors: result of the last transfer from each node, kept so that the same error is not printed
  *	again
@@ -71,6 +72,7 @@
  * @copied: instance of the snapshot that the helper last fetched, carried, or found at its start.
  *	Any other snapshot shows that the application runs on this node.
  * @wants_since: since when the node has wanted a newer snapshot, 0 = it wants none
+ * @demanded_at: since when the members have had no state for a rebuild, 0 = none is awaited
  * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
@@ -109,6 +111,7 @@ struct helper {
 	bool stateless;
 	uint64_t copied;
 	uint64_t wants_since;
+	uint64_t demanded_at;
 	uint64_t asks_at;
 	uint64_t highest;
 	uint64_t rose_at;
@@ -284,9 +287,8 @@ static bool helper_still_needs(struct helper *h)
  * Pause a transfer. Returns true if the transfer should end.
  *
  * A transfer competes with the group for a link, a disk or a CPU. So while the group decides
- * values, make a pause that is proportional to @took, the transfer time of the last blocks. With
- * the default share of 5 percent, the pause is 19 times @took. Do not pause if the log is filling,
- * because a full log slows the group more than a transfer does.
+ * values, make a pause that is proportional to @took, the transfer time of the last blocks. Do not
+ * pause if the log is filling, because a full log slows the group more than a transfer does.
  */
 static bool helper_pause(uint64_t took, void *data)
 {
@@ -340,17 +342,33 @@ static const char *helper_why(int error)
 	}
 }
 
-/* Report that a transfer has failed with @error, unless the source's service is about to save. */
-static void helper_fetch_failed(struct helper *h, const struct paxosnl_member *source, int error)
+/* Is the member's application saving the state that this node has asked for, or about to? */
+static bool helper_awaits_save(struct helper *h, const struct holdings *has)
+{
+	if (!has->durable || has->down || !(h->stateless || h->lacked))
+		return false;
+	h->demanded_at = h->demanded_at ? : now_ms();
+	return now_ms() - h->demanded_at < (has->busy ? TRIM_SPARE_MS : SAVE_BEGINS);
+}
+
+/* Report that a transfer has failed with @error, unless the source's application will save. */
+static void helper_fetch_failed(struct helper *h, const struct paxosnl_member *source, int error,
+				bool state)
 {
 	struct holdings has = { .durable = false };
 	int *last = &h->errors[source->node - 1];
+	/* The first answer is often no, because the request makes the application there save. */
+	const bool early = error == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET;
 
-	if (error == -ENODATA && !ask_one(&h->st, source, HOLDINGS_QUICK, &has) && has.durable) {
-		if (!has.down)
-			return;
+	if (error == -ENODATA && (!early || h->stateless || h->lacked))
+		ask_one(&h->st, source, HOLDINGS_QUICK, &has);
+	/* Each further member that is asked would save its whole state too. */
+	if (helper_awaits_save(h, &has))
+		h->failed = UINT64_MAX;
+	if (early || (has.durable && !has.down))
+		return;
+	if (has.down)
 		error = -EHOSTDOWN;
-	}
 	fail_quietly(error == *last);
 	*last = error;
 	if (has.down)
@@ -388,11 +406,8 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	}
 	if (t.fd >= 0)
 		close(t.fd);
-	/* The first answer is often no, because the request makes the application there save. */
-	if (rc == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET)
-		return false;
 	if (rc && rc != -EINTR)
-		helper_fetch_failed(h, source, rc);
+		helper_fetch_failed(h, source, rc, state);
 	else
 		h->errors[source->node - 1] = rc;
 	if (!rc && transfer_keep(&t, &h->st, &s)) {
@@ -400,6 +415,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 		rc = -EIO;
 	} else if (!rc) {
 		h->copied = s.instance;
+		h->demanded_at = 0;
 		helper_mended(h, TROUBLE_FETCH);
 		print_number(helper_event(h, "fetched", s.instance), "bytes", "bytes", t.received);
 		helper_event_end(h);
@@ -549,6 +565,7 @@ static void helper_catch_up(struct helper *h)
 	if (readable && !lacks && !h->stateless && !h->wants_since) {
 		memset(h->errors, 0, sizeof(h->errors));
 		memset(h->patience, 0, sizeof(h->patience));
+		h->demanded_at = 0;
 		helper_mended(h, TROUBLE_FETCH);
 	}
 	if (!lacks && g->prefix >= s.instance && g->prefix > h->fetching) {
