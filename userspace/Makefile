@@ -179,6 +179,7 @@ $(build)/access_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,paxosnl_open nl_talk ioctl module_is_loaded \
 		remote_read_block)
 $(build)/path_test: override LDFLAGS += -Wl,--wrap=nl_talk
+$(build)/rebuild_test: override LDFLAGS += -Wl,--wrap=now_ms
 $(build)/progress_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,now_ms paxosnl_group_get paxosnl_member_dump)
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv fdatasync \

@@ -10,6 +10,7 @@
 #   no-reports: only a warning, which no metric can have; "remedies-service" makes it
 #   slow-disk: only a warning, which "health" makes
 #   twins: only a warning, which "members" makes
+#   log-short: only a warning, which userspace/tests/rebuild_test.c makes
 #   began-late: only a warning, which "renewed-hosts" makes
 
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables

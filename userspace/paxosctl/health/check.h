@@ -21,7 +21,7 @@ enum finding_kind {
 	IS_STATE_OVERTAKEN, IS_STATE_LOST, IS_STATE_ALONE, IS_BEGAN_LATE, IS_LATER_FORMAT,
 	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
 	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NOT_MOUNTED, IS_NO_MODULE, IS_OLD_SERVICE,
-	IS_FAILED, IS_SAVES_MUCH,
+	IS_FAILED, IS_SAVES_MUCH, IS_LOG_SHORT,
 	KINDS
 };
 
@@ -126,6 +126,7 @@ bool found_address_gone(struct health *h, const struct paxosnl_address *local,
 void check_drops(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
+void check_rebuild(struct health *h);
 void check_service(struct health *h);
 void check_boot(struct health *h);
 bool group_appears(struct health *h);

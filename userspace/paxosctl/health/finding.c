@@ -120,6 +120,7 @@ static const struct {
 	},
 	[IS_STATE_ALONE] = { "state-alone" },
 	[IS_SAVES_MUCH] = { "saves-much" },
+	[IS_LOG_SHORT] = { "log-short" },
 	[IS_BEGAN_LATE] = { "began-late" },
 	[IS_LATER_FORMAT] = { "later-format", "install the release that has written the file" },
 	[IS_NO_HELPER] = { "no-helper", "run " SERVICE,

@@ -220,6 +220,7 @@ void check_state(struct health *h)
 			      keeper);
 	check_demand(h);
 	check_saving(h);
+	check_rebuild(h);
 	check_failed(h, true);
 	check_failed(h, false);
 	if (store_is_later(st))

@@ -17,6 +17,7 @@
 #define VERDICT	(TROUBLES + 1)
 #define OPENING	(TROUBLES + 2)
 #define DENIED	(TROUBLES + 3)
+#define GROWTH	(TROUBLES + 4)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -213,6 +214,16 @@ bool report_read_opening(const char *group, struct opening *o)
 	return report_read(group, OPENING, o, sizeof(*o)) && memchr(o->path, 0, sizeof(o->path));
 }
 
+void report_growth(const char *group, const struct growth *g)
+{
+	report_write(group, GROWTH, g, sizeof(*g));
+}
+
+bool report_read_growth(const char *group, struct growth *g)
+{
+	return report_read(group, GROWTH, g, sizeof(*g));
+}
+
 void report_verdict(const char *group, const struct verdict *v)
 {
 	report_write(group, VERDICT, v, sizeof(*v));
@@ -276,6 +287,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= DENIED; kind++)
+	for (kind = 0; kind <= GROWTH; kind++)
 		report_remove(group, kind);
 }

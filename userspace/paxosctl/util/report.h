@@ -88,6 +88,18 @@ struct opening {
 void report_opening(const char *group, const char *path);
 bool report_read_opening(const char *group, struct opening *o);
 
+/* The decided prefix at two checks of the service, the earlier one first; see now_ms(). */
+struct growth {
+	uint8_t identity[16];
+	struct {
+		uint64_t time;
+		uint64_t prefix;
+	} at[2];
+};
+
+void report_growth(const char *group, const struct growth *g);
+bool report_read_growth(const char *group, struct growth *g);
+
 void report_verdict(const char *group, const struct verdict *v);
 bool report_read_verdict(const char *group, struct verdict *v);
 void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),
