@@ -41,13 +41,17 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 	if (plan.action != TRIM_ASK)
 		return plan;
 	survey_begin(&sv, st);
-	sv.asked = closed;
+	sv.up &= ~closed;
 	while (plan.action == TRIM_ASK) {
-		survey_ask(&sv, plan.ask, true);
+		survey_ask(&sv, plan.ask, false);
 		members = plan_members(&sv);
 		plan = trim_plan(v, &members, wish);
 	}
-	return plan;
+	if (plan.reason < WHY_ALONE)
+		return plan;
+	survey_ask(&sv, sv.asked, true);
+	members = plan_members(&sv);
+	return trim_plan(v, &members, wish);
 }
 
 /* Make the plan's reason the error of the handle, and return that text. @s is the file of @v. */

@@ -36,14 +36,13 @@ int survey_begin(struct survey *sv, struct store *st)
 	return rc;
 }
 
-/* No member is asked twice. A helper of 0.2 answers only a caller that @insists, which is slow. */
+/* No question is repeated. A helper of 0.2 answers only a caller that @insists, which is slow. */
 void survey_ask(struct survey *sv, uint64_t whom, bool insists)
 {
 	uint64_t old = 0;
 	uint32_t i;
 
-	whom &= ~sv->asked;
-	ask_all(sv->st, sv->member, whom, WANT_HOLDINGS, HOLDINGS_QUICK, sv->reply);
+	ask_all(sv->st, sv->member, whom & ~sv->asked, WANT_HOLDINGS, HOLDINGS_QUICK, sv->reply);
 	for_each_index(i, whom)
 		old |= (uint64_t)(insists && sv->reply[i].error == -EOPNOTSUPP) << i;
 	ask_all(sv->st, sv->member, old, WANT_HOLDINGS, HOLDINGS_VERIFIED, sv->reply);
