@@ -406,13 +406,14 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 			continue;
 		begun = now_us() + trip;
 		rc = transfer_fetch(t, s, i, count, bytes);
-		if (!rc && t->received - flushed >= FLUSH_BYTES) {
+		if (!rc && (t->gentle || t->received - flushed >= FLUSH_BYTES)) {
 			rc = transfer_flush(s);
 			flushed = t->received;
 		}
 		took = MAX(now_us(), begun) - begun;
 		/* The first blocks may pass a slow link in a burst. */
-		more = flushed && took < REQUEST_US ? MIN(more + 1, REQUEST_MAX) : more / 2;
+		if (flushed && !t->gentle)
+			more = took < REQUEST_US ? MIN(more + 1, REQUEST_MAX) : more / 2;
 		if (!rc && t->pause && t->pause(took, t->data))
 			rc = -EINTR;
 	}

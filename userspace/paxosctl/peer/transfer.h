@@ -35,6 +35,7 @@ struct presence_answer {
  * @stranger: the receiver is no member, so it gets no snapshot
  * @needs_state: the receiver takes only a snapshot with an application's state, even if its present
  *	snapshot and its trim policy do not demand one
+ * @gentle: ask for few blocks at once, and flush them each time, so that @pause spreads the work
  * @patience: how often transfer_ask() waits again for a silent source to make its snapshot, unless
  *	@pause ends the transfer. The function raises it if it fails for that reason, with -ETIME.
  * @spare: how many of these waits are left
@@ -51,6 +52,7 @@ struct transfer {
 	bool source;
 	bool stranger;
 	bool needs_state;
+	bool gentle;
 	int patience;
 	int spare;
 	const char *file;

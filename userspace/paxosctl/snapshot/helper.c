@@ -48,16 +48,19 @@
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 #define ASK_AGAIN	10000	/* between two searches for an application at the members */
 #define SAVE_BEGINS	2000	/* wait for a member to begin a save before asking the next */
+#define SAVE_LASTS	15000	/* and to end it */
 #define BURST_RATE	(256 * 1024)	/* bytes a ms that a log may suddenly grow by */
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
-#define SHARE_DEFAULT	75	/* percent */
+#define SHARE_DEFAULT	5	/* percent */
+#define SHARE_DEMANDED	75	/* for a state that was saved on demand: its source cannot trim */
 
 /**
  * struct helper - a run of "snapshot run"
  * @ctl: the context
  * @st: the node's group, and the directory with its snapshot
  * @idle: minimum time in ms that a session must be unused before it expires
- * @share: while the group decides values, a transfer runs for this percentage of the time
+ * @share: while the group decides values, a transfer runs for this percentage of the time;
+ *	0 = a default
  * @failed: members that are not asked again in this call of helper_fetch_any(); bit N - 1 stands
  *	for node N
  * @errors: result of the last transfer from each node, kept so that the same error is not printed
@@ -294,11 +297,12 @@ static bool helper_pause(uint64_t took, void *data)
 {
 	struct helper *h = data;
 	const struct members m = helper_members(h);
+	const uint32_t share = h->share ? : h->demanded_at ? SHARE_DEMANDED : SHARE_DEFAULT;
 
 	helper_check_overtaken(h, &m);
 	if (!h->hurries && !group_filling(&h->st.group) && now_ms() - h->rose_at < ROUND &&
 	    !stop_asked())
-		usleep((useconds_t)MIN(took * (100 - h->share) / h->share, 1000 * PAUSE_MAX));
+		usleep((useconds_t)MIN(took * (100 - share) / share, 1000 * PAUSE_MAX));
 	return stop_asked() || !helper_still_needs(h);
 }
 
@@ -348,7 +352,9 @@ static bool helper_awaits_save(struct helper *h, const struct holdings *has)
 	if (!has->durable || has->down || !(h->stateless || h->lacked))
 		return false;
 	h->demanded_at = h->demanded_at ? : now_ms();
-	return now_ms() - h->demanded_at < (has->busy ? TRIM_SPARE_MS : SAVE_BEGINS);
+	/* The save may hang, and two full logs would stop a group of three. */
+	return !group_filling(&h->st.group) &&
+	       now_ms() - h->demanded_at < (has->busy ? SAVE_LASTS : SAVE_BEGINS);
 }
 
 /* Report that a transfer has failed with @error, unless the source's application will save. */
@@ -393,6 +399,7 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 	int rc;
 
 	t.fd = tcp_connect(h->st.nl, h->st.name, &source->address, 0);
+	t.gentle = !h->demanded_at;
 	t.patience = h->patience[source->node - 1];
 	rc = t.fd < 0 ? t.fd : transfer_ask(&t, &h->st, least, &s);
 	h->patience[source->node - 1] = t.patience;
@@ -922,8 +929,7 @@ static int helper_lock(struct store *st)
  */
 int helper_run(struct ctl *ctl, int argc, char **argv)
 {
-	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .share = SHARE_DEFAULT,
-			    .troubles = UINT_MAX };
+	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .troubles = UINT_MAX };
 	struct arg args[] = {
 		{ "idle", ARG_MS, &h.idle, false, IDLE_MIN, UINT32_MAX },
 		{ "share", ARG_U32, &h.share, false, 1, 100 },
