@@ -17,6 +17,7 @@
 #define PAGE_KEYS	4096
 #define STEP_BYTES	(256 * KIB)	/* of keys in one entry, unless one key has more */
 #define STEP_LEASES	1024
+#define JUMP_MIN	4000000000LL	/* more revisions than a recent file can lack */
 
 static void call_admin(const struct endpoint *to, const char *path, const void *request)
 {
@@ -93,7 +94,7 @@ static void import_end(const struct import *i)
 static void send_leases(struct import *i)
 {
 	Kv__Import step = KV__IMPORT__INIT;
-	Kv__Grant *list[STEP_LEASES];
+	struct Kv__Grant *list[STEP_LEASES];
 
 	step.step = KV__IMPORT__STEP__ADD;
 	for (step.leases = list; step.n_leases < i->n_grants; step.n_leases++)
@@ -256,8 +257,8 @@ static int64_t revision_after(int64_t last)
 	clock_gettime(CLOCK_REALTIME, &now);
 	clock = (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
 	if (clock <= last)
-		say("warning: the clock is behind the file's revision, so revisions may repeat");
-	return MAX(clock, last + 1);
+		say("warning: the clock is behind the file, so later revisions may repeat");
+	return clock > last ? clock : last + JUMP_MIN;
 }
 
 static void copy_stored_keys(const struct import *i, struct store *s)

@@ -137,9 +137,8 @@ static bool flushed_may_store(const struct reader *r)
 {
 	const struct flushed *f = &r->flushed;
 
-	return reader_is_durable(r) && !f->reporter && (!r->saver || saver_has_base(r->saver)) &&
-	       !r->unadmitted && f->instance && f->instance >= r->st.group.trim &&
-	       !flushed_pauses(f);
+	return reader_is_durable(r) && !f->reporter && !r->unadmitted && f->instance &&
+	       f->instance >= r->st.group.trim && !flushed_pauses(f);
 }
 
 /*
@@ -157,6 +156,8 @@ int flushed_store(struct reader *r)
 		return rc;
 	if (f->stored && !flushed_is_urgent(r) &&
 	    (f->instance <= f->stored || !reader_fills(r, f->stored, f->instance, STORE_DUE)))
+		return 0;
+	if (r->saver && !saver_is_heeded(r->saver, &r->st))
 		return 0;
 	f->reporter = r->service.freeze ? saver_begin_report(r) : NULL;
 	if (f->reporter)

@@ -21,7 +21,8 @@
  * @data: passed to @save
  * @spool: the file that @save writes
  * @durable: the service reports positions
- * @based: store_fix_base() has succeeded; atomic
+ * @fixed: from store_fix_base()
+ * @based: that call has succeeded; atomic
  * @pid: the process that has @thread, 0 = there is no thread
  * @thread: the thread
  * @checked_at: when @pid was last compared with this process, in microseconds
@@ -37,6 +38,7 @@ struct saver {
 	void *data;
 	int spool;
 	bool durable;
+	struct fixed fixed;
 	bool based;
 	pid_t pid;
 	pthread_t thread;
@@ -72,14 +74,10 @@ static int saver_write(struct saver *s, const struct fixed *f)
 /* paxosd of release 0.3 takes the base only after the state. */
 static int saver_save(struct saver *s)
 {
-	struct fixed f = { .fd = -1 };
-	const bool based = s->durable && !store_fix_base(&s->st, s->instance, &s->label, &f);
-	int rc;
+	const bool based = s->durable && !store_fix_base(&s->st, s->instance, &s->label, &s->fixed);
 
 	__atomic_store_n(&s->based, based, __ATOMIC_RELEASE);
-	rc = saver_write(s, based ? &f : NULL);
-	store_end_saving(f.fd);
-	return rc;
+	return saver_write(s, based ? &s->fixed : NULL);
 }
 
 static int saver_report(struct saver *s)
@@ -106,6 +104,7 @@ static void saver_free(struct saver *s)
 {
 	if (s->spool >= 0)
 		close(s->spool);
+	store_end_saving(s->fixed.fd);
 	paxosnl_sessions_close(s->sessions);
 	if (s->st.nl)
 		watch_close(s->st.nl);
@@ -139,7 +138,7 @@ int saver_begin(struct saver **sp, const struct reader *r)
 	*s = (struct saver){
 		.st = r->st, .label = r->label, .save = r->service.save, .data = r->data,
 		.spool = spool_open(r->st.dir), .checked_at = nl_now(),
-		.instance = reader_instance(r), .durable = reader_is_durable(r),
+		.instance = reader_instance(r), .durable = reader_is_durable(r), .fixed.fd = -1,
 	};
 	s->st.nl = NULL;
 	rc = nl_open_like(r->st.nl, &s->st.nl) ? : sessions_copy(r->sessions, &s->sessions);
@@ -167,7 +166,7 @@ struct saver *saver_begin_report(const struct reader *r)
 		return NULL;
 	*s = (struct saver){
 		.st = r->st, .label = r->label, .instance = r->flushed.instance, .spool = -1,
-		.checked_at = nl_now(),
+		.checked_at = nl_now(), .fixed.fd = -1,
 	};
 	s->st.nl = NULL;
 	if (nl_open_like(r->st.nl, &s->st.nl)) {
@@ -178,10 +177,10 @@ struct saver *saver_begin_report(const struct reader *r)
 	return s;
 }
 
-/* Would the save outlast a trim beyond its instance? */
-bool saver_has_base(const struct saver *s)
+/* Would the helper know of the save if it saw a later position? @st is the reader's. */
+bool saver_is_heeded(const struct saver *s, const struct store *st)
 {
-	return __atomic_load_n(&s->based, __ATOMIC_ACQUIRE);
+	return __atomic_load_n(&s->based, __ATOMIC_ACQUIRE) && store_heeds_save(st, &s->fixed);
 }
 
 /* A child of fork() does not have the thread, so there the saver would never finish. */

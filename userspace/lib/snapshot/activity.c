@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -13,11 +14,11 @@
 #include "netlink/nl.h"
 #include "snapshot.h"
 
-static int activity_open(const struct store *st)
+static int activity_open(const struct store *st, const char *file)
 {
 	char path[PATH_MAX];
 
-	return open(store_path(st, "saving", path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	return open(store_path(st, file, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 }
 
 /* Returns a descriptor for store_end_saving(), or a negative errno. */
@@ -34,10 +35,11 @@ static int activity_lock(struct store *st, uint64_t byte)
 }
 
 /* Get a locked byte of the range, -1 = none. The length 0 means no end. */
-static off64_t activity_find(const struct store *st, off64_t start, off64_t length)
+static off64_t activity_find(const struct store *st, const char *file, off64_t start,
+			     off64_t length)
 {
 	struct flock64 lock = { .l_type = F_WRLCK, .l_start = start, .l_len = length };
-	const int fd = activity_open(st);
+	const int fd = activity_open(st, file);
 	const bool found = fd >= 0 && !fcntl64(fd, F_OFD_GETLK, &lock) && lock.l_type != F_UNLCK;
 
 	if (fd >= 0)
@@ -73,7 +75,7 @@ bool store_is_saving(struct store *st)
 
 	if (nl_mode(st->nl)->served)
 		return remote_is_saving(st);
-	fd = activity_open(st);
+	fd = activity_open(st, "saving");
 	saving = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
 	if (fd >= 0)
 		store_unlock(fd);
@@ -103,12 +105,12 @@ int store_keep_running(struct store *st, int *fd)
 /* An application with the library of 0.3 does not show that. */
 bool store_is_running(const struct store *st)
 {
-	return !activity_find(st, 0, 1);
+	return !activity_find(st, "saving", 0, 1);
 }
 
 /*
- * Begin to save the state of @instance. A trim beyond that no longer makes the save fail. The
- * caller passes @f->fd to store_end_saving(), also after an error.
+ * Begin to save the state of @instance. A trim beyond that then does not make the save fail.
+ * The caller passes @f->fd to store_end_saving(), also after an error.
  */
 int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f)
 {
@@ -123,7 +125,21 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 /* Get the instance of a save that store_fix_base() has begun, 0 = none. */
 uint64_t store_saving_from(const struct store *st)
 {
-	const off64_t byte = activity_find(st, 1, 0);
+	const off64_t byte = activity_find(st, "saving", 1, 0);
 
 	return byte < 0 ? 0 : (uint64_t)byte;
+}
+
+/* Show that this helper heeds store_saving_from(). @lock is its descriptor of the file "helper". */
+void store_heed_saves(int lock)
+{
+	fcntl64(lock, F_OFD_SETLK, &(struct flock64){ .l_type = F_RDLCK, .l_len = 1 });
+}
+
+/* Does the node's helper know of the save? One of 0.3 does not, nor a paxosd that has restarted. */
+bool store_heeds_save(const struct store *st, const struct fixed *f)
+{
+	if (nl_mode(st->nl)->served)
+		return !poll(&(struct pollfd){ f->fd, POLLIN }, 1, 0);
+	return !activity_find(st, "helper", 0, 1);
 }

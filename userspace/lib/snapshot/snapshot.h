@@ -219,6 +219,8 @@ int store_keep_running(struct store *st, int *fd);
 bool store_is_running(const struct store *st);
 int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f);
 uint64_t store_saving_from(const struct store *st);
+void store_heed_saves(int lock);
+bool store_heeds_save(const struct store *st, const struct fixed *f);
 
 /* want.c: who waits for the state of an application, and which entries the node has skipped */
 

@@ -913,6 +913,8 @@ static int helper_lock(struct store *st)
 
 	for (;;) {
 		lock = store_lock(st, "helper", LOCK_EX | LOCK_NB);
+		if (lock >= 0)
+			store_heed_saves(lock);
 		if (lock != -EWOULDBLOCK || now_ms() >= end)
 			return lock;
 		poll(NULL, 0, 10);
