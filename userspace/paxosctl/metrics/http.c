@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -23,7 +24,9 @@
 
 static struct {
 	typeof(MHD_start_daemon) *start_daemon;
-	typeof(MHD_run_wait) *run_wait;
+	typeof(MHD_get_daemon_info) *get_daemon_info;
+	typeof(MHD_get_timeout) *get_timeout;
+	typeof(MHD_run) *run;
 	typeof(MHD_stop_daemon) *stop_daemon;
 	typeof(MHD_get_connection_info) *get_connection_info;
 	typeof(MHD_create_response_from_buffer) *create_response_from_buffer;
@@ -56,7 +59,8 @@ static int http_load(void)
 {
 	void *library = dlopen(LIBRARY, RTLD_NOW);
 
-	if (library && LOAD(library, start_daemon) && LOAD(library, run_wait) &&
+	if (library && LOAD(library, start_daemon) && LOAD(library, get_daemon_info) &&
+	    LOAD(library, get_timeout) && LOAD(library, run) &&
 	    LOAD(library, stop_daemon) && LOAD(library, get_connection_info) &&
 	    LOAD(library, create_response_from_buffer) && LOAD(library, add_response_header) &&
 	    LOAD(library, queue_response) && LOAD(library, destroy_response))
@@ -170,6 +174,18 @@ static int http_listen(const struct paxosnl_address *address)
 	return -error;
 }
 
+/* Waits for up to a second. The libmicrohttpd of RHEL 9 lacks MHD_run_wait(). */
+static bool http_run(struct MHD_Daemon *daemon)
+{
+	const union MHD_DaemonInfo *info = mhd.get_daemon_info(daemon, MHD_DAEMON_INFO_EPOLL_FD);
+	struct pollfd ready = { info->epoll_fd, POLLIN };
+	unsigned long long ms;
+
+	if (!mhd.get_timeout(daemon, &ms) || ms > 1000)
+		ms = 1000;
+	return (poll(&ready, 1, (int)ms) >= 0 || errno == EINTR) && mhd.run(daemon);
+}
+
 int metrics_serve(struct ctl *ctl, const char *given)
 {
 	struct clients clients = { .count = 0 };
@@ -199,7 +215,7 @@ int metrics_serve(struct ctl *ctl, const char *given)
 	stop_on_signals();
 	note(ctl, "serving metrics at http://%s/metrics", text);
 	while (!stop_asked() && !rc)
-		if (!mhd.run_wait(daemon, 1000))
+		if (!http_run(daemon))
 			rc = fail("cannot serve metrics at %s: %s", text, strerror(errno));
 	mhd.stop_daemon(daemon);
 	return rc;
