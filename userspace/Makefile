@@ -210,6 +210,8 @@ levels:
 
 .PHONY: install
 install: all
+	@[ -n "$(filter install-kv,$^)" ] || [ ! -e $(DESTDIR)$(BINDIR)/paxos-kv ] || ! echo >&2 \
+		'$(BINDIR)/paxos-kv would stay old: install the libraries that it needs, or delete it'
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(LIBDIR)/pkgconfig \
 		$(DESTDIR)$(INCLUDEDIR)/linux $(DESTDIR)$(MANDIR)/man3 $(DESTDIR)$(MANDIR)/man8 \
 		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)/etc/paxos \
