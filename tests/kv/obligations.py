@@ -698,6 +698,8 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
                        check=True)
         server.launch(prefix=["env", f"LD_PRELOAD={library}", f"HANG={hang}"])
         wait_for(server.is_ready)
+        health = server.rpc.channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", 300)
+        assert next(health) == b"\x08\x01"
         hang.touch()
         count = 0
         while "not flushed" not in server.said():
@@ -705,10 +707,11 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
             server.call("Put", key=b"%d" % count, value=bytes(1 << 20))
             count += 1
         assert count >= 60 and not server.is_ready()
-        applied = server.call("Status")["raftIndex"]
+        assert next(health) == b"\x08\x02"
+        applied = Gateway(server.url).call("Status")["raftIndex"]
         group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"waits\n")
         time.sleep(0.5)
-        assert server.call("Status")["raftIndex"] == applied
+        assert Gateway(server.url).call("Status")["raftIndex"] == applied
         hang.unlink()
         wait_for(server.is_ready)
         assert server.call("Range", count_only=True, **ALL)["count"] == count

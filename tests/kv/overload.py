@@ -11,7 +11,7 @@ import ktap
 from gateway import PATIENCE, Gateway, encode
 from raw import PREFACE, connect, frame, frames, post, post_head
 from rpc import Rpc, methods
-from servers import Group, ask
+from servers import Group, ask, events
 
 DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
 MIB = 1 << 20
@@ -154,8 +154,40 @@ def streams_of_a_connection_take_turns():
         assert min(order.count(1), order.count(3)) >= 15, order
 
 
+def one_long_answer_stops_no_watch_and_no_list():
+    with Group(1) as group, connect(group[1]) as slow:
+        server = group[1]
+        server.call("Put", key=b"a", value=bytes(MIB))
+        slow.sendall(post(b"kv/txn", encode({"success": [{"request_range": {"key": b"a"}}] * 100})))
+        assert slow.recv(12) == b"HTTP/1.1 200"
+        assert events(server.rpc.watch(key=b"a", start_revision=2), 1)
+        assert server.call("Range", key=b"a")["count"] == 1 and not server.refusals()
+
+
+def watchers_over_http1_get_a_revision_that_exceeds_the_buffers():
+    def count_bytes(connection):
+        count = 0
+        while count < 8_000_000 and (data := connection.recv(MIB)):
+            count += len(data)
+        return count
+
+    span = {"key": b"0", "range_end": b"9"}
+    with Group(1, log_size="64M") as group, contextlib.ExitStack() as stack:
+        for number in range(60):
+            group[1].call("Put", key=b"%d" % (10 + number), value=bytes(100_000))
+        watchers = [stack.enter_context(connect(group[1])) for _ in range(70)]
+        for connection in watchers:
+            connection.sendall(post(b"watch", encode({"create_request": span | {"prev_kv": True}})))
+            assert b"created" in connection.recv(1000)
+        group[1].call("DeleteRange", **span)
+        with concurrent.futures.ThreadPoolExecutor(len(watchers)) as pool:
+            assert min(pool.map(count_bytes, watchers)) >= 8_000_000
+
+
 ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
           renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
           long_request_waits_for_its_lane_and_holds_up_no_other,
           e12_waiting_calls_time_out_without_a_quorum,
-          e12_waiting_calls_time_out_while_the_log_is_full, streams_of_a_connection_take_turns])
+          e12_waiting_calls_time_out_while_the_log_is_full, streams_of_a_connection_take_turns,
+          one_long_answer_stops_no_watch_and_no_list,
+          watchers_over_http1_get_a_revision_that_exceeds_the_buffers])

@@ -20,6 +20,8 @@ const struct call_server *call_server;
 static LIST_HEAD(, call) calls;
 static TAILQ_HEAD(, call) starved = TAILQ_HEAD_INITIALIZER(starved);
 static size_t n_calls, buffered, all_unsent;
+/* Like all_unsent, with a bound for each call, so that one long answer stops no watch or list. */
+static size_t bounded_unsent;
 static bool has_new_room;
 /* The time of the last tick, without long pauses of the process, which are no fault of clients. */
 static uint64_t awake = 1;
@@ -37,8 +39,12 @@ static size_t memory_of(const struct call *c)
 
 static void recount(struct call *c)
 {
-	const size_t unsent = c->out.consumed + c->out.room;
+	size_t unsent = c->out.consumed + c->out.room;
 
+	/* Such a call cannot wait for room, so it takes all at the start. */
+	if (call_collects(c) && !c->ended)
+		unsent = MAX(unsent, MIN(unsent + 2 * c->owed, CALL_CHUNK_MAX));
+	bounded_unsent += MIN(unsent, CALL_CHUNK_MAX) - MIN(c->unsent, CALL_CHUNK_MAX);
 	buffered += memory_of(c) - c->charged;
 	c->charged = memory_of(c);
 	c->conn->unsent += unsent - c->unsent;
@@ -60,12 +66,13 @@ static void set_want(struct call *c, enum want want)
 
 static bool has_share(const struct call *c)
 {
-	return all_unsent < (c->conn->unsent < CONN_SHARE ? UNSENT_MAX : UNSENT_EASY);
+	return (c->sends_whole ? all_unsent : bounded_unsent) <
+	       (c->conn->unsent < CONN_SHARE ? UNSENT_MAX : UNSENT_EASY);
 }
 
 size_t call_room(struct call *c)
 {
-	const size_t room = all_unsent < UNSENT_EASY ? PART_MAX : CALL_SHORT;
+	const size_t room = bounded_unsent < UNSENT_EASY ? PART_MAX : CALL_SHORT;
 
 	if (c->ended)
 		return 0;
@@ -201,7 +208,9 @@ void call_release(struct call *c)
 
 void call_took_input(struct call *c)
 {
-	c->heard_at = awake;
+	/* The long requests of a connection take turns, so each speaks for all. */
+	if (c->ticket.lane == LANE_LONG)
+		c->conn->heard_at = awake;
 	make_room(c);
 	end_if_done(c);
 }
@@ -237,6 +246,7 @@ void call_send_begin(struct call *c, size_t length)
 		number_put(buffer_extend(&c->out, FRAME_HEAD), length, FRAME_HEAD);
 	} else if (c->is_stream) {
 		buffer_add_text(&c->out, "{\"result\":");
+		recount(c);
 	}
 }
 
@@ -396,18 +406,24 @@ static bool waits_for_server(const struct call *c)
 	       (c->conn->read_in == awake && c->conn->protocol->is_open(c->conn, c));
 }
 
+static uint64_t patience_with(const struct call *c)
+{
+	const bool hogs = !TAILQ_EMPTY(&starved) && c->unsent >= CALL_SHORT && !has_share(c);
+
+	return hogs ? HOGGING_TIME : UNREAD_TIME;
+}
+
 void calls_tick(uint64_t now, bool leaderless)
 {
-	const uint64_t patience = TAILQ_EMPTY(&starved) ? UNREAD_TIME : HOGGING_TIME;
 	static uint64_t last;
 	struct call *c;
 
 	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link)) {
 		if (c->out.length && (!c->unread_since || waits_for_server(c)))
 			c->unread_since = awake;
-		if (c->out.length && awake - c->unread_since >= patience)
+		if (c->out.length && awake - c->unread_since >= patience_with(c))
 			give_up(c, REFUSED_UNREAD);
-		if (c->ticket.reserved && awake - c->heard_at >= HOGGING_TIME &&
+		if (c->ticket.reserved && awake - c->conn->heard_at >= HOGGING_TIME &&
 		    lane_has_queue(LANE_LONG))
 			give_up(c, REFUSED_UNSENT);
 		if (c->encoding == AS_PAGE)

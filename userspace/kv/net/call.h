@@ -40,6 +40,7 @@ struct call {
 	enum lane lane;
 	const ProtobufCMessageDescriptor *takes, *gives;
 	bool is_stream;
+	bool sends_whole;		/* its answer may be long, and cannot go in parts */
 	const struct method *method;
 	struct job *job;		/* a stream has one for its watches */
 
@@ -48,7 +49,6 @@ struct call {
 	bool has_input;			/* a message has arrived */
 	bool request_ended;		/* all input has arrived */
 	bool input_ended;		/* and is delivered */
-	uint64_t heard_at;		/* the tick of the last input */
 	struct ticket ticket;
 
 	/* The response. */

@@ -45,6 +45,7 @@ struct conn {
 	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
 	uint64_t read_in;			/* the last tick in which a call has sent */
+	uint64_t heard_at;			/* and in which a long request had input */
 	bool dirty;				/* conns_flush() has work here */
 	bool input_ended;			/* the client may still read */
 	bool ending;				/* it closes after its output */

@@ -146,6 +146,7 @@ static int on_begin(nghttp2_session *h2, const nghttp2_frame *frame, void *sessi
 	if (frame->headers.cat != NGHTTP2_HCAT_REQUEST)
 		return 0;
 	s->had_call = true;
+	s->conn->seat.insists = false;
 	call = call_open(s->conn);
 	call->stream = frame->hd.stream_id;
 	LIST_INSERT_HEAD(&s->calls, call, sibling);
@@ -269,7 +270,8 @@ static void http2_open(struct conn *c)
 		if (nghttp2_option_set_glitch_rate_limit)
 			nghttp2_option_set_glitch_rate_limit(options, INT32_MAX, INT32_MAX);
 	}
-	if (seat_take(c, true) && !conns_are_ready())
+	c->seat.insists = true;
+	if (!conns_are_ready())
 		refusal_note(REFUSED_NOT_READY, c, NULL);
 	s->conn = c;
 	c->state = s;

@@ -12,6 +12,7 @@ struct seat {
 	TAILQ_ENTRY(conn) link;
 	struct address *address;	/* NULL = the connection has no seat */
 	uint64_t stands_until;		/* 0 = it does not wait for one */
+	bool insists;			/* it sends no request before it has one */
 };
 
 struct seats {

@@ -81,6 +81,7 @@ void query_serve(struct call *call, const void *request, query_cb query)
 	if (answer_short(call, request, query))
 		return;
 	list_new(call, request, whole_step)->query = query;
+	call->sends_whole = true;
 	job_resume(call);
 }
 

@@ -60,6 +60,9 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 		.expired = expired, .barrier = linearizable ? wanted : 0,
 		.deadline = clock_now() + REQUEST_TIME,
 	};
+	/* E12: its time in the lane counts as far as the group was silent. */
+	if (call->ticket.since)
+		r->deadline -= MIN(clock_now() - call->ticket.since, reads_silence());
 	*arena = (struct arena){ NULL };
 	call_hold(call);
 	TAILQ_INSERT_TAIL(&reads, r, link);
@@ -147,9 +150,9 @@ static void reads_expire(uint64_t now)
 {
 	struct read *r, *later;
 
-	for (r = TAILQ_FIRST(&reads); r && r->deadline <= now; r = later) {
+	for (r = TAILQ_FIRST(&reads); r; r = later) {
 		later = TAILQ_NEXT(r, link);
-		if (waits_for_group(r))
+		if (r->deadline <= now && waits_for_group(r))
 			read_end(r, r->expired);
 	}
 }

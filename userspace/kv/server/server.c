@@ -55,6 +55,17 @@ static bool has_dead_records(void)
 	return server.store && compaction_is_due(server.store);
 }
 
+/* A burst may pause "apply" for a moment, which is no reason to send clients away. */
+static bool can_serve(void)
+{
+	static uint64_t unpaused_at;
+
+	if (!server.paused)
+		unpaused_at = server.now;
+	return !draining && server.serving && !paxosnl_log_stalled(server.log) &&
+	       server.now - unpaused_at < SECOND;
+}
+
 void server_turn(int timeout)
 {
 	const uint64_t until_tick = next_tick - MIN(server.now, next_tick);
@@ -64,7 +75,7 @@ void server_turn(int timeout)
 	if (server.now >= next_tick)
 		tick();
 	group_step();
-	conns_set_ready(!draining && server.serving && !paxosnl_log_stalled(server.log));
+	conns_set_ready(can_serve());
 	reads_serve();
 	jobs_run();
 	conns_flush();
