@@ -18,8 +18,10 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 
 #define WHY_DAMAGED	paxos_ring_damaged
 
-const char paxos_ring_damaged[] = "the journal is damaged: replace it by a new one";
-const char paxos_ring_invalid[] = "the journal contradicts itself: replace it by a new one";
+const char paxos_ring_damaged[] =
+	"the journal is damaged: replace it by a new one";
+const char paxos_ring_invalid[] =
+	"the journal contradicts itself: replace it by a new one";
 
 /**
  * paxos_ring_least - get the minimum length of a journal for a given log-size
