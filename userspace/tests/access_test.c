@@ -608,6 +608,7 @@ static void missing_permission_says_what_to_grant(void)
 	permit("", "0");
 	permit("read", "0");
 	refused(reopen(), EACCES, "paxosctl service allow g user USER");
+	refused(reopen(), EACCES, "paxosctl service allow g read user USER");
 	check(says("\"group USERGROUP\""));
 	service_stop();
 	service_start();

@@ -21,6 +21,11 @@
 #define GRANT \
 	"root must run \"paxosctl service allow %s user USER\", which replaces the present user; for several, give \"group USERGROUP\""
 
+/* When a handle connects, it is not known whether the program will write. */
+#define GRANT_EITHER \
+	"for reading, root must run \"paxosctl service allow %s read user USER\"; for writing, " \
+	GRANT
+
 /* Like nl_errorf(), for a refusal. */
 #define access_refuse(nl, error, ...) \
 	(nl_errorf(nl, error, __VA_ARGS__), (nl)->refused = true, (error))
@@ -172,9 +177,9 @@ static int access_unanswered(struct paxosnl *nl, int error)
 	const char *root = a->root;
 
 	if (error == -EACCES)
-		return access_refuse(nl, error, "no permission for %s/%s/%s%s: " GRANT, root,
-				     a->name, a->socket ? : PAXOS_ACCESS_WRITE,
-				     a->local_id ? ", and no CAP_NET_ADMIN" : "", a->name);
+		return access_refuse(nl, error, "no permission for %s/%s/%s%s: " GRANT_EITHER,
+				     root, a->name, a->socket ? : PAXOS_ACCESS_WRITE,
+				     a->local_id ? ", and no CAP_NET_ADMIN" : "", a->name, a->name);
 	if (error != -ENOENT && error != -ECONNREFUSED)
 		return nl_errorf(nl, error, "no answer from the service at %s/%s: %s", root,
 				 a->name, strerror(-error));

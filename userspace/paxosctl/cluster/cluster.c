@@ -208,6 +208,21 @@ static int cluster_export(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+/* A repeated removal succeeds. But after a typing error, a dead voter must not stay unnoticed. */
+static void warn_unknown(const struct stored *s, const struct paxosnl_address *address)
+{
+	char text[ADDRESS_MAX];
+	uint32_t i;
+
+	fail("warning: nothing is removed, because no member of \"%s\" has the address %s",
+	     s->spec.name, address_format(address, text));
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (i + 1 == s->spec.group.node || s->member[i].node)
+			fail("node %u is %s", i + 1,
+			     address_format(s->member[i].node ? &s->member[i].address :
+								spec_address(&s->spec), text));
+}
+
 /* A removed node may repeat its own removal, so the hosts are not read by read_group(). */
 static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 {
@@ -234,6 +249,8 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	node = host_node(&s, &address);
+	if (!node)
+		warn_unknown(&s, &address);
 	if (node && !force && (node != s.spec.group.node || voters_include(ctl, name, node)))
 		rc = copies_allow_removal(ctl, name, node);
 	if (rc)

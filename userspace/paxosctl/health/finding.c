@@ -29,8 +29,10 @@ static const struct {
 		"follow \"A majority is lost\" in the manual" },
 	[IS_NOT_FOUNDED] = { "not-founded", "run \"paxosctl cluster join FILE\" on each host",
 		"add the group on each host; if it is new, then run \"paxosctl group init %g\"" },
-	[IS_RESTARTED] = { "restarted", "run " SERVICE " on the other voters",
-		"start the group on the other voters" },
+	[IS_RESTARTED] = { "restarted",
+		"run " SERVICE " on the other voters; if they run and this host's clock has gone back, set the clock and restart the service here",
+		"start the group on the other voters; if they run and this host's clock has gone back, set the clock, and stop and start the group here"
+	},
 	[IS_READING] = { "reading",
 		"wait until the journal is read; if that stalls, see \"dmesg\"" },
 	[IS_JOURNAL_BAD] = { "journal-bad", REPLACE, "follow \"Replace a journal\" in the manual" },
