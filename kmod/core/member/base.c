@@ -148,7 +148,7 @@ void paxos_base_get(struct paxos_core *core, struct paxos_event *ev, struct paxo
  * accepted, too, if the recovery kept the log at least up to the base's instance.
  */
 static bool base_is_ours(const struct paxos_core *core, const struct paxos_base *base,
-			 const struct paxos_descent *descent)
+			 const struct paxos_descent *descent, const u8 *identity)
 {
 	const u64 instance = be64_to_cpu(base->instance);
 	const struct paxos_descent *own = &core->descent;
@@ -157,10 +157,16 @@ static bool base_is_ours(const struct paxos_core *core, const struct paxos_base 
 	    paxos_log_hash(&core->log, instance) != be64_to_cpu(base->hash))
 		return false;
 	if (descent->jumps >= own->jumps)
-		return !memcmp(base->identity, core->identity, PAXOS_ID_BYTES);
+		return !memcmp(identity, core->identity, PAXOS_ID_BYTES);
 	return !memcmp(descent->origin, own->origin, PAXOS_ID_BYTES) &&
 	       !memcmp(descent->jump, own->jump, descent->jumps * sizeof(*own->jump)) &&
 	       instance <= own->jump[descent->jumps].last;
+}
+
+/* "backup restore" has removed jumps from the base, and leaves its identity to the kernel. */
+static bool base_is_folded(const struct paxos_base *base)
+{
+	return base->jumps && paxos_id_is_zero(base->identity);
 }
 
 /* Get the first membership and the descent of a base, or refuse the event. */
@@ -180,8 +186,8 @@ static void base_read(const struct paxos_core *core, struct paxos_event *ev,
 	if (be32_to_cpu(base->group) != core->config.group)
 		return paxos_refuse(ev, -ESTALE, "the snapshot is from a group with another id");
 	paxos_membership_identity(first, core->config.group, descent, identity);
-	if (memcmp(identity, base->identity, PAXOS_ID_BYTES) ||
-	    (paxos_core_has_identity(core) && !base_is_ours(core, base, descent)))
+	if ((memcmp(identity, base->identity, PAXOS_ID_BYTES) && !base_is_folded(base)) ||
+	    (paxos_core_has_identity(core) && !base_is_ours(core, base, descent, identity)))
 		paxos_refuse(ev, -ESTALE, "the snapshot is from the log of another group");
 }
 

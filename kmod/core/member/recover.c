@@ -168,7 +168,7 @@ void paxos_recover(struct paxos_core *core, struct paxos_event *ev, struct paxos
 		return paxos_refuse(ev, -EBUSY, "a member has a longer log: recover the group there");
 	if (core->descent.jumps == PAXOS_WIRE_JUMPS)
 		return paxos_refuse(ev, -E2BIG,
-				    "the group was recovered too often: make a new one from its values");
+				    "the group was recovered too often: restore it from a backup");
 	ev->recovered.prefix = paxos_descent_number(&core->descent, core->log.prefix);
 	ev->recovered.highest = paxos_descent_number(&core->descent, highest);
 	make_group(core, next ? : (used / JUMP + 1) * JUMP, ob);

@@ -11,8 +11,11 @@ static int backup_verify(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	rc = backup_open(&b, *argv, *argv);
-	if (!rc)
+	if (!rc) {
 		backup_print(&ctl->print, &b);
+		backup_fold(&b);
+		backup_fold_warn(&b);
+	}
 	backup_close(&b);
 	return rc;
 }
@@ -26,12 +29,13 @@ static const struct command commands[] = {
 	{ "verify", backup_verify, "verify FILE" },
 	{ "restore", backup_restore,
 	  "restore FILE [ hosts GROUPFILE ] [ node N [ local ADDR ] ] [ jump N ]\n"
-	  "                       [ timeout MS ] [ force ]\n"
+	  "                       [ timeout MS ] [ force ] [ lossy ]\n"
 	  "       Run this on each host, first on the voter with the lowest node id.\n"
 	  "       hosts: take name, hosts and key from a file of \"paxosctl cluster create\".\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT.\n"
 	  "       jump: the first new instance; by default its number comes from the clock.\n"
-	  "       force: restore although another host may still run the old group." },
+	  "       force: restore although another host may still run the old group.\n"
+	  "       lossy: let a fifth restore go on although it may lose data." },
 };
 
 int do_backup(struct ctl *ctl, int argc, char **argv)

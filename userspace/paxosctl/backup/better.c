@@ -71,6 +71,20 @@ stays(const struct comparison *c, const char *format, ...)
 	return true;
 }
 
+/* A log that was restored from the old backup lacks some of its jumps. */
+static int check_folded(const struct comparison *c)
+{
+	int error = -ESTALE;
+	struct backup old;
+
+	if (!backup_open(&old, c->old.path, c->old.path)) {
+		backup_fold(&old);
+		error = base_put(c->st->nl, PAXOS_CMD_BASE_CHECK, c->st->name, &old.end);
+	}
+	backup_close(&old);
+	return error;
+}
+
 static bool has_more_values(const struct comparison *c)
 {
 	const struct backup *old = &c->old, *new = c->new;
@@ -79,6 +93,8 @@ static bool has_more_values(const struct comparison *c)
 	if (memcmp(old->end.base->origin, new->end.base->origin, sizeof(old->end.base->origin)))
 		return stays(c, "is the backup of another group, or of an earlier one with this name");
 	error = base_put(c->st->nl, PAXOS_CMD_BASE_CHECK, c->st->name, &old->end);
+	if (error == -ESTALE && old->end.base->jumps == PAXOS_WIRE_JUMPS)
+		error = check_folded(c);
 	if (error == -ESTALE)
 		return stays(c, "has values that this log lacks, because of a restore or a recovery");
 	if (error)
@@ -125,13 +141,6 @@ static bool has_skipped_entries(const struct comparison *c)
 	       stays(c, "has entries up to instance %" PRIu64 " that all nodes have skipped", upto);
 }
 
-static bool has_more_recoveries(const struct comparison *c)
-{
-	return c->new->end.base->jumps >= PAXOS_WIRE_JUMPS &&
-	       c->old.end.base->jumps < PAXOS_WIRE_JUMPS &&
-	       stays(c, "can be restored, and the new backup cannot");
-}
-
 /* A file that was read and has no trailer cannot be restored, so any backup is better. */
 bool backup_may_replace(struct store *st, const struct backup *new, const char *path, bool quiet)
 {
@@ -146,8 +155,7 @@ bool backup_may_replace(struct store *st, const struct backup *new, const char *
 			       error == -EPROTONOSUPPORT ? "it is from a later release" :
 			       error == -EBADMSG ? "its snapshot is damaged" : strerror(-error));
 	else
-		better = has_more_values(&c) || has_more_state(&c) || has_more_recoveries(&c) ||
-			 has_skipped_entries(&c);
+		better = has_more_values(&c) || has_more_state(&c) || has_skipped_entries(&c);
 	backup_close(&c.old);
 	return !better;
 }

@@ -188,7 +188,7 @@ static int backup_read_group(struct backup *b)
 int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data)
 {
 	uint64_t left = be64toh(b->trailer.length[BACKUP_ENTRIES]);
-	struct paxosnl_entry entry = { .instance = b->start.instance };
+	struct paxosnl_entry entry = { .instance = be64toh(b->trailer.start) };
 	uint8_t value[PAXOS_VALUE_MAX];
 	struct backup_entry head;
 	int rc = EXIT_DONE;
@@ -208,7 +208,7 @@ int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data)
 			return backup_damaged(b, "an entry is invalid");
 		rc = backup_read(b, value, entry.length) ? : cb(&entry, data);
 	}
-	if (!rc && entry.instance != b->end.instance)
+	if (!rc && entry.instance != be64toh(b->trailer.instance))
 		rc = backup_damaged(b, "its last entries are missing");
 	return rc;
 }
@@ -292,15 +292,12 @@ void backup_close(struct backup *b)
 	explicit_bzero(b, sizeof(*b));
 }
 
-/* Unlike a note, these warnings also appear beside JSON. */
+/* Unlike a note, this warning also appears beside JSON. */
 void backup_warn(const struct backup *b)
 {
 	if (b->flags & BACKUP_STALE)
 		fail("warning: \"%s\" may be stale: no leader has confirmed that instance %" PRIu64
 		     " was the last", b->path, b->end.instance);
-	if (b->end.base->jumps >= PAXOS_WIRE_JUMPS)
-		fail("warning: \"%s\" cannot be restored, because its group has had all %d recoveries: copy the data into a new group",
-		     b->path, PAXOS_WIRE_JUMPS);
 }
 
 void backup_print(struct print *p, const struct backup *b)

@@ -52,6 +52,24 @@ struct backup_trailer {
 };
 
 /**
+ * struct backup_fold - what backup_fold() has changed
+ * @done: it has removed jumps from the bases, which therefore lack their identity
+ * @trims: the log begins after the snapshot, although the file has earlier entries
+ * @loses: the snapshot lacks some of their values, or an application replays under new numbers
+ * @first: first instance that gets a new number
+ * @count: number of such instances
+ * @to: new number of @first
+ */
+struct backup_fold {
+	bool done;
+	bool trims;
+	bool loses;
+	uint64_t first;
+	uint64_t count;
+	uint64_t to;
+};
+
+/**
  * struct backup - a backup that was verified; it must not be copied
  * @path: its name in messages
  * @file: the file
@@ -64,6 +82,7 @@ struct backup_trailer {
  * @sessions: the node's file "sessions", for readers below @snapshot; need not be open
  * @snapshot: the node's snapshot, not open if it had none
  * @group: the hosts, the settings and the key
+ * @fold: how the fields above differ from the file
  */
 struct backup {
 	const char *path;
@@ -77,6 +96,7 @@ struct backup {
 	struct snapshot sessions;
 	struct snapshot snapshot;
 	struct stored group;
+	struct backup_fold fold;
 };
 
 int backup_open(struct backup *b, const char *path, const char *name);
@@ -85,6 +105,13 @@ void backup_close(struct backup *b);
 int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data);
 void backup_warn(const struct backup *b);
 void backup_print(struct print *p, const struct backup *b);
+
+/* fold.c */
+
+uint64_t backup_fold_needs(const struct paxos_base *end);
+void backup_fold(struct backup *b);
+uint64_t backup_fold_number(const struct backup *b, uint64_t instance);
+void backup_fold_warn(const struct backup *b);
 
 /* save.c and restore.c */
 

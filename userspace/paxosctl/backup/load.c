@@ -96,14 +96,18 @@ static int load_base(struct load *l, uint8_t command, const struct snapshot *s)
 	return error ? load_fail(l) : EXIT_DONE;
 }
 
-static int load_entry_cb(const struct paxosnl_entry *entry, void *data)
+static int load_entry_cb(const struct paxosnl_entry *saved, void *data)
 {
+	struct paxosnl_entry entry = *saved;
 	struct load *l = data;
 	int error, tries = 0;
 
 	progress_show("restoring the log", l->entries++, l->b->entries, "entries");
+	if (saved->instance <= l->b->start.instance)
+		return EXIT_DONE;
+	entry.instance = backup_fold_number(l->b, saved->instance);
 	do
-		error = base_put_entry(l->ctl.nl, l->name, entry);
+		error = base_put_entry(l->ctl.nl, l->name, &entry);
 	while (load_again(error, &tries));
 	return error ? load_fail(l) : EXIT_DONE;
 }
@@ -121,6 +125,19 @@ static int load_recover(struct load *l, uint64_t jump)
 	return error ? load_fail(l) : group_wait(&l->ctl, l->name, PAXOS_STATE_STARTING, &group);
 }
 
+/* Give the snapshot the identity and the jumps of the new log. Its own hash is still checked. */
+static int load_rebase(struct load *l, struct snapshot *s)
+{
+	struct snapshot_trailer *trailer = (void *)(s->index + s->index_length - sizeof(*trailer));
+	const uint64_t hash = trailer->base.hash;
+	const int error = base_get(l->ctl.nl, l->name, s->instance, &trailer->base);
+
+	trailer->base.hash = hash;
+	crypto_generichash(trailer->checksum, SNAPSHOT_SUM, s->index,
+			   s->index_length - SNAPSHOT_SUM, NULL, 0);
+	return error;
+}
+
 /*
  * The directory may have a snapshot of the old group. After the recovery, the store sets it aside
  * if it is later than the backup, and keeps it otherwise.
@@ -133,6 +150,8 @@ static int load_snapshots(struct load *l)
 	int error = store_init(&st, l->ctl.nl, l->name);
 
 	progress_show("restoring the snapshot", 0, 0, NULL);
+	if (!error && b->snapshot.base && b->fold.done)
+		error = load_rebase(l, &b->snapshot);
 	if (!error && b->snapshot.base)
 		error = store_import(&st, &b->snapshot);
 	if (error && error != -EEXIST)

@@ -109,8 +109,6 @@ static int restore_check_jump(const struct restore *r)
 	const uint64_t used = r->b.end.instance + r->b.group.spec.group.window;
 	const uint64_t clock = recover_clock();
 
-	if (r->b.end.base->jumps >= PAXOS_WIRE_JUMPS)
-		return EXIT_REFUSED;
 	if (r->jump && r->jump <= used)
 		return fail("invalid jump %" PRIu64 ": expected a number above %" PRIu64, r->jump,
 			    used);
@@ -118,6 +116,23 @@ static int restore_check_jump(const struct restore *r)
 	    (recover_clock_is_set(clock) && clock > used && clock + CLOCK_SLACK > r->b.time))
 		return EXIT_DONE;
 	fail("the clock of this host is wrong or behind the backup: set it, or add \"jump N\" with a number above all instances that the group has used");
+	return EXIT_REFUSED;
+}
+
+/* An older module would take the restored group for the old one. */
+static int restore_check_fold(const struct restore *r)
+{
+	struct versions v;
+
+	if (!r->b.fold.done)
+		return EXIT_DONE;
+	versions_read(&v, "");
+	if (*v.loaded && strverscmp(v.loaded, "0.4") < 0)
+		fail("a fifth restore needs the module of release 0.4 or later: run \"paxosctl module reload\"");
+	else if (r->b.fold.loses && !r->lossy)
+		fail("nothing is restored, because that may lose data as the warning says: add \"lossy\" on each host to accept that");
+	else
+		return EXIT_DONE;
 	return EXIT_REFUSED;
 }
 
@@ -268,8 +283,10 @@ static int restore_run(struct restore *r)
 	int rc;
 
 	backup_warn(&r->b);
+	backup_fold(&r->b);
+	backup_fold_warn(&r->b);
 	rc = restore_plan(r) ? : restore_check_jump(r) ? : ctl_open(r->ctl) ? :
-	     restore_prepare(r) ? : cluster_install(r->ctl, s);
+	     restore_check_fold(r) ? : restore_prepare(r) ? : cluster_install(r->ctl, s);
 	if (rc)
 		return rc;
 	return cluster_await(r->ctl, r->name, s->joining == r->node, r->timeout) ? :
@@ -287,6 +304,7 @@ int backup_restore(struct ctl *ctl, int argc, char **argv)
 		{ "jump", ARG_U64, &r.jump, false, 1, JUMP_MAX },
 		{ "timeout", ARG_MS, &r.timeout, false, 1, UINT32_MAX },
 		{ "force", ARG_FLAG, &r.force },
+		{ "lossy", ARG_FLAG, &r.lossy },
 	};
 	int rc = args_path(argc, argv, args, ARRAY_SIZE(args));
 

@@ -32,6 +32,7 @@ struct restore_host {
  * @jump: first new instance, 0 = from the clock
  * @timeout: longest wait for the other hosts in ms
  * @force: go on although other hosts may have the old group
+ * @lossy: go on although the fold may lose data
  * @journal: path of the journal
  * @repeated: this host had the restored group before
  * @host: the hosts of the backup, of "hosts", and of this host's old configuration
@@ -50,6 +51,7 @@ struct restore {
 	uint64_t jump;
 	uint32_t timeout;
 	bool force;
+	bool lossy;
 	char journal[PATH_MAX];
 	bool repeated;
 	struct restore_host host[3 * PAXOS_NODE_MAX];

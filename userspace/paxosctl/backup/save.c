@@ -272,8 +272,11 @@ static int save_finish(struct save *s)
 	b.path = path;
 	if (!rc && b.start.instance && !b.snapshot.has_state)
 		backup_warn_unasked(&s->st);
-	if (!rc)
+	if (!rc) {
 		backup_print(&s->ctl->print, &b);
+		backup_fold(&b);
+		backup_fold_warn(&b);
+	}
 	backup_close(&b);
 	if (rc || !strcmp(path, s->path))
 		return rc;
@@ -282,12 +285,29 @@ static int save_finish(struct save *s)
 	return EXIT_REFUSED;
 }
 
+/* A recent state spares the restore from renumbering entries. Without it, there is a warning. */
+static void save_prepare_fold(struct save *s)
+{
+	char application[PAXOSNL_NAME_MAX + 1];
+	struct store *st = &s->st;
+	struct paxos_base base;
+	uint64_t least;
+
+	if (store_init(st, s->ctl->nl, st->name) ||
+	    base_get(st->nl, st->name, st->group.prefix, &base))
+		return;
+	least = backup_fold_needs(&base);
+	if (least > st->group.trim && demand_is_possible(st, application))
+		demand_state(st, least, application, true);
+}
+
 static int save_file(struct save *s)
 {
 	int tries, rc = target_open_draft(s->path, s->temporary, &s->file);
 
 	if (rc)
 		return rc;
+	save_prepare_fold(s);
 	stop_on_signals();
 	for (tries = 0, rc = SAVE_AGAIN; rc == SAVE_AGAIN && tries < SAVE_TRIES; tries++) {
 		poll(NULL, 0, 10 * tries);

@@ -80,8 +80,14 @@ int group_recover(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	copies_collect(ctl, name);
-	if (jump ? recover_ask(ctl->nl, name, jump, instance) :
-		   recover_by_clock(ctl->nl, name, instance))
+	rc = jump ? recover_ask(ctl->nl, name, jump, instance) :
+		    recover_by_clock(ctl->nl, name, instance);
+	if (rc == -E2BIG) {
+		fail("group \"%s\" was recovered too often: run \"paxosctl backup save %s FILE stale\" here, list the remaining hosts with \"paxosctl cluster create %s HOST... file GROUPFILE\", and run \"paxosctl cluster leave %s force\" and \"paxosctl backup restore FILE hosts GROUPFILE\" on each",
+		     name, name, name, name);
+		return EXIT_REFUSED;
+	}
+	if (rc)
 		return fail_kernel(ctl->nl, "cannot recover group \"%s\"", name);
 	rc = group_wait(ctl, name, PAXOS_STATE_STARTING, &group);
 	if (rc)
