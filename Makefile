@@ -24,7 +24,7 @@ help:
 	@sed -n 's/^#: //p' $(firstword $(MAKEFILE_LIST))
 
 #: make           build the module for the running kernel or for KDIR=DIR, the library, the tool and
-#:                paxos-kv; name what is missing; WERROR=1 stops at a warning
+#:                paxos-kv; name what is missing; "make clean all WERROR=1" stops at any warning
 .PHONY: all
 all:
 	@scripts/build "$(KDIR)"
@@ -33,6 +33,12 @@ all:
 .PHONY: module
 module:
 	@$(call ktap,$(if $(KDIR),WERROR=$(or $(WERROR),0)) scripts/module $(KDIR))
+
+#: make oldest    build paxos.ko with the oldest headers that Debian serves of each series;
+#:                T="SERIES ..." selects some
+.PHONY: oldest
+oldest:
+	@$(call ktap,scripts/module --oldest $(T))
 
 #: make readme    test plain make as an ordinary user and on hosts that lack something, and commit a
 #:                value with the README's lines on Debian 12's oldest kernel
@@ -144,6 +150,11 @@ bench:
 .PHONY: arch
 arch:
 	@$(call ktap,scripts/arch)
+
+#: make arm64     run a joined group in an emulated arm64 machine
+.PHONY: arm64
+arm64:
+	@$(call ktap,tests/machines/arm64)
 
 #: make userspace build the library and the tool, and run their tests that need no module
 .PHONY: userspace

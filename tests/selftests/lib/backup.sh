@@ -17,11 +17,14 @@ saved() {
 	value "$2" "$(paxosctl -j backup verify "$1")"
 }
 
-# mount_hosts DISK: a journal needs a real file system
+# mount_hosts DISK: a journal needs a real file system. It is ext4, unless $hosts_fs is xfs.
 mount_hosts() {
-	modprobe -a crc32c_generic ext4
+	local -A force=([ext4]=-F [xfs]=-f)
+	local fs=${hosts_fs:-ext4}
+
+	modprobe -a crc32c_generic "$fs"
 	disk "$1"
-	mkfs.ext4 -Fq "/dev/mapper/disk$1"
+	"mkfs.$fs" "${force[$fs]}" -q "/dev/mapper/disk$1"
 	mount -m "/dev/mapper/disk$1" "$work/disk"
 }
 
