@@ -73,43 +73,68 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
 		return -ESTALE;
 	err = disk_transfer(disk, ITER_SOURCE, block, n);
-	if (f->times) {
+	if (S_ISREG(inode->i_mode)) {
 		f->written = true;
 		queue_delayed_work(touch_queue, &f->touch, TOUCH_DELAY);
 	}
 	return err;
 }
 
-/* This must not take the inode's lock, for which the next write would wait. */
-static void touch_file(struct file *file)
+static void note_latest(struct paxos_file *f)
 {
-	if (mnt_want_write_file(file))
-		return;
-	file_update_time(file);
-	mnt_drop_write_file(file);
+	struct kstat stat;
+
+	if (!vfs_getattr(&f->file->f_path, &stat, STATX_MTIME, 0))
+		f->latest = max(f->latest, stat.mtime.tv_sec);
 }
 
+/*
+ * notify_change() needs the inode's lock, for which the next write would wait. file_update_time()
+ * does not, but it needs a file without FMODE_NOCMTIME.
+ */
+static int touch_now(struct paxos_file *f)
+{
+	struct file *file = dentry_open(&f->file->f_path, O_PATH, f->file->f_cred);
+	int err;
+
+	if (IS_ERR(file))
+		return PTR_ERR(file);
+	err = mnt_want_write_file(file);
+	if (!err) {
+		note_latest(f);
+		err = file_update_time(file);
+		mnt_drop_write_file(file);
+	}
+	fput(file);
+	return err;
+}
+
+/* A worker that waited for a frozen file system would keep the host from suspending. */
 static void touch_work(struct work_struct *work)
 {
-	touch_file(container_of(work, struct paxos_file, touch.work)->times);
+	struct paxos_file *f = container_of(work, struct paxos_file, touch.work);
+
+	if (READ_ONCE(file_inode(f->file)->i_sb->s_writers.frozen) || touch_now(f))
+		queue_delayed_work(touch_queue, &f->touch, TOUCH_DELAY);
 }
 
 /*
  * rsync compares whole seconds, and "cp -u" wants a later time even if the clock was set back. So
- * the last time of change is in a later second than the one before.
+ * the last time of change is in a later second than all before.
  */
-static int touch_last(struct file *file)
+static int touch_last(struct paxos_file *f)
 {
 	struct iattr attr = { .ia_valid = ATTR_CTIME | ATTR_MTIME | ATTR_MTIME_SET };
-	struct kstat stat;
+	struct file *file = f->file;
 	int err;
 
-	err = vfs_getattr(&file->f_path, &stat, STATX_MTIME, 0) ? : mnt_want_write_file(file);
+	err = mnt_want_write_file(file);
 	if (err)
 		return err;
+	note_latest(f);
 	ktime_get_real_ts64(&attr.ia_mtime);
-	if (attr.ia_mtime.tv_sec <= stat.mtime.tv_sec)
-		attr.ia_mtime = (struct timespec64){ .tv_sec = stat.mtime.tv_sec + 1 };
+	if (attr.ia_mtime.tv_sec <= f->latest)
+		attr.ia_mtime = (struct timespec64){ .tv_sec = f->latest + 1 };
 	inode_lock(file_inode(file));
 	err = notify_change(file_mnt_idmap(file), file->f_path.dentry, &attr, NULL);
 	inode_unlock(file_inode(file));
@@ -187,16 +212,7 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
 		f->pages[i].bv_page = vmalloc_to_page(f->buf + i * PAGE_SIZE);
 		f->pages[i].bv_len = PAGE_SIZE;
 	}
-	if (S_ISREG(file_inode(f->file)->i_mode)) {
-		struct file *times = dentry_open(&f->file->f_path, O_PATH, f->file->f_cred);
-
-		if (IS_ERR(times)) {
-			paxos_extack_text(extack, "cannot open the journal a second time: try again");
-			return PTR_ERR(times);
-		}
-		f->times = times;
-		INIT_DELAYED_WORK(&f->touch, touch_work);
-	}
+	INIT_DELAYED_WORK(&f->touch, touch_work);
 	spin_lock(&f->file->f_lock);
 	f->file->f_mode |= FMODE_NOCMTIME;
 	spin_unlock(&f->file->f_lock);
@@ -218,14 +234,12 @@ void paxos_disk_close(struct paxos_file *f)
 	if (f->written) {
 		cancel_delayed_work_sync(&f->touch);
 		/* A security module may refuse a chosen time. */
-		if (touch_last(f->times))
-			touch_file(f->times);
+		if (touch_last(f))
+			touch_now(f);
 	}
 	vfree(f->buf);
 	if (f->file)
 		fput(f->file);
-	if (f->times)
-		fput(f->times);
 }
 
 int paxos_disk_init(void)

@@ -15,9 +15,9 @@ struct netlink_ext_ack;
  * struct paxos_file - an open journal
  * @disk: the operations that read, write and flush the journal
  * @file: the file
- * @times: the same file, opened only to change its times; NULL for a block device
  * @touch: changes the times a while after a write
- * @written: the times must change when the file is closed
+ * @latest: the latest time of change that the file has had before a touch, in seconds
+ * @written: the journal is a regular file, and has been written
  * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
  *	a deleted group could go on reading a long journal for minutes.
  * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
@@ -26,8 +26,8 @@ struct netlink_ext_ack;
 struct paxos_file {
 	struct paxos_disk disk;
 	struct file *file;
-	struct file *times;
 	struct delayed_work touch;
+	time64_t latest;
 	bool written;
 	const bool *cancel;
 	u8 *buf;
