@@ -11,9 +11,10 @@
 # Headers or build directory of one kernel.
 KDIR :=
 DESTDIR :=
-# Options of "make selftest", which the environment must not set by accident.
+# Options of the tests, which the environment must not set by accident.
 CPUS :=
 RUNS :=
+ALSO :=
 export COMMAND :=
 
 ktap = set -o pipefail; $(1) | scripts/ktap
@@ -58,10 +59,10 @@ sandbox:
 demo:
 	@scripts/demo
 
-#: make check     run the main tests, and print the totals
+#: make check     run the main tests, and print the totals; ALSO="style html" adds parts
 .PHONY: check
 check:
-	@scripts/check $(PARTS)
+	@scripts/check $(if $(ALSO),--also $(ALSO)) $(PARTS)
 
 #: make check-all run all tests below except soak and coverage, and print the totals;
 #:                PARTS="style unit" selects some
@@ -115,10 +116,11 @@ powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut $(T))
 
 #: make upgrade   run a group of an earlier release on three virtual machines under load; upgrade
-#:                one machine after another, take one back, and upgrade it again
+#:                one machine after another, take one back, and upgrade it again; T=COMMIT selects
+#:                a release
 .PHONY: upgrade
 upgrade:
-	@$(call ktap,SEED=$(SEED) tests/machines/upgrade)
+	@$(call ktap,SEED=$(SEED) tests/machines/upgrade $(T))
 
 #: make packages  boot a bare Debian 12 and 13, and install, upgrade and remove the packages;
 #:                T=bookworm or T=trixie selects one
@@ -240,6 +242,11 @@ coverage:
 .PHONY: style
 style:
 	@$(call ktap,scripts/style)
+
+#: make ci        test how .ci/run chooses and counts its tests
+.PHONY: ci
+ci:
+	@$(call ktap,tests/ci/run)
 
 #: make html      build the manual into build/html, and check its links
 .PHONY: html

@@ -144,7 +144,7 @@ def is_compacted(server, revision):
 
 def kube_apiserver_works_while_a_host_is_lost():
     if not shutil.which("kube-apiserver"):
-        raise ktap.Skip("kube-apiserver is not in PATH")
+        raise ktap.Skip("neither kube-apiserver nor micromamba is in PATH")
     with Group() as group, tempfile.TemporaryDirectory() as home:
         subprocess.run(["openssl", "ecparam", "-genkey", "-name", "prime256v1", "-noout", "-out",
                         f"{home}/key"], check=True)
