@@ -5,6 +5,7 @@ A function may get further parameters that have defaults. A tuple may not grow, 
 unpack it.
 """
 import importlib
+import importlib.util
 import inspect
 import sys
 
@@ -62,9 +63,11 @@ def facts(thing):
 
 
 def offers(directory):
-    package = load(directory)
+    modules = [load(directory)]
+    if importlib.util.find_spec('paxos.testing'):
+        modules.append(importlib.import_module('paxos.testing'))
     return {f'{name} {fact}'.replace(' .', '.', 1)
-            for name in package.__all__ for fact in facts(getattr(package, name))}
+            for each in modules for name in each.__all__ for fact in facts(getattr(each, name))}
 
 
 old, new = map(offers, sys.argv[1:])
