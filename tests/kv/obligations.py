@@ -396,8 +396,9 @@ def e11_lease_outlasts_a_full_log():
     with group:
         group[1].call("LeaseGrant", ID=7, TTL=4)
         for line in (b"x" * 30_000, b"x"):
-            assert group.ctl(1, "log", "append", "demo", "-", "timeout", "500", check=False,
-                             input=(line + b"\n") * 400).returncode
+            done = group.ctl(1, "log", "append", "demo", "-", "timeout", "3000", check=False,
+                             input=(line + b"\n") * 400)
+            assert done.returncode and b"the log is full" in done.stderr, done.stderr
         time.sleep(5.5)
         group.ctl(1, "log", "trim", "demo", "to", "100", "force")
         ask(group[1], "Put", key=b"a")

@@ -181,7 +181,8 @@ class Group:
     def trim(self, *nodes):
         """Write until these nodes have dropped each entry that any node has now."""
         last = max(row["prefix"] for row in self.nodes())
-        for _ in range(200):
+        deadline = time.monotonic() + PATIENCE
+        while time.monotonic() < deadline:
             rows = self.nodes()
             if all(rows[node - 1]["trim"] > last for node in nodes):
                 return
