@@ -394,7 +394,8 @@ static void each_value_of_0_2_is_stored(void)
 		group_batch_add(file, &s.spec.group, &s.spec.path);
 		check(!fclose(file) && !check_for_0_2(STORED_CONF, text));
 	}
-	check(!check_for_0_2(STORED_CONF, "member add g node 1 addr [fd00::1]:9 learner timeout 5"));
+	check(!check_for_0_2(STORED_CONF,
+			     "member add g node 1 addr [fd00::1]:9 learner timeout 5"));
 	check(!check_for_0_2(STORED_CONF, "state founded joining 4 membership 5 pending"));
 	check(!check_for_0_2(STORED_ACCESS, "allow user alice group staff mode 0660 size 8M"));
 }

@@ -43,7 +43,7 @@ uint32_t label_minor(const struct label *label);
 
 /* Any failure of the file ends the process in these functions, so it changes no answer (E17). */
 struct disk *disk_open(const char *path, struct position *at);
-/* Opens a file that nobody writes, and changes nothing in its directory. */
+/* Opens a file that no server writes, and changes nothing in its directory. */
 struct disk *disk_open_to_read(const char *path);
 void disk_close(struct disk *d);
 /* Tells the new name of the file. */
