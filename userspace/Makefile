@@ -204,6 +204,11 @@ check: all
 	@$(MAKE) --no-print-directory -f $(here)Makefile SANITIZE=1 tests
 	@$(here)tests/run $(build)-sanitize
 
+# Those of these tests that run the programs of earlier releases, without sanitizers.
+.PHONY: promises
+promises: all
+	@CASE=release $(here)tests/run $(build) abi sandbox
+
 .PHONY: levels
 levels:
 	@$(top)/scripts/levels | $(top)/scripts/ktap
