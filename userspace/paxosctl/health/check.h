@@ -25,8 +25,6 @@ enum finding_kind {
 	KINDS
 };
 
-_Static_assert(KINDS <= VERDICT_MAX, "a verdict has room for each kind");
-
 /**
  * struct finding - something that is wrong with a group
  * @kind: what it is

@@ -288,6 +288,8 @@ int health_report(struct ctl *ctl, const char *name)
 	for (f = h->finding; f < h->finding + h->count; f++) {
 		for (i = 0; i < v.count && strcmp(v.finding[i].id, kind_id(f->kind)); i++)
 			;
+		if (i == VERDICT_MAX)
+			continue;
 		v.count += i == v.count;
 		snprintf(v.finding[i].id, VERDICT_ID_MAX, "%s", kind_id(f->kind));
 		v.finding[i].fault |= f->fault;

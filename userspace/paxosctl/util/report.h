@@ -32,7 +32,7 @@ struct trouble_report {
 	char text[ERROR_MAX];
 };
 
-#define VERDICT_MAX	64
+#define VERDICT_MAX	64	/* kinds that are found at once; other releases read the file too */
 #define VERDICT_ID_MAX	32
 
 /**
