@@ -182,7 +182,7 @@ def oversized_input_is_refused_before_its_end():
         status, body = Gateway(group[1].url).request(
             "/v3/kv/range", b'{"key": "YQ==", "x": [' + b"{}," * 70_000 + b"{}]}")
         assert status == 400 and b"more than 131072 values" in body
-        assert "480M" in group[1].tool("--set", "quota=481M", status=1)
+        assert "8192M" in group[1].tool("--set", "quota=8193M", status=1)
 
 
 def quota_below_the_use_is_refused():

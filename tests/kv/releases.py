@@ -235,11 +235,82 @@ def expiry_compaction_and_quota_are_applied_alike(old):
             check_equal(contents(one), contents(two))
 
 
+def ends(server, program):
+    server.program = program
+    server.launch()
+    assert server.process.wait(PATIENCE) == 1 and "upgrade paxos-kv" in server.said(), server.said()
+    assert not list(server.data.glob("*.old*"))
+    server.process = None
+
+
+def large_quota_waits_for_all_servers(old):
+    draw = Draw(random.Random(3))
+    with Group(start=False) as group:
+        for server, program in zip(group.servers, (TODAY, old, old)):
+            start(server, program, "--name", f"host{server.node}")
+        write(draw, *group.servers)
+        said = group[1].tool("--set", "quota=481M", status=2)
+        assert "on node 2 (host2), node 3 (host3):" in said, said
+        check_equal(*map(contents, group.servers))
+        group[2].stop()
+        start(group[2], TODAY)
+        group[3].stop()
+        assert "on node 3 (host3):" in group[2].tool("--set", "quota=8G", status=2)
+        start(group[3], TODAY)
+        group[2].tool("--set", "quota=8G")
+        write(draw, *group.servers)
+        assert contents(group[3])["quota"] == 8 << 30
+        check_equal(*map(contents, group.servers))
+        group[3].stop()
+        ends(group[3], old)
+
+
+def server_that_starts_after_the_rise_ends(old):
+    """It meets the rise in the log, and then in a snapshot."""
+    with Group(start=False) as group:
+        for server in group[1], group[2]:
+            start(server, TODAY)
+        group[1].tool("--set", "quota=2G")
+        ends(group[3], old)
+        shutil.rmtree(group[3].data)
+        group.trim(1, 2, 3)
+        ends(group[3], old)
+        start(group[3], TODAY)
+        assert "loaded the snapshot" in group[3].said()
+        group[1].tool("--set", "quota=3G")
+
+
+def removed_host_is_retired_alike(old):
+    def members(server):
+        return [member["ID"] for member in ask(server, "MemberList", linearizable=True)["members"]]
+
+    with Group(start=False) as group:
+        for server, program in zip(group.servers, (TODAY, old, old)):
+            start(server, program)
+        group[3].stop()
+        group.depose(3)
+        address = next(row["addr"] for row in json.loads(
+            group.ctl(1, "-j", "member", "show", "demo").stdout) if row["node"] == 3)
+        group.ctl(1, "member", "del", "demo", "node", "3")
+        group.stop(3)
+        wait_for(lambda: "node 3" not in group[1].tool("--set", "quota=1G", status=2))
+        write(Draw(random.Random(4)), group[1], group[2])
+        check_equal(contents(group[1]), contents(group[2]))
+        # The id goes to a host without a server. Server 2 has the record from the earlier release.
+        group[2].stop()
+        start(group[2], TODAY)
+        for node in 1, 2:
+            group.ctl(node, "member", "add", "demo", "node", "3", "addr", address, "learner")
+        assert members(group[1]) == members(group[2]) == [1, 2]
+        group[2].tool("--set", "quota=1G")
+
+
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
     for case in (routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
                  store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
                  snapshots_pass_on_its_nodes_and_services,
-                 expiry_compaction_and_quota_are_applied_alike):
+                 expiry_compaction_and_quota_are_applied_alike, large_quota_waits_for_all_servers,
+                 server_that_starts_after_the_rise_ends, removed_host_is_retired_alike):
         if re.search(os.environ["CASE"], case.__name__):
             with ktap.case(f"{release}: {case.__name__}"):
                 if not directory:

@@ -26,6 +26,9 @@ struct command {
 	size_t length;		/* of the entry */
 	size_t stored;		/* bytes in the pieces that are known to be in the log */
 	unsigned int flying;	/* values for which the handle has no result yet */
+	unsigned int origin;	/* 0 = this node */
+	int64_t format;		/* see entry_format() */
+	enum error without_rise;
 	bool gap;		/* a piece of this attempt has failed */
 	bool applied;
 	bool ended;
@@ -51,7 +54,8 @@ static struct queue queues[QUEUES] = {
 	{ TAILQ_HEAD_INITIALIZER(queues[LONG].commands), PAXOSNL_IN_FLIGHT / 8 },
 };
 
-void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
+static void add_from(unsigned int origin, struct call *call, const Kv__Entry *entry,
+		     enum errand *errand)
 {
 	const size_t length = kv__entry__get_packed_size(entry);
 	const bool urgent = !call || entry->is_case == KV__ENTRY__IS_RENEW;
@@ -63,6 +67,9 @@ void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
 	c = reallocate(NULL, sizeof(*c) + VALUE_HEAD + length);
 	*c = (struct command){ .call = call, .errand = errand, .queue = q, .length = length };
 	c->arrived = call && call->ticket.since ? call->ticket.since : clock_now();
+	c->origin = origin;
+	c->format = entry_format(entry);
+	c->without_rise = entry_without_rise(entry);
 	kv__entry__pack(entry, c->value + VALUE_HEAD);
 	if (call)
 		call_hold(call);
@@ -71,6 +78,20 @@ void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
 	TAILQ_INSERT_TAIL(&q->commands, c, link);
 	q->next = q->next ? : c;
 	server.has_work = true;
+}
+
+void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
+{
+	add_from(0, call, entry, errand);
+}
+
+void command_add_server(unsigned int node, Kv__Server *record, enum errand *errand)
+{
+	Kv__Entry entry = KV__ENTRY__INIT;
+
+	entry.is_case = KV__ENTRY__IS_SERVER;
+	entry.server = record;
+	add_from(node, NULL, &entry, errand);
 }
 
 /* The client is told @error, unless it has its answer. */
@@ -104,13 +125,34 @@ struct answer *command_answer(void *command)
 	return c && c->call && !c->call->ended ? answer_begin() : NULL;
 }
 
+/* The store lacks the format of the command. */
+static void refuse_format(const struct command *c)
+{
+	const uint64_t old = servers_below(server.store, c->format);
+	struct buffer names = { NULL };
+	unsigned int node;
+
+	if (c->without_rise || !old)
+		return call_fail(c->call, c->without_rise ? : ERR_FORMAT);
+	for (node = 1; node <= NODES_MAX; node++)
+		if (old >> (node - 1) & 1)
+			buffer_print(&names, "%snode %u (%s)", names.length ? ", " : "", node,
+				     server.store->servers[node]->name);
+	call_end(c->call, CODE_PRECONDITION,
+		 "paxos-kv: this needs a later release on %.*s: upgrade and start paxos-kv there, or remove the host",
+		 (int)names.length, names.data);
+	buffer_free(&names);
+}
+
 void command_applied(void *command, enum error error)
 {
 	struct command *c = command;
 
 	c->applied = true;
 	c->queue->moved_at = server.now;
-	if (c->call && !c->call->ended)
+	if (c->call && error == ERR_FORMAT)
+		refuse_format(c);
+	else if (c->call && !c->call->ended)
 		answer_send(c->call, error);
 	command_end(c, ERR_NONE);
 }
@@ -149,19 +191,59 @@ static void command_done(const struct paxosnl_receipt *receipt, void *command)
 	value_done(command);
 }
 
+static void value_begun(struct command *c)
+{
+	if (!c->flying++)
+		c->queue->flying_bytes += c->length;
+	c->queue->flying++;
+}
+
+static void rise_done(const struct paxosnl_receipt *receipt, void *command)
+{
+	(void)receipt;
+	value_done(command);
+}
+
+static bool asks_for_rise(const struct command *c)
+{
+	return c->format > server.store->state.format && !c->without_rise;
+}
+
+/* The rise goes just before its command. If it is void, so is the command. */
+static bool submit_rise(struct command *c)
+{
+	const uint8_t head[VALUE_HEAD] = {
+		(uint8_t)server.store->state.format, VALUE_WHOLE, (uint8_t)server.info.node,
+	};
+	Kv__Settings rise = KV__SETTINGS__INIT;
+	Kv__Entry entry = KV__ENTRY__INIT;
+	struct buffer value = { NULL };
+
+	rise.is_case = KV__SETTINGS__IS_FORMAT;
+	rise.format = c->format;
+	entry.is_case = KV__ENTRY__IS_SETTINGS;
+	entry.settings = &rise;
+	buffer_add(&value, head, VALUE_HEAD);
+	wire_pack(&value, &entry);
+	if (paxosnl_log_submit(server.log, TOPIC, value.data, value.length, rise_done, c))
+		pause_after(c, paxosnl_log_error(server.log));
+	else
+		value_begun(c);
+	buffer_free(&value);
+	return c->flying;
+}
+
 static bool submit_value(struct command *c, uint8_t *value, size_t length, bool last)
 {
-	value[0] = (uint8_t)server.store->state.format;
+	value[0] = (uint8_t)MAX(server.store->state.format, c->format);
 	value[1] = value == c->value ? VALUE_WHOLE : VALUE_PIECE;
-	value[2] = (uint8_t)server.info.node;
+	value[2] = (uint8_t)(c->origin ? : server.info.node);
 	if (last ? paxosnl_log_execute_begin(server.log, TOPIC, value, length, command_done, c) :
 		   paxosnl_log_submit(server.log, TOPIC, value, length, piece_done, c)) {
 		pause_after(c, paxosnl_log_error(server.log));
 		return false;
 	}
-	if (!c->flying++)
-		c->queue->flying_bytes += c->length;
-	c->queue->flying++;
+	value_begun(c);
 	return true;
 }
 
@@ -197,7 +279,7 @@ static bool queue_submit(struct queue *q)
 	struct command *c;
 
 	while (q->next && !q->paused && q->flying_bytes < FLYING_BYTES &&
-	       q->flying + q->next->length / PIECE_MAX < q->slots) {
+	       q->flying + q->next->length / PIECE_MAX + asks_for_rise(q->next) < q->slots) {
 		c = q->next;
 		q->next = TAILQ_NEXT(c, link);
 		if (c->flying)
@@ -206,6 +288,8 @@ static bool queue_submit(struct queue *q)
 		if (c->call && c->call->ended) {
 			command_end(c, ERR_NONE);
 			command_free_if_done(c);
+		} else if (asks_for_rise(c) && !submit_rise(c)) {
+			break;
 		} else if (VALUE_HEAD + c->length <= VALUE_MAX) {
 			submit_value(c, c->value, VALUE_HEAD + c->length, true);
 		} else {

@@ -16,6 +16,7 @@ static struct position position;	/* of the store in memory */
 static struct frozen *frozen;
 static uint64_t commit_at, reopen_at;
 static uint64_t term_cluster;		/* the cluster of server.term */
+static uint64_t checked_members;	/* those at the last look for removed hosts */
 static bool announced;
 static enum errand announcing;
 
@@ -249,14 +250,26 @@ static bool store_has_server(void)
 static void announce(void)
 {
 	Kv__Server self = KV__SERVER__INIT;
-	Kv__Entry entry = KV__ENTRY__INIT;
 
 	self.name = (char *)server.options.name;
 	self.url = (char *)server.options.url;
 	self.format = FORMAT;
-	entry.is_case = KV__ENTRY__IS_SERVER;
-	entry.server = &self;
-	command_add(NULL, &entry, &announcing);
+	command_add_server(server.info.node, &self, &announcing);
+}
+
+/* No entry deletes a record, so that of a removed host gets one that knows each format. */
+static void retire_removed(void)
+{
+	static enum errand retiring[NODES_MAX + 1];
+	const uint64_t removed = servers_below(server.store, FORMAT_RETIRED) & ~server.info.members;
+	Kv__Server none = KV__SERVER__INIT;
+	unsigned int node;
+
+	checked_members = server.info.members;
+	none.format = FORMAT_RETIRED;
+	for (node = 1; node <= NODES_MAX; node++)
+		if (removed >> (node - 1) & 1 && retiring[node] != ERRAND_BUSY)
+			command_add_server(node, &none, &retiring[node]);
 }
 
 static void decide_serving(void)
@@ -269,7 +282,9 @@ static void decide_serving(void)
 		return;
 	announced = announced || store_has_server();
 	complete = announced && server.info.recovery == state->recovery;
-	if (!complete && announcing != ERRAND_BUSY)
+	/* The retirement of an earlier host with this id may come late. */
+	if ((!complete || !store_server(server.store, server.info.node)) &&
+	    announcing != ERRAND_BUSY)
 		announce();
 	server.serving = complete && server.term;
 	if (!server.serving || was_serving)
@@ -310,6 +325,8 @@ void group_step(void)
 		server.has_work = true;
 	}
 	decide_serving();
+	if (server.caught_up && checked_members != server.info.members)
+		retire_removed();
 	if (server.serving && confirmed)
 		expiry_note_wait(silence);
 	expiry_step();
@@ -340,6 +357,8 @@ void group_tick(void)
 	if (paxosnl_log_stalled(server.log))
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
+	if (server.caught_up)
+		retire_removed();
 	if (server.now >= commit_at && !compaction_is_due(server.store))
 		commit();
 }

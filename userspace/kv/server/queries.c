@@ -83,7 +83,7 @@ void members_serve(struct call *call, const void *request)
 
 	(void)request;
 	for (node = 1; node <= NODES_MAX; node++) {
-		Kv__Server *s = server.store->servers[node];
+		Kv__Server *s = store_server(server.store, node);
 
 		if (!s || !(server.info.members >> (node - 1) & 1))
 			continue;

@@ -87,6 +87,8 @@ enum errand { ERRAND_IDLE, ERRAND_BUSY, ERRAND_APPLIED };
 
 /* A command of the server itself has no @call, and keeps *@errand up to date instead. */
 void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand);
+/* Sets the record of any node. */
+void command_add_server(unsigned int node, Kv__Server *record, enum errand *errand);
 struct answer *command_answer(void *command);
 void command_applied(void *command, enum error error);
 /* Returns true if it has passed values to the handle. */

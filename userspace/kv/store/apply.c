@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Applying one value of the log. */
-#include <inttypes.h>
-
 #include "store.h"
 
 /* E14: clients may have seen revisions that the recovery has lost, so none of them may return. */
@@ -60,35 +58,10 @@ static enum error compact(struct store *s, int64_t revision)
 	return ERR_NONE;
 }
 
-static void note_server(struct store *s, unsigned int node, const Kv__Server *server)
-{
-	store_put_message(s, label_of(LABEL_SERVER, node, 0), server);
-	kv__server__free_unpacked(s->servers[node], NULL);
-	s->servers[node] = kv__server__unpack(NULL, s->scratch.length, s->scratch.data);
-	if (!s->servers[node])
-		die(EXIT_FAILED, "no memory for the server of node %u", node);
-}
-
-/* E3: the format rises at one place in the log, and only if each server has said that it can. */
-static enum error raise_format(struct store *s, int64_t format, unsigned int origin)
-{
-	unsigned int node;
-
-	if (format <= s->state.format || !s->servers[origin])
-		return ERR_SETTING;
-	for (node = 1; node <= NODES_MAX; node++)
-		if (s->servers[node] && s->servers[node]->format < format)
-			return ERR_SETTING;
-	if (format > FORMAT)
-		die(EXIT_FAILED, "the store has the format %" PRId64 ": upgrade paxos-kv", format);
-	s->state.format = format;
-	return ERR_NONE;
-}
-
 static enum error set(struct store *s, const Kv__Settings *settings, unsigned int node)
 {
 	if (settings->is_case == KV__SETTINGS__IS_FORMAT)
-		return raise_format(s, settings->format, node);
+		return format_raise(s, settings->format, node);
 	if (settings->is_case == KV__SETTINGS__IS_HISTORY) {
 		s->state.history = settings->history;
 		return ERR_NONE;
@@ -125,8 +98,7 @@ static enum error run_entry(struct store *s, const Kv__Entry *e, unsigned int no
 	case KV__ENTRY__IS_ALARM:
 		return alarm_apply(s, e->alarm, a);
 	case KV__ENTRY__IS_SERVER:
-		note_server(s, node, e->server);
-		return ERR_NONE;
+		return server_apply(s, node, e->server);
 	case KV__ENTRY__IS_SETTINGS:
 		return set(s, e->settings, node);
 	case KV__ENTRY__IS_IMPORT:
@@ -147,11 +119,13 @@ static void raise_no_space(struct store *s, unsigned int node)
 }
 
 /* Any writer of the group can append any bytes, so the sender's checks are repeated. */
-static enum error apply_entry(struct store *s, struct bytes b, unsigned int node, struct answer *a)
+static enum error apply_entry(struct store *s, const uint8_t *head, struct bytes b,
+			      struct answer *a)
 {
+	const unsigned int node = head[2];
 	struct arena arena = { NULL };
 	enum error error;
-	const Kv__Entry *e = wire_unpack(&arena, &kv__entry__descriptor, b, &error);
+	const Kv__Entry *e = entry_unpack(&arena, head[0], b, &error);
 
 	if (!error)
 		error = check_entry(e) ? : refusal(s, e);
@@ -183,14 +157,15 @@ enum error store_apply(struct store *s, const struct log_value *value, struct an
 	if (value->bytes.length < VALUE_HEAD || head[1] > VALUE_PIECE || !head[2] ||
 	    head[2] > NODES_MAX)
 		return ERR_MALFORMED;
-	if (head[0] != s->state.format)
+	/* The values that are under way at a rise stay valid. */
+	if (!head[0] || head[0] > s->state.format)
 		return ERR_FORMAT;
 	body = (struct bytes){ head + VALUE_HEAD, value->bytes.length - VALUE_HEAD };
 	if (head[1] == VALUE_WHOLE)
-		return apply_entry(s, body, head[2], a);
+		return apply_entry(s, head, body, a);
 	error = pieces_add(s, body, &whole);
 	if (whole.length)
-		error = apply_entry(s, buffer_bytes(&whole), head[2], a);
+		error = apply_entry(s, head, buffer_bytes(&whole), a);
 	buffer_free(&whole);
 	return error;
 }

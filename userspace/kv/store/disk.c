@@ -18,7 +18,8 @@
 
 #include "layers.h"
 
-#define FILE_VERSION	1
+#define FILE_VERSION	2	/* the highest; a file has the format of its state */
+/* In each format, so that an earlier release reads on to the state, and ends there. */
 #define SNAPSHOT_MAGIC	"paxos-kv\0\0\0\1"	/* the last four bytes are the version */
 #define MAGIC_SIZE	(sizeof(SNAPSHOT_MAGIC) - 1)
 #define SUM_SIZE	8
@@ -26,7 +27,7 @@
 #define LINEAGE_SIZE	16
 #define LOAD_STEP	(32 * MIB)	/* LMDB keeps the memory of its largest transaction */
 #define RECORD_MAX	(4 * MIB)
-#define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(16ULL << 30) : 1024 * MIB)
+#define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(64ULL << 30) : 1024 * MIB)
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
 
 /* How the check of a file ends. A crash counts as CHECK_DAMAGED. */
@@ -43,6 +44,7 @@ struct disk {
 	struct layers edits;	/* since that commit */
 	struct layers sealed;	/* the oldest of @edits, which lead to @sealed_at */
 	struct position sealed_at;
+	uint32_t sealed_version;
 	uint64_t total;		/* sum of the checksums in the file */
 	bool checking;		/* this is the child of disk_is_sound() */
 };
@@ -222,7 +224,7 @@ static struct position read_position(struct disk *d)
 	if (!seek(d, d->cursor, position_label, &value))
 		return at;
 	b = verified(d, &position_label, &value);
-	if (b.length != POSITION_SIZE || number_get(b.data, 4) != FILE_VERSION)
+	if (b.length != POSITION_SIZE || number_get(b.data, 4) > FILE_VERSION)
 		die(EXIT_FAILED, "%s is of a later release: upgrade paxos-kv", d->path);
 	at.instance = number_get(b.data + 4, 8);
 	at.hash = number_get(b.data + 12, 8);
@@ -332,7 +334,7 @@ static void write_position(struct writing *w, struct position at)
 {
 	uint8_t record[POSITION_SIZE];
 
-	number_put(record, FILE_VERSION, 4);
+	number_put(record, w->disk->sealed_version, 4);
 	number_put(record + 4, at.instance, 8);
 	number_put(record + 12, at.hash, 8);
 	number_put(record + 20, w->disk->total, 8);
@@ -342,11 +344,12 @@ static void write_position(struct writing *w, struct position at)
 	write_record(w, lineage_label, (struct bytes){ record, LINEAGE_SIZE }, 0);
 }
 
-void disk_seal(struct disk *d, struct position at)
+void disk_seal(struct disk *d, struct position at, uint32_t version)
 {
 	layers_drop(&d->sealed, d->sealed.count);
 	d->sealed = layers_share(&d->edits);
 	d->sealed_at = at;
+	d->sealed_version = version;
 }
 
 void disk_write(struct disk *d)

@@ -12,7 +12,10 @@ struct label {
 	size_t length;
 };
 
-/* Changes sort last, so that each is appended. Leases sort before the keys that have them. */
+/*
+ * Changes sort last, so that each is appended. Leases sort before the keys that have them. The
+ * letters of a later format sort after the state, which tells an earlier release to end.
+ */
 enum label_kind {
 	LABEL_POSITION = '@',
 	LABEL_LINEAGE = 'L',
@@ -55,7 +58,7 @@ size_t disk_size(const struct disk *d);
  * far. disk_write() flushes them; it may run in another thread, beside reads, changes and freezes.
  * disk_settle() frees their memory.
  */
-void disk_seal(struct disk *d, struct position at);
+void disk_seal(struct disk *d, struct position at, uint32_t version);
 void disk_write(struct disk *d);
 void disk_settle(struct disk *d);
 /* The bytes that the changes take in memory. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Building the store from its records, and committing it. */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "store.h"
@@ -12,9 +11,7 @@ static bool state_restore(struct store *s, struct bytes encoded)
 
 	if (!state)
 		return false;
-	if (state->format > FORMAT)
-		die(EXIT_FAILED, "the store has the format %" PRId64 ": upgrade paxos-kv",
-		    state->format);
+	format_require(state->format);
 	valid = !state->base.n_unknown_fields && state->format > 0 && state->revision > 0 &&
 		state->compacted <= state->revision;
 	if (valid)
@@ -105,7 +102,7 @@ static void store_record(struct store *s)
 void store_seal(struct store *s, struct position at)
 {
 	store_record(s);
-	disk_seal(s->disk, at);
+	disk_seal(s->disk, at, (uint32_t)s->state.format);
 }
 
 struct frozen *store_freeze(struct store *s)

@@ -13,7 +13,8 @@
 #include "util/tree.h"
 #include "util/wire.h"
 
-#define FORMAT		1	/* the highest format that this release knows */
+#define FORMAT		2	/* the highest format that this release knows */
+#define FORMAT_RETIRED	INT64_MAX	/* in the record of a removed host, which blocks no rise */
 #define NODES_MAX	64
 #define ALARMS_MAX	256
 #define TXN_OPS_MAX	128
@@ -29,8 +30,8 @@
 #define RECORD_COST	64	/* bytes that the quota counts for a record, beside its content */
 #define QUOTA_MIN	((int64_t)MIB)
 #define QUOTA_DEFAULT	(256 * QUOTA_MIN)
-/* Deleting all keys can double the size, and the service takes a snapshot of up to 1 GiB. */
-#define QUOTA_MAX	(480 * QUOTA_MIN)
+#define QUOTA_SMALL	(480 * QUOTA_MIN)	/* the most that format 1 allows */
+#define QUOTA_MAX	(8192 * QUOTA_MIN)
 #define HISTORY_DEFAULT	100000
 
 /* A value of the log begins with the format, its kind, and the node that has submitted it. */
@@ -188,6 +189,20 @@ struct log_value {
 /* Returns the error for the client. @a may be NULL. No value is a fault of the store (E16). */
 enum error store_apply(struct store *s, const struct log_value *value, struct answer *a);
 
+/* format.c */
+/* The lowest format that has this entry. */
+int64_t entry_format(const Kv__Entry *e);
+/* What a store of a lower format answers to it. ERR_NONE = the entry asks for the rise. */
+enum error entry_without_rise(const Kv__Entry *e);
+/* Like wire_unpack(), but knows only what @format has. */
+const Kv__Entry *entry_unpack(struct arena *a, int64_t format, struct bytes b, enum error *error);
+enum error server_apply(struct store *s, unsigned int node, const Kv__Server *server);
+/* Sets bit N - 1 if the server of node N does not know @format. */
+uint64_t servers_below(const struct store *s, int64_t format);
+/* Ends the process if this release does not know @format. */
+void format_require(int64_t format);
+enum error format_raise(struct store *s, int64_t format, unsigned int origin);
+
 /* check.c: the faults that a request has in any state */
 enum error check_range(const Kv__Range *r);
 enum error check_txn(const Kv__Txn *t);
@@ -285,6 +300,14 @@ enum error pieces_add(struct store *s, struct bytes piece, struct buffer *whole)
 
 /* import.c */
 enum error import_apply(struct store *s, const Kv__Import *request);
+
+/* Returns NULL if the node has had no server, or if its record is retired. */
+static inline Kv__Server *store_server(const struct store *s, unsigned int node)
+{
+	Kv__Server *record = s->servers[node];
+
+	return record && record->format != FORMAT_RETIRED ? record : NULL;
+}
 
 static inline struct bytes key_name(const struct key *k)
 {

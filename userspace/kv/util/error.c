@@ -42,7 +42,7 @@ static const struct {
 	[ERR_FORMAT] = { CODE_UNAVAILABLE, "paxos-kv: the store has changed its format" },
 	[ERR_ALARM] = { CODE_INVALID, "paxos-kv: unknown action or type of alarm" },
 	[ERR_SETTING] = { CODE_INVALID,
-		"paxos-kv: invalid setting: expected a quota of 1M to 480M, or a history of 0 or more"
+		"paxos-kv: invalid setting: expected a quota of 1M to 8G, or a history of 0 or more"
 	},
 	[ERR_LOW_QUOTA] = { CODE_PRECONDITION,
 		"paxos-kv: the store uses more than that quota: delete keys and compact first"

@@ -165,9 +165,10 @@ enum error apply_value(struct replica *r, struct bytes value)
 
 static enum error apply_whole(struct replica *r, struct buffer *value)
 {
+	const uint8_t head[VALUE_HEAD] = { (uint8_t)r->store->state.format, VALUE_WHOLE, 1 };
 	enum error error;
 
-	memcpy(value->data, (uint8_t []){ FORMAT, VALUE_WHOLE, 1 }, VALUE_HEAD);
+	memcpy(value->data, head, VALUE_HEAD);
 	error = apply_value(r, buffer_bytes(value));
 	buffer_free(value);
 	return error;
@@ -203,6 +204,12 @@ enum error apply(struct replica *r, const char *entry, ...)
 	encode_list(&value, &kv__entry__descriptor, entry, args);
 	va_end(args);
 	return apply_whole(r, &value);
+}
+
+void replica_raise(struct replica *r)
+{
+	if (apply(r, "{server:{format:%d}}", FORMAT) || apply(r, "{settings:{format:%d}}", FORMAT))
+		die(EXIT_FAILED, "cannot raise the format");
 }
 
 enum error read_range(struct replica *r, const char *range, ...)

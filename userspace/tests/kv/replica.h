@@ -29,6 +29,8 @@ bool replicas_agree(struct replica *a, struct replica *b);
 enum error apply_value(struct replica *r, struct bytes value);
 enum error apply_message(struct replica *r, const Kv__Entry *entry);
 __printf(2, 3) enum error apply(struct replica *r, const char *entry, ...);
+/* Raises the store to the highest format. */
+void replica_raise(struct replica *r);
 __printf(2, 3) enum error read_range(struct replica *r, const char *range, ...);
 /* Appends an encoded message. */
 void encode(struct buffer *out, const struct ProtobufCMessageDescriptor *type, const char *text);

@@ -134,24 +134,67 @@ static void e3_the_quota_is_in_the_log(void)
 	check(!apply(r, PUT("5", "%s"), filler(200000)));
 }
 
-static void e3_a_later_format_waits_for_all_servers(void)
+static enum error apply_as(struct replica *r, uint8_t format, uint8_t node, const char *entry)
 {
-	Kv__Server server = KV__SERVER__INIT;
-	Kv__Entry entry = KV__ENTRY__INIT;
 	struct buffer value = { NULL };
-	struct replica *r = begin();
 	enum error error;
 
-	check(apply(r, "{settings:{format:2}}") == ERR_SETTING);
-	server.format = FORMAT;
-	entry.is_case = KV__ENTRY__IS_SERVER;
-	entry.server = &server;
-	check(!apply_message(r, &entry) && apply(r, "{settings:{format:2}}") == ERR_SETTING);
-	buffer_add(&value, (uint8_t []){ FORMAT + 1, VALUE_WHOLE, 1 }, VALUE_HEAD);
-	encode(&value, &kv__entry__descriptor, PUT("a", "1"));
+	buffer_add(&value, (uint8_t []){ format, VALUE_WHOLE, node }, VALUE_HEAD);
+	encode(&value, &kv__entry__descriptor, entry);
 	error = apply_value(r, buffer_bytes(&value));
 	buffer_free(&value);
-	check(error == ERR_FORMAT && is(changes(r), ""));
+	return error;
+}
+
+static void e3_a_later_format_waits_for_all_servers(void)
+{
+	static const char rise[] = "{settings:{format:2}}";
+	struct replica *r = begin();
+
+	check(apply_as(r, 1, 1, rise) == ERR_SETTING);
+	check(!apply(r, "{server:{format:2}}") && !apply_as(r, 1, 64, "{server:{format:1}}"));
+	check(apply_as(r, 1, 1, rise) == ERR_SETTING && servers_below(r->store, 2) == 1ULL << 63);
+	check(apply_as(r, 2, 1, PUT("a", "1")) == ERR_FORMAT && is(changes(r), ""));
+	check(!apply_as(r, 1, 64, "{server:{format:9223372036854775807}}"));
+	check(!store_server(r->store, 64) && !apply_as(r, 1, 1, rise));
+	replica_reload(r);
+	check(r->store->state.format == 2 && apply(r, "{settings:{format:3}}") == ERR_SETTING);
+	check(apply_as(r, 1, 2, "{server:{format:1}}") == ERR_FORMAT && !r->store->servers[2]);
+	check(!apply_as(r, 1, 1, PUT("a", "1")) && !apply_as(r, 2, 1, PUT("b", "1")));
+	check(apply_as(r, 0, 1, PUT("c", "1")) == ERR_FORMAT);
+	check(apply_as(r, 3, 1, PUT("c", "1")) == ERR_FORMAT && is(changes(r), "2:a=1 3:b=1 "));
+}
+
+static void e3_only_format_2_has_a_large_quota(void)
+{
+	static const char large[] = "{settings:{quota:8589934592}}";
+	struct replica *r = begin();
+
+	check(!apply(r, "{settings:{quota:503316480}}"));
+	check(apply(r, "{settings:{quota:503316481}}") == ERR_SETTING);
+	replica_raise(r);
+	check(apply_as(r, 1, 1, large) == ERR_SETTING && !apply_as(r, 2, 1, large));
+	check(apply(r, "{settings:{quota:8589934593}}") == ERR_SETTING);
+	replica_commit(r);
+	replica_reopen(r);
+	check(r->store->state.quota == QUOTA_MAX);
+}
+
+/* Release 0.3 passes over such a field, whatever it has. */
+static void e3_format_1_knows_no_later_field(void)
+{
+	struct replica *r = begin();
+	struct buffer value = { NULL };
+	uint32_t id;
+
+	for (id = KV__ENTRY__IS_IMPORT + 1; id < 64; id++) {
+		buffer_set(&value, (struct bytes){ (uint8_t []){ 1, VALUE_WHOLE, 1 }, VALUE_HEAD });
+		encode(&value, &kv__entry__descriptor, PUT("a", "1"));
+		wire_bytes(&value, id, text_bytes("\xff"));
+		check(!apply_value(r, buffer_bytes(&value)));
+	}
+	buffer_free(&value);
+	check(r->store->state.revision == 64 - KV__ENTRY__IS_IMPORT);
 }
 
 static void e3_an_unknown_field_does_not_reach_the_log(void)
@@ -240,7 +283,7 @@ static void e10_an_expiry_is_void_after_a_renewal(void)
 /* Applies the first, second or third part of a Put of the key @id. */
 static enum error apply_piece(struct replica *r, unsigned int id, size_t part)
 {
-	uint8_t value[VALUE_HEAD + PIECE_HEAD + 5] = { FORMAT, VALUE_PIECE, 1 };
+	uint8_t value[VALUE_HEAD + PIECE_HEAD + 5] = { 1, VALUE_PIECE, 1 };
 	char *text = text_of(PUT("%03u", "abcdef"), id);
 	struct buffer entry = { NULL };
 
@@ -312,7 +355,7 @@ static void e16_deep_nesting_is_refused(void)
 	enum error error;
 	size_t i;
 
-	memcpy(value, (uint8_t []){ FORMAT, VALUE_WHOLE, 1 }, VALUE_HEAD);
+	memcpy(value, (uint8_t []){ 1, VALUE_WHOLE, 1 }, VALUE_HEAD);
 	/* Entry.txn, then Txn.success and Op.request_txn in turn, with lengths of three bytes. */
 	for (i = 0; i < depth; i++) {
 		const size_t rest = 4 * (depth - i - 1);
@@ -790,6 +833,8 @@ int main(void)
 	run(e2_a_put_may_keep_the_value_that_its_txn_has_deleted);
 	run(e3_the_quota_is_in_the_log);
 	run(e3_a_later_format_waits_for_all_servers);
+	run(e3_only_format_2_has_a_large_quota);
+	run(e3_format_1_knows_no_later_field);
 	run(e3_an_unknown_field_does_not_reach_the_log);
 	run(e7_compaction_keeps_the_changes_at_its_revision);
 	run(e7_the_revision_outlasts_all_keys);

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The formats, and the records in which the servers say which ones they know. A store begins with
+ * format 1, and applies that exactly as release 0.3 does.
+ */
+#include <inttypes.h>
+
+#include "store.h"
+
+#define FIRST_FORMAT_FIELDS	KV__ENTRY__IS_IMPORT	/* the highest field of its Entry */
+#define NO_FIELD		19000			/* protocol buffers reserve this number */
+
+int64_t entry_format(const Kv__Entry *e)
+{
+	if (e->is_case == KV__ENTRY__IS_SETTINGS && e->settings->is_case == KV__SETTINGS__IS_QUOTA)
+		return e->settings->quota > QUOTA_SMALL ? 2 : 1;
+	return e->is_case > FIRST_FORMAT_FIELDS ? 2 : 1;
+}
+
+enum error entry_without_rise(const Kv__Entry *e)
+{
+	return e->is_case == KV__ENTRY__IS_SETTINGS ? ERR_NONE : ERR_FORMAT;
+}
+
+static bool has_later_field(struct bytes entry)
+{
+	struct field f;
+
+	while (wire_next(&entry, &f))
+		if (f.id > FIRST_FORMAT_FIELDS)
+			return true;
+	return false;
+}
+
+/* The later fields become unknown ones, which count against the same limit as in release 0.3. */
+static void hide_later_fields(struct bytes entry, struct buffer *out)
+{
+	const uint8_t *start = entry.data;
+	struct field f;
+
+	for (; wire_next(&entry, &f); start = entry.data) {
+		if (f.id > FIRST_FORMAT_FIELDS)
+			wire_varint(out, NO_FIELD, 0);
+		else
+			buffer_add(out, start, (size_t)(entry.data - start));
+	}
+	buffer_add(out, entry.data, entry.length);
+}
+
+const Kv__Entry *entry_unpack(struct arena *a, int64_t format, struct bytes b, enum error *error)
+{
+	struct buffer known = { NULL };
+	const Kv__Entry *e;
+
+	if (format == 1 && has_later_field(b)) {
+		hide_later_fields(b, &known);
+		b = buffer_bytes(&known);
+	}
+	e = wire_unpack(a, &kv__entry__descriptor, b, error);
+	buffer_free(&known);
+	if (e && entry_format(e) > format)
+		*error = ERR_SETTING;
+	return e;
+}
+
+/* A server that the rise has overtaken ends, and must not stay in the list. */
+enum error server_apply(struct store *s, unsigned int node, const Kv__Server *server)
+{
+	if (s->state.format > 1 && server->format < s->state.format)
+		return ERR_FORMAT;
+	store_put_message(s, label_of(LABEL_SERVER, node, 0), server);
+	kv__server__free_unpacked(s->servers[node], NULL);
+	s->servers[node] = kv__server__unpack(NULL, s->scratch.length, s->scratch.data);
+	if (!s->servers[node])
+		die(EXIT_FAILED, "no memory for the server of node %u", node);
+	return ERR_NONE;
+}
+
+uint64_t servers_below(const struct store *s, int64_t format)
+{
+	uint64_t nodes = 0;
+	unsigned int node;
+
+	for (node = 1; node <= NODES_MAX; node++)
+		if (s->servers[node] && s->servers[node]->format < format)
+			nodes |= 1ULL << (node - 1);
+	return nodes;
+}
+
+void format_require(int64_t format)
+{
+	if (format > FORMAT)
+		die(EXIT_FAILED, "the store has the format %" PRId64 ": upgrade paxos-kv", format);
+}
+
+/* E3: the format rises at one place in the log, and only if each server has said that it can. */
+enum error format_raise(struct store *s, int64_t format, unsigned int origin)
+{
+	if (format <= s->state.format || !s->servers[origin] || servers_below(s, format))
+		return ERR_SETTING;
+	format_require(format);
+	s->state.format = format;
+	return ERR_NONE;
+}
