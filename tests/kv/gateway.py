@@ -17,7 +17,9 @@ PATHS = {
     "LeaseRevoke": "lease/revoke", "LeaseKeepAlive": "lease/keepalive",
     "LeaseTimeToLive": "lease/timetolive", "LeaseLeases": "lease/leases",
     "Status": "maintenance/status", "Alarm": "maintenance/alarm",
-    "MemberList": "cluster/member/list",
+    "MemberList": "cluster/member/list", "Lock": "lock/lock", "Unlock": "lock/unlock",
+    "Campaign": "election/campaign", "Proclaim": "election/proclaim", "Resign": "election/resign",
+    "Leader": "election/leader", "Observe": "election/observe",
 }
 
 
@@ -103,8 +105,11 @@ class Gateway:
         return result(json.loads(self.request("/v3/" + PATHS[method], encode(fields))[1]))
 
     def watch(self, convert=result, headers=None, **fields):
+        return self.listen("Watch", convert, headers, create_request=fields)
+
+    def listen(self, method, convert=result, headers=None, **fields):
         connection = self.connect()
-        connection.request("POST", "/v3/watch", encode({"create_request": fields}), headers or {})
+        connection.request("POST", "/v3/" + PATHS[method], encode(fields), headers or {})
         sock = connection.sock
         lines = connection.getresponse()
         sock.settimeout(None)

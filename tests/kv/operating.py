@@ -104,7 +104,8 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
 
 def other_methods_are_unimplemented():
     served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
-              "Alarm", "Authenticate", "AuthStatus"}
+              "Alarm", "Authenticate", "AuthStatus", "Lock", "Unlock", "Campaign", "Proclaim",
+              "Resign", "Leader", "Observe"}
     advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
               "MemberUpdate": "cluster move", "Snapshot": "backup save",
               "MoveLeader": "leader resign"}
@@ -113,14 +114,13 @@ def other_methods_are_unimplemented():
             if not method.startswith("Lease"):
                 text = refuses(12, None, group[1].call, method).text
                 assert method not in advice or f"paxosctl {advice[method]}" in text, text
-        for path in ("/etcdserverpb.KV/RangeStream", "/v3lockpb.Lock/Lock"):
+        for path in ("/etcdserverpb.KV/RangeStream", "/v3lockpb.Lock/TryLock"):
             try:
                 group[1].rpc.channel.unary_unary(path)(b"", PATIENCE)
                 assert False, path
             except grpc.RpcError as error:
                 assert error.code() == grpc.StatusCode.UNIMPLEMENTED
-        for path in ("auth/enable", "lock/lock", "election/campaign", "cluster/member/add",
-                     "kv/rangestream"):
+        for path in ("auth/enable", "cluster/member/add", "kv/rangestream"):
             status, body = Gateway(group[1].url).request(f"/v3/{path}", b"{}")
             assert (status, json.loads(body)["code"]) == (501, 12)
 

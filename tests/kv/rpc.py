@@ -17,7 +17,7 @@ from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 
 from gateway import PATIENCE, Refused, Stream
 
-FILES = ("kv.proto", "auth.proto", "rpc.proto")
+FILES = ("kv.proto", "auth.proto", "rpc.proto", "v3lock.proto", "v3election.proto")
 
 
 def descriptors(path):
@@ -41,7 +41,7 @@ def methods():
     make = message_factory.MessageFactory(pool).GetPrototype
     return {method.name: (f"/{service.full_name}/{method.name}", make(method.input_type),
                           make(method.output_type))
-            for service in pool.FindFileByName("rpc.proto").services_by_name.values()
+            for name in FILES for service in pool.FindFileByName(name).services_by_name.values()
             for method in service.methods}
 
 
@@ -100,9 +100,17 @@ class Rpc:
         stream = Stream(answers())
         stream.send = lambda **fields: requests.put(request(**fields).SerializeToString())
         stream.close = lambda: (call.cancel(), requests.put(None))
+        stream.finish = lambda: requests.put(None)
         stream.listen = lambda: go.put(True)
         if read:
             stream.listen()
+        return stream
+
+    def listen(self, method, metadata=(), **fields):
+        """Begin a call that takes one request, and do not wait for its answers."""
+        stream = self.stream(method, metadata)
+        stream.send(**fields)
+        stream.finish()
         return stream
 
     def watch(self, metadata=(), read=True, **fields):

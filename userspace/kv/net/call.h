@@ -40,6 +40,8 @@ struct call {
 	enum lane lane;
 	const ProtobufCMessageDescriptor *takes, *gives;
 	bool is_stream;
+	bool takes_one;			/* only its answers are a stream */
+	bool lasts;			/* it is no stream, but may wait for ever */
 	bool sends_whole;		/* its answer may be long, and cannot go in parts */
 	const struct method *method;
 	struct job *job;		/* a stream has one for its watches */

@@ -262,7 +262,8 @@ static bool http1_output(struct conn *c)
 	}
 	c->held_back = x->call && x->call->ticket.waits && !x->has_request;
 	/* A client that has shut down its side gets the answer, but a watch would never end. */
-	if (c->input_ended && (!x->has_request || (x->call->is_stream && x->call->job)))
+	if (c->input_ended &&
+	    (!x->has_request || x->call->lasts || (x->call->is_stream && x->call->job)))
 		return false;
 	return !x->call || !x->call->aborted;
 }

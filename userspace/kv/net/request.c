@@ -92,10 +92,15 @@ static void too_long(struct call *c, size_t length)
 		 MESSAGE_MAX);
 }
 
+static bool takes_many(const struct call *c)
+{
+	return c->is_stream && !c->takes_one;
+}
+
 static bool wants_input(const struct call *c)
 {
 	return !c->ended && c->encoding != AS_PAGE && !c->input_ended &&
-	       (c->is_stream || !c->has_input);
+	       (takes_many(c) || !c->has_input);
 }
 
 static void deliver(struct call *c, struct bytes message)
@@ -200,11 +205,11 @@ void call_input_end(struct call *c)
 	if (c->ticket.waits)
 		return;
 	if (wants_input(c)) {
-		if (c->encoding == AS_GRPC && (c->in.length || !c->is_stream))
+		if (c->encoding == AS_GRPC && (c->in.length || !takes_many(c)))
 			call_end(c, CODE_INTERNAL, "unexpected EOF");
 		else if (c->scan.began)
 			call_end(c, CODE_INVALID, "unexpected EOF");
-		else if (!c->is_stream)
+		else if (!takes_many(c))
 			deliver(c, (struct bytes){ NULL });
 	}
 	c->input_ended = true;

@@ -19,6 +19,8 @@ struct command {
 	TAILQ_ENTRY(command) link;
 	struct call *call;	/* NULL = no client waits for it */
 	enum errand *errand;
+	outcome_cb then;	/* NULL = there is none, or it was called */
+	void *data;
 	struct queue *queue;
 	uint64_t arrived;
 	uint64_t deadline;	/* 0 = it has not had its turn */
@@ -54,8 +56,8 @@ static struct queue queues[QUEUES] = {
 	{ TAILQ_HEAD_INITIALIZER(queues[LONG].commands), PAXOSNL_IN_FLIGHT / 8 },
 };
 
-static void add_from(unsigned int origin, struct call *call, const Kv__Entry *entry,
-		     enum errand *errand)
+/* Returns NULL if the entry is too large. */
+static struct command *command_new(struct call *call, const Kv__Entry *entry)
 {
 	const size_t length = kv__entry__get_packed_size(entry);
 	const bool urgent = !call || entry->is_case == KV__ENTRY__IS_RENEW;
@@ -63,21 +65,42 @@ static void add_from(unsigned int origin, struct call *call, const Kv__Entry *en
 	struct command *c;
 
 	if (call && entry->is_case != KV__ENTRY__IS_IMPORT && length + ETCD_OVERHEAD > REQUEST_MAX)
-		return call_fail(call, ERR_TOO_LARGE);
+		return NULL;
 	c = reallocate(NULL, sizeof(*c) + VALUE_HEAD + length);
-	*c = (struct command){ .call = call, .errand = errand, .queue = q, .length = length };
+	*c = (struct command){ .call = call, .queue = q, .length = length };
 	c->arrived = call && call->ticket.since ? call->ticket.since : clock_now();
-	c->origin = origin;
 	c->format = entry_format(entry);
 	c->without_rise = entry_without_rise(entry);
 	kv__entry__pack(entry, c->value + VALUE_HEAD);
 	if (call)
 		call_hold(call);
-	else
-		*errand = ERRAND_BUSY;
 	TAILQ_INSERT_TAIL(&q->commands, c, link);
 	q->next = q->next ? : c;
 	server.has_work = true;
+	return c;
+}
+
+static void add_from(unsigned int origin, struct call *call, const Kv__Entry *entry,
+		     enum errand *errand)
+{
+	struct command *c = command_new(call, entry);
+
+	if (!c)
+		return call_fail(call, ERR_TOO_LARGE);
+	c->origin = origin;
+	c->errand = errand;
+	if (errand)
+		*errand = ERRAND_BUSY;
+}
+
+void command_add_then(struct call *call, const Kv__Entry *entry, outcome_cb then, void *data)
+{
+	struct command *c = command_new(call, entry);
+
+	if (!c)
+		return then(call, ERR_TOO_LARGE, data);
+	c->then = then;
+	c->data = data;
 }
 
 void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand)
@@ -114,6 +137,8 @@ static void command_free_if_done(struct command *c)
 	if (c->errand)
 		*c->errand = c->applied ? ERRAND_APPLIED : ERRAND_IDLE;
 	TAILQ_REMOVE(&c->queue->commands, c, link);
+	if (c->then)
+		c->then(NULL, ERR_TIMEOUT, c->data);
 	free(c);
 }
 
@@ -150,10 +175,13 @@ void command_applied(void *command, enum error error)
 
 	c->applied = true;
 	c->queue->moved_at = server.now;
-	if (c->call && error == ERR_FORMAT)
+	if (c->then)
+		c->then(c->call, error, c->data);
+	else if (c->call && error == ERR_FORMAT)
 		refuse_format(c);
 	else if (c->call && !c->call->ended)
 		answer_send(c->call, error);
+	c->then = NULL;
 	command_end(c, ERR_NONE);
 }
 

@@ -6,6 +6,8 @@
 #include "server.h"
 
 #define ETCD	"/etcdserverpb."
+#define LOCK	"/v3lockpb.Lock/"
+#define ELECT	"/v3electionpb.Election/"
 #define HEALTH	"/grpc.health.v1.Health/"
 
 enum way { BY_LOG, AFTER_BARRIER, AT_ONCE, WITHOUT_STORE };
@@ -19,6 +21,7 @@ struct method {
 	/* May check or change the request. NULL = BY_LOG if there is @entry, or AFTER_BARRIER. */
 	enum way (*way)(void *request, enum error *error);
 	bool is_stream;
+	bool takes_one;				/* only the answers are a stream */
 };
 
 static enum way range_way(void *request, enum error *error)
@@ -83,7 +86,7 @@ static enum way local_way(void *request, enum error *error)
 	return AT_ONCE;
 }
 
-static enum way health_way(void *request, enum error *error)
+static enum way direct_way(void *request, enum error *error)
 {
 	(void)request;
 	(void)error;
@@ -123,10 +126,25 @@ static const struct method methods[] = {
 	  &kv__auth_status_response__descriptor, .serve = auth_status_serve },
 	{ ETCD "Auth/Authenticate", "/auth/authenticate", &kv__empty__descriptor,
 	  &kv__header_response__descriptor, .serve = authenticate_serve },
+	{ LOCK "Lock", "/lock/lock", &kv__lock__descriptor, &kv__lock_response__descriptor,
+	  KV__ENTRY__IS_TXN, lock_serve, direct_way },
+	{ LOCK "Unlock", "/lock/unlock", &kv__unlock__descriptor, &kv__header_response__descriptor,
+	  KV__ENTRY__IS_DELETE_RANGE, unlock_serve, direct_way },
+	{ ELECT "Campaign", "/election/campaign", &kv__campaign__descriptor,
+	  &kv__campaign_response__descriptor, KV__ENTRY__IS_PUT, campaign_serve, direct_way },
+	{ ELECT "Proclaim", "/election/proclaim", &kv__proclaim__descriptor,
+	  &kv__header_response__descriptor, KV__ENTRY__IS_TXN, proclaim_serve, direct_way },
+	{ ELECT "Resign", "/election/resign", &kv__resign__descriptor,
+	  &kv__header_response__descriptor, KV__ENTRY__IS_TXN, resign_serve, direct_way },
+	{ ELECT "Leader", "/election/leader", &kv__leader__descriptor,
+	  &kv__leader_response__descriptor, .serve = leader_serve },
+	{ ELECT "Observe", "/election/observe", &kv__leader__descriptor,
+	  &kv__leader_response__descriptor, .serve = leader_serve, .is_stream = true,
+	  .takes_one = true },
 	{ HEALTH "Check", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
-	  .serve = health_check_serve, .way = health_way },
+	  .serve = health_check_serve, .way = direct_way },
 	{ HEALTH "Watch", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
-	  .serve = health_watch_serve, .way = health_way, .is_stream = true },
+	  .serve = health_watch_serve, .way = direct_way, .is_stream = true },
 	{ "/paxoskv.Admin/Set", NULL, &kv__settings__descriptor, &kv__header_response__descriptor,
 	  KV__ENTRY__IS_SETTINGS, .way = settings_way },
 	{ "/paxoskv.Admin/Show", NULL, &kv__empty__descriptor, &kv__show_response__descriptor,
@@ -154,9 +172,6 @@ static const struct {
 	  "the file reuses its free pages" },
 	{ ETCD "Maintenance/Downgrade", "/maintenance/downgrade", "it has releases of its own" },
 	{ ETCD "Auth/", "/auth/", "it has no users and roles; use client certificates" },
-	{ "/v3lockpb.", "/lock/", "use the locks of the client library, or \"paxosctl lock run\"" },
-	{ "/v3electionpb.", "/election/",
-	  "use the elections of the client library, or \"paxosctl election run\"" },
 };
 
 static uint64_t requests[ARRAY_SIZE(methods)];
@@ -217,6 +232,7 @@ void method_begin(struct call *call)
 	call->takes = m->takes;
 	call->gives = m->gives;
 	call->is_stream = m->is_stream;
+	call->takes_one = m->takes_one;
 	if (m->is_stream)
 		call->lane = m->entry ? LANE_RENEWAL : LANE_WATCH;
 	else

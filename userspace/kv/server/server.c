@@ -42,6 +42,7 @@ static void tick(void)
 	commands_tick();
 	time_out_waiting_calls();
 	health_tick();
+	locks_tick();
 	reads_tick();
 	expiry_tick();
 	watches_tick();
@@ -75,6 +76,7 @@ void server_turn(int timeout)
 	if (server.now >= next_tick)
 		tick();
 	group_step();
+	waits_step();
 	conns_set_ready(can_serve());
 	reads_serve();
 	jobs_run();
@@ -105,6 +107,7 @@ void server_stop(void)
 	calls_fail(ERR_STOPPED);
 	conns_close();
 	commands_close();
+	locks_close();
 	reads_close();
 	files_close();
 }

@@ -89,6 +89,11 @@ enum errand { ERRAND_IDLE, ERRAND_BUSY, ERRAND_APPLIED };
 void command_add(struct call *call, const Kv__Entry *entry, enum errand *errand);
 /* Sets the record of any node. */
 void command_add_server(unsigned int node, Kv__Server *record, enum errand *errand);
+/* @call is NULL if the command had none, or if its client has been told of a timeout. */
+typedef void (*outcome_cb)(struct call *call, enum error error, void *data);
+
+/* Calls @then once, in place of an answer. For an entry that is applied, it does so at once. */
+void command_add_then(struct call *call, const Kv__Entry *entry, outcome_cb then, void *data);
 struct answer *command_answer(void *command);
 void command_applied(void *command, enum error error);
 /* Returns true if it has passed values to the handle. */
@@ -149,6 +154,22 @@ void show_serve(struct call *call, const void *request);
 void health_check_serve(struct call *call, const void *request);
 void health_watch_serve(struct call *call, const void *request);
 void health_tick(void);
+
+/* locks.c */
+void lock_serve(struct call *call, const void *request);
+void unlock_serve(struct call *call, const void *request);
+void campaign_serve(struct call *call, const void *request);
+void proclaim_serve(struct call *call, const void *request);
+void resign_serve(struct call *call, const void *request);
+void locks_tick(void);
+void locks_close(void);
+
+/* leaders.c: Leader, and Observe if the call is a stream */
+void leader_serve(struct call *call, const void *request);
+
+/* waits.c */
+/* Follows each run of the handle. */
+void waits_step(void);
 
 /* lists.c */
 typedef enum error (*query_cb)(const void *request, struct answer *a);
