@@ -40,7 +40,7 @@ upgrade_fails() {
 		dpkg-deb -Znone -b /tmp/broken /tmp/broken.deb" || return
 	! in_clone "apt-get -q -y install /tmp/broken.deb $2/paxosctl_*.deb" &&
 		! in_clone "modinfo -k \$(uname -r) paxos" || return
-	in_clone "$(way_out Upgrades | sed "s,OLD,$1,g") -y
+	in_clone "$(section releases 'If an upgrade fails' | sed -n "s,OLD,$1,g; s/^ *# //p") -y
 		[ \$(modinfo -k \$(uname -r) -F version paxos) = $version ]
 		[ -z \"\$(dpkg --audit)\" ]"
 }

@@ -12,7 +12,7 @@
 /*
  * In a remedy, %g stands for the group, %n for the member, and %i, %d, %a and %l for this node's
  * id, its directory, its address for the members, and its local one. A group that is not stored
- * gets the second remedy, if there is one.
+ * gets the second remedy, if there is one. Each id needs an entry in admin/repair.rst.
  */
 static const struct {
 	const char *id;
@@ -26,7 +26,8 @@ static const struct {
 	},
 	[IS_SUPERSEDED] = { "superseded",
 		"if the members' group is the one to keep, run \"paxosctl backup save %g FILE stale\" and \"paxosctl cluster leave %g force\" here, \"paxosctl cluster add %g %a\" there, and \"paxosctl cluster join FILE\" here",
-		"follow \"A majority is lost\" in the manual" },
+		"if the members' group is the one to keep, delete the group here, and add this host as a voter with a new journal"
+	},
 	[IS_NOT_FOUNDED] = { "not-founded", "run \"paxosctl cluster join FILE\" on each host",
 		"add the group on each host; if it is new, then run \"paxosctl group init %g\"" },
 	[IS_RESTARTED] = { "restarted",
@@ -38,7 +39,8 @@ static const struct {
 	[IS_JOURNAL_BAD] = { "journal-bad", REPLACE, "follow \"Replace a journal\" in the manual" },
 	[IS_JOURNAL_FAILED] = { "journal-failed",
 		"mend the cause, then run \"paxosctl group stop %g\" and \"paxosctl service reload\"; if the journal is lost, follow \"Replace a disk\" in the manual instead",
-		"follow \"When a disk fails\" in the manual" },
+		"mend the cause, then stop and start the group; if the journal is lost, follow \"Replace a journal\" in the manual instead"
+	},
 	[IS_DISK_HANGS] = { "disk-hangs", "see \"dmesg\"; the node goes on when the disk does" },
 	[IS_NO_VOTE] = { "no-vote",
 		"wait, or run \"paxosctl member replace %g node %i\" on a voter" },
@@ -89,7 +91,8 @@ static const struct {
 	[IS_KV_DOWN] = { "kv-down",
 		"see \"journalctl -u paxos-kv@%g\", mend the cause, and run \"systemctl start paxos-kv@%g\"; or do without it: \"systemctl disable --now paxos-kv@%g\"",
 	},
-	[IS_NO_REAL_TIME] = { "no-real-time", "follow \"Real-time priority\" in the manual" },
+	[IS_NO_REAL_TIME] = { "no-real-time",
+		"allow that priority, and restart the candidate's unit" },
 	[IS_SERVICE_ERROR] = { "service-error", RETRY },
 	[IS_ENDED_ERROR] = { "ended-error" },
 	[IS_UNCHECKED] = { "unchecked", "run \"paxosctl group health %g\" as root" },

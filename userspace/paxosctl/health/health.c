@@ -19,6 +19,8 @@
 #define WATCH_MS	2200	/* a doubt must last so long; each member sends two HELLOs */
 #define WATCH_PAUSE	100
 
+#define ENTRY		"admin/repair.rst#%s"	/* where the manual explains an id */
+
 /* Look until no doubt is left. Returns 0 or the negative errno of the request for the group. */
 static int health_watch(struct health *h)
 {
@@ -88,8 +90,9 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 
 static void print_fault(struct print *p, const struct health *h, const struct finding *f)
 {
-	char remedy[ERROR_MAX];
+	char remedy[ERROR_MAX], entry[sizeof(ENTRY) + VERDICT_ID_MAX];
 
+	snprintf(entry, sizeof(entry), ENTRY, kind_id(f->kind));
 	print_object_begin(p, NULL);
 	print_string(p, "fault", NULL, f->text);
 	if (f->node)
@@ -98,19 +101,21 @@ static void print_fault(struct print *p, const struct health *h, const struct fi
 		print_string(p, "id", NULL, kind_id(f->kind));
 	print_break(p);
 	print_string(p, "remedy", "   remedy:", finding_remedy(h, f, remedy));
+	print_break(p);
+	print_string(p, "manual", "   manual:", entry);
 	print_object_end(p);
 }
 
 /* In text, a warning goes to standard error. */
 static void print_warning(const struct health *h, const struct finding *f)
 {
-	char text[2 * ERROR_MAX + 16], remedy[ERROR_MAX], node[16] = "";
+	char text[3 * ERROR_MAX], remedy[ERROR_MAX], node[16] = "";
 	const bool mends = finding_remedy(h, f, remedy);
 
 	if (f->node)
 		snprintf(node, sizeof(node), " %u", f->node);
-	snprintf(text, sizeof(text), "%s%s%s%s", f->text, node, mends ? ": " : "",
-		 mends ? remedy : "");
+	snprintf(text, sizeof(text), "%s%s%s%s (manual: " ENTRY ")", f->text, node,
+		 mends ? ": " : "", mends ? remedy : "", kind_id(f->kind));
 	if (h->ctl->print.json)
 		print_string(&h->ctl->print, NULL, NULL, text);
 	else
