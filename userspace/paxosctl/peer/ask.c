@@ -133,7 +133,7 @@ static int call_patience(const struct call *c, uint64_t want, uint64_t least)
 {
 	if (want == WANT_ANSWER)
 		return SEARCH_S;
-	return c->step == ASKING && least != HOLDINGS_QUICK ? VERIFY_S : HOLDINGS_S;
+	return c->step == ASKING && least < HOLDINGS_QUICK ? VERIFY_S : HOLDINGS_S;
 }
 
 /* The source sends each message in one piece, so a step that poll() has allowed does not wait. */
@@ -149,7 +149,7 @@ static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t l
 		return transfer_want(&c->t, st, least, want);
 	default:
 		if (want == WANT_HOLDINGS)
-			return transfer_get_holdings(&c->t, least == HOLDINGS_QUICK, &r->has);
+			return transfer_get_holdings(&c->t, least >= HOLDINGS_QUICK, &r->has);
 		return transfer_get(&c->t, &r->number, sizeof(r->number));
 	}
 }

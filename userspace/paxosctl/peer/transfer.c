@@ -45,6 +45,14 @@ struct transfer_holdings {
 	char service[PAXOSNL_NAME_MAX + 1];
 };
 
+struct transfer_copy {
+	uint64_t counts;
+	uint64_t live;
+	uint64_t passed;
+	uint8_t identity[16];
+	uint8_t incarnation[16];
+};
+
 /* The receiver asks for blocks. A count of 0 ends the transfer. */
 struct transfer_request {
 	uint64_t first;
@@ -136,7 +144,8 @@ int transfer_get(struct transfer *t, void *bytes, size_t length)
 
 int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 {
-	const uint64_t length = HAS_HOLDINGS;
+	const uint64_t length = htobe64(h->has_copy ? HAS_COPY : HAS_HOLDINGS);
+	struct transfer_copy copy = { htobe64(h->counts), htobe64(h->live), htobe64(h->passed) };
 	struct transfer_holdings w = {
 		htobe64(h->trim), htobe64(h->prefix), htobe64(h->state), htobe64(h->application),
 		htobe64(h->skipped), htobe64(h->copy), htobe64(h->durable), htobe64(h->down),
@@ -144,7 +153,10 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 	};
 
 	memcpy(w.service, h->service, strlen(h->service));
-	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w));
+	memcpy(copy.identity, h->identity, sizeof(copy.identity));
+	memcpy(copy.incarnation, h->incarnation, sizeof(copy.incarnation));
+	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w)) ? :
+	       h->has_copy ? transfer_put(t, &copy, sizeof(copy)) : 0;
 }
 
 /* The receiver verifies each block, and gives up at a damaged one. Only then look for it here. */
@@ -310,6 +322,22 @@ static int transfer_guess_holdings(struct transfer *t, uint64_t length, struct h
 	return rc == -ENODATA ? 0 : rc;
 }
 
+static int transfer_get_copy(struct transfer *t, struct holdings *h)
+{
+	struct transfer_copy copy;
+	const int rc = transfer_get(t, &copy, sizeof(copy));
+
+	if (rc)
+		return rc;
+	h->has_copy = true;
+	h->counts = be64toh(copy.counts);
+	h->live = copy.live;
+	h->passed = copy.passed;
+	memcpy(h->identity, copy.identity, sizeof(h->identity));
+	memcpy(h->incarnation, copy.incarnation, sizeof(h->incarnation));
+	return 0;
+}
+
 /* Fields that the source does not tell stay as they are. */
 int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 {
@@ -317,7 +345,7 @@ int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 	uint64_t length;
 	int rc = transfer_get(t, &length, sizeof(length));
 
-	if (!rc && length != HAS_HOLDINGS)
+	if (!rc && be64toh(length) < HAS_COPY)
 		return quick ? -EOPNOTSUPP : transfer_guess_holdings(t, length, h);
 	rc = rc ? : transfer_get(t, &w, sizeof(w));
 	if (rc)
@@ -327,7 +355,7 @@ int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 		w.copy, w.durable, w.down, w.busy,
 	};
 	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
-	return 0;
+	return length == HAS_HOLDINGS ? 0 : transfer_get_copy(t, h);
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */

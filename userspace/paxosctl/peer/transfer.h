@@ -106,6 +106,7 @@ struct transfer_moved {
 
 /* In place of an index's length: a &struct transfer_holdings or a move follows. */
 #define HAS_HOLDINGS	UINT64_MAX
+#define HAS_COPY	(UINT64_MAX - 1)	/* a &struct transfer_copy follows the holdings */
 
 /*
  * The receiver asks for a snapshot whose instance is @least or higher. If @state is 1, the snapshot
@@ -128,6 +129,12 @@ struct transfer_want {
  * @down: the service does not meet such a demand
  * @busy: see store_is_busy()
  * @service: its name
+ * @has_copy: the fields below are valid; only HOLDINGS_COPY gets them, and not from release 0.3
+ * @counts: instance of its copy, see trim_copy()
+ * @live: see &trim_view.running
+ * @passed: see trim_is_passed()
+ * @identity: identity of its group
+ * @incarnation: its incarnation
  */
 struct holdings {
 	uint64_t trim;
@@ -140,6 +147,12 @@ struct holdings {
 	bool down;
 	bool busy;
 	char service[PAXOSNL_NAME_MAX + 1];
+	bool has_copy;
+	uint64_t counts;
+	bool live;
+	bool passed;
+	uint8_t identity[16];
+	uint8_t incarnation[16];
 };
 
 /* transfer.c */
@@ -155,6 +168,8 @@ enum asking {
 #define HOLDINGS_VERIFIED	0
 #define HOLDINGS_PROVEN		1
 #define HOLDINGS_QUICK		LEAST_BIAS	/* a helper of 0.2 causes -EOPNOTSUPP */
+#define HOLDINGS_COPY		(LEAST_BIAS + 1)	/* likewise; also tell of the copy */
+#define HOLDINGS_FETCH		(LEAST_BIAS + 2)	/* likewise; get a state if there is none */
 
 int transfer_put(struct transfer *t, const void *bytes, size_t length);
 int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent);
