@@ -40,7 +40,8 @@ enum paxos_access_op {
 	PAXOS_ACCESS_IS_SAVING,
 	/* Release 0.3 lacks the rest. */
 	PAXOS_ACCESS_RUNNING,
-	PAXOS_ACCESS_SAVE_FROZEN
+	PAXOS_ACCESS_SAVE_FROZEN,
+	PAXOS_ACCESS_PROGRESS
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */

@@ -221,7 +221,7 @@ static bool log_step_reader(struct paxosnl_log *log)
 	struct reader *r = log->reader;
 	int rc;
 
-	if (r->saver && saver_has_finished(r->saver)) {
+	if (r->saver && saver_has_finished(r->saver, &r->st)) {
 		rc = reader_end_save(r);
 		log->unsaved.status = PAXOSNL_OK;
 		if (rc)

@@ -95,7 +95,7 @@ static int flushed_collect(struct reader *r, bool waits)
 	uint64_t instance;
 	int rc;
 
-	if (!f->reporter || (!waits && !saver_has_finished(f->reporter)))
+	if (!f->reporter || (!waits && !saver_has_finished(f->reporter, &r->st)))
 		return 0;
 	rc = saver_end(f->reporter, r->st.nl, &instance);
 	f->reporter = NULL;
@@ -117,7 +117,7 @@ static void flushed_keep_running(struct reader *r)
 	const uint64_t now = nl_now();
 	int rc;
 
-	if (now < f->running_at || r->unadmitted)
+	if (now < f->running_at || r->unadmitted || !f->begun)
 		return;
 	rc = store_keep_running(&r->st, &f->running);
 	f->running_at = now + (rc == -EOPNOTSUPP ? OLD_PAUSE : 1000 * READER_LOOK / 2);

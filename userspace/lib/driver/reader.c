@@ -426,14 +426,14 @@ int reader_save(struct reader *r)
 	if (rc || r->saved == reader_instance(r))
 		return rc;
 	r->saving = reader_is_durable(r) ? store_begin_saving(&r->st) : -1;
-	if (r->service.freeze)
+	if (r->service.freeze || (r->service.save && reader_is_durable(r)))
 		rc = saver_begin(&r->saver, r);
 	else if (r->service.save)
 		rc = reader_save_spool(r);
 	else
 		rc = snapshot_save_table(&r->st, r->sessions, &r->label, r->app.save, r->data);
 	if (r->saver)
-		return 0;
+		return r->service.freeze ? 0 : reader_end_save(r);
 	store_end_saving(r->saving);
 	return reader_note_save(r, reader_instance(r), rc);
 }

@@ -5,11 +5,14 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 #include "saver.h"
+
+#define SAVER_CHUNK	65536
 
 /**
  * struct saver - a snapshot or a durable position that is being written
@@ -26,6 +29,7 @@
  * @pid: the process that has @thread, 0 = there is no thread
  * @thread: the thread
  * @checked_at: when @pid was last compared with this process, in microseconds
+ * @seen: the spool at that time
  * @error: the result, a negative errno with a text in the socket
  * @finished: the thread has set @error; atomic
  */
@@ -43,9 +47,32 @@ struct saver {
 	pid_t pid;
 	pthread_t thread;
 	uint64_t checked_at;
+	struct stat seen;
 	int error;
 	bool finished;
 };
+
+/* Like spool_save_cb(), and tell of the progress. */
+static int saver_copy_cb(FILE *to, void *saver)
+{
+	char *bytes = malloc(SAVER_CHUNK);
+	struct saver *s = saver;
+	uint64_t noted_at = 0;
+	ssize_t n = -1;
+	off_t at;
+
+	for (at = 0; bytes; at += n) {
+		if (nl_now() - noted_at >= 1000 * READER_LOOK) {
+			store_note_progress(&s->st);
+			noted_at = nl_now();
+		}
+		n = TEMP_FAILURE_RETRY(pread(s->spool, bytes, SAVER_CHUNK, at));
+		if (n <= 0 || !fwrite(bytes, (size_t)n, 1, to))
+			break;
+	}
+	free(bytes);
+	return n != 0;
+}
 
 static int saver_write(struct saver *s, const struct fixed *f)
 {
@@ -63,8 +90,7 @@ static int saver_write(struct saver *s, const struct fixed *f)
 	if (rc)
 		return rc;
 	if (f)
-		rc = snapshot_save_frozen(&s->st, f, s->sessions, &s->label, spool_save_cb,
-					  &s->spool);
+		rc = snapshot_save_frozen(&s->st, f, s->sessions, &s->label, saver_copy_cb, s);
 	/* If paxosd has restarted meanwhile, the log may still have the base. */
 	if (!f || (nl_mode(s->st.nl)->served && remote_is_away(rc)))
 		rc = snapshot_save_table(&s->st, s->sessions, &s->label, spool_save_cb, &s->spool);
@@ -127,7 +153,10 @@ static void saver_start(struct saver *s)
 		saver_run(s);
 }
 
-/* Freeze the state of @r, and begin to save it. The text of an error is in the reader's socket. */
+/*
+ * Freeze the state of @r, and begin to save it. Without "freeze", the save has finished on return.
+ * The text of an error is in the reader's socket.
+ */
 int saver_begin(struct saver **sp, const struct reader *r)
 {
 	struct saver *s = malloc(sizeof(*s));
@@ -145,14 +174,19 @@ int saver_begin(struct saver **sp, const struct reader *r)
 	if (rc) {
 		nl_errorf(r->st.nl, rc, "cannot begin to save a snapshot: %s", strerror(-rc));
 	} else {
-		rc = s->spool < 0 ? s->spool : spool_fill(s->spool, r->service.freeze, r->data);
+		rc = s->spool < 0 ? s->spool : 0;
+		if (!rc && r->service.freeze)
+			rc = spool_fill(s->spool, r->service.freeze, r->data);
 		rc = rc ? spool_error(r->st.nl, rc) : 0;
 	}
 	if (rc) {
 		saver_free(s);
 		return rc;
 	}
-	saver_start(s);
+	if (r->service.freeze)
+		saver_start(s);
+	else
+		saver_run(s);
 	*sp = s;
 	return 0;
 }
@@ -183,14 +217,31 @@ bool saver_is_heeded(const struct saver *s, const struct store *st)
 	return __atomic_load_n(&s->based, __ATOMIC_ACQUIRE) && store_heeds_save(st, &s->fixed);
 }
 
-/* A child of fork() does not have the thread, so there the saver would never finish. */
-bool saver_has_finished(struct saver *s)
+/* Whoever waits for the state can tell a long save from one that hangs only by this. */
+static void saver_watch_spool(struct saver *s, const struct store *st)
+{
+	struct stat now;
+
+	if (!s->durable || fstat(s->spool, &now))
+		return;
+	if (now.st_size != s->seen.st_size || now.st_blocks != s->seen.st_blocks ||
+	    now.st_mtime != s->seen.st_mtime)
+		store_note_progress(st);
+	s->seen = now;
+}
+
+/*
+ * A child of fork() does not have the thread, so there the saver would never finish. @st is the
+ * reader's.
+ */
+bool saver_has_finished(struct saver *s, const struct store *st)
 {
 	if (__atomic_load_n(&s->finished, __ATOMIC_ACQUIRE))
 		return true;
 	if (nl_now() - s->checked_at < 1000 * READER_LOOK)
 		return false;
 	s->checked_at = nl_now();
+	saver_watch_spool(s, st);
 	return s->pid != getpid();
 }
 

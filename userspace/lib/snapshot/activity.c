@@ -2,17 +2,22 @@
 /*
  * Locks on the file "saving" show what an application with durable positions is doing, and end with
  * its process. flock() means a save or a load, byte 0 that it runs, and byte N that it saves the
- * state of instance N.
+ * state of instance N. A lock on byte N of the file "needed" means that a node waits for that state.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/file.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "netlink/nl.h"
 #include "snapshot.h"
+
+/* "saving" has the time of a save's last progress at this offset. It counts for so many us. */
+#define PROGRESS_AT	8
+#define PROGRESS_LASTS	5000000
 
 static int activity_open(const struct store *st, const char *file)
 {
@@ -22,16 +27,16 @@ static int activity_open(const struct store *st, const char *file)
 }
 
 /* Returns a descriptor for store_end_saving(), or a negative errno. */
-static int activity_lock(struct store *st, uint64_t byte)
+static int activity_lock(struct store *st, const char *file, uint64_t byte)
 {
 	const struct flock64 lock = { .l_type = F_RDLCK, .l_start = (off64_t)byte, .l_len = 1 };
-	const int fd = store_lock(st, "saving", LOCK_UN);
+	const int fd = store_lock(st, file, LOCK_UN);
 	const int rc = fd >= 0 && fcntl64(fd, F_OFD_SETLK, &lock) ? -errno : 0;
 
 	if (!rc)
 		return fd;
 	close(fd);
-	return store_error(st, rc, "lock", "saving");
+	return store_error(st, rc, "lock", file);
 }
 
 /* Get a locked byte of the range, -1 = none. The length 0 means no end. */
@@ -95,7 +100,7 @@ int store_keep_running(struct store *st, int *fd)
 	if (nl_mode(st->nl)->served)
 		return remote_keep_running(st, fd);
 	/* The file may have been deleted. */
-	*fd = activity_lock(st, 0);
+	*fd = activity_lock(st, "saving", 0);
 	store_end_saving(old);
 	rc = store_find_durable(st, &s);
 	snapshot_close(&s);
@@ -118,8 +123,21 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 		f->fd = remote_fix_base(st, instance, label);
 		return f->fd < 0 ? f->fd : 0;
 	}
-	f->fd = activity_lock(st, instance);
+	f->fd = activity_lock(st, "saving", instance);
+	if (f->fd >= 0)
+		store_note_progress(st);
 	return f->fd < 0 ? f->fd : base_get(st->nl, st->name, instance, &f->base);
+}
+
+/* Get the lowest locked instance whose following entries the log has, 0 = none. */
+static uint64_t activity_lowest(const struct store *st, const char *file)
+{
+	const off64_t from = (off64_t)MAX(st->group.trim, 1);
+	off64_t lowest = activity_find(st, file, from, 0), lower;
+
+	while (lowest > from && (lower = activity_find(st, file, from, lowest - from)) >= 0)
+		lowest = lower;
+	return lowest < from ? 0 : (uint64_t)lowest;
 }
 
 /* Get the instance of a save that store_fix_base() has begun, 0 = none. */
@@ -128,6 +146,58 @@ uint64_t store_saving_from(const struct store *st)
 	const off64_t byte = activity_find(st, "saving", 1, 0);
 
 	return byte < 0 ? 0 : (uint64_t)byte;
+}
+
+/* Call this each second in which a save has got further. */
+void store_note_progress(const struct store *st)
+{
+	const uint64_t now = nl_now();
+	char path[PATH_MAX];
+	int fd;
+
+	if (nl_mode(st->nl)->served)
+		return remote_note_progress(st);
+	fd = open(store_path(st, "saving", path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	if (fd < 0)
+		return;
+	snapshot_write_at(fd, &now, sizeof(now), PROGRESS_AT);
+	close(fd);
+}
+
+/* Like store_saving_from(), but only if the save has just got further. */
+uint64_t store_save_advances(const struct store *st)
+{
+	const int fd = activity_open(st, "saving");
+	uint64_t last;
+	const bool fresh = fd >= 0 && pread(fd, &last, sizeof(last), PROGRESS_AT) == sizeof(last) &&
+			   nl_now() - last < PROGRESS_LASTS;
+
+	if (fd >= 0)
+		close(fd);
+	return fresh ? store_saving_from(st) : 0;
+}
+
+/*
+ * Let the helper keep the entries after @instance. If they are @needed for the repair of a node,
+ * writes may have to wait for that. Returns a descriptor for store_end_saving(), or a negative errno.
+ */
+int store_keep_after(struct store *st, uint64_t instance, bool needed)
+{
+	return activity_lock(st, needed ? "needed" : "saving", MAX(instance, 1));
+}
+
+/* Get the instance of a state on its way, 0 = none. A repair comes before a save or a backup. P22 */
+uint64_t store_kept(const struct store *st, bool *needed)
+{
+	/* In this order, a state that goes from one stage to the next shows in one of them. */
+	const uint64_t frozen = activity_lowest(st, "saving");
+	const uint64_t asked = store_is_needed(st) ? frozen ? : store_peek(st) : 0;
+	uint64_t kept = activity_lowest(st, "needed");
+
+	if (!kept && asked != UINT64_MAX && asked >= st->group.trim)
+		kept = asked;
+	*needed = kept;
+	return kept ? : frozen;
 }
 
 /* Show that this helper heeds store_saving_from(). @lock is its descriptor of the file "helper". */

@@ -369,8 +369,8 @@ static int store_rename(struct store *st, const char *file, int fd)
 	return store_sync(st->dir);
 }
 
-static int store_commit_as(struct store *st, const char *file, const struct snapshot *s,
-			   const struct label *label)
+static int store_commit_locked(struct store *st, const char *file, const struct snapshot *s,
+			       const struct label *label)
 {
 	const int lock = store_lock(st, "lock", LOCK_EX);
 	char path[PATH_MAX];
@@ -392,6 +392,20 @@ static int store_commit_as(struct store *st, const char *file, const struct snap
 		}
 	}
 	store_unlock(lock);
+	return rc;
+}
+
+/* Freeing the blocks of a large file takes long, so the old one stays open beyond the lock. */
+static int store_commit_as(struct store *st, const char *file, const struct snapshot *s,
+			   const struct label *label)
+{
+	char path[PATH_MAX];
+	const int old = open(store_path(st, "snapshot", path),
+			     O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const int rc = store_commit_locked(st, file, s, label);
+
+	if (old >= 0)
+		close(old);
 	return rc;
 }
 

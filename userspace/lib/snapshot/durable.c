@@ -42,17 +42,30 @@ int store_find_durable(struct store *st, struct snapshot *s)
 	return durable_open(st, "durable", s);
 }
 
-/* Is the file "snapshot" older than @instance? Opening it would cost more with a larger state. */
-bool store_is_below(const struct store *st, uint64_t instance)
+/* Like snapshot_peek() for the file "snapshot". Opening it would cost more with a larger state. */
+uint64_t store_peek(const struct store *st)
 {
 	char path[PATH_MAX];
 	const int fd = open(store_path(st, "snapshot", path),
 			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	const bool below = fd >= 0 && snapshot_peek(fd) < instance;
+	const uint64_t instance = fd < 0 ? UINT64_MAX : snapshot_peek(fd);
 
 	if (fd >= 0)
 		close(fd);
-	return below;
+	return instance;
+}
+
+bool store_is_below(const struct store *st, uint64_t instance)
+{
+	return store_peek(st) < instance;
+}
+
+/* Has an application ever reported a position here? The file is not verified. */
+bool store_has_position(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	return !access(store_path(st, "durable", path), F_OK);
 }
 
 /* Like store_find(), but open "durable" if that is newer. */

@@ -178,6 +178,16 @@ int remote_keep_running(struct store *st, int *fd)
 	return reply.error == EOPNOTSUPP ? -EOPNOTSUPP : result;
 }
 
+/* It waits for no reply, because the service may hang. */
+void remote_note_progress(const struct store *st)
+{
+	const struct paxos_access_request request = remote_request(st, PAXOS_ACCESS_PROGRESS);
+	const int fd = access_dial_best(st->nl->access, &request);
+
+	if (fd >= 0)
+		close(fd);
+}
+
 int remote_begin_saving(struct store *st)
 {
 	const struct paxos_access_request request = remote_request(st, PAXOS_ACCESS_SAVING);

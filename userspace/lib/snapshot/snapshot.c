@@ -6,6 +6,7 @@
  */
 #include <endian.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -90,6 +91,17 @@ int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at)
 	return 0;
 }
 
+/* Let the disk begin with the block while the next one is made. The flush reports any error. */
+int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block)
+{
+	const int rc = snapshot_write_at(fd, bytes, length, block * SNAPSHOT_BLOCK);
+
+	if (!rc && length == SNAPSHOT_BLOCK)
+		sync_file_range(fd, (off64_t)(block * SNAPSHOT_BLOCK), SNAPSHOT_BLOCK,
+				SYNC_FILE_RANGE_WRITE);
+	return rc;
+}
+
 static int snapshot_read_at(int fd, void *bytes, size_t length, uint64_t at)
 {
 	const ssize_t n = TEMP_FAILURE_RETRY(pread(fd, bytes, length, (off_t)at));
@@ -113,10 +125,13 @@ static int index_append(struct snapshot *s, const void *bytes, size_t length)
 
 static int stream_end_block(struct stream *w, size_t length)
 {
+	const uint64_t block = (w->at - length) / SNAPSHOT_BLOCK;
 	uint8_t sum[SNAPSHOT_SUM];
 
 	snapshot_sum(sum, w->block, length);
-	return snapshot_write_at(w->s->fd, w->block, length, w->at - length) ? :
+	if (block && !(block % SNAPSHOT_FLUSH) && fdatasync(w->s->fd) && errno != EINVAL)
+		return -errno;
+	return snapshot_write_block(w->s->fd, w->block, length, block) ? :
 	       index_append(w->s, sum, sizeof(sum));
 }
 

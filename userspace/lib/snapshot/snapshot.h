@@ -19,6 +19,7 @@
 #define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
 #define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
+#define SNAPSHOT_FLUSH		16		/* blocks; a longer flush would delay the journal */
 #define SNAPSHOT_HAS_STATE	1
 #define SNAPSHOT_DURABLE	2
 
@@ -99,6 +100,7 @@ struct snapshot {
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   const struct label *label, paxosnl_state_cb save, void *data);
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
+int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block);
 int snapshot_parse(struct snapshot *s);
 void snapshot_hide_secrets(struct snapshot *s, uint64_t hash);
 int snapshot_open(struct snapshot *s, int fd);
@@ -193,6 +195,8 @@ int store_install(struct store *st, const struct snapshot *s);
 /* durable.c: the position of a service that keeps its state on disk */
 
 int store_find_durable(struct store *st, struct snapshot *s);
+uint64_t store_peek(const struct store *st);
+bool store_has_position(const struct store *st);
 bool store_is_below(const struct store *st, uint64_t instance);
 int store_find_newest(struct store *st, struct snapshot *s);
 uint64_t store_saved(struct store *st);
@@ -219,6 +223,10 @@ int store_keep_running(struct store *st, int *fd);
 bool store_is_running(const struct store *st);
 int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f);
 uint64_t store_saving_from(const struct store *st);
+void store_note_progress(const struct store *st);
+uint64_t store_save_advances(const struct store *st);
+int store_keep_after(struct store *st, uint64_t instance, bool needed);
+uint64_t store_kept(const struct store *st, bool *needed);
 void store_heed_saves(int lock);
 bool store_heeds_save(const struct store *st, const struct fixed *f);
 
@@ -297,6 +305,7 @@ int remote_save(struct store *st, uint64_t instance, const struct label *label,
 int remote_fix_base(struct store *st, uint64_t instance, const struct label *label);
 int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void *data);
 int remote_keep_running(struct store *st, int *fd);
+void remote_note_progress(const struct store *st);
 void remote_mark(const struct store *st, uint32_t op);
 int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label);
 int remote_begin_saving(struct store *st);

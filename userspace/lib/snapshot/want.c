@@ -120,9 +120,8 @@ bool store_save_is_overdue(struct store *st)
 void store_note_need(const struct store *st)
 {
 	const uint64_t now = nl_now();
-	char path[PATH_MAX];
 
-	if (!access(store_path(st, "durable", path), F_OK))
+	if (store_has_position(st))
 		want_write(st, "needed", &now, sizeof(now), false);
 }
 

@@ -309,8 +309,8 @@ static int answer_save_frozen(struct peer *p)
 	int rc;
 
 	watch_keep(p->st.nl, p->st.name);
-	rc = snapshot_sessions_at(&p->st, p->request.instance, true, &t) ? :
-	     store_fix_base(&p->st, p->request.instance, &label, &f);
+	rc = store_fix_base(&p->st, p->request.instance, &label, &f) ? :
+	     snapshot_sessions_at(&p->st, p->request.instance, true, &t);
 	/* A channel would keep the module loaded. */
 	watch_close(p->st.nl);
 	if (!rc && peer_accept(p, 0))
@@ -329,6 +329,8 @@ static int answer_mark(struct peer *p)
 		store_note_application(&p->st);
 	else if (p->request.op == PAXOS_ACCESS_ANNOUNCE)
 		store_announce_application(&p->st);
+	else if (p->request.op == PAXOS_ACCESS_PROGRESS)
+		store_note_progress(&p->st);
 	else
 		store_ask_save(&p->st);
 	peer_accept(p, 0);
@@ -449,6 +451,7 @@ static int answer_request(struct peer *p)
 	case PAXOS_ACCESS_NOTE:
 	case PAXOS_ACCESS_ANNOUNCE:
 	case PAXOS_ACCESS_ASK:
+	case PAXOS_ACCESS_PROGRESS:
 		return peer_look(p) ? : answer_mark(p);
 	case PAXOS_ACCESS_WAIT:
 		return answer_wait(p);
