@@ -15,7 +15,7 @@ static enum paxosnl_status serve(struct paxosnl_log *log, struct paxosnl_lock *l
 
 	printf("elected with token %" PRIu64 "\n", paxosnl_lock_token(lock));
 	fflush(stdout);
-	/* A real service passes the token with each request to its storage. */
+	/* A real program passes the token with each request to its storage. */
 	while (!status && paxosnl_lock_state(lock) == PAXOSNL_LOCK_HELD)
 		status = paxosnl_log_run(log, 1000);
 	puts("deposed");

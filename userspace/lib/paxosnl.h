@@ -22,8 +22,8 @@
  * request to the kernel, and the building blocks from which part 1 is made.
  *
  * Only one thread at a time may use an object, unless a function says otherwise. The library has no
- * signal handlers, no state outside its objects, and no threads unless a service asks for one. Its
- * file descriptors are closed on exec.
+ * signal handlers, no state outside its objects, and no threads unless an application asks for one.
+ * Its file descriptors are closed on exec.
  *
  * After fork(), either the parent or the child may use or close an object, but not both. A struct
  * paxosnl_log or a proposer belongs to the first of them that uses it. In the other process, its
@@ -185,8 +185,8 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  * - EBADMSG: the snapshot is damaged.
  * - EMEDIUMTYPE: the group or its snapshot belongs to an application with another name or topic.
  * - ENODEV: the handle was made from a channel, whose group was stopped or deleted.
- * - ESTALE: the group was replaced by another group with the same name, or the state of a service
- *   does not come from this log.
+ * - ESTALE: the group was replaced by another group with the same name, or the state of an
+ *   application does not come from this log.
  * - ERANGE: values were trimmed before the application got them, and the application has no
  *   callback that could load a snapshot instead.
  *
@@ -407,23 +407,23 @@ struct paxosnl_application {
 enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
 				       const struct paxosnl_application *app, void *data);
 
-/* Writes or reads the whole state of a service. Returns 0 on success. Must not close @fd. */
+/* Writes or reads the whole state of an application. Returns 0 on success. Must not close @fd. */
 typedef int (*paxosnl_file_cb)(int fd, void *data);
 
 /**
  * struct paxosnl_service - an application with more options; each function returns 0 on success
  * @size: zero the structure, and set this field to its sizeof
- * @name: recorded in each snapshot, like @topic. A service with another name can neither load nor
- *	replace the snapshot. NULL = none, as in struct paxosnl_application.
+ * @name: recorded in each snapshot, like @topic. An application with another name can neither load
+ *	nor replace the snapshot. NULL = none, as in struct paxosnl_application.
  * @topic: as in struct paxosnl_application
- * @instance: the state that the service already has includes the log up to this instance,
+ * @instance: the state that the application already has includes the log up to this instance,
  *	0 = the state is empty
  * @hash: running hash at @instance, which shows that the state comes from this log; 0 = no check
  * @apply: as in struct paxosnl_application
  * @save: write the state into an empty regular file; NULL = this process makes no snapshots
  * @load: replace the state with one that @save wrote. The file is regular, verified, at offset 0,
  *	and contains nothing else. NULL = fail with ERANGE if the log does not reach back to
- *	@instance. A service that sets @save must also set @load.
+ *	@instance. An application that sets @save must also set @load.
  * @freeze: NULL = the handle waits for @save. Otherwise it calls @freeze, which quickly fixes a
  *	copy of the state, for example by a read transaction or by fork(). A thread of the library
  *	then calls @save with the same file, while the handle goes on applying values. Each
@@ -431,8 +431,9 @@ typedef int (*paxosnl_file_cb)(int fd, void *data);
  *	paxosnl_log_close() returns. In that thread all signals are blocked, and @save must not use
  *	the handle.
  *
- * A service that keeps its state on disk stores paxosnl_log_instance() and paxosnl_log_hash() in
- * the same transaction as each change by @apply or @load, and passes them here at its next start.
+ * An application that keeps its state on disk stores paxosnl_log_instance() and paxosnl_log_hash()
+ * in the same transaction as each change by @apply or @load, and passes them here at its next
+ * start.
  */
 struct paxosnl_service {
 	uint32_t size;
@@ -448,12 +449,12 @@ struct paxosnl_service {
 
 /**
  * paxosnl_log_serve - like paxosnl_log_follow(), for a struct paxosnl_service
- * @log: the handle; it can have only one application or service
- * @service: the service; the function copies this struct and its strings
+ * @log: the handle; it can have only one application
+ * @service: the application; the function copies this struct and its strings
  * @data: passed to the functions of @service
  *
- * A service with an instance gets the values after that instance, and loads a snapshot only if the
- * node cannot deliver them any more. All that this header says of applications holds for services.
+ * An application with an instance gets the values after that instance, and loads a snapshot only if
+ * the node cannot deliver them any more. All that this header says of applications holds here too.
  *
  * Return: PAXOSNL_OK or an error. A call that fails changes nothing.
  */
@@ -480,9 +481,9 @@ uint64_t paxosnl_log_instance(const struct paxosnl_log *log);
 uint64_t paxosnl_log_hash(const struct paxosnl_log *log);
 
 /**
- * paxosnl_log_durable - report that the service has flushed its state up to an instance
- * @log: the handle of a service with "save"
- * @instance: a value of paxosnl_log_instance() that the service has stored with its state and
+ * paxosnl_log_durable - report that the application has flushed its state up to an instance
+ * @log: the handle of an application with "save"
+ * @instance: a value of paxosnl_log_instance() that the application has stored with its state and
  *	paxosnl_log_hash(), so that a power cut loses none of the three; 0 = none yet
  *
  * Call this right after paxosnl_log_serve(), with 0 if in doubt, and after each flush. From the
@@ -490,15 +491,16 @@ uint64_t paxosnl_log_hash(const struct paxosnl_log *log);
  * member, a backup or the program asks for the state. The call only notes the number, and "apply"
  * and "load" may make it.
  *
- * A service whose files are lost or damaged begins with &paxosnl_service.instance 0. It then gets
- * the log from its start, or a state from the node or a member. Until then it gets nothing.
+ * An application whose files are lost or damaged begins with &paxosnl_service.instance 0. It then
+ * gets the log from its start, or a state from the node or a member. Until then it gets nothing.
  *
- * Return: PAXOSNL_OK; or PAXOSNL_FAILED, for example if the service has an instance and no hash.
+ * Return: PAXOSNL_OK; or PAXOSNL_FAILED, for example if the application has an instance and no
+ * hash.
  */
 enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance);
 
 /**
- * paxosnl_log_durable_due - tell whether the service should flush and report its position now
+ * paxosnl_log_durable_due - tell whether the application should flush and report its position now
  * @log: the handle
  *
  * Ask after each paxosnl_log_run(). Locks and other topics fill the log too, so store the instance
@@ -530,8 +532,8 @@ enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *ins
  * @log: a handle with an application
  * @paused: true = from the handle's next run on, it calls neither "apply" nor "load"
  *
- * This bounds what a service has not flushed. One run applies at most 1,024 entries. Locks, saves
- * and durable positions go on during the pause. Commands and barriers wait, and may time out.
+ * This bounds what an application has not flushed. One run applies at most 1,024 entries. Locks,
+ * saves and durable positions go on during the pause. Commands and barriers wait, and may time out.
  *
  * Return: PAXOSNL_OK or PAXOSNL_FAILED.
  */
@@ -539,7 +541,7 @@ enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused);
 
 /**
  * paxosnl_log_lineage - get a number that identifies the log at paxosnl_log_instance()
- * @log: the handle of a service that has called paxosnl_log_durable()
+ * @log: the handle of an application that has called paxosnl_log_durable()
  *
  * Unlike paxosnl_log_hash(), the number can still be checked when the instance is trimmed. Store it
  * with the instance and the hash. It is the same for all nodes and users.
@@ -549,7 +551,7 @@ enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused);
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log);
 
 /**
- * paxosnl_log_set_lineage - tell the lineage of the state with which a service resumes
+ * paxosnl_log_set_lineage - tell the lineage of the state with which an application resumes
  * @log: the handle, after paxosnl_log_serve() and before it runs
  * @lineage: paxosnl_log_lineage() at &paxosnl_service.instance, 0 = not known
  *
@@ -599,7 +601,7 @@ enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb
  * paxosnl_log_save - save a snapshot of the application now, for example for a backup
  * @log: the handle
  *
- * If the service has the function "freeze", the handle runs until the snapshot is complete.
+ * If the application has the function "freeze", the handle runs until the snapshot is complete.
  *
  * Return: PAXOSNL_OK if the snapshot is durable, or an error.
  */

@@ -113,7 +113,8 @@ uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t lineage)
 {
 	if (!log->reader || !log->reader->service.size || log->reader->begun)
-		return log_fail(log, EINVAL, "the handle has no service, or that has run already");
+		return log_fail(log, EINVAL,
+				"set the lineage after paxosnl_log_serve(), and before the handle runs");
 	log->reader->lineage.given = lineage;
 	return PAXOSNL_OK;
 }

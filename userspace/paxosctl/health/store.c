@@ -193,7 +193,7 @@ static void check_demand(struct health *h)
 		return;
 	if (demand_is_possible(&h->st, service))
 		found_fault(h, IS_STALLED, 0,
-			    "a member or a backup waits for the state: let the service \"%s\" save it",
+			    "a member or a backup waits for the state: let the application \"%s\" save it",
 			    service);
 	else
 		found_stalled(h,

@@ -46,14 +46,14 @@ int ask_one(struct store *st, const struct paxosnl_member *member, uint64_t how,
 
 /*
  * Make the member's state this node's snapshot, if its instance is from @least to @most. Returns 0
- * or a negative errno. It prints an error only if the member's service is down.
+ * or a negative errno. It prints an error only if the member's application is down.
  */
 int transfer_copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
 			uint64_t most);
 
 /* The end of an error text, with &holdings.service. */
 #define SERVICE_IS_DOWN \
-	"its service \"%s\" has the state, and does not save it: start that service, or see its errors"
+	"its application \"%s\" has the state, and does not save it: start that application, or see its errors"
 
 /* Get a member that is up and keeps entries that this node has skipped, 0 = none. */
 uint32_t snapshot_kept_elsewhere(const struct store *st);

@@ -51,7 +51,7 @@ static int retire_by_force(struct ctl *ctl, struct store *st)
 	    registry_submit(st, REGISTRY_RETIRE, RETIRE_TIMEOUT, &instance) ||
 	    retire_group(st, instance + 1))
 		return fail_kernel(st->nl, "cannot retire the application of \"%s\"", st->name);
-	note(ctl, "each host that had a snapshot of the application keeps it, as %s/%s.node*/retired.*; the files of a service with durable positions are its only copy",
+	note(ctl, "each host that had a snapshot of the application keeps it, as %s/%s.node*/retired.*; the files of an application with durable positions are its only copy",
 	     store_root(), st->name);
 	return EXIT_DONE;
 }

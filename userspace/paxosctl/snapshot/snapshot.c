@@ -94,7 +94,7 @@ static void snapshot_print(struct print *p, const char *path, struct snapshot *s
 	if (*label.topic)
 		print_string(p, "topic", ", topic", label.topic);
 	if (durable)
-		print_number(p, "durable", ", flushed by the service up to", durable);
+		print_number(p, "durable", ", flushed by the application up to", durable);
 	print_break(p);
 	print_nodes(p, "voters", "voters",
 		    snapshot_voters(&base->change[PAXOS_BASE_IN_FORCE], base->options.voters));

@@ -66,7 +66,7 @@ int demand_state(struct store *st, uint64_t least, const char *service, bool kee
 		poll(NULL, 0, DEMAND_LOOK);
 		idle += saving ? 0 : now_ms() - began;
 	}
-	fail("the service \"%s\" has the state of \"%s\" on this host, and does not save it: start the service or see its errors, or use another host",
+	fail("the application \"%s\" has the state of \"%s\" on this host, and does not save it: start the application or see its errors, or use another host",
 	     service, st->name);
 	return EXIT_REFUSED;
 }
