@@ -20,6 +20,8 @@ PATHS = {
     "MemberList": "cluster/member/list", "Lock": "lock/lock", "Unlock": "lock/unlock",
     "Campaign": "election/campaign", "Proclaim": "election/proclaim", "Resign": "election/resign",
     "Leader": "election/leader", "Observe": "election/observe",
+    "Defragment": "maintenance/defragment", "Hash": "maintenance/hash",
+    "HashKV": "maintenance/hashkv", "Snapshot": "maintenance/snapshot",
 }
 
 

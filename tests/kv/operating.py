@@ -105,7 +105,7 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
 def other_methods_are_unimplemented():
     served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
               "Alarm", "Authenticate", "AuthStatus", "Lock", "Unlock", "Campaign", "Proclaim",
-              "Resign", "Leader", "Observe"}
+              "Resign", "Leader", "Observe", "Defragment"}
     advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
               "MemberUpdate": "cluster move", "Snapshot": "backup save",
               "MoveLeader": "leader resign"}

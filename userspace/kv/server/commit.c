@@ -20,6 +20,7 @@ static enum { IDLE, WAITING, WRITING } stage;
 static struct position sealed;
 static struct source timer;	/* expires for the next look, and when the thread is done */
 static uint64_t look;
+static uint64_t write_time;
 static pthread_t thread;
 
 /* 0 stops the timer. Each call drops an earlier expiry. */
@@ -32,7 +33,11 @@ static void wake_after(uint64_t time)
 
 static void *write_sealed(void *unused)
 {
+	const uint64_t began = clock_now();
+
 	files_write();
+	write_time = clock_now() - began;
+	files_pack();
 	wake_after(1);
 	return unused;
 }
@@ -63,6 +68,7 @@ void commit_end(void)
 {
 	if (stage == WRITING) {
 		pthread_join(thread, NULL);
+		histogram_add(&server.counts.commits, write_time);
 		files_settle(sealed);
 		paxosnl_log_durable(server.log, sealed.instance);
 	}
@@ -91,7 +97,7 @@ static bool file_lacks(struct position at)
 
 bool commit_begin(struct position at)
 {
-	if (stage != IDLE || !file_lacks(at))
+	if (stage != IDLE || !(file_lacks(at) || (at.instance && files_are_packing())))
 		return false;
 	if (!timer.ready) {
 		timer.fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);

@@ -13,8 +13,9 @@
 #include <unistd.h>
 
 #include "server.h"
+#include "store/pack.h"
 
-enum { STORE, NEW, LOADED, OLD, FILES };
+enum { STORE, NEW, LOADED, PACKED, OLD, FILES };
 
 static const struct store_hooks hooks = {
 	watches_changed, watches_end, expiry_renewed, expiry_revoked,
@@ -24,6 +25,14 @@ static char *paths[FILES];
 static int directory = -1;
 static struct position committed;	/* instance 0 = the store is in NEW */
 static bool keep;			/* STORE may have keys that its successor lacks */
+
+/* Defragment. A commit's thread uses @copy and reads @stage, which change only between commits. */
+static struct {
+	enum { RESTING, COPYING, FREEING } stage;
+	struct pack copy;
+	uint64_t wanted, ended;	/* numbers of rounds */
+	int failure;		/* of the last round */
+} packing;
 
 static char *directory_path(void)
 {
@@ -61,8 +70,17 @@ static void make_directory(char *path)
 	close(parent);
 }
 
+/* The round begins anew, with the next store. */
+static void drop_copy(void)
+{
+	if (packing.stage != RESTING)
+		pack_close(&packing.copy);
+	packing.stage = RESTING;
+}
+
 static void take_store(struct store *s)
 {
+	drop_copy();
 	if (server.store) {
 		holds_move(server.store, s);
 		store_close(server.store);
@@ -106,6 +124,7 @@ void files_open(void)
 	paths[STORE] = text_of("%s/store.mdb", path);
 	paths[NEW] = text_of("%s.new", paths[STORE]);
 	paths[LOADED] = text_of("%s.loaded", paths[STORE]);
+	paths[PACKED] = text_of("%s.packed", paths[STORE]);
 	paths[OLD] = text_of("%s.old", paths[STORE]);
 	make_directory(path);
 	directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -116,6 +135,7 @@ void files_open(void)
 		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
 	free(path);
 	unlink(paths[LOADED]);
+	unlink(paths[PACKED]);
 	if (access(paths[STORE], F_OK) && errno == ENOENT)
 		return files_start_anew();
 	if (disk_is_sound(paths[STORE]))
@@ -132,6 +152,8 @@ void files_close(void)
 
 	if (!server.store)
 		return;
+	drop_copy();
+	packing.wanted = packing.ended;
 	store_close(server.store);
 	server.store = NULL;
 	expiry_restart();
@@ -180,8 +202,58 @@ void files_write(void)
 		install(paths[NEW]);
 }
 
+uint64_t files_want_pack(void)
+{
+	packing.wanted = packing.ended + 1 + (packing.stage != RESTING);
+	return packing.wanted;
+}
+
+bool files_have_packed(uint64_t round, const char **failure)
+{
+	*failure = packing.failure ? pack_error(packing.failure) : NULL;
+	return packing.ended >= round;
+}
+
+bool files_are_packing(void)
+{
+	return packing.ended < packing.wanted;
+}
+
+/* Both files have the same commit, so a crash may leave either under the name. */
+void files_pack(void)
+{
+	if (packing.stage == FREEING)
+		pack_close(&packing.copy);
+	if (packing.stage != COPYING)
+		return;
+	disk_pack(server.store->disk, &packing.copy);
+	if (packing.copy.complete)
+		install(paths[PACKED]);
+}
+
+/* A round begins after a commit, which has removed the records of all earlier compactions. */
+static void settle_pack(void)
+{
+	const int failure = packing.copy.failure;
+
+	if (packing.stage == RESTING && files_are_packing()) {
+		packing.copy = (struct pack){ paths[PACKED] };
+		packing.stage = COPYING;
+	} else if (packing.stage == COPYING && packing.copy.complete) {
+		disk_swap(server.store->disk, &packing.copy);
+		packing.stage = FREEING;
+	} else if (packing.stage == FREEING || (packing.stage == COPYING && failure)) {
+		if (failure)
+			say("cannot write %s: %s", paths[PACKED], pack_error(failure));
+		packing.failure = failure;
+		packing.ended++;
+		packing.stage = RESTING;
+	}
+}
+
 void files_settle(struct position at)
 {
+	settle_pack();
 	disk_renamed(server.store->disk, paths[STORE]);
 	disk_settle(server.store->disk);
 	committed = at;

@@ -29,6 +29,7 @@ static void read_info(void)
 		server.info.leader = 0;
 		return;
 	}
+	server.counts.leaders += info.leader && info.leader != server.info.leader;
 	server.info = info;
 	if (term_cluster != server.store->state.cluster)
 		server.term = 0;
@@ -303,6 +304,8 @@ void group_step(void)
 
 	if (!server.log)
 		return;
+	if (files_are_packing() && server.serving && !compaction_is_due(server.store))
+		commit();
 	if (server.has_work) {
 		server.has_work = false;
 		readable |= reads_begin_barrier();

@@ -126,6 +126,8 @@ static const struct method methods[] = {
 	  &kv__auth_status_response__descriptor, .serve = auth_status_serve },
 	{ ETCD "Auth/Authenticate", "/auth/authenticate", &kv__empty__descriptor,
 	  &kv__header_response__descriptor, .serve = authenticate_serve },
+	{ ETCD "Maintenance/Defragment", "/maintenance/defragment", &kv__empty__descriptor,
+	  &kv__header_response__descriptor, .serve = defragment_serve, .way = local_way },
 	{ LOCK "Lock", "/lock/lock", &kv__lock__descriptor, &kv__lock_response__descriptor,
 	  KV__ENTRY__IS_TXN, lock_serve, direct_way },
 	{ LOCK "Unlock", "/lock/unlock", &kv__unlock__descriptor, &kv__header_response__descriptor,
@@ -168,8 +170,6 @@ static const struct {
 	  "use \"paxosctl leader resign\"" },
 	{ ETCD "Maintenance/Hash", "/maintenance/hash",
 	  "\"paxosctl group health\" compares the logs" },
-	{ ETCD "Maintenance/Defragment", "/maintenance/defragment",
-	  "the file reuses its free pages" },
 	{ ETCD "Maintenance/Downgrade", "/maintenance/downgrade", "it has releases of its own" },
 	{ ETCD "Auth/", "/auth/", "it has no users and roles; use client certificates" },
 };

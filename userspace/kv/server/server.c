@@ -77,6 +77,7 @@ void server_turn(int timeout)
 		tick();
 	group_step();
 	waits_step();
+	defragment_step();
 	conns_set_ready(can_serve());
 	reads_serve();
 	jobs_run();
@@ -108,6 +109,7 @@ void server_stop(void)
 	conns_close();
 	commands_close();
 	locks_close();
+	defragment_step();
 	reads_close();
 	files_close();
 }

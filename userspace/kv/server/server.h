@@ -11,6 +11,7 @@
 
 #include "net/call.h"
 #include "store/store.h"
+#include "util/histogram.h"
 
 #define TOPIC		"kv"
 #define PLAIN_TEXT	"text/plain; charset=utf-8"
@@ -27,6 +28,13 @@ struct server_options {
 	const char *version;		/* of etcd's API; clients choose their features by it */
 };
 
+/* For the metrics, since the start. */
+struct server_counts {
+	uint64_t leaders;
+	uint64_t commands, ended_commands, failed_commands;
+	struct histogram commits;
+};
+
 struct server {
 	struct server_options options;
 	struct paxosnl_log *log;	/* NULL = the group is not open */
@@ -38,6 +46,7 @@ struct server {
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
 	bool has_work;			/* a command or a barrier may be due */
+	struct server_counts counts;
 	char complaint[512];		/* the last one about the group */
 };
 
@@ -76,6 +85,12 @@ struct position files_position(void);
 /* Like disk_write() and disk_settle(). */
 void files_write(void);
 void files_settle(struct position at);
+/* Defragment takes several commits. Each calls files_pack() after files_write(), in its thread. */
+void files_pack(void);
+bool files_are_packing(void);
+/* Returns the number of a round that has not begun yet. */
+uint64_t files_want_pack(void);
+bool files_have_packed(uint64_t round, const char **failure);
 /* Goes back to the last commit, which must exist. */
 void files_rewind(void);
 /* Goes on with an empty store. The old file stays until the new one has its first commit. */
@@ -154,6 +169,10 @@ void show_serve(struct call *call, const void *request);
 void health_check_serve(struct call *call, const void *request);
 void health_watch_serve(struct call *call, const void *request);
 void health_tick(void);
+
+/* defragment.c */
+void defragment_serve(struct call *call, const void *request);
+void defragment_step(void);
 
 /* locks.c */
 void lock_serve(struct call *call, const void *request);

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "layers.h"
+#include "pack.h"
 
 #define FILE_VERSION	2	/* the highest; a file has the format of its state */
 /* In each format, so that an earlier release reads on to the state, and ends there. */
@@ -27,7 +28,6 @@
 #define LINEAGE_SIZE	16
 #define LOAD_STEP	(32 * MIB)	/* LMDB keeps the memory of its largest transaction */
 #define RECORD_MAX	(4 * MIB)
-#define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(64ULL << 30) : 1024 * MIB)
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
 
 /* How the check of a file ends. A crash counts as CHECK_DAMAGED. */
@@ -237,28 +237,23 @@ static struct position read_position(struct disk *d)
 	return at;
 }
 
-/*
- * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
- * of a snapshot.
- */
+static void begin_reading(struct disk *d)
+{
+	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &d->txn));
+	/* Each file has the same number for its database, and a snapshot may be reading it. */
+	if (!d->dbi)
+		must(d, mdb_dbi_open(d->txn, NULL, 0, &d->dbi));
+	must(d, mdb_cursor_open(d->txn, d->dbi, &d->cursor));
+}
+
 static struct disk *open_as(const char *path, enum purpose purpose, struct position *at)
 {
-	const unsigned int flags = purpose == TO_WRITE ? MDB_NOTLS : MDB_RDONLY | MDB_NOLOCK;
 	struct disk *d = allocate(sizeof(*d));
-	char *lock = text_of("%s-lock", path);
 
 	d->path = path;
 	d->checking = purpose == TO_CHECK;
-	must(d, mdb_env_create(&d->env));
-	must(d, mdb_env_set_mapsize(d->env, MAP_SIZE));
-	must(d, mdb_env_open(d->env, path, MDB_NOSUBDIR | flags, 0600));
-	/* Only this process uses the table of readers, and it must not pass to a renamed file. */
-	if (purpose == TO_WRITE)
-		unlink(lock);
-	free(lock);
-	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &d->txn));
-	must(d, mdb_dbi_open(d->txn, NULL, 0, &d->dbi));
-	must(d, mdb_cursor_open(d->txn, d->dbi, &d->cursor));
+	must(d, env_open(&d->env, path, purpose == TO_WRITE));
+	begin_reading(d);
 	*at = read_position(d);
 	return d;
 }
@@ -281,7 +276,7 @@ void disk_close(struct disk *d)
 	layers_drop(&d->edits, d->edits.count);
 	mdb_cursor_close(d->cursor);
 	mdb_txn_abort(d->txn);
-	mdb_env_close(d->env);
+	env_put(d->env);
 	free(d);
 }
 
@@ -361,6 +356,22 @@ void disk_write(struct disk *d)
 		write_edit(&w, e->label, e->record);
 	write_position(&w, d->sealed_at);
 	must(d, mdb_txn_commit(w.txn));
+}
+
+void disk_pack(struct disk *d, struct pack *p)
+{
+	pack_step(p, d->env, &d->sealed);
+}
+
+void disk_swap(struct disk *d, struct pack *p)
+{
+	MDB_env *earlier = d->env;
+
+	mdb_cursor_close(d->cursor);
+	mdb_txn_abort(d->txn);
+	d->env = p->env;
+	p->env = earlier;
+	begin_reading(d);
 }
 
 void disk_settle(struct disk *d)
@@ -489,6 +500,7 @@ struct frozen *disk_freeze(struct disk *d)
 	f->disk = d;
 	f->edits = layers_share(&d->edits);
 	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &f->txn));
+	env_get(d->env);
 	return f;
 }
 
@@ -515,6 +527,7 @@ static bool save_record(const struct label *label, struct bytes record, void *fi
 
 int disk_save(struct frozen *f, int fd)
 {
+	MDB_env *env = mdb_txn_env(f->txn);
 	FILE *file = file_of(fd, "w");
 	bool saved = file && fwrite(SNAPSHOT_MAGIC, MAGIC_SIZE, 1, file) &&
 		     walk(f, label_of(LABEL_ALARM, 0, 0), save_record, file) &&
@@ -524,6 +537,7 @@ int disk_save(struct frozen *f, int fd)
 		saved = false;
 	layers_drop(&f->edits, f->edits.count);
 	mdb_txn_abort(f->txn);
+	env_put(env);
 	free(f);
 	return saved ? 0 : -1;
 }

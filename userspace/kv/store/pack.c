@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Opening a file of LMDB, and copying one. The values keep their checksums. */
+#include <errno.h>
+#include <lmdb.h>
+#include <stdlib.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include "layers.h"
+#include "pack.h"
+
+#define PACK_STEP	(8 * MIB)
+#define SPARE_ROOM	(64 * MIB)	/* that the copy leaves to the commits, at most */
+
+struct step {
+	MDB_dbi dbi;
+	MDB_txn *from, *to;
+	MDB_cursor *cursor;
+};
+
+/*
+ * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
+ * of a snapshot.
+ */
+int env_open(MDB_env **env, const char *path, bool writes)
+{
+	const unsigned int flags = writes ? MDB_NOTLS : MDB_RDONLY | MDB_NOLOCK;
+	int rc = mdb_env_create(env);
+	char *lock;
+
+	if (rc)
+		return rc;
+	mdb_env_set_userctx(*env, allocate(sizeof(unsigned int)));
+	env_get(*env);
+	rc = mdb_env_set_mapsize(*env, MAP_SIZE) ? :
+	     mdb_env_open(*env, path, MDB_NOSUBDIR | flags, 0600);
+	/* Only this process uses the table of readers, and it must not pass to a renamed file. */
+	lock = text_of("%s-lock", path);
+	if (writes)
+		unlink(lock);
+	free(lock);
+	return rc;
+}
+
+void env_get(MDB_env *env)
+{
+	__atomic_add_fetch((unsigned int *)mdb_env_get_userctx(env), 1, __ATOMIC_RELAXED);
+}
+
+void env_put(MDB_env *env)
+{
+	unsigned int *users = mdb_env_get_userctx(env);
+
+	if (__atomic_sub_fetch(users, 1, __ATOMIC_ACQ_REL))
+		return;
+	mdb_env_close(env);
+	free(users);
+}
+
+void pack_close(struct pack *p)
+{
+	unlink(p->path);
+	if (p->env)
+		env_put(p->env);
+	p->env = NULL;
+}
+
+const char *pack_error(int failure)
+{
+	return mdb_strerror(failure);
+}
+
+static uint64_t bytes_in_use(MDB_env *env)
+{
+	MDB_stat tree;
+
+	mdb_env_stat(env, &tree);
+	return (uint64_t)(tree.ms_branch_pages + tree.ms_leaf_pages + tree.ms_overflow_pages) *
+	       tree.ms_psize;
+}
+
+/* A commit that finds the disk full ends the server, so the copy must give up before. */
+static int check_room(const struct pack *p, MDB_env *from)
+{
+	const uint64_t all = bytes_in_use(from), rest = all - MIN(all, bytes_in_use(p->env));
+	struct statvfs fs;
+
+	if (statvfs(p->path, &fs))
+		return errno;
+	return (uint64_t)fs.f_bavail * fs.f_frsize < rest + MIN(all, SPARE_ROOM) ? ENOSPC : 0;
+}
+
+static int repeat(const struct step *s, struct label at)
+{
+	MDB_val key = { at.length, at.bytes }, value;
+	int rc = mdb_get(s->from, s->dbi, &key, &value);
+
+	if (rc != MDB_NOTFOUND)
+		return rc ? : mdb_put(s->to, s->dbi, &key, &value, 0);
+	rc = mdb_del(s->to, s->dbi, &key, NULL);
+	return rc == MDB_NOTFOUND ? 0 : rc;
+}
+
+static int repeat_edits(const struct step *s, const struct pack *p, const struct layers *edits)
+{
+	const struct label position = { { LABEL_POSITION }, 1 }, lineage = { { LABEL_LINEAGE }, 1 };
+	const struct edit *e = layers_above(edits, &position);
+	int rc = repeat(s, position) ? : repeat(s, lineage);
+
+	for (; !rc && e && label_compare(&e->label, &p->next) < 0;
+	     e = layers_above(edits, &e->label))
+		rc = repeat(s, e->label);
+	return rc;
+}
+
+static int copy_records(const struct step *s, struct pack *p, size_t bytes)
+{
+	MDB_val key = { p->next.length, p->next.bytes }, value;
+	int rc = mdb_cursor_get(s->cursor, &key, &value, MDB_SET_RANGE);
+
+	while (!rc && bytes) {
+		bytes -= MIN(bytes, value.mv_size + LABEL_MAX);
+		rc = mdb_put(s->to, s->dbi, &key, &value, MDB_APPEND) ? :
+		     mdb_cursor_get(s->cursor, &key, &value, MDB_NEXT);
+	}
+	if (!rc && key.mv_size != p->next.length)
+		return MDB_CORRUPTED;
+	if (!rc)
+		memmove(p->next.bytes, key.mv_data, key.mv_size);
+	p->complete = rc == MDB_NOTFOUND;
+	return p->complete ? 0 : rc;
+}
+
+void pack_step(struct pack *p, MDB_env *from, const struct layers *edits)
+{
+	struct step s = { 0 };
+	int rc = 0;
+
+	if (!p->env) {
+		unlink(p->path);
+		p->next = label_of(LABEL_ALARM, 0, 0);
+		rc = env_open(&p->env, p->path, true);
+	}
+	rc = rc ? : check_room(p, from) ? : mdb_txn_begin(from, NULL, MDB_RDONLY, &s.from) ? :
+	     mdb_txn_begin(p->env, NULL, 0, &s.to) ? : mdb_dbi_open(s.to, NULL, 0, &s.dbi) ? :
+	     mdb_cursor_open(s.from, s.dbi, &s.cursor) ? : repeat_edits(&s, p, edits);
+	/* A step takes more than the commit has appended, so the copy reaches the end. */
+	rc = rc ? : copy_records(&s, p, PACK_STEP + layers_size(edits));
+	if (rc)
+		mdb_txn_abort(s.to);
+	else
+		rc = mdb_txn_commit(s.to);
+	mdb_cursor_close(s.cursor);
+	mdb_txn_abort(s.from);
+	if (!rc)
+		return;
+	p->complete = false;
+	p->failure = rc;
+	pack_close(p);
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * A copy of the file without its free pages. It grows by one step after each commit, and repeats
+ * the edits of that commit in the part that it has. So the commits go on while it is made.
+ */
+#ifndef KV_PACK_H
+#define KV_PACK_H
+
+#include "disk.h"
+
+#define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(64ULL << 30) : 1024 * MIB)
+
+struct MDB_env;
+struct layers;
+
+/* At first, only @path is set. */
+struct pack {
+	const char *path;
+	struct MDB_env *env;
+	struct label next;	/* the first record that the copy lacks */
+	bool complete;		/* it has the records of the last commit, and is flushed */
+	int failure;		/* for pack_error(), 0 = none */
+};
+
+/* Follows each disk_write(), in the same thread. A failure removes the copy, and ends nothing. */
+void disk_pack(struct disk *d, struct pack *p);
+/* Precedes disk_settle(), and goes on with the complete copy. @p then has the earlier file. */
+void disk_swap(struct disk *d, struct pack *p);
+/* Closes the file that @p has, and removes @path. Freeing a large file takes long. */
+void pack_close(struct pack *p);
+const char *pack_error(int failure);
+
+/* For disk.c. An environment is closed by the last of its users, in any thread. */
+int env_open(struct MDB_env **env, const char *path, bool writes);
+void env_get(struct MDB_env *env);
+void env_put(struct MDB_env *env);
+void pack_step(struct pack *p, struct MDB_env *from, const struct layers *edits);
+
+#endif /* KV_PACK_H */
