@@ -6,6 +6,27 @@
  * violation. The loss of a message needs no event of its own, because each sent message may arrive
  * at any later time, or never.
  *
+ * These are the keys. A set of nodes is a string of digits, such as 12.
+ *
+ *	nodes		number of nodes, 1 to 6 (default 3)
+ *	voters		the nodes that vote at first (default all)
+ *	change		the new voters that node 1 proposes
+ *	window		the window (default 4)
+ *	rounds		ballots of each node's proposer, one digit for each node (default 11)
+ *	instance	instance of all values (default 1); 0 means the first free one
+ *	all		nodes that prepare all instances
+ *	fast		nodes that submit in a fast round of node 1, whose digit in "rounds" must
+ *			then be 0
+ *	messages	voting, refusing, deciding, learning, greeting, returning or all (default:
+ *			all except HELLO and INIT)
+ *	durable		nodes with a journal
+ *	crash		nodes that may restart once
+ *	async		if 1, notes arrive as separate events
+ *	drops		if 1, a proposer may drop its last ballot
+ *	quorum1		quorum size for promises; quorum2 is that for votes
+ *	twins		if 1, check that merged states behave the same
+ *	limit		most states to visit
+ *
  * The exit status is:
  *
  *	0	all states were visited without a violation

@@ -108,7 +108,7 @@ struct paxos_channel_run {
  * group is deleted, they get completions with instance 0.
  *
  * EAGAIN means that too many values are in flight at this node, or that too many completions have
- * not been read yet.
+ * not been read yet. One channel has room for 131,072 of both together.
  */
 struct paxos_channel_enter {
 	__u64 client;

@@ -308,7 +308,8 @@ static int store_admit_beside_durable(struct store *st, bool has_state, const st
 	int rc = store_find_durable(st, &s);
 
 	if (!rc && !has_state)
-		rc = nl_error(st->nl, -EBUSY, "a service has the state, which the snapshot lacks");
+		rc = nl_error(st->nl, -EBUSY,
+			      "the application has the state, which the snapshot lacks");
 	else if (!rc && label && store_check_label(st, &s, label) == -EMEDIUMTYPE)
 		rc = -EMEDIUMTYPE;
 	snapshot_close(&s);
@@ -465,7 +466,7 @@ int store_import(struct store *st, struct snapshot *s)
 		return rc;
 	if (s->durable)
 		return nl_error(st->nl, -EBUSY,
-				"the file has only the position of a service, and not its state: run \"paxosctl snapshot save\" on its host");
+				"the file has only the position of an application, and not its state: run \"paxosctl snapshot save\" on its host");
 	fd = store_begin(st, s->instance, s->has_state, NULL, &lock);
 	return fd < 0 ? fd : store_end(st, fd, lock, snapshot_copy(s, fd));
 }
