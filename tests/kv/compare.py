@@ -26,6 +26,7 @@ from servers import Etcd, Group
 WEIGHTS = {"Range": 250, "Put": 250, "DeleteRange": 50, "Txn": 270, "Compact": 10,
            "LeaseGrant": 35, "LeaseRevoke": 15, "LeaseKeepAlive": 20, "LeaseTimeToLive": 25,
            "LeaseLeases": 10, "Watch": 30, "cancel": 8, "other": 10}
+COMPARED = WEIGHTS.keys() - {"cancel", "other"} | {"Status", "Alarm", "MemberList"}
 ROUND = 400         # requests for which a set of watches lives
 SHOWN = 25          # kinds of differences after which a run ends
 MIB = 1 << 20
@@ -394,8 +395,8 @@ class Comparison:
                 ktap.note(f"{self.count['requests']} requests, {len(self.differences)} differences")
 
     def missing(self, way):
-        wanted = set(ERRORS) | (PATHS.keys() - {"Watch"})
-        for method in PATHS:
+        wanted = set(ERRORS) | (COMPARED - {"Watch"})
+        for method in COMPARED:
             wanted |= set(options(methods()[method][1].DESCRIPTOR))
         # Each settle() asks for progress. No client can raise the alarm CORRUPT and go on.
         wanted -= {"etcdserverpb." + name for name in (

@@ -23,6 +23,16 @@ PATHS = {
     "Defragment": "maintenance/defragment", "Hash": "maintenance/hash",
     "HashKV": "maintenance/hashkv", "Snapshot": "maintenance/snapshot",
 }
+AUTH_PATHS = {"Authenticate": "auth/authenticate"} | {
+    name + verb: f"auth/{folder}{path}" for name, folder, verbs in (
+        ("Auth", "", {"Enable": "enable", "Disable": "disable", "Status": "status"}),
+        ("User", "user/", {"Add": "add", "Get": "get", "List": "list", "Delete": "delete",
+                           "ChangePassword": "changepw", "GrantRole": "grant",
+                           "RevokeRole": "revoke"}),
+        ("Role", "role/", {"Add": "add", "Get": "get", "List": "list", "Delete": "delete",
+                           "GrantPermission": "grant", "RevokePermission": "revoke"}))
+    for verb, path in verbs.items()}
+PATHS |= AUTH_PATHS
 
 
 class Refused(Exception):
@@ -83,7 +93,8 @@ class Stream:
 
 
 class Gateway:
-    def __init__(self, url, tls=None, timeout=PATIENCE):
+    def __init__(self, url, tls=None, timeout=PATIENCE, token=None):
+        self.token = token
         self.url, self.tls, self.timeout = urllib.parse.urlsplit(url), tls, timeout
         self.connection = self.connect()
 
@@ -93,10 +104,14 @@ class Gateway:
                                                context=self.tls)
         return http.client.HTTPConnection(self.url.netloc, timeout=self.timeout)
 
+    def headers(self):
+        return {"Authorization": self.token} if self.token else {}
+
     def request(self, path, body=None, verb=None):
         """Return the status and the body."""
         try:
-            self.connection.request(verb or ("GET" if body is None else "POST"), path, body)
+            self.connection.request(verb or ("GET" if body is None else "POST"), path, body,
+                                    self.headers())
             answer = self.connection.getresponse()
             return answer.status, answer.read()
         except (OSError, http.client.HTTPException):
@@ -111,7 +126,7 @@ class Gateway:
 
     def listen(self, method, convert=result, headers=None, **fields):
         connection = self.connect()
-        connection.request("POST", "/v3/" + PATHS[method], encode(fields), headers or {})
+        connection.request("POST", "/v3/" + PATHS[method], encode(fields), headers or self.headers())
         sock = connection.sock
         lines = connection.getresponse()
         sock.settimeout(None)

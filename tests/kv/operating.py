@@ -104,14 +104,14 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
 
 def other_methods_are_unimplemented():
     served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
-              "Alarm", "Authenticate", "AuthStatus", "Lock", "Unlock", "Campaign", "Proclaim",
+              "Alarm", "Lock", "Unlock", "Campaign", "Proclaim",
               "Resign", "Leader", "Observe", "Defragment"}
     advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
               "MemberUpdate": "cluster move", "Snapshot": "backup save",
               "MoveLeader": "leader resign"}
     with Group(1) as group:
         for method in methods().keys() - served:
-            if not method.startswith("Lease"):
+            if not method.startswith(("Lease", "Auth", "User", "Role")):
                 text = refuses(12, None, group[1].call, method).text
                 assert method not in advice or f"paxosctl {advice[method]}" in text, text
         for path in ("/etcdserverpb.KV/RangeStream", "/v3lockpb.Lock/TryLock"):
@@ -120,7 +120,7 @@ def other_methods_are_unimplemented():
                 assert False, path
             except grpc.RpcError as error:
                 assert error.code() == grpc.StatusCode.UNIMPLEMENTED
-        for path in ("auth/enable", "cluster/member/add", "kv/rangestream"):
+        for path in ("auth/other", "cluster/member/add", "kv/rangestream"):
             status, body = Gateway(group[1].url).request(f"/v3/{path}", b"{}")
             assert (status, json.loads(body)["code"]) == (501, 12)
 

@@ -65,7 +65,8 @@ def refusal(error):
 
 
 class Rpc:
-    def __init__(self, url, credentials=None):
+    def __init__(self, url, credentials=None, token=None):
+        self.token = token
         # Without a pool of its own, a channel shares the connection and the back-off of others.
         options = [("grpc.max_receive_message_length", -1), ("grpc.enable_http_proxy", 0),
                    ("grpc.use_local_subchannel_pool", 1)]
@@ -73,10 +74,14 @@ class Rpc:
         self.channel = (grpc.secure_channel(address, credentials, options) if credentials else
                         grpc.insecure_channel(address, options))
 
+    def login(self):
+        return [("token", self.token)] if self.token else []
+
     def send(self, method, data, timeout=PATIENCE):
         path, _, answer = methods()[method]
         try:
-            return plain(answer.FromString(self.channel.unary_unary(path)(data, timeout)))
+            return plain(answer.FromString(
+                self.channel.unary_unary(path)(data, timeout, self.login())))
         except grpc.RpcError as error:
             raise refusal(error) from None
 
@@ -87,7 +92,8 @@ class Rpc:
         """Begin a call with streams in both directions. Without "read", listen() starts reading."""
         path, request, answer = methods()[method]
         requests = queue.SimpleQueue()
-        call = self.channel.stream_stream(path)(iter(requests.get, None), metadata=metadata)
+        call = self.channel.stream_stream(path)(iter(requests.get, None),
+                                                metadata=[*metadata, *self.login()])
         go = queue.SimpleQueue()
 
         def answers():

@@ -6,7 +6,8 @@ PROTOC_C ?= protoc-c
 
 include $(here)kv/llhttp.mk
 
-kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium zlib $(llhttp_package)
+kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium libxcrypt zlib \
+	$(llhttp_package)
 kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) || \
 	echo no) $(llhttp_missing)
 
@@ -64,8 +65,8 @@ all: no-kv
 
 .PHONY: no-kv
 no-kv:
-	@echo 'paxos-kv is not built. It needs libgnutls28-dev liblmdb-dev libnghttp2-dev' \
-		'libprotobuf-c-dev protobuf-c-compiler zlib1g-dev, and llhttp: libllhttp-dev,' \
-		'node-llhttp, or LLHTTP=DIR with a release' >&2
+	@echo 'paxos-kv is not built. It needs libcrypt-dev libgnutls28-dev liblmdb-dev' \
+		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler zlib1g-dev, and llhttp:' \
+		'libllhttp-dev, node-llhttp, or LLHTTP=DIR with a release' >&2
 
 endif

@@ -32,13 +32,14 @@ static const char usage[] =
 	"  --insecure                   let in other hosts without such a certificate\n"
 	"  --max-connections N          default 1024\n"
 	"  --progress-interval SECONDS  for watches with progress_notify; default 600\n"
+	"  --token-ttl SECONDS          for which a login lasts; default 3600\n"
 	"  --etcd-version X.Y.Z         the version that clients see; default " ETCD_VERSION "\n"
 	"\n"
 	"CLIENT is [--endpoint URL] [--ca FILE] [--cert FILE --key FILE].\n";
 
 enum id {
 	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
-	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
+	O_TOKEN_TTL, O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_HELP, O_VERSION, OPTIONS,
 };
 
@@ -55,6 +56,7 @@ static const struct {
 	[O_CONNECTIONS] = { "max-connections", true, SERVE },
 	[O_PROGRESS] = { "progress-interval", true, SERVE },
 	[O_ETCD] = { "etcd-version", true, SERVE },
+	[O_TOKEN_TTL] = { "token-ttl", true, SERVE },
 	[O_CERT] = { "cert", true, SERVE | CLIENT },
 	[O_KEY] = { "key", true, SERVE | CLIENT },
 	[O_CA] = { "ca", true, SERVE | CLIENT },
@@ -191,6 +193,8 @@ static void parse_server(struct options *o, const char *const *given)
 	o->server.name = given[O_NAME];
 	o->server.data = given[O_DATA];
 	o->server.version = version_of(given[O_ETCD] ? : ETCD_VERSION);
+	o->server.token_ttl = (uint64_t)number_of("--token-ttl", given[O_TOKEN_TTL] ? : "3600", 1,
+						  INT32_MAX, false);
 	o->insecure = given[O_INSECURE];
 	o->connections = (unsigned int)number_of("--max-connections",
 						 given[O_CONNECTIONS] ? : "1024", 1, 65536, false);

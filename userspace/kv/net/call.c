@@ -148,6 +148,13 @@ struct call *call_open(struct conn *conn)
 	return c;
 }
 
+static void call_free(struct call *c)
+{
+	free(c->identity.token);
+	free(c->identity.name);
+	free(c);
+}
+
 void call_close(struct call *c)
 {
 	c->ended = true;
@@ -165,7 +172,7 @@ void call_close(struct call *c)
 	free(c->path);
 	free(c->message);
 	if (!c->holds)
-		free(c);
+		call_free(c);
 }
 
 void call_begin(struct call *c)
@@ -201,7 +208,7 @@ void call_release(struct call *c)
 {
 	lane_refund(c);
 	if (!--c->holds && !c->conn)
-		free(c);
+		call_free(c);
 	else
 		end_if_done(c);
 }
@@ -290,7 +297,8 @@ const char *status_text(unsigned int status)
 		unsigned int status;
 		const char *text;
 	} texts[] = {
-		{ 200, "OK" }, { 400, "Bad Request" }, { 404, "Not Found" },
+		{ 200, "OK" }, { 400, "Bad Request" }, { 401, "Unauthorized" },
+		{ 403, "Forbidden" }, { 404, "Not Found" },
 		{ 405, "Method Not Allowed" }, { 429, "Too Many Requests" },
 		{ 501, "Not Implemented" }, { 503, "Service Unavailable" },
 		{ 504, "Gateway Timeout" },
@@ -314,6 +322,10 @@ static unsigned int status_of(enum code code)
 		return 400;
 	case CODE_DEADLINE:
 		return 504;
+	case CODE_UNAUTHENTICATED:
+		return 401;
+	case CODE_DENIED:
+		return 403;
 	case CODE_NOT_FOUND:
 		return 404;
 	case CODE_EXHAUSTED:
@@ -378,6 +390,9 @@ void call_fail(struct call *c, enum error error)
 	} refusals[] = {
 		{ ERR_TOO_LARGE, REFUSED_REQUEST }, { ERR_LONG_ANSWER, REFUSED_ANSWER },
 		{ ERR_NO_LEADER, REFUSED_NO_LEADER }, { ERR_TIMEOUT, REFUSED_TIMEOUT },
+		{ ERR_LOGIN, REFUSED_PASSWORD }, { ERR_NO_PASSWORD, REFUSED_PASSWORD },
+		{ ERR_USER_EMPTY, REFUSED_RIGHT }, { ERR_TOKEN, REFUSED_RIGHT },
+		{ ERR_DENIED, REFUSED_RIGHT },
 	};
 	size_t i;
 
@@ -444,6 +459,14 @@ void calls_time_out(uint64_t since)
 	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
 		if (c->ticket.waits && c->ticket.since <= since)
 			call_fail(c, ERR_TIMEOUT);
+}
+
+void calls_visit(void (*visit)(struct call *c))
+{
+	struct call *c;
+
+	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
+		visit(c);
 }
 
 void calls_fail(enum error error)

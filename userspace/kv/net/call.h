@@ -20,6 +20,14 @@ enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
 /* Why call_room() has returned 0: the call has too much output, or other calls have. */
 enum want { WANTS_NOTHING, WANTS_READER, WANTS_SHARE };
 
+/* What a call shows of its client. server/caller.c fills the last three. */
+struct identity {
+	char *token;		/* NULL = it has none */
+	char *name;		/* from a valid token, or else from the certificate */
+	uint64_t stamp;		/* of the token, 0 = it has not been found valid */
+	uint64_t cluster;
+};
+
 struct call {
 	LIST_ENTRY(call) link;
 	struct conn *conn;		/* NULL = the client is gone */
@@ -32,6 +40,7 @@ struct call {
 	bool is_gzip;
 	bool needs_leader;
 	bool wants_websocket;
+	struct identity identity;
 	uint64_t deadline;		/* 0 = none */
 	size_t body_length;		/* 0 = not known */
 
@@ -44,6 +53,7 @@ struct call {
 	bool lasts;			/* it is no stream, but may wait for ever */
 	bool sends_whole;		/* its answer may be long, and cannot go in parts */
 	const struct method *method;
+	uint64_t barrier;		/* the last one that a request has needed, 0 = none */
 	struct job *job;		/* a stream has one for its watches */
 
 	struct buffer in;
@@ -128,6 +138,7 @@ bool calls_resume(void);
 /* Ends the calls that have waited for their lane since this time. */
 void calls_time_out(uint64_t since);
 void calls_fail(enum error error);
+void calls_visit(void (*visit)(struct call *c));
 
 /* Clients of a stream over HTTP/1.1 parse each chunk, so a message waits until it is whole. */
 static inline bool call_collects(const struct call *c)

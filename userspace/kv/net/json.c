@@ -149,6 +149,11 @@ static char *value_to_wire(const ProtobufCFieldDescriptor *f, const json_t *valu
 			 !base64_decode(json_string_value(value), json_string_length(value), out))
 			expected = "a string in base64";
 		wire_close(out, opened);
+	} else if (f->type == PROTOBUF_C_TYPE_STRING) {
+		expected = json_is_string(value) ? NULL : "a string";
+		wire_bytes(out, f->id, (struct bytes){
+			(const uint8_t *)json_string_value(value), json_string_length(value),
+		});
 	} else {
 		if (f->type == PROTOBUF_C_TYPE_BOOL) {
 			number = json_is_true(value);
@@ -234,18 +239,21 @@ char *json_to_wire(const ProtobufCMessageDescriptor *type, struct bytes text, st
 	return why;
 }
 
-/* Each byte stands for the character with its number, so any bytes make valid JSON. */
+/* Unless the text is UTF-8, each byte stands for the character with its number. */
 void json_add_string(struct buffer *out, struct bytes text)
 {
+	json_t *utf8 = json_stringn((const char *)text.data, text.length);
+	const uint8_t highest = utf8 ? UINT8_MAX : '~';
 	size_t i;
 
+	json_decref(utf8);
 	buffer_add_text(out, "\"");
 	for (i = 0; i < text.length; i++) {
 		const uint8_t c = text.data[i];
 
 		if (c == '"' || c == '\\')
 			buffer_print(out, "\\%c", c);
-		else if (c < ' ' || c > '~')
+		else if (c < ' ' || c > highest)
 			buffer_print(out, "\\u%04x", c);
 		else
 			buffer_add(out, &c, 1);

@@ -30,6 +30,9 @@ static struct {
 	[REFUSED_OVERTAKEN] = { "overtaken", "a compaction has overtaken its answer" },
 	[REFUSED_NO_LEADER] = { "no_leader", "its call needs a leader" },
 	[REFUSED_TIMEOUT] = { "timeout", "the group has not answered in time" },
+	[REFUSED_LOGINS] = { "logins", "too many passwords wait to be hashed" },
+	[REFUSED_PASSWORD] = { "password", "its user name or password is wrong" },
+	[REFUSED_RIGHT] = { "right", "it lacks a login or a right" },
 };
 
 void refusal_note(enum refusal kind, const struct conn *c, const char *detail)

@@ -7,6 +7,7 @@
 
 #define JSON_MAX	(4 * MIB)	/* bytes of one request */
 #define PATH_LONGEST	1024
+#define TOKEN_LONGEST	512	/* more than any valid one */
 
 /* At most eight digits, and a letter for the unit. */
 static uint64_t deadline_of(struct bytes value)
@@ -55,6 +56,15 @@ static struct bytes path_of(struct bytes target)
 	return (struct bytes){ path, (size_t)(end - path) };
 }
 
+/* As in etcd, "token" counts before "authorization". */
+static void take_token(struct call *c, struct bytes value, bool replaces)
+{
+	if (!value.length || (c->identity.token && !replaces))
+		return;
+	free(c->identity.token);
+	c->identity.token = text_of("%.*s", (int)MIN(value.length, TOKEN_LONGEST), value.data);
+}
+
 /* @name is in lower case. HTTP/1.1 passes its first line under the names of HTTP/2. */
 void call_header(struct call *c, struct bytes name, struct bytes value)
 {
@@ -74,6 +84,10 @@ void call_header(struct call *c, struct bytes name, struct bytes value)
 		c->is_grpc = c->stream && bytes_are(value, grpc);
 	} else if (bytes_are(name, "hasleader") || bytes_are(name, "grpc-metadata-hasleader")) {
 		c->needs_leader = bytes_are(value, "true");
+	} else if (bytes_are(name, "token") || bytes_are(name, "grpc-metadata-token")) {
+		take_token(c, value, true);
+	} else if (bytes_are(name, "authorization")) {
+		take_token(c, value, false);
 	} else if (bytes_are(name, "grpc-encoding")) {
 		c->is_gzip = bytes_are(value, "gzip");
 	} else if (bytes_are(name, "grpc-timeout")) {

@@ -24,6 +24,7 @@ struct tls {
 	gnutls_session_t session;
 	struct credentials *credentials;
 	struct buffer *out;
+	char *peer_name;
 	int fd;
 	int error;	/* of GnuTLS */
 	bool established;
@@ -235,6 +236,7 @@ void tls_close(struct tls *t)
 		return;
 	gnutls_deinit(t->session);
 	credentials_put(t->credentials);
+	free(t->peer_name);
 	free(t);
 }
 
@@ -251,10 +253,51 @@ static int failed(struct tls *t, int error)
 	return -1;
 }
 
+/* As in Go, the last common name counts. One with a zero byte is none. */
+static char *common_name(gnutls_x509_crt_t cert)
+{
+	char name[1024], *last = NULL;
+	unsigned int i;
+	size_t size;
+	int rc;
+
+	for (i = 0;; i++) {
+		size = sizeof(name);
+		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, 0, name,
+						   &size);
+		if (rc == GNUTLS_E_REQUESTED_DATA_NOT_AVAILABLE)
+			return last;
+		free(last);
+		if (rc < 0)
+			return NULL;
+		last = size && strnlen(name, size) == size ? text_of("%.*s", (int)size, name) : NULL;
+	}
+}
+
+static void read_peer_name(struct tls *t)
+{
+	unsigned int length = 0;
+	const gnutls_datum_t *chain = gnutls_certificate_get_peers(t->session, &length);
+	gnutls_x509_crt_t cert;
+
+	if (!length || gnutls_x509_crt_init(&cert))
+		return;
+	if (!gnutls_x509_crt_import(cert, chain, GNUTLS_X509_FMT_DER))
+		t->peer_name = common_name(cert);
+	gnutls_x509_crt_deinit(cert);
+}
+
+const char *tls_peer_name(const struct tls *t)
+{
+	return t ? t->peer_name : NULL;
+}
+
 static int establish(struct tls *t)
 {
 	const int rc = t->error ? : t->established ? 0 : gnutls_handshake(t->session);
 
+	if (!rc && !t->established && t->serves && t->credentials->has_authority)
+		read_peer_name(t);
 	t->established = !rc;
 	return rc ? failed(t, rc) : 0;
 }

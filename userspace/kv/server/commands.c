@@ -30,7 +30,6 @@ struct command {
 	unsigned int flying;	/* values for which the handle has no result yet */
 	unsigned int origin;	/* 0 = this node */
 	int64_t format;		/* see entry_format() */
-	enum error without_rise;
 	bool gap;		/* a piece of this attempt has failed */
 	bool applied;
 	bool ended;
@@ -56,22 +55,38 @@ static struct queue queues[QUEUES] = {
 	{ TAILQ_HEAD_INITIALIZER(queues[LONG].commands), PAXOSNL_IN_FLIGHT / 8 },
 };
 
+/* U1: "apply" decides by the caller. A value of format 1 has none. */
+static Kv__Caller *caller_for(struct call *call, Kv__Caller *caller)
+{
+	if (server.serving && server.store->state.format == 1)
+		return NULL;
+	if (call)
+		return caller_of(call, caller);
+	kv__caller__init(caller);
+	caller->is_server = true;
+	return caller;
+}
+
 /* Returns NULL if the entry is too large. */
 static struct command *command_new(struct call *call, const Kv__Entry *entry)
 {
-	const size_t length = kv__entry__get_packed_size(entry);
+	size_t length = kv__entry__get_packed_size(entry);
 	const bool urgent = !call || entry->is_case == KV__ENTRY__IS_RENEW;
 	struct queue *q = &queues[urgent ? URGENT : length > CALL_SHORT ? LONG : SHORT];
+	Kv__Entry signed_entry = *entry;
 	struct command *c;
+	Kv__Caller caller;
 
 	if (call && entry->is_case != KV__ENTRY__IS_IMPORT && length + ETCD_OVERHEAD > REQUEST_MAX)
 		return NULL;
+	signed_entry.caller = caller_for(call, &caller);
+	if (signed_entry.caller)
+		length += wire_size(kv__caller__get_packed_size(&caller));
 	c = reallocate(NULL, sizeof(*c) + VALUE_HEAD + length);
 	*c = (struct command){ .call = call, .queue = q, .length = length };
 	c->arrived = call && call->ticket.since ? call->ticket.since : clock_now();
 	c->format = entry_format(entry);
-	c->without_rise = entry_without_rise(entry);
-	kv__entry__pack(entry, c->value + VALUE_HEAD);
+	kv__entry__pack(&signed_entry, c->value + VALUE_HEAD);
 	if (call)
 		call_hold(call);
 	TAILQ_INSERT_TAIL(&q->commands, c, link);
@@ -157,8 +172,8 @@ static void refuse_format(const struct command *c)
 	struct buffer names = { NULL };
 	unsigned int node;
 
-	if (c->without_rise || !old)
-		return call_fail(c->call, c->without_rise ? : ERR_FORMAT);
+	if (!old)
+		return call_fail(c->call, ERR_FORMAT);
 	for (node = 1; node <= NODES_MAX; node++)
 		if (old >> (node - 1) & 1)
 			buffer_print(&names, "%snode %u (%s)", names.length ? ", " : "", node,
@@ -234,7 +249,7 @@ static void rise_done(const struct paxosnl_receipt *receipt, void *command)
 
 static bool asks_for_rise(const struct command *c)
 {
-	return c->format > server.store->state.format && !c->without_rise;
+	return c->format > server.store->state.format;
 }
 
 /* The rise goes just before its command. If it is void, so is the command. */

@@ -16,6 +16,7 @@ struct list {
 	struct arena arena;
 	const void *request;
 	query_cb query;
+	right_cb right;
 	struct cursor cursor;
 	struct buffer header;	/* until it is sent */
 };
@@ -69,7 +70,10 @@ static bool whole_step(struct job *job, struct answer *part, size_t room)
 {
 	const struct list *l = container_of(job, struct list, job);
 	struct answer *a = answer_begin();
-	const enum error error = server.serving ? ask(l->query, l->request, a) : ERR_REPLACED;
+	/* U4: the answer is of this moment, and so must the rights be. */
+	const enum error error = !server.serving ? ERR_REPLACED :
+				 call_check(job->call, l->right, l->request) ? :
+				 ask(l->query, l->request, a);
 
 	(void)room;
 	part->visits += a->visits + a->bytes.length / 128;
@@ -77,11 +81,15 @@ static bool whole_step(struct job *job, struct answer *part, size_t room)
 	return false;
 }
 
-void query_serve(struct call *call, const void *request, query_cb query)
+void query_serve(struct call *call, const void *request, query_cb query, right_cb right)
 {
+	struct list *l;
+
 	if (answer_short(call, request, query))
 		return;
-	list_new(call, request, whole_step)->query = query;
+	l = list_new(call, request, whole_step);
+	l->query = query;
+	l->right = right;
 	call->sends_whole = true;
 	job_resume(call);
 }
@@ -127,7 +135,7 @@ void range_serve(struct call *call, const void *request)
 	struct list *l;
 
 	if (range_needs_sort(request))
-		return query_serve(call, request, range_query);
+		return query_serve(call, request, range_query, right_range);
 	if (answer_short(call, request, range_query))
 		return;
 	l = list_new(call, request, cursor_step);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The methods, their paths, and the way that each request takes. */
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdlib.h>
 
-#include "server.h"
+#include "waits.h"
 
 #define ETCD	"/etcdserverpb."
+#define AUTH	ETCD "Auth/"
 #define LOCK	"/v3lockpb.Lock/"
 #define ELECT	"/v3electionpb.Election/"
 #define HEALTH	"/grpc.health.v1.Health/"
@@ -20,6 +22,7 @@ struct method {
 	read_cb serve;				/* for the other ways */
 	/* May check or change the request. NULL = BY_LOG if there is @entry, or AFTER_BARRIER. */
 	enum way (*way)(void *request, enum error *error);
+	right_cb right;				/* U3: NULL = only root may call it */
 	bool is_stream;
 	bool takes_one;				/* only the answers are a stream */
 };
@@ -79,6 +82,18 @@ static enum way settings_way(void *request, enum error *error)
 	return BY_LOG;
 }
 
+/* No client chooses the secret that signs the tokens. */
+static enum way import_way(void *request, enum error *error)
+{
+	static uint8_t secret[SECRET_SIZE];
+	Kv__Import *step = request;
+
+	(void)error;
+	randombytes_buf(secret, sizeof(secret));
+	step->secret = (struct ProtobufCBinaryData){ step->logins ? SECRET_SIZE : 0, secret };
+	return BY_LOG;
+}
+
 static enum way local_way(void *request, enum error *error)
 {
 	(void)request;
@@ -95,64 +110,103 @@ static enum way direct_way(void *request, enum error *error)
 
 static const struct method methods[] = {
 	{ ETCD "KV/Put", "/kv/put", &kv__put__descriptor, &kv__put_response__descriptor,
-	  KV__ENTRY__IS_PUT },
+	  KV__ENTRY__IS_PUT, .right = right_put },
 	{ ETCD "KV/Range", "/kv/range", &kv__range__descriptor, &kv__range_response__descriptor,
-	  .serve = range_serve, .way = range_way },
+	  .serve = range_serve, .way = range_way, .right = right_range },
 	{ ETCD "KV/Txn", "/kv/txn", &kv__txn__descriptor, &kv__txn_response__descriptor,
-	  KV__ENTRY__IS_TXN, txn_serve, txn_way },
+	  KV__ENTRY__IS_TXN, txn_serve, txn_way, .right = right_txn },
 	{ ETCD "KV/DeleteRange", "/kv/deleterange", &kv__delete__descriptor,
-	  &kv__delete_response__descriptor, KV__ENTRY__IS_DELETE_RANGE },
+	  &kv__delete_response__descriptor, KV__ENTRY__IS_DELETE_RANGE, .right = right_delete },
 	{ ETCD "KV/Compact", "/kv/compaction", &kv__compact__descriptor,
-	  &kv__header_response__descriptor, KV__ENTRY__IS_COMPACT },
+	  &kv__header_response__descriptor, KV__ENTRY__IS_COMPACT, .right = right_login },
 	{ ETCD "Watch/Watch", "/watch", &kv__watch__descriptor, &kv__watch_response__descriptor,
-	  .serve = watch_serve, .way = local_way, .is_stream = true },
+	  .serve = watch_serve, .way = local_way, .is_stream = true, .right = right_watch },
 	{ ETCD "Lease/LeaseGrant", "/lease/grant", &kv__grant__descriptor,
-	  &kv__lease_response__descriptor, KV__ENTRY__IS_GRANT, .way = grant_way },
+	  &kv__lease_response__descriptor, KV__ENTRY__IS_GRANT, .way = grant_way,
+	  .right = right_grant },
 	{ ETCD "Lease/LeaseRevoke", "/lease/revoke", &kv__lease_id__descriptor,
-	  &kv__header_response__descriptor, KV__ENTRY__IS_REVOKE },
+	  &kv__header_response__descriptor, KV__ENTRY__IS_REVOKE, .right = right_revoke },
 	{ ETCD "Lease/LeaseKeepAlive", "/lease/keepalive", &kv__lease_id__descriptor,
-	  &kv__lease_response__descriptor, KV__ENTRY__IS_RENEW, .is_stream = true },
+	  &kv__lease_response__descriptor, KV__ENTRY__IS_RENEW, .is_stream = true,
+	  .right = right_renew },
 	{ ETCD "Lease/LeaseTimeToLive", "/lease/timetolive", &kv__time_to_live__descriptor,
-	  &kv__time_to_live_response__descriptor, .serve = time_to_live_serve },
+	  &kv__time_to_live_response__descriptor, .serve = time_to_live_serve,
+	  .right = right_time_to_live },
 	{ ETCD "Lease/LeaseLeases", "/lease/leases", &kv__empty__descriptor,
-	  &kv__leases_response__descriptor, .serve = leases_serve },
+	  &kv__leases_response__descriptor, .serve = leases_serve, .right = right_none },
 	{ ETCD "Cluster/MemberList", "/cluster/member/list", &kv__member_list__descriptor,
-	  &kv__member_list_response__descriptor, .serve = members_serve, .way = members_way },
+	  &kv__member_list_response__descriptor, .serve = members_serve, .way = members_way,
+	  .right = right_none },
 	{ ETCD "Maintenance/Alarm", "/maintenance/alarm", &kv__alarm__descriptor,
-	  &kv__alarm_response__descriptor, KV__ENTRY__IS_ALARM, alarms_serve, alarm_way },
+	  &kv__alarm_response__descriptor, KV__ENTRY__IS_ALARM, alarms_serve, alarm_way,
+	  .right = right_alarm },
 	{ ETCD "Maintenance/Status", "/maintenance/status", &kv__empty__descriptor,
-	  &kv__status_response__descriptor, .serve = status_serve, .way = local_way },
-	{ ETCD "Auth/AuthStatus", "/auth/status", &kv__empty__descriptor,
-	  &kv__auth_status_response__descriptor, .serve = auth_status_serve },
-	{ ETCD "Auth/Authenticate", "/auth/authenticate", &kv__empty__descriptor,
-	  &kv__header_response__descriptor, .serve = authenticate_serve },
+	  &kv__status_response__descriptor, .serve = status_serve, .way = local_way,
+	  .right = right_none },
 	{ ETCD "Maintenance/Defragment", "/maintenance/defragment", &kv__empty__descriptor,
 	  &kv__header_response__descriptor, .serve = defragment_serve, .way = local_way },
+	{ AUTH "AuthEnable", "/auth/enable", &kv__empty__descriptor,
+	  &kv__header_response__descriptor, .serve = auth_enable_serve },
+	{ AUTH "AuthDisable", "/auth/disable", &kv__empty__descriptor,
+	  &kv__header_response__descriptor, .serve = auth_disable_serve },
+	{ AUTH "AuthStatus", "/auth/status", &kv__empty__descriptor,
+	  &kv__auth_status_response__descriptor, .serve = auth_status_serve },
+	{ AUTH "Authenticate", "/auth/authenticate", &kv__login__descriptor,
+	  &kv__login_response__descriptor, .serve = authenticate_serve, .right = right_none },
+	{ AUTH "UserAdd", "/auth/user/add", &kv__user_add__descriptor,
+	  &kv__header_response__descriptor, .serve = user_add_serve },
+	{ AUTH "UserGet", "/auth/user/get", &kv__named__descriptor,
+	  &kv__roles_response__descriptor, .serve = user_get_serve, .right = right_user_get },
+	{ AUTH "UserList", "/auth/user/list", &kv__empty__descriptor,
+	  &kv__users_response__descriptor, .serve = user_list_serve },
+	{ AUTH "UserDelete", "/auth/user/delete", &kv__named__descriptor,
+	  &kv__header_response__descriptor, .serve = user_delete_serve },
+	{ AUTH "UserChangePassword", "/auth/user/changepw", &kv__new_password__descriptor,
+	  &kv__header_response__descriptor, .serve = user_password_serve },
+	{ AUTH "UserGrantRole", "/auth/user/grant", &kv__grant_role__descriptor,
+	  &kv__header_response__descriptor, .serve = user_grant_serve },
+	{ AUTH "UserRevokeRole", "/auth/user/revoke", &kv__revoke_role__descriptor,
+	  &kv__header_response__descriptor, .serve = user_revoke_serve },
+	{ AUTH "RoleAdd", "/auth/role/add", &kv__named__descriptor,
+	  &kv__header_response__descriptor, .serve = role_add_serve },
+	{ AUTH "RoleGet", "/auth/role/get", &kv__role_name__descriptor,
+	  &kv__rights_response__descriptor, .serve = role_get_serve, .right = right_role_get },
+	{ AUTH "RoleList", "/auth/role/list", &kv__empty__descriptor,
+	  &kv__roles_response__descriptor, .serve = role_list_serve },
+	{ AUTH "RoleDelete", "/auth/role/delete", &kv__role_name__descriptor,
+	  &kv__header_response__descriptor, .serve = role_delete_serve },
+	{ AUTH "RoleGrantPermission", "/auth/role/grant", &kv__grant_right__descriptor,
+	  &kv__header_response__descriptor, .serve = role_grant_serve },
+	{ AUTH "RoleRevokePermission", "/auth/role/revoke", &kv__revoke_right__descriptor,
+	  &kv__header_response__descriptor, .serve = role_revoke_serve },
 	{ LOCK "Lock", "/lock/lock", &kv__lock__descriptor, &kv__lock_response__descriptor,
-	  KV__ENTRY__IS_TXN, lock_serve, direct_way },
+	  KV__ENTRY__IS_TXN, lock_serve, direct_way, .right = right_lock },
 	{ LOCK "Unlock", "/lock/unlock", &kv__unlock__descriptor, &kv__header_response__descriptor,
-	  KV__ENTRY__IS_DELETE_RANGE, unlock_serve, direct_way },
+	  KV__ENTRY__IS_DELETE_RANGE, unlock_serve, direct_way, .right = right_login },
 	{ ELECT "Campaign", "/election/campaign", &kv__campaign__descriptor,
-	  &kv__campaign_response__descriptor, KV__ENTRY__IS_PUT, campaign_serve, direct_way },
+	  &kv__campaign_response__descriptor, KV__ENTRY__IS_PUT, campaign_serve, direct_way,
+	  .right = right_campaign },
 	{ ELECT "Proclaim", "/election/proclaim", &kv__proclaim__descriptor,
-	  &kv__header_response__descriptor, KV__ENTRY__IS_TXN, proclaim_serve, direct_way },
+	  &kv__header_response__descriptor, KV__ENTRY__IS_TXN, proclaim_serve, direct_way,
+	  .right = right_login },
 	{ ELECT "Resign", "/election/resign", &kv__resign__descriptor,
-	  &kv__header_response__descriptor, KV__ENTRY__IS_TXN, resign_serve, direct_way },
+	  &kv__header_response__descriptor, KV__ENTRY__IS_TXN, resign_serve, direct_way,
+	  .right = right_login },
 	{ ELECT "Leader", "/election/leader", &kv__leader__descriptor,
-	  &kv__leader_response__descriptor, .serve = leader_serve },
+	  &kv__leader_response__descriptor, .serve = leader_serve, .right = right_leader },
 	{ ELECT "Observe", "/election/observe", &kv__leader__descriptor,
 	  &kv__leader_response__descriptor, .serve = leader_serve, .is_stream = true,
-	  .takes_one = true },
+	  .takes_one = true, .right = right_leader },
 	{ HEALTH "Check", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
-	  .serve = health_check_serve, .way = direct_way },
+	  .serve = health_check_serve, .way = direct_way, .right = right_none },
 	{ HEALTH "Watch", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
-	  .serve = health_watch_serve, .way = direct_way, .is_stream = true },
+	  .serve = health_watch_serve, .way = direct_way, .is_stream = true, .right = right_none },
 	{ "/paxoskv.Admin/Set", NULL, &kv__settings__descriptor, &kv__header_response__descriptor,
 	  KV__ENTRY__IS_SETTINGS, .way = settings_way },
 	{ "/paxoskv.Admin/Show", NULL, &kv__empty__descriptor, &kv__show_response__descriptor,
 	  .serve = show_serve },
 	{ "/paxoskv.Admin/Import", NULL, &kv__import__descriptor, &kv__header_response__descriptor,
-	  KV__ENTRY__IS_IMPORT },
+	  KV__ENTRY__IS_IMPORT, .way = import_way },
 };
 
 /* The beginnings of the paths of etcd's other methods. */
@@ -171,7 +225,6 @@ static const struct {
 	{ ETCD "Maintenance/Hash", "/maintenance/hash",
 	  "\"paxosctl group health\" compares the logs" },
 	{ ETCD "Maintenance/Downgrade", "/maintenance/downgrade", "it has releases of its own" },
-	{ ETCD "Auth/", "/auth/", "it has no users and roles; use client certificates" },
 };
 
 static uint64_t requests[ARRAY_SIZE(methods)];
@@ -238,22 +291,105 @@ void method_begin(struct call *call)
 	else
 		call->lane = m->entry ? LANE_WRITE : LANE_READ;
 	call->conn->stays = !call->is_grpc || after(path, "/paxoskv.");
+	caller_begin(call);
 	if (call->needs_leader && !group_has_leader())
 		call_fail(call, ERR_NO_LEADER);
 }
 
-static enum error take_command(struct call *call, void *request)
+static Kv__Entry entry_of(const struct method *m, const void *request)
 {
 	Kv__Entry entry = KV__ENTRY__INIT;
-	enum error error;
 
 	/* All members of the union are pointers to messages. */
-	entry.is_case = call->method->entry;
-	entry.put = request;
-	error = check_entry(&entry);
-	if (!error)
-		command_add(call, &entry, NULL);
-	return error;
+	entry.is_case = m->entry;
+	entry.put = (void *)request;
+	return entry;
+}
+
+static enum error check_command(const struct method *m, const void *request)
+{
+	const Kv__Entry entry = entry_of(m, request);
+
+	return check_entry(&entry);
+}
+
+static void submit(struct call *call, const void *request)
+{
+	const Kv__Entry entry = entry_of(call->method, request);
+
+	command_add(call, &entry, NULL);
+}
+
+static bool admit(struct call *call, const void *request)
+{
+	const struct method *m = call->method;
+	const enum error error = call_check(call, m->right, request);
+
+	if (error && (after(m->grpc, LOCK) || after(m->grpc, ELECT)))
+		candidate_fail(call, error);
+	else if (error)
+		call_fail(call, error);
+	return !error;
+}
+
+static void submit_checked(struct call *call, const void *request)
+{
+	if (admit(call, request))
+		submit(call, request);
+}
+
+/* U2. A stream of watches goes on after a refusal, so it checks each watch itself. */
+static void serve_checked(struct call *call, const void *request)
+{
+	if (call->method->serve == watch_serve || admit(call, request))
+		call->method->serve(call, request);
+}
+
+/*
+ * U2: this server may be behind, so it refuses nothing before a barrier. A write that it would
+ * refuse does not reach the log before that, either. A serializable read needs no token that is
+ * valid if logins are off.
+ */
+static bool is_in_doubt(struct call *call, const void *request, enum way way)
+{
+	const struct method *m = call->method;
+
+	if (m->right == right_none)
+		return false;
+	if ((way != AT_ONCE || m->is_stream || !server.serving) && caller_may_be_ahead(call))
+		return true;
+	return server.store && call_check(call, m->right, request);
+}
+
+/* protobuf-c would cut a name or a password there. Each request with one begins with one. */
+static bool has_zero_in_text(const ProtobufCMessageDescriptor *type, struct bytes message)
+{
+	const ProtobufCFieldDescriptor *known;
+	struct field f;
+
+	if (!type->n_fields || type->fields[0].type != PROTOBUF_C_TYPE_STRING)
+		return false;
+	while (wire_next(&message, &f)) {
+		known = protobuf_c_message_descriptor_get_field(type, f.id);
+		if (known && known->type == PROTOBUF_C_TYPE_STRING &&
+		    memchr(f.bytes.data, 0, f.bytes.length))
+			return true;
+	}
+	return false;
+}
+
+static void dispatch(struct call *call, struct arena *arena, const void *request, enum way way)
+{
+	const read_cb checked = way == BY_LOG ? submit_checked : serve_checked;
+
+	if (way == AFTER_BARRIER || is_in_doubt(call, request, way))
+		read_add(call, arena, request, true, checked, NULL);
+	else if (way == AT_ONCE)
+		read_add(call, arena, request, false, checked, NULL);
+	else if (way == BY_LOG)
+		submit(call, request);
+	else
+		call->method->serve(call, request);
 }
 
 size_t method_take(struct call *call, struct bytes message)
@@ -266,16 +402,16 @@ size_t method_take(struct call *call, struct bytes message)
 	const size_t kept = arena.size;
 
 	requests[m - methods]++;
+	if (!error && has_zero_in_text(m->takes, message))
+		error = ERR_ZERO_BYTE;
 	if (!error && m->way)
 		way = m->way(request, &error);
 	if (!error && way == BY_LOG)
-		error = take_command(call, request);
-	else if (!error && way == WITHOUT_STORE)
-		m->serve(call, request);
-	else if (!error)
-		read_add(call, &arena, request, way == AFTER_BARRIER, m->serve, NULL);
+		error = check_command(m, request);
 	if (error)
 		call_fail(call, error);
+	else
+		dispatch(call, &arena, request, way);
 	arena_free(&arena);
 	return kept;
 }

@@ -12,7 +12,7 @@ static enum error txn_query(const void *request, struct answer *a)
 
 void txn_serve(struct call *call, const void *request)
 {
-	query_serve(call, request, txn_query);
+	query_serve(call, request, txn_query, right_txn);
 }
 
 static enum error time_to_live_query(const void *request, struct answer *a)
@@ -37,7 +37,7 @@ static enum error time_to_live_query(const void *request, struct answer *a)
 
 void time_to_live_serve(struct call *call, const void *request)
 {
-	query_serve(call, request, time_to_live_query);
+	query_serve(call, request, time_to_live_query, right_time_to_live);
 }
 
 static void add_to_list(struct buffer *out, const void *message)
@@ -63,7 +63,7 @@ static enum error leases_query(const void *request, struct answer *a)
 
 void leases_serve(struct call *call, const void *request)
 {
-	query_serve(call, request, leases_query);
+	query_serve(call, request, leases_query, right_none);
 }
 
 /* The loopback of another host is out of reach. Only in a sandbox do servers share a host. */
@@ -144,24 +144,6 @@ void status_serve(struct call *call, const void *request)
 	answer_send(call, ERR_NONE);
 	while (n--)
 		free(errors[n]);
-}
-
-void auth_status_serve(struct call *call, const void *request)
-{
-	Kv__AuthStatusResponse status = KV__AUTH_STATUS_RESPONSE__INIT;
-
-	(void)request;
-	/* etcd counts its changes of users and roles from 1. */
-	status.authrevision = 1;
-	wire_pack(&answer_begin()->bytes, &status);
-	answer_send(call, ERR_NONE);
-}
-
-/* After this text, a client that has a user name goes on without a token. */
-void authenticate_serve(struct call *call, const void *request)
-{
-	(void)request;
-	call_end(call, CODE_PRECONDITION, "etcdserver: authentication is not enabled");
 }
 
 void show_serve(struct call *call, const void *request)

@@ -52,12 +52,14 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 	/* The requests of a stream keep their order. */
 	if (!linearizable && server.serving && !call->holds && spent < TURN_VISITS)
 		return serve(call, request);
-	if (linearizable)
+	if (linearizable) {
 		reads_want_barrier();
+		call->barrier = wanted;
+	}
 	r = reallocate(NULL, sizeof(*r));
 	*r = (struct read){
 		.call = call, .arena = *arena, .request = request, .serve = serve,
-		.expired = expired, .barrier = linearizable ? wanted : 0,
+		.expired = expired, .barrier = call->barrier,
 		.deadline = clock_now() + REQUEST_TIME,
 	};
 	/* E12: its time in the lane counts as far as the group was silent. */

@@ -76,6 +76,7 @@ void server_turn(int timeout)
 	if (server.now >= next_tick)
 		tick();
 	group_step();
+	callers_recheck();
 	waits_step();
 	defragment_step();
 	conns_set_ready(can_serve());
@@ -107,6 +108,7 @@ void server_stop(void)
 	group_close();
 	calls_fail(ERR_STOPPED);
 	conns_close();
+	hashing_close();
 	commands_close();
 	locks_close();
 	defragment_step();

@@ -12,6 +12,7 @@
 #include "net/call.h"
 #include "store/store.h"
 #include "util/histogram.h"
+#include "util/password.h"
 
 #define TOPIC		"kv"
 #define PLAIN_TEXT	"text/plain; charset=utf-8"
@@ -26,6 +27,7 @@ struct server_options {
 	const char *data;		/* NULL = the default */
 	uint64_t progress_interval;
 	const char *version;		/* of etcd's API; clients choose their features by it */
+	uint64_t token_ttl;		/* seconds */
 };
 
 /* For the metrics, since the start. */
@@ -161,9 +163,47 @@ void leases_serve(struct call *call, const void *request);
 void members_serve(struct call *call, const void *request);
 void alarms_serve(struct call *call, const void *request);
 void status_serve(struct call *call, const void *request);
+void show_serve(struct call *call, const void *request);
+
+/* auth.c */
+void auth_enable_serve(struct call *call, const void *request);
+void auth_disable_serve(struct call *call, const void *request);
 void auth_status_serve(struct call *call, const void *request);
 void authenticate_serve(struct call *call, const void *request);
-void show_serve(struct call *call, const void *request);
+void user_add_serve(struct call *call, const void *request);
+void user_get_serve(struct call *call, const void *request);
+void user_list_serve(struct call *call, const void *request);
+void user_delete_serve(struct call *call, const void *request);
+void user_password_serve(struct call *call, const void *request);
+void user_grant_serve(struct call *call, const void *request);
+void user_revoke_serve(struct call *call, const void *request);
+void role_add_serve(struct call *call, const void *request);
+void role_get_serve(struct call *call, const void *request);
+void role_list_serve(struct call *call, const void *request);
+void role_delete_serve(struct call *call, const void *request);
+void role_grant_serve(struct call *call, const void *request);
+void role_revoke_serve(struct call *call, const void *request);
+
+/* hashing.c */
+typedef void (*hashed_cb)(struct call *call, const void *request, const char *hash);
+
+/* See password_hash(). @done gets a copy of the request, unless the call has ended. */
+void hashing_add(struct call *call, const void *request, const char *password, const char *like,
+		 hashed_cb done);
+void hashing_close(void);
+
+/* caller.c */
+void caller_begin(struct call *call);
+/* Fills and returns @caller, or returns NULL if the call shows no name. */
+Kv__Caller *caller_of(struct call *call, Kv__Caller *caller);
+/* The call has a token that the store may not know yet. */
+bool caller_may_be_ahead(struct call *call);
+/* Both return the refusal that the call would get now. */
+enum error call_check(struct call *call, right_cb right, const void *request);
+enum error call_may(struct call *call, struct span span, enum access access);
+void callers_recheck(void);
+/* Returns a text from malloc(). */
+char *token_make(const Kv__Account *user);
 
 /* health.c */
 void health_check_serve(struct call *call, const void *request);
@@ -193,8 +233,8 @@ void waits_step(void);
 /* lists.c */
 typedef enum error (*query_cb)(const void *request, struct answer *a);
 
-/* May run @query twice. It should stop when its answer is full. */
-void query_serve(struct call *call, const void *request, query_cb query);
+/* May run @query twice. It should stop when its answer is full. A later run needs @right. */
+void query_serve(struct call *call, const void *request, query_cb query, right_cb right);
 void range_serve(struct call *call, const void *request);
 
 /* jobs.c */
@@ -210,6 +250,8 @@ struct job {
 	struct call *call;
 	step_cb step;
 	void (*free)(struct job *job);
+	/* U5: the rights have changed, and no step has run since. May be NULL. */
+	void (*recheck)(struct job *job);
 };
 
 /* The job has new work, which may be short. */

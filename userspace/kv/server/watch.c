@@ -5,6 +5,7 @@
  * them. So a slow client loses no event until the store drops that hold, which cancels the watch,
  * or until call.c ends its stream (E5).
  */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "server.h"
@@ -30,6 +31,7 @@ struct watch {
 	struct interest wants;
 	struct hold hold;		/* while it is behind */
 	bool progress;
+	bool denied;			/* it has lost its right, and its client is not told yet */
 	bool quiet;			/* it has had no event in this interval of progress */
 	uint8_t bytes[];
 };
@@ -52,6 +54,7 @@ struct watch_stream {
 	uint64_t progress_at;
 	bool busy;		/* @batch, of the first of @behind, must be sent next */
 	bool owes_progress;
+	bool owes_denials;
 };
 
 static struct watch *watch_by_key(const struct node *n)
@@ -311,8 +314,33 @@ static struct watch *watch_new(const Kv__WatchCreate *r)
 	return w;
 }
 
+static enum error check_right(struct call *call, const struct watch *w)
+{
+	const struct bytes open = { (const uint8_t *)"", 1 };
+	const struct span span = { w->wants.key, w->wants.end.length ? w->wants.end : open };
+
+	return call_may(call, span, RIGHT_READ);
+}
+
+/* Clients know these texts as Go prints them. */
+static const char *reason_of(enum error error)
+{
+	static char text[128];
+
+	snprintf(text, sizeof(text), "rpc error: code = %s desc = %s",
+		 error == ERR_TOKEN ? "Unauthenticated" :
+		 error == ERR_DENIED ? "PermissionDenied" : "InvalidArgument", error_text(error));
+	return text;
+}
+
 static const char *refusal(const struct watch_stream *s, const struct watch *w)
 {
+	const enum error error = check_right(s->job.call, w);
+
+	if (error) {
+		refusal_note(REFUSED_RIGHT, s->job.call->conn, NULL);
+		return reason_of(error);
+	}
 	if (!ends_above(w, w->wants.key))
 		return "mvcc: watcher range is empty";
 	if (w->id && tree_find(&s->watches, &w->id))
@@ -371,6 +399,54 @@ static void cancel(struct watch_stream *s, int64_t id)
 	response_send(s);
 }
 
+/* E8: over JSON, the connection ends with its watch. */
+static void send_denials(struct watch_stream *s)
+{
+	struct watch *w, *next;
+
+	s->owes_denials = false;
+	for (w = watch_by_id(s->watches.first); w; w = next) {
+		next = watch_by_id(w->by_id.next);
+		if (!w->denied)
+			continue;
+		refusal_note(REFUSED_RIGHT, s->job.call->conn, NULL);
+		response_begin(w->id, revision());
+		wire_uint(&response, F_WATCH_CANCELED, true);
+		wire_bytes(&response, F_WATCH_REASON, text_bytes(reason_of(ERR_DENIED)));
+		response_send(s);
+		watch_free(w);
+	}
+	if (s->job.call->encoding == AS_JSON) {
+		s->job.call->closes = true;
+		call_fail(s->job.call, ERR_NONE);
+	}
+}
+
+/* U5. A client that must log in again needs a new stream, and so does one within a message. */
+static void stream_recheck(struct job *job)
+{
+	struct watch_stream *s = container_of(job, struct watch_stream, job);
+	enum error error;
+	struct watch *w;
+
+	for (w = watch_by_id(s->watches.first); w; w = watch_by_id(w->by_id.next)) {
+		error = w->state == INACTIVE ? ERR_NONE : check_right(job->call, w);
+		if (!error)
+			continue;
+		if (s->busy && w == TAILQ_FIRST(&s->behind))
+			s->busy = job->call->owed || s->batch.follows_fragment;
+		if (error != ERR_DENIED || (s->busy && w == TAILQ_FIRST(&s->behind))) {
+			job->call->closes = true;
+			call_fail(job->call, error);
+			return job_end(job->call);
+		}
+		set_state(w, INACTIVE);
+		w->denied = true;
+		s->owes_denials = true;
+		job_wake(job);
+	}
+}
+
 static void take_request(struct watch_stream *s, const Kv__Watch *r)
 {
 	if (r->is_case == KV__WATCH__IS_CREATE_REQUEST)
@@ -398,6 +474,8 @@ static bool stream_step(struct job *job, struct answer *part, size_t room)
 
 	if (!TAILQ_EMPTY(&s->behind))
 		catch_up(TAILQ_FIRST(&s->behind), part, room);
+	if (!s->busy && s->owes_denials)
+		send_denials(s);
 	while (!s->busy && !STAILQ_EMPTY(&s->requests)) {
 		take_request(s, STAILQ_FIRST(&s->requests)->message);
 		drop_request(s);
@@ -423,6 +501,7 @@ static struct watch_stream *stream_open(struct call *call)
 	struct watch_stream *s = allocate(sizeof(*s));
 
 	s->job = (struct job){ .call = call, .step = stream_step, .free = stream_free };
+	s->job.recheck = stream_recheck;
 	call->job = &s->job;
 	s->watches.compare = compare_ids;
 	s->progress_at = server.now + server.options.progress_interval;
@@ -442,7 +521,7 @@ void watch_serve(struct call *call, const void *request)
 	if (server.store->state.importing)
 		return call_fail(call, ERR_IMPORTING);
 	s = call->job ? container_of(call->job, struct watch_stream, job) : stream_open(call);
-	if (!s->busy)
+	if (!s->busy && STAILQ_EMPTY(&s->requests))
 		return take_request(s, request);
 	r = allocate(sizeof(*r));
 	r->message = wire_copy(&r->arena, request);

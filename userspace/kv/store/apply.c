@@ -103,6 +103,8 @@ static enum error run_entry(struct store *s, const Kv__Entry *e, unsigned int no
 		return set(s, e->settings, node);
 	case KV__ENTRY__IS_IMPORT:
 		return import_apply(s, e->import);
+	case KV__ENTRY__IS_LOGINS:
+		return login_change_apply(s, e->logins);
 	default:
 		return ERR_MALFORMED;
 	}
@@ -128,7 +130,7 @@ static enum error apply_entry(struct store *s, const uint8_t *head, struct bytes
 	const Kv__Entry *e = entry_unpack(&arena, head[0], b, &error);
 
 	if (!error)
-		error = check_entry(e) ? : refusal(s, e);
+		error = check_entry(e) ? : entry_check_rights(s, e) ? : refusal(s, e);
 	if (!error) {
 		error = run_entry(s, e, node, a);
 		if (error == ERR_NO_SPACE && !s->state.importing)

@@ -192,6 +192,8 @@ enum error check_entry(const Kv__Entry *e)
 		return check_alarm(e->alarm);
 	case KV__ENTRY__IS_SETTINGS:
 		return setting_is_valid(e->settings) ? ERR_NONE : ERR_SETTING;
+	case KV__ENTRY__IS_LOGINS:
+		return check_login_change(e->logins);
 	case KV__ENTRY__IS_SERVER:
 		return MAX(strlen(e->server->name), strlen(e->server->url)) > SERVER_TEXT_MAX ?
 		       ERR_TOO_LARGE : ERR_NONE;

@@ -21,9 +21,12 @@ enum label_kind {
 	LABEL_LINEAGE = 'L',
 	LABEL_ALARM = 'a',
 	LABEL_STATE = 'h',
+	LABEL_LOGINS = 'i',
 	LABEL_LEASE = 'l',
 	LABEL_SERVER = 'm',
 	LABEL_PIECES = 'p',
+	LABEL_ROLE = 'r',
+	LABEL_USER = 'u',
 	LABEL_CHANGE = 'v',
 };
 

@@ -8,43 +8,48 @@
 #include "store.h"
 
 #define FIRST_FORMAT_FIELDS	KV__ENTRY__IS_IMPORT	/* the highest field of its Entry */
+#define FIRST_IMPORT_FIELDS	6
 #define NO_FIELD		19000			/* protocol buffers reserve this number */
 
 int64_t entry_format(const Kv__Entry *e)
 {
 	if (e->is_case == KV__ENTRY__IS_SETTINGS && e->settings->is_case == KV__SETTINGS__IS_QUOTA)
 		return e->settings->quota > QUOTA_SMALL ? 2 : 1;
+	if (e->is_case == KV__ENTRY__IS_IMPORT)
+		return e->import->n_users || e->import->n_roles || e->import->logins ? 2 : 1;
 	return e->is_case > FIRST_FORMAT_FIELDS ? 2 : 1;
 }
 
-enum error entry_without_rise(const Kv__Entry *e)
-{
-	return e->is_case == KV__ENTRY__IS_SETTINGS ? ERR_NONE : ERR_FORMAT;
-}
-
-static bool has_later_field(struct bytes entry)
+static bool may_have_later_field(struct bytes entry)
 {
 	struct field f;
 
 	while (wire_next(&entry, &f))
-		if (f.id > FIRST_FORMAT_FIELDS)
+		if (f.id > FIRST_FORMAT_FIELDS || f.id == KV__ENTRY__IS_IMPORT)
 			return true;
 	return false;
 }
 
 /* The later fields become unknown ones, which count against the same limit as in release 0.3. */
-static void hide_later_fields(struct bytes entry, struct buffer *out)
+static void hide_later_fields(struct bytes message, uint32_t highest, struct buffer *out)
 {
-	const uint8_t *start = entry.data;
+	const uint8_t *start = message.data;
 	struct field f;
+	size_t opened;
 
-	for (; wire_next(&entry, &f); start = entry.data) {
-		if (f.id > FIRST_FORMAT_FIELDS)
+	for (; wire_next(&message, &f); start = message.data) {
+		if (f.id > highest) {
 			wire_varint(out, NO_FIELD, 0);
-		else
-			buffer_add(out, start, (size_t)(entry.data - start));
+		} else if (f.id == KV__ENTRY__IS_IMPORT &&
+			   (*start & 7) == PROTOBUF_C_WIRE_TYPE_LENGTH_PREFIXED) {
+			opened = wire_open(out, f.id);
+			hide_later_fields(f.bytes, FIRST_IMPORT_FIELDS, out);
+			wire_close(out, opened);
+		} else {
+			buffer_add(out, start, (size_t)(message.data - start));
+		}
 	}
-	buffer_add(out, entry.data, entry.length);
+	buffer_add(out, message.data, message.length);
 }
 
 const Kv__Entry *entry_unpack(struct arena *a, int64_t format, struct bytes b, enum error *error)
@@ -52,8 +57,8 @@ const Kv__Entry *entry_unpack(struct arena *a, int64_t format, struct bytes b, e
 	struct buffer known = { NULL };
 	const Kv__Entry *e;
 
-	if (format == 1 && has_later_field(b)) {
-		hide_later_fields(b, &known);
+	if (format == 1 && may_have_later_field(b)) {
+		hide_later_fields(b, FIRST_FORMAT_FIELDS, &known);
 		b = buffer_bytes(&known);
 	}
 	e = wire_unpack(a, &kv__entry__descriptor, b, error);

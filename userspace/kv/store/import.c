@@ -8,6 +8,7 @@
 static void erase(struct store *s)
 {
 	history_erase(s);
+	accounts_drop_imported(s);
 	while (s->leases.first)
 		lease_remove(s, container_of(s->leases.first, struct lease, node));
 	s->state.compacted = s->state.revision;
@@ -67,7 +68,7 @@ static enum error import_key(struct store *s, const Kv__KeyValue *kv)
 
 static enum error import_add(struct store *s, const Kv__Import *request)
 {
-	enum error error = ERR_NONE;
+	enum error error = accounts_import(s, request);
 	size_t i;
 
 	for (i = 0; !error && i < request->n_leases; i++)
@@ -79,10 +80,15 @@ static enum error import_add(struct store *s, const Kv__Import *request)
 
 static enum error import_end(struct store *s, const Kv__Import *request)
 {
+	enum error error = ERR_NONE;
 	const struct node *n;
 
 	if (request->count != (int64_t)s->live_keys)
 		return ERR_BAD_IMPORT;
+	if (request->logins)
+		error = logins_enable(s, bytes_of(request->secret));
+	if (error)
+		return error;
 	/* No client could renew a lease during the import. */
 	for (n = s->leases.first; n; n = n->next)
 		lease_renew(s, container_of(n, struct lease, node)->id, NULL);

@@ -35,6 +35,11 @@ static bool restore(const struct label *label, struct bytes encoded, void *s)
 		return alarm_restore(s, label);
 	case LABEL_STATE:
 		return state_restore(s, encoded);
+	case LABEL_LOGINS:
+		return logins_restore(s, encoded);
+	case LABEL_ROLE:
+	case LABEL_USER:
+		return account_restore(s, label, encoded);
 	case LABEL_LEASE:
 		return lease_restore(s, label, encoded);
 	case LABEL_SERVER:
@@ -61,6 +66,7 @@ struct store *store_open(struct disk *disk)
 	s->state.history = HISTORY_DEFAULT;
 	history_init(s);
 	leases_init(s);
+	accounts_init(s);
 	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s))
 		return s;
 	store_close(s);
@@ -76,6 +82,7 @@ void store_close(struct store *s)
 		kv__server__free_unpacked(s->servers[node], NULL);
 	history_free(s);
 	leases_free(s);
+	accounts_free(s);
 	pieces_free(s);
 	buffer_free(&s->scratch);
 	disk_close(s->disk);

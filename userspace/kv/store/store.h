@@ -9,6 +9,7 @@
 #ifndef KV_STORE_H
 #define KV_STORE_H
 
+#include "accounts.h"
 #include "disk.h"
 #include "util/tree.h"
 #include "util/wire.h"
@@ -165,6 +166,8 @@ struct store {
 	struct alarm alarms[ALARMS_MAX];	/* sorted */
 	size_t n_alarms;
 	struct Kv__Server *servers[NODES_MAX + 1];
+	struct logins logins;
+
 	LIST_HEAD(, pieces) pieces;
 };
 
@@ -192,8 +195,6 @@ enum error store_apply(struct store *s, const struct log_value *value, struct an
 /* format.c */
 /* The lowest format that has this entry. */
 int64_t entry_format(const Kv__Entry *e);
-/* What a store of a lower format answers to it. ERR_NONE = the entry asks for the rise. */
-enum error entry_without_rise(const Kv__Entry *e);
 /* Like wire_unpack(), but knows only what @format has. */
 const Kv__Entry *entry_unpack(struct arena *a, int64_t format, struct bytes b, enum error *error);
 enum error server_apply(struct store *s, unsigned int node, const Kv__Server *server);

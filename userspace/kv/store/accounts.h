@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Users, roles and their rights. They are state of the log, from format 2 on (U1). */
+#ifndef KV_ACCOUNTS_H
+#define KV_ACCOUNTS_H
+
+#include "disk.h"
+#include "util/tree.h"
+#include "util/wire.h"
+
+#define ROOT		"root"	/* a user, and the role that may do everything */
+#define NAME_LONGEST	255
+#define SECRET_SIZE	32
+
+struct span;
+struct store;
+
+enum access { RIGHT_READ, RIGHT_WRITE, ACCESSES };
+
+/* A user or a role. */
+struct account {
+	struct node node;
+	struct label label;
+	struct arena arena;
+	const Kv__Account *record;
+	size_t cost;
+	/* The keys that a role may read and write. The spans are sorted, and do not touch. */
+	struct span *spans[ACCESSES];	/* an empty end is no end */
+	size_t n_spans[ACCESSES];
+};
+
+struct logins {
+	bool enabled;
+	uint64_t revision;	/* counts the changes as etcd does */
+	uint64_t since;		/* the revision at which logins were switched on */
+	uint8_t secret[SECRET_SIZE];
+	struct tree users, roles;
+	size_t cost;		/* of all accounts */
+};
+
+/* The one who makes a request while logins are on. */
+struct actor {
+	const struct store *store;
+	const Kv__Account *user;
+	enum error fault;	/* why there is no @user */
+};
+
+/* A right returns ERR_NONE if @who may make the request. */
+typedef enum error (*right_cb)(const struct actor *who, const void *request);
+
+/* accounts.c */
+void accounts_init(struct store *s);
+void accounts_free(struct store *s);
+bool account_restore(struct store *s, const struct label *label, struct bytes encoded);
+bool logins_restore(struct store *s, struct bytes encoded);
+struct account *account_find(const struct tree *accounts, const char *name);
+bool account_has_role(const Kv__Account *user, const char *role);
+enum error check_login_change(const Kv__LoginChange *c);
+/* What a store without any account answers. ERR_NONE = the change adds one, or changes nothing. */
+enum error login_change_in_vain(const Kv__LoginChange *c);
+enum error login_change_apply(struct store *s, const Kv__LoginChange *c);
+enum error logins_enable(struct store *s, struct bytes secret);
+/* Adds the accounts of a step whose names are free. */
+enum error accounts_import(struct store *s, const Kv__Import *step);
+/* Removes those of the unfinished import. */
+void accounts_drop_imported(struct store *s);
+/* Calls @step with steps of an import that have all roles and users. */
+void accounts_export(const struct store *s, void (*step)(Kv__Import *step, void *data), void *data);
+
+/* rights.c */
+void role_merge_rights(struct account *role);
+/* A token is valid only while this is the number of its user (U6). */
+uint64_t user_stamp(const struct store *s, const Kv__Account *user);
+/* @caller is NULL for a client without a name, and @right is NULL for root's. */
+enum error rights_check(const struct store *s, const Kv__Caller *caller, right_cb right,
+			const void *request);
+enum error entry_check_rights(const struct store *s, const Kv__Entry *e);
+enum error right_none(const struct actor *who, const void *request);
+enum error right_login(const struct actor *who, const void *request);
+enum error right_read_span(const struct actor *who, const void *span);
+enum error right_write_span(const struct actor *who, const void *span);
+enum error right_range(const struct actor *who, const void *request);
+enum error right_put(const struct actor *who, const void *request);
+enum error right_delete(const struct actor *who, const void *request);
+enum error right_txn(const struct actor *who, const void *request);
+enum error right_watch(const struct actor *who, const void *request);
+enum error right_lock(const struct actor *who, const void *request);
+enum error right_campaign(const struct actor *who, const void *request);
+enum error right_leader(const struct actor *who, const void *request);
+enum error right_grant(const struct actor *who, const void *request);
+enum error right_revoke(const struct actor *who, const void *request);
+enum error right_renew(const struct actor *who, const void *request);
+enum error right_time_to_live(const struct actor *who, const void *request);
+enum error right_alarm(const struct actor *who, const void *request);
+enum error right_user_get(const struct actor *who, const void *request);
+enum error right_role_get(const struct actor *who, const void *request);
+
+static inline struct account *account_of(const struct node *n)
+{
+	return n ? container_of(n, struct account, node) : NULL;
+}
+
+#endif /* KV_ACCOUNTS_H */
