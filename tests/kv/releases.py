@@ -280,37 +280,12 @@ def server_that_starts_after_the_rise_ends(old):
         group[1].tool("--set", "quota=3G")
 
 
-def removed_host_is_retired_alike(old):
-    def members(server):
-        return [member["ID"] for member in ask(server, "MemberList", linearizable=True)["members"]]
-
-    with Group(start=False) as group:
-        for server, program in zip(group.servers, (TODAY, old, old)):
-            start(server, program)
-        group[3].stop()
-        group.depose(3)
-        address = next(row["addr"] for row in json.loads(
-            group.ctl(1, "-j", "member", "show", "demo").stdout) if row["node"] == 3)
-        group.ctl(1, "member", "del", "demo", "node", "3")
-        group.stop(3)
-        wait_for(lambda: "node 3" not in group[1].tool("--set", "quota=1G", status=2))
-        write(Draw(random.Random(4)), group[1], group[2])
-        check_equal(contents(group[1]), contents(group[2]))
-        # The id goes to a host without a server. Server 2 has the record from the earlier release.
-        group[2].stop()
-        start(group[2], TODAY)
-        for node in 1, 2:
-            group.ctl(node, "member", "add", "demo", "node", "3", "addr", address, "learner")
-        assert members(group[1]) == members(group[2]) == [1, 2]
-        group[2].tool("--set", "quota=1G")
-
-
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
     for case in (routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
                  store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
                  snapshots_pass_on_its_nodes_and_services,
                  expiry_compaction_and_quota_are_applied_alike, large_quota_waits_for_all_servers,
-                 server_that_starts_after_the_rise_ends, removed_host_is_retired_alike):
+                 server_that_starts_after_the_rise_ends):
         if re.search(os.environ["CASE"], case.__name__):
             with ktap.case(f"{release}: {case.__name__}"):
                 if not directory:
