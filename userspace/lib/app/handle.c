@@ -162,7 +162,8 @@ void log_arm(struct paxosnl_log *log)
 	if (log->epoll < 0 || log->busy)
 		return;
 	wake = log->unreported.status ? 0 : log_wake(log);
-	if (wake == log->armed)
+	/* One step too early costs less than setting the timer for each value. */
+	if (wake == log->armed || (wake > log->armed && log->armed && log->armed > nl_now()))
 		return;
 	log->armed = wake;
 	/* Add 1 ns, because a time of 0 would stop the timer. */
