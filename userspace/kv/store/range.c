@@ -4,6 +4,14 @@
 
 #include "store.h"
 
+#define SORT_SPARE	256	/* hits that collect beyond twice the limit before they are cut */
+
+/* A record that passes the filters. It may lack its value until it is sent. */
+struct hit {
+	struct record record;
+	const struct version *version;
+};
+
 static bool is_between(int64_t number, int64_t min, int64_t max)
 {
 	return (!min || number >= min) && (!max || number <= max);
@@ -23,9 +31,10 @@ bool range_needs_sort(const Kv__Range *r)
 }
 
 /* Records that tie stay in the order of their keys, in both directions. */
-static int record_compare(const void *first, const void *second, void *range)
+static int hit_compare(const void *first, const void *second, void *range)
 {
-	const struct record *a = first, *b = second;
+	const struct record *a = &((const struct hit *)first)->record;
+	const struct record *b = &((const struct hit *)second)->record;
 	const Kv__Range *r = range;
 	int order;
 
@@ -115,36 +124,58 @@ void range_add(struct store *s, const Kv__Range *r, const struct key *k, const s
 	answer_record(r, &record, a);
 }
 
+/* Returns how many hits remain: at most one beyond the limit. */
+static size_t sort_hits(const Kv__Range *r, struct buffer *hits)
+{
+	size_t n = hits->length / sizeof(struct hit);
+
+	if (n && range_needs_sort(r))
+		qsort_r(hits->data, n, sizeof(struct hit), hit_compare, (void *)r);
+	if (r->limit > 0)
+		n = (size_t)MIN(n, (uint64_t)r->limit + 1);
+	hits->length = n * sizeof(struct hit);
+	return n;
+}
+
+static void answer_hit(struct store *s, const Kv__Range *r, struct hit *hit, struct answer *a)
+{
+	if (!r->keys_only && !hit->record.encoded.length) {
+		a->visits += version_visits(hit->version);
+		if (answer_is_full(a))
+			return;
+		hit->record.encoded = version_read(s, hit->version);
+	}
+	answer_record(r, &hit->record, a);
+}
+
 void range_answer(struct store *s, const Kv__Range *r, struct answer *a)
 {
 	const struct span span = { bytes_of(r->key), bytes_of(r->range_end) };
 	const int64_t revision = r->revision > 0 ? r->revision : history_now(s);
-	const bool with_value = !r->keys_only || r->sort_target == KV__RANGE__TARGET__VALUE;
 	const uint64_t wanted = records_wanted(r);
-	struct buffer found = { NULL };
-	struct record record, *records;
+	struct buffer hits = { NULL };
 	size_t n = 0, count = 0, i;
-	const struct version *v;
 	const struct key *k;
+	struct hit hit;
 
 	for (k = key_first(s, span); k && !answer_is_full(a); k = key_next(k, span)) {
 		a->visits++;
-		v = key_at(k, revision);
-		count += !!v;
-		if (!v || n >= wanted || !range_wants(s, r, k, v, a))
+		hit.version = key_at(k, revision);
+		count += !!hit.version;
+		if (!hit.version || n >= wanted || !range_wants(s, r, k, hit.version, a))
 			continue;
-		read_record(s, k, v, with_value, &record, a);
-		buffer_add(&found, &record, sizeof(record));
-		n++;
+		read_record(s, k, hit.version, r->sort_target == KV__RANGE__TARGET__VALUE,
+			    &hit.record, a);
+		buffer_add(&hits, &hit, sizeof(hit));
+		if (++n / 2 > (uint64_t)r->limit + SORT_SPARE / 2 && r->limit > 0)
+			n = sort_hits(r, &hits);
 	}
-	records = (void *)found.data;
-	if (n && range_needs_sort(r))
-		qsort_r(records, n, sizeof(record), record_compare, (void *)r);
+	n = answer_is_full(a) ? 0 : sort_hits(r, &hits);
 	for (i = 0; i < n && (r->limit <= 0 || i < (uint64_t)r->limit) && !answer_is_full(a); i++)
-		answer_record(r, &records[i], a);
+		answer_hit(s, r, (struct hit *)hits.data + i, a);
 	wire_uint(&a->bytes, F_RANGE_MORE, i < n);
 	wire_uint(&a->bytes, F_RANGE_COUNT, count);
-	buffer_free(&found);
+	buffer_free(&hits);
 }
 
 enum error range_read(struct store *s, const Kv__Range *r, struct answer *a)
