@@ -17,7 +17,8 @@ static struct {
 	size_t used;
 	bool has_new_room;
 } lanes[LANES] = {
-	LANE(LANE_READ), LANE(LANE_WRITE), LANE(LANE_RENEWAL), LANE(LANE_WATCH), LANE(LANE_LONG),
+	LANE(LANE_READ), LANE(LANE_WRITE), LANE(LANE_RENEWAL), LANE(LANE_WATCH), LANE(LANE_PROBE),
+	LANE(LANE_LONG),
 };
 
 static void take(struct call *c, size_t lane, size_t bytes)

@@ -5,7 +5,7 @@
 #include "util/base.h"
 
 /* The method gives a short request its lane. All others take LANE_LONG. */
-enum lane { LANE_READ, LANE_WRITE, LANE_RENEWAL, LANE_WATCH, LANE_LONG, LANES };
+enum lane { LANE_READ, LANE_WRITE, LANE_RENEWAL, LANE_WATCH, LANE_PROBE, LANE_LONG, LANES };
 
 struct call;
 

@@ -230,6 +230,7 @@ void page_serve(struct call *call)
 	for (i = 0; i < CHECKS; i++)
 		if (path_is(call, "/readyz", check_names[i]))
 			serve = serve_verdict;
+	call->lane = LANE_PROBE;
 	if (!serve)
 		page_text(call, 404, "404 page not found\n");
 	else if (call->verb != VERB_GET)
