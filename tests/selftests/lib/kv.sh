@@ -24,7 +24,7 @@ start_servers() {
 	local i
 
 	for i; do
-		ctl "$i" service allow "$group" user 4000 keep
+		ctl "$i" service allow "$group" user 4000 min-size 17G keep
 		chmod 755 "$work/disk/$i"
 		install -d -o 4000 "$work/disk/$i/kv"
 		EXEC='exec' on "$i" setpriv --reuid 4000 --regid 4000 --clear-groups \

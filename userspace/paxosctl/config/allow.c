@@ -9,6 +9,7 @@
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -24,6 +25,7 @@
  * @has_permission: @permission is given
  * @permission: for that socket
  * @size: see &struct allowed, 0 = not given
+ * @min_size: raise the size to this, 0 = not given
  * @keeps: set @permission only if the socket is still for root alone
  */
 struct change {
@@ -31,6 +33,7 @@ struct change {
 	bool has_permission;
 	struct permission permission;
 	uint64_t size;
+	uint64_t min_size;
 	bool keeps;
 };
 
@@ -92,6 +95,7 @@ static int change_parse(struct change *c, int argc, char **argv)
 		{ "group", ARG_TEXT, &group, false, 1, NAME_MAX },
 		{ "mode", ARG_TEXT, &mode, false, 1, NAME_MAX },
 		{ "size", ARG_BYTES, &c->size, false, 1, INT64_MAX },
+		{ "min-size", ARG_BYTES, &c->min_size, false, 1, INT64_MAX },
 		{ "keep", ARG_FLAG, &c->keeps },
 	};
 
@@ -101,9 +105,9 @@ static int change_parse(struct change *c, int argc, char **argv)
 	c->kind = reads ? SOCKET_READ : SOCKET_WRITE;
 	c->has_permission = user || group || mode;
 	c->permission.mode = group ? 0660 : 0600;
-	if (!c->has_permission && !c->size)
+	if (!c->has_permission && !c->size && !c->min_size)
 		return fail("\"user\", \"group\", \"mode\" or \"size\" is missing");
-	if (reads && c->size)
+	if (reads && (c->size || c->min_size))
 		return fail("\"read\" takes no \"size\", because a reader saves no state");
 	return parse_id(user, true, &c->permission.user) ? :
 	       parse_id(group, false, &c->permission.group) ? :
@@ -114,7 +118,7 @@ static void allowed_change(struct allowed *a, const struct change *c)
 {
 	if (c->has_permission)
 		a->socket[c->kind] = c->permission;
-	a->size = c->size ? : a->size;
+	a->size = MAX(c->size ? : a->size, c->min_size);
 }
 
 static int allowed_line(void *a, int argc, char **argv)
@@ -192,7 +196,7 @@ static int allow_locked(const char *name, struct change *c, const char *path)
 		return EXIT_USAGE;
 	if (c->keeps && !is_for_root(&a.socket[c->kind]))
 		c->has_permission = false;
-	if (!c->has_permission && !c->size)
+	if (!c->has_permission && !c->size && c->min_size <= a.size)
 		return EXIT_DONE;
 	allowed_change(&a, c);
 	if (allowed_write(name, &a))

@@ -149,7 +149,7 @@ static const struct command commands[] = {
 	  "       Delete the stored configuration. The group keeps running, and its key stays." },
 	{ "allow", service_allow,
 	  "allow GROUP [ read ] [ user USER ] [ group USERGROUP ] [ mode OCTAL ]\n"
-	  "                              [ size BYTES ] [ keep ]\n"
+	  "                              [ size BYTES ] [ min-size BYTES ] [ keep ]\n"
 	  "       Say who may use the group without privileges, or only read it.\n"
 	  "       keep: change the permission only if root alone has it." },
 };
