@@ -215,6 +215,11 @@ enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused)
 	return PAXOSNL_OK;
 }
 
+enum paxosnl_status paxosnl_log_set_progress(struct paxosnl_log *log, paxosnl_progress_cb progress)
+{
+	return PAXOSNL_OK;
+}
+
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 {
 	return 1;

@@ -3,22 +3,16 @@
 
 import contextlib
 import mmap
-import pathlib
-import subprocess
 import tempfile
 import time
 
 import ktap
 from crowd import PREFIX, Crowd, fill, heap, name
+from large import Start, lose_store
 from rpc import Rpc
-from servers import Etcd, Group
+from servers import Etcd, Group, cpu_ms, preload
 
 MIB = 1 << 20
-
-
-def cpu_ms(server):
-    # The clock of another process, as clock_getcpuclockid() gives it.
-    return 1000 * time.clock_gettime(~server.process.pid << 3 | 2)
 
 
 def settle(server):
@@ -52,12 +46,10 @@ def timed_server():
         return longest[0] / 1e6
 
     with Group(1, log_size=None, start=False) as group, tempfile.NamedTemporaryFile() as file:
-        server, library = group[1], f"{group.dir.name}/turns.so"
-        subprocess.run(["cc", "-O2", "-shared", "-fPIC", "-o", library,
-                        pathlib.Path(__file__).with_name("turns.c")], check=True)
+        server = group[1]
         file.truncate(8)
         longest = memoryview(mmap.mmap(file.fileno(), 8)).cast("q")
-        server.launch(prefix=["env", f"LD_PRELOAD={library}", f"TURNS={file.name}"])
+        server.launch(prefix=[*preload(group.dir.name, "turns.c"), f"TURNS={file.name}"])
         ktap.wait_for(server.is_ready)
         server.longest_turn = longest_turn
         yield server
@@ -94,16 +86,19 @@ def small_values():
 
 
 def large_values():
-    with Group(1, log_size=None) as group:
+    with Group(2, log_size=None) as group:
         fill(group[1], 100_000, 2300)
-        most = 0
+        lose_store(group, 1)
+        most = Start(group[1], 600).heap
+        assert "loaded the snapshot" in group[1].said()
         with Crowd(group[1].url, 3) as crowd:
             for connection in crowd:
                 connection.call("Range", PREFIX)
             for keys in range(1000, 100_001, 1000):
                 crowd.read_until(lambda call: call.keys >= keys)
                 most = max(most, heap(group[1]))
-        row("heap during three lists of 230 MB, MiB", most / MIB, 250 * 100_000 / MIB + 256)
+        row("heap during a load and three lists of 230 MB, MiB",
+            most / MIB, 250 * 100_000 / MIB + 256)
 
 
 def resuming_watches():

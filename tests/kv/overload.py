@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import contextlib
+import re
 import signal
 import socket
 import time
@@ -65,9 +66,29 @@ def renewal_and_short_put_pass_the_long_puts_before_them():
         assert all(call.result() for call in calls)
 
 
+def taken(server, method):
+    page = Gateway(server.url).request("/metrics")[1].decode()
+    return int(re.search(f'paxos_kv_requests_total{{method="{method}"}} (.*)', page)[1])
+
+
 def has_taken(server, method, count):
-    line = f'paxos_kv_requests_total{{method="{method}"}} {count}\n'.encode()
-    ktap.wait_for(lambda: line in Gateway(server.url).request("/metrics")[1])
+    ktap.wait_for(lambda: taken(server, method) == count)
+
+
+def probes_pass_a_full_lane_of_reads():
+    with Group() as group:
+        server = group[1]
+        path, request, _ = methods()["Range"]
+        data, clients = request(key=bytes(16_000)).SerializeToString(), [server.rpc]
+        clients += [Rpc(server.url) for _ in range(4)]
+        group.cut(1)
+        calls = [client.channel.unary_unary(path).future(data, PATIENCE)
+                 for client in clients for _ in range(300)]
+        ktap.wait_for(lambda: taken(server, "Range") > 900)
+        time.sleep(0.5)
+        assert server.call("Status")["version"]
+        assert server.rpc.channel.unary_unary("/grpc.health.v1.Health/Check")(b"", PATIENCE)
+        assert taken(server, "Range") < len(calls) and not count_done(calls)
 
 
 def flood_of_renewals_is_answered():
@@ -186,7 +207,7 @@ def watchers_over_http1_get_a_revision_that_exceeds_the_buffers():
 
 ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
           renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
-          long_request_waits_for_its_lane_and_holds_up_no_other,
+          probes_pass_a_full_lane_of_reads, long_request_waits_for_its_lane_and_holds_up_no_other,
           e12_waiting_calls_time_out_without_a_quorum,
           e12_waiting_calls_time_out_while_the_log_is_full, streams_of_a_connection_take_turns,
           one_long_answer_stops_no_watch_and_no_list,

@@ -50,6 +50,27 @@ def sorted_lists_and_txns_wait_for_room():
         assert all(call.keys == 20 for call in calls)
 
 
+def sorted_range_with_a_limit_gives_the_first_of_all_keys():
+    with Group(1) as group:
+        fill(group[1], 2000, 100)
+        for number in 1500, 3, 700:
+            group[1].call("Put", key=name(number), value=b"%d" % number)
+        for target, wanted in ((3, [700, 3, 1500, 1875]), (0, [1999, 1998, 1997, 1996]),
+                               (4, [700, 3, 1500, 0])):
+            got = group[1].call("Range", sort_order=2, sort_target=target, limit=4, **PREFIX)
+            assert got["more"] and got["count"] == 2000
+            assert got["kvs"] == [group[1].call("Range", key=name(number))["kvs"][0]
+                                  for number in wanted]
+
+
+def answer_in_one_piece_has_a_limit():
+    with Group(1) as group:
+        group[1].call("Put", key=name(0), value=bytes(1_400_000))
+        group[1].call("Put", key=name(1), value=bytes(1_400_000))
+        error = refuses(8, None, group[1].call, "Txn", success=[{"request_range": PREFIX}] * 100)
+        assert "answer is too large" in error.text
+
+
 def list_outlasts_a_snapshot_and_a_compaction():
     with Group() as group:
         server = group[3]
@@ -146,7 +167,9 @@ def header_names_no_revision_whose_events_are_owed():
 
 
 ktap.run([forty_lists_take_little_memory_and_let_short_reads_pass,
-          sorted_lists_and_txns_wait_for_room, list_outlasts_a_snapshot_and_a_compaction,
+          sorted_lists_and_txns_wait_for_room, answer_in_one_piece_has_a_limit,
+          sorted_range_with_a_limit_gives_the_first_of_all_keys,
+          list_outlasts_a_snapshot_and_a_compaction,
           list_that_holds_back_more_than_the_quota_ends, thousand_watchers_get_a_burst,
           large_deletion_reaches_each_kind_of_watch,
           header_names_no_revision_whose_events_are_owed])

@@ -280,12 +280,31 @@ def server_that_starts_after_the_rise_ends(old):
         group[1].tool("--set", "quota=3G")
 
 
+def record_of_a_removed_host_is_retired_alike(old):
+    """A sandbox has fixed members, so this test writes the record that node 9 would have left."""
+    with Group(2, start=False) as group:
+        start(group[2], old)
+        group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"\1\0\x09\x52\2\x18\1")
+        write(Draw(random.Random(4)), group[2])
+        start(group[1], TODAY)
+        wait_for(lambda: "node 9" not in group[1].tool("--set", "quota=1G", status=2))
+        check_equal(*map(contents, group.servers))
+        for server in group.servers:
+            server.stop()
+            assert b"\x18" + b"\xff" * 8 + b"\x7f" in server.file.read_bytes()
+        # The file of the earlier release lets the format rise, too.
+        for server in group.servers:
+            start(server, TODAY)
+        group[1].tool("--set", "quota=1G")
+        check_equal(*map(contents, group.servers))
+
+
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
     for case in (routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
                  store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
                  snapshots_pass_on_its_nodes_and_services,
                  expiry_compaction_and_quota_are_applied_alike, large_quota_waits_for_all_servers,
-                 server_that_starts_after_the_rise_ends):
+                 server_that_starts_after_the_rise_ends, record_of_a_removed_host_is_retired_alike):
         if re.search(os.environ["CASE"], case.__name__):
             with ktap.case(f"{release}: {case.__name__}"):
                 if not directory:

@@ -30,10 +30,24 @@ def is_ready(server, path="/readyz"):
         return False
 
 
+def cpu_ms(server):
+    # The clock of another process, as clock_getcpuclockid() gives it.
+    return 1000 * time.clock_gettime(~server.process.pid << 3 | 2)
+
+
+def preload(home, source):
+    """Build a file of this folder. Return the words that run a program with it."""
+    subprocess.run(["cc", "-O2", "-shared", "-fPIC", "-o", f"{home}/{source}.so",
+                    pathlib.Path(__file__).with_name(source)], check=True)
+    return ["env", f"LD_PRELOAD={home}/{source}.so"]
+
+
 class Etcd:
+    is_ready = is_ready
+
     def __init__(self, port=None, *options):
         self.url, peer = (f"http://127.0.0.1:{n or next(ports)}" for n in (port, None))
-        self.dir = tempfile.TemporaryDirectory()
+        self.dir, self.peer = tempfile.TemporaryDirectory(), peer
         self.process = subprocess.Popen(
             [os.environ["ETCD"], "--data-dir", self.dir.name, "--unsafe-no-fsync",
              "--log-level", "fatal", "--listen-client-urls", self.url,

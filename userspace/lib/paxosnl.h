@@ -539,6 +539,20 @@ enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *ins
  */
 enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused);
 
+typedef void (*paxosnl_progress_cb)(void *data);
+
+/**
+ * paxosnl_log_set_progress - let the program do short work while a snapshot is prepared
+ * @log: a handle with an application
+ * @progress: gets the application's data, or NULL
+ *
+ * Before it calls "load", the handle verifies and copies the snapshot, which takes seconds for each
+ * GiB. Meanwhile it calls @progress for each block. The rules for all callbacks apply.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_set_progress(struct paxosnl_log *log, paxosnl_progress_cb progress);
+
 /**
  * paxosnl_log_lineage - get a number that identifies the log at paxosnl_log_instance()
  * @log: the handle of an application that has called paxosnl_log_durable()

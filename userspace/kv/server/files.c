@@ -6,10 +6,12 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "server.h"
@@ -33,6 +35,13 @@ static struct {
 	uint64_t wanted, ended;	/* numbers of rounds */
 	int failure;		/* of the last round */
 } packing;
+
+/* A store that a thread reads, while the loop goes on with the earlier one. */
+struct reading {
+	int fd;			/* of the snapshot */
+	struct position at;
+	struct store *store;	/* NULL = the source is not valid */
+};
 
 static char *directory_path(void)
 {
@@ -106,20 +115,54 @@ void files_start_anew(void)
 	keep = true;
 }
 
+/* Reading takes seconds for each GiB. Returns false if it has given no store. */
+static bool take_store_from(void *(*read)(void *reading), struct reading *r)
+{
+	struct timespec until;
+	pthread_t thread;
+	uint64_t end;
+
+	errno = pthread_create(&thread, NULL, read, r);
+	if (errno)
+		die(EXIT_FAILED, "cannot start a thread for the store: %m");
+	for (;;) {
+		clock_gettime(CLOCK_REALTIME, &until);
+		end = (uint64_t)until.tv_nsec / 1000 + LOAD_TURN;
+		until.tv_sec += (time_t)(end / SECOND);
+		until.tv_nsec = (long)(end % SECOND) * 1000;
+		if (!pthread_timedjoin_np(thread, NULL, &until))
+			break;
+		server.meanwhile();
+	}
+	if (!r->store)
+		return false;
+	take_store(r->store);
+	committed = r->at;
+	return true;
+}
+
+static void *read_file(void *reading)
+{
+	struct reading *r = reading;
+
+	r->store = store_open(disk_open(paths[STORE], &r->at));
+	return NULL;
+}
+
+static void *read_sound_file(void *reading)
+{
+	return disk_is_sound(paths[STORE]) ? read_file(reading) : NULL;
+}
+
 void files_rewind(void)
 {
-	struct store *s = store_open(disk_open(paths[STORE], &committed));
-
-	if (s)
-		take_store(s);
-	else
+	if (!take_store_from(read_file, &(struct reading){ 0 }))
 		files_start_anew();
 }
 
 void files_open(void)
 {
 	char *path = directory_path();
-	struct store *s = NULL;
 
 	paths[STORE] = text_of("%s/store.mdb", path);
 	paths[NEW] = text_of("%s.new", paths[STORE]);
@@ -138,10 +181,8 @@ void files_open(void)
 	unlink(paths[PACKED]);
 	if (access(paths[STORE], F_OK) && errno == ENOENT)
 		return files_start_anew();
-	if (disk_is_sound(paths[STORE]))
-		s = store_open(disk_open(paths[STORE], &committed));
-	if (s)
-		return take_store(s);
+	if (take_store_from(read_sound_file, &(struct reading){ 0 }))
+		return;
 	say("rebuilding %s from the log or from a member", paths[STORE]);
 	files_start_anew();
 }
@@ -268,27 +309,33 @@ static bool is_lost_by(const struct store *s)
 	       (s->state.cluster != old->cluster || s->state.revision < old->revision);
 }
 
-bool files_load(int fd, struct position at)
+static void *read_snapshot(void *reading)
 {
 	struct disk *d = open_empty(paths[LOADED]);
-	const char *why = disk_load(d, fd);
-	struct store *s = NULL;
+	struct reading *r = reading;
+	const char *why = disk_load(d, r->fd);
 
 	if (why)
 		disk_close(d);
 	else
-		s = store_open(d);
-	if (!s) {
+		r->store = store_open(d);
+	if (!r->store) {
 		say("cannot load the snapshot: %s", why ? : "its records are not valid");
 		unlink(paths[LOADED]);
-		return false;
+		return NULL;
 	}
-	keep |= is_lost_by(s);
-	take_store(s);
+	keep |= is_lost_by(r->store);
 	unlink(paths[NEW]);
-	store_seal(s, at);
-	disk_write(s->disk);
+	store_seal(r->store, r->at);
+	disk_write(d);
 	install(paths[LOADED]);
+	return NULL;
+}
+
+bool files_load(int fd, struct position at)
+{
+	if (!take_store_from(read_snapshot, &(struct reading){ fd, at }))
+		return false;
 	files_settle(at);
 	return true;
 }

@@ -104,6 +104,14 @@ static int save(int fd, void *data)
 	return disk_save(frozen, fd);
 }
 
+static void load_is_near(void *data)
+{
+	(void)data;
+	commit_end();
+	if (clock_now() - server.now >= LOAD_TURN)
+		server.meanwhile();
+}
+
 /* E8 */
 static int load(int fd, void *data)
 {
@@ -153,6 +161,7 @@ static enum paxosnl_status attach(void)
 	service.hash = position.hash;
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
 	status = paxosnl_log_serve(server.log, &service, NULL) ? :
+		 paxosnl_log_set_progress(server.log, load_is_near) ? :
 		 paxosnl_log_set_lineage(server.log, position.lineage) ? :
 		 paxosnl_log_durable(server.log, files_position().instance) ? :
 		 paxosnl_log_recovery(server.log, &recovery);
@@ -302,7 +311,7 @@ void group_step(void)
 	uint64_t silence;
 	bool confirmed;
 
-	if (!server.log)
+	if (!server.log || server.loading)
 		return;
 	if (files_are_packing() && server.serving && !compaction_is_due(server.store))
 		commit();
@@ -353,6 +362,8 @@ static void report_alarm(void)
 
 void group_tick(void)
 {
+	if (server.loading)
+		return;
 	if (!server.log && server.now >= reopen_at)
 		group_open();
 	if (!server.log)
@@ -376,6 +387,8 @@ const char *group_trouble(void)
 {
 	const char *stalled = server.log ? paxosnl_log_stalled(server.log) : server.complaint;
 
+	if (server.loading)
+		return "the server is loading its store";
 	if (stalled)
 		return stalled;
 	if (server.paused)

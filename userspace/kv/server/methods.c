@@ -286,7 +286,9 @@ void method_begin(struct call *call)
 	call->gives = m->gives;
 	call->is_stream = m->is_stream;
 	call->takes_one = m->takes_one;
-	if (m->is_stream)
+	if (m->serve == status_serve || after(m->grpc, HEALTH))
+		call->lane = LANE_PROBE;
+	else if (m->is_stream)
 		call->lane = m->entry ? LANE_RENEWAL : LANE_WATCH;
 	else
 		call->lane = m->entry ? LANE_WRITE : LANE_READ;

@@ -47,10 +47,11 @@ void reads_charge(const struct answer *a)
 void read_add(struct call *call, struct arena *arena, const void *request, bool linearizable,
 	      read_cb serve, read_cb expired)
 {
+	const bool is_probe = call->lane == LANE_PROBE;
 	struct read *r;
 
 	/* The requests of a stream keep their order. */
-	if (!linearizable && server.serving && !call->holds && spent < TURN_VISITS)
+	if (!linearizable && server.serving && !call->holds && (spent < TURN_VISITS || is_probe))
 		return serve(call, request);
 	if (linearizable) {
 		reads_want_barrier();
@@ -67,7 +68,10 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 		r->deadline -= MIN(clock_now() - call->ticket.since, reads_silence());
 	*arena = (struct arena){ NULL };
 	call_hold(call);
-	TAILQ_INSERT_TAIL(&reads, r, link);
+	if (is_probe)
+		TAILQ_INSERT_HEAD(&reads, r, link);
+	else
+		TAILQ_INSERT_TAIL(&reads, r, link);
 }
 
 static void read_end(struct read *r, read_cb cb)

@@ -19,9 +19,18 @@ static void begin(struct call *call)
 
 static const struct call_server handlers = { begin, method_take, job_resume, job_end };
 
+/* The turn that reads a store calls this again and again, so that probes get their answers. */
+static void meanwhile(void)
+{
+	server.loading = true;
+	server_turn(0);
+	server.loading = false;
+}
+
 void server_start(const struct server_options *options)
 {
 	server = (struct server){ .options = *options, .now = clock_now() };
+	server.meanwhile = meanwhile;
 	call_server = &handlers;
 	next_tick = 0;
 }
@@ -63,8 +72,8 @@ static bool can_serve(void)
 
 	if (!server.paused)
 		unpaused_at = server.now;
-	return !draining && server.serving && !paxosnl_log_stalled(server.log) &&
-	       server.now - unpaused_at < SECOND;
+	return !draining && !server.loading && server.serving &&
+	       !paxosnl_log_stalled(server.log) && server.now - unpaused_at < SECOND;
 }
 
 void server_turn(int timeout)

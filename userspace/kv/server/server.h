@@ -17,6 +17,7 @@
 #define TOPIC		"kv"
 #define PLAIN_TEXT	"text/plain; charset=utf-8"
 #define TICK		(SECOND / 4)
+#define LOAD_TURN	(SECOND / 100)	/* between two turns while a store is read */
 #define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
 #define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
 
@@ -47,8 +48,10 @@ struct server {
 	bool caught_up;			/* a barrier has shown that the store is of this log */
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
+	bool loading;			/* this turn is one of @meanwhile */
 	bool has_work;			/* a command or a barrier may be due */
 	struct server_counts counts;
+	void (*meanwhile)(void);	/* a turn without the group, while a store is read */
 	char complaint[512];		/* the last one about the group */
 };
 

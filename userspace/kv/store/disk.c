@@ -463,6 +463,8 @@ static __noreturn void check_file(const char *path)
 	signal(SIGVTALRM, SIG_DFL);
 	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ .it_value.tv_sec = CHECK_SECONDS }, NULL);
 	c.disk = open_as(path, TO_CHECK, &at);
+	/* The file is mapped. The server's connections and its lock must not last for the check. */
+	close_range(STDERR_FILENO + 1, ~0U, 0);
 	if (!disk_walk(c.disk, label_of(LABEL_ALARM, 0, 0), check_record, &c) ||
 	    c.total != c.disk->total || (c.total && !at.instance))
 		give_up(c.disk, "records are missing or out of place");

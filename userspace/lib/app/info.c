@@ -118,3 +118,11 @@ enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t li
 	log->reader->lineage.given = lineage;
 	return PAXOSNL_OK;
 }
+
+enum paxosnl_status paxosnl_log_set_progress(struct paxosnl_log *log, paxosnl_progress_cb progress)
+{
+	if (!log->reader)
+		return log_fail(log, EINVAL, "the handle has no application");
+	log->reader->progress = progress;
+	return PAXOSNL_OK;
+}

@@ -282,6 +282,8 @@ static int reader_load_state(struct reader *r, struct snapshot *s)
 	struct snapshot copy = *s;
 
 	if (!rc && (r->service.load || s->remote)) {
+		s->progress = r->progress;
+		s->data = r->data;
 		rc = spool_copy(r->st.dir, s, &copy);
 		if (rc && !s->error)
 			return spool_error(r->st.nl, rc);

@@ -81,6 +81,7 @@ struct lineage {
  * @flushed: the durable position of @service
  * @lineage: identifies the log for @service
  * @paused: the application gets no entries and no snapshot
+ * @progress: see paxosnl_log_set_progress()
  * @save_at: the reader begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
@@ -113,6 +114,7 @@ struct reader {
 	struct flushed flushed;
 	struct lineage lineage;
 	bool paused;
+	paxosnl_progress_cb progress;
 	uint64_t save_at;
 	uint64_t target;
 	bool begun;

@@ -612,6 +612,8 @@ int snapshot_copy(struct snapshot *s, int to)
 		if (!rc && to >= 0)
 			rc = snapshot_write_at(to, bytes, snapshot_block_length(s, i),
 					       i * SNAPSHOT_BLOCK);
+		if (s->progress)
+			s->progress(s->data);
 	}
 	free(bytes);
 	return rc || to < 0 ? rc : snapshot_write_at(to, s->index, s->index_length, s->body);

@@ -70,6 +70,8 @@ struct snapshot_trailer {
  * @blocks: number of blocks of the body
  * @error: negative errno from reading or writing a block, 0 = none; -EBADMSG means damage
  * @version: version of the file's format, if snapshot_open() has returned -EPROTONOSUPPORT
+ * @progress: snapshot_copy() calls it with @data after each block, NULL = none
+ * @data: see @progress
  */
 struct snapshot {
 	int fd;
@@ -89,6 +91,8 @@ struct snapshot {
 	uint64_t blocks;
 	int error;
 	unsigned int version;
+	paxosnl_progress_cb progress;
+	void *data;
 };
 
 /* The end of an error text. Its arguments are &snapshot.version and SNAPSHOT_VERSION. */

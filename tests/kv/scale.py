@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: GPL-2.0
+"""A benchmark of stores as large as etcd's. It needs 30 GB of disk."""
+
+import contextlib
+import os
+import subprocess
+import tempfile
+import time
+
+import ktap
+from large import MIB, Start, Writers, fill, lose_store, read_back
+from rpc import Rpc
+from servers import Etcd, Group, cpu_ms, etcdctl_line, ports
+
+LARGE = 1536 * MIB
+LONG = 1800
+
+
+def check_heap(start, count):
+    assert start.heap <= 250 * count + 256 * MIB, start.heap
+
+
+def save_snapshot(url):
+    with tempfile.TemporaryDirectory() as home:
+        subprocess.run(etcdctl_line(url, f"--command-timeout={LONG}s", "snapshot", "save",
+                                    f"{home}/file"), check=True, capture_output=True)
+        return os.path.getsize(f"{home}/file")
+
+
+def rebuild(size):
+    """Return the CPU time of the three servers and the heap of the new one, for each byte."""
+    with Group(log_size="64M") as group:
+        group[1].tool("--set", "quota=2G")
+        count = fill(group[1], size)
+        with Writers(group[1].rpc, group[2].rpc):
+            lose_store(group, 3)
+            before = cpu_ms(group[1]) + cpu_ms(group[2])
+            start = Start(group[3], LONG)
+            used = sum(map(cpu_ms, group.servers)) - before
+            ktap.note(f"{size // MIB} MiB: rebuilt in {start.seconds:.1f} s, with {used:.0f} ms of "
+                      f"CPU, a heap of {start.heap // MIB} MiB, probes in {start.silence:.2f} s")
+            assert save_snapshot(group[1].url) > size
+            for node in 1, 2, 3:
+                assert b"log-size" not in group.ctl(node, "group", "health", "demo").stdout
+        assert group[3].said().count("loaded the snapshot") == 1
+        check_heap(start, count)
+        read_back(group[3], count)
+        return used / size, start.heap / size
+
+
+def rebuild_under_writes_grows_linearly():
+    for small, large in zip(rebuild(200 * MIB), rebuild(LARGE)):
+        assert large <= 1.5 * small
+
+
+def etcd_does_the_same():
+    """A new member gets a snapshot only if the leader has dropped the first entries."""
+    def join(name):
+        peer = f"http://127.0.0.1:{next(ports)}"
+        # etcd takes a member only after five seconds with all others.
+        ktap.wait_for(lambda: not subprocess.run(etcdctl_line(
+            first.url, "member", "add", name, "--peer-urls", peer), capture_output=True).returncode)
+        peers.append(f"{name}={peer}")
+        member = Etcd(None, *options, "--name", name, "--listen-peer-urls", peer,
+                      "--initial-advertise-peer-urls", peer, "--initial-cluster", ",".join(peers),
+                      "--initial-cluster-state", "existing")
+        stack.push(member)
+        ktap.wait_for(member.is_ready, LONG)
+        return member
+
+    options = "--unsafe-no-fsync=false", f"--quota-backend-bytes={4 << 30}", "--snapshot-count=1000"
+    with contextlib.ExitStack() as stack:
+        first = stack.enter_context(Etcd(None, *options))
+        client, peers = Rpc(first.url), [f"default={first.peer}"]
+        fill(client, LARGE)
+        for _ in range(6000):
+            client.call("DeleteRange", key=b"absent")
+        with Writers(client, Rpc(join("second").url)):
+            began = time.monotonic()
+            join("third")
+            ktap.note(f"{LARGE // MIB} MiB: rebuilt in {time.monotonic() - began:.1f} s")
+            assert save_snapshot(first.url) > LARGE
+
+
+def full_store_is_read_back_after_a_restart():
+    with Group(1, log_size="128M") as group:
+        server = group[1]
+        server.tool("--set", "quota=8G")
+        # The quota also counts the keys and 64 bytes for each.
+        count = fill(server, 8140 * MIB)
+        used = int(server.tool("--show").split()[5])
+        assert used > 8180 * MIB
+        server.stop()
+        start = Start(server, LONG)
+        ktap.note(f"{used // MIB} MiB in a file of {server.file.stat().st_size // MIB} MiB: "
+                  f"started in {start.seconds:.1f} s, with a heap of {start.heap // MIB} MiB, "
+                  f"probes in {start.silence:.2f} s")
+        assert start.loading and "rebuilding" not in server.said()
+        check_heap(start, count)
+        read_back(server, count)
+
+
+ktap.run([rebuild_under_writes_grows_linearly, etcd_does_the_same,
+          full_store_is_read_back_after_a_restart])

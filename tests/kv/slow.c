@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * For LD_PRELOAD. The server saves and loads a snapshot at $RATE bytes a second, and its library
+ * verifies one at four times that rate.
+ */
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define RECORD_MIN	4096
+#define BLOCK		(256 * 1024)
+
+static void take_time(size_t bytes)
+{
+	usleep((useconds_t)(bytes * 1000000ULL / strtoul(getenv("RATE"), NULL, 10)));
+}
+
+size_t fwrite(const void *bytes, size_t size, size_t count, FILE *file)
+{
+	__typeof__(fwrite) *real = dlsym(RTLD_NEXT, __func__);
+
+	if (count >= RECORD_MIN)
+		take_time(count);
+	return real(bytes, size, count, file);
+}
+
+size_t fread(void *bytes, size_t size, size_t count, FILE *file)
+{
+	__typeof__(fread) *real = dlsym(RTLD_NEXT, __func__);
+
+	if (count >= RECORD_MIN)
+		take_time(count);
+	return real(bytes, size, count, file);
+}
+
+ssize_t pwrite64(int fd, const void *bytes, size_t length, off64_t at)
+{
+	__typeof__(pwrite64) *real = dlsym(RTLD_NEXT, __func__);
+
+	if (length == BLOCK && gettid() == getpid())
+		take_time(length / 4);
+	return real(fd, bytes, length, at);
+}
+
+ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at)
+{
+	return pwrite64(fd, bytes, length, at);
+}
