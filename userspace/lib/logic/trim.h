@@ -17,14 +17,22 @@ struct trim_view {
 	uint64_t trim;
 	uint64_t prefix;
 	bool crowded;
+	bool filling;		/* without a trim, the log would soon be full */
 	enum trim_file file;
 	uint64_t instance;	/* of that file, 0 = none */
 	enum trim_mark mark;
 	bool damaged;		/* no file has replaced a damaged snapshot */
 	bool retired;		/* an application was retired before the first trim */
 	uint64_t saved;		/* beside a position: a saved state that is not trimmed, 0 = none */
-	bool needed;		/* a member or a backup needs that state */
-	uint64_t frozen;	/* beside a position: the state that is being saved, 0 = none */
+	bool running;		/* an application with durable positions runs with a checked store */
+	uint64_t kept;		/* a state that is being saved, sent or loaded, 0 = none */
+	bool needed;		/* a node waits for that state, and not only a backup */
+};
+
+/* A membership, with this node if it votes. */
+struct trim_voters {
+	uint64_t nodes;		/* 0 = there is no such membership */
+	uint32_t quorum_2;
 };
 
 struct trim_members {
@@ -32,36 +40,36 @@ struct trim_members {
 	uint64_t usable;	/* they are up, and are not about to delete their files */
 	uint64_t asked;
 	uint64_t answered;
-	uint64_t busy;		/* their applications save or load */
 	uint64_t running;	/* their states come from applications of their own */
-	uint64_t prefix[PAXOS_NODE_MAX];
 	uint64_t state[PAXOS_NODE_MAX];	/* 0 = none */
+	/* The fields below include this node. */
+	struct trim_voters present;
+	struct trim_voters pending;
+	uint64_t live;		/* see &trim_view.running */
+	uint64_t copy[PAXOS_NODE_MAX];	/* see trim_copy(), 0 = none */
 };
 
 struct trim_wish {
 	uint64_t to;		/* the last instance that the policy or the operator lets go */
-	bool by_hand;		/* an operator waits for no member and no backup */
+	bool by_hand;		/* an operator waits for no member, and passes no application */
 	bool unanswered;	/* a voter has not said whether it has an application */
-	uint64_t spared;	/* ms for which the trim has waited for a busy member */
-	uint32_t first;		/* the member to ask first, 0 = any */
+	uint64_t first;		/* the members to ask first, 0 = any */
 };
-
-#define TRIM_SPARE_MS	60000
 
 enum trim_action {
 	TRIM_WAIT,
 	TRIM_ASK,		/* ask the members, and plan again */
-	TRIM_DEMAND,		/* let this node's application save */
 	TRIM_RENEW,		/* get a newer state, from anywhere */
 	TRIM_BY_SNAPSHOT,
 	TRIM_BY_POSITION,	/* after saving the sessions of the limit beside the position */
 	TRIM_BY_SESSIONS,	/* after saving a snapshot without a state at the limit */
+	TRIM_BY_COPIES,		/* past the application, after flushing the sessions and the mark */
 };
 
 /* Why the trim goes no further. */
 enum trim_reason {
 	WHY_WISH, WHY_UNDECIDED, WHY_UNANSWERED, WHY_UNREADABLE, WHY_LOST_STATE, WHY_OLD_STATE,
-	WHY_OLD_POSITION, WHY_SAVING, WHY_BUSY_MEMBER, WHY_NEEDED,
+	WHY_OLD_POSITION, WHY_KEPT, WHY_ROOM, WHY_COPIES,
 	/* With the reasons below, the trim waits for the state of a second host. */
 	WHY_ALONE, WHY_SECOND_SILENT, WHY_SECOND_BEHIND,
 };
@@ -71,7 +79,10 @@ struct trim_plan {
 	enum trim_action action;
 	enum trim_reason reason;
 	uint32_t node;		/* the member that the reason names, 0 = none */
-	uint32_t second;	/* the member with the newest state, 0 = none was needed or found */
+	uint64_t helped;	/* the members whose answers have let the trim go on */
+	uint32_t copies;	/* the voters with a copy beyond the trim point */
+	uint32_t enough;	/* how many must have one, 0 = they were not counted */
+	bool passes;		/* enough copies stand in for the state of this node */
 	uint64_t ask;		/* the members for TRIM_ASK */
 };
 
@@ -86,6 +97,11 @@ static inline uint32_t nodes_first(uint64_t set)
 	return (uint32_t)__builtin_ffsll((long long)set);
 }
 
+static inline uint32_t nodes_count(uint64_t set)
+{
+	return (uint32_t)__builtin_popcountll(set);
+}
+
 #define for_each_index(i, set) \
 	for (uint64_t rest = (set); rest && ((i) = nodes_first(rest) - 1, true); rest &= rest - 1)
 
@@ -94,6 +110,13 @@ bool trim_needs_state(const struct trim_view *v);
 bool trim_lacks_state(const struct trim_view *v);
 bool trim_has_application(const struct trim_view *v);
 uint64_t trim_covered(const struct trim_view *v);
+bool trim_awaits_state(const struct trim_view *v);
+bool trim_is_passed(const struct trim_view *v);
+uint64_t trim_copy(const struct trim_view *v, uint64_t position, uint64_t verified);
+uint32_t trim_enough(const struct trim_voters *voters);
+uint64_t trim_holders(const struct trim_members *m, uint64_t least);
+uint64_t trim_reach(const struct trim_members *m);
+bool trim_may_rest(const struct trim_members *m);
 struct trim_plan trim_plan(const struct trim_view *v, const struct trim_members *m,
 			   const struct trim_wish *wish);
 

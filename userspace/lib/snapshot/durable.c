@@ -241,7 +241,8 @@ int store_withdraw_durable(struct store *st, uint64_t instance, const struct lab
 	return durable_change(st, instance, label, true);
 }
 
-static bool durable_has_sessions(struct store *st, uint64_t trim)
+/* Is the file "sessions" intact, and does it replace the log up to @trim? */
+bool store_has_sessions(struct store *st, uint64_t trim)
 {
 	struct snapshot s;
 	const bool has = !store_find_sessions(st, &s) && s.instance >= trim &&
@@ -252,18 +253,18 @@ static bool durable_has_sessions(struct store *st, uint64_t trim)
 }
 
 /*
- * Make sure that the file "sessions" replaces the log up to @trim, which @durable covers. Readers
- * look only there, and "durable" goes when the service loses its state. The caller flushes.
+ * Make sure that the file "sessions" replaces the log up to @trim. Readers look only there, and
+ * "durable" goes when the application loses its state. The caller flushes.
  */
 int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim)
 {
 	struct paxosnl_sessions *t = NULL;
 	int rc;
 
-	if (!trim || durable_has_sessions(st, trim))
+	if (!trim || store_has_sessions(st, trim))
 		return 0;
 	rc = reader_sessions(st, trim, &t);
-	if (rc == -ENODATA && !snapshot_read_sessions(durable, t))
+	if (rc == -ENODATA && durable->instance >= trim && !snapshot_read_sessions(durable, t))
 		rc = 0;
 	rc = rc ? : store_save_sessions(st, t);
 	paxosnl_sessions_close(t);

@@ -206,6 +206,7 @@ int store_find_newest(struct store *st, struct snapshot *s);
 uint64_t store_saved(struct store *st);
 int store_note_durable(struct store *st, uint64_t instance, const struct label *label);
 int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label);
+bool store_has_sessions(struct store *st, uint64_t trim);
 int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim);
 
 /* activity.c: what that service is doing */
@@ -253,6 +254,7 @@ void store_note_answers(const struct store *st, const struct answers *a);
 bool store_needs_answers(const struct store *st);
 void store_ask_save(const struct store *st);
 bool store_save_is_asked(const struct store *st);
+bool store_state_is_wanted(const struct store *st);
 bool store_save_is_overdue(struct store *st);
 void store_note_need(const struct store *st);
 void store_end_need(const struct store *st);
@@ -260,6 +262,7 @@ bool store_is_needed(const struct store *st);
 bool store_is_busy(struct store *st);
 void store_note_application(const struct store *st);
 int store_require_application(struct store *st);
+int store_flush_mark(struct store *st);
 int store_forget_application(const struct store *st);
 uint64_t store_retired(const struct store *st);
 int store_note_retired(const struct store *st, uint64_t below);

@@ -12,6 +12,8 @@
 int store_view(struct store *st, struct trim_view *v, struct snapshot *s)
 {
 	const struct paxosnl_group *g = &st->group;
+	/* An application withdraws a position that it has lost before it counts as running. */
+	const bool running = store_is_running(st);
 	struct snapshot newest;
 	const int found = store_find_newest(st, &newest), mark = store_read_mark(st);
 	const int rc = found && found != -ENODATA ? found : mark < 0 ? mark : 0;
@@ -20,6 +22,7 @@ int store_view(struct store *st, struct trim_view *v, struct snapshot *s)
 	*v = (struct trim_view){
 		.policy = g->trim_policy, .trim = g->trim, .prefix = g->prefix,
 		.crowded = g->log_used > trim_crowded(g->log_size), .instance = newest.instance,
+		.filling = g->log_used > g->log_size / 4 * 3, .running = running,
 		.mark = mark < 0 ? MARK_UNREADABLE : mark ? MARK_PRESENT : MARK_ABSENT,
 	};
 	if (found)
@@ -31,10 +34,9 @@ int store_view(struct store *st, struct trim_view *v, struct snapshot *s)
 	v->damaged = found && !access(store_path(st, "damaged", path), F_OK) && store_is_empty(st);
 	v->retired = !g->trim && store_retired(st);
 	/* In this order, a save that ends meanwhile shows in one of the two. */
-	v->frozen = newest.durable ? store_saving_from(st) : 0;
+	v->kept = mark > 0 ? store_kept(st, &v->needed) : 0;
 	if (!rc && newest.durable && !store_is_below(st, g->trim))
 		v->saved = store_saved(st);
-	v->needed = v->saved && store_is_needed(st);
 	if (s)
 		*s = newest;
 	else

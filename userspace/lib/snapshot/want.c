@@ -108,6 +108,14 @@ bool store_save_is_asked(const struct store *st)
 	return !access(store_path(st, "wanted", path), F_OK);
 }
 
+/* Is somebody still asking for a state? */
+bool store_state_is_wanted(const struct store *st)
+{
+	struct wanted w;
+
+	return want_is_recent(st, &w);
+}
+
 /* Does a member keep asking for a snapshot that no application saves? */
 bool store_save_is_overdue(struct store *st)
 {
@@ -200,6 +208,19 @@ int store_require_application(struct store *st)
 		store_announce_application(st);
 	return want_has_application(st) ? 0 :
 	       nl_errorf(st->nl, -EIO, "cannot write %s/application", st->dir);
+}
+
+/* Before the mark becomes all that shows the application. The caller flushes the directory. */
+int store_flush_mark(struct store *st)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "application", path),
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const int rc = fd < 0 || fsync(fd) ? -errno : want_has_application(st) ? 0 : -EIO;
+
+	if (fd >= 0)
+		close(fd);
+	return rc ? store_error(st, rc, "flush", "application") : 0;
 }
 
 /* Returns 0 or a negative errno, without a text. */

@@ -251,14 +251,13 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	node = host_node(&s, &address);
 	if (!node)
 		warn_unknown(&s, &address);
-	if (node && !force && (node != s.spec.group.node || voters_include(ctl, name, node)))
-		rc = copies_allow_removal(ctl, name, node);
-	if (rc)
-		return rc;
 	if (node && voters_include(ctl, name, node)) {
 		note(ctl, "waiting for the voters to remove node %u", node);
-		rc = voters_change(ctl, name, node, 0, timeout);
+		rc = voters_remove(ctl, name, node, timeout, force);
 	} else if (node && node != s.spec.group.node) {
+		rc = force ? EXIT_DONE : copies_allow_removal(ctl, name, node);
+		if (rc)
+			return rc;
 		note(ctl, "node %u is no voter: repeat this on each host whose \"member show\" lists it",
 		     node);
 		rc = member_remove(ctl, name, node, timeout);

@@ -153,11 +153,15 @@ int cluster_finish_leave(struct ctl *ctl, const char *name)
 static int check_spare(struct ctl *ctl, const char *name)
 {
 	struct stored s;
+	int rc;
 
 	if (stored_read_keyless(name, &s))
 		return fail("it is not known whether group \"%s\" needs this host: correct the file, or add \"force\" to destroy its journal",
 			    name);
-	return await_spare(ctl, &s) ? : copies_allow_deletion(ctl, name, true);
+	rc = await_spare(ctl, &s) ? : copies_allow_deletion(ctl, name, true);
+	if (rc || !copies_matter(ctl, name))
+		return rc;
+	return copies_replenish(ctl, name, 0, false, CLUSTER_TIMEOUT, true);
 }
 
 /*

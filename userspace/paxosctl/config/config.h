@@ -85,6 +85,7 @@ bool voters_include(struct ctl *ctl, const char *name, uint32_t node);
 int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
 int voters_record_move(struct ctl *ctl, const char *group, uint32_t timeout);
 int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout);
+int voters_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout, bool forced);
 int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t role,
 		  uint32_t timeout);
 

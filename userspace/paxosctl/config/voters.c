@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "config.h"
+#include "trim/trim.h"
 #include "util/progress.h"
 
 #define RETRY	100	/* milliseconds until a refused change is tried again */
@@ -23,6 +24,10 @@
  * @introduces: the change only announces @node to the members as a learner. The change is skipped
  *	if @node is a voter already.
  * @moves: the change records the new address of this node, which is @node
+ * @guards: the change is a removal, which is refused if it would take the last copy of something
+ * @forced: the change does not wait for copies
+ * @timeout: longest time in ms for the change, and likewise for the copies
+ * @checked: 1 + the membership for which the copies were checked, 0 = none
  * @end: time to give up, see now_ms()
  * @base: instance at which the old membership (the one before this change) was decided
  * @last: last instance for which the old membership is in force
@@ -40,6 +45,10 @@ struct change {
 	uint32_t role;
 	bool introduces;
 	bool moves;
+	bool guards;
+	bool forced;
+	uint32_t timeout;
+	uint64_t checked;
 	uint64_t end;
 	uint64_t base;
 	uint64_t last;
@@ -180,6 +189,45 @@ static int change_unknown(const struct change *c)
 	return EXIT_UNKNOWN;
 }
 
+/*
+ * Get the group, with a membership for which enough copies remain. Two removals could each count
+ * the other's copy. The kernel lets only one of them take effect, and the other one checks again.
+ */
+static int change_prepare(struct change *c, struct paxosnl_group *group)
+{
+	const bool votes = c->role == PAXOS_ROLE_VOTER;
+	uint64_t began;
+	int rc = EXIT_DONE;
+	bool matter;
+
+	while (!rc) {
+		if (paxosnl_group_get(c->ctl->nl, c->group, group))
+			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
+		if (!c->timeout || c->forced)
+			break;
+		if (group->next_membership && now_ms() < c->end) {
+			c->waited = true;
+			paxosnl_event_read(c->events, RETRY / 10, change_decided, c);
+			continue;
+		}
+		if (c->checked == group->membership + 1 ||
+		    voters_include(c->ctl, c->group, c->node) == votes)
+			break;
+		began = now_ms();
+		matter = copies_matter(c->ctl, c->group);
+		if (!matter && !c->guards)
+			break;
+		c->checked = group->membership + 1;
+		if (c->guards)
+			rc = copies_allow_removal(c->ctl, c->group, c->node);
+		if (!rc && matter)
+			rc = copies_replenish(c->ctl, c->group, c->node, votes, c->timeout,
+					      c->guards);
+		c->end += now_ms() - began;
+	}
+	return rc;
+}
+
 static int change_run(struct change *c)
 {
 	enum change_state state = CHANGE_VOID;
@@ -191,8 +239,9 @@ static int change_run(struct change *c)
 	while (state == CHANGE_VOID) {
 		if (c->introduces && voters_include(c->ctl, c->group, c->node))
 			return EXIT_DONE;
-		if (paxosnl_group_get(c->ctl->nl, c->group, &group))
-			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
+		error = change_prepare(c, &group);
+		if (error)
+			return error;
 		if (!c->node && !c->moves && !group.has_identity) {
 			fail("group \"%s\" has not started at this node: before \"group init\", only \"group add\" sets the option fast",
 			     c->group);
@@ -285,7 +334,19 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 		  uint32_t timeout)
 {
 	struct change c = {
-		.ctl = ctl, .group = group, .node = node, .role = role, .end = now_ms() + timeout,
+		.ctl = ctl, .group = group, .node = node, .role = role, .timeout = timeout ? : 1,
+		.end = now_ms() + timeout,
+	};
+
+	return change_open_and_run(&c);
+}
+
+/* Like voters_change() for a removal, but refuse it if copies would lack, unless it is @forced. */
+int voters_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout, bool forced)
+{
+	struct change c = {
+		.ctl = ctl, .group = group, .node = node, .guards = true, .forced = forced,
+		.timeout = timeout, .end = now_ms() + timeout,
 	};
 
 	return change_open_and_run(&c);

@@ -289,9 +289,10 @@ static const struct command commands[] = {
 	  "       The exit status is 0 if each group has a leader, all voters vote, and no other\n"
 	  "       fault is found." },
 	{ "recover", group_recover,
-	  "recover NAME [ jump N ]\n"
+	  "recover NAME [ jump N ] [ force ]\n"
 	  "       Make a new group out of the log of this node. Use this command only if a majority of\n"
-	  "       the voters has lost its state for good." },
+	  "       the voters has lost its state for good.\n"
+	  "       force: even if this node has trimmed past the state of its application." },
 	{ "sync", group_sync,
 	  "sync FILE [ keep ]\n"
 	  "       Add or change groups so that they match FILE. \"group show batch\" prints such a file.\n"

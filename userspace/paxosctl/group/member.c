@@ -183,6 +183,8 @@ static int member_del(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = member_named(ctl, argc, argv, &group, &node, &timeout, &force);
+	if (!rc && voters_include(ctl, group, node))
+		return voters_remove(ctl, group, node, timeout, force) ? : stored_note(ctl, group);
 	if (!rc && !force)
 		rc = copies_allow_removal(ctl, group, node);
 	return rc ? : member_remove(ctl, group, node, timeout) ? : stored_note(ctl, group);

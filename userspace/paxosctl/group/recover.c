@@ -67,8 +67,10 @@ static int recover_by_clock(struct paxosnl *nl, const char *name, uint64_t insta
 int group_recover(struct ctl *ctl, int argc, char **argv)
 {
 	uint64_t instance[2], jump = 0;
+	bool force = false;
 	struct arg args[] = {
 		{ "jump", ARG_U64, &jump, false, 1, JUMP_MAX },
+		{ "force", ARG_FLAG, &force },
 	};
 	struct print *p = &ctl->print;
 	struct paxosnl_group group;
@@ -76,10 +78,9 @@ int group_recover(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args)) ? :
-	     snapshot_catch_up(ctl, name);
+	     snapshot_catch_up(ctl, name) ? : copies_allow_recovery(ctl, name, force);
 	if (rc)
 		return rc;
-	copies_collect(ctl, name);
 	rc = jump ? recover_ask(ctl->nl, name, jump, instance) :
 		    recover_by_clock(ctl->nl, name, instance);
 	if (rc == -E2BIG) {

@@ -21,7 +21,7 @@ enum finding_kind {
 	IS_STATE_OVERTAKEN, IS_STATE_LOST, IS_STATE_ALONE, IS_BEGAN_LATE, IS_LATER_FORMAT,
 	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
 	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NOT_MOUNTED, IS_NO_MODULE, IS_OLD_SERVICE,
-	IS_FAILED, IS_SAVES_MUCH, IS_LOG_SHORT,
+	IS_NO_COPY, IS_FEW_COPIES, IS_FAILED, IS_SAVES_MUCH, IS_LOG_SHORT,
 	KINDS
 };
 
@@ -79,6 +79,8 @@ struct watch {
  * @closed: members that are up and take no TCP connection, bit N - 1 for node N
  * @drops: see &struct verdict
  * @dropped: likewise
+ * @copies: voters that have a copy of the application's state
+ * @enough: how many are enough, 0 = they were not counted
  * @count: number of findings
  * @finding: the findings
  */
@@ -97,6 +99,8 @@ struct health {
 	uint64_t closed;
 	uint64_t drops;
 	uint64_t dropped;
+	uint32_t copies;
+	uint32_t enough;
 	size_t count;
 	struct finding finding[FINDINGS_MAX];
 };

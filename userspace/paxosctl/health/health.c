@@ -156,6 +156,10 @@ static int health_print(const struct health *h)
 	if (p->json)
 		print_warnings(h);
 	print_array_end(p);
+	if (p->json && h->enough) {
+		print_number(p, "copies", NULL, h->copies);
+		print_number(p, "enough-copies", NULL, h->enough);
+	}
 	print_object_begin(p, "module");
 	versions_print(p, h->module);
 	print_object_end(p);

@@ -37,7 +37,7 @@ static bool waits_for_save(struct store *st)
 	struct trim_view v;
 
 	store_view(st, &v, NULL);
-	return trim_plan(&v, NULL, &(struct trim_wish){ UINT64_MAX }).action == TRIM_RENEW;
+	return trim_awaits_state(&v);
 }
 
 /* A busy log is nearly full most of the time, which is no fault while it is trimmed. */
@@ -99,6 +99,35 @@ static void check_room(struct health *h)
 		 (uint64_t)fs.f_bfree * fs.f_frsize < needed + WITHHELD)
 		found_fault(h, IS_NO_ROOM, 0, "the next trim needs %" PRIu64 " free bytes in %s",
 			    needed, h->st.dir);
+}
+
+/* Returns true if the node has trimmed past its application, and may stay without a state. */
+static bool check_copies(struct health *h, const struct trim_view *v)
+{
+	const bool passed = trim_is_passed(v);
+	struct trim_members m;
+	uint32_t voters;
+	bool rests;
+
+	if (v->policy != PAXOS_TRIM_AUTO || !v->trim ||
+	    !(passed || v->running || v->file == FILE_POSITION))
+		return false;
+	m = plan_count(&h->st, v, h->closed);
+	if (!m.live && v->file != FILE_POSITION)
+		return false;
+	voters = nodes_count(m.present.nodes);
+	h->copies = nodes_count(trim_holders(&m, 0) & m.present.nodes);
+	h->enough = trim_enough(&m.present);
+	rests = passed && trim_may_rest(&m) && !plan_needs_state(&h->st);
+	if (rests)
+		found_warning(h, IS_NO_COPY, 0,
+			      "the log is trimmed past the application, so the group cannot be recovered from this host alone; %u of %u voters have a copy of the state",
+			      h->copies, voters);
+	else if (h->copies < h->enough && voters > 2)
+		found_warning(h, IS_FEW_COPIES, 0,
+			      "only %u of %u voters can show a copy of the state, and with fewer than %u a slow application stops the writes",
+			      h->copies, voters, h->enough);
+	return rests;
 }
 
 /* Returns false unless the state of the application is lost. */
@@ -203,13 +232,16 @@ static void check_demand(struct health *h)
 void check_state(struct health *h)
 {
 	struct store *st = &h->st;
+	struct trim_view v;
 	uint32_t keeper;
 	size_t i;
 
 	for (i = 0; i < h->count; i++)
 		if (h->finding[i].kind == IS_TRIM_LATE)
 			explain_late_trim(h, &h->finding[i]);
-	if (!check_loss(h) && !st->group.needs_snapshot && snapshot_is_missing(h->ctl, h->name))
+	store_view(st, &v, NULL);
+	if (!check_copies(h, &v) && !check_loss(h) && !st->group.needs_snapshot &&
+	    snapshot_is_missing(h->ctl, h->name))
 		found_fault(h, IS_NO_SESSIONS, 0,
 			    "no snapshot has the state of the trimmed entries: save one on any node");
 	keeper = snapshot_kept_elsewhere(st);
@@ -218,7 +250,8 @@ void check_state(struct health *h)
 			      "only other hosts have the entries up to instance %" PRIu64
 			      ", such as node %u: back up there, and keep its disk", st->group.trim,
 			      keeper);
-	check_demand(h);
+	if (!trim_is_passed(&v))
+		check_demand(h);
 	check_saving(h);
 	check_rebuild(h);
 	check_failed(h, true);

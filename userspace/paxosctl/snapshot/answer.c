@@ -37,6 +37,16 @@ static int answer_search(struct transfer *t, struct store *st, uint64_t least)
 	return transfer_put(t, &answer, sizeof(answer));
 }
 
+static int answer_holdings(struct transfer *t, struct store *st, uint64_t how)
+{
+	struct holdings h;
+	const int rc = holdings_read(st, how, &h) ? : transfer_put_holdings(t, &h);
+
+	if (!rc && h.has_copy)
+		holdings_verify(st);
+	return rc;
+}
+
 static int answer_move(struct transfer *t, struct store *st)
 {
 	const uint64_t length = HAS_HOLDINGS;
@@ -92,14 +102,13 @@ static int answer_offer(struct transfer *t, struct store *st, const struct trans
 int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello)
 {
 	struct transfer_want want;
-	struct holdings h;
 	struct snapshot s;
 	int rc = transfer_accept(t, st, hello, &want);
 
 	if (rc)
 		return rc;
 	if (be64toh(want.state) == WANT_HOLDINGS)
-		return holdings_read(st, be64toh(want.least), &h) ? : transfer_put_holdings(t, &h);
+		return answer_holdings(t, st, be64toh(want.least));
 	if (be64toh(want.state) == WANT_MOVE)
 		return answer_move(t, st);
 	if (t->stranger)

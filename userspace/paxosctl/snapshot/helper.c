@@ -162,6 +162,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	ctl->nl->lock_patience = SAVE_PATIENCE;
 	ctl->print.oneline = true;
 	signal(SIGPIPE, SIG_IGN);
+	holdings_share();
 	listener = sodium_init() < 0 ? -EIO : tcp_listen(name, answer_member);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :

@@ -40,10 +40,15 @@
  * @rose_at: time when @highest last rose
  * @used: the group's log_used before the last sleep
  * @limit: highest instance that could be trimmed in the last round, according to the trim policy
- * @second: the member that last had the newest state, 0 = none
+ * @helped: the members whose answers last let a trim go on
  * @alone_since: since when the trim has waited for a second host's state, 0 = it does not
- * @spares_since: likewise, for a member whose service saves or loads
- * @second_at: earliest time of the next question about either
+ * @waits_since: since when it has waited for anything that depends on the members, 0 = it does not
+ * @survey_at: earliest time of the next question to them
+ * @was_filling: the log was filling at the last question
+ * @may_pass: at the last count, there were enough copies to trim past the application
+ * @carried: the position that the helper has last tried to carry in place of that
+ * @enough_at: when there last were enough copies, 0 = never
+ * @rests: the node has trimmed past its application, and needs no state
  * @trimmed_at: time of the last trim
  * @eighths: for "trim auto", the sizes of the entries
  * @search: for "trim auto", the members that need no question
@@ -79,10 +84,15 @@ struct helper {
 	uint64_t rose_at;
 	uint64_t used;
 	uint64_t limit;
-	uint32_t second;
+	uint64_t helped;
 	uint64_t alone_since;
-	uint64_t spares_since;
-	uint64_t second_at;
+	uint64_t waits_since;
+	uint64_t survey_at;
+	bool was_filling;
+	bool may_pass;
+	uint64_t carried;
+	uint64_t enough_at;
+	bool rests;
 	uint64_t trimmed_at;
 	struct eighths eighths;
 	struct search search;

@@ -11,6 +11,8 @@
 /* All times are in ms. */
 #define ASK_MIN		20	/* shortest time between two requests for a newer snapshot */
 #define ASK_OWN		3000	/* wait for this node's application before asking a member */
+#define COUNT_AGAIN	2000	/* between two counts of the copies, at a node without one */
+#define COUNT_LASTS	5000	/* for so long too few are borne, because a member may restart */
 
 /*
  * Is this node's application about to replace the snapshot @s? That is cheaper than a transfer,
@@ -20,7 +22,7 @@ static bool helper_expects_save(struct helper *h, const struct snapshot *s)
 {
 	int lock;
 
-	if ((s->durable || (s->has_state && s->instance != h->copied)) &&
+	if (!h->stateless && (s->durable || (s->has_state && s->instance != h->copied)) &&
 	    now_ms() - h->wants_since < ASK_OWN)
 		return true;
 	if (store_is_saving(&h->st))
@@ -81,6 +83,21 @@ void helper_renew(struct helper *h)
 	h->asks_at = now_ms() + MIN(ASK_MIN + (now - h->wants_since) / 2, ROUND);
 }
 
+/* May the node, which has trimmed past its application, stay without a state? P22 */
+static bool helper_may_rest(struct helper *h, const struct trim_view *v)
+{
+	struct trim_members m;
+
+	if (plan_needs_state(&h->st))
+		return false;
+	if (!h->enough_at || now_ms() - h->enough_at >= COUNT_AGAIN) {
+		m = plan_count(&h->st, v, 0);
+		if (trim_may_rest(&m))
+			h->enough_at = now_ms();
+	}
+	return h->enough_at && now_ms() - h->enough_at < COUNT_LASTS;
+}
+
 static bool helper_can_install(struct helper *h, uint64_t covered)
 {
 	return covered > h->st.group.prefix && covered >= helper_members(h).trim;
@@ -99,9 +116,11 @@ void helper_catch_up(struct helper *h)
 	struct snapshot s;
 	struct trim_view v;
 	const bool readable = !store_view(&h->st, &v, &s) || v.file != FILE_UNREADABLE;
-	const bool lacks = g->needs_snapshot || trim_covered(&v) < g->trim;
+	const bool passed = trim_is_passed(&v), rests = passed && helper_may_rest(h, &v);
+	const bool lacks = g->needs_snapshot || (!rests && trim_covered(&v) < g->trim);
 	char path[PATH_MAX];
 
+	h->rests = rests;
 	store_renew_application(&h->st);
 	if (trim_has_state(&v))
 		store_note_application(&h->st);
@@ -114,7 +133,7 @@ void helper_catch_up(struct helper *h)
 		store_keep_sessions(&h->st, &s, g->trim);
 	/* "trim auto" marks an application before it has a state. A whole log needs none. */
 	h->stateless = readable && (g->trim || g->trim_policy != PAXOS_TRIM_AUTO) &&
-		       trim_lacks_state(&v);
+		       (passed ? !rests : trim_lacks_state(&v));
 	if (!readable)
 		helper_complain(h, TROUBLE_FETCH, "read the snapshot");
 	else if (g->needs_snapshot && h->lacked && helper_can_install(h, trim_covered(&v)))

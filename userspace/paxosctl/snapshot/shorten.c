@@ -86,27 +86,42 @@ static uint64_t helper_unkept_bytes(struct helper *h, bool round)
 	return limit;
 }
 
-/* Note since when the trim has waited for a member, and back off. */
-static void helper_note_wait(struct helper *h, const struct trim_plan *plan)
+/* Note what the members have said. If the trim waits for them, back off. */
+static void helper_note_plan(struct helper *h, const struct trim_view *v,
+			     const struct trim_plan *plan)
 {
-	const bool spares = plan->action == TRIM_WAIT && plan->reason == WHY_BUSY_MEMBER;
 	const bool alone = plan->action == TRIM_RENEW && plan->reason >= WHY_ALONE;
+	const bool waits = alone || (plan->enough && plan->limit <= v->trim);
 	const uint64_t now = now_ms();
 
-	h->second = plan->second ? : h->second;
-	h->spares_since = spares ? h->spares_since ? : now : 0;
+	h->helped = plan->helped ? : h->helped;
 	h->alone_since = alone ? h->alone_since ? : now : 0;
-	if (spares)
-		h->second_at = now + MIN(LOOK_BUSY + (now - h->spares_since) / 4, LOOK_IDLE);
-	if (alone)
-		h->second_at = now + MIN(LOOK_BUSY + (now - h->alone_since) / 4, ROUND);
+	h->waits_since = waits ? h->waits_since ? : now : 0;
+	h->was_filling = v->filling;
+	h->survey_at = !waits ? 0 : plan->reason == WHY_ROOM ? now + ROUND :
+		       now + MIN(LOOK_BUSY + (now - h->waits_since) / 4, ROUND);
+	if (v->policy != PAXOS_TRIM_AUTO || (plan->enough && trim_awaits_state(v)))
+		h->may_pass = plan->passes;
+	if (plan->passes)
+		h->enough_at = now;
+}
+
+/* If the entries are of other topics, the application can keep its state. Try that first. */
+static bool helper_carries(struct helper *h, const struct trim_view *v)
+{
+	uint64_t instance = v->prefix;
+
+	if (v->file != FILE_POSITION || v->instance == h->carried)
+		return false;
+	h->carried = v->instance;
+	return carry_state(&h->st, &instance, false) > 0;
 }
 
 /*
  * Get the instance up to which to trim now, if the policy and the node's files allow @limit.
  *
- * "trim auto" trims only a crowded log. The other policies trim at most the oldest quarter of a
- * crowded log. If the log is not crowded, they trim an entry only if both of these conditions hold:
+ * The policies other than "trim auto" trim at most the oldest quarter of a crowded log. If the log
+ * is not crowded, they trim an entry only if both of these conditions hold:
  *
  * - The policy already allowed trimming the entry in the previous round. This gives slow readers
  *   time to read it.
@@ -120,7 +135,7 @@ static uint64_t helper_pace(struct helper *h, uint64_t limit, bool round)
 
 	if (round)
 		h->limit = limit;
-	if (limit <= h->st.group.trim || h->st.group.trim_policy == PAXOS_TRIM_AUTO)
+	if (limit <= h->st.group.trim)
 		return limit;
 	to = helper_is_crowded(h) ? helper_oldest(h) : helper_members(h).lowest;
 	return MIN(to, helper_is_crowded(h) ? limit : MIN(limit, before));
@@ -132,14 +147,12 @@ static void helper_follow_plan(struct helper *h, const struct trim_view *v, stru
 	const struct trim_plan plan = plan_make(&h->st, v, wish, 0);
 	int rc;
 
-	helper_note_wait(h, &plan);
+	helper_note_plan(h, v, &plan);
 	if (h->alone_since && now_ms() - h->alone_since >= ASK_QUIET) {
 		plan_explain(&h->st, v, s, &plan);
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
 	}
-	if (plan.action == TRIM_DEMAND && !store_is_saving(&h->st))
-		store_ask_save(&h->st);
-	if (plan.limit <= v->trim)
+	if ((plan.passes && helper_carries(h, v)) || plan.limit <= v->trim)
 		return;
 	rc = plan_prepare(&h->st, s, &plan) ? :
 	     paxosnl_group_trim(h->st.nl, h->st.name, plan.limit, false);
@@ -155,7 +168,7 @@ void helper_trim(struct helper *h, bool round)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	const bool crowded = helper_is_crowded(h), by_bytes = g->trim_policy == PAXOS_TRIM_AUTO;
-	struct trim_wish wish = { .unanswered = !h->answered, .first = h->second };
+	struct trim_wish wish = { .unanswered = !h->answered, .first = h->helped };
 	struct trim_view v;
 	struct snapshot s;
 
@@ -167,13 +180,14 @@ void helper_trim(struct helper *h, bool round)
 	if (application_follow(&h->st, &h->followed))
 		return helper_complain(h, TROUBLE_TRIM, "trim the log");
 	wish.to = by_bytes ? helper_unkept_bytes(h, round) : helper_unkept(h);
-	wish.spared = h->spares_since ? now_ms() - h->spares_since : 0;
 	if (store_view(&h->st, &v, &s))
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
 	else if (wish.to <= g->trim)
 		helper_mended(h, TROUBLE_TRIM);
-	wish.to = helper_pace(h, trim_plan(&v, NULL, &wish).limit, round);
-	if (wish.to <= g->trim || !s.durable || now_ms() >= h->second_at)
+	if (!by_bytes)
+		wish.to = helper_pace(h, trim_plan(&v, NULL, &wish).limit, round);
+	if (now_ms() >= h->survey_at || v.filling > h->was_filling ||
+	    trim_plan(&v, NULL, &wish).action != TRIM_ASK)
 		helper_follow_plan(h, &v, &s, &wish);
 	snapshot_close(&s);
 }

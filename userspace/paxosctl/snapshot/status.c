@@ -93,7 +93,8 @@ bool helper_is_crowded(const struct helper *h)
 /*
  * If an application makes the snapshots, the log can be trimmed only up to the latest snapshot.
  * Return true if the log is trimmed that far and is still crowded. A newer snapshot may never come,
- * because the application may have failed, or may not run on this node.
+ * because the application may have failed, or may not run on this node. With enough copies at
+ * the members, the node trims without one.
  */
 bool helper_is_stuck(struct helper *h)
 {
@@ -102,8 +103,7 @@ bool helper_is_stuck(struct helper *h)
 	if (h->st.group.trim_policy == PAXOS_TRIM_MANUAL || !helper_is_crowded(h))
 		return false;
 	store_view(&h->st, &v, NULL);
-	return h->alone_since ||
-	       trim_plan(&v, NULL, &(struct trim_wish){ UINT64_MAX }).action == TRIM_RENEW;
+	return h->alone_since || (trim_awaits_state(&v) && !h->may_pass);
 }
 
 /* Does the node still need a snapshot? The application may have saved one during the transfer. */
@@ -114,6 +114,6 @@ bool helper_still_needs(struct helper *h)
 	if (store_init(&h->st, h->st.nl, h->st.name))
 		return false;
 	store_view(&h->st, &v, NULL);
-	return h->st.group.needs_snapshot || trim_covered(&v) < v.trim || trim_lacks_state(&v) ||
-	       helper_is_stuck(h);
+	return h->st.group.needs_snapshot || helper_is_stuck(h) ||
+	       (!h->rests && (trim_covered(&v) < v.trim || trim_lacks_state(&v)));
 }

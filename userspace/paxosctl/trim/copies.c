@@ -276,9 +276,9 @@ int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node)
 
 /*
  * After a recovery the members belong to another group, and the operator deletes it. So take the
- * state now, and name what only they keep. The group is down, so nothing here may stop the command.
+ * state now, and name what only they keep.
  */
-void copies_collect(struct ctl *ctl, const char *name)
+static void copies_collect(struct ctl *ctl, const char *name)
 {
 	struct copies c = { .purpose = FOR_REMOVAL };
 	uint32_t keeper = 0, i;
@@ -286,8 +286,7 @@ void copies_collect(struct ctl *ctl, const char *name)
 	struct survey sv;
 	uint64_t up;
 
-	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || leader_of(ctl, name) ||
-	    survey_begin(&sv, &c.st))
+	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || survey_begin(&sv, &c.st))
 		return;
 	up = sv.up & ~sv.leaving;
 	if (!up || ask_proof(&c.st, NULL, &c.own) || c.own.state < c.st.group.trim)
@@ -307,4 +306,22 @@ void copies_collect(struct ctl *ctl, const char *name)
 	if (keeper)
 		fail("warning: this node lacks the oldest entries of node %u: run \"paxosctl backup save %s FILE stale\" there before you delete the old group",
 		     keeper, name);
+}
+
+/* The group is down, so only the certain loss of the application's state may stop the command. */
+int copies_allow_recovery(struct ctl *ctl, const char *name, bool force)
+{
+	struct trim_view v;
+	struct store st;
+
+	/* The kernel refuses. */
+	if (leader_of(ctl, name))
+		return EXIT_DONE;
+	copies_collect(ctl, name);
+	if (force || store_init(&st, ctl->nl, name) || store_view(&st, &v, NULL) ||
+	    !trim_is_passed(&v))
+		return EXIT_DONE;
+	fail("this node has trimmed the log of \"%s\" past the state of its application, and no member gives it a state: run the command on a host that has one, or start such a host and its application and repeat it here, or restore a backup; \"force\" goes on without the state",
+	     name);
+	return EXIT_REFUSED;
 }

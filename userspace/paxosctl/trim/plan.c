@@ -8,26 +8,35 @@
 #include "trim.h"
 
 #define UNDECIDED	"the last decided instance is lower: instance %" PRIu64
+#define TOO_FEW		", and %u voters have a later copy, where %u are needed"
 #define NO_SECOND	"no second host has a state beyond instance %" PRIu64
 
-static struct trim_members plan_members(const struct survey *sv)
+/* This node's snapshot is not verified here, because no trim past a state depends on that copy. */
+static struct trim_members plan_members(const struct survey *sv, const struct trim_view *v)
 {
-	struct trim_members m = {
-		sv->voters, sv->up & ~sv->leaving & ~sv->failed, sv->asked, sv->answered,
-	};
-	uint32_t i;
+	const uint64_t position = v->file == FILE_POSITION ? v->instance : 0;
 
-	for_each_index(i, m.usable)
-		m.prefix[i] = sv->member[i].prefix;
-	for_each_index(i, m.answered) {
-		const struct holdings *h = &sv->reply[i].has;
+	return survey_members(sv, trim_copy(v, position, v->file == FILE_STATE ? v->instance :
+										  v->saved),
+			      v->running);
+}
 
-		/* An application that is down may lack its files. */
-		m.state[i] = h->down ? 0 : h->state;
-		m.busy |= (uint64_t)h->busy << i;
-		m.running |= (uint64_t)(h->state && !h->copy) << i;
-	}
-	return m;
+/* Ask all members for their copies, except those in @closed. */
+struct trim_members plan_count(struct store *st, const struct trim_view *v, uint64_t closed)
+{
+	struct survey sv;
+
+	survey_begin(&sv, st);
+	sv.how = HOLDINGS_COPY;
+	survey_ask(&sv, sv.up & ~closed, false);
+	return plan_members(&sv, v);
+}
+
+/* Does a node that has trimmed past its application need a state, whatever the members have? */
+bool plan_needs_state(struct store *st)
+{
+	return st->group.needs_snapshot || store_state_is_wanted(st) ||
+	       !store_has_sessions(st, st->group.trim);
 }
 
 /* Like trim_plan(), but ask the members, except those in @closed. The action is never TRIM_ASK. */
@@ -42,15 +51,17 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 		return plan;
 	survey_begin(&sv, st);
 	sv.up &= ~closed;
+	if (trim_awaits_state(v) || v->kept)
+		sv.how = HOLDINGS_COPY;
 	while (plan.action == TRIM_ASK) {
 		survey_ask(&sv, plan.ask, false);
-		members = plan_members(&sv);
+		members = plan_members(&sv, v);
 		plan = trim_plan(v, &members, wish);
 	}
 	if (plan.reason < WHY_ALONE)
 		return plan;
 	survey_ask(&sv, sv.asked, true);
-	members = plan_members(&sv);
+	members = plan_members(&sv, v);
 	return trim_plan(v, &members, wish);
 }
 
@@ -90,14 +101,20 @@ const char *plan_explain(struct store *st, const struct trim_view *v, struct sna
 		say("the application \"%s\" has reported its state only up to instance %" PRIu64
 		    "; run \"paxosctl snapshot save %s\" first", service, plan->limit, st->name);
 		break;
-	case WHY_SAVING:
-		say("the application is still saving its state of instance %" PRIu64, limit);
+	case WHY_KEPT:
+		if (!v->needed)
+			say("the state of instance %" PRIu64 " is still being saved", limit);
+		else if (!plan->enough)
+			say("a node needs the entries after instance %" PRIu64, limit);
+		else
+			say("a node needs the entries after instance %" PRIu64 TOO_FEW, limit,
+			    plan->copies, plan->enough);
 		break;
-	case WHY_BUSY_MEMBER:
-		say("the application on node %u is saving or loading its state", plan->node);
+	case WHY_ROOM:
+		say("the log still has room for the entries that the application lacks");
 		break;
-	case WHY_NEEDED:
-		say("a member or a backup needs the entries after instance %" PRIu64, limit);
+	case WHY_COPIES:
+		say("enough copies of the state reach only up to instance %" PRIu64, limit);
 		break;
 	case WHY_ALONE:
 		say(NO_SECOND ": run the application on another host", limit);
@@ -119,6 +136,8 @@ int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *p
 {
 	const uint64_t to = plan->limit;
 
+	if (plan->action == TRIM_BY_COPIES)
+		return store_keep_sessions(st, s, to) ? : store_flush_mark(st) ? : store_flush(st);
 	if (plan->action == TRIM_BY_POSITION)
 		return store_keep_sessions(st, s, to) ? : store_flush(st);
 	/* Another program may replace the snapshot at @to before the trim. */

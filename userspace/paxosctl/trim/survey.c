@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Lists the members of a node, and asks their helpers what they have. */
+#include <endian.h>
 #include <errno.h>
 #include <string.h>
 
@@ -33,6 +34,7 @@ int survey_begin(struct survey *sv, struct store *st)
 	rc = paxosnl_member_dump(st->nl, st->name, survey_member_cb, sv);
 	if (rc)
 		*sv = (struct survey){ st, .voters = UINT64_MAX };
+	sv->how = HOLDINGS_QUICK;
 	return rc;
 }
 
@@ -42,11 +44,68 @@ void survey_ask(struct survey *sv, uint64_t whom, bool insists)
 	uint64_t old = 0;
 	uint32_t i;
 
-	ask_all(sv->st, sv->member, whom & ~sv->asked, WANT_HOLDINGS, HOLDINGS_QUICK, sv->reply);
+	ask_all(sv->st, sv->member, whom & ~sv->asked, WANT_HOLDINGS, sv->how, sv->reply);
 	for_each_index(i, whom)
 		old |= (uint64_t)(insists && sv->reply[i].error == -EOPNOTSUPP) << i;
 	ask_all(sv->st, sv->member, old, WANT_HOLDINGS, HOLDINGS_VERIFIED, sv->reply);
 	sv->asked |= whom;
 	for_each_index(i, whom)
 		sv->answered |= (uint64_t)!sv->reply[i].error << i;
+}
+
+/* Voters that cannot be read never have enough copies. */
+static struct trim_voters survey_pending(struct store *st)
+{
+	const struct paxos_base_change *change;
+	struct paxos_wire_change next;
+	struct paxos_base base;
+
+	if (!st->group.next_membership)
+		return (struct trim_voters){ 0 };
+	if (base_get(st->nl, st->name, st->group.prefix, &base))
+		return (struct trim_voters){ UINT64_MAX };
+	change = &base.change[PAXOS_BASE_PENDING];
+	if (!change->instance)
+		change = &base.change[PAXOS_BASE_IN_FORCE];
+	memcpy(&next, change->bytes, sizeof(next));
+	return (struct trim_voters){ be64toh(next.options.voters) ? : UINT64_MAX,
+				     next.options.quorum_2 };
+}
+
+/* Another host may have got the member's address, or the member another disk. */
+static bool survey_trusts(const struct survey *sv, uint32_t i)
+{
+	const struct holdings *h = &sv->reply[i].has;
+
+	return h->has_copy && sv->member[i].has_incarnation &&
+	       !memcmp(h->identity, sv->st->group.identity, sizeof(h->identity)) &&
+	       !memcmp(h->incarnation, sv->member[i].incarnation, sizeof(h->incarnation));
+}
+
+/* Put the answers into the form of the rule. @own and @live are this node's copy and activity. */
+struct trim_members survey_members(const struct survey *sv, uint64_t own, bool live)
+{
+	const struct paxosnl_group *g = &sv->st->group;
+	const uint32_t self = g->node - 1;
+	struct trim_members m = {
+		sv->voters, sv->up & ~sv->leaving & ~sv->failed, sv->asked, sv->answered,
+		.present = { sv->voters | (uint64_t)(g->role == PAXOS_ROLE_VOTER) << self,
+			     g->quorum_2 },
+		.pending = survey_pending(sv->st), .live = (uint64_t)live << self,
+	};
+	uint32_t i;
+
+	m.copy[self] = own;
+	for_each_index(i, m.answered) {
+		const struct holdings *h = &sv->reply[i].has;
+
+		/* An application that is down may lack its files. */
+		m.state[i] = h->down ? 0 : h->state;
+		m.running |= (uint64_t)(h->state && !h->copy) << i;
+		if (m.usable >> i & 1 && survey_trusts(sv, i)) {
+			m.copy[i] = h->counts;
+			m.live |= (uint64_t)h->live << i;
+		}
+	}
+	return m;
 }

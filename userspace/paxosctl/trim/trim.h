@@ -18,6 +18,7 @@ struct survey {
 	uint64_t leaving;
 	uint64_t failed;	/* their journals have failed, so they may be deleting files */
 	uint64_t hanging;	/* they cannot use their journals */
+	uint64_t how;		/* the question, HOLDINGS_QUICK at first */
 	uint64_t asked;
 	uint64_t answered;
 	struct paxosnl_member member[PAXOS_NODE_MAX];
@@ -26,11 +27,14 @@ struct survey {
 
 int survey_begin(struct survey *sv, struct store *st);
 void survey_ask(struct survey *sv, uint64_t whom, bool insists);
+struct trim_members survey_members(const struct survey *sv, uint64_t own, bool live);
 
 /* plan.c */
 
 struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 			   const struct trim_wish *wish, uint64_t closed);
+struct trim_members plan_count(struct store *st, const struct trim_view *v, uint64_t closed);
+bool plan_needs_state(struct store *st);
 const char *plan_explain(struct store *st, const struct trim_view *v, struct snapshot *s,
 			 const struct trim_plan *plan);
 int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan);
@@ -39,7 +43,9 @@ int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
 /* holdings.c */
 
+void holdings_share(void);
 int holdings_read(struct store *st, uint64_t how, struct holdings *h);
+void holdings_verify(struct store *st);
 
 /* application.c */
 
@@ -79,7 +85,13 @@ int start_find(struct start *start, struct store *st, uint64_t before, struct sn
 
 int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots);
 int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node);
-void copies_collect(struct ctl *ctl, const char *name);
+int copies_allow_recovery(struct ctl *ctl, const char *name, bool force);
+
+/* enough.c */
+
+bool copies_matter(struct ctl *ctl, const char *name);
+int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint32_t timeout,
+		     bool refuses);
 
 /* lost.c */
 

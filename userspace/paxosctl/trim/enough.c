@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Before the voters change, or a host deletes its files, the voters that have trimmed past their
+ * application get a state if too few copies would remain. The kernel gives votes by the log. P22
+ */
+#include <poll.h>
+
+#include "trim.h"
+
+#define AGAIN_MS	300	/* between two surveys */
+
+/**
+ * struct tally - the answers of one survey
+ * @passed: the future voters that have no state, and would fetch one
+ * @enough: the future voters have enough copies
+ * @durable: some node has an application with durable positions
+ * @source: some node can give a state
+ */
+struct tally {
+	uint64_t passed;
+	bool enough;
+	bool durable;
+	bool source;
+};
+
+/* Quorums follow the majority if both are equal to it. */
+static struct trim_voters voters_after(const struct paxosnl_group *g, struct trim_voters voters,
+				       uint32_t node, bool votes)
+{
+	const uint64_t bit = node ? 1ull << (node - 1) : 0;
+
+	if (g->quorum_1 == g->quorum_2 && g->quorum_2 == nodes_count(voters.nodes) / 2 + 1)
+		voters.quorum_2 = 0;
+	voters.nodes = votes ? voters.nodes | bit : voters.nodes & ~bit;
+	return voters;
+}
+
+static void tally_add(struct tally *t, const struct holdings *h, uint64_t voter)
+{
+	t->passed |= h->passed ? voter : 0;
+	t->durable |= h->live || h->durable;
+	t->source |= h->counts || (h->durable && !h->down);
+}
+
+/* The nodes in @fetch are told to get a state. */
+static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint64_t fetch)
+{
+	const uint32_t self = st->group.node - 1;
+	struct tally t = { .passed = 0 };
+	struct holdings own = { .trim = 0 };
+	struct trim_members m;
+	struct survey sv;
+	uint32_t i;
+
+	survey_begin(&sv, st);
+	sv.how = HOLDINGS_FETCH;
+	survey_ask(&sv, sv.up & fetch, false);
+	sv.how = HOLDINGS_COPY;
+	survey_ask(&sv, sv.up & ~sv.leaving, false);
+	holdings_read(st, fetch >> self & 1 ? HOLDINGS_FETCH : HOLDINGS_COPY, &own);
+	m = survey_members(&sv, own.counts, own.live);
+	m.present = voters_after(&st->group, m.present, node, votes);
+	t.enough = trim_reach(&m);
+	tally_add(&t, &own, m.present.nodes & 1ull << self);
+	for_each_index(i, sv.answered)
+		tally_add(&t, &sv.reply[i].has, m.present.nodes & 1ull << i);
+	return t;
+}
+
+/* Can this node tell that the group's nodes may trim past their application? */
+bool copies_matter(struct ctl *ctl, const char *name)
+{
+	struct store st;
+
+	return !store_init(&st, ctl->nl, name) && st.group.has_identity &&
+	       st.group.trim_policy == PAXOS_TRIM_AUTO && store_read_mark(&st) > 0;
+}
+
+/**
+ * copies_replenish - wait until there are enough copies, or each voter that answers has a state
+ * @ctl: the context
+ * @name: name of the group
+ * @node: the node whose role is about to change, 0 = none
+ * @votes: it is a voter afterwards
+ * @timeout: longest time in ms
+ * @refuses: fail otherwise, and do not just warn
+ *
+ * Return: an exit code.
+ */
+int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint32_t timeout,
+		     bool refuses)
+{
+	const uint64_t end = now_ms() + timeout;
+	struct tally t = { .passed = 0 };
+	struct store st;
+	bool first;
+
+	for (first = true;; first = false) {
+		if (store_init(&st, ctl->nl, name))
+			return fail_kernel(ctl->nl, "group \"%s\"", name);
+		t = tally_make(&st, node, votes, t.passed);
+		if (t.enough || !t.passed || (first && !t.durable))
+			return EXIT_DONE;
+		if (!t.source || now_ms() >= end || stop_asked())
+			break;
+		if (first)
+			note(ctl, "waiting for node %u to fetch the state of the application",
+			     nodes_first(t.passed));
+		poll(NULL, 0, AGAIN_MS);
+	}
+	fail("%stoo few voters of \"%s\" would have the state of the application, because node %u has not fetched it: %s%s",
+	     refuses ? "" : "warning: ", name, nodes_first(t.passed),
+	     t.source ? "see \"paxosctl group health\" there" :
+			"start the application on a host that has the state",
+	     refuses ? " and repeat this, or add \"force\"" : "");
+	return refuses ? EXIT_REFUSED : EXIT_DONE;
+}
