@@ -44,7 +44,7 @@ $(O)/bin/tcp-sink: $(O)/obj/tcp/sink.o
 
 $(programs:%=$(O)/bin/%):
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS) $(if $(filter $(LIB),$^),-lmnl -lsodium)
+	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS) -lm $(if $(filter $(LIB),$^),-lmnl -lsodium)
 
 $(O)/profile.so: profile/profile.c profile/qemu.h load/mark.h Makefile
 	$(CC) $(CPPFLAGS) $(CFLAGS) -fPIC -shared -fvisibility=hidden -o $@ $<

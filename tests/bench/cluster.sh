@@ -70,19 +70,31 @@ counters() {
 
 disk_ms=4
 
-disks_begin() {
-	local us=${disk_us:-$((disk_ms * 1000))} i
+# cached COMMAND...: the command gets the disks of disk/cached.c, whose durable write takes so long
+cached() {
+	cached_us=1050 "$@"
+}
 
-	modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 irqmode=$((us ? 2 : 0)) \
-		completion_nsec=$((us * 1000)) && modprobe -a crc32c_generic ext4 || return
+disks_begin() {
+	local us=${disk_us:-$((disk_ms * 1000))} device=/dev/nullb i
+
+	if [ -n "${cached_us:-}" ]; then
+		device=/dev/cached
+		disk_module=paxos_cached
+		insmod /tmp/bin/paxos_cached.ko
+	else
+		disk_module=null_blk
+		modprobe null_blk nr_devices=$(($1 + 1)) gb=1 memory_backed=1 \
+			irqmode=$((us ? 2 : 0)) completion_nsec=$((us * 1000))
+	fi && modprobe -a crc32c_generic ext4 || return
 	for ((i = 1; i <= $1; i++)); do
-		mkfs.ext4 -q -b 4096 -N 512 "/dev/nullb$i" &&
-			mount -m -o noinit_itable "/dev/nullb$i" "/tmp/disk.$i" || return
+		mkfs.ext4 -q -b 4096 -N 512 ${cached_us:+-E lazy_journal_init} "$device$i" &&
+			mount -m -o noinit_itable "$device$i" "/tmp/disk.$i" || return
 	done
 }
 
 disks_end() {
-	umount /tmp/disk.* && rmdir /tmp/disk.* && rmmod null_blk
+	umount /tmp/disk.* && rmdir /tmp/disk.* && rmmod "$disk_module"
 }
 
 # journalled NODES MIB: make the group g1 with new journals, and with a log of MIB MiB

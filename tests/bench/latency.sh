@@ -9,6 +9,7 @@
 #   loops      eight busy loops, in no cgroup
 #   cgroups    the loops are in four cgroups; only in latency-joined
 #   writeback  as "loops", and a program writes and flushes a file on each node's disk; likewise
+#   remedy     as "loops", with the manual's remedy for disks without FUA; only in latency-cached
 
 link_us=50
 write_us=100
@@ -26,7 +27,7 @@ latency_prepare() {
 		done
 	done
 	floor_us=$((2 * link_us))
-	[ $# = 0 ] || floor_us=$((floor_us + write_us))
+	[ $# = 0 ] || floor_us=$((floor_us + ${cached_us:-$write_us}))
 	# An autogroup would hold all loops, as one cgroup does.
 	echo 0 >/proc/sys/kernel/sched_autogroup_enabled &&
 		mount -m -t cgroup2 none /tmp/cgroup &&
@@ -81,7 +82,8 @@ latency_row() {
 	done
 	jq -sc --arg system "$1" --argjson floor_us "$floor_us" 'add | { $system, $floor_us,
 		commits: .quiet.commits, scenes: map_values({ median: .latency_instructions,
-			p99: .latency_p99_instructions, worst: .latency_max_instructions } |
+			p99: .latency_p99_instructions, p999: .latency_p999_instructions,
+			worst: .latency_max_instructions } |
 			map_values(. / 1000 | round)) }' /tmp/scenes
 }
 
@@ -106,6 +108,30 @@ latency-joined_run() {
 	local scenes='quiet loops cgroups writeback' rc=0
 
 	latency_joined_begin && latency_row latency-joined joined_scene || rc=1
+	latency_joined_end
+	return $rc
+}
+
+# latency-cached: the same on disks with a write cache, whose flushes kblockd sends.
+
+# workers POLICY PRIORITY: the command of journal.rst
+workers() {
+	pgrep '^kworker/[0-9]+:[0-9]+H' | xargs -n 1 chrt "$1" -p "$2"
+}
+
+cached_scene() {
+	local rc=0
+
+	[ "$1" != remedy ] || workers -f 1 || return
+	joined_scene "$1" || rc=1
+	[ "$1" != remedy ] || workers -o 0 || rc=1
+	return $rc
+}
+
+latency-cached_run() {
+	local scenes='quiet loops remedy' rc=0
+
+	cached latency_joined_begin && latency_row latency-cached cached_scene || rc=1
 	latency_joined_end
 	return $rc
 }

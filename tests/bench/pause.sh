@@ -3,7 +3,8 @@
 #
 # pause-*: the time from the loss of the leader until the next commit, on the links and disks of
 # latency.sh. All packets of the leader get lost, so nothing tells the others. The other systems run
-# with their default timeouts, and in the rows *-short with those of paxos.ko.
+# with their default timeouts, and in the rows *-short with those of paxos.ko. In pause-quick,
+# paxos.ko has a tenth of its default timeouts.
 
 # shellcheck disable=SC2154	# latency.sh sets link_us
 
@@ -23,14 +24,14 @@ pause_row() {
 	for i in 1 2 3; do
 		links $i loss 100% >/tmp/cut.$i
 	done
-	for ((trial = $(count 7 0); trial > 0; trial--)); do
+	for ((trial = $(count "${trials:-7}" 0); trial > 0; trial--)); do
 		"${@:4}" "$trial" || return
 		for i in 1 2 3; do
 			links $i loss 0% | tc -n n$i -batch - || return
 		done
 	done >/tmp/pauses
 	jq -sc --arg system "$1" --argjson heartbeat_ms "$2" --argjson timeout_ms "$3" \
-		'{ $system, $heartbeat_ms, $timeout_ms, pauses_ms: map(. / 1e6 | round) | sort }' \
+		'{ $system, $heartbeat_ms, $timeout_ms, pauses_ms: map(. / 1e5 | round / 10) | sort }' \
 		/tmp/pauses
 }
 
@@ -49,9 +50,27 @@ joined_trial() {
 }
 
 pause-joined_run() {
-	local rc=0
+	local trials=31 rc=0
 
 	latency_joined_begin && pause_row pause-joined 10 50 joined_trial || rc=1
+	latency_joined_end
+	return $rc
+}
+
+# set_all SETTING...: change the group on each host
+set_all() {
+	local i
+
+	for i in 1 2 3; do
+		joined_host $i paxosctl -n n$i group set g1 "$@" >&2 || return
+	done
+}
+
+pause-quick_run() {
+	local trials=11 rc=0
+
+	latency_joined_begin && set_all heartbeat 1 && set_all timeout 5 10 &&
+		pause_row pause-quick 1 5 joined_trial || rc=1
 	latency_joined_end
 	return $rc
 }

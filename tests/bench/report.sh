@@ -14,9 +14,9 @@ title='
 		"\(.groups) idle groups of \(.nodes) nodes, \(.leaders) of them led: " +
 		"\(.idle_instructions_per_second) instructions a second"
 	elif .scenes then
-		"\(.system), median / 99 % / worst in us: " + (.scenes | to_entries |
-		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.worst)")") | join(", ")) +
-		"; the floor is \(.floor_us)"
+		"\(.system), median / 99 % / 99.9 % / worst in us: " + (.scenes | to_entries |
+		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.p999) / \(.worst)")") |
+		join(", ")) + "; the floor is \(.floor_us)"
 	elif .pauses_ms then
 		"\(.system), heartbeat \(.heartbeat_ms) ms, timeout \(.timeout_ms) ms: " +
 		"no commit for \(.pauses_ms | join(" ")) ms"
@@ -32,7 +32,9 @@ title='
 		"\(.memory_each) bytes of memory for each"
 	elif .beside then
 		"\(.outstanding) outstanding: \(.beside) instructions per commit while a learner " +
-		"catches up, and \(.alone) without it; the learner got \(.learned) instances, " +
+		"catches up, and \(.alone) without it; the median takes \(.median.beside) and " +
+		"\(.median.alone) ns, and 99 % \(.p99.beside) and \(.p99.alone); " +
+		"the learner got \(.learned) instances, " +
 		"\(.learned_per_second) a second, and was \(.behind) behind at the end"
 	elif .entries_per_second then
 		"a node reads a journal with \(.entries) entries: \(.entries_per_second) a second"

@@ -77,6 +77,8 @@ pace_run() {
 	[ $rc -eq 0 ] || return
 	jq -c --slurpfile alone /tmp/alone '{ system: "pace", outstanding, commits, learned, behind,
 		alone: $alone[0].instructions_per_commit, beside: .instructions_per_commit,
+		median: { alone: $alone[0].latency_instructions, beside: .latency_instructions },
+		p99: { alone: $alone[0].latency_p99_instructions, beside: .latency_p99_instructions },
 		learned_per_second: (.learned * .commits_per_second / .commits | round) }' /tmp/beside
 }
 

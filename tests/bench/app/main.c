@@ -8,7 +8,8 @@
  *   app lock NAME COUNT HELD            hold HELD locks, and take and release another COUNT times
  *
  * The last three print a row for the system NAME. A value has $VALUE_BYTES bytes, 64 by default.
- * With $PAUSE_US, they pause after each measured operation.
+ * With $PAUSE_US, they pause after each measured operation. With $RATE, "append" is an open-loop
+ * client. A snapshot has $SNAPSHOT_KIB of padding.
  *
  * With $STATE_MIB, the application is a service with durable positions and a state of that size. It
  * does no work of its own. "append" makes commands, after it has saved the state once.
@@ -35,6 +36,7 @@ static uint64_t *begun;
 static uint64_t done;
 static bool measuring;
 static off_t state_size;
+static long padding_kib;
 
 static void check(enum paxosnl_status status, const char *why)
 {
@@ -53,13 +55,23 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 
 static int save(FILE *file, void *data)
 {
+	long i;
+
 	(void)data;
+	for (i = 0; i < padding_kib; i++)
+		fwrite(value, 1024, 1, file);
 	return fwrite(&applied, sizeof(applied), 1, file) != 1;
 }
 
 static int load(FILE *file, void *data)
 {
+	char padding[1024];
+	long i;
+
 	(void)data;
+	for (i = 0; i < padding_kib; i++)
+		if (fread(padding, sizeof(padding), 1, file) != 1)
+			return 1;
 	return fread(&applied, sizeof(applied), 1, file) != 1;
 }
 
@@ -147,10 +159,25 @@ static void run(void (*operation)(void), uint64_t count)
 	}
 }
 
+/* Submit each value at its time in @begun. */
+static void offer(uint64_t count)
+{
+	uint64_t sent = 0;
+
+	for (done = 0; done < count;) {
+		clock_await(paxosnl_log_fd(handle), sent < count ? begun[sent] : UINT64_MAX);
+		for (; sent < count && begun[sent] <= clock_now(); sent++)
+			check(paxosnl_log_submit(handle, NULL, value, report.bytes, submitted,
+						 NULL), NULL);
+		check(paxosnl_log_run(handle, 0), NULL);
+	}
+}
+
 static void measure(void (*operation)(void))
 {
 	const uint64_t warm = WARM + 8 * report.outstanding;
 	struct span span;
+	bool open;
 
 	report.latency = calloc(warm + report.commits, sizeof(*report.latency));
 	begun = calloc(warm + report.commits, sizeof(*begun));
@@ -159,8 +186,12 @@ static void measure(void (*operation)(void))
 	if (state_size)
 		check(paxosnl_log_save(handle), NULL);
 	measuring = true;
+	open = clock_schedule(begun, report.commits);
 	span_begin(&span);
-	run(operation, report.commits);
+	if (open)
+		offer(report.commits);
+	else
+		run(operation, report.commits);
 	report.instructions = span_end(&span, &report.elapsed);
 	report.n_latency = report.commits;
 	report_print(&report);
@@ -189,6 +220,7 @@ int main(int argc, char **argv)
 	check(!!mlockall(MCL_CURRENT | MCL_FUTURE), "cannot lock the memory");
 	check(paxosnl_log_open(&handle, "g1"), NULL);
 	state_size = (off_t)atol(getenv("STATE_MIB") ? : "0") << 20;
+	padding_kib = atol(getenv("SNAPSHOT_KIB") ? : "0");
 	if (state_size)
 		serve();
 	else if (strcmp(verb, "lock"))

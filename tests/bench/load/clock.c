@@ -4,6 +4,8 @@
  * nanosecond of virtual time. The TSC reads that time. While the CPU is idle, the time jumps to the
  * next timer, so idle time must be subtracted.
  */
+#include <math.h>
+#include <poll.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -106,6 +108,41 @@ void clock_pause(void)
 {
 	if (clock_pauses())
 		usleep((useconds_t)(random() % (2 * mean_pause())));
+}
+
+/**
+ * clock_schedule - draw the times at which @count requests are due
+ *
+ * An open-loop client sends $RATE requests a second, at independent times, whether or not the
+ * earlier ones have an answer. Returns false without $RATE.
+ */
+bool clock_schedule(uint64_t *due, uint64_t count)
+{
+	const double rate = atof(getenv("RATE") ? : "0");
+	uint64_t at, i;
+
+	if (rate <= 0)
+		return false;
+	srand48(1);
+	for (at = 0, i = 0; i < count; i++) {
+		at += (uint64_t)(-log(1 - drand48()) * 1e9 / rate);
+		due[i] = at;
+	}
+	/* Begin late enough for the loop below and for span_begin(). */
+	at = clock_now() + 20000000;
+	for (i = 0; i < count; i++)
+		due[i] += at;
+	return true;
+}
+
+/* Wait until @fd is readable, or until the time @until. */
+void clock_await(int fd, uint64_t until)
+{
+	const uint64_t now = clock_now(), ns = until > now ? until - now : 0;
+	const struct timespec limit = { ns / 1000000000, ns % 1000000000 };
+
+	if (ppoll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, &limit, NULL) < 0)
+		die("ppoll fails");
 }
 
 void span_begin(struct span *span)

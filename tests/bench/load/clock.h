@@ -21,6 +21,8 @@ uint64_t clock_idle(void);
 void clock_check(void);
 bool clock_pauses(void);
 void clock_pause(void);
+bool clock_schedule(uint64_t *due, uint64_t count);
+void clock_await(int fd, uint64_t until);
 void span_begin(struct span *span);
 uint64_t span_end(const struct span *span, uint64_t *elapsed);
 

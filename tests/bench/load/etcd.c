@@ -22,6 +22,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "clock.h"
 #include "target.h"
 
 #define PORT		2379
@@ -264,20 +265,26 @@ static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 	}
 }
 
-static void receive(void)
+/* Returns false if nothing has arrived by the time @until. 0 = no limit. */
+static bool receive(uint64_t until)
 {
 	ssize_t n;
 
 	memmove(in, in + parsed, n_in - parsed);
 	n_in -= parsed;
 	parsed = 0;
-	n = recv(fd, in + n_in, sizeof(in) - n_in, 0);
+	if (until)
+		clock_await(fd, until);
+	n = recv(fd, in + n_in, sizeof(in) - n_in, until ? MSG_DONTWAIT : 0);
+	if (n < 0 && errno == EAGAIN)
+		return false;
 	if (n <= 0)
 		die("recv");
 	n_in += (size_t)n;
+	return true;
 }
 
-static unsigned int etcd_reap(uint64_t done[TARGET_MANY])
+static unsigned int etcd_reap_until(uint64_t done[TARGET_MANY], uint64_t until)
 {
 	unsigned int n = 0;
 
@@ -287,9 +294,8 @@ static unsigned int etcd_reap(uint64_t done[TARGET_MANY])
 
 		length = n_in - parsed < FRAME_HEAD ? 0 : be32(head) >> 8;
 		if (n_in - parsed < FRAME_HEAD + length) {
-			if (n)
+			if (n || !receive(until))
 				break;
-			receive();
 			continue;
 		}
 		parsed += FRAME_HEAD + length;
@@ -299,10 +305,16 @@ static unsigned int etcd_reap(uint64_t done[TARGET_MANY])
 	return n;
 }
 
+static unsigned int etcd_reap(uint64_t done[TARGET_MANY])
+{
+	return etcd_reap_until(done, 0);
+}
+
 const struct target target_etcd = {
 	.system = "etcd",
 	.bytes_max = 1024,
 	.open = etcd_open,
 	.submit = etcd_submit,
 	.reap = etcd_reap,
+	.reap_until = etcd_reap_until,
 };

@@ -9,7 +9,8 @@
  * and the number of nodes for "tcp".
  *
  * With $PAUSE_US, the program submits bursts of OUTSTANDING values with pauses between them, and
- * warms up with $WARM values.
+ * warms up with $WARM values. With $RATE, it is an open-loop client after the warm-up (see
+ * clock_schedule()), and the latency of a value counts from the time when it was due.
  *
  * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
  * node after the warm-up, and starts the measurement when the node begins to receive instances.
@@ -128,14 +129,12 @@ static void submit(struct load *load)
 	}
 }
 
-static void reap(struct load *load, bool counts)
+static void complete(struct load *load, const uint64_t *done, unsigned int n, bool counts)
 {
 	struct report *r = &load->report;
-	uint64_t done[TARGET_MANY], now;
-	unsigned int n, i;
+	const uint64_t now = clock_now();
+	unsigned int i;
 
-	n = load->target->reap(done);
-	now = clock_now();
 	for (i = 0; i < n; i++) {
 		if (done[i] >= load->sent || !load->begun[done[i]])
 			die("a value completed that is not in flight");
@@ -144,6 +143,26 @@ static void reap(struct load *load, bool counts)
 		load->begun[done[i]] = 0;
 	}
 	load->done += n;
+}
+
+static void reap(struct load *load, bool counts)
+{
+	uint64_t done[TARGET_MANY];
+
+	complete(load, done, load->target->reap(done), counts);
+}
+
+/* One turn of the open loop. If the system takes no value, try again after a millisecond. */
+static void offer(struct load *load)
+{
+	uint64_t done[TARGET_MANY], until = clock_now() + 1000000;
+
+	while (load->sent < load->total && load->begun[load->sent] <= clock_now() &&
+	       load->target->submit(load->sent, 1, load->report.bytes))
+		load->sent++;
+	if (load->sent < load->total && load->begun[load->sent] > clock_now())
+		until = load->begun[load->sent];
+	complete(load, done, load->target->reap_until(done, until), true);
 }
 
 static void warm(struct load *load)
@@ -176,13 +195,18 @@ static void run(struct load *load)
 	struct report *r = &load->report;
 	struct span span;
 	uint64_t before;
+	bool open;
 
 	warm(load);
 	if (r->learner)
 		admit(load);
 	before = load->done;
 	load->total = before + load->count;
+	open = load->target->reap_until &&
+	       clock_schedule(load->begun + load->sent, load->total - load->sent);
 	span_begin(&span);
+	while (open && load->done < load->total)
+		offer(load);
 	while (load->done < load->total) {
 		submit(load);
 		reap(load, true);
@@ -239,6 +263,10 @@ int main(int argc, char **argv)
 		learner = parse(argv[7], r->nodes + 1, NODES_MAX);
 	if (r->learner && load.target != &target_paxos) {
 		fprintf(stderr, "load: LEARNER needs the system paxos-volatile\n");
+		return 1;
+	}
+	if (getenv("RATE") && (!load.target->reap_until || r->outstanding != 1)) {
+		fprintf(stderr, "load: RATE needs the system etcd, and OUTSTANDING 1\n");
 		return 1;
 	}
 	clock_check();

@@ -12,9 +12,9 @@ static int compare(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-static uint64_t quantile(const struct report *r, unsigned int percent)
+static uint64_t quantile(const struct report *r, unsigned int per_mille)
 {
-	return r->latency[(r->n_latency - 1) * percent / 100];
+	return r->latency[(r->n_latency - 1) * per_mille / 1000];
 }
 
 void report_print(struct report *r)
@@ -27,10 +27,11 @@ void report_print(struct report *r)
 	printf("{\"system\":\"%s\",\"auth\":\"none\",\"nodes\":%u,\"bytes\":%u,\"outstanding\":%u,",
 	       r->system, r->nodes, r->bytes, r->outstanding);
 	printf("\"instructions_per_commit\":%ju,\"latency_instructions\":%ju,",
-	       (r->instructions + r->commits / 2) / r->commits, quantile(r, 50));
+	       (r->instructions + r->commits / 2) / r->commits, quantile(r, 500));
 	printf("\"latency_p99_instructions\":%ju,\"commits\":%ju,",
-	       quantile(r, 99), r->commits);
-	printf("\"latency_max_instructions\":%ju,", quantile(r, 100));
+	       quantile(r, 990), r->commits);
+	printf("\"latency_p999_instructions\":%ju,\"latency_max_instructions\":%ju,",
+	       quantile(r, 999), quantile(r, 1000));
 	if (r->learner)
 		printf("\"learned\":%ju,\"behind\":%ju,", r->lag.learned, r->lag.behind);
 	printf("\"commits_per_second\":%ju}\n",

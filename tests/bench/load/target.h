@@ -19,6 +19,7 @@
  * @submit: submit @count values of @bytes bytes, numbered from @first on. Returns how many the
  *	system accepted. If that is 0, try again after a value has completed.
  * @reap: wait until values complete, and store their numbers in @done. Returns how many completed.
+ * @reap_until: like @reap, but returns 0 at the time @until; NULL = the system takes no open loop
  */
 struct target {
 	const char *system;
@@ -26,6 +27,7 @@ struct target {
 	void (*open)(const char *where);
 	unsigned int (*submit)(uint64_t first, unsigned int count, unsigned int bytes);
 	unsigned int (*reap)(uint64_t done[TARGET_MANY]);
+	unsigned int (*reap_until)(uint64_t done[TARGET_MANY], uint64_t until);
 };
 
 extern const struct target target_etcd;
