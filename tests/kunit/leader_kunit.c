@@ -533,7 +533,8 @@ static void silent_leader_is_dropped_after_the_timeout(struct kunit *test)
 	cluster_pass(c, 49);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, ballot);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, ballot);
-	cluster_pass(c, 62);
+	/* Neither follower waits longer than the lower timeout. */
+	cluster_pass(c, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, 0);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, 0);
 }

@@ -318,6 +318,57 @@ static void other_candidate_leaves_time_for_the_successor(void)
 	}
 }
 
+/* The leader @lost falls silent. The voters are 1 to 5. Returns the back-off of node 1. */
+static uint64_t first_back_off(uint32_t lost, unsigned int priority, uint64_t seed)
+{
+	uint32_t node;
+
+	begin(priority);
+	leader(BALLOT(1, lost));
+	for (node = 2; node <= 5; node++)
+		member(node, true, 0, BALLOT(1, lost));
+	e.random = seed;
+	e.losses = 3;
+	leader(0);
+	member(lost == 2 ? 4 : 2, true, 0, 0);
+	check(e.phase == ELECTION_ASKING);
+	member(3, true, 0, 0);
+	check(e.phase == ELECTION_WAITING);
+	return did(ELECTION_LOOK_GROUP) ? 0 : election_wake(&e) - now;
+}
+
+static void next_voter_goes_first_and_the_others_soon(void)
+{
+	uint64_t seed, wait;
+
+	for (seed = 1; seed <= 20; seed++) {
+		check(first_back_off(5, 10, seed) == 0);
+		wait = first_back_off(4, 10, seed);
+		check(wait >= 12 * MS && wait < 25 * MS);
+	}
+}
+
+static void priority_wins_over_rank(void)
+{
+	uint64_t seed;
+
+	for (seed = 1; seed <= 20; seed++) {
+		check(first_back_off(2, 10, seed) + 12 * MS < first_back_off(5, 9, seed));
+		check(first_back_off(2, 2, seed) + 12 * MS < first_back_off(5, 1, seed));
+	}
+}
+
+static void second_attempt_of_the_next_voter_is_random(void)
+{
+	first_back_off(5, 10, 1);
+	group(0);
+	check(e.phase == ELECTION_PREPARING);
+	timer();
+	member(2, true, 0, 0);
+	member(3, true, 0, 0);
+	check(e.phase == ELECTION_WAITING && !e.looks && election_wake(&e) > now);
+}
+
 static bool is_adopted(unsigned int i, uint64_t instance, uint64_t digest)
 {
 	return out.actions[i].type == ELECTION_ADOPT && out.actions[i].instance == instance &&
@@ -910,6 +961,9 @@ int main(void)
 	run(lower_priority_waits_longer);
 	run(successor_prepares_at_once_unless_its_priority_is_low);
 	run(other_candidate_leaves_time_for_the_successor);
+	run(next_voter_goes_first_and_the_others_soon);
+	run(priority_wins_over_rank);
+	run(second_attempt_of_the_next_voter_is_random);
 	run(open_instances_get_reported_values_and_no_ops);
 	run(majority_of_fast_votes_is_proposed);
 	run(at_most_256_instances_are_open_at_once);

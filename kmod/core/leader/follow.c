@@ -23,22 +23,6 @@ static void tell_leader(struct paxos_core *core, u64 ballot, u8 successor, struc
 	note->successor = successor;
 }
 
-/*
- * Compute a pseudo-random election timeout from this node's id and incarnation and from the
- * leader's ballot. The timeout differs between nodes, so that the nodes do not all try to become
- * the leader at the same time.
- */
-static u64 election_timeout(const struct paxos_core *core, u64 ballot)
-{
-	const struct paxos_config *c = &core->config;
-	u64 seed[2] = { ballot, c->node };
-	u64 key[2];
-
-	memcpy(key, c->incarnation, sizeof(key));
-	return c->timeout_min + paxos_siphash(key, seed, sizeof(seed)) %
-	       (c->timeout_max - c->timeout_min + 1);
-}
-
 /**
  * paxos_follow_leader - record a heartbeat, and follow the leader that sent it
  * @core: the group
@@ -54,15 +38,13 @@ void paxos_follow_leader(struct paxos_core *core, u64 ballot, u64 number, u64 ep
 {
 	struct paxos_leader *l = &core->leader;
 
-	if (l->ballot != ballot) {
+	if (l->ballot != ballot)
 		tell_leader(core, ballot, 0, ob);
-		l->timeout = election_timeout(core, ballot);
-	}
 	l->last_ballot = ballot;
 	l->number = number;
 	l->epoch_id = epoch_id;
 	l->heard_at = core->now;
-	l->deadline = core->now + l->timeout;
+	paxos_follow_restart_timeout(core);
 }
 
 /**
@@ -79,15 +61,17 @@ void paxos_follow_none(struct paxos_core *core, u8 successor, struct paxos_outbo
 }
 
 /**
- * paxos_follow_restart_timeout - restart the election timeout after its settings have changed
+ * paxos_follow_restart_timeout - restart the election timeout
  * @core: the group
+ *
+ * All followers wait equally long, because an election needs a quorum without a leader. Random
+ * timeouts would make it wait for the longest. The candidates keep apart by themselves.
  *
  * Context: any, under the group's lock.
  */
 void paxos_follow_restart_timeout(struct paxos_core *core)
 {
-	core->leader.timeout = election_timeout(core, core->leader.ballot);
-	core->leader.deadline = core->now + core->leader.timeout;
+	core->leader.deadline = core->now + core->config.timeout_min;
 }
 
 /**
@@ -115,7 +99,7 @@ void paxos_follow_tick(struct paxos_core *core, const struct paxos_node_status *
 	 * instead of dropping the leader.
 	 */
 	if (core->now - l->deadline > core->config.timeout_min / 2)
-		l->deadline = core->now + l->timeout;
+		paxos_follow_restart_timeout(core);
 	else
 		paxos_follow_none(core, 0, ob);
 }

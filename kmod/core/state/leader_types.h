@@ -249,7 +249,6 @@ struct paxos_grant {
  * @epoch_id: epoch id in that heartbeat, 0 = none
  * @heard_at: time of that heartbeat, or of a LIVENESS message that confirms it
  * @deadline: time when this node stops following the leader
- * @timeout: this node's election timeout for this leader in ms
  * @fed_until: the leader's stream counts as running until this time, see paxos_core_is_fed()
  */
 struct paxos_leader {
@@ -259,7 +258,6 @@ struct paxos_leader {
 	u64 epoch_id;
 	u64 heard_at;
 	u64 deadline;
-	u64 timeout;
 	u64 fed_until;
 };
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# A failover: the leader, node 3, is cut off while values are in flight. The election timeout of
-# node 2 expires first, but no election begins until a quorum has lost the leader. Both candidates
-# then wait for a random time. The wait of node 1 ends first, so it becomes the leader.
+# A failover: the leader, node 3, is cut off. The election timeouts of the other nodes expire, and
+# their candidates find that a quorum has lost the leader. Node 1 has the next id after node 3, so
+# it prepares at once, and node 2 waits.
 #
 # When the links work again, node 3 follows node 1 and learns the values that it missed. It submits
 # its own undecided values to node 1.
@@ -10,11 +10,12 @@ seed 4
 set candidates=1
 tell none
 at 10 init 1
-at 60 cut 3 1
-at 60 cut 3 2
-at 60 cut 1 3
-at 60 cut 2 3
-at 100 tell rounds
+at 130 cut 3 1
+at 130 cut 3 2
+at 130 cut 1 3
+at 130 cut 2 3
+at 135 burst 3 2
+at 175 tell rounds
 at 200 tell none
 at 290 tell rounds
 at 300 join 3 1

@@ -43,11 +43,6 @@ struct paxosnl_candidate {
 	char group[];
 };
 
-static uint32_t candidate_node(uint64_t ballot)
-{
-	return (uint32_t)(ballot >> 1) & 0xffff;
-}
-
 static int candidate_fail(struct paxosnl_candidate *c, struct paxosnl *nl,
 			  int error)
 {
@@ -76,7 +71,7 @@ static void candidate_report(struct paxosnl_candidate *c)
 	c->told_ballot = ballot;
 	standing.group = c->group;
 	standing.ballot = ballot;
-	standing.node = ballot ? candidate_node(ballot) : 0;
+	standing.node = ballot ? rule_node(ballot) : 0;
 	standing.ended = c->ended;
 	standing.alarm = e->alarm;
 	if (election_leads(e)) {

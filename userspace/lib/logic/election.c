@@ -13,8 +13,8 @@
  *
  * WAITING: the candidate backs off for a random time. The time is longer if the candidate has a low
  * priority, or has lost elections. The candidate also keeps waiting while another candidate makes
- * progress. A successor that the last leader has named skips ASKING and WAITING, unless its
- * priority is low.
+ * progress. A successor that the last leader has named skips ASKING and WAITING. If the leader has
+ * named none, the voter with the next id skips the random time. Both need the highest priority.
  *
  * PREPARING: phase 1 of Paxos. The candidate gets a new ballot and prepares it for all instances
  * that may be open (undecided). It uses the value rule (P13) to merge the promises. When a quorum
@@ -259,7 +259,7 @@ static uint64_t election_finish_max(const struct election *e)
 static void election_follow(struct election *e, uint64_t now)
 {
 	e->waited = false;
-	e->yields = false;
+	e->turn = ELECTION_ANY_TURN;
 	election_enter_phase(e, now, ELECTION_FOLLOWING);
 }
 
@@ -282,12 +282,14 @@ static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 	uint64_t spread = min_u64(max_u64(e->group.timeout_min / 2, MS) << e->losses, most);
 	uint64_t rank = ELECTION_PRIORITY_MAX - e->priority;
 
-	/* Stay within the spread, so that priorities keep their order. */
-	if (e->yields) {
-		spread /= 2;
+	/* A first attempt stays within one step of the priorities, so that they keep their order. */
+	if (e->turn == ELECTION_FIRST) {
+		spread = 1;
+	} else if (e->turn == ELECTION_LATER) {
+		spread = max_u64(e->group.timeout_min / 2, MS) / 2;
 		least += spread;
-		e->yields = false;
 	}
+	e->turn = ELECTION_ANY_TURN;
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now + least + election_random(e) % spread +
 		  rank * (e->group.timeout_min / 2);
@@ -417,9 +419,25 @@ static void election_handle_member(struct election *e, uint64_t now,
 	election_check_answers(e, now);
 }
 
+/*
+ * Is this node the first voter after the node @lost, in the ring of ids? The answers of the members
+ * play no part, because two candidates that had different answers would both come first.
+ */
+static bool election_is_next(const struct election *e, uint32_t lost)
+{
+	uint32_t i;
+
+	for (i = lost % PAXOS_NODE_MAX; i + 1 != e->group.node; i = (i + 1) % PAXOS_NODE_MAX)
+		if (e->peers[i].voter || i + 1 == lost)
+			return false;
+	return true;
+}
+
 static void election_handle_leader(struct election *e, uint64_t now, uint64_t ballot,
 				   uint32_t successor, struct election_outbox *out)
 {
+	const uint32_t last = rule_node(e->leader);
+
 	e->leader = ballot;
 	e->highest = max_u64(e->highest, ballot);
 	switch (e->phase) {
@@ -438,7 +456,8 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 			election_begin(e, now, out);
 			break;
 		}
-		e->yields = successor;
+		e->turn = !successor && e->priority == ELECTION_PRIORITY_MAX &&
+			  election_is_next(e, last) ? ELECTION_FIRST : ELECTION_LATER;
 		election_restart(e, now, out);
 		break;
 	case ELECTION_ASKING:

@@ -201,6 +201,18 @@ enum election_phase {
 };
 
 /**
+ * enum election_turn - the candidate's place in the first attempt after the loss of a leader
+ * @ELECTION_ANY_TURN: this is not such an attempt, and the back-off is random
+ * @ELECTION_FIRST: this node is next in rank, and does not back off
+ * @ELECTION_LATER: the back-off leaves time for another node
+ */
+enum election_turn {
+	ELECTION_ANY_TURN,
+	ELECTION_FIRST,
+	ELECTION_LATER,
+};
+
+/**
  * struct election_report - the votes of all promises for one instance, merged by P13
  * @voted: a voter has reported a vote or the chosen value for this instance
  * @chosen: a voter knows the chosen value
@@ -260,7 +272,7 @@ struct election_peer {
  *	time, the candidate does not back off a second time.
  * @looks: the back-off is over, and the candidate waits for ELECTION_GROUP to see whether
  *	another candidate was faster
- * @yields: the last leader has named a successor, which the next back-off leaves time for
+ * @turn: the kind of the next back-off
  * @losses: number of elections that the candidate has lost since the group last had a stable leader
  * @took: duration of the last phase 1. It is measured until the latest page of a promise arrived,
  *	or until a voter refused because of a higher ballot.
@@ -296,7 +308,7 @@ struct election {
 	uint64_t ask_wait;
 	bool waited;
 	bool looks;
-	bool yields;
+	enum election_turn turn;
 	unsigned int losses;
 	uint64_t took;
 	uint64_t ballot;

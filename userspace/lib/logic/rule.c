@@ -37,6 +37,12 @@ bool rule_classic(uint64_t ballot)
 	return ballot & 1;
 }
 
+/* Get the id of the node that owns a ballot. */
+uint32_t rule_node(uint64_t ballot)
+{
+	return (uint32_t)(ballot >> 1) & 0xffff;
+}
+
 bool rule_same(const struct rule_value *a, const struct rule_value *b)
 {
 	return a->client == b->client && a->sequence == b->sequence &&

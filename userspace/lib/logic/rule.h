@@ -62,6 +62,7 @@ enum rule_verdict rule_apply(const struct rule_reply *replies,
 			     unsigned int fast, uint64_t ballot,
 			     struct rule_value *value, uint64_t *highest);
 bool rule_classic(uint64_t ballot);
+uint32_t rule_node(uint64_t ballot);
 bool rule_same(const struct rule_value *a, const struct rule_value *b);
 
 #endif /* PAXOSNL_RULE_H */
