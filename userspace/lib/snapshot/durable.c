@@ -26,7 +26,7 @@ static int durable_open(struct store *st, const char *file, struct snapshot *s)
 	if (rc && rc != -ENOENT && rc != -EBADMSG)
 		store_error(st, rc, "read", file);
 	else if (rc)
-		rc = nl_error(st->nl, -ENODATA, "no service has reported a durable position");
+		rc = nl_error(st->nl, -ENODATA, "no application has reported a durable position");
 	else
 		rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
 	if (rc)
@@ -161,7 +161,7 @@ static int durable_write(struct store *st, struct snapshot *old, uint64_t instan
 		return nl_errorf(st->nl, -ERANGE, "instance %" PRIu64 " is not known to be decided",
 				 instance);
 	if (instance < store_retired(st))
-		return nl_error(st->nl, -EEXIST, "the service was retired at a later instance");
+		return nl_error(st->nl, -EEXIST, "the application was retired at a later instance");
 	store_note_application(st);
 	if (!store_lacks_state(st, &none))
 		return store_error(st, errno == ENOSPC ? -ENOSPC : -EIO, "write", "application");
