@@ -14,11 +14,15 @@ CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror
 
 .PHONY: all
-all: $(programs) $(O)/reach.so $(O)/slow-source.so
+all: $(programs) $(O)/flushing-shared $(O)/reach.so $(O)/slow-source.so
 	cp $^ $(BIN)/
 
 $(programs): %: %.o $(library)
 	gcc -o $@ $^ -lmnl -lsodium
+
+# LD_LIBRARY_PATH gives this one the library of an earlier release.
+$(O)/flushing-shared: $(O)/flushing.o
+	gcc -o $@ $^ $(top)/build/userspace/libpaxosnl.so.0
 
 $(O)/%.so: %.c Makefile
 	@mkdir -p $(@D)

@@ -9,6 +9,7 @@
 
 TURN=125	# so many numbers fill the log
 numbers=()
+program=flushing
 saving=()	# the further arguments of the service
 wrap=()		# a command that runs it
 unprivileged=(setpriv --reuid 65534 --regid 65534 --clear-groups)
@@ -19,8 +20,8 @@ start_numbers() {
 
 	for i; do
 		install -d -m 777 "disk/$i/numbers"
-		EXEC='exec' on "$i" "${wrap[@]}" flushing g "disk/$i/numbers/state" "${saving[@]}" \
-			>>"application.$i" 2>&1 &
+		EXEC='exec' on "$i" "${wrap[@]}" "$program" g "disk/$i/numbers/state" \
+			"${saving[@]}" >>"application.$i" 2>&1 &
 		numbers[i]=$!
 	done
 }
