@@ -10,7 +10,7 @@ import random
 import sys
 import time
 
-from mishaps_hosts import GROUP, Failure, Host, Process, Writer, delete, record
+from mishaps_hosts import GROUP, Failure, Host, Process, Writer, cut_power, delete, record
 from mishaps_model import KEEP, LOG_SIZE, Group, StateLost, await_none
 
 POLICIES = "auto", "keep", "manual", "after-snapshot"
@@ -44,6 +44,9 @@ class Operator:
         # Without an application, "after-snapshot" never trims.
         if (self.policy, self.placement) == ("after-snapshot", "no"):
             self.policy = "auto"
+        self.durable = seed % 12 in (3, 8)
+        if self.durable:
+            self.placement = "all"
         self.random = random.Random(seed)
         self.group = self.backup = self.writer = None
         self.numbers = self.recoveries = 0
@@ -155,7 +158,7 @@ class Operator:
         for name in os.listdir():
             if name.startswith(("backup", "first", "file")):
                 delete(name)
-        self.group = group = Group(self.hosts, founders, self.policy, self.placement)
+        self.group = group = Group(self.hosts, founders, self.policy, self.placement, self.durable)
         self.backup, self.recoveries = None, 0
         addresses = " ".join(host.address for host in founders)
         trim = f"keep {KEEP}" if self.policy == "keep" else self.policy
@@ -204,7 +207,8 @@ class Operator:
 
     def is_precious(self, host):
         """May this host have the last copy of something, so that it is right to refuse?"""
-        return self.group.may_lose_state(host) or bool(self.group.overtaken)
+        group = self.group
+        return group.may_lose_state(host) or group.is_only_runner(host) or bool(group.overtaken)
 
     def remove(self, right):
         group = self.group
@@ -217,7 +221,12 @@ class Operator:
             self.said.append(f"{host} is down")
             host.halt()
         words = f"cluster remove {GROUP} {host.address} {'' if right else SHORT}"
+        passed = group.passed()
         done = not self.run(at, words, right, 0.15, self.is_precious(host)).status
+        # The helpers would mend this within seconds, but the host may be gone by then.
+        if done and right and (
+                lack := group.too_few_copies([h for h in group.voters if h is not host], passed)):
+            raise Failure(f"after the removal, {lack}")
         if away:
             self.bring_back(host)
         elif done and right and host in group.live:
@@ -253,7 +262,8 @@ class Operator:
 
     def save(self, right):
         group = self.group
-        host = self.pick(group.live if right else self.hosts)
+        able = [host for host in group.live if host not in group.stopped]
+        host = self.pick(able if right else self.hosts)
         if not self.backup and group.placement == "one":
             host = group.home
         newest = max(group.acked)
@@ -311,9 +321,14 @@ class Operator:
         self.finish_writer()
         await_none(lambda: len({h.ask("group show")["prefix"] for h in group.live}) > 1 and
                    "the remaining hosts have different logs")
+        passed = group.passed()
         host = max(group.live, key=lambda h: (h is group.home, h not in group.overtaken))
         self.start_appends()
-        recovered = self.run(host, f"group recover {GROUP}", True, 5)
+        recovered = self.run(host, f"group recover {GROUP}", True, 5, host in passed)
+        if recovered.status:
+            if set(group.live) - group.stopped:
+                raise Failure(f"a running application has the state: {recovered}")
+            raise StateLost("the hosts with its state are lost")
         group.go_on(host, group.acked, recovered.json["prefix"])
         self.recoveries += 1
         for other in away:
@@ -328,12 +343,43 @@ class Operator:
             self.pause(host)
             prefix = group.shown[host]["prefix"]
             host.halt()
-        if group.has_quorum(hosts) and self.chance(0.6):
+        if group.has_quorum(hosts) and self.chance(0.6) and not group.is_only_runner(hosts[0]):
             self.said.append("the others trim meanwhile")
             self.flood()
             group.returns(host, prefix)
         for host in hosts:
             self.bring_back(host)
+        return True
+
+    def stop(self, right):
+        group = self.group
+        host = self.pick(group.application_hosts())
+        self.said.append(f"the application on {host} stops")
+        group.stopped.add(host)
+        host.stop_application()
+        if len(group.stopped) == 1 or self.chance(0.5):
+            self.flood()
+            self.flood()
+            self.said.append(f"{group.passed()} have trimmed past theirs")
+        return True
+
+    def start(self, right):
+        host = self.pick([host for host in self.hosts if host in self.group.stopped])
+        self.said.append(f"the application on {host} starts")
+        self.group.stopped.remove(host)
+        return True
+
+    def cut(self, right):
+        self.finish_writer()
+        self.start_writer(56, 4000, 0.002)
+        self.writer.wait(self.group.live[0].service, 0.2 * self.random.random())
+        cut_power(self.hosts)
+        self.writer.process.end()
+        for host in self.hosts:
+            host.boot()
+        for host in self.group.live:
+            await_none(lambda: "identity" not in host.ask("group show") and f"{host} stays down")
+        self.group.removed.clear()      # such a host may have forgotten its removal
         return True
 
     def lose_one(self, right):
@@ -386,6 +432,10 @@ class Operator:
             ("restart", self.restart, True, 3 * works),
             ("lose", self.lose_one, True, 3 * junk + (0, 0, 1, 7, 7)[len(live)]),
             ("lose-all", self.lose_all, True, 1.5 * bool(restorable and live)),
+            ("stop", self.stop, True, (5 if group.stopped else 25) *
+             (self.durable and works and len(group.application_hosts()) > 1)),
+            ("start", self.start, True, 2 * bool(group.stopped and works)),
+            ("power-cut", self.cut, True, 6 * (self.durable and works)),
         ]
 
     def is_over(self):
@@ -408,6 +458,9 @@ class Operator:
             self.trim_by_hand()
             result = "succeeds" if done else "ends"
         except StateLost as excuse:
+            if self.writer:
+                self.writer.process.end()
+            self.writer = None
             result = f"ends the application, because {excuse}"
             self.group = None
         finally:
@@ -428,7 +481,8 @@ def main():
     # Otherwise a command would run on after the time at which it is to be killed.
     os.sched_setscheduler(0, os.SCHED_FIFO | os.SCHED_RESET_ON_FORK, os.sched_param(1))
     operator = Operator(seed)
-    note(f"trim {operator.policy}, application on {operator.placement} of the hosts")
+    note(f"trim {operator.policy}, application on {operator.placement} of the hosts"
+         f"{', with durable positions' * operator.durable}")
     for number in range(1, steps + 1):
         try:
             operator.step(number)

@@ -10,6 +10,7 @@ import json
 import os
 import select
 import signal
+import subprocess
 import time
 
 GROUP = "g"
@@ -92,6 +93,7 @@ class Host:
         self.number = number
         self.address = f"10.0.0.{number}"
         self.etc, self.disk = f"{WORK}/etc.{number}", f"{WORK}/disk/{number}"
+        self.store = f"{self.disk}/ledger"      # of an application with durable positions
         self.netns = os.open(f"/run/netns/n{number}", os.O_RDONLY)
         self.environment = {"PAXOS_CONFIG_DIR": self.etc, "PAXOS_STATE_DIR": self.disk,
                             "PAXOS_RUN_DIR": f"{WORK}/sockets.{number}"}
@@ -131,15 +133,43 @@ class Host:
         if with_etc:
             delete(self.etc)
 
-    def keep_application(self):
+    def keep_application(self, durable):
         """Start the application if it does not run, as a unit with Restart= would."""
         if not self.application or self.application.wait(0):
-            self.application = Process(self, f"ledger {GROUP}", log=f"application.{self}")
+            self.application = Process(self, f"ledger {GROUP} {self.store * durable}",
+                                       log=f"application.{self}")
 
     def stop_application(self):
         if self.application:
             self.application.end()
         self.application = None
+
+
+def cut_power(hosts):
+    """The hosts share a disk, and lose what they have not flushed to it."""
+    def run(*words):
+        return subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+    def switch(table):
+        run("dmsetup", "load", "disk1", "--table", table)
+        run("dmsetup", "resume", "--nolockfs", "disk1")
+
+    table = run("dmsetup", "table", "disk1").strip()
+    switch(f"0 {table.split()[1]} error")
+    for host in hosts:
+        host.stop_application()
+        host.service.end()
+    for host in hosts:
+        host.ctl(f"group del {GROUP} force")
+    # The jobs of a killed service end a moment later.
+    for _ in range(300):
+        if not subprocess.run(["umount", f"{WORK}/disk"], capture_output=True).returncode:
+            break
+        time.sleep(0.1)
+    else:
+        raise Failure("the disk stays in use after the power cut")
+    switch(table)
+    run("mount", "/dev/mapper/disk1", f"{WORK}/disk")
 
 
 class Writer:

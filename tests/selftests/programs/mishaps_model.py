@@ -4,7 +4,7 @@
 import json
 import time
 
-from mishaps_hosts import GROUP, Failure, Process, record
+from mishaps_hosts import GROUP, Failure, Process, delete, record
 
 LOG_SIZE = 1 << 20
 KEEP = 100
@@ -29,8 +29,10 @@ class StateLost(Exception):
 
 
 class Group:
-    def __init__(self, hosts, founders, policy, placement):
+    def __init__(self, hosts, founders, policy, placement, durable):
         self.hosts, self.policy, self.placement = hosts, policy, placement
+        self.durable = durable          # the application reports durable positions
+        self.stopped = set()            # the hosts on which the operator has stopped it
         self.voters = list(founders)    # in the order of their node ids
         self.live = list(founders)      # the voters that have the log
         self.removed = []               # the hosts that know of their removal, and may leave
@@ -55,14 +57,42 @@ class Group:
     def application_hosts(self):
         if self.home not in self.live and self.live:
             self.home = self.live[0]
-        return {"no": [], "one": [self.home], "all": self.live}[self.placement]
+        running = [host for host in self.live if host not in self.stopped]
+        return {"no": [], "one": [self.home], "all": running}[self.placement]
 
     def place_applications(self):
+        self.stopped &= set(self.live)
+        if self.stopped == set(self.live):
+            self.stopped.clear()
         for host in self.hosts:
             if host in self.live and host in self.application_hosts() and host.service:
-                host.keep_application()
+                host.keep_application(self.durable)
             else:
                 host.stop_application()
+            # The host may come back into another history of the group.
+            if host not in self.live:
+                delete(host.store)
+
+    def is_only_runner(self, host):
+        return self.durable and self.application_hosts() == [host]
+
+    def holdings(self, host):
+        """Return whether the log follows the host's snapshot, and whether its durable position."""
+        shown, trim = host.ask("snapshot show"), host.ask("group show")["trim"]
+        return "state" in shown and shown["instance"] >= trim, shown.get("durable", 0) >= trim
+
+    def passed(self):
+        """Return the hosts that have trimmed past their stopped application."""
+        return [host for host in self.live if host in self.stopped and not any(self.holdings(host))]
+
+    def too_few_copies(self, voters, suspects):
+        """Name a suspect that stays without a state although these voters need its copy."""
+        live = [host for host in voters if host in self.live]
+        bare = [host for host in suspects if host in live and not any(self.holdings(host))]
+        copies = [host for host in live if bare and
+                  (host not in self.stopped or self.holdings(host)[0])]
+        return bare and len(copies) < max(2, len(voters) // 2 + 1) and \
+            f"too few copies: of {voters}, only {copies} have one, and {bare} have no state"
 
     # The excuses. Nothing else may take a value or the state.
 
@@ -107,6 +137,7 @@ class Group:
         self.place_applications()
         if not self.has_quorum():
             return
+        await_none(lambda: self.too_few_copies(self.voters, self.stopped))
         late = [host for host in self.live if self.await_health(host)]
         last = self.commit("show")
         for host in self.live:
