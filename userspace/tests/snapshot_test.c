@@ -797,6 +797,76 @@ static void source_without_an_application_sends_its_latest_sessions(void)
 	check(!transfer(&(struct line){ .least = 1 }) && saved() == 2);
 }
 
+/* The application has reported instance 2 of 10, and has stopped. */
+static void begin_stopped(struct store *st)
+{
+	begin();
+	group.trim_policy = PAXOS_TRIM_AUTO;
+	value(7, 1);
+	fill(10);
+	check(!store_init(st, nl, "g") && !store_note_durable(st, 2, &(struct label){ "", "" }));
+}
+
+static void passed_node_has_its_sessions_and_the_mark_but_no_state(void)
+{
+	const struct trim_plan plan = { 8, TRIM_BY_COPIES };
+	struct holdings h;
+	struct snapshot s;
+	struct store st;
+
+	begin_stopped(&st);
+	check(!store_find_durable(&st, &s));
+	syncs = 0;
+	/* The sessions, the mark, and the directory. */
+	check(!plan_prepare(&st, &s, &plan) && syncs == 3);
+	snapshot_close(&s);
+	group.trim = 8;
+	check(!store_update(&st) && !plan_needs_state(&st));
+	check(!holdings_read(&st, HOLDINGS_QUICK, &h) && h.application && !h.state && !h.durable);
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.passed && !h.counts);
+	check(!plan_needs_state(&st));
+	check(!holdings_read(&st, HOLDINGS_FETCH, &h) && plan_needs_state(&st));
+}
+
+static void only_a_running_position_or_an_intact_snapshot_is_a_copy(void)
+{
+	struct holdings h;
+	struct store st;
+	int fd = -1;
+
+	begin_stopped(&st);
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.state == 2 && !h.counts);
+	check(!store_keep_running(&st, &fd));
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.live && h.counts == 2);
+	store_end_saving(fd);
+	check(!snapshot_save_as(nl, "g", 5, NULL, save, NULL));
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.live && h.counts == 5);
+	/* The time of a file's change may have steps of 10 ms. */
+	usleep(20000);
+	fd = open_file("snapshot");
+	check(pwrite(fd, "x", 1, 100) == 1 && !close(fd));
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.counts);
+}
+
+static void copy_counts_only_from_this_release_group_and_incarnation(void)
+{
+	static struct survey sv;
+	struct store st;
+	uint32_t i;
+
+	begin_stopped(&st);
+	sv = (struct survey){ &st, .up = 30, .answered = 30 };
+	for_each_index(i, sv.up) {
+		sv.member[i].has_incarnation = true;
+		sv.reply[i].has = (struct holdings){ .state = 9, .has_copy = true, .counts = 9 };
+	}
+	sv.reply[2].has = (struct holdings){ .state = 9, .durable = true };
+	sv.reply[3].has.identity[15] = 1;
+	sv.reply[4].has.incarnation[15] = 1;
+	for_each_index(i, sv.up)
+		check(survey_members(&sv, 0, false).copy[i] == (i == 1 ? 9 : 0));
+}
+
 int main(void)
 {
 	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
@@ -830,5 +900,8 @@ int main(void)
 	run(refused_receiver_makes_the_application_save);
 	run(sessions_do_not_hide_the_loss_of_a_state);
 	run(source_without_an_application_sends_its_latest_sessions);
+	run(passed_node_has_its_sessions_and_the_mark_but_no_state);
+	run(only_a_running_position_or_an_intact_snapshot_is_a_copy);
+	run(copy_counts_only_from_this_release_group_and_incarnation);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }
